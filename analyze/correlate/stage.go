@@ -14,7 +14,9 @@ const (
 	Reconnaissance Stage = "reconnaissance"
 	Access         Stage = "access" // attempted, successfully or not
 	Execution      Stage = "execution"
-	Foothold       Stage = "foothold" // persistence, privilege escalation, credential access, evasion, discovery
+	Foothold       Stage = "foothold" // persistence, privilege escalation, evasion
+	Credentials    Stage = "credentials"
+	Discovery      Stage = "discovery" // exploring the network from inside
 	Control        Stage = "control"
 	Movement       Stage = "movement"
 	Exfiltration   Stage = "exfiltration"
@@ -22,7 +24,9 @@ const (
 )
 
 // Stages lists all stages in their usual order.
-var Stages = []Stage{Reconnaissance, Access, Execution, Foothold, Control, Movement, Exfiltration, Impact}
+var Stages = []Stage{
+	Reconnaissance, Access, Execution, Foothold, Credentials, Discovery, Control, Movement, Exfiltration, Impact,
+}
 
 func (s Stage) rank() int { return slices.Index(Stages, s) }
 
@@ -47,9 +51,10 @@ var stageByClassOrTechnique = invertLists(map[Stage]string{
 		"Attempt to login by a default username and password|An attempted login using a suspicious username was detected|" +
 		"Possible Social Engineering Attempted|Attempted Denial of Service|initial_access|T1078|T1110|T1133|T1189|T1190|T1566",
 	Execution: "Successful User Privilege Gain|Successful Administrator Privilege Gain|execution|T1047|T1059|T1106|T1203|T1204|T1569",
-	Foothold: "Successful Credential Theft Detected|persistence|privilege_escalation|defense_evasion|credential_access|discovery|T1003|T1016|T1018|T1027|T1033|" +
-		"T1036|T1053|T1055|T1068|T1069|T1070|T1082|T1087|T1098|T1112|T1134|T1136|T1140|T1202|T1218|T1482|T1505|T1543|T1546|T1547|T1548|T1552|T1555|T1558|" +
-		"T1562|T1564|T1574",
+	Foothold: "persistence|privilege_escalation|defense_evasion|T1027|T1036|T1053|T1055|T1068|T1070|T1098|T1112|T1134|T1136|T1140|" +
+		"T1202|T1218|T1505|T1543|T1546|T1547|T1548|T1562|T1564|T1574",
+	Credentials: "Successful Credential Theft Detected|credential_access|T1003|T1552|T1555|T1558",
+	Discovery:   "discovery|T1016|T1018|T1033|T1069|T1082|T1087|T1482",
 	Control: "A Network Trojan was detected|Malware Command and Control Activity Detected|Domain Observed Used for C2 Detected|" +
 		"Targeted Malicious Activity was Detected|command_and_control|T1071|T1090|T1095|T1102|T1105|T1219|T1568|T1571|T1572|T1573",
 	Movement:     "lateral_movement|T1021|T1210|T1550|T1563|T1570",

@@ -3,7 +3,7 @@ package parties
 
 import "fengsui/analyze/alert"
 
-// Roles describes the attacker, the victim and the outcome of an alert or an alert group. Unknown values are omitted.
+// Roles describes who is involved in an alert or an alert group, and its outcome. Unknown values are omitted.
 type Roles struct {
 	Attacker string        `json:"attacker,omitempty" doc:"the address that attacks, or that a compromised host calls; absent when that cannot be told"`
 	Victim   string        `json:"victim,omitempty" doc:"the address that is attacked or compromised; absent when that cannot be told"`
@@ -16,6 +16,18 @@ type Roles struct {
 	VictimAsset   string `json:"victim_asset,omitempty" doc:"likewise"`
 	// HTTPStatus is the status of the HTTP response, if one was seen in time.
 	HTTPStatus int `json:"http_status,omitempty" doc:"of the response, where one was seen in time"`
+
+	Host    string `json:"host,omitempty" doc:"the name of the host on which a logged event happened"`
+	Account string `json:"account,omitempty" doc:"the account that acted or was used"`
+
+	Relay        string `json:"relay,omitempty" doc:"the declared proxy, load balancer or DNS forwarder that the traffic went through"`
+	BehindRelay  string `json:"behind_relay,omitempty" doc:"this address is a relay, and the host behind it is unknown"`
+	ForwardedFor string `json:"forwarded_for,omitempty" doc:"the client that an undeclared relay claims; it may be forged"`
+	// SourcePurpose is set if the attacker's address is declared as a host whose regular work looks like an attack.
+	SourcePurpose string `json:"source_purpose,omitempty" enum:"scanner,jump_host"`
+
+	ReportedBy   string `json:"reported_by,omitempty" doc:"the security device that reported it"`
+	ReporterKind string `json:"reporter_kind,omitempty" doc:"firewall, ips, waf, antivirus or platform"`
 
 	SourceInside, TargetInside bool `json:"-"` // the same test for the source and the target, regardless of their roles
 }

@@ -17,6 +17,12 @@ import (
 // textBytesMax bounds a text that comes from a rule or an indicator.
 const textBytesMax = 4096
 
+// partyLabels are the metadata keys whose values identify a party to the alert.
+var partyLabels = []string{
+	labelAsset, labelUnit, labelZone, labelAttackerAsset,
+	alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelForwardedFor,
+}
+
 // AlertRecord converts a detector's alert to a journal record, and returns the record's class. origin and node identify
 // where the alert was seen. detected is the time of detection according to this machine's clock.
 //
@@ -64,7 +70,7 @@ func AlertRecord(
 	// together hold at most wire.AlertLabelsMax labels, and any further ones are dropped.
 	for _, key := range slices.SortedFunc(maps.Keys(a.Metadata), compareLabelKeys) {
 		part := detection
-		if key == labelAsset || key == labelUnit || key == labelZone || key == labelAttackerAsset {
+		if slices.Contains(partyLabels, key) {
 			part = parties
 		}
 		for _, value := range a.Metadata[key] {

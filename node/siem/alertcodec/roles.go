@@ -34,6 +34,14 @@ func RoleLabels() []string {
 	return []string{labelVictim, labelAttacker, labelInside, labelStatus, LabelOutcome, labelAttackerAsset}
 }
 
+// DetailLabels lists the keys that name an alert's host, account, relay and reporting device.
+func DetailLabels() []string {
+	return []string{
+		alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelBehindRelay, alert.LabelForwardedFor,
+		alert.LabelSourcePurpose, alert.LabelDevice, alert.LabelDeviceKind,
+	}
+}
+
 // labelRoles writes roles into metadata, replacing any values that a rule has put under these keys. k holds the site's
 // information about its own addresses: its assets, zones and home network.
 func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correlate.Roles) {
@@ -142,4 +150,12 @@ func SetRoles(out *api.Alert) {
 	out.SourceInside = inside(alert.SideSource)
 	out.TargetInside = inside(alert.SideDestination)
 	out.HTTPStatus, _ = strconv.Atoi(firstOf(out.Metadata, labelStatus)) // 0 if absent
+	out.Host = firstOf(out.Metadata, alert.LabelHost)
+	out.Account = firstOf(out.Metadata, alert.LabelAccount)
+	out.Relay = firstOf(out.Metadata, alert.LabelRelay)
+	out.BehindRelay = addrBySide[alert.ParseSide(firstOf(out.Metadata, alert.LabelBehindRelay))]
+	out.ForwardedFor = firstOf(out.Metadata, alert.LabelForwardedFor)
+	out.SourcePurpose = firstOf(out.Metadata, alert.LabelSourcePurpose)
+	out.ReportedBy = firstOf(out.Metadata, alert.LabelDevice)
+	out.ReporterKind = firstOf(out.Metadata, alert.LabelDeviceKind)
 }

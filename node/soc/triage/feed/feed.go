@@ -343,8 +343,8 @@ func (s storedRow) partialGroup() *triage.Group {
 	for _, name := range []string{correlate.LabelStage, correlate.LabelTactic, correlate.LabelTechnique} {
 		a.Metadata[name] = strings.Fields(s.label(name))
 	}
-	for _, name := range append(alertcodec.RoleLabels(), correlate.LabelTarget, alert.LabelOutcome, zone.LabelSource,
-		zone.LabelDestination) {
+	ruleLabels := []string{correlate.LabelTarget, alert.LabelOutcome, zone.LabelSource, zone.LabelDestination}
+	for _, name := range slices.Concat(alertcodec.RoleLabels(), alertcodec.DetailLabels(), ruleLabels) {
 		a.Metadata[name] = s.labels(name)
 	}
 	a.Proto = strings.ToUpper(s["network.transport"])

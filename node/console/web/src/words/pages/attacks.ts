@@ -34,6 +34,8 @@ export default {
       access: ['尝试入侵', 'Initial access'],
       execution: ['执行', 'Execution'],
       foothold: ['驻留', 'Persistence'],
+      credentials: ['窃取凭据', 'Credential theft'],
+      discovery: ['内网探测', 'Discovery'],
       control: ['远程控制', 'Remote control'],
       movement: ['横向移动', 'Lateral movement'],
       exfiltration: ['窃取数据', 'Exfiltration'],

@@ -1,0 +1,33 @@
+package alert
+
+// Metadata keys that say whom an alert is about and who observed it. They are written to records: do not change them.
+const (
+	// LabelHost holds the name of the host on which a logged event happened.
+	LabelHost = "fengsui_host"
+	// LabelAccount holds the account that acted or was used, as DOMAIN\name or HOST\name.
+	LabelAccount = "fengsui_account"
+
+	// LabelRelay holds the address of the proxy, load balancer or DNS forwarder that the traffic went through. The
+	// alert then has the client's address in the relay's place.
+	LabelRelay = "fengsui_relay"
+	// LabelBehindRelay holds the side (see [Side.String]) whose address is a relay that did not name its client.
+	LabelBehindRelay = "fengsui_behind_relay"
+	// LabelForwardedFor holds the client address that an undeclared relay claims. Nothing is decided from it.
+	LabelForwardedFor = "fengsui_forwarded_for"
+	// LabelSourcePurpose holds [PurposeScanner] or [PurposeJumpHost] if the attacker's address is declared as one.
+	LabelSourcePurpose = "fengsui_source_purpose"
+
+	// LabelDevice holds the name of the security device that reported the alert.
+	LabelDevice = "fengsui_device"
+	// LabelDeviceKind holds the kind of that device: firewall, ips, waf, antivirus or platform.
+	LabelDeviceKind = "fengsui_device_kind"
+)
+
+// Device is the detector of the alerts that other security devices report in their logs.
+const Device = "device"
+
+// Purposes of hosts whose regular work looks like an attack.
+const (
+	PurposeScanner  = "scanner"
+	PurposeJumpHost = "jump_host"
+)
