@@ -8,6 +8,7 @@ import (
 	"fengsui/node/feature/appaudit/appauditmod"
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/cloud/cloudmod"
+	"fengsui/node/feature/compromise/compromisemod"
 	"fengsui/node/feature/datasec/datasecmod"
 	"fengsui/node/feature/doctor/doctormod"
 	"fengsui/node/feature/filescan/filescanmod"
@@ -100,8 +101,11 @@ func assemble(opt Options) *Node {
 		triage, cases))
 	addModule(n, updatesmod.New(n.tree, n.policy, intel))
 	assets := addModule(n, assetsmod.New(n.policy, enrichment, n.events, n.detection, dispatch, triage, cases))
-	vulns := addModule(n, vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets))
-	// The report module is created earlier, so it receives this dependency through a hook.
+	compromised := addModule(n, compromisemod.New(n.records, enrichment, dispatch, triage, cases, assets))
+	vulns := addModule(n,
+		vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets, compromised))
+	// The report module is created earlier, so it receives these dependencies through hooks.
+	reports.Hooks.CompromisedHosts = compromised.HostsInPeriod
 	reports.Hooks.Risk = vulns
 	addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
 	addModule(n, websitemod.New(n.tree, n.policy, enrichment, intel, vulns))

@@ -5,7 +5,10 @@
 // lists its own as Detection values.
 package builtin
 
-import "fengsui/analyze/alert"
+import (
+	"fengsui/analyze/alert"
+	"fengsui/analyze/evidence"
+)
 
 // Part is a group of detections that one engine runs.
 type Part string
@@ -36,4 +39,6 @@ type Detection struct {
 	Meaning    Text
 	Advice     Text
 	Techniques []string // ATT&CK technique IDs
+	// Proves says what a match shows about the hosts involved.
+	Proves evidence.Proof
 }

@@ -165,7 +165,7 @@ func (j *joiner) victimAndOther(f *Finding) (victim, other party, outward bool) 
 
 // assign adds finding number i to the attack that it continues, or starts a new attack. There are three ways to
 // continue an attack: the other end is its attacker, the other end is one of its victims (a pivot), or the activity
-// leaves one of its victims.
+// leaves one of its victims or inside attackers.
 //
 // A finding without a stage can only join in the first way, and is otherwise ignored.
 func (j *joiner) assign(i int, f *Finding) {
@@ -174,7 +174,9 @@ func (j *joiner) assign(i int, f *Finding) {
 	// In a pivot, the other end is itself a victim of an ongoing attack, which now spreads from it.
 	isPivot := false
 	otherProgress := j.progressByVictim[other]
-	comesFromVictim := !outward && otherProgress.attack.ifActiveAt(f) != nil
+	// A victim's response, such as a backdoor's answer, is outward but still shows that the other end attacks.
+	otherAttacks := !outward || f.Roles.Attacker != alert.SideUnknown
+	comesFromVictim := otherAttacks && otherProgress.attack.ifActiveAt(f) != nil
 	// If the other end is also a known attacker, it counts as a pivot only after it has been breached.
 	if comesFromVictim && (attack == nil || otherProgress.stage.isBreach()) {
 		attack = otherProgress.attack
@@ -183,6 +185,10 @@ func (j *joiner) assign(i int, f *Finding) {
 	// Activity from a victim toward an unknown party continues the attack on that victim.
 	if attack == nil && outward && f.Stage != "" {
 		attack = j.progressByVictim[victim].attack.ifActiveAt(f)
+	}
+	// An inside host that has attacked others, and now calls a controller, was attacking on that controller's behalf.
+	if attack == nil && outward && f.Stage == Control && !victim.isPublic() {
+		attack = j.attackByAttacker[victim].ifActiveAt(f)
 	}
 	// without a stage, only a known attacker ties a finding to an attack
 	if f.Stage == "" && (attack == nil || isPivot) {

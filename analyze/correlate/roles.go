@@ -63,7 +63,7 @@ func RolesOf(a *alert.Alert, isOwnAddress func(netip.Addr) bool) Roles {
 	if c.matchesReaction {
 		r.Victim = alert.SideSource
 	}
-	if !c.isOtherEndBystander(r.Victim) {
+	if c.activity != harmless && !c.isOtherEndBystander(r.Victim) {
 		r.Attacker = r.Victim.Other()
 	}
 	r.Outcome = cmp.Or(a.Outcome, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...), c.outcome(r))
@@ -246,7 +246,8 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 		}
 		return ""
 	// The server refused the request, and the exploit is not a blind one, which may work regardless of the response.
-	case c.activity == attacking && c.Refused() && !c.blindExploit && r.Victim != c.clientSide:
+	case c.activity == attacking && c.Refused() && !c.blindExploit && r.Victim != c.clientSide,
+		c.Refused() && DrivesWebShell(c.Alert):
 		return alert.OutcomeFailed
 	case fromVictim && c.onlyHint, r.Attacker == alert.SideUnknown:
 		// a hint proves nothing, and neither does traffic without an attacker, such as a DNS lookup
@@ -265,5 +266,12 @@ func AwaitsResponse(a *alert.Alert) bool {
 		return false
 	}
 	traits := traitsOf(a)
-	return traits.activity == attacking && !traits.blindExploit
+	return traits.activity == attacking && !traits.blindExploit || DrivesWebShell(a)
+}
+
+// DrivesWebShell reports whether an alert is about a command that a client sends to a web shell. Only the response
+// shows whether the web shell exists.
+func DrivesWebShell(a *alert.Alert) bool {
+	return a.Client == alert.SideSource && slices.Contains(a.Metadata[LabelStage], string(Foothold)) &&
+		slices.Contains(a.Metadata[LabelTechnique], techniqueWebShell)
 }

@@ -23,6 +23,10 @@ const (
 	Impact         Stage = "impact"
 )
 
+// NoAttack is declared in place of a stage by a rule that reports a breach of policy or a weak setting. Its alerts have
+// no stage and no attacker, whatever their techniques imply.
+const NoAttack = "none"
+
 // Stages lists all stages in their usual order.
 var Stages = []Stage{
 	Reconnaissance, Access, Execution, Foothold, Credentials, Discovery, Control, Movement, Exfiltration, Impact,
@@ -76,6 +80,9 @@ func invertLists[T comparable](lists map[T]string) map[string]T {
 // StageOf returns the stage of an alert: the one that its rule declares, or else the one implied by its class,
 // techniques or tactic, in that order. The class comes first because only it distinguishes an attempt from a success.
 func StageOf(class string, metadata map[string][]string) Stage {
+	if slices.Contains(metadata[LabelStage], NoAttack) {
+		return ""
+	}
 	if declared := metadata[LabelStage]; len(declared) > 0 && Stage(declared[0]).rank() >= 0 {
 		return Stage(declared[0])
 	}

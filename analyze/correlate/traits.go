@@ -64,6 +64,7 @@ type ruleTraits struct {
 const (
 	detectorHoneypot = "decoy"
 	detectorFile     = "file"
+	detectorPlatform = "platform"
 )
 
 // activityByDetector lists the detectors whose alerts are all of one kind.
@@ -109,6 +110,9 @@ func messageFamily(msg string) string {
 func traitsOf(a *alert.Alert) (traits ruleTraits) {
 	stage := StageOf(a.Class, a.Metadata)
 	traits.activity = activityByDetector[a.Detector]
+	if slices.Contains(a.Metadata[LabelStage], NoAttack) {
+		traits.activity = harmless
+	}
 	if traits.activity != unknownActivity {
 		return traits
 	}
@@ -197,7 +201,10 @@ func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, n
 	}
 }
 
-const techniqueMining = "T1496"
+const (
+	techniqueMining   = "T1496"
+	techniqueWebShell = "T1505.003"
+)
 
 // activityAt returns the activity that an attack stage implies. Mining counts as contact with a controller.
 func activityAt(stage Stage, techniques []string) activity {

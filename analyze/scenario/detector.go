@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -216,7 +217,14 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 		}
 	}
 	addLabel("title_zh", sc.TitleZH)
-	addLabel(correlate.LabelStage, string(sc.Stage))
+	if sc.NoAttack {
+		addLabel(correlate.LabelStage, correlate.NoAttack)
+	} else {
+		addLabel(correlate.LabelStage, string(sc.Stage))
+	}
+	if sc.SourceOnly {
+		a.Dst = netip.AddrPortFrom(netip.Addr{}, a.Dst.Port())
+	}
 	for _, technique := range sc.Techniques {
 		addLabel(correlate.LabelTechnique, technique)
 	}

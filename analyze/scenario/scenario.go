@@ -41,6 +41,10 @@ type Scenario struct {
 	// built-in scenarios have them; files cannot set them.
 	Target  alert.Side
 	Outcome alert.Outcome
+	// NoAttack marks a built-in scenario that reports a breach of policy or a weak setting. It overrides Stage.
+	NoAttack bool
+	// SourceOnly leaves the destination's address out of a built-in scenario's alerts, because it is only one of many.
+	SourceOnly bool
 
 	maxStepInterval time.Duration // longest time from one step to the next
 	suppressFor     time.Duration // how long further alerts for a key are suppressed after an alert

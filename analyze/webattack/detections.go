@@ -3,6 +3,7 @@ package webattack
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 	"fengsui/analyze/webattack/syntax"
 )
 
@@ -166,6 +167,16 @@ var detections = [syntax.Classes]detection{
 	},
 }
 
+// proofByCategory says what the attacks of each category prove. Only code that has run on the server shows that it is
+// compromised: an injection that returns data shows a leak, and an upload may never be used.
+var proofByCategory = map[string]evidence.Proof{
+	"code-execution": evidence.MustParseProof("exploit success:conclusive attacker:suspicious"),
+	"web-shell":      evidence.MustParseProof("web_shell success:suspicious attacker:suspicious"),
+	"file-access":    evidence.MustParseProof("exploit success:suspicious attacker:suspicious"),
+	"injection":      evidence.MustParseProof("attacking attacker:suspicious"),
+	"protocol":       evidence.MustParseProof("attacking attacker:suspicious"),
+}
+
 // Detections describes the kinds of attack that the detector finds.
 func Detections() []builtin.Detection {
 	list := make([]builtin.Detection, len(detections))
@@ -179,6 +190,7 @@ func Detections() []builtin.Detection {
 			Meaning:    d.meaning,
 			Advice:     d.advice,
 			Techniques: append([]string(nil), d.techniques...),
+			Proves:     proofByCategory[d.category],
 		}
 	}
 	return list

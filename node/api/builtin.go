@@ -1,6 +1,9 @@
 package api
 
-import "fengsui/node/infra/bilingual"
+import (
+	"fengsui/analyze/evidence"
+	"fengsui/node/infra/bilingual"
+)
 
 // These are the states of built-in detection at a site. BuiltinOffered means that the detections are available, but no
 // policy has yet turned any of them on or all of them off.
@@ -41,6 +44,8 @@ type BuiltinDetection struct {
 	Meaning    BuiltinText `json:"meaning"`
 	Advice     BuiltinText `json:"advice"`
 	Techniques []string    `json:"techniques" doc:"of ATT&CK"`
+	// Proves is the most that one alert of the detection can prove.
+	Proves evidence.Strength `json:"proves,omitempty" enum:"suspicious,conclusive" doc:"how strongly a match can show that a host is compromised"`
 	On         bool        `json:"on"`
 	OffBy      string      `json:"off_by,omitempty" doc:"the policy that switches it off: ISSUER/builtin/NAME"`
 }

@@ -53,6 +53,7 @@ var nounGroups = []struct {
 		{"honeypot", "honeypots", "蜜罐"},
 	}},
 	{api.Wording{EN: "Investigate and respond", ZH: "研判与处置"}, []noun{
+		{"compromised", "compromised hosts", "失陷主机"},
 		{"alert", "alerts and their packets", "告警及其报文"},
 		{"triage", "alert groups", "告警组研判"},
 		{"query", "search alerts and logs", "查询告警、流量和日志"},

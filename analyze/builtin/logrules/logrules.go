@@ -1,7 +1,8 @@
 // Package logrules holds the built-in Sigma rules, for Linux, Windows, web servers and databases.
 //
 // A file in rules/ is a category. Its rules are plain Sigma with these custom attributes: title_zh, description_zh,
-// advice and advice_zh. The name of a rule is its ID. Advice that a rule leaves out is that of the rule before it.
+// advice, advice_zh and proves (see evidence.ParseProof). The name of a rule is its ID. Advice that a rule leaves out
+// is that of the rule before it.
 package logrules
 
 import (
@@ -18,6 +19,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 )
@@ -58,6 +60,7 @@ func read(name string) (list []entry, err error) {
 	for document := range bytes.SplitSeq(text, []byte("\n---\n")) {
 		var r struct {
 			Name, Level, Title, Description, Advice string
+			Proves string
 			Tags                                    []string
 			TitleZH                                 string `yaml:"title_zh"`
 			DescriptionZH                           string `yaml:"description_zh"`
@@ -65,6 +68,10 @@ func read(name string) (list []entry, err error) {
 		}
 		if err := yaml.Unmarshal(document, &r); err != nil {
 			return nil, err
+		}
+		proof, err := evidence.ParseProof(r.Proves)
+		if err != nil {
+			return nil, fmt.Errorf("%s: proves: %w", r.Name, err)
 		}
 		// A rule without advice inherits the advice of the previous rule in the file.
 		advice = builtin.Text{ZH: cmp.Or(r.AdviceZH, advice.ZH), EN: cmp.Or(r.Advice, advice.EN)}
@@ -77,6 +84,7 @@ func read(name string) (list []entry, err error) {
 			Meaning:    builtin.Text{ZH: r.DescriptionZH, EN: r.Description},
 			Advice:     advice,
 			Techniques: (&rule.Rule{Tags: r.Tags}).Techniques(),
+			Proves:     proof,
 		}})
 	}
 	return list, nil

@@ -11,6 +11,9 @@ type description struct {
 	victim          alert.Side // the victim's side in the event that completes the scenario
 	outcome         alert.Outcome
 	meaning, advice builtin.Text
+	proves          string // see evidence.ParseProof
+	// See the fields of the same names in scenario.Scenario.
+	noAttack, sourceOnly bool
 }
 
 // Advice that several scenarios share.
@@ -50,6 +53,7 @@ var (
 var descriptions = map[string]description{
 	"password-guessing": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: stopGuessing,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "同一来源对同一目标多次登录失败，可能在猜测口令。",
 			EN: "One source failed to log in to one target many times, as when passwords are guessed.",
@@ -57,6 +61,7 @@ var descriptions = map[string]description{
 	},
 	"password-burst": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: stopGuessing,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "数秒内连续多次登录失败，速度超过人工输入，通常是工具在猜测口令。",
 			EN: "Several logins failed within seconds. That is faster than a person types, and usually a tool.",
@@ -64,6 +69,7 @@ var descriptions = map[string]description{
 	},
 	"short-sessions": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: stopGuessing,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "大量 SSH 或远程桌面会话只完成握手和认证就结束。流量已加密，看不到认证结果；频繁执行简单命令的脚本也可能触发。",
 			EN: "Many SSH or RDP sessions ended right after authentication. The result is encrypted, so a script that runs many tiny commands can look the same.",
@@ -71,6 +77,7 @@ var descriptions = map[string]description{
 	},
 	"web-login-guessing": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: stopGuessing,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "同一来源短时间内反复提交登录页面。多人共用一个出口地址时也可能触发。",
 			EN: "One source submitted a login page many times in a short while. Many people behind one address can look the same.",
@@ -78,6 +85,7 @@ var descriptions = map[string]description{
 	},
 	"password-spraying": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: stopGuessing,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "同一来源用多个不同账号登录失败，可能在用常见口令逐个尝试账号。",
 			EN: "One source failed with many accounts, as when a common password is tried on each.",
@@ -85,6 +93,7 @@ var descriptions = map[string]description{
 	},
 	"password-guessed": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeSucceeded, advice: askTheOwner,
+		proves: "account_takeover victim:suspicious",
 		meaning: builtin.Text{
 			ZH: "同一来源在多次失败后登录成功，口令很可能已被猜中。",
 			EN: "A source logged in after many failures. The password has probably been guessed.",
@@ -92,6 +101,7 @@ var descriptions = map[string]description{
 	},
 	"login-elsewhere": {
 		category: "login", victim: alert.SideDestination, advice: askTheOwner,
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "账号从此前没有出现过的地区或网段登录。",
 			EN: "The account logged in from a region or network where it had not been seen.",
@@ -99,6 +109,7 @@ var descriptions = map[string]description{
 	},
 	"login-odd-hour": {
 		category: "login", victim: alert.SideDestination, advice: askTheOwner,
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "账号在其平时不使用的时段登录。",
 			EN: "The account logged in at an hour at which it is not normally used.",
@@ -106,6 +117,7 @@ var descriptions = map[string]description{
 	},
 	"login-many-addresses": {
 		category: "login", victim: alert.SideDestination, advice: askTheOwner,
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "同一账号短时间内从多个外部地址登录，口令可能已泄露或被多人共用。",
 			EN: "One account logged in from several outside addresses in a short while. Its password may have leaked, or be shared.",
@@ -113,6 +125,7 @@ var descriptions = map[string]description{
 	},
 	"weak-password": {
 		category: "login", victim: alert.SideDestination,
+		proves: "none", noAttack: true,
 		meaning: builtin.Text{
 			ZH: "明文协议中出现弱口令，且未被服务器拒绝。",
 			EN: "A weak password was sent in clear, and the server did not refuse it.",
@@ -124,6 +137,7 @@ var descriptions = map[string]description{
 	},
 	"illegal-outbound": {
 		category: "command-and-control", victim: alert.SideSource,
+		proves: "none", noAttack: true,
 		meaning: builtin.Text{
 			ZH: "内部主机与外部建立了远程桌面、代理、隧道或文件共享连接。",
 			EN: "An inside machine reached a remote desktop, proxy, tunnel or file share outside.",
@@ -135,6 +149,7 @@ var descriptions = map[string]description{
 	},
 	"port-scan": {
 		category: "scan", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: checkTheScanner,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "同一来源短时间内尝试了一台主机的大量端口。",
 			EN: "One source tried many ports of one machine in a short while.",
@@ -142,6 +157,7 @@ var descriptions = map[string]description{
 	},
 	"host-sweep": {
 		category: "scan", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: checkTheScanner,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "内部主机短时间内探测多台内部主机的同一端口，且没有传输数据。",
 			EN: "An inside machine tried the same port on several others, and sent no data.",
@@ -149,6 +165,7 @@ var descriptions = map[string]description{
 	},
 	"ping-sweep": {
 		category: "scan", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: checkTheScanner,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "内部主机短时间内 ping 了大量内部地址，通常用于发现存活主机。",
 			EN: "An inside machine pinged many inside addresses, as is done to find which are in use.",
@@ -156,6 +173,7 @@ var descriptions = map[string]description{
 	},
 	"outbound-scan": {
 		category: "spreading", victim: alert.SideSource, advice: isolateTheHost,
+		proves: "attacking victim:suspicious", sourceOnly: true,
 		meaning: builtin.Text{
 			ZH: "内部主机向大量外部地址的同一端口发起连接且均未建立，常见于僵尸网络和蠕虫。",
 			EN: "An inside machine tried the same port on many outside addresses without success, as bots and worms do.",
@@ -163,6 +181,7 @@ var descriptions = map[string]description{
 	},
 	"web-scan": {
 		category: "scan", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: checkTheScanner,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "同一来源请求了大量不存在或被禁止的页面，通常是扫描器在寻找后台、备份文件和漏洞。",
 			EN: "One source asked for many pages that are missing or forbidden, as scanners do to find admin pages, backups and vulnerabilities.",
@@ -170,6 +189,7 @@ var descriptions = map[string]description{
 	},
 	"spreading": {
 		category: "spreading", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: isolateTheHost,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "一台内部主机连接了大量其他主机的远程管理端口，可能是蠕虫或攻击者在横向移动。",
 			EN: "One inside machine connected to the remote administration of many others, as a worm or an intruder does.",
@@ -177,6 +197,7 @@ var descriptions = map[string]description{
 	},
 	"smb-worm": {
 		category: "spreading", victim: alert.SideDestination, outcome: alert.OutcomeAttempt,
+		proves: "worm attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "一台主机用已淘汰的 SMBv1 连接多台主机，是“永恒之蓝”类蠕虫的典型行为。",
 			EN: "One machine used the obsolete SMB 1 with several others, as worms that exploit MS17-010 do.",
@@ -188,6 +209,7 @@ var descriptions = map[string]description{
 	},
 	"exploit-answered": {
 		category: "intrusion", victim: alert.SideDestination, outcome: alert.OutcomeAttempt,
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "带有漏洞利用特征的请求得到了 200 应答。有的网站对任何请求都返回 200，需要查看应答内容。",
 			EN: "A request with an exploit was answered with status 200. Some sites answer so to everything, so read the response.",
@@ -199,6 +221,7 @@ var descriptions = map[string]description{
 	},
 	"exploit-called-back": {
 		category: "intrusion", victim: alert.SideSource, outcome: alert.OutcomeSucceeded, advice: recoverTheServer,
+		proves: "exploit victim:conclusive",
 		meaning: builtin.Text{
 			ZH: "服务器收到 JNDI 注入后，随即连接了 LDAP、RMI 服务或下载了 Java 类，说明漏洞已被触发。",
 			EN: "After a JNDI injection the server connected to LDAP or RMI, or fetched a Java class. The exploit has worked.",
@@ -206,6 +229,7 @@ var descriptions = map[string]description{
 	},
 	"web-shell": {
 		category: "intrusion", victim: alert.SideDestination, outcome: alert.OutcomeSucceeded, advice: recoverTheServer,
+		proves: "web_shell victim:conclusive",
 		meaning: builtin.Text{
 			ZH: "脚本文件被上传或写入服务器，随后被成功访问，很可能是网页后门。",
 			EN: "A script was uploaded or written to a server and then requested with success. It is probably a web shell.",
@@ -213,6 +237,7 @@ var descriptions = map[string]description{
 	},
 	"calling-home": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,
+		proves: "beacon victim:suspicious",
 		meaning: builtin.Text{
 			ZH: "内部主机按固定间隔连接同一外部地址，且不使用域名或常用端口，符合木马心跳的特征。",
 			EN: "An inside machine connects to one outside address at a fixed interval, without a name or on an unusual port, as malware does.",
@@ -220,6 +245,7 @@ var descriptions = map[string]description{
 	},
 	"database-sensitive": {
 		category: "data", victim: alert.SideDestination, advice: checkTheData,
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "数据库成功执行了删库、授权、读写文件、执行命令或大批量修改等操作。",
 			EN: "A database carried out a drop, a grant, file access, a command or a mass change.",
@@ -227,6 +253,7 @@ var descriptions = map[string]description{
 	},
 	"database-bulk-read": {
 		category: "data", victim: alert.SideDestination, advice: checkTheData,
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "一小时内读取的行数远超该来源的日常水平，可能在批量导出数据。",
 			EN: "A source read far more rows in an hour than it usually does, as when data is dumped.",
@@ -234,6 +261,7 @@ var descriptions = map[string]description{
 	},
 	"upload-surge": {
 		category: "data", victim: alert.SideSource, advice: checkTheData,
+		proves: "data_theft victim:suspicious",
 		meaning: builtin.Text{
 			ZH: "一小时内发往外部的数据量远超该主机的日常水平。",
 			EN: "A machine sent far more to the outside in an hour than it usually does.",
@@ -241,6 +269,7 @@ var descriptions = map[string]description{
 	},
 	"dns-generated": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,
+		proves: "beacon victim:suspicious",
 		meaning: builtin.Text{
 			ZH: "主机查询了大量不存在且像是随机生成的域名，恶意程序用这种方法寻找控制服务器。",
 			EN: "A machine asked for many domains that do not exist and look random. Malware finds its server that way.",
@@ -248,6 +277,7 @@ var descriptions = map[string]description{
 	},
 	"dns-tunnel": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,
+		proves: "tunnel victim:suspicious",
 		meaning: builtin.Text{
 			ZH: "对同一域名的查询和应答夹带了大量数据，可能在用 DNS 绕过出口管控。",
 			EN: "Queries and answers for one domain carried much data, as when DNS is used to get round the gateway.",
@@ -255,6 +285,7 @@ var descriptions = map[string]description{
 	},
 	"dns-fast-flux": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,
+		proves: "beacon victim:suspicious",
 		meaning: builtin.Text{
 			ZH: "一个域名的地址在许多互不相关的网段之间快速变换，僵尸网络用这种方法隐藏服务器。",
 			EN: "The addresses of one name keep moving between unrelated networks. Botnets hide their servers that way.",
@@ -262,6 +293,7 @@ var descriptions = map[string]description{
 	},
 	"dns-forged-answer": {
 		category: "dns", advice: checkTheResolver,
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "同一查询收到两个不一致的应答，其中一个可能是伪造的。",
 			EN: "One query got two answers that disagree. One of them may be forged.",
@@ -269,6 +301,7 @@ var descriptions = map[string]description{
 	},
 	"dns-hijack": {
 		category: "dns", advice: checkTheResolver,
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "政务域名解析到了此前从未出现过的网段。迁移机房或启用 CDN 时也会触发。",
 			EN: "A government name resolved to a network where it never was. A move, or a new delivery network, looks the same.",
@@ -276,6 +309,7 @@ var descriptions = map[string]description{
 	},
 	"dns-flaw": {
 		category: "dns",
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "多条 DNS 报文不符合协议，可能是漏洞利用、隧道或设备故障。",
 			EN: "Several DNS messages broke the protocol: an exploit, a tunnel or a faulty device.",
@@ -287,6 +321,7 @@ var descriptions = map[string]description{
 	},
 	"dns-exploit-answer": {
 		category: "dns", victim: alert.SideSource,
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "DNS 应答含有超长的签名或域名、非法的压缩指针或越界的记录。SIGRed（CVE-2020-1350）等漏洞以此攻击发起查询的一方。",
 			EN: "A DNS answer has an oversized signature or name, an invalid pointer or a record that overruns. Exploits such as SIGRed (CVE-2020-1350) attack the asker so.",
@@ -298,6 +333,7 @@ var descriptions = map[string]description{
 	},
 	"dns-exploit-query": {
 		category: "dns", victim: alert.SideDestination,
+		proves: "attacking attacker:suspicious",
 		meaning: builtin.Text{
 			ZH: "DNS 查询含有超长的域名、非法的压缩指针、越界的记录或残缺的 TKEY 请求，可使存在漏洞的服务器崩溃或执行代码。",
 			EN: "A DNS query has an oversized name, an invalid pointer, a record that overruns or a broken TKEY request, which can crash a vulnerable server or run code on it.",
@@ -309,6 +345,7 @@ var descriptions = map[string]description{
 	},
 	"dns-zone-transfer": {
 		category: "dns", victim: alert.SideDestination, outcome: alert.OutcomeSucceeded,
+		proves: "none",
 		meaning: builtin.Text{
 			ZH: "DNS 服务器把整个区域的记录交给了外部地址，内部主机名和地址因此泄露。",
 			EN: "A DNS server gave a whole zone to an outside address, and with it the names and addresses of your machines.",

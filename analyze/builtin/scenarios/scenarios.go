@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/sigma/rule"
 )
@@ -21,6 +22,8 @@ var shipped = sync.OnceValue(func() []*scenario.Scenario {
 	for _, s := range list {
 		s.Target = descriptions[s.Name].victim
 		s.Outcome = descriptions[s.Name].outcome
+		s.NoAttack = descriptions[s.Name].noAttack
+		s.SourceOnly = descriptions[s.Name].sourceOnly
 	}
 	return list
 })
@@ -39,6 +42,7 @@ func Detections() (list []builtin.Detection) {
 		list = append(list, builtin.Detection{
 			Part: builtin.Scenarios, Category: d.category, ID: s.Name, Level: s.Level, Techniques: s.Techniques,
 			Title: builtin.Text{ZH: s.TitleZH, EN: s.Title}, Meaning: d.meaning, Advice: d.advice,
+			Proves: evidence.MustParseProof(d.proves),
 		})
 	}
 	return list

@@ -8,6 +8,7 @@
 //
 //	defaults high T1059 control class:command-and-control target:src_ip
 //	advice 隔离主机。 | Isolate the host.
+//	proves reverse_shell victim:conclusive
 //
 //	9100001 critical T1059.003 likely_succeeded
 //	title 反弹 Shell | Reverse shell
@@ -19,7 +20,9 @@
 //
 // The words after a sid override the file's defaults: a level, an ATT&CK technique, a stage of package correlate,
 // class:CLASSTYPE, target:END, an outcome, CVE names, and rev:N once a released rule has changed. A detection may have
-// its own advice. A rule that names only a protocol applies to all addresses and ports. wide:"text" is short for a
+// its own advice, and its own proof (see evidence.ParseProof).
+//
+// A rule that names only a protocol applies to all addresses and ports. wide:"text" is short for a
 // content in UTF-16LE. A helper never alerts; it sets one flowbit, and is left out when no enabled rule tests that bit.
 //
 // Sids range from 9100000 to 9199999, a thousand for each category. A sid is never changed or reused, because sites

@@ -195,7 +195,7 @@ func TestDocsCountEveryCategory(t *testing.T) {
 
 const sample = `defaults high T1059 control class:trojan-activity target:src_ip
 advice 隔离。 | Isolate.
-
+proves trojan victim:conclusive
 9100001 low likely_succeeded CVE-2020-0001 rev:2
 title 标题 | Title
 means 含义。 | Meaning.
@@ -228,6 +228,8 @@ func TestFaultsInTheSourceAreNamed(t *testing.T) {
 		{"nocase;", "flowbits:set,fengsui.a;", "other rules must not"},
 		{" T1059", "", "technique"},
 		{"advice", "# advice", "advice is missing"},
+		{"proves", "# proves", "proves is missing"},
+		{":conclusive", ":certain", ":3: \"victim:certain\": the strength must be"},
 		{"nocase;\n", "nocase;\n" + sample[strings.Index(sample, "9100001"):], "used twice"},
 	} {
 		_, err := readAll(fstest.MapFS{"rules/a.txt": {Data: []byte(strings.Replace(sample, c.old, c.replacement, 1))}})

@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
 )
 
 // firstSID and lastSID bound the signature IDs (sids) of the built-in rules.
@@ -30,7 +31,7 @@ type entry struct {
 	class, target, outcome, rev string
 	cves                        []string
 	header, options             string
-	helper                      bool
+	helper, hasProof            bool
 	flowbit                     string // the flowbit that a helper sets
 }
 
@@ -118,6 +119,10 @@ func (e *entry) set(key, value string) error {
 		return setText(&e.Meaning, value)
 	case "advice":
 		return setText(&e.Advice, value)
+	case "proves":
+		proof, err := evidence.ParseProof(value)
+		e.Proves, e.hasProof = proof, true
+		return err
 	case "rule":
 		return e.setRule(value)
 	}
@@ -210,6 +215,8 @@ func (e *entry) check() error {
 		return errors.New("title, means or advice is missing")
 	case e.Level == 0 || e.Techniques == nil || e.stage == "" || e.class == "" || e.target == "":
 		return errors.New("level, technique, stage, class or target is missing")
+	case !e.hasProof:
+		return errors.New("proves is missing")
 	case strings.ContainsAny(e.Title.ZH, `,;"\`) || strings.ContainsAny(e.Title.EN, `;"\`):
 		return errors.New("the title has a character that would end it in a rule")
 	}

@@ -1,7 +1,10 @@
 // Package parties identifies the attacker and the victim. It is shared by alerts in the API and alert groups in triage.
 package parties
 
-import "fengsui/analyze/alert"
+import (
+	"fengsui/analyze/alert"
+	"fengsui/analyze/evidence"
+)
 
 // Roles describes who is involved in an alert or an alert group, and its outcome. Unknown values are omitted.
 type Roles struct {
@@ -16,6 +19,13 @@ type Roles struct {
 	VictimAsset   string `json:"victim_asset,omitempty" doc:"likewise"`
 	// HTTPStatus is the status of the HTTP response, if one was seen in time.
 	HTTPStatus int `json:"http_status,omitempty" doc:"of the response, where one was seen in time"`
+
+	// Proves is the strongest evidence in Proof.
+	Proves evidence.Strength `json:"proves,omitempty" enum:"suspicious,conclusive" doc:"how strongly it shows that a host is compromised"`
+	Proof  evidence.Proof    `json:"-"`
+	// ProofInferred is set if the alert's origin has not recorded what it proves. That origin is then of an earlier
+	// release or a third-party platform, and keeps no list of compromised hosts.
+	ProofInferred bool `json:"-"`
 
 	Host    string `json:"host,omitempty" doc:"the name of the host on which a logged event happened"`
 	Account string `json:"account,omitempty" doc:"the account that acted or was used"`

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/correlate"
 	"fengsui/capture/asset"
 	"fengsui/capture/zone"
@@ -67,6 +68,7 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") {
 		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(labelled.Metadata)
 	}
+	labelled.Metadata[labelProof] = []string{catalog.ProofOf(&labelled, roles).String()}
 	return &labelled
 }
 

@@ -6,7 +6,9 @@ import (
 	"strconv"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
 	"fengsui/capture/zone"
 	"fengsui/node/api"
 )
@@ -26,12 +28,15 @@ const (
 	// labelAttackerAsset holds the name of the asset at the attacker's address.
 	labelAttackerAsset = "fengsui_attacker_asset"
 
+	// labelProof holds what the alert proves, as evidence.ParseProof reads it.
+	labelProof = "fengsui_proves"
+
 	unknownSide = "unknown"
 )
 
 // RoleLabels lists the keys that hold an alert's roles.
 func RoleLabels() []string {
-	return []string{labelVictim, labelAttacker, labelInside, labelStatus, LabelOutcome, labelAttackerAsset}
+	return []string{labelVictim, labelAttacker, labelInside, labelStatus, LabelOutcome, labelAttackerAsset, labelProof}
 }
 
 // DetailLabels lists the keys that name an alert's host, account, relay and reporting device.
@@ -113,12 +118,26 @@ func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool)
 	return correlate.RolesOf(a, guessInside), func(s alert.Side) bool { return guessInside(a.End(s).Addr()) }
 }
 
+// readProof returns the proof that the origin recorded. If there is none that this release can read, it infers one.
+func readProof(a *alert.Alert, r correlate.Roles) (proof evidence.Proof, inferred bool) {
+	recorded := firstOf(a.Metadata, labelProof)
+	if recorded != "" {
+		if parsed, err := evidence.ParseProof(recorded); err == nil {
+			return parsed, false
+		}
+	}
+	return catalog.ProofOf(a, r), recorded == ""
+}
+
 // SetRoles fills in the roles of an alert from its other fields.
 func SetRoles(out *api.Alert) {
 	src, _ := netip.ParseAddr(out.SrcIP) // either may be missing
 	dst, _ := netip.ParseAddr(out.DestIP)
-	r, inside := readRoles(&alert.Alert{
+	a := &alert.Alert{
 		Detector:  out.Detector,
+		SID:       out.SID,
+		Rule:      out.Rule,
+		Grade:     alert.Level(min(max(out.Level, 0), int(alert.Low))),
 		Msg:       out.Msg,
 		Class:     out.Category,
 		Proto:     out.Proto,
@@ -127,7 +146,10 @@ func SetRoles(out *api.Alert) {
 		Metadata:  out.Metadata,
 		Src:       netip.AddrPortFrom(src, out.SrcPort),
 		Dst:       netip.AddrPortFrom(dst, out.DestPort),
-	})
+	}
+	r, inside := readRoles(a)
+	out.Proof, out.ProofInferred = readProof(a, r)
+	out.Proves = out.Proof.Strongest()
 	// The element for alert.SideUnknown is "".
 	addrBySide := [...]string{alert.SideSource: out.SrcIP, alert.SideDestination: out.DestIP}
 	out.Attacker = addrBySide[r.Attacker]

@@ -73,6 +73,7 @@ func describe(policies []activePolicy, d *builtin.Detection) api.BuiltinDetectio
 	out := api.BuiltinDetection{
 		ID: d.ID, Part: string(d.Part), Category: d.Category, Level: int(d.Level), Techniques: d.Techniques,
 		Title: api.BuiltinText(d.Title), Meaning: api.BuiltinText(d.Meaning), Advice: api.BuiltinText(d.Advice),
+		Proves: d.Proves.Strongest(),
 	}
 	// OffBy names the policy that switches the detection off, if any.
 	out.On, out.OffBy = decide(policies, d)

@@ -6,6 +6,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/webattack"
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/http"
@@ -17,6 +18,7 @@ const (
 	responseWait = time.Second
 	// waitingMax limits the alerts that wait in one worker. Further ones are forwarded at once.
 	waitingMax = 256
+	statusOK   = 200
 )
 
 // forwardOrHold forwards an alert, or holds it until the server has responded. The HTTP status of the response
@@ -57,7 +59,16 @@ func (an *annotator) applyResponse(f *flow.Flow, tx proto.Transaction) {
 			return false
 		}
 		a.Status = t.Response.Status
-		return true
+		if a.Status != statusOK || !correlate.DrivesWebShell(a) {
+			return true
+		}
+		body := &t.Response.Body
+		if webattack.IsShellOutput(t.Response.Get("Content-Type"), body.Data) {
+			a.Outcome = alert.OutcomeSucceeded
+			return true
+		}
+		// The body may arrive after the header.
+		return body.Done || len(body.Data) >= webattack.ShellOutputBytes
 	})
 }
 

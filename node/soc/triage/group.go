@@ -117,6 +117,11 @@ func mergeGroups(a, b *Group) *Group {
 	if !b.Known() {
 		merged.Roles = a.Roles
 	}
+	// A later attempt does not take back what an earlier success has proved.
+	if a.Proves.Stronger(b.Proves) != b.Proves {
+		merged.Proves = a.Proves
+		merged.Proof = a.Proof
+	}
 	// Keep the more severe outcome, together with the HTTP status that belongs to it.
 	merged.Outcome = b.Outcome.Graver(a.Outcome)
 	if merged.Outcome != b.Outcome {

@@ -23,7 +23,8 @@ func (s Scope) Site() (site identity.Site, alone bool) {
 	return identity.Site(code), alone
 }
 
-func (s Scope) covers(tree *topology.Lineage, origin identity.Site) bool {
+// Covers reports whether the scope includes a site.
+func (s Scope) Covers(tree *topology.Lineage, origin identity.Site) bool {
 	site, alone := s.Site()
 	if s == "" || site == origin {
 		return true
@@ -293,7 +294,7 @@ func (svc *Service) groupsInPeriod(
 	// gather returns a superset, so drop the groups outside the period or the scope. This passes f.To rather than
 	// out.To, because hasAlertsIn treats a period without an end differently.
 	return slices.DeleteFunc(groups, func(g *Group) bool {
-		return !g.hasAlertsIn(out.From, f.To) || !f.Scope.covers(svc.cfg.Log.Tree, g.Origin)
+		return !g.hasAlertsIn(out.From, f.To) || !f.Scope.Covers(svc.cfg.Log.Tree, g.Origin)
 	}), out, err
 }
 

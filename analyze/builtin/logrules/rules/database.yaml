@@ -6,6 +6,7 @@ description_zh: 语句调用或创建了能执行操作系统命令的功能。
 advice: Ask the database administrator. If it was someone else, disable the account, undo the change, and look for SQL injection in the application.
 advice_zh: 向数据库管理员核实。如非本人操作，停用该账号，撤销变更，并排查应用是否存在 SQL 注入。
 level: critical
+proves: intrusion victim:suspicious
 tags: [attack.t1059, attack.t1505.001]
 logsource: {category: database}
 detection:
@@ -19,6 +20,7 @@ title_zh: SQL Server 的命令执行功能被开启
 description: xp_cmdshell or OLE automation was turned on, so a database account can now run commands of the operating system.
 description_zh: xp_cmdshell 或 OLE 自动化被开启，数据库账号从此可以执行操作系统命令。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1505.001]
 logsource: {product: windows, service: application}
 detection:
@@ -33,6 +35,7 @@ title_zh: 数据库被用来读写服务器文件
 description: The statement reads a system file, or writes a result as a script for a web server.
 description_zh: 语句读取了系统文件，或把查询结果写成了网页脚本。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1005, attack.t1505.003]
 logsource: {category: database}
 detection:
@@ -48,6 +51,7 @@ title_zh: 数据库账号的口令散列被查询
 description: The statement reads the system table of password hashes. Tools for backup and migration do so too.
 description_zh: 语句查询了保存口令散列的系统表。迁移和备份工具也会这样做。
 level: medium
+proves: credential_theft victim:suspicious
 tags: [attack.t1003]
 logsource: {category: database}
 detection:
@@ -61,6 +65,7 @@ title_zh: 数据库账号被授予最高权限
 description: From now on the account can read and change all data and the configuration.
 description_zh: 该账号从此可以读写全部数据并修改数据库配置。
 level: medium
+proves: none
 tags: [attack.t1098]
 logsource: {category: database}
 detection:
@@ -74,6 +79,7 @@ title_zh: 数据库审计或日志被关闭
 description: What is done in the database from now on leaves no record.
 description_zh: 此后的数据库操作不再留下记录。
 level: high
+proves: none
 tags: [attack.t1562.001]
 logsource: {category: database}
 detection:
@@ -89,6 +95,7 @@ description_zh: 语句包含延时或报错注入的典型写法，说明应用�
 advice: Find the application by its account and address, and the injected parameter in its access log. Use bound parameters there, and find out what was exposed.
 advice_zh: 根据数据库账号和来源找到对应的应用，在其访问日志中定位注入点，改用参数化查询，并评估数据泄露范围。
 level: medium
+proves: none
 tags: [attack.t1190]
 logsource: {category: database}
 detection:

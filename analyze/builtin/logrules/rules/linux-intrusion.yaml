@@ -6,6 +6,7 @@ description_zh: 命令把 Shell 的输入输出接到了网络连接上，对端
 advice: Ask whether an administrator did it on purpose. If not, isolate the machine, keep its processes, files and logs, find the way in, and reset the passwords that were used on it.
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: critical
+proves: reverse_shell victim:conclusive
 tags: [attack.t1059.004]
 logsource: {product: linux}
 detection:
@@ -23,6 +24,7 @@ title_zh: Linux 主机下载并直接执行脚本
 description: The command fetches a script from a bare address and pipes it into a shell, as miners and worms are installed.
 description_zh: 命令从 IP 地址下载脚本并交给 Shell 执行，挖矿程序和蠕虫常用这种方式安装。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1105, attack.t1059.004]
 logsource: {product: linux}
 detection:
@@ -36,6 +38,7 @@ title_zh: Linux 主机执行经过编码的命令
 description: The command decodes text and hands it to an interpreter, which hides what it does.
 description_zh: 命令先解码一段文本再交给解释器执行，用来躲避检查。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1027, attack.t1059.004]
 logsource: {product: linux}
 detection:
@@ -48,6 +51,7 @@ title_zh: Linux 主机运行挖矿程序
 description: The command line names a mining pool or has the options of a miner.
 description_zh: 命令行带有矿池地址或挖矿程序的参数。
 level: high
+proves: mining victim:conclusive
 tags: [attack.t1496]
 logsource: {product: linux}
 detection:
@@ -62,6 +66,7 @@ title_zh: Linux 主机运行内网穿透工具
 description: Tools such as frp, nps and chisel open inside services to the outside, past the firewall.
 description_zh: frp、nps、chisel 等工具会把内网服务暴露给外部，绕过边界防护。
 level: high
+proves: tunnel victim:suspicious
 tags: [attack.t1572, attack.t1090]
 logsource: {product: linux}
 detection:
@@ -77,6 +82,7 @@ title_zh: Linux 主机运行扫描或爆破工具
 description: The machine ran a tool with which intruders map a network or guess passwords.
 description_zh: 主机上运行了入侵者常用于内网探测和口令爆破的工具。
 level: medium
+proves: attacking victim:suspicious
 tags: [attack.t1046]
 logsource: {product: linux}
 detection:
@@ -91,6 +97,7 @@ description_zh: 对外服务的进程启动了 whoami、id 等命令，通常是
 advice: "Treat the server as compromised: keep its logs and memory, isolate it, look for web shells in its folders, and find the exploited page in the access log of that time."
 advice_zh: 按服务器已失陷处置：保留日志和内存，隔离主机，在网站目录中排查后门，并根据同一时间的访问日志找出被利用的漏洞。
 level: critical
+proves: web_shell victim:conclusive
 tags: [attack.t1505.003]
 logsource: {product: linux}
 detection:
@@ -108,6 +115,7 @@ description_zh: pkexec 记录了该漏洞被利用时特有的环境变量错误
 advice: Ask whether an administrator did it on purpose. If not, isolate the machine, keep its processes, files and logs, find the way in, and reset the passwords that were used on it.
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: critical
+proves: exploit victim:conclusive
 tags: [attack.t1068]
 logsource: {product: linux}
 detection:
@@ -121,6 +129,7 @@ title_zh: sudo 提权漏洞利用
 description: The command has the user number -1 of CVE-2019-14287, or the sudoedit arguments of CVE-2021-3156.
 description_zh: 命令使用了 CVE-2019-14287 的用户号 -1，或 CVE-2021-3156 的 sudoedit 参数。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1548.003]
 logsource: {product: linux}
 detection:
@@ -137,6 +146,7 @@ description_zh: /etc/shadow 含有所有账号的口令散列，可被离线破�
 advice: Isolate the machine, and reset every account that has logged in to it. If a domain controller is involved, reset krbtgt twice.
 advice_zh: 隔离主机，重置曾在该主机登录过的所有账号的口令；涉及域控制器时，连续两次重置 krbtgt 口令。
 level: high
+proves: credential_theft victim:suspicious
 tags: [attack.t1003.008]
 logsource: {product: linux}
 detection:

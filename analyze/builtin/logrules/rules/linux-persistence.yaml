@@ -6,6 +6,7 @@ description_zh: UID 为 0 的账号拥有 root 权限，常被用作后门。
 advice: Ask the administrator for the approved change. If there is none, undo it, and find out from where the acting account logged in.
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1136.001]
 logsource: {product: linux}
 detection:
@@ -18,6 +19,7 @@ title_zh: Linux 账号被加入管理员组
 description: From now on the account can become root.
 description_zh: 该账号从此可以取得 root 权限。
 level: medium
+proves: none
 tags: [attack.t1098]
 logsource: {product: linux}
 detection:
@@ -31,6 +33,7 @@ title_zh: Linux 账号或 sudo 配置被命令直接改写
 description: The command wrote to /etc/passwd, /etc/shadow or /etc/sudoers directly, not through the tools for it.
 description_zh: 命令绕过管理工具，直接向 /etc/passwd、/etc/shadow 或 /etc/sudoers 写入内容。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1136.001, attack.t1548.003]
 logsource: {product: linux}
 detection:
@@ -43,6 +46,7 @@ title_zh: 命令写入了 SSH 免密登录公钥
 description: Whoever holds the private key can now log in without a password.
 description_zh: 持有对应私钥的人此后无需口令即可登录。
 level: medium
+proves: none
 tags: [attack.t1098.004]
 logsource: {product: linux}
 detection:
@@ -57,6 +61,7 @@ description_zh: /etc/ld.so.preload 中的库会注入每个进程，rootkit 用�
 advice: Ask whether an administrator did it on purpose. If not, isolate the machine, keep its processes, files and logs, find the way in, and reset the passwords that were used on it.
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1574.006]
 logsource: {product: linux}
 detection:
@@ -69,6 +74,7 @@ title_zh: Shell 或解释器被设置 SUID 权限
 description: Any user can now become root with it.
 description_zh: 任何用户此后都能用它取得 root 权限。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1548.001]
 logsource: {product: linux}
 detection:
@@ -81,6 +87,7 @@ title_zh: 计划任务运行临时目录中的隐藏程序
 description: Ordinary jobs do not do this. Miners stay on a machine that way.
 description_zh: 正常的计划任务不会这样做，这是挖矿程序常见的驻留方式。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1053.003]
 logsource: {product: linux, service: cron}
 detection:
@@ -93,6 +100,7 @@ title_zh: Linux 日志或命令历史被清除
 description: The command removed or emptied the login records, the security log or the shell history.
 description_zh: 命令删除或清空了登录记录、安全日志或命令历史。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1070.002, attack.t1070.003]
 logsource: {product: linux}
 detection:
@@ -109,6 +117,7 @@ description_zh: 命令停止了审计、日志、SELinux 或主机安全代理�
 advice: Ask the administrator for the approved change. If there is none, undo it, and find out from where the acting account logged in.
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
+proves: none
 tags: [attack.t1562.001]
 logsource: {product: linux}
 detection:
@@ -125,6 +134,7 @@ description_zh: 不在 sudoers 中的账号尝试取得 root 权限。若是 Web
 advice: Ask the owner of the account. If it belongs to a service, treat the machine as compromised.
 advice_zh: 向账号本人核实；如为服务账号，按主机已失陷排查。
 level: low
+proves: none
 tags: [attack.t1548.003]
 logsource: {product: linux, service: sudo}
 detection:

@@ -6,6 +6,7 @@ description_zh: 对敏感文件的请求得到了 200 应答。有的网站对�
 advice: Request the address yourself to see what it gives. If the file is there, remove it and change every password and key in it.
 advice_zh: 自己请求一次该地址，确认内容是否泄露。如已泄露，移除文件，并更换其中的全部口令和密钥。
 level: high
+proves: none
 tags: [attack.t1552.001]
 logsource: {category: webserver}
 detection:
@@ -23,6 +24,7 @@ description_zh: 存放上传文件或图片的目录里不应有脚本，向它�
 advice: "Treat the server as compromised: keep its logs and memory, isolate it, look for web shells in its folders, and find the exploited page in the access log of that time."
 advice_zh: 按服务器已失陷处置：保留日志和内存，隔离主机，在网站目录中排查后门，并根据同一时间的访问日志找出被利用的漏洞。
 level: high
+proves: web_shell victim:suspicious
 tags: [attack.t1505.003]
 logsource: {category: webserver}
 detection:
@@ -39,6 +41,7 @@ description_zh: 请求的 User-Agent 是扫描或注入工具的默认值。
 advice: Check whether it is an approved assessment. If not, block the source and see which of its requests succeeded.
 advice_zh: 核实是否为经批准的测评。如不是，封禁来源，并检查它得到了哪些成功应答。
 level: medium
+proves: attacking attacker:suspicious
 tags: [attack.t1595.002]
 logsource: {category: webserver}
 detection:
@@ -54,6 +57,7 @@ description_zh: 请求的路径属于 WebLogic、ThinkPHP、Nacos 或常见 OA �
 advice: Find out whether the server runs that product, and which version. If it is affected, look for an intrusion and patch it. Block the source.
 advice_zh: 确认服务器是否运行该产品及其版本。如受影响，按已失陷排查并安装补丁；同时封禁来源。
 level: high
+proves: attacking attacker:suspicious
 tags: [attack.t1190]
 logsource: {category: webserver}
 detection:
@@ -85,6 +89,7 @@ description_zh: 取得管理口令的人可以借此上传带后门的 WAR 包�
 advice: Ask the administrator for the approved change. If there is none, undo it, and find out from where the acting account logged in.
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: high
+proves: web_shell victim:suspicious
 tags: [attack.t1505.003]
 logsource: {category: webserver}
 detection:

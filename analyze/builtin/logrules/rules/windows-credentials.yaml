@@ -6,6 +6,7 @@ description_zh: 命令行或脚本中出现 Mimikatz 的模块名，它用于窃
 advice: Isolate the machine, and reset every account that has logged in to it. If a domain controller is involved, reset krbtgt twice.
 advice_zh: 隔离主机，重置曾在该主机登录过的所有账号的口令；涉及域控制器时，连续两次重置 krbtgt 口令。
 level: critical
+proves: credential_theft victim:conclusive
 tags: [attack.t1003.001]
 logsource: {product: windows}
 detection:
@@ -20,6 +21,7 @@ title_zh: LSASS 进程内存被转储
 description: The memory of LSASS holds the password hashes and tickets of those who are logged in.
 description_zh: LSASS 的内存中有已登录用户的口令散列和票据。
 level: critical
+proves: credential_theft victim:conclusive
 tags: [attack.t1003.001]
 logsource: {product: windows}
 detection:
@@ -37,6 +39,7 @@ title_zh: 注册表 SAM 或 SECURITY 被导出
 description: These hives hold the hashes of local accounts and cached credentials.
 description_zh: 这些注册表文件含有本地账号的口令散列和缓存的凭据。
 level: high
+proves: credential_theft victim:suspicious
 tags: [attack.t1003.002]
 logsource: {product: windows}
 detection:
@@ -49,6 +52,7 @@ title_zh: 域数据库 ntds.dit 被导出
 description: ntds.dit holds the password hash of every account of the domain.
 description_zh: ntds.dit 含有域内全部账号的口令散列。
 level: critical
+proves: credential_theft victim:conclusive
 tags: [attack.t1003.003]
 logsource: {product: windows}
 detection:
@@ -63,6 +67,7 @@ title_zh: 普通账号复制了域口令数据（DCSync）
 description: Only domain controllers and directory synchronisation need to replicate passwords.
 description_zh: 只有域控制器和目录同步服务才需要复制口令数据。
 level: critical
+proves: credential_theft victim:suspicious
 tags: [attack.t1003.006]
 logsource: {product: windows, service: security}
 detection:
@@ -76,6 +81,7 @@ title_zh: 计算机账号口令被匿名修改（Zerologon）
 description: That is what CVE-2020-1472 leaves behind. If the computer is a domain controller, the domain is compromised.
 description_zh: 这是 CVE-2020-1472 被成功利用的痕迹；若目标是域控制器，整个域已失陷。
 level: critical
+proves: exploit victim:conclusive
 tags: [attack.t1210]
 logsource: {product: windows, service: security}
 detection:
@@ -88,6 +94,7 @@ title_zh: Windows 主机运行 Kerberos 攻击工具
 description: The command line has the arguments with which tools such as Rubeus request, export or forge tickets.
 description_zh: 命令行带有 Rubeus 等工具申请、导出或伪造票据的参数。
 level: high
+proves: credential_theft victim:suspicious
 tags: [attack.t1558]
 logsource: {product: windows}
 detection:
@@ -102,6 +109,7 @@ title_zh: WDigest 明文口令缓存被开启
 description: From now on the password of whoever logs in can be read from memory.
 description_zh: 开启后，此后登录者的明文口令都可以从内存中读出。
 level: high
+proves: credential_theft victim:suspicious
 tags: [attack.t1112]
 logsource: {product: windows}
 detection:
@@ -118,6 +126,7 @@ description_zh: 进程换用了另一套网络凭据，Mimikatz 传递哈希时�
 advice: Ask whether an administrator did it on purpose. If not, isolate the machine, keep its processes, files and logs, find the way in, and reset the passwords that were used on it.
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: medium
+proves: credential_theft victim:suspicious
 tags: [attack.t1550.002]
 logsource: {product: windows, service: security}
 detection:

@@ -6,6 +6,7 @@ description_zh: 安全日志或其他事件日志被清空，入侵者常以此�
 advice: Ask the administrator whether it was planned. If not, treat the machine as compromised, and read the logs that it had sent before.
 advice_zh: 向管理员核实是否为计划内操作。如不是，按主机已失陷处置，并查阅其此前已上报的日志。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1070.001]
 logsource: {product: windows}
 detection:
@@ -18,6 +19,7 @@ title_zh: Windows 审计被关闭
 description: The command cleared the audit policy, or stopped the event log or Sysmon.
 description_zh: 命令清除了审计策略，或停止了事件日志、Sysmon。
 level: medium
+proves: none
 tags: [attack.t1562.002]
 logsource: {product: windows}
 detection:
@@ -32,6 +34,7 @@ description_zh: 命令关闭了实时防护，或把整个磁盘、临时目录�
 advice: Ask whether an administrator did it on purpose. If not, isolate the machine, keep its processes, files and logs, find the way in, and reset the passwords that were used on it.
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1562.001]
 logsource: {product: windows}
 detection:
@@ -48,6 +51,7 @@ description_zh: 杀毒软件在该主机上发现了恶意程序，不论是否�
 advice: Check that it was removed, find out where the file came from, and look for it on other machines.
 advice_zh: 确认是否已清除，查明文件来源，并在其他主机上查找同一文件。
 level: high
+proves: none
 tags: [attack.t1204.002]
 logsource: {product: windows, service: windefend}
 detection:
@@ -62,6 +66,7 @@ description_zh: 勒索软件在加密文件之前会这样做，使系统无法�
 advice: Take the machine off the network now, but leave it running. Check whether shares and backups are being encrypted, and start the ransomware plan.
 advice_zh: 立即断开该主机的网络但不要关机；检查共享目录和备份是否被加密，并启动勒索软件应急预案。
 level: critical
+proves: ransomware victim:suspicious
 tags: [attack.t1490]
 logsource: {product: windows}
 detection:

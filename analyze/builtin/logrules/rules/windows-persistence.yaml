@@ -6,6 +6,7 @@ description_zh: 该账号从此拥有本机或整个域的管理权限。
 advice: Ask the administrator for the approved change. If there is none, undo it, and find out from where the acting account logged in.
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
+proves: none
 tags: [attack.t1098]
 logsource: {product: windows, service: security}
 detection:
@@ -19,6 +20,7 @@ title_zh: Windows 新增隐藏账号
 description: net user does not list a user whose name ends in $, which makes it a common back door.
 description_zh: 以 $ 结尾的用户账号不会出现在 net user 的列表中，常被用作后门。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1136.001, attack.t1564.002]
 logsource: {product: windows, service: security}
 detection:
@@ -34,6 +36,7 @@ description_zh: 替换后，任何人在登录界面按五次 Shift 即可得到
 advice: Ask whether an administrator did it on purpose. If not, isolate the machine, keep its processes, files and logs, find the way in, and reset the passwords that were used on it.
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: critical
+proves: backdoor victim:conclusive
 tags: [attack.t1546.008]
 logsource: {product: windows}
 detection:
@@ -48,6 +51,7 @@ title_zh: 计划任务或启动项运行可疑脚本
 description: A new task or autostart entry runs an encoded command, or fetches code from the network.
 description_zh: 新建的任务或启动项会运行编码的命令，或从网络取回代码。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1547.001, attack.t1053.005]
 logsource: {product: windows}
 detection:
@@ -63,6 +67,7 @@ title_zh: 新增了执行命令的 WMI 订阅
 description: A WMI subscription runs a command or script after every restart, without a file.
 description_zh: WMI 订阅不需要文件即可在重启后继续运行命令或脚本。
 level: high
+proves: intrusion victim:suspicious
 tags: [attack.t1546.003]
 logsource: {product: windows}
 detection:
@@ -77,6 +82,7 @@ description_zh: Web 服务进程自己生成了可执行的网页脚本，很可
 advice: "Treat the server as compromised: keep its logs and memory, isolate it, look for web shells in its folders, and find the exploited page in the access log of that time."
 advice_zh: 按服务器已失陷处置：保留日志和内存，隔离主机，在网站目录中排查后门，并根据同一时间的访问日志找出被利用的漏洞。
 level: critical
+proves: web_shell victim:suspicious
 tags: [attack.t1505.003]
 logsource: {product: windows}
 detection:

@@ -1,6 +1,7 @@
 package detectionmod
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -109,6 +110,7 @@ func builtinShowCommand() command.Command {
 				"category", d.Part + "/" + d.Category,
 				"state", state,
 				"level", command.Word(alert.Level(d.Level).String()),
+				"evidence of compromise", command.Word(cmp.Or(d.Proves, "none")),
 				"ATT&CK", strings.Join(d.Techniques, " "), "名称", d.Title.ZH, "含义", d.Meaning.ZH, "处置建议", d.Advice.ZH,
 			}
 			if e.Lang() != "zh" {

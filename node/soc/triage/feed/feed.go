@@ -52,6 +52,8 @@ type Feed struct {
 	Unseal  func(string) string // decrypts a value that the store keeps encrypted
 
 	BacklogMax int // alerts that ReadNew reads at once; 0: the default
+	// SkipOrigin selects sites whose alerts ReadNew passes over without decoding them. It may be nil.
+	SkipOrigin func(identity.Site) bool
 
 	// readPosition is where the next call of ReadNew continues. lastSince is the since argument of the previous call.
 	readPosition records.Position
@@ -219,6 +221,9 @@ func (f *Feed) ReadNew(
 			return false
 		}
 		waiting[quotaKeyOf(e)] -= e.Records
+		if f.SkipOrigin != nil && f.SkipOrigin(e.Origin) {
+			return false
+		}
 		exceedsShare := waiting[quotaKeyOf(e)] >= share
 		if exceedsShare {
 			f.alertsSkipped.Add(uint64(e.Records))

@@ -119,6 +119,9 @@ func (m *Module) evidenceSearcher() *forensics.Searcher {
 	}
 }
 
+// ActLog returns the log that replicates people's decisions between sites. Other topics share it with triage.
+func (ad *Adapter) ActLog() *acts.Log { return ad.actLog }
+
 // Caller returns the person who made the request.
 func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {

@@ -1,0 +1,39 @@
+package catalog
+
+import (
+	"strconv"
+	"sync"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin"
+	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
+)
+
+var detectionsByID = sync.OnceValue(func() map[string]*builtin.Detection {
+	all := Detections()
+	byID := make(map[string]*builtin.Detection, len(all))
+	for i := range all {
+		byID[all[i].ID] = &all[i]
+	}
+	return byID
+})
+
+// ProofOf returns what an alert of any detector proves. r holds the alert's roles.
+func ProofOf(a *alert.Alert, r correlate.Roles) evidence.Proof {
+	id := a.Rule
+	if a.SID != 0 {
+		id = strconv.FormatUint(uint64(a.SID), 10)
+	}
+	var proof evidence.Proof
+	// A rule from a policy may use the ID of a built-in one, so the title must match too.
+	if d := detectionsByID()[id]; d != nil && d.Title.EN == a.Msg {
+		proof = d.Proves.WithOutcome(r.Outcome)
+	} else {
+		proof = correlate.InferProof(a, r)
+	}
+	for _, purpose := range a.Metadata[alert.LabelSourcePurpose] {
+		proof = proof.WithPurpose(purpose)
+	}
+	return proof
+}

@@ -1,0 +1,151 @@
+package correlate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/evidence"
+)
+
+// kindByTechnique names the threat of the techniques that are more specific than their stage.
+var kindByTechnique = invertLists(map[evidence.Kind]string{
+	evidence.Ransomware:      "T1486|T1490",
+	evidence.WebShell:        techniqueWebShell,
+	evidence.Mining:          techniqueMining,
+	evidence.Tunnel:          "T1572|T1090|T1071.004",
+	evidence.RemoteExecution: "T1021|T1047|T1569|T1570",
+	evidence.AccountTakeover: "T1078|T1110",
+})
+
+var kindByStage = map[Stage]evidence.Kind{
+	Reconnaissance: evidence.Attacking,
+	Access:         evidence.Exploit,
+	Execution:      evidence.Intrusion,
+	Foothold:       evidence.Intrusion,
+	Credentials:    evidence.CredentialTheft,
+	Discovery:      evidence.Intrusion,
+	Control:        evidence.Trojan,
+	Movement:       evidence.Exploit,
+	Exfiltration:   evidence.DataTheft,
+	Impact:         evidence.Intrusion,
+}
+
+const classMining = "Crypto Currency Mining Activity Detected"
+
+// InferProof returns what an alert proves whose rule is not built in. That is the proof that the rule declares, or else
+// one that follows from its class, level and confidence. r holds the alert's roles.
+func InferProof(a *alert.Alert, r Roles) evidence.Proof {
+	if declared := a.Metadata[evidence.Label]; len(declared) > 0 {
+		if p, err := evidence.ParseProof(strings.Join(declared, " ")); err == nil {
+			return p.WithOutcome(r.Outcome)
+		}
+	}
+	if a.Level() == alert.Low || slices.Contains(a.Metadata["confidence"], "Low") {
+		return evidence.Proof{}
+	}
+	switch a.Detector {
+	case detectorHoneypot:
+		return evidence.Proof{Kind: evidence.Attacking, Attacker: evidence.Suspicious}
+	case alert.Intel:
+		// A server answers listed scanners all day, so only a contact that the host has made itself counts.
+		if r.Victim == alert.SideUnknown || r.Victim == cmp.Or(a.Client, clientOf(a)).Other() {
+			return evidence.Proof{}
+		}
+		return evidence.Proof{Kind: evidence.Indicator, Victim: evidence.Suspicious}
+	case alert.YARA, detectorFile:
+		return suspectIfSevere(a, evidence.Malware)
+	case alert.Sigma:
+		return inferFromLog(a, r)
+	case alert.Signature, alert.Device, detectorPlatform:
+		return inferFromActivity(a, r)
+	}
+	return evidence.Proof{}
+}
+
+func suspectIfSevere(a *alert.Alert, kind evidence.Kind) evidence.Proof {
+	if a.Level() > alert.High {
+		return evidence.Proof{}
+	}
+	return evidence.Proof{Kind: kind, Victim: evidence.Suspicious}
+}
+
+// inferFromLog never returns a conclusive proof, because public Sigma rules also match administrators' work.
+func inferFromLog(a *alert.Alert, r Roles) evidence.Proof {
+	stage := StageOf(a.Class, a.Metadata)
+	if stage == Reconnaissance || stage == Access {
+		return inferFromActivity(a, r)
+	}
+	isAboutOwnHost := !a.Src.IsValid() || a.Metadata[alert.LabelHost] != nil || r.Victim == alert.SideSource
+	if !isAboutOwnHost {
+		return evidence.Proof{}
+	}
+	kind := kindOf(a, stage)
+	if kind == evidence.Trojan || kind == evidence.Exploit { // a technique alone does not show either
+		kind = evidence.Intrusion
+	}
+	return suspectIfSevere(a, kind)
+}
+
+func inferFromActivity(a *alert.Alert, r Roles) evidence.Proof {
+	if slices.Contains(a.Metadata[alert.LabelDeviceKind], "antivirus") && r.Attacker == alert.SideUnknown {
+		return suspectIfSevere(a, evidence.Malware).WithOutcome(r.Outcome)
+	}
+	traits := traitsOf(a)
+	p := evidence.Proof{Kind: kindOf(a, StageOf(a.Class, a.Metadata))}
+	clientAttacks := r.Attacker != alert.SideUnknown && r.Attacker == cmp.Or(a.Client, clientOf(a))
+	switch {
+	case traits.onlyHint, a.Class == "Possibly Unwanted Program Detected":
+		return evidence.Proof{}
+	case traits.activity == controlling && p.Kind != evidence.WebShell && !clientAttacks:
+		p.Victim = evidence.Suspicious
+		if r.Outcome == alert.OutcomeSucceeded && isFirm(a) && p.Kind != evidence.Tunnel {
+			p.Victim = evidence.Conclusive
+		}
+		// A call to a controller shows an infection even if a firewall has blocked it, so the outcome is not applied.
+		return p
+	case traits.activity == intruding, traits.activity == controlling:
+		p.OnSuccess = evidence.Suspicious
+		if p.Kind != evidence.DataTheft && a.Class != "Information Leak" && isFirm(a) {
+			p.OnSuccess = evidence.Conclusive
+		}
+	case traits.activity == attacking:
+		if a.Level() <= alert.High {
+			p.OnSuccess = evidence.Suspicious
+		}
+		if clientAttacks {
+			p.Attacker = evidence.Suspicious
+		}
+	default:
+		return evidence.Proof{}
+	}
+	return p.WithOutcome(r.Outcome)
+}
+
+// isFirm reports whether a rule is severe and its title does not hedge.
+func isFirm(a *alert.Alert) bool {
+	title := strings.ToLower(a.Msg)
+	hedges := []string{"possible", "potential", "suspected", "suspicious", "likely", "疑似", "可疑"}
+	return a.Level() <= alert.High && !slices.ContainsFunc(hedges, func(w string) bool {
+		return strings.Contains(title, w)
+	})
+}
+
+// kindOf returns the kind of threat that an alert's class, title, techniques or stage imply, in that order.
+func kindOf(a *alert.Alert, stage Stage) evidence.Kind {
+	title := strings.ToLower(a.Msg)
+	switch {
+	case a.Class == classMining, messageFamily(a.Msg) == "COINMINER":
+		return evidence.Mining
+	case strings.Contains(title, "webshell"), strings.Contains(title, "web shell"):
+		return evidence.WebShell
+	}
+	for _, technique := range a.Metadata[LabelTechnique] {
+		parent, _, _ := strings.Cut(technique, ".")
+		if kind := cmp.Or(kindByTechnique[technique], kindByTechnique[parent]); kind != "" {
+			return kind
+		}
+	}
+	return cmp.Or(kindByStage[stage], evidence.Intrusion)
+}

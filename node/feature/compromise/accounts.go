@@ -1,0 +1,95 @@
+package compromise
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/evidence"
+	"fengsui/analyze/hostmap"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/paging"
+	"fengsui/node/soc/triage"
+)
+
+// AlertAccount is an account that appears in alerts.
+type AlertAccount struct {
+	Site identity.Site `json:"site"`
+	Name string        `json:"name" doc:"with its domain or host, as in corp\\li"`
+	// Proves is the strongest evidence among the account's alerts.
+	Proves evidence.Strength `json:"proves,omitempty" enum:"suspicious,conclusive" doc:"it was used in such evidence about a host"`
+	Activity
+}
+
+// AlertAccountList is a page of accounts, those with the strongest evidence first.
+type AlertAccountList struct {
+	Accounts []AlertAccount `json:"accounts"`
+	Total    int            `json:"total"`
+	Partial  time.Time      `json:"partial,omitzero" doc:"accounts before this time may be missing"`
+}
+
+// AccountStory tells what was done with one account in the last seven days.
+type AccountStory struct {
+	Account AlertAccount `json:"account"`
+	Summary Text         `json:"summary"`
+	Timeline
+}
+
+// Accounts returns a page of the accounts in recent alerts. Each site's accounts are its own.
+func (svc *Service) Accounts(ctx context.Context, filter RecentFilter) (AlertAccountList, error) {
+	text := strings.ToLower(filter.Text)
+	groups, partial, err := svc.recentGroups(ctx, filter.Scope, hoursAgo(cmp.Or(filter.Hours, 7*24)),
+		func(g *triage.Group) bool { return g.Account != "" && strings.Contains(g.Account, text) })
+	if err != nil {
+		return AlertAccountList{}, err
+	}
+	type siteAccount struct {
+		site identity.Site
+		name string
+	}
+	byAccount := map[siteAccount][]storyGroup{}
+	for _, g := range groups {
+		key := siteAccount{g.Origin, g.Account}
+		byAccount[key] = append(byAccount[key], g)
+	}
+	all := make([]AlertAccount, 0, len(byAccount))
+	for _, own := range byAccount {
+		all = append(all, describeAccount(own))
+	}
+	slices.SortFunc(all, func(a, b AlertAccount) int {
+		return cmp.Or(cmp.Compare(strengthRank(a.Proves), strengthRank(b.Proves)), compareActivity(&a.Activity, &b.Activity))
+	})
+	out := AlertAccountList{Partial: partial}
+	out.Accounts, out.Total = paging.Slice(all, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
+	return out, nil
+}
+
+func describeAccount(groups []storyGroup) AlertAccount {
+	out := AlertAccount{Site: groups[0].Origin, Name: groups[0].Account, Activity: sumActivity(groups)}
+	for _, g := range groups {
+		out.Proves = out.Proves.Stronger(g.Proves)
+	}
+	return out
+}
+
+// AccountStory returns the story of an account of a site. An empty site means this one.
+func (svc *Service) AccountStory(ctx context.Context, site identity.Site, name string) (AccountStory, error) {
+	scope := triage.Scope(cmp.Or(site, svc.cfg.Site) + "!")
+	name = hostmap.Account(strings.TrimSpace(name), "", "")
+	groups, partial, err := svc.recentGroups(ctx, scope, time.Now().Add(-lookBack), func(g *triage.Group) bool {
+		return g.Account != "" && g.Account == name
+	})
+	if err != nil {
+		return AccountStory{}, err
+	}
+	if len(groups) == 0 {
+		return AccountStory{}, ErrNoActivity
+	}
+	out := AccountStory{Account: describeAccount(groups)}
+	out.Timeline, err = svc.buildTimeline(groups, nil)
+	out.Partial = partial
+	out.Summary = summarizeActivity(&out.Account.Activity, out.Steps)
+	return out, err
+}

@@ -1,0 +1,144 @@
+package compromise
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"fengsui/node/soc/duty"
+	"fengsui/node/soc/notify"
+)
+
+const (
+	// At most maxAnnouncements hosts get a message of their own within announceWindow. One more message says that there
+	// are further hosts.
+	maxAnnouncements = 10
+	announceWindow   = 10 * time.Minute
+	// announceMaxAge keeps old findings quiet, such as those that are read after an upgrade.
+	announceMaxAge = time.Hour
+)
+
+// announcer limits the messages about hosts. The notifier ignores a message that it has accepted before, so sent merely
+// keeps repeats from using up the limit.
+type announcer struct {
+	notifier    Notifier
+	sent        map[string]bool
+	windowStart time.Time
+	count       int
+}
+
+// announce tells the duty officer of those of this site's hosts that have become highly suspect or compromised. changed
+// lists the records that were just written. A failure is only logged, because the alerts are notified in any case.
+func (f *follower) announce(ctx context.Context, changed []ID) {
+	if !f.cfg.Notifier.IsDutyRoomReachable() {
+		return
+	}
+	views, err := f.cfg.Directories()
+	var hosts []Host
+	var keys []string
+	if err == nil {
+		err = f.read(func(ix *index) {
+			for _, h := range f.hostsToAnnounce(ix, changed) {
+				hosts = append(hosts, f.describe(h, views))
+				// The key changes when the host becomes more certain, and when it is reopened.
+				cleanedAt := ix.decisionsOn(h.id()).cleanedUpTo
+				keys = append(keys, fmt.Sprintf("compromised/%s/%s/%d", h.id(), h.verdict.certainty, cleanedAt.Unix()))
+			}
+		})
+	}
+	if err == nil {
+		err = f.announcer.send(ctx, hosts, keys)
+	}
+	if err != nil && ctx.Err() == nil {
+		f.cfg.Logger.Warn("the duty officer could not be told of a compromised host", "error", err)
+	}
+}
+
+// hostsToAnnounce returns the candidates for a message, the most certain first.
+func (f *follower) hostsToAnnounce(ix *index, changed []ID) (list []*host) {
+	candidates := map[*host]bool{}
+	for h := range ix.dependents {
+		candidates[h] = true
+	}
+	for _, id := range changed {
+		if e := ix.entries[id]; e != nil {
+			candidates[e.host] = true
+		}
+	}
+	for h := range candidates {
+		v := &h.verdict
+		if h.site == f.cfg.Site && v.state == Open && v.certainty != Suspect && time.Since(v.last) < announceMaxAge {
+			list = append(list, h)
+		}
+	}
+	slices.SortFunc(list, func(a, b *host) int { return compareRanks(rankOf(a, nil), rankOf(b, nil)) })
+	return list
+}
+
+func (a *announcer) send(ctx context.Context, hosts []Host, keys []string) error {
+	if time.Since(a.windowStart).Abs() >= announceWindow {
+		a.windowStart = time.Now()
+		a.count = 0
+	}
+	if len(a.sent) > maxRecords {
+		clear(a.sent)
+	}
+	var messages []notify.Message
+	for i := range hosts {
+		if a.sent[keys[i]] {
+			continue
+		}
+		a.sent[keys[i]] = true
+		a.count++
+		switch {
+		case a.count <= maxAnnouncements:
+			messages = append(messages, hostMessage(keys[i], &hosts[i]))
+		case a.count == maxAnnouncements+1:
+			messages = append(messages, overflowMessage(a.windowStart))
+		}
+	}
+	if len(messages) == 0 {
+		return nil
+	}
+	return a.notifier.Send(ctx, messages...)
+}
+
+func hostMessage(key string, h *Host) notify.Message {
+	certainty := h.Certainty.Name()
+	if h.Reopened {
+		certainty = Text{ZH: "再次失陷", EN: "compromised again"}
+	}
+	label := h.Label()
+	body := Text{ZH: "依据：" + h.Evidence.ZH, EN: "Evidence: " + h.Evidence.EN}
+	if h.Unit != "" {
+		body = Text{ZH: h.Unit + " · " + body.ZH, EN: h.Unit + " · " + body.EN}
+	}
+	return notify.Message{
+		Key:    key,
+		Kind:   notify.KindAlert,
+		To:     []notify.Address{{Post: duty.Officer}},
+		Link:   "/compromised/" + string(h.ID),
+		Urgent: h.Certainty == Compromised,
+		Title: notify.Text{
+			ZH: fmt.Sprintf("主机%s：%s，%s", certainty.ZH, label.ZH, h.ThreatZH),
+			EN: fmt.Sprintf("Host %s: %s, %s", certainty.EN, label.EN, h.Threat),
+		},
+		Body: notify.Text{ZH: body.ZH, EN: body.EN},
+	}
+}
+
+func overflowMessage(windowStart time.Time) notify.Message {
+	return notify.Message{
+		Key:    fmt.Sprintf("compromised/more/%d", windowStart.Unix()),
+		Kind:   notify.KindAlert,
+		To:     []notify.Address{{Post: duty.Officer}},
+		Link:   "/compromised",
+		Urgent: true,
+		Title:  notify.Text{ZH: "另有更多主机失陷或高度可疑", EN: "More hosts are compromised or highly suspect"},
+		Body: notify.Text{
+			ZH: fmt.Sprintf("10 分钟内已超过 %d 台，不再逐台通知，请到平台查看。", maxAnnouncements),
+			EN: fmt.Sprintf("There were over %d within ten minutes, so the others are only in the console.", maxAnnouncements),
+		},
+	}
+}

@@ -1,0 +1,250 @@
+package compromise
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/correlate"
+	"fengsui/capture/place"
+	"fengsui/node/infra/paging"
+	"fengsui/node/soc/triage"
+)
+
+// RecentFilter selects the attackers or accounts of recent alert groups.
+type RecentFilter struct {
+	Scope  triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! after the code, that site alone"`
+	Hours  int          `query:"hours" minimum:"0" maximum:"168" doc:"how far back; default 24 for attackers and 168 for accounts"`
+	Text   string       `query:"q" maxLength:"256" doc:"a part of the address or name"`
+	Offset int          `query:"offset" minimum:"0"`
+	Limit  int          `query:"limit" default:"100" minimum:"1" maximum:"10000"`
+}
+
+// Activity sums up the alert groups of one attacker or account.
+type Activity struct {
+	Level   int           `json:"level" doc:"the most severe"`
+	Outcome alert.Outcome `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded" doc:"the most severe"`
+	Titles  []Text        `json:"titles" doc:"of its alerts; at most 3, the most severe first"`
+	Groups  int           `json:"groups"`
+	Alerts  uint64        `json:"alerts"`
+	Victims int           `json:"victims" doc:"the number of hosts concerned"`
+	First   time.Time     `json:"first"`
+	Last    time.Time     `json:"last"`
+	Group   triage.ID     `json:"group" doc:"its most severe alert group"`
+}
+
+// Attacker is an outside address that has attacked or controlled hosts.
+type Attacker struct {
+	Address string `json:"address"`
+	Origin  string `json:"origin" enum:"abroad,other_province,own_province,government,unknown" doc:"unknown without a table of locations"`
+	Place   string `json:"place,omitempty"`
+	Blocked bool   `json:"blocked,omitempty"`
+	Activity
+}
+
+// AttackerList is a page of attackers: first those that have succeeded, then by level and by their number of alerts.
+type AttackerList struct {
+	Attackers []Attacker     `json:"attackers"`
+	Total     int            `json:"total"`
+	Blocked   int            `json:"blocked"`
+	Origins   map[string]int `json:"origins" doc:"the number of attackers of each origin"`
+	Partial   time.Time      `json:"partial,omitzero" doc:"attackers before this time may be missing"`
+}
+
+// AttackerStory tells what one outside address has done in the last seven days.
+type AttackerStory struct {
+	Attacker Attacker `json:"attacker"`
+	Summary  Text     `json:"summary"`
+	Timeline
+}
+
+// recentGroups returns the groups in a scope since a time for which keep returns true, without false positives. partial
+// is zero if they are complete.
+func (svc *Service) recentGroups(
+	ctx context.Context, scope triage.Scope, since time.Time, keep func(*triage.Group) bool,
+) (groups []storyGroup, partial time.Time, err error) {
+	recent, horizon, err := svc.cfg.Triage.Recent(ctx, func(g *triage.Group) bool {
+		return !g.Last.Before(since) && keep(g) && scope.Covers(svc.cfg.Tree, g.Origin)
+	})
+	for _, r := range recent {
+		if r.Status.State != triage.StateFalsePositive {
+			groups = append(groups, storyGroup{Group: r.Group, status: r.Status, proves: r.Group.Proof.Victim})
+		}
+	}
+	if since.Before(horizon) {
+		partial = horizon
+	}
+	return groups, partial, err
+}
+
+func hoursAgo(hours int) time.Time { return time.Now().Add(-time.Duration(hours) * time.Hour) }
+
+// sumActivity reorders groups, which must not be empty.
+func sumActivity(groups []storyGroup) Activity {
+	const maxTitles = 3
+	slices.SortFunc(groups, compareTelling)
+	out := Activity{Level: groups[0].Level, Groups: len(groups), Group: groups[0].ID}
+	type siteHost struct{ site, host string }
+	victims := map[siteHost]bool{}
+	for _, g := range groups {
+		out.Level = min(out.Level, g.Level)
+		out.Outcome = out.Outcome.Graver(g.Outcome)
+		out.Titles = appendLimited(out.Titles, titleOf(g.Group), maxTitles)
+		out.Alerts += g.Count
+		out.First = earlier(out.First, g.First)
+		out.Last = later(out.Last, g.Last)
+		if victim := cmp.Or(g.Victim, hostNameOf(g.Group)); victim != "" {
+			victims[siteHost{string(g.Origin), victim}] = true
+		}
+	}
+	out.Victims = len(victims)
+	return out
+}
+
+func compareActivity(a, b *Activity) int {
+	return cmp.Or(
+		compareTrueFirst(a.Outcome == alert.OutcomeSucceeded, b.Outcome == alert.OutcomeSucceeded),
+		cmp.Compare(a.Level, b.Level),
+		cmp.Compare(b.Alerts, a.Alerts),
+		cmp.Compare(a.Group, b.Group),
+	)
+}
+
+func hasOutsideAttacker(g *triage.Group) bool {
+	return g.Attacker != "" && !g.AttackerInside && g.BehindRelay != g.Attacker
+}
+
+// Attackers returns a page of the outside addresses that have attacked.
+func (svc *Service) Attackers(ctx context.Context, filter RecentFilter) (AttackerList, error) {
+	groups, partial, err := svc.recentGroups(ctx, filter.Scope, hoursAgo(cmp.Or(filter.Hours, 24)),
+		func(g *triage.Group) bool { return hasOutsideAttacker(g) && strings.Contains(g.Attacker, filter.Text) })
+	if err != nil {
+		return AttackerList{}, err
+	}
+	byAddress := map[string][]storyGroup{}
+	for _, g := range groups {
+		byAddress[g.Attacker] = append(byAddress[g.Attacker], g)
+	}
+	out := AttackerList{Origins: map[string]int{}, Partial: partial}
+	all := make([]*Attacker, 0, len(byAddress))
+	for _, own := range byAddress {
+		attacker := svc.describeAttacker(own)
+		all = append(all, &attacker)
+		out.Origins[attacker.Origin]++
+		if attacker.Blocked {
+			out.Blocked++
+		}
+	}
+	slices.SortFunc(all, func(a, b *Attacker) int { return compareActivity(&a.Activity, &b.Activity) })
+	all, out.Total = paging.Slice(all, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
+	out.Attackers = make([]Attacker, len(all))
+	for i, attacker := range all {
+		out.Attackers[i] = *attacker
+	}
+	return out, nil
+}
+
+func (svc *Service) describeAttacker(groups []storyGroup) Attacker {
+	out := Attacker{Address: groups[0].Attacker, Origin: "unknown", Activity: sumActivity(groups)}
+	out.Blocked = slices.ContainsFunc(groups, func(g storyGroup) bool { return g.status.BlockedAddress == out.Address })
+	address, _ := netip.ParseAddr(out.Address) // an invalid address has no location
+	if correlate.Private(address) || governmentNetwork.Contains(address) {
+		out.Origin = "government"
+	} else if where, ok := svc.cfg.Locate(address); ok {
+		out.Place = strings.Join(strings.Fields(where.Country+" "+where.Region+" "+where.City), " ")
+		out.Origin = originOf(where, svc.cfg.Site.String())
+	}
+	return out
+}
+
+// governmentNetwork is the public address range of the national e-government extranet.
+var governmentNetwork = netip.MustParsePrefix("59.192.0.0/10")
+
+// provinceNames holds the name of each province in Chinese and in English, by the first two digits of a site's code.
+var provinceNames = map[string][2]string{
+	"11": {"北京", "beijing"}, "12": {"天津", "tianjin"}, "13": {"河北", "hebei"}, "14": {"山西", "shanxi"},
+	"15": {"内蒙古", "inner mongolia"}, "21": {"辽宁", "liaoning"}, "22": {"吉林", "jilin"}, "23": {"黑龙江", "heilongjiang"},
+	"31": {"上海", "shanghai"}, "32": {"江苏", "jiangsu"}, "33": {"浙江", "zhejiang"}, "34": {"安徽", "anhui"},
+	"35": {"福建", "fujian"}, "36": {"江西", "jiangxi"}, "37": {"山东", "shandong"}, "41": {"河南", "henan"},
+	"42": {"湖北", "hubei"}, "43": {"湖南", "hunan"}, "44": {"广东", "guangdong"}, "45": {"广西", "guangxi"},
+	"46": {"海南", "hainan"}, "50": {"重庆", "chongqing"}, "51": {"四川", "sichuan"}, "52": {"贵州", "guizhou"},
+	"53": {"云南", "yunnan"}, "54": {"西藏", "tibet"}, "61": {"陕西", "shaanxi"}, "62": {"甘肃", "gansu"},
+	"63": {"青海", "qinghai"}, "64": {"宁夏", "ningxia"}, "65": {"新疆", "xinjiang"},
+}
+
+func originOf(where place.Place, siteCode string) string {
+	region := strings.ToLower(where.Region)
+	isIn := func(names [2]string) bool {
+		return names[0] != "" && (strings.HasPrefix(region, names[0]) || strings.HasPrefix(region, names[1]))
+	}
+	// 境外 includes Hong Kong, Macao and Taiwan, which some tables list as regions.
+	isOutsideMainland := slices.ContainsFunc([][2]string{{"香港", "hong kong"}, {"澳门", "maca"}, {"台湾", "taiwan"}}, isIn)
+	switch country := strings.ToLower(where.Country); {
+	case country == "":
+		return "unknown"
+	case country != "中国" && country != "cn" && country != "china", isOutsideMainland:
+		return "abroad"
+	case region == "":
+		return "unknown"
+	case isIn(provinceNames[siteCode[:2]]):
+		return "own_province"
+	}
+	return "other_province"
+}
+
+// AttackerStory returns the story of an outside address.
+func (svc *Service) AttackerStory(ctx context.Context, scope triage.Scope, text string) (AttackerStory, error) {
+	address, err := netip.ParseAddr(strings.TrimSpace(text))
+	if err != nil {
+		return AttackerStory{}, fmt.Errorf("%w: %.64q is not an IP address", ErrInvalid, text)
+	}
+	wanted := address.Unmap().String()
+	groups, partial, err := svc.recentGroups(ctx, scope, time.Now().Add(-lookBack), func(g *triage.Group) bool {
+		return g.Attacker == wanted && hasOutsideAttacker(g)
+	})
+	if err != nil {
+		return AttackerStory{}, err
+	}
+	if len(groups) == 0 {
+		return AttackerStory{}, ErrNoActivity
+	}
+	for i := range groups {
+		groups[i].attackerIsSelf = true
+	}
+	out := AttackerStory{Attacker: svc.describeAttacker(groups)}
+	out.Timeline, err = svc.buildTimeline(groups, nil)
+	out.Partial = partial
+	out.Summary = summarizeActivity(&out.Attacker.Activity, out.Steps)
+	return out, err
+}
+
+// summarizeActivity writes the first sentence of an attacker's or an account's story.
+func summarizeActivity(activity *Activity, steps []StoryStep) Text {
+	var compromised []ID
+	for _, step := range steps {
+		for _, victim := range step.Victims {
+			if victim.Certainty == Compromised && step.Proves != "" {
+				compromised = appendNew(compromised, victim.Host)
+			}
+		}
+	}
+	text := Text{
+		ZH: fmt.Sprintf("最近 7 天出现在 %d 组告警中，涉及 %d 台主机", activity.Groups, activity.Victims),
+		EN: fmt.Sprintf("Alert groups in the last 7 days: %d. Hosts concerned: %d", activity.Groups, activity.Victims),
+	}
+	switch {
+	case len(compromised) > 0:
+		return Text{
+			ZH: fmt.Sprintf("%s，其中 %d 台已失陷。", text.ZH, len(compromised)),
+			EN: fmt.Sprintf("%s, of which compromised: %d.", text.EN, len(compromised)),
+		}
+	case activity.Outcome == alert.OutcomeSucceeded:
+		return Text{ZH: text.ZH + "，有攻击疑似成功。", EN: text.EN + ". An attack has likely succeeded."}
+	}
+	return Text{ZH: text.ZH + "，未见得手迹象。", EN: text.EN + ". Nothing shows that an attack has succeeded."}
+}

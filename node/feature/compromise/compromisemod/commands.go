@@ -1,0 +1,191 @@
+package compromisemod
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/alert"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+	"fengsui/node/feature/compromise"
+	"fengsui/node/module/command"
+	"fengsui/node/soc/triage"
+)
+
+func commands() []command.Command {
+	// 225 is the position of these commands in the help text.
+	return command.WithOrder(225, listCommand(), showCommand(), actCommand(), summaryCommand(), attackersCommand(),
+		accountsCommand())
+}
+
+func listCommand() command.Command {
+	const usage = "[WORD…] [--subtree] [--site SITE] [--certainty CERTAINTY,…] [--state STATE,…] [--limit N] [--offset N] [--json]"
+	const help = `Lists the hosts of this site that are open or contained, the most urgent first. --subtree adds the sites below.
+Certainties are compromised, highly_suspect and suspect. States are open, contained, cleaned and false.
+WORDs must occur in a host's address, name, unit, threats or peers.
+
+    fengsui compromised list --subtree --certainty compromised,highly_suspect`
+	return command.ForNode("compromised list", usage, 0, -1, "list compromised and suspect hosts", help,
+		func(f *command.Flags) command.Action {
+			var certainties, states command.List
+			subtree := f.Bool("subtree", false, "also the sites below")
+			site := f.String("site", "", "a site below")
+			f.Var(&certainties, "certainty", "only these")
+			f.Var(&states, "state", "only these")
+			limit := f.Int("limit", 1000, "how many at most")
+			offset := f.Int("offset", 0, "how many to pass over")
+			return func(ctx context.Context, c *api.Client) error {
+				list, err := Hosts.Call(ctx, c, compromise.HostFilter{
+					Scope:       triage.Scope(*site),
+					SiteOnly:    !*subtree,
+					Certainties: certainties,
+					States:      states,
+					Text:        strings.Join(f.Args, " "),
+					Limit:       *limit,
+					Offset:      *offset,
+				})
+				if err != nil {
+					return err
+				}
+				defer noteListEnd(f, &list)
+				p := newPrinter(f)
+				header := []string{"id", "certainty", "address", "name", "state", "last", "threat…"}
+				return command.PrintAll(f, list.Hosts, header, func(h compromise.Host) []any {
+					return []any{
+						string(h.ID), p.text(h.Certainty.Name()), h.Address, h.Name, p.text(h.State.Name()),
+						command.FormatTime(h.Last), p.threats(&h),
+					}
+				})
+			}
+		})
+}
+
+func noteListEnd(f *command.Flags, list *compromise.HostList) {
+	f.Notef("%d of %d hosts\n", len(list.Hosts), list.Total)
+	if list.Below > 0 {
+		f.Notef("the sites below have %d more: add --subtree\n", list.Below)
+	}
+}
+
+func showCommand() command.Command {
+	const help = `Shows why the host has its verdict, what has happened in order, and what to do next.
+
+    fengsui compromised show 10.106.8.11`
+	return command.ForNode("compromised show", "ID|ADDRESS|NAME [--json]", 1, 1,
+		"show a host's verdict, story and next steps", help, func(f *command.Flags) command.Action {
+			return func(ctx context.Context, c *api.Client) error {
+				story, err := HostStory.Call(ctx, c, HostInput{ID: f.Args[0]})
+				return command.Present(f, story, err, newPrinter(f).hostStory)
+			}
+		})
+}
+
+func actCommand() command.Command {
+	const help = `contain records that the host is cut off; to cut it off, use "triage act isolate". clean closes the host and its alert groups;
+new conclusive activity reopens it. false marks its findings, and their future repeats, as false positives.
+confirm makes a suspect host compromised. reopen takes all of these back. In place of ID you may give an address or a name.
+
+    fengsui compromised act clean 10.106.8.11 --text "reinstalled"`
+	verbs := []compromise.Verb{
+		compromise.Contain, compromise.Clean, compromise.MarkFalse, compromise.Confirm, compromise.Reopen,
+	}
+	return command.ForNode("compromised act", "contain|clean|false|confirm|reopen ID [--text TEXT] [--json]", 2, 2,
+		"record what was done about a host", help, func(f *command.Flags) command.Action {
+			text := f.String("text", "", "the reason, or what was done")
+			f.Alias("text", "reason")
+			return func(ctx context.Context, c *api.Client) error {
+				verb := compromise.Verb(f.Args[0])
+				if !slices.Contains(verbs, verb) {
+					return command.Usagef("%q is not one of contain, clean, false, confirm and reopen", f.Args[0])
+				}
+				result, err := Decide.Call(ctx, c, DecisionInput{
+					ID:   f.Args[1],
+					Body: compromise.HostDecisionRequest{Verb: verb, Text: *text},
+				})
+				return command.Present(f, result, err, newPrinter(f).decision)
+			}
+		})
+}
+
+func summaryCommand() command.Command {
+	const help = `Counts this site and each subtree below it, with the median time to containment. A campaign is the same malware or
+controller at several sites.
+
+    fengsui compromised summary`
+	return command.ForNode("compromised summary", "[--site SITE] [--json]", 0, 0,
+		"count compromised hosts by region, and show campaigns", help, func(f *command.Flags) command.Action {
+			site := f.String("site", "", "a site below")
+			return func(ctx context.Context, c *api.Client) error {
+				summary, err := Summary.Call(ctx, c, ScopeInput{Scope: triage.Scope(*site)})
+				return command.Present(f, summary, err, newPrinter(f).summary)
+			}
+		})
+}
+
+func attackersCommand() command.Command {
+	const help = `Without ADDRESS, lists the outside attackers of the last 24 hours. With it, shows what that address has done in seven days.
+
+    fengsui compromised attackers 198.51.100.77`
+	return command.ForNode("compromised attackers", "[ADDRESS] [--site SITE] [--limit N] [--json]", 0, 1,
+		"list outside attackers, or show one's story", help, func(f *command.Flags) command.Action {
+			site := f.String("site", "", "a site below")
+			limit := f.Int("limit", 100, "how many at most")
+			return func(ctx context.Context, c *api.Client) error {
+				p := newPrinter(f)
+				scope := triage.Scope(*site)
+				if len(f.Args) == 1 {
+					story, err := AttackerStory.Call(ctx, c, AttackerInput{Scope: scope, Address: f.Args[0]})
+					return command.Present(f, story, err, func(s compromise.AttackerStory) string {
+						return p.text(s.Summary) + "\n" + p.timeline(&s.Timeline)
+					})
+				}
+				list, err := Attackers.Call(ctx, c, compromise.RecentFilter{Scope: scope, Limit: *limit})
+				if err != nil {
+					return err
+				}
+				header := slices.Concat([]string{"attacker"}, activityHeader)
+				return command.PrintAll(f, list.Attackers, header, func(a compromise.Attacker) []any {
+					return append([]any{a.Address}, p.activityRow(&a.Activity)...)
+				})
+			}
+		})
+}
+
+func accountsCommand() command.Command {
+	const help = `Without NAME, lists the accounts in the alerts of the last seven days. With it, shows what was done with that account.
+
+    fengsui compromised accounts 'corp\li'`
+	return command.ForNode("compromised accounts", "[NAME] [--site SITE] [--limit N] [--json]", 0, 1,
+		"list the accounts in alerts, or show one's story", help, func(f *command.Flags) command.Action {
+			site := f.String("site", "", "a site below")
+			limit := f.Int("limit", 100, "how many at most")
+			return func(ctx context.Context, c *api.Client) error {
+				p := newPrinter(f)
+				if len(f.Args) == 1 {
+					story, err := AccountStory.Call(ctx, c, AccountInput{Site: identity.Site(*site), Name: f.Args[0]})
+					return command.Present(f, story, err, func(s compromise.AccountStory) string {
+						return p.text(s.Summary) + "\n" + p.timeline(&s.Timeline)
+					})
+				}
+				list, err := Accounts.Call(ctx, c, compromise.RecentFilter{Scope: triage.Scope(*site), Limit: *limit})
+				if err != nil {
+					return err
+				}
+				header := slices.Concat([]string{"site", "account"}, activityHeader)
+				return command.PrintAll(f, list.Accounts, header, func(a compromise.AlertAccount) []any {
+					return append([]any{a.Site.String(), a.Name}, p.activityRow(&a.Activity)...)
+				})
+			}
+		})
+}
+
+var activityHeader = []string{"level", "outcome", "groups>", "hosts>", "last", "alert…"}
+
+func (p printer) activityRow(a *compromise.Activity) []any {
+	return []any{
+		command.Word(alert.Level(a.Level).String()), command.Word(cmp.Or(a.Outcome, "-")), a.Groups, a.Victims,
+		command.FormatTime(a.Last), p.text(a.Titles[0]),
+	}
+}

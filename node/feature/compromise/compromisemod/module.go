@@ -1,0 +1,115 @@
+// Package compromisemod is the module that lists compromised hosts and tells their stories.
+package compromisemod
+
+import (
+	"context"
+	"errors"
+	"net/netip"
+	"time"
+
+	"fengsui/capture/place"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/feature/assets/assetsmod"
+	"fengsui/node/feature/compromise"
+	"fengsui/node/infra/lifecycle"
+	"fengsui/node/module"
+	"fengsui/node/siem/enrich/enrichmod"
+	"fengsui/node/siem/records/recordsmod"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/cases/casesmod"
+	"fengsui/node/soc/dispatch/dispatchmod"
+	"fengsui/node/soc/triage/triagemod"
+)
+
+// maxBacklog is how many waiting alerts are examined at once, as after an upgrade.
+const maxBacklog = 2_000_000
+
+// Module implements module.Module.
+type Module struct {
+	*module.Host
+	records  *recordsmod.Module
+	enrich   *enrichmod.Module
+	dispatch *dispatchmod.Module
+	triage   *triagemod.Module
+	cases    *casesmod.Module
+	assets   *assetsmod.Module
+
+	Service *compromise.Service
+}
+
+// New returns the module, not yet open.
+func New(
+	records *recordsmod.Module, enrich *enrichmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module,
+	cases *casesmod.Module, assets *assetsmod.Module,
+) *Module {
+	return &Module{records: records, enrich: enrich, dispatch: dispatch, triage: triage, cases: cases, assets: assets}
+}
+
+// Spec implements module.Module.
+func (m *Module) Spec() module.Spec {
+	return module.Spec{Name: "compromised hosts", Routes: m.routes, Commands: commands, Open: m.open}
+}
+
+func (m *Module) open(h *module.Host) error {
+	m.Host = h
+	svc, err := compromise.New(compromise.Config{
+		Site:         m.Site,
+		Tree:         &m.Lineage,
+		Clock:        m.Clock,
+		Logger:       m.Log.With("part", "compromised hosts"),
+		Observations: m.Observations,
+		Log:          m.triage.Service.ActLog(),
+		Triage:       m.triage.Service.Service,
+		Hosts:        m.assets.Hosts,
+		Notifier:     m.dispatch.Service.Notifier,
+		IsLeader:     m.Cluster.IsLeader,
+		WaitApplied:  m.WaitApplied,
+		WatchLedger:  m.records.Reader.Watch,
+		NewFeed:      m.newFeed,
+		Directories:  m.dispatch.Service.Directory.Views,
+		EachOpenCase: m.eachOpenCase,
+		Locate:       m.locate,
+	})
+	if err != nil {
+		return err
+	}
+	m.Service = svc
+	m.Gauge("fengsui_compromise_records", "Addresses and names of this site that have findings.",
+		func() uint64 { return uint64(svc.RecordCount()) })
+	m.Counter("fengsui_compromise_refused_total",
+		"Findings about hosts for which there was no space, and invalid records from sites below.", svc.Refused)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "compromised hosts",
+		Order:   232,
+		Budget:  3 * time.Second,
+		Run:     svc.Run,
+		Restart: true,
+		Why:     "it reads the ledger, and hands messages to notification",
+	})
+	return nil
+}
+
+func (m *Module) newFeed(skip func(identity.Site) bool) compromise.AlertFeed {
+	feed := m.triage.AlertFeed()
+	feed.BacklogMax = maxBacklog
+	feed.SkipOrigin = skip
+	return feed
+}
+
+func (m *Module) eachOpenCase(ctx context.Context, visit func(*cases.Row)) (err error) {
+	for _, kind := range []cases.Kind{cases.KindIncident, cases.KindTicket} {
+		filter := cases.Filter{Kind: kind, State: "open"}
+		err = errors.Join(err, m.cases.Engine.Each(ctx, cases.Caller{Staff: true}, filter, func(row *cases.Row) bool {
+			visit(row)
+			return true
+		}))
+	}
+	return err
+}
+
+func (m *Module) locate(address netip.Addr) (place.Place, bool) {
+	if m.enrich.Places == nil {
+		return place.Place{}, false
+	}
+	return m.enrich.Places.Find(address)
+}

@@ -1,0 +1,156 @@
+package compromisemod
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"fengsui/analyze/evidence"
+	"fengsui/node/feature/compromise"
+	"fengsui/node/module/command"
+)
+
+// printer formats answers for a terminal, in the user's language.
+type printer struct {
+	*command.Flags
+	isChinese bool
+}
+
+func newPrinter(f *command.Flags) printer { return printer{Flags: f, isChinese: f.Env.Lang() == "zh"} }
+
+// text also keeps the text on one line, because it may come from a rule or a device.
+func (p printer) text(t compromise.Text) string {
+	if p.isChinese {
+		return command.OneLine(t.ZH)
+	}
+	return command.OneLine(t.EN)
+}
+
+func (p printer) threats(h *compromise.Host) string {
+	var names []string
+	for _, threat := range h.Threats {
+		names = append(names, p.text(threat.Name))
+	}
+	return strings.Join(names, p.text(compromise.Text{ZH: "、", EN: ";"})+p.space())
+}
+
+// space separates words in English only.
+func (p printer) space() string {
+	if p.isChinese {
+		return ""
+	}
+	return " "
+}
+
+func (p printer) headline(h *compromise.Host) string {
+	return strings.Join([]string{p.text(h.Label()), p.text(h.Certainty.Name()), p.text(h.State.Name())}, " · ") + "\n"
+}
+
+func (p printer) hostStory(s compromise.HostStory) string {
+	var b strings.Builder
+	b.WriteString(p.headline(&s.Host))
+	fmt.Fprintf(&b, "%s\n%s\n", strings.TrimSpace(string(s.Host.ID)+" "+command.OneLine(s.Host.Unit)), p.text(s.Summary))
+	b.WriteString(p.Sprintf("\nEvidence\n"))
+	for _, reason := range s.Reasons {
+		mark := compromise.Text{ZH: "佐证", EN: "supporting"}
+		if reason.Strength == evidence.Conclusive {
+			mark = compromise.Text{ZH: "确证", EN: "conclusive"}
+		}
+		fmt.Fprintf(&b, "  %s  %s\n", p.text(mark), p.text(reason.Text))
+	}
+	b.WriteString(p.timeline(&s.Timeline))
+	if len(s.Next) > 0 {
+		b.WriteString(p.Sprintf("\nNext steps\n"))
+	}
+	for _, next := range s.Next {
+		box := "[ ]"
+		if next.Done {
+			box = "[x]"
+		}
+		fmt.Fprintf(&b, "  %s %s\n", box, strings.TrimSpace(p.text(next.Text)+"  "+p.text(next.Note)))
+		if next.Group != "" && !next.Done {
+			fmt.Fprintf(&b, "      fengsui triage act %s %s --address %s\n", next.Action, next.Group, next.Address)
+		}
+	}
+	if len(s.History) > 0 {
+		b.WriteString(p.Sprintf("\nDecisions\n"))
+	}
+	for _, d := range s.History {
+		line := fmt.Sprintf("%s  %s  %s  %s", command.FormatTime(d.At), d.By, p.text(d.Verb.Name()), d.Text)
+		fmt.Fprintf(&b, "  %s\n", command.OneLine(strings.TrimSpace(line)))
+	}
+	return b.String()
+}
+
+func (p printer) timeline(t *compromise.Timeline) string {
+	var b strings.Builder
+	b.WriteString(p.Sprintf("\nCourse of events\n"))
+	for _, step := range t.Steps {
+		fmt.Fprintf(&b, "  %s  %s\n", command.FormatTime(step.First), p.text(step.Title))
+		var sources []string
+		for _, source := range step.Sources {
+			sources = append(sources, p.text(compromise.SourceName(source)))
+		}
+		details := []string{p.parties(&step), strings.Join(sources, ", ")}
+		details = append(details, step.Accounts...)
+		fmt.Fprintf(&b, "      %s\n", command.OneLine(strings.Join(details, " · ")))
+	}
+	if t.Omitted > 0 {
+		b.WriteString(p.Sprintf("  %d further alert groups are not shown\n", t.Omitted))
+	}
+	return b.String()
+}
+
+func (p printer) parties(step *compromise.StoryStep) string {
+	const maxVictims = 3
+	var victims []string
+	for _, victim := range step.Victims[:min(len(step.Victims), maxVictims)] {
+		victims = append(victims, cmp.Or(victim.Address, victim.Name))
+	}
+	if more := step.VictimCount - len(victims); more > 0 {
+		victims = append(victims, fmt.Sprintf("+%d", more))
+	}
+	if step.Attacker == nil {
+		return strings.Join(victims, " ")
+	}
+	return cmp.Or(step.Attacker.Address, step.Attacker.Name) + " → " + strings.Join(victims, " ")
+}
+
+func (p printer) decision(result compromise.HostDecisionResult) string {
+	text := p.headline(&result.Host)
+	if result.Settled > 0 {
+		text += p.Sprintf("alert groups changed with it: %d\n", result.Settled)
+	}
+	if result.Unsettled > 0 {
+		text += p.Sprintf("alert groups left open, because somebody else has them or they concern another open host: %d\n",
+			result.Unsettled)
+	}
+	return text
+}
+
+func (p printer) counts(c compromise.HostCounts) string {
+	return p.Sprintf("%d compromised (%d not contained), %d highly suspect, %d suspect",
+		c.Compromised, c.Unhandled, c.HighlySuspect, c.Suspect)
+}
+
+func (p printer) summary(s compromise.HostSummary) string {
+	var b strings.Builder
+	b.WriteString(p.counts(s.Counts) + "\n")
+	for _, region := range s.Regions {
+		fmt.Fprintf(&b, "  %s  %s", region.Site, p.counts(region.Counts))
+		if region.ContainmentSeconds > 0 {
+			hours := (time.Duration(region.ContainmentSeconds) * time.Second).Hours()
+			b.WriteString(p.Sprintf("; median time to containment %.1f h", hours))
+		}
+		b.WriteString("\n")
+	}
+	if len(s.Campaigns) > 0 {
+		b.WriteString(p.Sprintf("\nCampaigns\n"))
+	}
+	for _, c := range s.Campaigns {
+		spread := p.Sprintf("%d hosts at %d sites", c.Hosts, len(c.Sites))
+		fmt.Fprintf(&b, "  %s\n", strings.TrimSpace(p.text(c.Threat)+"  "+spread+"  "+strings.Join(c.Controllers, " ")))
+	}
+	return b.String()
+}

@@ -1,0 +1,96 @@
+package compromisemod
+
+import (
+	"context"
+	"errors"
+	"net/netip"
+
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/feature/compromise"
+	"fengsui/node/soc/triage/triagemod"
+)
+
+const tag = "compromised"
+
+func (m *Module) routes(r *api.Router) {
+	api.Handle(r, tag, Hosts, func(ctx context.Context, in *compromise.HostFilter) (compromise.HostList, error) {
+		return m.Service.List(ctx, *in, nil)
+	})
+	api.Handle(r, tag, HostStory, func(ctx context.Context, in *HostInput) (compromise.HostStory, error) {
+		return mapError(m.Service.HostStory(ctx, in.ID, nil))
+	})
+	api.Handle(r, tag, Decide, func(ctx context.Context, in *DecisionInput) (compromise.HostDecisionResult, error) {
+		return mapError(m.Service.Decide(ctx, m.triage.Service.Caller(ctx), in.ID, in.Body))
+	})
+	api.Handle(r, tag, Summary, m.summarize)
+	api.Handle(r, tag, Attackers, m.listAttackers)
+	api.Handle(r, tag, AttackerStory, func(ctx context.Context, in *AttackerInput) (compromise.AttackerStory, error) {
+		return mapError(m.Service.AttackerStory(ctx, in.Scope, in.Address))
+	})
+	api.Handle(r, tag, Accounts, func(ctx context.Context, in *compromise.RecentFilter) (compromise.AlertAccountList, error) {
+		return m.Service.Accounts(ctx, *in)
+	})
+	api.Handle(r, tag, AccountStory, func(ctx context.Context, in *AccountInput) (compromise.AccountStory, error) {
+		return mapError(m.Service.AccountStory(ctx, in.Site, in.Name))
+	})
+	api.Handle(r, "me", OwnHosts, func(ctx context.Context, in *compromise.HostFilter) (compromise.HostList, error) {
+		owns, err := m.callerOwns(ctx)
+		if err != nil {
+			return compromise.HostList{}, err
+		}
+		return m.Service.List(ctx, *in, owns)
+	})
+	api.Handle(r, "me", OwnHostStory, func(ctx context.Context, in *HostInput) (compromise.HostStory, error) {
+		owns, err := m.callerOwns(ctx)
+		if err != nil {
+			return compromise.HostStory{}, err
+		}
+		return mapError(m.Service.HostStory(ctx, in.ID, owns))
+	})
+}
+
+func (m *Module) summarize(ctx context.Context, in *ScopeInput) (compromise.HostSummary, error) {
+	summary, err := m.Service.Summarize(in.Scope)
+	if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
+		for i := range summary.Campaigns {
+			summary.Campaigns[i].Controllers = nil
+			summary.Campaigns[i].Query = ""
+		}
+	}
+	return summary, err
+}
+
+func (m *Module) listAttackers(ctx context.Context, in *compromise.RecentFilter) (compromise.AttackerList, error) {
+	if api.CallerOf(ctx).HasRight(user.RightAlerts) {
+		return m.Service.Attackers(ctx, *in)
+	}
+	// A search is dropped too, because its count would reveal addresses.
+	list, err := m.Service.Attackers(ctx, compromise.RecentFilter{Scope: in.Scope, Hours: in.Hours})
+	list.Attackers = []compromise.Attacker{}
+	return list, err
+}
+
+// callerOwns returns a function that reports whether an address belongs to the caller's unit or groups.
+func (m *Module) callerOwns(ctx context.Context) (compromise.Owns, error) {
+	ownership, err := m.dispatch.Service.Ownership()
+	if err != nil {
+		return nil, err
+	}
+	owners, err := m.dispatch.Service.OwnersFor(&api.CallerOf(ctx).Session.Account)
+	if err != nil {
+		return nil, err
+	}
+	return func(address netip.Addr) bool { return ownership.BelongsToAny(address, owners) }, nil
+}
+
+// mapError converts an error of the service into an API problem, and passes v through.
+func mapError[T any](v T, err error) (T, error) {
+	switch {
+	case errors.Is(err, compromise.ErrInvalid):
+		return v, api.Problemf(api.CodeBadRequest, "", "%v", err)
+	case errors.Is(err, compromise.ErrUnknown), errors.Is(err, compromise.ErrNoActivity):
+		return v, api.Problemf(api.CodeNotFound, "", "%v", err)
+	}
+	return triagemod.MapError(v, err)
+}

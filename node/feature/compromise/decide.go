@@ -1,0 +1,185 @@
+package compromise
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/cascade/acts"
+	"fengsui/federation/topology"
+	"fengsui/node/soc/triage"
+)
+
+// maxSettledAtOnce is the number of alert groups that one decision of triage takes.
+const maxSettledAtOnce = 500
+
+// HostDecisionRequest is a person's decision about a host.
+type HostDecisionRequest struct {
+	Verb Verb   `json:"verb" enum:"contain,clean,false,confirm,reopen" doc:"contain only records that the host is cut off"`
+	Text string `json:"text,omitempty" maxLength:"1000" doc:"the reason, or what was done"`
+}
+
+// HostDecisionResult is a host after a decision.
+type HostDecisionResult struct {
+	Host Host `json:"host"`
+	// Settled and Unsettled count alert groups.
+	Settled   int `json:"settled" doc:"alert groups that were closed, marked as false positives or reopened with it"`
+	Unsettled int `json:"unsettled" doc:"alert groups that stay open: somebody else has them, or they concern another open host"`
+}
+
+// Decide records a decision about a host, and settles or reopens its alert groups. ref is as for [Service.HostStory].
+func (svc *Service) Decide(
+	ctx context.Context, by triage.Person, ref string, request HostDecisionRequest,
+) (HostDecisionResult, error) {
+	snap, err := svc.findHost(ref, nil)
+	if err != nil {
+		return HostDecisionResult{}, err
+	}
+	if err := svc.checkDecision(snap, request.Verb); err != nil {
+		return HostDecisionResult{}, err
+	}
+	// The groups are chosen first, because the decision changes which findings count.
+	groups, shared, err := svc.groupsToSettle(ctx, snap, request.Verb)
+	if err != nil {
+		return HostDecisionResult{}, err
+	}
+	request.Text = strings.TrimSpace(request.Text)
+	if err := svc.appendActs(ctx, snap, action{Verb: request.Verb, By: by, Text: request.Text}); err != nil {
+		return HostDecisionResult{}, err
+	}
+	result := HostDecisionResult{Host: snap.Host, Unsettled: shared}
+	for chunk := range slices.Chunk(groups, maxSettledAtOnce) {
+		outcome, err := svc.cfg.Triage.Decide(ctx, by, groupDecision(request, chunk))
+		if err != nil {
+			return result, fmt.Errorf("the decision is recorded, but the host's alert groups are not settled: %w", err)
+		}
+		result.Settled += len(outcome.Done)
+		for _, refusal := range outcome.Refused {
+			if refusal.Holder != nil {
+				result.Unsettled++
+			}
+		}
+	}
+	// A reopened suspicion may have expired meanwhile. The host is then returned as it was.
+	if after, err := svc.findHost(string(snap.ID), nil); err == nil {
+		result.Host = after.Host
+	}
+	return result, nil
+}
+
+func (svc *Service) checkDecision(snap *snapshot, verb Verb) error {
+	switch {
+	case !slices.Contains([]Verb{Contain, Clean, MarkFalse, Confirm, Reopen}, verb):
+		return fmt.Errorf("%w: the decision must be contain, clean, false, confirm or reopen", ErrInvalid)
+	case verb != Reopen && snap.State.IsClosed():
+		return fmt.Errorf("%w: the host is closed; reopen it first", ErrInvalid)
+	// Otherwise a county could take a host off the list that the province has confirmed.
+	case (verb == MarkFalse || verb == Reopen) && snap.confirmedBy != "" && topology.Outranks(snap.confirmedBy, svc.cfg.Site):
+		return fmt.Errorf("%w: site %s has confirmed that the host is compromised; ask there", ErrInvalid, snap.confirmedBy)
+	}
+	return nil
+}
+
+// appendActs writes the action to each of the host's records, in one commit.
+func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) error {
+	now := time.Now().UTC()
+	if a.Verb == Clean {
+		// The host's site may have a clock that is ahead of this one.
+		a.UpTo = later(now, snap.Last)
+	}
+	var drafts []acts.Draft
+	for _, id := range snap.ids {
+		a.Findings = nil
+		if a.Verb == MarkFalse {
+			for _, f := range snap.records[id].Findings {
+				a.Findings = append(a.Findings, f.Key)
+			}
+		}
+		body, err := json.Marshal(a)
+		if err != nil {
+			return err
+		}
+		seen, err := svc.cfg.Log.Read(id.asCase())
+		if err != nil {
+			return err
+		}
+		drafts = append(drafts, acts.Draft{Case: id.asCase(), Seen: seen[0], Body: body, Expires: now.Add(decisionRetention)})
+	}
+	if _, err := svc.cfg.Log.Append(ctx, string(a.Verb), drafts...); err != nil {
+		return err
+	}
+	svc.cfg.WaitApplied(ctx)
+	return nil
+}
+
+// groupsToSettle returns the alert groups that a decision applies to. shared counts the groups that it leaves alone
+// because they are evidence about another open host: a domain controller may be clean although its attacker is not.
+func (svc *Service) groupsToSettle(
+	ctx context.Context, snap *snapshot, verb Verb,
+) (groups []triage.ID, shared int, err error) {
+	if verb == Contain || verb == Confirm {
+		return nil, 0, nil
+	}
+	involved, _, err := svc.groupsOfHost(ctx, snap)
+	if err != nil {
+		return nil, 0, err
+	}
+	for _, g := range snap.selectStory(involved) {
+		// Only the evidence is false. The attempts around it were real.
+		if verb == Clean || g.proves != "" {
+			groups = append(groups, g.ID)
+		}
+	}
+	for _, g := range snap.grounds {
+		for _, span := range g.Groups {
+			groups = append(groups, span.ID)
+		}
+	}
+	groups = slices.Compact(slices.Sorted(slices.Values(groups)))
+	if verb == Reopen {
+		return groups, 0, nil
+	}
+	err = svc.read(func(ix *index) {
+		// Closing a false positive would make it count again.
+		groups = slices.DeleteFunc(groups, func(id triage.ID) bool { return ix.falseGroups[id] })
+		needed := ix.groupsOfOpenHosts(snap)
+		total := len(groups)
+		groups = slices.DeleteFunc(groups, func(id triage.ID) bool { return needed[id] })
+		shared = total - len(groups)
+	})
+	return groups, shared, err
+}
+
+// groupsOfOpenHosts returns the alert groups that decide about the other open hosts of a host's site.
+func (ix *index) groupsOfOpenHosts(except *snapshot) map[triage.ID]bool {
+	groups := map[triage.ID]bool{}
+	for _, h := range ix.hosts {
+		if h.site != except.Site || h.verdict.state.IsClosed() || slices.Contains(except.ids, h.id()) {
+			continue
+		}
+		for _, g := range h.verdict.grounds {
+			for _, span := range g.Groups {
+				groups[span.ID] = true
+			}
+		}
+	}
+	return groups
+}
+
+func groupDecision(request HostDecisionRequest, groups []triage.ID) triage.Decision {
+	d := triage.Decision{Verb: triage.Close, Groups: groups, Text: request.Text}
+	switch request.Verb {
+	case MarkFalse:
+		d.Verb = triage.MarkFalsePositive
+		d.Text = cmp.Or(d.Text, "主机已标记为误报 (the host was marked as a false positive)")
+	case Reopen:
+		// Whoever closed the groups still holds them.
+		d.Verb = triage.Reopen
+		d.Override = true
+	}
+	return d
+}

@@ -1,0 +1,379 @@
+package compromise
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"fengsui/analyze/evidence"
+	"fengsui/federation/task"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/triage"
+	"fengsui/node/storage/lwwstore"
+)
+
+const (
+	// passInterval is the shortest time between two passes over new alerts, and idleInterval the longest.
+	passInterval = 200 * time.Millisecond
+	idleInterval = 3 * time.Second
+	// lookBack is how far back a site reads its alerts if it has no note of its progress, as after an upgrade.
+	lookBack = 7 * 24 * time.Hour
+	// progressMargin covers differences between the clocks of a site's nodes, which stamp the alerts.
+	progressMargin = 10 * time.Minute
+	// progressAlerts is how many alerts are read between two notes of the progress. Reading them again is harmless.
+	progressAlerts = 10_000
+	// progressKey is the key of the time up to which all alerts are in the records.
+	progressKey = "read-until"
+	// recheckInterval is how long the alerts of a site below are skipped after one has shown that it keeps records.
+	recheckInterval = time.Minute
+	// maxHeldExecutions limits the remote executions that are held in case their source turns out to be compromised.
+	maxHeldExecutions = 10_000
+	// retention is how long a finding of a closed host is kept. It is shorter than decisionRetention, so that a host
+	// does not open again when the decision that closed it expires.
+	retention         = 366 * 24 * time.Hour
+	decisionRetention = 400 * 24 * time.Hour
+	pruneInterval     = time.Hour
+)
+
+// Run turns alerts into records while this node is the leader, until ctx ends.
+func (svc *Service) Run(ctx context.Context) error {
+	var f *follower
+	idle := time.NewTicker(idleInterval)
+	defer idle.Stop()
+	for {
+		ledgerChanged := svc.cfg.WatchLedger()
+		if !svc.cfg.IsLeader() {
+			f = nil
+		} else {
+			if f == nil {
+				f = svc.newFollower()
+			}
+			if err := f.pass(ctx); err != nil && ctx.Err() == nil {
+				svc.cfg.Logger.Warn("the list of compromised hosts could not be updated", "error", err)
+				f = nil // the next one reads the same alerts again
+				ledgerChanged = nil
+			}
+		}
+		if !task.Sleep(ctx, passInterval) {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-ledgerChanged:
+		case <-idle.C:
+		}
+	}
+}
+
+// follower holds the state of one term as leader.
+type follower struct {
+	*Service
+	feed  AlertFeed
+	since time.Time
+	// alertsRead counts the alerts since the last note of the progress.
+	alertsRead int
+	// keepsRecords holds, for the sites below that keep their own records, when an alert last showed that.
+	keepsRecords map[identity.Site]time.Time
+	// heldExecutions are remote executions that prove nothing as long as their source is not compromised.
+	heldExecutions map[triage.ID]heldExecution
+	hostsVersion   uint64
+	prunedAt       time.Time
+	announcer      announcer
+}
+
+type heldExecution struct {
+	group  *triage.Group
+	source ID
+}
+
+func (svc *Service) newFollower() *follower {
+	f := &follower{
+		Service:        svc,
+		since:          svc.cfg.Clock.Now().Add(-lookBack),
+		keepsRecords:   map[identity.Site]time.Time{},
+		heldExecutions: map[triage.ID]heldExecution{},
+		prunedAt:       time.Now(),
+		announcer:      announcer{notifier: svc.cfg.Notifier, sent: map[string]bool{}},
+	}
+	// Without a readable note, the whole of lookBack is read.
+	if readUntil, ok, _ := svc.progress.Get(svc.cfg.Site, progressKey); ok {
+		f.since = later(f.since, readUntil.Add(-progressMargin))
+	}
+	f.feed = svc.cfg.NewFeed(func(site identity.Site) bool {
+		return time.Since(f.keepsRecords[site]).Abs() < recheckInterval
+	})
+	return f
+}
+
+// pass reads the new alerts, and writes the records that have changed.
+func (f *follower) pass(ctx context.Context) error {
+	groups, readUntil, err := f.readEvidence(ctx)
+	if err != nil {
+		return err
+	}
+	if err := f.update(ctx, func(b *batch) { b.addGroups(groups) }); err != nil {
+		return err
+	}
+	// This is a second update, because the first may have made a source compromised.
+	if err := f.update(ctx, func(b *batch) { b.addHeldExecutions() }); err != nil {
+		return err
+	}
+	if version := f.cfg.Hosts.Version(); version != f.hostsVersion {
+		f.hostsVersion = version
+		if err := f.update(ctx, (*batch).rejoin); err != nil {
+			return err
+		}
+	}
+	if time.Since(f.prunedAt).Abs() >= pruneInterval {
+		f.prunedAt = time.Now()
+		if err := f.update(ctx, (*batch).prune); err != nil {
+			return err
+		}
+	}
+	if f.alertsRead < progressAlerts {
+		return nil
+	}
+	f.alertsRead = 0
+	return f.progress.Put(progressKey, readUntil)
+}
+
+// readEvidence returns the new alerts that prove something and are this site's to record, with repeats merged.
+func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, readUntil time.Time, err error) {
+	// Alerts are stamped by the clock, so they would be passed over after it has been set back.
+	if now := time.Now(); now.Before(f.since) {
+		f.since = now.Add(-progressMargin)
+	}
+	type repeatKey struct {
+		id    triage.ID
+		proof evidence.Proof
+	}
+	repeats := map[repeatKey]*triage.Group{}
+	missed, err := f.feed.ReadNew(ctx, f.since, func(g *triage.Group) {
+		f.alertsRead++
+		readUntil = later(readUntil, g.Received)
+		if g.Origin != f.cfg.Site && !g.ProofInferred {
+			f.keepsRecords[g.Origin] = time.Now()
+			return
+		}
+		if g.Proof.Kind == "" {
+			return
+		}
+		g.ID = g.ComputeID()
+		key := repeatKey{g.ID, g.Proof}
+		if first := repeats[key]; first != nil {
+			first.First = earlier(first.First, g.First)
+			first.Last = later(first.Last, g.Last)
+			return
+		}
+		repeats[key] = g
+		groups = append(groups, g)
+	})
+	if !missed.IsZero() {
+		f.cfg.Logger.Warn("too many alerts were waiting, and the oldest were not examined for compromised hosts",
+			"until", missed)
+	}
+	return groups, readUntil, err
+}
+
+// batch collects changes to records while the index is locked.
+type batch struct {
+	*follower
+	ix      *index
+	changes map[ID]*record // nil for a record to delete
+	added   int            // records that are new
+}
+
+// update lets edit change records, stores them, and notifies the duty officer of the consequences.
+func (f *follower) update(ctx context.Context, edit func(*batch)) error {
+	b := &batch{follower: f, changes: map[ID]*record{}}
+	if err := f.read(func(ix *index) { b.ix = ix; edit(b) }); err != nil || len(b.changes) == 0 {
+		return err
+	}
+	reported := map[string]*record{}
+	derived := map[string]*record{}
+	for id, r := range b.changes {
+		if site, key := id.split(); site == f.cfg.Site {
+			reported[key] = r
+		} else {
+			derived[string(id)] = r
+		}
+	}
+	if err := errors.Join(f.store(f.reported, reported), f.store(f.derived, derived)); err != nil {
+		return err
+	}
+	f.announce(ctx, slices.Collect(maps.Keys(b.changes)))
+	return nil
+}
+
+func (f *follower) store(to *lwwstore.Collection[*record], records map[string]*record) error {
+	if len(records) == 0 {
+		return nil
+	}
+	var deleted []string
+	for key, r := range records {
+		if r == nil {
+			deleted = append(deleted, key)
+			delete(records, key)
+		}
+	}
+	err := errors.Join(to.Delete(deleted...), to.PutAll(records))
+	// The store has counted what it refused, and its health check warns. Reading the alerts again would not help.
+	if errors.Is(err, lwwstore.ErrFull) {
+		f.refused.Add(1)
+		return nil
+	}
+	return err
+}
+
+// writable returns the version of a record that this site may change, or nil if there is none.
+func (b *batch) writable(id ID) *record {
+	if r, ok := b.changes[id]; ok {
+		return r
+	}
+	e := b.ix.entries[id]
+	if e == nil {
+		return nil
+	}
+	if e.host.site == b.cfg.Site {
+		return e.reported
+	}
+	return e.derived
+}
+
+func (b *batch) addGroups(groups []*triage.Group) {
+	for _, g := range groups {
+		victim, hasVictim := b.victimOf(g)
+		attacker, hasAttacker := b.attackerOf(g)
+		var victimID, attackerID ID
+		if hasVictim {
+			victimID = victim.id(g.Origin)
+		}
+		if hasAttacker {
+			attackerID = attacker.id(g.Origin)
+		}
+		if hasAttacker && g.Proof.Attacker != evidence.None {
+			b.addFinding(g, attacker, newFinding(g, true, victimID))
+		}
+		switch {
+		case hasVictim && g.Proof.Victim != evidence.None:
+			b.addFinding(g, victim, newFinding(g, false, attackerID))
+		case hasVictim && hasAttacker && g.Proof.Kind == evidence.RemoteExecution:
+			b.holdExecution(g, attackerID)
+		}
+	}
+}
+
+func (b *batch) holdExecution(g *triage.Group, source ID) {
+	if len(b.heldExecutions) >= maxHeldExecutions {
+		// Drop the older half.
+		held := slices.SortedFunc(maps.Values(b.heldExecutions), func(x, y heldExecution) int {
+			return x.group.Last.Compare(y.group.Last)
+		})
+		for _, h := range held[:len(held)/2] {
+			delete(b.heldExecutions, h.group.ID)
+		}
+	}
+	b.heldExecutions[g.ID] = heldExecution{group: g, source: source}
+}
+
+func (b *batch) addHeldExecutions() {
+	for id, held := range b.heldExecutions {
+		if g := held.group; b.ix.wasCompromised(held.source, g.First) {
+			victim, _ := b.victimOf(g)
+			b.addFinding(g, victim, newFinding(g, false, held.source))
+			delete(b.heldExecutions, id)
+		}
+	}
+}
+
+func (b *batch) addFinding(g *triage.Group, p party, f finding) {
+	id := p.id(g.Origin)
+	r := b.writable(id)
+	if r == nil {
+		if !b.hasSpace(g.Origin, f.Strength) {
+			b.refused.Add(1)
+			return
+		}
+		b.added++
+		r = &record{Subject: p.subject, BehindRelay: p.behindRelay, Name: p.subject.Name}
+		r.HostKey, r.Address = b.identify(g.Origin, p)
+	}
+	// After a host has been cleaned, even the next second's activity matters.
+	resolution := activityResolution
+	if b.ix.decisions[id] != nil && !b.isActiveSinceDecision(id, r) {
+		resolution = 0
+	}
+	updated := r.withFinding(f, resolution)
+	if updated == nil {
+		return
+	}
+	if f.AsAttacker {
+		updated.Asset = truncate(cmp.Or(g.AttackerAsset, r.Asset))
+	} else {
+		updated.Asset = truncate(cmp.Or(g.VictimAsset, r.Asset))
+	}
+	b.changes[id] = updated
+}
+
+// isActiveSinceDecision reports whether every finding of a record already shows activity after the last decision.
+func (b *batch) isActiveSinceDecision(id ID, r *record) bool {
+	d := b.ix.decisions[id]
+	decidedAt := later(d.cleanedUpTo, d.containedAt)
+	return !slices.ContainsFunc(r.Findings, func(f finding) bool { return !f.Last.After(decidedAt) })
+}
+
+func (b *batch) hasSpace(site identity.Site, strength evidence.Strength) bool {
+	stored := b.derived.Len()
+	if site == b.cfg.Site {
+		stored = b.reported.Len()
+	}
+	if strength == evidence.Conclusive {
+		return int(stored)+b.added < maxRecords
+	}
+	return int(stored)+b.added < maxSuspectRecords
+}
+
+// rejoin updates the host keys and addresses of this site's records.
+func (b *batch) rejoin() {
+	for id, e := range b.ix.entries {
+		if e.host.site != b.cfg.Site || e.reported == nil {
+			continue
+		}
+		updated := *e.reported
+		updated.HostKey, updated.Address = b.identify(b.cfg.Site, party{updated.Subject, updated.BehindRelay})
+		if updated.HostKey != e.reported.HostKey || updated.Address != e.reported.Address {
+			b.changes[id] = &updated
+		}
+	}
+}
+
+// prune deletes the findings that no longer count and are past their retention.
+func (b *batch) prune() {
+	for id, e := range b.ix.entries {
+		r := b.writable(id)
+		if r == nil {
+			continue
+		}
+		v := &e.host.verdict
+		keepFor := retention
+		if v.certainty == "" {
+			keepFor = suspicionTTL
+		}
+		updated := *r
+		updated.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(f finding) bool {
+			counts := !v.state.IsClosed() && slices.ContainsFunc(v.grounds, func(g ground) bool { return g.Key == f.Key })
+			return !counts && b.cfg.Clock.Age(f.Last) > keepFor
+		})
+		switch len(updated.Findings) {
+		case 0:
+			b.changes[id] = nil
+		case len(r.Findings):
+		default:
+			b.changes[id] = &updated
+		}
+	}
+}

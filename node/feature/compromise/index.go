@@ -1,0 +1,274 @@
+package compromise
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"fengsui/cascade/acts"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/triage"
+)
+
+// entry is a record in the index.
+type entry struct {
+	id ID
+	// reported was written by the record's own site, and derived by this site from that site's alerts. At least one is
+	// set. Both are set for a while after a site below has been upgraded.
+	reported, derived *record
+	host              *host
+}
+
+func (e *entry) record() *record { return cmp.Or(e.reported, e.derived) }
+
+// host is the records that have the same host key, with their verdict.
+type host struct {
+	hostKey
+	entries []*entry // the one with the earliest finding first
+	verdict verdict
+}
+
+type hostKey struct {
+	site identity.Site
+	key  string
+}
+
+func (h *host) id() ID { return h.entries[0].id }
+
+// change identifies a stored record that has changed.
+type change struct {
+	id      ID
+	derived bool
+}
+
+// index holds all records and verdicts in memory. It applies changes when it is next read.
+type index struct {
+	log    *acts.Log
+	alerts Triage
+
+	// The store calls noteChange under its own lock, so changes wait here and not for mu.
+	pendingMu sync.Mutex
+	pending   map[change]*record // nil for a deleted record
+	invalid   atomic.Uint64
+
+	mu          sync.Mutex
+	entries     map[ID]*entry
+	hosts       map[hostKey]*host
+	decisions   map[ID]*decisions
+	falseGroups map[triage.ID]bool
+	// dependents are the hosts with findings of remote execution, whose verdicts depend on those of other hosts.
+	dependents map[*host]bool
+	stale      map[*host]bool
+	// These are the positions in the log of acts up to which decisions and falseGroups are current.
+	decisionPosition, triagePosition uint64
+	evaluatedAt, nextExpiry          time.Time
+}
+
+func newIndex(log *acts.Log, alerts Triage) *index {
+	return &index{
+		log:         log,
+		alerts:      alerts,
+		pending:     map[change]*record{},
+		entries:     map[ID]*entry{},
+		hosts:       map[hostKey]*host{},
+		decisions:   map[ID]*decisions{},
+		falseGroups: map[triage.ID]bool{},
+		dependents:  map[*host]bool{},
+		stale:       map[*host]bool{},
+	}
+}
+
+func (ix *index) noteChange(c change, r *record) {
+	ix.pendingMu.Lock()
+	defer ix.pendingMu.Unlock()
+	ix.pending[c] = r
+}
+
+var undecided = &decisions{}
+
+func (ix *index) decisionsOn(id ID) *decisions { return cmp.Or(ix.decisions[id], undecided) }
+
+// read brings the verdicts up to date and calls f, which must not keep a host or write to the store.
+func (ix *index) read(now time.Time, f func()) error {
+	ix.mu.Lock()
+	defer ix.mu.Unlock()
+	ix.applyPending()
+	// Most sites have no records for most of the time, and need not read the log of acts.
+	if len(ix.entries) > 0 {
+		if err := ix.readDecisions(); err != nil {
+			return err
+		}
+		if err := ix.readFalseGroups(); err != nil {
+			return err
+		}
+	}
+	ix.reevaluate(now)
+	f()
+	return nil
+}
+
+func (ix *index) applyPending() {
+	ix.pendingMu.Lock()
+	pending := ix.pending
+	if len(pending) > 0 {
+		ix.pending = map[change]*record{}
+	} else {
+		pending = nil
+	}
+	ix.pendingMu.Unlock()
+	for c, r := range pending {
+		if r != nil && !r.isValid(c.id) {
+			ix.invalid.Add(1)
+			r = nil
+		}
+		e := ix.entries[c.id]
+		if e == nil {
+			e = &entry{id: c.id}
+		} else {
+			ix.unlink(e)
+		}
+		if c.derived {
+			e.derived = r
+		} else {
+			e.reported = r
+		}
+		if e.record() != nil {
+			ix.link(e)
+		}
+	}
+}
+
+func (ix *index) unlink(e *entry) {
+	h := e.host
+	h.entries = slices.DeleteFunc(h.entries, func(other *entry) bool { return other == e })
+	delete(ix.entries, e.id)
+	ix.stale[h] = true
+}
+
+// maxRecordsPerHost bounds the work for one verdict. Further records with the same host key are hosts of their own.
+const maxRecordsPerHost = 64
+
+func (ix *index) link(e *entry) {
+	site, ownKey := e.id.split()
+	key := hostKey{site: site, key: cmp.Or(e.record().HostKey, ownKey)}
+	if h := ix.hosts[key]; h != nil && len(h.entries) == maxRecordsPerHost {
+		key.key = ownKey
+	}
+	h := ix.hosts[key]
+	if h == nil {
+		h = &host{hostKey: key}
+		ix.hosts[key] = h
+	}
+	e.host = h
+	h.entries = append(h.entries, e)
+	slices.SortFunc(h.entries, func(a, b *entry) int {
+		return cmp.Or(a.record().firstSeen().Compare(b.record().firstSeen()), cmp.Compare(a.id, b.id))
+	})
+	ix.entries[e.id] = e
+	ix.stale[h] = true
+}
+
+func (r *record) firstSeen() (first time.Time) {
+	for i := range r.Findings {
+		first = earlier(first, r.Findings[i].First)
+	}
+	return first
+}
+
+func (ix *index) readDecisions() error {
+	changed := map[acts.Case]bool{}
+	position, err := ix.log.Changes(ix.decisionPosition, func(c acts.Case, _ identity.Site) {
+		if c.Topic == topic {
+			changed[c] = true
+		}
+	})
+	if err != nil {
+		return err
+	}
+	for c := range changed {
+		lists, err := ix.log.Read(c)
+		if err != nil {
+			return err
+		}
+		id := ID(c.Home.String() + "-" + c.Key)
+		ix.decisions[id] = deriveDecisions(lists[0])
+		if e := ix.entries[id]; e != nil {
+			ix.stale[e.host] = true
+		}
+	}
+	ix.decisionPosition = position
+	return nil
+}
+
+func (ix *index) readFalseGroups() error {
+	verdicts, position, err := ix.alerts.Verdicts(ix.triagePosition)
+	if err != nil {
+		return err
+	}
+	ix.triagePosition = position
+	changed := map[triage.ID]bool{}
+	for _, v := range verdicts {
+		if v.FalsePositive == ix.falseGroups[v.Group] {
+			continue
+		}
+		changed[v.Group] = true
+		if v.FalsePositive {
+			ix.falseGroups[v.Group] = true
+		} else {
+			delete(ix.falseGroups, v.Group)
+		}
+	}
+	if len(changed) == 0 {
+		return nil
+	}
+	for _, e := range ix.entries {
+		for _, f := range e.record().Findings {
+			if slices.ContainsFunc(f.Groups, func(g groupSpan) bool { return changed[g.ID] }) {
+				ix.stale[e.host] = true
+			}
+		}
+	}
+	return nil
+}
+
+// reevaluate computes the verdicts that may have changed.
+func (ix *index) reevaluate(now time.Time) {
+	clockWentBack := now.Before(ix.evaluatedAt.Add(-time.Minute))
+	if clockWentBack || !ix.nextExpiry.IsZero() && !now.Before(ix.nextExpiry) {
+		ix.nextExpiry = time.Time{}
+		for _, h := range ix.hosts {
+			if expires := h.verdict.expires; clockWentBack || !expires.IsZero() && !now.Before(expires) {
+				ix.stale[h] = true
+			} else {
+				ix.nextExpiry = earlier(ix.nextExpiry, expires)
+			}
+		}
+	}
+	ix.evaluatedAt = now
+	if len(ix.stale) == 0 {
+		return
+	}
+	for h := range ix.stale {
+		delete(ix.dependents, h)
+		if len(h.entries) == 0 {
+			delete(ix.hosts, h.hostKey)
+		} else if h.hasRemoteExecution() {
+			ix.dependents[h] = true
+		}
+	}
+	// The dependents come last, when it is known which hosts are compromised.
+	for _, h := range slices.AppendSeq(slices.Collect(maps.Keys(ix.stale)), maps.Keys(ix.dependents)) {
+		h.verdict = ix.evaluate(h, now)
+		ix.nextExpiry = earlier(ix.nextExpiry, h.verdict.expires)
+	}
+	ix.stale = map[*host]bool{}
+}
+
+func (h *host) hasRemoteExecution() bool {
+	return slices.ContainsFunc(h.entries, func(e *entry) bool {
+		return slices.ContainsFunc(e.record().Findings, func(f finding) bool { return f.isRemoteExecution() })
+	})
+}

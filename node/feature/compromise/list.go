@@ -1,0 +1,375 @@
+package compromise
+
+import (
+	"cmp"
+	"context"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/evidence"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/paging"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/directory"
+	"fengsui/node/soc/triage"
+)
+
+// activeWindow is how long after its last alert a host counts as still active.
+const activeWindow = 15 * time.Minute
+
+// Host is a host with its verdict.
+type Host struct {
+	ID      ID            `json:"id" doc:"the same at every tier"`
+	Site    identity.Site `json:"site"`
+	Address string        `json:"address" doc:"empty if only its name is known"`
+	Name    string        `json:"name" doc:"that of its asset, or else its host name; may be empty"`
+	// HostName is discovered in traffic or given by logs. Only the latter is known at the sites above.
+	HostName    string `json:"host_name,omitempty"`
+	Unit        string `json:"unit,omitempty" doc:"the name of the unit that owns it"`
+	Registered  bool   `json:"registered,omitempty" doc:"it is in the asset directory"`
+	Important   bool   `json:"important,omitempty"`
+	BehindRelay bool   `json:"behind_relay,omitempty" doc:"the address is a relay, and the verdict is about a host behind it"`
+
+	Certainty Certainty `json:"certainty" enum:"compromised,highly_suspect,suspect"`
+	State     State     `json:"state" enum:"open,contained,cleaned,false"`
+	Level     int       `json:"level" doc:"of its most severe finding: 1 critical to 4 low"`
+	Threat    string    `json:"threat" doc:"the name of the first of threats"`
+	ThreatZH  string    `json:"threat_zh"`
+	// Threats is never empty.
+	Threats  []HostThreat `json:"threats" doc:"the one with the strongest evidence first"`
+	Evidence Text         `json:"evidence" doc:"the most telling finding, in words"`
+	Group    triage.ID    `json:"group" doc:"the newest alert group of that finding"`
+
+	First     time.Time `json:"first"`
+	Last      time.Time `json:"last"`
+	Active    bool      `json:"active,omitempty" doc:"it had a finding in the last 15 minutes"`
+	Confirmed bool      `json:"confirmed,omitempty" doc:"a person has found it compromised"`
+	Reopened  bool      `json:"reopened,omitempty" doc:"conclusive activity has resumed after it was cleaned"`
+	Contained time.Time `json:"contained,omitzero" doc:"when it was first contained or cleaned"`
+	Closed    time.Time `json:"closed,omitzero"`
+	Case      string    `json:"case,omitempty" doc:"the number of an open incident or ticket about it"`
+	CaseKind  string    `json:"case_kind,omitempty" enum:"incident,ticket"`
+	Derived   bool      `json:"derived,omitempty" doc:"its site keeps no verdicts, so this site has derived it from the alerts"`
+}
+
+// HostThreat is one threat on a host.
+type HostThreat struct {
+	Kind     evidence.Kind     `json:"kind"`
+	Name     Text              `json:"name"`
+	Strength evidence.Strength `json:"strength" enum:"suspicious,conclusive"`
+	First    time.Time         `json:"first"`
+	Last     time.Time         `json:"last"`
+}
+
+// Label returns the host's name and address for people.
+func (h *Host) Label() Text {
+	label := Text{ZH: cmp.Or(h.Name, h.Address), EN: cmp.Or(h.Name, h.Address)}
+	if h.Name != "" && h.Address != "" {
+		label = Text{ZH: h.Name + "（" + h.Address + "）", EN: h.Name + " (" + h.Address + ")"}
+	}
+	if h.BehindRelay {
+		return Text{ZH: label.ZH + " 之后的某台主机", EN: "a host behind " + label.EN}
+	}
+	return label
+}
+
+// HostFilter selects hosts. A list matches if any of its values does.
+type HostFilter struct {
+	Scope       triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! after the code, that site alone"`
+	SiteOnly bool `query:"site_only" doc:"leave out the sites below the scope's site, which defaults to this one"`
+	Certainties []string     `query:"certainty,explode" maxItems:"3" enum:"compromised,highly_suspect,suspect"`
+	States      []string     `query:"state,explode" maxItems:"4" enum:"open,contained,cleaned,false" doc:"default: open and contained"`
+	Kind        string       `query:"kind" maxLength:"32" doc:"a kind of threat"`
+	Text        string       `query:"q" maxLength:"256" doc:"words that must all occur in its address, names, unit, threats or peers"`
+	From        time.Time    `query:"from" doc:"only hosts that were not closed before this time"`
+	To          time.Time    `query:"to" doc:"only hosts that were first found before this time"`
+	Offset      int          `query:"offset" minimum:"0"`
+	Limit       int          `query:"limit" default:"100" minimum:"1" maximum:"10000"`
+}
+
+// Owns reports whether a caller may see the host at an address of this site. A nil Owns allows all hosts of all sites.
+type Owns func(netip.Addr) bool
+
+// HostList is a page of hosts, the most urgent first.
+type HostList struct {
+	Hosts []Host `json:"hosts"`
+	Total int    `json:"total" doc:"hosts that pass the filter"`
+	Below int `json:"below,omitempty" doc:"with site_only: the hosts of the sites below that would pass it"`
+	// Counts ignores all conditions of the filter but its scope.
+	Counts HostCounts `json:"counts" doc:"of all hosts in the scope"`
+}
+
+// HostCounts counts the hosts that are open or contained by their certainty.
+type HostCounts struct {
+	Compromised   int `json:"compromised"`
+	HighlySuspect int `json:"highly_suspect"`
+	Suspect       int `json:"suspect"`
+	Unhandled     int `json:"unhandled" doc:"compromised, and not yet contained"`
+	Cleaned       int `json:"cleaned" doc:"cleaned in the last seven days"`
+}
+
+func (c *HostCounts) add(v *verdict, now time.Time) {
+	switch {
+	case v.state == Cleaned && now.Sub(v.closed) < 7*24*time.Hour:
+		c.Cleaned++
+	case v.state.IsClosed():
+	case v.certainty == Compromised:
+		c.Compromised++
+		if v.state == Open {
+			c.Unhandled++
+		}
+	case v.certainty == HighlySuspect:
+		c.HighlySuspect++
+	default:
+		c.Suspect++
+	}
+}
+
+// directories holds the asset directory of each site.
+type directories = map[identity.Site]*directory.View
+
+// List returns a page of the hosts that pass a filter.
+func (svc *Service) List(ctx context.Context, filter HostFilter, owns Owns) (HostList, error) {
+	views, err := svc.cfg.Directories()
+	if err != nil {
+		return HostList{}, err
+	}
+	if len(filter.States) == 0 {
+		filter.States = []string{string(Open), string(Contained)}
+	}
+	words := strings.Fields(strings.ToLower(filter.Text))
+	out := HostList{Hosts: []Host{}}
+	top, _ := filter.Scope.Site()
+	top = cmp.Or(top, svc.cfg.Site)
+	now := time.Now()
+	err = svc.read(func(ix *index) {
+		var ranks []rank
+		for _, h := range ix.hosts {
+			if !svc.isVisible(h, filter.Scope) || !svc.isOwned(h, owns) {
+				continue
+			}
+			out.Counts.add(&h.verdict, now)
+			switch {
+			case !filter.matches(&h.verdict) || !svc.containsWords(h, views, words):
+			case filter.SiteOnly && h.site != top:
+				out.Below++
+			default:
+				ranks = append(ranks, rankOf(h, views))
+			}
+		}
+		slices.SortFunc(ranks, compareRanks)
+		ranks, out.Total = paging.Slice(ranks, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
+		for _, r := range ranks {
+			out.Hosts = append(out.Hosts, svc.describe(r.host, views))
+		}
+	})
+	if err != nil {
+		return HostList{}, err
+	}
+	return out, svc.addCases(ctx, out.Hosts)
+}
+
+// EachCompromised calls visit for every host in a scope that is compromised and not closed. visit must not call the
+// Service.
+func (svc *Service) EachCompromised(scope string, visit func(site identity.Site, addr netip.Addr, name string)) error {
+	return svc.read(func(ix *index) {
+		for _, h := range ix.hosts {
+			v := &h.verdict
+			isRelay := h.entries[0].record().BehindRelay
+			if v.certainty == Compromised && !v.state.IsClosed() && !isRelay && svc.isVisible(h, triage.Scope(scope)) {
+				visit(h.site, h.address(), h.loggedName())
+			}
+		}
+	})
+}
+
+func (svc *Service) isOwned(h *host, owns Owns) bool {
+	return owns == nil || h.site == svc.cfg.Site && h.address().IsValid() && owns(h.address())
+}
+
+func (f *HostFilter) matches(v *verdict) bool {
+	hasKind := func(g ground) bool { return string(g.Threat.Kind) == f.Kind }
+	return slices.Contains(f.States, string(v.state)) &&
+		(len(f.Certainties) == 0 || slices.Contains(f.Certainties, string(v.certainty))) &&
+		(f.Kind == "" || slices.ContainsFunc(v.grounds, hasKind)) &&
+		(v.closed.IsZero() || !v.closed.Before(f.From)) &&
+		(f.To.IsZero() || v.first.Before(f.To))
+}
+
+func (svc *Service) containsWords(h *host, views directories, words []string) bool {
+	if len(words) == 0 {
+		return true
+	}
+	var labels Host
+	svc.setLabels(&labels, h, views)
+	texts := []string{labels.Address, labels.Name, labels.HostName, labels.Unit}
+	for _, g := range h.verdict.grounds {
+		name := g.Threat.Name()
+		texts = append(texts, name.ZH, name.EN, g.Peer, g.Account)
+	}
+	all := strings.ToLower(strings.Join(texts, "\n"))
+	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(all, word) })
+}
+
+// rank holds the sort keys of a host, so that sorting need not follow pointers.
+type rank struct {
+	host *host
+	// class orders by these, in turn: not closed, certainty, not contained, level, importance. The lowest comes first.
+	class int
+	last  int64
+}
+
+func rankOf(h *host, views directories) rank {
+	v := &h.verdict
+	bit := func(set bool) int {
+		if set {
+			return 1
+		}
+		return 0
+	}
+	class := bit(v.state.IsClosed())
+	class = class*len(certainties) + slices.Index(certainties, v.certainty)
+	class = class*2 + bit(v.state != Open)
+	class = class*5 + v.level
+	class = class*2 + bit(!isImportant(h.asset(views)))
+	return rank{host: h, class: class, last: v.last.UnixNano()}
+}
+
+func compareRanks(a, b rank) int {
+	if order := cmp.Or(cmp.Compare(a.class, b.class), cmp.Compare(b.last, a.last)); order != 0 {
+		return order
+	}
+	return cmp.Compare(a.host.id(), b.host.id())
+}
+
+// address returns the host's latest address, which is invalid if only its name is known.
+func (h *host) address() netip.Addr {
+	for _, e := range h.entries {
+		if address := e.record().Address; address.IsValid() {
+			return address
+		}
+	}
+	return netip.Addr{}
+}
+
+func (h *host) loggedName() (name string) {
+	for _, e := range h.entries {
+		name = cmp.Or(name, e.record().Name)
+	}
+	return name
+}
+
+// asset returns the host's entry in its site's directory, or nil.
+func (h *host) asset(views directories) *directory.Asset {
+	if view := views[h.site]; view != nil {
+		return view.AssetAt(h.address())
+	}
+	return nil
+}
+
+func isImportant(a *directory.Asset) bool {
+	return a != nil && (a.CII || a.Importance == directory.Important || a.Importance == directory.EspeciallyImportant)
+}
+
+// setLabels fills in the address, names and unit of a host.
+func (svc *Service) setLabels(out *Host, h *host, views directories) {
+	first := h.entries[0].record()
+	out.HostName = h.loggedName()
+	if out.HostName == "" && h.site == svc.cfg.Site {
+		out.HostName = svc.cfg.Hosts.Identify(first.Subject).Name
+	}
+	out.Name = cmp.Or(first.Asset, out.HostName)
+	address := h.address()
+	if !address.IsValid() {
+		return
+	}
+	out.Address = address.String()
+	if asset := h.asset(views); asset != nil {
+		out.Name = cmp.Or(asset.Name, out.Name)
+		out.Registered = true
+		out.Important = isImportant(asset)
+	}
+	if view := views[h.site]; view != nil {
+		out.Unit = view.UnitName(view.UnitAt(address))
+	}
+}
+
+// describe converts a host that has a verdict to its API form.
+func (svc *Service) describe(h *host, views directories) Host {
+	v := &h.verdict
+	main := v.grounds[0]
+	out := Host{
+		ID:          h.id(),
+		Site:        h.site,
+		BehindRelay: h.entries[0].record().BehindRelay,
+		Certainty:   v.certainty,
+		State:       v.state,
+		Level:       v.level,
+		Threats:     threatsOf(v.grounds),
+		Evidence:    main.describe(),
+		Group:       main.Groups[len(main.Groups)-1].ID,
+		First:       v.first,
+		Last:        v.last,
+		Active:      !v.state.IsClosed() && time.Since(v.last) < activeWindow && v.last.After(v.contained),
+		Confirmed:   v.confirmed,
+		Reopened:    v.reopened,
+		Contained:   v.contained,
+		Closed:      v.closed,
+		Derived:     h.entries[0].reported == nil,
+	}
+	out.Threat = out.Threats[0].Name.EN
+	out.ThreatZH = out.Threats[0].Name.ZH
+	svc.setLabels(&out, h, views)
+	return out
+}
+
+// threatsOf groups sorted findings by threat. A finding that names no family attaches to a threat of its kind.
+func threatsOf(grounds []ground) (list []HostThreat) {
+	for _, g := range grounds {
+		name := g.Threat.Name()
+		i := slices.IndexFunc(list, func(t HostThreat) bool {
+			return t.Name == name || t.Kind == g.Threat.Kind && g.Threat.Family.EN == ""
+		})
+		if i < 0 {
+			i = len(list)
+			list = append(list, HostThreat{Kind: g.Threat.Kind, Name: name, Strength: g.strength()})
+		}
+		list[i].First = earlier(list[i].First, g.First)
+		list[i].Last = later(list[i].Last, g.Last)
+	}
+	return list
+}
+
+// addCases sets the open incident or ticket of each host. An incident takes precedence.
+func (svc *Service) addCases(ctx context.Context, hosts []Host) error {
+	if len(hosts) == 0 {
+		return nil
+	}
+	byAddress := map[string][]*Host{}
+	byGroup := map[string][]*Host{}
+	for i := range hosts {
+		if h := &hosts[i]; h.Address != "" {
+			byAddress[h.Address] = append(byAddress[h.Address], h)
+		} else {
+			byGroup[string(h.Group)] = append(byGroup[string(h.Group)], h)
+		}
+	}
+	return svc.cfg.EachOpenCase(ctx, func(row *cases.Row) {
+		concerned := slices.Clone(byAddress[row.Address])
+		for _, group := range row.Groups {
+			concerned = append(concerned, byGroup[group]...)
+		}
+		for _, h := range concerned {
+			// A site above may handle the case itself. Its groups then show whose address is meant.
+			isAboutSite := row.Site == h.Site || slices.ContainsFunc(row.Groups, func(group string) bool {
+				return strings.HasPrefix(group, h.Site.String()+"-")
+			})
+			if isAboutSite && h.CaseKind != string(cases.KindIncident) {
+				h.Case = row.Number
+				h.CaseKind = string(row.Kind)
+			}
+		}
+	})
+}

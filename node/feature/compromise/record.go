@@ -1,0 +1,312 @@
+package compromise
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
+	"fengsui/analyze/hostmap"
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/triage"
+)
+
+const (
+	maxFindings = 32 // in one record
+	maxGroups   = 8  // alert groups that one finding refers to
+	maxTextSize = 256
+	// activityResolution is the smallest advance of a finding's time that is worth a write.
+	activityResolution = time.Minute
+)
+
+// Text is one text in both languages.
+type Text = evidence.Text
+
+// ID identifies a record by its site and a digest of its subject, as in 440106-9f2c41d07be3a6558c10. Any of a host's
+// records identifies the host.
+type ID string
+
+func digest(parts ...any) string {
+	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q", parts))
+	return fmt.Sprintf("%x", sum[:10])
+}
+
+func makeID(site identity.Site, subject hostmap.Subject, behindRelay bool) ID {
+	since := subject.Since.UTC().Format(time.RFC3339Nano)
+	return ID(site.String() + "-" + digest(subject.Address.String(), since, subject.Name, fmt.Sprint(behindRelay)))
+}
+
+func (id ID) split() (site identity.Site, key string) {
+	code, key, _ := strings.Cut(string(id), "-")
+	return identity.Site(code), key
+}
+
+// record holds the findings about one subject. It is stored and sent to other sites as JSON, so fields may only be
+// added. A stored record is shared among readers: modify only a copy.
+//
+// It holds nothing but what the alerts, which are masked at their origin, have already told the sites above. In
+// particular, it has no name that was discovered in traffic.
+type record struct {
+	Subject hostmap.Subject `json:"subject"`
+	// BehindRelay means that the subject is a relay, and that the findings are about unknown hosts behind it.
+	BehindRelay bool `json:"behind_relay,omitempty"`
+	// HostKey is equal in all records of one host. It is empty if the record is not joined with any other.
+	HostKey  string     `json:"host_key,omitempty"`
+	Address  netip.Addr `json:"address,omitzero"` // the host's latest address
+	Name     string     `json:"name,omitempty"`   // as the host's logs give it
+	Asset    string     `json:"asset,omitempty"`
+	Findings []finding  `json:"findings"`
+}
+
+// finding stands for all alerts of one detection about one subject. It holds no count, so that reading an alert twice
+// changes nothing.
+type finding struct {
+	Key      string            `json:"key"`
+	Strength evidence.Strength `json:"strength,omitempty"`
+	Threat   evidence.Threat   `json:"threat"`
+	Title    Text              `json:"title"`
+	Stage    correlate.Stage   `json:"stage,omitempty"`
+	Source   string            `json:"source"` // see sourceOf
+	Level    int               `json:"level"`
+	// AsAttacker is set if the subject is the attacker in the alerts, and not their victim.
+	AsAttacker bool `json:"as_attacker,omitempty"`
+	// Peer is the address at the other end of the newest alert. PeerID is set if that is a host of the same site.
+	Peer    string    `json:"peer,omitempty"`
+	PeerID  ID        `json:"peer_id,omitempty"`
+	Account string    `json:"account,omitempty"`
+	First   time.Time `json:"first"`
+	Last    time.Time `json:"last"`
+	// Groups holds the first alert group and the newest ones.
+	Groups []groupSpan `json:"groups"`
+}
+
+type groupSpan struct {
+	ID    triage.ID `json:"id"`
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
+}
+
+// Sources of findings, besides the kinds of other security devices.
+const (
+	sourceTraffic    = "traffic"
+	sourceLog        = "log"
+	sourceWindowsLog = "windows_log"
+	sourceIntel      = "intel"
+	sourceHoneypot   = "honeypot"
+	sourcePlatform   = "platform"
+)
+
+// sourceOf returns the kind of data in which a group's alerts were found.
+func sourceOf(g *triage.Group) string {
+	switch {
+	case g.Detector == alert.Device, g.Detector == sourcePlatform:
+		return cmp.Or(g.ReporterKind, sourcePlatform)
+	case g.Detector == alert.Intel:
+		return sourceIntel
+	case g.Detector == "decoy":
+		return sourceHoneypot
+	case g.Detector == alert.Sigma && strings.Contains(g.Category, "windows"):
+		return sourceWindowsLog
+	case hostNameOf(g) != "":
+		return sourceLog
+	}
+	return sourceTraffic
+}
+
+// hostNameOf returns the name of the host that a group's logged events happened on, or "".
+func hostNameOf(g *triage.Group) string {
+	if g.Host != "" {
+		return hostmap.HostName(g.Host)
+	}
+	// Earlier releases name the host only in the entity, as in "host:pc1, user:root".
+	for part := range strings.SplitSeq(g.Entity, ", ") {
+		if kind, name, _ := strings.Cut(part, ":"); kind == "host" || kind == "Computer" {
+			return hostmap.HostName(name)
+		}
+	}
+	return ""
+}
+
+func titleOf(g *triage.Group) Text {
+	return Text{ZH: truncate(cmp.Or(g.TitleZH, g.Msg)), EN: truncate(g.Msg)}
+}
+
+func truncate(text string) string {
+	if len(text) <= maxTextSize {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxTextSize], "") + "…"
+}
+
+// newFinding returns the finding that a group's alerts make about their victim or their attacker.
+func newFinding(g *triage.Group, asAttacker bool, peerID ID) finding {
+	f := finding{
+		Strength:   g.Proof.Victim,
+		Title:      titleOf(g),
+		Stage:      g.Stage,
+		Source:     truncate(sourceOf(g)),
+		Level:      g.Level,
+		AsAttacker: asAttacker,
+		Peer:       g.Attacker,
+		PeerID:     peerID,
+		Account:    truncate(g.Account),
+		First:      g.First.UTC(),
+		Last:       g.Last.UTC(),
+	}
+	f.Groups = []groupSpan{{ID: g.ID, First: f.First, Last: f.Last}}
+	kind := g.Proof.Kind
+	if asAttacker {
+		f.Strength = g.Proof.Attacker
+		f.Peer = g.Victim
+		// Most kinds name what happens to the victim, and say nothing about the attacker but that it attacks.
+		if kind != evidence.Worm && kind != evidence.CredentialTheft {
+			kind = evidence.Attacking
+		}
+	}
+	f.Threat = evidence.NameThreat(kind, f.Title.EN, truncate(g.Family))
+	// Remote execution counts for more if its source is compromised, so each source gets a finding of its own.
+	var source ID
+	if f.isRemoteExecution() {
+		source = peerID
+	}
+	f.Key = digest(g.Detector, cmp.Or(g.Rule, g.Indicator, g.Msg), fmt.Sprint(asAttacker), source)
+	return f
+}
+
+func (f *finding) isRemoteExecution() bool { return f.Threat.Kind == evidence.RemoteExecution }
+
+func (f *finding) hasGroup(id triage.ID) bool {
+	return slices.ContainsFunc(f.Groups, func(g groupSpan) bool { return g.ID == id })
+}
+
+// withFinding returns a copy of the record that includes a finding with one group. It returns nil if the record would
+// not change, or only by an advance in time of less than resolution.
+func (r *record) withFinding(f finding, resolution time.Duration) *record {
+	i := slices.IndexFunc(r.Findings, func(old finding) bool { return old.Key == f.Key })
+	if i >= 0 && r.Findings[i].covers(&f, resolution) {
+		return nil
+	}
+	updated := *r
+	updated.Findings = slices.Clone(r.Findings)
+	switch {
+	case i >= 0:
+		updated.Findings[i] = mergeFindings(r.Findings[i], f)
+	case len(r.Findings) < maxFindings:
+		updated.Findings = append(updated.Findings, f)
+	default:
+		weakest := slices.MinFunc(r.Findings, compareWorth)
+		if compareWorth(f, weakest) <= 0 {
+			return nil
+		}
+		i = slices.IndexFunc(r.Findings, func(old finding) bool { return old.Key == weakest.Key })
+		updated.Findings[i] = f
+	}
+	return &updated
+}
+
+// covers reports whether merging other, which has one group, into f would add nothing worth a write.
+func (f *finding) covers(other *finding, resolution time.Duration) bool {
+	isStronger := f.Strength.Stronger(other.Strength) != f.Strength
+	isLater := other.Last.Sub(f.Last) > resolution
+	needsGroup := len(f.Groups) < maxGroups && !f.hasGroup(other.Groups[0].ID)
+	return !isStronger && !isLater && !needsGroup
+}
+
+// compareWorth orders findings by how much would be lost with them, the least first.
+func compareWorth(a, b finding) int {
+	return cmp.Or(cmp.Compare(strengthRank(b.Strength), strengthRank(a.Strength)), a.Last.Compare(b.Last))
+}
+
+// strengthRank is 0 for the strongest evidence.
+func strengthRank(s evidence.Strength) int {
+	switch s {
+	case evidence.Conclusive:
+		return 0
+	case evidence.Suspicious:
+		return 1
+	}
+	return 2
+}
+
+// mergeFindings adds a finding with one group to the stored finding of the same key.
+func mergeFindings(stored, added finding) finding {
+	merged := stored
+	if compareWorth(added, stored) > 0 {
+		merged = added
+	}
+	merged.Account = cmp.Or(merged.Account, added.Account, stored.Account)
+	merged.Level = min(stored.Level, added.Level)
+	merged.First = earlier(stored.First, added.First)
+	merged.Last = later(stored.Last, added.Last)
+	merged.Groups = slices.Clone(stored.Groups)
+	group := added.Groups[0]
+	if i := slices.IndexFunc(merged.Groups, func(g groupSpan) bool { return g.ID == group.ID }); i >= 0 {
+		merged.Groups[i].First = earlier(merged.Groups[i].First, group.First)
+		merged.Groups[i].Last = later(merged.Groups[i].Last, group.Last)
+		return merged
+	}
+	if len(merged.Groups) == maxGroups {
+		merged.Groups = slices.Delete(merged.Groups, 1, 2)
+	}
+	merged.Groups = append(merged.Groups, group)
+	return merged
+}
+
+// earlier returns the earlier of two times. A zero time counts as missing.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// isValid reports whether a stored record, which may come from a site below, has its ID and stays within the limits.
+func (r *record) isValid(id ID) bool {
+	site, _ := id.split()
+	if r == nil || makeID(site, r.Subject, r.BehindRelay) != id || len(r.Findings) > maxFindings {
+		return false
+	}
+	if !areShort(r.Subject.Name, r.HostKey, r.Name, r.Asset) {
+		return false
+	}
+	return !slices.ContainsFunc(r.Findings, func(f finding) bool { return !f.isValid(site) })
+}
+
+func (f *finding) isValid(site identity.Site) bool {
+	if len(f.Groups) == 0 || len(f.Groups) > maxGroups || f.Level < int(alert.Critical) || f.Level > int(alert.Low) {
+		return false
+	}
+	for _, g := range f.Groups {
+		// Decisions about a host settle its groups, so a site must not be able to name those of another.
+		if !strings.HasPrefix(string(g.ID), site.String()+"-") || !arePlausible(g.First, g.Last) {
+			return false
+		}
+	}
+	return arePlausible(f.First, f.Last) && areShort(f.Key, f.Title.ZH, f.Title.EN, f.Threat.Family.ZH,
+		f.Threat.Family.EN, string(f.Threat.Kind), string(f.Stage), f.Source, f.Peer, string(f.PeerID), f.Account)
+}
+
+func areShort(texts ...string) bool {
+	return !slices.ContainsFunc(texts, func(text string) bool { return len(text) > 2*maxTextSize })
+}
+
+// arePlausible rejects times that can be decoded from JSON but not encoded again.
+func arePlausible(times ...time.Time) bool {
+	return !slices.ContainsFunc(times, func(t time.Time) bool {
+		_, offset := t.Zone()
+		return offset != 0 || t.Year() < 1970 || t.Year() > 9000
+	})
+}

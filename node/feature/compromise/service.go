@@ -1,0 +1,187 @@
+package compromise
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net/netip"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"fengsui/analyze/hostmap"
+	"fengsui/capture/place"
+	"fengsui/cascade/acts"
+	"fengsui/federation/topology"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/clockguard"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/directory"
+	"fengsui/node/soc/notify"
+	"fengsui/node/soc/triage"
+	"fengsui/node/storage/lwwstore"
+)
+
+// Errors that the API reports as the caller's fault.
+var (
+	ErrUnknown = errors.New("no host with findings has this ID, address or name")
+	ErrNoActivity = errors.New("no alert of the last seven days names it")
+	ErrInvalid = errors.New("that cannot be done")
+)
+
+// A site keeps at most maxRecords records, and as many derived ones. The last sixth is reserved for conclusive
+// findings, so that a flood of suspicions cannot hide a compromised host.
+const (
+	maxRecords        = 150_000
+	maxSuspectRecords = maxRecords * 5 / 6
+)
+
+// Triage is the part of [triage.Service] that verdicts and stories need.
+type Triage interface {
+	Recent(ctx context.Context, keep func(*triage.Group) bool) ([]triage.RecentGroup, time.Time, error)
+	Verdicts(after uint64) ([]triage.Verdict, uint64, error)
+	Decide(ctx context.Context, by triage.Person, d triage.Decision) (triage.Outcome, error)
+}
+
+// AlertFeed supplies each new alert as a group of its own; see [triage.Alerts].
+type AlertFeed interface {
+	ReadNew(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error)
+}
+
+// Notifier is the part of [notify.Notifier] that tells the duty officer.
+type Notifier interface {
+	IsDutyRoomReachable() bool
+	Send(ctx context.Context, messages ...notify.Message) error
+}
+
+// Config holds the dependencies of a Service. All are required.
+type Config struct {
+	Site         identity.Site
+	Tree         *topology.Lineage
+	Clock        *clockguard.Guard
+	Logger       *slog.Logger
+	Observations *lwwstore.Store
+	Log          *acts.Log
+	Triage       Triage
+	Hosts        hostmap.Resolver
+	Notifier     Notifier
+	IsLeader     func() bool
+	// WaitApplied waits until this node has applied all commits.
+	WaitApplied func(context.Context)
+	// WatchLedger returns a channel that is closed when the ledger next changes.
+	WatchLedger func() <-chan struct{}
+	// NewFeed returns a feed that has read nothing yet, and that passes over the sites which skip selects.
+	NewFeed func(skip func(identity.Site) bool) AlertFeed
+	// Directories returns the asset directories of this site and the sites below.
+	Directories func() (map[identity.Site]*directory.View, error)
+	// EachOpenCase calls visit for every open incident and ticket.
+	EachOpenCase func(ctx context.Context, visit func(*cases.Row)) error
+	// Locate returns the location of a public address.
+	Locate func(netip.Addr) (place.Place, bool)
+}
+
+// Service keeps the records of compromised hosts, and answers queries about them.
+type Service struct {
+	cfg   Config
+	index *index
+
+	reported *lwwstore.Collection[*record]   // by the key in the record's ID
+	derived  *lwwstore.Collection[*record]   // by ID
+	progress *lwwstore.Collection[time.Time] // see progressKey
+
+	refused atomic.Uint64
+}
+
+// New returns a Service that holds the stored records. Call it before the observation store runs.
+func New(cfg Config) (*Service, error) {
+	svc := &Service{cfg: cfg, index: newIndex(cfg.Log, cfg.Triage)}
+	svc.reported = lwwstore.NewCollection[*record](cfg.Observations,
+		lwwstore.Options{Name: "compromised-hosts", ReplicateUp: true, MaxKeysPerOrigin: 2 * maxRecords})
+	svc.derived = lwwstore.NewCollection[*record](cfg.Observations,
+		lwwstore.Options{Name: "compromised-hosts-derived", MaxKeysPerOrigin: 2 * maxRecords})
+	svc.progress = lwwstore.NewCollection[time.Time](cfg.Observations,
+		lwwstore.Options{Name: "compromised-hosts-progress", MaxKeysPerOrigin: 1})
+	errReported := svc.reported.Watch(func(item lwwstore.Item[*record]) {
+		svc.index.noteChange(change{id: ID(item.Origin.String() + "-" + item.Key)}, valueOf(item))
+	})
+	errDerived := svc.derived.Watch(func(item lwwstore.Item[*record]) {
+		// A site below could send items of this collection, and name any site in their keys.
+		if item.Origin == cfg.Site {
+			svc.index.noteChange(change{id: ID(item.Key), derived: true}, valueOf(item))
+		}
+	})
+	return svc, errors.Join(errReported, errDerived)
+}
+
+func valueOf(item lwwstore.Item[*record]) *record {
+	if item.Deleted {
+		return nil
+	}
+	return item.Value
+}
+
+// RecordCount returns the number of records about this site's own hosts.
+func (svc *Service) RecordCount() int64 { return svc.reported.Len() }
+
+// Refused counts the findings for which there was no space, and the invalid records that sites below have sent.
+func (svc *Service) Refused() uint64 { return svc.refused.Load() + svc.index.invalid.Load() }
+
+// read calls f with the index locked and up to date.
+func (svc *Service) read(f func(ix *index)) error {
+	return svc.index.read(svc.cfg.Clock.Now(), func() { f(svc.index) })
+}
+
+// isVisible reports whether a host has a verdict and lies within a scope. A site that has moved to another parent is
+// outside every scope.
+func (svc *Service) isVisible(h *host, scope triage.Scope) bool {
+	return h.verdict.certainty != "" && svc.cfg.Tree.Contains(svc.cfg.Site, h.site) && scope.Covers(svc.cfg.Tree, h.site)
+}
+
+// subjectAt returns the holder of an address. Only a site itself knows when its addresses changed hands.
+func (svc *Service) subjectAt(site identity.Site, address netip.Addr, at time.Time) hostmap.Subject {
+	if site != svc.cfg.Site {
+		return hostmap.Subject{Address: address}
+	}
+	return svc.cfg.Hosts.SubjectAt(address, at)
+}
+
+// party is a host of a site, as the victim or the attacker of an alert group.
+type party struct {
+	subject     hostmap.Subject
+	behindRelay bool
+}
+
+// victimOf returns the site's own host that a group's alerts are about.
+func (svc *Service) victimOf(g *triage.Group) (party, bool) {
+	address, err := netip.ParseAddr(g.Victim)
+	name := hostNameOf(g)
+	// In a log, a loopback address means the host that wrote it.
+	if err == nil && g.VictimInside && (name == "" || !address.IsLoopback()) {
+		return party{svc.subjectAt(g.Origin, address, g.Last), g.BehindRelay == g.Victim}, true
+	}
+	return party{subject: hostmap.Subject{Name: truncate(strings.ToValidUTF8(name, ""))}}, name != ""
+}
+
+// attackerOf returns the attacker of a group, if that is a host of the site.
+func (svc *Service) attackerOf(g *triage.Group) (party, bool) {
+	address, err := netip.ParseAddr(g.Attacker)
+	if err != nil || !g.AttackerInside || address.IsLoopback() || g.Attacker == g.Victim {
+		return party{}, false
+	}
+	return party{svc.subjectAt(g.Origin, address, g.Last), g.BehindRelay == g.Attacker}, true
+}
+
+func (p party) id(site identity.Site) ID { return makeID(site, p.subject, p.behindRelay) }
+
+// identify returns the host key and the latest address of a party.
+func (svc *Service) identify(site identity.Site, p party) (hostKey string, address netip.Addr) {
+	if site != svc.cfg.Site || p.behindRelay {
+		return "", p.subject.Address
+	}
+	known := svc.cfg.Hosts.Identify(p.subject)
+	if !known.Address.IsValid() {
+		known.Address = p.subject.Address
+	}
+	// The key may be a name or a hardware address, which must not leave the site.
+	return digest(known.Key), known.Address
+}

@@ -1,0 +1,344 @@
+package compromise
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
+	"fengsui/analyze/hostmap"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/triage"
+)
+
+// HostStory tells what has happened on a host, and what to do.
+type HostStory struct {
+	Host    Host      `json:"host"`
+	Summary Text      `json:"summary" doc:"one or two sentences that say only what the evidence shows"`
+	Reasons []Reason  `json:"reasons" doc:"why the host has its certainty, the most telling first"`
+	Next    []NextAct `json:"next" doc:"what to do, in order; empty for a closed host"`
+	Timeline
+	Addresses []string           `json:"addresses"`
+	Links     []hostmap.HostLink `json:"links,omitempty" doc:"why its addresses and names belong together; only at its own site"`
+	History   []HostDecision     `json:"history" doc:"people's decisions at every tier, the oldest first"`
+}
+
+// Reason is one reason for a verdict.
+type Reason struct {
+	Strength evidence.Strength `json:"strength" enum:"suspicious,conclusive"`
+	Text     Text              `json:"text"`
+	Group    triage.ID         `json:"group,omitempty" doc:"its newest alert group"`
+}
+
+// snapshot is a copy of everything that the index holds about one host.
+type snapshot struct {
+	Host
+	ids         []ID
+	records     map[ID]*record
+	grounds     []ground // their entry must not be used
+	history     []HostDecision
+	confirmedBy identity.Site
+}
+
+// findHost returns the host that an ID, an address or a name refers to.
+func (svc *Service) findHost(ref string, owns Owns) (*snapshot, error) {
+	views, err := svc.cfg.Directories()
+	if err != nil {
+		return nil, err
+	}
+	var snap *snapshot
+	var lookupErr error
+	err = svc.read(func(ix *index) {
+		var h *host
+		h, lookupErr = svc.lookUp(ix, strings.TrimSpace(ref), views, owns)
+		if lookupErr != nil {
+			return
+		}
+		snap = &snapshot{Host: svc.describe(h, views), records: map[ID]*record{}, grounds: h.verdict.grounds}
+		for _, e := range h.entries {
+			d := ix.decisionsOn(e.id)
+			snap.ids = append(snap.ids, e.id)
+			snap.records[e.id] = e.record()
+			snap.history = append(snap.history, d.history...)
+			snap.confirmedBy = cmp.Or(snap.confirmedBy, d.confirmedBy)
+		}
+	})
+	return snap, cmp.Or(err, lookupErr)
+}
+
+func (svc *Service) lookUp(ix *index, ref string, views directories, owns Owns) (*host, error) {
+	mayShow := func(h *host) bool { return svc.isVisible(h, "") && svc.isOwned(h, owns) }
+	if e := ix.entries[ID(ref)]; e != nil && mayShow(e.host) {
+		return e.host, nil
+	}
+	var matches []*host
+	isMeant := svc.matcherFor(ref, views)
+	for _, h := range ix.hosts {
+		if mayShow(h) && isMeant(h) {
+			matches = append(matches, h)
+		}
+	}
+	// An address may have been used at several sites and by several hosts. This site's open host is then meant.
+	for _, prefer := range []func(*host) bool{
+		func(h *host) bool { return !h.verdict.state.IsClosed() },
+		func(h *host) bool { return h.site == svc.cfg.Site },
+	} {
+		if slices.ContainsFunc(matches, prefer) {
+			matches = slices.DeleteFunc(matches, func(h *host) bool { return !prefer(h) })
+		}
+	}
+	switch len(matches) {
+	case 0:
+		return nil, ErrUnknown
+	case 1:
+		return matches[0], nil
+	}
+	var ids []string
+	for _, h := range matches {
+		ids = append(ids, string(h.id()))
+	}
+	slices.Sort(ids)
+	const maxNamed = 5
+	return nil, fmt.Errorf("%w: %d hosts match; give an ID, such as %s", ErrInvalid, len(ids),
+		strings.Join(ids[:min(len(ids), maxNamed)], ", "))
+}
+
+// matcherFor returns a function that reports whether a host has the given address or name.
+func (svc *Service) matcherFor(ref string, views directories) func(*host) bool {
+	if address, err := netip.ParseAddr(ref); err == nil {
+		address = address.Unmap()
+		return func(h *host) bool {
+			return h.address() == address ||
+				slices.ContainsFunc(h.entries, func(e *entry) bool { return e.record().Subject.Address == address })
+		}
+	}
+	name := hostmap.HostName(ref)
+	return func(h *host) bool {
+		var labels Host
+		svc.setLabels(&labels, h, views)
+		return ref != "" && strings.EqualFold(labels.Name, ref) || name != "" && labels.HostName == name
+	}
+}
+
+// HostStory returns the story of the host that an ID, an address or a name refers to.
+func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostStory, error) {
+	snap, err := svc.findHost(ref, owns)
+	if err != nil {
+		return HostStory{}, err
+	}
+	involved, horizon, err := svc.groupsOfHost(ctx, snap)
+	if err != nil {
+		return HostStory{}, err
+	}
+	groups := snap.selectStory(involved)
+	out := HostStory{Reasons: snap.reasons(), Addresses: snap.addresses(), History: snap.mergedHistory()}
+	out.Timeline, err = svc.buildTimeline(slices.Concat(groups, snap.olderGroups(groups)), owns)
+	if err != nil {
+		return HostStory{}, err
+	}
+	out.Omitted += len(involved) - len(groups)
+	if snap.First.Before(horizon) {
+		out.Partial = horizon
+	}
+	if snap.Site == svc.cfg.Site && !snap.BehindRelay {
+		out.Links = svc.cfg.Hosts.Identify(snap.records[snap.ids[0]].Subject).Links
+	}
+	hosts := []Host{snap.Host}
+	if err := svc.addCases(ctx, hosts); err != nil {
+		return HostStory{}, err
+	}
+	out.Host = hosts[0]
+	out.Summary = summarize(&out)
+	out.Next = planNextActs(&out, groups)
+	return out, nil
+}
+
+func (s *snapshot) addresses() []string {
+	list := appendNew([]string{}, s.Address)
+	for _, id := range s.ids {
+		if address := s.records[id].Subject.Address; address.IsValid() {
+			list = appendNew(list, address.String())
+		}
+	}
+	return list
+}
+
+// mergedHistory lists each decision once, although it was written to every record.
+func (s *snapshot) mergedHistory() []HostDecision {
+	list := append([]HostDecision{}, s.history...)
+	slices.SortStableFunc(list, func(a, b HostDecision) int { return a.At.Compare(b.At) })
+	return slices.CompactFunc(list, func(a, b HostDecision) bool {
+		return a.Verb == b.Verb && a.By == b.By && a.At.Sub(b.At).Abs() < time.Second
+	})
+}
+
+// groupsOfHost returns the recent alert groups in which a host is the victim or the attacker, without false positives
+// unless the host itself is one.
+func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGroup, time.Time, error) {
+	first := snap.records[snap.ids[0]]
+	addresses := snap.addresses()
+	names := appendNew(nil, snap.HostName)
+	for _, r := range snap.records {
+		names = appendNew(names, r.Subject.Name)
+	}
+	if snap.Site == svc.cfg.Site {
+		for _, link := range svc.cfg.Hosts.Identify(first.Subject).Links {
+			addresses = appendNew(addresses, link.Address.String())
+			names = appendNew(names, link.Name)
+		}
+	}
+	// This cheap test selects candidates. An address or a name may also have been another host's.
+	recent, horizon, err := svc.cfg.Triage.Recent(ctx, func(g *triage.Group) bool {
+		return g.Origin == snap.Site && (slices.Contains(addresses, g.Victim) || slices.Contains(addresses, g.Attacker) ||
+			slices.Contains(names, hostNameOf(g)))
+	})
+	if err != nil {
+		return nil, horizon, err
+	}
+	self := map[party]bool{}
+	isSelf := func(p party, ok bool) bool {
+		if _, known := self[p]; ok && !known {
+			hostKey, _ := svc.identify(snap.Site, p)
+			isJoined := hostKey != "" && hostKey == first.HostKey
+			self[p] = isJoined || slices.ContainsFunc(snap.ids, func(id ID) bool { return snap.records[id].isAbout(p, hostKey) })
+		}
+		return ok && self[p]
+	}
+	var list []storyGroup
+	for _, r := range recent {
+		g := storyGroup{Group: r.Group, status: r.Status}
+		g.victimIsSelf = isSelf(svc.victimOf(r.Group))
+		g.attackerIsSelf = isSelf(svc.attackerOf(r.Group))
+		if g.victimIsSelf {
+			g.proves = g.Proof.Victim
+		}
+		if g.attackerIsSelf {
+			g.proves = g.proves.Stronger(g.Proof.Attacker)
+		}
+		isHidden := r.Status.State == triage.StateFalsePositive && snap.State != FalsePositive
+		if (g.victimIsSelf || g.attackerIsSelf) && !isHidden {
+			list = append(list, g)
+		}
+	}
+	return list, horizon, nil
+}
+
+// isAbout reports whether a record is about a party. Without a host key, as at the sites above, the time at which the
+// address changed hands is unknown and is ignored.
+func (r *record) isAbout(p party, hostKey string) bool {
+	isSameHolder := hostKey == "" || r.Subject.Since.Equal(p.subject.Since)
+	return r.BehindRelay == p.behindRelay && r.Subject.Address == p.subject.Address &&
+		r.Subject.Name == p.subject.Name && isSameHolder
+}
+
+// leadUp is how long before a finding a stranger's severe attempt may be its cause.
+const leadUp = 10 * time.Minute
+
+// selectStory drops the attempts that have no bearing on the verdict, of which a public server has thousands. It keeps
+// the evidence, everything that the host itself has done or logged, everything from the peers in the evidence, and the
+// severe attempts just before a finding.
+func (s *snapshot) selectStory(groups []storyGroup) []storyGroup {
+	peers := map[string]bool{"": true}
+	for _, g := range s.grounds {
+		peers[g.Peer] = true
+	}
+	for _, g := range groups {
+		if g.proves != evidence.None {
+			peers[g.Attacker] = true
+		}
+	}
+	var selected []storyGroup
+	for _, g := range groups {
+		mayBeCause := g.Level <= int(alert.High) && g.Outcome != alert.OutcomeFailed &&
+			slices.ContainsFunc(s.grounds, func(found ground) bool {
+				return found.First.Sub(g.Last) <= leadUp && g.First.Sub(found.First) <= time.Minute
+			})
+		if g.attackerIsSelf || peers[g.Attacker] || mayBeCause {
+			selected = append(selected, g)
+		}
+	}
+	return selected
+}
+
+// olderGroups returns a stand-in for each finding whose alert groups are no longer in memory.
+func (s *snapshot) olderGroups(present []storyGroup) (list []storyGroup) {
+	for _, found := range s.grounds {
+		if slices.ContainsFunc(present, func(g storyGroup) bool { return found.hasGroup(g.ID) }) {
+			continue
+		}
+		g := &triage.Group{
+			ID:       found.Groups[len(found.Groups)-1].ID,
+			Origin:   s.Site,
+			GroupKey: triage.GroupKey{Rule: found.Key},
+			Level:    found.Level,
+			Msg:      found.Title.EN,
+			TitleZH:  found.Title.ZH,
+			Stage:    found.Stage,
+			First:    found.First,
+			Last:     found.Last,
+		}
+		g.Account = found.Account
+		if found.AsAttacker {
+			g.Attacker, g.AttackerInside = s.Address, true
+			g.Victim, g.VictimInside = found.Peer, found.PeerID != ""
+		} else {
+			g.Attacker, g.AttackerInside = found.Peer, found.PeerID != ""
+			g.Victim, g.VictimInside = s.Address, true
+			g.Host = s.HostName
+		}
+		list = append(list, storyGroup{
+			Group: g, source: found.Source, proves: found.strength(),
+			victimIsSelf: !found.AsAttacker, attackerIsSelf: found.AsAttacker,
+		})
+	}
+	return list
+}
+
+// describe puts a finding into words.
+func (g ground) describe() Text {
+	switch {
+	case g.fromCompromised:
+		return Text{
+			ZH: fmt.Sprintf("%s，来自已失陷主机 %s", g.Title.ZH, g.Peer),
+			EN: fmt.Sprintf("%s, from the compromised host %s", g.Title.EN, g.Peer),
+		}
+	case g.Peer == "":
+		return g.Title
+	case g.AsAttacker:
+		return Text{ZH: g.Title.ZH + "，目标 " + g.Peer, EN: g.Title.EN + ", against " + g.Peer}
+	case g.Stage == correlate.Control || g.Stage == correlate.Exfiltration || g.Threat.Kind == evidence.Mining:
+		return Text{ZH: g.Title.ZH + "，对端 " + g.Peer, EN: g.Title.EN + ", with " + g.Peer}
+	}
+	return Text{ZH: g.Title.ZH + "，来自 " + g.Peer, EN: g.Title.EN + ", from " + g.Peer}
+}
+
+func (s *snapshot) reasons() (list []Reason) {
+	if s.Confirmed {
+		list = append(list, Reason{
+			Strength: evidence.Conclusive,
+			Text:     Text{ZH: "经人工核实确认", EN: "A person has confirmed it"},
+		})
+	}
+	for _, g := range s.grounds {
+		list = append(list, Reason{Strength: g.strength(), Text: g.describe(), Group: g.Groups[len(g.Groups)-1].ID})
+	}
+	switch stages, sources := countStagesAndSources(s.grounds); {
+	case sources > 1:
+		list = append(list, Reason{Strength: evidence.Suspicious, Text: Text{
+			ZH: fmt.Sprintf("%d 种数据来源相互印证", sources),
+			EN: fmt.Sprintf("%d kinds of data agree", sources),
+		}})
+	case stages > 1:
+		list = append(list, Reason{Strength: evidence.Suspicious, Text: Text{
+			ZH: fmt.Sprintf("涉及 %d 个攻击阶段", stages),
+			EN: fmt.Sprintf("The findings span %d stages of an attack", stages),
+		}})
+	}
+	return list
+}

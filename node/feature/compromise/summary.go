@@ -1,0 +1,238 @@
+package compromise
+
+import (
+	"cmp"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
+	"fengsui/gmcrypto/identity"
+	"fengsui/internal/chinatime"
+	"fengsui/node/soc/triage"
+)
+
+const (
+	summaryDays  = 30
+	maxLatest    = 8
+	maxCampaigns = 20
+)
+
+// HostSummary counts the hosts of a scope. It names no host and no person.
+type HostSummary struct {
+	Counts    HostCounts     `json:"counts"`
+	Kinds     []ThreatCount  `json:"kinds" doc:"compromised hosts by the kind of their first threat, the most frequent first"`
+	Regions   []RegionHosts  `json:"regions" doc:"the scope's own site and each subtree directly below it, if it has hosts"`
+	Campaigns []Campaign     `json:"campaigns" doc:"at most 20, the widest first"`
+	Days      []int          `json:"days" doc:"the hosts that were compromised on each of the last 30 days, today last"`
+	Latest    []LatestThreat `json:"latest" doc:"the newest hosts above suspect"`
+}
+
+// ThreatCount is the number of hosts with a kind of threat.
+type ThreatCount struct {
+	Kind  evidence.Kind `json:"kind"`
+	Name  Text          `json:"name"`
+	Hosts int           `json:"hosts"`
+}
+
+// RegionHosts counts the hosts of one site or subtree. Regions with more compromised hosts come first.
+type RegionHosts struct {
+	Site   identity.Site `json:"site"`
+	Counts HostCounts    `json:"counts"`
+	// ContainmentSeconds covers the compromised hosts found in the last 30 days, and all that are still open. An open
+	// host counts with its time so far, so that doing nothing does not improve the figure.
+	ContainmentSeconds int64 `json:"containment_seconds,omitempty" doc:"the median time from first finding to containment"`
+
+	durations []time.Duration
+}
+
+// Campaign is the same malware or controller on hosts of several sites.
+type Campaign struct {
+	Threat      Text            `json:"threat"`
+	Controllers []string        `json:"controllers,omitempty" doc:"public addresses that its hosts call; at most 32"`
+	Sites       []identity.Site `json:"sites"`
+	Hosts       int             `json:"hosts"`
+	Query       string          `json:"query,omitempty" doc:"as the parameter q, it lists the hosts"`
+	First       time.Time       `json:"first"`
+	Last        time.Time       `json:"last"`
+}
+
+// LatestThreat is a host without its address and name.
+type LatestThreat struct {
+	ID        ID            `json:"id"`
+	Site      identity.Site `json:"site"`
+	Unit      string        `json:"unit,omitempty"`
+	Certainty Certainty     `json:"certainty" enum:"compromised,highly_suspect"`
+	State     State         `json:"state" enum:"open,contained,cleaned"`
+	Threat    Text          `json:"threat"`
+	First     time.Time     `json:"first"`
+}
+
+// Summarize counts the hosts of a scope.
+func (svc *Service) Summarize(scope triage.Scope) (HostSummary, error) {
+	views, err := svc.cfg.Directories()
+	if err != nil {
+		return HostSummary{}, err
+	}
+	now := time.Now()
+	var out HostSummary
+	err = svc.read(func(ix *index) {
+		var hosts, serious []*host
+		for _, h := range ix.hosts {
+			if !svc.isVisible(h, scope) || h.verdict.state == FalsePositive {
+				continue
+			}
+			out.Counts.add(&h.verdict, now)
+			hosts = append(hosts, h)
+			if h.verdict.certainty != Suspect {
+				serious = append(serious, h)
+			}
+		}
+		slices.SortFunc(serious, func(a, b *host) int {
+			return cmp.Or(b.verdict.first.Compare(a.verdict.first), cmp.Compare(a.id(), b.id()))
+		})
+		out.Kinds = countKinds(serious)
+		out.Regions = svc.countRegions(scope, hosts, now)
+		out.Campaigns = findCampaigns(serious)
+		out.Days = countDays(serious, now)
+		out.Latest = []LatestThreat{}
+		for _, h := range serious[:min(len(serious), maxLatest)] {
+			d := svc.describe(h, views)
+			out.Latest = append(out.Latest, LatestThreat{
+				ID: d.ID, Site: d.Site, Unit: d.Unit, Certainty: d.Certainty, State: d.State,
+				Threat: d.Threats[0].Name, First: d.First,
+			})
+		}
+	})
+	return out, err
+}
+
+func countKinds(hosts []*host) []ThreatCount {
+	counts := map[evidence.Kind]int{}
+	for _, h := range hosts {
+		if v := &h.verdict; v.certainty == Compromised && !v.state.IsClosed() {
+			counts[v.grounds[0].Threat.Kind]++
+		}
+	}
+	list := []ThreatCount{}
+	for kind, n := range counts {
+		list = append(list, ThreatCount{Kind: kind, Name: kind.Name(), Hosts: n})
+	}
+	slices.SortFunc(list, func(a, b ThreatCount) int { return cmp.Or(b.Hosts-a.Hosts, cmp.Compare(a.Kind, b.Kind)) })
+	return list
+}
+
+func (svc *Service) countRegions(scope triage.Scope, hosts []*host, now time.Time) []RegionHosts {
+	top, _ := scope.Site()
+	top = cmp.Or(top, svc.cfg.Site)
+	regions := map[identity.Site]*RegionHosts{}
+	bySite := map[identity.Site]*RegionHosts{}
+	for _, h := range hosts {
+		region := bySite[h.site]
+		if region == nil {
+			code := svc.regionOf(h.site, top)
+			region = cmp.Or(regions[code], &RegionHosts{Site: code})
+			regions[code] = region
+			bySite[h.site] = region
+		}
+		v := &h.verdict
+		region.Counts.add(v, now)
+		if v.certainty == Compromised && (v.state == Open || now.Sub(v.first) < summaryDays*24*time.Hour) {
+			region.durations = append(region.durations, cmp.Or(v.contained, now).Sub(v.first))
+		}
+	}
+	list := []RegionHosts{}
+	for _, region := range regions {
+		if n := len(region.durations); n > 0 {
+			slices.Sort(region.durations)
+			median := (region.durations[(n-1)/2] + region.durations[n/2]) / 2
+			region.ContainmentSeconds = max(1, int64(median.Seconds()))
+		}
+		list = append(list, *region)
+	}
+	slices.SortFunc(list, func(a, b RegionHosts) int {
+		return cmp.Or(b.Counts.Compromised-a.Counts.Compromised, b.Counts.HighlySuspect-a.Counts.HighlySuspect,
+			cmp.Compare(a.Site, b.Site))
+	})
+	return list
+}
+
+// regionOf returns the highest site below top that contains site, or site itself.
+func (svc *Service) regionOf(site, top identity.Site) identity.Site {
+	region := site
+	for _, candidate := range svc.cfg.Tree.Document().Ancestors(site) {
+		if svc.cfg.Tree.Above(top, candidate) && svc.cfg.Tree.Above(candidate, region) {
+			region = candidate
+		}
+	}
+	return region
+}
+
+func countDays(hosts []*host, now time.Time) []int {
+	const day = 24 * time.Hour
+	dayNumber := func(t time.Time) int { return int(t.Add(chinatime.Offset).Unix() / int64(day.Seconds())) }
+	firstDay := dayNumber(now) - summaryDays + 1
+	days := make([]int, summaryDays)
+	for _, h := range hosts {
+		if v := &h.verdict; v.certainty == Compromised {
+			end := min(dayNumber(cmp.Or(v.closed, now))-firstDay, summaryDays-1)
+			for i := max(dayNumber(v.first)-firstDay, 0); i <= end; i++ {
+				days[i]++
+			}
+		}
+	}
+	return days
+}
+
+// findCampaigns groups the hosts that are not closed by malware family or, where none is known, by controller.
+func findCampaigns(hosts []*host) []Campaign {
+	campaigns := map[string]*Campaign{}
+	for _, h := range hosts {
+		if h.verdict.state.IsClosed() {
+			continue
+		}
+		var counted []string
+		for _, g := range h.verdict.grounds {
+			controller := g.controller()
+			key := controller
+			if g.Threat.Kind.IsMalware() {
+				key = cmp.Or(g.Threat.Family.EN, controller)
+			}
+			if key == "" {
+				continue
+			}
+			c := cmp.Or(campaigns[key], &Campaign{Threat: g.Threat.Name(), Query: key})
+			campaigns[key] = c
+			if !slices.Contains(counted, key) {
+				counted = append(counted, key)
+				c.Hosts++
+				c.Sites = appendNew(c.Sites, h.site)
+			}
+			if len(c.Controllers) < correlate.NamesMax {
+				c.Controllers = appendNew(c.Controllers, controller)
+			}
+			c.First = earlier(c.First, g.First)
+			c.Last = later(c.Last, g.Last)
+		}
+	}
+	list := []Campaign{}
+	for _, key := range slices.Sorted(maps.Keys(campaigns)) {
+		if c := campaigns[key]; len(c.Sites) > 1 {
+			slices.Sort(c.Sites)
+			list = append(list, *c)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b Campaign) int { return cmp.Or(len(b.Sites)-len(a.Sites), b.Hosts-a.Hosts) })
+	return list[:min(len(list), maxCampaigns)]
+}
+
+// controller returns the public address that attacks or controls the host in this finding, or "".
+func (f *finding) controller() string {
+	address, err := netip.ParseAddr(f.Peer)
+	if err != nil || f.AsAttacker || f.PeerID != "" || correlate.Private(address) {
+		return ""
+	}
+	return f.Peer
+}

@@ -1,0 +1,342 @@
+package compromise
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/triage"
+)
+
+const (
+	maxStoryGroups = 2000
+	maxSteps       = 100
+	maxStepItems   = 16 // victims, titles or accounts in one step
+	maxStepGroups  = 50
+	// sameActGap is the longest pause between two alerts of one act. It allows for devices whose clocks are a little
+	// off.
+	sameActGap = 5 * time.Minute
+)
+
+// Timeline is the course of events from traffic, logs and other devices' alerts together.
+type Timeline struct {
+	Steps    []StoryStep `json:"steps" doc:"at most 100, the oldest first"`
+	Accounts []string    `json:"accounts"`
+	Groups   int         `json:"groups" doc:"alert groups in the steps"`
+	Omitted  int         `json:"omitted,omitempty" doc:"further alert groups: unrelated attempts, and those that found no space"`
+	Partial  time.Time   `json:"partial,omitzero" doc:"before this time, only the deciding findings are known"`
+}
+
+// StoryStep is one act, however many alerts and sources have reported it.
+type StoryStep struct {
+	First    time.Time         `json:"first"`
+	Last     time.Time         `json:"last"`
+	Stage    correlate.Stage   `json:"stage,omitempty"`
+	Level    int               `json:"level"`
+	Title    Text              `json:"title" doc:"that of its most telling alert"`
+	Also     []Text            `json:"also,omitempty" doc:"the titles of its other alerts"`
+	Proves   evidence.Strength `json:"proves,omitempty" enum:"suspicious,conclusive"`
+	Outcome  alert.Outcome     `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded"`
+	Count    uint64            `json:"count,omitempty" doc:"matches; absent if its alert groups are no longer in memory"`
+	Attacker *StoryParty       `json:"attacker,omitempty" doc:"who attacks, or the controller that the victim calls"`
+	Victims  []StoryParty      `json:"victims" doc:"the first 16"`
+	// VictimCount counts all victims, listed or not.
+	VictimCount int         `json:"victim_count"`
+	Accounts    []string    `json:"accounts,omitempty"`
+	Relay       string      `json:"relay,omitempty" doc:"the proxy or load balancer that it went through"`
+	Sources     []string    `json:"sources" doc:"traffic, log, windows_log, intel, honeypot, firewall, ips, waf, antivirus or platform"`
+	Devices     []string    `json:"devices,omitempty" doc:"the security devices that reported it"`
+	Groups      []triage.ID `json:"groups" doc:"at most 50 of its alert groups, the most telling first"`
+}
+
+// StoryParty is a host in a step.
+type StoryParty struct {
+	Address   string        `json:"address,omitempty"`
+	Name      string        `json:"name,omitempty"`
+	Site      identity.Site `json:"site,omitempty" doc:"set for a site's own host"`
+	Self      bool          `json:"self,omitempty" doc:"the story is about it"`
+	Host      ID            `json:"host,omitempty" doc:"set if it has a verdict"`
+	Certainty Certainty     `json:"certainty,omitempty" enum:"compromised,highly_suspect,suspect"`
+	Blocked   bool          `json:"blocked,omitempty"`
+
+	id ID // of the record that the host has or would have
+}
+
+// storyGroup is an alert group in a story.
+type storyGroup struct {
+	*triage.Group
+	status triage.Status
+	source string            // "" means that of the group
+	proves evidence.Strength // about the story's subject
+	// These say in which role the story's subject takes part.
+	victimIsSelf, attackerIsSelf bool
+}
+
+// compareTelling orders groups by how much they tell, the most first.
+func compareTelling(a, b storyGroup) int {
+	return cmp.Or(
+		cmp.Compare(strengthRank(a.proves), strengthRank(b.proves)),
+		cmp.Compare(a.Level, b.Level),
+		compareTrueFirst(a.TitleZH != "", b.TitleZH != ""),
+		b.Last.Compare(a.Last),
+		cmp.Compare(a.ID, b.ID),
+	)
+}
+
+// sighting is a group with the identities of its parties. An identity is "" if the party is unknown.
+type sighting struct {
+	storyGroup
+	attacker, victim string
+}
+
+// act is the sightings that make one step.
+type act struct {
+	sightings   []sighting
+	attacker    string
+	victims     map[string]bool
+	rules       map[string]bool
+	sources     []string
+	techniques  []string
+	first, last time.Time
+}
+
+// buildTimeline turns alert groups into steps. Of the hosts that owns rejects, it shows only the address.
+func (svc *Service) buildTimeline(groups []storyGroup, owns Owns) (Timeline, error) {
+	total := len(groups)
+	slices.SortFunc(groups, compareTelling)
+	groups = groups[:min(total, maxStoryGroups)]
+	slices.SortStableFunc(groups, func(a, b storyGroup) int { return a.First.Compare(b.First) })
+	var all []*act
+	for _, g := range groups {
+		s := svc.sightingOf(g)
+		a := findAct(all, &s)
+		if a == nil {
+			a = &act{victims: map[string]bool{}, rules: map[string]bool{}}
+			all = append(all, a)
+		}
+		a.add(s)
+	}
+	for _, a := range all {
+		slices.SortFunc(a.sightings, func(x, y sighting) int { return compareTelling(x.storyGroup, y.storyGroup) })
+	}
+	slices.SortFunc(all, func(a, b *act) int { return compareTelling(a.sightings[0].storyGroup, b.sightings[0].storyGroup) })
+	all = all[:min(len(all), maxSteps)]
+	slices.SortStableFunc(all, func(a, b *act) int { return a.first.Compare(b.first) })
+
+	out := Timeline{Steps: []StoryStep{}, Accounts: []string{}}
+	for _, a := range all {
+		step := svc.describeAct(a)
+		out.Steps = append(out.Steps, step)
+		out.Groups += len(a.sightings)
+		for _, account := range step.Accounts {
+			out.Accounts = appendNew(out.Accounts, account)
+		}
+	}
+	out.Omitted = total - out.Groups
+	return out, svc.addVerdicts(out.Steps, owns)
+}
+
+func (svc *Service) sightingOf(g storyGroup) sighting {
+	identityOf := func(p party, ok, isSelf bool, address string) string {
+		if isSelf {
+			return "self"
+		}
+		if !ok {
+			return address
+		}
+		hostKey, _ := svc.identify(g.Origin, p)
+		return cmp.Or(hostKey, string(p.id(g.Origin)))
+	}
+	g.source = cmp.Or(g.source, sourceOf(g.Group))
+	attacker, hasAttacker := svc.attackerOf(g.Group)
+	victim, hasVictim := svc.victimOf(g.Group)
+	return sighting{
+		storyGroup: g,
+		attacker:   identityOf(attacker, hasAttacker, g.attackerIsSelf, g.Attacker),
+		victim:     identityOf(victim, hasVictim, g.victimIsSelf, g.Victim),
+	}
+}
+
+func (s *sighting) rule() string { return s.Detector + "/" + cmp.Or(s.Rule, s.Indicator) }
+
+// techniques returns the sighting's ATT&CK techniques without their sub-techniques.
+func (s *sighting) techniques() (list []string) {
+	for technique := range strings.FieldsSeq(s.Techniques) {
+		parent, _, _ := strings.Cut(technique, ".")
+		list = appendNew(list, parent)
+	}
+	return list
+}
+
+func (a *act) add(s sighting) {
+	a.sightings = append(a.sightings, s)
+	a.attacker = cmp.Or(a.attacker, s.attacker)
+	a.victims[s.victim] = true
+	a.rules[s.rule()] = true
+	a.sources = appendNew(a.sources, s.source)
+	for _, technique := range s.techniques() {
+		a.techniques = appendNew(a.techniques, technique)
+	}
+	a.first = earlier(a.first, s.First)
+	a.last = later(a.last, s.Last)
+}
+
+// findAct returns the newest act that a sighting belongs to, or nil. It tries the surest kind of match first.
+func findAct(all []*act, s *sighting) *act {
+	rule := s.rule()
+	techniques := s.techniques()
+	isNearby := func(a *act) bool {
+		// A log often does not know the attacker that the traffic shows.
+		isSameAttacker := a.attacker == s.attacker || a.attacker == "" || s.attacker == ""
+		return isSameAttacker && a.victims[s.victim] && s.First.Sub(a.last) <= sameActGap
+	}
+	for _, belongs := range []func(*act) bool{
+		// The same detection on another day, or against another victim.
+		func(a *act) bool { return a.attacker == s.attacker && a.rules[rule] },
+		func(a *act) bool { return isNearby(a) && haveCommon(a.techniques, techniques) },
+		func(a *act) bool { return isNearby(a) && a.isOtherViewOf(s, techniques) },
+	} {
+		for _, a := range slices.Backward(all) {
+			if belongs(a) {
+				return a
+			}
+		}
+	}
+	return nil
+}
+
+// relatedTechniques lists the techniques under which different sources report the same act. The traffic shows an
+// exploit where the log shows the web server starting a shell, and a remote call where the log shows a new service.
+var relatedTechniques = [][]string{
+	{"T1190", "T1505", "T1059"},
+	{"T1021", "T1047", "T1053", "T1543", "T1569", "T1570"},
+}
+
+// isOtherViewOf reports whether a sighting from a source that the act does not have yet describes the same thing.
+func (a *act) isOtherViewOf(s *sighting, techniques []string) bool {
+	if slices.Contains(a.sources, s.source) {
+		return false
+	}
+	if len(techniques) == 0 || len(a.techniques) == 0 {
+		return s.Stage != "" && s.Stage == a.sightings[0].Stage
+	}
+	return slices.ContainsFunc(relatedTechniques, func(related []string) bool {
+		return haveCommon(related, techniques) && haveCommon(related, a.techniques)
+	})
+}
+
+func haveCommon(a, b []string) bool {
+	return slices.ContainsFunc(a, func(item string) bool { return slices.Contains(b, item) })
+}
+
+// describeAct converts an act whose sightings are sorted by compareTelling.
+func (svc *Service) describeAct(a *act) StoryStep {
+	main := a.sightings[0]
+	step := StoryStep{
+		First:   a.first,
+		Last:    a.last,
+		Stage:   main.Stage,
+		Level:   main.Level,
+		Title:   titleOf(main.Group),
+		Proves:  main.proves,
+		Victims: []StoryParty{},
+		Sources: a.sources,
+	}
+	listed := map[string]bool{"": true}
+	for _, s := range a.sightings {
+		step.Level = min(step.Level, s.Level)
+		step.Outcome = step.Outcome.Graver(s.Outcome)
+		step.Count += s.Count
+		step.Relay = cmp.Or(step.Relay, s.Relay)
+		step.Accounts = appendLimited(step.Accounts, s.Account, maxStepItems)
+		step.Devices = appendLimited(step.Devices, s.ReportedBy, maxStepItems)
+		step.Groups = appendLimited(step.Groups, s.ID, maxStepGroups)
+		if title := titleOf(s.Group); title != step.Title {
+			step.Also = appendLimited(step.Also, title, maxStepItems)
+		}
+		if step.Attacker == nil && s.attacker != "" {
+			attacker := svc.attackerParty(&s)
+			step.Attacker = &attacker
+		}
+		if step.Attacker != nil && s.status.BlockedAddress != "" && s.status.BlockedAddress == step.Attacker.Address {
+			step.Attacker.Blocked = true
+		}
+		if !listed[s.victim] {
+			listed[s.victim] = true
+			step.VictimCount++
+			if len(step.Victims) < maxStepItems {
+				step.Victims = append(step.Victims, svc.victimParty(&s))
+			}
+		}
+	}
+	return step
+}
+
+func appendLimited[T comparable](list []T, item T, limit int) []T {
+	if len(list) >= limit {
+		return list
+	}
+	return appendNew(list, item)
+}
+
+func (svc *Service) attackerParty(s *sighting) StoryParty {
+	out := StoryParty{Address: s.Attacker, Name: s.AttackerAsset, Self: s.attackerIsSelf}
+	if p, ok := svc.attackerOf(s.Group); ok {
+		svc.setOwnHost(&out, s.Origin, p)
+	}
+	return out
+}
+
+func (svc *Service) victimParty(s *sighting) StoryParty {
+	out := StoryParty{Address: s.Victim, Name: s.VictimAsset, Self: s.victimIsSelf}
+	if p, ok := svc.victimOf(s.Group); ok {
+		svc.setOwnHost(&out, s.Origin, p)
+	}
+	return out
+}
+
+func (svc *Service) setOwnHost(out *StoryParty, site identity.Site, p party) {
+	out.Site = site
+	out.id = p.id(site)
+	out.Name = cmp.Or(out.Name, p.subject.Name)
+	if site != svc.cfg.Site {
+		return
+	}
+	known := svc.cfg.Hosts.Identify(p.subject)
+	out.Name = cmp.Or(out.Name, known.Name)
+	if out.Address == "" && known.Address.IsValid() {
+		out.Address = known.Address.String()
+	}
+}
+
+// addVerdicts links the parties of the steps to their hosts.
+func (svc *Service) addVerdicts(steps []StoryStep, owns Owns) error {
+	return svc.read(func(ix *index) {
+		link := func(p *StoryParty) {
+			if address, _ := netip.ParseAddr(p.Address); owns != nil && !p.Self && !owns(address) {
+				p.Name = ""
+				return
+			}
+			if e := ix.entries[p.id]; e != nil && e.host.verdict.certainty != "" {
+				p.Host = e.host.id()
+				if !e.host.verdict.state.IsClosed() {
+					p.Certainty = e.host.verdict.certainty
+				}
+			}
+		}
+		for _, step := range steps {
+			if step.Attacker != nil {
+				link(step.Attacker)
+			}
+			for i := range step.Victims {
+				link(&step.Victims[i])
+			}
+		}
+	})
+}

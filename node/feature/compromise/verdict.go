@@ -1,0 +1,228 @@
+package compromise
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/evidence"
+)
+
+// Certainty is how sure it is that a host is compromised.
+type Certainty string
+
+// Certainties.
+const (
+	Compromised   Certainty = "compromised"
+	HighlySuspect Certainty = "highly_suspect"
+	Suspect       Certainty = "suspect"
+)
+
+var certainties = []Certainty{Compromised, HighlySuspect, Suspect}
+
+// State is how far a host has been handled.
+type State string
+
+// States.
+const (
+	Open          State = "open"
+	Contained     State = "contained"
+	Cleaned       State = "cleaned"
+	FalsePositive State = "false"
+)
+
+// IsClosed reports whether nothing remains to be done.
+func (s State) IsClosed() bool { return s == Cleaned || s == FalsePositive }
+
+// suspicionTTL is how long a suspicious finding counts after its last alert. It outlasts the longest public holiday.
+const suspicionTTL = 14 * 24 * time.Hour
+
+// verdict is the conclusion about one host. Its certainty is empty if all suspicions have expired.
+type verdict struct {
+	certainty Certainty
+	state     State
+	// grounds are the findings that decide, the most telling first. They are not empty if certainty is set.
+	grounds   []ground
+	level     int
+	confirmed bool
+	reopened  bool // activity has resumed after the host was cleaned
+
+	first, last time.Time
+	contained   time.Time
+	closed      time.Time
+	expires     time.Time // when the first of the grounds stops counting; zero for never
+}
+
+// ground is a finding that counts toward a verdict.
+type ground struct {
+	*finding
+	entry *entry
+	// fromCompromised is set for remote execution whose source is a compromised host.
+	fromCompromised bool
+}
+
+// strength is that of the finding, but at least suspicious: a finding that proves nothing is no ground.
+func (g ground) strength() evidence.Strength { return g.Strength.Stronger(evidence.Suspicious) }
+
+func compareGrounds(a, b ground) int {
+	return cmp.Or(
+		cmp.Compare(strengthRank(a.strength()), strengthRank(b.strength())),
+		cmp.Compare(a.Threat.Kind.Rank(), b.Threat.Kind.Rank()),
+		compareTrueFirst(a.Threat.Family.EN != "", b.Threat.Family.EN != ""),
+		cmp.Compare(a.Level, b.Level),
+		a.First.Compare(b.First),
+		cmp.Compare(a.Key, b.Key),
+	)
+}
+
+func compareTrueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// evaluate computes a host's verdict. It reads the verdicts of other hosts only to see whether they are compromised,
+// which never depends on a third host.
+func (ix *index) evaluate(h *host, now time.Time) verdict {
+	var current, cleaned, dismissed []ground
+	var v verdict
+	wasConfirmed := false
+	for _, e := range h.entries {
+		d := ix.decisionsOn(e.id)
+		v.confirmed = v.confirmed || d.confirmedBy != ""
+		wasConfirmed = wasConfirmed || d.wasConfirmed
+		for i := range e.record().Findings {
+			g := ground{finding: &e.record().Findings[i], entry: e}
+			g.fromCompromised = g.isRemoteExecution() && ix.wasCompromised(g.PeerID, g.First)
+			switch {
+			case g.Strength == evidence.None && !g.fromCompromised:
+			case slices.Contains(d.falseFindings, g.Key), ix.areAllFalse(g.Groups):
+				dismissed = append(dismissed, g)
+			case !g.Last.After(d.cleanedUpTo):
+				cleaned = append(cleaned, g)
+			default:
+				current = append(current, g)
+			}
+		}
+	}
+	// A confirmed or contained host stays listed until somebody closes it, however quiet it is.
+	isKept := v.confirmed || ix.areAllContained(current) || slices.ContainsFunc(current, isConclusive)
+	if !isKept {
+		current = slices.DeleteFunc(current, func(g ground) bool { return now.Sub(g.Last) >= suspicionTTL })
+		for _, g := range current {
+			v.expires = earlier(v.expires, g.Last.Add(suspicionTTL))
+		}
+	}
+	switch {
+	case len(current) > 0 && ix.areAllContained(current):
+		v.state, v.grounds = Contained, current
+	case len(current) > 0:
+		v.state, v.grounds = Open, current
+	case len(cleaned) > 0:
+		v.state, v.grounds = Cleaned, cleaned
+		v.confirmed = wasConfirmed
+	case len(dismissed) > 0:
+		v.state, v.grounds = FalsePositive, dismissed
+		v.confirmed = false
+	default:
+		return verdict{}
+	}
+	slices.SortFunc(v.grounds, compareGrounds)
+	v.certainty = certaintyOf(v.grounds, v.confirmed)
+	ix.setTimes(&v)
+	return v
+}
+
+func isConclusive(g ground) bool { return g.Strength == evidence.Conclusive }
+
+// certaintyOf counts each detection once, however often it has fired.
+func certaintyOf(grounds []ground, confirmed bool) Certainty {
+	if confirmed || slices.ContainsFunc(grounds, isConclusive) {
+		return Compromised
+	}
+	stages, sources := countStagesAndSources(grounds)
+	if stages > 1 || sources > 1 || slices.ContainsFunc(grounds, func(g ground) bool { return g.fromCompromised }) {
+		return HighlySuspect
+	}
+	return Suspect
+}
+
+func countStagesAndSources(grounds []ground) (stageCount, sourceCount int) {
+	var stages, sources []string
+	for i, g := range grounds {
+		// A detection may have a finding in several records of a host.
+		if slices.ContainsFunc(grounds[:i], func(other ground) bool { return other.Key == g.Key }) {
+			continue
+		}
+		stages = appendNew(stages, string(g.Stage))
+		sources = appendNew(sources, g.Source)
+	}
+	return len(stages), len(sources)
+}
+
+// appendNew appends an item unless it is the zero value or already in the list.
+func appendNew[T comparable](list []T, item T) []T {
+	var zero T
+	if item == zero || slices.Contains(list, item) {
+		return list
+	}
+	return append(list, item)
+}
+
+// setTimes fills in the level and the times of a verdict whose state and grounds are set.
+func (ix *index) setTimes(v *verdict) {
+	v.level = int(alert.Low)
+	for _, g := range v.grounds {
+		d := ix.decisionsOn(g.entry.id)
+		first := g.First
+		if !v.state.IsClosed() && !d.cleanedUpTo.IsZero() {
+			v.reopened = v.reopened || isConclusive(g)
+			first = g.firstAfter(d.cleanedUpTo)
+		}
+		v.level = min(v.level, g.Level)
+		v.first = earlier(v.first, first)
+		v.last = later(v.last, g.Last)
+		if v.state == Contained || v.state == Cleaned {
+			v.contained = later(v.contained, d.containedAt)
+		}
+		if v.state.IsClosed() {
+			v.closed = later(v.closed, cmp.Or(d.closedAt, g.Last))
+		}
+	}
+}
+
+// firstAfter returns the time of the earliest known alert after t.
+func (f *finding) firstAfter(t time.Time) time.Time {
+	first := f.Last
+	for _, g := range f.Groups {
+		for _, at := range []time.Time{g.First, g.Last} {
+			if at.After(t) {
+				first = earlier(first, at)
+			}
+		}
+	}
+	return first
+}
+
+func (ix *index) areAllFalse(groups []groupSpan) bool {
+	return !slices.ContainsFunc(groups, func(g groupSpan) bool { return !ix.falseGroups[g.ID] })
+}
+
+func (ix *index) areAllContained(grounds []ground) bool {
+	return !slices.ContainsFunc(grounds, func(g ground) bool { return !ix.decisionsOn(g.entry.id).isContained })
+}
+
+// wasCompromised reports whether a host is known to be compromised, and had not been cleaned by the given time.
+func (ix *index) wasCompromised(id ID, at time.Time) bool {
+	e := ix.entries[id]
+	if e == nil {
+		return false
+	}
+	v := &e.host.verdict
+	return v.certainty == Compromised && (!v.state.IsClosed() || v.state == Cleaned && at.Before(v.closed))
+}
