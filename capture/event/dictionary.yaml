@@ -826,3 +826,4 @@ fengsui.alert.outcome: {type: text, means: "of an attack: attempt, failed, likel
 fengsui.flow.sampling_rate: {type: uint, means: "the exporter saw one packet in so many; bytes and packets are multiplied by it"}
 network.forwarded_ip: {type: ip, list: true, means: "addresses from X-Forwarded-For, the client first; a client can forge them"}
 event.created: {type: time, means: "when a shipper read the line, where the line has a time of its own"}
+fengsui.smb.ntlmssp.server: {type: text, means: "the name that the server gave itself, as an NTLMv2 response repeats it"}

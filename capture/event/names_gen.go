@@ -746,6 +746,7 @@ const (
 	FlowSamplingRate
 	NetworkForwardedIP
 	EventCreated
+	SMBNtlmsspServer
 )
 
 // names are the texts by number. Never written.
@@ -1491,6 +1492,7 @@ var names = [...]string{
 	FlowSamplingRate:                      "fengsui.flow.sampling_rate",
 	NetworkForwardedIP:                    "network.forwarded_ip",
 	EventCreated:                          "event.created",
+	SMBNtlmsspServer:                      "fengsui.smb.ntlmssp.server",
 }
 
 // kinds are the types of values by number, where they are not one text. Never written.

@@ -11,6 +11,7 @@ import (
 type NTLM struct {
 	Domain, User, Host []byte
 	Version            string // of the client's system, "10.0 build 19041 rev 15"; empty when it is not sent
+	Server             []byte // the server's own NetBIOS name; empty unless the response is NTLMv2
 }
 
 // Kerberos identifies the service for which the ticket in a session setup was issued (RFC 4120 5.3).
@@ -70,6 +71,7 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 	}
 	ok = true
 	n = &NTLM{Domain: readField(domainOffset), User: readField(userOffset), Host: readField(hostOffset)}
+	n.Server = parseServerName(b)
 	if flags&ntlmVersion != 0 && len(b) >= ntlmFixedBytes+8 {
 		v := b[ntlmFixedBytes:] // the 8-byte version structure
 		major, minor := int(v[0]), int(v[1])
@@ -79,6 +81,37 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 			" build " + strconv.Itoa(build) + " rev " + strconv.Itoa(revision)
 	}
 	return n, kind, ok
+}
+
+// parseServerName returns the server's name from an authenticate message, or nil. The client copies it from the server's
+// challenge into its NTLMv2 response ([MS-NLMP] 2.2.2.7).
+func parseServerName(message []byte) []byte {
+	const (
+		responseOffset  = 20
+		responseHeader  = 44 // the proof and the fixed fields, which precede the attributes
+		attributeHeader = 4  // ID and length
+		endOfList       = 0
+		computerName    = 1
+	)
+	size := uint64(le.Uint16(message[responseOffset:]))
+	offset := uint64(le.Uint32(message[responseOffset+4:]))
+	if size < responseHeader || offset+size > uint64(len(message)) {
+		return nil
+	}
+	attributes := message[offset+responseHeader : offset+size]
+	for len(attributes) >= attributeHeader {
+		id := le.Uint16(attributes)
+		end := attributeHeader + int(le.Uint16(attributes[2:]))
+		if id == endOfList || end > len(attributes) {
+			break
+		}
+		if id == computerName {
+			const isUnicode = true
+			return decodeString(attributes[attributeHeader:end], isUnicode)
+		}
+		attributes = attributes[end:]
+	}
+	return nil
 }
 
 // parseKerberos finds the ticket in a SPNEGO token (RFC 4178 4.2, RFC 4121 4.1); nil when there is none.

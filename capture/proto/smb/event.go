@@ -97,6 +97,7 @@ func (t *Transaction) addLoginFields(e *event.Event) {
 		e.Bytes(event.SMBNtlmsspUser, n.User)
 		e.Bytes(event.SMBNtlmsspDomain, n.Domain)
 		e.Bytes(event.SMBNtlmsspHost, n.Host)
+		e.Bytes(event.SMBNtlmsspServer, n.Server)
 		e.Str(event.SMBNtlmsspVersion, n.Version)
 		e.Bytes(event.UserName, n.User)
 		e.Bytes(event.UserDomain, n.Domain)
