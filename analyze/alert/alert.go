@@ -67,6 +67,18 @@ type Alert struct {
 	Status int
 }
 
+// SetLabel sets the values of a metadata key, unless there are none or only an empty one. The alert must not share its
+// Metadata with others, as the alerts of a signature do.
+func (a *Alert) SetLabel(key string, values ...string) {
+	if len(values) == 0 || (len(values) == 1 && values[0] == "") {
+		return
+	}
+	if a.Metadata == nil {
+		a.Metadata = map[string][]string{}
+	}
+	a.Metadata[key] = values
+}
+
 // NewID makes an identifier that sorts by time: 48 bits of milliseconds, then random bits (UUID version 7, RFC 9562).
 func NewID(at time.Time) (id [16]byte) {
 	_, _ = rand.Read(id[:]) // never fails since Go 1.24

@@ -11,6 +11,9 @@
 //   - Names, certificates and keys never merge machines, because clones and clusters share them.
 //   - A lease seen in traffic can be forged. It never replaces, merges or moves a machine that has recently served over TCP.
 //
+// The Listener also collects claims, which tie an address to a name or a hardware address. Package hostmap joins those
+// into hosts over time.
+//
 // The package sends and stores nothing, and does not know the manually registered assets. node/feature/assets joins
 // those by address.
 //

@@ -21,13 +21,19 @@ const (
 
 // recentlyServed reports whether the machine has recently accepted a TCP connection from a client or a scan.
 func (m *Machine) recentlyServed(now time.Time) bool {
+	return m.ServedSince(now.Add(-servingGracePeriod))
+}
+
+// ServedSince reports whether the machine has accepted a TCP connection from a client or a scan after the given time. m
+// may be nil.
+func (m *Machine) ServedSince(since time.Time) bool {
 	if m == nil || m.Offline {
 		return false
 	}
 	return slices.ContainsFunc(m.Services, func(port OpenPort) bool {
 		// Reached is set by a scan, and Exposed by a client on the Internet.
 		acceptedConnection := port.Reached || len(port.Clients) > 0 || !port.Exposed.IsZero()
-		return port.Transport == "tcp" && acceptedConnection && now.Sub(port.Last) < servingGracePeriod
+		return port.Transport == "tcp" && acceptedConnection && port.Last.After(since)
 	})
 }
 

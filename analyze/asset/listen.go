@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fengsui/analyze/hostmap"
 	"fengsui/capture/event"
 )
 
@@ -27,12 +28,14 @@ type Listener struct {
 	seed       maphash.Seed
 	dedupTable func() *[dedupSlots]atomic.Uint64
 	wake       chan struct{}
+	wakeClaims chan struct{}
 	dropped    atomic.Uint64
 
 	mu         sync.Mutex
 	maxWaiting int
 	sightings  []Sighting
 	external   map[netip.Addr]time.Time
+	claims     []hostmap.Claim
 }
 
 // NewListener returns a Listener. An address belongs to the site if inside returns true for it, or if a traffic event
@@ -43,6 +46,7 @@ func NewListener(inside func(netip.Addr) bool) *Listener {
 		maxWaiting: defaultMaxWaiting,
 		seed:       maphash.MakeSeed(),
 		wake:       make(chan struct{}, 1),
+		wakeClaims: make(chan struct{}, 1),
 		external:   map[netip.Addr]time.Time{},
 		dedupTable: sync.OnceValue(func() *[dedupSlots]atomic.Uint64 { return new([dedupSlots]atomic.Uint64) }),
 	}
@@ -168,6 +172,7 @@ type dedupKey struct {
 	port       uint64
 	period     int64
 	tcp        bool
+	isClaim    bool
 }
 
 // recordOnce calls record, with the lock held, unless the key was seen recently. record reports whether the queue had
@@ -220,8 +225,8 @@ func (l *Listener) addExternal(e *event.Event, a netip.Addr) {
 	})
 }
 
-// Event processes an event, and retains none of its memory. Logs contribute only external addresses, because their
-// information about a machine is second-hand.
+// Event processes an event, and retains none of its memory. Logs contribute only external addresses and claims,
+// because their information about a machine is second-hand.
 func (l *Listener) Event(e *event.Event) {
 	summary := l.summarize(e)
 	switch {
@@ -233,8 +238,10 @@ func (l *Listener) Event(e *event.Event) {
 		l.addExternal(e, summary.server)
 	}
 	if e.Class != event.ClassTraffic {
+		l.addLogClaims(e, &summary)
 		return
 	}
+	l.addTrafficClaims(e, &summary)
 	switch e.Kind {
 	case "dhcp":
 		l.addLease(e)
@@ -243,6 +250,7 @@ func (l *Listener) Event(e *event.Event) {
 			l.addSighting(e, summary.client, dedupKey{digest: maphash.String(l.seed, name)}, func() Sighting {
 				return Sighting{Names: []string{name}}
 			})
+			l.addName(e, hostmap.SourceDNS, summary.client, []byte(name))
 		}
 	}
 	// A client counts only if it spoke a known protocol, or got a reply and, over TCP, acknowledged it.
@@ -372,6 +380,7 @@ func (l *Listener) addLease(e *event.Event) {
 	if err != nil || machineID == "" || !isUnicast(a) || !l.inside(a) {
 		return
 	}
+	l.addLeaseClaim(e, a, e.Text(event.DHCPClientMAC))
 	// The key includes the field, so that a request and its acknowledgement are not taken for duplicates.
 	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, machineID+e.Text(event.DHCPID)) + uint64(addressField)},
 		func() Sighting {

@@ -207,12 +207,11 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	a.Time, a.First, a.Last = view.at, view.at, view.at
 	a.Entity = as.step.entity(view)
 	a.Events = slices.Clone(completed.events)
-	a.Metadata = map[string][]string{}
 	a.Target = sc.Target
 	a.Outcome = sc.Outcome
 	addLabel := func(name, value string) {
 		if value != "" {
-			a.Metadata[name] = append(a.Metadata[name], value)
+			a.SetLabel(name, append(a.Metadata[name], value)...)
 		}
 	}
 	addLabel("title_zh", sc.TitleZH)

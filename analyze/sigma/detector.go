@@ -7,6 +7,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/hostmap"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
 )
@@ -88,7 +89,8 @@ var alertLevels = map[string]struct {
 // lineMax is the maximum number of bytes of an event's text that an alert carries.
 const lineMax = 4096
 
-// AlertFromEvent returns a partial alert filled from an event. e may be nil.
+// AlertFromEvent returns a partial alert filled from an event. e may be nil. If the event names its host or account,
+// Metadata holds them, so the caller must add to Metadata and not replace it.
 func AlertFromEvent(e *event.Event) *alert.Alert {
 	a := &alert.Alert{Action: "allowed", Count: 1}
 	if e != nil {
@@ -97,6 +99,7 @@ func AlertFromEvent(e *event.Event) *alert.Alert {
 		a.Entity = entity(e)
 		a.Src = endpointOf(e, event.SourceIP, event.SourcePort)
 		a.Dst = endpointOf(e, event.DestinationIP, event.DestinationPort)
+		hostmap.LabelAlert(a, e)
 		// An alert refers to its events by their sequence numbers. 0 means that an event has none.
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
@@ -114,15 +117,8 @@ func (f *Finding) alert() *alert.Alert {
 	a.Class = sourceText(f.Rule.Source)
 	a.Severity = g.severity
 	a.Grade = g.grade
-	if t := f.Rule.Techniques(); len(t) > 0 {
-		a.Metadata = map[string][]string{"mitre_technique_id": t}
-	}
-	if f.Rule.TitleZH != "" {
-		if a.Metadata == nil {
-			a.Metadata = map[string][]string{}
-		}
-		a.Metadata["title_zh"] = []string{f.Rule.TitleZH}
-	}
+	a.SetLabel("mitre_technique_id", f.Rule.Techniques()...)
+	a.SetLabel("title_zh", f.Rule.TitleZH)
 	a.First = a.Time
 	a.Last = a.Time
 	// Match is set only for a correlation rule.

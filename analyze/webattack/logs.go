@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/hostmap"
 	"fengsui/capture/event"
 )
 
@@ -112,6 +113,7 @@ func setEventContext(a *alert.Alert, e *event.Event) {
 	} else if domain := e.Text(event.URLDomain); domain != "" {
 		a.Entity = "domain:" + sanitize(domain, maxDomainLength)
 	}
+	hostmap.LabelAlert(a, e)
 	if e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}
 	}

@@ -10,7 +10,7 @@ import (
 
 // foreign are the readers of bytes that others made, beside the protocol parsers, which are found by themselves.
 var foreign = []string{
-	"analyze/asset", "node/feature/assets/portscan", "node/feature/cloud/provider",
+	"analyze/asset", "analyze/hostmap", "node/feature/assets/portscan", "node/feature/cloud/provider",
 	"analyze/dnswatch", "analyze/personal", "analyze/scenario",
 	"analyze/document", "analyze/intel/feed", "analyze/intel/guard",
 	"analyze/intel/pattern", "analyze/vuln/catalog", "analyze/vuln/scan",

@@ -10,5 +10,7 @@
 // that no other machine has taken. A machine without an entry is a shadow asset if it offers any service, and otherwise
 // unknown. Claiming a machine registers it in the directory.
 //
+// [Hosts] says which host an address or a name means at a time (analyze/hostmap).
+//
 // Concurrency: a Service is safe for concurrent use.
 package assets

@@ -76,6 +76,7 @@ type Service struct {
 	Listener *asset.Listener
 	Permits  *scanpermit.Service
 	Scans    *Scans
+	Hosts    *Hosts
 
 	cfg Config
 	// ownMachines holds this site's machines in full. replicated holds anonymized copies of them, which are sent to the
@@ -125,6 +126,7 @@ func New(cfg Config) *Service {
 		}),
 	}
 	svc.Scans = newScans(svc)
+	svc.Hosts = newHosts(svc)
 	svc.evictAtLimits()
 	svc.limitSightings()
 	svc.load = sync.OnceValue(func() error {
@@ -197,6 +199,7 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if err := svc.load(); err != nil {
 		return err
 	}
+	linkErr := svc.Hosts.addClaims(agentClaims(sightings))
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
 	var changes []machineUpdate
@@ -239,9 +242,9 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	svc.mu.Unlock()
 	alertErr := svc.alertLeaseConflicts(conflicts)
 	if len(changes) == 0 {
-		return errors.Join(fullErr, alertErr)
+		return errors.Join(linkErr, fullErr, alertErr)
 	}
-	return errors.Join(fullErr, alertErr, svc.storeMachines(writes), svc.reportChanges(changes, learning),
+	return errors.Join(linkErr, fullErr, alertErr, svc.storeMachines(writes), svc.reportChanges(changes, learning),
 		svc.matchVulnerabilities(changes, writes))
 }
 
@@ -321,8 +324,8 @@ func (svc *Service) Forget(a netip.Addr) error {
 	return svc.storeMachines(map[netip.Addr]*asset.Machine{m.Addr(): nil})
 }
 
-// Run records the Listener's sightings and executes scans until ctx ends. It also enters the configured network zones
-// into their logbook once (runZoneLog). It sleeps while there is no work.
+// Run records the Listener's sightings and claims, and executes scans until ctx ends. It also enters the configured
+// network zones into their logbook once (runZoneLog). It sleeps while there is no work.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	background := task.Group{Stop: cancel}
@@ -330,6 +333,8 @@ func (svc *Service) Run(ctx context.Context) error {
 	defer cancel()
 	background.Go(func() { svc.Scans.run(ctx) })
 	background.Go(func() { svc.runZoneLog(ctx) })
+	background.Go(func() { svc.Hosts.recordClaims(ctx) })
+	background.Go(func() { svc.Hosts.followDecisions(ctx) })
 	var lastWarning time.Time
 	for ctx.Err() == nil {
 		select {

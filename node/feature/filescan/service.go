@@ -23,6 +23,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/hostmap"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/specimen"
 	"fengsui/gmcrypto/identity"
@@ -268,6 +269,7 @@ func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
 	}
 	if s.Origin == FromHost {
 		a.Entity = "host:" + s.Where
+		a.SetLabel(alert.LabelHost, hostmap.HostName(s.Where))
 	} else {
 		a.AppProto = s.Where
 	}

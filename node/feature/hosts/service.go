@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/asset"
+	"fengsui/analyze/hostmap"
 	"fengsui/analyze/vuln"
 	"fengsui/cascade/blob"
 	"fengsui/gmcrypto"
@@ -227,7 +228,7 @@ func (svc *Service) saveStatuses() error {
 // aggregated by rule, host and subject.
 func (svc *Service) raise(host string, s *Status, rule, subject string, severity int, text, textZH string) {
 	addr, _ := netip.ParseAddr(s.Address) // a host behind NAT has no verified address
-	svc.cfg.Raise(&alert.Alert{
+	a := &alert.Alert{
 		Detector:  Detector,
 		Rule:      rule,
 		Indicator: subject,
@@ -237,7 +238,9 @@ func (svc *Service) raise(host string, s *Status, rule, subject string, severity
 		Dst:       netip.AddrPortFrom(addr, 0),
 		Msg:       host + ": " + text,
 		Metadata:  map[string][]string{"title_zh": {host + "：" + textZH}},
-	})
+	}
+	a.SetLabel(alert.LabelHost, hostmap.HostName(host))
+	svc.cfg.Raise(a)
 }
 
 // acceptsEvents reports whether hosts should send their processes, connections and logs.

@@ -6,8 +6,10 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/hostmap"
 	match "fengsui/analyze/intel"
 	"fengsui/analyze/intel/claim"
+	"fengsui/capture/event"
 	"fengsui/node/soc/plan"
 )
 
@@ -25,8 +27,27 @@ func (d detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 
 // NewJudge implements engine.EventDetector. It returns the evaluator for log events.
 func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.svc.view.Load().patterns },
-		d.recordingSightings(emit))
+	evaluator := &labellingEvaluator{}
+	labelAndEmit := func(a *alert.Alert) {
+		hostmap.LabelAlert(a, evaluator.current)
+		emit(a)
+	}
+	evaluator.matcher = match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.svc.view.Load().patterns },
+		d.recordingSightings(labelAndEmit))
+	return evaluator
+}
+
+// labellingEvaluator remembers the event that is being matched, so that its alerts can name its host and account.
+type labellingEvaluator struct {
+	matcher engine.EventEvaluator
+	current *event.Event
+}
+
+// Event implements engine.EventEvaluator.
+func (l *labellingEvaluator) Event(e *event.Event) {
+	l.current = e
+	l.matcher.Event(e)
+	l.current = nil
 }
 
 func (d detector) finder() finder {

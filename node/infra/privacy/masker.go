@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"fengsui/analyze/alert"
 	"fengsui/capture/event"
 )
 
@@ -143,8 +144,15 @@ func (m *Masker) Start(e *event.Event) {
 }
 
 // transformFor returns the transform for a field's value. A custom field is one that is not in the event dictionary, so
-// that n.Known is false. It counts as a credential if it is named like one.
+// that n.Known is false. It counts as a credential if it is named like one. The host and the account of an alert follow
+// the rules of the fields from which they were taken.
 func (m *Masker) transformFor(n event.Name, name string) Transform {
+	switch name {
+	case "rule.metadata." + alert.LabelHost:
+		return m.transforms.forField(event.HostName)
+	case "rule.metadata." + alert.LabelAccount:
+		return m.transforms.forField(event.UserName)
+	}
 	if !n.Known() && isSecretField(name) {
 		return m.transforms.kinds[Credential]
 	}

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/document"
+	"fengsui/analyze/hostmap"
 	"fengsui/analyze/scenario"
 	"fengsui/capture/event"
 	"fengsui/gmcrypto"
@@ -137,6 +138,26 @@ func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 		for i, text := range reasons {
 			reasons[i] = string(masker.Text(nil, noField, []byte(text)))
 		}
+	}
+	removeMaskedNames(a, e, masker)
+}
+
+// removeMaskedNames removes an alert's host and account if masking changes them. They are not masked in turn, because
+// masked names would make different hosts or accounts look like one.
+//
+// The labels are spelled differently from the event, so the masker would not find them. Instead they are compared with
+// those of the masked event.
+func removeMaskedNames(a *alert.Alert, e *event.Event, masker *privacy.Masker) {
+	if a.Metadata[alert.LabelHost] == nil && a.Metadata[alert.LabelAccount] == nil {
+		return
+	}
+	masked := e.Clone()
+	masker.Event(masked)
+	if hostmap.HostOf(masked) != hostmap.HostOf(e) {
+		delete(a.Metadata, alert.LabelHost)
+	}
+	if hostmap.AccountOf(masked) != hostmap.AccountOf(e) {
+		delete(a.Metadata, alert.LabelAccount)
 	}
 }
 

@@ -80,6 +80,9 @@ func mapValues[T any](m map[string]T) []T {
 	return slices.AppendSeq(make([]T, 0, len(m)), maps.Values(m))
 }
 
+// WatchAssets returns a channel that is closed at the next change of the site's assets.
+func (s *Service) WatchAssets() <-chan struct{} { return s.Assets.collection.Watch() }
+
 // View returns a snapshot of the site's own directory. The snapshot is cached until the change number of one of the
 // three collections advances.
 func (s *Service) View() (*View, error) {

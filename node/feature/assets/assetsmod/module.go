@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fengsui/analyze/engine"
+	"fengsui/analyze/hostmap"
 	"fengsui/analyze/vuln"
 	"fengsui/capture/zone"
 	"fengsui/gmcrypto/identity"
@@ -37,6 +38,8 @@ type Module struct {
 	cases     *casesmod.Module
 
 	Service *assets.Service
+	// Hosts says which host an address or a name means. Open sets it.
+	Hosts hostmap.Resolver
 
 	Hooks Hooks
 }
@@ -112,6 +115,7 @@ func (m *Module) open(h *module.Host) error {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
 	})
+	m.Hosts = m.Service.Hosts
 	// A tap is a detector that sees every event but raises no alerts. This one produces sightings, which are
 	// observations of machines in the traffic.
 	m.detection.Rules.Use("assets", engine.Tap(m.Service.Listener.Event))
@@ -124,6 +128,9 @@ func (m *Module) open(h *module.Host) error {
 		"Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)
 	m.Counter("fengsui_asset_leases_ignored_total", "DHCP leases that would have taken an address from a server.",
 		m.Service.LeasesIgnored)
+	m.Counter("fengsui_host_links_refused_total",
+		"Links between addresses and names that were ignored, for lack of space or as likely forged.",
+		m.Service.Hosts.Refused)
 	// Services start in ascending Order and stop in reverse, and Budget is the time allowed for stopping. Why documents
 	// the reason for the Order: machines that appear in the last flows before a shutdown must still enter the
 	// inventory.
@@ -138,11 +145,15 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-func (m *Module) routes(r *api.Router) { inventoryRoutes(r, m.Service) }
+func (m *Module) routes(r *api.Router) {
+	inventoryRoutes(r, m.Service)
+	linkRoutes(r, m.Service)
+}
 
 // commands returns the module's CLI commands. The number is their position in the help text.
 func commands() []command.Command {
 	return command.WithOrder(300, assetListCommand(), assetShowCommand(), assetClaimCommand(), assetForgetCommand(),
+		assetLinksCommand(), assetSeparateCommand(), assetSeparationsCommand(),
 		assetScanCommand(), assetScansCommand(),
 		assetAuthoriseCommand(), assetAuthorisationsCommand())
 }

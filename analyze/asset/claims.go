@@ -1,0 +1,222 @@
+package asset
+
+import (
+	"bytes"
+	"hash/maphash"
+	"net/netip"
+
+	"fengsui/analyze/hostmap"
+	"fengsui/capture/event"
+)
+
+// ClaimsWaiting returns a channel that receives when there are claims to drain.
+func (l *Listener) ClaimsWaiting() <-chan struct{} { return l.wakeClaims }
+
+// DrainClaims returns and clears the queued claims, which tie the site's addresses to names and hardware addresses.
+func (l *Listener) DrainClaims() []hostmap.Claim {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	claims := l.claims
+	l.claims = nil
+	return claims
+}
+
+// addTrafficClaims records the names that a transaction shows. A failed login shows none, because anybody can try one
+// under any name.
+func (l *Listener) addTrafficClaims(e *event.Event, summary *eventSummary) {
+	switch e.Kind {
+	case "krb5":
+		l.addMachineAccount(e, summary.client)
+	case "smb":
+		if string(rawValue(e, event.SMBStatusCode)) == "0x0" {
+			l.addName(e, hostmap.SourceNTLM, summary.client, rawValue(e, event.SMBNtlmsspHost))
+			l.addName(e, hostmap.SourceNTLM, summary.server, rawValue(e, event.SMBNtlmsspServer))
+		}
+	case event.KindDNS:
+		if summary.serverInside {
+			l.addDNSAnswer(e)
+		}
+	}
+}
+
+// addMachineAccount records the name of a client that has got a Kerberos ticket for a machine's account, such as PC1$.
+func (l *Listener) addMachineAccount(e *event.Event, client netip.Addr) {
+	account, _, _ := bytes.Cut(rawValue(e, event.UserName), []byte("@"))
+	if bytes.HasSuffix(account, []byte("$")) && string(rawValue(e, event.EventOutcome)) == "success" {
+		l.addName(e, hostmap.SourceKerberos, client, account)
+	}
+}
+
+// addDNSAnswer records the name of an answer that consists of one address. Other answers describe aliases or services.
+// Reverse lookups are not used, because scanners make them for whole networks.
+func (l *Listener) addDNSAnswer(e *event.Event) {
+	const minDots = 2 // a name with fewer is that of a domain
+	var name, data []byte
+	answers := 0
+	fields := e.Fields()
+	for i := range fields {
+		switch f := &fields[i]; f.Name() {
+		case event.DNSAnswersName:
+			name = e.Raw(f)
+		case event.DNSAnswersData:
+			data = e.Raw(f)
+			answers++
+		}
+	}
+	recordType := string(rawValue(e, event.DNSAnswersType))
+	if answers != 1 || (recordType != "A" && recordType != "AAAA") || bytes.Count(name, []byte(".")) < minDots {
+		return
+	}
+	if len(data) > 0 {
+		l.addName(e, hostmap.SourceDNS, e.Address(e.Find(event.DNSAnswersData)), name)
+	}
+}
+
+// addLogClaims records the addresses that a log shows for its own host, and those that a domain controller or a DHCP
+// server logs for its clients.
+func (l *Listener) addLogClaims(e *event.Event, summary *eventSummary) {
+	// The sender of a device's log is not the host that the log names.
+	if e.Find(event.ObserverVendor) != nil {
+		return
+	}
+	if string(rawValue(e, event.EventAction)) == "dhcpack" {
+		l.addLeaseClaim(e, addressValue(e, event.DHCPAssignedIP), e.Text(event.SourceMAC))
+	}
+	host := rawValue(e, event.WinlogComputerName)
+	if host == nil {
+		host = rawValue(e, event.HostName)
+	}
+	sender := addressValue(e, event.Sender)
+	l.addName(e, hostmap.SourceSender, sender, host)
+	l.addName(e, hostmap.SourceLog, l.statedAddress(e, host, sender), host)
+
+	const (
+		sysmonConnection = 3
+		ticketGranted    = 4768
+		serviceTicket    = 4769
+	)
+	id := e.Find(event.WinlogEventID)
+	if id == nil {
+		return
+	}
+	switch id.Number() {
+	case sysmonConnection:
+		// Only for an outgoing TCP connection do all versions of Sysmon agree that the source is the local end.
+		isTCP := summary.tcp || hasCustomValue(e, "winlog.event_data.Protocol", "tcp")
+		if isTCP && hasCustomValue(e, "winlog.event_data.Initiated", "true") {
+			l.addName(e, hostmap.SourceLog, summary.client, host)
+		}
+	case ticketGranted, serviceTicket:
+		l.addMachineAccount(e, summary.client)
+	}
+}
+
+// statedAddress returns the address that a shipper states for the host in host.ip. Of several, most belong to virtual
+// networks that many hosts have, so only the sender's counts.
+func (l *Listener) statedAddress(e *event.Event, host []byte, sender netip.Addr) netip.Addr {
+	// A shipper that forwards the events of other hosts describes itself.
+	shipper := rawValue(e, event.HostHostname)
+	if shipper != nil && !bytes.EqualFold(firstLabel(shipper), firstLabel(host)) {
+		return netip.Addr{}
+	}
+	var stated netip.Addr
+	count := 0
+	fields := e.Fields()
+	for i := range fields {
+		if fields[i].Name() != event.HostIP {
+			continue
+		}
+		address := e.Address(&fields[i]).Unmap()
+		if address == sender {
+			return address
+		}
+		if l.isHostAddress(address) {
+			stated = address
+			count++
+		}
+	}
+	if count != 1 {
+		return netip.Addr{}
+	}
+	return stated
+}
+
+// isHostAddress reports whether an address can identify a host of the site.
+func (l *Listener) isHostAddress(a netip.Addr) bool { return a.IsGlobalUnicast() && l.inside(a) }
+
+func (l *Listener) addName(e *event.Event, source hostmap.Source, a netip.Addr, name []byte) {
+	if len(name) == 0 || !l.isHostAddress(a) {
+		return
+	}
+	digest := maphash.Bytes(l.seed, name) + maphash.String(l.seed, string(source))
+	l.addClaim(e, source, a, digest, func() hostmap.Claim { return hostmap.Claim{Name: hostmap.HostName(string(name))} })
+}
+
+func (l *Listener) addLeaseClaim(e *event.Event, a netip.Addr, mac string) {
+	mac = hostmap.HardwareAddress(mac)
+	if mac == "" || !l.isHostAddress(a) {
+		return
+	}
+	lease := hostmap.Claim{Mark: hostmap.MACPrefix + mac, Name: hostmap.HostName(e.Text(event.DHCPHostname))}
+	// The time is part of the key, because a machine may get an address back soon after it has lost it.
+	digest := maphash.Comparable(l.seed, lease) + uint64(e.When().Unix())
+	l.addClaim(e, hostmap.SourceDHCP, a, digest, func() hostmap.Claim { return lease })
+}
+
+func (l *Listener) addClaim(
+	e *event.Event, source hostmap.Source, a netip.Addr, digest uint64, build func() hostmap.Claim,
+) {
+	l.recordOnce(e, dedupKey{addr: a.As16(), digest: digest, isClaim: true}, func() bool {
+		// Datagrams can be forged, so their claims may fill only half of the queue.
+		limit := l.maxWaiting
+		if source == hostmap.SourceDHCP || source == hostmap.SourceDNS {
+			limit /= 2
+		}
+		if len(l.claims) >= limit {
+			return false
+		}
+		claim := build()
+		claim.Address = a
+		claim.Source = source
+		claim.At = e.When()
+		l.claims = append(l.claims, claim)
+		select {
+		case l.wakeClaims <- struct{}{}:
+		default:
+		}
+		return true
+	})
+}
+
+func firstLabel(name []byte) []byte {
+	label, _, _ := bytes.Cut(name, []byte("."))
+	return label
+}
+
+// rawValue returns the text of a field without copying it, or nil.
+func rawValue(e *event.Event, name event.Name) []byte {
+	if f := e.Find(name); f != nil {
+		return e.Raw(f)
+	}
+	return nil
+}
+
+// addressValue returns the zero address if the field is absent or is not an address.
+func addressValue(e *event.Event, name event.Name) netip.Addr {
+	if f := e.Find(name); f != nil {
+		return e.Address(f).Unmap()
+	}
+	return netip.Addr{}
+}
+
+// hasCustomValue reports whether a field that is not in the dictionary has a value.
+func hasCustomValue(e *event.Event, name, value string) bool {
+	fields := e.Fields()
+	for i := range fields {
+		if f := &fields[i]; !f.Name().Known() && e.NameOf(f) == name {
+			var buffer [16]byte
+			return bytes.EqualFold(e.AppendValue(buffer[:0], f), []byte(value))
+		}
+	}
+	return false
+}

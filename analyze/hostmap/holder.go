@@ -1,0 +1,139 @@
+package hostmap
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// holder is a machine for as long as it has one address. It is derived from the address's links and decision, and is
+// replaced whenever those change.
+type holder struct {
+	address netip.Addr
+	since   time.Time
+	links   []Link // without what people have separated
+
+	// name is the name from the most trusted source other than the directory, and trust is that source's. If the source
+	// gives several names, as for a relay of logs or a NAT gateway, name is empty.
+	name  string
+	trust int
+	// registeredName is the name in the directory.
+	registeredName string
+	marks          []string
+	// leasedTo is the mark from DHCP, even if a person has separated it.
+	leasedTo string
+	// arrived is when the machine last came to the address.
+	arrived time.Time
+
+	host *host // set by Table.join
+}
+
+// deriveHolders returns the holders of an address, the earliest first.
+func deriveHolders(address netip.Addr, links []Link, decision Decision) []*holder {
+	var holders []*holder
+	links = slices.SortedFunc(slices.Values(links), func(a, b Link) int { return a.Since.Compare(b.Since) })
+	for _, link := range links {
+		if len(holders) == 0 || !holders[len(holders)-1].since.Equal(link.Since) {
+			holders = append(holders, &holder{address: address, since: link.Since})
+		}
+		holders[len(holders)-1].addLink(link, decision)
+	}
+	if decision.Name == "" || slices.Contains(decision.Separated, HostName(decision.Name)) {
+		return holders
+	}
+	registered := holderAt(holders, decision.Registered)
+	if registered == nil {
+		registered = &holder{address: address}
+		holders = slices.Insert(holders, 0, registered)
+	}
+	registered.registeredName = decision.Name
+	registered.links = append(registered.links, Link{
+		Name:    decision.Name,
+		Address: address,
+		Source:  SourceDirectory,
+		First:   decision.Registered,
+		Last:    decision.Registered,
+	})
+	return holders
+}
+
+// holderAt returns nil if nothing is known about the holder at that time.
+func holderAt(holders []*holder, at time.Time) *holder {
+	for _, h := range slices.Backward(holders) {
+		if !h.since.After(at) {
+			return h
+		}
+	}
+	return nil
+}
+
+func (h *holder) addLink(link Link, decision Decision) {
+	arrived := link.First
+	if link.Source == SourceDHCP {
+		h.leasedTo = link.Mark
+		arrived = link.Last // a machine may return to an address that it had before
+	}
+	if link.Mark != "" && arrived.After(h.arrived) {
+		h.arrived = arrived
+	}
+	link, remains := decision.apply(link)
+	if !remains {
+		return
+	}
+	h.links = append(h.links, link)
+	if link.Mark != "" && !slices.Contains(h.marks, link.Mark) {
+		h.marks = append(h.marks, link.Mark)
+	}
+	switch trust := link.Source.trust(); {
+	case link.Name == "":
+	case trust > h.trust:
+		h.name = link.Name
+		h.trust = trust
+	case trust == h.trust && link.Name != h.name:
+		h.name = ""
+	}
+}
+
+// trustIn returns the trust of the source by which the holder has a name, or 0 if it does not have the name.
+func (h *holder) trustIn(name string) int {
+	switch {
+	case h.registeredName != "" && HostName(h.registeredName) == name:
+		return SourceDirectory.trust()
+	case h.name == name:
+		return h.trust
+	}
+	return 0
+}
+
+// names returns the names by which the holder can be found.
+func (h *holder) names() []string {
+	names := []string{h.name, HostName(h.registeredName)}
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
+}
+
+// lastSeenBy returns when a source that is at least as trusted as the given one last saw the holder.
+func (h *holder) lastSeenBy(source Source) (last time.Time) {
+	for _, link := range h.links {
+		if link.Source != SourceDirectory && link.Source.trust() >= source.trust() && link.Last.After(last) {
+			last = link.Last
+		}
+	}
+	return last
+}
+
+func compareArrival(a, b *holder) int {
+	return cmp.Or(a.arrived.Compare(b.arrived), a.address.Compare(b.address), a.since.Compare(b.since))
+}
+
+// addressKey returns the Key of a host that consists of one holder.
+func addressKey(address netip.Addr, since time.Time) string {
+	if since.IsZero() {
+		return address.String()
+	}
+	return address.String() + "@" + strconv.FormatInt(since.UnixNano(), 10)
+}
+
+// nameKey returns the Key of a host that is known only by its name.
+func nameKey(name string) string { return "name:" + name }

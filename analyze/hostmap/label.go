@@ -1,0 +1,64 @@
+package hostmap
+
+import (
+	"cmp"
+	"strings"
+
+	"fengsui/analyze/alert"
+	"fengsui/capture/event"
+)
+
+// kindAgent is the kind of the events in which the agent reports on its own host.
+const kindAgent = "agent"
+
+// LabelAlert adds the host and the account of an event to an alert that the event has caused.
+func LabelAlert(a *alert.Alert, e *event.Event) {
+	a.SetLabel(alert.LabelHost, HostOf(e))
+	a.SetLabel(alert.LabelAccount, AccountOf(e))
+}
+
+// HostOf returns the name of the host on which a logged event happened, or "" if the event does not say.
+func HostOf(e *event.Event) string {
+	// In a forwarded Windows event, host.name may be the collector.
+	if computer := e.Text(event.WinlogComputerName); computer != "" {
+		return HostName(computer)
+	}
+	name := HostName(cmp.Or(e.Text(event.HostName), e.Text(event.HostHostname)))
+	if name == "" || isWrittenByObserver(e, name) {
+		return ""
+	}
+	return name
+}
+
+// isWrittenByObserver reports whether the named host has only watched others, as a sensor, firewall, proxy or DNS
+// server does.
+func isWrittenByObserver(e *event.Event, name string) bool {
+	switch {
+	case e.Class == event.ClassTraffic:
+		return true
+	case e.Kind == kindAgent:
+		return false
+	case e.Kind == "squid" || e.Kind == "haproxy" || name == HostName(e.Text(event.ObserverHostname)):
+		return true
+	// A security product that names another host, such as an antivirus console, says where the event happened.
+	case e.Find(event.ObserverVendor) != nil:
+		return false
+	}
+	hasOtherTarget := e.Find(event.DestinationIP) != nil || e.Find(event.DNSQuestionName) != nil
+	return hasOtherTarget && strings.Contains(e.Text(event.EventCategory), "network")
+}
+
+// AccountOf returns the account that acted or was used in an event, or "" if the event does not say.
+func AccountOf(e *event.Event) string {
+	// Windows names the account of a process in one piece. Its user.name is the machine's account if that is SYSTEM.
+	name := cmp.Or(e.TextOf("winlog.event_data.User"), e.TextOf("winlog.event_data.SourceUser"), e.Text(event.UserName))
+	if name == "" {
+		return ""
+	}
+	host := cmp.Or(HostOf(e), e.Text(event.ObserverHostname))
+	// A login in traffic is to an account of the server.
+	if e.Class == event.ClassTraffic {
+		host = cmp.Or(e.Text(event.SMBNtlmsspServer), e.Text(event.DestinationIP))
+	}
+	return Account(name, e.Text(event.UserDomain), host)
+}

@@ -1,0 +1,115 @@
+package hostmap
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Source is the kind of evidence that ties an address to a name or a mark. The values are stored: do not change them.
+type Source string
+
+// Sources, the most trusted first.
+const (
+	SourceDirectory Source = "directory"
+	SourceAgent     Source = "agent"
+	SourceLog       Source = "log"    // a log states the address of its own host
+	SourceSender    Source = "sender" // a log came from the address, which may be that of a relay; shown as "log"
+	SourceDHCP      Source = "dhcp"
+	SourceKerberos  Source = "kerberos"
+	SourceNTLM      Source = "ntlm"
+	SourceDNS       Source = "dns"
+)
+
+var sourcesByTrust = []Source{
+	SourceDirectory, SourceAgent, SourceLog, SourceSender, SourceDHCP, SourceKerberos, SourceNTLM, SourceDNS,
+}
+
+// trust is higher for a more trusted source. It is 0 for no source, or for one that a later release has added.
+func (s Source) trust() int {
+	i := slices.Index(sourcesByTrust, s)
+	if i < 0 {
+		return 0
+	}
+	return len(sourcesByTrust) - i
+}
+
+// MACPrefix begins a mark that is a hardware address.
+const MACPrefix = "mac:"
+
+// Claim is one observation that an address belongs to a name, a mark, or both.
+type Claim struct {
+	Address netip.Addr
+	Name    string // as returned by HostName
+	// Mark is unique to a machine, as in package asset: "mac:…" from DHCP, or "agent:…". Unlike a name, it joins hosts.
+	Mark   string
+	Source Source
+	At     time.Time
+}
+
+// Link is the stored form of equal claims about one holder of an address. Fields may only be added.
+type Link struct {
+	Address netip.Addr `json:"address"`
+	Since   time.Time  `json:"since,omitzero"` // identifies the holder, as in Subject
+	Name    string     `json:"name,omitempty"`
+	Mark    string     `json:"mark,omitempty"`
+	Source  Source     `json:"source"`
+	First   time.Time  `json:"first"`
+	Last    time.Time  `json:"last"`
+}
+
+// Key identifies a link regardless of when it was seen. It begins with the address and a space.
+func (l *Link) Key() string {
+	since := l.Since.UTC().Format(time.RFC3339Nano)
+	return strings.Join([]string{l.Address.String(), since, string(l.Source), l.Name, l.Mark}, " ")
+}
+
+// hardwareAddress returns "" if the link's mark is not a hardware address.
+func (l *Link) hardwareAddress() string {
+	if mac, ok := strings.CutPrefix(l.Mark, MACPrefix); ok {
+		return mac
+	}
+	return ""
+}
+
+func (l *Link) toHostLink() HostLink {
+	source := l.Source
+	if source == SourceSender {
+		source = SourceLog
+	}
+	return HostLink{
+		Address: l.Address,
+		Name:    l.Name,
+		MAC:     l.hardwareAddress(),
+		Source:  string(source),
+		First:   l.First,
+		Last:    l.Last,
+	}
+}
+
+// Decision holds what people have said about an address.
+type Decision struct {
+	// Name is that of the address's entry in the directory, and Registered is when the entry was last changed. The name
+	// belongs to the holder at that time. It may be a description rather than the name of a host.
+	Name       string
+	Registered time.Time
+	// Separated lists the names and hardware addresses that do not belong to the address.
+	Separated []string
+}
+
+func (d Decision) equal(other Decision) bool {
+	return d.Name == other.Name && d.Registered.Equal(other.Registered) && slices.Equal(d.Separated, other.Separated)
+}
+
+// apply returns what remains of a link after the separations, and whether anything does.
+func (d Decision) apply(link Link) (Link, bool) {
+	if slices.Contains(d.Separated, link.hardwareAddress()) {
+		return link, false
+	}
+	if slices.Contains(d.Separated, link.Name) {
+		link.Name = ""
+		return link, link.hardwareAddress() != ""
+	}
+	return link, true
+}

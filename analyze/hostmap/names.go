@@ -1,0 +1,95 @@
+package hostmap
+
+import (
+	"cmp"
+	"net"
+	"net/netip"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+const (
+	maxHostNameBytes = 63 // the limit of one label in DNS
+	maxAccountBytes  = 256
+)
+
+// HostName returns the form in which the names of hosts are compared: the first label, in lower case. PC1, PC1$ and
+// pc1.corp.example all give "pc1". It returns "" for text that names no host, such as an address or "localhost".
+func HostName(text string) string {
+	text = strings.TrimPrefix(strings.TrimSpace(text), `\\`)
+	if _, err := netip.ParseAddr(text); err == nil {
+		return ""
+	}
+	name, _, _ := strings.Cut(text, ".")
+	name = strings.ToLower(strings.TrimSuffix(name, "$"))
+	isPlaceholder := name == "localhost" || strings.Trim(name, "-_") == ""
+	if isPlaceholder || len(name) > maxHostNameBytes || strings.ContainsFunc(name, isForbiddenInHostName) {
+		return ""
+	}
+	return strings.Clone(name)
+}
+
+func isForbiddenInHostName(r rune) bool {
+	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_'
+}
+
+// HardwareAddress returns a hardware address in the form 00:11:22:aa:bb:cc. It returns "" if text is not one, or if it
+// is all zeros, which many machines may send.
+func HardwareAddress(text string) string {
+	mac, err := net.ParseMAC(text)
+	if err != nil || strings.Trim(mac.String(), "0:") == "" {
+		return ""
+	}
+	return mac.String()
+}
+
+// Account returns the form in which accounts are compared: domain\name or host\name, in lower case. CORP\Li,
+// li@corp.example and corp.example\li all give `corp\li`. domain is used if name includes none.
+//
+// A built-in account, or one without a domain, belongs to host, which is a name or an address. Account returns "" if
+// such an account has no host, or if name is not the name of an account.
+func Account(name, domain, host string) string {
+	name = strings.ToLower(strings.TrimSpace(name))
+	if before, after, ok := strings.Cut(name, `\`); ok {
+		domain, name = before, after
+	} else if at := strings.LastIndexByte(name, '@'); at > 0 {
+		name, domain = name[:at], name[at+1:]
+	}
+	if name == "" || name == "-" || len(name) > maxAccountBytes || !isPrintable(name) {
+		return ""
+	}
+	owner := HostName(domain)
+	if owner == "" || isLocalDomain(owner) || isBuiltinAccount(name) {
+		owner = cmp.Or(HostName(host), canonicalAddress(host))
+	}
+	if owner == "" {
+		return ""
+	}
+	return owner + `\` + name
+}
+
+func isPrintable(text string) bool {
+	return utf8.ValidString(text) && !strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) })
+}
+
+// canonicalAddress returns "" if text is not an address.
+func canonicalAddress(text string) string {
+	address, err := netip.ParseAddr(text)
+	if err != nil {
+		return ""
+	}
+	return address.Unmap().WithZone("").String()
+}
+
+// isLocalDomain reports whether every Windows host has a domain of this name. NT AUTHORITY, NT SERVICE, IIS APPPOOL and
+// the like need no entry, because HostName refuses their spaces.
+func isLocalDomain(domain string) bool { return domain == "builtin" || domain == "workgroup" }
+
+func isBuiltinAccount(name string) bool {
+	switch name {
+	case "system", "localsystem", "local service", "network service", "anonymous logon", "root":
+		return true
+	}
+	return false
+}

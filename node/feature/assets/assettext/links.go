@@ -1,0 +1,38 @@
+package assettext
+
+import (
+	"cmp"
+
+	"fengsui/analyze/hostmap"
+	"fengsui/node/feature/assets"
+	"fengsui/node/module/command"
+)
+
+// HostLinks formats a host with the evidence for its addresses and names.
+func (text Text) HostLinks(explanation assets.HostExplanation) string {
+	out := text.T("No source links it to an address or a name.\n")
+	if host := explanation.Host; len(host.Links) > 0 {
+		out = text.Sprintf("host %s, latest address %s\n", cmp.Or(host.Name, "-"), host.Address) + text.links(host.Links)
+	}
+	if len(explanation.Rivals) > 0 {
+		out += "\n" + text.T("Other hosts with this name:\n") + text.links(explanation.Rivals)
+	}
+	if len(explanation.Separations) > 0 {
+		out += "\n" + text.T("Separated by people:\n") + text.Separations(explanation.Separations)
+	}
+	return out
+}
+
+func (text Text) links(links []hostmap.HostLink) string {
+	header := []string{"ip", "name", "mac", "learned from", "first", "last"}
+	return Table(text, links, header, func(l hostmap.HostLink) []any {
+		return []any{l.Address, l.Name, l.MAC, command.Word(l.Source), FormatTime(l.First), FormatTime(l.Last)}
+	})
+}
+
+// Separations formats a list of separations.
+func (text Text) Separations(list []*assets.Separation) string {
+	return Table(text, list, []string{"id", "ip", "name", "mac", "changed"}, func(s *assets.Separation) []any {
+		return []any{s.ID, s.Address, s.Name, s.MAC, FormatTime(s.Changed)}
+	})
+}

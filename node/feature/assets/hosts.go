@@ -1,0 +1,220 @@
+package assets
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"fengsui/analyze/asset"
+	"fengsui/analyze/hostmap"
+	"fengsui/federation/task"
+	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/lwwstore"
+)
+
+const (
+	linksPerMachine    = 2                      // the limit on links, as a multiple of that on machines
+	claimFlushDelay    = 200 * time.Millisecond // how long claims are collected for one write
+	decisionRetryDelay = 5 * time.Second
+)
+
+// Hosts implements hostmap.Resolver for this site. It keeps the links between addresses and names in the observation
+// store, from which all nodes of the site get them. They are not sent to the sites above.
+type Hosts struct {
+	service     *Service
+	table       *hostmap.Table
+	links       *lwwstore.Collection[hostmap.Link]
+	separations *docstore.Collection[*Separation]
+	load        func() error
+	refused     atomic.Uint64
+
+	writeMu     sync.Mutex // held from applying claims until their links are stored
+	decisionsMu sync.Mutex // held from reading the decisions until the table has them
+}
+
+func newHosts(svc *Service) *Hosts {
+	limit := linksPerMachine * cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
+	h := &Hosts{
+		service: svc,
+		table: hostmap.NewTable(hostmap.Config{
+			// The store evicts at the limit. The table refuses links only if that fails.
+			MaxLinks: 2 * limit,
+			ServedSince: func(a netip.Addr, since time.Time) bool {
+				svc.mu.RLock()
+				defer svc.mu.RUnlock()
+				return svc.indexBySite[svc.cfg.Site].At(a).ServedSince(since)
+			},
+		}),
+		links: lwwstore.NewCollection[hostmap.Link](svc.cfg.Observations, lwwstore.Options{
+			Name:             "host links",
+			MaxKeysPerOrigin: 2 * linksPerMachine * asset.MachinesMax,
+			TTL:              machineRetention,
+		}),
+		separations: docstore.Open[*Separation](svc.cfg.Docs, "separations", maxSeparations),
+	}
+	h.links.Evict(limit, linkPriority)
+	h.load = sync.OnceValue(func() error {
+		_ = h.applyDecisions() // followDecisions tries again
+		return errors.Join(svc.load(), h.links.Watch(h.applyStoredLink))
+	})
+	return h
+}
+
+// linkPriority makes the links of agents, and those that have held for a day, outlast a flood of forged ones.
+func linkPriority(it lwwstore.Item[hostmap.Link]) lwwstore.Priority {
+	if it.Value.Source == hostmap.SourceAgent {
+		return lwwstore.Established
+	}
+	return priorityByTime(it.Value.First, it.Value.Last, machineRetention)
+}
+
+func (h *Hosts) applyStoredLink(it lwwstore.Item[hostmap.Link]) {
+	switch {
+	case it.Origin != h.service.cfg.Site: // a site below has no say about this site's hosts
+	case it.Deleted:
+		h.table.Remove(it.Key)
+	default:
+		h.table.Set(it.Value)
+	}
+}
+
+func (h *Hosts) loadedTable() *hostmap.Table {
+	_ = h.load() // addClaims and Explain report the error; here partial data is enough
+	return h.table
+}
+
+// SubjectAt implements hostmap.Resolver.
+func (h *Hosts) SubjectAt(address netip.Addr, at time.Time) hostmap.Subject {
+	return h.loadedTable().SubjectAt(address, at)
+}
+
+// Identify implements hostmap.Resolver.
+func (h *Hosts) Identify(subject hostmap.Subject) hostmap.Host {
+	return h.loadedTable().Identify(subject)
+}
+
+// Version implements hostmap.Resolver.
+func (h *Hosts) Version() uint64 { return h.loadedTable().Version() }
+
+// Refused counts the claims that were ignored, for lack of space or because they were likely to be forged.
+func (h *Hosts) Refused() uint64 { return h.refused.Load() }
+
+// addClaims applies claims, and stores the links that have changed.
+func (h *Hosts) addClaims(claims []hostmap.Claim) error {
+	if len(claims) == 0 {
+		return nil
+	}
+	if err := h.load(); err != nil {
+		return err
+	}
+	h.writeMu.Lock()
+	defer h.writeMu.Unlock()
+	now := time.Now()
+	writes := map[string]*hostmap.Link{}
+	for _, claim := range claims {
+		// A holder that arrived in the future would keep its address from all others.
+		if claim.At.IsZero() || claim.At.After(now) {
+			claim.At = now
+		}
+		if err := h.table.Observe(claim, writes); err != nil {
+			h.refused.Add(1)
+		}
+	}
+	if len(writes) == 0 {
+		return nil
+	}
+	changed := map[string]hostmap.Link{}
+	var deleted []string
+	for key, link := range writes {
+		if link == nil {
+			deleted = append(deleted, key)
+		} else {
+			changed[key] = *link
+		}
+	}
+	return errors.Join(h.links.PutAll(changed), h.links.Delete(deleted...))
+}
+
+// agentClaims returns the claims of those sightings that come from agents.
+func agentClaims(sightings []asset.Sighting) []hostmap.Claim {
+	var claims []hostmap.Claim
+	for _, s := range sightings {
+		if s.Source == asset.Agent && len(s.Names) > 0 {
+			claims = append(claims, hostmap.Claim{
+				Address: s.Addr,
+				Name:    hostmap.HostName(s.Names[0]),
+				Mark:    s.Mark,
+				Source:  hostmap.SourceAgent,
+				At:      s.At,
+			})
+		}
+	}
+	return claims
+}
+
+// recordClaims records the Listener's claims until ctx ends.
+func (h *Hosts) recordClaims(ctx context.Context) {
+	listener := h.service.Listener
+	var lastWarning time.Time
+	for ctx.Err() == nil {
+		select {
+		case <-ctx.Done():
+		case <-listener.ClaimsWaiting():
+			task.Sleep(ctx, claimFlushDelay)
+		}
+		if err := h.addClaims(listener.DrainClaims()); err != nil && time.Since(lastWarning) > time.Hour {
+			lastWarning = time.Now()
+			h.service.cfg.Logger.Warn("some links between addresses and names were not saved", "error", err)
+		}
+	}
+}
+
+// followDecisions applies the changes of the directory and of the separations until ctx ends.
+func (h *Hosts) followDecisions(ctx context.Context) {
+	for ctx.Err() == nil {
+		assetsChanged := h.service.cfg.Directory.WatchAssets()
+		separationsChanged := h.separations.Watch()
+		var retry <-chan time.Time
+		if err := h.applyDecisions(); err != nil {
+			retry = time.After(decisionRetryDelay)
+		}
+		select {
+		case <-ctx.Done():
+		case <-assetsChanged:
+		case <-separationsChanged:
+		case <-retry:
+		}
+	}
+}
+
+// applyDecisions passes the names in the directory and the separations to the table.
+func (h *Hosts) applyDecisions() error {
+	h.decisionsMu.Lock()
+	defer h.decisionsMu.Unlock()
+	view, err := h.service.cfg.Directory.View()
+	if err != nil {
+		return err
+	}
+	separations, err := h.Separations()
+	if err != nil {
+		return err
+	}
+	decisions := map[netip.Addr]hostmap.Decision{}
+	for _, entry := range view.Assets {
+		// A machine that was claimed without a name is registered under its address.
+		if address, err := netip.ParseAddr(entry.IP); err == nil && entry.Name != entry.IP {
+			decisions[address.Unmap()] = hostmap.Decision{Name: entry.Name, Registered: entry.Changed}
+		}
+	}
+	for _, s := range separations {
+		decision := decisions[s.Address]
+		decision.Separated = append(decision.Separated, s.target())
+		decisions[s.Address] = decision
+	}
+	h.table.SetDecisions(decisions)
+	return nil
+}
