@@ -46,8 +46,8 @@ type BuiltinDetection struct {
 	Techniques []string    `json:"techniques" doc:"of ATT&CK"`
 	// Proves is the most that one alert of the detection can prove.
 	Proves evidence.Strength `json:"proves,omitempty" enum:"suspicious,conclusive" doc:"how strongly a match can show that a host is compromised"`
-	On         bool        `json:"on"`
-	OffBy      string      `json:"off_by,omitempty" doc:"the policy that switches it off: ISSUER/builtin/NAME"`
+	On     bool              `json:"on"`
+	OffBy  string            `json:"off_by,omitempty" doc:"the policy that switches it off: ISSUER/builtin/NAME"`
 }
 
 // BuiltinFilter selects the built-in detections that Builtin.Detections lists.

@@ -60,7 +60,7 @@ func read(name string) (list []entry, err error) {
 	for document := range bytes.SplitSeq(text, []byte("\n---\n")) {
 		var r struct {
 			Name, Level, Title, Description, Advice string
-			Proves string
+			Proves                                  string
 			Tags                                    []string
 			TitleZH                                 string `yaml:"title_zh"`
 			DescriptionZH                           string `yaml:"description_zh"`

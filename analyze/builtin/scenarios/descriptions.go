@@ -309,7 +309,7 @@ var descriptions = map[string]description{
 	},
 	"dns-flaw": {
 		category: "dns",
-		proves: "none",
+		proves:   "none",
 		meaning: builtin.Text{
 			ZH: "多条 DNS 报文不符合协议，可能是漏洞利用、隧道或设备故障。",
 			EN: "Several DNS messages broke the protocol: an exploit, a tunnel or a faulty device.",

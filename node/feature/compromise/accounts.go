@@ -77,9 +77,11 @@ func describeAccount(groups []storyGroup) AlertAccount {
 // AccountStory returns the story of an account of a site. An empty site means this one.
 func (svc *Service) AccountStory(ctx context.Context, site identity.Site, name string) (AccountStory, error) {
 	scope := triage.Scope(cmp.Or(site, svc.cfg.Site) + "!")
-	name = hostmap.Account(strings.TrimSpace(name), "", "")
+	// A name that is already in the usual form may be that of a host's built-in account, which Account would reject.
+	name = strings.ToLower(strings.TrimSpace(name))
+	normalized := hostmap.Account(name, "", "")
 	groups, partial, err := svc.recentGroups(ctx, scope, time.Now().Add(-lookBack), func(g *triage.Group) bool {
-		return g.Account != "" && g.Account == name
+		return g.Account != "" && (g.Account == name || g.Account == normalized)
 	})
 	if err != nil {
 		return AccountStory{}, err

@@ -75,10 +75,19 @@ func (h *Host) Label() Text {
 	return label
 }
 
+// PublicLabel is like the Chinese Label, but leaves out a name that was merely discovered.
+func (h *Host) PublicLabel() string {
+	public := *h
+	if !h.Registered && h.Address != "" {
+		public.Name = ""
+	}
+	return public.Label().ZH
+}
+
 // HostFilter selects hosts. A list matches if any of its values does.
 type HostFilter struct {
 	Scope       triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! after the code, that site alone"`
-	SiteOnly bool `query:"site_only" doc:"leave out the sites below the scope's site, which defaults to this one"`
+	SiteOnly    bool         `query:"site_only" doc:"leave out the sites below the scope's site, which defaults to this one"`
 	Certainties []string     `query:"certainty,explode" maxItems:"3" enum:"compromised,highly_suspect,suspect"`
 	States      []string     `query:"state,explode" maxItems:"4" enum:"open,contained,cleaned,false" doc:"default: open and contained"`
 	Kind        string       `query:"kind" maxLength:"32" doc:"a kind of threat"`
@@ -96,7 +105,7 @@ type Owns func(netip.Addr) bool
 type HostList struct {
 	Hosts []Host `json:"hosts"`
 	Total int    `json:"total" doc:"hosts that pass the filter"`
-	Below int `json:"below,omitempty" doc:"with site_only: the hosts of the sites below that would pass it"`
+	Below int    `json:"below,omitempty" doc:"with site_only: the hosts of the sites below that would pass it"`
 	// Counts ignores all conditions of the filter but its scope.
 	Counts HostCounts `json:"counts" doc:"of all hosts in the scope"`
 }

@@ -24,9 +24,9 @@ import (
 
 // Errors that the API reports as the caller's fault.
 var (
-	ErrUnknown = errors.New("no host with findings has this ID, address or name")
+	ErrUnknown    = errors.New("no host with findings has this ID, address or name")
 	ErrNoActivity = errors.New("no alert of the last seven days names it")
-	ErrInvalid = errors.New("that cannot be done")
+	ErrInvalid    = errors.New("that cannot be done")
 )
 
 // A site keeps at most maxRecords records, and as many derived ones. The last sixth is reserved for conclusive

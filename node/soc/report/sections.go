@@ -24,7 +24,7 @@ type sectionDefinition struct {
 
 func sectionDefinitions() []sectionDefinition {
 	return []sectionDefinition{
-		{id: "overview", zh: "总体情况", en: "Overview", suggest: suggestOverview},
+		{id: "overview", zh: "总体情况", en: "Overview", suggest: suggestOverview, tables: compromisedTables},
 		{
 			id: "regions", zh: "分地区情况", en: "By region", suggest: suggestRegions,
 			tables: func(summary *stats.Summary) []printdoc.Table {
@@ -123,6 +123,7 @@ func placeholderValues(summary *stats.Summary) (list []Number) {
 	for _, m := range stats.Measures() {
 		list = append(list, Number{Name: measureName(m), Value: printdoc.Count(summary.Total[m]), Measure: m})
 	}
+	list = append(list, compromisedPlaceholders(summary.CompromisedHosts)...)
 	// These are the open vulnerabilities, those of them that are high or critical, and the security score.
 	if r := summary.Risk; r != nil {
 		list = append(list, Number{Name: "待修复漏洞", Value: printdoc.Count(r.Total.Open)},
@@ -244,7 +245,7 @@ func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
 // suggestOverview, like the other suggest functions, returns the default text of a section. These texts only state the
 // statistics, and leave any assessment to a person.
 func suggestOverview(summary *stats.Summary) string {
-	return "本期监测到告警 {告警} 条，" + textIf(summary.PreviousAlerts, "比上期{比上期}，") +
+	return suggestCompromised(summary) + "本期监测到告警 {告警} 条，" + textIf(summary.PreviousAlerts, "比上期{比上期}，") +
 		"其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
 		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + textIf(summary.Total[stats.Warnings], "发布预警 {预警} 次。")
 }

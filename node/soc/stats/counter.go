@@ -38,6 +38,8 @@ type Counter struct {
 	EachOpenVulnerability func(yield func(site identity.Site, unit string, level int)) error
 	// Score returns the score of a scope, or nil if the scope has no assets.
 	Score func(ctx context.Context, scope string) (*int, error)
+	// FindCompromised returns the compromised hosts of a period. If it is nil, reports say nothing about hosts.
+	FindCompromised func(ctx context.Context, from, to time.Time) (*CompromisedHosts, error)
 }
 
 // Site is one site of the tree.
@@ -77,6 +79,12 @@ func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Summar
 	t, err := c.count(ctx, "", p, until)
 	if err != nil {
 		return nil, err
+	}
+	if c.FindCompromised != nil {
+		t.CompromisedHosts, err = c.FindCompromised(ctx, p.From, t.Until)
+		if err != nil {
+			return nil, err
+		}
 	}
 	t.Risk, err = t.risk(ctx)
 	return &t.Summary, err

@@ -125,6 +125,8 @@ type Summary struct {
 	RetainedSince string   `json:"kept,omitempty" doc:"a day before which alerts of the period may have expired"`
 	Missing       []string `json:"missing,omitempty" doc:"sites that did not answer in full: their alerts are not all counted"`
 	Risk          *Risk    `json:"risk,omitempty" doc:"only in reports, and not in those of earlier releases"`
+
+	CompromisedHosts *CompromisedHosts `json:"compromised_hosts,omitempty" doc:"only in reports, and not in those of earlier releases"`
 }
 
 // Row holds the counts of a region or a unit. A region has a Scope and a unit has a Filter; either selects the row's

@@ -223,12 +223,11 @@ func (sn *snapshot) timeline(s *assetState, filter exposureFilter) (times Timeli
 		}
 	}
 	for _, g := range s.alerts {
-		// Any sign of a breach after the first attack counts, whichever rule raised it.
+		// Any proof of a breach after the first attack counts, whichever rule raised it.
 		if times.Attacked.IsZero() || g.First.Before(times.Attacked) {
 			continue
 		}
-		assetIsSource := sn.find(g.Origin, g.Source) == s
-		if indicatesBreach(g, assetIsSource) {
+		if sn.provesCompromise(g, s) {
 			times.Compromised = earlier(times.Compromised, capped(g.First))
 		}
 	}

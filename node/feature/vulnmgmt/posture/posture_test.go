@@ -15,6 +15,7 @@ import (
 
 	"fengsui/analyze/asset"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
 	"fengsui/analyze/risk"
 	"fengsui/analyze/vuln"
 	"fengsui/gmcrypto/identity"
@@ -60,6 +61,14 @@ func newSite(t testing.TB, code identity.Site) *site {
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
 			return triage.Listing{Groups: s.alerts}, nil
 		},
+		EachCompromised: func(_ string, visit func(identity.Site, netip.Addr, string)) error {
+			for _, g := range s.alerts {
+				if g.Proof.Victim == evidence.Conclusive {
+					visit(g.Origin, netip.MustParseAddr(g.Victim), "")
+				}
+			}
+			return nil
+		},
 	})
 	vulnmgmttest.InstallCatalogs(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
 	return s
@@ -79,6 +88,22 @@ func (s *site) alert(rule, source, target string, stage correlate.Stage) {
 		First:    time.Now(),
 		Status:   triage.Status{State: triage.StateOpen},
 	})
+	if g := &s.alerts[len(s.alerts)-1]; stage == correlate.Control { // a trojan checks in
+		g.Victim, g.Attacker = source, target
+		g.Proof = evidence.Proof{Kind: evidence.Trojan, Victim: evidence.Conclusive}
+	}
+}
+
+func TestACompromisedWorkstationBecomesAnAsset(t *testing.T) {
+	s := newSite(t, county)
+	s.found.add("10.1.5.6")
+	s.alert("1", "10.1.5.6", "203.0.113.9", correlate.Control)
+	// An alert of a late stage is not enough: only the verdict marks an asset.
+	s.alert("2", "203.0.113.9", vulnmgmttest.Portal, correlate.Execution)
+	rows := vulnmgmttest.Must(s.Assets(t.Context(), Filter{Only: "fallen", Limit: 10})).Rows
+	if len(rows) != 1 || rows[0].Host != "10.1.5.6" {
+		t.Errorf("compromised assets: %+v", rows)
+	}
 }
 
 func TestAPathIsGoneWhenItsWeaknessIsMendedNotWhenAccepted(t *testing.T) {

@@ -3,6 +3,7 @@ package posture
 import (
 	"context"
 	"log/slog"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -31,6 +32,8 @@ type Config struct {
 	Docs            *docstore.Store
 	IsLeader        func() bool
 	Logger          *slog.Logger
+	// EachCompromised calls visit for every compromised host in a scope. Either addr or name may be missing.
+	EachCompromised func(scope string, visit func(site identity.Site, addr netip.Addr, name string)) error
 }
 
 // Service answers queries about risk.

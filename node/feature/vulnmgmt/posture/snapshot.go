@@ -11,6 +11,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
 	"fengsui/analyze/risk"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/lookup"
@@ -129,6 +130,9 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 			snap.addVulnerabilities(h)
 		}
 	}
+	if err := svc.cfg.EachCompromised(scope, snap.addCompromised); err != nil {
+		return nil, err
+	}
 	if len(snap.assets) == 0 {
 		return snap, nil
 	}
@@ -223,6 +227,16 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 	}
 }
 
+// addCompromised marks a compromised host. It adds the host if necessary, because workstations are otherwise no assets.
+func (sn *snapshot) addCompromised(site identity.Site, addr netip.Addr, name string) {
+	a := sn.ranking.Assets.At(site, addr)
+	key := assetKey{site: site, addr: a.Addr}
+	if !addr.IsValid() {
+		key.name = name
+	}
+	sn.addAsset(key, a).marks |= risk.Attacked | risk.Compromised
+}
+
 func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 	list, err := svc.cfg.Alerts(ctx, triage.Filter{
 		Scope:  triage.Scope(snap.scope),
@@ -256,7 +270,6 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		affected.marks |= risk.Attacked
 		// Levels 1 and 2 are critical and high.
 		affected.marks.Set(risk.AlertUnclaimed, g.State == triage.StateOpen && g.Level <= 2)
-		affected.marks.Set(risk.Compromised, indicatesBreach(g, affected == source) && g.State != triage.StateDone)
 	}
 	return err
 }
@@ -270,17 +283,10 @@ func sourceIsCompromised(g *triage.Group) bool {
 	return g.Stage == correlate.Control || g.Stage == correlate.Movement || g.Stage == correlate.Exfiltration
 }
 
-// indicatesBreach reports whether an alert shows that one of its endpoints is compromised. isSource is true if that
-// endpoint is the alert's source. The stages that sourceIsCompromised accepts count only against the source: for
-// example, a DNS resolver that is asked for a malicious name is not itself compromised.
-func indicatesBreach(g *triage.Group, isSource bool) bool {
-	if g.Level > int(alert.High) {
-		return false // larger levels are less severe
-	}
-	if g.Stage == correlate.Execution || g.Stage == correlate.Foothold {
-		return true
-	}
-	return isSource && sourceIsCompromised(g)
+// provesCompromise reports whether an alert group is conclusive evidence that an asset is compromised.
+func (sn *snapshot) provesCompromise(g *triage.Group, s *assetState) bool {
+	return g.Proof.Victim == evidence.Conclusive && sn.find(g.Origin, g.Victim) == s ||
+		g.Proof.Attacker == evidence.Conclusive && sn.find(g.Origin, g.Attacker) == s
 }
 
 func (svc *Service) addTickets(ctx context.Context, snap *snapshot) error {

@@ -15,6 +15,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/assets/lookup"
+	"fengsui/node/feature/compromise/compromisemod"
 	"fengsui/node/feature/threatintel/threatintelmod"
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/feature/vulnmgmt/posture"
@@ -35,14 +36,15 @@ import (
 // Module implements module.Module.
 type Module struct {
 	*module.Host
-	policy    *policymod.Module
-	enrich    *enrichmod.Module
-	detection *detectionmod.Module
-	dispatch  *dispatchmod.Module
-	triage    *triagemod.Module
-	cases     *casesmod.Module
-	intel     *threatintelmod.Module
-	assets    *assetsmod.Module
+	policy      *policymod.Module
+	enrich      *enrichmod.Module
+	detection   *detectionmod.Module
+	dispatch    *dispatchmod.Module
+	triage      *triagemod.Module
+	cases       *casesmod.Module
+	intel       *threatintelmod.Module
+	assets      *assetsmod.Module
+	compromised *compromisemod.Module
 
 	svc     *vulnmgmt.Service
 	posture *posture.Service
@@ -52,16 +54,18 @@ type Module struct {
 func New(
 	policy *policymod.Module, enrich *enrichmod.Module, detection *detectionmod.Module, dispatch *dispatchmod.Module,
 	triage *triagemod.Module, cases *casesmod.Module, intel *threatintelmod.Module, assets *assetsmod.Module,
+	compromised *compromisemod.Module,
 ) *Module {
 	m := &Module{
-		policy:    policy,
-		enrich:    enrich,
-		detection: detection,
-		dispatch:  dispatch,
-		triage:    triage,
-		cases:     cases,
-		intel:     intel,
-		assets:    assets,
+		policy:      policy,
+		enrich:      enrich,
+		detection:   detection,
+		dispatch:    dispatch,
+		triage:      triage,
+		cases:       cases,
+		intel:       intel,
+		assets:      assets,
+		compromised: compromised,
 	}
 	m.assets.Hooks.SubmitSurvey = m.Survey
 	m.assets.Hooks.InKeyPeriod = m.KeyPeriod
@@ -115,6 +119,7 @@ func (m *Module) open(h *module.Host) error {
 		IsLeader:        m.Cluster.IsLeader,
 		Logger:          log,
 		Listed:          m.listedByIntel,
+		EachCompromised: m.compromised.Service.EachCompromised,
 		// The zero Person lists the alerts on behalf of no particular user.
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)

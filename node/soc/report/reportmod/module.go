@@ -42,6 +42,8 @@ type Module struct {
 type Hooks struct {
 	// The node sets this to vulnmgmtmod, before the module opens.
 	Risk Risk
+	// The node sets this to a method of compromisemod.
+	CompromisedHosts func(ctx context.Context, from, to time.Time) (*stats.CompromisedHosts, error)
 }
 
 // Risk provides the current vulnerabilities and security posture score of a scope, which is a site and the sites below
@@ -120,6 +122,7 @@ func (m *Module) newService() *report.Service {
 			CountVulnerabilities:  m.Hooks.Risk.Findings,
 			EachOpenVulnerability: m.Hooks.Risk.EachFinding,
 			Score:                 m.Hooks.Risk.Score,
+			FindCompromised:       m.Hooks.CompromisedHosts,
 			Query: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 				q.User = m.ActorName(ctx)
 				return m.tree.Hub.Ask(ctx, q)

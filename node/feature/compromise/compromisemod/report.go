@@ -1,0 +1,44 @@
+package compromisemod
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"fengsui/node/feature/compromise"
+	"fengsui/node/soc/stats"
+)
+
+const maxHostsInReport = 50
+
+// HostsInPeriod returns the hosts of this site and the sites below for a report.
+func (m *Module) HostsInPeriod(ctx context.Context, from, to time.Time) (*stats.CompromisedHosts, error) {
+	allStates := []string{string(compromise.Open), string(compromise.Contained), string(compromise.Cleaned)}
+	list := func(certainty compromise.Certainty, states []string) (compromise.HostList, error) {
+		return m.Service.List(ctx, compromise.HostFilter{
+			Certainties: []string{string(certainty)}, States: states, From: from, To: to, Limit: maxHostsInReport,
+		}, nil)
+	}
+	compromised, errCompromised := list(compromise.Compromised, allStates)
+	unhandled, errUnhandled := list(compromise.Compromised, []string{string(compromise.Open)})
+	suspect, errSuspect := list(compromise.HighlySuspect, allStates)
+	out := &stats.CompromisedHosts{
+		Compromised:   int64(compromised.Total),
+		Unhandled:     int64(unhandled.Total),
+		HighlySuspect: int64(suspect.Total),
+	}
+	hosts := append(compromised.Hosts, suspect.Hosts...)
+	for _, h := range hosts[:min(len(hosts), maxHostsInReport)] {
+		out.Hosts = append(out.Hosts, stats.CompromisedHost{
+			Site: h.Site.String(),
+			// A report leaves the site, and a discovered host name may be that of a person.
+			Host:      h.PublicLabel(),
+			Unit:      h.Unit,
+			Certainty: h.Certainty.Name().ZH,
+			Threat:    h.ThreatZH,
+			State:     h.State.Name().ZH,
+			First:     h.First,
+		})
+	}
+	return out, errors.Join(errCompromised, errUnhandled, errSuspect)
+}

@@ -1,0 +1,23 @@
+package stats
+
+import "time"
+
+// CompromisedHosts describes the hosts that were compromised or highly suspect at some time in a period, in the state
+// that they have at the time of counting. False positives are left out.
+type CompromisedHosts struct {
+	Compromised   int64             `json:"compromised"`
+	Unhandled     int64             `json:"unhandled" doc:"compromised, and neither contained nor cleaned"`
+	HighlySuspect int64             `json:"highly_suspect"`
+	Hosts         []CompromisedHost `json:"hosts,omitempty" doc:"the most urgent first; at most 50"`
+}
+
+// CompromisedHost is a row in a report's table of hosts. Its texts are in Chinese.
+type CompromisedHost struct {
+	Site      string    `json:"site"`
+	Host      string    `json:"host"`
+	Unit      string    `json:"unit,omitempty"`
+	Certainty string    `json:"certainty"`
+	Threat    string    `json:"threat"`
+	State     string    `json:"state"`
+	First     time.Time `json:"first"`
+}
