@@ -116,7 +116,7 @@ func (t *Table) chooseHolder(claim Claim) (time.Time, error) {
 		return !h.since.Before(claim.At) || h.arrived.After(claim.At)
 	})
 	if claim.Source != SourceDHCP {
-		if isLatest && isSuccessor(claim, current) {
+		if isLatest && (isSuccessor(claim, current) || t.isArrivingAgent(claim, current)) {
 			return claim.At, nil
 		}
 		return current.since, nil
@@ -147,6 +147,18 @@ func isSuccessor(claim Claim, current *holder) bool {
 	hasOtherName := current.name != "" && claim.Name != current.name
 	return hasOtherName && current.trust > SourceDNS.trust() &&
 		claim.At.Sub(current.lastSeenBy(SourceNTLM)) > absencePeriod
+}
+
+// isArrivingAgent reports whether an agent has come to an address that was not its own. Its mark would otherwise join
+// the former holder to its host.
+func (t *Table) isArrivingAgent(claim Claim, current *holder) bool {
+	if claim.Source != SourceAgent || claim.Name == current.name {
+		return false
+	}
+	// Where DHCP is seen, the lease has already started a holder.
+	hasMoved := len(t.byMark[claim.Mark]) > 0 && current.leasedTo == ""
+	replacesAgent := current.trust == SourceAgent.trust()
+	return !slices.Contains(current.marks, claim.Mark) && (hasMoved || replacesAgent)
 }
 
 // isContested reports whether a lease for another machine is too likely to be forged. That is so if it would replace or

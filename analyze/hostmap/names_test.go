@@ -1,0 +1,92 @@
+package hostmap
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"fengsui/capture/event"
+)
+
+func TestHostName(t *testing.T) {
+	for text, want := range map[string]string{
+		"PC1": "pc1", "pc1.corp.example.": "pc1", "PC1$": "pc1", `\\PC1`: "pc1", "财务室-2": "财务室-2",
+		"": "", "-": "", "10.0.0.1": "", "::1": "", "localhost.localdomain": "", "a b": "", "pc\x1b[0m": "",
+		strings.Repeat("a", 64): "",
+	} {
+		if got := HostName(text); got != want {
+			t.Errorf("HostName(%q) = %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestAccount(t *testing.T) {
+	for _, c := range []struct{ name, domain, host, want string }{
+		{`CORP\Li`, "", "pc1", `corp\li`},
+		{"li@corp.example", "OTHER", "pc1", `corp\li`},
+		{`corp.example\li`, "", "", `corp\li`},
+		{"Li", "CORP.EXAMPLE", "pc1", `corp\li`},
+		{"Administrator", "CORP", "pc1", `corp\administrator`},
+		{"Administrator", "PC1", "pc1.corp.example", `pc1\administrator`},
+		{`.\Administrator`, "", "PC1", `pc1\administrator`},
+		{`NT AUTHORITY\SYSTEM`, "", "PC1", `pc1\system`},
+		{`NT-AUTORITÄT\SYSTEM`, "", "PC1", `pc1\system`},
+		{`IIS APPPOOL\Default`, "", "PC1", `pc1\default`},
+		{"PC1$", "WORKGROUP", "PC1", `pc1\pc1$`},
+		{"root", "", "10.0.0.5", `10.0.0.5\root`},
+		{"root", "", "", ""},
+		{"-", "-", "pc1", ""},
+		{"li\n2", "corp", "pc1", ""},
+	} {
+		if got := Account(c.name, c.domain, c.host); got != c.want {
+			t.Errorf("Account(%q, %q, %q) = %q, want %q", c.name, c.domain, c.host, got, c.want)
+		}
+	}
+}
+
+func TestHostAndAccountOfAnEvent(t *testing.T) {
+	for _, c := range []struct {
+		kind          string
+		class         event.Class
+		fields        string
+		host, account string
+	}{
+		{"sshd", event.ClassLog, "host.name=Web1.corp,user.name=root", "web1", `web1\root`},
+		{
+			"windows", event.ClassLog,
+			`host.name=wec,winlog.computer_name=PC1.corp,user.name=PC1$,winlog.event_data.User=NT AUTHORITY\SYSTEM`,
+			"pc1", `pc1\system`,
+		},
+		{"bind", event.ClassLog, "host.name=ns1,event.category=network,dns.question.name=a.example", "", ""},
+		{"squid", event.ClassLog, "host.name=proxy", "", ""},
+		{"h3c", event.ClassLog, "observer.vendor=H3C,observer.hostname=fw,host.name=fw,user.name=li", "", `fw\li`},
+		{"edr", event.ClassLog, "observer.vendor=Sangfor,observer.hostname=edr,host.name=pc1", "pc1", ""},
+		{"agent", event.ClassLog, "host.name=pc1,event.category=network,destination.ip=10.0.0.5", "pc1", ""},
+		{"ftp", event.ClassTraffic, "host.name=sensor,destination.ip=10.0.0.5,user.name=li", "", `10.0.0.5\li`},
+	} {
+		var e event.Event
+		e.Reset(c.kind, time.Now())
+		e.Class = c.class
+		for field := range strings.SplitSeq(c.fields, ",") {
+			name, value, _ := strings.Cut(field, "=")
+			e.Str(e.Name(name), value)
+		}
+		if host, account := HostOf(&e), AccountOf(&e); host != c.host || account != c.account {
+			t.Errorf("%s: got %q and %q, want %q and %q", c.kind, host, account, c.host, c.account)
+		}
+	}
+}
+
+func FuzzNames(f *testing.F) {
+	f.Add(`CORP\Li`, "corp.example", "PC1.corp.example")
+	f.Add("li@corp", "", "::ffff:10.0.0.1")
+	f.Fuzz(func(t *testing.T, name, domain, host string) {
+		if short := HostName(host); HostName(short) != short {
+			t.Errorf("%q changes when it is normalised again", short)
+		}
+		account := Account(name, domain, host)
+		if account != "" && (strings.Index(account, `\`) < 1 || !isPrintable(account)) {
+			t.Errorf("malformed account %q", account)
+		}
+	})
+}
