@@ -149,7 +149,9 @@ func (l *Listener) addName(e *event.Event, source hostmap.Source, a netip.Addr, 
 		return
 	}
 	digest := maphash.Bytes(l.seed, name) + maphash.String(l.seed, string(source))
-	l.addClaim(e, source, a, digest, func() hostmap.Claim { return hostmap.Claim{Name: hostmap.HostName(string(name))} })
+	l.addClaim(e, source, a, digest, func() hostmap.Claim {
+		return hostmap.Claim{Name: hostmap.HostName(string(name))}
+	})
 }
 
 func (l *Listener) addLeaseClaim(e *event.Event, a netip.Addr, mac string) {

@@ -42,7 +42,7 @@ const MACPrefix = "mac:"
 type Claim struct {
 	Address netip.Addr
 	Name    string // as returned by HostName
-	// Mark is unique to a machine, as in package asset: "mac:…" from DHCP, or "agent:…". Unlike a name, it joins hosts.
+	// Mark is unique to a machine, as in package asset: "mac:…" or "agent:…". Unlike a name, it joins hosts.
 	Mark   string
 	Source Source
 	At     time.Time

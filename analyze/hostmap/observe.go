@@ -11,7 +11,7 @@ const (
 	maxLinksPerSource = 32
 	// lastSeenPrecision is how far a link's Last must advance before the link is stored again.
 	lastSeenPrecision = time.Hour
-	// activePeriod is how long after its last sign of life a machine counts as present at its address.
+	// activePeriod is how long after it was last seen a machine counts as present at its address.
 	activePeriod = 2 * lastSeenPrecision
 	// absencePeriod is how long a machine must be silent before another name at its address means another machine.
 	absencePeriod = 24 * time.Hour
@@ -133,8 +133,8 @@ func (t *Table) chooseHolder(claim Claim) (time.Time, error) {
 	case !isLatest || t.isContested(claim):
 		return time.Time{}, ErrContested
 	}
-	// A machine that moves starts a holder even at an unknown address. So a lease never joins what happened there before
-	// to another host.
+	// A machine that moves starts a holder even at an unknown address. So a lease never joins what happened there
+	// before to another host.
 	return claim.At, nil
 }
 

@@ -13,8 +13,8 @@ import (
 type Config struct {
 	// MaxLinks is the number of links at which Observe adds no more.
 	MaxLinks int
-	// ServedSince reports whether the machine at an address has accepted a TCP connection after a time. It must not call
-	// the Table.
+	// ServedSince reports whether the machine at an address has accepted a TCP connection after a time. It must not
+	// call the Table.
 	ServedSince func(netip.Addr, time.Time) bool
 }
 

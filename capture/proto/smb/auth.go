@@ -83,8 +83,8 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 	return n, kind, ok
 }
 
-// parseServerName returns the server's name from an authenticate message, or nil. The client copies it from the server's
-// challenge into its NTLMv2 response ([MS-NLMP] 2.2.2.7).
+// parseServerName returns the server's name from an authenticate message, or nil. The client copies it from the
+// server's challenge into its NTLMv2 response ([MS-NLMP] 2.2.2.7).
 func parseServerName(message []byte) []byte {
 	const (
 		responseOffset  = 20

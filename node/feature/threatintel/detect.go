@@ -32,8 +32,8 @@ func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 		hostmap.LabelAlert(a, evaluator.current)
 		emit(a)
 	}
-	evaluator.matcher = match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.svc.view.Load().patterns },
-		d.recordingSightings(labelAndEmit))
+	patterns := func() *match.Patterns { return d.svc.view.Load().patterns }
+	evaluator.matcher = match.NewEventEvaluator(d.finder(), patterns, d.recordingSightings(labelAndEmit))
 	return evaluator
 }
 

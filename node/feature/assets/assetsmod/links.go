@@ -76,7 +76,9 @@ func linkRoutes(r *api.Router, svc *assets.Service) {
 			return service.Hosts.Separations()
 		})
 	handleInventory(r, svc, Separate,
-		func(ctx context.Context, service *assets.Service, in *api.Body[assets.Separation]) (*assets.Separation, error) {
+		func(
+			ctx context.Context, service *assets.Service, in *api.Body[assets.Separation],
+		) (*assets.Separation, error) {
 			return service.Hosts.Separate(ctx, in.Body)
 		})
 	handleInventory(r, svc, RemoveSeparation,

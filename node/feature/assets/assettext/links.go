@@ -12,7 +12,8 @@ import (
 func (text Text) HostLinks(explanation assets.HostExplanation) string {
 	out := text.T("No source links it to an address or a name.\n")
 	if host := explanation.Host; len(host.Links) > 0 {
-		out = text.Sprintf("host %s, latest address %s\n", cmp.Or(host.Name, "-"), host.Address) + text.links(host.Links)
+		out = text.Sprintf("host %s, latest address %s\n", cmp.Or(host.Name, "-"), host.Address)
+		out += text.links(host.Links)
 	}
 	if len(explanation.Rivals) > 0 {
 		out += "\n" + text.T("Other hosts with this name:\n") + text.links(explanation.Rivals)
