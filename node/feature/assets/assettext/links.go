@@ -25,10 +25,10 @@ func (text Text) HostLinks(explanation assets.HostExplanation) string {
 }
 
 func (text Text) links(links []hostmap.HostLink) string {
-	header := []string{"ip", "name", "mac", "learned from", "first", "last"}
-	return Table(text, links, header, func(l hostmap.HostLink) []any {
-		return []any{l.Address, l.Name, l.MAC, command.Word(l.Source), FormatTime(l.First), FormatTime(l.Last)}
-	})
+	return Table(text, links, []string{"ip", "name", "mac", "learned from", "first", "last"},
+		func(l hostmap.HostLink) []any {
+			return []any{l.Address, l.Name, l.MAC, command.Word(l.Source), FormatTime(l.First), FormatTime(l.Last)}
+		})
 }
 
 // Separations formats a list of separations.
