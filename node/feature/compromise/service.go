@@ -1,6 +1,7 @@
 package compromise
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -137,12 +138,14 @@ func (svc *Service) isVisible(h *host, scope triage.Scope) bool {
 	return h.verdict.certainty != "" && svc.cfg.Tree.Contains(svc.cfg.Site, h.site) && scope.Covers(svc.cfg.Tree, h.site)
 }
 
-// subjectAt returns the holder of an address. Only a site itself knows when its addresses changed hands.
-func (svc *Service) subjectAt(site identity.Site, address netip.Addr, at time.Time) hostmap.Subject {
-	if site != svc.cfg.Site {
+// subjectIn returns the holder of an address at the time of a group's newest alert. Only a site itself knows when its
+// addresses changed hands.
+func (svc *Service) subjectIn(g *triage.Group, address netip.Addr) hostmap.Subject {
+	if g.Origin != svc.cfg.Site {
 		return hostmap.Subject{Address: address}
 	}
-	return svc.cfg.Hosts.SubjectAt(address, at)
+	// In the replay of an old capture, leases have the times of their packets.
+	return svc.cfg.Hosts.SubjectAt(address, cmp.Or(g.Packet, g.Last))
 }
 
 // party is a host of a site, as the victim or the attacker of an alert group.
@@ -157,7 +160,7 @@ func (svc *Service) victimOf(g *triage.Group) (party, bool) {
 	name := hostNameOf(g)
 	// In a log, a loopback address means the host that wrote it.
 	if err == nil && g.VictimInside && (name == "" || !address.IsLoopback()) {
-		return party{svc.subjectAt(g.Origin, address, g.Last), g.BehindRelay == g.Victim}, true
+		return party{svc.subjectIn(g, address), g.BehindRelay == g.Victim}, true
 	}
 	return party{subject: hostmap.Subject{Name: truncate(strings.ToValidUTF8(name, ""))}}, name != ""
 }
@@ -168,7 +171,7 @@ func (svc *Service) attackerOf(g *triage.Group) (party, bool) {
 	if err != nil || !g.AttackerInside || address.IsLoopback() || g.Attacker == g.Victim {
 		return party{}, false
 	}
-	return party{svc.subjectAt(g.Origin, address, g.Last), g.BehindRelay == g.Attacker}, true
+	return party{svc.subjectIn(g, address), g.BehindRelay == g.Attacker}, true
 }
 
 func (p party) id(site identity.Site) ID { return makeID(site, p.subject, p.behindRelay) }
