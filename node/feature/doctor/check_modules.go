@@ -103,7 +103,7 @@ func intelModule(f *facts) finding {
 	if failing := f.IntelFailing; len(failing) > 0 {
 		return result.notMet("%d 个情报源出错或停止更新：%s", "sources that fail or are no longer updated: %d (%s)", len(failing),
 			strings.Join(failing[:min(len(failing), 3)], ", ")).
-			withAdvice("在控制台“情报 → 来源”中查看原因", "see why under Intel → Sources in the console")
+			withAdvice("在控制台“防护 → 情报 → 来源”中查看原因", "see why under Protection → Intel → Sources in the console")
 	}
 	indicators := f.Status.Detection.Indicators
 	return result.metIf(indicators+f.IntelSources > 0, "%d 个情报源，%d 条指标生效", "sources: %d; indicators in force: %d",
@@ -158,6 +158,6 @@ func checkProbeAreas(f *facts) finding {
 			result.State = api.Unknown
 		}
 	}
-	return result.withAdvice("部署探针，并在控制台“采集 → 覆盖范围”中登记其区域",
-		"place a probe there, and enter its area under Sensors → Coverage in the console")
+	return result.withAdvice("部署探针，并在控制台“系统 → 采集 → 覆盖范围”中登记其区域",
+		"place a probe there, and enter its area under System → Sensors → Coverage in the console")
 }

@@ -2,17 +2,32 @@ import { onScopeDispose, shallowRef, watch } from 'vue'
 import { client, unwrap, type Schemas } from './api/client'
 import { watchCases } from './cases'
 import { useLoad } from './load'
-import { hasRight } from './session'
+import { hasRight, session } from './session'
 import { lastToast } from './toast'
 import { watchTree } from './tree'
 
 /** The unclaimed alert groups of the whole tree. */
 export const unclaimedGroups = shallowRef<Schemas['TriageWaiting']>()
 
-/** Keeps `tree`, `unclaimedGroups` and the case clocks current. The frame calls it for all its pages, and the wall display for itself. */
+/** The number of requests that wait for the user's approval. */
+export const undecidedRequests = shallowRef<number>()
+
+function watchRequests() {
+  undecidedRequests.value = undefined
+  if (!hasRight('roles')) return
+  const { data } = useLoad((o) => unwrap(client.GET('/api/v1/requests', o)), { every: 10_000 })
+  watch(data, (requests) => {
+    // Users cannot approve their own requests.
+    const fromOthers = requests?.filter((r) => r.asked.number !== session.me?.number)
+    undecidedRequests.value = fromOthers?.filter((r) => r.state === 'waiting').length
+  })
+}
+
+/** Keeps `tree`, the counts above and the case clocks current. The frame calls it for all its pages, and the wall display for itself. */
 export function useSharedPolling() {
   unclaimedGroups.value = undefined
   watchCases()
+  watchRequests()
   if (!hasRight('look')) return
   onScopeDispose(watchTree())
   const { data, refresh } = useLoad((o) => unwrap(client.GET('/api/v1/triage/waiting', o)), { every: 4000 })

@@ -9,7 +9,7 @@ declare module 'vue-router' {
     open?: boolean
     /** The right that a user needs to open the page. "look" is the right to view the site without alert details. */
     right?: string
-    /** The section of the navigation rail that the page belongs to. */
+    /** The section that the page belongs to. `frame/menu.ts` puts each section under an entry of the menu. */
     rail?: string
     /** The translation key of the page's tab within its navigation section (`rail`). */
     tab?: string
@@ -66,7 +66,7 @@ const routes: RouteRecordRaw[] = [
   {
     path: '/watch/threats',
     component: () => import('./pages/Threats.vue'),
-    meta: { right: 'alerts', rail: 'watch', tab: 'threats.title' },
+    meta: { right: 'alerts', rail: 'threats' },
   },
   {
     path: '/incidents',
@@ -126,12 +126,12 @@ const routes: RouteRecordRaw[] = [
     path: '/watch/websites',
     name: 'watch',
     component: () => import('./pages/Websites.vue'),
-    meta: { right: 'look', rail: 'watch', tab: 'websites.title' },
+    meta: { right: 'look', rail: 'websites' },
   },
   {
     path: '/watch/business',
     component: () => import('./pages/BusinessSystems.vue'),
-    meta: { right: 'alerts', rail: 'watch', tab: 'business.title' },
+    meta: { right: 'alerts', rail: 'business' },
   },
   {
     path: '/search',
@@ -180,7 +180,7 @@ const routes: RouteRecordRaw[] = [
   {
     path: '/risk/weaknesses',
     component: () => import('./pages/risk/Vulnerabilities.vue'),
-    meta: { right: 'alerts', rail: 'risk', tab: 'vulnerabilities.title' },
+    meta: { right: 'alerts', rail: 'vulnerabilities' },
   },
   {
     path: '/risk/assets',
@@ -305,25 +305,25 @@ const routes: RouteRecordRaw[] = [
     path: '/admin/users/:number?',
     name: 'users',
     component: () => import('./pages/Users.vue'),
-    meta: { right: 'people', rail: 'admin', tab: 'admin.users' },
+    meta: { right: 'people', rail: 'users' },
   },
   {
     path: '/admin/system',
     name: 'system',
     component: () => import('./pages/System.vue'),
-    meta: { right: 'system', rail: 'admin', tab: 'admin.system' },
+    meta: { right: 'system', rail: 'status' },
   },
   {
     path: '/admin/notify',
     name: 'channels',
     component: () => import('./pages/Channels.vue'),
-    meta: { right: 'system', rail: 'admin', tab: 'admin.notify' },
+    meta: { right: 'system', rail: 'channels' },
   },
   {
     path: '/admin/compliance',
     name: 'compliance',
     component: () => import('./pages/Compliance.vue'),
-    meta: { right: 'system', rail: 'admin', tab: 'admin.compliance' },
+    meta: { right: 'system', rail: 'compliance' },
   },
   {
     path: '/assets',
@@ -358,25 +358,30 @@ const routes: RouteRecordRaw[] = [
   {
     path: '/watch/data',
     component: () => import('./pages/Data.vue'),
-    meta: { right: 'alerts', rail: 'watch', tab: 'data.title' },
+    meta: { right: 'alerts', rail: 'data' },
   },
   {
     path: '/watch/hosts',
     component: () => import('./pages/Hosts.vue'),
-    meta: { right: 'alerts', rail: 'watch', tab: 'hosts.title' },
+    meta: { right: 'alerts', rail: 'hosts' },
   },
   {
     path: '/watch/decoys',
     component: () => import('./pages/honeypots/Honeypots.vue'),
-    meta: { right: 'alerts', rail: 'watch', tab: 'honeypots.title' },
+    meta: { right: 'alerts', rail: 'honeypots' },
   },
   {
     path: '/watch/files',
     component: () => import('./pages/FileSamples.vue'),
-    meta: { right: 'alerts', rail: 'watch', tab: 'file_samples.title' },
+    meta: { right: 'alerts', rail: 'files' },
   },
-  { path: '/duty', name: 'duty', component: () => import('./pages/Duty.vue'), meta: { right: 'look' } },
-  { path: '/duty/notices', name: 'notices', component: () => import('./pages/Notices.vue'), meta: { right: 'look' } },
+  { path: '/duty', name: 'duty', component: () => import('./pages/Duty.vue'), meta: { right: 'look', rail: 'duty' } },
+  {
+    path: '/duty/notices',
+    name: 'notices',
+    component: () => import('./pages/Notices.vue'),
+    meta: { right: 'look', rail: 'duty' },
+  },
   { path: '/inbox', name: 'inbox', component: () => import('./pages/Inbox.vue') },
   { path: '/me', name: 'me', component: () => import('./pages/MyAccount.vue') },
   // The right "own" lets the users of a monitored unit see the assets and cloud tenants of that unit.

@@ -324,8 +324,8 @@ func NotNotified(r notify.Reach) api.BlindSpot {
 		ID: NoNotification, Severity: api.SeverityBlind, Title: wordingf("告警无法通知到人", "Nobody is notified of alerts"),
 		Detail: wordingf("未配置告警通知通道，告警仅在控制台可见",
 			"no notification channel is on for alerts, so they are seen only in the console"),
-		Advice: wordingf("添加短信、邮件或群机器人通道（控制台“管理 → 通知”，或 fengsui channel set）",
-			"add a channel for SMS, mail or a chat robot (Admin → Notification in the console, or fengsui channel set)"),
+		Advice: wordingf("添加短信、邮件或群机器人通道（控制台“系统 → 通知”，或 fengsui channel set）",
+			"add a channel for SMS, mail or a chat robot (System → Notifications in the console, or fengsui channel set)"),
 	}
 	// There are channels, but none of them would deliver a message.
 	if r.Channels > 0 {

@@ -37,6 +37,17 @@ export default async function ({ step, person, demo, open, check, call, until })
     await page.context().close()
   })
 
+  await step('a role sees the entries that it uses, and a page opens under its entry', async () => {
+    const page = await person('leader')
+    await open(page, '/watch/websites', '.sections [aria-current=page]:has-text("网站")')
+    assert.match(await page.innerText('.rail [aria-current=page]'), /资产/)
+    assert.equal(await page.locator('.rail a', { hasText: /检索|防护|系统/ }).count(), 0)
+    await page.locator('.rail').getByRole('link', { name: '处置' }).click()
+    await page.locator('.sections').getByRole('link', { name: '工单' }).click()
+    await page.waitForURL('/tickets')
+    await page.context().close()
+  })
+
   await step(
     'keyboard alone: find a site, change the scope, go on, see tables and keys',
     async () => {

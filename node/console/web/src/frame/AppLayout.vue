@@ -10,6 +10,7 @@ import KeyboardShortcuts from './KeyboardShortcuts.vue'
 import DutyIndicator from './DutyIndicator.vue'
 import NavRail from './NavRail.vue'
 import ScopeSelector from './ScopeSelector.vue'
+import SectionBar from './SectionBar.vue'
 import SetupLink from './SetupLink.vue'
 import AlarmSound from './AlarmSound.vue'
 import Toast from './Toast.vue'
@@ -27,7 +28,7 @@ import { formatTime } from '../words/format'
  * The layout around every page. When the node stops answering (`live.broken`), the top bar reports it and the page
  * turns grey, so that stale data is not taken for current.
  *
- * The "rail" is the main navigation, and `route.meta.rail` names the page's entry in it. "look" is the right to view
+ * The "rail" is the main navigation, and `route.meta.rail` names the page's section in it. "look" is the right to view
  * the site and its statistics.
  */
 const { t, locale } = useI18n()
@@ -116,6 +117,7 @@ onBeforeUnmount(() => (document.title = t('name')))
       </DropdownMenu>
     </header>
     <NavRail class="rail" />
+    <SectionBar class="sections" />
     <Toast />
     <KeyboardShortcuts ref="shortcutsDialog" />
     <main ref="main" tabindex="-1"><slot /></main>
@@ -125,7 +127,7 @@ onBeforeUnmount(() => (document.title = t('name')))
 <style scoped>
 .frame {
   display: grid;
-  grid: 48px minmax(0, 1fr) / 64px minmax(0, 1fr);
+  grid: 48px auto minmax(0, 1fr) / 64px minmax(0, 1fr);
   height: 100%;
 }
 header {
@@ -165,10 +167,13 @@ header {
   line-height: 26px;
 }
 .rail {
-  grid-area: 1 / 1 / 3;
+  grid-area: 1 / 1 / 4;
+}
+.sections {
+  grid-area: 2 / 2;
 }
 main {
-  grid-area: 2 / 2;
+  grid-area: 3 / 2;
   position: relative;
   background: var(--surface);
   overflow: auto;
@@ -184,7 +189,7 @@ main {
 }
 @media (max-width: 700px) {
   .frame {
-    grid: auto minmax(0, 1fr) auto / minmax(0, 1fr);
+    grid: auto auto minmax(0, 1fr) auto / minmax(0, 1fr);
   }
   header {
     position: relative;
@@ -213,11 +218,14 @@ main {
   .news > a {
     min-height: 32px;
   }
-  main {
+  .sections {
     grid-area: 2 / 1;
   }
-  .rail {
+  main {
     grid-area: 3 / 1;
+  }
+  .rail {
+    grid-area: 4 / 1;
   }
 }
 </style>

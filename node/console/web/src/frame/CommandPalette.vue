@@ -3,7 +3,8 @@ import { Hash, Network, Search, Server } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { findPagesByName, navSections } from './pages'
+import { navSections } from './menu'
+import { findPagesByName } from './pages'
 import { useKeys } from '../keys'
 import { isAddress, addressLink } from '../pages/assets/assets'
 import { hasRight } from '../session'
@@ -73,6 +74,8 @@ const results = computed(() => {
 })
 const showsResults = computed(() => open.value && results.value.length > 0)
 watch([text, open], () => (activeIndex.value = 0))
+// A long list scrolls, and the keyboard must not select a result that is out of sight.
+watch(activeIndex, (i) => document.getElementById(`found-${i}`)?.scrollIntoView({ block: 'nearest' }))
 
 const move = (by: number) =>
   (activeIndex.value = (activeIndex.value + by + results.value.length) % results.value.length)
@@ -153,7 +156,9 @@ ul {
   top: 38px;
   z-index: 50;
   width: 380px;
+  max-height: 60vh;
   padding: 6px;
+  overflow: auto;
 }
 li {
   display: grid;
@@ -198,8 +203,6 @@ li {
   ul {
     top: 44px;
     width: 100%;
-    max-height: 60vh;
-    overflow: auto;
   }
   li {
     height: 44px;

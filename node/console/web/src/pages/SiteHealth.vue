@@ -58,7 +58,7 @@ const tone = (level: string) => ({
 
 <template>
   <div>
-    <Tabs always><SegmentedControl v-model="only" :options :label="t('site_health.title')" /></Tabs>
+    <Tabs><SegmentedControl v-model="only" :options :label="t('site_health.title')" /></Tabs>
     <EmptyState v-if="!rows.length" :title="t('search.none')" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows row-key="site">
       <td>

@@ -120,7 +120,7 @@ const columns = computed(() => [
 <template>
   <div class="people">
     <div class="list">
-      <Tabs always>
+      <Tabs>
         <span class="acts">
           <span class="filter">
             <Search class="icon" aria-hidden="true" />

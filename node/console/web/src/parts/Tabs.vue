@@ -2,32 +2,23 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { hasRight } from '../session'
+import { isPageOffered } from '../frame/menu'
 
 /**
  * The title of a navigation section, and a tab for each of its pages. In a route's `meta`, `rail` names the section and
- * `tab` is the message key of the tab. If there is only one tab, it is hidden unless `always` is set.
+ * `tab` is the message key of the tab. A single tab is hidden.
  */
-defineProps<{ always?: boolean }>()
 const { t } = useI18n()
 const route = useRoute()
 const { routes } = useRouter().options
-const pages = computed(() =>
-  routes.filter(
-    ({ meta }) =>
-      meta?.tab &&
-      meta.rail === route.meta.rail &&
-      (!meta.right || hasRight(meta.right)) &&
-      (!meta.staff || hasRight('alerts')), // the staff of the security centre have this right
-  ),
-)
+const pages = computed(() => routes.filter((r) => r.meta?.tab && r.meta.rail === route.meta.rail && isPageOffered(r)))
 const withoutParams = (routePath: string) => routePath.replace(/\/:.*$/, '')
 </script>
 
 <template>
   <header>
     <h1 class="page-title">{{ t(`rail.${route.meta.rail}`) }}</h1>
-    <nav v-if="always || pages.length > 1" :aria-label="t(`rail.${route.meta.rail}`)">
+    <nav v-if="pages.length > 1" :aria-label="t(`rail.${route.meta.rail}`)">
       <RouterLink v-for="p in pages" :key="p.path" :to="withoutParams(p.path)">{{ t(p.meta!.tab!) }}</RouterLink>
     </nav>
     <span class="end inline"><slot /></span>

@@ -4,7 +4,6 @@ import type { Words } from '..'
 // person and machine.
 export default {
   business: {
-    title: ['业务系统', 'Business'],
     system: ['业务系统', 'Business system'],
     time_range: ['时间范围', 'Time range'],
     days: { 1: ['今天', 'Today'], 7: ['7 天', '7 days'], 30: ['30 天', '30 days'] },

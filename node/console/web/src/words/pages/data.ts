@@ -4,7 +4,6 @@ import type { Words } from '..'
 // grade (sensitivity).
 export default {
   data: {
-    title: ['政务数据', 'Data'],
     view: {
       posture: ['态势', 'Posture'],
       assets: ['数据资产', 'Assets'],

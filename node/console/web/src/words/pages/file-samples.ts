@@ -3,7 +3,6 @@ import type { Words } from '..'
 // Texts of the Files page, which shows the static analysis of file samples.
 export default {
   file_samples: {
-    title: ['文件', 'Files'],
     report: ['分析报告', 'Report'],
     verdict: {
       all: ['全部', 'All'],

@@ -15,6 +15,7 @@ export default {
     ],
     home: ['返回首页', 'Go to home page'],
     open_case: ['打开此编号', 'Open this case'],
+    sections: ['{entry}的栏目', 'Sections of {entry}'],
     more: ['更多', 'More'],
     less: ['收起', 'Less'],
   },

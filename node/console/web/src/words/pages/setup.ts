@@ -10,10 +10,7 @@ export default {
       '已完成 {done} 项，共 {all} 项。各项保存后立即生效，无需重启。',
       '{done} of {all} done. Changes take effect immediately, without a restart.',
     ],
-    complete: [
-      '已全部完成。以后可在“采集”和“管理”中修改。',
-      'All done. You can change these settings later under Sensors and Admin.',
-    ],
+    complete: ['已全部完成。以后可在“系统”中修改。', 'All done. You can change these settings later under System.'],
     alerts: ['查看告警', 'View alerts'],
     skip: ['暂不需要，跳过', 'Skip for now'],
     unskip: ['取消跳过', 'Undo skip'],

@@ -3,7 +3,6 @@ import type { Words } from '..'
 // Texts for the threat Overview page and for the categories that alerts are classified by.
 export default {
   threats: {
-    title: ['总览', 'Overview'],
     time_range: ['时间范围', 'Time range'],
     time_ranges: { '1h': ['1 小时', '1 hour'], '24h': ['24 小时', '24 hours'], '7d': ['7 天', '7 days'] },
     summary: ['近 {span}有 {n} 组告警', 'Alert groups in the last {span}: {n}'],

@@ -3,7 +3,6 @@ import type { Words } from '..'
 // Texts for the Websites page; a probe site is an installation of the product that checks a monitored website.
 export default {
   websites: {
-    title: ['网站', 'Websites'],
     website: ['网站', 'Website'],
     watched: ['监测 {n} 个网站', '{n} websites monitored'],
     status_count: {

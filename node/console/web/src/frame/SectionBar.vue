@@ -1,0 +1,76 @@
+<script setup lang="ts">
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRoute } from 'vue-router'
+import { findEntry } from './menu'
+import MenuBadge from './MenuBadge.vue'
+
+/** The sections of the current entry of the menu. The bar is hidden if the user may open only one. */
+const { t } = useI18n()
+const route = useRoute()
+const entry = computed(() => findEntry(route.meta.rail))
+const bar = ref<HTMLElement>()
+// On a phone the bar scrolls sideways, and the current section could be out of sight.
+watch(
+  [bar, () => route.meta.rail],
+  () => bar.value?.querySelector('[aria-current=page]')?.scrollIntoView({ block: 'nearest', inline: 'nearest' }),
+  { flush: 'post' },
+)
+</script>
+
+<template>
+  <nav
+    v-if="entry && entry.sections.length > 1"
+    ref="bar"
+    :aria-label="t('frame.sections', { entry: t(`rail.${entry.name}`) })"
+  >
+    <RouterLink
+      v-for="section in entry.sections"
+      :key="section.name"
+      :to="section.to"
+      :aria-current="route.meta.rail === section.name && 'page'"
+    >
+      {{ t(`rail.${section.name}`) }}
+      <MenuBadge :sections="[section]" />
+    </RouterLink>
+  </nav>
+</template>
+
+<style scoped>
+nav {
+  display: flex;
+  padding: 0 8px;
+  border-bottom: 1px solid var(--line);
+  background: var(--surface);
+  overflow-x: auto;
+  scrollbar-width: none;
+  white-space: nowrap;
+}
+a {
+  display: flex;
+  align-items: center;
+  gap: 4px;
+  height: 36px;
+  padding: 2px 12px 0;
+  border-bottom: 2px solid transparent;
+  color: var(--ink2);
+  outline-offset: -2px;
+}
+a:hover {
+  background: var(--hover);
+  text-decoration: none;
+}
+a[aria-current='page'] {
+  border-color: var(--accent);
+  color: var(--accent);
+  font-weight: 600;
+}
+@media (max-width: 700px) {
+  nav {
+    padding: 0 4px;
+  }
+  a {
+    height: 40px;
+  }
+}
+</style>

@@ -1,0 +1,125 @@
+import { FileText, Flame, Radar, ScrollText, Search, Server, Settings2, Siren } from '@lucide/vue'
+import { computed, type Component } from 'vue'
+import type { RouteRecordRaw } from 'vue-router'
+import { countWaitingCases } from '../cases'
+import { unclaimedGroups, undecidedRequests } from '../polling'
+import { router } from '../router'
+import { hasRight } from '../session'
+
+/** A count of things that wait for the user. The text of `titleKey` says what they are, and gets the count as `n`. */
+export interface Badge {
+  count: () => number | undefined
+  titleKey: string
+}
+
+/** A section is a group of pages. A route names its section in `meta.rail`, and its title is the text `rail.NAME`. */
+interface Section {
+  name: string
+  /** The keyboard shortcut. Its label is the text `keys.NAME`. */
+  key?: string
+  badge?: Badge
+}
+
+/** An entry of the menu. Its title is the text `rail.NAME`. */
+interface Entry {
+  name: string
+  icon: Component
+  /** A line separates entries of different groups. */
+  group: 'watch' | 'investigate' | 'configure'
+  sections: Section[]
+  /** The menu offers the entry only to users with one of these rights. Others can still follow links to its pages. */
+  usedWith?: string[]
+}
+
+const alertBadge: Badge = {
+  count: () => (hasRight('triage') ? unclaimedGroups.value?.count : 0),
+  titleKey: 'top_bar.unassigned_count',
+}
+const requestBadge: Badge = { count: () => undecidedRequests.value, titleKey: 'requests.awaiting_you' }
+const caseSection = (name: string, key: string): Section => ({
+  name,
+  key,
+  badge: { count: () => countWaitingCases(name), titleKey: 'cases.pending_count' },
+})
+const plainSections = (...names: string[]): Section[] => names.map((name) => ({ name }))
+
+const entries: Entry[] = [
+  { name: 'situation', icon: Radar, group: 'watch', sections: [{ name: 'situation', key: 'g s' }] },
+  { name: 'alerts', icon: Siren, group: 'watch', sections: [{ name: 'alerts', key: 'g a', badge: alertBadge }] },
+  {
+    name: 'response',
+    icon: Flame,
+    group: 'watch',
+    sections: [
+      caseSection('incidents', 'g i'),
+      caseSection('warnings', 'g w'),
+      caseSection('tickets', 'g t'),
+      { name: 'duty' },
+    ],
+  },
+  {
+    name: 'search',
+    icon: Search,
+    group: 'investigate',
+    sections: [{ name: 'search', key: 'g f' }, ...plainSections('threats', 'files')],
+    usedWith: ['triage', 'issue'],
+  },
+  {
+    name: 'assets',
+    icon: Server,
+    group: 'investigate',
+    sections: plainSections('assets', 'vulnerabilities', 'risk', 'websites', 'business', 'data', 'hosts'),
+  },
+  { name: 'reports', icon: FileText, group: 'investigate', sections: plainSections('reports', 'compliance') },
+  {
+    name: 'protection',
+    icon: ScrollText,
+    group: 'configure',
+    sections: plainSections('policies', 'intel', 'honeypots'),
+    usedWith: ['policies'],
+  },
+  {
+    name: 'system',
+    icon: Settings2,
+    group: 'configure',
+    sections: [
+      ...plainSections('sites', 'sensors'),
+      { name: 'users', badge: requestBadge },
+      ...plainSections('channels', 'audit', 'status'),
+    ],
+    usedWith: ['policies', 'audit'],
+  },
+]
+
+/** Reports whether the user is offered a page. The right "alerts" tells the centre's staff from the users of units. */
+export function isPageOffered({ meta }: RouteRecordRaw): boolean {
+  return (!meta?.right || hasRight(meta.right)) && (!meta?.staff || hasRight('alerts'))
+}
+
+/** Returns the address of the page that has the section's name, or else of the first one that the user may open. */
+function findSectionPath(section: string): string | undefined {
+  const pages = router.options.routes.filter((r) => r.meta?.rail === section && isPageOffered(r))
+  const page = pages.find((r) => r.name === section) ?? pages[0]
+  return page?.path.replace(/\/:.*$/, '')
+}
+
+/** The entries and their sections, reduced to those with a page that the user may open. */
+const permittedEntries = computed(() =>
+  entries.flatMap((entry) => {
+    const sections = entry.sections.flatMap((section) => {
+      const to = findSectionPath(section.name)
+      return to ? [{ ...section, to, icon: entry.icon, entry: entry.name }] : []
+    })
+    return sections[0] ? [{ ...entry, sections, to: sections[0].to }] : []
+  }),
+)
+
+/** The entries of the user's menu. */
+export const menuEntries = computed(() => permittedEntries.value.filter((e) => e.usedWith?.some(hasRight) ?? true))
+
+/** All sections that the user may open, also those outside the user's menu. */
+export const navSections = computed(() => permittedEntries.value.flatMap((entry) => entry.sections))
+
+/** Returns the entry that holds a section. */
+export const findEntry = (section?: string) =>
+  permittedEntries.value.find((entry) => entry.sections.some((s) => s.name === section))
