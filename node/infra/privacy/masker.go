@@ -194,6 +194,9 @@ func (m *Masker) Text(dst []byte, n event.Name, text []byte) []byte {
 	if transform := m.transforms.forField(n); transform != nil && len(text) > 0 {
 		return transform(dst, text)
 	}
+	if isNumericValue(n, text) {
+		return append(dst, text...)
+	}
 	if m.overflowTransform != nil && len(text) > overflowTextMin {
 		return m.overflowTransform(dst, text)
 	}
@@ -226,6 +229,17 @@ func (m *Masker) Text(dst []byte, n event.Name, text []byte) []byte {
 		at = s.to
 	}
 	return append(dst, text[at:]...)
+}
+
+// isNumericValue reports whether text is a number in a field that the dictionary declares as numeric. Such a number is
+// no personal data, although a duration in nanoseconds can look like a phone number.
+func isNumericValue(n event.Name, text []byte) bool {
+	if !n.Known() {
+		return false
+	}
+	fieldType, _ := n.Type()
+	isNumericField := fieldType == event.TypeInt || fieldType == event.TypeUint || fieldType == event.TypeFloat
+	return isNumericField && len(bytes.Trim(text, "-.0123456789")) == 0
 }
 
 // addSpan inserts a span in order, unless it overlaps an earlier one.
