@@ -57,6 +57,19 @@ func TestLevel(t *testing.T) {
 	}
 }
 
+func TestLowConfidenceLowersTheLevel(t *testing.T) {
+	for severity, want := range map[string]Level{"Critical": Medium, "Major": Medium, "Minor": Low, "Informational": Low} {
+		a := Alert{Metadata: map[string][]string{"signature_severity": {severity}, "confidence": {"Low"}}}
+		if got := a.Level(); got != want {
+			t.Errorf("%s: got %v, want %v", severity, got, want)
+		}
+		a.Grade = High
+		if got := a.Level(); got != High {
+			t.Errorf("%s: the detector's grade became %v", severity, got)
+		}
+	}
+}
+
 func TestFold(t *testing.T) {
 	var out []*Alert
 	f := NewFold(10*time.Second, func() [16]byte { return [16]byte{9} }, func(a *Alert) { out = append(out, a) })

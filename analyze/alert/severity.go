@@ -1,5 +1,7 @@
 package alert
 
+import "slices"
+
 // Level is the product's severity scale, from 1 (the most severe) to 4. It follows the grading of incidents in GB/T
 // 20986.
 type Level uint8
@@ -30,10 +32,29 @@ func (l Level) String() string {
 //   - Grade, a level that the detector has assigned.
 //   - The metadata signature_severity, which Emerging Threats (ET) rules carry.
 //   - Severity, the rule's priority.
+//
+// Without a Grade, a rule of low confidence is one level lower, and at most [Medium].
 func (a *Alert) Level() Level {
 	if a.Grade != 0 {
 		return a.Grade
 	}
+	level := a.declaredLevel()
+	if HasLowConfidence(a.Metadata) {
+		return min(max(level+1, Medium), Low)
+	}
+	return level
+}
+
+// LabelConfidence is the metadata key under which ET rules say how rarely they match harmless traffic.
+const LabelConfidence = "confidence"
+
+// HasLowConfidence reports whether a rule's metadata says that it often matches harmless traffic.
+func HasLowConfidence(metadata map[string][]string) bool {
+	return slices.Contains(metadata[LabelConfidence], "Low")
+}
+
+// declaredLevel returns the level that the rule's author has given.
+func (a *Alert) declaredLevel() Level {
 	for _, word := range a.Metadata["signature_severity"] {
 		switch word {
 		case "Critical":

@@ -163,11 +163,12 @@ func rewrite(r *rule.Rule, action string, without []string, with ...string) stri
 		action, r.Proto.Text, r.Src.Text, r.SrcPorts.Text, arrow, r.Dst.Text, r.DstPorts.Text, "(",
 	}, " "))
 	for _, o := range r.Options {
-		// Remove only the severity from the metadata option, and keep the other items.
+		// Remove only the items that decide the level. A low confidence would lower the level that the operator chose.
 		if o.Name == "metadata" && slices.Contains(without, severityKey) {
 			items := strings.Split(rule.Unquote(o.Value), ",")
 			items = slices.DeleteFunc(items, func(item string) bool {
-				return strings.HasPrefix(strings.TrimSpace(item), severityKey+" ")
+				item = strings.TrimSpace(item)
+				return strings.HasPrefix(item, severityKey+" ") || item == "confidence Low"
 			})
 			o.Value = strings.TrimSpace(strings.Join(items, ","))
 			if o.Value == "" {

@@ -94,6 +94,14 @@ func TestARuleKeptForItsFlowbitsPassesNothing(t *testing.T) {
 	}
 }
 
+func TestAChosenLevelHoldsForARuleOfLowConfidence(t *testing.T) {
+	const doubtful = `alert tcp any any -> any any (msg:"a"; content:"a"; sid:1; metadata:confidence Low;)` + "\n"
+	_, rules, _ := running(t, doubtful, parsed(t, "", "level 1 high"))
+	if got := (&alert.Alert{Metadata: rules[1].Metadata()}).Level(); got != alert.High {
+		t.Errorf("got %v, want high", got)
+	}
+}
+
 func TestLevelsAndThresholds(t *testing.T) {
 	for word, want := range map[string]alert.Level{
 		"critical": alert.Critical,

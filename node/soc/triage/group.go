@@ -75,6 +75,8 @@ type Group struct {
 	Techniques string          `json:"techniques,omitempty" doc:"of ATT&CK, with spaces between"`
 	category.Buckets
 
+	LowConfidence bool `json:"low_confidence,omitempty" doc:"its rule says that it often matches harmless traffic"`
+
 	Payload string `json:"-"` // of the newest alert that quotes one; "" for groups from the event store
 	Family  string `json:"-"` // malware family, if the rule names one
 

@@ -68,6 +68,29 @@ func TestTheRulesOfOneRequestAreOneRow(t *testing.T) {
 	})
 }
 
+func TestUrgencySortsByStateLevelSuccessAndTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o, ctx := newOffice(t), t.Context()
+		raise := func(rule string, level int, outcome alert.Outcome) ID {
+			<-time.After(time.Second)
+			id := o.seen(rule, stranger, portal, Group{Roles: Roles{Outcome: outcome}})
+			o.alerts[len(o.alerts)-1].Level = level
+			return id
+		}
+		raise("critical", 1, alert.OutcomeFailed)
+		raise("succeeded", 2, alert.OutcomeSucceeded)
+		raise("older", 2, alert.OutcomeAttempt)
+		raise("newer", 2, "")
+		raise("low", 4, alert.OutcomeSucceeded)
+		must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: []ID{raise("taken", 2, "")}}))
+		must(o.Decide(ctx, chen, Decision{Verb: Close, Groups: []ID{raise("closed", 1, alert.OutcomeSucceeded)}}))
+		got := rulesOf(must(o.Search(ctx, chen, Query{Sort: "urgency", Filter: Filter{Limit: 10}})))
+		if want := "critical succeeded newer older low taken closed"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
+}
+
 func TestWhatEachColumnSortsBy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newOffice(t)

@@ -95,10 +95,10 @@ type order struct {
 var (
 	rowSorts = []string{
 		"time", "level", "count", "outcome", "title", "title_zh",
-		"rule", "attacker", "victim", "asset", "site", "state",
+		"rule", "attacker", "victim", "asset", "site", "state", "urgency",
 	}
 	bucketSorts         = []string{"time", "level", "count", "outcome", "name", "name_zh", "groups", "open"}
-	descendingByDefault = []string{"time", "level", "count", "outcome", "groups", "open"}
+	descendingByDefault = []string{"time", "level", "count", "outcome", "urgency", "groups", "open"}
 	stateOrder          = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalsePositive}
 )
 
@@ -162,9 +162,8 @@ type derivedKeys struct {
 
 func keysOf(g *Group) derivedKeys {
 	name := func(title string) string {
-		_, name := guidance.SplitTitle(title)
 		// Intern the title, because many groups share it.
-		return unique.Make(strings.ToLower(name)).Value()
+		return unique.Make(strings.ToLower(guidance.ShortTitle(title))).Value()
 	}
 	k := derivedKeys{title: name(g.Msg), specificity: g.specificity(), connection: g.connectionHash()}
 	k.titleZH = k.title
@@ -194,11 +193,9 @@ func (o *order) rowPosition(foldedGroups []row) position {
 	case "count":
 		p.high = g.Count
 	case "outcome":
-		mostSevere := g.Outcome
-		for _, r := range foldedGroups[1:] {
-			mostSevere = mostSevere.Graver(r.group.Outcome)
-		}
-		p.sortKey = outcomeKey(mostSevere)
+		p.sortKey = outcomeKey(mostSevereOutcome(foldedGroups))
+	case "urgency":
+		p.sortKey = urgencyKey(foldedGroups)
 	case "title", "title_zh":
 		p.sortKey = g.titleKey(o.column == "title_zh")
 	case "rule":
@@ -222,6 +219,33 @@ func (o *order) rowPosition(foldedGroups []row) position {
 		p.high = uint64(slices.Index(stateOrder, foldedGroups[0].state))
 	}
 	return p
+}
+
+func mostSevereOutcome(rows []row) alert.Outcome {
+	outcome := rows[0].group.Outcome
+	for _, r := range rows[1:] {
+		outcome = outcome.Graver(r.group.Outcome)
+	}
+	return outcome
+}
+
+// urgencyKey is greatest for the row to handle first. Open rows come before those in progress, and closed ones last.
+// The level decides next, and then whether the attack has likely succeeded.
+func urgencyKey(foldedGroups []row) sortKey {
+	var key sortKey
+	switch foldedGroups[0].state {
+	case StateOpen:
+		key.high = 2
+	case StateHanded, StateTaken:
+		key.high = 1
+	case StateDone, StateFalsePositive:
+		key.high = 0
+	}
+	key.low = 2 * uint64(int(alert.Low)-foldedGroups[0].group.Level)
+	if mostSevereOutcome(foldedGroups) == alert.OutcomeSucceeded {
+		key.low++
+	}
+	return key
 }
 
 // ruleKey sorts numeric signature IDs (sids) by value. Named rules come after them, because their high is above every

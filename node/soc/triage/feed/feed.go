@@ -101,6 +101,7 @@ func PartialGroup(a *api.Alert) *triage.Group {
 		Techniques: g.Techniques,
 		Port:       g.Port,
 	})
+	g.LowConfidence = alert.HasLowConfidence(a.Metadata)
 	if a.SID != 0 {
 		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
@@ -254,7 +255,7 @@ const groupingQuery = `| math floor((_time + %s) / 1d) as day
 | stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, rule.metadata.fengsui_outcome, day)
 	sum(event.count) matches, min(_time) oldest, max(_time) latest,
 	row_max(_time, _msg, event.sequence, event.severity, event.ingested, rule.category, source.port, destination.port, network.transport, network.protocol,
-		rule.metadata.fengsui_*, rule.metadata.title_zh, rule.metadata.attack_stage, rule.metadata.mitre_*,
+		rule.metadata.fengsui_*, rule.metadata.title_zh, rule.metadata.confidence, rule.metadata.attack_stage, rule.metadata.mitre_*,
 		rule.metadata.attack_target, rule.metadata.outcome, rule.metadata.source_zone, rule.metadata.destination_zone) newest
 | sort by (latest desc) limit %d`
 
@@ -347,6 +348,7 @@ func (s storedRow) partialGroup() *triage.Group {
 	for _, name := range slices.Concat(alertcodec.RoleLabels(), alertcodec.DetailLabels(), ruleLabels) {
 		a.Metadata[name] = s.labels(name)
 	}
+	a.Metadata[alert.LabelConfidence] = s.labels(alert.LabelConfidence)
 	a.Proto = strings.ToUpper(s["network.transport"])
 	a.AppProto = s["network.protocol"]
 	alertcodec.SetRoles(&a)

@@ -4,6 +4,7 @@ package guidance
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"fengsui/node/infra/bilingual"
@@ -37,8 +38,7 @@ func topicOf(msg, class string) *topic {
 	return cmp.Or(byClass[class], byCategory[category], byBroadClass[class], &unclassified)
 }
 
-// SplitTitle splits a vendor's prefix, such as "ET EXPLOIT" or Snort's "SERVER-WEBAPP", from a message. The console's
-// list does the same.
+// SplitTitle splits a vendor's prefix, such as "ET EXPLOIT" or Snort's "SERVER-WEBAPP", from a message.
 func SplitTitle(msg string) (prefix, name string) {
 	first, rest, _ := strings.Cut(msg, " ")
 	switch family, _, dashed := strings.Cut(first, "-"); {
@@ -50,6 +50,21 @@ func SplitTitle(msg string) (prefix, name string) {
 		return first, rest
 	}
 	return "", msg
+}
+
+// subjectCategories are the vendors' categories that begin the title's sentence, as in "ET JA3 Hash - …" or "ET DNS
+// Query to …". The console has the same list.
+var subjectCategories = strings.Fields("DNS FTP ICMP IMAP JA3 NETBIOS P2P POP3 RPC SMTP SNMP SQL TELNET TFTP VOIP")
+
+// ShortTitle returns a message as the console's list shows it: without the vendor's prefix, except for a category that
+// the rest needs to make sense.
+func ShortTitle(msg string) string {
+	prefix, name := SplitTitle(msg)
+	_, category, _ := strings.Cut(prefix, " ")
+	if slices.Contains(subjectCategories, category) {
+		return category + " " + name
+	}
+	return name
 }
 
 var snortFamilies = map[string]bool{

@@ -44,6 +44,18 @@ func TestSplitTitle(t *testing.T) {
 	}
 }
 
+func TestShortTitleKeepsTheSubject(t *testing.T) {
+	for msg, want := range map[string]string{
+		"ET JA3 Hash - [Abuse.ch] Possible Adware": "JA3 Hash - [Abuse.ch] Possible Adware",
+		"GPL TELNET Bad Login":                     "TELNET Bad Login",
+		"ET EXPLOIT Apache log4j":                  "Apache log4j",
+	} {
+		if got := ShortTitle(msg); got != want {
+			t.Errorf("ShortTitle(%q) = %q, want %q", msg, got, want)
+		}
+	}
+}
+
 func withReferences(values ...string) string {
 	return `alert tcp any any -> any any (msg:"m"; reference:` + strings.Join(values, "; reference:") + `; sid:1;)`
 }

@@ -24,13 +24,16 @@ func triageListCommand() command.Command {
 	return command.Command{
 		Name: "triage list",
 		Args: "[WORD…] [--site SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome " +
-			"OUTCOME,…] [--source NET] [--target NET] [--system NAME] [--min-count N] [--since TIME] [--until TIME] [--limit N] [--json]",
+			"OUTCOME,…] [--source NET] [--target NET] [--system NAME] [--min-count N] [--since TIME] [--until TIME] " +
+			"[--sort ORDER] [--limit N] [--json]",
 		Summary: "list alert groups and their assignees",
 		Help: `A group is the alerts of one rule between one source and one target, at one site on one day. WORDs must occur in message, rule or addresses.
 States are open, taken, handed, false and done; levels go from 1 (critical) to 4 (low). A level is not the rule's priority, which
 "alert list" prints as severity. Without --since, the last 24 hours. The date in a group's id is Beijing's; times are this machine's.
 Threats are malware, attack, data, violation and other. Outcomes are attempt, failed and likely_succeeded.
 NET is an address or a network. --system takes a business system of the directory, or - for none.
+The newest come first. --sort urgency puts open groups first, then goes by level, likely success and time. The other orders are
+level, count, outcome, title, rule, attacker, victim, asset, site and state.
 
     fengsui triage list --state open --level 1,2` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) (err error) {
@@ -49,6 +52,7 @@ NET is an address or a network. --system takes a business system of the director
 			source := f.String("source", "", "address or network")
 			target := f.String("target", "", "address or network")
 			system := f.String("system", "", "business system")
+			sortBy := f.String("sort", "", "urgency, or a column; the default is time")
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
 			}
@@ -74,7 +78,7 @@ NET is an address or a network. --system takes a business system of the director
 			if err != nil {
 				return err
 			}
-			list, err := AlertGroups.Call(ctx, c, triage.Query{Filter: filter})
+			list, err := AlertGroups.Call(ctx, c, triage.Query{Filter: filter, Sort: triage.SortBy(*sortBy)})
 			if err != nil {
 				return err
 			}

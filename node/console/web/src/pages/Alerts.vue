@@ -357,6 +357,16 @@ useKeys([
   flex-direction: column;
   min-width: 0;
 }
+/* An opened attack shows all its steps, so the whole column scrolls, and the table follows below them. */
+.list:has(.move) {
+  overflow-y: auto;
+}
+.list:has(.move) > :is(.groups, .buckets) {
+  flex: 1 0 60vh;
+}
+.list:has(.move) > .bulk {
+  position: sticky;
+}
 .panel {
   flex: none;
   width: min(580px, 55%);

@@ -13,6 +13,7 @@ import {
   groupTitle,
   addressToBlock,
   hostToIsolate,
+  isIsolationFirst,
   type Group,
   type Verb,
 } from './group'
@@ -94,13 +95,15 @@ const summary = computed(() => {
     group.asset && t('alerts.summary.asset', { name: group.asset }),
   ].join('')
 })
-/** The action of the main button. */
+/** The next step in the group's triage. It is the main button, unless isolation comes first. */
 const primaryVerb = computed<Verb>(() => {
   if (group.state === 'false' || group.state === 'done') return 'reopen'
   return group.state === 'taken' && isMe(group.holder) ? 'close' : 'take'
 })
+const isolatesFirst = computed(() => isIsolationFirst(group))
 const begin = (verb: Verb, address?: string) => triage.begin(verb, [group], address)
-const blockTarget = computed(() => addressToBlock(group))
+// A rule of low confidence is no reason to block, so its addresses are offered only in the menu.
+const blockTarget = computed(() => (group.low_confidence ? undefined : addressToBlock(group)))
 const blocked = computed(() => group.blocked_address === blockTarget.value)
 // The node may not know which endpoint is the attacker, or may be wrong, so the user may block the other endpoint too.
 const otherEndpoints = computed(() =>
@@ -146,9 +149,17 @@ async function copyLink() {
         {{ summary }}
         <b v-if="group.state !== 'open'" class="standing">{{ formatTriageState(group) }}</b>
       </p>
+      <p v-if="group.low_confidence" class="second">{{ t('alert_list.low_confidence') }}</p>
       <div v-if="hasRight('triage') || hasRight('cases')" class="actions">
         <template v-if="hasRight('triage')">
-          <button class="button" :class="{ main: primaryVerb !== 'reopen' }" @click="begin(primaryVerb)">
+          <button v-if="isolatesFirst" class="button main" @click="begin('isolate')">
+            {{ t('alerts.action.isolate') }}…
+          </button>
+          <button
+            class="button"
+            :class="{ main: primaryVerb !== 'reopen' && !isolatesFirst }"
+            @click="begin(primaryVerb)"
+          >
             {{ t(`alerts.action.${primaryVerb}`) }}
             <kbd v-if="primaryVerb !== 'reopen'">{{ primaryVerb === 'take' ? 'A' : 'C' }}</kbd>
           </button>
@@ -156,7 +167,12 @@ async function copyLink() {
           <button v-if="blockTarget" class="button" :disabled="blocked" @click="begin('block')">
             {{ t(blocked ? 'alerts.block.done' : 'alerts.block.address', { address: blockTarget }) }}
           </button>
-          <button v-if="hostToIsolate(group)" class="button" :disabled="!!group.isolated" @click="begin('isolate')">
+          <button
+            v-if="hostToIsolate(group) && !isolatesFirst"
+            class="button"
+            :disabled="!!group.isolated"
+            @click="begin('isolate')"
+          >
             {{ group.isolated ? t('alerts.isolated') : `${t('alerts.action.isolate')}…` }}
           </button>
           <button class="button" @click="begin('false')">{{ t('alerts.action.false') }}…</button>

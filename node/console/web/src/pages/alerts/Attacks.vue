@@ -3,7 +3,7 @@ import { ChevronDown, ChevronRight } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useAlertFilter } from './filter'
-import { hasRoles, formatOutcome, groupTitle, type Group } from './group'
+import { hasRoles, groupTitle, type Group } from './group'
 import AttackGraph from './AttackGraph.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
@@ -55,7 +55,12 @@ const selectedAttack = computed(() => listing.value?.attacks.find((a) => a.steps
 const alertsPerItem = ({ alerts, total, loose }: Schemas['TriageAttacks']) =>
   (alerts / Math.max(total + loose, 1)).toFixed(1)
 const joinWithArrow = (...ends: (string | undefined)[]) => ends.filter(Boolean).join(' → ')
-const formatParties = (a: Attack) => joinWithArrow(formatNames(a.attackers ?? [], 1), formatNames(a.victims ?? [], 1))
+const formatFirst = (parties: string[] = []) =>
+  formatNames(
+    parties.map((party) => entityOf(party)),
+    1,
+  )
+const formatParties = (a: Attack) => joinWithArrow(formatFirst(a.attackers), formatFirst(a.victims))
 const stageLabel = (name?: string) => (name ? t(`attacks.stage.${name}`) : '–')
 
 /** Sorts the most severe step first, because an incident is named after the first of its groups. */
@@ -99,18 +104,16 @@ function mergeSteps(a: Attack) {
       <span v-if="listing?.breaches" class="bad">
         {{ t('attacks.breaches', { n: formatCount(listing.breaches) }) }}
       </span>
-      <span v-if="listing?.alerts" class="second clip">
-        {{
-          t('attacks.reduction_ratio', {
-            alerts: formatCount(listing.alerts),
-            loose: formatCount(listing.loose),
-            ratio: alertsPerItem(listing),
-          })
-        }}
+      <span
+        v-if="listing?.total"
+        class="second clip"
+        :title="t('attacks.reduction_ratio', { alerts: formatCount(listing.alerts), ratio: alertsPerItem(listing) })"
+      >
+        {{ t('attacks.covered', { n: formatCount(listing.groups - listing.loose), all: formatCount(listing.groups) }) }}
       </span>
     </button>
     <ErrorMessage :text="expanded ? error : ''" />
-    <ul v-if="expanded && listing?.total">
+    <ul v-if="expanded && listing?.total" :class="{ overview: !selectedAttack }">
       <li v-for="a in selectedAttack ? [selectedAttack] : listing.attacks" :key="a.id">
         <button
           class="attack"
@@ -120,15 +123,15 @@ function mergeSteps(a: Attack) {
           <SeverityIcon :severity="a.level" show-label />
           <span class="mono clip">{{ formatParties(a) }}</span>
           <span class="way clip">{{ a.stages.map(stageLabel).join(' › ') }}</span>
-          <span v-if="a.outcome === 'likely_succeeded'" class="bad">{{ formatOutcome(a) }}</span>
+          <span v-if="a.breached" class="bad">{{ t('attacks.breached') }}</span>
           <span class="second">
-            {{ t('attacks.alert_counts', { n: formatCount(a.alerts), open: formatCount(a.open) }) }}
+            {{ t('attacks.alert_counts', { n: formatCount(a.groups), open: formatCount(a.open) }) }}
           </span>
         </button>
         <div v-if="a === selectedAttack" class="story">
           <p class="about">
             <span class="second">{{ t('attacks.victims') }}</span>
-            <span v-for="victim in a.victims" :key="victim" class="tag mono">{{ victim }}</span>
+            <span v-for="victim in a.victims" :key="victim" class="tag mono">{{ entityOf(victim) }}</span>
             <span v-if="a.techniques" class="second">ATT&amp;CK</span>
             <span v-for="technique in a.techniques" :key="technique" class="tag mono">{{ technique }}</span>
             <span class="way second">{{ a.raised ? t('attacks.severity_raised', { n: a.stages.length }) : '' }}</span>
@@ -188,7 +191,7 @@ function mergeSteps(a: Attack) {
 .move:hover {
   background: var(--hover);
 }
-ul {
+.overview {
   max-height: 38vh;
   overflow: auto;
 }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Columns3, Download, Layers, ListChecks, Pause, Play } from '@lucide/vue'
+import { ArrowDownWideNarrow, Columns3, Download, Layers, ListChecks, Pause, Play } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { optionalColumns } from './columns'
@@ -39,6 +39,11 @@ const { filter, query } = useAlertFilter()
  */
 const layout = useListLayout()
 const { codes } = useScope()
+
+/** The orders that the menu offers. The column headings offer the others. */
+const menuSorts = ['urgency', 'time']
+const isSortedBy = (sort: string) => layout.sort === sort && layout.order === 'desc'
+const sortLabel = computed(() => t(`alert_list.sort.${menuSorts.find(isSortedBy) ?? 'title'}`))
 
 const offlineSiteNames = computed(() => codes.value.filter((code) => isUnreachable(siteOf(code))).map(nameOf))
 /** The histogram's series, from severity 4 (low) to severity 1 (critical). */
@@ -88,6 +93,15 @@ async function exportCsv() {
       </p>
       <slot />
       <TimeRangeMenu />
+      <DropdownMenu v-if="!layout.buckets" class="button small" :label="sortLabel">
+        <template #button>
+          <ArrowDownWideNarrow class="icon" aria-hidden="true" />
+          <template v-if="!narrow">{{ sortLabel }}</template>
+        </template>
+        <button v-for="sort in menuSorts" :key="sort" :aria-pressed="isSortedBy(sort)" @click="layout.resetSort(sort)">
+          {{ t(`alert_list.sort.${sort}`) }}
+        </button>
+      </DropdownMenu>
       <DropdownMenu class="button small">
         <template #button>
           <Layers class="icon" aria-hidden="true" />

@@ -19,10 +19,14 @@ export const groupTitle = (g: Group) => (i18n.global.locale.value === 'zh' && g.
 const vendorPrefix =
   /^((?:ET|ETPRO|GPL) [A-Z0-9_-]+|(?:APP|BROWSER|EXPLOIT|FILE|INDICATOR|MALWARE|OS|POLICY|PROTOCOL|PUA|SERVER)-[A-Z0-9_-]*) (.+)/s
 
+/** The vendors' categories that begin the title's sentence, as in "ET JA3 Hash - …" or "ET DNS Query to …". */
+const subjectCategories = 'DNS FTP ICMP IMAP JA3 NETBIOS P2P POP3 RPC SMTP SNMP SQL TELNET TFTP VOIP'.split(' ')
+
 /** A title without its vendor's prefix, such as "ET EXPLOIT". The node sorts by the same name. */
 export function splitTitle(text: string) {
   const [, prefix = '', name = text] = vendorPrefix.exec(text) ?? []
-  return { prefix, name }
+  const [vendor = '', category = ''] = prefix.split(' ')
+  return subjectCategories.includes(category) ? { prefix: vendor, name: `${category} ${name}` } : { prefix, name }
 }
 
 /** Returns the code of the site that raised a group, which is the first part of the group's ID. */
@@ -55,6 +59,16 @@ export const addressToBlock = (g: Group) => (hasRoles(g) ? g.attacker : g.source
 export function hostToIsolate(g: Group) {
   if (g.victim_inside) return g.victim
   return g.victim && g.attacker_inside ? g.attacker : undefined
+}
+
+/**
+ * Reports whether isolation is the next step: a host inside is affected, and there is no attacker to block. A doubtful
+ * rule does not justify it, and a relay only speaks for the affected host.
+ */
+export function isIsolationFirst(g: Group): boolean {
+  const isSettled = !!g.isolated || g.state === 'false' || g.state === 'done'
+  const isDoubtful = g.low_confidence || g.behind_relay === g.victim
+  return !!g.victim_inside && !g.attacker && !isSettled && !isDoubtful
 }
 
 export const formatOutcome = (g: Pick<Group, 'outcome'>) =>

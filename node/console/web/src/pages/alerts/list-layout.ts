@@ -3,7 +3,9 @@ import { useEnumParam, useParam } from '../../url-state'
 import { i18n } from '../../words'
 
 export const groupings = ['', 'rule', 'attacker', 'victim', 'asset'] as const
+// The first sort of each list is its default.
 const rowSorts = [
+  'urgency',
   'time',
   'level',
   'count',
@@ -17,7 +19,7 @@ const rowSorts = [
   'state',
 ] as const
 const bucketSorts = ['level', 'time', 'count', 'outcome', 'name', 'groups', 'open'] as const
-const descendingByDefault = ['time', 'level', 'count', 'outcome', 'groups', 'open']
+const descendingByDefault = ['urgency', 'time', 'level', 'count', 'outcome', 'groups', 'open']
 const chineseSortKeys = { title: 'title_zh', name: 'name_zh' } as const
 
 /**
@@ -64,6 +66,11 @@ export function useListLayout() {
       const reverses = column === sort.value && order.value === defaultOrder.value
       const reversedOrder = defaultOrder.value === 'asc' ? 'desc' : 'asc'
       orderParam.value = reverses ? reversedOrder : ''
+      sortParam.value = column === sorts.value[0] ? '' : column
+    },
+    /** Sorts by a column in its usual direction. */
+    resetSort(column: string) {
+      orderParam.value = ''
       sortParam.value = column === sorts.value[0] ? '' : column
     },
     groupBy(grouping: (typeof groupings)[number]) {

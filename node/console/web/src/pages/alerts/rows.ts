@@ -121,6 +121,8 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
   const nextPageCursor = ref<string>()
   // The filter and layout, as JSON, for which the shown rows were loaded.
   const shownQueryKey = ref('')
+  // The end of the period for which the shown rows were loaded.
+  const shownUntil = ref('')
   const currentQueryKey = () => JSON.stringify([filter, layout.query()])
   // New alerts do not trigger a refresh before this time.
   let noRefreshUntil = 0
@@ -165,6 +167,7 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
     loaded.clear()
     loaded.append(firstPageRequest.data.value)
     nextPageCursor.value = firstPageRequest.data.value.next
+    shownUntil.value = firstPageRequest.data.value.to
     shownQueryKey.value = firstPageRequest.data.value.queryKey
   }
   const isEmpty = () => !rows.value.length && !buckets.value.length
@@ -218,11 +221,12 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
     waiting: computed(() => {
       if (!firstPageRequest.data.value) return 0
       const newestFirst = layout.sort === 'time' && layout.order === 'desc'
-      // A group that is older than the last loaded row is not new: it belongs to a later page.
-      const oldestShownTime =
-        nextPageCursor.value && newestFirst ? Date.parse(rows.value.at(-1)?.last ?? '') : -Infinity
+      // A group can move up from a later page without being new. By time, such a group is older than the last loaded
+      // row. In any other order, it has had no alert since the rows were loaded.
+      const newAfter = newestFirst ? rows.value.at(-1)?.last : shownUntil.value
+      const newAfterMs = nextPageCursor.value ? Date.parse(newAfter ?? '') : -Infinity
       const newCount = groupsOf(firstPageRequest.data.value).filter(
-        (g) => !loaded.groupOf(g.id) && Date.parse(g.last) > oldestShownTime,
+        (g) => !loaded.groupOf(g.id) && Date.parse(g.last) > newAfterMs,
       ).length
       return newCount >= firstPageSize ? `${firstPageSize}+` : newCount
     }),

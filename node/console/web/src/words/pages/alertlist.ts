@@ -24,6 +24,15 @@ export default {
       '以上是该类规则的通用说明，请结合证据研判。',
       'This is general guidance for this class of rule. Check the evidence when you triage.',
     ],
+    low_confidence: [
+      '该规则置信度低，正常流量也常会命中，请先核实再处置。',
+      'This rule has low confidence and often matches harmless traffic. Verify before you act.',
+    ],
+    sort: {
+      title: ['排序', 'Sort'],
+      urgency: ['紧急优先', 'Most urgent'],
+      time: ['最新优先', 'Newest'],
+    },
     group_by: {
       title: ['分组', 'Group by'],
       none: ['不分组', 'No grouping'],

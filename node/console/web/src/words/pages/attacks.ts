@@ -5,11 +5,10 @@ export default {
   attacks: {
     title: ['攻击链', 'Attacks'],
     breaches: ['{n} 条疑似攻击成功', '{n} with signs of a breach'],
-    reduction_ratio: [
-      '原始告警 {alerts} 条，归并后另余 {loose} 组，压缩比 {ratio} : 1',
-      '{alerts} alerts reduced to these attacks and {loose} other groups ({ratio} : 1)',
-    ],
-    alert_counts: ['{n} 条告警，{open} 组无人处理', '{n} alerts, {open} open'],
+    breached: ['疑似攻击成功', 'Signs of a breach'],
+    covered: ['{all} 组告警中有 {n} 组属于攻击链', '{n} of {all} groups belong to an attack'],
+    reduction_ratio: ['共命中 {alerts} 次，压缩比 {ratio} : 1', '{alerts} matches, reduced {ratio} : 1'],
+    alert_counts: ['{n} 组告警，{open} 组待处置', '{n} groups, {open} open'],
     victims: ['受害目标', 'Victims'],
     severity_raised: [
       '经过 {n} 个阶段且已进入内部，等级高于其中任何一条',
