@@ -47,6 +47,7 @@ import (
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/exchange/exchangemod"
 	"fengsui/node/soc/plan/planmod"
+	"fengsui/node/soc/regionmap/regionmapmod"
 	"fengsui/node/soc/report/reportmod"
 	"fengsui/node/soc/triage/triagemod"
 )
@@ -91,8 +92,9 @@ func assemble(opt Options) *Node {
 			n.sensor, dispatch))
 	cases := addModule(n, casesmod.New(n.tree, n.policy, masking, n.records, dispatch, triage))
 	addModule(n, planmod.New())
+	addModule(n, regionmapmod.New())
 	addModule(n, exchangemod.New(cases))
-	reports := addModule(n, reportmod.New(n.tree, dispatch, triage, cases))
+	reports := addModule(n, reportmod.New(search, dispatch, triage, cases))
 	addModule(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
 
 	// The features, which build on the layers above.

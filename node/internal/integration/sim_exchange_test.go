@@ -237,7 +237,8 @@ func TestTenKindsOfDataAreStoredAndShownAbove(t *testing.T) {
 					nil, &f)
 				var alerts api.Situation
 				above.call("", "GET /situation", nil, &alerts)
-				return f.Total[stats.Tickets] == 1 && alerts.Sites["440106"].Day != api.Levels{}
+				return f.Total[stats.Tickets] == 1 && f.Total[stats.Alerts] > 0 &&
+					alerts.Sites["440106"].Day != api.Levels{}
 			},
 			"case knowledge": func() bool {
 				var page sharing.LessonPage

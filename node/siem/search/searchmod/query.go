@@ -71,12 +71,15 @@ func (m *Module) Query(ctx context.Context, r api.QueryRequest) (api.QueryResult
 	return out, err
 }
 
-// runQuery runs a query without auditing it. If a site below cannot answer, runQuery searches this site's copies of
-// that site's alerts instead. With r.Strict, a partial answer is an error.
+// Ask sends a query to the sites in its scope. If a site below cannot answer, Ask searches this site's copies of that
+// site's alerts instead.
+func (m *Module) Ask(ctx context.Context, q *wire.Query) (*query.Answer, error) {
+	return m.tree.Hub.AskWithCopies(ctx, q, m.localSearcher())
+}
+
+// runQuery runs a query without auditing it. With r.Strict, a partial answer is an error.
 func (m *Module) runQuery(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
-	out, err := m.runQueryWith(ctx, r, func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
-		return m.tree.Hub.AskWithCopies(ctx, q, m.localSearcher())
-	})
+	out, err := m.runQueryWith(ctx, r, m.Ask)
 	if err == nil && r.Strict {
 		err = incompleteError(&out)
 	}

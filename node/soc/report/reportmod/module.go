@@ -14,7 +14,7 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
-	"fengsui/node/site/tree"
+	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -28,7 +28,7 @@ import (
 // Module implements module.Module.
 type Module struct {
 	*module.Host
-	tree     *tree.Tree
+	search   *searchmod.Module
 	dispatch *dispatchmod.Module
 	triage   *triagemod.Module
 	cases    *casesmod.Module
@@ -57,8 +57,10 @@ type Risk interface {
 }
 
 // New returns the module, not yet open.
-func New(tree *tree.Tree, dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module) *Module {
-	return &Module{tree: tree, dispatch: dispatch, triage: triage, cases: cases}
+func New(
+	search *searchmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
+) *Module {
+	return &Module{search: search, dispatch: dispatch, triage: triage, cases: cases}
 }
 
 // Spec implements module.Module.
@@ -122,7 +124,7 @@ func (m *Module) newService() *report.Service {
 			Score:                 m.Hooks.Risk.Score,
 			Query: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 				q.User = m.ActorName(ctx)
-				return m.tree.Hub.Ask(ctx, q)
+				return m.search.Ask(ctx, q)
 			},
 		},
 		Clock: m.Clock,

@@ -16,6 +16,7 @@ import {
 } from './sites/decisions'
 import SiteDetails from './sites/SiteDetails.vue'
 import EnrolSiteDialog from './sites/EnrolSiteDialog.vue'
+import SiteMap from './sites/SiteMap.vue'
 import SiteTree from './sites/SiteTree.vue'
 import ChangeParentDialog from './sites/ChangeParentDialog.vue'
 import { useParam, useScope } from '../url-state'
@@ -195,6 +196,7 @@ const linkStatusText = computed(() => describeRerouting(site.value!) ?? describe
     <div v-if="site" class="facts">
       <HourlyAlerts v-if="stats" class="hours" :stats="stats" :scope="code" :height="140" axis />
       <SiteDetails :site="site" :register="registrations ?? []" @decide="decision = $event" />
+      <SiteMap v-if="site.link === 'self'" :site :places="site.children.length ? diagramParts : []" />
     </div>
     <EnrolSiteDialog v-if="inviting && hasRight('sites')" @close="inviting = ''" />
     <ChangeParentDialog
