@@ -73,6 +73,8 @@ export interface Place {
   linkProblem: string
   /** Alerts in the last hour. */
   load: number
+  /** The alerts are not counted yet, so `load` must not be shown. */
+  loading?: boolean
   /** The number of unclaimed groups of critical alerts, if known. */
   critical?: number
   to?: RouteLocationRaw
@@ -113,7 +115,8 @@ export function placesBelow(
     state: stateOf(s),
     linkProblem: linkProblemOf(s),
     load: sum(countByLevel(stats, 'hour', s)),
-    critical: countUnclaimed(s, 1),
+    loading: !stats,
+    critical: unclaimedGroups.value && countUnclaimed(s, 1),
     to: linkTo(s.site),
   }))
 }
@@ -128,13 +131,14 @@ export function zonesOf(stats: AlertStats | undefined, code: string | undefined,
   // zone only if all of them are among those.
   const criticalGroups = unclaimedGroups.value?.first.filter((g) => g.origin === code && g.level === 1) ?? []
   const criticalTotal = unclaimedGroups.value?.sites.find((c) => c.site === code && c.level === 1)?.count ?? 0
-  const allZonesKnown = criticalGroups.length === criticalTotal
+  const allZonesKnown = !!unclaimedGroups.value && criticalGroups.length === criticalTotal
   return [...new Set([...known, ...[...alertsByZone.keys()].sort()])].map((name) => ({
     key: name,
     name,
     state: 'well',
     linkProblem: '',
     load: alertsByZone.get(name) ?? 0,
+    loading: !stats,
     critical: allZonesKnown ? criticalGroups.filter((g) => g.zone === name).length : undefined,
     to: alertsLink({ scope: `${code}!`, zone: name, from: stats?.since }), // "!" excludes the sites below
   }))

@@ -56,6 +56,9 @@ export function placeOf(code: string): string {
   return namesBelowThisSite.slice(-2).join(' · ') || nameOf(code)
 }
 
+/** Formats a node's full name, such as 440106/n1, with the name of its site. Any other text is returned unchanged. */
+export const formatNode = (node = '') => node.replace(/^(\d{6,12})\//, (_, code: string) => `${nameOf(code)} · `)
+
 /** When this site lost the link to its parent; undefined while the link is up. */
 export const disconnectedSince = computed(() => tree.status?.parent?.cut_since)
 

@@ -78,7 +78,10 @@ const lowerSiteCode = computed(() => (site.value?.site === tree.root?.site ? und
 const filterOptionsOf = (values: readonly (typeof only.value)[]) =>
   values
     .filter((value) => value !== 'targeted' || hasRight('alerts'))
-    .map((value) => ({ value, label: `${t(`assets.filter.${value}`)} ${formatCount(data.value?.counts[value])}` }))
+    .map((value) => ({
+      value,
+      label: `${t(`assets.filter.${value}`)} ${data.value ? formatCount(data.value.counts[value]) : '…'}`,
+    }))
 function describeOwner(r: InventoryRow) {
   // For an unregistered address, `unit` is the owner of its network.
   const unit = r.asset ? r.unit : r.unit && t('discovery.network', { unit: r.unit })

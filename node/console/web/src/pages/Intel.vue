@@ -120,7 +120,7 @@ const columns = computed(() => [
           <b>{{ formatCount(data.in_force) }}</b>
         </template>
         <template #issued>
-          <b>{{ formatCount(issued?.total) }}</b>
+          <b>{{ issued ? formatCount(issued.total) : '…' }}</b>
         </template>
         <template #today>
           <b>{{ formatCount(data.today) }}</b>

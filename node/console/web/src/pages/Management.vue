@@ -81,7 +81,7 @@ function trendOf(name: string) {
   }
   return { name, expired, current: cellOf(current, now), previous: cellOf(previous, before), change: describeChange() }
 }
-const trends = computed(() => ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map(trendOf))
+const trends = computed(() => ['groups', 'unassigned', 'wait', 'alerts', 'high', 'incidents', 'late'].map(trendOf))
 /** The periods that get a daily chart. The earlier one is left out if its alerts may have expired. */
 const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : (['before', 'now'] as const)))
 </script>

@@ -6,7 +6,7 @@ import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
 import EmptyState from '../parts/EmptyState.vue'
 import Tabs from '../parts/Tabs.vue'
-import { allSites, placeOf, type TreeSite } from '../tree'
+import { allSites, placeOf, tree, type TreeSite } from '../tree'
 import { translateServerText } from '../words/node'
 import { formatCount } from '../words/format'
 import { localizedWording } from '../words/wording'
@@ -20,20 +20,24 @@ import { localizedWording } from '../words/wording'
  */
 const { t } = useI18n()
 const { site, covers } = useScope()
-const statesWorstFirst = ['stuck', 'blind', 'degraded', 'unknown', 'ok']
-const filters = ['all', 'stuck', 'blind', 'degraded', 'no_blocking', 'unknown'] as const
+const statesWorstFirst = ['stuck', 'blind', 'degraded', 'unknown', 'warning', 'ok']
+const filters = ['all', 'stuck', 'blind', 'degraded', 'unknown', 'warning', 'ok', 'no_blocking'] as const
 const only = useEnumParam('only', filters)
 
-function matchesFilter({ health: h }: TreeSite, filter: (typeof filters)[number]): boolean {
+/** Returns a site's one verdict, which its row shows and the filters count. A site with a warning is not called OK. */
+const verdictOf = ({ health: h }: TreeSite) => (h.state === 'ok' && h.problems.length ? 'warning' : h.state)
+
+function matchesFilter(s: TreeSite, filter: (typeof filters)[number]): boolean {
+  const { enforcement, problems } = s.health
   if (filter === 'no_blocking')
-    return h.enforcement === 'off' || h.enforcement === 'failing' || h.problems.some((p) => p.id === 'block lists')
-  return filter === 'all' || h.state === filter || (!h.stale && h.problems.some((p) => p.level === filter))
+    return enforcement === 'off' || enforcement === 'failing' || problems.some((p) => p.id === 'block lists')
+  return filter === 'all' || verdictOf(s) === filter
 }
 const sites = computed(() => allSites(site.value).filter((s) => covers(s.site)))
 const rows = computed(() =>
   sites.value
     .filter((s) => matchesFilter(s, only.value))
-    .sort((a, b) => statesWorstFirst.indexOf(a.health.state) - statesWorstFirst.indexOf(b.health.state)),
+    .sort((a, b) => statesWorstFirst.indexOf(verdictOf(a)) - statesWorstFirst.indexOf(verdictOf(b))),
 )
 const options = computed(() =>
   filters.map((value) => ({
@@ -52,19 +56,19 @@ const columns = computed(() => [
 ])
 const tone = (level: string) => ({
   bad: level === 'stuck' || level === 'blind',
-  warn: level === 'degraded' || level === 'unknown',
+  warn: level === 'degraded' || level === 'unknown' || level === 'warning',
 })
 </script>
 
 <template>
   <div>
-    <Tabs><SegmentedControl v-model="only" :options :label="t('site_health.title')" /></Tabs>
-    <EmptyState v-if="!rows.length" :title="t('search.none')" />
+    <Tabs><SegmentedControl v-if="site" v-model="only" :options :label="t('site_health.title')" /></Tabs>
+    <EmptyState v-if="tree.root && !rows.length" :title="t('search.none')" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows row-key="site">
       <td>
         <RouterLink :to="`/sites/${s.site}`">{{ placeOf(s.site) }}</RouterLink>
       </td>
-      <td :class="tone(s.health.state)">{{ t(`site_health.state.${s.health.state}`) }}</td>
+      <td :class="tone(verdictOf(s))">{{ t(`site_health.state.${verdictOf(s)}`) }}</td>
       <td v-for="name in metrics" :key="name" class="number" :class="{ second: s.health.stale }">
         {{ s.health.reported ? formatCount(s.health[name]) : '—' }}
       </td>

@@ -25,7 +25,7 @@ const columns = computed(() => [
     <td :class="{ bad: p.state === 'offline', warn: p.state === 'behind' }">
       {{ p.linkProblem || t('link_status.well') }}
     </td>
-    <td class="number">{{ formatCount(p.load) }}</td>
+    <td class="number">{{ p.loading ? '…' : formatCount(p.load) }}</td>
     <td class="number" :class="{ bad: p.critical }">{{ p.critical ?? '—' }}</td>
   </DataTable>
 </template>

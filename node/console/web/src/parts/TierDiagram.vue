@@ -99,7 +99,7 @@ function curve(i: number): string {
             <PlaceMarker :state="p.state" :critical="p.critical" :size="13" />
             <span class="name clip" :class="{ bad: p.state === 'offline' }">{{ p.name }}</span>
             <span v-if="places.length <= 12" class="note">
-              {{ p.linkProblem || t('tier_diagram.rate', { n: formatCount(p.load) }) }}
+              {{ p.linkProblem || (p.loading ? '…' : t('tier_diagram.rate', { n: formatCount(p.load) })) }}
             </span>
           </OptionalLink>
         </li>

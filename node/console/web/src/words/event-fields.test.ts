@@ -4,6 +4,7 @@ import { fieldLabel } from './event-fields'
 import { valueLabel } from './event-values'
 
 vi.mock('.', () => ({ i18n: { global: { locale: { value: 'zh' } } } }))
+vi.mock('../live', () => ({}))
 
 test('every field of the manual has a Chinese label', () => {
   const page = readFileSync(new URL('../../../../../docs/fields.md', import.meta.url), 'utf8')

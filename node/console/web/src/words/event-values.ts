@@ -1,8 +1,9 @@
 import { i18n } from '.'
 import { fieldLabel } from './event-fields'
-import { categoryLabel } from './node'
+import { categoryLabel, entityOf } from './node'
+import { formatNode } from '../tree'
 
-/* Chinese labels for the fixed values of event fields. Queries use the stored value, and product names are not translated. */
+/* Chinese labels for the fixed values of event fields. Queries use the stored value. */
 
 /** Parses comma-separated items of the form "value label" into a map from value to label. */
 const parseLabels = (text: string) =>
@@ -16,6 +17,12 @@ const otherDatasets = `flow 会话, fileinfo 文件, alert 告警, asset 资产�
   netflow 流量记录, snmptrap 设备告警, kafka 消息队列, sql 数据库表, wef Windows 事件, sftp 远程文件, smb 共享文件, windows Windows 事件, auditd Linux 审计, sshd SSH 登录,
   nginx Nginx, apache Apache, iis IIS, iptables 主机防火墙, cron 计划任务, sudo 提权命令, pam PAM 认证, systemd 系统服务, shadow 账号管理,
   json JSON 日志, access-json 访问日志, pairs 通用日志, colons 通用日志, words 通用日志, sentence 通用日志, structured-data 通用日志`
+const chineseDevices = `360-skylar 360 天擎, antiy-avl 安天防病毒, chaitin-safeline 长亭雷池, dameng-sqllog 达梦数据库, dbapp-apt 安恒 APT, dbapp-waf 安恒 WAF,
+  dptech-ad 迪普抗 DDoS, dptech-dsp 迪普数据库审计, dptech-fw 迪普防火墙, h3c 新华三, h3c-bastion 新华三堡垒机, hillstone 山石网科, huawei 华为, huawei-trap 华为设备告警,
+  legendsec-secfox 网神堡垒机, legendsec-themis 网神/网御防火墙, nsfocus-ads 绿盟 ADS, nsfocus-das 绿盟数据库审计, nsfocus-ips 绿盟 IPS, nsfocus-waf 绿盟 WAF,
+  qianxin-nds 奇安信 NDS, qianxin-ngfw 奇安信防火墙, qianxin-skyeye 奇安信天眼, qianxin-vmsec 奇安信服务器安全, qzsec-ris 齐治堡垒机, sangfor-ac 深信服 AC,
+  sangfor-af 深信服防火墙, sangfor-das 深信服数据库审计, sangfor-edr 深信服 EDR, sangfor-osm 深信服堡垒机, sangfor-sip 深信服 SIP, topsec-idp 天融信 IDP,
+  topsec-ngtos 天融信 NGTOS, topsec-tos 天融信 TOS, venustech-tianqing 启明星辰天清, venustech-tiantian 启明星辰天阗, venustech-tianyue 启明星辰天玥, zte 中兴`
 const outcomes = parseLabels(
   'success 成功, failure 失败, unknown 未知, attempt 尝试, failed 失败, likely_succeeded 疑似成功',
 )
@@ -29,7 +36,7 @@ const actions =
   shadow 影子资产, moved 地址变更, replaced 地址被占用, offline 下线, online 上线, service_changed 服务变更, print_changed 指纹变更, exposed 对互联网开放`)
 
 const labelsByField: Record<string, Map<string, string>> = {
-  'event.dataset': parseLabels(`${protocols}, ${otherDatasets}`),
+  'event.dataset': parseLabels(`${protocols}, ${otherDatasets}, ${chineseDevices}`),
   'event.outcome': outcomes,
   'fengsui.db.outcome': outcomes,
   'fengsui.alert.outcome': outcomes,
@@ -57,6 +64,8 @@ const booleanLabels = parseLabels('true 是, false 否')
 /** Returns the label of a field's value, or the value itself if it has no label in the user's language. */
 export function valueLabel(field: string, value = ''): string {
   if (field === 'rule.category') return categoryLabel(value)
+  if (field === 'fengsui.node') return formatNode(value)
+  if (field === 'fengsui.alert.entity') return entityOf(value)
   if (i18n.global.locale.value !== 'zh') return value
   const label = labelsByField[field]?.get(value)
   if (label) return label

@@ -8,6 +8,7 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 import RankedBars from '../../parts/RankedBars.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import { hasRight } from '../../session'
+import { formatNode } from '../../tree'
 import { formatBytes, formatTime } from '../../words/format'
 
 /** The side column of the cloud statistics: the latest alerts, their endpoints, and the reporting probes. */
@@ -41,7 +42,7 @@ const rankedLinesOf = (groups: Schemas['DirectoryGroup'][]) =>
   </ContentSection>
   <ContentSection v-if="hasRight('alerts')" :title="t('clouds.probes')">
     <p v-for="p in posture.probes" :key="p.node" class="spread">
-      {{ p.node }}
+      {{ formatNode(p.node) }}
       <span class="note">{{ formatBytes(p.bytes) }} · {{ formatTime(p.last) }}</span>
     </p>
     <p v-if="!posture.probes.length" class="note warn">{{ t('clouds.blind') }}</p>

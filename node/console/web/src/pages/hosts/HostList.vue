@@ -104,7 +104,7 @@ const columns = computed(() => [
       <p v-if="h.seen" class="note">{{ formatMinute(h.seen) }}</p>
     </td>
   </DataTable>
-  <EmptyState v-else-if="text || state || missingUpdate || failedCheck" :title="t('hosts.no_match')" />
+  <EmptyState v-else-if="data && (text || state || missingUpdate || failedCheck)" :title="t('hosts.no_match')" />
   <EmptyState v-else-if="data" :title="t('hosts.none')" :help="t('hosts.none_help')" />
   <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
 </template>

@@ -16,7 +16,13 @@ export type PolicyRef = Pick<Policy, 'issuer' | 'kind' | 'name'>
 
 export const policyStates = ['applied', 'issued', 'received', 'waiting', 'held', 'ended', 'refused', 'unknown'] as const
 
-export const policyLabel = (p: PolicyRef) => `${translateValue('policies.kind', p.kind)} ${p.name}`
+/** Returns a policy's kind and name. The names that the node gives its own policies are put into words. */
+export function policyLabel(p: PolicyRef): string {
+  const kind = translateValue('policies.kind', p.kind)
+  if (p.kind === 'builtin' && p.name === 'site') return kind
+  const [, triagedSite] = /^triage-(\d{6,12})$/.exec(p.name) ?? []
+  return triagedSite ? t('policies.from_triage', { kind, site: nameOf(triagedSite) }) : `${kind} ${p.name}`
+}
 export const policyLink = (p: PolicyRef) => ({
   name: 'policy',
   params: { kind: p.kind, name: p.name },

@@ -27,6 +27,7 @@ export function drillDownLink(stats: Stats, measure?: string, row?: Schemas['Sta
   if (measure === 'findings' || measure === 'fixed')
     return { path: '/risk/weaknesses', query: { scope, state: measure === 'fixed' ? 'mended' : undefined } }
   const query = { from: stats.period.from, to: stats.until, scope }
+  if (measure === 'groups') return { path: '/alerts', query }
   if (measure === 'unassigned') return { path: '/alerts', query: { ...query, state: 'open' } }
   // An alert counts as taken once a person has claimed it, marked it as a false alarm or closed it.
   if (measure === 'taken') return { path: '/alerts', query: { ...query, state: ['taken', 'false', 'done'] } }

@@ -131,13 +131,13 @@ const columns = computed(() => [
       <select v-model="state" :aria-label="t('vulnerabilities.form.state')">
         <option value="">{{ t('vulnerabilities.waiting') }}</option>
         <option v-for="s in states" :key="s" :value="s">
-          {{ t(`vulnerabilities.state.${s}`) }} {{ formatCount(data?.counts[s]) }}
+          {{ t(`vulnerabilities.state.${s}`) }} {{ data && formatCount(data.counts[s]) }}
         </option>
       </select>
       <select v-model="only" :aria-label="t('vulnerabilities.all_types')">
         <option value="">{{ t('vulnerabilities.all_types') }}</option>
         <option v-for="s in onlyValues" :key="s" :value="s">
-          {{ t(`vulnerabilities.filter.${s}`) }} {{ formatCount(data?.counts[s]) }}
+          {{ t(`vulnerabilities.filter.${s}`) }} {{ data && formatCount(data.counts[s]) }}
         </option>
       </select>
       <input

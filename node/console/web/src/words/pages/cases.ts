@@ -43,7 +43,7 @@ export default {
     signed: ['已用本人的 SM2 密钥签名', 'Signed with their own SM2 key'],
     approvals: ['审批与签名', 'Approvals'],
     working_group: ['工作组', 'Working group'],
-    member_count: ['还无人 | 1 人 | {n} 人', 'no members | 1 member | {n} members'],
+    member_count: ['暂无成员 | 1 人 | {n} 人', 'no members | 1 member | {n} members'],
     from_register: ['从台账选择专家、队伍或物资', 'Select an expert, team or equipment from the registers'],
     standing_body: ['日常工作机构', 'Standing body'],
     emergency_body: ['应急指挥机构', 'Emergency command'],

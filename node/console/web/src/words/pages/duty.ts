@@ -53,7 +53,7 @@ export default {
     next_week: ['下一周', 'Next week'],
     vacancy: ['{day}{shift}少 1 名{post}', '{day} {shift}: no {post}'],
     acknowledged_by: ['{by}已签收', 'acknowledged by {by}'],
-    not_acknowledged: ['还无人签收', 'not acknowledged yet'],
+    not_acknowledged: ['尚未签收', 'not acknowledged yet'],
     no_open_items: ['无遗留事项', 'No outstanding items'],
     unassigned_alerts: ['{n} 组告警待处置', 'Unassigned alert groups: {n}'],
     site_offline: ['{site}失联', '{site} is offline'],

@@ -3,8 +3,8 @@ import type { Words } from '..'
 // Descriptions of the keyboard shortcuts, shown in the shortcut dialog and on the Help page.
 export default {
   keys: {
-    title: ['这一页的按键', 'Shortcuts on this page'],
-    enable_single_key: ['使用单个字母的按键', 'Enable single-key shortcuts'],
+    title: ['本页快捷键', 'Shortcuts on this page'],
+    enable_single_key: ['启用单键快捷键', 'Enable single-key shortcuts'],
     undo: ['撤销上一步', 'Undo the last action'],
     table: ['图换成表格', 'Show charts as tables'],
     find: ['查找或跳转', 'Search or jump to'],

@@ -13,8 +13,8 @@ export default {
     ],
     print: ['打印', 'Print'],
     partial: [
-      '告警组过多或事件库未应答，待处置数和认领用时可能不全',
-      'Some alert groups could not be counted, so Unassigned and Time to assign may be incomplete',
+      '告警组过多或事件库未应答，告警组数、待处置数和认领用时可能不全',
+      'Some alert groups could not be counted, so Alert groups, Unassigned and Time to assign may be incomplete',
     ],
     previous: ['上期', 'Previous'],
     expired: ['上期数据已过保存期限', 'Data for the previous period has expired'],
@@ -29,7 +29,8 @@ export default {
       'Click a column header to sort, worst first. Click a region to drill down.',
     ],
     metric: {
-      alerts: ['告警（条）', 'Alerts'],
+      groups: ['告警（组）', 'Alert groups'],
+      alerts: ['原始告警（条）', 'Single alerts'],
       high: ['高危以上（条）', 'High and critical'],
       unassigned: ['待处置（组）', 'Unassigned groups'],
       wait: ['平均认领用时', 'Time to assign'],

@@ -84,7 +84,7 @@ export default {
     showing_first: ['共 {all} 项，列出前 {n} 项', 'Showing the first {n} of {all}'],
     // Keyed by the API's names of the measures.
     measure: {
-      alerts: ['告警', 'Alerts'],
+      alerts: ['告警（条）', 'Alerts'],
       high: ['高危以上', 'High+'],
       findings: ['待修复漏洞', 'Open vulns'],
       weaknesses: ['漏洞工单', 'Vuln. tickets'],
@@ -127,8 +127,8 @@ export default {
     all_sites_complete: ['各站点数据齐全', 'Data from all sites is complete'],
     missing: ['{names}未完整应答，数据不全', 'Partial or no response from {names}: data is incomplete'],
     incomplete: [
-      '{names}离线或未完整应答：其告警可能不全，工单、事件和漏洞以最近一次上报为准。',
-      'Offline or partial response: {names}. Their alerts may be incomplete; their tickets, incidents and vulnerabilities are as last reported.',
+      '{names}离线或未完整应答：其告警、工单、事件和漏洞按已上报的部分统计，可能不全。',
+      'Offline or partial response: {names}. Their alerts, tickets, incidents and vulnerabilities are counted as far as they were reported.',
     ],
     offline: ['离线', 'offline'],
     partly_offline: ['{n} 个站点离线', '1 site offline | {n} sites offline'],

@@ -88,7 +88,7 @@ export default {
     suffered_help: ['近 7 天的告警', 'Alerts in the last 7 days'],
     looming: ['潜在威胁', 'Potential threats'],
     looming_help: [
-      '别处已被利用的漏洞，和点到本地资产的情报',
+      '已有在野利用的漏洞，以及涉及本地资产的威胁情报',
       'Vulnerabilities exploited elsewhere, and indicators that match local assets',
     ],
     affected_assets: ['{assets} 台，重要 {important}', '{assets} assets, {important} important'],

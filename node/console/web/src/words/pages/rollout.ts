@@ -116,7 +116,7 @@ export default {
     observation_period: ['每批观察', 'Observe each wave for'],
     testing: ['各站点正在检查和试运行，最多 1 分钟', 'Sites are validating and testing it (up to 1 minute)'],
     verdict: {
-      accepts: ['{n} 个站点能用。', 'Sites that accept it: {n}.'],
+      accepts: ['{n} 个站点检查通过。', 'Sites that accept it: {n}.'],
       refuses: ['{names}会拒绝：{why}', '{names} would reject it: {why}'],
       holds: ['{names}暂缓更新：{why}', '{names} would put it on hold: {why}'],
       unknown: ['{names}未响应。', 'No response from {names}.'],

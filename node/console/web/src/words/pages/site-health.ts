@@ -13,6 +13,7 @@ export default {
       degraded: ['降级', 'Degraded'],
       no_blocking: ['不能封禁', 'Cannot block'],
       unknown: ['未知', 'Unknown'],
+      warning: ['需关注', 'Warnings'],
       ok: ['正常', 'OK'],
     },
     waiting: ['等待入库', 'Ingest backlog'],

@@ -30,12 +30,12 @@ export default {
   },
   tier_diagram: {
     delivered: ['已上报 {n}', '{n} delivered'],
-    produced: ['记录库记录 {n}', '{n} in the ledger'],
+    produced: ['已存 {n} 条记录', '{n} in the ledger'],
     none_pending: ['已全部收到，无待上报记录', 'no records pending'],
     unknown_since: ['{at} 之后情况未知', 'status unknown since {at}'],
     reconnecting: ['正在自动重连', 'reconnecting automatically'],
     nodes: ['{n} 节点，主节点 {leader}', '1 node, {leader} | {n} nodes, leader {leader}'],
-    rate: ['{n}/时', '{n}/h'],
+    rate: ['{n} 条/小时', '{n}/h'],
   },
   // The table and map of child sites.
   places: {

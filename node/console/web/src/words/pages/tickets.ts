@@ -12,7 +12,7 @@ export default {
       'No tickets need your action | 1 ticket needs your action | {n} tickets need your action',
     ],
     awaiting_centre: [
-      '这一页没有等运营中心办的。 | 这一页有 1 张等发出、复测或结案。 | 这一页有 {n} 张等发出、复测或结案。',
+      '本页没有待运营中心处理的工单。 | 本页有 1 张工单待派发、复测或结案。 | 本页有 {n} 张工单待派发、复测或结案。',
       'None on this page needs action from the operations centre. | 1 on this page needs to be sent, retested or closed. | {n} on this page need to be sent, retested or closed.',
     ],
     awaiting_analyst: [
