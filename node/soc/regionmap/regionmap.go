@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -92,6 +93,9 @@ func (s *Service) Load(ctx context.Context, file []byte, review string) (Map, er
 // Remove deletes the map. It fails with [docstore.ErrUnknown] if there is none.
 func (s *Service) Remove(ctx context.Context) error {
 	stored, err := s.maps.Get(documentID)
+	if errors.Is(err, docstore.ErrUnknown) {
+		return fmt.Errorf("%w: the site has loaded no map", docstore.ErrUnknown)
+	}
 	if err != nil {
 		return err
 	}

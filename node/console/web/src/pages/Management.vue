@@ -170,6 +170,12 @@ h2 .note {
   margin-left: 8px;
   font-weight: 400;
 }
+@media screen and (max-width: 700px) {
+  dl {
+    grid-auto-flow: row;
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+  }
+}
 </style>
 <style>
 @page management {

@@ -261,4 +261,14 @@ const linkStatusText = computed(() => describeRerouting(site.value!) ?? describe
   padding: 11px 16px 8px;
   border-bottom: 1px solid var(--line);
 }
+@media (max-width: 700px) {
+  .sites {
+    display: block;
+    height: auto;
+  }
+  .one {
+    border-block: 1px solid var(--line);
+    border-inline: 0;
+  }
+}
 </style>

@@ -59,7 +59,7 @@ async function remove() {
   >
     <ErrorMessage :text="loadError" />
     <template v-if="land">
-      <LandMap class="preview" :land :site :places :pulses="[]" />
+      <LandMap v-if="!places.some((p) => p.loading)" class="preview" :land :site :places :pulses="[]" />
       <p v-if="unmappedNames.length" class="warn">
         {{ t('site_map.unmapped', { names: formatNames(unmappedNames) }) }}
       </p>

@@ -11,7 +11,7 @@ export default {
       '{at} 以前的数据不全：数量过多或事件库未响应，请缩小时间或站点范围',
       'Incomplete before {at}: too many alerts, or the event store is not responding. Narrow the time range or scope',
     ],
-    histogram: ['各时段出现的条数', 'Active alerts over time'],
+    histogram: ['各时段的告警（组）', 'Active groups over time'],
     grouping: ['正在归并告警', 'Grouping alerts'],
     filter: ['筛选', 'Filter'],
     query: ['名称、IP、规则号', 'Name, IP, rule'],
