@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref, watch } from 'vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { findEntry } from './menu'
@@ -9,21 +9,10 @@ import MenuBadge from './MenuBadge.vue'
 const { t } = useI18n()
 const route = useRoute()
 const entry = computed(() => findEntry(route.meta.rail))
-const bar = ref<HTMLElement>()
-// On a phone the bar scrolls sideways, and the current section could be out of sight.
-watch(
-  [bar, () => route.meta.rail],
-  () => bar.value?.querySelector('[aria-current=page]')?.scrollIntoView({ block: 'nearest', inline: 'nearest' }),
-  { flush: 'post' },
-)
 </script>
 
 <template>
-  <nav
-    v-if="entry && entry.sections.length > 1"
-    ref="bar"
-    :aria-label="t('frame.sections', { entry: t(`rail.${entry.name}`) })"
-  >
+  <nav v-if="entry && entry.sections.length > 1" :aria-label="t('frame.sections', { entry: t(`rail.${entry.name}`) })">
     <RouterLink
       v-for="section in entry.sections"
       :key="section.name"
@@ -39,11 +28,10 @@ watch(
 <style scoped>
 nav {
   display: flex;
+  flex-wrap: wrap;
   padding: 0 8px;
   border-bottom: 1px solid var(--line);
   background: var(--surface);
-  overflow-x: auto;
-  scrollbar-width: none;
   white-space: nowrap;
 }
 a {
@@ -67,10 +55,11 @@ a[aria-current='page'] {
 }
 @media (max-width: 700px) {
   nav {
-    padding: 0 4px;
+    padding: 0 8px;
   }
   a {
     height: 40px;
+    padding-inline: 8px;
   }
 }
 </style>
