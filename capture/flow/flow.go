@@ -106,6 +106,11 @@ type Flow struct {
 	LetGo       bool      // the whole flow is no longer parsed or inspected, to shed load
 	TxCount     uint64    // number of application transactions begun
 
+	// Tunnelled is set once the server has accepted an HTTP CONNECT, and thus relays the rest of the flow.
+	Tunnelled bool
+	// ForwardedFor is the address that the client has sent in a PROXY protocol header, if any. It may be forged.
+	ForwardedFor netip.Addr
+
 	// TCP is the stream tracking of a TCP flow, nil otherwise.
 	TCP *stream.Session
 

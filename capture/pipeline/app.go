@@ -65,6 +65,10 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 		// is none.
 		b := session.Ready(dir)
 		if len(b) > fs.examinedBytes[dir] {
+			if dir == flow.ToServer && session.Position(dir) == 0 && pi.consumeProxyHeader(f, b) {
+				fs.examinedBytes[dir] = 0
+				continue
+			}
 			if fs.parser == nil {
 				swapped := pi.detect(p, f, fs, dir, b)
 				if swapped {

@@ -72,6 +72,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	if pi.sink != nil {
 		pi.ev.Reset(event.KindFlow, f.Last)
 		f.Record(&pi.ev)
+		pi.addForwardedFor(f, nil)
 		pi.sink.Event(&pi.ev)
 	}
 	if f.TCP != nil {
@@ -104,6 +105,7 @@ func (pi *Pipeline) emitTx(f *flow.Flow, tx proto.Transaction) {
 	f.Header(&pi.ev)
 	pi.ev.Uint(event.TXID, base.TxID)
 	tx.Event(&pi.ev)
+	pi.addForwardedFor(f, tx)
 	pi.ev.Strs(event.TXAnomalies, base.Anomalies)
 	pi.sink.Event(&pi.ev)
 	if c, ok := tx.(proto.FileCarrier); ok {

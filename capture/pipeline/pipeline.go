@@ -3,6 +3,7 @@ package pipeline
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"sync/atomic"
 	"time"
 
@@ -75,6 +76,7 @@ type Pipeline struct {
 	chunksUsed            int
 	streamSeenSincePacket [2]bool // by direction: Inspector.Stream was called since the last Inspector.Packet
 	ev                    event.Event
+	forwardedFor          []netip.Addr // reused for each event
 	freeFlowStates        []*flowState
 	packetNumber          uint64
 

@@ -16,7 +16,7 @@ var foreign = []string{
 	"analyze/intel/pattern", "analyze/vuln/catalog", "analyze/vuln/scan",
 	"analyze/intel", "analyze/intel/claim", "analyze/intel/index",
 	"analyze/signature", "analyze/signature/address", "analyze/signature/pcre", "analyze/signature/rule",
-	"capture/event", "capture/file", "capture/packet",
+	"capture/event", "capture/file", "capture/packet", "capture/proxyproto",
 	"capture/pipeline", "capture/source", "capture/stream", "capture/yamltext",
 	"cascade/wire", "deploy/bundle", "federation/archive", "federation/archive/fetch", "federation/topology",
 	"gmcrypto/channel", "gmcrypto/identity", "gmcrypto/tlcp",

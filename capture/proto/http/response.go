@@ -77,6 +77,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		return p.complete(c, flow.ToClient)
 	case bytes.Equal(method, []byte("CONNECT")) && r.Status >= 200 && r.Status < 300:
 		p.tunnel = true
+		c.Flow.Tunnelled = true
 		t.advance(flow.ToClient, InBody)
 		return p.complete(c, flow.ToClient)
 	case isInformational, r.Status == statusNoContent, r.Status == statusNotModified, string(method) == "HEAD":
