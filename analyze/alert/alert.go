@@ -65,6 +65,8 @@ type Alert struct {
 	Client, Home Side
 	// Status is the HTTP status of the response, 0 when none was seen.
 	Status int
+	// Via describes the relays that the traffic went through.
+	Via Via
 }
 
 // NewID makes an identifier that sorts by time: 48 bits of milliseconds, then random bits (UUID version 7, RFC 9562).

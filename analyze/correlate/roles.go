@@ -208,8 +208,8 @@ func (c *roleContext) indicatorSide() alert.Side {
 	return alert.SideUnknown
 }
 
-// isOtherEndBystander reports whether the end opposite the victim is not an attacker: a resolver, a broadcast address,
-// or the receiver of a file that the victim sends.
+// isOtherEndBystander reports whether the end opposite the victim is not an attacker: a resolver, a forward proxy, a
+// broadcast address, or the receiver of a file that the victim sends.
 func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	other := c.End(victim.Other())
 	switch otherAddr := other.Addr().Unmap(); {
@@ -219,6 +219,8 @@ func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	case otherAddr.IsMulticast(), otherAddr.IsUnspecified(), otherAddr == netip.AddrFrom4([4]byte{255, 255, 255, 255}):
 		return true
 	case c.Detector == alert.YARA && victim == alert.SideSource:
+		return true
+	case c.Via.ServerIsProxy && victim == cmp.Or(c.Client, alert.SideSource):
 		return true
 	}
 	// TCP traffic to port 53 need not be DNS: remote shells use that port because firewalls let it out.

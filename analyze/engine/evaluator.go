@@ -9,6 +9,8 @@ import (
 type Evaluator struct {
 	// Cover, if set, may modify the parts of the triggering event that an alert quotes, for example to mask them.
 	Cover func(*alert.Alert, *event.Event)
+	// Rewrite, if set, returns the event that detectors evaluate in place of its argument. Taps get the original.
+	Rewrite func(*event.Event) *event.Event
 
 	engine     *Engine
 	event      *event.Event // the event being evaluated
@@ -27,8 +29,15 @@ func (e *Engine) NewEvaluator(emit func(*alert.Alert)) *Evaluator {
 func (ev *Evaluator) Event(e *event.Event) {
 	ev.refresh()
 	ev.event = e
+	if ev.Rewrite != nil {
+		ev.event = ev.Rewrite(e)
+	}
 	for _, evaluator := range ev.evaluators {
-		evaluator.Event(e)
+		if tap, ok := evaluator.(Tap); ok {
+			tap(e)
+		} else {
+			evaluator.Event(ev.event)
+		}
 	}
 }
 

@@ -58,7 +58,12 @@ func (s *Seeker) At(p Place, e *event.Event) {
 	case p.Kind == IP:
 		s.Addr(e.Address(f), port)
 	case p.Kind == URL && uri != nil:
-		s.Request(e.Raw(f), port, e.Raw(uri))
+		var method []byte
+		if field := e.Find(event.HTTPRequestMethod); field != nil {
+			method = e.Raw(field)
+		}
+		server := endpointOf(e, event.DestinationIP, event.DestinationPort).Addr()
+		s.seekHTTP(method, e.Raw(f), e.Raw(uri), netip.AddrPortFrom(server, port))
 	case p.Kind == URL, p.Kind == Domain:
 		s.Name(e.Raw(f), port)
 	default:
@@ -112,6 +117,9 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 		for _, p := range ee.places {
 			ee.seeker.At(p, e)
 		}
+	} else if e.Find(event.SourceNATIP) != nil {
+		// The source is the client of a declared relay. The Detector has seen only the relay's address.
+		ee.seeker.At(Place{Field: event.SourceIP, Kind: IP}, e)
 	}
 	ee.seeker.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
 	// Each STIX pattern that the event satisfies is looked up by its text, to find the indicator that it belongs to.

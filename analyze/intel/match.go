@@ -109,7 +109,7 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 		}
 	case *http.Transaction:
 		if dir == flow.ToServer && complete && t.RequestSeen {
-			in.seeker.Request(t.Request.Host, f.Server.Port(), t.Request.RawURI)
+			in.seeker.seekHTTP(t.Request.Method, t.Request.Host, t.Request.RawURI, f.Server)
 		}
 	case *ssh.Transaction:
 		if complete {

@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
+
+	"fengsui/capture/proto/http"
 )
 
 // Finder looks up indicators, in a Set or in the intelligence store. It must be safe for concurrent use.
@@ -101,6 +103,28 @@ func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
 		}
 	}
 	s.Name(host, port)
+}
+
+// seekHTTP looks up an HTTP request that was sent to server. A request to a forward proxy is looked up by the host and
+// port of its target, since no packet of the client goes there.
+func (s *Seeker) seekHTTP(method, host, uri []byte, server netip.AddrPort) {
+	target, ok := http.ParseProxyTarget(method, uri)
+	if !ok {
+		s.Request(host, server.Port(), uri)
+		return
+	}
+	if target.Addr.IsValid() && target.IsBeyond(server) {
+		s.Addr(target.Addr, target.Port)
+	}
+	if string(method) == "CONNECT" {
+		s.Name(target.Host, target.Port)
+		return
+	}
+	s.Request(target.Host, target.Port, uri)
+	// The server may be the target itself, on a port that the URI leaves out.
+	if server.Port() != 0 && server.Port() != target.Port {
+		s.Request(target.Host, server.Port(), uri)
+	}
 }
 
 // tryURL looks up a URL with its query and then without. It reports whether the search is over.

@@ -11,6 +11,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/relay"
 	"fengsui/capture/flow"
 	"fengsui/capture/packet"
 	"fengsui/capture/pipeline"
@@ -46,6 +47,7 @@ type attack struct {
 	verdicts       []verdict
 	request, app   string
 	client, server netip.AddrPort
+	via            alert.Via
 	network        networkID
 	at             time.Time
 	packet         uint64
@@ -137,6 +139,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 				app:        tx.Protocol(),
 				client:     f.Client,
 				server:     f.Server,
+				via:        relay.ViaOf(f, t),
 				network:    networkID{vlan: f.VLAN, vni: f.VNI},
 				at:         p.Time,
 				packet:     p.Number,
@@ -303,6 +306,7 @@ func (in *inspector) emitAlerts(a *attack) {
 			out.AppProto = a.app
 			out.Src = a.client
 			out.Dst = a.server
+			out.Via = a.via
 			out.FlowID = a.flow
 			out.TxID = a.tx - 1
 			out.HasTx = true

@@ -1,0 +1,12 @@
+// Package relay attributes traffic to the hosts behind proxies, load balancers, DNS forwarders and other relays.
+//
+// A [Table] holds the relays that people have declared. Only a declared relay is trusted to name its client. It does so
+// in a header, or by repeating a request that it has just received; the table remembers those requests.
+//
+// For packets, [Describe] reads what the traffic says about an alert, and [Table.Attribute] puts the client in the
+// relay's place. For events, a [Rewriter] does that before detectors see them, so that scenarios count each client
+// separately. [Table.Label] then writes the result into the alert's labels. A [Suggester] finds undeclared relays.
+//
+// Concurrency: a Table takes no lock and may be shared by packet workers. A Suggester has a lock, and stays off the
+// packet path. A Rewriter belongs to one goroutine. The package does no I/O.
+package relay

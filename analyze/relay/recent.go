@@ -1,0 +1,92 @@
+package relay
+
+import (
+	"bytes"
+	"hash/maphash"
+	"net/netip"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// requestWindow is how long after a client's request the relay's request for the same name counts as its repeat.
+	requestWindow = 5 * time.Second
+	// maxRecentRequests is the number of slots. A request replaces the one in its slot, whose client is then unknown.
+	maxRecentRequests = 1 << 15
+	maxNameBytes      = 255
+)
+
+// recentRequests remembers who has asked a DNS forwarder or a forward proxy for which name. The two requests are
+// different flows and may reach different workers, so the slots are shared and replaced atomically.
+type recentRequests struct {
+	seed    maphash.Seed
+	slots   [maxRecentRequests]atomic.Pointer[recentRequest]
+	evicted atomic.Uint64
+}
+
+// recentRequest holds the consecutive requests of one client for one name. It is immutable.
+type recentRequest struct {
+	key         uint64
+	client      netip.Addr
+	first, last time.Time
+	otherClient time.Time // when another client last asked for the name
+}
+
+// EvictedRequests returns how many requests were forgotten early for lack of space.
+func (t *Table) EvictedRequests() uint64 { return t.recent.evicted.Load() }
+
+// hashRequest ignores case, because resolvers vary it at random. It takes the declared network, because a relay may
+// listen on one of its addresses and ask from another.
+func (r *recentRequests) hashRequest(relay netip.Prefix, name []byte) uint64 {
+	type requestKey struct {
+		relay netip.Prefix
+		name  uint64
+	}
+	var buffer [maxNameBytes]byte
+	lower := buffer[:copy(buffer[:], bytes.Trim(name, ".[]"))]
+	for i, c := range lower {
+		if 'A' <= c && c <= 'Z' {
+			lower[i] = c + ('a' - 'A')
+		}
+	}
+	return maphash.Comparable(r.seed, requestKey{relay, maphash.Bytes(r.seed, lower)})
+}
+
+func (r *recentRequests) addRequest(relay netip.Prefix, name []byte, client netip.Addr, at time.Time) {
+	key := r.hashRequest(relay, name)
+	slot := &r.slots[key%maxRecentRequests]
+	for {
+		old := slot.Load()
+		next := &recentRequest{key: key, client: client, first: at, last: at}
+		switch {
+		case old == nil:
+		case old.key != key:
+			if at.Sub(old.last).Abs() <= requestWindow {
+				r.evicted.Add(1)
+			}
+		case old.client != client:
+			next.otherClient = old.last
+		case !at.Before(old.first):
+			next.first = old.first
+			next.otherClient = old.otherClient
+		}
+		if slot.CompareAndSwap(old, next) {
+			return
+		}
+	}
+}
+
+// findClient returns the client that asked relay for name shortly before at. The result is invalid if nobody did, or
+// if several did: naming the wrong host is worse than naming none.
+func (r *recentRequests) findClient(relay netip.Prefix, name []byte, at time.Time) netip.Addr {
+	key := r.hashRequest(relay, name)
+	request := r.slots[key%maxRecentRequests].Load()
+	if request == nil || request.key != key {
+		return netip.Addr{}
+	}
+	isRecent := !at.Before(request.first) && at.Sub(request.last) <= requestWindow
+	if !isRecent || at.Sub(request.otherClient) <= requestWindow {
+		return netip.Addr{}
+	}
+	return request.client
+}

@@ -1,0 +1,107 @@
+package relay
+
+import (
+	"hash/maphash"
+	"net/netip"
+	"slices"
+	"sync/atomic"
+
+	"fengsui/analyze/alert"
+)
+
+// Kind says what a declared address does. Kinds are stored: do not change them.
+type Kind string
+
+// The kinds of declared addresses.
+const (
+	Proxy        Kind = "proxy" // a forward proxy
+	LoadBalancer Kind = "load_balancer"
+	CDN          Kind = "cdn"
+	DNSForwarder Kind = "dns_forwarder"
+	NAT          Kind = "nat"
+	MailGateway  Kind = "mail_gateway"
+	Scanner      Kind = alert.PurposeScanner
+	JumpHost     Kind = alert.PurposeJumpHost
+)
+
+// Kinds lists all kinds.
+func Kinds() []Kind {
+	return []Kind{Proxy, LoadBalancer, CDN, DNSForwarder, NAT, MailGateway, Scanner, JumpHost}
+}
+
+// IsRelay reports whether an address of this kind carries the traffic of other hosts.
+func (k Kind) IsRelay() bool { return k != "" && k != Scanner && k != JumpHost }
+
+// writesHeaders reports whether a relay of this kind names its client in headers. The other kinds pass on whatever
+// headers the client has sent, so those cannot be trusted.
+func (k Kind) writesHeaders() bool { return k == Proxy || k == LoadBalancer || k == CDN }
+
+// Table holds the declared relays. A nil Table has none.
+type Table struct {
+	declared atomic.Pointer[declarations] // nil while nothing is declared
+	recent   recentRequests
+}
+
+// declarations is an immutable set of declared networks.
+type declarations struct {
+	kinds   map[netip.Prefix]Kind
+	lengths []int // the prefix lengths in use, longest first
+
+	hasProxy, hasDNSForwarder bool
+}
+
+// NewTable returns a table in which nothing is declared.
+func NewTable() *Table {
+	return &Table{recent: recentRequests{seed: maphash.MakeSeed()}}
+}
+
+// Replace replaces all declarations. The networks must be masked, and kinds must not be modified afterwards.
+func (t *Table) Replace(kinds map[netip.Prefix]Kind) {
+	if len(kinds) == 0 {
+		t.declared.Store(nil)
+		return
+	}
+	d := &declarations{kinds: kinds}
+	for network, kind := range kinds {
+		d.lengths = append(d.lengths, network.Bits())
+		d.hasProxy = d.hasProxy || kind == Proxy
+		d.hasDNSForwarder = d.hasDNSForwarder || kind == DNSForwarder
+	}
+	slices.Sort(d.lengths)
+	d.lengths = slices.Compact(d.lengths)
+	slices.Reverse(d.lengths)
+	t.declared.Store(d)
+}
+
+// IsEmpty reports whether nothing is declared.
+func (t *Table) IsEmpty() bool { return t == nil || t.declared.Load() == nil }
+
+// KindOf returns the kind of the narrowest declared network that contains addr, or "".
+func (t *Table) KindOf(addr netip.Addr) Kind {
+	_, kind := t.load().find(addr)
+	return kind
+}
+
+func (t *Table) load() *declarations {
+	if t == nil {
+		return nil
+	}
+	return t.declared.Load()
+}
+
+func (d *declarations) find(addr netip.Addr) (netip.Prefix, Kind) {
+	if d == nil {
+		return netip.Prefix{}, ""
+	}
+	addr = addr.Unmap()
+	for _, length := range d.lengths {
+		if length > addr.BitLen() {
+			continue
+		}
+		network, _ := addr.Prefix(length) // the length fits
+		if kind, ok := d.kinds[network]; ok {
+			return network, kind
+		}
+	}
+	return netip.Prefix{}, ""
+}
