@@ -46,7 +46,7 @@ func (t *Table) Attribute(a *alert.Alert, request Request) (retry bool) {
 }
 
 // findClient follows declared relays from peer towards the client, and returns the last address that one of them
-// vouches for. That is peer itself if it is no relay, or does not name its client.
+// names. That is peer itself if it is no relay, or does not name its client.
 func (t *Table) findClient(peer netip.Addr, forwardedFor []netip.Addr, request Request, at time.Time) netip.Addr {
 	declared := t.load()
 	client := peer

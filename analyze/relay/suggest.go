@@ -140,7 +140,7 @@ func (s *Suggester) addClient(key candidateKey, kind Kind, client netip.Addr) {
 	defer s.mu.Unlock()
 	c := s.candidates[key]
 	if c == nil {
-		s.makeRoom()
+		s.evictIfFull()
 		c = &candidate{kind: kind}
 		s.candidates[key] = c
 	}
@@ -150,8 +150,8 @@ func (s *Suggester) addClient(key candidateKey, kind Kind, client netip.Addr) {
 	}
 }
 
-// makeRoom forgets a random candidate if the table is full. A real relay is busy, and soon comes back.
-func (s *Suggester) makeRoom() {
+// evictIfFull forgets a random candidate if the table is full. A real relay is busy, and soon comes back.
+func (s *Suggester) evictIfFull() {
 	if len(s.candidates) < maxCandidates {
 		return
 	}

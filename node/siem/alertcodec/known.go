@@ -7,6 +7,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/relay"
 	"fengsui/capture/asset"
 	"fengsui/capture/zone"
 	"fengsui/cascade/wire"
@@ -24,6 +25,7 @@ const (
 type Known struct {
 	Assets asset.Directory
 	Zones  *zone.Table
+	Relays *relay.Table
 	Home   func(netip.Addr) bool // nil means the private addresses
 }
 
@@ -38,6 +40,7 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	maps.Copy(labelled.Metadata, a.Metadata)
 	roles := correlate.RolesOf(a, k.isInside)
 	k.labelRoles(labelled.Metadata, a, roles)
+	k.Relays.Label(labelled.Metadata, a, roles.Attacker, roles.Victim, k.isInside)
 	first := cmp.Or(roles.Victim, alert.SideDestination)
 	for _, side := range [...]alert.Side{first, first.Other()} {
 		address := a.End(side).Addr().Unmap()

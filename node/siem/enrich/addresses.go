@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fengsui/analyze/relay"
 	"fengsui/capture/asset"
 	"fengsui/capture/event"
 	"fengsui/capture/place"
@@ -59,7 +60,8 @@ type Addresses struct {
 	// Places maps addresses to geographic locations.
 	Places *place.Table
 	Zones  *zone.Table
-	Assets *asset.Live // from assets_file and the directory
+	Assets *asset.Live  // from assets_file and the directory
+	Relays *relay.Table // filled by package relays
 	seen   *asset.Seen
 	file   string
 
@@ -73,7 +75,7 @@ const (
 
 // Open loads the tables that the configuration names, and the saved first-seen times of addresses.
 func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
-	ad := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, firstSeenFile)}
+	ad := &Addresses{Assets: &asset.Live{}, Relays: relay.NewTable(), file: filepath.Join(cfg.Data, firstSeenFile)}
 	if cfg.Places != "" {
 		var err error
 		ad.Places, err = openGeolocationTable(cfg.Places)

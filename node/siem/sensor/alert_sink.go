@@ -64,7 +64,7 @@ func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
 		total:   &s.total,
 		groupOf: s.cfg.GroupOf,
 	}
-	sink.addressInfo = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
+	sink.addressInfo = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Relays: s.cfg.Relays, Home: s.cfg.Home}
 	sink.fold = alert.NewFold(s.cfg.AggregationWindow, func() [16]byte { return s.cfg.Intake.NewID() }, sink.emit)
 	sink.fold.Limit(s.cfg.AggregatesMax)
 	return sink

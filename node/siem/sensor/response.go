@@ -61,8 +61,12 @@ func (an *annotator) applyResponse(f *flow.Flow, tx proto.Transaction) {
 	})
 }
 
-// expire forwards the alerts that have waited for responseWait. A clock that jumps back also ends the wait.
+// expire forwards the alerts that have waited for clientWait or responseWait. A clock that jumps back also ends the
+// wait.
 func (an *annotator) expire(now time.Time) {
+	if len(an.unattributed) > 0 && now.Sub(an.unattributed[0].alert.Time).Abs() >= clientWait {
+		an.retryAttribution(func(a *alert.Alert) bool { return now.Sub(a.Time).Abs() >= clientWait })
+	}
 	if len(an.waiting) > 0 && now.Sub(an.waiting[0].Time).Abs() >= responseWait {
 		an.release(func(a *alert.Alert) bool { return now.Sub(a.Time).Abs() >= responseWait })
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/relay"
 	"fengsui/capture/asset"
 	"fengsui/capture/budget"
 	"fengsui/capture/event"
@@ -61,6 +62,10 @@ type Config struct {
 	Sources           []Source
 	// Inspector creates the detector of one pipeline. The detector calls emit from the pipeline's goroutine.
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
+	// Suppress wraps emit so that it drops the suppressed alerts of a pipeline. If it is nil, none is dropped.
+	Suppress func(emit func(*alert.Alert)) func(*alert.Alert)
+	// Relays holds the declared relays. If it is nil, alerts keep the addresses of their packets.
+	Relays *relay.Table
 	// DescribeFaults turns the faults found in a replayed capture, such as sessions whose start is missing, into hints
 	// for the user. If it is nil, the faults are not reported.
 	DescribeFaults func([]pipeline.Fault) []api.BlindSpot

@@ -2,6 +2,7 @@ package sensor
 
 import (
 	"fengsui/analyze/alert"
+	"fengsui/analyze/relay"
 	"fengsui/capture/budget"
 	"fengsui/capture/evidence"
 	"fengsui/capture/flow"
@@ -42,12 +43,17 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	}
 	an := &annotator{
 		zones:    s.cfg.Zones,
+		relays:   s.cfg.Relays,
 		recorder: w.recorder,
 		newID:    s.cfg.Intake.NewID,
 		sink:     out,
 		raise:    out.addAlert,
 	}
-	an.detector = s.cfg.Inspector(an.onAlert)
+	an.admit = an.onAlert
+	if s.cfg.Suppress != nil {
+		an.admit = s.cfg.Suppress(an.onAlert)
+	}
+	an.detector = s.cfg.Inspector(an.attribute)
 	w.annotator = an
 	cfg := s.cfg.Pipeline
 	// The governor watches the process's resource usage. Under overload it makes the pipeline shed traffic, that is,
@@ -86,8 +92,9 @@ func (w *worker) frame(f *source.Frame) {
 
 // retire unregisters a worker that has ended, and keeps its counters.
 func (s *Sensor) retire(w *worker) {
-	// The annotator holds some alerts while it waits for a server's response. No response can arrive now, so forward
-	// them all.
+	// The annotator holds some alerts while it waits for a relay's client or a server's response. Neither can arrive
+	// now, so forward them all.
+	w.annotator.retryAttribution(func(*alert.Alert) bool { return true })
 	w.annotator.release(func(*alert.Alert) bool { return true })
 	w.tap.Flush()
 	if w.observer != nil {
@@ -190,6 +197,8 @@ func (s *Sensor) Evidence() (evidence.Stats, bool) {
 type annotator struct {
 	detector pipeline.Inspector
 	zones    *zone.Table
+	relays   *relay.Table
+	admit    func(*alert.Alert) // calls onAlert, unless the alert is suppressed
 	recorder *evidence.Recorder
 	newID    func() journal.ID // generates the id of the alert's record, which also names its evidence
 	sink     *alertSink
@@ -198,13 +207,17 @@ type annotator struct {
 	flow   *flow.Flow // the flow of the current call
 	packet *packet.Packet
 
-	waiting []raisedAlert // alerts waiting for a response, oldest first
+	waiting      []raisedAlert       // alerts waiting for a response, oldest first
+	unattributed []unattributedAlert // alerts waiting for a relay's client, oldest first
 }
 
 // Packet implements pipeline.Inspector.
 func (an *annotator) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	an.flow = f
 	an.packet = p
+	if !an.relays.IsEmpty() {
+		an.relays.ObservePacket(p, f, dir)
+	}
 	an.detector.Packet(p, f, dir)
 	an.flow = nil
 	an.packet = nil
@@ -224,6 +237,7 @@ func (an *annotator) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 	if len(an.waiting) > 0 && dir == flow.ToClient {
 		an.applyResponse(f, tx)
 	}
+	an.relays.ObserveTransaction(p, f, tx)
 	an.detector.Transaction(p, f, dir, tx)
 }
 
@@ -232,6 +246,9 @@ func (an *annotator) FlowEnd(f *flow.Flow) {
 	an.flow = f
 	an.packet = nil
 	an.detector.FlowEnd(f)
+	if len(an.unattributed) > 0 {
+		an.retryAttribution(func(a *alert.Alert) bool { return a.FlowID == f.ID })
+	}
 	if len(an.waiting) > 0 {
 		an.release(func(a *alert.Alert) bool { return a.FlowID == f.ID })
 	}
@@ -241,13 +258,6 @@ func (an *annotator) FlowEnd(f *flow.Flow) {
 // onAlert annotates an alert from the detector and forwards it.
 func (an *annotator) onAlert(a *alert.Alert) {
 	a.ID = an.newID()
-	// If the detector did not say which end is the client, derive it from the flow.
-	if f := an.flow; f != nil && f.ID == a.FlowID && a.Client == alert.SideUnknown {
-		a.Client = alert.SideSource
-		if a.Src == f.Server && a.Dst == f.Client {
-			a.Client = alert.SideDestination
-		}
-	}
 	if an.zones.Empty() && an.recorder == nil {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return

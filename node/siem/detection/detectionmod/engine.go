@@ -6,10 +6,8 @@ import (
 	"net/netip"
 	"path/filepath"
 
-	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/engine"
-	"fengsui/capture/pipeline"
 	"fengsui/node/api"
 	"fengsui/node/siem/behavior"
 	"fengsui/node/siem/builtin"
@@ -74,11 +72,6 @@ func (m *Module) openEngine() error {
 	}
 	m.Builtin = m.openBuiltin()
 	return nil
-}
-
-// Worker returns the inspector for one packet pipeline. It passes alerts to emit unless they are suppressed.
-func (m *Module) Worker(emit func(*alert.Alert)) pipeline.Inspector {
-	return m.Rules.Worker(m.Suppressions.Gate(emit))
 }
 
 // close releases the firewall's connection to the kernel. A second call does nothing.

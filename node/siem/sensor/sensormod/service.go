@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/relay"
 	"fengsui/capture/budget"
+	"fengsui/capture/event"
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
 	"fengsui/capture/pipeline"
@@ -105,13 +107,10 @@ func (m *Module) openSensor() error {
 			Flow:            flow.Config{FlowsMax: m.Limits.Value(limits.Flows)},
 			Frames:          func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
 		},
-		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },
-		NewEvaluator: func(emit func(*alert.Alert)) sensor.Evaluator {
-			evaluator := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
-			// Cover masks the parts of the triggering event that an alert quotes.
-			evaluator.Cover = m.masking.MaskAlert
-			return evaluator
-		},
+		Inspector:      m.detection.Rules.Worker,
+		Suppress:       m.detection.Suppressions.Gate,
+		NewEvaluator:   m.newEvaluator,
+		Relays:         m.enrich.Relays,
 		DescribeFaults: m.Hooks.ReplayBlindSpots,
 		OpenFile:       openFile,
 		OpenInterface:  openInterface(m.Config.Limits.Workers),
@@ -131,6 +130,18 @@ func (m *Module) openSensor() error {
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.KeepsEvidence()
 	m.Service, err = sensor.New(cfg)
 	return err
+}
+
+// newEvaluator returns an evaluator of events that passes its alerts to emit, unless they are suppressed.
+func (m *Module) newEvaluator(emit func(*alert.Alert)) sensor.Evaluator {
+	evaluator := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
+	relays := &relay.Rewriter{Table: m.enrich.Relays, Enrich: m.enrich.TagTraffic}
+	evaluator.Rewrite = relays.Rewrite
+	evaluator.Cover = func(a *alert.Alert, e *event.Event) {
+		relays.Describe(a, e)
+		m.masking.MaskAlert(a, e)
+	}
+	return evaluator
 }
 
 // trafficMemory returns the memory budget that all sources and replays share.
