@@ -9,11 +9,12 @@ import (
 )
 
 // An order is a request to block or isolate an address on one device. It may have to wait for approvals, each from a
-// named role. Most of these roles come from the site's emergency plan, but the two below are built in. They are not
+// named role. Most of these roles come from the site's emergency plan, but those below are built in. They are not
 // assigned to anyone, so any staff member other than the requester can give the approval. The variables are read-only.
 var (
 	secondApprover = cases.Word{ZH: "另一名工作人员（双人复核）", EN: "another staff member (two-person approval)"}
 	logConfirmer   = cases.Word{ZH: "工作人员（告警来自日志）", EN: "a staff member (the alert came from logs)"}
+	relayConfirmer = cases.Word{ZH: "工作人员（目标是中转设备）", EN: "a staff member (the target is a relay)"}
 )
 
 // operator is the account name of calls over the node's local socket. Such calls never need two-person approval.
@@ -72,6 +73,11 @@ func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, 
 		if unconfirmed {
 			o.requireApproval(logConfirmer)
 		}
+		// Acting on a declared relay cuts off every host behind it. A forwarded address from an undeclared peer does
+		// not count here, or any attacker could avoid being blocked by sending one.
+		if c.group != nil && c.group.BehindRelay == c.Target && len(trigger.Approve) == 0 {
+			o.requireApproval(relayConfirmer)
+		}
 		// The remaining restrictions apply only to steps. c.Case names the incident of a step, and is empty for an
 		// alert.
 		if c.Case == "" {
@@ -125,10 +131,11 @@ func (f *planFollower) hasCoveringOrder(ctx context.Context, rule plan.Act, c ca
 	return slices.ContainsFunc(existing, c.isCoveredBy) && f.needsConfirmation(ctx, rule, c)
 }
 
-// countExtraApprovals adds to the counter s.HeldOrders the new orders that wait for one of the two built-in roles.
+// countExtraApprovals adds to the counter s.HeldOrders the new orders that wait for one of the built-in roles.
 func (s *Service) countExtraApprovals(orders []*Order) {
 	for _, o := range orders {
-		if next := o.nextApproval(); next != nil && (next.Role == logConfirmer || next.Role == secondApprover) {
+		next := o.nextApproval()
+		if next != nil && slices.Contains([]cases.Word{logConfirmer, relayConfirmer, secondApprover}, next.Role) {
 			s.HeldOrders.Add(1)
 		}
 	}

@@ -74,6 +74,32 @@ func TestAnAlertFromLogsWaitsForConfirmation(t *testing.T) {
 	}
 }
 
+func TestOrderForRelayWaitsForConfirmation(t *testing.T) {
+	withFirewall(t, func(t *testing.T, s *site) {
+		s.withRules(plan.Act{
+			ID:    "r",
+			Alert: &plan.AlertSelector{Level: 2},
+			Do:    plan.Block,
+			Whom:  plan.Attacker,
+			For:   time.Hour,
+			Most:  30,
+		})
+		unlock := s.locked()
+		s.groups = append(s.groups, triage.Group{
+			ID:       "g",
+			GroupKey: triage.GroupKey{Detector: "web", Source: attacker, Target: server},
+			Roles:    triage.Roles{BehindRelay: attacker},
+			Level:    1,
+			Count:    1,
+			Last:     time.Now(),
+		})
+		unlock()
+		s.after(2*time.Second, "")
+		must(s.Approve(t.Context(), officer, s.reaches("", Waiting).ID))
+		s.after(2*time.Second, blocked)
+	})
+}
+
 func TestAnUnconfirmedOrderProtectsNoAttacker(t *testing.T) {
 	withFirewall(t, func(_ *testing.T, s *site) {
 		s.withRules(plan.Act{

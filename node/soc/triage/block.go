@@ -108,8 +108,8 @@ func (svc *Service) addressToBlock(decision *Decision, g *Group) (string, *Refus
 	return address, nil
 }
 
-// checkConfirmation refuses an isolation, or a block of one of the site's own addresses, unless the decision lists the
-// address in Confirm. It returns nil if the decision may proceed.
+// checkConfirmation refuses an isolation, or a block of a relay or of one of the site's own addresses, unless the
+// decision lists the address in Confirm. It returns nil if the decision may proceed.
 func (svc *Service) checkConfirmation(decision *Decision, g *Group, address string) (r *Refusal) {
 	asset, belongsToSite := svc.addressOwner(g, address)
 	label := address
@@ -122,6 +122,14 @@ func (svc *Service) checkConfirmation(decision *Decision, g *Group, address stri
 		r = refuse("victim", "%s is the victim: to cut it off, isolate it", label)
 	case slices.Contains(decision.Confirm, address):
 		return nil
+	case svc.isDeclaredRelay(g, address):
+		r = refuse("confirm", "%s is a declared relay, and every host behind it would be cut off: confirm its address",
+			label)
+		r.Relay = true
+	case g.claimsToForward(address):
+		r = refuse("confirm", "%s says that it forwards for %s, and may be a relay of many hosts: confirm its address",
+			label, g.ForwardedFor)
+		r.Relay = true
 	case decision.Verb == Block && !belongsToSite:
 		return nil // blocking an outside address needs no confirmation
 	case decision.Verb == Isolate:

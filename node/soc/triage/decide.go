@@ -40,9 +40,9 @@ type Decision struct {
 	// Address is the source or target address to block or isolate. It defaults to the attacker for Block and the victim
 	// for Isolate.
 	Address string `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
-	// Confirm lists those of the site's own addresses that the user agrees to block or isolate. A request for another
-	// of the site's own addresses is refused with the code "confirm".
-	Confirm []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
+	// Confirm lists the relays and the site's own addresses that the user agrees to block or isolate. A request for
+	// another such address is refused with the code "confirm".
+	Confirm []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the relays and the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
 
 // CreatesOrder reports whether the decision results in an order: a block or a suppression, which is issued as a policy.
@@ -79,6 +79,8 @@ type Refusal struct {
 	// address.
 	Address string `json:"address,omitempty" doc:"confirm, victim: which"`
 	Asset   string `json:"asset,omitempty" doc:"and what stands there"`
+	// Relay is set if the address needs confirmation because it is, or claims to be, a relay.
+	Relay bool `json:"relay,omitempty" doc:"confirm: the address is, or claims to be, a relay of other hosts"`
 }
 
 func refuse(code, format string, args ...any) *Refusal {

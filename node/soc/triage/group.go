@@ -117,6 +117,8 @@ func mergeGroups(a, b *Group) *Group {
 	if !b.Known() {
 		merged.Roles = a.Roles
 	}
+	// One request without a forwarding header must not lift the need to confirm a block.
+	merged.ForwardedFor = cmp.Or(b.ForwardedFor, a.ForwardedFor)
 	// Keep the more severe outcome, together with the HTTP status that belongs to it.
 	merged.Outcome = b.Outcome.Graver(a.Outcome)
 	if merged.Outcome != b.Outcome {

@@ -130,6 +130,11 @@ func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last ap
 // and the alert's level instead of its severity (the rule's priority).
 func AlertRow(e command.Env, a api.Alert) []any {
 	a.Msg = alertTitle(e, a)
+	if relay := command.DescribeRelay(e, a.Roles); relay != "" {
+		a.Msg = "[" + relay + "] " + a.Msg // in front, because a long title is cut off
+	}
+	a.Attacker = command.DescribeParty(e, a.Roles, a.Attacker, "")
+	a.Victim = command.DescribeParty(e, a.Roles, a.Victim, "")
 	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
 	row := command.AlertRow(a)
 	if e.Lang() == "zh" {
@@ -234,8 +239,9 @@ func showAlert(e command.Env, a api.Alert) error {
 	}
 	add("source", command.Endpoint(a.SrcIP, a.SrcPort))
 	add("destination", command.Endpoint(a.DestIP, a.DestPort))
-	add("attacker", command.WithAssetName(a.Attacker, a.AttackerAsset))
-	add("victim", command.WithAssetName(a.Victim, a.VictimAsset))
+	add("attacker", command.DescribeParty(e, a.Roles, a.Attacker, a.AttackerAsset))
+	add("victim", command.DescribeParty(e, a.Roles, a.Victim, a.VictimAsset))
+	add("relay", command.DescribeRelay(e, a.Roles))
 	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
 	// Outcome is a field of the embedded Roles, so this prints the word that was localized above.
 	add("outcome", command.OutcomeText(a.Roles))

@@ -93,8 +93,8 @@ NET is an address or a network. --system takes a business system of the director
 					command.Word(alert.Level(g.Level).String()),
 					g.Count,
 					g.Source,
-					g.Attacker,
-					g.Victim,
+					command.DescribeParty(e, g.Roles, g.Attacker, ""),
+					command.DescribeParty(e, g.Roles, g.Victim, ""),
 					command.Word(g.Outcome),
 					formatStatus(e, g.Status),
 					groupTitle(e, &g),
@@ -198,14 +198,7 @@ func triageShowCommand() command.Command {
 				return command.PrintJSON(e.Stdout, found)
 			}
 			g := found.Group
-			if err := command.PrintPairs(e.Stdout, "group", string(g.ID), "alert", groupTitle(e, &g),
-				"source", g.Source, "target", cmp.Or(g.Target, g.Entity),
-				"attacker", cmp.Or(command.WithAssetName(g.Attacker, g.AttackerAsset), e.T("unknown")),
-				"victim", cmp.Or(command.WithAssetName(g.Victim, g.VictimAsset), e.T("unknown")),
-				"outcome", cmp.Or(describeAttackOutcome(e, g), e.T("unknown")),
-				"matches",
-				e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)),
-				"state", formatStatus(e, g.Status)); err != nil {
+			if err := printGroup(e, g); err != nil {
 				return err
 			}
 			// For a built-in detection, print its meaning and advice. The Chinese text is printed in every language.
@@ -225,6 +218,26 @@ func triageShowCommand() command.Command {
 			})
 		},
 	}
+}
+
+func printGroup(e command.Env, g triage.Group) error {
+	pairs := []any{
+		"group", string(g.ID), "alert", groupTitle(e, &g),
+		"source", g.Source, "target", cmp.Or(g.Target, g.Entity),
+		"attacker", cmp.Or(command.DescribeParty(e, g.Roles, g.Attacker, g.AttackerAsset), e.T("unknown")),
+		"victim", cmp.Or(command.DescribeParty(e, g.Roles, g.Victim, g.VictimAsset), e.T("unknown")),
+	}
+	if relay := command.DescribeRelay(e, g.Roles); relay != "" {
+		pairs = append(pairs, "relay", relay)
+	}
+	if g.SourcePurpose != "" {
+		pairs = append(pairs, "declared as", command.Word(g.SourcePurpose))
+	}
+	pairs = append(pairs,
+		"outcome", cmp.Or(describeAttackOutcome(e, g), e.T("unknown")),
+		"matches", e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)),
+		"state", formatStatus(e, g.Status))
+	return command.PrintPairs(e.Stdout, pairs...)
 }
 
 // describeAction formats an analyst's action (an Act) as one line. The action's Order, if set, is the block, isolation
@@ -280,7 +293,7 @@ func triageActCommand() command.Command {
 		Summary: "claim groups, mark false positives, block the attacker, isolate the victim, or hand groups over",
 		Help: `VERB is take, false, block, isolate, hand, note, close or reopen. false needs --reason, note needs --text, hand needs --to. With false, --suppress also silences
 the rule at the group's site, for 720 hours. block makes that site drop the attacker's traffic for 24 hours, isolate the victim's; --duration changes the
-time, in whole hours, and --address names another address. One of the site's own addresses is blocked only when --confirm repeats it. Groups assigned to somebody
+time, in whole hours, and --address names another address. A relay or one of the site's own addresses is blocked only when --confirm repeats it. Groups assigned to somebody
 else are skipped without --over. On a terminal, a block, an isolation and a suppression are described and must be confirmed.
 
     fengsui triage act false ` + exampleGroup + ` --reason "our own scanner" --suppress source` + command.NodeFlagsHelp,

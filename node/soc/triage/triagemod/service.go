@@ -80,6 +80,7 @@ func (m *Module) openTriage() error {
 		WaitApplied: m.WaitApplied,
 		Blockable:   adapter.checkBlockable,
 		Owner:       adapter.lookUpAsset,
+		IsRelay:     adapter.isRelay,
 		People:      adapter.triagePeople,
 		Clocks:      m.clockOffsets,
 		Systems:     m.systemLookupFor,
@@ -175,6 +176,12 @@ func (ad *Adapter) lookUpAsset(site identity.Site, address string) (asset string
 		own = own || ad.m.enrich.BelongsToSite(a)
 	}
 	return asset, own
+}
+
+// isRelay reports whether this site has declared one of its alerts' addresses as a relay.
+func (ad *Adapter) isRelay(site identity.Site, address string) bool {
+	addr, err := netip.ParseAddr(address)
+	return err == nil && site == ad.m.Site && ad.m.enrich.Relays.KindOf(addr).IsRelay()
 }
 
 // issueBlocksAndSuppressions runs until ctx ends. It publishes, as policies, the address blocks and alert suppressions

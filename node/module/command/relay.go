@@ -1,0 +1,26 @@
+package command
+
+import "fengsui/node/api/parties"
+
+// DescribeParty returns the attacker or the victim of an alert as text. asset, which may be "", is the asset at the
+// address. A relay that did not name its client reads "a host behind" it.
+func DescribeParty(e Env, r parties.Roles, address, asset string) string {
+	if address != "" && address == r.BehindRelay {
+		return e.Sprintf("a host behind %s", WithAssetName(address, asset))
+	}
+	return WithAssetName(address, asset)
+}
+
+// DescribeRelay says which relay an alert's traffic went through, or claims to have gone through. It returns "" if
+// there is none, or if [DescribeParty] says it.
+func DescribeRelay(e Env, r parties.Roles) string {
+	switch {
+	case r.Relay != "":
+		return e.Sprintf("through %s", r.Relay)
+	case r.ForwardedFor != "":
+		return e.Sprintf("forwarded for %s (unverified)", r.ForwardedFor)
+	case r.BehindRelay != "" && r.BehindRelay != r.Attacker && r.BehindRelay != r.Victim:
+		return e.Sprintf("a host behind %s", r.BehindRelay)
+	}
+	return ""
+}
