@@ -37,7 +37,7 @@ const byRole = {
     ...views('/watch/', 'threats', 'websites', 'business', 'decoys', 'files'),
     ...views('/watch/data?view=', 'posture', 'assets', 'sources', 'classes'),
     ...views('/search?in=', 'events', 'logs', 'alerts'),
-    ...views('/assets', '', '/scans', '/clouds', '/contacts'),
+    ...views('/assets', '', '/scans', '/relays', '/clouds', '/contacts'),
     ...views('/risk', '', '/weaknesses', '/assets', '/paths', '/exposure', '/entries'),
     ...views('/intel', '', '/sources', '/candidates', '/lessons'),
   ],

@@ -338,6 +338,11 @@ const routes: RouteRecordRaw[] = [
     meta: { right: 'look', rail: 'assets', tab: 'scans.title' },
   },
   {
+    path: '/assets/relays',
+    component: () => import('./pages/Relays.vue'),
+    meta: { right: 'alerts', rail: 'assets', tab: 'relays.title' },
+  },
+  {
     path: '/assets/clouds',
     name: 'clouds',
     component: () => import('./pages/Clouds.vue'),

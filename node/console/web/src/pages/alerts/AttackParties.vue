@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Group } from './group'
+import RelayNote from './RelayNote.vue'
 import { entityOf } from '../../words/node'
 
 /** The attacker, the victim and the outcome. */
@@ -9,18 +10,21 @@ const { group: g } = defineProps<{ group: Group }>()
 const { t } = useI18n()
 const internalHostLabel = (inside?: boolean, asset?: string) => (inside ? asset || t('alerts.roles.internal') : '')
 const victim = computed(() => g.victim || (g.attacker && entityOf(g.entity)))
+const partyText = (party: string) => (party === g.behind_relay ? t('relays.host_behind', { address: party }) : party)
 </script>
 
 <template>
   <dl class="roles">
     <div class="attacker">
       <dt class="note">{{ t('alerts.column.attacker') }}</dt>
-      <dd :class="g.attacker ? 'mono' : 'second'">{{ g.attacker || t('alerts.roles.unknown') }}</dd>
+      <dd :class="g.attacker ? 'mono' : 'second'">
+        {{ g.attacker ? partyText(g.attacker) : t('alerts.roles.unknown') }}
+      </dd>
       <dd class="note">{{ internalHostLabel(g.attacker_inside, g.attacker_asset) }}</dd>
     </div>
     <div class="victim">
       <dt class="note">{{ t('alerts.column.victim') }}</dt>
-      <dd :class="victim ? 'mono' : 'second'">{{ victim || t('alerts.roles.unknown') }}</dd>
+      <dd :class="victim ? 'mono' : 'second'">{{ victim ? partyText(victim) : t('alerts.roles.unknown') }}</dd>
       <dd class="note">{{ internalHostLabel(g.victim_inside, g.victim_asset) }}</dd>
     </div>
     <div class="outcome">
@@ -36,6 +40,7 @@ const victim = computed(() => g.victim || (g.attacker && entityOf(g.entity)))
       </dd>
     </div>
   </dl>
+  <RelayNote :group="g" />
 </template>
 
 <style scoped>

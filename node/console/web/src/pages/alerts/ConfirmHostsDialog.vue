@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Host } from './triage-actions'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { translateServerText } from '../../words/server-text'
 
 /**
  * Asks for confirmation before several addresses, or any of the site's own, are blocked. It lists the addresses and
@@ -13,8 +14,9 @@ defineEmits<{ confirm: []; cancel: [] }>()
 const { t } = useI18n()
 const subject = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
 const ownHostCount = computed(() => hosts.filter((h) => h.own).length)
+const showsOwnHostTexts = computed(() => verb === 'isolate' || ownHostCount.value === hosts.length)
 const heading = computed(() =>
-  t(ownHostCount.value === hosts.length ? `alerts.confirm.${verb}` : 'alert_list.block.confirm_title', {
+  t(showsOwnHostTexts.value ? `alerts.confirm.${verb}` : 'alert_list.block.confirm_title', {
     what: subject.value,
   }),
 )
@@ -33,9 +35,10 @@ const heading = computed(() =>
       <li v-for="h in hosts" :key="h.address">
         <b v-if="h.own">{{ h.asset || t('alerts.confirm.unregistered') }}</b>
         <span class="mono second">{{ h.address }}</span>
+        <span v-if="h.relayWarning" class="bad">{{ translateServerText(h.relayWarning) }}</span>
       </li>
     </ul>
-    <p v-if="ownHostCount === hosts.length" class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
+    <p v-if="showsOwnHostTexts" class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
     <p v-else :class="ownHostCount ? 'bad' : 'second'">
       {{
         t(ownHostCount ? 'alert_list.block.includes_internal' : 'alert_list.block.confirm_text', { n: ownHostCount })

@@ -38,6 +38,20 @@ test.each(['succeeds', 'fails'])('a key whose act %s late leaves the next questi
   expect(triage.prompt?.ids).toEqual(['second'])
 })
 
+test('a relay is confirmed only after the reason was shown', async () => {
+  const triage = fresh()
+  const address = '10.0.0.2'
+  post.mockResolvedValueOnce({
+    done: [],
+    refused: [{ code: 'confirm', group: 'a', address, relay: true, text: 'why' }],
+  })
+  triage.begin('block', [{ ...group('a', address), attacker_inside: true, behind_relay: address }])
+  await idle()
+  expect(triage.confirming?.hosts).toMatchObject([{ address, relayWarning: 'why' }])
+  await triage.confirm()
+  expect(post.mock.lastCall?.[1].body.confirm).toEqual([address])
+})
+
 test('a double click does not confirm an own address that was not shown', async () => {
   const triage = fresh()
   post.mockResolvedValueOnce({ done: [], refused: [{ code: 'confirm', group: 'a', address: '203.0.113.1' }] })

@@ -29,6 +29,8 @@ export interface Host {
   asset?: string
   /** Whether the address belongs to the site's own network. */
   own: boolean
+  /** Why the address may be a relay of other hosts, in the node's words. */
+  relayWarning?: string
 }
 /** The state of the dialog that asks for an action's input, such as a note or an assignee. */
 export interface DecisionPrompt {
@@ -64,7 +66,9 @@ function hostsOf(verb: Verb, groups: Group[]): Host[] {
       const asset = address === g.attacker ? g.attacker_asset : g.victim_asset
       // Only the site's own hosts can be isolated. A blocked host is its own if it is internal or a known asset.
       const own = verb === 'isolate' || !!g.attacker_inside || !!asset
-      return { address, asset, own }
+      // A relay is left unconfirmed, so that the node refuses it and says why.
+      const mayBeRelay = address === g.behind_relay || !!g.forwarded_for
+      return { address, asset, own: own && !mayBeRelay }
     }),
   )
 }
@@ -200,12 +204,19 @@ export function useTriageActions(list: {
     const dialogToClose = findOpenDialog()
     if (dialogToClose) dialogToClose.value = undefined
 
-    // The code 'confirm' asks the user to confirm a host of the site's own. 'held' means that another user has the
+    // The code 'confirm' asks the user to confirm a relay or a host of the site's own. 'held' means that another user has the
     // group.
     const unconfirmed = refusals.filter((r) => r.code === 'confirm')
     const refused = refusals.filter((r) => r.code !== 'confirm')
     if (unconfirmed.length) {
-      const hosts = distinctHosts(unconfirmed.map(({ address = '', asset }) => ({ address, asset, own: true })))
+      const hosts = distinctHosts(
+        unconfirmed.map(({ address = '', asset, relay, text }) => ({
+          address,
+          asset,
+          own: !relay,
+          relayWarning: relay ? text : undefined,
+        })),
+      )
       const unconfirmedIds = unconfirmed.map((r) => r.group)
       askToConfirm(details, unconfirmedIds, hosts, done)
     }
@@ -280,13 +291,13 @@ export function useTriageActions(list: {
             : t('alerts.no_match')
       }),
     /**
-     * Submits the dialog that confirms the hosts. The request names the site's own hosts that the user has confirmed.
+     * Submits the dialog that confirms the hosts. The request names the relays and the site's own hosts among them.
      */
     confirm: () =>
       enqueueAnswer(confirming, (submittedDialog) => {
         const { details, ids, hosts } = submittedDialog
-        const ownAddresses = hosts.filter((h) => h.own).map((h) => h.address)
-        return submitDecision({ ...details, confirm: ownAddresses }, ids, submittedDialog)
+        const confirmed = hosts.filter((h) => h.own || h.relayWarning).map((h) => h.address)
+        return submitDecision({ ...details, confirm: confirmed }, ids, submittedDialog)
       }),
     /** Submits the dialog that asks for an action's input. */
     answer: (details: ActionDetails) =>
