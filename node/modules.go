@@ -28,6 +28,7 @@ import (
 	"fengsui/node/siem/forward/forwardmod"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
+	"fengsui/node/siem/relays/relaysmod"
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/siem/settings/settingsmod"
@@ -78,6 +79,7 @@ func assemble(opt Options) *Node {
 	enrichment := addModule(n, enrichmod.New())
 	n.events = addModule(n, eventsmod.New(n.mesh, masking, n.records))
 	n.detection = addModule(n, detectionmod.New(n.mesh, n.tree, n.policy, n.settings, enrichment))
+	addModule(n, relaysmod.New(enrichment, n.detection))
 	n.sensor = addModule(n, sensormod.New(n.tree, n.policy, masking, n.settings, enrichment, n.events, n.detection))
 	n.collector = addModule(n,
 		collectormod.New(n.mesh, n.policy, masking, n.settings, enrichment, n.events, n.detection, n.sensor))

@@ -36,6 +36,7 @@ var nounGroups = []struct {
 		{"capture", "traffic capture", "流量采集"},
 		{"input", "log inputs", "日志接入"},
 		{"normalize", "log parsing", "日志解析"},
+		{"relay", "proxies and other relays", "代理等中转设备"},
 		{"masking", "masking of personal data", "个人信息脱敏"},
 		{"agent", "the agent on this host", "本机的主机代理"},
 		{"host", "hosts with an agent", "已安装代理的主机"},

@@ -50,6 +50,7 @@ func dataKinds() []dataKind {
 		live("host list", "", "agent enrol @{T}.token --name {T}-x --data @{T}.agent"),
 		live("host updates", "", "host announce library {T}-x 7 --file @{T}.iocs"),
 		live("honeypot list", "", "decoy set {T}-x --service redis --listen 127.6.{N}.2:{P} --off"),
+		one("relay list", "relay set 10.9.{N}.8 --kind proxy --note {T}-x"),
 		live("data status", "", "data set {T}-x api 10.1.{N}.0/24"),
 		live("cloud list", "", "cloud set @{T}.cloud"),
 		live("channel list", "", "channel set {T}-x file @{T}.drop"),

@@ -1,0 +1,116 @@
+package relaysmod
+
+import (
+	"context"
+	"slices"
+
+	"fengsui/analyze/relay"
+	"fengsui/node/api"
+	"fengsui/node/module/command"
+	"fengsui/node/siem/relays"
+)
+
+func commands() []command.Command {
+	// 335 is the position of these commands in the help text.
+	return command.WithOrder(335, listCommand(), setCommand(), removeCommand())
+}
+
+// listRow is a declared or a suggested relay in the output of "relay list".
+type listRow struct {
+	relays.Declaration
+	State   string       `json:"state"` // declared or suggested
+	Reason  relay.Reason `json:"reason,omitempty"`
+	Clients int          `json:"clients,omitempty"`
+}
+
+func listCommand() command.Command {
+	return command.ForNode("relay list", "", 0, 0, "list the declared and the suggested relays",
+		`A suggestion is an address that behaves like a relay. It changes nothing until you declare it. Check it first: an
+attacker can send forwarding headers too.
+
+    fengsui relay list`, func(f *command.Flags) command.Action {
+			return func(ctx context.Context, c *api.Client) error {
+				list, err := ListRelays.Call(ctx, c, api.NoInput{})
+				if err != nil {
+					return err
+				}
+				header := []string{"address", "kind", "state", "note…"}
+				return command.PrintAll(f, listRows(list), header, func(r listRow) []any {
+					return []any{r.Address, command.Word(r.Kind), command.Word(r.State), describeRow(f, r)}
+				})
+			}
+		})
+}
+
+func listRows(list relays.List) (rows []listRow) {
+	for _, r := range list.Declared {
+		rows = append(rows, listRow{Declaration: r.Declaration, State: "declared"})
+	}
+	for _, s := range list.Suggested {
+		rows = append(rows, listRow{
+			Declaration: relays.Declaration{Address: s.Address, Kind: s.Kind},
+			State:       "suggested",
+			Reason:      s.Reason,
+			Clients:     s.Clients,
+		})
+	}
+	return rows
+}
+
+// describeRow returns the reason for a suggestion, or the note of a declaration.
+func describeRow(f *command.Flags, r listRow) string {
+	switch r.Reason {
+	case relay.AnswersProxyRequests:
+		return f.Sprintf("serves CONNECT or absolute URIs; clients seen: %d", r.Clients)
+	case relay.NamesClients:
+		return f.Sprintf("sends forwarding headers or the PROXY protocol; clients seen: %d", r.Clients)
+	case relay.ForwardsQueries:
+		return f.Sprintf("answers DNS queries and asks outside servers; clients seen: %d", r.Clients)
+	}
+	return r.Note
+}
+
+func setCommand() command.Command {
+	return command.ForNode("relay set", "ADDRESS… --kind KIND [--note TEXT]", 1, -1,
+		"declare addresses or networks as relays",
+		`Alerts then name the client behind the relay, and blocking the relay needs confirmation. KIND is proxy (a forward
+proxy), load_balancer, cdn, dns_forwarder, nat or mail_gateway. The kinds scanner and jump_host mark your own hosts whose
+work looks like an attack. An earlier declaration of the same address is replaced.
+
+    fengsui relay set 10.0.0.8 --kind proxy
+    fengsui relay set 203.0.113.0/24 198.51.100.0/24 --kind cdn`, func(f *command.Flags) command.Action {
+			kind := f.String("kind", "", "what the addresses do")
+			note := f.String("note", "", "a remark for the list")
+			return func(ctx context.Context, c *api.Client) error {
+				if !slices.Contains(relay.Kinds(), relay.Kind(*kind)) {
+					return command.Usagef("--kind must be one of %v", relay.Kinds())
+				}
+				for _, address := range f.Args {
+					declaration := relays.Declaration{Address: address, Kind: relay.Kind(*kind), Note: *note}
+					saved, err := SetRelay.Call(ctx, c, api.BodyOf(declaration))
+					err = command.Present(f, saved, err, func(r relays.Relay) string {
+						return f.Sprintf("%s is declared as %s\n", r.Address, command.Word(r.Kind))
+					})
+					if err != nil {
+						return err
+					}
+				}
+				return nil
+			}
+		})
+}
+
+func removeCommand() command.Command {
+	return command.ForNode("relay remove", "ADDRESS [--yes]", 1, 1, "remove the declaration of a relay",
+		`Alerts that were already raised do not change.
+
+    fengsui relay remove 10.0.0.8`, func(f *command.Flags) command.Action {
+			return func(ctx context.Context, c *api.Client) error {
+				address := f.Args[0]
+				if err := f.Confirm("New alerts will treat %s as an ordinary host.", address); err != nil {
+					return err
+				}
+				return RemoveRelay.Do(ctx, c, api.PathName{ID: relays.IDOf(address)})
+			}
+		})
+}

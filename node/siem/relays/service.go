@@ -1,0 +1,220 @@
+// Package relays stores the relays that a site's staff have declared, keeps each node's table of them up to date, and
+// collects the nodes' suggestions. Package analyze/relay applies the table to traffic.
+package relays
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"fengsui/analyze/relay"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/lwwstore"
+)
+
+const (
+	maxRelays = 4096
+	// A wider network would let a large part of the internet choose whom its attacks are blamed on.
+	minIPv4Bits, minIPv6Bits = 8, 16
+)
+
+// Declaration says what an address or a network does.
+type Declaration struct {
+	Address string     `json:"address" maxLength:"64" doc:"an address or a network, such as 10.0.0.8 or 203.0.113.0/24"`
+	Kind    relay.Kind `json:"kind" enum:"proxy,load_balancer,cdn,dns_forwarder,nat,mail_gateway,scanner,jump_host"`
+	Note    string     `json:"note,omitempty" maxLength:"200"`
+}
+
+// Relay is a stored declaration. Its ID is derived from its address, so that no address is declared twice.
+type Relay struct {
+	docstore.Head
+	Declaration
+}
+
+// List holds a site's declared relays, and the undeclared addresses that behave like relays. Both are sorted by address.
+type List struct {
+	Declared  []Relay            `json:"declared"`
+	Suggested []relay.Suggestion `json:"suggested"`
+}
+
+// Config configures a Service.
+type Config struct {
+	Site         identity.Site
+	Docs         *docstore.Store
+	Observations *lwwstore.Store
+	Table        *relay.Table // the table that the node's detection uses
+	Suggester    *relay.Suggester
+}
+
+// Service manages a site's relays on one of its nodes. It is safe for concurrent use.
+type Service struct {
+	cfg         Config
+	relays      *docstore.Collection[*Relay]
+	suggestions *lwwstore.Collection[relay.Suggestion]
+
+	loadMu sync.Mutex // keeps an older set of declarations from replacing a newer one
+}
+
+// New returns a Service. The table stays empty until Load or Run is called.
+func New(cfg Config) *Service {
+	return &Service{
+		cfg:         cfg,
+		relays:      docstore.Open[*Relay](cfg.Docs, "relays", maxRelays),
+		suggestions: openSuggestions(cfg.Observations),
+	}
+}
+
+// Run follows the changes that are made on any node, and shares this node's suggestions, until ctx ends.
+func (s *Service) Run(ctx context.Context) error {
+	tick := time.NewTicker(shareInterval)
+	defer tick.Stop()
+	var lastShared time.Time
+	for {
+		changed := s.relays.Watch()
+		if err := s.Load(); err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-changed:
+		case now := <-tick.C:
+			if err := s.shareSuggestions(lastShared); err != nil {
+				return err
+			}
+			lastShared = now
+		}
+	}
+}
+
+// Load puts the stored declarations into the table.
+func (s *Service) Load() error {
+	s.loadMu.Lock()
+	defer s.loadMu.Unlock()
+	stored, err := s.relays.All()
+	if err != nil {
+		return err
+	}
+	kinds := make(map[netip.Prefix]relay.Kind, len(stored))
+	for _, r := range stored {
+		network, err := parseNetwork(r.Address)
+		if err != nil {
+			return err
+		}
+		kinds[network] = r.Kind
+	}
+	s.cfg.Table.Replace(kinds)
+	return nil
+}
+
+// Set declares an address or a network, or replaces its declaration.
+func (s *Service) Set(ctx context.Context, d Declaration) (Relay, error) {
+	network, err := parseNetwork(d.Address)
+	if err != nil {
+		return Relay{}, err
+	}
+	if !slices.Contains(relay.Kinds(), d.Kind) {
+		return Relay{}, docstore.Invalidf("%.64q is not a kind of relay", d.Kind)
+	}
+	d.Address = formatNetwork(network)
+	d.Note = strings.TrimSpace(d.Note)
+	id := IDOf(d.Address)
+	err = docstore.Retry(func() error {
+		stored, err := s.relays.All()
+		if err != nil {
+			return err
+		}
+		next := &Relay{Head: docstore.Head{ID: id}, Declaration: d}
+		if old := stored[id]; old != nil {
+			next.Head = old.Head
+		}
+		return s.cfg.Docs.Commit(ctx, "relay "+d.Address, fmt.Sprintf("declared as %s", d.Kind), s.relays.Put(next))
+	})
+	if err != nil {
+		return Relay{}, err
+	}
+	saved, err := s.relays.Get(id)
+	if err != nil {
+		return Relay{}, err
+	}
+	return *saved, s.Load()
+}
+
+// Remove deletes the declaration with the given ID.
+func (s *Service) Remove(ctx context.Context, id string) error {
+	r, err := s.relays.Get(id)
+	if err != nil {
+		return err
+	}
+	if err := s.cfg.Docs.Commit(ctx, "relay "+r.Address, "removed", s.relays.Remove(r)); err != nil {
+		return err
+	}
+	return s.Load()
+}
+
+// List returns the declared and the suggested relays.
+func (s *Service) List() (List, error) {
+	stored, err := s.relays.All()
+	if err != nil {
+		return List{}, err
+	}
+	list := List{Declared: []Relay{}}
+	for _, r := range stored {
+		list.Declared = append(list.Declared, *r)
+	}
+	slices.SortFunc(list.Declared, func(a, b Relay) int { return compareAddresses(a.Address, b.Address) })
+	list.Suggested, err = s.listSuggestions()
+	return list, err
+}
+
+// IDOf returns the ID under which an address or a network is declared.
+func IDOf(address string) string {
+	if network, err := parseNetwork(address); err == nil {
+		address = formatNetwork(network)
+	}
+	return strings.ReplaceAll(address, "/", "_")
+}
+
+func parseNetwork(text string) (netip.Prefix, error) {
+	text = strings.TrimSpace(text)
+	if addr, err := netip.ParseAddr(text); err == nil {
+		addr = addr.Unmap()
+		return netip.PrefixFrom(addr, addr.BitLen()), nil
+	}
+	network, err := netip.ParsePrefix(text)
+	if err != nil || network.Addr().Is4In6() {
+		return netip.Prefix{}, docstore.Invalidf("%.64q is neither an address nor a network", text)
+	}
+	minBits := minIPv6Bits
+	if network.Addr().Is4() {
+		minBits = minIPv4Bits
+	}
+	if network.Bits() < minBits {
+		return netip.Prefix{}, docstore.Invalidf("%s is too wide for a relay: the widest is /%d", text, minBits)
+	}
+	if network != network.Masked() {
+		return netip.Prefix{}, docstore.Invalidf("%s is ambiguous: write %s for the host or %s for its network",
+			text, network.Addr(), network.Masked())
+	}
+	return network, nil
+}
+
+func formatNetwork(network netip.Prefix) string {
+	if network.IsSingleIP() {
+		return network.Addr().String()
+	}
+	return network.String()
+}
+
+func compareAddresses(a, b string) int {
+	// Both were validated before they were stored.
+	x, _ := parseNetwork(a)
+	y, _ := parseNetwork(b)
+	return cmp.Or(x.Addr().Compare(y.Addr()), cmp.Compare(x.Bits(), y.Bits()))
+}

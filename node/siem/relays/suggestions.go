@@ -1,0 +1,75 @@
+package relays
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"fengsui/analyze/relay"
+	"fengsui/node/storage/lwwstore"
+)
+
+const (
+	// shareInterval is how often a node stores its suggestions, so that the site's other nodes list them too.
+	shareInterval  = time.Minute
+	maxSuggestions = 512
+	suggestionTTL  = 7 * 24 * time.Hour
+)
+
+func openSuggestions(store *lwwstore.Store) *lwwstore.Collection[relay.Suggestion] {
+	suggestions := lwwstore.NewCollection[relay.Suggestion](store, lwwstore.Options{
+		Name:             "relay-suggestions",
+		MaxKeysPerOrigin: 2 * maxSuggestions,
+		TTL:              suggestionTTL,
+	})
+	// Any outside host can get itself suggested as a CDN, so those must not push out the site's own relays.
+	suggestions.Evict(maxSuggestions, func(item lwwstore.Item[relay.Suggestion]) lwwstore.Priority {
+		if item.Value.Kind == relay.CDN {
+			return lwwstore.Transient
+		}
+		return lwwstore.Established
+	})
+	return suggestions
+}
+
+// localSuggestions returns this node's newest suggestions since the given time, by address and reason.
+func (s *Service) localSuggestions(since time.Time) map[string]relay.Suggestion {
+	list := s.cfg.Suggester.Suggestions(since)
+	slices.SortFunc(list, func(a, b relay.Suggestion) int { return b.Seen.Compare(a.Seen) })
+	byKey := map[string]relay.Suggestion{}
+	for _, suggestion := range list[:min(len(list), maxSuggestions)] {
+		byKey[suggestion.Address+" "+string(suggestion.Reason)] = suggestion
+	}
+	return byKey
+}
+
+func (s *Service) shareSuggestions(since time.Time) error {
+	fresh := s.localSuggestions(since)
+	if len(fresh) == 0 {
+		return nil
+	}
+	return s.suggestions.PutAll(fresh)
+}
+
+// listSuggestions returns the suggestions of all nodes, without the addresses that have been declared since.
+func (s *Service) listSuggestions() ([]relay.Suggestion, error) {
+	byKey := map[string]relay.Suggestion{}
+	err := s.suggestions.Each(s.cfg.Site, "", func(item lwwstore.Item[relay.Suggestion]) bool {
+		byKey[item.Key] = item.Value
+		return true
+	})
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(byKey, s.localSuggestions(time.Now().Add(-suggestionTTL)))
+	list := []relay.Suggestion{}
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		addr, err := netip.ParseAddr(byKey[key].Address)
+		if err == nil && s.cfg.Table.KindOf(addr) == "" {
+			list = append(list, byKey[key])
+		}
+	}
+	slices.SortStableFunc(list, func(a, b relay.Suggestion) int { return compareAddresses(a.Address, b.Address) })
+	return list, nil
+}
