@@ -37,7 +37,7 @@ type Relay struct {
 	Declaration
 }
 
-// List holds a site's declared relays, and the undeclared addresses that behave like relays. Both are sorted by address.
+// List holds a site's declared relays and the undeclared addresses that behave like relays, each sorted by address.
 type List struct {
 	Declared  []Relay            `json:"declared"`
 	Suggested []relay.Suggestion `json:"suggested"`

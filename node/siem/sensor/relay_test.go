@@ -29,7 +29,8 @@ const (
 	relayRules = `
 alert http any any -> any any (msg:"uri"; flow:to_server; http.uri; content:"/exploit"; classtype:web-application-attack; sid:1;)
 alert tcp any any -> any any (msg:"raw"; flow:to_server,established; content:"/raw"; classtype:web-application-attack; sid:2;)
-alert http any any -> any any (msg:"reply"; flow:to_client; http.stat_code; content:"599"; target:src_ip; sid:3; metadata:fengsui_relay 192.0.2.66, fengsui_source_purpose scanner, fengsui_behind_relay src_ip;)`
+alert http any any -> any any (msg:"reply"; flow:to_client; http.stat_code; content:"599"; target:src_ip; sid:3; \
+  metadata:fengsui_relay 192.0.2.66, fengsui_source_purpose scanner, fengsui_behind_relay src_ip;)`
 	relayIndicators = "ip 45.33.21.9\ndomain bad.example\nurl http://drop.example:8080/x.exe\n"
 
 	webServer = "10.0.0.12:80"

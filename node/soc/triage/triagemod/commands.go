@@ -293,8 +293,9 @@ func triageActCommand() command.Command {
 		Summary: "claim groups, mark false positives, block the attacker, isolate the victim, or hand groups over",
 		Help: `VERB is take, false, block, isolate, hand, note, close or reopen. false needs --reason, note needs --text, hand needs --to. With false, --suppress also silences
 the rule at the group's site, for 720 hours. block makes that site drop the attacker's traffic for 24 hours, isolate the victim's; --duration changes the
-time, in whole hours, and --address names another address. A relay or one of the site's own addresses is blocked only when --confirm repeats it. Groups assigned to somebody
-else are skipped without --over. On a terminal, a block, an isolation and a suppression are described and must be confirmed.
+time, in whole hours, and --address names another address. A relay or one of the site's own addresses is blocked only when
+--confirm repeats it. Groups assigned to somebody else are skipped without --over.
+On a terminal, a block, an isolation and a suppression are described and must be confirmed.
 
     fengsui triage act false ` + exampleGroup + ` --reason "our own scanner" --suppress source` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
