@@ -65,6 +65,8 @@ type Alert struct {
 	Client, Home Side
 	// Status is the HTTP status of the response, 0 when none was seen.
 	Status int
+	// Via describes the relays that the traffic went through.
+	Via Via
 }
 
 // SetLabel sets the values of a metadata key, unless there are none or only an empty one. The alert must not share its
