@@ -8,6 +8,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/capture/logs/suricata"
 	"fengsui/capture/normalize"
 )
 
@@ -38,6 +39,7 @@ type Reader struct {
 	memory *Memory
 	charset
 	wrappers
+	eveReader
 
 	sender      *logs.Sender
 	now         time.Time
@@ -60,7 +62,7 @@ type Trace struct {
 // New returns a reader. m holds the state that is learned from each sender's earlier lines, such as its encoding and
 // its W3C columns.
 func New(packs *normalize.Packs, m *Memory) *Reader {
-	return &Reader{packs: normalize.NewReader(packs), memory: m}
+	return &Reader{packs: normalize.NewReader(packs), memory: m, eveReader: eveReader{readEVE: suricata.NewReader()}}
 }
 
 // Trace returns how the last line was read, if Explain is set.
@@ -183,9 +185,13 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 		line = r.prependEnvelopeHeader(line)
 	}
 	line, count := r.expandRepeated(line)
-	// A W3C log declares its own columns, so its lines need no mapping pack.
-	result, isW3C := r.parseW3C(e)
-	if !isW3C {
+	r.markForwardedText()
+	// A W3C log declares its own columns, and Suricata's EVE has its own parser, so they need no mapping pack.
+	result, isParsed := r.parseW3C(e)
+	if !isParsed && r.parseEVE(documentAfterTag(h), e) {
+		result, isParsed = Read, true
+	}
+	if !isParsed {
 		result = r.applyPacks(line, r.sender.Pack, e)
 	} else if r.Explain {
 		r.trace = Trace{Line: line}

@@ -74,6 +74,10 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 			if err != nil {
 				break
 			}
+			r.markForwardedDocument(v)
+			if r.parseBareEVE(line, e) {
+				return Read
+			}
 			inner, more, unwrapped = r.unwrapDocument(line, v, e)
 			if !unwrapped { // the JSON document is the log record itself
 				return r.parseRecord(line, e)

@@ -9,7 +9,7 @@ tables:
   patch: {"*超危*|*严重*|*紧急*": 危急, "*高危*": 高危, "*中危*": 中危, "*低危*": 低危}
 by:
   log_name:
-    "*病毒*|*木马*|*virus*|*malware*|*恶意*|*查杀*": {event.category: =malware, event.kind: =alert, rule.name: content.name|content.virus_name}
+    "*病毒*|*木马*|*virus*|*malware*|*恶意*|*查杀*": {event.category: =malware, event.kind: =alert, rule.name: content.name|content.virus_name, rule.category: content.type, event.type: content.op cleanup}
     "*漏洞*|*leak*|*patch*|*补丁*|*vul*": {event.category: =vulnerability, severity: content.type patch, vulnerability.id: content.cve}
     "*账号*|*登录*|*login*|*logon*|*account*": {event.category: =authentication}
     "*processsocket*|*socket*": {event.category: =network, source.ip: content.sip, source.port: content.sport, network.transport: content.proto}
@@ -20,7 +20,7 @@ by:
     "*开关机*|*外设*|*体检*": {event.category: =host}
     "*外联*|*网络*|*网址*|*network*|*net_*|*url*|*dns*|*上网*|*流量*": {event.category: =network}
     "*文件*|*U盘审计*|*file*|*打印*|*print*": {event.category: =file}
-    "*攻击*|*防护*|*入侵*|*attack*|*defen*|*主动防御*|*威胁*": {event.category: =intrusion_detection, event.kind: =alert, rule.name: content.name|content.attack_name}
+    "*攻击*|*防护*|*入侵*|*attack*|*defen*|*主动防御*|*威胁*": {event.category: =intrusion_detection, event.kind: =alert, rule.name: content.name|content.attack_name, event.type: content.op cleanup}
     "*注册表*|*registry*": {event.category: =registry}
     "*操作*|*策略*|*管理员*|*审计*|*admin*|*operate*": {event.category: =configuration}
     "*": {event.category: =host}

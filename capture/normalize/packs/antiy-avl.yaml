@@ -6,7 +6,7 @@ need: [LOGTYPE]
 by:
   LOGTYPE:
     DEFEND: {event.category: =intrusion_detection, event.kind: =alert, rule.name: INSTRUCTION, event.type: OPTION}
-    SCAN|VIRUS|MONITOR|KILL: {event.category: =malware, event.kind: =alert, rule.name: NAV_VIRUS|VIRUS|VIRUS_NAME, event.type: ACTION}
+    SCAN|VIRUS|MONITOR|KILL: {event.category: =malware, event.kind: =alert, rule.name: NAV_VIRUS|VIRUS|VIRUS_NAME, event.type: [ACTION cleanup, ACTION]}
     PATCH|LEAK|VUL: {event.category: =vulnerability, vulnerability.id: CVE|KBID}
     AUDIT: {event.category: [OPERATING_RECORD login, =configuration]}
     LOGIN: {event.category: =authentication}

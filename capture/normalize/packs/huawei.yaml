@@ -39,7 +39,7 @@ by:
     SEC|POLICY|BLACKLIST|PACKETFILTER|ACL|ACLE|NAT|SECIF: {event.category: =network, event.type: [Action|action, code], rule.id: policy|rule-id|PolicyId, rule.name: PolicyName|rule-name|Policy|policy-name,
       event.dataset: =huawei-usg, fengsui.logsource.category: =firewall}
     IPS|IPSTRAP|IDP|ASSOC|ANTI-APT|ATK|APPATCK|ATTACK|DDOS|CNC|DNSFILTER|SA: {event.category: =intrusion_detection, event.kind: =alert, rule.id: SignId|SignatureId,
-      rule.name: SignName|ThreatName|AttackType|Event|AttackName|DomainName, event.dataset: =huawei-usg, fengsui.logsource.category: =firewall}
+      rule.name: SignName|ThreatName|AttackType|Event|AttackName|DomainName, rule.category: Category|ThreatType, event.dataset: =huawei-usg, fengsui.logsource.category: =firewall}
     AV|AVTRAP|SANDBOX: {event.category: =malware, event.kind: =alert, rule.id: SignId|VirusId|SignatureId, rule.name: VirusName|ViruName|SignName|ThreatName|Event, event.dataset: =huawei-usg, fengsui.logsource.category: =firewall}
     URL|URLF|FILE|DLP|MAIL|CFILTER|APPCTL|AUDIT: {event.category: =web, rule.name: Policy|Profile, event.dataset: =huawei-usg, fengsui.logsource.category: =firewall}
     CM|WEBAUTH|RADIUS|HWTACACS|PORTAL|DOT1X|UCM|TACACS|SSH|TELNET|FTPS|FTP|WEB|HTTPD|LOGIN|LINE|SFTP|SHELL|TTY: {event.category: =authentication, event.outcome: RESULT|Result}

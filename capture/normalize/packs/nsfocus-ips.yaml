@@ -35,4 +35,4 @@ fields: {observer.vendor: =NSFOCUS, event.kind: =event, event.category: =host, e
   rule.id: rule|ruleid|rule_id, rule.name: name|event, user.name: user|user_name, source.ip: src_addr|sip|loginip, source.port: src_port|sport, source.mac: src_mac|smac, source.nat.ip: src_addr_nat, source.nat.port: src_port_nat,
   destination.ip: dst_addr|dip, destination.port: dst_port|dport, destination.mac: dst_mac|dmac, destination.nat.ip: dst_addr_nat, destination.nat.port: dst_port_nat, network.transport: transport|protocol|proto,
   network.protocol: [application lower, proto application], vulnerability.id: cve_id, url.original: url, file.name: file_name, file.hash.md5: file_md5, observer.ingress.zone: szonename, observer.egress.zone: dzonename,
-  network.application: app_name|service, event.reason: text, threat.indicator.name: botnet}
+  network.application: app_name|service, event.reason: text, threat.indicator.name: botnet, threat.software.name: botnet_family, rule.category: threat_type}

@@ -10,8 +10,9 @@ inside:
   kv: ["BIND:user {user:ip}, nat_range:{nat:word} ", "UNBIND:user {user:ip}, nat_range:{nat:word} "]
 by:
   type:
-    wpd: {event.category: =intrusion_detection, event.kind: =alert, rule.name: pwd_type, user.name: login}
-    bfd: {event.category: =intrusion_detection, event.kind: =alert, user.name: crack_account, event.outcome: crack_success cracked}
+    wpd: {event.category: =intrusion_detection, event.kind: =alert, rule.name: pwd_type, rule.category: =弱口令, user.name: login}
+    bfd: {event.category: =intrusion_detection, event.kind: =alert, user.name: crack_account, event.outcome: crack_success cracked,
+      rule.category: =暴力破解, fengsui.alert.outcome: crack_success broken_in}
     ti: {event.category: =intrusion_detection, event.kind: =alert, rule.name: ti_threat, threat.indicator.name: ti_key}
     servconn_policy: {event.category: =network, rule.name: policy_name}
     policy_detail: {event.category: =network, rule.id: policyid}
@@ -30,5 +31,6 @@ fields: {observer.vendor: device vendor, observer.hostname: called|device, obser
   http.request.method: waf_method|method, file.name: file_name, observer.ingress.interface.name: in_if_name|in_interface|if_name, observer.egress.interface.name: out_if_name|out_interface, vulnerability.id: cve|cve_id}
 tables:
   cracked: {"1": success, "0": failure}
+  broken_in: {"1": likely_succeeded, "0": failed}
   vendor: {"*H3C*": H3C}
 logsource: {category: firewall}

@@ -39,6 +39,17 @@ outcome:
   "*unsuccess*|*not success*|*fail*|*denied*|*invalid*|*incorrect*|*error*|*失败*|*未成功*|*错误*|*不正确*|*拒绝*": failure
   "*success*|*succeed*|*accepted*|*成功*": success
 
+# How an attack ended in the judgement of a security device, for fengsui.alert.outcome.
+attack_result:
+  "*未成功*|*不成功*|*失败*|*unsuccess*|*not success*|*fail*": failed
+  "*未失陷*|*企图*|*尝试*|*attempt*": attempt
+  "*成功*|*失陷*|*沦陷*|*已被*控制*|*success*|*succeed*|*compromised*": likely_succeeded
+
+# What an antivirus product did about a threat, for event.type. A removal that failed leaves the threat in place.
+cleanup:
+  "*未*|*失败*|*忽略*|*信任*|*放行*|*允许*|*恢复*|*待*|*fail*|*ignore*|*trust*|*allow*|*restore*": allowed
+  "*隔离*|*清除*|*删除*|*查杀*|*修复*|*已处理*|*已处置*|*处理成功*|*处置成功*|*阻*|*拦截*|*封*|*quarantin*|*clean*|*delet*|*remov*|*kill*|*block*": denied
+
 transport:
   6|tcp|ipproto_tcp|tcp6|ipv4/tcp|ipv6/tcp: tcp
   17|udp|ipproto_udp|udp6|ipv4/udp|ipv6/udp: udp

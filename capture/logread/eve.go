@@ -1,0 +1,97 @@
+package logread
+
+import (
+	"bytes"
+
+	"github.com/valyala/fastjson"
+
+	"fengsui/capture/event"
+	"fengsui/capture/logs"
+)
+
+// ceeCookie announces JSON in a syslog message.
+const ceeCookie = "@cee:"
+
+// eveReader is the state for parsing records of Suricata.
+type eveReader struct {
+	readEVE   func(line []byte, e *event.Event) error
+	eveParser fastjson.Parser
+	original  []byte
+}
+
+// documentAfterTag returns the JSON object that follows a syslog header, or nil. It searches the body and not the
+// message, because in a line without a tag the header's parser may take the start of the object for one.
+func documentAfterTag(h *logs.Header) []byte {
+	body := bytes.TrimRight(h.Body, " \r\n\x00")
+	if len(body) == 0 || body[len(body)-1] != '}' {
+		return nil
+	}
+	start := bytes.IndexByte(body, '{')
+	if start < 0 {
+		return nil
+	}
+	before := bytes.TrimSuffix(bytes.TrimSpace(body[:start]), []byte(ceeCookie))
+	// Only a tag may precede the object, and a host that the header's parser was unsure of. After other words, the
+	// object may be a stranger's text that the line quotes.
+	maxWords := 1
+	if h.Doubtful {
+		maxWords = 2
+	}
+	if bytes.Count(bytes.TrimSpace(before), []byte(" ")) >= maxWords {
+		return nil
+	}
+	return body[start:]
+}
+
+// mayBeEVE reports whether a document has the members of an EVE record about a flow or an alert.
+func mayBeEVE(doc []byte) bool {
+	return bytes.Contains(doc, []byte(`"event_type"`)) &&
+		(bytes.Contains(doc, []byte(`"flow_id"`)) || bytes.Contains(doc, []byte(`"signature_id"`)))
+}
+
+// isEVE reports whether doc is a record of Suricata. A sender's configured pack takes precedence.
+func (r *Reader) isEVE(doc []byte) bool {
+	if r.sender.Pack != "" || !mayBeEVE(doc) {
+		return false
+	}
+	v, err := r.eveParser.ParseBytes(doc)
+	if err != nil || v.GetStringBytes("event_type") == nil || v.GetStringBytes("timestamp") == nil {
+		return false
+	}
+	return v.Exists("flow_id") || v.Exists("alert", "signature_id")
+}
+
+// parseEVE adds the fields of doc to e if doc is a record of Suricata, and reports whether it is. e holds only the
+// original line.
+func (r *Reader) parseEVE(doc []byte, e *event.Event) bool {
+	if !r.isEVE(doc) {
+		return false
+	}
+	r.original = append(r.original[:0], rawField(e, event.EventOriginal)...)
+	if r.readEVE(doc, e) != nil {
+		return false // not expected: isEVE has parsed the document
+	}
+	// The line came to a log input, so it is kept whole and for as long as other logs.
+	e.Class = event.ClassLog
+	e.Remove(event.EventOriginal)
+	e.Bytes(event.EventOriginal, r.original)
+	e.Bytes(event.ObserverHostname, r.header.Host)
+	return true
+}
+
+// parseBareEVE is like parseEVE for a document without a syslog header.
+func (r *Reader) parseBareEVE(doc []byte, e *event.Event) bool {
+	if !mayBeEVE(doc) {
+		return false
+	}
+	r.resetEvent(e, doc)
+	r.header = logs.Header{Priority: -1, Line: doc, Body: doc, Message: doc}
+	if !r.parseEVE(doc, e) {
+		return false
+	}
+	if r.Explain {
+		r.trace = Trace{Line: doc}
+	}
+	r.addEnvelope(e)
+	return true
+}
