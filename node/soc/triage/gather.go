@@ -39,7 +39,7 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 		&part.Detector, &part.Rule, &part.Indicator, &part.Entity, &part.Msg, &part.Category, &part.Zone, &part.Asset,
 		&part.AttackerAsset, &part.VictimAsset, &part.TitleZH, &part.Techniques, &part.Payload, &part.Family,
 		&part.Host, &part.Account, &part.Relay, &part.ForwardedFor, &part.SourcePurpose,
-		&part.ReportedBy, &part.ReporterKind,
+		&part.ReportedBy, &part.ReporterKind, &part.CVEs,
 	} {
 		if len(*text) > textMax {
 			*text = strings.ToValidUTF8((*text)[:textMax], "") + truncationMark

@@ -77,6 +77,7 @@ type Group struct {
 
 	Payload string `json:"-"` // of the newest alert that quotes one; "" for groups from the event store
 	Family  string `json:"-"` // malware family, if the rule names one
+	CVEs    string `json:"-"` // the vulnerabilities that the rule names, with spaces between
 
 	Newest        uint64    `json:"-"` // number of the newest alert in this site's ledger
 	Packet        time.Time `json:"-"` // timestamp of the newest alert; Last may instead be when it was detected

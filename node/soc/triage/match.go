@@ -107,7 +107,7 @@ func (m *matcher) matchesText(g *Group) bool {
 	}
 	m.text = m.text[:0]
 	for _, s := range [...]string{
-		g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset,
+		g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset, g.ReportedBy,
 	} {
 		m.text = append(appendLower(m.text, s), ' ')
 	}
@@ -136,7 +136,7 @@ func appendLower(b []byte, s string) []byte {
 
 // facets holds the fields that a list can be filtered and counted by. newFacets and countAndMatch must list them in the
 // same order.
-type facets [10]facet
+type facets [11]facet
 
 type facet struct {
 	name string
@@ -176,6 +176,7 @@ func newFacets(f *Filter) *facets {
 		{name: "device", selected: f.Devices},
 		{name: "watch", selected: f.Watches},
 		{name: "outcome", selected: f.Outcomes},
+		{name: "detector", selected: f.Detectors},
 	}
 	for i := range all {
 		all[i].counts = map[string]int{}
@@ -188,7 +189,7 @@ func newFacets(f *Filter) *facets {
 func (f *facets) countAndMatch(g *Group, state State) bool {
 	values := [...]string{
 		strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone,
-		g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome),
+		g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome), g.Detector,
 	}
 	// rejectingFacet is the index of the only facet that rejects the group, or -1. A group that two facets reject is
 	// not counted anywhere.

@@ -16,6 +16,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/category"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/device"
 	"fengsui/capture/event"
 	"fengsui/capture/zone"
 	"fengsui/cascade/journal"
@@ -92,6 +93,7 @@ func PartialGroup(a *api.Alert) *triage.Group {
 		Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
 		Payload:    correlate.PayloadOf(a.Detector, a.Metadata, a.Line),
 		Family:     correlate.FamilyOf(a.Metadata),
+		CVEs:       strings.Join(device.FindCVEs(strings.Join(a.Metadata[device.LabelCVE], " ")), " "),
 	}
 	// Buckets are the categories under which the alert is classified.
 	g.Buckets = category.Of(category.Signs{
@@ -254,7 +256,7 @@ const groupingQuery = `| math floor((_time + %s) / 1d) as day
 | stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, rule.metadata.fengsui_outcome, day)
 	sum(event.count) matches, min(_time) oldest, max(_time) latest,
 	row_max(_time, _msg, event.sequence, event.severity, event.ingested, rule.category, source.port, destination.port, network.transport, network.protocol,
-		rule.metadata.fengsui_*, rule.metadata.title_zh, rule.metadata.attack_stage, rule.metadata.mitre_*,
+		rule.metadata.fengsui_*, rule.metadata.title_zh, rule.metadata.attack_stage, rule.metadata.mitre_*, rule.metadata.cve,
 		rule.metadata.attack_target, rule.metadata.outcome, rule.metadata.source_zone, rule.metadata.destination_zone) newest
 | sort by (latest desc) limit %d`
 
@@ -340,7 +342,7 @@ func (s storedRow) partialGroup() *triage.Group {
 		SrcPort:  uint16(s.number("source.port")),
 		Metadata: map[string][]string{},
 	}
-	for _, name := range []string{correlate.LabelStage, correlate.LabelTactic, correlate.LabelTechnique} {
+	for _, name := range []string{correlate.LabelStage, correlate.LabelTactic, correlate.LabelTechnique, device.LabelCVE} {
 		a.Metadata[name] = strings.Fields(s.label(name))
 	}
 	ruleLabels := []string{correlate.LabelTarget, alert.LabelOutcome, zone.LabelSource, zone.LabelDestination}

@@ -24,13 +24,14 @@ func triageListCommand() command.Command {
 	return command.Command{
 		Name: "triage list",
 		Args: "[WORD…] [--site SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome " +
-			"OUTCOME,…] [--source NET] [--target NET] [--system NAME] [--min-count N] [--since TIME] [--until TIME] [--limit N] [--json]",
+			"OUTCOME,…] [--detector NAME,…] [--source NET] [--target NET] [--system NAME] [--min-count N] [--since TIME] [--until TIME] [--limit N] [--json]",
 		Summary: "list alert groups and their assignees",
 		Help: `A group is the alerts of one rule between one source and one target, at one site on one day. WORDs must occur in message, rule or addresses.
 States are open, taken, handed, false and done; levels go from 1 (critical) to 4 (low). A level is not the rule's priority, which
 "alert list" prints as severity. Without --since, the last 24 hours. The date in a group's id is Beijing's; times are this machine's.
 Threats are malware, attack, data, violation and other. Outcomes are attempt, failed and likely_succeeded.
 NET is an address or a network. --system takes a business system of the directory, or - for none.
+--detector device lists the alerts of other security devices.
 
     fengsui triage list --state open --level 1,2` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) (err error) {
@@ -45,6 +46,7 @@ NET is an address or a network. --system takes a business system of the director
 			threats := f.String("threat", "", "only these")
 			f.Alias("site", "scope")
 			outcomes := f.String("outcome", "", "only these")
+			detectors := f.String("detector", "", "only these")
 			minCount := f.Uint64("min-count", 0, "only groups of at least so many matches")
 			source := f.String("source", "", "address or network")
 			target := f.String("target", "", "address or network")
@@ -54,11 +56,12 @@ NET is an address or a network. --system takes a business system of the director
 			}
 			split := func(s string) []string { return strings.Fields(strings.ReplaceAll(s, ",", " ")) }
 			filter := triage.Filter{
-				Scope:  triage.Scope(*scope),
-				Text:   strings.Join(f.Args, " "),
-				States: split(*states),
-				Levels: split(*levels),
-				Limit:  *limit,
+				Scope:     triage.Scope(*scope),
+				Text:      strings.Join(f.Args, " "),
+				States:    split(*states),
+				Levels:    split(*levels),
+				Limit:     *limit,
+				Detectors: split(*detectors),
 			}
 			filter.Attack, filter.Threats, filter.Outcomes = triage.ID(*attack), split(*threats), split(*outcomes)
 			filter.MinCount, filter.Source, filter.Target, filter.System = *minCount, *source, *target, *system
@@ -168,7 +171,7 @@ func printAttack(f *command.Flags, a *triage.Attack) error {
 }
 
 func groupTitle(e command.Env, g *triage.Group) string {
-	return cmp.Or(api.Wording{ZH: g.TitleZH}.In(e.Lang()), g.Msg)
+	return command.WithDevice(cmp.Or(api.Wording{ZH: g.TitleZH}.In(e.Lang()), g.Msg), g.ReportedBy)
 }
 
 func formatStatus(e command.Env, s triage.Status) string {

@@ -1,0 +1,154 @@
+package triage
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/alert"
+)
+
+const (
+	// maxReportLag is how far apart a device's report and another finding of the same act may be. Devices report in
+	// batches, and their clocks drift.
+	maxReportLag = 5 * time.Minute
+	// maxLinesCompared limits the lines of one attacker and victim with which a device's row is compared.
+	maxLinesCompared = 64
+)
+
+// likeness is how strongly two groups appear to show the same act.
+type likeness int
+
+const (
+	differentActs likeness = iota
+	sameStage
+	sameTechnique
+	sameVulnerability
+	sameTitle
+)
+
+// foldKey holds what the rows of one act have in common. Rows in different states are never folded together.
+type foldKey struct {
+	pair
+	state State
+}
+
+func (r row) foldKey() foldKey { return foldKey{r.group.pair(), r.state} }
+
+// isDeviceReport reports whether the row is a security device's, and has the two parties by which it can be folded.
+func (r row) isDeviceReport() bool {
+	return r.group.Detector == alert.Device && r.group.Attacker != "" && r.group.Victim != ""
+}
+
+// foldLines yields all rows as the lines that the list displays. It extends foldRequests: a security device's row joins
+// the line that shows the same act, whether we or another device have seen it.
+func foldLines(rows []row) iter.Seq[[]row] {
+	// linesByKey has a key for each pair that a device has reported. Only their lines need to be kept in memory.
+	linesByKey := map[foldKey][][]row{}
+	for _, r := range rows {
+		if r.isDeviceReport() {
+			linesByKey[r.foldKey()] = nil
+		}
+	}
+	if len(linesByKey) == 0 {
+		return foldRequests(rows)
+	}
+	return func(yield func([]row) bool) {
+		for line := range foldRequests(rows) {
+			key := line[0].foldKey()
+			if lines, isReported := linesByKey[key]; isReported {
+				linesByKey[key] = append(lines, line)
+			} else if !yield(line) {
+				return
+			}
+		}
+		for _, lines := range linesByKey {
+			for _, line := range foldReports(lines) {
+				if !yield(line) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// foldReports folds the devices' rows among the lines of one attacker and victim into the lines that are most like them.
+func foldReports(lines [][]row) (folded [][]row) {
+	// Our own lines come first. The order is fixed, so that all pages of a list fold alike.
+	slices.SortFunc(lines, func(a, b []row) int {
+		if a[0].isDeviceReport() == b[0].isDeviceReport() {
+			return cmp.Or(b[0].group.Last.Compare(a[0].group.Last), cmp.Compare(a[0].group.ID, b[0].group.ID))
+		}
+		if a[0].isDeviceReport() {
+			return 1
+		}
+		return -1
+	})
+	for _, line := range lines {
+		best := -1
+		if line[0].isDeviceReport() {
+			best = findSameAct(folded[:min(len(folded), maxLinesCompared)], line[0].group)
+		}
+		if best < 0 {
+			folded = append(folded, line)
+			continue
+		}
+		// The line may share its array with other rows, so it is copied. The gravest row leads; among equals ours does,
+		// because it has the packets.
+		folded[best] = slices.Concat(folded[best], line)
+		slices.SortStableFunc(folded[best], func(a, b row) int { return cmp.Compare(a.group.Level, b.group.Level) })
+	}
+	return folded
+}
+
+// findSameAct returns the index of the line that is most like a device's report, or -1 if none shows the same act.
+func findSameAct(lines [][]row, report *Group) int {
+	best, bestLikeness := -1, differentActs
+	for i, line := range lines {
+		if len(line) >= maxFoldedRows {
+			continue
+		}
+		for _, r := range line {
+			if l := likenessOf(report, r.group); l > bestLikeness {
+				best, bestLikeness = i, l
+			}
+		}
+	}
+	return best
+}
+
+// likenessOf compares a device's report with another group of the same attacker and victim.
+func likenessOf(report, other *Group) likeness {
+	isClose := report.First.Sub(other.Last) <= maxReportLag && other.First.Sub(report.Last) <= maxReportLag
+	switch {
+	case !isClose, other.ReportedBy == report.ReportedBy:
+		return differentActs
+	case report.Msg == other.Msg:
+		return sameTitle
+	case shareWord(report.CVEs, other.CVEs):
+		return sameVulnerability
+	case report.CVEs != "" && other.CVEs != "":
+		return differentActs
+	case shareWord(report.Techniques, other.Techniques):
+		return sameTechnique
+	case report.Stage != "" && report.Stage == other.Stage:
+		return sameStage
+	}
+	return differentActs
+}
+
+// shareWord reports whether two lists of CVEs or techniques have one in common. A sub-technique such as T1110.001
+// counts as its parent.
+func shareWord(a, b string) bool {
+	for x := range strings.FieldsSeq(a) {
+		x, _, _ = strings.Cut(x, ".")
+		for y := range strings.FieldsSeq(b) {
+			if y, _, _ = strings.Cut(y, "."); x == y {
+				return true
+			}
+		}
+	}
+	return false
+}
