@@ -29,7 +29,7 @@ type BlindSpot struct {
 // TransformSchema implements huma.SchemaTransformer. It describes ID, which takes too many words for a doc tag.
 func (BlindSpot) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Schema {
 	schema.Properties["id"].Description = "no_source, no_rules, no_traffic, packet_drops, traffic_memory, " +
-		"no_notification, nobody_on_duty, sender_clock, or a fault of the " +
+		"no_notification, nobody_on_duty, sender_clock, device_alerts_offered, device_alerts_held, or a fault of the " +
 		"capture: bad_checksum, checksum_offload, zero_length, vlan_mismatch, " +
 		"synack_first, one_direction, midstream"
 	return schema

@@ -196,6 +196,26 @@ func fixedTables() []Limit {
 			"The unit with the most alerts does not see its oldest, and its page says so. They stay in the ledger.",
 			"告警最多的单位看不到其最早的告警，页面会给出提示。这些告警仍保存在记录库中。",
 		},
+	}, {
+		Value:  300,
+		Source: "analyze/device.Burst",
+		Metric: "fengsui_device_alerts_held_total",
+		Description: Text{
+			"alerts that one security device may raise at once at each level; after that, 30 a minute",
+			"每台安全设备每个等级可连续产生的告警；此后每分钟 30 条",
+		},
+		WhenReached: Text{
+			"Further alerts are held back and counted. They stay in log search.",
+			"超出的告警不进入告警列表并计数，仍可在日志检索中查到。",
+		},
+	}, {
+		Value:       1000,
+		Source:      "analyze/device.DevicesMax",
+		Description: Text{"security devices whose alerts are counted and limited separately", "单独计数和限速的安全设备"},
+		WhenReached: Text{
+			"A device that has been quiet for ten minutes gives way. If none has, further devices share one allowance.",
+			"十分钟内没有告警的设备让出位置；没有这样的设备时，其余设备共用一份限额。",
+		},
 	}}
 }
 

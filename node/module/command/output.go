@@ -108,7 +108,7 @@ func Endpoint(ip string, port uint16) string {
 
 // AlertRow returns the table row for an alert.
 func AlertRow(a api.Alert) []any {
-	summary := a.Msg
+	summary := WithDevice(a.Msg, a.ReportedBy)
 	if a.Indicator != "" {
 		summary += " [" + a.Indicator + "]"
 	}
@@ -120,6 +120,14 @@ func AlertRow(a api.Alert) []any {
 		Endpoint(a.SrcIP, a.SrcPort), Endpoint(a.DestIP, a.DestPort), a.Count,
 		a.Attacker, a.Victim, string(a.Outcome), summary,
 	}
+}
+
+// WithDevice marks the title of an alert with the security device that reported it, if one did.
+func WithDevice(title, device string) string {
+	if device == "" {
+		return title
+	}
+	return title + " [" + device + "]"
 }
 
 // AlertHeader names the columns of AlertRow. A trailing ">" aligns a column to the right, and "…" lets it be shortened

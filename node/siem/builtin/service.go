@@ -36,6 +36,9 @@ type Config struct {
 	Install  func(catalog.Set) error // installs detections, replacing the previous ones
 	Policies func() *rollout.Service // not called before Run
 	Logger   *slog.Logger
+	// SetUpNewSite stores the other defaults of a new site. It is called until it succeeds, and also after a restart
+	// that interrupted the first start.
+	SetUpNewSite func(context.Context) error
 }
 
 // Service keeps built-in detection in force on one node.

@@ -39,11 +39,17 @@ func isMarkedNew(dataDir string) bool {
 	return err == nil
 }
 
+// IsNewSite reports whether this node has founded a site whose defaults are not in the ledger yet.
+func (s *Service) IsNewSite() bool { return s.cfg.Founder && isMarkedNew(s.cfg.Data) }
+
 // Run issues the initial policy if this node has founded a new site, which means that it is the site's first node. It
 // retries until the ledger accepts the policy. It then removes the marker file and waits for ctx to end.
 func (s *Service) Run(ctx context.Context) error {
-	for s.cfg.Founder && isMarkedNew(s.cfg.Data) {
+	for s.IsNewSite() {
 		_, err := s.issueSwitches(ctx, NameSite, nil)
+		if err == nil {
+			err = s.cfg.SetUpNewSite(ctx)
+		}
 		if err == nil {
 			break
 		}

@@ -34,6 +34,7 @@ type alertSink struct {
 	addressInfo alertcodec.Known
 
 	groupOf func(*api.Alert) string // names an alert's triage group; may be nil
+	admit   func(*alert.Alert) bool // see Config.Admit
 
 	replayName string // name of a capture that is replayed with its own times; otherwise ""
 	batching   bool   // a file is read at full speed
@@ -63,6 +64,7 @@ func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
 		log:     s.cfg.Logger,
 		total:   &s.total,
 		groupOf: s.cfg.GroupOf,
+		admit:   s.cfg.Admit,
 	}
 	sink.addressInfo = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
 	sink.fold = alert.NewFold(s.cfg.AggregationWindow, func() [16]byte { return s.cfg.Intake.NewID() }, sink.emit)
@@ -121,6 +123,9 @@ func (s *alertSink) flush() {
 
 // emit encodes an aggregated alert and passes it on. The caller holds mu.
 func (s *alertSink) emit(a *alert.Alert) {
+	if s.admit != nil && !s.admit(a) {
+		return
+	}
 	now := time.Now()
 	// Add the asset, unit and zone that this site knows for the alert's addresses.
 	a = s.addressInfo.Label(a)

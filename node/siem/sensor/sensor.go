@@ -66,6 +66,8 @@ type Config struct {
 	DescribeFaults func([]pipeline.Fault) []api.BlindSpot
 	// NewEvaluator creates the detector for events. If it is nil, events are not evaluated.
 	NewEvaluator func(emit func(*alert.Alert)) Evaluator
+	// Admit reports whether an alert is recorded, after its repeats have been aggregated. If it is nil, all are.
+	Admit func(*alert.Alert) bool
 	// OpenFile opens a capture file. If rebase is set, packet times are shifted so that the first packet happens now.
 	OpenFile func(s Source, rebase bool) (source.Source, error)
 	// OpenInterface opens a network interface. It may return several readers, each of which gets a pipeline of its own.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/siem/devicealerts"
 	"fengsui/node/siem/sensor"
 	"fengsui/node/soc/notify"
 )
@@ -39,6 +40,7 @@ type Facts struct {
 	Interfaces       []net.Interface          // the machine's interfaces; nil = unknown
 	Inputs           []api.InputStatus
 	Detection        api.Detection
+	Devices          devicealerts.DeviceAlerts
 	HasChildren      bool // sites below report to this one
 	SiblingHasSource bool // another node of the site has a source
 	// Notifications describes who would be notified of an alert. It is nil if this node does not send notifications
@@ -67,6 +69,7 @@ func readsLogs(list []api.InputStatus) bool {
 func Find(f Facts) []api.BlindSpot {
 	list := append([]api.BlindSpot{}, f.sourceSpots()...)
 	list = append(list, f.ruleSpots()...)
+	list = append(list, f.deviceSpots()...)
 	list = append(list, f.trafficSpots()...)
 	list = append(list, f.senderClockSpots()...)
 	for _, c := range f.Capture {

@@ -75,6 +75,7 @@ func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f := m.captureFacts()
 	f.Inputs = m.collector.InputsStatus()
 	f.Detection = m.detection.Status()
+	f.Devices = m.detection.Devices.List()
 	f.SiblingHasSource = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
 		return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
 	})

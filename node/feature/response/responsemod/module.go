@@ -126,7 +126,8 @@ func (m *Module) open(h *module.Host) error {
 // Only the detectors that read events can raise an alert from a log line. An alert of theirs that comes from packets
 // has a flow ID. If the alert cannot be read, fromLogs assumes that it comes from a log line.
 func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
-	if !slices.Contains([]string{alert.Sigma, alert.Intel, scenario.Name, webattack.Name, business.Name}, g.Detector) {
+	logDetectors := []string{alert.Sigma, alert.Intel, alert.Device, scenario.Name, webattack.Name, business.Name}
+	if !slices.Contains(logDetectors, g.Detector) {
 		return false
 	}
 	newest, err := m.records.Reader.ByNumber(ctx, g.Newest)

@@ -263,7 +263,7 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 
 // attackDetectors are the detectors whose alerts count as attacks even without an attack stage. Other detectors report
 // things such as a new port or a site that is down.
-var attackDetectors = []string{alert.Signature, alert.Intel, alert.Sigma, alert.YARA}
+var attackDetectors = []string{alert.Signature, alert.Intel, alert.Sigma, alert.YARA, alert.Device}
 
 // sourceIsCompromised reports whether the alert's stage implies that the attacker controls its source machine.
 func sourceIsCompromised(g *triage.Group) bool {

@@ -156,9 +156,10 @@ func (m *Module) openBuiltin() *builtin.Service {
 		Version: m.Version,
 		Data:    m.Config.Data,
 		// Founder is set on the first node of the site.
-		Founder:  m.Cred.Member.First,
-		Policies: m.policy.Rollouts,
-		Logger:   m.Log.With("part", "built-in detection"),
+		Founder:      m.Cred.Member.First,
+		Policies:     m.policy.Rollouts,
+		Logger:       m.Log.With("part", "built-in detection"),
+		SetUpNewSite: func(ctx context.Context) error { return m.Devices.SaveFirstChoice(ctx) },
 		Install: func(set catalog.Set) error {
 			m.Rules.SetBuiltin(set)
 			return m.Watch.SetBuiltin(set.Scenarios)

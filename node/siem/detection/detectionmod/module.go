@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/analyze/device"
 	"fengsui/node/api"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
@@ -14,6 +15,7 @@ import (
 	"fengsui/node/siem/behavior"
 	"fengsui/node/siem/builtin"
 	"fengsui/node/siem/detection"
+	"fengsui/node/siem/devicealerts"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/settings/settingsmod"
@@ -40,6 +42,9 @@ type Module struct {
 	// learn.
 	Watch   *behavior.Service
 	Builtin *builtin.Service
+	// DeviceDetector raises the alerts of other security devices, and Devices decides which of them.
+	DeviceDetector *device.Detector
+	Devices        *devicealerts.Service
 
 	enforcer   *enforce.Enforcer
 	blocklists *policy.Blocklists
@@ -63,7 +68,7 @@ func New(
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "detection", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{Name: "detection", Routes: m.routes, Commands: commands, Open: m.open, Ready: m.loadDevices}
 }
 
 func (m *Module) open(h *module.Host) error {
@@ -71,6 +76,7 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openEngine(); err != nil {
 		return err
 	}
+	m.openDevices()
 	m.blocklists = &policy.Blocklists{
 		Site:     m.Config.Site,
 		Enforcer: m.enforcer,
@@ -141,6 +147,7 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) {
 	builtinRoutes(r, m.Builtin)
+	deviceRoutes(r, m.Devices)
 	EnforcementRoutes(r, m.Enforcement)
 }
 
@@ -150,7 +157,7 @@ func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(420, enforceShowCommand(), enforceRemoveCommand()),
 		command.WithOrder(450, builtinListCommand(), builtinShowCommand(), builtinSwitchCommand(true),
-			builtinSwitchCommand(false), detectCommand(), sigmaCommand(),
+			builtinSwitchCommand(false), deviceListCommand(), deviceSetCommand(), detectCommand(), sigmaCommand(),
 			scenarioShippedCommand(), scenarioTryCommand(), dnsNamesCommand()),
 		command.WithOrder(480, rulesCheckCommand(), rulesExplainCommand(), rulesProfileCommand()),
 	)

@@ -217,6 +217,7 @@ func showAlert(e command.Env, a api.Alert) error {
 	add("alert", alertTitle(e, a))
 	add("id", a.ID)
 	add("detector", e.T(a.Detector))
+	add("reported by", a.ReportedBy)
 	add("rule", rule)
 	add("indicator", a.Indicator)
 	add("category", a.Category)

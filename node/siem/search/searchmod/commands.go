@@ -261,8 +261,11 @@ func showAnswer(env command.Env, request *api.QueryRequest, result *api.QueryRes
 	return t.Print(env.Stdout)
 }
 
-// eventSummary formats an event as one line: its message, or else its fields.
+// eventSummary formats an event as one line: the name of a device's alert, its message, or else its fields.
 func eventSummary(e api.Event) string {
+	if name := e["rule.name"]; name != "" && e["event.kind"] == "alert" {
+		return name
+	}
 	if m := e["message"]; m != "" {
 		return m
 	}

@@ -112,6 +112,7 @@ func (m *Module) openSensor() error {
 			evaluator.Cover = m.masking.MaskAlert
 			return evaluator
 		},
+		Admit:          m.detection.DeviceDetector.Admit,
 		DescribeFaults: m.Hooks.ReplayBlindSpots,
 		OpenFile:       openFile,
 		OpenInterface:  openInterface(m.Config.Limits.Workers),

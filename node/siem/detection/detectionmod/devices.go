@@ -1,0 +1,71 @@
+package detectionmod
+
+import (
+	"context"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/device"
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/infra/lifecycle"
+	"fengsui/node/siem/devicealerts"
+)
+
+// RouteDeviceAlerts is the route of the alerts of other security devices.
+const RouteDeviceAlerts = api.Prefix + "/device-alerts"
+
+// DeviceAlerts lists the security devices that report alerts.
+var DeviceAlerts = api.Endpoint[api.NoInput, devicealerts.DeviceAlerts]{
+	Method:  "GET",
+	Path:    RouteDeviceAlerts,
+	ID:      "device-alerts",
+	Need:    user.RightPolicies,
+	Summary: "The security devices that report alerts, and from which level these become alerts",
+}
+
+// SetDeviceLevel sets the minimum level of a device or of the site.
+var SetDeviceLevel = api.Endpoint[api.Body[devicealerts.DeviceLevelChange], devicealerts.DeviceAlerts]{
+	Method:   "POST",
+	Path:     RouteDeviceAlerts,
+	ID:       "set-device-level",
+	Approval: user.ApprovePolicies,
+	Need:     user.RightIssue,
+	Summary:  "Set the level from which the alerts of security devices become alerts",
+}
+
+// openDevices installs the detector of other devices' alerts. It also runs while they are switched off, to count them.
+func (m *Module) openDevices() {
+	m.DeviceDetector = device.NewDetector(m.enrich.BelongsToSite)
+	m.Devices = devicealerts.New(m.Documents(), m.DeviceDetector, m.Builtin.IsNewSite())
+	m.Rules.Use(alert.Device, m.DeviceDetector)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "device alerts",
+		Order:   291,
+		Budget:  time.Second,
+		Run:     m.Devices.Run,
+		Restart: true,
+		Why:     "it follows the ledger",
+	})
+	m.Counter("fengsui_device_alerts_held_total", "Alerts of security devices that the rate limit has held back.",
+		m.DeviceDetector.Held)
+}
+
+// loadDevices applies the site's choice before the first log is read. A failure does not keep the node from starting:
+// the service tries again, and shows in the node's status until it succeeds.
+func (m *Module) loadDevices() error {
+	if err := m.Devices.Load(); err != nil {
+		m.Log.Warn("the alerts of security devices are not raised yet", "error", err)
+	}
+	return nil
+}
+
+func deviceRoutes(r *api.Router, devices *devicealerts.Service) {
+	const tag = "policies"
+	api.Handle(r, tag, DeviceAlerts,
+		func(context.Context, *api.NoInput) (devicealerts.DeviceAlerts, error) { return devices.List(), nil })
+	api.Handle(r, tag, SetDeviceLevel,
+		func(ctx context.Context, in *api.Body[devicealerts.DeviceLevelChange]) (devicealerts.DeviceAlerts, error) {
+			return devices.SetLevel(ctx, in.Body)
+		})
+}
