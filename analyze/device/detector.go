@@ -11,7 +11,6 @@ import (
 	"golang.org/x/time/rate"
 
 	"fengsui/analyze/alert"
-	"fengsui/analyze/engine"
 	"fengsui/capture/event"
 )
 
@@ -85,23 +84,19 @@ func NewDetector(isOwn func(netip.Addr) bool) *Detector {
 // SetLevels replaces the minimum levels. The caller must not modify them afterwards.
 func (d *Detector) SetLevels(levels Levels) { d.levels.Store(&levels) }
 
-// Name implements engine.Detector.
-func (d *Detector) Name() string { return alert.Device }
-
-// NewJudge implements engine.EventDetector.
-func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return engine.Tap(func(e *event.Event) {
-		a := Convert(e, d.isOwn)
-		if a == nil {
-			return
-		}
-		minLevel := d.levels.Load().Of(firstLabel(a, alert.LabelDevice))
-		d.countReport(a)
-		// A lower level is more severe.
-		if a.Grade <= minLevel {
-			emit(a)
-		}
-	})
+// Evaluate returns the alert that e reports if it reaches its device's minimum level, and nil otherwise.
+func (d *Detector) Evaluate(e *event.Event) *alert.Alert {
+	a := Convert(e, d.isOwn)
+	if a == nil {
+		return nil
+	}
+	minLevel := d.levels.Load().Of(firstLabel(a, alert.LabelDevice))
+	d.countReport(a)
+	// A higher level is less severe.
+	if a.Grade > minLevel {
+		return nil
+	}
+	return a
 }
 
 func firstLabel(a *alert.Alert, key string) string {

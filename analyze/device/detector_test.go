@@ -13,8 +13,6 @@ import (
 func TestLevelsSelectByDevice(t *testing.T) {
 	const firewall = "华为 USG (FW-1, 10.0.0.9)"
 	d := NewDetector(correlate.Private)
-	var raised string
-	evaluator := d.NewJudge(func(a *alert.Alert) { raised += a.Grade.String() + " " })
 	for _, c := range []struct {
 		levels Levels
 		want   string
@@ -25,10 +23,12 @@ func TestLevelsSelectByDevice(t *testing.T) {
 		{Levels{Default: alert.Low, ByDevice: map[string]alert.Level{firewall: Off}}, "critical medium "},
 		{Levels{ByDevice: map[string]alert.Level{firewall: alert.High}}, "high "},
 	} {
-		raised = ""
+		raised := ""
 		d.SetLevels(c.levels)
 		for _, line := range []string{skyeyeLine("x", ""), huaweiLine("x", inbound, "Block"), edrLine("已隔离")} {
-			evaluator.Event(parseLine(t, line))
+			if a := d.Evaluate(parseLine(t, line)); a != nil {
+				raised += a.Grade.String() + " "
+			}
 		}
 		if raised != c.want {
 			t.Errorf("%+v raises %q, want %q", c.levels, raised, c.want)

@@ -56,6 +56,22 @@ func (t Tap) NewJudge(func(*alert.Alert)) EventEvaluator { return t }
 // Event implements EventEvaluator.
 func (t Tap) Event(e *event.Event) { t(e) }
 
+// EventFunc is a detector that returns at most one alert for each event, or nil. It is called concurrently from many
+// goroutines.
+type EventFunc func(e *event.Event) *alert.Alert
+
+// Name implements Detector.
+func (EventFunc) Name() string { return "func" }
+
+// NewJudge implements EventDetector.
+func (f EventFunc) NewJudge(emit func(*alert.Alert)) EventEvaluator {
+	return Tap(func(e *event.Event) {
+		if a := f(e); a != nil {
+			emit(a)
+		}
+	})
+}
+
 // Ruleset is a list of detectors. It must not be modified after it has been passed to an Engine.
 type Ruleset struct {
 	// Version is a human-readable description of the rules, such as document versions or file names.

@@ -6,6 +6,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/device"
+	"fengsui/analyze/engine"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/lifecycle"
@@ -38,7 +39,7 @@ var SetDeviceLevel = api.Endpoint[api.Body[devicealerts.DeviceLevelChange], devi
 func (m *Module) openDevices() {
 	m.DeviceDetector = device.NewDetector(m.enrich.BelongsToSite)
 	m.Devices = devicealerts.New(m.Documents(), m.DeviceDetector, m.Builtin.IsNewSite())
-	m.Rules.Use(alert.Device, m.DeviceDetector)
+	m.Rules.Use(alert.Device, engine.EventFunc(m.DeviceDetector.Evaluate))
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "device alerts",
 		Order:   291,
