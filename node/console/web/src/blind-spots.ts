@@ -28,6 +28,9 @@ export function remedyOf(s: BlindSpot): { verb: string; to: string } | undefined
       return hasRight('system') ? { verb: 'setup', to: '/setup' } : sensors
     case 'no_rules':
       return hasRight('policies') ? { verb: 'rules', to: '/policies/rules' } : undefined
+    case 'device_alerts_offered':
+    case 'device_alerts_held':
+      return hasRight('policies') ? { verb: 'devices', to: '/policies/devices' } : undefined
     case 'no_notification':
       return hasRight('system') ? { verb: 'channels', to: '/admin/notify' } : undefined
     case 'nobody_on_duty':

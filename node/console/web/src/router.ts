@@ -221,6 +221,11 @@ const routes: RouteRecordRaw[] = [
     meta: { right: 'policies', rail: 'policies' },
   },
   {
+    path: '/policies/devices',
+    component: () => import('./pages/DeviceAlerts.vue'),
+    meta: { right: 'policies', rail: 'policies' },
+  },
+  {
     path: '/policies/updates',
     name: 'updates',
     component: () => import('./pages/Updates.vue'),

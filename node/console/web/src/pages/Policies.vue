@@ -53,6 +53,7 @@ const columns = computed(() => [
       <RouterLink class="button" :class="{ main: tree.status?.detection.builtin === 'offered' }" to="/policies/builtin">
         {{ t('builtin.title') }}
       </RouterLink>
+      <RouterLink class="button" to="/policies/devices">{{ t('device_alerts.title') }}</RouterLink>
       <RouterLink class="button" to="/policies/updates">{{ t('updates.title') }}</RouterLink>
       <RouterLink class="button" to="/policies/overrides">{{ t('overrides.title') }}</RouterLink>
       <RouterLink class="button" to="/policies/rules">

@@ -140,6 +140,7 @@ async function copyLink() {
         </button>
       </p>
       <h2 class="page-title">{{ groupTitle(group) }}</h2>
+      <p v-if="group.reported_by" class="second">{{ t('device_alerts.reported_by', { device: group.reported_by }) }}</p>
       <AttackParties v-if="group.source || group.target || group.outcome" :group="group" />
       <RequestSummary :evidence :events />
       <p class="second">

@@ -78,6 +78,12 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
       :label-of="(value) => t(`alerts.outcome.${value}`)"
     />
     <Facet
+      v-model="filter.detector"
+      :title="t('device_alerts.detected_by')"
+      :values="counts.detector ?? []"
+      :label-of="(value) => translateValue('device_alerts.detector', value)"
+    />
+    <Facet
       v-model="filter.kind"
       :title="t('alerts.rule_class')"
       :values="counts.kind ?? []"

@@ -5,12 +5,17 @@ import { splitTitle, groupTitle, type Group } from './group'
 /** A group's title, on one or at most two lines. The vendor's prefix follows as a tag, so that titles begin with their distinguishing words. */
 const { group: g } = defineProps<{ group: Group; oneLine?: boolean }>()
 const parts = computed(() => splitTitle(groupTitle(g)))
+/** The reporting device without its address, for which a row has no room. */
+const productName = computed(() => g.reported_by?.split(' (')[0])
 </script>
 
 <template>
   <span class="what" :class="oneLine ? 'clip' : 'two'" :title="groupTitle(g)">
     {{ parts.name }}
-    <span v-if="parts.prefix" class="tag">{{ parts.prefix }}</span>
+    <span v-if="g.reported_by" class="tag" :title="$t('device_alerts.reported_by', { device: g.reported_by })">
+      {{ productName }}
+    </span>
+    <span v-else-if="parts.prefix" class="tag">{{ parts.prefix }}</span>
     <span v-else-if="g.detector === 'signature'" class="note">{{ $t('alerts.rule', { id: g.rule }) }}</span>
   </span>
 </template>

@@ -34,6 +34,7 @@ export function useAlertFilter() {
     device: useListParam('device'),
     watch: useListParam('watch'),
     outcome: useListParam('outcome'),
+    detector: useListParam('detector'),
   })
   const emptyCriteria = {
     q: '',
@@ -54,6 +55,7 @@ export function useAlertFilter() {
     device: [],
     watch: [],
     outcome: [],
+    detector: [],
   }
   function startTime() {
     if (filter.from) return filter.from
@@ -80,6 +82,7 @@ export function useAlertFilter() {
     cause: filter.cause,
     device: filter.device,
     watch: filter.watch,
+    detector: filter.detector,
     outcome: filter.outcome as NonNullable<Group['outcome']>[],
   })
   const narrowed = computed(() =>

@@ -44,6 +44,7 @@ function alertToRow(a: Alert): ResultRow {
 
 function summaryOf(e: Fields): string {
   if (e['event.dataset'] === 'asset') return translateServerText(e.message) // the node wrote this message
+  if (e['event.kind'] === 'alert' && e['rule.name']) return e['rule.name'] // a security device's alert
   if (e['url.original']) return [e['http.request.method'], e['url.original']].filter(Boolean).join(' ')
   const summary = ['dns.question.name', 'tls.client.server_name', 'file.name', 'message', 'event.original']
     .map((name) => e[name])

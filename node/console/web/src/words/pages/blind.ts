@@ -16,6 +16,7 @@ export default {
       sensors: ['查看采集', 'Sensors'],
       rules: ['查看规则', 'Rules'],
       channels: ['新增通道', 'Add a channel'],
+      devices: ['设置安全设备告警', 'Device alerts'],
       duty: ['前往排班', 'Roster'],
     },
   },

@@ -1,0 +1,82 @@
+import type { Words } from '..'
+
+// Texts about the alerts that other security devices report.
+export default {
+  device_alerts: {
+    title: ['安全设备告警', 'Device alerts'],
+    state: {
+      on: [
+        '安全设备上报的告警，达到最低等级即进入告警列表',
+        'Alerts of security devices enter the alert list from the minimum severity',
+      ],
+      off: ['除单独设置的设备外，安全设备的告警不进入告警列表', 'Only devices with their own setting raise alerts'],
+      offered: [
+        '本版本可将安全设备的告警纳入告警列表，本站尚未启用',
+        'This version can raise the alerts of security devices. It is not enabled at this site',
+      ],
+    },
+    limit: [
+      '每台设备的每个等级可连续产生 {burst} 条告警，此后每分钟 {perMinute} 条，超出的仍可在日志检索中查到。计数自本节点启动时起算。',
+      'Each device may raise {burst} alerts of each severity at once, then {perMinute} a minute. The rest stay in log search. Counts begin when this node starts.',
+    ],
+    enable: ['启用', 'Enable'],
+    decline: ['暂不启用', 'Keep disabled'],
+    default_level: ['默认最低等级', 'Default minimum severity'],
+    level_of: ['{device} 的最低等级', 'Minimum severity of {device}'],
+    level: {
+      default: ['跟随默认', 'Default'],
+      critical: ['仅危急', 'Critical only'],
+      high: ['高危及以上', 'High and above'],
+      medium: ['中危及以上', 'Medium and above'],
+      low: ['全部', 'All'],
+      off: ['关闭', 'Off'],
+    },
+    saved: ['已保存，立即生效', 'Saved and in effect'],
+    show_alerts: ['查看告警', 'Show alerts'],
+    others: ['其他设备', 'Other devices'],
+    empty: ['尚无安全设备上报告警', 'No security device has reported an alert'],
+    empty_help: [
+      '将防火墙、IPS、WAF 或终端防护的日志发送到本节点后，设备会自动列在这里。',
+      'Send the logs of a firewall, IPS, WAF or antivirus product to this node, and it appears here.',
+    ],
+    column: {
+      name: ['设备', 'Device'],
+      kind: ['类型', 'Type'],
+      reported: ['已上报', 'Reported'],
+      raised: ['已生成告警', 'Raised'],
+      held: ['被限速', 'Held back'],
+      last: ['最近上报', 'Last report'],
+      level: ['最低等级', 'Minimum severity'],
+    },
+    kind: {
+      firewall: ['防火墙', 'Firewall'],
+      ips: ['入侵防御', 'IPS'],
+      waf: ['WAF', 'WAF'],
+      antivirus: ['终端防护', 'Antivirus'],
+      platform: ['安全平台', 'Platform'],
+    },
+    reported_by: ['由 {device} 上报', 'Reported by {device}'],
+    detected_by: ['告警来源', 'Detected by'],
+    detector: {
+      device: ['安全设备', 'Security devices'],
+      signature: ['特征规则', 'Signatures'],
+      web: ['Web 攻击检测', 'Web attack detection'],
+      sigma: ['日志规则', 'Log rules'],
+      scenario: ['行为场景', 'Scenarios'],
+      intel: ['威胁情报', 'Threat intelligence'],
+      yara: ['YARA 规则', 'YARA rules'],
+      file: ['文件检测', 'File analysis'],
+      decoy: ['蜜罐', 'Honeypots'],
+      host: ['主机安全', 'Host security'],
+      cloud: ['云安全', 'Cloud security'],
+      website: ['网站监测', 'Website monitoring'],
+      business: ['业务行为', 'Business behaviour'],
+      data: ['数据安全', 'Data security'],
+      asset: ['资产变动', 'Asset changes'],
+      weakness: ['漏洞', 'Vulnerabilities'],
+      linkage: ['联动处置', 'Response'],
+      audit: ['审计', 'Audit'],
+      collection: ['平台自检', 'Platform health'],
+    },
+  },
+} satisfies Words
