@@ -128,7 +128,6 @@ func (d *Detector) Admit(a *alert.Alert) bool {
 	defer d.mu.Unlock()
 	now := time.Now()
 	state := d.stateOf(a, now)
-	state.Last = now
 	level := min(a.Level(), alert.Low)
 	if state.allowances[level] == nil {
 		state.allowances[level] = rate.NewLimiter(rate.Every(time.Minute/PerMinute), Burst)
@@ -150,7 +149,7 @@ func (d *Detector) stateOf(a *alert.Alert, now time.Time) *deviceState {
 		name, kind = Others, ""
 	}
 	if d.devices[name] == nil {
-		d.devices[name] = &deviceState{Counts: Counts{Name: name, Kind: kind}}
+		d.devices[name] = &deviceState{Counts: Counts{Name: name, Kind: kind, Last: now}}
 	}
 	return d.devices[name]
 }
