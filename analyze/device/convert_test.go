@@ -132,7 +132,8 @@ func TestReportsGetRolesStageAndOutcome(t *testing.T) {
 
 func TestAlertsNameTheirDeviceAndRule(t *testing.T) {
 	for line, want := range map[string]string{
-		huaweiLine("SQL Injection", inbound, "Block"):        "华为 USG (FW-1, 10.0.0.9)|firewall|huawei-usg:77|SQL Injection|SQL 注入：SQL Injection",
+		huaweiLine("SQL Injection", inbound, "Block"): "华为 USG (FW-1, 10.0.0.9)|firewall|huawei-usg:77|" +
+			"SQL Injection|SQL 注入：SQL Injection",
 		skyeyeLine("SQL注入", "企图"):                            "奇安信天眼 (10.1.1.1)|platform|qianxin-skyeye:cbfb493cb251aa53|SQL注入|",
 		"<13>Dec  7 10:00:00 ids suricata[5]: " + eveCheckIn: "Suricata (ids, 10.0.0.9)|ips|suricata:2001|ET MALWARE Example CnC|",
 		"CEF:0|Acme|WAF|1|7|Attack\x1b[2J|9|src=203.0.113.5": "Acme WAF (10.0.0.9)|waf|acme-waf:7|Attack [2J|",

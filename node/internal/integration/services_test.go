@@ -51,7 +51,8 @@ func TestServicesStartInThisOrder(t *testing.T) {
 	const want = "link, door, raft, gossip, history, inventory, certificate, clock, cascade, line, intake, migrated spool, repeats, events, store, alerts for the store, " +
 		"priority of the store, manifests of the store, way to the store, log copies, cases, weaknesses, " +
 		"posture, reports, orders, office, unit alerts, linkage, roll-outs, questions, " +
-		"share, firewall, documents, built-in detection, device alerts, library, updates, files, assets, hosts, clouds, data, logs, capture, audit, people, decoys, availability, " +
+		"share, firewall, documents, built-in detection, device alerts, " +
+		"library, updates, files, assets, hosts, clouds, data, logs, capture, audit, people, decoys, availability, " +
 		"business systems, websites, baselines, addresses, backup, upgrade, reload, memory, metrics page, feeds, disk alarm, capture alarm, site health, console, api"
 	var names []string
 	for _, s := range services(t, everything) {

@@ -46,7 +46,7 @@ type Filter struct {
 	Scope  Scope     `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	From   time.Time `query:"from" doc:"by event time; without it, 24 hours before the end"`
 	To     time.Time `query:"to"`
-	Text   string    `query:"q" maxLength:"256" doc:"words that must all occur in message, rule, addresses, indicator, entity, asset or reporting device"`
+	Text   string    `query:"q" maxLength:"256" doc:"words that must all be in message, rule, addresses, indicator, entity, asset or device"`
 	Levels []string  `query:"level,explode" maxItems:"4" enum:"1,2,3,4"`
 	States []string  `query:"state,explode" maxItems:"5" enum:"open,taken,handed,false,done"`
 	Kinds  []string  `query:"kind,explode" maxItems:"200" doc:"categories"`
@@ -98,7 +98,7 @@ type Query struct {
 	Sort SortBy `query:"sort" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four"`
 	// Order defaults to descending for times, severities and counts, and to ascending for texts and addresses.
 	Order string `query:"order" enum:"asc,desc" doc:"without it, the newest, gravest or most first, and texts and addresses ascending"`
-	Fold  bool   `query:"fold" doc:"groups whose newest alerts come from one request are one row, and so are a security device's and other findings of the same act"`
+	Fold  bool   `query:"fold" doc:"groups from one request are one row; a security device's group joins the row of the same act"`
 	By    string `query:"by" enum:"rule,attacker,victim,asset" doc:"answer with buckets in place of groups"`
 }
 
@@ -115,7 +115,7 @@ type Listing struct {
 	Groups  []Group            `json:"groups" doc:"in the order asked for; with fold, the first of each row"`
 	Next    string             `json:"next,omitempty"`
 	Total   int                `json:"total"`
-	Facets  map[string][]Tally `json:"facets" doc:"level, state, kind, site, zone, threat, cause, device, watch, outcome, detector: each counted under all other filters"`
+	Facets  map[string][]Tally `json:"facets" doc:"by filter, such as level, state or detector: each counted under all other filters"`
 	Bars    []Bar              `json:"bars" doc:"how many of them had alerts in each step"`
 	From    time.Time          `json:"from"`
 	To      time.Time          `json:"to"`

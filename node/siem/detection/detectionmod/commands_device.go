@@ -14,7 +14,8 @@ func deviceListCommand() command.Command {
 		Name:    "device list",
 		Args:    "[--json]",
 		Summary: "list the security devices that report alerts",
-		Help: `The counts are those of this node since its start. An alert is held back when its device exceeds the rate limit; it stays in log search.
+		Help: `The counts are those of this node since its start.
+An alert is held back when its device exceeds the rate limit; it stays in log search.
 
     fengsui device list` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

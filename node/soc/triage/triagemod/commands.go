@@ -24,7 +24,8 @@ func triageListCommand() command.Command {
 	return command.Command{
 		Name: "triage list",
 		Args: "[WORD…] [--site SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome " +
-			"OUTCOME,…] [--detector NAME,…] [--source NET] [--target NET] [--system NAME] [--min-count N] [--since TIME] [--until TIME] [--limit N] [--json]",
+			"OUTCOME,…] [--detector NAME,…] [--source NET] [--target NET] [--system NAME] " +
+			"[--min-count N] [--since TIME] [--until TIME] [--limit N] [--json]",
 		Summary: "list alert groups and their assignees",
 		Help: `A group is the alerts of one rule between one source and one target, at one site on one day. WORDs must occur in message, rule or addresses.
 States are open, taken, handed, false and done; levels go from 1 (critical) to 4 (low). A level is not the rule's priority, which
