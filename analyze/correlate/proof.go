@@ -107,7 +107,9 @@ func inferFromActivity(a *alert.Alert, r Roles) evidence.Proof {
 		return p
 	case traits.activity == intruding, traits.activity == controlling:
 		p.OnSuccess = evidence.Suspicious
-		if p.Kind != evidence.DataTheft && a.Class != "Information Leak" && isFirm(a) {
+		// A signature has seen a command's output. Another device's "success" may mean no more than status 200.
+		isLeak := p.Kind == evidence.DataTheft || a.Class == "Information Leak"
+		if a.Detector == alert.Signature && !isLeak && isFirm(a) {
 			p.OnSuccess = evidence.Conclusive
 		}
 	case traits.activity == attacking:

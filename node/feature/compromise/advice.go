@@ -160,8 +160,8 @@ func planIsolation(h *Host, groups []storyGroup) NextAct {
 // planBlocks returns a step for each outside address in the evidence.
 func planBlocks(groups []storyGroup) (list []NextAct) {
 	for _, g := range slices.SortedFunc(slices.Values(groups), compareTelling) {
-		isOutsideAttacker := g.victimIsSelf && g.Attacker != "" && !g.AttackerInside && g.BehindRelay != g.Attacker
-		if !isOutsideAttacker || g.proves == evidence.None && g.Outcome != alert.OutcomeSucceeded {
+		worked := g.proves != evidence.None || g.Outcome == alert.OutcomeSucceeded
+		if !worked || !g.victimIsSelf || !hasOutsideAttacker(g.Group) {
 			continue
 		}
 		i := slices.IndexFunc(list, func(next NextAct) bool { return next.Address == g.Attacker })

@@ -116,7 +116,8 @@ func compareActivity(a, b *Activity) int {
 }
 
 func hasOutsideAttacker(g *triage.Group) bool {
-	return g.Attacker != "" && !g.AttackerInside && g.BehindRelay != g.Attacker
+	isLoopback := strings.HasPrefix(g.Attacker, "127.") || g.Attacker == "::1"
+	return g.Attacker != "" && !g.AttackerInside && !isLoopback && g.BehindRelay != g.Attacker
 }
 
 // Attackers returns a page of the outside addresses that have attacked.

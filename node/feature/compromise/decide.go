@@ -177,7 +177,7 @@ func groupDecision(request HostDecisionRequest, groups []triage.ID) triage.Decis
 		d.Verb = triage.MarkFalsePositive
 		d.Text = cmp.Or(d.Text, "主机已标记为误报 (the host was marked as a false positive)")
 	case Reopen:
-		// Whoever closed the groups still holds them.
+		// The person who closed the groups still holds them.
 		d.Verb = triage.Reopen
 		d.Override = true
 	}

@@ -122,8 +122,9 @@ func (f *follower) pass(ctx context.Context) error {
 	if err := f.update(ctx, func(b *batch) { b.addHeldExecutions() }); err != nil {
 		return err
 	}
-	if version := f.cfg.Hosts.Version(); version != f.hostsVersion {
-		f.hostsVersion = version
+	// A site without records need not load its table of hosts.
+	if f.reported.Len() > 0 && f.cfg.Hosts.Version() != f.hostsVersion {
+		f.hostsVersion = f.cfg.Hosts.Version()
 		if err := f.update(ctx, (*batch).rejoin); err != nil {
 			return err
 		}

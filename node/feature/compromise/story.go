@@ -237,7 +237,7 @@ func (r *record) isAbout(p party, hostKey string) bool {
 		r.Subject.Name == p.subject.Name && isSameHolder
 }
 
-// leadUp is how long before a finding a stranger's severe attempt may be its cause.
+// leadUp is how long before a finding another address's severe attempt may be its cause.
 const leadUp = 10 * time.Minute
 
 // selectStory drops the attempts that have no bearing on the verdict, of which a public server has thousands. It keeps

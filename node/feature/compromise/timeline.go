@@ -103,6 +103,7 @@ type act struct {
 	rules       map[string]bool
 	sources     []string
 	techniques  []string
+	cves []string
 	first, last time.Time
 }
 
@@ -183,6 +184,9 @@ func (a *act) add(s sighting) {
 	for _, technique := range s.techniques() {
 		a.techniques = appendNew(a.techniques, technique)
 	}
+	for cve := range strings.FieldsSeq(s.CVEs) {
+		a.cves = appendNew(a.cves, cve)
+	}
 	a.first = earlier(a.first, s.First)
 	a.last = later(a.last, s.Last)
 }
@@ -191,6 +195,7 @@ func (a *act) add(s sighting) {
 func findAct(all []*act, s *sighting) *act {
 	rule := s.rule()
 	techniques := s.techniques()
+	cves := strings.Fields(s.CVEs)
 	isNearby := func(a *act) bool {
 		// A log often does not know the attacker that the traffic shows.
 		isSameAttacker := a.attacker == s.attacker || a.attacker == "" || s.attacker == ""
@@ -199,7 +204,9 @@ func findAct(all []*act, s *sighting) *act {
 	for _, belongs := range []func(*act) bool{
 		// The same detection on another day, or against another victim.
 		func(a *act) bool { return a.attacker == s.attacker && a.rules[rule] },
-		func(a *act) bool { return isNearby(a) && haveCommon(a.techniques, techniques) },
+		func(a *act) bool { return isNearby(a) && (haveCommon(a.techniques, techniques) || haveCommon(a.cves, cves)) },
+		// One remote command takes several calls, such as creating a service and starting it.
+		func(a *act) bool { return isNearby(a) && isRemoteExecution(s) && isRemoteExecution(&a.sightings[0]) },
 		func(a *act) bool { return isNearby(a) && a.isOtherViewOf(s, techniques) },
 	} {
 		for _, a := range slices.Backward(all) {
@@ -210,6 +217,8 @@ func findAct(all []*act, s *sighting) *act {
 	}
 	return nil
 }
+
+func isRemoteExecution(s *sighting) bool { return s.Proof.Kind == evidence.RemoteExecution }
 
 // relatedTechniques lists the techniques under which different sources report the same act. The traffic shows an
 // exploit where the log shows the web server starting a shell, and a remote call where the log shows a new service.

@@ -111,6 +111,7 @@ func (m *Module) openSensor() error {
 		Suppress:       m.detection.Suppressions.Gate,
 		NewEvaluator:   m.newEvaluator,
 		Relays:         m.enrich.Relays,
+		Admit:          m.detection.DeviceDetector.Admit,
 		DescribeFaults: m.Hooks.ReplayBlindSpots,
 		OpenFile:       openFile,
 		OpenInterface:  openInterface(m.Config.Limits.Workers),
