@@ -77,7 +77,7 @@ func buildWithActivities(all []*Rule, o Origin) *matcher {
 		category := o.activityCategory(r)
 		rulesByCategory[category] = append(rulesByCategory[category], r)
 	}
-	m := build(rulesByCategory[0], o)
+	m := build(rulesByCategory[0], o, newSlotTable())
 	m.activitySource = o.activitySource
 	m.activityMatchers = map[activity.Category]*matcher{}
 	for category, rules := range rulesByCategory {
@@ -89,7 +89,7 @@ func buildWithActivities(all []*Rule, o Origin) *matcher {
 			rules = slices.Concat(rules, rulesByCategory[activity.Any])
 		}
 		o.activity = category
-		m.activityMatchers[category] = build(rules, o)
+		m.activityMatchers[category] = build(rules, o, m.slots)
 		m.wantedActivities |= category
 	}
 	return m
@@ -116,9 +116,11 @@ func (ev *Evaluator) evaluateActivities(m *matcher, e *event.Event, hit func(r i
 			category = activity.Any
 		}
 		if m.wantedActivities&category != 0 {
-			ev.begin(m.activityMatchers[category], e)
+			ev.startMatcher(m.activityMatchers[category])
+			ownNodes := len(ev.fieldNodes)
 			ev.addActivity(a)
 			ev.evaluateTriggered(hitOnce)
+			ev.removeActivity(ownNodes)
 		}
 	}
 }
@@ -137,6 +139,15 @@ func (ev *Evaluator) addActivity(a *activity.Activity) {
 			ev.derived.Str(event.Message, value) // the slot identifies the value, so any name will do
 		}
 	}
+}
+
+// removeActivity undoes addActivity. ownNodes is the length that ev.fieldNodes had before.
+func (ev *Evaluator) removeActivity(ownNodes int) {
+	for _, node := range ev.fieldNodes[ownNodes:] {
+		ev.slotHeads[node.slot] = 0
+	}
+	ev.fieldNodes = ev.fieldNodes[:ownNodes]
+	ev.lowercaseSpans = ev.lowercaseSpans[:len(ev.e.Fields())]
 }
 
 // field returns field i of the current event or activity, and the event that holds its value.

@@ -29,6 +29,7 @@ type atom struct {
 	shape        shape
 	text         string   // for all shapes but glob; lower case unless case-sensitive
 	pieces       []string // for glob: the pieces of the pattern between its "*" wildcards
+	literals     []string // for a regular expression: lower-case texts of which a matching value contains one, or nil
 	useEventTime bool     // for a time comparison: fall back to the event's time if the field is absent
 	test         *rule.Test
 }
@@ -59,6 +60,9 @@ func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, atomKey) {
 		key.operand = joinPieces(a.pieces)
 	case rule.Regex:
 		key.operand = t.Regex.Text
+		for _, literal := range t.Regex.Literals {
+			a.literals = append(a.literals, foldText(literal))
+		}
 	case rule.Network:
 		key.operand = t.Network.String()
 	case rule.Number, rule.TimePart:
@@ -140,10 +144,18 @@ func (a *atom) literal() string {
 	return ""
 }
 
+// requiredTexts returns lower-case texts of which every matching value contains at least one. A text may be empty.
+func (a *atom) requiredTexts() []string {
+	if a.literals != nil {
+		return a.literals
+	}
+	return []string{a.literal()}
+}
+
 // commonTexts occur in many events, and so are poor triggers for a rule.
 var commonTexts = []string{
 	"microsoft", "windows", "system32", "powershell.exe", "cmd.exe",
-	"program files", ".exe", "http", `c:\`, `\appdata\`, "users",
+	"program files", ".exe", "http", `c:\`, `\appdata\`, "users", "s-1-5-21-",
 }
 
 // kindFields say which kind of activity an event is. Each of their values holds for very many events.
@@ -167,11 +179,15 @@ func (a *atom) frequency() float64 {
 		// Being equal to a text is rarer than containing it.
 		return commonness(literal) / 2
 	case a.shape != shapeOther || a.test.Kind == rule.Regex:
-		// Such a short literal occurs almost everywhere.
-		if len(literal) < 3 {
-			return 0.95
+		share := 0.0
+		for _, literal := range a.requiredTexts() {
+			// Such a short literal occurs almost everywhere.
+			if len(literal) < 3 {
+				return 0.95
+			}
+			share += commonness(literal)
 		}
-		return commonness(literal)
+		return min(share, 0.95)
 	case a.test.Kind == rule.Empty || a.useEventTime:
 		// The atom may hold for an event that lacks the field, so it cannot be indexed by that field.
 		return 1

@@ -58,6 +58,10 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 	case rule.Exists:
 		return ev.isNonEmpty(i)
 	case rule.Regex:
+		// Searching for the literals is much faster than the expression, and rules out most values.
+		if a.literals != nil && !containsAny(ev.lowercaseValue(i), a.literals) {
+			return false
+		}
 		return t.Regex.Match(&ev.scratch, ev.text(i))
 	case rule.Network:
 		e, f := ev.field(i)
@@ -75,6 +79,15 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 			if ev.compareFields(t, i, ev.fieldNodes[link].field) {
 				return true
 			}
+		}
+	}
+	return false
+}
+
+func containsAny(value []byte, texts []string) bool {
+	for _, text := range texts {
+		if strings.Contains(unsafeString(value), text) {
+			return true
 		}
 	}
 	return false

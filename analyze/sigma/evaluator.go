@@ -28,12 +28,14 @@ type Evaluator struct {
 
 	m              *matcher
 	e              *event.Event
-	generation     uint32   // incremented for each event; cached entries of other generations are stale
+	generation     uint32   // incremented for each event and activity; results of other generations are stale
 	atomResults    []uint32 // by atom: generation<<1 | whether it holds
 	atomTriedOn    []uint64 // by atom: generation<<32 | the field it was last tried on
 	triggeredIn    []uint32 // by rule: the generation in which it was triggered
 	triggered      []int32
-	slotHeads      []int32 // by slot: the index in fieldNodes at which its list of fields starts, 0 for none
+	foundAtoms     []int32     // the result of findAtoms
+	cache          *valueCache // nil until it is needed
+	slotHeads      []int32     // by slot: the index in fieldNodes at which its list of fields starts, 0 for none
 	fieldNodes     []fieldNode
 	lowercaseSpans []span // by field: the range of its value in lowercase
 	lowercase      []byte
@@ -74,8 +76,12 @@ func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
 	if m.isFallback {
 		ev.set.overflows.Add(1)
 	}
+	if len(m.rules) == 0 && m.wantedActivities == 0 {
+		return
+	}
+	ev.loadEvent(e, m.slots)
 	if len(m.rules) > 0 {
-		ev.begin(m, e)
+		ev.startMatcher(m)
 		ev.evaluateTriggered(hit)
 	}
 	if m.wantedActivities != 0 {
@@ -117,10 +123,29 @@ func (ev *Evaluator) evaluateTriggered(hit func(r int32)) {
 	}
 }
 
-// begin sorts the event's fields into the slots of the matcher.
-func (ev *Evaluator) begin(m *matcher, e *event.Event) {
-	ev.m = m
+// loadEvent sorts the fields of e into their slots.
+func (ev *Evaluator) loadEvent(e *event.Event, slots *slotTable) {
 	ev.e = e
+	ev.slotHeads = zeroed(ev.slotHeads, slots.count)
+	ev.lowercaseSpans = zeroed(ev.lowercaseSpans, len(e.Fields()))
+	// Node 0 is a placeholder, so that 0 can mark the end of a list.
+	ev.fieldNodes = append(ev.fieldNodes[:0], fieldNode{})
+	ev.lowercase = ev.lowercase[:0]
+	fields := e.Fields()
+	for i := range fields {
+		f := &fields[i]
+		for _, s := range slots.slotsOf(e, f) {
+			ev.addToSlot(s, int32(i))
+		}
+		if slots.hasKeywords && isOriginalField(e, f) {
+			ev.addToSlot(keywordSlot, int32(i))
+		}
+	}
+}
+
+// startMatcher makes m the current matcher, and forgets the results of the previous one.
+func (ev *Evaluator) startMatcher(m *matcher) {
+	ev.m = m
 	ev.generation++
 	// atomResults stores the generation shifted left by one bit, so it must wrap before that overflows.
 	if ev.generation >= 1<<31 {
@@ -132,30 +157,7 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 	ev.atomResults = grown(ev.atomResults, len(m.atoms))
 	ev.atomTriedOn = grown(ev.atomTriedOn, len(m.atoms))
 	ev.triggeredIn = grown(ev.triggeredIn, len(m.rules))
-	ev.slotHeads = zeroed(ev.slotHeads, len(m.indexBySlot))
-	ev.lowercaseSpans = zeroed(ev.lowercaseSpans, len(e.Fields()))
-	// Node 0 is a placeholder, so that 0 can mark the end of a list.
-	ev.fieldNodes = append(ev.fieldNodes[:0], fieldNode{})
-	ev.lowercase = ev.lowercase[:0]
 	ev.triggered = append(ev.triggered[:0], m.always...)
-	fields := e.Fields()
-	for i := range fields {
-		f := &fields[i]
-		var slots []slot
-		// A field of the schema is looked up by its number, and any other field by its name.
-		if f.Name().Known() {
-			slots = m.slotsByNameID[f.Name()]
-		} else if name := e.NameOf(f); m.nameFilter[hashName(name)] {
-			slots = m.slotsByNameText[name]
-		}
-		for _, s := range slots {
-			ev.addToSlot(s, int32(i))
-		}
-		if m.hasKeywords && isOriginalField(e, f) {
-			// Slot 0 holds the values that keywords are matched against.
-			ev.addToSlot(0, int32(i))
-		}
-	}
 }
 
 // isOriginalField reports whether a field came with the event. Keywords do not match fields that this program added.
@@ -181,44 +183,78 @@ func zeroed[T any](s []T, n int) []T {
 	return s
 }
 
-// search looks up the event's values in the index of each slot. The index passes the atoms that may hold to checkAtoms.
+// search looks up the event's values in the index of each slot. The atoms that hold trigger their rules.
 func (ev *Evaluator) search() {
+	indexes := ev.m.indexBySlot
 	for _, node := range ev.fieldNodes[1:] {
-		index := ev.m.indexBySlot[node.slot]
-		if index == nil {
+		if int(node.slot) >= len(indexes) || indexes[node.slot] == nil {
 			continue
 		}
-		// An index of numbers, networks or presence alone does not need the value as text.
-		if index.hasTextKeys {
-			index.lookup(ev, node.field, ev.lowercaseValue(node.field))
+		for _, atomID := range ev.findAtomsCached(indexes[node.slot], node.field) {
+			ev.triggerRules(atomID)
 		}
-		ev.checkAtoms(index.unindexed, node.field)
 	}
 }
 
-// checkAtoms tests atoms against one field of the event. Those that hold trigger their rules.
-func (ev *Evaluator) checkAtoms(atoms []int32, fieldIndex int32) {
+// findAtomsCached is like findAtoms, but uses the cache where that pays.
+func (ev *Evaluator) findAtomsCached(in *index, field int32) []int32 {
+	isMeasuring := ev.costs != nil
+	if isMeasuring || !in.isWorthCaching() {
+		return ev.findAtoms(in, field)
+	}
+	e, f := ev.field(field)
+	value := e.Raw(f) // empty for all types but text
+	if len(value) == 0 || len(value) > maxCachedValueBytes {
+		return ev.findAtoms(in, field)
+	}
+	if ev.cache == nil {
+		ev.cache = new(valueCache)
+	}
+	entry := ev.cache.entryFor(in, value)
+	atoms, ok := entry.load(in, value)
+	if !ok {
+		atoms = ev.findAtoms(in, field)
+		entry.store(in, value, atoms)
+	}
+	return atoms
+}
+
+// findAtoms returns the atoms of an index that hold for a field of the event. They are valid until the next call.
+func (ev *Evaluator) findAtoms(in *index, field int32) []int32 {
+	ev.foundAtoms = ev.foundAtoms[:0]
+	// An index of numbers, networks or presence alone does not need the value as text.
+	if in.hasTextKeys {
+		in.lookup(ev, field, ev.lowercaseValue(field))
+	}
+	ev.checkAtoms(in.unindexed, field)
+	return ev.foundAtoms
+}
+
+// checkAtoms tests atoms against one field of the event, and adds those that hold to ev.foundAtoms.
+func (ev *Evaluator) checkAtoms(atoms []int32, field int32) {
+	stamp := uint64(ev.generation)<<32 | uint64(field)
 	for _, atomID := range atoms {
-		stamp := uint64(ev.generation)<<32 | uint64(fieldIndex)
-		// Skip an atom that already holds for this event, or was already tried on this field.
-		if ev.atomResults[atomID] == ev.generation<<1|1 || ev.atomTriedOn[atomID] == stamp {
-			continue // the index finds an atom by four of its bytes, which may occur repeatedly in a value
+		// The index finds an atom by four of its bytes, which may occur repeatedly in a value.
+		if ev.atomTriedOn[atomID] == stamp {
+			continue
 		}
 		ev.atomTriedOn[atomID] = stamp
 		if ev.costs != nil {
-			// Costs are being measured, so add the time of this comparison to the rules that the atom triggers.
-			ev.measureComparison(atomID, fieldIndex)
+			ev.measureComparison(atomID, field)
 		}
-		if !ev.compare(&ev.m.atoms[atomID], fieldIndex) {
-			continue
+		if ev.compare(&ev.m.atoms[atomID], field) {
+			ev.foundAtoms = append(ev.foundAtoms, atomID)
 		}
-		// Record that the atom holds for this event.
-		ev.atomResults[atomID] = ev.generation<<1 | 1
-		for _, r := range ev.m.rulesByTrigger[atomID] {
-			if ev.triggeredIn[r] != ev.generation {
-				ev.triggeredIn[r] = ev.generation
-				ev.triggered = append(ev.triggered, r)
-			}
+	}
+}
+
+// triggerRules records that an indexed atom holds, and adds its rules to those that have to be evaluated.
+func (ev *Evaluator) triggerRules(atomID int32) {
+	ev.atomResults[atomID] = ev.generation<<1 | 1
+	for _, r := range ev.m.rulesByTrigger[atomID] {
+		if ev.triggeredIn[r] != ev.generation {
+			ev.triggeredIn[r] = ev.generation
+			ev.triggered = append(ev.triggered, r)
 		}
 	}
 }

@@ -36,11 +36,15 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	o := Origin{Product: r.Source.Product, Category: r.Source.Category, Service: r.Source.Service}
 	// Compile the rule to find its triggers. An atom is a single comparison of the rule. The triggers are a set of
 	// atoms of which at least one holds in every matching event.
-	m := build([]*Rule{r}, o)
+	m := build([]*Rule{r}, o, newSlotTable())
 	var triggerQueries []string
 	for atomIndex := range m.atoms {
-		if m.rulesByTrigger[atomIndex] != nil {
-			triggerQueries = append(triggerQueries, m.atoms[atomIndex].storeQuery(o))
+		if m.rulesByTrigger[atomIndex] == nil {
+			continue
+		}
+		a := &m.atoms[atomIndex]
+		for _, literal := range a.requiredTexts() {
+			triggerQueries = append(triggerQueries, a.storeQuery(literal, o))
 		}
 	}
 	slices.Sort(triggerQueries)
@@ -57,11 +61,11 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 }
 
 // storeQuery returns the store query for an atom. The query requires one of the atom's fields to contain a piece of the
-// atom's literal text. The store keeps lists as JSON, where some characters may be escaped, so the piece is the longest
+// given literal. The store keeps lists as JSON, where some characters may be escaped, so the piece is the longest
 // one without such characters.
-func (a *atom) storeQuery(o Origin) string {
+func (a *atom) storeQuery(literal string, o Origin) string {
 	text := ""
-	for _, piece := range strings.FieldsFunc(a.literal(), func(c rune) bool {
+	for _, piece := range strings.FieldsFunc(literal, func(c rune) bool {
 		return c < ' ' || strings.ContainsRune(`\"/<>&`, c)
 	}) {
 		if len(piece) > len(text) {

@@ -2,7 +2,9 @@ package sigma
 
 import (
 	"encoding/binary"
+	"hash/maphash"
 	"math"
+	"slices"
 	"strings"
 
 	"fengsui/analyze/sigma/rule"
@@ -30,6 +32,9 @@ type index struct {
 	unindexed    []int32 // tried on every value
 	atomsPerGram map[uint32]int
 	hasTextKeys  bool // some atom is not in unindexed
+
+	seed           maphash.Seed // spreads the values of different indexes over the [valueCache]
+	comparesFields bool         // some atom also depends on another field
 }
 
 // affixFilter holds the lengths of the prefixes that begin, or of the suffixes that end, with the same three bytes. It
@@ -41,10 +46,18 @@ func (f *affixFilter) lengthsOf(text string) *uint8 {
 	return &f[uint8(hash(uint32(text[0])|uint32(text[1])<<8|uint32(text[2])<<16)>>(gramBits-8))]
 }
 
-// add indexes atom a under its literal, the longest text that every matching value contains. A prefix or suffix needs
-// at least three bytes and a gram four. An atom whose literal is too short for these stays unindexed.
+// isWorthCaching reports whether the result for a value may be cached, and takes longer to compute than to look up.
+func (in *index) isWorthCaching() bool {
+	needsOneLookup := in.grams == nil && in.unindexed == nil && in.prefixFilter == nil && in.suffixFilter == nil
+	return !needsOneLookup && !in.comparesFields
+}
+
+// add indexes atom a under the texts that a matching value must contain. A prefix or suffix needs at least three bytes
+// and a gram four. An atom with a text that is too short for these stays unindexed.
 func (in *index) add(a *atom, atomID int32) {
-	literal := a.literal()
+	in.comparesFields = in.comparesFields || a.test.Kind == rule.Other
+	texts := a.requiredTexts()
+	literal := texts[0] // only a regular expression has more than one
 	switch {
 	case a.shape == shapeEqual:
 		if in.equal == nil {
@@ -56,11 +69,13 @@ func (in *index) add(a *atom, atomID int32) {
 		in.addPrefix(literal[:min(len(literal), maxAffixBytes)], atomID)
 	case a.shape == shapeSuffix && len(literal) >= minAffixBytes:
 		in.addSuffix(literal[len(literal)-min(len(literal), maxAffixBytes):], atomID)
-	case len(literal) < 4:
+	case slices.ContainsFunc(texts, func(text string) bool { return len(text) < 4 }):
 		in.unindexed = append(in.unindexed, atomID)
 		return
 	default:
-		in.addGram(literal, atomID)
+		for _, text := range texts {
+			in.addGram(text, atomID)
+		}
 	}
 	in.hasTextKeys = true
 }
@@ -88,8 +103,12 @@ func addByLength(byLength *[maxAffixBytes + 1]map[string][]int32, key string, at
 	byLength[len(key)][key] = append(byLength[len(key)][key], atomID)
 }
 
-// addGram indexes an atom under the rarest four bytes of its text: those that the fewest other atoms use, then those
-// with the least common letters.
+// commonPaths holds the parts of paths that most events of Windows have.
+const commonPaths = `c:\windows\system32\ c:\program files\ c:\users\ \appdata\local\temp\ .exe ` +
+	`hklm\software\microsoft\windows\currentversion\`
+
+// addGram indexes an atom under the rarest four bytes of its text: those that are in no common path, that the fewest
+// other atoms use, and that have the least common letters.
 func (in *index) addGram(literal string, atomID int32) {
 	if in.grams == nil {
 		in.grams = map[uint32][]int32{}
@@ -101,6 +120,9 @@ func (in *index) addGram(literal string, atomID int32) {
 		g := binary.LittleEndian.Uint32([]byte(literal[i : i+4]))
 		// The lowest score wins. Each atom that already uses the gram adds 4, and each common character adds 2.
 		gramScore := in.atomsPerGram[g] * 4
+		if strings.Contains(commonPaths, literal[i:i+4]) {
+			gramScore += 1000
+		}
 		for _, c := range []byte(literal[i : i+4]) {
 			if strings.IndexByte(`etaoinsrhldcu ._\/-:`, c) >= 0 {
 				gramScore += 2

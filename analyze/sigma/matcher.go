@@ -1,17 +1,12 @@
 package sigma
 
 import (
+	"hash/maphash"
 	"slices"
-	"strings"
 
 	"fengsui/analyze/activity"
 	"fengsui/analyze/sigma/rule"
-	"fengsui/capture/event"
 )
-
-// slot is the number of a rule's field within one matcher. Slot 0 stands for any field. It is used for keywords, which
-// are texts that a Sigma rule searches for in the whole event.
-type slot uint32
 
 // cond is a compiled condition.
 type cond struct {
@@ -37,18 +32,15 @@ const minValueSetSize = 4
 // must hold for the rule to match. Triggers are indexed by field value, so that most rules need not be evaluated for an
 // event.
 type matcher struct {
-	rules           []*Rule
-	conds           []cond
-	atoms           []atom
-	rulesByTrigger  [][]int32         // by atom: the rules that it triggers
-	inputs          [][]boundInput    // by rule: the correlation rules that count its matches
-	always          []int32           // rules without a trigger, which are evaluated for every event
-	indexBySlot     []*index          // by slot: the index of the field's trigger atoms, or nil if it has none
-	slotsByNameID   [][]slot          // by event.Name: the slots that read this event field
-	slotsByNameText map[string][]slot // like slotsByNameID, for fields that have no event.Name
-	nameFilter      [256]bool         // by hashName: whether slotsByNameText may have the name
-	hasKeywords     bool              // some rule has keywords
-	isFallback      bool              // for all log sources that have no matcher of their own
+	rules          []*Rule
+	conds          []cond
+	atoms          []atom
+	rulesByTrigger [][]int32      // by atom: the rules that it triggers
+	inputs         [][]boundInput // by rule: the correlation rules that count its matches
+	always         []int32        // rules without a trigger, which are evaluated for every event
+	slots          *slotTable     // shared with the matchers for the same events' activities
+	indexBySlot    []*index       // the index of each slot's trigger atoms; nil or missing if it has none
+	isFallback     bool           // for all log sources that have no matcher of their own
 
 	// The rules over activities have a matcher for each category. wantedActivities is the set of these categories.
 	activitySource   *activity.Source
@@ -57,17 +49,14 @@ type matcher struct {
 	activityFields   []activityField // in a matcher for activities: the derived fields that its rules read
 }
 
-// build compiles the rules for events of one origin.
-func build(all []*Rule, o Origin) *matcher {
+// build compiles the rules for events of one origin. It adds the fields that they read to slots.
+func build(all []*Rule, o Origin, slots *slotTable) *matcher {
 	b := builder{
-		matcher: &matcher{
-			rules:           rulesFor(all, o),
-			indexBySlot:     make([]*index, 1),
-			slotsByNameID:   make([][]slot, event.Names()),
-			slotsByNameText: map[string][]slot{},
-		},
-		origin: o, atomByKey: map[atomKey]int32{}, slotByFields: map[string]slot{"": 0},
-		slotByRef: map[fieldRef]slot{},
+		matcher:      &matcher{rules: rulesFor(all, o), slots: slots},
+		origin:       o,
+		atomByKey:    map[atomKey]int32{},
+		derivedSlots: map[string]slot{},
+		slotByRef:    map[fieldRef]slot{},
 	}
 	for _, r := range b.rules {
 		// A rule's own category decides which fields of an activity it reads.
@@ -77,6 +66,7 @@ func build(all []*Rule, o Origin) *matcher {
 		b.conds = append(b.conds, b.compileCond(o.condition(r)))
 		b.inputs = append(b.inputs, b.bindInputs(r))
 	}
+	b.indexBySlot = make([]*index, slots.count)
 	b.rulesByTrigger = make([][]int32, len(b.matcher.atoms))
 	for i := range b.conds {
 		triggerAtoms, _ := b.trigger(&b.conds[i])
@@ -99,8 +89,8 @@ type builder struct {
 	*matcher
 	origin       Origin
 	atomByKey    map[atomKey]int32 // atom numbers
-	slotByFields map[string]slot   // slots, by the space-separated names of their event fields
-	slotByRef    map[fieldRef]slot // a cache in front of slotByFields
+	derivedSlots map[string]slot   // the slots of the activity's fields, by name
+	slotByRef    map[fieldRef]slot // the results of findOrAddSlot
 }
 
 // fieldRef is the name of a field in a rule of a category of activities, or of none.
@@ -175,8 +165,8 @@ func (b *builder) atomFor(t *rule.Test) int32 {
 // share a slot.
 func (b *builder) slotFor(name string) slot {
 	if name == "" {
-		b.hasKeywords = true
-		return 0
+		b.slots.hasKeywords = true
+		return keywordSlot
 	}
 	ref := fieldRef{name, b.origin.activity}
 	s, ok := b.slotByRef[ref]
@@ -188,47 +178,25 @@ func (b *builder) slotFor(name string) slot {
 }
 
 func (b *builder) findOrAddSlot(name string) slot {
-	names := fieldNames(name, b.origin)
-	key := strings.Join(names, " ")
 	// A field of the activity hides the event's field of the same name.
 	derived := b.origin.activity.LookupField(name)
-	if derived != nil {
-		names, key = nil, name
+	if derived == nil {
+		return b.slots.findOrAdd(fieldNames(name, b.origin))
 	}
-	if s, ok := b.slotByFields[key]; ok {
-		return s
-	}
-	s := slot(len(b.indexBySlot))
-	b.indexBySlot = append(b.indexBySlot, nil)
-	b.slotByFields[key] = s
-	if derived != nil {
+	s, ok := b.derivedSlots[name]
+	if !ok {
+		s = b.slots.add()
+		b.derivedSlots[name] = s
 		b.activityFields = append(b.activityFields, activityField{appendValues: derived, slot: s})
 	}
-	for _, n := range names {
-		if known, ok := event.Lookup(n); ok {
-			b.slotsByNameID[known] = append(b.slotsByNameID[known], s)
-		} else {
-			b.slotsByNameText[n] = append(b.slotsByNameText[n], s)
-			b.nameFilter[hashName(n)] = true
-		}
-	}
 	return s
-}
-
-// hashName is a cheap hash of a field name. It reads the end of the name, because many names share a long prefix.
-func hashName(name string) uint8 {
-	n := len(name)
-	if n < 4 {
-		return uint8(n)
-	}
-	return uint8(n)*37 + name[n-1]*11 + name[n-4]
 }
 
 // addToIndex adds atom n to the index of its field.
 func (b *builder) addToIndex(n int32) {
 	a := &b.matcher.atoms[n]
 	if b.indexBySlot[a.slot] == nil {
-		b.indexBySlot[a.slot] = &index{}
+		b.indexBySlot[a.slot] = &index{seed: maphash.MakeSeed()}
 	}
 	b.indexBySlot[a.slot].add(a, n)
 }

@@ -122,6 +122,11 @@ func text(r *rand.Rand, pieces []string) string {
 	return b.String()
 }
 
+var expressions = []string{
+	"c.d", "(a|b)+", "^7", "exe$", "win[a-z]*s", `\d{2}`, "[^a-z]",
+	"(powershell|Windows).*(cmd|42)", "-enc|10.1|中文", "(powershell)?7", "(x86|.)42", "(-enc|Windows){2}",
+}
+
 var keys = []string{"a", "b", "c", "process.name"}
 
 func randomRule(r *rand.Rand, id int) string {
@@ -137,7 +142,7 @@ func randomRule(r *rand.Rand, id int) string {
 			if strings.HasPrefix(mod, "|fieldref") {
 				return keys[r.IntN(len(keys))]
 			}
-			return "'" + []string{"c.d", "(a|b)+", "^7", "exe$", "win[a-z]*s", `\d{2}`, "[^a-z]"}[r.IntN(7)] + "'"
+			return "'" + expressions[r.IntN(len(expressions))] + "'"
 		case strings.Contains(mod, "gt"), strings.Contains(mod, "lt"):
 			return strconv.Itoa(r.IntN(50))
 		case mod == "|exists":

@@ -3,6 +3,7 @@ package rule
 import (
 	"regexp"
 	"regexp/syntax"
+	"slices"
 	"strings"
 
 	"fengsui/analyze/signature/pcre"
@@ -14,6 +15,7 @@ import (
 type Regexp struct {
 	Text       string         // with its flags
 	Literal    string         // text that every match contains; "" if none is certain
+	Literals   []string       // texts of which every match contains at least one; nil if there are no such texts
 	goRegexp   *regexp.Regexp // nil if only package pcre supports the expression
 	pcreRegexp *pcre.Regex    // nil if only package regexp supports the expression
 }
@@ -39,7 +41,9 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 	case err == nil:
 		r.goRegexp = linear
 		if parsed, err := syntax.Parse(r.Text, syntax.Perl); err == nil {
-			r.Literal = requiredLiteral(parsed.Simplify())
+			parsed = parsed.Simplify()
+			r.Literal = requiredLiteral(parsed)
+			r.Literals = requiredLiterals(parsed)
 		}
 	case perlErr != nil:
 		return nil, perlErr
@@ -86,4 +90,45 @@ func requiredLiteral(re *syntax.Regexp) string {
 		return best
 	}
 	return ""
+}
+
+// maxLiterals is the size from which a set of texts takes longer to search for than the expression itself.
+const maxLiterals = 16
+
+// requiredLiterals returns texts of which every match contains at least one, or nil. Where there are several such sets,
+// it chooses the one whose shortest text is longest.
+func requiredLiterals(re *syntax.Regexp) []string {
+	switch re.Op {
+	case syntax.OpLiteral:
+		return []string{string(re.Rune)}
+	case syntax.OpCapture, syntax.OpPlus:
+		return requiredLiterals(re.Sub[0])
+	case syntax.OpAlternate:
+		var union []string
+		for _, sub := range re.Sub {
+			literals := requiredLiterals(sub)
+			if literals == nil || len(union)+len(literals) > maxLiterals {
+				return nil
+			}
+			union = append(union, literals...)
+		}
+		return union
+	case syntax.OpConcat:
+		var best []string
+		for _, sub := range re.Sub {
+			literals := requiredLiterals(sub)
+			if shortestLength(literals) > shortestLength(best) {
+				best = literals
+			}
+		}
+		return best
+	}
+	return nil
+}
+
+func shortestLength(texts []string) int {
+	if len(texts) == 0 {
+		return 0
+	}
+	return len(slices.MinFunc(texts, func(a, b string) int { return len(a) - len(b) }))
 }

@@ -1,0 +1,80 @@
+package sigma
+
+import (
+	"strings"
+
+	"fengsui/capture/event"
+)
+
+// slot is the number of a field that rules read. An [Evaluator] collects the values of an event by slot.
+type slot uint32
+
+// keywordSlot stands for any field. Keywords are texts that a Sigma rule searches for in the whole event.
+const keywordSlot slot = 0
+
+// slotTable maps the fields of events to the slots that read them. One name in a rule may stand for several fields, and
+// one field may go by several names.
+type slotTable struct {
+	count       int
+	hasKeywords bool
+
+	byFields   map[string]slot   // by the space-separated names of all fields of the slot
+	byNameID   [][]slot          // by event.Name, for the fields of the dictionary
+	byNameText map[string][]slot // for all other fields
+	nameFilter [256]bool         // by hashName: whether byNameText may have the name
+}
+
+func newSlotTable() *slotTable {
+	return &slotTable{
+		count:      1,
+		byFields:   map[string]slot{"": keywordSlot},
+		byNameID:   make([][]slot, event.Names()),
+		byNameText: map[string][]slot{},
+	}
+}
+
+// add returns a new slot that reads no field of the event.
+func (t *slotTable) add() slot {
+	t.count++
+	return slot(t.count - 1)
+}
+
+// findOrAdd returns the slot that reads the named fields.
+func (t *slotTable) findOrAdd(names []string) slot {
+	key := strings.Join(names, " ")
+	if s, ok := t.byFields[key]; ok {
+		return s
+	}
+	s := t.add()
+	t.byFields[key] = s
+	for _, name := range names {
+		if id, ok := event.Lookup(name); ok {
+			t.byNameID[id] = append(t.byNameID[id], s)
+		} else {
+			t.byNameText[name] = append(t.byNameText[name], s)
+			t.nameFilter[hashName(name)] = true
+		}
+	}
+	return s
+}
+
+// slotsOf returns the slots that read field f of e.
+func (t *slotTable) slotsOf(e *event.Event, f *event.Field) []slot {
+	if f.Name().Known() {
+		return t.byNameID[f.Name()]
+	}
+	name := e.NameOf(f)
+	if !t.nameFilter[hashName(name)] {
+		return nil
+	}
+	return t.byNameText[name]
+}
+
+// hashName is a cheap hash of a field name. It reads the end of the name, because many names share a long prefix.
+func hashName(name string) uint8 {
+	n := len(name)
+	if n < 4 {
+		return uint8(n)
+	}
+	return uint8(n)*37 + name[n-1]*11 + name[n-4]
+}
