@@ -92,10 +92,6 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	model, err := dnswatch.Shipped()
-	if err != nil {
-		return nil, err
-	}
 	builtin := catalog.Select(nil)
 	c := &checker{
 		cfg:      cfg,
@@ -105,16 +101,16 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 		jobs:     make(chan *job, 4*workerCount),
 		jobPool:  sync.Pool{New: func() any { return &job{} }},
 	}
-	var refused []*rule.Error
-	c.rules, refused = sigma.Compile(builtin.Sigma, rule.Options{})
-	if len(refused) > 0 {
-		return nil, refused[0]
-	}
-	c.scenarios = scenario.NewDetector(scenario.Enabled(builtin.Scenarios), scenario.Site{Inside: isInside}, model,
-		&c.memory)
 	c.packetEngine = sync.OnceValue(func() *engine.Engine { return newPacketEngine(cfg, builtin) })
-	c.logReader, err = logreader.NewStreamReader()
-	if err != nil {
+	// These steps are independent, and take most of the time of a small check.
+	var loading errgroup.Group
+	loading.Go(func() error { return c.compileRules(builtin) })
+	loading.Go(func() error { return c.compileScenarios(builtin, scenario.Site{Inside: isInside}) })
+	loading.Go(func() (err error) {
+		c.logReader, err = logreader.NewStreamReader()
+		return err
+	})
+	if err := loading.Wait(); err != nil {
 		return nil, err
 	}
 	for range workerCount {
@@ -125,6 +121,24 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 		c.workers = append(c.workers, w)
 	}
 	return c, nil
+}
+
+func (c *checker) compileRules(builtin catalog.Set) error {
+	var refused []*rule.Error
+	c.rules, refused = sigma.Compile(builtin.Sigma, rule.Options{})
+	if len(refused) > 0 {
+		return refused[0]
+	}
+	return nil
+}
+
+func (c *checker) compileScenarios(builtin catalog.Set, site scenario.Site) error {
+	model, err := dnswatch.Shipped()
+	if err != nil {
+		return err
+	}
+	c.scenarios = scenario.NewDetector(scenario.Enabled(builtin.Scenarios), site, model, &c.memory)
+	return nil
 }
 
 func newPacketEngine(cfg Config, builtin catalog.Set) *engine.Engine {

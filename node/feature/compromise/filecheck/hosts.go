@@ -152,6 +152,10 @@ func (h *hostLogs) addName(name string) {
 type hostTable struct {
 	byName map[string]*hostLogs
 	isFull bool
+
+	// These repeat the entry of the previous Windows event, because a log has long runs of events of one computer.
+	lastComputer string
+	lastHost     *hostLogs
 }
 
 // findOrAdd returns nil if the table is full.
@@ -170,13 +174,8 @@ func (t *hostTable) findOrAdd(name string) *hostLogs {
 }
 
 func (t *hostTable) observe(e *event.Event) {
-	name := hostOf(e)
 	logName := logNameOf(e)
-	// A line that nothing has understood says nothing about a host.
-	if name == "" || name == UnnamedHost && logName == kindUnknown {
-		return
-	}
-	h := t.findOrAdd(name)
+	h := t.findHostOf(e, logName)
 	if h == nil {
 		return
 	}
@@ -184,6 +183,28 @@ func (t *hostTable) observe(e *event.Event) {
 	h.addTime(e.Time)
 	h.addName(logName)
 	h.set |= classifyEvent(e, logName)
+}
+
+// findHostOf returns the entry for the host on which an event happened, or nil if there is none.
+func (t *hostTable) findHostOf(e *event.Event, logName string) *hostLogs {
+	var computer []byte
+	if f := e.Find(event.WinlogComputerName); f != nil {
+		computer = e.Raw(f)
+	}
+	if len(computer) > 0 && string(computer) == t.lastComputer {
+		return t.lastHost
+	}
+	name := hostOf(e)
+	// A line that nothing has understood says nothing about a host.
+	if name == "" || name == UnnamedHost && logName == kindUnknown {
+		return nil
+	}
+	h := t.findOrAdd(name)
+	if name != UnnamedHost {
+		t.lastComputer = string(computer)
+		t.lastHost = h
+	}
+	return h
 }
 
 func (t *hostTable) merge(other *hostTable) {
