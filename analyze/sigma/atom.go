@@ -166,6 +166,15 @@ var busiestLogs = []string{
 	"security", "microsoft-windows-security-auditing", "microsoft-windows-sysmon", "microsoft-windows-sysmon/operational",
 }
 
+// commonResults are values that most events with the field have.
+var commonResults = map[string]string{
+	"event.outcome":             "success",
+	"network.protocol":          "dns",
+	"dns.response_code":         "noerror",
+	"http.response.status_code": "200",
+	"destination.packets":       "0",
+}
+
 // frequency estimates how often the atom holds, from 0 to 1. The numbers are rough guesses that serve only to rank
 // atoms: the rarest are indexed as the triggers that select a rule for evaluation. An atom with 1 is useless as a
 // trigger.
@@ -175,6 +184,8 @@ func (a *atom) frequency() float64 {
 	case a.shape == shapeEqual && (slices.Contains(kindFields, a.test.Field) || slices.Contains(busiestLogs, literal)):
 		// Only a test that has to be tried on every value is worse.
 		return 0.92
+	case a.shape == shapeEqual && literal != "" && commonResults[a.test.Field] == literal:
+		return 0.91
 	case a.shape == shapeEqual:
 		// Being equal to a text is rarer than containing it.
 		return commonness(literal) / 2

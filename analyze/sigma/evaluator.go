@@ -222,12 +222,26 @@ func (ev *Evaluator) findAtomsCached(in *index, field int32) []int32 {
 // findAtoms returns the atoms of an index that hold for a field of the event. They are valid until the next call.
 func (ev *Evaluator) findAtoms(in *index, field int32) []int32 {
 	ev.foundAtoms = ev.foundAtoms[:0]
-	// An index of numbers, networks or presence alone does not need the value as text.
-	if in.hasTextKeys {
-		in.lookup(ev, field, ev.lowercaseValue(field))
+	if in.equal.byText != nil {
+		ev.checkEqualAtoms(in.equal.find(ev, field), field)
 	}
-	ev.checkAtoms(in.unindexed, field)
+	if in.hasPartKeys {
+		in.lookupParts(ev, field, ev.lowercaseValue(field))
+	}
+	if in.unindexed != nil {
+		ev.checkAtoms(in.unindexed, field)
+	}
 	return ev.foundAtoms
+}
+
+// checkEqualAtoms is like checkAtoms for atoms whose text is known to equal the value, apart from case.
+func (ev *Evaluator) checkEqualAtoms(atoms []int32, field int32) {
+	for _, atomID := range atoms {
+		a := &ev.m.atoms[atomID]
+		if !a.test.Cased || ev.compare(a, field) {
+			ev.foundAtoms = append(ev.foundAtoms, atomID)
+		}
+	}
 }
 
 // checkAtoms tests atoms against one field of the event, and adds those that hold to ev.foundAtoms.
@@ -262,6 +276,9 @@ func (ev *Evaluator) triggerRules(atomID int32) {
 func (ev *Evaluator) eval(c *cond) bool {
 	switch c.op {
 	case rule.Is:
+		if c.needsValue && ev.slotHeads[c.slot] == 0 {
+			return false
+		}
 		return ev.holds(c.atom)
 	case rule.And:
 		for i := range c.of {
@@ -287,7 +304,7 @@ func (ev *Evaluator) eval(c *cond) bool {
 
 func (ev *Evaluator) hasValueIn(set *valueSet) bool {
 	for node := ev.slotHeads[set.slot]; node != 0; node = ev.fieldNodes[node].next {
-		if set.texts[unsafeString(ev.lowercaseValue(ev.fieldNodes[node].field))] {
+		if set.atoms.find(ev, ev.fieldNodes[node].field) != nil {
 			return true
 		}
 	}

@@ -20,10 +20,9 @@ const (
 // indexes into matcher.atoms. Each atom is keyed by its whole text, a prefix, a suffix or a gram. A gram is four
 // consecutive bytes of the text, packed into a uint32.
 type index struct {
-	equal        map[string][]int32
-	equalLengths uint64                                // has bit n%64 set if a key of equal has n bytes
-	prefixes     [maxAffixBytes + 1]map[string][]int32 // indexed by the length of the key, like suffixes
-	suffixes     [maxAffixBytes + 1]map[string][]int32
+	equal    equalSet
+	prefixes [maxAffixBytes + 1]map[string][]int32 // indexed by the length of the key, like suffixes
+	suffixes [maxAffixBytes + 1]map[string][]int32
 	// These filters avoid most lookups in prefixes and suffixes. They are nil if there are no such keys.
 	prefixFilter, suffixFilter *affixFilter
 	// Bloom filter over the keys of the map grams, to avoid most lookups in that map
@@ -31,7 +30,7 @@ type index struct {
 	grams        map[uint32][]int32
 	unindexed    []int32 // tried on every value
 	atomsPerGram map[uint32]int
-	hasTextKeys  bool // some atom is not in unindexed
+	hasPartKeys  bool // some atom is keyed by a prefix, a suffix or a gram
 
 	seed           maphash.Seed // spreads the values of different indexes over the [valueCache]
 	comparesFields bool         // some atom also depends on another field
@@ -48,8 +47,7 @@ func (f *affixFilter) lengthsOf(text string) *uint8 {
 
 // isWorthCaching reports whether the result for a value may be cached, and takes longer to compute than to look up.
 func (in *index) isWorthCaching() bool {
-	needsOneLookup := in.grams == nil && in.unindexed == nil && in.prefixFilter == nil && in.suffixFilter == nil
-	return !needsOneLookup && !in.comparesFields
+	return (in.hasPartKeys || in.unindexed != nil) && !in.comparesFields
 }
 
 // add indexes atom a under the texts that a matching value must contain. A prefix or suffix needs at least three bytes
@@ -60,11 +58,8 @@ func (in *index) add(a *atom, atomID int32) {
 	literal := texts[0] // only a regular expression has more than one
 	switch {
 	case a.shape == shapeEqual:
-		if in.equal == nil {
-			in.equal = map[string][]int32{}
-		}
-		in.equal[literal] = append(in.equal[literal], atomID)
-		in.equalLengths |= 1 << (len(literal) % 64)
+		in.equal.add(literal, atomID)
+		return
 	case a.shape == shapePrefix && len(literal) >= minAffixBytes:
 		in.addPrefix(literal[:min(len(literal), maxAffixBytes)], atomID)
 	case a.shape == shapeSuffix && len(literal) >= minAffixBytes:
@@ -77,7 +72,7 @@ func (in *index) add(a *atom, atomID int32) {
 			in.addGram(text, atomID)
 		}
 	}
-	in.hasTextKeys = true
+	in.hasPartKeys = true
 }
 
 func (in *index) addPrefix(key string, atomID int32) {
@@ -141,11 +136,8 @@ func (in *index) addGram(literal string, atomID int32) {
 // hash maps a gram to a bit of index.gramFilter by multiplicative hashing.
 func hash(g uint32) uint32 { return g * 2654435761 >> (32 - gramBits) }
 
-// lookup has ev test the keyed atoms that value may satisfy. value is the lower-case value of the given field.
-func (in *index) lookup(ev *Evaluator, field int32, value []byte) {
-	if in.equalLengths&(1<<(len(value)%64)) != 0 {
-		ev.checkAtoms(in.equal[unsafeString(value)], field)
-	}
+// lookupParts has ev test the atoms whose prefix, suffix or gram occurs in value, the lower-case value of the field.
+func (in *index) lookupParts(ev *Evaluator, field int32, value []byte) {
 	if len(value) >= minAffixBytes {
 		in.lookupAffixes(ev, field, unsafeString(value))
 	}

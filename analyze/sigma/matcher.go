@@ -10,21 +10,24 @@ import (
 
 // cond is a compiled condition.
 type cond struct {
-	op   rule.Op
-	atom int32  // for rule.Is, a single comparison: its index in matcher.atoms
-	of   []cond // the operands of any other operator
+	op rule.Op
+	// The next three fields are for rule.Is, a single comparison. Two repeat the atom, which saves loading it.
+	needsValue bool // the comparison fails if the event has no value in the slot
+	slot       slot
+	atom       int32  // the index in matcher.atoms
+	of         []cond // the operands of any other operator
 
 	values *valueSet // for rule.Or: replaces the operands during evaluation, if it is set
 }
 
-// valueSet holds the lower-case texts of which one must equal a value in the slot.
+// valueSet holds comparisons for equality, of which one must hold for a value in the slot.
 type valueSet struct {
 	slot  slot
-	texts map[string]bool
+	atoms equalSet
 }
 
 // minValueSetSize is the length from which a lookup is faster than comparing with each value of a list.
-const minValueSetSize = 4
+const minValueSetSize = 3
 
 // matcher holds the compiled rules for the events of one origin (log source). It is immutable once built.
 //
@@ -101,12 +104,12 @@ type fieldRef struct {
 
 func (b *builder) compileCond(expr *rule.Expr) cond {
 	if expr.Op == rule.Is {
-		c := cond{op: rule.Is, atom: b.atomFor(expr.Test)}
+		c := b.compileTest(expr.Test)
 		// Firewall vendors use different words for the same action, so also accept the equivalent tests.
 		if more := firewallActionTests(expr.Test, b.origin); more != nil {
 			c = cond{op: rule.Or, of: []cond{c}}
 			for _, t := range more {
-				c.of = append(c.of, cond{op: rule.Is, atom: b.atomFor(t)})
+				c.of = append(c.of, b.compileTest(t))
 			}
 		}
 		return c
@@ -119,6 +122,12 @@ func (b *builder) compileCond(expr *rule.Expr) cond {
 		c.values = b.collectValues(c.of)
 	}
 	return c
+}
+
+func (b *builder) compileTest(t *rule.Test) cond {
+	atomID := b.atomFor(t)
+	a := &b.atoms[atomID]
+	return cond{op: rule.Is, atom: atomID, slot: a.slot, needsValue: t.Kind != rule.Empty && !a.useEventTime}
 }
 
 // collectValues returns the texts of operands that all compare one field for equality, ignoring case. It returns nil
@@ -134,12 +143,12 @@ func (b *builder) collectValues(operands []cond) *valueSet {
 			return nil
 		}
 		if set == nil {
-			set = &valueSet{slot: a.slot, texts: map[string]bool{}}
+			set = &valueSet{slot: a.slot}
 		}
 		if a.slot != set.slot {
 			return nil
 		}
-		set.texts[a.text] = true
+		set.atoms.add(a.text, operand.atom)
 	}
 	return set
 }

@@ -190,8 +190,10 @@ func randomEvent(r *rand.Rand, e *event.Event) {
 	e.Class = event.ClassLog
 	e.Str(event.LogsourceProduct, "p")
 	for _, k := range keys {
-		switch name := e.Name(k); r.IntN(6) {
+		switch name := e.Name(k); r.IntN(7) {
 		case 0:
+		case 4:
+			e.Uint(name, []uint64{7, 42, 71, 427}[r.IntN(4)])
 		case 1:
 			e.Int(name, int64(r.IntN(50)))
 		case 2:

@@ -5,6 +5,7 @@ import (
 	"regexp/syntax"
 	"slices"
 	"strings"
+	"sync"
 
 	"fengsui/analyze/signature/pcre"
 )
@@ -13,11 +14,13 @@ import (
 // nearly all values, are matched by the engine of the packet rules (package pcre), which reads each byte once. That
 // engine also handles expressions that Go's cannot (look-around, back references), within its step budget.
 type Regexp struct {
-	Text       string         // with its flags
-	Literal    string         // text that every match contains; "" if none is certain
-	Literals   []string       // texts of which every match contains at least one; nil if there are no such texts
-	goRegexp   *regexp.Regexp // nil if only package pcre supports the expression
-	pcreRegexp *pcre.Regex    // nil if only package regexp supports the expression
+	Text     string   // with its flags
+	Literal  string   // text that every match contains; "" if none is certain
+	Literals []string // texts of which every match contains at least one; nil if there are no such texts
+	// goRegexp compiles the expression when it is first needed, which for most is never. It is nil if only package pcre
+	// supports the expression.
+	goRegexp   func() *regexp.Regexp
+	pcreRegexp *pcre.Regex // nil if only package regexp supports the expression
 }
 
 // Scratch is the working memory for regular expressions, one for each goroutine.
@@ -36,15 +39,13 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 		DotAll:    strings.Contains(flags, "s"),
 		DollarEnd: true,
 	})
-	linear, err := regexp.Compile(r.Text)
+	parsed, err := syntax.Parse(r.Text, syntax.Perl)
 	switch {
 	case err == nil:
-		r.goRegexp = linear
-		if parsed, err := syntax.Parse(r.Text, syntax.Perl); err == nil {
-			parsed = parsed.Simplify()
-			r.Literal = requiredLiteral(parsed)
-			r.Literals = requiredLiterals(parsed)
-		}
+		// Package regexp refuses only what its parser refuses.
+		r.goRegexp = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(r.Text) })
+		r.Literal = requiredLiteral(parsed)
+		r.Literals = requiredLiterals(parsed)
 	case perlErr != nil:
 		return nil, perlErr
 	}
@@ -54,7 +55,7 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 // Match reports whether there is a match anywhere in v.
 func (r *Regexp) Match(s *Scratch, v []byte) bool {
 	if r.goRegexp != nil && (r.pcreRegexp == nil || !isASCII(v)) {
-		return r.goRegexp.Match(v)
+		return r.goRegexp().Match(v)
 	}
 	s.Reset(len(v))
 	return r.pcreRegexp.Match(s, v)
@@ -103,6 +104,10 @@ func requiredLiterals(re *syntax.Regexp) []string {
 		return []string{string(re.Rune)}
 	case syntax.OpCapture, syntax.OpPlus:
 		return requiredLiterals(re.Sub[0])
+	case syntax.OpRepeat:
+		if re.Min > 0 {
+			return requiredLiterals(re.Sub[0])
+		}
 	case syntax.OpAlternate:
 		var union []string
 		for _, sub := range re.Sub {
