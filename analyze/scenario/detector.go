@@ -98,12 +98,14 @@ func (d *Detector) Name() string { return Name }
 
 // NewJudge implements engine.EventDetector. It returns a new evaluator of events.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return &evaluator{
+	ev := &evaluator{
 		steps:   d.steps,
 		matcher: d.set.NewEvaluator(),
 		emit:    emit,
 		current: eventView{site: &d.site, model: d.model, census: d.census},
 	}
+	ev.matcher.Restrict(ev.fitsDirection)
+	return ev
 }
 
 // NewFilter returns a function that reports whether any step selects an event. Other events have no effect on the
@@ -133,6 +135,12 @@ func (ev *evaluator) Event(e *event.Event) {
 			ev.emit(as.alert(&ev.current, completed))
 		}
 	})
+}
+
+// fitsDirection reports whether the current event goes in the direction that the step of r asks for.
+func (ev *evaluator) fitsDirection(r *sigma.Rule) bool {
+	wanted := ev.steps[r.Number].step.direction
+	return wanted == "" || wanted == ev.current.direction()
 }
 
 // observe adds a matching event to the gauge of its key. If the gauge triggers, observe returns the record that the key
@@ -205,12 +213,8 @@ func (st *step) maxEvidence() int {
 }
 
 // key returns the key under which an event counts. The key consists of the values of st.keyFields, shortened and in
-// lower case. It is empty if the event does not count, because it has the wrong direction or lacks one of the fields.
-// The next call overwrites the key.
+// lower case. It is empty if the event lacks one of the fields. The next call overwrites the key.
 func (st *step) key(view *eventView) []byte {
-	if st.direction != "" && st.direction != view.direction() {
-		return nil
-	}
 	key := view.keyBuffer[:0]
 	for _, f := range st.keyFields {
 		start := len(key)

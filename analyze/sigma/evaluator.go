@@ -2,6 +2,7 @@ package sigma
 
 import (
 	"slices"
+	"strings"
 	"unsafe"
 
 	"fengsui/analyze/activity"
@@ -25,6 +26,7 @@ type Evaluator struct {
 	scratch  rule.Scratch
 	// trafficMatchers repeats the matchers of traffic by the kind of event, which is faster to look up.
 	trafficMatchers map[string]*matcher
+	isWanted        func(*Rule) bool // nil: all rules are
 
 	m              *matcher
 	e              *event.Event
@@ -63,6 +65,10 @@ func (s *Set) NewEvaluator() *Evaluator {
 }
 
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+
+// Restrict makes the evaluator skip a rule if isWanted returns false for it during an event. That pays if isWanted is
+// much faster than the rule's condition.
+func (ev *Evaluator) Restrict(isWanted func(*Rule) bool) { ev.isWanted = isWanted }
 
 // Evaluate calls hit for each rule that e matches, in the order of the set. Rules over the activities of e
 // follow the others. It does not modify e.
@@ -115,6 +121,9 @@ func (ev *Evaluator) evaluateTriggered(hit func(r int32)) {
 	ev.search()
 	slices.Sort(ev.triggered)
 	for _, r := range ev.triggered {
+		if ev.isWanted != nil && !ev.isWanted(ev.m.rules[r]) {
+			continue
+		}
 		if ev.costs != nil {
 			ev.evalMeasured(r, hit)
 		} else if ev.eval(&ev.m.conds[r]) {
@@ -304,7 +313,20 @@ func (ev *Evaluator) eval(c *cond) bool {
 
 func (ev *Evaluator) hasValueIn(set *valueSet) bool {
 	for node := ev.slotHeads[set.slot]; node != 0; node = ev.fieldNodes[node].next {
-		if set.atoms.find(ev, ev.fieldNodes[node].field) != nil {
+		field := ev.fieldNodes[node].field
+		if set.equal.find(ev, field) != nil {
+			return true
+		}
+		if set.suffixes != nil && hasAnySuffix(ev.lowercaseValue(field), set.suffixes) {
+			return true
+		}
+	}
+	return false
+}
+
+func hasAnySuffix(value []byte, suffixes []string) bool {
+	for _, suffix := range suffixes {
+		if strings.HasSuffix(unsafeString(value), suffix) {
 			return true
 		}
 	}

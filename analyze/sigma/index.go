@@ -20,20 +20,20 @@ const (
 // indexes into matcher.atoms. Each atom is keyed by its whole text, a prefix, a suffix or a gram. A gram is four
 // consecutive bytes of the text, packed into a uint32.
 type index struct {
-	equal    equalSet
-	prefixes [maxAffixBytes + 1]map[string][]int32 // indexed by the length of the key, like suffixes
-	suffixes [maxAffixBytes + 1]map[string][]int32
+	hasPartKeys    bool    // some atom is keyed by a prefix, a suffix or a gram
+	comparesFields bool    // some atom also depends on another field
+	unindexed      []int32 // tried on every value
+	equal          equalSet
+	seed           maphash.Seed // spreads the values of different indexes over the [valueCache]
+
 	// These filters avoid most lookups in prefixes and suffixes. They are nil if there are no such keys.
 	prefixFilter, suffixFilter *affixFilter
-	// Bloom filter over the keys of the map grams, to avoid most lookups in that map
+	// gramFilter is a Bloom filter that avoids most lookups in grams.
 	gramFilter   *[1 << gramBits / 64]uint64
 	grams        map[uint32][]int32
-	unindexed    []int32 // tried on every value
 	atomsPerGram map[uint32]int
-	hasPartKeys  bool // some atom is keyed by a prefix, a suffix or a gram
-
-	seed           maphash.Seed // spreads the values of different indexes over the [valueCache]
-	comparesFields bool         // some atom also depends on another field
+	prefixes     [maxAffixBytes + 1]map[string][]int32 // indexed by the length of the key, like suffixes
+	suffixes     [maxAffixBytes + 1]map[string][]int32
 }
 
 // affixFilter holds the lengths of the prefixes that begin, or of the suffixes that end, with the same three bytes. It

@@ -20,10 +20,11 @@ type cond struct {
 	values *valueSet // for rule.Or: replaces the operands during evaluation, if it is set
 }
 
-// valueSet holds comparisons for equality, of which one must hold for a value in the slot.
+// valueSet holds texts, of which one must equal or end a value in the slot.
 type valueSet struct {
-	slot  slot
-	atoms equalSet
+	slot     slot
+	equal    equalSet
+	suffixes []string // in lower case
 }
 
 // minValueSetSize is the length from which a lookup is faster than comparing with each value of a list.
@@ -130,8 +131,8 @@ func (b *builder) compileTest(t *rule.Test) cond {
 	return cond{op: rule.Is, atom: atomID, slot: a.slot, needsValue: t.Kind != rule.Empty && !a.useEventTime}
 }
 
-// collectValues returns the texts of operands that all compare one field for equality, ignoring case. It returns nil
-// for any other operands.
+// collectValues returns the texts of operands that all compare the whole or the end of one field, ignoring case. It
+// returns nil for any other operands.
 func (b *builder) collectValues(operands []cond) *valueSet {
 	var set *valueSet
 	for _, operand := range operands {
@@ -139,7 +140,8 @@ func (b *builder) collectValues(operands []cond) *valueSet {
 			return nil
 		}
 		a := &b.atoms[operand.atom]
-		if a.shape != shapeEqual || a.test.Cased {
+		isSupported := a.shape == shapeEqual || a.shape == shapeSuffix
+		if !isSupported || a.test.Cased {
 			return nil
 		}
 		if set == nil {
@@ -148,7 +150,11 @@ func (b *builder) collectValues(operands []cond) *valueSet {
 		if a.slot != set.slot {
 			return nil
 		}
-		set.atoms.add(a.text, operand.atom)
+		if a.shape == shapeEqual {
+			set.equal.add(a.text, operand.atom)
+		} else {
+			set.suffixes = append(set.suffixes, a.text)
+		}
 	}
 	return set
 }
