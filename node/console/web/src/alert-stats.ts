@@ -6,6 +6,7 @@ import type { Bar, Series } from './parts/BarChart.vue'
 import { hasRight } from './session'
 import { reconciliationOf, childrenOf, allSites, nameOf, stateOf, type LinkState, type TreeSite } from './tree'
 import { unclaimedGroups } from './polling'
+import { siteOnly } from './scope'
 import { i18n } from './words'
 import { formatAge, toBeijingTime, formatCount } from './words/format'
 
@@ -132,6 +133,6 @@ export function zonesOf(stats: AlertStats | undefined, code: string | undefined)
     load: alertsByZone.get(name) ?? 0,
     loading: !stats,
     critical: allZonesKnown ? criticalGroups.filter((g) => g.zone === name).length : undefined,
-    to: alertsLink({ scope: `${code}!`, zone: name, from: stats?.since }), // "!" excludes the sites below
+    to: alertsLink({ scope: siteOnly(code), zone: name, from: stats?.since }),
   }))
 }

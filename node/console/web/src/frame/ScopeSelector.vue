@@ -7,6 +7,7 @@ import { useScope } from '../url-state'
 import { useKeys } from '../keys'
 import DropdownMenu from '../parts/DropdownMenu.vue'
 import SiteStatusBars from '../parts/SiteStatusBars.vue'
+import { siteOnly } from '../scope'
 import { childrenOf, disconnectedSince, nameOf, pathTo, childStatesOf, tierOf, type TreeSite } from '../tree'
 
 /**
@@ -51,7 +52,7 @@ useKeys([{ keys: ['[', ']'], labelKey: 'keys.sibling', handler: moveToSibling, w
           <ChevronsUpDown class="icon second" aria-hidden="true" />
         </template>
         <button :aria-pressed="!alone" @click="setScope(currentSite.site)">{{ t('top_bar.scope_all_sites') }}</button>
-        <button :aria-pressed="alone" @click="setScope(`${currentSite.site}!`)">
+        <button :aria-pressed="alone" @click="setScope(siteOnly(currentSite.site))">
           {{ t('top_bar.scope_this_site') }}
         </button>
         <hr />

@@ -16,6 +16,7 @@ import OfflineNotice from '../parts/OfflineNotice.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
+import { siteOnly } from '../scope'
 import { hasRight } from '../session'
 import { nameOf, siteOf, tree, isUnreachable } from '../tree'
 import { formatCount } from '../words/format'
@@ -53,7 +54,7 @@ const filter = reactive({
   zone: useParam('zone'),
 })
 const ip = useParam('ip')
-/** The code of the selected row's site. In a scope, a "!" after the code excludes the sites below. */
+/** The code of the selected row's site. */
 const selectedSite = useParam('at')
 const showsFilterBar = ref(extraFilters.some((s) => s === only.value) || groupings.some((by) => filter[by]))
 const filtered = computed(() => only.value !== 'all' || !!filter.q || groupings.some((by) => filter[by]))
@@ -213,7 +214,7 @@ const columns = computed(() => [
       <AddressPanel
         :key="selectedSite + scope + ip"
         :ip
-        :scope="selectedSite ? `${selectedSite}!` : scope"
+        :scope="selectedSite ? siteOnly(selectedSite) : scope"
         @done="reload"
         @close="selectRow()"
       >

@@ -8,6 +8,7 @@ import StorySteps from './StorySteps.vue'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import PageHeader from '../../parts/PageHeader.vue'
+import { siteOnly } from '../../scope'
 import { placeOf, tree } from '../../tree'
 import { useParam } from '../../url-state'
 import { localizedWording } from '../../words/wording'
@@ -26,7 +27,7 @@ watch([name, site], () => (story.value = undefined))
 /** Logs spell the domain in many ways, so the search is for the name alone. */
 const logsLink = computed(() => {
   const user = name.value.split('\\').at(-1)
-  const scope = tree.root?.children.length && site.value ? `${site.value}!` : undefined
+  const scope = tree.root?.children.length && site.value ? siteOnly(site.value) : undefined
   return { path: '/search', query: { scope, in: 'logs', span: '7d', q: `i(${JSON.stringify(user)})` } }
 })
 </script>

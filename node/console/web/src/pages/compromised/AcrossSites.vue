@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { attackerLink, type HostSummary } from '../../compromised'
 import DataTable from '../../parts/DataTable.vue'
 import SideSection from '../../parts/SideSection.vue'
+import { siteOnly } from '../../scope'
 import { nameOf } from '../../tree'
 import { useScope } from '../../url-state'
 import { formatCount, formatNames } from '../../words/format'
@@ -57,7 +58,7 @@ const regionName = (code: string) =>
     <p class="note">{{ t('compromised.ranking.help') }}</p>
     <DataTable v-slot="{ row: r }" :columns :rows="ranking" row-key="site">
       <td>
-        <RouterLink :to="{ query: { scope: isTop(r.site) ? `${r.site}!` : r.site } }">
+        <RouterLink :to="{ query: { scope: isTop(r.site) ? siteOnly(r.site) : r.site } }">
           {{ regionName(r.site) }}
         </RouterLink>
       </td>

@@ -13,7 +13,7 @@ import { localizedWording } from '../../words/wording'
 import { addressLink } from '../assets/assets'
 import { formatList } from '../dispatch/dispatch'
 
-/** What is known about a host besides its story. */
+/** What is known about a host besides its timeline. */
 const { story } = defineProps<{ story: HostStory }>()
 const { t } = useI18n()
 const host = computed(() => story.host)

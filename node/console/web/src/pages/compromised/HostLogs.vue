@@ -5,7 +5,7 @@ import type { HostStory } from './story'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 
-/** A row of a host's facts that says whether its logs arrive. Only the host's own site knows that. */
+/** A row of a host's facts that shows whether its logs arrive. Only the host's own site knows that. */
 const { story } = defineProps<{ story: HostStory }>()
 const { t } = useI18n()
 // A host whose logs give no name is listed by its address.

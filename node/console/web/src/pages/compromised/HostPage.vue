@@ -20,6 +20,7 @@ import { useLoad, type CallOptions } from '../../load'
 import CertaintyMark from '../../parts/CertaintyMark.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import PageHeader from '../../parts/PageHeader.vue'
+import { siteOnly } from '../../scope'
 import { hasRight } from '../../session'
 import { isUnreachable, nameOf, siteOf, tree } from '../../tree'
 import { useEnumParam } from '../../url-state'
@@ -55,7 +56,7 @@ const orders = useOrders(reload)
 const relatedPages = computed((): Record<string, RouteLocationRaw> => {
   if (!story.value || !isStaff) return {}
   const { address, host_name: name, site } = story.value.host
-  const recent = { scope: tree.root?.children.length ? `${site}!` : undefined, span: '7d' }
+  const recent = { scope: tree.root?.children.length ? siteOnly(site) : undefined, span: '7d' }
   const search = (store: string, q: string) => ({ path: '/search', query: { ...recent, in: store, q } })
   const logTerms = [address, name].filter(Boolean).map((term) => `i("${term}")`)
   return {

@@ -3,6 +3,7 @@ import { client, unwrap } from '../../api/client'
 import { hostLink, type HostState } from '../../compromised'
 import { useLoad, type CallOptions } from '../../load'
 import CertaintyMark from '../../parts/CertaintyMark.vue'
+import { siteOnly } from '../../scope'
 import { localizedWording } from '../../words/wording'
 
 /** Links to the page of the host with an address or a host name. It shows nothing if that host has no verdict. */
@@ -12,7 +13,7 @@ async function findHost(o: CallOptions) {
   // The node keeps a host's name in lower case and without its domain.
   const wanted = address ?? name!.split('.')[0]!.toLowerCase()
   const state: HostState[] = ['open', 'contained', 'cleaned', 'false']
-  const query = { scope: `${site}!`, q: wanted, state, limit: 500 }
+  const query = { scope: siteOnly(site), q: wanted, state, limit: 500 }
   const { hosts } = await unwrap(client.GET('/api/v1/compromised/hosts', { ...o, params: { query } }))
   return hosts.find((h) => h.address === wanted || h.host_name === wanted)
 }

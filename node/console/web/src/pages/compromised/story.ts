@@ -6,7 +6,7 @@ export type Step = Schemas['CompromiseStoryStep']
 /** A host in a step. `self` marks the host or attacker that the story is about. */
 export type Party = Schemas['CompromiseStoryParty']
 
-/** Another host in a story, with the step that says most about it. */
+/** Another host in a timeline, with the step that says most about it. */
 export interface Neighbour {
   party: Party
   step: Step

@@ -23,6 +23,7 @@ import RankedBars from '../../parts/RankedBars.vue'
 import OfflineNotice from '../../parts/OfflineNotice.vue'
 import SplitView from '../../parts/SplitView.vue'
 import ContentSection from '../../parts/ContentSection.vue'
+import { siteOnly } from '../../scope'
 import { nameOf, tree } from '../../tree'
 import { translateValue } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
@@ -91,7 +92,7 @@ const siteBars = computed(() =>
   topEntries(sensitiveAssetsBySite.value).map(([code, n]) => ({
     label: nameOf(code),
     n,
-    to: viewLink('sources', { scope: `${code}!` }), // the "!" leaves out the sites below
+    to: viewLink('sources', { scope: siteOnly(code) }),
   })),
 )
 const tiles = computed(() => ({

@@ -2,6 +2,7 @@ import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
 import { isFresh, fetchDelayMs, type PlacedAlert } from './evidence'
 import { backgroundHeaders } from '../../api/client'
 import { listedTimeOf } from '../../replayed'
+import { siteOnly } from '../../scope'
 import { describeError } from '../../words/format'
 import { buildOneOfCondition } from '../search/query-syntax'
 import { runQuery } from '../search/search'
@@ -99,7 +100,7 @@ export function useSessionEvents(alert: () => PlacedAlert | undefined) {
     const body = {
       store: 'events' as const,
       expr: sessionFilter(a),
-      scope: `${a.origin}!`, // "!" leaves out the sites below
+      scope: siteOnly(a.origin),
       since: shiftAlertTime(a, -1),
       until: shiftAlertTime(a, 1),
       limit: eventsMax,

@@ -25,6 +25,7 @@ import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { siteOnly } from '../../scope'
 import { formatCount } from '../../words/format'
 
 type Asset = Schemas['PostureAsset']
@@ -66,10 +67,10 @@ function nameOf(a: Asset) {
   if (!a.marks.includes('unregistered')) return a.host
   return t(a.marks.includes('exposed') ? 'risk.shadow' : 'risk.mark.unregistered')
 }
-/** Links to the alerts of an asset in the last seven days. A "!" after a site code excludes the sites below. */
+/** Links to the alerts of an asset in the last seven days. */
 const alertsLinkOf = (a: Asset) => ({
   path: '/alerts',
-  query: { scope: `${a.site}!`, q: a.host, from: new Date(Date.parse(data.value!.at) - 7 * 86_400_000).toJSON() },
+  query: { scope: siteOnly(a.site), q: a.host, from: new Date(Date.parse(data.value!.at) - 7 * 86_400_000).toJSON() },
 })
 const columns = computed(() => [
   { label: t('rail.risk'), width: '120px' },
@@ -159,7 +160,11 @@ const worstLevelOf = (a: Asset) => a.levels.findIndex(Boolean) + 1
         <p class="second">{{ describeMarks(asset, 'attacked', 'exposed', 'reachable', 'exploitable') }}</p>
         <p class="inline">
           <RouterLink class="button" :to="alertsLinkOf(asset)">{{ t('risk.view_alerts') }}</RouterLink>
-          <RouterLink v-if="asset.marks.includes('reachable')" class="button" :to="`/risk/paths?scope=${asset.site}!`">
+          <RouterLink
+            v-if="asset.marks.includes('reachable')"
+            class="button"
+            :to="`/risk/paths?scope=${siteOnly(asset.site)}`"
+          >
             {{ t('paths.title') }}
           </RouterLink>
         </p>

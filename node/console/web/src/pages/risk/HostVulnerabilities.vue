@@ -6,11 +6,12 @@ import { useLoad } from '../../load'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { siteOnly } from '../../scope'
 
 /** The open vulnerabilities of one host, for any page about the host. It requires the right to read alerts. */
 const { site, host } = defineProps<{ site: string; host: string }>()
 const { t } = useI18n()
-const query = () => ({ scope: `${site}!`, host, limit: 8 })
+const query = () => ({ scope: siteOnly(site), host, limit: 8 })
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })), {
   every: 10_000,
   watch: query,

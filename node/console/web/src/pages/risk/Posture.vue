@@ -17,6 +17,7 @@ import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { siteOnly } from '../../scope'
 import { hasRight } from '../../session'
 import { nameOf } from '../../tree'
 import { formatCount } from '../../words/format'
@@ -105,8 +106,7 @@ const columns = computed(() => [
       <ContentSection :title="t('posture.sites')" :note="t('posture.sites_help')">
         <DataTable v-slot="{ row: s }" class="sites" :columns :rows="data.sites" row-key="site">
           <td>
-            <!-- The "!" selects the site without the sites below it. -->
-            <OptionalLink :to="{ query: { scope: `${s.site}!` } }">{{ nameOf(s.site) }}</OptionalLink>
+            <OptionalLink :to="{ query: { scope: siteOnly(s.site) } }">{{ nameOf(s.site) }}</OptionalLink>
           </td>
           <td class="gauge"><Meter :fraction="s.score! / 100" :tone="scoreTone(s.score)" /></td>
           <td class="figure">{{ s.score }}</td>

@@ -4,6 +4,7 @@ import type { Vulnerability } from './risk'
 import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import { useContacts } from '../dispatch/dispatch'
 import { client, unwrap } from '../../api/client'
+import { siteOnly } from '../../scope'
 
 /**
  * A dialog that sends a ticket for a vulnerability to the responsible unit. With the checkbox `others`, the ticket also
@@ -18,8 +19,8 @@ const fields = (): Field[] => [
 ]
 
 async function send({ unit, others }: { unit?: string; others?: boolean }) {
-  // A ticket holds at most 20 vulnerabilities. A "!" after a site code excludes the sites below.
-  const query = { scope: `${vulnerability.site}!`, host: vulnerability.host, state: 'open', limit: 19 } as const
+  // A ticket holds at most 20 vulnerabilities.
+  const query = { scope: siteOnly(vulnerability.site), host: vulnerability.host, state: 'open', limit: 19 } as const
   const more = others ? (await unwrap(client.GET('/api/v1/weaknesses', { params: { query } }))).rows : []
   await unwrap(
     client.POST('/api/v1/weaknesses/ticket', { body: { ids: [vulnerability, ...more].map((w) => w.id), unit } }),

@@ -22,6 +22,7 @@ import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
 import TemplateMenu from '../../parts/TemplateMenu.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { siteOnly } from '../../scope'
 import { hasRight } from '../../session'
 import { formatCount } from '../../words/format'
 import { formatMinute } from '../../words/time'
@@ -84,7 +85,7 @@ const isFiltered = () => Object.values({ ...filter(), scope: '' }).some(Boolean)
 const groupLabel = (value: string) => (value === '-' ? t('vulnerabilities.unassigned') : value)
 /** Switches from the counts to the list of one group's vulnerabilities. */
 function openGroup(g: Schemas['WeaknessGroup']) {
-  if (g.site) scope.value = `${g.site}!` // "!" leaves out the sites below
+  if (g.site) scope.value = siteOnly(g.site)
   const filterName = groupBy.value === 'zone' || groupBy.value === 'system' ? groupBy.value : 'host'
   groupFilter[filterName] = g.value
   groupBy.value = 'list'

@@ -1,6 +1,7 @@
 import { useScope } from '../../url-state'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
+import { siteOnly } from '../../scope'
 import { nameOf, tree } from '../../tree'
 import { i18n } from '../../words'
 
@@ -31,10 +32,10 @@ export const assetKey = (a: Asset) => `${a.site}-${a.host}`
 /** Returns the name of a site, or false for the site that this console belongs to. */
 export const remoteSiteName = (site: string) => site !== tree.root?.site && nameOf(site)
 
-/** Links to the vulnerabilities of an asset, and optionally selects one. "!" limits the scope to the site itself. */
+/** Links to the vulnerabilities of an asset, and optionally selects one. */
 export const vulnerabilitiesLink = (a: Asset, vulnerabilityId?: string) => ({
   path: '/risk/weaknesses',
-  query: { scope: `${a.site}!`, host: a.host, weakness: vulnerabilityId },
+  query: { scope: siteOnly(a.site), host: a.host, weakness: vulnerabilityId },
 })
 
 /** Returns the colour for a score from 0 (worst) to 100. A healthy score gets 'low', which is grey. */

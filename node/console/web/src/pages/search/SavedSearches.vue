@@ -8,6 +8,7 @@ import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import DropdownMenu from '../../parts/DropdownMenu.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { siteOnly } from '../../scope'
 import { toast } from '../../toast'
 import { tree } from '../../tree'
 
@@ -29,7 +30,7 @@ function spanParamOf(saved: Saved) {
 }
 /** Converts a saved scope (`site`, `subtree` or a site's code) to the `scope` parameter. */
 function scopeParamOf({ scope }: Saved) {
-  if (!scope || scope === 'site') return `${tree.root?.site}!` // "!" excludes the sites below
+  if (!scope || scope === 'site') return siteOnly(tree.root?.site)
   return scope === 'subtree' ? undefined : scope
 }
 const linkTo = (saved: Saved) => ({

@@ -8,6 +8,7 @@ import type { Schemas } from '../../api/client'
 import { sum } from '../../alert-stats'
 import SideSection from '../../parts/SideSection.vue'
 import SiteStatusBars from '../../parts/SiteStatusBars.vue'
+import { siteOnly } from '../../scope'
 import { nameOf, pathTo, type LinkState } from '../../tree'
 import { translateServerText } from '../../words/node'
 import { formatCount } from '../../words/format'
@@ -43,7 +44,7 @@ function lineOf(code: string, list: Answer[]) {
   else if (failed.length) note = t('search.sites_responded', { n: list.length - failed.length, of: list.length })
   // `from_copy` means that a copy of the site's alerts was searched instead of the site itself.
   const copied = list.some((a) => a.from_copy)
-  const to = { query: { ...route.query, scope: list.length > 1 ? code : `${code}!` } } // "!" excludes the sites below
+  const to = { query: { ...route.query, scope: list.length > 1 ? code : siteOnly(code) } }
   return {
     code,
     name: nameOf(code),

@@ -5,6 +5,7 @@ import { useListParam, useEnumParam, useParam, useScope } from '../../url-state'
 import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useAction, useLoad, type CallOptions } from '../../load'
+import { siteOnly } from '../../scope'
 import { siteOf } from '../../tree'
 
 type Request = Schemas['QueryRequest']
@@ -89,7 +90,7 @@ export function useSearch() {
   /** Narrows the scope to one site for a query with pipes. A final "!" excludes the sites below. */
   function queryScope() {
     if (!scope.value) return hasPipes.value ? 'site' : 'subtree'
-    return hasPipes.value && !scope.value.endsWith('!') ? `${scope.value}!` : scope.value
+    return hasPipes.value && !scope.value.endsWith('!') ? siteOnly(scope.value) : scope.value
   }
 
   async function runSearch(o: CallOptions) {

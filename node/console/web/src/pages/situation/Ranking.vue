@@ -7,6 +7,7 @@ import type { Schemas } from '../../api/client'
 import { joinParts } from '../../cases'
 import DataTable from '../../parts/DataTable.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
+import { siteOnly } from '../../scope'
 import { hasRight } from '../../session'
 import { nameOf, siteOf, isUnreachable } from '../../tree'
 import { formatAge, formatCount } from '../../words/format'
@@ -29,11 +30,11 @@ const slowSeconds = 24 * 3600
 function labelRegion(region: Schemas['CompromiseRegionHosts']) {
   const isOwn = region.site === situation.site?.site
   const name = isOwn ? t('ranking.own', { site: nameOf(region.site) }) : nameOf(region.site)
-  return { ...region, name, to: { query: { ...route.query, scope: isOwn ? `${region.site}!` : region.site } } }
+  return { ...region, name, to: { query: { ...route.query, scope: isOwn ? siteOnly(region.site) : region.site } } }
 }
 function labelUnit(unit: Schemas['CompromiseUnitHosts']) {
   const name = joinParts(unit.site !== situation.site?.site && nameOf(unit.site), unit.unit)
-  const hosts = { name: 'compromised', query: { scope: `${unit.site}!`, q: unit.unit } }
+  const hosts = { name: 'compromised', query: { scope: siteOnly(unit.site), q: unit.unit } }
   return { ...unit, name, to: hasRight('alerts') ? hosts : undefined }
 }
 

@@ -144,7 +144,9 @@ export default {
     calculation: ['计算方法', 'Calculation'],
     calculation_help: [
       '每个来源的分量 = 它的把握 × 它的准确率 × 新鲜度（到期前从 1 降到一半）。可信度是至少一个来源说对、而说它无害的都说错的概率。同名的来源只算一次。',
-      "A source's weight is its confidence × its reliability × freshness (which falls from 1 to 0.5 by expiry). Overall confidence is the probability that at least one source reporting it as malicious is right and all sources reporting it as harmless are wrong. Sources with the same name count once.",
+      "A source's weight is its confidence × its reliability × freshness (which falls from 1 to 0.5 by expiry). " +
+        'Overall confidence is the probability that at least one source reporting it as malicious is right ' +
+        'and all sources reporting it as harmless are wrong. Sources with the same name count once.',
     ],
     weight: ['{said} × {trust}% × 新鲜度 = {weight}', '{said} × {trust}% × freshness = {weight}'],
     harmless: ['判定无害', 'reports it as harmless'],

@@ -1,6 +1,6 @@
 import type { Words } from '..'
 
-// Texts of the Management page, which compares key figures with the previous period and ranks the regions.
+// Texts of the Management page, which compares key indicators with the previous period and ranks the regions.
 export default {
   management: {
     title: ['管理视图', 'Management'],

@@ -119,7 +119,9 @@ export default {
     add_key: ['添加密钥', 'Add a key'],
     add_key_help: [
       '指纹由制作方运行 fengsui bundle key 得到，请通过更新包以外的渠道核实。密钥持有人可以决定本站及下级的检测规则。',
-      "The package's creator gets the fingerprint by running fengsui bundle key. Verify it through a channel other than the package. The key holder controls the detection rules of this site and its child sites.",
+      "The package's creator gets the fingerprint by running fengsui bundle key. " +
+        'Verify it through a channel other than the package. ' +
+        'The key holder controls the detection rules of this site and its child sites.',
     ],
     remove_key: ['移除', 'Remove'],
     formats: ['可多选，支持 .tar.gz 和 .zip', 'Multiple files allowed, including .tar.gz and .zip'],
