@@ -3,6 +3,7 @@ package scenarios
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 )
 
 var findTheCaller = builtin.Text{
@@ -14,7 +15,7 @@ var findTheCaller = builtin.Text{
 var controlDescriptions = map[string]description{
 	"calling-home": {
 		category: "command-and-control", victim: alert.SideSource, advice: findTheCaller,
-		proves: "beacon victim:suspicious",
+		proves: victimIsSuspect(evidence.Beacon),
 		meaning: builtin.Text{
 			ZH: "主机不使用域名，按固定或随机抖动的间隔连接一个很少有主机访问的地址，符合木马心跳的特征。告警列出了具体依据。",
 			EN: "A machine calls an address that few others use, without a name and at a fixed or jittered interval, " +
@@ -23,7 +24,7 @@ var controlDescriptions = map[string]description{
 	},
 	"calling-home-named": {
 		category: "command-and-control", victim: alert.SideSource, advice: findTheCaller,
-		proves: "beacon victim:suspicious",
+		proves: victimIsSuspect(evidence.Beacon),
 		meaning: builtin.Text{
 			ZH: "主机按固定或随机抖动的间隔连接一个少见的域名，且该域名是新出现的，或握手、请求有异常。新安装的软件也可能如此。",
 			EN: "A machine calls a name that few others use, at a fixed or jittered interval. The name is new, or the " +

@@ -5,6 +5,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 )
 
 // description holds the details of a scenario that the scenario language cannot express.
@@ -13,9 +14,25 @@ type description struct {
 	victim          alert.Side // the victim's side in the event that completes the scenario
 	outcome         alert.Outcome
 	meaning, advice builtin.Text
-	proves          string // see evidence.ParseProof
+	proves          *evidence.Proof // the threat that an alert shows, and on which host; required
 	// See the fields of the same names in scenario.Scenario.
 	noAttack, sourceOnly bool
+}
+
+// nothing is the proof of a scenario whose alerts do not show that a host is compromised.
+var nothing = &evidence.Proof{}
+
+func victimIsSuspect(threat evidence.Kind) *evidence.Proof {
+	return &evidence.Proof{Kind: threat, Victim: evidence.Suspicious}
+}
+
+func victimIsCompromised(threat evidence.Kind) *evidence.Proof {
+	return &evidence.Proof{Kind: threat, Victim: evidence.Conclusive}
+}
+
+// attackerIsSuspect counts only if the attacker is one of the site's own hosts.
+func attackerIsSuspect(threat evidence.Kind) *evidence.Proof {
+	return &evidence.Proof{Kind: threat, Attacker: evidence.Suspicious}
 }
 
 // Advice that several scenarios share.

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 )
 
 var (
@@ -21,7 +22,7 @@ var (
 var directoryDescriptions = map[string]description{
 	"account-enumeration": {
 		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "来源通过 SAMR 或 LSA 列举了目标的账户、组或组成员，net user /domain 和 SharpHound 都这样做。该来源平时不这样查询目标。",
 			EN: "Through SAMR or LSA, the source listed the target's accounts, groups or members, as net user /domain and " +
@@ -30,7 +31,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"session-enumeration": {
 		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "来源查询了谁登录或连接着目标，入侵者以此寻找管理员所在的主机。该来源平时不这样查询目标。",
 			EN: "The source asked who is logged on at the target or connected to it, which is how intruders find " +
@@ -39,7 +40,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"service-probe": {
 		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "来源打开了目标的服务管理器。入侵者以此查询服务，或试探自己在哪些主机上是管理员。该来源平时不这样管理目标。",
 			EN: "The source opened the service manager of a target that it does not usually administer. Intruders do so " +
@@ -48,7 +49,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"share-sweep": {
 		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "一台主机在短时间内列举了多台主机的共享，比人工浏览快得多。",
 			EN: "One host listed the shares of many others, much faster than a person browses.",
@@ -56,7 +57,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"directory-privilege-search": {
 		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "来源通过 LDAP 查找管理员组、带服务名或委派的账户、无需预认证的账户、域信任或证书模板，这些是提升权限的准备步骤。该来源平时不这样查询。",
 			EN: "By LDAP, the source searched for administrators, accounts with service names or delegation, accounts " +
@@ -66,7 +67,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"directory-password-search": {
 		category: "spreading", victim: alert.SideDestination, advice: recoverTheDomain,
-		proves: "credential_theft attacker:suspicious",
+		proves: attackerIsSuspect(evidence.CredentialTheft),
 		meaning: builtin.Text{
 			ZH: "来源通过 LDAP 读取 LAPS 或 gMSA 口令、BitLocker 恢复密钥或 AD FS 的密钥，或在账户说明中搜索口令。该来源平时不这样查询。",
 			EN: "By LDAP, the source asked for LAPS or gMSA passwords, BitLocker recovery keys or the key of AD FS, or " +
@@ -75,7 +76,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"directory-dump": {
 		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "来源通过 LDAP 索取了域内全部用户、计算机、组或它们的权限。同步账户的业务系统也这样做，但该来源平时不这样查询。",
 			EN: "By LDAP, the source asked for all users, computers or groups of the domain, or for their permissions. " +
@@ -84,7 +85,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"account-change": {
 		category: "spreading", victim: alert.SideDestination, advice: askTheAdministrators,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "来源在目标上添加了账户、组成员或用户权限，入侵者以此保留访问权。该来源平时不这样管理目标。",
 			EN: "The source added an account, a member of a group or a user right on a target that it does not usually " +
@@ -93,7 +94,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"delegation-change": {
 		category: "spreading", victim: alert.SideDestination, advice: recoverTheDomain,
-		proves: "credential_theft attacker:suspicious",
+		proves: attackerIsSuspect(evidence.CredentialTheft),
 		meaning: builtin.Text{
 			ZH: "来源通过 LDAP 修改了账户的委派设置、登录密钥或对象的权限，可由此冒充其他用户。该来源平时不做这类修改。",
 			EN: "By LDAP, the source changed an account's delegation or logon keys, or an object's permissions. That can " +
@@ -102,7 +103,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"adfs-export": {
 		category: "spreading", victim: alert.SideDestination, advice: recoverTheDomain,
-		proves: "credential_theft attacker:suspicious",
+		proves: attackerIsSuspect(evidence.CredentialTheft),
 		meaning: builtin.Text{
 			ZH: "来源取得了 AD FS 的配置，其中有加密保存的令牌签名密钥。只有同一 AD FS 场中的其他服务器才应这样做。",
 			EN: "The source got the configuration of AD FS, which holds the encrypted key that signs tokens. Only the " +
@@ -111,7 +112,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"coerced-login": {
 		category: "spreading", victim: alert.SideSource, advice: recoverTheDomain,
-		proves: "credential_theft attacker:suspicious",
+		proves: attackerIsSuspect(evidence.CredentialTheft),
 		meaning: builtin.Text{
 			ZH: "一台主机被远程调用后，立即用自己的机器账户以 NTLM 登录调用方。PetitPotam 等工具以此取得可中继的凭据。告警中发起连接的一方是受害者。",
 			EN: "Right after a remote call, a host logged in to the caller with its machine account and NTLM. PetitPotam " +
@@ -120,7 +121,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"ntlm-relay": {
 		category: "spreading", victim: alert.SideSource, advice: recoverTheDomain,
-		proves: "credential_theft attacker:suspicious",
+		proves: attackerIsSuspect(evidence.CredentialTheft),
 		meaning: builtin.Text{
 			ZH: "一台主机从服务器取得 NTLM 质询后，把同一质询发给了连接它的客户端，从而以该客户端的身份登录服务器。转发 SMB 的代理也会这样。",
 			EN: "A host got an NTLM challenge from a server and gave the same one to its own client, so that it can log " +
@@ -129,7 +130,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"netlogon-repeats": {
 		category: "spreading", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: recoverTheDomain,
-		proves: "exploit attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Exploit),
 		meaning: builtin.Text{
 			ZH: "来源在短时间内反复向域控制器认证。Zerologon（CVE-2020-1472）平均需要 256 次尝试，而正常主机只需一两次。参数加密时同样可见。",
 			EN: "The source authenticated to a domain controller again and again. Zerologon (CVE-2020-1472) needs 256 " +
@@ -138,7 +139,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"kerberos-enumeration": {
 		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "一台主机在几秒内为许多不同的账户申请票据，用于确认哪些账户存在，或哪些账户无需预认证。",
 			EN: "Within seconds, one host asked for tickets for many accounts, to learn which of them exist or need no " +
@@ -147,7 +148,7 @@ var directoryDescriptions = map[string]description{
 	},
 	"service-ticket-sweep": {
 		category: "spreading", victim: alert.SideDestination, advice: recoverTheDomain,
-		proves: "credential_theft attacker:suspicious",
+		proves: attackerIsSuspect(evidence.CredentialTheft),
 		meaning: builtin.Text{
 			ZH: "一台主机在短时间内申请了许多应用服务的票据。无论使用哪种加密，都可以用票据离线破解服务账户的口令。",
 			EN: "In a short time, one host asked for the tickets of many application services. Whatever their encryption, " +

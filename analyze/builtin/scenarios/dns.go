@@ -3,12 +3,13 @@ package scenarios
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 )
 
 var dnsDescriptions = map[string]description{
 	"dns-generated": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,
-		proves: "beacon victim:suspicious",
+		proves: victimIsSuspect(evidence.Beacon),
 		meaning: builtin.Text{
 			ZH: "主机查询了大量不存在且像是随机生成的域名，恶意程序用这种方法寻找控制服务器。",
 			EN: "A machine asked for many domains that do not exist and look random. Malware finds its server that way.",
@@ -16,7 +17,7 @@ var dnsDescriptions = map[string]description{
 	},
 	"dns-fast-flux": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,
-		proves: "beacon victim:suspicious",
+		proves: victimIsSuspect(evidence.Beacon),
 		meaning: builtin.Text{
 			ZH: "一个域名的地址在许多互不相关的网段之间快速变换，僵尸网络用这种方法隐藏服务器。",
 			EN: "The addresses of one name keep moving between unrelated networks. Botnets hide their servers that way.",
@@ -24,7 +25,7 @@ var dnsDescriptions = map[string]description{
 	},
 	"dns-forged-answer": {
 		category: "dns", advice: checkTheResolver,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "同一查询收到两个不一致的应答，其中一个可能是伪造的。",
 			EN: "One query got two answers that disagree. One of them may be forged.",
@@ -32,7 +33,7 @@ var dnsDescriptions = map[string]description{
 	},
 	"dns-hijack": {
 		category: "dns", advice: checkTheResolver,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "政务域名解析到了此前从未出现过的网段。迁移机房或启用 CDN 时也会触发。",
 			EN: "A government name resolved to a network where it never was. A move, or a new delivery network, looks the same.",
@@ -40,7 +41,7 @@ var dnsDescriptions = map[string]description{
 	},
 	"dns-flaw": {
 		category: "dns",
-		proves:   "none",
+		proves:   nothing,
 		meaning: builtin.Text{
 			ZH: "多条 DNS 报文不符合协议，可能是漏洞利用、隧道或设备故障。",
 			EN: "Several DNS messages broke the protocol: an exploit, a tunnel or a faulty device.",
@@ -52,7 +53,7 @@ var dnsDescriptions = map[string]description{
 	},
 	"dns-exploit-answer": {
 		category: "dns", victim: alert.SideSource,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "DNS 应答含有超长的签名或域名、非法的压缩指针或越界的记录。SIGRed（CVE-2020-1350）等漏洞以此攻击发起查询的一方。",
 			EN: "A DNS answer has an oversized signature or name, an invalid pointer or a record that overruns. Exploits " +
@@ -66,7 +67,7 @@ var dnsDescriptions = map[string]description{
 	},
 	"dns-exploit-query": {
 		category: "dns", victim: alert.SideDestination,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "DNS 查询含有超长的域名、非法的压缩指针、越界的记录或残缺的 TKEY 请求，可使存在漏洞的服务器崩溃或执行代码。",
 			EN: "A DNS query has an oversized name, an invalid pointer, a record that overruns or a broken TKEY request, " +
@@ -79,7 +80,7 @@ var dnsDescriptions = map[string]description{
 	},
 	"dns-zone-transfer": {
 		category: "dns", victim: alert.SideDestination, outcome: alert.OutcomeSucceeded,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "DNS 服务器把整个区域的记录交给了外部地址，内部主机名和地址因此泄露。",
 			EN: "A DNS server gave a whole zone to an outside address, and with it the names and addresses of your machines.",

@@ -3,12 +3,13 @@ package scenarios
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 )
 
 var loginDescriptions = map[string]description{
 	"password-guessing": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: stopGuessing,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "同一来源对同一目标多次登录失败，可能在猜测口令。",
 			EN: "One source failed to log in to one target many times, as when passwords are guessed.",
@@ -16,7 +17,7 @@ var loginDescriptions = map[string]description{
 	},
 	"password-burst": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: stopGuessing,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "数秒内连续多次登录失败，速度超过人工输入，通常是工具在猜测口令。",
 			EN: "Several logins failed within seconds. That is faster than a person types, and usually a tool.",
@@ -24,7 +25,7 @@ var loginDescriptions = map[string]description{
 	},
 	"short-sessions": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: stopGuessing,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "大量 SSH 或远程桌面会话只完成握手和认证就结束。流量已加密，看不到认证结果；频繁执行简单命令的脚本也可能触发。",
 			EN: "Many SSH or RDP sessions ended right after authentication. The result is encrypted, so a script that " +
@@ -33,7 +34,7 @@ var loginDescriptions = map[string]description{
 	},
 	"web-login-guessing": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: stopGuessing,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "同一来源短时间内反复提交登录页面。多人共用一个出口地址时也可能触发。",
 			EN: "One source submitted a login page many times in a short while. Many people behind one address can look the same.",
@@ -41,7 +42,7 @@ var loginDescriptions = map[string]description{
 	},
 	"password-spraying": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: stopGuessing,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "同一来源用多个不同账号登录失败，可能在用常见口令逐个尝试账号。",
 			EN: "One source failed with many accounts, as when a common password is tried on each.",
@@ -49,7 +50,7 @@ var loginDescriptions = map[string]description{
 	},
 	"password-guessed": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeSucceeded, advice: askTheOwner,
-		proves: "account_takeover victim:suspicious",
+		proves: victimIsSuspect(evidence.AccountTakeover),
 		meaning: builtin.Text{
 			ZH: "同一来源在多次失败后以同一账号登录成功，口令很可能已被猜中。",
 			EN: "A source logged in after many failures of the same account. The password has probably been guessed.",
@@ -57,7 +58,7 @@ var loginDescriptions = map[string]description{
 	},
 	"account-guessing": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: traceTheGuesser,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "同一账号在一台 Windows 主机上多次登录失败，且日志没有来源地址。可能在猜测口令，也可能是程序保存了旧口令。",
 			EN: "One account failed to log in many times on a Windows host, which logged no address. " +
@@ -66,7 +67,7 @@ var loginDescriptions = map[string]description{
 	},
 	"account-burst": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: traceTheGuesser,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "同一账号在一台 Windows 主机上数秒内连续多次登录失败，且日志没有来源地址。速度超过人工输入，通常是本机的工具在猜测口令。",
 			EN: "Several logins of one account failed within seconds on a Windows host, which logged no address. " +
@@ -75,7 +76,7 @@ var loginDescriptions = map[string]description{
 	},
 	"account-guessed": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeSucceeded, advice: askTheOwner,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "账号在多次没有来源地址的登录失败后登录成功。口令可能已被猜中，也可能是本人在此期间正常登录。",
 			EN: "An account logged in after many failures without an address. " +
@@ -84,7 +85,7 @@ var loginDescriptions = map[string]description{
 	},
 	"workstation-spraying": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: traceTheGuesser,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "同一工作站用多个不同账号登录失败，可能在用常见口令逐个尝试账号。工作站名由客户端自报，可以伪造。",
 			EN: "One workstation failed with many accounts, as when a common password is tried on each. " +
@@ -93,7 +94,7 @@ var loginDescriptions = map[string]description{
 	},
 	"host-spraying": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: traceTheGuesser,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "一台 Windows 主机上短时间内有多个不同账号登录失败，日志中既没有来源地址，也没有工作站名。",
 			EN: "Many accounts failed to log in on one Windows host in a short while. " +
@@ -102,7 +103,7 @@ var loginDescriptions = map[string]description{
 	},
 	"login-elsewhere": {
 		category: "login", victim: alert.SideDestination, advice: askTheOwner,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "账号从此前没有出现过的地区或网段登录。",
 			EN: "The account logged in from a region or network where it had not been seen.",
@@ -110,7 +111,7 @@ var loginDescriptions = map[string]description{
 	},
 	"login-odd-hour": {
 		category: "login", victim: alert.SideDestination, advice: askTheOwner,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "账号在其平时不使用的时段登录。",
 			EN: "The account logged in at an hour at which it is not normally used.",
@@ -118,7 +119,7 @@ var loginDescriptions = map[string]description{
 	},
 	"login-many-addresses": {
 		category: "login", victim: alert.SideDestination, advice: askTheOwner,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "同一账号短时间内从多个外部地址登录，口令可能已泄露或被多人共用。",
 			EN: "One account logged in from several outside addresses in a short while. Its password may have leaked, or be shared.",
@@ -126,7 +127,7 @@ var loginDescriptions = map[string]description{
 	},
 	"weak-password": {
 		category: "login", victim: alert.SideDestination,
-		proves: "none", noAttack: true,
+		proves: nothing, noAttack: true,
 		meaning: builtin.Text{
 			ZH: "明文协议中出现弱口令，且未被服务器拒绝。",
 			EN: "A weak password was sent in clear, and the server did not refuse it.",
@@ -138,7 +139,7 @@ var loginDescriptions = map[string]description{
 	},
 	"password-guessing-indirect": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: stopGuessing,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "同一账号经 Windows 客户端、代理或认证网关反复登录失败。如果来源是网关，真正的来源需查看网关的日志。",
 			EN: "One account failed very often through a Windows client, a proxy or a gateway. If the source is a " +
@@ -147,7 +148,7 @@ var loginDescriptions = map[string]description{
 	},
 	"password-sweep": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: stopGuessing,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "同一来源短时间内在多台主机上口令错误，可能在用同一批口令逐台尝试。",
 			EN: "One source gave wrong passwords to several hosts in a short while, as when the same passwords are " +
@@ -156,7 +157,7 @@ var loginDescriptions = map[string]description{
 	},
 	"user-enumeration": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: checkTheScanner,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "同一来源尝试了多个不存在的账号。Kerberos 等协议会告知账号是否存在，攻击者借此收集有效账号。",
 			EN: "One source tried many accounts that do not exist. Kerberos and some other protocols tell which " +
@@ -165,7 +166,7 @@ var loginDescriptions = map[string]description{
 	},
 	"database-name-guessing": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: checkTheScanner,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "同一来源尝试了多个不存在的数据库名、Oracle SID 或服务名，通常是猜测口令之前的准备。",
 			EN: "One source tried many databases, Oracle SIDs or service names that do not exist. That usually " +
@@ -174,7 +175,7 @@ var loginDescriptions = map[string]description{
 	},
 	"snmp-community-guessing": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: checkTheScanner,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "同一来源向一台设备发送了多个不同的 SNMP 团体名。网管系统发现新设备时也可能触发。",
 			EN: "One source sent many different SNMP communities to one device. A management system that discovers " +
@@ -183,7 +184,7 @@ var loginDescriptions = map[string]description{
 	},
 	"web-login-burst": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: stopGuessing,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "同一来源在数秒内多次提交登录页面，通常是工具在猜测口令。压力测试也可能触发。",
 			EN: "One source submitted a login page many times within seconds. That is usually a tool that guesses " +
@@ -192,7 +193,7 @@ var loginDescriptions = map[string]description{
 	},
 	"url-password-guessing": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: stopGuessing,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "同一来源在同一页面的网址参数中尝试了多组不同的账号和口令。",
 			EN: "One source sent many different accounts or passwords in the URL of one page.",
@@ -200,7 +201,7 @@ var loginDescriptions = map[string]description{
 	},
 	"password-sprayed": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeSucceeded, advice: askTheOwner,
-		proves: "account_takeover victim:suspicious",
+		proves: victimIsSuspect(evidence.AccountTakeover),
 		meaning: builtin.Text{
 			ZH: "同一来源用多个账号登录失败后登录成功，口令可能已被猜中。多人共用一个出口地址时也可能触发。",
 			EN: "A source logged in after it had failed with several accounts. A password may have been guessed. Many " +
@@ -209,7 +210,7 @@ var loginDescriptions = map[string]description{
 	},
 	"weak-password-guessed": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeSucceeded, advice: askTheOwner,
-		proves: "account_takeover victim:suspicious",
+		proves: victimIsSuspect(evidence.AccountTakeover),
 		meaning: builtin.Text{
 			ZH: "同一来源快速猜测几次后，用弱口令登录成功。僵尸网络常用这种方式尝试默认口令。",
 			EN: "A source logged in with a weak password after a few quick guesses. Bots try default passwords that " +

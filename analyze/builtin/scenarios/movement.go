@@ -3,12 +3,13 @@ package scenarios
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 )
 
 var movementDescriptions = map[string]description{
 	"spreading": {
 		category: "spreading", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: isolateTheHost,
-		proves: "attacking attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
 			ZH: "一台内部主机连接了大量其他主机的远程管理端口，可能是蠕虫或攻击者在横向移动。",
 			EN: "One inside machine connected to the remote administration of many others, as a worm or an intruder does.",
@@ -16,7 +17,7 @@ var movementDescriptions = map[string]description{
 	},
 	"first-remote-execution": {
 		category: "spreading",
-		proves:   "none",
+		proves:   nothing,
 		meaning: builtin.Text{
 			ZH: "一个此前未登录过该主机的地址登录后，主机在一分钟内新建了服务或计划任务，或通过 WMI 启动了程序。横向移动工具通常这样执行命令。",
 			EN: "An address that is new for this host logged on. Within a minute, the host got a new service or " +
@@ -30,7 +31,7 @@ var movementDescriptions = map[string]description{
 	},
 	"smb-worm": {
 		category: "spreading", victim: alert.SideDestination, outcome: alert.OutcomeAttempt,
-		proves: "worm attacker:suspicious",
+		proves: attackerIsSuspect(evidence.Worm),
 		meaning: builtin.Text{
 			ZH: "一台主机用已淘汰的 SMBv1 连接多台主机，是“永恒之蓝”类蠕虫的典型行为。",
 			EN: "One machine used the obsolete SMB 1 with several others, as worms that exploit MS17-010 do.",

@@ -3,12 +3,13 @@ package scenarios
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 )
 
 var policyDescriptions = map[string]description{
 	"illegal-outbound": {
 		category: "command-and-control", victim: alert.SideSource,
-		proves: "none", noAttack: true,
+		proves: nothing, noAttack: true,
 		meaning: builtin.Text{
 			ZH: "内部主机与外部建立了远程桌面、VNC、Telnet、SMB 或 IRC 连接。这可能违反规定，但不代表受到攻击。",
 			EN: "An inside machine spoke RDP, VNC, Telnet, SMB or IRC with the outside. " +
@@ -21,7 +22,7 @@ var policyDescriptions = map[string]description{
 	},
 	"outbound-smb-login": {
 		category: "credential-theft", victim: alert.SideSource,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "内部主机用 NTLM 登录了外部的 SMB 服务器。对方可以据此破解或转发口令；恶意邮件和文档常诱使 Windows 这样做。",
 			EN: "An inside machine logged in to an SMB server outside with NTLM. The server can crack or relay the " +
@@ -35,7 +36,7 @@ var policyDescriptions = map[string]description{
 	},
 	"irc-bot": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,
-		proves: "botnet victim:suspicious",
+		proves: victimIsSuspect(evidence.Botnet),
 		meaning: builtin.Text{
 			ZH: "IRC 客户端的昵称带有操作系统和编号，或收到了发起攻击、扫描、下载程序的指令。",
 			EN: "An IRC client has a nickname made of its system and a serial number, or was ordered to flood, scan " +

@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"fengsui/analyze/builtin"
-	"fengsui/analyze/evidence"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/sigma/rule"
 )
@@ -42,7 +41,7 @@ func Detections() (list []builtin.Detection) {
 		list = append(list, builtin.Detection{
 			Part: builtin.Scenarios, Category: d.category, ID: s.Name, Level: s.Level, Techniques: s.Techniques,
 			Title: builtin.Text{ZH: s.TitleZH, EN: s.Title}, Meaning: d.meaning, Advice: d.advice,
-			Proves: evidence.MustParseProof(d.proves),
+			Proves: *d.proves,
 		})
 	}
 	return list

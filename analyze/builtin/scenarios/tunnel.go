@@ -3,6 +3,7 @@ package scenarios
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/evidence"
 )
 
 var (
@@ -21,7 +22,7 @@ var (
 var tunnelDescriptions = map[string]description{
 	"dns-tunnel": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,
-		proves: "tunnel victim:suspicious",
+		proves: victimIsSuspect(evidence.Tunnel),
 		meaning: builtin.Text{
 			ZH: "对同一域名的查询和应答夹带了大量数据，可能在用 DNS 绕过出口管控。",
 			EN: "Queries and answers for one domain carried much data, as when DNS is used to get round the gateway.",
@@ -29,7 +30,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"reverse-tunnel": {
 		category: "command-and-control", victim: alert.SideSource, advice: checkTheTunnel,
-		proves: "tunnel victim:suspicious",
+		proves: victimIsSuspect(evidence.Tunnel),
 		meaning: builtin.Text{
 			ZH: "连接由该主机发起，却是对端在其中发出 SOCKS、HTTP、RDP、SSH 等请求并由该主机应答，内网服务正被转发给对端。",
 			EN: "The host opened the connection, but the other end sends the requests of SOCKS, HTTP, RDP, SSH or the like, " +
@@ -38,7 +39,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"protocol-tunnel": {
 		category: "command-and-control", victim: alert.SideSource, advice: checkTheTunnel,
-		proves: "tunnel victim:suspicious",
+		proves: victimIsSuspect(evidence.Tunnel),
 		meaning: builtin.Text{
 			ZH: "WebSocket 消息、HTTP 请求体、TLS、UDP 或未知协议的帧中出现了 SSH、RDP、SOCKS 等协议的握手，可能在绕过防火墙。",
 			EN: "The handshake of SSH, RDP, SOCKS or the like is inside WebSocket messages, HTTP bodies, TLS, UDP or the " +
@@ -47,7 +48,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"web-tunnel": {
 		category: "command-and-control", victim: alert.SideDestination, advice: recoverTheServer,
-		proves: "tunnel victim:suspicious",
+		proves: victimIsSuspect(evidence.Tunnel),
 		meaning: builtin.Text{
 			ZH: "发给网站脚本的请求体是另一种协议的握手，攻击者可能正借 reGeorg、suo5 一类脚本进入内网。",
 			EN: "The body of a request to a script begins another protocol. An intruder may be entering the network through a" +
@@ -56,7 +57,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"multiplexed-tunnel": {
 		category: "command-and-control", victim: alert.SideSource, advice: checkTheTunnel,
-		proves: "tunnel victim:suspicious",
+		proves: victimIsSuspect(evidence.Tunnel),
 		meaning: builtin.Text{
 			ZH: "连接使用 yamux、smux 多路复用或 frp 的 QUIC 协议名。frp、ligolo-ng 等工具即是如此，个别集群软件也会使用。",
 			EN: "The connection uses the multiplexer yamux or smux, or frp's protocol name in QUIC. Tools such as frp and " +
@@ -65,7 +66,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"encrypted-socks": {
 		category: "command-and-control", victim: alert.SideSource, advice: checkTheTunnel,
-		proves: "tunnel victim:suspicious",
+		proves: victimIsSuspect(evidence.Tunnel),
 		meaning: builtin.Text{
 			ZH: "加密报文的长度和顺序多次与 SOCKS 握手一致，且由被连接的一端发起，对端可能正把该主机当作代理。",
 			EN: "Several times, encrypted messages had the sizes and order of a SOCKS handshake that the far end began. It " +
@@ -74,7 +75,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"shell-commands": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,
-		proves: "reverse_shell victim:suspicious",
+		proves: victimIsSuspect(evidence.ReverseShell),
 		meaning: builtin.Text{
 			ZH: "对端多次以明文发来 ls、whoami 一类的命令，主机均作出应答，符合不带提示符的反弹或正向 Shell。源地址是运行 Shell 的主机。",
 			EN: "The other end sent commands such as ls and whoami in the clear, and the host answered them, as a reverse " +
@@ -83,7 +84,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"remote-driven": {
 		category: "command-and-control", victim: alert.SideSource, advice: checkTheTunnel,
-		proves: "backdoor victim:suspicious",
+		proves: victimIsSuspect(evidence.Backdoor),
 		meaning: builtin.Text{
 			ZH: "主机以未知或加密协议连接外部地址。停顿之后总是对端先发话，主机再回以更多数据，符合反弹 Shell、反向隧道和远程控制的特征。",
 			EN: "The host connected to an outside address in an unknown or encrypted protocol. After pauses the far end " +
@@ -93,7 +94,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"remote-driven-inside": {
 		category: "command-and-control", victim: alert.SideSource, advice: checkTheServer,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "主机以未知或加密协议连接另一内部地址。停顿之后总是对端先发话，主机再回以更多数据。对端可能是攻击者的跳板，也可能是管理服务器。",
 			EN: "The host connected to another inside address in an unknown or encrypted protocol. After pauses the far end " +
@@ -103,7 +104,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"remote-driven-named": {
 		category: "command-and-control", victim: alert.SideSource, advice: checkTheTunnel,
-		proves: "none",
+		proves: nothing,
 		meaning: builtin.Text{
 			ZH: "主机连接某个域名后，总是对端先发话，主机再回以更多数据。隧道服务和远程协助软件如此，部分网页应用也如此。",
 			EN: "On a connection to a name, the far end speaks first and the host answers with more data. Tunnel services and" +
@@ -112,7 +113,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"tunnel-pivot": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost, sourceOnly: true,
-		proves: "tunnel victim:suspicious",
+		proves: victimIsSuspect(evidence.Tunnel),
 		meaning: builtin.Text{
 			ZH: "主机出现通往外部的隧道迹象后，连接了多台内网主机的远程管理或数据库端口，攻击者可能正以它为跳板。",
 			EN: "After signs of a tunnel to the outside, the host connected to the administration or database ports of " +
@@ -121,7 +122,7 @@ var tunnelDescriptions = map[string]description{
 	},
 	"icmp-tunnel": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,
-		proves: "tunnel victim:suspicious",
+		proves: victimIsSuspect(evidence.Tunnel),
 		meaning: builtin.Text{
 			ZH: "ping 报文中承载着其他协议、内容不断变化，或应答与请求不一致。正常的 ping 只会原样返回固定的填充数据。",
 			EN: "Pings carry another protocol or ever new data, or their replies differ from the requests. An ordinary ping " +
