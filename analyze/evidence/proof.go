@@ -32,6 +32,9 @@ func (s Strength) Stronger(other Strength) Strength {
 	return other
 }
 
+// Exceeds reports whether s is stronger than other.
+func (s Strength) Exceeds(other Strength) bool { return s.Stronger(other) != other }
+
 // Label is the metadata key in which a rule may declare its [Proof].
 const Label = "proves"
 

@@ -212,7 +212,7 @@ func (r *record) withFinding(f finding, resolution time.Duration) *record {
 
 // covers reports whether merging other, which has one group, into f would add nothing worth a write.
 func (f *finding) covers(other *finding, resolution time.Duration) bool {
-	isStronger := f.Strength.Stronger(other.Strength) != f.Strength
+	isStronger := other.Strength.Exceeds(f.Strength)
 	isLater := other.Last.Sub(f.Last) > resolution
 	needsGroup := len(f.Groups) < maxGroups && !f.hasGroup(other.Groups[0].ID)
 	return !isStronger && !isLater && !needsGroup

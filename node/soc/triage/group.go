@@ -121,7 +121,7 @@ func mergeGroups(a, b *Group) *Group {
 		merged.Roles = a.Roles
 	}
 	// A later attempt does not take back what an earlier success has proved.
-	if a.Proves.Stronger(b.Proves) != b.Proves {
+	if a.Proves.Exceeds(b.Proves) {
 		merged.Proves = a.Proves
 		merged.Proof = a.Proof
 	}

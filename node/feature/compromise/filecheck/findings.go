@@ -147,7 +147,7 @@ type example struct {
 
 func (e example) isBetterThan(other example) bool {
 	if e.proves != other.proves {
-		return e.proves.Stronger(other.proves) == e.proves
+		return e.proves.Exceeds(other.proves)
 	}
 	return cmp.Or(e.at.Compare(other.at), cmp.Compare(e.sequence, other.sequence)) < 0
 }
