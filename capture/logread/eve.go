@@ -32,7 +32,7 @@ func documentAfterTag(h *logs.Header) []byte {
 	}
 	before := bytes.TrimSuffix(bytes.TrimSpace(body[:start]), []byte(ceeCookie))
 	// Only a tag may precede the object, and a host that the header's parser was unsure of. After other words, the
-	// object may be a stranger's text that the line quotes.
+	// object may be untrusted text that the line quotes.
 	maxWords := 1
 	if h.Doubtful {
 		maxWords = 2

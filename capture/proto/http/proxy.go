@@ -22,7 +22,7 @@ func (t *Transaction) AppendForwardedFor(dst []netip.Addr) []netip.Addr {
 }
 
 // appendHops appends the last addresses of a comma-separated list. It reads from the right, where relays write, and
-// stops at an item that is no address, because nobody vouches for the items before that one.
+// stops at an item that is no address, because the items before that one cannot be trusted.
 func appendHops(dst []netip.Addr, list []byte, parse func([]byte) netip.Addr) []netip.Addr {
 	start := len(dst)
 	for len(list) > 0 && len(dst)-start < maxForwardedHops {

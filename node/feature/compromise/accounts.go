@@ -74,7 +74,7 @@ func describeAccount(groups []storyGroup) AlertAccount {
 	return out
 }
 
-// AccountStory returns the story of an account of a site. An empty site means this one.
+// AccountStory returns the summary and timeline of an account of a site. An empty site means this one.
 func (svc *Service) AccountStory(ctx context.Context, site identity.Site, name string) (AccountStory, error) {
 	scope := triage.Scope(cmp.Or(site, svc.cfg.Site) + "!")
 	// A name that is already in the usual form may be that of a host's built-in account, which Account would reject.

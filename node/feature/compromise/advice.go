@@ -66,7 +66,7 @@ func (s *HostStory) insideTargets() (list []string) {
 	return list
 }
 
-// summarize writes the first sentence of a story.
+// summarize writes the first sentence of a host's page.
 func summarize(s *HostStory) Text {
 	h := &s.Host
 	found := h.Threats[0].First
@@ -102,7 +102,7 @@ func summarize(s *HostStory) Text {
 	return Text{ZH: zh, EN: en}
 }
 
-// planNextActs lists what to do about a host. groups are those of its story.
+// planNextActs lists what to do about a host. groups are the alert groups in its timeline.
 func planNextActs(s *HostStory, groups []storyGroup) []NextAct {
 	h := &s.Host
 	list := []NextAct{}

@@ -201,7 +201,7 @@ func originOf(where place.Place, siteCode string) string {
 	return "other_province"
 }
 
-// AttackerStory returns the story of an outside address.
+// AttackerStory returns the summary and timeline of an outside address.
 func (svc *Service) AttackerStory(ctx context.Context, scope triage.Scope, text string) (AttackerStory, error) {
 	address, err := netip.ParseAddr(strings.TrimSpace(text))
 	if err != nil {
@@ -227,7 +227,7 @@ func (svc *Service) AttackerStory(ctx context.Context, scope triage.Scope, text 
 	return out, err
 }
 
-// summarizeActivity writes the first sentence of an attacker's or an account's story.
+// summarizeActivity writes the first sentence of an attacker's or an account's page.
 func summarizeActivity(activity *Activity, steps []StoryStep) Text {
 	var compromised []ID
 	for _, step := range steps {

@@ -38,7 +38,7 @@ const (
 	maxSuspectRecords = maxRecords * 5 / 6
 )
 
-// Triage is the part of [triage.Service] that verdicts and stories need.
+// Triage is the part of [triage.Service] that verdicts and timelines need.
 type Triage interface {
 	CatchUp(ctx context.Context) error
 	Recent(ctx context.Context, keep func(*triage.Group) bool) ([]triage.RecentGroup, time.Time, error)
@@ -134,7 +134,7 @@ func (svc *Service) read(f func(ix *index)) error {
 	return svc.index.read(svc.cfg.Clock.Now(), func() { f(svc.index) })
 }
 
-// checkScope refuses a site that is not in this site's subtree, whose empty list would look like good news.
+// checkScope refuses a site that is not in this site's subtree, whose empty list would suggest that it is clean.
 func (svc *Service) checkScope(scope triage.Scope) error {
 	if site, _ := scope.Site(); site != "" && !svc.cfg.Tree.Contains(svc.cfg.Site, site) {
 		return fmt.Errorf("%w: site %s is not this site or below it", ErrInvalid, site)

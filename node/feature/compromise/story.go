@@ -126,7 +126,7 @@ func (svc *Service) matcherFor(ref string, views directories) func(*host) bool {
 	}
 }
 
-// HostStory returns the story of the host that an ID, an address or a name refers to.
+// HostStory returns the verdict and timeline of the host that an ID, an address or a name refers to.
 func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostStory, error) {
 	snap, err := svc.findHost(ref, owns)
 	if err != nil {

@@ -44,7 +44,7 @@ type RegionHosts struct {
 	Site   identity.Site `json:"site"`
 	Counts HostCounts    `json:"counts"`
 	// ContainmentSeconds covers the compromised hosts found in the last 30 days, and all that are still open. An open
-	// host counts with its time so far, so that doing nothing does not improve the figure.
+	// host counts with its time so far, so that doing nothing does not improve the result.
 	ContainmentSeconds int64 `json:"containment_seconds,omitempty" doc:"the median time from first finding to containment"`
 
 	durations []time.Duration

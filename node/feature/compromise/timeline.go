@@ -68,13 +68,13 @@ type StoryParty struct {
 	id ID // of the record that the host has or would have
 }
 
-// storyGroup is an alert group in a story.
+// storyGroup is an alert group in a timeline.
 type storyGroup struct {
 	*triage.Group
 	status triage.Status
 	source string            // "" means that of the group
-	proves evidence.Strength // about the story's subject
-	// These say in which role the story's subject takes part.
+	proves evidence.Strength // about the timeline's subject
+	// These say in which role the timeline's subject takes part.
 	victimIsSelf, attackerIsSelf bool
 }
 

@@ -22,11 +22,12 @@ import (
 )
 
 // outboundRules match connections that the victim opens.
-//
-//nolint:lll // a rule is one line
 const outboundRules = `
-alert tcp $HOME_NET any -> $EXTERNAL_NET any (msg:"Host logs in to a mining pool"; flow:established,to_server; content:"mining.authorize"; classtype:trojan-activity; metadata:signature_severity Major, title_zh 主机登录矿池; sid:9100008; rev:1;)
-alert tcp $HOME_NET any -> $EXTERNAL_NET any (msg:"Reverse shell with the rights of root"; flow:established,to_server; content:"uid=0(root) gid=0(root)"; classtype:successful-admin; metadata:signature_severity Critical, mitre_technique_id T1059, title_zh 服务器反弹 Shell（root）; sid:9100009; rev:1;)
+alert tcp $HOME_NET any -> $EXTERNAL_NET any (msg:"Host logs in to a mining pool"; flow:established,to_server; \
+  content:"mining.authorize"; classtype:trojan-activity; metadata:signature_severity Major, title_zh 主机登录矿池; sid:9100008; rev:1;)
+alert tcp $HOME_NET any -> $EXTERNAL_NET any (msg:"Reverse shell with the rights of root"; flow:established,to_server; \
+  content:"uid=0(root) gid=0(root)"; classtype:successful-admin; \
+  metadata:signature_severity Critical, mitre_technique_id T1059, title_zh 服务器反弹 Shell（root）; sid:9100009; rev:1;)
 `
 
 // webRules have the form of those of Emerging Threats: no target, and a class that says little.

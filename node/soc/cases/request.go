@@ -91,7 +91,8 @@ type OpenRequest struct {
 	Tasks []string `json:"tasks,omitempty" maxItems:"50" doc:"what is to be done, beyond what the plan says"`
 	// Fields holds values for the form with which a warning or a ticket is sent. A ticket is sent at once if its form
 	// is complete.
-	Fields map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of the warning's or the notice's form. A ticket is sent at once when that is complete"` //nolint:lll // a tag cannot be wrapped
+	//nolint:lll // a tag cannot be wrapped
+	Fields map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of the warning's or the notice's form. A ticket is sent at once when that is complete"`
 	Drill  bool              `json:"drill,omitempty"`
 	// Unverified means that no analyst has confirmed Text yet, so the ticket or warning is not sent at once.
 	Unverified bool `json:"unverified,omitempty" doc:"of a ticket or warning: text is not yet an analyst's verdict"`

@@ -96,8 +96,9 @@ func (sortByValues) Values() []string {
 type Query struct {
 	Filter
 	// Sort defaults to time for groups, and to level for buckets. The allowed values are in rowSorts and bucketSorts.
+	// Urgency puts open groups before handled ones, and then compares level, likely success and time.
 	//nolint:lll // a tag cannot be wrapped
-	Sort SortBy `query:"sort" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four. urgency: open before handled, then level, likely success and time"`
+	Sort SortBy `query:"sort" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four. urgency: open and severe first"`
 	// Order defaults to descending for times, severities and counts, and to ascending for texts and addresses.
 	Order string `query:"order" enum:"asc,desc" doc:"without it, the newest, gravest or most first, and texts and addresses ascending"`
 	Fold  bool   `query:"fold" doc:"groups from one request are one row; a security device's group joins the row of the same act"`

@@ -61,7 +61,7 @@ type Reader struct {
 }
 
 // Read fills in the call that an event describes. It returns false if there is none, or if its server is common.
-// isOutside says whether the event's destination is outside the site.
+// isOutside is true if the event's destination is outside the site.
 func (r *Reader) Read(call *Call, e *event.Event, at time.Time, isOutside bool) bool {
 	client := readEndpoint(e, event.SourceIP, event.SourcePort)
 	server := readEndpoint(e, event.DestinationIP, event.DestinationPort)

@@ -51,7 +51,7 @@ var Hosts = api.Endpoint[compromise.HostFilter, compromise.HostList]{
 	Summary: "Compromised and suspect hosts, the most urgent first",
 }
 
-// HostStory returns the story of a host.
+// HostStory returns the verdict and timeline of a host.
 var HostStory = api.Endpoint[HostInput, compromise.HostStory]{
 	Method:  "GET",
 	Path:    routeHosts + "/{id}",
@@ -87,7 +87,7 @@ var Attackers = api.Endpoint[compromise.RecentFilter, compromise.AttackerList]{
 	Summary: "Outside addresses that have attacked; a caller who may not read alerts gets only the counts",
 }
 
-// AttackerStory returns the story of an attacker.
+// AttackerStory returns the summary and timeline of an attacker.
 var AttackerStory = api.Endpoint[AttackerInput, compromise.AttackerStory]{
 	Method:  "GET",
 	Path:    routeCompromised + "/attackers/{address}",
@@ -105,7 +105,7 @@ var Accounts = api.Endpoint[compromise.RecentFilter, compromise.AlertAccountList
 	Summary: "Accounts that appear in alerts",
 }
 
-// AccountStory returns the story of an account.
+// AccountStory returns the summary and timeline of an account.
 var AccountStory = api.Endpoint[AccountInput, compromise.AccountStory]{
 	Method:  "GET",
 	Path:    routeCompromised + "/account",

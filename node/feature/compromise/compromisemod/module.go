@@ -1,4 +1,4 @@
-// Package compromisemod is the module that lists compromised hosts and tells their stories.
+// Package compromisemod is the module that lists compromised hosts and shows their timelines.
 package compromisemod
 
 import (

@@ -48,7 +48,8 @@ type Gateway struct {
 	Secret  string `json:"secret,omitempty" maxLength:"512" doc:"password, token or signing key; never shown again"`
 	// Body is the request template of an SMS gateway. If it is empty, the request is a GET and the placeholders are in
 	// the query of Address.
-	Body string `json:"body,omitempty" maxLength:"2048" doc:"sms: JSON, XML or a form, with {phone}, {text}, {id} and {secret}; none: a GET, with these in the query"` //nolint:lll // a tag cannot be wrapped
+	//nolint:lll // a tag cannot be wrapped
+	Body string `json:"body,omitempty" maxLength:"2048" doc:"sms: JSON, XML or a form, with {phone}, {text}, {id} and {secret}; none: a GET, with these in the query"`
 	// Expect is text that only a successful response of an SMS gateway contains. The value ExpectStatus means that only
 	// the HTTP status is checked.
 	Expect string `json:"expect,omitempty" maxLength:"128" doc:"sms: text that only a successful answer contains, or HTTP 2xx if the status alone tells"`
