@@ -129,8 +129,13 @@ func (r *Rule) chainDepth(depth int) int {
 		return depth
 	}
 	for _, f := range r.feeds {
-		if f.correlation != r {
-			deepest = max(deepest, f.correlation.chainDepth(depth+1))
+		// A rule with the legacy "| count()" syntax feeds itself, which is no cycle.
+		if f.correlation == r && !r.Correlates {
+			continue
+		}
+		deepest = max(deepest, f.correlation.chainDepth(depth+1))
+		if deepest > chainMax {
+			break
 		}
 	}
 	return deepest

@@ -99,6 +99,14 @@ func TestFilters(t *testing.T) {
 }
 
 // TestRefusedCorrelations lists why correlations are refused, and that those upon them go with them.
+func TestCorrelationThatNamesItselfIsRefused(t *testing.T) {
+	text := basics + "---\ntitle: a\nname: a\ncorrelation: {type: temporal, rules: [a, failed], timespan: 1m}\n"
+	set, refused := sigma.Compile([]sigma.File{{Name: "t.yml", Text: []byte(text)}}, rule.Options{})
+	if len(set.Rules()) != 2 || len(refused) != 1 || !strings.Contains(refused[0].Reason, "in a circle") {
+		t.Errorf("%d rules left, refused: %v", len(set.Rules()), refused)
+	}
+}
+
 func TestRefusedCorrelations(t *testing.T) {
 	text := `title: a
 name: a
