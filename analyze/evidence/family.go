@@ -7,8 +7,9 @@ import (
 	"unicode"
 )
 
-// knownFamilies lists malware families, tools and vulnerabilities as rule titles name them. An entry is the English
-// name, optionally followed by "=" and the Chinese one. Names that are ordinary words are left out.
+// knownFamilies lists malware families, tools and vulnerabilities as rule titles name them. Entries are separated by
+// "|". Each is an English name, optionally followed by "=" and the Chinese one. Names that are ordinary words are left
+// out.
 var knownFamilies = map[Kind]string{
 	Ransomware: "LockBit|Phobos|Mallox|TellYouThePass|GandCrab|Ryuk|Conti|REvil|BlackCat|Makop|GlobeImposter",
 	Worm:       "WannaCry|Conficker|Ramnit|Sality|Phorpiex",
@@ -83,12 +84,14 @@ func findFamily(title string) (Threat, bool) {
 	return Threat{}, false
 }
 
-// NameThreat returns the threat of a finding of the given kind. title is that of the rule, and family is the malware
-// family that the rule or device declares; it may be empty.
+// NameThreat adds a family name to a threat of the given kind. title is the title of the rule that matched. family is
+// the malware family that the rule or device declares, and may be empty. If either names a known family, the result
+// normally takes that family's kind too.
 func NameThreat(kind Kind, title, family string) Threat {
 	known, ok := findFamily(family + " " + title)
 	switch {
-	// A host that attacks with a tool is not infected with it, and a vulnerability is no name for malware.
+	// Give no family to an attacking host, because it uses the tool and is not infected with it. Also do not use the
+	// name of a vulnerability as the family of any kind of threat other than Exploit.
 	case kind == Attacking, ok && known.Kind == Exploit && kind != Exploit:
 		return Threat{Kind: kind}
 	case ok:

@@ -23,8 +23,10 @@ var (
 	ErrContested = errors.New("the lease contradicts what is known about the address")
 )
 
-// Observe applies a claim, and notes in writes the links that the caller has to store, by their keys. A nil link is to
-// be deleted.
+// Observe applies a claim, which is one observation that an address belongs to a host name or to a mark. A mark is an
+// identifier that is unique to a machine: its MAC address or its agent's ID. Equal claims are stored as one Link.
+//
+// Observe adds the links that the caller must store to writes, by key. A nil entry means that the link must be deleted.
 func (t *Table) Observe(claim Claim, writes map[string]*Link) error {
 	claim.Address = claim.Address.Unmap()
 	claim.At = claim.At.UTC()
@@ -59,8 +61,8 @@ func (t *Table) Observe(claim Claim, writes map[string]*Link) error {
 	return nil
 }
 
-// extend widens the link's time span to include at, and reports whether that is worth storing. The time of a lease
-// always is, because the order of leases decides who holds an address.
+// extend widens the link's time span to include at if the change is large enough to store, and reports whether it did.
+// For a DHCP lease every change is stored, because the order of leases decides which machine holds an address.
 func (l *Link) extend(at time.Time) bool {
 	precision := lastSeenPrecision
 	if l.Source == SourceDHCP {
@@ -103,15 +105,16 @@ func (t *Table) makeSpace(link Link, writes map[string]*Link) error {
 	return nil
 }
 
-// chooseHolder returns the Since of the holder that a claim is about. That is the claim's time if the claim shows that
-// another machine has taken the address.
+// chooseHolder decides which holder a claim is about. A holder is one machine during the period in which it has an
+// address. It is identified by the start of that period, which chooseHolder returns. If the claim shows that another
+// machine has taken the address, a new holder starts at the claim's time.
 func (t *Table) chooseHolder(claim Claim) (time.Time, error) {
 	holders := t.holders[claim.Address]
 	current := holderAt(holders, claim.At)
 	if current == nil {
 		current = &holder{address: claim.Address}
 	}
-	// The past is not divided anew, because subjects have been stored.
+	// A claim may start a holder only after all known holders, because stored data refers to their periods.
 	isLatest := !slices.ContainsFunc(holders, func(h *holder) bool {
 		return !h.since.Before(claim.At) || h.arrived.After(claim.At)
 	})
@@ -125,6 +128,7 @@ func (t *Table) chooseHolder(claim Claim) (time.Time, error) {
 	hasOtherName := claim.Name != "" && current.name != "" && claim.Name != current.name &&
 		current.trust > SourceDNS.trust() // a name in DNS may be an alias
 	switch {
+	// The lease is for the MAC address that already has the address.
 	case current.leasedTo == claim.Mark:
 		return current.since, nil
 	// This is the first lease of the machine that was already there.
@@ -133,8 +137,8 @@ func (t *Table) chooseHolder(claim Claim) (time.Time, error) {
 	case !isLatest || t.isContested(claim):
 		return time.Time{}, ErrContested
 	}
-	// A machine that moves starts a holder even at an unknown address. So a lease never joins what happened there
-	// before to another host.
+	// A known machine that moves starts a new holder even at an unknown address. Earlier activity at that address is
+	// then not attributed to this machine.
 	return claim.At, nil
 }
 
@@ -144,13 +148,14 @@ func isSuccessor(claim Claim, current *holder) bool {
 	if claim.Source == SourceDNS || claim.Source.trust() < current.trust {
 		return false
 	}
+	// lastSeenBy also counts the sources that are more trusted than its argument.
 	hasOtherName := current.name != "" && claim.Name != current.name
 	return hasOtherName && current.trust > SourceDNS.trust() &&
 		claim.At.Sub(current.lastSeenBy(SourceNTLM)) > absencePeriod
 }
 
-// isArrivingAgent reports whether an agent has come to an address that was not its own. Its mark would otherwise join
-// the former holder to its host.
+// isArrivingAgent reports whether the claim comes from an agent whose machine has taken the address from another
+// holder. Without a new holder, the agent's mark would merge the two machines into one host.
 func (t *Table) isArrivingAgent(claim Claim, current *holder) bool {
 	if claim.Source != SourceAgent || claim.Name == current.name {
 		return false
@@ -168,7 +173,7 @@ func (t *Table) isContested(lease Claim) bool {
 	if t.cfg.ServedSince(lease.Address, activeSince) {
 		return true
 	}
-	var former *holder
+	var former *holder // the latest holder that has the lease's MAC address
 	for h := range t.byMark[lease.Mark] {
 		if former == nil || compareArrival(h, former) > 0 {
 			former = h

@@ -25,7 +25,7 @@ func WindowsType(channel string, id uint64) EventType {
 // Clone returns a copy that does not share an event's memory.
 func (t EventType) Clone() EventType { return EventType{t.key.clone()} }
 
-// WithoutCommandLine returns the type of event 4688 as Windows writes it by default.
+// WithoutCommandLine returns the type of event 4688 (process creation) as Windows writes it by default.
 func (t EventType) WithoutCommandLine() EventType {
 	t.key.missingFields |= missingCommandLine
 	return t
@@ -40,10 +40,11 @@ func (t EventType) EventID() uint64 { return t.key.id }
 // Origin returns the log source of the events.
 func (t EventType) Origin() Origin { return t.key.origin() }
 
-// Matches reports whether events of this origin belong to a log source.
+// Matches reports whether events of this origin belong to s, the log source that a Sigma rule requires.
 func (o Origin) Matches(s rule.Source) bool { return o.matchesSource(s) }
 
-// Activities returns the categories of the activities that events of this origin may give.
+// Activities returns a bit set of the kinds of activity that can be derived from events of this origin. An activity is
+// the meaning of an event, independent of its log format, such as that a command was run or a service was created.
 func (o Origin) Activities() activity.Category {
 	if o.activitySource == nil {
 		return 0
@@ -52,7 +53,7 @@ func (o Origin) Activities() activity.Category {
 }
 
 // ConditionOf returns the condition that r has for events of this origin, or nil if r does not apply to them. The
-// category is that of the activities on which the condition is evaluated, or 0 if it reads the event alone.
+// category is that of the activities on which the condition is evaluated, or 0 if it reads the event's own fields.
 func (o Origin) ConditionOf(r *Rule) (*rule.Expr, activity.Category) {
 	o.activity = o.activityCategory(r)
 	if len(rulesFor([]*Rule{r}, o)) == 0 {

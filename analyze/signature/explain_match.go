@@ -98,7 +98,7 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			out = append(out, t)
 			continue
 		}
-		// e.advancedTxs holds the sides (request or response) of the transactions that advanced on this packet.
+		// e.txViews holds the sides (request or response) of the transactions that advanced on this packet.
 		for i := range e.txViews {
 			if t := e.traceTx(traced, &e.txViews[i]); t != nil {
 				out = append(out, t)
@@ -175,7 +175,7 @@ func (e *Explainer) traceTx(traced *tracedRule, side *txView) *ruleTrace {
 			return t
 		}
 	}
-	// Each part holds the keywords that match one buffer of the transaction, such as http.uri.
+	// Each entry of txBuffers holds the keywords that match one buffer of the transaction, such as http.uri.
 	for i := range s.txBuffers {
 		part := &s.txBuffers[i]
 		buffer := part.buffer.byApp[app]

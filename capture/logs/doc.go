@@ -3,7 +3,7 @@
 //
 // Each transport is a sub-package with the same layout: config.go has the settings, run.go does the I/O, and parse.go
 // decodes. A transport knows nothing about fields, rules or stores. It splits lines, identifies their sender, and
-// acknowledges them once they are on disk. The [Intake] implementation decides how a line is processed.
+// acknowledges the lines once they are on disk. The [Intake] implementation decides how a line is processed.
 //
 // Concurrency: an Out belongs to one goroutine. Senders and the Intake are shared.
 package logs

@@ -9,7 +9,9 @@ import (
 
 const hexDigits = "0123456789abcdef"
 
-// writeList writes a list field. Items are separated by commas, semicolons or "|", and may be in quotes or brackets.
+// writeList splits v into at most 16 items, and writes them to the event as the list field name. It reports whether
+// there were any. Items are separated by commas, semicolons or "|", and may be in quotes or brackets. Items that mean
+// "no value", such as "-" or "null", are skipped.
 func (m *fieldMapping) writeList(ps *parseState, name event.Name, v []byte) bool {
 	var texts [16]string
 	var addrs [16]netip.Addr
@@ -33,6 +35,7 @@ func (m *fieldMapping) writeList(ps *parseState, name event.Name, v []byte) bool
 			}
 			addrs[n] = a
 		}
+		// Rewrite a MAC address in the form aa:bb:cc:dd:ee:ff.
 		if m.kind == asMAC {
 			if mac, ok := parseMAC(item); ok {
 				start := len(ps.scratch)
@@ -46,7 +49,7 @@ func (m *fieldMapping) writeList(ps *parseState, name event.Name, v []byte) bool
 			}
 		}
 		if i := bytes.IndexByte(item, '<'); i >= 0 && item[len(item)-1] == '>' {
-			item = item[i+1 : len(item)-1] // "A name" <a@example.com>
+			item = item[i+1 : len(item)-1] // keep only the address of "A name" <a@example.com>
 		}
 		texts[n] = unsafeString(item)
 		n++

@@ -29,7 +29,7 @@ const (
 	etcd      = "etcd"
 )
 
-// row is a row of the table, which compares one metric of Fengsui and a peer.
+// row is a row of the table. It compares Fengsui with one other system, the peer. metric is a key of workload.Results.
 type row struct{ title, metric, peer string }
 
 // event is one benchmark: a run configuration and the table rows that report its results.
@@ -68,6 +68,7 @@ func events(part, cut time.Duration) []event {
 			{"seconds to the first record", "first", jetStream},
 			{"effective catch-up, records a second", "catch-up", jetStream},
 		}},
+		// A run without hops measures a three-node cluster.
 		{"3 nodes, 512 clients", workload.RunConfig{Time: part}, []row{{"acknowledged writes a second", "rate", etcd}}},
 	}
 }
@@ -87,6 +88,7 @@ func main() {
 	cut := flag.Duration("cut", 30*time.Second, "how long the link is away")
 	flag.Parse()
 	var err error
+	// compare starts this program again for each run of a peer system, with the run's configuration in the environment.
 	if config := os.Getenv(workload.ConfigEnv); config != "" {
 		err = contend(flag.Arg(0), config)
 	} else {
@@ -107,17 +109,17 @@ func main() {
 func compare(nodes string, rounds int, events []event) error {
 	fmt.Println("| | | Fengsui | peer | | Fengsui ÷ peer |\n|---|---|--:|--:|---|--:|")
 	for _, e := range events {
-		// field lists the systems that take part in this benchmark.
-		field := []string{ours}
+		systems := []string{ours}
 		for _, r := range e.rows {
-			if !slices.Contains(field, r.peer) {
-				field = append(field, r.peer)
+			if !slices.Contains(systems, r.peer) {
+				systems = append(systems, r.peer)
 			}
 		}
 		results := map[string][]workload.Results{}
-		for _, who := range slices.Repeat(field, rounds) {
+		for _, who := range slices.Repeat(systems, rounds) {
 			cmd := exec.Command(os.Args[0], who)
 			if who == ours {
+				// nodes is the path of a test binary, in which TestHeat runs the workload on Fengsui.
 				cmd = exec.Command(nodes, "-test.run", "^TestHeat$")
 			}
 			result, err := start(cmd, e.config)
@@ -135,7 +137,7 @@ func compare(nodes string, rounds int, events []event) error {
 			fmt.Printf("| %s | %s | %s | %s | %s | %.2f (%.2f–%.2f) |\n", e.title, r.title, cell(we), cell(they),
 				r.peer,
 				median(we)/median(they), slices.Min(ratios), slices.Max(ratios))
-			e.title = ""
+			e.title = "" // only the benchmark's first row shows its title
 		}
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 // database), backups, upgrades and the event store.
 //
 // Each doc is a help text for users. The minimum of 184 days in those texts is HistoryDaysMin, the legally required
-// retention. The file flag marks a value that is a path, which may be relative to the configuration file.
+// retention. isFilePath marks a value that is a path, which may be relative to the configuration file.
 func storageKeys() []key[Config] {
 	return []key[Config]{
 		{

@@ -16,8 +16,8 @@ type limitValue struct {
 	value *int64
 }
 
-// limitKeys returns one key for each configurable limit. The value 0 selects the default, which depends on the
-// machine's size unless the limit is marked Constant.
+// limitKeys returns one setting for each configurable limit. The value 0 selects the default, which depends on the
+// machine's size unless the limit is marked FixedDefault.
 func limitKeys() (list []key[Config]) {
 	for id, l := range limits.Settable() {
 		doc := l.Description.EN + "; 0 = by the machine"
@@ -33,7 +33,7 @@ func limitKeys() (list []key[Config]) {
 	return list
 }
 
-// keys returns all settings of a Config, except for the lists of entries.
+// keys returns all settings of a Config, except for the lists that have their own readers, such as zones and inputs.
 func keys() []key[Config] { return slices.Concat(namedKeys(), limitKeys()) }
 
 func (v limitValue) format(n int64) string {
@@ -45,6 +45,7 @@ func (v limitValue) format(n int64) string {
 
 func (v limitValue) String() string { return v.format(*v.value) }
 
+// set parses and stores the limit. It returns a description of the problem, or "" if text is valid.
 func (v limitValue) set(text string) (problem string) {
 	n, ok := parseSize(text)
 	switch {

@@ -8,14 +8,16 @@ import (
 	"fengsui/analyze/evidence"
 )
 
-// description holds the details of a scenario that the scenario language cannot express.
+// description holds the details of a built-in scenario that the scenario language cannot express. A scenario is a
+// detection rule that correlates events.
 type description struct {
 	category        string
 	victim          alert.Side // the victim's side in the event that completes the scenario
 	outcome         alert.Outcome
 	meaning, advice builtin.Text
 	proves          *evidence.Proof // the threat that an alert shows, and on which host; required
-	// See the fields of the same names in scenario.Scenario.
+	// noAttack marks a scenario that reports a breach of policy or a weak setting. sourceOnly leaves the destination's
+	// address out of the alerts, because it is only one of many.
 	noAttack, sourceOnly bool
 }
 
@@ -30,7 +32,7 @@ func victimIsCompromised(threat evidence.Kind) *evidence.Proof {
 	return &evidence.Proof{Kind: threat, Victim: evidence.Conclusive}
 }
 
-// attackerIsSuspect counts only if the attacker is one of the site's own hosts.
+// attackerIsSuspect returns a proof that counts only if the attacker is one of the site's own hosts.
 func attackerIsSuspect(threat evidence.Kind) *evidence.Proof {
 	return &evidence.Proof{Kind: threat, Attacker: evidence.Suspicious}
 }

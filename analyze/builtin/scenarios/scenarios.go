@@ -1,4 +1,5 @@
-// Package scenarios describes the shipped scenarios of analyze/scenario as built-in detections.
+// Package scenarios presents the scenarios that ship with the program as built-in detections. A scenario is a rule that
+// correlates events; see analyze/scenario. This package adds a description to each, such as its meaning and advice.
 package scenarios
 
 import (
@@ -27,7 +28,8 @@ var shipped = sync.OnceValue(func() []*scenario.Scenario {
 	return list
 })
 
-// List returns the shipped scenarios, without those for whose ID off returns true. off may be nil.
+// List returns the shipped scenarios, except those that off reports as disabled. A scenario's ID is its name. off may
+// be nil.
 func List(off func(id string) bool) []*scenario.Scenario {
 	return slices.DeleteFunc(slices.Clone(shipped()), func(s *scenario.Scenario) bool {
 		return off != nil && off(s.Name)

@@ -7,7 +7,9 @@ import (
 	dhcpproto "fengsui/capture/proto/dhcp"
 )
 
-// dhcpTime defines a numeric keyword for a four-byte DHCP option. It has a single value, so only index 0 exists.
+// dhcpTime defines a numeric rule keyword for the four-byte DHCP option with the given code. The keyword applies in
+// both directions, once the message is completely parsed. Get returns the keyword's i-th value, and an option has only
+// one.
 func dhcpTime(name string, code uint8) Number {
 	return Number{
 		Names: []string{name},
@@ -25,6 +27,7 @@ func dhcpTime(name string, code uint8) Number {
 	}
 }
 
+// dhcp returns the rule keywords of DHCP. Events lists the parser's anomalies that app-layer-event can match.
 func dhcp() Protocol {
 	return Protocol{
 		App: flow.AppDHCP,

@@ -9,7 +9,8 @@ import (
 )
 
 // nfs returns the rule keywords of NFS. Need is the progress that a transaction must have made before a keyword is
-// evaluated. Get returns the keyword's value number i, and a transaction has only one version.
+// evaluated. Get returns the keyword's i-th value, if there is one; a transaction has only one version. Both means both
+// directions of the flow.
 func nfs() Protocol {
 	return Protocol{
 		App: flow.AppNFS, Files: Both, Events: nfsproto.Anomalies, Frames: nfsproto.Frames,
@@ -33,7 +34,8 @@ func nfs() Protocol {
 	}
 }
 
-// parseNFSProcedure parses a name, or a condition on the number. Unlike in other keywords, a range includes its bounds.
+// parseNFSProcedure parses a procedure name, or a condition on the procedure number. A name can have one number in
+// NFSv4 and another in earlier versions. Unlike in other keywords, a range includes its bounds.
 func parseNFSProcedure(value string) (func(v *View) bool, error) {
 	value = strings.ToLower(strings.TrimSpace(value))
 	if preV4, v4, hasPreV4, hasV4 := nfsproto.Procedure(value); hasPreV4 || hasV4 {

@@ -3,8 +3,8 @@ package dns
 // recentQueries remembers the IDs of a flow's latest queries, to tell which of them were sent more than once.
 type recentQueries struct {
 	ids    [4]uint16
-	counts [4]uint8
-	next   uint8
+	counts [4]uint8 // for each entry of ids: 0 if unused, 1 if sent once, 2 if sent more than once
+	next   uint8    // index of the entry to overwrite next
 }
 
 func (r *recentQueries) add(id uint16) {

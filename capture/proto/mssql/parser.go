@@ -29,7 +29,7 @@ type Parser struct {
 	current         *Transaction
 	lastWasPrelogin bool // the client's last message was a pre-login
 	staysEncrypted  bool // the session stays encrypted after the handshake
-	answerBytes     int  // size of the server's application records in such a session
+	answerBytes     int  // total size of the server's TLS application records in such a session
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -378,6 +378,8 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	if dir == flow.ToClient {
+		// The server gave a short answer to an encrypted login and then closed the connection, which suggests a
+		// refusal.
 		if p.current != nil && p.answerBytes > 0 {
 			p.current.seemsRefused = true
 		}

@@ -30,7 +30,8 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Frames lists the names of the frames that the parser marks. It must not be modified.
+// Frames lists the names of the frames, the ranges of the stream that the parser marks for rules to match. It must not
+// be modified.
 var Frames = []string{
 	"pdu", "request.line", "request.headers", "request.body", "response.line", "response.headers", "response.body",
 }
@@ -124,6 +125,7 @@ func (p *Parser) beginMessage(c *proto.Context, dir flow.Direction, head []byte)
 	// The declared body length is capped so that it fits in an int.
 	t.markFrames(c, head, int(min(side.bodyRemaining, 1<<30)))
 	t.progress = InBody
+	// Record that the transaction has advanced, so that the rules inspect it.
 	t.Touch(dir)
 	if side.bodyRemaining == 0 {
 		p.finish(c, dir)

@@ -9,7 +9,9 @@ import (
 // withoutRace is the runBy value of a test that skips itself under the race detector.
 const withoutRace = "norace"
 
-// allowedSkip is a line of .ci/skips.txt: tests that may skip, how they are run instead, and the reason.
+// allowedSkip is a line of .ci/skips.txt. It allows the tests in pkg whose names match the glob pattern to skip. runBy
+// says how they are run instead: by a make target (make:TARGET), as a child process of another test (child:TEST), with
+// an environment variable set (env:VARIABLE), or without the race detector (norace).
 type allowedSkip struct{ pkg, pattern, runBy, reason string }
 
 type allowedSkips []allowedSkip
@@ -53,7 +55,7 @@ func (all allowedSkips) find(t testID) *allowedSkip {
 		}
 		// A subtest's name is a path, so path.Dir leads to its parent.
 		for name := t.name; name != "." && name != "/"; name = path.Dir(name) {
-			if ok, _ := path.Match(e.pattern, name); ok { // the pattern was checked
+			if ok, _ := path.Match(e.pattern, name); ok { // parseAllowedSkips has validated the pattern
 				return &all[i]
 			}
 		}

@@ -22,17 +22,18 @@ import (
 )
 
 const (
-	// unlockInterval is shorter than the idle time after which a session locks, and than the time for which a
-	// password counts as recent.
+	// unlockInterval is how often the proxy enters each session's password again. It is shorter than both the idle
+	// time after which a session locks and the time for which an entered password counts as recent.
 	unlockInterval = 5 * time.Minute
 	maxLoginBody   = 1 << 10
 )
 
-// loginProxy serves the province's console on loopback, and spares the holder of a printed link the first login: it
-// sets a random password and binds a second factor itself, as a person would, and gives the browser that session.
+// loginProxy is a reverse proxy on loopback for the console of the demo's provincial site. When a browser opens one of
+// the login links that the demo prints, the proxy performs the account's first login itself. It sets a random password
+// and binds a second factor, as a person would, and gives the resulting session to the browser.
 //
-// The node knows nothing of this, so there is nothing that could be switched on at an ordinary node. Every other
-// request is passed on unchanged, and meets the ordinary login.
+// The node has no code for this shortcut, so it cannot be enabled on an ordinary node. Every other request is forwarded
+// unchanged, and needs the ordinary login.
 type loginProxy struct {
 	node    *Node
 	console string // the node's own URL
@@ -59,11 +60,13 @@ func newLoginProxy(ctx context.Context, n *Node) (*loginProxy, error) {
 		return nil, err
 	}
 	forward := httputil.NewSingleHostReverseProxy(target)
-	forward.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError) // a page that is closed cancels its calls
+	// Discard the proxy's errors, because closing a page cancels its requests.
+	forward.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
 	return &loginProxy{node: n, console: status.Console, forward: forward, accounts: map[string]*linkedAccount{}}, nil
 }
 
-// addLink returns the secret of a link to a new account. At the node's own address, it is an ordinary one-time link.
+// addLink creates a login link for the new account with the given user number, and returns the link's secret. If the
+// link is opened at the node's own address instead of the proxy's, it works as an ordinary one-time link.
 func (p *loginProxy) addLink(ctx context.Context, number uint32) (string, error) {
 	link, err := p.node.Client().LinkUser(ctx, number)
 	if err != nil {
@@ -82,7 +85,7 @@ func (p *loginProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		p.forward.ServeHTTP(w, r)
 		return
 	}
-	// An enrolment that stopped halfway would cost the account a reset.
+	// Continue even if the browser disconnects, because a half-enrolled account would have to be reset.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), time.Minute)
 	defer cancel()
 	session, err := p.openSession(ctx, account)
@@ -93,7 +96,8 @@ func (p *loginProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.SetCookie(w, session)
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(api.LoginStep{Next: "in"}) // the browser may be gone
+	// The step "in" means that the login is complete.
+	_ = json.NewEncoder(w).Encode(api.LoginStep{Next: "in"}) // the browser may have disconnected
 }
 
 // findAccount returns the account whose link a request opens, or nil. The request must come from a page of the proxy's
@@ -103,12 +107,13 @@ func (p *loginProxy) findAccount(r *http.Request) *linkedAccount {
 	if !isLinkLogin || !isLoopback(r.Host) || p.origins.Check(r) != nil {
 		return nil
 	}
+	// Put the bytes that are read back in front of the body, because the request may still be forwarded.
 	var read bytes.Buffer
 	var link api.LoginLink
 	err := json.NewDecoder(io.TeeReader(io.LimitReader(r.Body, maxLoginBody), &read)).Decode(&link)
 	r.Body = io.NopCloser(io.MultiReader(&read, r.Body))
 	if err != nil {
-		return nil // the node says what is wrong
+		return nil // the request is forwarded, and the node reports the error
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -181,7 +186,8 @@ func (p *loginProxy) unlock(ctx context.Context, a *linkedAccount) error {
 	return p.call(ctx, a, http.MethodPost, api.RouteUnlockSession, map[string]string{"proof": a.password}, nil)
 }
 
-// keepUnlocked keeps the sessions from asking for passwords that their users do not know, until ctx ends.
+// keepUnlocked unlocks every session periodically until ctx ends. Otherwise the console would ask for the random
+// password, which the user does not know.
 func (p *loginProxy) keepUnlocked(ctx context.Context) {
 	for task.Sleep(ctx, unlockInterval) {
 		p.mu.Lock()

@@ -12,6 +12,7 @@ import (
 // the ledgers, the sites' replicated databases, all hold the same alerts. Finally it checks that the restarted node
 // catches up.
 func (s *scenario) killLeader(ctx context.Context) error {
+	// The arguments are the step's name, a one-character symbol, and the headings in English and Chinese.
 	s.out.beginStep("leader", "折", "The province's leader is killed in the middle of a burst", "折将：省级主节点被杀，不丢不重")
 	// A pass is one replay of the capture file. Use enough passes to raise minBurstAlerts alerts.
 	passes := min(maxBurstPasses, minBurstAlerts/max(1, s.alertsPerPass)+1)

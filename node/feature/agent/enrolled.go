@@ -42,7 +42,7 @@ type Options struct {
 	Watch          []string        // glob patterns of files to monitor
 	ActivitySource string          // activity.Auto, Audit, EBPF or Off
 	ScanInterval   time.Duration   // time between scans of the host
-	Rate           int             // bytes a second, of events and files; 0 = no bound
+	Rate           int             // bytes per second for transfers of events and files; 0 = no limit
 	Inputs         []collector.Input
 
 	Version   string

@@ -47,11 +47,12 @@ func (id ID) split() (site identity.Site, key string) {
 	return identity.Site(code), key
 }
 
-// record holds the findings about one subject. It is stored and sent to other sites as JSON, so fields may only be
-// added. A stored record is shared among readers: modify only a copy.
+// record holds the evidence that one subject is compromised. A subject is a host as an alert names it, by an address or
+// else by a name, so one host can have several records. A record is stored and sent to other sites as JSON, so fields
+// may only be added. A stored record is shared among goroutines: modify only a copy.
 //
-// It holds nothing but what the alerts, which are masked at their origin, have already told the sites above. In
-// particular, it has no name that was discovered in traffic.
+// A record holds only data that the sites above have already received in alerts, whose personal data is masked at their
+// origin. In particular, it has no name that was discovered in traffic.
 type record struct {
 	Subject hostmap.Subject `json:"subject"`
 	// BehindRelay means that the subject is a relay, and that the findings are about unknown hosts behind it.
@@ -64,8 +65,8 @@ type record struct {
 	Findings []finding  `json:"findings"`
 }
 
-// finding stands for all alerts of one detection about one subject. It holds no count, so that reading an alert twice
-// changes nothing.
+// finding summarises all alerts of one detection about one subject. It holds no count, so that processing an alert
+// twice changes nothing.
 type finding struct {
 	Key      string            `json:"key"`
 	Strength evidence.Strength `json:"strength,omitempty"`
@@ -73,7 +74,7 @@ type finding struct {
 	Title    Text              `json:"title"`
 	Stage    correlate.Stage   `json:"stage,omitempty"`
 	Source   string            `json:"source"` // see sourceOf
-	Level    int               `json:"level"`
+	Level    int               `json:"level"`  // the most severe alert level; a lower number is more severe
 	// AsAttacker is set if the subject is the attacker in the alerts, and not their victim.
 	AsAttacker bool `json:"as_attacker,omitempty"`
 	// Peer is the address at the other end of the newest alert. PeerID is set if that is a host of the same site.
@@ -86,6 +87,7 @@ type finding struct {
 	Groups []groupSpan `json:"groups"`
 }
 
+// groupSpan is the ID and time span of an alert group, which is a set of similar alerts that are triaged together.
 type groupSpan struct {
 	ID    triage.ID `json:"id"`
 	First time.Time `json:"first"`
@@ -164,7 +166,7 @@ func newFinding(g *triage.Group, asAttacker bool, peerID ID) finding {
 	if asAttacker {
 		f.Strength = g.Proof.Attacker
 		f.Peer = g.Victim
-		// Most kinds name what happens to the victim, and say nothing about the attacker but that it attacks.
+		// Most threat kinds describe the harm to the victim, so the attacker gets the generic kind Attacking.
 		if kind != evidence.Worm && kind != evidence.CredentialTheft {
 			kind = evidence.Attacking
 		}
@@ -218,7 +220,7 @@ func (f *finding) covers(other *finding, resolution time.Duration) bool {
 	return !isStronger && !isLater && !needsGroup
 }
 
-// compareWorth orders findings by how much would be lost with them, the least first.
+// compareWorth orders findings from the least to the most valuable: by the strength of their evidence, then by recency.
 func compareWorth(a, b finding) int {
 	return cmp.Or(cmp.Compare(strengthRank(b.Strength), strengthRank(a.Strength)), a.Last.Compare(b.Last))
 }
@@ -252,7 +254,7 @@ func mergeFindings(stored, added finding) finding {
 		return merged
 	}
 	if len(merged.Groups) == maxGroups {
-		merged.Groups = slices.Delete(merged.Groups, 1, 2)
+		merged.Groups = slices.Delete(merged.Groups, 1, 2) // keep the first group, and drop the next oldest
 	}
 	merged.Groups = append(merged.Groups, group)
 	return merged
@@ -290,7 +292,8 @@ func (f *finding) isValid(site identity.Site) bool {
 		return false
 	}
 	for _, g := range f.Groups {
-		// Decisions about a host settle its groups, so a site must not be able to name those of another.
+		// A user's decision about a host also applies to its alert groups, so a record must not name another site's
+		// groups.
 		if !strings.HasPrefix(string(g.ID), site.String()+"-") || !arePlausible(g.First, g.Last) {
 			return false
 		}

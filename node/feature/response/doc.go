@@ -11,7 +11,8 @@
 //
 //   - The data needed to undo an action is in the ledger before the device is changed.
 //   - An action counts as done only after a check over a new connection, not when the device replies "ok".
-//   - An action that fails halfway, or cuts off our own connection, is rolled back. Undoing is retried until it succeeds, and a failure raises an alert.
+//   - An action that fails halfway, or cuts off our own connection, is rolled back. Undoing is retried until it
+//     succeeds, and a failure raises an alert.
 //   - A rule that was on the device before, or that another order needs, is not removed.
 //
 // Package driver talks to the devices. The node's own firewall is in node/siem/enforce.

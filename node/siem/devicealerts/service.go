@@ -1,7 +1,9 @@
-// Package devicealerts keeps a site's choice of which alerts of other security devices become its own.
+// Package devicealerts stores the minimum level that an alert from another security device, such as a firewall, needs
+// to become an alert of this site.
 //
-// The choice is one document in the ledger. A new site writes it at its first start. A site that was upgraded from an
-// earlier release has none: its devices are only counted, and the state is "offered" until an operator decides.
+// This choice is one document in the ledger, the site's replicated database. A new site writes it at its first start. A
+// site that was upgraded from an earlier release has no such document. The alerts of its devices are only counted, and
+// the state is "offered" until an operator decides.
 package devicealerts
 
 import (
@@ -35,7 +37,7 @@ const (
 	newSiteLevel = "high"
 )
 
-// levelByWord lacks LevelOff, which like any unknown word gives device.Off.
+// levelByWord has no entry for LevelOff. Looking it up, or any unknown word, yields the zero value, device.Off.
 var levelByWord = map[string]alert.Level{
 	"critical": alert.Critical, "high": alert.High, "medium": alert.Medium, "low": alert.Low,
 }
@@ -83,12 +85,12 @@ type Service struct {
 	detector  *device.Detector
 	isNewSite bool
 
-	mu      sync.Mutex // held from reading the ledger to installing, so that the newest choice is installed last
+	mu      sync.Mutex // held throughout Load, so that the detector gets the newest choice last
 	current settings
 }
 
 // New returns a Service that configures detector. A new site acts as if it had already stored its first choice,
-// because the first log must not wait for the ledger.
+// so that the first device logs can raise alerts without waiting for the write to the ledger.
 func New(store *docstore.Store, detector *device.Detector, isNewSite bool) *Service {
 	return &Service{
 		store:     store,

@@ -13,10 +13,10 @@ import (
 
 // Webhook returns a Transport that posts messages to a URL, one per line. A non-empty token is sent as a bearer token.
 func Webhook(url, token string, tlsConfig *tls.Config) Transport {
-	// Redirects are not followed. One could send events to an unconfigured address, or turn the POST into a GET that
-	// succeeds and loses them.
+	// The client does not follow redirects. A redirect could send events to an unconfigured address, or turn the POST
+	// into a GET that succeeds and loses them.
 	return &webhook{url: url, token: token, client: egress.NewClient(egress.Options{
-		// allow local addresses too, because only the operator can set the URL, in the configuration file
+		// The argument true allows local addresses too. Only the operator can set the URL, in the configuration file.
 		Guard: egress.Remote(true),
 		TLS:   tlsConfig, Proxy: http.ProxyFromEnvironment, KeepAlive: true, HTTP2: tlsConfig == nil,
 	})}
@@ -27,7 +27,8 @@ type webhook struct {
 	client     *http.Client
 }
 
-// Send implements Transport.
+// Send implements Transport. It returns the undelivered messages, which are all or none. An error wraps ErrRefused if
+// the receiver has rejected the messages permanently.
 func (w *webhook) Send(ctx context.Context, messages [][]byte) ([][]byte, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, w.url,
 		bytes.NewReader(append(bytes.Join(messages, []byte("\n")), '\n')))

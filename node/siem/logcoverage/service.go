@@ -24,15 +24,16 @@ import (
 const (
 	// maxRecords limits the pairs of a host and a node that receives its logs.
 	maxRecords = 40_000
-	// A host is established once it has sent logs for establishedAfter. Established hosts may fill only half of the
-	// table, so that eviction always finds enough others.
+	// A host is established once it has sent logs for establishedAfter. Established hosts are evicted last. They may
+	// take only half of maxRecords, so that there are always enough other records to evict.
 	establishedAfter = 24 * time.Hour
 
 	retention     = 30 * 24 * time.Hour
 	flushInterval = 10 * time.Second
-	// resolution is how old a stored time must be before it is written anew.
+	// resolution is how old a stored arrival time must be before it is updated.
 	resolution = 15 * time.Minute
-	// A frequent kind of log has stopped after logWindow, which outlasts a holiday week. Traffic has no such pauses.
+	// A kind of log that normally arrives often counts as stopped after logWindow of silence, which is longer than a
+	// holiday week. Captured traffic has no such pauses, so it counts as stopped after trafficWindow.
 	logWindow     = 10 * 24 * time.Hour
 	trafficWindow = time.Hour
 )
@@ -55,7 +56,7 @@ type record struct {
 	Host        string               `json:"host"`
 	First       time.Time            `json:"first"`
 	Established bool                 `json:"established,omitempty"`
-	Seen        map[string]time.Time `json:"seen"` // by the ID of a kind
+	Seen        map[string]time.Time `json:"seen"` // the last arrival of each kind of log, by the kind's ID
 }
 
 // Service is safe for concurrent use.
@@ -75,7 +76,7 @@ type Service struct {
 	mu          sync.Mutex
 	pending     map[string]coverage.Set // by host: the kinds that have arrived since the last flush
 	records     map[string]record       // a copy of the store
-	established int
+	established int                     // the number of records that are Established
 }
 
 // New returns a service with the stored records.
@@ -130,6 +131,7 @@ func (s *Service) keyOf(host string) string { return s.cfg.Node + "/" + host }
 func (s *Service) addArrival(host string, kinds coverage.Set) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// Once pending holds a quarter of maxRecords, refuse hosts that are neither pending nor stored.
 	if s.pending[host] == 0 && len(s.pending) >= s.maxRecords/4 && s.records[s.keyOf(host)].Host == "" {
 		s.refused.Add(1)
 		return
@@ -137,7 +139,7 @@ func (s *Service) addArrival(host string, kinds coverage.Set) {
 	s.pending[host] |= kinds
 }
 
-// Run stores what has arrived until ctx ends.
+// Run periodically stores the pending arrivals, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
 	ticker := time.NewTicker(flushInterval)
 	defer ticker.Stop()
@@ -212,6 +214,7 @@ func (r record) withArrival(kinds coverage.Set, now time.Time) record {
 	return r
 }
 
+// storeTraffic records the current time if this node has captured packets since the last flush.
 func (s *Service) storeTraffic(now time.Time) error {
 	packets := s.cfg.Packets()
 	hasGrown := packets > s.lastPackets

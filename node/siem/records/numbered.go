@@ -18,7 +18,8 @@ func (r *Reader) EndPosition() (Position, error) {
 	return Position(c), err
 }
 
-// Watch returns a channel that is closed when the ledger changes.
+// Watch returns a channel that is closed when the ledger, the site's replicated database that holds the journals,
+// changes.
 func (r *Reader) Watch() <-chan struct{} { return r.cfg.Ledger.Watch() }
 
 // Numbered fills b with up to limit alerts of all sites, as events, starting at from. An event's sequence number
@@ -28,6 +29,7 @@ func (r *Reader) Numbered(
 	ctx context.Context, from Position, b *event.Batch, limit int,
 ) (next Position, end bool, err error) {
 	b.Reset()
+	// The walk reads both journals forward. An entry is a batch of records, and each record holds one alert.
 	w := r.walk(cursor(from), false /* back */)
 	var e event.Event
 	acceptAll := func(*journal.Entry) bool { return true }

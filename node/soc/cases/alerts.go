@@ -30,7 +30,7 @@ func (e *Engine) hopsOfGroups(
 			hop.Asset = ""
 		}
 		hop.Asset = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset)
-		// How describes the attack. It may leave the site, so personal data in it is masked.
+		// The description may leave the site, so personal data in it is masked.
 		hop.Description = e.Mask(hop.Description)
 		hops = append(hops, hop)
 		firstSite = cmp.Or(firstSite, site)
@@ -112,7 +112,7 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 	return err
 }
 
-// IncidentGroups returns the alert groups of the incidents in the ledger.
+// IncidentGroups returns the IDs of the alert groups that belong to the stored incidents.
 func (e *Engine) IncidentGroups(ctx context.Context) (groups []string, err error) {
 	err = e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {

@@ -9,8 +9,9 @@ import (
 
 func isReceipt(what string) bool { return oneOf(what, delivered, ReceiptSigned) }
 
-// receipts returns the receipts for a report. A receipt is an event of a site above the sender, and has the time at
-// which that site got the report. Receipts from any other site, including the sender itself, are ignored.
+// receipts returns the receipts for a report that was sent about this case. Reports and receipts are both events in the
+// case's history. A receipt names its report in Attrs["event"], and has the time at which a site above the sender got
+// the report. Receipts from any other site, including the sender itself, are ignored.
 func (c *caseState) receipts(report *event) (list []Receipt) {
 	for _, e := range c.all(delivered, ReceiptSigned) {
 		if e.Attrs["event"] == report.id() && c.wasAbove(e.origin(), report.origin()) {
@@ -21,7 +22,8 @@ func (c *caseState) receipts(report *event) (list []Receipt) {
 }
 
 // receiptText returns the text that a site signs on receiving a report, so that the sender can prove delivery without
-// the receiver's help. The report's ID is its digest.
+// the receiver's help. number is the case number. The text covers the report's content through the report's ID, which
+// is its digest.
 func receiptText(number string, receipt, report *event) []byte {
 	return fmt.Appendf(nil, "%q %q %d %q %q %q %d", number, receipt.Attrs["event"], report.At.UnixNano(), report.By,
 		report.To, report.Attrs["via"], receipt.At.UnixNano())
@@ -40,8 +42,8 @@ func (e *Engine) signReceipt(c *caseState, ev *event) (err error) {
 	return err
 }
 
-// CheckReceipts calls verify with the signed text and the signature of each receipt for a report in the export. The
-// receipts come from other sites, so they are checked separately: the exporting site could have forged them.
+// CheckReceipts calls verify with the signed text and the signature of each receipt for a report in the exported
+// case. Receipts come from other sites and need their own check, because the exporting site could have forged them.
 func (e *Export) CheckReceipts(verify func(by identity.Site, at time.Time, text, signature []byte) error) error {
 	reports := map[string]*event{}
 	for i, k := range e.Events {

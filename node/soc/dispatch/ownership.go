@@ -19,8 +19,9 @@ type ownershipCache struct {
 	ownership     *directory.Ownership
 }
 
-// Ownership returns the current owners of this site's addresses. It returns the same value until the directory or the
-// networks of a group change.
+// Ownership returns the current map from this site's IP addresses to their owners. An owner is a unit (an organization
+// in the site's directory) or a group of accounts that has networks assigned to it. The result is cached until the
+// directory or the networks of a group change.
 func (svc *Service) Ownership() (*directory.Ownership, error) {
 	cache := &svc.ownership
 	cache.mu.Lock()
@@ -41,7 +42,7 @@ func (svc *Service) Ownership() (*directory.Ownership, error) {
 	return cache.ownership, nil
 }
 
-// OwnersFor returns the owners whose addresses are an account's own: its unit and its groups.
+// OwnersFor returns the account's unit and groups as owners. Their addresses count as the account's own.
 func (svc *Service) OwnersFor(a *user.Account) ([]directory.Owner, error) {
 	view, err := svc.Directory.View()
 	if err != nil {

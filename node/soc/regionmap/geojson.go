@@ -32,11 +32,12 @@ var areaCode = regexp.MustCompile(`^[0-9]{6,12}$`)
 
 type featureCollection struct {
 	Type     string    `json:"type"`
-	Review   string    `json:"review"`
+	Review   string    `json:"review"` // the map's official review number (审图号)
 	Features []feature `json:"features"`
 }
 
-// feature has the properties under which the usual sources of Chinese maps give an area's code and centre.
+// feature is one administrative area. The common sources of Chinese maps use different property names: adcode or code
+// for the area's code, and cp, centroid or center for the position of its label.
 type feature struct {
 	ID         stringOrNumber `json:"id"`
 	Properties struct {
@@ -71,7 +72,7 @@ func parseGeoJSON(file []byte) (Map, error) {
 	if len(file) > MaxFileBytes {
 		return Map{}, docstore.Invalidf("the map's file is larger than %d MiB: simplify its outlines", MaxFileBytes>>20)
 	}
-	// GIS programs on Windows write GBK, or a byte order mark.
+	// Convert to plain UTF-8, because GIS programs on Windows write GBK or a byte order mark.
 	text, _, err := document.Decode(file)
 	var collection featureCollection
 	if err == nil {

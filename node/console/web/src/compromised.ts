@@ -7,7 +7,7 @@ import { lastToast } from './toast'
 import { i18n } from './words'
 import { formatCount } from './words/format'
 
-/** A host with its verdict. */
+/** A host with the verdict on whether it is compromised. */
 export type Host = Schemas['CompromiseHost']
 export type HostCounts = Schemas['CompromiseHostCounts']
 export type HostSummary = Schemas['CompromiseHostSummary']
@@ -19,13 +19,14 @@ const { t, te } = i18n.global
 export const certainties = ['compromised', 'highly_suspect', 'suspect'] as const
 export const formatCertainty = (certainty: Certainty) => t(`compromised.certainty.${certainty}`)
 export const formatHostState = (state: HostState) => t(`compromised.state.${state}`)
+/** Reports whether a host needs no more work: it was cleaned, or the verdict was a false positive ('false'). */
 export const isClosed = ({ state }: Pick<Host, 'state'>) => state === 'cleaned' || state === 'false'
 
-/** Names a kind of data, such as traffic or a WAF's alerts. A site of a later release may report an unknown kind. */
+/** Names a source of evidence, such as traffic or a WAF's alerts. A site on a newer release may send an unknown one. */
 export const formatSource = (source: string) =>
   t(`compromised.source.${te(`compromised.source.${source}`) ? source : 'other'}`)
 
-/** Says where an attacker is. */
+/** Describes where an attacker is located. */
 export const formatOrigin = ({ origin, place }: Schemas['CompromiseAttacker']) =>
   [t(`compromised.origin.${origin}`), place].filter(Boolean).join(' · ')
 
@@ -35,14 +36,17 @@ export function formatHostName(host: Pick<Host, 'name' | 'address' | 'behind_rel
   return host.behind_relay ? t('relays.host_behind', { address: name }) : name
 }
 
-/** Answers in one sentence how many hosts are compromised. */
+/** Returns one sentence with the numbers of compromised and highly suspect hosts. */
 export function describeCounts(counts: HostCounts): string {
   const values = { n: formatCount(counts.compromised), suspects: formatCount(counts.highly_suspect) }
   if (!counts.compromised) return t(`compromised.answer.${counts.highly_suspect ? 'suspects' : 'none'}`, values)
   return t(`compromised.answer.${counts.highly_suspect ? 'both' : 'compromised'}`, values, counts.compromised)
 }
 
-/** Links to a host's page. The users of a unit have a route of their own, which shows only their hosts. */
+/**
+ * Links to a host's page. Users who may not read alerts, such as those of a monitored organization, get a route that
+ * shows only their own hosts.
+ */
 export const hostLink = (id: string, query = {}): RouteLocationRaw => ({
   name: hasRight('alerts') ? 'compromised-host' : 'own-compromised-host',
   params: { id },
@@ -57,7 +61,7 @@ export const accountLink = (name: string, site: string): RouteLocationRaw => ({
   query: { name, site },
 })
 
-/** The summary of the whole tree, whatever the scope. It is undefined until it has loaded. */
+/** The summary for this site and all sites below, whichever sites are selected. It is undefined until it has loaded. */
 export const hostSummary = shallowRef<HostSummary>()
 
 /** Keeps `hostSummary` current. */
@@ -66,5 +70,5 @@ export function watchHostSummary() {
   if (!hasRight('look')) return
   const { data, refresh } = useLoad((o) => unwrap(client.GET('/api/v1/compromised/summary', o)), { every: 10_000 })
   watch(data, (fresh) => (hostSummary.value = fresh))
-  watch(lastToast, refresh) // the user may just have decided about a host
+  watch(lastToast, refresh) // a toast follows a user's action, which may have changed a host's state
 }

@@ -1,6 +1,6 @@
 /**
- * Matches text that a spreadsheet might run as a formula. The node's exports use the same rule (analyze/document), so an import removes the apostrophe
- * again.
+ * Matches text that a spreadsheet might run as a formula. `cell` disarms such text with a leading apostrophe. The node
+ * uses the same rule (analyze/document), so it removes that apostrophe when the file is imported.
  */
 const formula = /^'*(?:[\t\r]|[' \t\r\n]*[=+\-@＝＋－＠])/
 
@@ -9,6 +9,6 @@ function cell(value: unknown = '') {
   return `"${formula.test(text) ? "'" : ''}${text.replaceAll('"', '""')}"`
 }
 
-/** Rows as CSV for a spreadsheet. Without the byte order mark a Chinese Excel reads it as GBK. */
+/** Formats rows as CSV. Without the byte order mark, the Chinese edition of Excel would read the file as GBK. */
 export const toCsv = (rows: unknown[][]): string =>
   '\ufeff' + rows.map((row) => row.map((value) => cell(value)).join() + '\r\n').join('')

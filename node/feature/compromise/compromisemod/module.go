@@ -22,7 +22,7 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
-// maxBacklog is how many waiting alerts are examined at once, as after an upgrade.
+// maxBacklog limits the backlog of unprocessed alerts that is examined at once, for example after an upgrade.
 const maxBacklog = 2_000_000
 
 // Module implements module.Module.
@@ -61,7 +61,7 @@ func (m *Module) open(h *module.Host) error {
 		Clock:        m.Clock,
 		Logger:       m.Log.With("part", "compromised hosts"),
 		Observations: m.Observations,
-		Log:          m.triage.Service.ActLog(),
+		Log:          m.triage.Service.ActLog(), // replicates users' decisions between sites
 		Triage:       m.triage.Service.Service,
 		Hosts:        m.assets.Hosts,
 		Notifier:     m.dispatch.Service.Notifier,
@@ -81,6 +81,8 @@ func (m *Module) open(h *module.Host) error {
 		func() uint64 { return uint64(svc.RecordCount()) })
 	m.Counter("fengsui_compromise_refused_total",
 		"Findings about hosts for which there was no space, and invalid records from sites below.", svc.Refused)
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
+	// time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "compromised hosts",
 		Order:   232,
@@ -92,6 +94,7 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
+// newFeed returns a feed of stored alerts that leaves out the sites for which skip returns true.
 func (m *Module) newFeed(skip func(identity.Site) bool) compromise.AlertFeed {
 	feed := m.triage.AlertFeed()
 	feed.BacklogMax = maxBacklog
@@ -99,6 +102,7 @@ func (m *Module) newFeed(skip func(identity.Site) bool) compromise.AlertFeed {
 	return feed
 }
 
+// eachOpenCase passes every open incident and ticket to the callback. It reads as staff, who may see all cases.
 func (m *Module) eachOpenCase(ctx context.Context, visit func(*cases.Row)) (err error) {
 	for _, kind := range []cases.Kind{cases.KindIncident, cases.KindTicket} {
 		filter := cases.Filter{Kind: kind, State: "open"}

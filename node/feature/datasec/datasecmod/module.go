@@ -68,6 +68,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	if err != nil {
 		return err
 	}
+	// Register the function that reports the current usage of this limit.
 	m.Limits.Watch(limits.APIEndpoints, m.Catalog.Endpoints)
 	// Judged counts the API calls that were evaluated for sensitive data.
 	m.Counter("fengsui_data_calls_judged_total", "Calls to watched APIs that were judged.", m.Catalog.Judged.Load)
@@ -79,6 +80,8 @@ func (m *Module) open(h *module.Host) (err error) {
 		m.Catalog.Unread.Load)
 	// The catalogue applies the policies that define the classes of data.
 	m.policy.Handle(policy.KindClasses, m.Catalog)
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
+	// time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "data",
 		Order:   360,

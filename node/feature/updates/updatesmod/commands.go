@@ -66,7 +66,7 @@ func describeResult(f *command.Flags, r updates.UpdateResult) string {
 		return f.T("waiting for the roll-out of the last update")
 	}
 	out := f.Sprintf("%s, %d entries", command.Word(r.State), r.Entries)
-	// needs its own format string, because the single word "updated" is translated as a column heading
+	// This state needs its own format string, because the single word "updated" is translated as a column heading.
 	if r.State == "updated" {
 		out = f.Sprintf("updated, %d entries", r.Entries)
 	}
@@ -133,7 +133,7 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 			rollout := policymod.WaveFlags(f)
 			return func(ctx context.Context, c *api.Client) error {
 				// Send the roll-out settings only if their flags were given, so that omitted settings are kept. The
-				// five listed flags are those that fill rollout.
+				// five listed flags are those that fill rollout. (--observe is an alias of --watch.)
 				f.Visit(func(given *flag.Flag) {
 					if given.Name == "at-once" {
 						settings.SkipRollout = atOnce

@@ -73,7 +73,7 @@ func (p Printer) Units(c dispatch.Contacts) string {
 	name := nameResolver(c)
 	for _, u := range c.Units {
 		filing := "whole"
-		// Unfiled lists the units whose registration details are incomplete.
+		// A unit is an organization. Its filing (registration) is incomplete if it names no leader or no responder.
 		if slices.Contains(c.UnitsMissingContacts, u.ID) {
 			filing = "incomplete"
 		}
@@ -230,8 +230,8 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 			// A delivery that names no person is shown as addressed to all.
 			names[""] = p.T("all")
 			for _, d := range round.Deliveries {
-				// The last column shows d.Error, so remarks go there too. Summary means that the message was combined
-				// with others.
+				// The last column shows d.Error, so remarks go there too. Summarized means that the message was
+				// combined with others.
 				if d.State == notify.Unchecked {
 					d.Error = gateway.ErrUnchecked.Error()
 				} else if d.Summarized {

@@ -11,8 +11,8 @@ import { session } from '../session'
 import { formatTime } from '../words/format'
 
 /**
- * Plays one tone for a critical alert and another for a missed deadline, even while the session is locked. Tones cannot be switched off, only muted for
- * 15 minutes.
+ * Plays one tone for a critical alert and another for a missed deadline, even while the session is locked. Tones cannot
+ * be switched off, only muted for 15 minutes.
  */
 const { t } = useI18n()
 const mutedUntil = storedRef('muted', 0)
@@ -40,16 +40,20 @@ function playTone(frequenciesHz = criticalAlertHz) {
     tone.stop(at + 0.3)
   }
 }
+// Level 1 is critical.
 const unsubscribe = subscribeToAlerts((fresh) => {
   if (muted.value || now.value - lastToneAt < minToneIntervalMs || !fresh.some((a) => a.level === 1)) return
   lastToneAt = now.value
   playTone()
 })
+// On each tick of `now`, check whether a deadline of a case has passed since the previous tick. A paused timer, or one
+// without a deadline, yields NaN and never matches.
 watch(now, (at, before) => {
   const dueTimes = openClocks.value.map((d) => Date.parse(d.clock.state === 'paused' ? '' : (d.clock.due ?? '')))
   if (!muted.value && dueTimes.some((end) => before < end && end <= at)) playTone(missedDeadlineHz)
 })
-// A locked session cannot reopen its alert stream. The user has to be called to unlock it, or later alerts would make no sound.
+// A locked session cannot reopen a broken alert stream, so later alerts would make no sound. Play a tone to prompt the
+// user to unlock the session.
 watch(
   () => session.locked && live.broken,
   (streamLost) => streamLost && playTone(),

@@ -2,7 +2,10 @@
 import { computed } from 'vue'
 import { formatCertainty, formatHostState, isClosed, type Certainty, type HostState } from '../compromised'
 
-/** How certain it is that a host is compromised. A closed host shows its state instead, without colour. */
+/**
+ * A badge that shows how certain it is that a host is compromised. A host is closed once it has been cleaned or marked
+ * as a false positive. The badge then shows that state instead, without colour.
+ */
 const { certainty, state = 'open' } = defineProps<{ certainty: Certainty; state?: HostState }>()
 const closed = computed(() => isClosed({ state }))
 </script>

@@ -5,14 +5,14 @@ import { useI18n } from 'vue-i18n'
 export interface FormField {
   name: string
   label?: string
-  /** Where its value came from, or who wrote it. */
+  /** Where the field's value came from, or who wrote it. */
   source?: string
   optional?: boolean
 }
 
 /**
- * An official form: labels on the left in the document's order, and sources on the right. With `gaps`, empty fields are red. The slot is rendered below
- * each field.
+ * The text fields of an official document, each with its label on the left and its source on the right. If `gaps` is
+ * set, required fields that are empty are marked in red. The slot is rendered below each field.
  */
 defineProps<{ fields: T[]; gaps?: boolean; readonly?: boolean }>()
 const values = defineModel<Record<string, string>>({ required: true })

@@ -1,7 +1,10 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 
-/** The status of the sites below: one bar for each site, in code order. */
+/**
+ * A row of coloured bars, one for each site, in the given order. For a site's link, the states mean healthy (`well`),
+ * with a backlog of records (`behind`), offline, and not known (`none`).
+ */
 defineProps<{
   sites: { code: string; name: string; state: 'well' | 'behind' | 'offline' | 'none' }[]
   tall?: boolean

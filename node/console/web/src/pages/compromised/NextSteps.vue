@@ -9,13 +9,17 @@ import { localizedWording } from '../../words/wording'
 
 type NextStep = Schemas['CompromiseNextAct']
 
-/** What to do about a host, in order. */
+/**
+ * The recommended steps for a compromised host, in order. `orders.begin` starts the confirmation of a block.
+ * `isolationOrdered` means that the host's isolation has already been requested.
+ */
 const { isolationOrdered } = defineProps<{ steps: NextStep[]; orders: Orders; isolationOrdered: boolean }>()
 const { t } = useI18n()
 
 function noteOf(step: NextStep) {
   if (step.done) return step.action === 'block' ? t('alerts.blocked') : ''
   if (step.action === 'isolate' && isolationOrdered) return t('compromised.next.isolation_ordered')
+  // The console can isolate a host only through an alert group that has its address.
   if (step.action === 'isolate' && !step.group && hasRight('triage')) return t('compromised.next.isolate_by_hand')
   return step.note && localizedWording(step.note)
 }
@@ -29,6 +33,7 @@ const canBlock = (step: NextStep) => step.action === 'block' && !step.done && ha
         <StepMark v-if="step.done" state="done" />
         <span v-else class="order note" aria-hidden="true">{{ i + 1 }}</span>
         <div>
+          <!-- These two steps list names of accounts or hosts, which the browser must not translate. -->
           <p :translate="step.action === 'passwords' || step.action === 'check_others' ? 'no' : undefined">
             {{ localizedWording(step.text) }}
           </p>

@@ -7,7 +7,7 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import FilePicker from '../../parts/FilePicker.vue'
 import { severityLevel, splitItems, severities } from './hosts'
 
-/** The dialog that registers an update for hosts: a patch, which is a package, or a library file. */
+/** The dialog that registers an update for hosts: either a software package (a patch) or a file of signatures. */
 const emit = defineEmits<{ close: []; created: [] }>()
 const { t } = useI18n()
 const { run, error, busy } = useAction()
@@ -18,7 +18,7 @@ const file = ref<File>()
 
 const fileBytesMax = 32 << 20
 
-/** Takes the name, the version (`to`) and the architecture from a package's file name. Any other file is a library. */
+/** Takes the name, the version (`to`) and the architecture from a package's file name. Other files hold signatures. */
 function fillFormFromFile(chosen: File) {
   error.value = chosen.size > fileBytesMax ? t('hosts.too_large') : ''
   if (error.value) return

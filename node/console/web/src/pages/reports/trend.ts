@@ -3,7 +3,10 @@ export interface Point {
   y: number
 }
 
-/** Places values in a box of 100 by 100 with 0 at the bottom. A month without a value has no point. */
+/**
+ * Scales monthly values to points in an SVG box of 100 by 100, with the value 0 at the bottom. Each point is centred in
+ * its month's column. A month without a value has no point.
+ */
 export function scalePoints(values: (number | undefined)[]): (Point | undefined)[] {
   const top = Math.max(1, ...values.map((v) => v ?? 0))
   return values.map((v, i) =>

@@ -13,7 +13,7 @@ export const pageSize = 100
 
 /** Returns the text in the user's language, or the other if it is missing. */
 export const pickLocalized = (zh?: string, en?: string) => (i18n.global.locale.value === 'zh' ? zh || en : en || zh)
-/** Returns the title in the user's language. If the English title is only the CVE or similar number, the Chinese one is preferred. */
+/** Returns the title in the user's language, but prefers the Chinese one if the English is only an ID such as a CVE. */
 export function vulnerabilityTitle({ title, title_zh, number }: Vulnerability) {
   if (title === number && title_zh) return title_zh
   return pickLocalized(title_zh, title)
