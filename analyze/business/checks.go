@@ -36,7 +36,8 @@ type checkInput struct {
 	fromLog bool // the act comes from a log, which would name the account if there were one
 }
 
-// actChecks are run on every act. Each updates its counters and returns a finding or nil.
+// actChecks are run on every act. Each updates its counters and returns a finding or nil. newFinding takes the kind of
+// finding, an English and a Chinese format string, and the arguments that both share.
 var actChecks = []func(*checkInput) *finding{
 	(*checkInput).checkSchemaChange, (*checkInput).checkBulkExport, (*checkInput).checkTableDump,
 	(*checkInput).checkMassUpdate, (*checkInput).checkRoleAccess,

@@ -21,12 +21,14 @@ const (
 
 var kinds = []string{KindFirewall, KindIPS, KindWAF, KindAntivirus, KindPlatform}
 
-// product is a make of security device. Its id begins the rules of its alerts, and its name is for people.
+// product is a make of security device. id is the prefix of the rule names in its alerts, name is its display name, and
+// kind is one of the Kind constants.
 type product struct{ id, name, kind string }
 
 const suricata = "suricata"
 
-// products describes the products of the built-in mapping packs, by event.dataset.
+// products describes the products whose log formats have a built-in parser (a mapping pack). The key is the event's
+// dataset, which is Event.Kind.
 var products = map[string]product{
 	"360-skylar":         {name: "天擎", kind: KindAntivirus},
 	"antiy-avl":          {name: "安天 AVL", kind: KindAntivirus},
@@ -75,11 +77,11 @@ var products = map[string]product{
 	suricata:             {name: "Suricata", kind: KindIPS},
 }
 
-// partBytesMax limits each part of a device's name.
+// partBytesMax limits each part of a device's name, such as the product or the host name.
 const partBytesMax = 64
 
-// productOf returns the product that reported an event. One that is not in the table is described by the event's
-// observer fields.
+// productOf returns the product that reported an event. A product that is not in products is described by the event's
+// observer fields, in which the reporting device identifies itself.
 func productOf(e *event.Event) product {
 	if p, ok := products[e.Kind]; ok {
 		p.id = e.Kind
@@ -93,10 +95,14 @@ func productOf(e *event.Event) product {
 	return product{id: strings.ToLower(strings.ReplaceAll(name, " ", "-")), name: name, kind: guessKind(e, name)}
 }
 
+// guessKind returns the kind of an unlisted product. It uses the type that the event declares, or else infers the kind
+// from the event's content and the product's name.
 func guessKind(e *event.Event, productName string) string {
 	declared := e.Text(event.ObserverType)
 	hasFile := e.Find(event.FilePath) != nil || e.Find(event.FileName) != nil
 	hasConnection := e.Find(event.SourceIP) != nil && e.Find(event.DestinationIP) != nil
+	// words is the name in lower case, with a space around each word. containsAny takes alternatives separated by "|",
+	// so an alternative with spaces around it matches only a whole word.
 	words := splitWords(productName)
 	switch {
 	case slices.Contains(kinds, declared):
@@ -114,7 +120,8 @@ func guessKind(e *event.Event, productName string) string {
 }
 
 // deviceName returns the product and the place from which it reports, as in "华为 USG (FW-1, 10.0.0.1)". Neither the
-// host name nor the sender alone tells devices apart: many keep their factory name, and many share a relay.
+// host name nor the sender alone tells devices apart: many keep their default host name, and many send their logs
+// through the same relay.
 func deviceName(e *event.Event, p product) string {
 	if own := e.Text(event.ObserverIP); own != "" {
 		return p.name + " (" + cleanText(own, partBytesMax) + ")"
@@ -127,7 +134,7 @@ func deviceName(e *event.Event, p product) string {
 	if sender, err := netip.ParseAddr(e.Text(event.Sender)); err == nil && sender.String() != host {
 		places = append(places, sender.WithZone("").String())
 	}
-	// A file or a topic has no address, so the input's name stands for it.
+	// Logs that are read from a file or a message queue have no sender address, so use the name of the log input.
 	place := cmp.Or(strings.Join(places, ", "), e.Text(event.Collector))
 	if place == "" {
 		return p.name

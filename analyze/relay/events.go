@@ -17,7 +17,8 @@ var sourceDetails = []event.Name{
 	event.SourceAsset, event.SourceUnit, event.SourceOwner, event.SourceFirstSeen,
 }
 
-// Rewriter attributes events, and the alerts that they raise, to the clients of declared relays.
+// Rewriter attributes events, and the alerts that they raise, to the clients behind relays. A relay is a proxy, load
+// balancer, DNS forwarder or similar host that acts for other hosts. Table lists those that the site has declared.
 type Rewriter struct {
 	Table *Table
 	// Enrich adds the location and the asset of an event's addresses. It may be nil.
@@ -56,7 +57,8 @@ func (r *Rewriter) Rewrite(e *event.Event) *event.Event {
 	return rewritten
 }
 
-// Describe fills in a.Via for an alert that e has raised. e is the result of the latest call of Rewrite.
+// Describe fills in a.Via, the relay information of an alert that e has raised. e is the result of the latest call of
+// Rewrite.
 func (r *Rewriter) Describe(a *alert.Alert, e *event.Event) {
 	source := addressIn(e, event.SourceIP)
 	if !source.IsValid() || a.Src.Addr().Unmap() != source {
@@ -66,10 +68,12 @@ func (r *Rewriter) Describe(a *alert.Alert, e *event.Event) {
 	if !r.relay.IsValid() {
 		a.Via.ForwardedFor = forwardedIn(e)
 	}
+	// The server is a forward proxy if the request's target is evidently another host (IsBeyond).
 	if target, ok := proxyTargetIn(e); ok && a.Dst.IsValid() {
 		a.Via.ServerIsProxy = target.IsBeyond(a.Dst)
 	}
-	// A name server's log has no port by which Label could tell the forwarder's queries from its own traffic.
+	// Table.Label, which later labels the alert, must distinguish a forwarder's DNS queries from its other traffic. A
+	// name server's log has no port to show that, so set the protocol.
 	if r.Table.KindOf(source) == DNSForwarder && e.Find(event.DNSQuestionName) != nil {
 		a.AppProto = cmp.Or(a.AppProto, "dns")
 	}
@@ -96,7 +100,8 @@ func numberIn(e *event.Event, name event.Name) uint64 {
 	return 0
 }
 
-// forwardedIn returns the nearest forwarded addresses of an event, the nearest last.
+// forwardedIn returns the last maxHops of an event's forwarded addresses, as in X-Forwarded-For. The hop nearest to the
+// server comes last.
 func forwardedIn(e *event.Event) (hops []netip.Addr) {
 	fields := e.Fields()
 	for i := len(fields) - 1; i >= 0 && len(hops) < maxHops; i-- {
@@ -108,6 +113,8 @@ func forwardedIn(e *event.Event) (hops []netip.Addr) {
 	return hops
 }
 
+// requestIn returns the name that the event's client asked for: that of a DNS query, a URL or a TLS handshake, or else
+// the destination address.
 func requestIn(e *event.Event) Request {
 	for _, field := range []event.Name{event.DNSQuestionName, event.URLDomain, event.TLSClientServerName} {
 		if name := bytesIn(e, field); len(name) > 0 {

@@ -24,7 +24,7 @@ const (
 	kindCount
 )
 
-// kindBits maps each packet kind to its rule protocol. It is read-only.
+// kindBits maps each packet kind to its bit in the set of protocols that a rule applies to. It is read-only.
 var kindBits = [kindCount]protoSet{protoTCP, protoUDP, protoICMP, protoICMPv6, protoSCTP, protoOther, protoPkt}
 
 func kindOf(p *packet.Packet) packetKind {
@@ -165,7 +165,7 @@ func (c *compiler) assemble(sigs []*sig, ruleCount int) *Set {
 		case s.phase == phaseAddress:
 			a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.addressRules = append(g.addressRules, s.num) })
 		// choice.part says where the rule's prefilter pattern is searched. It is onPayload for the payload, or an index
-		// into s.matchers for a transaction buffer. Any other value means that the rule has no pattern.
+		// into s.txBuffers for a transaction buffer. Any other value means that the rule has no pattern.
 		case choice.part == onPayload:
 			a.addPayload(s, choice)
 		case s.phase == phasePacket:

@@ -16,18 +16,17 @@ import (
 // Limits bounds a Recorder and its cuts. A cut is an evidence file in progress: the packets of one flow around an
 // alert. A long cut stays open for the packets after the alert, whereas a short cut ends with the alert's packet.
 //
-// The last value in each field's comment is its default, which applies if the field is zero. Packet time is the time
-// given by the packets' timestamps.
+// A field that is zero takes its default. Packet time is the time given by the packets' timestamps.
 type Limits struct {
-	RingBytes     int           // buffer of recent frames, per worker, 32 MiB
-	Before        time.Duration // packet time before the alert, 60 s
-	After         time.Duration // packet time after the alert, 30 s
-	BeforePackets int           // packets before the alert, 64
-	BeforeBytes   int           // bytes before the alert, 256 KiB
-	Packets       int           // total packets, 1000
-	Bytes         int           // total packet bytes, 1 MiB
-	Open          int           // long cuts open at once, 256
-	Short         int           // short cuts in each interval of length After, for alerts that get no long cut, 16384
+	RingBytes     int           // buffer of recent frames, per worker (default 32 MiB)
+	Before        time.Duration // packet time before the alert (default 60 s)
+	After         time.Duration // packet time after the alert (default 30 s)
+	BeforePackets int           // packets before the alert (default 64)
+	BeforeBytes   int           // bytes before the alert (default 256 KiB)
+	Packets       int           // total packets (default 1000)
+	Bytes         int           // total packet bytes (default 1 MiB)
+	Open          int           // long cuts open at once (default 256)
+	Short         int           // short cuts per interval of length After, for alerts with no long cut (default 16384)
 }
 
 func (l *Limits) setDefaults() {
@@ -96,7 +95,8 @@ type Recorder struct {
 	shortQuota       quota // limits the short cuts in the interval that ends at shortIntervalEnd
 	shortIntervalEnd time.Time
 
-	// The frame splitSeq has completed a tunnel packet, whose fragments have the key splitKey.
+	// splitSeq is the sequence number of the last frame that completed an IP packet or held a tunnel fragment, and
+	// splitKey is the fragmentKey of that packet. They let a flow inside a tunnel find the outer packet's fragments.
 	splitSeq uint64
 	splitKey uint32
 
@@ -126,7 +126,7 @@ func (r *Recorder) Frame(f *source.Frame) {
 // the flow f.
 func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	e := r.ring.get(r.ring.seq)
-	if e == nil || p.Pseudo {
+	if e == nil || p.Pseudo { // a pseudo packet is synthesized at the end of a flow, and has no frame
 		return
 	}
 	if f == nil {
@@ -141,12 +141,12 @@ func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 		r.assignFragments(r.splitKey, f.ID)
 	}
 	switch {
-	case p.Rebuilt:
+	case p.Rebuilt: // reassembled from IP fragments
 		r.splitSeq = e.seq
 		r.splitKey = fragmentKey(p, p.IPID)
 		r.assignFragments(r.splitKey, f.ID)
-	case p.TunnelFragment:
-		const tunnelMark = 1 << 16 // keeps these numbers apart from those of IPv4
+	case p.TunnelFragment: // part of an inner frame that the tunnel protocol has split
+		const tunnelMark = 1 << 16 // keeps tunnel fragment IDs apart from the 16-bit IDs of IPv4
 		r.splitSeq = e.seq
 		r.splitKey = fragmentKey(p, tunnelMark|uint32(p.TunnelFragmentID()))
 		e.frag = r.splitKey

@@ -89,7 +89,7 @@ func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64
 	fr.input = b
 	fr.streamOffset = int64(offset)
 	for i := range fr.wanted {
-		// bytes of this frame were lost in a gap, and its end may have been among them, so end it here
+		// If a gap precedes b, an open frame may have ended in the lost bytes, so end it here.
 		if f := fr.wanted[i].openFrame[dir]; f != nil && f.next < fr.streamOffset {
 			f.complete = true
 		}
@@ -250,11 +250,12 @@ func (fr *Framer) Waiting(dir flow.Direction) bool { return fr != nil && len(fr.
 // returns the number of frames dropped since the last call because there were too many.
 func (fr *Framer) Deliver(dir flow.Direction, deliver func(*Frame)) (lost uint64) {
 	fr.pending[dir] = slices.DeleteFunc(fr.pending[dir], func(f *Frame) bool {
+		// TakeChange reports whether fill has added bytes since the last call.
 		if (f.TakeChange(dir) || f.complete) && len(f.Data) > 0 {
 			deliver(f)
 		}
 		if f.complete {
-			fr.account.Give(budget.Messages, frameCost+len(f.Data))
+			fr.account.Give(budget.Messages, frameCost+len(f.Data)) // releases the charges of begin and fill
 		}
 		return f.complete
 	})

@@ -167,7 +167,7 @@ func (s *Session) Size(dir Direction) uint64 { return uint64(max(0, s.side[dir].
 // GapBytes is how many bytes of a direction were lost.
 func (s *Session) GapBytes(dir Direction) uint64 { return uint64(s.side[dir].lostBytes) }
 
-// Held returns the memory that the session's buffers take, in bytes. This includes out-of-order (early) segments.
+// Held returns the memory that the session's buffers take, in bytes. This includes out-of-order segments.
 func (s *Session) Held() int {
 	a, b := &s.side[0].win, &s.side[1].win
 	return cap(a.data) + a.outOfOrderBytes + cap(b.data) + b.outOfOrderBytes
@@ -191,6 +191,7 @@ func (s *Session) InitialSeq(dir Direction) uint32 { return s.side[dir].isn + 1 
 
 // offset converts a sequence number to the offset nearest to the side's next offset, which resolves wraparound.
 func (s *side) offset(seq uint32) int64 {
+	// seq-isn-1 is the offset modulo 2^32. Its signed 32-bit distance from ref selects the nearest full offset.
 	ref := s.next
 	return ref + int64(int32(seq-s.isn-1-uint32(ref)))
 }
@@ -212,9 +213,9 @@ type Assembler struct {
 	cfg   Config
 	pool  pool
 	stats Stats
-	free  []*Session
+	free  []*Session // released sessions, kept for reuse
 
-	scratch []byte
+	scratch []byte // reused for a copy of data without its urgent bytes
 }
 
 // NewAssembler returns an Assembler without sessions.

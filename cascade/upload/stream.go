@@ -48,10 +48,10 @@ type streamState struct {
 	journal.Lane               // the stream
 	child        identity.Site // the child site whose share of the upload bandwidth this stream uses
 	phase        phase
-	// the branches that the parent will have once all batches in flight are acknowledged
+	// parentEnds lists the branches that the parent will have once all batches in flight are acknowledged.
 	parentEnds  journal.Ends
 	sharedHeads map[journal.Hash]bool // the final heads of the parent's branches that this site holds too
-	// The parent's answers so far: for each head that it was asked about, whether it holds that head. The answers are
+	// heldByParent records, for each head that the parent was asked about, whether it holds that head. The answers are
 	// valid only while the parent's actual ends match parentEnds.
 	heldByParent map[journal.Hash]bool
 	// asked lists the chain points of the pending request to the parent.
@@ -66,7 +66,7 @@ type streamState struct {
 	signedHeads headProgress
 }
 
-// skip marks a position to be retried later.
+// skip marks a journal position to be retried later. Only the lowest one is kept, because the retry begins there.
 func (s *streamState) skip(position uint64) {
 	if s.firstSkipped == 0 || position < s.firstSkipped {
 		s.firstSkipped = position
@@ -148,7 +148,7 @@ type cursor struct {
 	// Where the backlog cursor stops: the position at which the cursor over the newest records started. It is 0 for any
 	// other cursor.
 	backlogEnd uint64
-	pending    []*journal.Entry
+	pending    []*journal.Entry // entries that have been read from the journal, but not yet examined
 }
 
 // rewind moves the cursor back to position, if it has passed it.

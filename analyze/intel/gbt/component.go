@@ -10,7 +10,7 @@ import (
 )
 
 // component is one of the eight kinds of threat information that the standard, GB/T 36643-2018, defines. "The model" is
-// this program's own representation, threat.Object.
+// this program's own representation, threat.Object, which has the types and properties of STIX 2.1.
 type component struct {
 	name    string   // prefix of its ids
 	list    string   // key of its list in the top-level JSON object
@@ -44,8 +44,8 @@ func componentNamed(name string) *component {
 	return nil
 }
 
-// componentOf returns the component that an object belongs to, or nil. A cyber observable matches at once, and so
-// belongs to the first component, observation.
+// componentOf returns the component that an object belongs to, or nil. Every STIX cyber observable belongs to the first
+// component, observation.
 func componentOf(o threat.Object) *component {
 	for i, c := range components {
 		if slices.Contains(c.types, o.Type()) || o.IsCyberObservable() {

@@ -50,6 +50,7 @@ func (c *Collection) TLP(o Object) string {
 
 // strictestMark is like TLP, but also returns the text or id that determined the result.
 func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
+	// consider makes candidate the result if it is stricter than the label found so far.
 	consider := func(candidate, text string) {
 		if Stricter(tlp, candidate) != tlp {
 			tlp, decidedBy = candidate, text
@@ -108,7 +109,7 @@ func tlpOfDefinition(marking Object) string {
 	case statement != "":
 		return Stricter(MarkOfTag(statement), MarkOfTag(name))
 	case strings.HasPrefix(strings.ToLower(name), "pap:"):
-		// the Permissible Actions Protocol restricts actions on a value, not its sharing
+		// The Permissible Actions Protocol (PAP) restricts actions on a value, not its sharing.
 		return ""
 	}
 	return cmp.Or(MarkOfTag(name), Red)
@@ -131,6 +132,7 @@ func (o Object) Mark(tlp, text string, losses *document.Losses) {
 	if tlp != Red {
 		return
 	}
+	// Compare only the letters of text, in lower case and without a leading "tlp".
 	textSaysRed := tlpByName[strings.TrimPrefix(lowerLetters(text), "tlp")] == Red
 	if !textSaysRed {
 		losses.Add("sharing mark", "forbids sharing or is not understood: taken as TLP:RED", text)

@@ -16,8 +16,8 @@ const (
 // Expr is a condition: a comparison, or a combination of other conditions.
 type Expr struct {
 	Op   Op
-	Of   []*Expr
-	Test *Test // set if Op is Is
+	Of   []*Expr // the parts, if Op is And, Or or Not
+	Test *Test   // set if Op is Is
 }
 
 // Kind says how a value is compared.
@@ -84,14 +84,14 @@ type Test struct {
 	Field   string // as the rule names it; "" means any value of the event
 	Kind    Kind
 	Cased   bool
-	Pattern Pattern // Like
-	Regex   *Regexp
-	Network netip.Prefix
-	Order   Order // Number, TimePart, Other
-	Value   Exact // Number, TimePart
-	Part    Part  // TimePart
-	// For Other, With is the field to compare with. Before and After allow extra text around its value, and ByNumber
-	// compares numerically with Order.
+	Pattern Pattern      // Like
+	Regex   *Regexp      // Regex
+	Network netip.Prefix // Network
+	Order   Order        // Number, TimePart, Other
+	Value   Exact        // Number, TimePart
+	Part    Part         // TimePart
+	// For Other, With is the field to compare with. Before and After allow the value of Field to have extra text before
+	// and after the value of With. ByNumber compares the two values as numbers, using Order.
 	With          string
 	Before, After bool
 	ByNumber      bool

@@ -16,7 +16,7 @@ func quicTx(v *View) *quicproto.Transaction {
 }
 
 // quicBytes defines a rule buffer with the given keyword names for a byte field of the packet. The buffer has a single
-// value, so only index 0 exists.
+// value, so only index 0 exists. Rules can inspect it in both directions, once the packet has been parsed (Done).
 func quicBytes(get func(t *quicproto.Transaction) []byte, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: Both, Need: After(quicproto.Done),
@@ -66,6 +66,8 @@ func quicServer(get func(h *tlsproto.ServerHello) string) func(t *quicproto.Tran
 	}
 }
 
+// quic defines the rule keywords for QUIC. CYU is a fingerprint of Google QUIC's client hello. Its buffers are declared
+// as multi-valued, although a packet has at most one value.
 func quic() Protocol {
 	return Protocol{
 		App: flow.AppQUIC, Events: quicproto.Anomalies,

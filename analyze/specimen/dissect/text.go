@@ -43,8 +43,10 @@ func readText(p *Part) error {
 		start := at - len(run)
 		before := bytes.ToLower(p.Text[max(0, start-lookBehind):start])
 		if bytes.Contains(before, []byte("gzinflate")) || bytes.Contains(before, []byte("deflatestream")) {
-			data = p.unpack(flate.NewReader(bytes.NewReader(data)))
+			data = p.unpack(flate.NewReader(bytes.NewReader(data))) // reads as much as the size limits allow
 		}
+		// Collect decoded text, separated by semicolons. Keep binary data only if it is an archive, a document or a
+		// program.
 		if text := stripNULs(data); isPrintable(text) {
 			decoded = append(append(decoded, text...), ';')
 		} else if len(data) > 64 && isContainerOrProgram(data) {
@@ -55,7 +57,9 @@ func readText(p *Part) error {
 	return nil
 }
 
+// isContainerOrProgram reports whether b is an archive, a document or a program. b must not be empty.
 func isContainerOrProgram(b []byte) bool {
+	// These are the magic numbers of ELF, ZIP, gzip, RAR, 7z, OLE compound files and PDF.
 	for _, magic := range []string{
 		"\x7fELF", "PK\x03\x04", "\x1f\x8b\x08", "Rar!", "7z\xbc\xaf", "\xd0\xcf\x11\xe0", "%PDF",
 	} {

@@ -24,7 +24,7 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 	c.reset(Value{Text: name})
 	base := c.lower[strings.LastIndexAny(c.lower, `/\`)+1:]
 	ext := strings.TrimLeft(base[strings.LastIndexByte(base, '.')+1:], " ")
-	isScript := scriptTypes[ext] && ext != base
+	isScript := scriptTypes[ext] && ext != base // ext equals base if the name has no dot
 	isImage := imageTypes[ext]
 	isText := textTypes[ext]
 	mayBeScript := ambiguousScriptTypes[ext]
@@ -57,7 +57,7 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 			"scriptprocessor"):
 		h.Form = formServerConfig
 	}
-	return h, h.found()
+	return h, h.found() // true if a Form was set
 }
 
 // hiddenScriptExtension looks for a script extension that is not at the end of a file name. hidden reports whether it

@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/logs"
 )
 
-// readJSONLines reads JSON objects, or plain text if the Content-Type is text.
+// readJSONLines reads JSON objects from the request's body, or plain text if the Content-Type is text. Each log is
+// staged, which means that it is buffered in req to be stored later.
 func readJSONLines(req *request) error {
 	if strings.HasPrefix(req.Header.Get("Content-Type"), "text/") {
 		return readTextLines(req)
@@ -69,7 +70,8 @@ func senderFieldName(e *event.Event, name string) event.Name {
 	return e.Name(name)
 }
 
-// stripReservedFields removes from a sender's event the fields that only the node may set.
+// stripReservedFields removes from a sender's event the fields that only the node may set. kind is the event kind that
+// is configured for the sender.
 func stripReservedFields(e *event.Event, kind string) {
 	// RemoveReservedFields removes the fields under "fengsui.".
 	e.RemoveReservedFields()

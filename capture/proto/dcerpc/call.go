@@ -14,13 +14,14 @@ const (
 	Pending          = -1
 )
 
-// Interface is an offered or used presentation context.
+// Interface is a presentation context, which binds a context ID to an RPC interface. A bind offers presentation
+// contexts, and a request uses one.
 type Interface struct {
 	ID           uint16 // presentation context ID
 	UUID         UUID
 	Major, Minor uint16
-	Result       int
-	Reason       uint16
+	Result       int    // Accepted, Pending or another of the results above
+	Reason       uint16 // the server's reason code for a rejection
 }
 
 // Side is one direction of a call.
@@ -30,7 +31,8 @@ type Side struct {
 	First  bool  // its first fragment was seen
 	Done   bool  // its last fragment was seen
 	Little bool  // its numbers are little-endian
-	// Stub is the reassembled stub data, truncated to StubMax bytes. StubBytes is the full length.
+	// Stub is the reassembled stub data (the marshalled arguments or results), truncated to StubMax bytes. StubBytes is
+	// the full length.
 	Stub      []byte
 	StubBytes int
 	Fragments int
@@ -41,8 +43,8 @@ type Side struct {
 // Call is one exchange: bind and answer, or request and response.
 type Call struct {
 	ID         uint32
-	Version    uint8 // 5, or 4 over UDP
-	Sides      [2]Side
+	Version    uint8   // 5, or 4 over UDP
+	Sides      [2]Side // indexed by flow.Direction
 	Opnum      uint16
 	ContextID  uint16
 	Object     UUID
@@ -54,10 +56,10 @@ type Call struct {
 	Status    uint32 // of a fault or rejection
 	Activity  UUID   // version 4
 	Sequence  uint32 // version 4
-	// Owner is for the user of the Association to attach its own state to the call.
+	// Owner is any state that the caller of this package attaches to the call.
 	Owner any
 
-	login *login.Attempt // the login just before this request, or nil
+	login *login.Attempt // the preceding login, whose outcome the response to this request shows; may be nil
 }
 
 // IsRequest reports whether the call invokes an operation, as opposed to a bind.

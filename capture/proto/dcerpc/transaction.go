@@ -5,7 +5,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Progress of a side.
+// These values say how far one side of a call (the request or the response) has been parsed.
 const (
 	NotStarted = iota
 	Begun      // a fragment was seen: interface and operation are known
@@ -43,9 +43,10 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return t.Progress(dir)
 // RPC returns the call; package smb's transactions have the same method.
 func (t *Transaction) RPC() *Call { return t.Call }
 
+// end marks a side as complete although its last fragment was not seen.
 func (t *Transaction) end(dir flow.Direction) {
 	if !t.ended[dir] && !t.Call.Sides[dir].Done {
 		t.ended[dir] = true
-		t.Touch(dir)
+		t.Touch(dir) // marks the side as changed, so that it is inspected again
 	}
 }

@@ -101,6 +101,8 @@ func isPlausibleHeader(b []byte) bool {
 }
 
 // parse parses a complete message. It returns false if the payload is truncated.
+//
+// A wire.Reader yields zero values after a read past its end, and its Short method reports whether that has happened.
 func (p *PDU) parse(b []byte) bool {
 	r := wire.NewReader(b)
 	p.Command = r.LE16()
@@ -149,7 +151,7 @@ func (p *PDU) parseItems(r *wire.Reader) bool {
 			p.Capabilities = in.LE16()
 			p.HasService = true
 			name, _, _ := bytes.Cut(in.Rest(), []byte{0})
-			p.ServiceName, _ = wire.Keep(name, textMax)
+			p.ServiceName, _ = wire.Keep(name, textMax) // copies at most textMax bytes
 			ok = !in.Short()
 		case itemConnected:
 			in.Skip(2) // sequence count

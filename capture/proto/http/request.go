@@ -8,7 +8,7 @@ import (
 )
 
 // parseRequestLine parses a request line: method, target and protocol, separated by white space as leniently as servers
-// accept. line is retained.
+// accept. The transaction keeps slices of line, so the caller must not reuse it.
 func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 	side := &p.sides[flow.ToServer]
 	t := p.begin(c, flow.ToServer)
@@ -68,8 +68,8 @@ func (t *Transaction) splitTarget(rest []byte) {
 	if afterTarget := bytes.TrimSpace(rest[targetEnd:]); len(afterTarget) > 0 {
 		r.Protocol = afterTarget
 		// "GET /a b HTTP/1.1": the last word is the protocol, the spaces belong to the target.
-		if lastSpace := bytes.LastIndexByte(afterTarget,
-			' '); lastSpace >= 0 && hasPrefix(afterTarget[lastSpace+1:], "HTTP/") {
+		lastSpace := bytes.LastIndexByte(afterTarget, ' ')
+		if lastSpace >= 0 && hasPrefix(afterTarget[lastSpace+1:], "HTTP/") {
 			r.Protocol = afterTarget[lastSpace+1:]
 			// lastSpace counts from the second word of rest, so find where that word begins.
 			secondWordAt := len(rest) - len(bytes.TrimLeft(rest[targetEnd:], " \t"))

@@ -4,7 +4,8 @@ import (
 	"fengsui/capture/login"
 )
 
-// loginResult returns the result of LOGIN or AUTHENTICATE.
+// loginResult returns the result of LOGIN or AUTHENTICATE. It returns "" for any other command, or if the server has
+// not answered.
 func (t *Transaction) loginResult() login.Result {
 	if string(t.Command) != "LOGIN" && string(t.Command) != "AUTHENTICATE" {
 		return ""
@@ -13,6 +14,7 @@ func (t *Transaction) loginResult() login.Result {
 	case "OK":
 		return login.Success
 	case "NO":
+		// The reason for the refusal is given only in words, in the last line of the response.
 		var text []byte
 		if len(t.Responses) > 0 {
 			text = t.Responses[len(t.Responses)-1]

@@ -194,7 +194,7 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	// continues with two counts, and OP_UPDATE and OP_DELETE with their flags.
 	case opQuery:
 		r.Skip(4)
-		namespace := string(r.Text())
+		namespace := string(r.Text()) // Text reads a NUL-terminated string
 		r.Skip(8)
 		if r.Short() {
 			return req, false
@@ -326,6 +326,7 @@ func parseReply(op uint32, b []byte) (result reply, ok bool) {
 	return result, false
 }
 
+// parseDocument reads the status, the error and the row count from a reply document.
 func (r *reply) parseDocument(b []byte) {
 	d := newDocumentReader(b)
 	for {

@@ -6,7 +6,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Progress of one side.
+// These values say how far one side of the session (the client's or the server's) has been parsed.
 const (
 	NotStarted  = iota
 	Negotiated  // the connection request or confirm was read
@@ -47,16 +47,16 @@ type Transaction struct {
 	Token      []byte // routing token or other text of the request
 	Requested  uint32 // protocol bit mask; valid if Negotiates is set
 	Negotiates bool   // the request includes protocol negotiation
-	Answered   bool
+	Answered   bool   // the server's connection confirm was read
 	Selected   uint32 // the negotiated protocol
 	Supports   uint8  // flags of the negotiation response
-	Failure    uint32 // code; 0 is none
+	Failure    uint32 // code of a negotiation failure; 0 is none
 	Client     Core
 	Channels   []string
 	Server     struct {
 		Seen          bool
 		Version       uint32
-		Method, Level uint32
+		Method, Level uint32 // encryption method and level; valid if SecuritySeen is set
 		SecuritySeen  bool
 	}
 
@@ -76,7 +76,7 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return t.progress[dir]
 
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	t.progress[dir] = max(t.progress[dir], to)
-	t.Touch(dir)
+	t.Touch(dir) // marks the side as changed, so that it is inspected again
 }
 
 // Event implements proto.Transaction.

@@ -23,7 +23,8 @@ const (
 
 const (
 	maxElementDepth = 32
-	// These bound the compiled templates of one chunk, which can name one long text many times.
+	// These limit the size of one chunk's compiled templates. A small chunk could otherwise expand greatly, by
+	// referring to one long name many times.
 	maxLiteralBytes = 4 << 20
 	maxSegments     = 1 << 16
 )
@@ -31,7 +32,8 @@ const (
 // span is a range of a slice.
 type span struct{ from, to int }
 
-// segment is a piece of a compiled template: literal XML, followed by one of the record's values.
+// segment is a piece of a compiled template: literal XML, followed by one of the record's values. A template is XML
+// with placeholders, which each event record fills with its own values.
 type segment struct {
 	literal     span // in Decoder.literals
 	valueIndex  int  // noValue in the last segment
@@ -43,13 +45,13 @@ const noValue = -1
 // compiler converts binary XML to segments. It sets broken at the first error.
 type compiler struct {
 	*Decoder
-	at, end      int
+	at, end      int // read position and end, as offsets in Decoder.chunk, the current block of the EVTX file
 	inTemplate   bool
 	broken       bool
-	literalStart int
+	literalStart int // where the current segment begins in Decoder.literals
 	inAttribute  bool
 	depth        int
-	openNames    [maxElementDepth]span // in Decoder.literals
+	openNames    [maxElementDepth]span // names of the open elements, in Decoder.literals
 }
 
 // compile converts the binary XML between two offsets, and returns its range of d.segments. inTemplate is true for the
@@ -110,7 +112,7 @@ func (c *compiler) compileToken() {
 		c.readText()
 	case tokenSubstitution, tokenOptionalSubstitution:
 		c.endSegment(c.readNumber(2))
-		c.take(1) // the type, which the value repeats
+		c.take(1) // skip the value's type, which the record also gives
 	case tokenFragment:
 		c.take(3) // the version and flags
 	default:
@@ -183,9 +185,10 @@ func (c *compiler) readNumber(size int) int { return int(littleEndianUint(c.take
 // readText reads UTF-16 text that is preceded by its length in units.
 func (c *compiler) readText() []byte { return c.take(2 * c.readNumber(2)) }
 
-// readName reads the offset of a name's definition and returns the name. The definition follows the first use.
+// readName reads the offset of a name's definition and returns the name. At a name's first use, the definition
+// directly follows the offset, and is skipped.
 func (c *compiler) readName() []byte {
-	const headerSize = 8 // it ends with the number of UTF-16 units
+	const headerSize = 8 // the definition's header, which ends with the name's length in UTF-16 units
 	definition := c.readNumber(4)
 	if !fits(definition, headerSize, chunkSize) {
 		c.broken = true
@@ -197,7 +200,7 @@ func (c *compiler) readName() []byte {
 		return nil
 	}
 	if definition == c.at {
-		c.take(headerSize + size + 2) // a NUL ends it
+		c.take(headerSize + size + 2) // the name ends with a two-byte NUL
 	}
 	return c.chunk[definition+headerSize:][:size]
 }

@@ -4,6 +4,7 @@ import { drawLand, type Area } from './src/land.ts'
 
 export type { Land } from './src/land.ts'
 
+/** One area of a GeoJSON map. `id` is its code, `en` its English name, and `cp` the position of its label. */
 type Feature = {
   id: string
   properties: { name: string; en?: string; cp: number[] }
@@ -24,6 +25,7 @@ export function maps(): Plugin {
     name: 'maps',
     load(id) {
       if (!id.endsWith('.geojson')) return null
+      // `review` is the official review number (审图号) that is displayed with the map.
       const { features, review = '' } = JSON.parse(readFileSync(id, 'utf8')) as { features: Feature[]; review?: string }
       return `export default ${JSON.stringify(drawLand(features.map(toArea), review))}`
     },

@@ -72,7 +72,7 @@ func (svc *Service) reportChanges(updates []machineUpdate, learning bool) error 
 		fromTraffic := update.source == asset.Traffic
 		noDirectory := len(view.Assets) == 0
 		registration := svc.registrationOf(update.After, view)
-		// at a site without a directory, an unregistered machine is not worth reporting
+		// At a site without a directory, an unregistered machine seen in traffic is not worth reporting.
 		if registration == nil && fromTraffic && noDirectory {
 			continue
 		}

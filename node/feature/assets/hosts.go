@@ -24,6 +24,10 @@ const (
 
 // Hosts implements hostmap.Resolver for this site. It keeps the links between addresses and names in the observation
 // store, from which all nodes of the site get them. They are not sent to the sites above.
+//
+// A claim is one observation that an address belongs to a name or to a machine's unique identifier, and a link is the
+// stored form of equal claims. People can add two kinds of decision: the name in an address's entry in the asset
+// directory, and a separation, which states that a name or a MAC address does not belong to an address.
 type Hosts struct {
 	service     *Service
 	table       *hostmap.Table
@@ -64,7 +68,8 @@ func newHosts(svc *Service) *Hosts {
 	return h
 }
 
-// linkPriority makes the links of agents, and those that have held for a day, outlast a flood of forged ones.
+// linkPriority ranks a link for eviction. Links that a host's agent reported, or that were seen over more than a day,
+// rank higher, so that they outlast a flood of forged links.
 func linkPriority(it lwwstore.Item[hostmap.Link]) lwwstore.Priority {
 	if it.Value.Source == hostmap.SourceAgent {
 		return lwwstore.Established
@@ -74,7 +79,7 @@ func linkPriority(it lwwstore.Item[hostmap.Link]) lwwstore.Priority {
 
 func (h *Hosts) applyStoredLink(it lwwstore.Item[hostmap.Link]) {
 	switch {
-	case it.Origin != h.service.cfg.Site: // a site below has no say about this site's hosts
+	case it.Origin != h.service.cfg.Site: // ignore the links of other sites
 	case it.Deleted:
 		h.table.Remove(it.Key)
 	default:
@@ -114,9 +119,9 @@ func (h *Hosts) addClaims(claims []hostmap.Claim) error {
 	h.writeMu.Lock()
 	defer h.writeMu.Unlock()
 	now := time.Now()
-	writes := map[string]*hostmap.Link{}
+	writes := map[string]*hostmap.Link{} // Observe adds the changed links by key, with nil for a deleted link
 	for _, claim := range claims {
-		// A holder that arrived in the future would keep its address from all others.
+		// A claim dated in the future would prevent other hosts from taking over the address.
 		if claim.At.IsZero() || claim.At.After(now) {
 			claim.At = now
 		}
@@ -156,7 +161,7 @@ func agentClaims(sightings []asset.Sighting) []hostmap.Claim {
 	return claims
 }
 
-// recordClaims records the Listener's claims until ctx ends.
+// recordClaims stores, in batches, the claims that the service's Listener collects. It runs until ctx ends.
 func (h *Hosts) recordClaims(ctx context.Context) {
 	listener := h.service.Listener
 	var lastWarning time.Time
@@ -205,7 +210,7 @@ func (h *Hosts) applyDecisions() error {
 	}
 	decisions := map[netip.Addr]hostmap.Decision{}
 	for _, entry := range view.Assets {
-		// A machine that was claimed without a name is registered under its address.
+		// An entry that was registered without a name has its address as its name. Skip such an entry.
 		if address, err := netip.ParseAddr(entry.IP); err == nil && entry.Name != entry.IP {
 			decisions[address.Unmap()] = hostmap.Decision{Name: entry.Name, Registered: entry.Changed}
 		}

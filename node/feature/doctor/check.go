@@ -9,12 +9,13 @@ import (
 
 const day = 24 * time.Hour
 
-// check evaluates one requirement against the facts.
+// check evaluates one requirement against the facts that have been collected about this installation.
 type check func(*facts) finding
 
 // finding builds an api.Finding: call newFinding, then metIf, notMet or unknown, and then withAdvice.
 type finding api.Finding
 
+// runChecks runs the checks in order. A finding that has no time of its own gets the time f.now.
 func (f *facts) runChecks(checks ...check) (list []api.Finding) {
 	for _, c := range checks {
 		found := api.Finding(c(f))

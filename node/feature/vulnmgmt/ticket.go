@@ -135,6 +135,7 @@ func impact(row Row) string {
 	if row.Exploited {
 		text += "，已有在野利用"
 	}
+	// Points holds the amount that each factor adds to the vulnerability's priority.
 	if row.Points.Exposed > 0 {
 		text += "，互联网可访问"
 	}
@@ -195,7 +196,7 @@ type ticketState struct {
 func newTicketState(v cases.View) *ticketState {
 	t := &ticketState{row: v.Row}
 	for _, task := range v.Tasks {
-		// only the ticket's original tasks have the IDs 1, 2, 3 …; skip tasks that a user added later
+		// Only the ticket's original tasks have the IDs 1, 2, 3 and so on. Skip the tasks that a user added later.
 		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) {
 			if m := taskVulnIDPattern.FindStringSubmatch(task.Description.ZH); m != nil {
 				t.vulnIDs = append(t.vulnIDs, m[1])
@@ -248,7 +249,7 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 		errs = append(errs, svc.updateTicket(ctx, tickets[number]))
 	}
 	// Find the tickets that are no longer open but still have unfixed vulnerabilities. The map gives each ticket's
-	// host. A vulnerability's Fixed is the time of its fix, or 0 if it is unfixed.
+	// host. A vulnerability's FixedAt is the time of its fix, or 0 if it is unfixed.
 	closedTickets := map[string]string{}
 	for _, h := range svc.index.localHosts() {
 		for i := range h.items {

@@ -28,7 +28,7 @@ type syslog struct {
 	last    []byte // the previous Send's data, which may be lost if the connection turns out to be broken
 }
 
-// Send implements Transport.
+// Send implements Transport. It returns the undelivered messages, which on any error are all of them.
 func (s *syslog) Send(ctx context.Context, messages [][]byte) ([][]byte, error) {
 	s.buf = s.buf[:0]
 	for _, m := range messages {

@@ -55,16 +55,17 @@ type Task func(ctx context.Context) error
 type Config struct {
 	Site              identity.Site
 	Node              string
-	Intake            *ingest.Intake
-	AggregationWindow time.Duration
-	AggregatesMax     int // alerts per source whose repeats are aggregated at once; 0: the default
+	Intake            *ingest.Intake // commits alerts to the site's replicated database
+	AggregationWindow time.Duration  // how long the repeats of an alert are aggregated
+	AggregatesMax     int            // alerts per source whose repeats are aggregated at once; 0: the default
 	Pipeline          pipeline.Config
 	Sources           []Source
 	// Inspector creates the detector of one pipeline. The detector calls emit from the pipeline's goroutine.
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
 	// Suppress wraps emit so that it drops the suppressed alerts of a pipeline. If it is nil, none is dropped.
 	Suppress func(emit func(*alert.Alert)) func(*alert.Alert)
-	// Relays holds the declared relays. If it is nil, alerts keep the addresses of their packets.
+	// Relays lists the known proxies, load balancers and DNS forwarders, so that alerts can name the hosts behind them.
+	// If it is nil, alerts keep the addresses of their packets.
 	Relays *relay.Table
 	// DescribeFaults turns the faults found in a replayed capture, such as sessions whose start is missing, into hints
 	// for the user. If it is nil, the faults are not reported.
@@ -143,7 +144,7 @@ func New(cfg Config) (*Sensor, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	if cfg.Pipeline.Budget == nil {
-		cfg.Pipeline.Budget = budget.New(0) // one for all sources and replays
+		cfg.Pipeline.Budget = budget.New(0) // one memory budget, of the default size, for all sources and replays
 	}
 	s := &Sensor{cfg: cfg, workers: map[*worker]bool{}, started: make(chan struct{})}
 	s.eventAlerts = newAlertSink(context.Background(), s, nil)
@@ -341,6 +342,7 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 	errs := make(chan error, len(readers))
 	for _, reader := range readers {
 		go func() { // waited for below
+			// samplingSource copies some of the frames to supervised.lastFrames.
 			err := s.processFrames(ctx, samplingSource{reader, supervised}, s.newWorker(supervised.Name, sink), sink)
 			cancel() // the workers of an interface share its traffic, so they end together
 			errs <- err

@@ -61,9 +61,9 @@ func configKind() datadir.Kind {
 // damages each file fails.
 //
 // In each entry, Form says how the files change in normal use; for example, a Copied file is replaced as a whole and
-// has a spare copy. Permanent files are not expected to disappear, and the files of a Queue are removed in name order.
-// Essential files are needed to start, and Harmless ones can be lost without losing data. Bulk files are checked only
-// once a minute. WrittenUnlocked files are also written while the node is stopped.
+// has a spare copy. Permanent files are not expected to disappear, and RemovedInOrder files go in name order.
+// Essential files are needed to start, and Harmless ones can be lost without losing data. CheckedRarely files are
+// checked only once a minute. WrittenUnlocked files are also written while the node is stopped.
 //
 // Valid checks a file's content. DetectsDamage means that Valid notices every truncation. For a database, it instead
 // means that the code that opens the file moves it aside if it is unreadable.

@@ -115,8 +115,9 @@ func (s Shift) exceedsLimits() bool {
 		})
 }
 
-// planRosters converts a table to rosters. It returns at least one roster, or at least one fault. existing holds the
-// site's rosters, keyed by the date on which each begins.
+// planRosters converts a table to rosters. It returns at least one roster, or at least one fault. The returned schedule
+// holds the table's entries by day and shift. existing holds the site's rosters, keyed by the date on which each
+// begins.
 func planRosters(
 	t *table.Table, columns map[string]personColumn, people *directory.View, existing map[string]*Roster,
 ) (*schedule, []*Roster, []Fault) {
@@ -165,14 +166,16 @@ func planRosters(
 	}
 	// s.days is sorted, so the index of the first day that is not in the past equals the number of past days. It is -1
 	// if all days are in the past. Only a site's first roster may set past days.
-	if pastDays := slices.IndexFunc(s.days, func(d time.Time) bool { return formatDate(d) >= today }); pastDays < 0 {
+	pastDays := slices.IndexFunc(s.days, func(d time.Time) bool { return formatDate(d) >= today })
+	if pastDays < 0 {
 		return nil, nil, []Fault{
 			{
 				Text: "the table ended on " + formatDate(s.days[len(s.days)-1]) +
 					": who was on duty before today is not changed",
 			},
 		}
-	} else if pastDays > 0 && len(existing) > 0 {
+	}
+	if pastDays > 0 && len(existing) > 0 {
 		s.days = s.days[pastDays:]
 		s.addNote("days before today are left as they were: %d", pastDays)
 	}
@@ -308,6 +311,7 @@ func (svc *Service) replace(ctx context.Context, existing, updated map[string]*R
 	}
 	for from, r := range updated {
 		if r != existing[from] {
+			// A write must name the version that it replaces, which is 0 for a new roster.
 			r.Head = docstore.Head{ID: from, Version: cmp.Or(existing[from], &Roster{}).Version}
 			changes = append(changes, svc.rosters.Put(r))
 		}

@@ -92,6 +92,7 @@ func (svc *Service) List(who Caller, onlyBelow bool) ([]Entry, error) {
 			Receivers: len(receivers),
 			Unread:    w.State == Issued && svc.owedReceipts(who, receivers) != nil,
 		}
+		// A receiver's Read is the time of its receipt, or zero if it has given none.
 		e.Receipts = len(slices.DeleteFunc(receivers, func(r Receiver) bool { return r.Read.IsZero() }))
 		list = append(list, e)
 	}
@@ -132,11 +133,12 @@ func (svc *Service) View(who Caller, id string) (View, error) {
 		Stats:       *summary,
 		Attachments: r.Content.Attachments,
 		Sections:    r.sections(),
-		Numbers:     placeholderValues(summary),
+		Numbers:     placeholderValues(summary), // the values that a section's text can insert
 		Steps:       w.Steps,
 		Returned:    w.Returned,
 	}
 	v.Digest = r.document(time.Now()).Digest().String()
+	// Of all actions on a report, keep those that the caller may take in its current state.
 	v.AllowedActions = slices.DeleteFunc([]string{Recount, Discard, Submit, Return, Review, Issue, Send, Read, Correct},
 		func(a string) bool { return svc.checkAction(who, w, a) != nil })
 	v.Receivers, err = svc.receiversWithReceipts(who, w)

@@ -17,8 +17,8 @@ const closedBatch = 1024
 // analysts' actions. It never holds more groups than that log does.
 type closedGroups struct {
 	mu          sync.Mutex
-	logPosition uint64
-	closedUpTo  map[string]time.Time
+	logPosition uint64               // how far the log has been read
+	closedUpTo  map[string]time.Time // by group ID, as Closed returns it
 }
 
 // Closed returns the groups raised at this site that were closed or marked as false positives. It maps each group's ID
@@ -51,6 +51,7 @@ func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, erro
 			return nil, err
 		}
 		for i, list := range lists {
+			// deriveHistory decodes the group's acts, and computes its current status from them.
 			id := idOf(cases[i])
 			if upTo := deriveHistory(list).closedUpTo(id, foldWindow); upTo.IsZero() {
 				delete(c.closedUpTo, string(id))
@@ -70,6 +71,7 @@ func (h history) closedUpTo(id ID, foldWindow time.Duration) time.Time {
 	if h.status == nil {
 		return time.Time{}
 	}
+	// Find the latest act that has not been undone and that matches the group's current state.
 	for _, a := range slices.Backward(h.acts) {
 		switch {
 		case a.Undone:

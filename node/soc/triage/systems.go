@@ -24,7 +24,7 @@ type Distribution struct {
 }
 
 // SystemAlerts counts the alerts of one business system. A group aggregates similar alerts. Open counts the groups that
-// nobody has taken, and Level is that of the most severe group, from 1 (critical) to 4 (low).
+// no analyst has claimed, and Level is that of the most severe group, from 1 (critical) to 4 (low).
 type SystemAlerts struct {
 	System string `json:"system" doc:"- for none"`
 	Alerts uint64 `json:"alerts"`
@@ -36,17 +36,18 @@ type SystemAlerts struct {
 // systemFinder returns a function that looks up the business system of an alert group. It tries the site's own host
 // that the group concerns, then the target, and then the source. The function is not safe for concurrent use.
 func (svc *Service) systemFinder() func(*Group) string {
-	sites := map[identity.Site]func(netip.Addr) string{}
+	// lookups caches, for each site that raised alerts, the function that maps an address to its business system.
+	lookups := map[identity.Site]func(netip.Addr) string{}
 	return func(g *Group) string {
 		if svc.cfg.Systems == nil {
 			return NoSystem
 		}
-		if sites[g.Origin] == nil {
-			sites[g.Origin] = svc.cfg.Systems(g.Origin)
+		if lookups[g.Origin] == nil {
+			lookups[g.Origin] = svc.cfg.Systems(g.Origin)
 		}
 		for _, host := range [...]string{g.OwnHost(), g.Target, g.Source} {
 			if a, err := netip.ParseAddr(host); err == nil {
-				if system := sites[g.Origin](a); system != "" {
+				if system := lookups[g.Origin](a); system != "" {
 					return system
 				}
 			}

@@ -121,8 +121,7 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 		maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool {
 			return strings.HasPrefix(name, dir) && !in.exists(name)
 		})
-		// A database that is still partly useful stays in place. No copy is kept, because a hard link would change with
-		// it.
+	// A database that is still partly useful stays in place. No copy is kept, because a hard link would change with it.
 	case f.keepInPlace && fileKind.Form == Database: // nothing to move
 	default:
 		// keepInPlace means that the rest of the file is still useful. The file then stays, and is only hard-linked

@@ -43,7 +43,7 @@ func defaultClasses() [numClasses]classConfig {
 type Config struct {
 	Node string // this node's name, as site/node; it is stored in every row, as a column and as a stream tag
 	Dir  string // directory of the storages; embedded engine only
-	// command line that runs this program as an engine (see Store); the socket and flags are appended
+	// Command is the command line that runs this program as an engine (see Store). The socket and flags are appended.
 	Command   []string
 	URL       string // URL of an external VictoriaLogs cluster; "" = embedded engines
 	Retention RetentionPeriods
@@ -51,7 +51,8 @@ type Config struct {
 	// nodes, the embedded engines store no events, and only merge the storage nodes' responses.
 	Nodes   func() []string
 	KeyFile string // TLS key for the storage nodes
-	// appended to Node, so that storage nodes can tell apart two stores of one node, such as its mirror
+	// SenderSuffix is appended to Node, so that storage nodes can tell apart two stores of one node, such as the main
+	// store and its mirror.
 	SenderSuffix string
 	// MinFree is the free disk space in bytes below which the engine accepts no more rows; 0 = 1 GiB.
 	MinFree int64

@@ -20,7 +20,7 @@ import (
 type Hello struct {
 	Host       string `json:"host"`
 	Invitation string `json:"invitation,omitempty"` // the Secret of a Token
-	// ID of the order (an instruction from the site) whose file is requested, from Offset on
+	// Fetch is the ID of the order (an instruction from the site) whose file is requested, from Offset on.
 	Fetch  string `json:"fetch,omitempty"`
 	Offset int64  `json:"offset,omitempty"`
 }
@@ -74,7 +74,7 @@ type Report struct {
 	Condition Condition `json:"condition"`
 	Digest    string    `json:"digest"` // digest of the host's findings
 	Findings  *Findings `json:"findings,omitempty"`
-	// digest of the host's copy of the baseline checks that the site defines
+	// Baseline is the digest of the host's copy of the baseline checks that the site defines.
 	Baseline string             `json:"baseline"`
 	Changes  []integrity.Change `json:"changes,omitempty"`
 	// OmittedChanges counts the changes that did not fit in Changes. Changes that were caused by a package upgrade are

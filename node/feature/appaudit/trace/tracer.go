@@ -146,6 +146,7 @@ type action struct {
 	isSeed, inferred bool
 }
 
+// idOf identifies a stored event by the node that stored it and its sequence number.
 func idOf(r Row) string { return r["fengsui.node"] + "/" + r["event.sequence"] }
 
 func timeOf(r Row) time.Time {
@@ -186,7 +187,8 @@ func (t *traceBuilder) search(ctx context.Context, s Search) (rows []Row, comple
 	return rows, complete
 }
 
-// find returns the system's actions in the events that match expr.
+// find returns the system's actions in the events that match expr. expr is a LogsQL filter, in which a space means
+// "and" and field:=value is an exact match.
 func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.Time) (found []action) {
 	var e event.Event
 	for _, store := range []string{logStore, trafficStore} {
@@ -212,7 +214,8 @@ func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.
 	return found
 }
 
-// findMatching returns the actions that match all of the given account, address and clue.
+// findMatching returns the actions that match all of the given account, address and clue. An argument with the zero
+// value matches every action.
 func (t *traceBuilder) findMatching(
 	ctx context.Context, account string, address netip.Addr, clue string, since, until time.Time,
 ) []action {

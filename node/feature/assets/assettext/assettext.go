@@ -195,7 +195,7 @@ func (te Text) Scans(list []assets.Progress) string {
 	return Table(te, list, []string{
 		"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…",
 	}, func(p assets.Progress) []any {
-		// Round is the latest run of the scan. Its Why field is the reason for its state, such as why it is waiting.
+		// Round is the latest run of the scan. Its Reason explains its state, such as why it is waiting.
 		r := p.Round
 		return []any{
 			p.Scan.ID,

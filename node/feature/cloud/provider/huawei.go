@@ -21,7 +21,8 @@ import (
 type huawei struct{ *client }
 
 // get makes a GET request, omitting query parameters that are empty. A response without the top-level field
-// requiredField is an error.
+// requiredField is an error. The result is the JSON response, whose methods select members by dotted paths. Its method
+// text sanitizes a member for display, whereas raw returns it unchanged.
 func (h huawei) get(
 	ctx context.Context, service, apiVersion, path, requiredField string, query map[string]string,
 ) (value, error) {
@@ -83,7 +84,7 @@ func (h huawei) Instances(ctx context.Context) ([]Instance, error) {
 			ID:      v.text("id"),
 			Name:    v.text("name"),
 			VPC:     v.text("metadata.vpc_id"),
-			OS:      v.text("metadata.image_name", "metadata.os_type"),
+			OS:      v.text("metadata.image_name", "metadata.os_type"), // the first that is not empty
 			Running: v.text("status") == "ACTIVE",
 		}
 		// The addresses are an object with one list for each VPC.

@@ -11,7 +11,8 @@ import (
 
 const maxHostsInReport = 50
 
-// HostsInPeriod returns the hosts of this site and the sites below for a report.
+// HostsInPeriod returns, for a report, the compromised and highly suspect hosts of a period at this site and the sites
+// below. It counts all of them, and lists at most maxHostsInReport, the compromised ones first.
 func (m *Module) HostsInPeriod(ctx context.Context, from, to time.Time) (*stats.CompromisedHosts, error) {
 	allStates := []string{string(compromise.Open), string(compromise.Contained), string(compromise.Cleaned)}
 	list := func(certainty compromise.Certainty, states []string) (compromise.HostList, error) {
@@ -31,7 +32,7 @@ func (m *Module) HostsInPeriod(ctx context.Context, from, to time.Time) (*stats.
 	for _, h := range hosts[:min(len(hosts), maxHostsInReport)] {
 		out.Hosts = append(out.Hosts, stats.CompromisedHost{
 			Site: h.Site.String(),
-			// A report leaves the site, and a discovered host name may be that of a person.
+			// Use the public label, because a report leaves the site and a discovered host name may name a person.
 			Host:      h.PublicLabel(),
 			Unit:      h.Unit,
 			Certainty: h.Certainty.Name().ZH,

@@ -128,8 +128,7 @@ func queryGroups(
 		g.Last = last
 		g.Event.Reset("", last)
 		for _, name := range groupBy {
-			// Name converts the name from text to the form that events use, and Str adds the field with the group's
-			// value.
+			// Add the field, with the group's value, to the event.
 			g.Event.Str(g.Event.Name(name), r.Get(name))
 		}
 		yield(&g)

@@ -68,6 +68,7 @@ var (
 // idLength is the length of an item's ID: the kind's prefix and 32 hex digits.
 const idLength = 1 + 32
 
+// id returns the ID of the item with the given key: the kind's prefix and the first 16 bytes of the key's SM3 digest.
 func (k kind) id(key string) string {
 	return fmt.Sprintf("%s%.16x", k.idPrefix, gmcrypto.SM3([]byte(key)))
 }
@@ -180,6 +181,7 @@ func (it *item) checkIndicator() error {
 	case indicator.Confidence > 100 || indicator.Severity < 0 || indicator.Severity > 4 || indicator.Seen.IsZero() ||
 		len(evidence.Alert) > 64:
 		return errors.New("its confidence, severity, time or alert is out of range")
+	// claim.Strict is "tlp:amber+strict".
 	case !slices.Contains([]string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", claim.Strict},
 		indicator.TLP):
 		return fmt.Errorf("%.40q is not a TLP label", indicator.TLP)

@@ -29,9 +29,9 @@ type View struct {
 	Signs      []webpage.Sign
 	Page       *webpage.Page    // never nil
 	Outline    *webpage.Outline // features for comparing versions; nil unless a complete page was received
-	Source     string
-	Screenshot []byte
-	Trace      []browser.Step
+	Source     string           // the page's HTML
+	Screenshot []byte           // set only by Render
+	Trace      []browser.Step   // the requests that the page made; set only by Render
 }
 
 // Leaks reports whether the page leaks personal data, and so must not be copied.
@@ -39,7 +39,7 @@ func (v View) Leaks() bool {
 	return slices.ContainsFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Leak })
 }
 
-// Get requests the page as an ordinary visitor.
+// Get requests the website's front page as an ordinary browser would.
 func (c Checker) Get(ctx context.Context) *fetch.Answer {
 	return c.Client.Get(ctx, c.Client.Website, nil)
 }
@@ -52,7 +52,7 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 		return v
 	}
 	defer c.Parsers.release()
-	if browser.IsProgram(a) {
+	if browser.IsProgram(a) { // the response is an executable instead of a page
 		v.Signs = append(v.Signs, webpage.DownloadSign(a.URL))
 	} else if !errors.Is(a.Err, fetch.ErrTooLarge) {
 		v.parseHTML(webpage.Decode(a.Body, a.Header.Get("Content-Type")), webpage.Parse)
@@ -93,6 +93,7 @@ func (v *View) parseHTML(source string, parseHTML func(*url.URL, string) (*webpa
 	v.Page = page
 }
 
+// findLeak returns a sign if text holds serious personal data, such as an identity number or many phone numbers.
 func findLeak(u *url.URL, text []byte) []webpage.Sign {
 	found := personal.Count(personal.Find(text))
 	if !found.Serious() {

@@ -47,7 +47,7 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (cloaked View) {
 		if response.Status >= http.StatusBadRequest && response.URL.Host == usual.Page.URL.Host {
 			continue
 		}
-		personaView := c.Read(ctx, response)
+		personaView := c.Read(ctx, response) // parses the page and looks for signs in it
 		if personaView.Leaks() {
 			// The source of a page that leaks personal data must not be kept.
 			personaView.Source = ""
@@ -108,7 +108,7 @@ type ImageBaseline struct {
 type PageResources struct {
 	Digest uint32                   `json:"digest"` // digest of its scripts, styles and images
 	Images map[string]ImageBaseline `json:"banners,omitempty"`
-	// checksums of the links that were followed, least recent first
+	// Read holds the checksums of the links that were followed, least recent first.
 	Read []uint32 `json:"read,omitempty"`
 	// LinksWithFindings holds the links whose pages have findings. CheckLinks follows them every time, until they are
 	// fixed.
@@ -118,7 +118,8 @@ type PageResources struct {
 	OverflowPage string       `json:"overflow,omitempty"` // a page whose attachments exceeded the limit
 }
 
-// sameHostURLs returns up to limit URLs of the given use that a page references on its own host.
+// sameHostURLs returns up to limit URLs that a page references on its own host. use selects the kind of reference, such
+// as a link, a script or an image.
 func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL) {
 	seen := map[string]bool{p.URL.RequestURI(): true}
 	const maxURIBytes = 1000
@@ -174,7 +175,8 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *PageResource
 	return signs
 }
 
-// annotateLocation adds u to the reason of each sign, in place. It skips leaks, which already name their URL.
+// annotateLocation adds u to the reason of each sign, in place. It skips the signs of leaked personal data, which
+// already name their URL.
 func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 	for i, s := range signs {
 		if at := webpage.Clip(u.RequestURI()); s.Kind != webpage.Leak {

@@ -65,6 +65,7 @@ func normalizePacksCommand() command.Command {
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
 			dir := f.String("packs", "", "")
+			// ParseArgs takes the minimum and maximum number of positional arguments, and their description.
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
@@ -112,8 +113,8 @@ func compilePacks(dir string) (*normalize.Set, error) {
 func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	dir := f.String("packs", "", "")
-	f.Rows("") // each printed JSON object is one row
-	sender := &logs.Sender{}
+	f.Rows("")               // each printed JSON object is one row
+	sender := &logs.Sender{} // stands for the device that sent the lines, and holds its encoding and pack
 	f.Func("encoding", "", func(name string) (err error) {
 		sender.Encoding, err = logs.ParseEncoding(name)
 		return err

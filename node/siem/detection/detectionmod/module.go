@@ -42,7 +42,8 @@ type Module struct {
 	// learn.
 	Watch   *behavior.Service
 	Builtin *builtin.Service
-	// DeviceDetector raises the alerts of other security devices, and Devices decides which of them.
+	// DeviceDetector turns the logs of other security devices into alerts. Devices applies the site's choice of which
+	// of those alerts are raised.
 	DeviceDetector *device.Detector
 	Devices        *devicealerts.Service
 

@@ -209,7 +209,7 @@ func (r *run) correlateBuffered() {
 	evaluator := r.set.NewEvaluator()
 	currentFile := r.file
 	for _, i := range order {
-		// A correlation can span several files. Its finding is attributed to that of the event that completed it.
+		// A correlation can span several files. Its finding is attributed to the file of its completing event.
 		r.file = r.bufferedFiles[i]
 		r.buffered.Event(i, &e)
 		evaluator.Find(&e, r.correlations, func(f sigma.Finding) {

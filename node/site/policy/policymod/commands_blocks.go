@@ -14,6 +14,7 @@ const maxCoveredEntriesShown = 10
 // confirmBlocks asks for confirmation before a block list is issued. The prompt lists the site's own networks and
 // assets that the list would block.
 func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.PolicyRequest) error {
+	// An empty list blocks nothing, so it needs no confirmation.
 	if r.Kind != policy.KindBlocklist || r.Empty || !f.WillPrompt() {
 		return nil
 	}
@@ -31,6 +32,7 @@ func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.P
 	return f.Confirm("%s", prompt)
 }
 
+// coveredLines describes, for the prompt, the entries of a block list that cover the site's own assets or networks.
 func coveredLines(f *command.Flags, covers *api.Coverage) string {
 	text := f.Sprintf("\nEntries that cover your own networks or assets: %d. Registered assets cut off: %d.",
 		covers.EntryCount, covers.AssetCount)

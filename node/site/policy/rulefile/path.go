@@ -9,7 +9,8 @@ import (
 	"path/filepath"
 )
 
-// ReadPath reads a file or, from a folder, the files that belong in a policy of the given kind.
+// ReadPath reads a file or, from a folder, the files that belong in a policy of the given kind. A policy is a
+// document that configures detection, such as a rule set. The number of files and their total size are limited.
 func ReadPath(kind, name string) (Input, error) {
 	b := &unpackBudget{}
 	in := Input{File: File{Name: filepath.Base(name)}}
@@ -22,20 +23,21 @@ func ReadPath(kind, name string) (Input, error) {
 		return in, err
 	}
 	in.Folder = []File{}
-	err = fs.WalkDir(os.DirFS(name), ".", func(inner string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !IsWanted(kind, inner) {
+	err = fs.WalkDir(os.DirFS(name), ".", func(relPath string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() || !IsWanted(kind, relPath) {
 			return err
 		}
 		if err := b.countFile(); err != nil {
 			return fmt.Errorf("%s %w", name, err)
 		}
-		content, err := b.readFile(filepath.Join(name, inner))
-		in.Folder = append(in.Folder, File{inner, content})
+		content, err := b.readFile(filepath.Join(name, relPath))
+		in.Folder = append(in.Folder, File{relPath, content})
 		return err
 	})
 	return in, err
 }
 
+// readFile reads a file and adds its size to b.bytes, the total read so far. It fails if that total exceeds BytesMax.
 func (b *unpackBudget) readFile(name string) ([]byte, error) {
 	f, err := os.Open(name)
 	if err != nil {

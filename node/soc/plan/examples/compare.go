@@ -205,8 +205,8 @@ func (c Clock) String() string {
 	return strings.Join(parts, " ")
 }
 
-// checkVerdicts checks the plan's verdict on each listed event. A verdict indicates whether the event met its deadline, and
-// by how much it was late.
+// checkVerdicts checks the plan's verdict on each listed event. A verdict indicates whether the event met its deadline,
+// and by how much it was late.
 func (c *comparison) checkVerdicts(all []Verdict) {
 	for _, want := range all {
 		v, ok := c.view.Verdicts[want.Event]

@@ -23,7 +23,7 @@ const (
 	afterIPv6  = `(?:$|[^\w:.]|:(?:$|[^\w:])|\.\d*(?:$|[^\d.]))`
 )
 
-// ipv6InText returns a filter that matches text containing an address of the network, in any notation.
+// ipv6InText returns a LogsQL filter that matches text containing an address of the network, in any notation.
 func ipv6InText(p netip.Prefix) string {
 	var groups [8]string
 	var canBeZero [8]bool // the group can be 0, so "::" can replace it
@@ -45,7 +45,7 @@ func ipv6InText(p netip.Prefix) string {
 		return joinGroups(append(slices.Clone(groups[from:firstIPv4Group]), twoGroupsOrIPv4))
 	}
 	forms := []string{tail(0) + `(?::\d{1,5})?`} // after all eight groups, a further number is a port
-	// Add the compressed forms, in which "::" replaces the zero groups from head to last.
+	// Add the compressed forms, in which "::" replaces the zero groups with the indexes head through last.
 	for head := range groups {
 		var tails []string
 		for last := head; last < len(groups) && canBeZero[last]; last++ {

@@ -7,12 +7,14 @@ import { addressToBlock, type Group, type Verb } from './group'
 import type { CaseKind } from '../../cases'
 import { hasRight } from '../../session'
 
-/** The bulk actions for the selected rows. */
+/** The bar of bulk actions for the selected alert groups. It emits `begin` with an action, or `case` to open a case. */
 const { groups } = defineProps<{ groups: Group[] }>()
 defineEmits<{ begin: [Verb]; case: [CaseKind]; cancel: [] }>()
 const { t } = useI18n()
+/** The icon of each action (verb): assign to oneself, mark as a false positive, reassign, block and close. */
 const icons = { take: UserCheck, false: ThumbsDown, hand: Forward, block: ShieldBan, close: Check }
 const addresses = computed(() => [...new Set(groups.flatMap((g) => addressToBlock(g) ?? []))])
+/** Returns a button's text. The block button names the address to block, or the number of addresses. */
 function label(verb: Verb) {
   const [address, ...more] = addresses.value
   if (verb !== 'block' || !address) return t(`alerts.action.${verb}`)

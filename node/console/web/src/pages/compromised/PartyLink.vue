@@ -7,7 +7,13 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 import { hasRight } from '../../session'
 import { addressLink } from '../assets/assets'
 
-/** A party of a step, linked to its verdict, to its page as an attacker, or else to the details of its address. */
+/**
+ * Shows a party (an attacker or a victim) of one step in the timeline of a compromise. It links to the party's verdict
+ * as a compromised host, to its page as an attacker, or else to the details of its address.
+ *
+ * `party.self` marks the subject of the timeline, which gets no link. `party.host` is set if the party has a verdict,
+ * and `party.site` if it is one of a site's own hosts.
+ */
 const { party, step } = defineProps<{ party: Party; step: Step }>()
 const { t } = useI18n()
 const isThisHost = computed(() => party.self && party.site)
@@ -15,7 +21,8 @@ const link = computed(() => {
   if (party.self) return undefined
   if (party.host) return hostLink(party.host)
   if (!party.address || !hasRight('alerts')) return undefined
-  return party === step.attacker && !party.site ? attackerLink(party.address) : addressLink(party.address, party.site)
+  const isExternalAttacker = party === step.attacker && !party.site
+  return isExternalAttacker ? attackerLink(party.address) : addressLink(party.address, party.site)
 })
 </script>
 

@@ -9,7 +9,10 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 import { hasRight } from '../../session'
 import { nameOf } from '../../tree'
 
-/** Indicators that came as policies. They raise alerts, and are changed in their policy. */
+/**
+ * A table of the threat indicators that a site (`issuer`) has distributed in a policy. They raise alerts, and can be
+ * changed only by editing that policy, so each row links to it.
+ */
 defineProps<{ rows: Schemas['IntelIssuedIndicator'][] }>()
 const { t } = useI18n()
 const columns = computed(() => [

@@ -14,7 +14,13 @@ import { localizedWording } from '../../words/wording'
 
 type Technique = Schemas['AttackTechnique']
 
-/** The techniques of ATT&CK that this site can detect with the data that it gets. */
+/**
+ * The techniques of ATT&CK that this site can detect with the data that it gets.
+ *
+ * A technique's `hosts` counts the hosts whose platform has a detection for it, and `covered` those on which a
+ * detection works. `reach` says on which hosts it can be detected: 'all', 'some', 'none', or 'unconfirmed' if that
+ * depends on a rare kind of log. `traffic` is true if it can be detected in the captured traffic.
+ */
 const { t } = useI18n()
 const table = useParam('table')
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/coverage/attack', o)), { every: 30_000 })
@@ -46,6 +52,7 @@ function formatSources(x: Technique) {
   const traffic = t('attack_matrix.column.traffic')
   return x.covered ? `${formatReach(x)} · ${traffic}` : traffic
 }
+/** Returns the CSS class that colours a technique: 'warn' if partly covered, 'bad' if undetectable, else neutral. */
 function toneOf(x: Technique) {
   if (x.reach === 'some') return 'warn'
   return isDetectable(x) || x.reach === 'unconfirmed' ? 'second' : 'bad'

@@ -44,7 +44,7 @@ function groundFill(p?: Place) {
   if (p?.state === 'offline') return 'url(#unknown)'
   return p ? 'var(--land3)' : 'var(--land1)'
 }
-/** The red over an area deepens with its hosts, but stays light enough for the labels on it. */
+/** The red over an area deepens with its compromised hosts, but stays light enough for the labels on it. */
 const redOpacity = (hosts: number) => 0.15 + (0.3 * hosts) / maxHosts.value
 const positionStyle = (p: Point) => ({ left: `${p.x}px`, top: `${p.y}px` })
 const describePlace = (p: Place) => (p.compromised ? t('compromised.answer.compromised', p.compromised) : undefined)
