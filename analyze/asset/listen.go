@@ -23,6 +23,8 @@ const (
 
 // Listener turns events into sightings, which are observations of a machine at an address. An event with no new
 // information takes no lock and allocates nothing.
+//
+// It also collects claims, which are observations that an address belongs to a host name or a machine identifier.
 type Listener struct {
 	inside     func(netip.Addr) bool
 	seed       maphash.Seed
@@ -172,7 +174,7 @@ type dedupKey struct {
 	port       uint64
 	period     int64
 	tcp        bool
-	isClaim    bool
+	isClaim    bool // the key belongs to a claim rather than a sighting
 }
 
 // recordOnce calls record, with the lock held, unless the key was seen recently. record reports whether the queue had
@@ -350,7 +352,7 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 	}
 	switch serverName := hostName(e.Text(event.TLSClientServerName)); {
 	case serverName == "":
-		// without a server name, the server presents its default certificate, the same one that a scan sees
+		// Without a server name, the server presents its default certificate, the same one that a scan sees.
 		service.Print = cmp.Or(service.Print,
 			withKindPrefix("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
 	case summary.clientInside && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name

@@ -8,15 +8,16 @@ import (
 	"fengsui/analyze/correlate"
 )
 
-// act is a kind of hostile activity. It has the class, stage and technique that our own detections give it, so that
-// roles, categories and attacks are derived in the same way for both.
+// act is a kind of hostile activity that an alert from a third-party security device can report. It has the class,
+// attack stage and ATT&CK technique that Fengsui's own detections give that activity, so that later analysis treats
+// alerts from both sources alike.
 type act struct {
 	nameZH    string
 	class     string
 	stage     correlate.Stage
 	technique string
 	// keywords are separated by "|", and are looked for in the result of splitWords. A space at either end of a keyword
-	// demands the end of a word.
+	// requires a word boundary there.
 	keywords string
 }
 
@@ -74,7 +75,7 @@ var (
 		"coinminer|bitminer|cryptomin| miner | mining |xmrig|挖矿|矿池",
 	}
 	tunnel = &act{"隐蔽隧道", classControl, correlate.Control, "T1572", "tunnel|隧道"}
-	// control is contact with a controller. Its keywords never describe a file at rest.
+	// control is contact with a command-and-control server. Its keywords never describe a file at rest.
 	control = &act{
 		"远程控制", classControl, correlate.Control, "T1071",
 		" c2 | c c | cnc |command and control|botnet|beacon|callback|reverse shell| dga |僵尸|远控|回连|反弹|控制行为|恶意域名",
@@ -88,17 +89,18 @@ var (
 	unknownAct    = &act{class: "Potentially Bad Traffic"}
 )
 
-// acts is searched in order. Attacks precede malware, because their titles often name it: "Remote code execution in a
-// backdoor of …" is an attempt to break in, and does not show an infection.
+// acts is searched in order. Attacks precede malware, because the title of an attack often names malware: "Remote code
+// execution in a backdoor of …" is an attempt to break in, and does not show an infection.
 var acts = []*act{
 	bruteForce, weakPassword, scan, webShell, sqlInjection, commandExec, webAttack, exploit, flood, credentialTheft,
 	ransomware, mining, tunnel, control, worm, trojan, movement, script, phishing,
 }
 
-// fileActs are the acts that the name of a malicious file can tell.
+// fileActs are the acts that can be recognized from the name of a malicious file.
 var fileActs = []*act{webShell, credentialTheft, ransomware, mining}
 
-// findAct returns the first act that has a keyword in the first text that has any, or fallback.
+// findAct searches the texts in order, and for each text the candidates in order. It returns the first candidate with a
+// keyword that occurs in the text, or fallback if there is none.
 func findAct(candidates []*act, texts []string, fallback *act) *act {
 	for _, text := range texts {
 		words := splitWords(text)

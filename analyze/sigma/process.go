@@ -53,7 +53,8 @@ func missingFieldMask(e *event.Event) uint8 {
 	return missing
 }
 
-// derivedFrom maps the derived fields of a process creation to the fields that they need.
+// derivedFrom maps each field that the engine computes for a process creation to the Sigma field that it is computed
+// from.
 var derivedFrom = map[string]string{
 	"Program":       "Image",
 	"ProgramPath":   "Image",
@@ -65,6 +66,7 @@ var derivedFrom = map[string]string{
 // lacksField reports whether an event 4688 of this origin lacks the named field. It returns false for "", which is
 // passed for a test without a field or without a second field.
 func (o Origin) lacksField(field string) bool {
+	// o.activity is set for rules that see the computed fields. Such a field is missing if its source field is.
 	if o.activity != 0 {
 		field = cmp.Or(derivedFrom[field], field)
 	}

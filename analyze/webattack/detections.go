@@ -187,11 +187,15 @@ var shellTraffic = detection{
 	},
 }
 
-// shellTrafficProof is stronger than that of an upload, because the web shell has answered.
+// shellTrafficProof is stronger than the proof of an upload, because the web shell has answered.
+//
+// A proof states how strongly an alert shows that a host is compromised. Its text names the kind of threat, and then
+// gives a strength for each role. "victim:" applies to the attacked host unless the attack is known to have failed, and
+// "success:" applies to it only if the attack succeeded. "attacker:" applies to an attacker among the site's own hosts.
 var shellTrafficProof = evidence.MustParseProof("web_shell victim:suspicious success:conclusive attacker:suspicious")
 
-// proofByCategory says what the attacks of each category prove. Only code that has run on the server shows that it is
-// compromised: an injection that returns data shows a leak, and an upload may never be used.
+// proofByCategory holds the proof for each category of attack. Only code that has run on the server is conclusive: an
+// injection that returns data shows just a leak, and an uploaded file may never be used.
 var proofByCategory = map[string]evidence.Proof{
 	"code-execution": evidence.MustParseProof("exploit success:conclusive attacker:suspicious"),
 	"web-shell":      evidence.MustParseProof("web_shell success:suspicious attacker:suspicious"),

@@ -1,6 +1,7 @@
 package filter
 
-// constants are the named numbers of arithmetic expressions. The map is read-only.
+// constants maps the names that a pcap filter expression may use as numbers to their values. tcpflags and the names
+// that end in "type" or "code" are header offsets, and the others are field values. The map is read-only.
 var constants = map[string]uint32{
 	"tcpflags": 13, "tcp-fin": 1, "tcp-syn": 2, "tcp-rst": 4,
 	"tcp-push": 8, "tcp-ack": 16, "tcp-urg": 32, "tcp-ece": 64, "tcp-cwr": 128,

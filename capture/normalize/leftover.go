@@ -10,6 +10,9 @@ const leftoverMax = 64
 // addLeftover records the pair with key k and value s as a possible leftover. The pair is later written under its own
 // name, unless an event field has taken its value unchanged by then. A key that contains ASCII characters other than
 // word characters is ignored, because it is really a fragment of free text.
+//
+// The pair waits in ps.extras, the list of parsed names and values that may be written under their own names. rest is
+// the pack's rule for keeping such pairs, and s is a byte range whose text ps.text returns.
 func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, s span) {
 	for !s.empty() && ps.text(s)[0] == ' ' {
 		s.from++
@@ -32,7 +35,7 @@ func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, s span) {
 		}
 	}
 	ps.addExtra(rest, k.name, s)
-	if len(ps.extras) > before {
+	if len(ps.extras) > before { // addExtra has accepted the pair
 		ps.extras[before].slot = k.slot
 		ps.extras[before].isLeftover = true
 	}
@@ -43,8 +46,8 @@ func (ps *parseState) writeLeftover(extra *extraMember) {
 	if ps.shouldSkipLeftover(extra) {
 		return
 	}
-	// A name from the event dictionary has a declared type, so it goes through writeExtra. Any other name is written as
-	// plain text.
+	// A predefined (Known) field name has a declared type, so its value goes through writeExtra. The value of any other
+	// name is written as plain text.
 	if name := ps.event.Name(unsafeString(ps.text(extra.name))); name.Known() {
 		ps.writeExtra(extra)
 	} else {

@@ -15,7 +15,8 @@ const (
 	maxTxChargeBytes = 256 << 10
 )
 
-// chargeTx charges the newest transaction for the n bytes that its parser has just read.
+// chargeTx charges the newest transaction for the n bytes that its parser has just read. fs.live.List holds the flow's
+// unfinished transactions, oldest first. Hold adds to a transaction's charge, and Held returns the charge so far.
 func (fs *flowState) chargeTx(n int) {
 	if last := len(fs.live.List) - 1; last >= 0 && n > 0 {
 		if s := fs.live.List[last].Base(); s.Held() < maxTxChargeBytes {
@@ -36,7 +37,8 @@ func releaseTx(tx proto.Transaction) {
 	}
 }
 
-// chargeStream updates the budget with the bytes that the flow's stream holds.
+// chargeStream updates the budget with the bytes that the flow's TCP reassembly holds. It charges the difference from
+// the previous call, so a negative amount returns memory to the budget.
 func (fs *flowState) chargeStream() {
 	if fs.flow.TCP == nil {
 		return

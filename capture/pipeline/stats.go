@@ -17,21 +17,21 @@ type Stats struct {
 	ICMP, ICMPv6   uint64
 	OtherIP        uint64
 	NoIP           uint64
-	Inner          uint64 // packets found in tunnels
-	BadChecksum    uint64 // TCP segments not used because of their checksum
-	Invalid        uint64 // packets that could not be decoded
-	Decode         [packet.EventCount]uint64
+	Inner          uint64                    // packets found in tunnels
+	BadChecksum    uint64                    // TCP segments not used because of their checksum
+	Invalid        uint64                    // packets that could not be decoded
+	Decode         [packet.EventCount]uint64 // malformations, indexed by packet.Event
 	Defrag         packet.DefragStats
 	Flows          flow.Stats
 	Stream         stream.Stats
-	FlowsByApp     [64]uint64 // ended flows by flow.App
-	Transactions   [64]uint64 // transaction events by flow.App
-	Files          uint64     // file events
-	TxLost         uint64     // transactions dropped because a flow had too many
-	ParserFailed   uint64     // flows whose parser gave up
-	Shed           ShedStats  // work skipped because of load
-	Mirror         MirrorStats
-	Unopened       UnopenedStats
+	FlowsByApp     [64]uint64    // ended flows by flow.App
+	Transactions   [64]uint64    // transaction events by flow.App
+	Files          uint64        // file events
+	TxLost         uint64        // transactions dropped because a flow had too many
+	ParserFailed   uint64        // flows whose parser gave up
+	Shed           ShedStats     // work skipped because of load
+	Mirror         MirrorStats   // signs that the port mirror delivers a faulty capture
+	Unopened       UnopenedStats // packets whose content could not be decoded, by reason
 }
 
 // InvalidBy returns the malformations seen, by the name of the decode event.
@@ -79,6 +79,7 @@ func Sum(list ...Stats) Stats {
 	var sum Stats
 	for i := range list {
 		addCounters(reflect.ValueOf(&sum).Elem(), reflect.ValueOf(&list[i]).Elem())
+		// Unopened also remembers unrecognized protocol types, which are not counters and are merged separately.
 		sum.Unopened.mergeTypes(&list[i].Unopened)
 	}
 	return sum

@@ -6,7 +6,7 @@ import "fengsui/capture/packet"
 // session.
 //
 // Throughout this file, Note records an anomaly on the packet, and "4WHS" in an event's name refers to the four-way
-// handshake of a simultaneous open. For each side of a session, isn is the initial sequence number, and known means
+// handshake of a simultaneous open. For each side of a session, isn is the initial sequence number, and hasISN means
 // that the isn has been seen. A side's offset method converts a sequence number to a stream offset, where 0 is the
 // first byte after the SYN. next is the offset after the last byte that the side has sent.
 func (a *Assembler) handshake(s *Session, p *packet.Packet, dir Direction) bool {
@@ -32,7 +32,7 @@ func (a *Assembler) handshake(s *Session, p *packet.Packet, dir Direction) bool 
 	return a.finishHandshake(s, p, dir)
 }
 
-// echoTicksMax is how far a client's clock may have run on while it repeated its SYN: 17 minutes at the usual 1000 Hz.
+// echoTicksMax is how far a client's timestamp may advance while it repeats its SYN: 17 minutes at the usual 1000 Hz.
 const echoTicksMax = 1 << 20
 
 // hasInvalidEcho reports whether a reply to the SYN echoes a timestamp that the client has not sent. The client drops
@@ -40,6 +40,7 @@ const echoTicksMax = 1 << 20
 func (s *Session) hasInvalidEcho(t *packet.TCPHeader) bool {
 	client := &s.side[packet.ToServer]
 	options := &t.Options
+	// A repeated SYN has a later timestamp than client.ts, so the echo may be ahead of it by up to echoTicksMax.
 	return options.HasTimestamp && options.TSEcr != 0 && (!client.hasTS || options.TSEcr-client.ts > echoTicksMax)
 }
 
@@ -186,7 +187,7 @@ func (a *Assembler) finishSimultaneousOpen(s *Session, p *packet.Packet, server,
 // cfg.AsyncOneway always allows such sessions.
 //
 // cfg.Repairs allows them only as a guess, which later packets may correct: Repairs.OneSided if only one direction is
-// captured, and Repairs.Midstream if the handshake is missing. Such a session has guessed set, and seenDir is the
+// captured, and Repairs.Midstream if the handshake is missing. Such a session has tentative set, and seenDir is the
 // direction that has been seen.
 func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP

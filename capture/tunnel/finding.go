@@ -13,18 +13,18 @@ const EventKind = "tunnel"
 // Sign is a way in which a flow resembles a tunnel.
 type Sign uint8
 
-// Signs.
+// These are the signs. Client means the side that opened the connection, and server the side that accepted it.
 const (
-	Reversed    Sign = iota // the side that opened the connection is the server of the protocol in it
+	Reversed    Sign = iota // the client acts as the server of the protocol that the connection carries
 	Nested                  // one protocol runs inside another
 	Multiplexed             // the flow has the framing of a stream multiplexer
-	Driven                  // after pauses the server asks, and the client answers with more
-	Standby                 // a client that had hardly spoken waited, and answered the server with much opaque data
+	Driven                  // after pauses the server sends requests, and the client sends larger replies
+	Standby                 // a client sent almost nothing, waited, then answered with much random-looking data
 	SOCKSSizes              // encrypted messages have the sizes of a SOCKS handshake that the server began
 	Commands                // one side sends shell commands in the clear, and the other answers
 	Opaque                  // the first bytes of both sides look random
 	EchoDiffers             // replies to pings do not repeat the requests
-	EchoChanges             // pings carry ever new data
+	EchoChanges             // the payload of the pings keeps changing
 )
 
 var signNames = [...]string{
@@ -52,7 +52,8 @@ type Finding struct {
 func (found *Finding) Event(f *flow.Flow, e *event.Event) {
 	e.Reset(EventKind, found.Time)
 	f.Header(e)
-	// If the capture began with a reply, the source should still be the host that pings.
+	// Header made the flow's client the source. Swap the addresses if the server is the suspect. Also swap them if the
+	// flow's first captured packet was an echo reply, so that the source is the host that pings.
 	if found.isAboutServer || isEchoReply(f.Kind, f.ICMPType) {
 		e.Remove(event.SourceIP)
 		e.Remove(event.DestinationIP)

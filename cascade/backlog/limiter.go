@@ -21,7 +21,8 @@ const (
 	stalledAfter = 10 * time.Second
 )
 
-// Limiter watches one site's journal. Safe for concurrent use.
+// Limiter delays Raft proposals to one site's journal while archiving falls behind, so that the Raft state stays small.
+// Each class of records is limited separately. A Limiter is safe for concurrent use.
 type Limiter struct {
 	journal  *ledger.Handle
 	bytesMax uint64
@@ -30,7 +31,7 @@ type Limiter struct {
 	oldest map[wire.Class]oldestRun
 }
 
-// oldestRun is the closed run that should leave the state next.
+// oldestRun is the closed run that should be archived next, and the time since when it has been the oldest.
 type oldestRun struct {
 	number uint64
 	since  time.Time
@@ -62,7 +63,8 @@ func (l *Limiter) Wait(ctx context.Context, class wire.Class) {
 // shouldWait reports whether the class's closed runs have reached the size limit while archiving still makes progress.
 func (l *Limiter) shouldWait(class wire.Class) bool {
 	run, bytes, err := l.closedRuns(class)
-	if err != nil || run == nil { // the proposal will report the same error
+	// run is the oldest closed run, if there is one. An error is ignored, because the proposal will report it too.
+	if err != nil || run == nil {
 		return false
 	}
 	l.mu.Lock()

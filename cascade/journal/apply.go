@@ -44,7 +44,7 @@ const (
 	KindDrop   uint16 = 223 // drops a run's entries from the replicated state
 	KindExpire uint16 = 224 // ends a run's retention
 	KindShed   uint16 = 225 // discards a run
-	// places or releases an operator's hold, which keeps a run from expiring or being discarded
+	// KindHold places or releases an operator's hold, which keeps a run from expiring or being discarded.
 	KindHold    uint16 = 226
 	KindTrim    uint16 = 227 // announces a trimmed segment, in which gaps replace the records that one site delivered
 	KindTrimmed uint16 = 228 // replaces a run's segment with the trimmed one

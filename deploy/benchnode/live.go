@@ -46,6 +46,7 @@ func (b *bench) live(ctx context.Context) error {
 		return err
 	}
 	var targets []*liveTarget
+	// The contestants are a Fengsui node without and with built-in detection, `fengsui detect`, and Suricata.
 	for i, contestant := range []string{withNode, withBuiltin, withDetect, withSuricata} {
 		notInstalled := contestant == withSuricata && b.suricata == nil
 		// To save time, only one node runs: the one with built-in detection, if it was selected.

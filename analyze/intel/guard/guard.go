@@ -102,9 +102,8 @@ func (g *Guard) Check(observable threat.Observable) string {
 		return "our own address"
 	case isIP && !g.Private && private.overlaps(p):
 		return "a private address"
-		// Reject the site's own names and their subdomains. The "" argument makes hasName check every parent domain of
-		// host. Reject the parent domains of the site's names too, because a sensor matches all subdomains of a domain
-		// indicator.
+	// Reject the site's own names and their subdomains. With "", hasName checks every parent domain of host.
+	// Reject the parents of the site's names too, because a sensor matches all subdomains of a domain indicator.
 	case g.own.hasName(host, ""), isDomain && g.ownAncestors[host]:
 		return "our own name"
 	case isDomain && publicSuffix(host) == host:

@@ -9,12 +9,12 @@ import (
 )
 
 // Stage is a point that one side of a transaction passes between its start and its end. Rules refer to stages by name,
-// in hooks and in app-layer-state.
+// in the app-layer-state keyword and in hooks, which tie a rule's protocol to a stage as in "http1:request_line".
 type Stage struct {
 	Name string
-	Need int // the progress at which it is reached
+	Need int // the value of the transaction's Progress method at which the stage is reached
 	// Passed reports whether a side really reached this stage, rather than skipping to the end because its flow is
-	// over. It may be nil.
+	// over. v is the transaction as seen from that side. If Passed is nil, the progress alone decides.
 	Passed func(v *View) bool
 }
 

@@ -205,7 +205,7 @@ func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.V
 		return len(b), proto.Continue
 	}
 	c.Begin(t)
-	t.Touch(dir)
+	t.Touch(dir) // marks this side as changed, so that rules inspect it
 	return len(b), proto.Continue
 }
 

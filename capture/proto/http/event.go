@@ -22,9 +22,10 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Bytes(event.UserAgentOriginal, req.Get("user-agent"))
 		e.Bytes(event.HTTPRequestReferrer, req.Get("referer"))
 		e.Bytes(event.HTTPRequestMIMEType, mediaType(req.Get("content-type")))
-		if req.Body.Wire > 0 {
+		if req.Body.Wire > 0 { // the body's size on the wire, before decoding
 			e.Uint(event.HTTPRequestBodyBytes, req.Body.Wire)
 		}
+		// Record which of the cookie and the body carry data without any readable structure.
 		e.Strs(event.HTTPRequestOpaque, opaqueParts(req.Cookie, req.Body.Data))
 	}
 	version := req.Protocol

@@ -34,8 +34,8 @@ func isOpaqueCookie(header []byte) bool {
 	return isMixedBase64(header) || isMixedBase64(value)
 }
 
-// isMixedBase64 reports whether data begins as Base64 does. It asks for both cases, because the session IDs of the
-// usual web frameworks have only one.
+// isMixedBase64 reports whether the start of data looks like Base64. It requires both upper- and lower-case letters,
+// to exclude the session IDs of the usual web frameworks, which use only one case.
 func isMixedBase64(data []byte) bool {
 	sample := bytes.TrimRight(data[:min(len(data), opaqueSampleBytes)], "=")
 	if len(sample) < minOpaqueBytes {
@@ -56,7 +56,8 @@ func isMixedBase64(data []byte) bool {
 	return hasUpper && hasLower
 }
 
-// isRandomBytes reports whether data begins as ciphertext does: few values repeat, and many have the high bit set.
+// isRandomBytes reports whether the start of data looks like ciphertext: at least two thirds of its bytes are distinct,
+// at least a quarter have the high bit set, and it is neither gzip nor valid UTF-8.
 func isRandomBytes(data []byte) bool {
 	sample := data[:min(len(data), opaqueSampleBytes)]
 	if len(sample) < minOpaqueBytes || bytes.HasPrefix(sample, []byte("\x1f\x8b")) { // gzip

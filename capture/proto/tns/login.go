@@ -4,7 +4,8 @@ import (
 	"fengsui/capture/login"
 )
 
-// loginResult returns the result of a login, or of a connection attempt that names an unknown SID or service.
+// loginResult returns the result of an Oracle login, or of a connection attempt that names an unknown SID or service.
+// It returns "" for any other transaction.
 func (t *Transaction) loginResult() login.Result {
 	switch {
 	case t.isConnect && (t.ErrorCode == "ORA-12505" || t.ErrorCode == "ORA-12514"):
@@ -14,7 +15,10 @@ func (t *Transaction) loginResult() login.Result {
 	case t.ErrorCode == "ORA-01017":
 		return login.WrongPassword
 	case t.ErrorCode == "" && !t.passwordAnswered:
-		return "" // Only the session key was exchanged.
+		// A login has two calls: the first fetches a session key, and the second sends the password. The server has not
+		// answered the second.
+		return ""
 	}
+	// The general method for all database protocols distinguishes only success from failure.
 	return t.LoginResult()
 }

@@ -207,13 +207,13 @@ type (
 const (
 	codeNone uint32 = iota
 	codeNameTaken
-	codeUnknown
-	codeStale
-	codeConflict
+	codeUnknown  // there is no such account
+	codeStale    // the revision has changed
+	codeConflict // the rules about roles and rights forbid the change
 	codeFull
 	codeAlreadyUsed
-	codeLastRemaining
-	codeMissing
+	codeLastRemaining // the last manager or second factor would be removed
+	codeMissing       // something other than an account does not exist, such as a group or a session
 )
 
 func refuse(code uint32, format string, args ...any) error {

@@ -18,10 +18,12 @@ const (
 	attackTitle = "DEMO path traversal in a web server's log"
 )
 
-// logs attacks the county's web server. The county collects the server's log, a Sigma rule raises an alert that reaches
-// the province, and a query to the subtree finds the log line.
+// logs is the demo step that attacks the county's web server. The county is a site below the province. It collects the
+// server's log, a Sigma rule raises an alert that reaches the province, and a query to the subtree finds the log line.
 func (s *scenario) logs(ctx context.Context) error {
+	// The arguments are the step's name, a symbol to print before the heading, and the English and Chinese headings.
 	s.out.beginStep("logs", "志", "A county's web server is attacked; its log tells the province", "日志汇聚：规则判日志，一问见原文")
+	// Send the rule to all sites (nil targets), and wait until every node has applied it.
 	rules, err := s.issue(ctx, kindSigma, sigma.Bundle([]sigma.File{{Name: "demo.yml", Text: sampledata.Sigma()}}),
 		nil, "applied")
 	if err != nil {
@@ -59,6 +61,7 @@ func (s *scenario) logs(ctx context.Context) error {
 // awaitLogAlert waits until the province has the alert, and returns the time from the attack to its arrival.
 func (s *scenario) awaitLogAlert(ctx context.Context, began time.Time) (time.Duration, error) {
 	for {
+		// Get the channel that signals new alerts before reading the list, so that no arrival is missed.
 		_, changed := s.watcher.count(tierProvince)
 		for _, tracked := range s.watcher.alertsFrom(0) {
 			if strings.Contains(tracked.alert.Msg, attackTitle) && tracked.seenCount[tierProvince] > 0 {

@@ -17,21 +17,25 @@ import (
 // maxNamedInAdvice limits the addresses or accounts that a host's next steps name.
 const maxNamedInAdvice = 3
 
-// NextAct is one thing to do about a host.
+// NextAct is one recommended action for a host that is, or may be, compromised.
 type NextAct struct {
 	Action string `json:"action" enum:"verify,isolate,block,remove,passwords,patch,check_others"`
 	Text   Text   `json:"text"`
 	Note   Text   `json:"note,omitzero"`
 	Done   bool   `json:"done,omitempty"`
-	// Address and Group are the arguments for the decision of triage that carries the step out.
+	// Isolating and blocking are carried out as triage decisions on an alert group. Address and Group are the arguments
+	// for that decision.
 	Address string    `json:"address,omitempty" doc:"isolate, block: which address"`
 	Group   triage.ID `json:"group,omitempty" doc:"isolate, block: an alert group that has this address"`
 }
 
 func (p *StoryParty) label() string { return cmp.Or(p.Address, p.Name) }
 
-// entryStep returns the step by which the attacker came in, or else one that may have been the way in, or nil. Only the
-// former proves something.
+// entryStep returns the step of the host's timeline by which the attacker came in, or nil if none is known.
+//
+// A candidate is an attack by another host, at an entry stage, that began at most a second after the host's first
+// finding. Self marks the party that is this host. The first candidate that is evidence of compromise (Proves) wins.
+// Failing that, the last candidate that probably succeeded is returned as a guess; its Proves is evidence.None.
 func (s *HostStory) entryStep() (entry *StoryStep) {
 	entryStages := []correlate.Stage{correlate.Access, correlate.Execution, correlate.Movement}
 	for i := range s.Steps {
@@ -58,7 +62,7 @@ func (s *HostStory) insideTargets() (list []string) {
 			continue
 		}
 		for _, victim := range step.Victims {
-			if victim.Site != "" && !victim.Self {
+			if victim.Site != "" && !victim.Self { // only a site's own hosts have a Site
 				list = appendNew(list, victim.label())
 			}
 		}
@@ -69,6 +73,7 @@ func (s *HostStory) insideTargets() (list []string) {
 // summarize writes the first sentence of a host's page.
 func summarize(s *HostStory) Text {
 	h := &s.Host
+	// Threats is never empty, and begins with the threat that has the strongest evidence.
 	found := h.Threats[0].First
 	zh := beijing.Format(found, "1 月 2 日 15:04") + " "
 	en := beijing.Format(found, "On 2 January at 15:04") + ", "
@@ -109,6 +114,7 @@ func planNextActs(s *HostStory, groups []storyGroup) []NextAct {
 	if h.State.IsClosed() {
 		return list
 	}
+	// The address is that of a relay, such as a proxy, and the affected host behind it is unknown.
 	if h.BehindRelay {
 		list = append(list, NextAct{Action: "verify", Text: Text{
 			ZH: "在 " + h.Address + " 的日志中查出发起这些请求的主机",
@@ -116,6 +122,7 @@ func planNextActs(s *HostStory, groups []storyGroup) []NextAct {
 		}})
 		return append(list, planBlocks(groups)...)
 	}
+	// Certainty rises from Suspect through HighlySuspect to Compromised.
 	if h.Certainty != Compromised {
 		list = append(list, NextAct{Action: "verify", Text: Text{
 			ZH: "向使用人核实，并在主机上查明产生这些行为的进程",
@@ -169,7 +176,8 @@ func planIsolation(h *Host, groups []storyGroup) NextAct {
 	return next
 }
 
-// planBlocks returns a step for each outside address in the evidence.
+// planBlocks returns a block action for each outside attacker of the host, up to maxNamedInAdvice. An attack counts if
+// it is evidence of compromise or probably succeeded. compareTelling puts the strongest evidence first.
 func planBlocks(groups []storyGroup) (list []NextAct) {
 	for _, g := range slices.SortedFunc(slices.Values(groups), compareTelling) {
 		worked := g.proves != evidence.None || g.Outcome == alert.OutcomeSucceeded
@@ -203,6 +211,7 @@ func planPasswords(s *HostStory) NextAct {
 	return NextAct{Action: "passwords", Text: text}
 }
 
+// joinFirst joins the first maxNamedInAdvice items, and adds a count if there are more.
 func joinFirst(items []string) Text {
 	first := items[:min(len(items), maxNamedInAdvice)]
 	text := Text{ZH: strings.Join(first, "、"), EN: strings.Join(first, ", ")}

@@ -8,7 +8,8 @@
 // Revocations of sites, third-party platforms and hosts are repeated, as is the end of an admission that let another
 // site's users log in. The other changes are only listed, for an operator to review.
 //
-// Whenever the file of the observation store is new, the package also fetches the site's own observations.
+// The observation store holds data that the site has observed, such as discovered machines. Whenever its file is new,
+// the package also fetches the site's own observations.
 //
 // Alerts are not recovered, and remain available at the sites above. A ledger accepts no records of its own origin from
 // outside. If the alerts were added again under new sequence numbers, the parent would store them twice. Cases and
@@ -79,8 +80,8 @@ type dialFunc = func(context.Context) (net.Conn, error)
 
 // Uplink requests lost data from the parent until ctx ends.
 func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFunc) error {
-	// The connection leads to a backup parent, which replaces the real parent only temporarily and has too little of
-	// the data.
+	// Do nothing if the connection leads to a backup parent. Such a site replaces the real parent only temporarily, and
+	// has too little of the data.
 	if parent.String() != s.Parent() {
 		return nil
 	}

@@ -27,10 +27,9 @@ const (
 // evaluation is the result of evaluating a host's report about itself (protocol.Findings). The report holds the host's
 // inventory and the results of its baseline checks, which test its configuration.
 type evaluation struct {
-	OS             string   `json:"os,omitempty"`
-	ClaimedAddress string   `json:"claims,omitempty"` // the host's first address, as it reports it
-	Ports          []uint16 `json:"ports,omitempty"`
-	// Gaps lists the updates that the host is missing.
+	OS             string          `json:"os,omitempty"`
+	ClaimedAddress string          `json:"claims,omitempty"` // the host's first address, as it reports it
+	Ports          []uint16        `json:"ports,omitempty"`
 	MissingUpdates []MissingUpdate `json:"gaps,omitempty"`
 	Failed         []string        `json:"failed,omitempty"`  // IDs of failed checks
 	NotRun         []string        `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read

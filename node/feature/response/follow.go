@@ -45,9 +45,9 @@ type cause struct {
 // followAlerts applies the plan's alert rules to this site's recent alert groups. The scope suffix "!" excludes the
 // sites below.
 func (f *planFollower) followAlerts(ctx context.Context) error {
-	// Linkage holds the plan's response rules. In a rule, Do is the action (block or isolate), and For is its duration.
-	// Whom selects the attacker or the attacked host (plan.Target). Most is the maximum number of addresses per hour.
-	// Keep only the rules that alerts trigger.
+	// Of the plan's response rules, keep those that alerts trigger. In a rule, Do is the action (block or isolate), and
+	// For is its duration. Whom selects the attacker or the attacked host (plan.Target). Most is the maximum number of
+	// addresses per hour.
 	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(rule plan.Act) bool {
 		return rule.Alert == nil
 	})
@@ -234,7 +234,7 @@ func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []
 		case err == nil && len(addressesThisHour) >= rule.Most && !addressesThisHour[address]:
 			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, rule.Most)
 		case err == nil:
-			// restrict adds the approvals and duration limits that the orders need.
+			// applyRestrictions adds the approvals and duration limits that the orders need.
 			if err = f.applyRestrictions(ctx, rule, c, orders); err == nil {
 				err = f.commitOrders(ctx, orders)
 			}

@@ -33,7 +33,8 @@ type session struct {
 	hadEmptyTable atomic.Bool // a table had no rows
 	writeErr      error       // write error from Printf
 
-	// escape control characters; stdout is nil unless it is a terminal, as a pipe may carry binary data
+	// These writers escape control characters. stdout is nil unless standard output is a terminal, because a pipe may
+	// carry binary data.
 	stdout, stderr *escapingWriter
 }
 
@@ -76,8 +77,8 @@ func (e Env) End(err error) error {
 	if err == nil && onlyEmptyTable && terminal.IsTerminal(e.Stdout) && terminal.IsTerminal(e.Stderr) {
 		e.Notef("no results\n")
 	}
-	// If times were printed without a zone, the user chose none, and this machine is not on Beijing time, tell a user
-	// at a terminal which zone they are in.
+	// Times that are printed without a zone are Beijing time, unless the user chose a zone. Point that out to a user at
+	// a terminal if this machine's zone is different.
 	showedBeijingTime := s.showsTime.Load() && !s.customZone.Load()
 	if err == nil && showedBeijingTime && e.stderrIsTerminal() && beijing.DiffersFromZoneOf(time.Now()) {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")

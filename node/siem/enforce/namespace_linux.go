@@ -13,7 +13,7 @@ import (
 // inside a user namespace they could not switch back.
 func inNewNamespace(f func() error) error {
 	done := make(chan error, 1)
-	go func() { // ends at once; the caller waits for it
+	go func() { // ends when f returns, and the caller waits for the result
 		runtime.LockOSThread() // never unlocked: Go ends the thread with the goroutine
 		if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 			done <- fmt.Errorf("make a network namespace: %w", err)

@@ -44,7 +44,7 @@ type observer struct {
 	evaluator  Evaluator // sees stored events, on the writer's goroutine; may be nil
 	sourceName string    // name of the packet source
 	blocking   bool      // wait for a free page; set for files, since live traffic cannot wait
-	// the Unix time in nanoseconds at which the open page was acquired; 0 for live traffic, which needs no arrival time
+	// arrivalTime is when the open page was acquired, in Unix nanoseconds. It is 0 for live traffic, which needs none.
 	arrivalTime int64
 	// replayed is set for a replayed capture file. Each event then gets its own time as the field TimeClaimed, which
 	// makes the store file the event under its arrival time.

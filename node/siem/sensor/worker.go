@@ -49,6 +49,7 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 		sink:     out,
 		raise:    out.addAlert,
 	}
+	// An alert from the detector passes through an.attribute, an.admit, an.onAlert and an.raise, in this order.
 	an.admit = an.onAlert
 	if s.cfg.Suppress != nil {
 		an.admit = s.cfg.Suppress(an.onAlert)
@@ -92,8 +93,8 @@ func (w *worker) frame(f *source.Frame) {
 
 // retire unregisters a worker that has ended, and keeps its counters.
 func (s *Sensor) retire(w *worker) {
-	// The annotator holds some alerts while it waits for a relay's client or a server's response. Neither can arrive
-	// now, so forward them all.
+	// The annotator holds some alerts while it waits to learn the client behind a proxy, or for a server's response. No
+	// more packets will arrive, so forward them all.
 	w.annotator.retryAttribution(func(*alert.Alert) bool { return true })
 	w.annotator.release(func(*alert.Alert) bool { return true })
 	w.tap.Flush()
@@ -193,7 +194,8 @@ func (s *Sensor) Evidence() (evidence.Stats, bool) {
 
 // annotator wraps a pipeline's detector, and adds the flow's network zones and the name of the evidence to its alerts.
 // It holds an alert about an HTTP request until the server responds, because the status shows whether the attack may
-// have worked. It is used only by the worker's goroutine.
+// have worked. If an alert names a relay, such as a proxy or a load balancer, the annotator attributes the alert to the
+// client behind that relay. It is used only by the worker's goroutine.
 type annotator struct {
 	detector pipeline.Inspector
 	zones    *zone.Table
@@ -208,7 +210,7 @@ type annotator struct {
 	packet *packet.Packet
 
 	waiting      []raisedAlert       // alerts waiting for a response, oldest first
-	unattributed []unattributedAlert // alerts waiting for a relay's client, oldest first
+	unattributed []unattributedAlert // alerts for which the client behind a relay is not known yet, oldest first
 }
 
 // Packet implements pipeline.Inspector.

@@ -60,7 +60,7 @@ func (c chunkStore) get(name string) ([]byte, error) {
 		return nil, fmt.Errorf("%.80q is not a valid chunk name", name)
 	}
 	ciphertext, err := os.ReadFile(c.path(name))
-	// a parent site that runs version 0.2.0 stores its children's chunks among the segments
+	// A parent site that runs version 0.2.0 stores the chunks of its children's backups among the segments.
 	if errors.Is(err, fs.ErrNotExist) {
 		ciphertext, err = os.ReadFile(segmentPath(filepath.Join(c.dir, segmentsDir), name))
 	}

@@ -31,7 +31,8 @@ type (
 	offer struct {
 		Name  string `json:"name"`
 		Bytes int64  `json:"bytes"`
-		// the file is a chunk; a parent of an older release (e345e9c0) ignores this, and stores it as a segment
+		// Chunk is set if the file is a chunk. A parent that runs an older release (e345e9c0) ignores this field, and
+		// stores the file as a segment.
 		Chunk bool `json:"chunk,omitempty"`
 	}
 	answer struct {

@@ -15,7 +15,7 @@ import (
 )
 
 // ParentStatus describes the link to the parent site, whose state is in t.Up. It returns nil at the top site, which has
-// no parent. Only the site's leader maintains that link, so the result names the leader as its Holder.
+// no parent. Only the site's leader maintains that link, so the result names the leader as its UplinkNode.
 func (t *Tree) ParentStatus() *api.ParentStatus {
 	parent := t.uplinkParent()
 	if parent.Site == "" {

@@ -101,7 +101,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		// an idle node need not load its emergency plan and other settings
+		// With nothing to do, wait for a change rather than load the snapshot of channels, plan and other settings.
 		if len(notices) == 0 && len(busyQueues) == 0 {
 			select {
 			case <-ctx.Done():
@@ -260,7 +260,8 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 		}
 		return true
 	}
-	for ctx.Err() == nil && n.updateNotices(ctx, "delivered", ids, record) != nil { // giving up would send them again
+	// Without the commit, the deliveries would stay Waiting and be sent again.
+	for ctx.Err() == nil && n.updateNotices(ctx, "delivered", ids, record) != nil {
 		select {
 		case <-ctx.Done():
 		case <-time.After(ledgerRetryDelay):

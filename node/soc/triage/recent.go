@@ -6,15 +6,16 @@ import (
 	"time"
 )
 
-// RecentGroup is a group with its current status. The group is shared, and must not be modified.
+// RecentGroup is an alert group (alerts with the same key) with its current triage status. The group belongs to the
+// in-memory cache of recent groups, and must not be modified.
 type RecentGroup struct {
 	Group  *Group
 	Status Status
 }
 
-// CatchUp reads the new alerts into memory, which the next query would otherwise have to wait for.
+// CatchUp reads the new alerts into the cache, so that the next query need not wait for that.
 func (svc *Service) CatchUp(ctx context.Context) error {
-	// The lock is released now and then, so that queries can run while a long backlog is read.
+	// Each pass reads for a limited time and then releases the lock, so that queries can run during a long backlog.
 	for {
 		svc.recent.mu.Lock()
 		_, isComplete, err := svc.recent.catchUpBriefly(ctx)
@@ -25,7 +26,7 @@ func (svc *Service) CatchUp(ctx context.Context) error {
 	}
 }
 
-// Recent returns those groups in memory for which keep returns true, in no order. Groups before horizon may be
+// Recent returns the cached groups for which keep returns true, in no order. Groups from before the time horizon may be
 // missing. Unlike [Service.List], it never waits for the event store, nor for a long backlog of new alerts.
 func (svc *Service) Recent(
 	ctx context.Context, keep func(*Group) bool,
@@ -35,6 +36,8 @@ func (svc *Service) Recent(
 		return nil, horizon, err
 	}
 	groups = slices.DeleteFunc(groups, func(g *Group) bool { return !keep(g) })
+	// Mark an attack attempt as successful if another group proves a compromise afterwards. The same list supplies both
+	// the attempts (first argument) and the possible proofs (second argument).
 	if err := svc.upgradeOutcomes(groups, groups); err != nil {
 		return nil, horizon, err
 	}

@@ -1,12 +1,12 @@
-// Package docstore stores small documents in the ledger. Documents are encrypted and versioned, and each node that
-// reads them caches them in memory.
+// Package docstore stores small documents in the ledger, the state that the nodes of a site replicate with Raft.
+// Documents are encrypted and versioned, and each node that reads them caches them in memory.
 //
 // A [Collection] holds documents of one type. Writes use optimistic locking: a change names the version that it is
 // based on, and fails with [ErrChanged] if that is no longer the newest. This covers two people who edit one document,
 // and two nodes that both act as leader. The changes of one Commit are atomic.
 //
-// The ledger table cannot decrypt the documents, so callers must validate them, and their consistency with each other,
-// before proposing. IDs are stored in plaintext.
+// The code that applies changes to the ledger cannot decrypt the documents, so callers must validate them, and their
+// consistency with each other, before they commit. IDs are stored in plaintext.
 //
 // # Concurrency
 //

@@ -67,6 +67,8 @@ func FoldName(s string) string {
 	return b.String()
 }
 
+// requiredMark matches the decorations of a table's column heading: a star, a trailing colon, or a word for "required"
+// or "optional" in brackets, in Chinese or English.
 var requiredMark = regexp.MustCompile(`(?i)[*★☆]|[(\[【](?:必填|选填|可选|非必填|必选|required|optional)项?[)\]】]|:$`)
 
 // Label returns a heading without its markers for required or optional columns.
@@ -78,7 +80,7 @@ func Label(s string) string {
 	return FoldName(s)
 }
 
-// Heading returns the form in which headings are compared.
+// Heading returns the form in which column headings are compared: the Label in lower case, without separators.
 func Heading(s string) string {
 	return strings.Map(func(r rune) rune {
 		if strings.ContainsRune(" _-.", r) {

@@ -21,7 +21,8 @@ export type Clock = Schemas['CaseClock']
 export type PlanTerm = Schemas['CaseWord']
 export type CaseKind = Schemas['CaseOpening']['kind']
 
-// Each kind is polled separately, so that a hundred overdue tickets cannot push an incident's due phone call out of the result.
+// Each kind is polled separately, so that a hundred overdue tickets cannot push an incident's deadline, such as a due
+// phone call, out of the limited result.
 const pollSchedules = [
   { kind: 'incident', every: 5000 },
   { kind: 'warning', every: 15_000 },
@@ -45,6 +46,7 @@ export function watchCases() {
   dueByKind.clear()
   warningsInForce.value = []
   if (!hasRight('cases')) return
+  // A toast reports that the user has completed an action, so each toast triggers an immediate reload.
   const poll = (every: number, load: (o: CallOptions) => Promise<unknown>) =>
     watch(lastToast, useLoad(load, { every }).refresh)
   for (const { kind, every } of pollSchedules)

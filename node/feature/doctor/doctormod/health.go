@@ -18,8 +18,8 @@ import (
 func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	d := m.detection.Status()
 	intake := m.Intake.Stats()
-	// Waiting counts the records that have not reached the ledger. Spooled records wait on disk, and OldSpool holds
-	// those left by an earlier release.
+	// The intake commits records to the ledger, the site's replicated state. h.Waiting counts those that it has not
+	// committed yet. Spooled records wait on disk, and OldSpool holds those left by an earlier release.
 	h := &wire.SiteHealth{
 		Waiting:     intake.Spooled + m.storage.OldSpool.Waiting(),
 		Rules:       uint32(d.Signatures + d.Sigma + d.Scenarios),
@@ -27,8 +27,8 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		Blocked:     uint32(d.Blocked),
 		Enforcement: sitehealth.EnforcementOn,
 	}
-	// Records that are queued in memory count only while the intake, which commits records to the ledger, is held up.
-	if intake.Waiting { // otherwise the queued records are merely in transit
+	// Records that are queued in memory count only while the intake is held up. Otherwise they are merely in transit.
+	if intake.Waiting {
 		h.Waiting += uint64(intake.Queued)
 	}
 	if m.Config.Enforce.Mode == config.EnforceOff {
@@ -61,7 +61,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	for _, f := range m.Health.Report(ctx).Findings {
 		// The summary that the site sends along with this report already covers links, clocks and the sites below.
 		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name)
-		// the loop over the blind spots adds it
+		// Degraded capture is reported by the loop over the blind spots below.
 		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded
 		// Skip healthy checks and those that are reported elsewhere. If the ledger refuses writes, the switch above has
 		// already reported the cause of failed ledger and intake checks.

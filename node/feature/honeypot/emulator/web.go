@@ -18,6 +18,8 @@ const loginPage = `<!doctype html><html lang="zh-CN"><meta charset="utf-8"><titl
 
 var webExploit = regexp.MustCompile(`(?i)\.\.[/\\;]|\$\{|%\{|<\?php|<script|<!entity|union\s+(all\s+)?select|'\s*(or|and)\s|(eval|exec|system|sleep)\(|/etc/passwd|"@type"|invokefunction`)
 
+// serveWeb emulates the login page of an administration system behind nginx, and refuses every login. s.record adds a
+// line to the session's transcript, with the kind of action, the client's input and the honeypot's answer.
 func serveWeb(s *session) {
 	for {
 		r, err := http.ReadRequest(s.in)

@@ -39,7 +39,9 @@ type outboxEdit struct {
 	s               *Service
 	now             time.Time
 	stored, pending map[string]*outgoing
-	liveCounts      map[string]int // live items, both by ID prefix and by basis, such as BasisManual
+	// liveCounts counts the live items under two sorts of key: the ID prefix of their kind, and their basis. The basis
+	// is the origin of an item, such as a manual entry, an import or an alert.
+	liveCounts map[string]int
 }
 
 func (s *Service) beginEdit() (*outboxEdit, error) {
@@ -85,8 +87,8 @@ func (e *outboxEdit) set(old *outgoing, o outgoing) {
 func (e *outboxEdit) put(k kind, o outgoing) error {
 	old := e.get(k.id(o.Item.key()))
 	o.Item.ID = old.ID
-	// Use the old version for now, so that an unchanged item compares equal below. check requires a version of at least
-	// 1. set assigns the new version.
+	// Keep the old version, so that an unchanged item compares equal below; e.set assigns the new one. Item.check
+	// requires a version of at least 1.
 	o.Item.Version = max(old.Item.Version, 1)
 	if c := o.Item.Indicator; c != nil && c.Kind == threat.URL && e.s.cfg.Mask(c.Value) != c.Value {
 		return docstore.Invalidf("the URL holds personal data or a secret, and stays at this site")
@@ -125,7 +127,9 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 	// minutes, so the third value changes hourly.
 	return l.runIfChanged("marked", [...]any{latestChange, l.cfg.Intel.Changed(), expiryCheckTick() / 60},
 		func() error {
-			e, err := l.beginEdit() // writers change the intelligence store first, so read the outbox first
+			// Writers change the intelligence store before the outbox. Reading in the opposite order ensures that the
+			// marks are no older than the outbox.
+			e, err := l.beginEdit()
 			marked, unreadableSources, readErr := l.cfg.Intel.Marked()
 			if err = errors.Join(err, readErr); err != nil {
 				return err

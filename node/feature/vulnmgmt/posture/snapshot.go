@@ -227,7 +227,8 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 	}
 }
 
-// addCompromised marks a compromised host. It adds the host if necessary, because workstations are otherwise no assets.
+// addCompromised marks a compromised host. It adds the host if necessary, because a workstation is not normally listed
+// as an asset.
 func (sn *snapshot) addCompromised(site identity.Site, addr netip.Addr, name string) {
 	a := sn.ranking.Assets.At(site, addr)
 	key := assetKey{site: site, addr: a.Addr}
@@ -340,6 +341,7 @@ func (sn *snapshot) evaluateSite(assets []*assetState) {
 // machine gets 5 even without a known vulnerability, and one on an attack path at least 3.
 func (s *assetState) factors() risk.Factors {
 	f := risk.Factors{Threat: s.marks.ThreatGrade()}
+	// Value grades the asset's worth in each of these three respects, from 1 to 5.
 	f.Confidentiality, f.Integrity, f.Availability = s.Value()
 	if level := slices.IndexFunc(s.levels[:], func(n int) bool { return n > 0 }); level >= 0 {
 		f.Weakness = 5 - level

@@ -18,7 +18,8 @@ type Threats struct {
 	Potential []Threat `json:"looming" doc:"flaws under attack elsewhere on assets where no alert names them, and indicators that name an asset"`
 }
 
-// Threat is one of the 20 threats that affect the most assets.
+// Threat is one of the 20 threats that affect the most assets. Depending on Kind, Value is an alert category, a
+// vulnerability's public number or a host. Assets counts the affected assets, and Important the important ones of them.
 type Threat struct {
 	Kind      string `json:"kind" enum:"category,flaw,indicator"`
 	Value     string `json:"value"`
@@ -59,15 +60,14 @@ func (th threats) top() []Threat {
 	return list[:min(len(list), threatsMax)]
 }
 
-// Threats matches alerts, the catalogue and threat intelligence against the assets of a scope.
+// Threats matches alerts, known vulnerabilities and threat intelligence against the assets of a scope.
 func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) {
 	snap, err := svc.getSnapshot(ctx, scope)
 	if err != nil {
 		return Threats{}, err
 	}
 	// signatures maps a vulnerability's public number, such as a CVE ID, to the sorted rules and indicators that detect
-	// attacks on it. Each vulnerability package names its vulnerabilities in Flaws, together with such rules and
-	// indicators.
+	// attacks on it. A vulnerability package bundles a list of vulnerabilities with such rules and indicators.
 	signatures := map[string][]string{}
 	for _, pack := range svc.cfg.Vulnerabilities.Packages() {
 		for _, f := range pack.Flaws {

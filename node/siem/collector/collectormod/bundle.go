@@ -13,13 +13,14 @@ import (
 	"fengsui/node/siem/collector/winbundle"
 )
 
-// BundleRequest holds what a bundle for Windows hosts needs besides the input's settings.
+// BundleRequest holds the parameters of a WindowsBundle that do not come from the settings of the log input.
 type BundleRequest struct {
 	Address string `json:"address" maxLength:"253" doc:"the name or IP address at which the hosts reach this node"`
 	Token   string `json:"token,omitempty" maxLength:"1024" doc:"one of the input's tokens, if it asks for one"`
 }
 
-// WindowsBundle is the zip file that connects Windows hosts to an input.
+// WindowsBundle is a zip file whose script and configuration make Windows hosts send their logs to one of this node's
+// log inputs.
 type WindowsBundle struct {
 	Sender string `json:"sender" enum:"wef,winlogbeat,nxlog" doc:"the program that it configures"`
 	Zip    []byte `json:"zip"`
@@ -33,6 +34,7 @@ type bundleInput struct {
 // makeBundle returns the bundle for one of this node's inputs.
 func (m *Module) makeBundle(name string, request BundleRequest) (WindowsBundle, error) {
 	settings := winbundle.Request{Host: request.Address, Token: request.Token, TLS: m.CA.TLS}
+	// Ask the collector, m.svc, where the input really listens, because its settings may give port 0.
 	for _, status := range m.svc.Status() {
 		if status.Name == name && len(status.ListenAddrs) > 0 {
 			settings.Listening = status.ListenAddrs[0]
@@ -42,6 +44,7 @@ func (m *Module) makeBundle(name string, request BundleRequest) (WindowsBundle, 
 		if in.Name != name {
 			continue
 		}
+		// in.Run is the input's implementation, which holds its settings.
 		target, err := winbundle.NewTarget(in.Run, settings)
 		if err != nil {
 			return WindowsBundle{}, api.Problemf(api.CodeRefused, "", "input %s: %v", name, err)

@@ -35,7 +35,7 @@ func (m *Module) attachSettings() error {
 // setHomeNet updates every component that depends on the home networks, which homeNet gives as the value of HOME_NET.
 // Rules are recompiled in the background.
 func (m *Module) setHomeNet(homeNet string) {
-	// homeNet was validated when it was set, so this is not expected
+	// homeNet was validated when it was set, so no error is expected.
 	if err := m.enrich.SetHome(homeNet, m.Config.Vars); err != nil {
 		m.Log.Error("the home network could not be updated and is unchanged", "error", err)
 		return
@@ -127,7 +127,7 @@ func (h settingsHandler) Setup() (api.Setup, error) {
 		hasRequiredStaff = hasRequiredStaff &&
 			slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.HasRight(right) })
 	}
-	// Notifies reports whether an alert would notify any person.
+	// CanNotify reports whether an alert would notify any person.
 	canNotify, err := h.m.Hooks.CanNotify()
 	if err != nil {
 		return api.Setup{}, err

@@ -80,10 +80,12 @@ func render(name string, target Target) (string, error) {
 	return text.String(), err
 }
 
-// quotePowerShell returns a literal string. PowerShell also takes typographic quotes as its end.
+// quotePowerShell returns text as a PowerShell string literal. It doubles typographic single quotes too, because
+// PowerShell accepts them as the end of the literal.
 func quotePowerShell(text string) string {
 	return "'" + strings.NewReplacer("'", "''", "‘", "‘‘", "’", "’’", "‚", "‚‚", "‛", "‛‛").Replace(text) + "'"
 }
 
-// quoteBeat returns a YAML string. Beats expand variables even in quotes, and read "$$" as a dollar sign.
+// quoteBeat returns text as a YAML string for Winlogbeat, which expands variables even in quotes, and reads "$$" as a
+// dollar sign.
 func quoteBeat(text string) string { return fmt.Sprintf("%q", strings.ReplaceAll(text, "$", "$$")) }

@@ -154,7 +154,7 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 				// One input byte decodes to at most three bytes of UTF-8.
 				out := make([]byte, 3*(end-decodedTo)+8)
 				var written int
-				// the only error is an incomplete character
+				// The only possible error is an incomplete character.
 				written, consumed, _ = decoder.Transform(out, data[decodedTo:end], end == len(data))
 				text = append(text, out[:written]...)
 			} else {

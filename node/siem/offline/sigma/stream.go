@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/windows/evtx"
 )
 
-// StreamReader reads logs that the caller has opened. It belongs to one goroutine.
+// StreamReader turns logs that the caller has opened into events. It is not safe for concurrent use.
 type StreamReader struct {
 	reader  *reader
 	decoder *evtx.Decoder
@@ -20,7 +20,7 @@ type Faults struct {
 	UnknownLines uint64
 }
 
-// NewStreamReader returns a StreamReader with the built-in mapping packs.
+// NewStreamReader returns a StreamReader that uses the built-in mapping packs, the rules for parsing log lines.
 func NewStreamReader() (*StreamReader, error) {
 	r, err := newReader(logSource{})
 	if err != nil {
@@ -36,7 +36,7 @@ func (s *StreamReader) ReadLog(name string, in io.Reader, emit func(*event.Event
 	return s.takeFaults(), err
 }
 
-// ReadChunk is like ReadLog for one chunk from [evtx.SplitChunks].
+// ReadChunk is like ReadLog for one chunk of a Windows event log, as produced by [evtx.SplitChunks].
 func (s *StreamReader) ReadChunk(chunk []byte, emit func(*event.Event)) Faults {
 	damaged, _ := s.decoder.DecodeChunk(chunk, s.reader.newRecordParser(emit)) // the parser returns no error
 	s.reader.damagedRecords += damaged

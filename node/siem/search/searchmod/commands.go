@@ -17,6 +17,7 @@ import (
 	"fengsui/node/siem/records/recordsmod"
 )
 
+// queryCommand returns the command `fengsui query`. Sites (installations) form a tree, and a query may span a subtree.
 func queryCommand() command.Command {
 	return command.Command{
 		Name:    "query",
@@ -146,7 +147,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 func runQuery(ctx context.Context, e command.Env, args []string) error {
 	f := newQueryFlags(e)
 	const wantedArgs = "a query; '*' matches all"
-	if err := f.ParseArgs(args, 0, -1, wantedArgs); err != nil {
+	if err := f.ParseArgs(args, 0, -1, wantedArgs); err != nil { // any number of arguments
 		return err
 	}
 	if len(f.Args) == 0 && *f.saved == "" {
@@ -328,7 +329,7 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, resul
 	indexByID := map[string]int{}
 	var ids []string
 	for i, e := range result.Events {
-		// Skip an event unless a node of the site that returned it has received it. A node's name is SITE/NODE.
+		// Skip an event that was not received by one of its site's own nodes. A node's name is SITE/NODE.
 		if !strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") {
 			continue
 		}

@@ -16,7 +16,7 @@ var Cases = api.Endpoint[cases.Filter, cases.Listing]{
 	Summary: "Incidents, tickets, warnings and periods; a unit's user gets its own",
 }
 
-// CasePunctuality returns statistics on how punctually offices and units have reported.
+// CasePunctuality returns statistics on how punctually government bodies and units have reported incidents.
 var CasePunctuality = api.Endpoint[cases.Filter, []cases.ReportingStats]{
 	Method:  "GET",
 	Path:    RouteCasePunctuality,
@@ -24,7 +24,7 @@ var CasePunctuality = api.Endpoint[cases.Filter, []cases.ReportingStats]{
 	Summary: "Late, missing, false and withheld reports, by office and unit",
 }
 
-// OpenCase opens a case. A cases.OpenRequest is the request for a new case.
+// OpenCase opens a case.
 var OpenCase = api.Endpoint[api.Body[cases.OpenRequest], cases.View]{
 	Method:  "POST",
 	Path:    RouteCases,

@@ -317,7 +317,7 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 		b.WriteString(e.Sprintf("steps    %s  %s\n", procedure.Name.ZH, procedure.Clause))
 		for i, s := range procedure.Steps {
 			mark := " "
-			if procedure.Done[i+1] {
+			if procedure.Done[i+1] { // steps are numbered from 1
 				mark = "✓"
 			}
 			fmt.Fprintf(&b, "  %s %d  %s\n", mark, i+1, s.Do.ZH)

@@ -88,8 +88,8 @@ const medianSiteIndex = computed(() => Math.ceil(sites.value.length / 2) - 1)
 /** A remark on the policy's state, for example that it is held, withdrawn or being rolled out. */
 const stateRemark = computed(() => policy.value && noticeOf(policy.value))
 /**
- * A rollback returns to the earlier version that the changes are compared with (`changes.from`). If the policy's last
- * rollout was of that earlier version, the rollout was abandoned, and a return to the version is not offered.
+ * A rollback returns to the earlier version that the changes are compared with (`changes.from`). It is not offered if
+ * the policy's last staged rollout was distributing that earlier version, because that rollout was then abandoned.
  */
 const canRollBack = computed(() => {
   const earlierVersion = changes.value?.from

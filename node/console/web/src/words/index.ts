@@ -1,6 +1,9 @@
 import { createI18n } from 'vue-i18n'
 
-/** Texts come in pairs, Chinese then English, so that neither language can lack one. Each page has a file of them in ./pages. */
+/**
+ * A tree of the console's texts. Each text is a pair, Chinese then English, so that no translation can be missing. Each
+ * page has a file of such texts in ./pages.
+ */
 export interface Words {
   [key: string]: [zh: string, en: string] | Words
 }

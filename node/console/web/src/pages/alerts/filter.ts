@@ -7,8 +7,8 @@ import { serverTime } from '../../clock'
 export const timeRangeHours = { '1h': 1, '24h': 24, '7d': 7 * 24, '30d': 30 * 24, '180d': 180 * 24 }
 
 /**
- * The filter of the alert list. It is stored in the URL, so all components of the page share it. `narrowed` is true if
- * any criterion other than the scope and the time range is set.
+ * The filter of the alert list, whose rows are groups of like alerts. It is stored in the URL, so all components of the
+ * page share it. `narrowed` is true if any criterion other than the scope and the time range is set.
  */
 export function useAlertFilter() {
   const filter = reactive({
@@ -29,6 +29,8 @@ export function useAlertFilter() {
     kind: useListParam('kind'), // alert categories
     site: useListParam('site'),
     zone: useListParam('zone'),
+    // The next four classify a group by the kind of threat, its cause, the kind of device concerned, and the kind of
+    // monitoring that raised the alert.
     threat: useListParam('threat'),
     cause: useListParam('cause'),
     device: useListParam('device'),

@@ -29,17 +29,20 @@ import { localizedWording } from '../../words/wording'
 import { formatPerson } from '../alerts/group'
 import { addressLink } from '../assets/assets'
 
-/** The page of one host: its course of events, evidence and next steps. `id` may also be an address or a name. */
+/** The page of a compromised host: its timeline, evidence and next steps. `id` is the host's ID, address or name. */
 const { id } = defineProps<{ id: string }>()
 const { t } = useI18n()
 const views = ['story', 'identity', 'history'] as const
 const view = useEnumParam('view', views)
+// Staff may read all alerts. Other users load the host through the restricted "me" API.
 const isStaff = hasRight('alerts')
 
 async function loadHost(o: CallOptions) {
   const path = isStaff ? '/api/v1/compromised/hosts/{id}' : '/api/v1/me/compromised-hosts/{id}'
+  // The response is everything that is known about the host. Its `next` lists the recommended next steps.
   const story = await unwrap(client.GET(path, { ...o, params: { path: { id } } }))
-  // An order to isolate is kept with an alert group. The story is still worth showing if that group has expired.
+  // The step that isolates the host names an alert group, which records whether isolation was ordered. That group may
+  // have expired, so a failure to load it does not fail the page.
   const groupId = story.next.find((next) => next.action === 'isolate')?.group
   const group = isStaff && groupId ? await loadGroup(groupId, o).catch(() => undefined) : undefined
   return { story, isolationOrdered: !!group?.isolated }
@@ -58,6 +61,7 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
   const { address, host_name: name, site } = story.value.host
   const recent = { scope: tree.root?.children.length ? siteOnly(site) : undefined, span: '7d' }
   const search = (store: string, q: string) => ({ path: '/search', query: { ...recent, in: store, q } })
+  // In the query language, i("…") matches a phrase regardless of case.
   const logTerms = [address, name].filter(Boolean).map((term) => `i("${term}")`)
   return {
     alerts: { path: '/alerts', query: { ...recent, q: address || name } },

@@ -30,6 +30,7 @@ function sessionFilter(a: PlacedAlert): string {
     .join(' ')
 }
 
+/** Adds `hours` to the time under which the alert is listed. For a replayed capture, that is the time of the replay. */
 const shiftAlertTime = (a: PlacedAlert, hours: number) =>
   new Date(Date.parse(listedTimeOf(a)) + hours * 3_600_000).toJSON()
 const searchLink = (a: PlacedAlert, q: string) => ({
@@ -80,8 +81,8 @@ export function findRequestBeforeAlert(
 }
 
 /**
- * Loads the stored events of an alert's session. Unlike for raw evidence, the user need not give an access reason,
- * because the events are masked like any search result.
+ * Loads the stored events of an alert's session. The user need not state a reason for the access, as is required for
+ * raw evidence, because the events are masked like any search result.
  */
 export function useSessionEvents(alert: () => PlacedAlert | undefined) {
   const rows = shallowRef<ResultRow[]>()
@@ -112,8 +113,9 @@ export function useSessionEvents(alert: () => PlacedAlert | undefined) {
     rows.value = toResultRows(answer.value).reverse()
     omittedCount.value = Math.max(answer.value.matched - rows.value.length, 0)
     partial.value = !answer.value.complete
-    // Events take a few seconds to reach the store. Searches are audited, so repeat them no more than necessary.
-    // An HTTP session with several requests may still lack the request that the alert belongs to.
+    // Events take a few seconds to reach the store, so search again while the alert is under a minute old (isFresh).
+    // Searches are audited, so stop once the result is settled. An HTTP session is settled only if the alert's request
+    // was found and is the only one: among several requests, the right one may not have been stored yet.
     const settled = a.app_proto === 'http' ? request.value?.among === 1 : rows.value.length > 0
     if (!settled && isFresh(a)) timer = window.setTimeout(() => load(a, backgroundHeaders), retryMs)
   }
@@ -130,6 +132,7 @@ export function useSessionEvents(alert: () => PlacedAlert | undefined) {
       omittedCount.value = 0
       error.value = ''
       const a = alert()
+      // The delay avoids a search for each alert that the user only steps past in the list.
       if (a?.flow_id) timer = window.setTimeout(() => load(a), fetchDelayMs)
     },
     { immediate: true },

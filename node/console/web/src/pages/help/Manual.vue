@@ -29,6 +29,10 @@ const linkTo = (page?: string, anchor = '') => ({
 })
 const idOf = (anchor: string) => `manual-${anchor}` // headings must not take the ids of the console
 
+/**
+ * Renders one part of a page, which was converted from Markdown at build time. A part is text, an image, a link to a
+ * page of the manual, a link to a URL, or an HTML element.
+ */
 function render(part: ManualPart): VNodeChild {
   if (typeof part === 'string') return part
   if ('picture' in part) return h('img', { src: pictures.get(part.picture), alt: part.alt })

@@ -36,6 +36,7 @@ function describeWave(wave: Rollout['waves'][number], reached: PolicySiteStatus[
 
 const waves = computed(() =>
   rollout.waves.map((wave, i) => {
+    // A site's `wave` is the number of the wave that includes it, counted from 1.
     const reached = sites.filter((s) => (s.wave ?? 0) <= i + 1)
     const partialWaveKey = wave.share ? 'rollout.site_share' : 'rollout.canaries'
     const name = t(wave.share === 100 ? 'rollout.all' : partialWaveKey, wave)

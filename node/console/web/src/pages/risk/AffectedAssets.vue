@@ -7,7 +7,12 @@ import { joinParts } from '../../cases'
 import { useLoad } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
 
-/** The assets affected by the vulnerabilities that a warning names, for the warning's page. */
+/**
+ * The assets affected by the vulnerabilities that a warning (a security advisory) names, for the warning's page.
+ *
+ * In the response, `numbers` holds the vulnerabilities' public IDs, such as CVE IDs, and `now` the current counts of
+ * affected assets. `unsurveyed` counts the assets that were not scanned recently.
+ */
 const { warning } = defineProps<{ warning: string }>()
 const { t } = useI18n()
 const { scope } = useScope()

@@ -1,7 +1,7 @@
 import type { Words } from '..'
 
 // Texts for the Sites page and other views of the site tree; a site is the installation of one province, city or
-// county, and forwards its records to its parent.
+// county, and forwards its records to its parent. Each text is a pair: Chinese, then English.
 export default {
   // Keyed by tier: 0 is a province, 1 a city, 2 a county and 3 anything lower.
   tier: {
