@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// The folder shipped has a file for each topic. Scenarios that release 0.3.0 would refuse are in its folder extended.
+// shippedFiles holds the scenarios (rules that correlate events) that come with the program, one file for each topic.
+// Those that release 0.3.0 would refuse are in shipped/extended.
 //
 //go:embed shipped
 var shippedFiles embed.FS
@@ -14,8 +15,8 @@ var shippedFiles embed.FS
 const shippedHeader = "# Scenarios that come with Fengsui. docs/en/scenarios.md explains the keys; " +
 	"docs/accuracy.md says what each finds and how often it is wrong.\n"
 
-// Shipped holds scenarios that come with the program, as YAML. It uses nothing that an earlier release refuses, so it
-// can be issued as a policy to any site.
+// Shipped holds the scenarios that earlier releases also accept, as YAML. It can therefore be distributed as a policy
+// to any site, whichever release that site runs.
 var Shipped = joinFiles("shipped/*.yaml")
 
 // AllShipped holds [Shipped], and the scenarios that earlier releases cannot run. Built-in detection runs them all.

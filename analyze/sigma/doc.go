@@ -2,7 +2,8 @@
 //
 // Compile reads rules (package rule), applies filters to them and returns an immutable Set. names.go maps a rule's
 // field names, such as CommandLine, to event fields, and source.go selects the rules that apply to an event. There is
-// one matcher for each log source, built when its first event arrives. Matching has three steps.
+// one matcher for each log source, built when its first event arrives. Matching has three steps: compilation,
+// indexing and evaluation.
 //
 // Compilation collects the atoms of all rules in one table, without duplicates. An atom is a single comparison of a
 // field with a value. Each rule gets a set of trigger atoms, at least one of which must hold if the rule is to match.
@@ -23,8 +24,9 @@
 // not hold, so its negation does. If a field is a list, one matching item is enough. Case is folded for letters of
 // every script whose lower-case form has the same length in bytes.
 //
-// A rule over activities (package activity), such as one of the category registry_write, is evaluated once for each
-// activity of an event, on the event's fields and the derived ones together. activities.go has these steps.
+// An activity is a behaviour that package activity derives from an event, such as a write to the registry. A rule about
+// activities, such as one of the category registry_write, is evaluated once for each activity of an event. It sees both
+// the event's fields and those derived for the activity (activities.go).
 //
 // Matches that count towards correlation rules go to a Counter, which all Evaluators of a node share (counter.go,
 // package correlate). For live events, a Detector combines Evaluators with the Counter. For stored events, Rule.Filter

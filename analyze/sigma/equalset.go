@@ -8,8 +8,9 @@ import (
 	"fengsui/capture/event"
 )
 
-// equalSet finds the atoms whose lower-case text equals a whole value. It avoids converting the value to text where it
-// can, because traffic consists mostly of numbers and addresses.
+// equalSet indexes the equality tests of Sigma rules by the lower-case text that they compare with. Each test is called
+// an atom, and the maps hold atom IDs. A lookup avoids converting the event's value to text where it can, because
+// traffic events consist mostly of numbers and addresses.
 type equalSet struct {
 	byText    map[string][]int32
 	lengths   uint64             // has bit n%64 set if a key of byText has n bytes
@@ -18,7 +19,7 @@ type equalSet struct {
 	addresses []netip.Addr       // the keys of byText that are addresses
 }
 
-// maxComparedAddresses is the number of addresses from which a lookup by text is faster than comparing with each.
+// maxComparedAddresses is the most addresses that are compared one by one. With more, a lookup by text is faster.
 const maxComparedAddresses = 8
 
 func (s *equalSet) add(text string, atomID int32) {
@@ -38,7 +39,8 @@ func (s *equalSet) add(text string, atomID int32) {
 	}
 }
 
-// find returns the atoms whose text equals the value of a field, ignoring case.
+// find returns the atoms whose text equals the value of a field, ignoring case. field is an index into the fields of
+// the event that ev is evaluating.
 func (s *equalSet) find(ev *Evaluator, field int32) []int32 {
 	e, f := ev.field(field)
 	switch f.Type() {

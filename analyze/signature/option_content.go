@@ -112,8 +112,9 @@ func optContent(b *builder, o rule.Option) error {
 	c := &inspect.Content{Pattern: pattern, Negated: negated, Offset: zero, Depth: zero, Distance: zero, Within: zero}
 	b.addStep(c, false /* relative */)
 	b.lastContent = c
-	// Remember the content's list, for later keywords that move the content or are relative to it. After
-	// base64_data, steps inspect the decoded data and are in none of the lists.
+	// A rule has one list of steps (tests such as this content) for each buffer. Remember the content's list, for later
+	// keywords that move the content or are relative to it. After base64_data, steps inspect the decoded data and are
+	// in none of the lists.
 	if !b.inBase64Data {
 		b.lastPatternList = b.currentList
 		b.listOfContent[c] = b.currentList
@@ -129,8 +130,7 @@ func optURIContent(b *builder, o rule.Option) error {
 }
 
 // legacyModifier returns the parser of an older keyword such as http_uri, which moves the preceding content into the
-// buffer named target. A rule has one list of steps for each buffer that it inspects, so the content moves from one
-// list to another.
+// buffer named target. The content thus moves from one list of steps to another.
 func legacyModifier(target string) func(*builder, rule.Option) error {
 	return func(b *builder, _ rule.Option) error {
 		if b.sticky && b.lastContent == nil { // with no content before it, the keyword acts as a sticky buffer

@@ -99,7 +99,7 @@ func (r *Reader) guessEncoding(raw []byte, asciiLen int, validUTF8 bool) string 
 	}
 	anyGBK := r.memory.anyGBK.Load()
 	// The line is valid UTF-8, but GBK text can be valid UTF-8 by chance. classifyUTF8 rates how plausible the line is
-	// as UTF-8. The highest rating, wide, means that it has characters of three or more bytes.
+	// as UTF-8. The highest rating, hasWideCharacters, means that it has characters of three or more bytes.
 	//
 	// An ambiguous line gets the encoding of the earlier lines of its stream (the same sender or file). anyGBK avoids
 	// that lookup while no stream has sent GBK.

@@ -13,6 +13,7 @@ const (
 	ephemeralPortMin = 32768
 )
 
+// compileSides compiles an entry of the "sides" section in the YAML definition of a log format.
 func (c *compiler) compileSides(n yamlNode) step {
 	p := &sidesStep{}
 	c.dispatchMembers(n, map[string]func(yamlNode){
@@ -27,14 +28,15 @@ func (c *compiler) compileSides(n yamlNode) step {
 
 func (s *sidesStep) source() int { return s.client }
 
-// run swaps the two slots if their ports suggest that the roles are reversed. from is the content of the client slot.
-func (s *sidesStep) run(ps *parseState, from span) bool {
-	to := ps.slots[s.server]
-	clientPort, ok := parsePort(ps.text(from))
-	serverPort, okServer := parsePort(ps.text(to))
+// run swaps the two slots if their ports suggest that the roles are reversed. client is the content of the client slot.
+// The step always succeeds.
+func (s *sidesStep) run(ps *parseState, client span) bool {
+	server := ps.slots[s.server]
+	clientPort, okClient := parsePort(ps.text(client))
+	serverPort, okServer := parsePort(ps.text(server))
 	looksReversed := clientPort < serverPort && (clientPort <= servicePortMax || serverPort >= ephemeralPortMin)
-	if ok && okServer && looksReversed {
-		ps.slots[s.client], ps.slots[s.server] = to, from
+	if okClient && okServer && looksReversed {
+		ps.slots[s.client], ps.slots[s.server] = server, client
 	}
 	return true
 }

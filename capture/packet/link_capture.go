@@ -6,10 +6,11 @@ import (
 )
 
 // This file decodes the link types that firewalls, routers and capture programs write. They are described at
-// https://www.tcpdump.org/linktypes.html. Rules have no events for them, so a header that is cut off counts as a short
-// Ethernet header.
+// https://www.tcpdump.org/linktypes.html. An Event is a decoding anomaly that rules can match. There are no events for
+// these link types, so a truncated header is reported as EventEthernetTooSmall.
 
-// decodeRareLink decodes the link types that decodeLink leaves to it.
+// decodeRareLink decodes the uncommon link types that decodeLink does not handle itself. A comment on a case describes
+// the header that is skipped.
 func (p *Packet) decodeRareLink(link LinkType, b []byte) Event {
 	switch link {
 	case LinkNFLOG:
@@ -46,8 +47,8 @@ func (p *Packet) decodeRareLink(link LinkType, b []byte) Event {
 	return p.failLinkType(link)
 }
 
-// decodeAfterHeader skips a header, and decodes the rest as a frame of the given link type. The header counts as a
-// shim, because it may lead to another one like it.
+// decodeAfterHeader skips a header, and decodes the rest as a frame of the given link type. Such headers can be
+// nested, so p.shims counts them in order to limit the depth.
 func (p *Packet) decodeAfterHeader(link LinkType, b []byte, headerLen uint32) Event {
 	if uint64(headerLen) > uint64(len(b)) {
 		return p.fail(EventEthernetTooSmall)
@@ -131,8 +132,8 @@ func (p *Packet) decodePKTAP(b []byte) Event {
 	return p.decodeAfterHeader(link, b, binary.LittleEndian.Uint32(b))
 }
 
-// decodeExportedPDU decodes what Wireshark exports, if that is a whole frame or IP packet. Tags with a type and a
-// length precede it. Messages of higher layers are not opened, because they have no transport header.
+// decodeExportedPDU decodes a PDU that Wireshark has exported, if it is a whole frame or IP packet. Tags with a type
+// and a length precede it. PDUs of higher layers are not decoded, because they have no transport header.
 func (p *Packet) decodeExportedPDU(b []byte) Event {
 	const (
 		tagHeaderBytes = 4
@@ -183,13 +184,13 @@ func (p *Packet) decodeFrameRelay(b []byte) Event {
 			return p.decodeEtherType(binary.BigEndian.Uint16(b[8:]), b[10:])
 		}
 	}
-	if next <= mtu {
+	if next <= mtu { // too small to be an EtherType
 		return p.failLinkType(LinkFrameRelay)
 	}
 	return p.decodeEtherType(next, b[4:])
 }
 
-// decodeFDDI decodes a frame control byte and two addresses, which LLC follows.
+// decodeFDDI decodes a frame control byte and two addresses, followed by an LLC header.
 func (p *Packet) decodeFDDI(b []byte) Event {
 	const headerBytes = 13
 	if len(b) < headerBytes {

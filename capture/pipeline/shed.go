@@ -52,7 +52,8 @@ type ShedStats struct {
 	Budget      budget.Stats // memory held for traffic, and evictions when it exceeded the budget
 }
 
-// lowPriority is the default of Config.LowPriority: flows whose protocol is not known or cannot be read, and bulk.
+// lowPriority is the default of Config.LowPriority. It selects flows whose payload is encrypted or bypassed
+// (NoPayload), flows whose protocol was not recognised, and bulk transfers.
 func lowPriority(f *flow.Flow) bool {
 	if f.NoPayload || f.App == flow.AppFailed {
 		return true
@@ -80,7 +81,7 @@ func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, fs *flowState, dir 
 		}
 		return true
 	}
-	// Cut marks a direction whose payload is no longer matched.
+	// Cut marks a direction whose further payload is not matched. StopRaw informs TCP reassembly of that.
 	limit := cutAfter[shed.Level]
 	if shed.Level > 0 && !f.Cut[dir] && f.Count[dir].Payload > limit {
 		f.Cut[dir] = true

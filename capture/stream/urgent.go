@@ -15,7 +15,8 @@ import (
 // reached it.
 //
 // Offsets here count all bytes that were sent. streamOffset converts them to offsets in the application's stream, which
-// lacks the removed bytes.
+// lacks the removed bytes. A side is one direction of the connection, and its win buffers that stream. The pending byte
+// is at urgentOffset if hasUrgent is set, and urgent lists the offsets of the removed bytes in order.
 
 // setUrgentPointer records the urgent pointer of a segment that begins at off.
 func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
@@ -23,6 +24,7 @@ func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
 		return
 	}
 	at := off + int64(p.TCP.Urgent) - 1
+	// certainEnd is the end of the contiguous bytes that the receiver certainly has.
 	alreadyReceived := at < s.acked || s.streamOffset(at) < s.win.certainEnd()
 	notBeyondPending := s.hasUrgent && at <= s.urgentOffset
 	switch {

@@ -26,8 +26,9 @@ func (p *LogPlace) Check() error {
 }
 
 // Check implements Checker. An act records something that a person did about a case. "home" is the site that owns the
-// case. "origin" is the site where the act was done: the home site or a site above it. "mark" is a tag by which only
-// the origin can recognize the act as its own.
+// case, and "key" identifies the case there. "topic" names the feature that reads the body, such as triage. "origin" is
+// the site where the act was done: the home site or a site above it. "mark" is a tag by which only the origin can
+// recognize the act as its own.
 func (a *Act) Check() error {
 	return firstError(
 		checkName("topic", a.GetTopic()),

@@ -1,7 +1,7 @@
 package fsm
 
-// Limits of the command envelope. They are part of the wire format: every node of a
-// site must agree on them, so they only ever grow, and only with a new entry format.
+// Limits on the commands in an entry of the Raft log. They are part of the wire format: every node of a site must agree
+// on them, so they only ever grow, and only with a new entry format.
 const (
 	// EntryCommandsMax is how many commands one log entry may hold.
 	EntryCommandsMax = 256
@@ -12,7 +12,8 @@ const (
 	// EntryBytesMax is the largest encoded entry: one maximal command, or many up to the target.
 	EntryBytesMax = BodyBytesMax + EntryBytesTarget
 
-	// ResultValueBytesMax is the largest value a table may return for one command.
+	// ResultValueBytesMax is the largest value a table may return for one command. A table is the part of the state
+	// machine that applies certain kinds of command, and may refuse them.
 	ResultValueBytesMax = 1 << 20
 	// refusalTextBytesMax is where a refusal's text is cut when it is encoded.
 	refusalTextBytesMax = 1024

@@ -59,7 +59,7 @@ func (p *peerConns) setPrimary(c *conn) {
 //
 // A connection that loses is either retired or superseded. A retired connection takes no new streams, and closes when
 // its last stream has ended. A superseded connection is known to be dead, and is closed at once. A connection is
-// suspect if it has been silent for so long that new streams should not rely on it.
+// suspect (conn.isSilent) if it has been silent for so long that new streams should not rely on it.
 //
 // If both sides have dialled, the connection dialled by the side with the lower key fingerprint wins, so both reach the
 // same decision without negotiating. The winning side sets the flag helloWait in its handshake on the other connection.

@@ -69,8 +69,8 @@ func transports() []transport {
 const inputsPath = "inputs"
 
 // inputKeys returns the keys common to all inputs. Each transport adds its own. A key is one setting in the
-// configuration file. Its doc is the help text, and its ptr locates the field of Input that it sets (see Input for the
-// meanings).
+// configuration file. Its doc is the help text, and its field function returns a pointer to the field of Input that it
+// sets (see Input for the meanings).
 func inputKeys() []key[Input] {
 	return []key[Input]{
 		{
@@ -139,8 +139,8 @@ func transportNames() (out []string) {
 	return out
 }
 
-// settingKeys converts a transport's settings to keys. Each setting's To already points into the transport, so ptr
-// ignores its argument.
+// settingKeys converts a transport's settings to keys. Each setting's To already points into the transport, so the
+// key's field function ignores its argument.
 func settingKeys(settings []logs.Setting) (out []key[Input]) {
 	for _, s := range settings {
 		check := s.Check

@@ -4,7 +4,8 @@
 // # Source
 //
 // The folder rules has a file for each category, named after it. Blocks are separated by empty lines; # begins a
-// comment line. Texts are "Chinese | English".
+// comment line. Texts are "Chinese | English". The first block sets the file's defaults. Each further block begins with
+// a sid, and defines a detection or a helper rule.
 //
 //	defaults high T1059 control class:command-and-control target:src_ip
 //	advice 隔离主机。 | Isolate the host.
@@ -18,9 +19,13 @@
 //	9100002 helper
 //	rule tcp any any -> any 445: content:"…"; flowbits:set,fengsui.name;
 //
-// The words after a sid override the file's defaults: a level, an ATT&CK technique, a stage of package correlate,
-// class:CLASSTYPE, target:END, an outcome, CVE names, and rev:N once a released rule has changed. A detection may have
-// its own advice, and its own proof (see evidence.ParseProof).
+// The words after a sid override the file's defaults. They are a severity level, an ATT&CK technique, an attack stage
+// (correlate.Stage, such as control), class:CLASSTYPE, the attacked address (target:src_ip or target:dest_ip), an
+// outcome (likely_succeeded or failed), CVE names, and rev:N once a released rule has changed.
+//
+// The line "means" explains an alert to the user, and "advice" says how to respond. "proves" names the kind of threat
+// that an alert shows, and how strongly it implicates the victim or the attacker (see evidence.ParseProof). A detection
+// may override the default advice and proves lines.
 //
 // A rule that names only a protocol applies to all addresses and ports. wide:"text" is short for a
 // content in UTF-16LE. A helper never alerts; it sets one flowbit, and is left out when no enabled rule tests that bit.

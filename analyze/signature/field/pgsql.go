@@ -13,7 +13,7 @@ func pgsql() Protocol {
 		Buffers: []Buffer{{
 			Names: []string{"pgsql.query"},
 			Dirs:  ToServer,
-			Need:  After(database.Done),
+			Need:  After(database.Done), // rules inspect the query only once the request is complete
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 				t, ok := v.Tx.(*pgsqlproto.Transaction)
 				if !ok || i > 0 || len(t.Text) == 0 {
@@ -22,6 +22,6 @@ func pgsql() Protocol {
 				return t.Text, true
 			},
 		}},
-		Events: pgsqlproto.Anomalies,
+		Events: pgsqlproto.Anomalies, // the names that the keyword app-layer-event accepts
 	}
 }

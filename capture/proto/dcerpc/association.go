@@ -18,7 +18,7 @@ type Association struct {
 	calls              []*Call // unanswered, oldest first
 	incompleteFragment [2][]byte
 	stubBytes          int            // bytes of stub data stored for open calls
-	pendingLogin       *login.Attempt // the login that the next request will test
+	pendingLogin       *login.Attempt // an NTLM login; the server's answer to the next request shows its result
 	// Malformed counts PDUs that could not be read.
 	Malformed uint64
 }
@@ -190,7 +190,7 @@ func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call
 	return call, false
 }
 
-// recordAndVisit records a fragment's header in its side of the call, and calls the visitor.
+// recordAndVisit records a fragment's header in its side of the call (request or response), and calls the visitor.
 func (a *Association) recordAndVisit(call *Call, dir flow.Direction, h *header, isNew bool, visit Visitor) {
 	call.Sides[dir].recordHeader(h)
 	// The call is over once both sides are done, or the server's is.

@@ -69,8 +69,8 @@ type Parser struct {
 	kit         *http.Kit
 	dirs        [2]halfState
 	streams     map[uint32]*stream
-	streamOrder []uint32 // stream IDs in order of opening
-	upgradeTx   *http.Transaction
+	streamOrder []uint32          // stream IDs in order of opening
+	upgradeTx   *http.Transaction // the HTTP/1 request that upgraded the connection; nil once it has become a stream
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -205,7 +205,7 @@ func (p *Parser) beginConnectionTx(c *proto.Context, dir flow.Direction) *Transa
 	t.Response.StatMsg = []byte{}
 	t.Advance(dir, http.Done)
 	t.Advance(dir.Other(), http.Done)
-	c.Flush[dir] = true
+	c.Flush[dir] = true // requests that the raw stream up to here be matched against the rules
 	return t
 }
 
@@ -316,7 +316,7 @@ func (p *Parser) endData(c *proto.Context, dir flow.Direction) {
 	h.skip = h.padding
 	h.padding = 0
 	if s != nil && h.dataEndsStream {
-		p.endSide(c, dir, s, true)
+		p.endSide(c, dir, s, true /* complete */)
 	}
 }
 
@@ -360,7 +360,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 	}
 	// The frame boundary is lost, and the header table may be out of step. Reset both.
 	if h.dataStream != nil {
-		p.endSide(c, dir, h.dataStream, false)
+		p.endSide(c, dir, h.dataStream, false /* complete */)
 	}
 	if h.blockStream != nil {
 		h.blockStream.tx.Side(dir).Gap = true
@@ -386,7 +386,7 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, _ []byte) {
 	// Iterate over a copy, because endSide may remove streams.
 	for _, id := range append([]uint32(nil), p.streamOrder...) {
 		if s := p.streams[id]; s != nil {
-			p.endSide(c, dir, s, false)
+			p.endSide(c, dir, s, false /* complete */)
 		}
 	}
 }

@@ -20,17 +20,18 @@ func Recognise(p *proto.Probe) proto.Match {
 		case n < 18: // the first 18 bytes, "PRI * HTTP/2.0\r\n\r\n", are needed to decide
 			return proto.Maybe
 		case p.Dir == flow.ToClient:
-			return proto.Reversed
+			return proto.Reversed // the supposed server has sent the client's preface, so the roles are swapped
 		}
 		return proto.Yes
 	}
+	// Only a server's first frame is left to recognise. That frame is short, so its 3-byte length begins with zero.
 	if p.Dir == flow.ToServer || b[0] != 0 {
 		return proto.No
 	}
 	if len(b) < frameHeaderBytes {
 		return proto.No // other protocols begin with zero bytes too: the client's side decides
 	}
-	n := int(b[1])<<8 | int(b[2])
+	payloadLen := int(b[1])<<8 | int(b[2])
 	// A server begins with a SETTINGS frame on stream 0, without flags. Accept up to ten settings of 6 bytes, each with
 	// an ID from 1 to 8.
 	const settingBytes, maxSettings, maxSettingID = 6, 10, 8
@@ -38,16 +39,16 @@ func Recognise(p *proto.Probe) proto.Match {
 	if kind != FrameSettings || flags != 0 || streamID != 0 {
 		return proto.No
 	}
-	if n%settingBytes != 0 || n > maxSettings*settingBytes || len(b) < frameHeaderBytes+n {
+	if payloadLen%settingBytes != 0 || payloadLen > maxSettings*settingBytes || len(b) < frameHeaderBytes+payloadLen {
 		return proto.No
 	}
-	for s := b[frameHeaderBytes : frameHeaderBytes+n]; len(s) > 0; s = s[settingBytes:] {
+	for s := b[frameHeaderBytes : frameHeaderBytes+payloadLen]; len(s) > 0; s = s[settingBytes:] {
 		if id := binary.BigEndian.Uint16(s); id == 0 || id > maxSettingID {
 			return proto.No
 		}
 	}
 	// An empty frame proves little, so any frame that follows must also begin with a zero byte.
-	if n == 0 && len(b) > frameHeaderBytes && b[frameHeaderBytes] != 0 {
+	if payloadLen == 0 && len(b) > frameHeaderBytes && b[frameHeaderBytes] != 0 {
 		return proto.No
 	}
 	return proto.Yes

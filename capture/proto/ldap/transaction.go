@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Progress of a side.
+// Progress of one direction of a transaction: the request, or the responses.
 const (
 	NotStarted = iota
 	Begun      // the server has answered, but not finished
@@ -22,8 +22,8 @@ type Transaction struct {
 	Responses []Response // the first responses, up to the limits
 	Count     uint64     // total number of responses
 	StartTLS  bool       // the flow continues as TLS
-	budget    budget
-	done      [2]bool
+	budget    budget     // limits the data that is kept for the transaction
+	done      [2]bool    // indexed by flow.Direction
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -50,12 +50,12 @@ func (t *Transaction) finish() {
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		if !t.done[dir] {
 			t.done[dir] = true
-			t.Touch(dir)
+			t.Touch(dir) // makes the rules inspect this side again
 		}
 	}
 }
 
-// Event implements proto.Transaction.
+// Event implements proto.Transaction. It adds the transaction's fields to the log event e.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
 	if request := t.Request; request != nil {

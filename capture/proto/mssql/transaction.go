@@ -22,7 +22,8 @@ type Transaction struct {
 	Auth      string // login only: authentication method
 	Encrypted bool   // the login is encrypted and cannot be parsed
 
-	seemsRefused bool // an encrypted login got a short answer, and nothing followed
+	// seemsRefused means that an encrypted login has probably failed: it got a short answer, and nothing followed.
+	seemsRefused bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -52,6 +53,8 @@ func (t *Transaction) applyResult(r *result) {
 	if r.hasRows {
 		t.AddRows(r.rows)
 	}
+	// A login succeeds only if the server has accepted it, and then even if the response also holds an error. Any other
+	// request succeeds unless the response holds an error.
 	switch {
 	case r.failed && (!t.Login || !r.loginAccepted):
 		t.Fail(r.errCode, r.errText)

@@ -42,7 +42,7 @@ func (l *localSessions) unlockSigningKey(digest [32]byte, a *storedAccount, kind
 // Sign signs a statement with the user's personal key. The caller must have checked that the session's roles allow the
 // user to sign it.
 func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.Statement) (*signature.Signature, error) {
-	if s == nil || s.TokenName != "" {
+	if s == nil || s.TokenName != "" { // a session that uses an API token cannot sign
 		return nil, ErrNotEntitled
 	}
 	now := time.Now()

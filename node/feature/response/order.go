@@ -23,8 +23,8 @@ import (
 type State string
 
 // These are the states of an order. It normally passes through the first six in turn. Ordered means approved but not
-// yet sent to the device, and Active means in force on the device. The last four states are final. Tried is the end of
-// a dry run.
+// yet sent to the device, and Active means in force on the device. The last four states are final. Tried is the final
+// state of a dry run.
 const (
 	Waiting  State = "waiting" // for an approval
 	Ordered  State = "ordered"

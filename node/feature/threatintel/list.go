@@ -121,8 +121,8 @@ func (v *view) computeCounts() *Census {
 			}
 		}
 	}
-	for i, standing := range v.sources {
-		counts.bySource[standing.id()] = unexpired[i]
+	for i, source := range v.sources {
+		counts.bySource[source.id()] = unexpired[i]
 	}
 	v.census = counts
 	return counts

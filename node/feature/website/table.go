@@ -149,8 +149,7 @@ func (im *importer) importLines(body []byte) {
 			}
 			if _, err := pageURL(word); err == nil || strings.Contains(word, "://") {
 				urls = append(urls, word)
-				// Keep the word unless it is only a list number, such as "3." or "#12".
-			} else if strings.Trim(word, "0123456789.)#") != "" {
+			} else if isListNumber := strings.Trim(word, "0123456789.)#") == ""; !isListNumber { // "3." or "#12"
 				words = append(words, word)
 			}
 		}

@@ -142,11 +142,11 @@ func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	removeMaskedNames(a, e, masker)
 }
 
-// removeMaskedNames removes an alert's host and account if masking changes them. They are not masked in turn, because
-// masked names would make different hosts or accounts look like one.
+// removeMaskedNames removes an alert's host and account labels if masking would change them. The labels are removed
+// instead of masked, because masked names would make different hosts or accounts look like one.
 //
-// The labels are spelled differently from the event, so the masker would not find them. Instead they are compared with
-// those of the masked event.
+// A label is not spelled as in the event, so the masker would not recognize its text. The host and the account are
+// therefore derived again from a masked copy of the event, and compared with those of the original.
 func removeMaskedNames(a *alert.Alert, e *event.Event, masker *privacy.Masker) {
 	if a.Metadata[alert.LabelHost] == nil && a.Metadata[alert.LabelAccount] == nil {
 		return

@@ -70,6 +70,7 @@ func (c *caseState) offer(caller Caller, entry Entry, prompts ...string) *Offer 
 		return nil
 	}
 	o.Form = e.Attrs["form"]
+	// OnBehalf means that the caller can only record the decision of another person, who holds the role.
 	o.OnBehalf = !c.holdsRole(caller, e.By)
 	// Remove the placeholder, so that refuseAuthor checks the caller rather than the placeholder name. Authors may not
 	// approve their own document.

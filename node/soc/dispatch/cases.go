@@ -130,9 +130,9 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		Drill:  n.Case.Drill,
 		Title:  notify.Text{ZH: n.Title.ZH, EN: n.Title.EN},
 		Body:   notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
-		// Confirm asks the recipient to acknowledge the message. This is required only for an urgent notice of an
-		// incident, and only if the notice is not about a deadline and not addressed to roles. For all other notices,
-		// the case itself follows up with its deadlines and receipts.
+		// The recipient must acknowledge only an urgent notice of an incident, and only if the notice is not about a
+		// deadline and not addressed to roles. For all other notices, the case itself follows up with its deadlines and
+		// receipts.
 		NeedsConfirmation: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
 	}
 	// A case of the kind KindPeriod declares a time of heightened protection. Its notices are sent as warnings.
@@ -146,7 +146,6 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		m.Link = "/reports/registers"
 	}
 	if n.IsDeadline {
-		// "Clock" is the plan's term for a deadline.
 		m.Kind = notify.KindDeadline
 	}
 	if n.ToDutyOfficer {

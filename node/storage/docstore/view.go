@@ -11,7 +11,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Difference lists the changes to a collection after a given change number.
+// Difference lists the changes to a collection after a given change number. Every write to a collection gets the next
+// change number.
 type Difference[T Document] struct {
 	Full    bool     // Put holds the whole collection; discard all other documents
 	Removed []string // apply before Put, because a document may have been created again
@@ -26,7 +27,8 @@ func (co *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
 	err = co.store.Ledger.View(func(b *bbolt.Bucket) error {
 		counts, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
 		diff.Change = counts.Changes
-		// Return everything if removals since change have been forgotten, or if change is ahead of the collection.
+		// Only recent removals are remembered, and Floor is the number of the newest forgotten one. Return everything
+		// if the caller has missed such a removal, or if change is ahead of the collection.
 		diff.Full = change < counts.Floor || change > counts.Changes
 		if diff.Full {
 			change = 0
@@ -49,6 +51,7 @@ func (co *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
 	return diff, err
 }
 
+// idsAfter iterates over the index under prefix, which maps change numbers to document IDs, starting after change.
 func idsAfter(b *bbolt.Bucket, prefix string, change uint64) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		c := b.Cursor()

@@ -1,19 +1,23 @@
-// Package ingest delivers records from this node's detectors to the site's ledger. It groups them into numbered batches
-// and proposes each until the ledger answers. Batches that have no answer within 100 ms are spooled to disk.
+// Package ingest delivers records from this node's detectors to the ledger, the site's Raft-replicated state. It groups
+// them into numbered batches, and proposes each batch to the ledger until it answers. Batches that have no answer
+// within 100 ms are spooled to disk.
 //
 // # Guarantees
 //
-// A batch is built once and numbered per class under this process's ID (cascade/journal). The ledger accepts each
-// number once, so a batch may be proposed again after any error, by this process or by a later one that finds it in the
-// spool. If the machine dies, only the records that arrived while the last proposal was in flight are lost, at most 100
-// ms of them. Records that are shed because memory and spool are full, and records that were only in memory when the
-// process was killed, become a gap in the site's own stream. Reconciliation reports its size.
+// A batch is built once, and holds records of one class, such as alerts. It is identified by this process's ID and a
+// number that counts the batches of that class (see cascade/journal). The ledger accepts each number once, so a batch
+// may be proposed again after any error, by this process or by a later one that finds it in the spool.
+//
+// If the machine dies, only the records that arrived while the last proposal was in flight are lost, at most 100 ms of
+// them. Records are also lost if memory and spool are full, or if they were only in memory when the process was killed.
+// These two losses are entered as a gap in the site's sequence of records. Reconciliation, which compares the records
+// produced with those delivered, reports the size of the gap.
 //
 // An invalid record is rejected individually, before it joins a batch.
 //
 // # Out of scope
 //
-// The package does not track the leader, and does not assign classes to records.
+// The package does not track the Raft leader, and does not assign classes to records.
 //
 // # Concurrency
 //

@@ -12,7 +12,7 @@ import (
 // DiskAlarm is the used fraction of the store's volume at which an alarm begins. The alarm ends 0.05 below it.
 const DiskAlarm = 0.80
 
-// diskUsage describes the volume that holds a storage.
+// diskUsage describes the volume that holds a storage, which is the data directory of one VictoriaLogs engine.
 type diskUsage struct {
 	size, free int64
 	alarm      bool
@@ -84,7 +84,7 @@ func dirSize(dir string) (sum int64) {
 }
 
 // watchDisk warns before the volume is full. It deletes nothing, because events must be kept for the legal retention
-// period. The engine stops accepting rows at Config.MinFree, and the journal then holds new events.
+// period. The engine stops accepting rows at Config.MinFree, and new events then wait in the on-disk journal.
 func (p *process) watchDisk(ctx context.Context) {
 	tick := time.NewTicker(10 * time.Second)
 	defer tick.Stop()

@@ -29,7 +29,8 @@ const IsolationMax = 7 * 24 * time.Hour
 
 const orderLabel gmcrypto.Label = "host order v1"
 
-// Order is an instruction for one host, valid for one check-in.
+// Order is an instruction for one host. It is valid for one check-in: a connection in which the host's agent sends a
+// report with a nonce, and the site answers.
 type Order struct {
 	ID     string `json:"id"`
 	Host   string `json:"host"`
@@ -54,7 +55,7 @@ type Signed struct {
 	Chain     string          `json:"chain"` // PEM
 }
 
-// Sign signs with the key of a site.
+// Sign signs the order with a site's key. chain is the certificate chain of that key.
 func (o *Order) Sign(key *gmcrypto.PrivateKey, chain []*identity.Certificate) (*Signed, error) {
 	text, err := json.Marshal(o)
 	if err != nil {

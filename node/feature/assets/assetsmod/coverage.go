@@ -6,8 +6,8 @@ import (
 	"fengsui/node/site/policy/coverage"
 )
 
-// registered lists the addresses that the directories of this site and the sites below know. These are the addresses of
-// registered assets, and the networks of units (the organisations that a site looks after).
+// registered lists the addresses in the directories (asset inventories) of this site and the sites below. These are the
+// addresses of registered assets, and the networks of units (the organisations that a site looks after).
 func (m *Module) registered() (cfg coverage.Config, err error) {
 	views, err := m.dispatch.Service.Directory.Views()
 	for site, v := range views {
@@ -33,7 +33,8 @@ func (m *Module) registered() (cfg coverage.Config, err error) {
 			}
 		}
 	}
-	cfg.Find = func(a netip.Addr) (name, unit string) { // also covers the assets in assets_file
+	// Find looks up a single address. It also knows the assets in the file that the setting assets_file names.
+	cfg.Find = func(a netip.Addr) (name, unit string) {
 		found, _ := m.enrich.Assets.Find(a)
 		return found.Name, found.Unit
 	}

@@ -96,7 +96,8 @@ func cloudPostureCommand() command.Command {
 		})
 }
 
-// tenantsText formats a list of cloud tenants.
+// tenantsText formats a list of cloud tenants. text translates the output into the user's language, including values of
+// the type command.Word. A heading that ends in "…" marks the column that may be shortened to fit.
 func tenantsText(text assettext.Text, list []cloud.TenantStatus) string {
 	return assettext.Table(text, list, []string{
 		"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…",

@@ -53,8 +53,8 @@ func fileAnalyzeCommand() command.Command {
 				if r.Verdict != specimen.Clean {
 					exitStatus = command.Exit(command.ExitFailed)
 				}
-				switch {
 				// Print the report or the error. After this switch, err is set only if the command must stop.
+				switch {
 				case ctx.Err() != nil:
 					// The command was interrupted, so print nothing and keep err.
 				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL):
@@ -149,7 +149,8 @@ func fileListCommand() command.Command {
 			f := command.NewFlags(e).ForNode()
 			verdict := f.String("verdict", "", "only these")
 			limit := f.Int("limit", 100, "at most so many")
-			c, err := f.ParseAndDial(args, 0, 1, "")
+			const minArgs, maxArgs = 0, 1
+			c, err := f.ParseAndDial(args, minArgs, maxArgs, "")
 			if err != nil {
 				return err
 			}
@@ -161,6 +162,7 @@ func fileListCommand() command.Command {
 			if err != nil {
 				return err
 			}
+			// A heading that ends in "…" marks the column that may be shortened to fit. A command.Word is translated.
 			return command.PrintAll(f, page.Files,
 				[]string{"sha256", "verdict", "last", "from", "seen", "name", "why…"}, func(s filescan.Summary) []any {
 					return []any{
@@ -187,7 +189,8 @@ func fileShowCommand() command.Command {
     fengsui file show 275a021bbfb6` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			c, err := f.ParseAndDial(args, 1, 1, "a digest")
+			const minArgs, maxArgs = 1, 1
+			c, err := f.ParseAndDial(args, minArgs, maxArgs, "a digest")
 			if err != nil {
 				return err
 			}

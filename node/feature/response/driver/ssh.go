@@ -38,7 +38,7 @@ func dialSSH(ctx context.Context, d *Device) (sshTransport, error) {
 	if err != nil {
 		return sshTransport{}, err
 	}
-	// The guard restricts the addresses that may be dialled.
+	// The guard egress.Service refuses link-local and unspecified addresses.
 	conn, err := egress.Dialer{Guard: egress.Service}.DialContext(ctx, "tcp", d.Address)
 	if err != nil {
 		return sshTransport{}, err
@@ -68,6 +68,7 @@ func (t sshTransport) send(ctx context.Context, s Step) (string, error) {
 	var out, stderr limitedBuffer
 	session.Stdout = &out
 	session.Stderr = &stderr
+	// Send is the step's command line, and Body is the command's standard input.
 	if s.Body != "" {
 		session.Stdin = strings.NewReader(s.Body + "\n")
 	}

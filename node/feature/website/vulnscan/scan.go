@@ -119,8 +119,8 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 		sc.Error = webpage.Clip(sc.abortErr.Error())
 	}
 	// Put the most severe findings first.
-	slices.SortStableFunc(sc.Vulnerabilities, func(response, b Vulnerability) int {
-		return int(b.Grade() - response.Grade())
+	slices.SortStableFunc(sc.Vulnerabilities, func(a, b Vulnerability) int {
+		return int(b.Grade() - a.Grade())
 	})
 	return sc.Result, sc.survey(home)
 }

@@ -52,8 +52,9 @@ func (s sourceStatus) hasFailed() bool { return s.State == "failed" || s.State =
 
 func (p policyStatus) key() string { return p.Issuer + "/" + p.Kind + "/" + p.Name }
 
-// ReadCoverage asks the node at a local socket for its sources and rules. Sources are named "source NAME" and
-// "input NAME", as the settings call them.
+// ReadCoverage asks the node at a local socket for its coverage: its working data sources and its detection rules in
+// force. An upgrade compares the coverage before and after. A capture interface is listed as "source NAME" and a log
+// input as "input NAME", as the settings call them.
 func ReadCoverage(ctx context.Context, socket string) (upgrade.Coverage, error) {
 	client := api.NewClient(socket)
 	defer func() { _ = client.Close() }() // it only drops idle connections
@@ -70,7 +71,7 @@ func ReadCoverage(ctx context.Context, socket string) (upgrade.Coverage, error) 
 
 // countBuiltinRules returns the number of built-in rules of each kind.
 var countBuiltinRules = sync.OnceValue(func() map[string]int {
-	content := catalog.Select(nil)
+	content := catalog.Select(nil)                                // nil selects all
 	sigmaRules, _ := sigma.Compile(content.Sigma, rule.Options{}) // no built-in rule is refused
 	return map[string]int{
 		"signatures": strings.Count(content.Signatures, "\n"), // each is one line
@@ -79,6 +80,8 @@ var countBuiltinRules = sync.OnceValue(func() map[string]int {
 	}
 })
 
+// summarizeCoverage lists the node's working sources, its rule counts, the policies whose rules it has applied, and the
+// versions of the issued policies that affect rules.
 func summarizeCoverage(status nodeStatus, issued []policyStatus) upgrade.Coverage {
 	detection := status.Detection
 	coverage := upgrade.Coverage{
@@ -103,6 +106,7 @@ func summarizeCoverage(status nodeStatus, issued []policyStatus) upgrade.Coverag
 	for _, document := range detection.Documents {
 		switch {
 		case document.State != "applied", !slices.Contains(ruleKinds, document.Kind):
+			// the policy is not in force, or does not affect rules
 		case document.Kind == policy.KindBuiltin && detection.Builtin != api.BuiltinOn:
 			// disabled built-in content adds no rules
 		default:

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// These constants mirror the engine's row encoding and its estimate of a row's size as JSON.
+// These constants mirror the row encoding of VictoriaLogs, and its estimate of a row's size as JSON. An encoded row
+// holds a tenant ID, the tags of its log stream, a timestamp, the number of fields, and each field's name and value.
 const (
 	tenantBytes, timeBytes = 8, 8
 	fieldsMax              = 2000
@@ -18,8 +19,9 @@ const (
 
 var errRow = errors.New("it is cut off or damaged")
 
-// measureRow finds the stream tags and the end of the first row of src without decoding its fields. size is
-// logstorage.EstimatedJSONRowLen of the row, which gets a default message of length defaultMsgBytes if it has none.
+// measureRow finds the stream tags and the end of the first row of src without decoding its fields. size equals
+// logstorage.EstimatedJSONRowLen of the row. If the row has no message field, size includes a default message of
+// defaultMsgBytes bytes.
 func measureRow(src []byte, defaultMsgBytes int) (tags []byte, size int, rest []byte, ok bool) {
 	if len(src) < tenantBytes {
 		return nil, 0, nil, false
@@ -44,6 +46,7 @@ func measureRow(src []byte, defaultMsgBytes int) (tags []byte, size int, rest []
 			return nil, 0, nil, false
 		}
 		nameBytes := len(name)
+		// An empty name also stands for the message field. A row with that field needs no default message.
 		if nameBytes == 0 || string(name) == messageName {
 			nameBytes = len(messageName)
 			defaultMsgBytes = 0

@@ -18,7 +18,8 @@ import AlertsBySystem from './situation/AlertsBySystem.vue'
 
 /**
  * Counts the alert groups for each of five kinds of monitoring (`watch` in the API) and four kinds of threat. Each
- * count links to the list of alerts with the matching filter.
+ * count links to the list of alerts with the matching filter. The kinds of monitoring cover security events,
+ * vulnerabilities, IP entities, threat intelligence and endpoints.
  */
 const { t } = useI18n()
 const { filter, range } = useAlertFilter()
@@ -40,9 +41,11 @@ const { data, error } = useLoad(
 const alertsLink = (query: object) => ({ path: '/alerts', query: { span: span.value, ...query } })
 /** Indexes into a bar's `levels`, from low (3) to critical (0). */
 const levelIndexes = [3, 2, 1, 0]
+/** Builds the props of a threat's histogram, which is stacked by severity. Each bar links to its interval's alerts. */
 const chart = (threat: string, bars: Schemas['TriageBar'][]) => ({
   series: levelIndexes.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
   bars: bars.map((b, k) => ({
+    // The label is MM-DD for a week, and otherwise HH:MM.
     label: span.value === '7d' ? toBeijingTime(b.at).slice(5, 10) : toBeijingTime(b.at).slice(11, 16),
     values: levelIndexes.map((i) => b.levels[i] ?? 0),
     to: alertsLink({ threat, from: b.at, to: bars[k + 1]?.at }),
@@ -72,6 +75,7 @@ const title = (g: Schemas['TriageGroup']) =>
       "
     >
       {{ t('threats.count_note') }}
+      <!-- `partial` is the time before which groups are missing from the counts. -->
       <span v-if="data.watches[0]?.partial" class="warn">
         {{ t('threats.partial', { at: formatMinute(data.watches[0].partial) }) }}
       </span>

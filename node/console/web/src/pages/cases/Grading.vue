@@ -32,8 +32,9 @@ const { data: advice, error } = useLoad(
   },
 )
 // The level follows the advice until the user chooses another one.
-watch(advice, (fresh, before) => {
-  if (!answers.value.level || answers.value.level === before?.level?.key) answers.value.level = fresh?.level?.key
+watch(advice, (latest, previous) => {
+  const followsAdvice = !answers.value.level || answers.value.level === previous?.level?.key
+  if (followsAdvice) answers.value.level = latest?.level?.key
 })
 const yesOrNo = [
   { zh: '是', en: 'true' },
@@ -60,6 +61,7 @@ const yesOrNo = [
     <div>
       <b>{{ t('cases.suggested_level', { level: formatCaseLevel(advice.level) }) }}</b>
       <p class="note">{{ joinParts(formatGradingReasons(advice.because), advice.clause) }}</p>
+      <!-- These facts are still unanswered, and each of them could raise the level. -->
       <p v-if="advice.unanswered" class="note warn">
         {{ t('cases.open_questions', [formatGradingReasons(advice.unanswered)]) }}
       </p>

@@ -5,10 +5,13 @@ import type { HostStory } from './story'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 
-/** A row of a host's facts that shows whether its logs arrive. Only the host's own site knows that. */
+/**
+ * A row in a host's details that shows whether the host sends logs. Only the host's own site knows that. If logs
+ * arrive, the row shows `blind`, the number of detections that still lack the logs that they need.
+ */
 const { story } = defineProps<{ story: HostStory }>()
 const { t } = useI18n()
-// A host whose logs give no name is listed by its address.
+// The API lists a log sender by its short host name or, if its logs give no name, by its address. Search for both.
 const names = computed(() =>
   [story.host.host_name?.split('.')[0]?.toLowerCase(), story.host.address].filter((name): name is string => !!name),
 )
@@ -19,6 +22,7 @@ const { data: senders } = useLoad(
         unwrap(client.GET('/api/v1/coverage/hosts', { ...o, params: { query: { text, limit: 1000 } } })),
       ),
     )
+    // Keep the exact matches. A `silent` host has sent nothing for 10 days.
     return lists.flatMap((list) => list.hosts).filter((h) => names.value.includes(h.name) && !h.silent)
   },
   { watch: () => names.value },

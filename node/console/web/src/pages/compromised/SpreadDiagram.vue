@@ -7,7 +7,13 @@ import { joinParts } from '../../cases'
 import { formatCertainty, formatHostState, isClosed } from '../../compromised'
 import { localizedWording } from '../../words/wording'
 
-/** Who has attacked a host, and whom it has attacked. The steps below say the same in full. */
+/**
+ * Draws a host between its attackers (left) and its targets (right). The prop holds the host and its timeline of attack
+ * steps, which the page lists in full below the diagram.
+ *
+ * A party is a host that takes part in a step. Its `certainty`, if any, is the verdict on whether it is compromised.
+ * Its `site` is set only if it is one of a site's own hosts.
+ */
 const { story } = defineProps<{ story: HostStory }>()
 const { t } = useI18n()
 const maxPerSide = 3

@@ -6,7 +6,11 @@ import { formatTranscriptNote, escapeText } from './text'
 import type { Schemas } from '../../api/client'
 import { formatBytes } from '../../words/format'
 
-/** A request or a response. In a narrow layout its headers are collapsed, unless they contain the match. */
+/**
+ * Shows a captured HTTP request or response. Its start line, headers and body each have a size (`bytes`) and pieces of
+ * text (`spans`), where `match` marks the text that the alert's rule matched. In a narrow layout the headers start
+ * collapsed, unless they contain a match or the message is a response without a body.
+ */
 const {
   side,
   message: m,

@@ -4,7 +4,7 @@ import { useLoad } from '../../load'
 
 const pageSize = 20
 
-/** Loads the alerts of the user's unit a page at a time. A new search starts at the first page. */
+/** Loads the alerts of the user's organisation a page at a time. A new search starts at the first page. */
 export function useOwnAlerts() {
   const search = ref('')
   /** The cursor of each page, from the second page to the shown one. It is empty on the first page. */
@@ -15,7 +15,8 @@ export function useOwnAlerts() {
   const schedule = { every: 60_000, watch: () => query.value }
   const { data, error, busy } = useLoad(async (o) => {
     const page = await unwrap(client.GET('/api/v1/me/alerts', { ...o, params: { query: query.value } }))
-    // The node usually completes a partial list within seconds. `useLoad` reads `every` again after each response.
+    // Poll faster while the list is incomplete, because the server usually completes it within seconds. `useLoad` reads
+    // the interval `every` (in ms) again after each response.
     schedule.every = page.partial ? 5000 : 60_000
     return page
   }, schedule)

@@ -1,6 +1,7 @@
 import { Problem, type Schemas } from '../../api/client'
 
-// Browsers of the last two years convert these options and responses from and to JSON themselves, but those on government computers are older.
+// This file converts WebAuthn options from JSON, and responses to JSON. Recent browsers can do that themselves, but the
+// browsers on government computers are older.
 
 const fromBase64Url = (text: string) =>
   Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (c) => c.charCodeAt(0))
@@ -12,14 +13,16 @@ const toBase64Url = (raw: ArrayBuffer) =>
 const toDescriptors = (list: { id: string }[] = []) =>
   list.map(({ id }) => ({ type: 'public-key' as const, id: fromBase64Url(id) }))
 
-/** Browsers bind a passkey to a host name, never to an address. */
+/** Browsers bind a passkey to a host name, so passkeys are unavailable if the URL has an IPv4 or IPv6 address. */
 export const passkeysSupported = 'PublicKeyCredential' in window && !/^[\d.]+$|:/.test(location.hostname)
 
+/** Waits for the authenticator, and encodes its response for the server. */
 async function encodeAnswer(
-  challenge: string,
+  challengeId: string,
   pendingCredential: Promise<Credential | null>,
 ): Promise<Schemas['PasskeyAnswer']> {
   const credential = (await pendingCredential.catch(() => null)) as PublicKeyCredential | null
+  // The hint 'device' selects the message that the authenticator did not respond or the user cancelled.
   if (!credential) throw new Problem('denied', '', 'device')
   const parts = credential.response as unknown as Record<string, ArrayBuffer | undefined>
   const response = Object.fromEntries(
@@ -29,7 +32,7 @@ async function encodeAnswer(
     ]),
   )
   return {
-    challenge,
+    challenge: challengeId,
     credential: JSON.stringify({ id: credential.id, rawId: credential.id, type: credential.type, response }),
   }
 }

@@ -30,7 +30,7 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const id = useId()
 const field = ref<HTMLTextAreaElement>()
-// A section with a `gap` keeps the report from being submitted, so it opens for editing.
+// `gap` is set if the section is incomplete and keeps the report from being submitted. It then opens for editing.
 const editing = ref(report.state === 'draft' && !!section.gap)
 const text = ref(section.body)
 const lastSaved = ref({ body: section.body, version: section.version })

@@ -3,7 +3,10 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import ComplianceIcon from '../../parts/ComplianceIcon.vue'
 
-/** The areas that a region must watch, and whether each has a probe that captures. */
+/**
+ * Lists the network areas that a province, city or county must monitor, such as its WAN links or its government cloud.
+ * Each row shows whether one of the traffic probes assigned to the area is capturing.
+ */
 defineProps<{ region: Schemas['RegionCoverage'] }>()
 const { t } = useI18n()
 </script>

@@ -12,15 +12,18 @@ import { formatCount } from '../../words/format'
 
 interface KeyNumber {
   name: string
-  /** It is undefined while it loads. */
+  /** The number to show. It is undefined until it has loaded. */
   n?: number
   note?: string
-  /** The class of a number above zero. */
+  /** The CSS class that colours the number if it is above zero. */
   tone?: string
   to?: string
 }
 
-/** The large numbers of the leaders' view and the wall display. With `linked`, each leads to what it counts. */
+/**
+ * The headline numbers of the management overview and the wall display: compromised and highly suspect hosts, open
+ * incidents, attackers, and the security score (`posture`). With `linked`, each number links to the page behind it.
+ */
 const { situation, incidents } = defineProps<{
   situation: Situation
   incidents?: Schemas['CaseListing']
@@ -59,6 +62,7 @@ const numbers = computed(() => {
   if (hasRight('cases'))
     list.push({ name: 'incidents', n: incidents?.open, note: describeIncidents(), to: '/incidents' })
   list.push({
+    // `partial` is set if earlier attackers may be missing from the count.
     name: attackers?.partial ? 'attackers_at_least' : 'attackers',
     n: attackers?.total,
     note: formatNote('blocked', attackers?.blocked),

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { setupProgress } from '../../setup'
 
-/** Leads through the setup checklist while a new site has no host to show. */
+/** Shows the setup checklist, with a link to each step. It appears while a new site has no hosts to show yet. */
 defineProps<{ steps: Schemas['SetupStep'][] }>()
 const { t } = useI18n()
 </script>

@@ -6,7 +6,10 @@ import { hasRight } from '../../session'
 import { formatCount } from '../../words/format'
 import { localizedWording } from '../../words/wording'
 
-/** The most dangerous outside attackers of 24 hours. A user who may not read alerts gets only their number. */
+/**
+ * Lists the most dangerous outside attackers of the last 24 hours. A user who may not read alerts gets only the total.
+ * `list.partial` is set if earlier attackers may be missing. An attacker's `origin` is its location, such as abroad.
+ */
 defineProps<{ list?: Schemas['CompromiseAttackerList'] }>()
 const { t } = useI18n()
 const describeAttacks = (a: Schemas['CompromiseAttacker']) => a.titles.map(localizedWording).join(t('word.comma'))
