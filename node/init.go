@@ -25,10 +25,10 @@ type InitOptions struct {
 	Version  string // of the program
 	Logger   *slog.Logger
 	Progress func(step string) // called with one line per step; may be nil
-	// shows a new site's recovery key to the operator, who must keep it; nil = no key is created
+	// Recovery shows a new site's recovery key to the operator, who must keep it. If it is nil, no key is created.
 	Recovery func(key string)
 
-	NoBuiltin bool // built-in detection is only offered to a new site, not enabled
+	NoBuiltin bool // do not enable the built-in detection rules at a new site; the operator can do so later
 
 	Socket net.PacketConn // as in Options; used to contact the parent
 }
@@ -62,6 +62,7 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 	if cfg.Advertise != "" {
 		c.Advertise = []string{cfg.Advertise}
 	}
+	// A probe only monitors, and its users and cases are at its parent site, so it cannot be the top site.
 	if opt.Token == "" && cfg.Probe {
 		return errors.New("a probe requires a parent site: give that site's token with --invite")
 	}
@@ -76,7 +77,7 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 	if err != nil {
 		return explainError(&cfg, err)
 	}
-	return format.Mark(cfg.Data)
+	return format.Mark(cfg.Data) // records that the directory has the current data format
 }
 
 func (n *Node) checkFormat() error { return damagemod.CheckFormat(n.Config.Data) }

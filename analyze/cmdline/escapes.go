@@ -2,8 +2,9 @@ package cmdline
 
 import "strings"
 
-// removeEscapes removes carets, backticks and the backslashes of escaped quotes. They count as a disguise only inside
-// a word, where they have no honest use. The same holds for quotes, which are noted here and removed later.
+// removeEscapes removes the escape characters of cmd (^) and PowerShell (`), and replaces escaped quotes (\") with
+// single quotes. A caret, backtick or quote inside a word has no legitimate use, so it is recorded in n.found as
+// obfuscation. The quotes themselves are removed in a later step.
 func (n *normalizer) removeEscapes(text string) string {
 	if !strings.ContainsAny(text, "^`\"'") {
 		return text
@@ -24,10 +25,11 @@ func (n *normalizer) removeEscapes(text string) string {
 				n.found |= Backtick
 			}
 			i += lineBreakLength(text[i+1:]) // the statement continues on the next line
-		// The backslash of "C:\dir\" belongs to the path, so an escaped quote must open before a word.
+		// The last backslash of "C:\dir\" belongs to the path. An opening \" therefore counts as an escaped quote only
+		// after a delimiter.
 		case c == '\\' && next == '"' && (inEscapedQuotes || isOneOf(previous, ` "'(=+,`)):
 			inEscapedQuotes = !inEscapedQuotes
-			out = append(out, '\'') // this keeps it apart from the double quotes around it
+			out = append(out, '\'') // a single quote stays distinct from the enclosing double quotes
 			i++
 		default:
 			if isQuote(c) && isQuoteInsideWord(text, i) {
@@ -56,15 +58,17 @@ func isQuoteInsideWord(text string, i int) bool {
 		return false
 	}
 	quote, rest := text[i], text[i+1:]
+	// A double quote splits a word if two letters precede it and one follows, as in who"ami.
 	if quote == '"' && isLetter(byteAt(text, i-2)) && isLetter(byteAt(rest, 0)) {
 		return true
 	}
+	// Otherwise the closing quote must be inside the word too, as in w'ho'ami.
 	end := len(leadingWord(rest))
 	return byteAt(rest, end) == quote && isLetter(byteAt(rest, end+1))
 }
 
 // replaceSeparators replaces the commas and semicolons that cmd reads as spaces. Those that may belong to an argument,
-// as in "rundll32 a.dll,Start", stay.
+// as in "rundll32 a.dll,Start", stay. A text whose first word is not cmd is returned unchanged.
 func replaceSeparators(text string) string {
 	const separators = ",; \t"
 	if !strings.ContainsAny(text, ",;") {
@@ -84,6 +88,7 @@ func replaceSeparators(text string) string {
 		next := strings.TrimLeft(rest[end:], separators)
 		gap := rest[end : len(rest)-len(next)]
 		isSwitch := len(word) == 2 && word[0] == '/'
+		// The gap is not part of an argument if it follows cmd or a switch, or has several commas or semicolons.
 		if len(words) == 0 || isSwitch || strings.Count(gap, ",")+strings.Count(gap, ";") > 1 {
 			gap = " "
 		}

@@ -7,9 +7,10 @@ import (
 )
 
 const (
-	burstMessages     = 8
+	burstMessages     = 8                // count of messages with encoded data that indicates a tunnel
 	burstLeakInterval = 15 * time.Second // time in which one message drains from the count
-	// Host names of cloud services have up to about 50 encoded bytes, but are asked for their addresses.
+	// The next three are the numbers of encoded bytes from which a message counts. The limit for address queries is
+	// high, because ordinary host names of cloud services have up to about 50 encoded bytes.
 	minAddressQueryBytes = 64
 	minDataQueryBytes    = 16
 	minDataAnswerBytes   = 48
@@ -29,7 +30,8 @@ func CarriesData(queryType string) bool {
 }
 
 // TunnelBurst finds a tunnel sooner than [Tunnel] does, from a few messages in quick succession that are each filled
-// with encoded data. It also counts names that cannot be registered, which a host can send straight to a server.
+// with encoded data. The count is a leaky bucket. It includes names that cannot be registered, because a host can send
+// them straight to the tunnel's server.
 type TunnelBurst struct {
 	seen            recentSet
 	lastLeak        time.Time
@@ -37,7 +39,8 @@ type TunnelBurst struct {
 	polls           pollRun
 }
 
-// pollRun counts consecutive answers that each have a new name and a new opaque token.
+// pollRun detects the polling of a tunnel. It counts consecutive answers that each have a new name and a new opaque
+// token.
 type pollRun struct {
 	seen         recentSet
 	last         time.Time
@@ -67,7 +70,8 @@ func isToken(text string) bool {
 }
 
 // Add records a query or an answer that one host exchanges with one domain. It returns the bytes and messages of the
-// current burst, and whether they indicate a tunnel.
+// current burst, and whether they indicate a tunnel. n is the queried name, split around its registered label, so
+// n.Sub is the part that can carry data.
 func (t *TunnelBurst) Add(m *Model, at time.Time, n Name, queryType, answer string) (bytes, messages int, found bool) {
 	// Reverse zones, service discovery and mail keys have long or random names by design.
 	isService := strings.HasPrefix(n.Label, "_") || strings.Contains(n.Sub, "._") || strings.HasSuffix(n.Suffix, "arpa")
@@ -88,7 +92,7 @@ func (t *TunnelBurst) Add(m *Model, at time.Time, n Name, queryType, answer stri
 	if carried < minQueryBytes {
 		carried = 0
 	}
-	// Records of text for people and mail servers have spaces.
+	// An answer with spaces is an ordinary text record, such as a note or a mail policy.
 	if len(answer) >= minDataAnswerBytes && !strings.Contains(answer, " ") {
 		if encoded := m.countEncodedBytes(strings.ToLower(answer)); encoded >= minDataAnswerBytes {
 			carried += encoded
@@ -98,6 +102,7 @@ func (t *TunnelBurst) Add(m *Model, at time.Time, n Name, queryType, answer stri
 	if carried == 0 || !t.seen.add(n.Sub) {
 		return 0, 0, false
 	}
+	// Drain one message of average size for each burstLeakInterval that has passed, and then add this one.
 	drained := int(max(at.Sub(t.lastLeak), 0) / burstLeakInterval)
 	if drained >= t.messages {
 		t.lastLeak, t.bytes, t.messages = at, 0, 0
@@ -115,7 +120,7 @@ func (t *TunnelBurst) Add(m *Model, at time.Time, n Name, queryType, answer stri
 func (m *Model) countEncodedBytes(name string) int {
 	total := 0
 	for label := range strings.SplitSeq(name[:min(len(name), 2*nameMax)], ".") {
-		// Bytes that are no text have become replacement characters.
+		// A replacement character stands for bytes that were not valid UTF-8, so the label holds binary data.
 		if strings.ContainsRune(label, utf8.RuneError) || m.isEncoded(label) {
 			total += utf8.RuneCountInString(label)
 		}

@@ -11,7 +11,7 @@ import (
 // tried whenever its header matches.
 type prefilterPattern struct {
 	pattern  []byte
-	part     int // index in sig.matchers, the rule's conditions on each buffer; or onPayload or onNothing
+	part     int // index in sig.txBuffers, the rule's conditions on each buffer; or onPayload or onNothing
 	from, to int // the pattern occurs within this range of its buffer; to 0: anywhere
 }
 

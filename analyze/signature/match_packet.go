@@ -18,7 +18,7 @@ func (w *Worker) evaluate() {
 		for _, num := range g.addressRules {
 			if s := w.set.sigs[num]; w.conditionsMatch(s) {
 				// The action of an address rule applies to the whole flow.
-				w.recordMatch(s, nil, true)
+				w.recordMatch(s, nil /* no transaction */, true /* wholeFlow */)
 			}
 		}
 	}
@@ -265,7 +265,7 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 		}
 		wholeFlow = len(w.chunks) > 0
 	}
-	w.recordMatch(s, nil, wholeFlow || s.protocolDetectionOnly || s.apps != 0)
+	w.recordMatch(s, nil /* no transaction */, wholeFlow || s.protocolDetectionOnly || s.apps != 0)
 }
 
 // payloadMatches tries a rule's payload keywords on the stream chunks and then, if the rule inspects packets, on the

@@ -16,7 +16,7 @@ const (
 	maxShortOutput  = 200 // bytes
 )
 
-// commandOutputs are parts of the output of the commands with which intruders look around.
+// commandOutputs are parts of the output of the commands that intruders use for reconnaissance.
 var commandOutputs = append([]string{
 	// Linux
 	") gid=", " GNU/Linux\n", "drwxr-x", "drwxrwx", "-rw-r--r-- ", "<UP,BROADCAST,RUNNING", "Link encap:Ethernet",
@@ -60,16 +60,18 @@ func isSurveyCommand(value string) bool {
 	return strings.HasPrefix(value, "net user") || strings.HasPrefix(value, "ip a")
 }
 
-// fieldSelectors are parts of the names of parameters that select a field or an operation, often "id" or "dir".
+// fieldSelectors are parts of the names of parameters that select a field or an operation, and so often have the value
+// "id" or "dir". Most omit their first letter, so that "ort" matches both sort and Sort.
 var fieldSelectors = []string{"ort", "rder", "ield", "olumn", "idx", "rop", "ype", "action", "key", "Key"}
 
-// checkPlainCommand notes a value that is nothing but a command, whatever its parameter is called. A simple web shell
-// takes such values, but so do searches. The hit therefore counts only if the response begins with the output.
+// checkPlainCommand records a hit for a value that is nothing but a command. A simple web shell takes such values, but
+// so do searches. The hit is therefore Doubtful: it counts only if the response begins with the command's output.
 func (s *scanner) checkPlainCommand(value string) {
 	if s.part == partPath || s.part == partFile || !isSurveyCommand(value) || syntax.IsFreeTextName(s.name) {
 		return
 	}
-	// These words are so common that waiting for their responses would be costly.
+	// These words are so common in JSON, XML and field selectors that checking the responses would be costly. s.layers
+	// lists the encodings around the value, outermost first.
 	isCommonWord := value == "id" || value == "ls" || value == "dir" || value == "pwd"
 	inDocument := len(s.layers) > 0 && (s.layers[0] == layerJSON || s.layers[0] == layerXML)
 	if isCommonWord && (inDocument || containsAny(s.name, fieldSelectors)) {
@@ -117,8 +119,8 @@ func isShortOutput(body string, set uint8) bool {
 	return false
 }
 
-// decodeOutput returns the readings of a response that is mostly Base64 or hex, one after the other. A tag of unknown
-// length may precede the data, so it is decoded at every alignment.
+// decodeOutput decodes a response that is mostly Base64 or hex, and returns "" for any other. A web shell may put a
+// marker of unknown length before the data, so the data is decoded at every alignment and the results are concatenated.
 func decodeOutput(body string) string {
 	sample := firstBytes(body, opaqueSampleBytes)
 	run, isEncoded := longestEncodedRun(sample)

@@ -17,7 +17,8 @@ const (
 	// at most maxWrapperBytes.
 	minEmbeddedBytes = 64
 	maxWrapperBytes  = 1024
-	// Web shells delimit their output with hexadecimal tags. Longer ones are checksums and signatures.
+	// Web shells delimit their output with tags, which are short random strings of hexadecimal digits. Longer strings
+	// are checksums and signatures.
 	minTagBytes = 5
 	maxTagBytes = 24
 )
@@ -30,7 +31,7 @@ const (
 	opaqueBinary              // raw bytes
 	opaqueEncoded             // Base64, hex or the like, as most of the body
 	opaqueEmbedded            // the same, as a small part of a page or document
-	opaqueInImage             // data behind the header of an image
+	opaqueInImage             // data that follows an image or an image's header
 )
 
 // opaqueData is the opaque part of a message. data is valid until the buffer of its opaqueFinder is used again.
@@ -71,7 +72,8 @@ func (o *opaqueFinder) findInRequest(body, contentType string) opaqueData {
 		return opaqueData{}
 	}
 	if hasPrefixFold(contentType, "multipart/") {
-		// The type of a part is not examined, so an image in a part counts as an ordinary upload.
+		// The part's own type is not examined. It is assumed to be an image type, so that an image in a part counts as
+		// an ordinary upload.
 		body = largestPart(sample)
 		contentType = "image/"
 	} else if strings.IndexByte(sample, '%') >= 0 && !isBinary(sample, binarySniffBytes) {
@@ -80,7 +82,7 @@ func (o *opaqueFinder) findInRequest(body, contentType string) opaqueData {
 	}
 	found := findOpaque(body, contentType)
 	found.data, _ = cutFieldName(found.data)
-	// This is JSON in Base64, such as the state of a session. A web shell is sent code.
+	// "eyJ" begins JSON in Base64, such as the state of a session. A request to a web shell carries code instead.
 	if strings.HasPrefix(found.data, "eyJ") {
 		return opaqueData{}
 	}
@@ -143,7 +145,7 @@ func findOpaque(body, contentType string) opaqueData {
 
 var imageMagics = []string{"\x89PNG", "GIF87a", "GIF89a", "\xff\xd8\xff"}
 
-// findInImage returns the data that hides behind an image, or in something that only begins like one.
+// findInImage returns the data that is appended to a PNG image, or the data of a body that only begins like an image.
 func findInImage(body, contentType string) opaqueData {
 	sample := body[:min(len(body), opaqueSampleBytes)]
 	const pngEnd = "IEND\xae\x42\x60\x82"
@@ -154,6 +156,7 @@ func findInImage(body, contentType string) opaqueData {
 	if run, isEncoded := longestEncodedRun(sample); isEncoded && 2*len(run) >= len(sample) {
 		return opaqueData{form: opaqueInImage, data: run, tagged: hasTags(run)}
 	}
+	// A real image would not be declared as text or as a form.
 	if hasPrefixFold(contentType, "text/") || hasPrefixFold(contentType, formType) {
 		return opaqueData{form: opaqueBinary, data: sample}
 	}
@@ -164,7 +167,8 @@ func findInImage(body, contentType string) opaqueData {
 // characters, and binary structures are rich in zeros.
 func isCiphertext(s string) bool {
 	s = s[:min(len(s), binarySampleBytes)]
-	// A readable header, with a file attached, belongs to some protocol.
+	// If the first bytes have no control characters and no non-ASCII bytes, they are the readable header of some
+	// protocol, even if binary data follows.
 	const headerBytes = 64
 	if syntax.MarksOf(firstBytes(s, headerBytes))&(syntax.Control|syntax.High) == 0 {
 		return false
@@ -178,7 +182,7 @@ func isCiphertext(s string) bool {
 			controls++
 		}
 	}
-	// The header of gzip has up to seven zeros.
+	// Require at least 2.5% control characters and at most 10% zeros. A gzip header may add up to seven zeros.
 	const headerZeros = 7
 	return 40*controls >= len(s) && zeros <= headerZeros+len(s)/10
 }
@@ -189,7 +193,7 @@ const (
 	classLower
 	classUpper
 	classDigit
-	classSymbol // the other characters of Base64 alphabets, and what separates lines and blocks
+	classSymbol // the other characters of Base64 alphabets, and separators of lines and blocks
 	classAngle  // a symbol in JSON, and a delimiter elsewhere
 	classCount
 )
@@ -275,18 +279,20 @@ func looksEncoded(run string) bool {
 	isUUID := len(run) == uuidBytes && strings.Count(run, "-") == 4
 	symbols := counts[classSymbol] + counts[classAngle]
 	letters := counts[classLower] + counts[classUpper]
+	// Encoded data has letters, and at most 20% symbols.
 	if isUUID || letters == 0 || 5*symbols > len(run) {
 		return false
 	}
-	// The hex of text is mostly digits.
+	// Hex-encoded text is mostly digits and rarely changes class, so pure hex is accepted without that test.
 	value, _ := cutFieldName(run)
 	if leadingHexBytes(value) == len(value) && len(value) >= minOpaqueBytes {
 		return true
 	}
-	// Base32 has only two classes, so they change less often.
+	// Base32 has only two classes, so a change at 20% of the characters is enough.
 	if counts[classLower] == 0 && len(run) >= minEmbeddedBytes {
 		return 5*changes >= len(run)
 	}
+	// Otherwise require a change at 30% of the characters, and at most 75% lower-case letters.
 	return 10*changes >= 3*len(run) && 4*counts[classLower] <= 3*len(run)
 }
 

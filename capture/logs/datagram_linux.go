@@ -23,7 +23,8 @@ func shared(_, _ string, raw syscall.RawConn) error {
 	return sockErr
 }
 
-// dropped reads how many datagrams the kernel dropped since the socket was opened.
+// dropped reads from a datagram's control messages how many datagrams the kernel has dropped since the socket was
+// opened. It returns false if oob has no such count.
 func dropped(oob []byte) (uint32, bool) {
 	messages, err := unix.ParseSocketControlMessage(oob)
 	if err != nil {

@@ -25,13 +25,14 @@ const (
 	greProtoERSPAN  = 0x88be // types I and II
 	greProtoERSPAN3 = 0x22eb
 	greProtoWCCP    = 0x883e
-	// Aruba's access points send 802.11 frames, with every sixteenth number of this range for one wireless network.
+	// Aruba's access points use the multiples of 16 in this range for 802.11 frames, one for each wireless network.
 	greProtoArubaFirst, greProtoArubaLast = 0x8200, 0x8370
 )
 
 // DecodeInner decodes the packet that p carries in a tunnel into inner, and reports whether p is a supported tunnel.
 // inner refers to the same bytes as p. For a malformed inner packet it still returns true, with inner.Invalid set. A
-// malformed tunnel header may be recorded in p.Events, the packet's decoding anomalies.
+// malformed tunnel header may be recorded in p.Events, the packet's decoding anomalies. p.Unopened may record why
+// the traffic inside p was not decoded.
 func (p *Packet) DecodeInner(inner *Packet) bool {
 	switch {
 	case p.Fragment || p.Invalid != EventNone:
@@ -202,7 +203,8 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 				headerLen += 8
 			}
 			if headerLen < len(b) {
-				return p.enterERSPAN3(inner, b[10]>>2&0x1f, b[headerLen:])
+				frameType := b[10] >> 2 & 0x1f
+				return p.enterERSPAN3(inner, frameType, b[headerLen:])
 			}
 		}
 	case greProtoWCCP:

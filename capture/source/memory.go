@@ -20,9 +20,10 @@ func PcapBytes(name string, data []byte) Source { return &memory{name: name, dat
 
 // Run implements Source.
 func (m *memory) Run(ctx context.Context, emit func(*Frame) error) error {
-	defer m.counts.publish()
+	defer m.counts.publish() // makes the final counts visible to other goroutines
 	r, err := newReader(bytes.NewReader(m.data), m.name, &m.counts, readAhead)
 	o := &openedFile{r: r, iface: m.name}
+	// advance reads the next frame into o.f, and deliver passes it to emit. A disabled pacer adds no delays.
 	for err == nil && ctx.Err() == nil {
 		if err = m.advance(o); errors.Is(err, io.EOF) {
 			return nil

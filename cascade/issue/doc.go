@@ -9,7 +9,7 @@
 //	NewClient(ClientConfig) (*Client, error)           // Run(ctx) error: blocks, reconnects
 //	NewReporter(ReporterConfig) (*Reporter, error)     // Report(ctx, Report) error: received, applied, refused(reason), held
 //	AppliesTo(tree, doc, site) bool                    // whether the document's targets and terms select the site
-//	Store{Ledger, Sealer}                              // Standings: the version to enforce, given terms, roll-out waves and holds
+//	Store{Ledger, Sealer}                              // EvaluateTerms: the version to enforce
 //	view.go: Documents, Newest, Highest, History, Body, States
 //
 // The kinds are the numbers of the ledger commands that the table applies. A document's targets name the sites that it

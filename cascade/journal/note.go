@@ -37,7 +37,8 @@ func (s store) applyNote(c *ledger.Command) error {
 	}
 	rec := Record{ID: ID(c.ID), At: c.At.UnixNano(), Type: n.Type, Parts: []Part{{Tag: TagEvent, Data: n.What}}}
 	if len(c.Detail) > 0 {
-		// the salt for this part's hash may be predictable, as the part is encrypted
+		// c.Detail is the encrypted description of the requester. Every node must compute the same salt for this part's
+		// hash. A predictable salt is safe, because the part is encrypted.
 		salt := gmcrypto.SM3(c.ID[:], c.Detail)
 		rec.Parts = append(rec.Parts, Part{Tag: TagParties, Data: c.Detail, salt: salt[:saltBytes]})
 	}

@@ -165,10 +165,9 @@ func errWrongStream(want string) error {
 // proved that it holds an invite. Until then the peer is unauthenticated, and costs only a read of this replica.
 func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Peer, onVerified func()) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
-		// Only the first release of this program sends heartbeats on the enrolment stream. The true argument marks the
-		// child's release as too old.
+		// Only the first release of this program sends heartbeats on the enrolment stream.
 		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode {
-			return s.serveSession(ctx, c, peer, up.GetHeartbeat(), true)
+			return s.serveSession(ctx, c, peer, up.GetHeartbeat(), true /* the child's release is too old */)
 		}
 		if up.GetEnrol() == nil {
 			return errWrongStream("enrolment")
@@ -183,8 +182,7 @@ func (s *Server) ServeHeartbeats(ctx context.Context, conn net.Conn, peer identi
 		if up.GetHeartbeat() == nil {
 			return errWrongStream("heartbeats")
 		}
-		// The false argument means that the child's release is not too old.
-		return s.serveSession(ctx, c, peer, up.GetHeartbeat(), false)
+		return s.serveSession(ctx, c, peer, up.GetHeartbeat(), false /* the child's release is not too old */)
 	})
 }
 
@@ -334,7 +332,7 @@ func (s *Server) Approve(ctx context.Context, d Decision) error {
 		}
 		return s.decide(ctx, d, wire.EnrolApproved) // an operator has reviewed the new key
 	}
-	_, err = s.approve(ctx, m, d.By, d.Reason, nil)
+	_, err = s.approve(ctx, m, d.By, d.Reason, nil /* invite */)
 	return err
 }
 

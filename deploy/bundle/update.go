@@ -14,8 +14,9 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// An update package has the format of a bundle, with rules and data instead of a program. Its signature label differs,
-// so that neither is accepted as the other.
+// An update package has the format of a release bundle: a frame with a signed manifest, followed by a compressed tar
+// archive. It holds rules and data instead of a program. Its signature label differs, so that neither kind of file is
+// accepted as the other.
 const (
 	updateLabel    gmcrypto.Label = "fengsui update package v1"
 	updateFilesMax                = 100
@@ -73,6 +74,7 @@ func MakeUpdate(content []UpdateFile, created time.Time, key *gmcrypto.PrivateKe
 // signing keys.
 func OpenUpdate(data []byte, trusted []string) (*Update, error) {
 	var m updateManifest
+	// readFrame decodes the manifest into m, and verifies its signature with m.Key. That key is not trusted yet.
 	signer, frameSize, err := readFrame(bytes.NewReader(data), updateLabel, &m, &m.Key)
 	switch {
 	case err != nil:

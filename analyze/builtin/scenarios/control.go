@@ -12,6 +12,9 @@ var findTheCaller = builtin.Text{
 		"keep a copy of the program, and check the other machines that use the same server.",
 }
 
+// controlDescriptions describes the built-in detections of command-and-control traffic, by name. victim is the side of
+// the triggering event that is infected. proves gives the threat that an alert is evidence of, and the host that it
+// makes suspect.
 var controlDescriptions = map[string]description{
 	"calling-home": {
 		category: "command-and-control", victim: alert.SideSource, advice: findTheCaller,

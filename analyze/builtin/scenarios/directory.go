@@ -19,6 +19,9 @@ var (
 	}
 )
 
+// directoryDescriptions describes the built-in detections of attacks on Active Directory, by name. victim is the side
+// of the triggering event that was attacked. proves gives the threat that an alert is evidence of, and the host that it
+// makes suspect; the value nothing means that the alert does not indicate a compromised host.
 var directoryDescriptions = map[string]description{
 	"account-enumeration": {
 		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,

@@ -117,13 +117,13 @@ type follower struct {
 	reportUnreadable func([]logs.UnreadableFile)
 	place            Place
 	rules            Rules
-	firstLine        *regexp.Regexp
+	firstLine        *regexp.Regexp // matches the first line of a multi-line record; may be nil
 	buf              []byte
 
 	followed  map[string]*followedFile // by ID
 	waiting   map[string]waitingFile   // by ID
 	problems  map[string]problem       // by name
-	eventLogs eventLogs
+	eventLogs eventLogs                // Windows event log files, which are read separately
 	// retired holds the marks of files that are not followed now, in case their content reappears.
 	retired          []Mark
 	firstSeenModTime map[string]int64 // by unrotated path: the file's modification time when it was first seen

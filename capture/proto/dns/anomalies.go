@@ -1,7 +1,7 @@
 package dns
 
 // Anomalies lists the names that Transaction.Anomalies can hold, as used by the rule keyword app-layer-event:dns.
-// Suricata lacks those of malformation.go. It is read-only.
+// The list has Suricata's names, and also the message defects that malformation.go detects. It is read-only.
 var Anomalies = []string{
 	"excessive_iterations", "infinite_loop", "invalid_additionals",
 	"invalid_address_length", "invalid_authorities", "invalid_opcode", "invalid_option",

@@ -17,9 +17,10 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Dir == flow.ToServer {
 		return matchPrefix(b, "EHLO ", "HELO ", "LHLO ", "MAIL FROM:")
 	}
-	port := p.Port(25) || p.Port(587)
+	onSMTPPort := p.Port(25) || p.Port(587)
 	m := matchPrefix(b, "220 ", "220-")
-	if m == proto.No && port {
+	// A server may also begin by refusing the connection.
+	if m == proto.No && onSMTPPort {
 		m = matchPrefix(b, "554 ", "554-", "421 ", "421-")
 	}
 	if m != proto.Yes {
@@ -27,7 +28,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	first, _, complete := bytes.Cut(b[:min(len(b), greetingBytesMax)], []byte{'\n'})
 	switch {
-	case bytes.Contains(bytes.ToLower(first), []byte("smtp")), port:
+	case bytes.Contains(bytes.ToLower(first), []byte("smtp")), onSMTPPort:
 		return proto.Yes
 	case !complete && len(b) < greetingBytesMax:
 		return proto.Maybe

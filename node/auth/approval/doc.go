@@ -4,7 +4,8 @@
 // declines. An agreement can be used once, by the requester, for exactly that call, within a day. Each step is a ledger
 // command in the name of the person who took it, so both people appear in the audit.
 //
-// The package knows neither the effect of a call nor who may approve it: node/api holds calls back and checks rights.
+// The package knows neither the effect of a call nor who may approve it. Package node/api defers the calls that need
+// approval, and checks rights.
 //
 // A Service is safe for concurrent use.
 package approval

@@ -3,7 +3,7 @@ package user
 import (
 	"crypto/hmac"
 	"crypto/rand"
-	"crypto/sha1" //nolint:gosec // RFC 6238 as every authenticator speaks it; HMAC does not need what SHA-1 has lost
+	"crypto/sha1" //nolint:gosec // authenticators use SHA-1 for RFC 6238, and HMAC needs no collision resistance
 	"crypto/subtle"
 	"encoding/base32"
 	"encoding/binary"

@@ -19,7 +19,7 @@ import (
 const (
 	// routineLogInterval is far below the pause after which a node reports that a sender of logs has gone silent.
 	routineLogInterval = time.Minute
-	// healthReportDelay is how long a solved problem may stay in the health reports, which the sites pace.
+	// healthReportDelay is how long a solved problem may stay in the health reports, because sites limit their rate.
 	healthReportDelay = 40 * time.Second
 )
 
@@ -61,7 +61,8 @@ func (s *scenario) addCity(ctx context.Context, code string) error {
 	return s.setUpSite(ctx, s.lab.Site(code)[0])
 }
 
-// setUpSite does at a node's site what its operator would, so that it has no blind spot.
+// setUpSite configures data collection and staff at n's site as an operator would, so that the site reports no gaps in
+// its monitoring.
 func (s *scenario) setUpSite(ctx context.Context, n *Node) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
@@ -74,13 +75,13 @@ func (s *scenario) setUpSite(ctx context.Context, n *Node) error {
 // setUpCollection completes the steps of the setup checklist that concern traffic and logs.
 func setUpCollection(ctx context.Context, n *Node) error {
 	c := n.Client()
-	// The county has had its inputs and built-in detection since the intrusion.
+	// The county got its inputs and built-in detection earlier in the demo, for the simulated intrusion.
 	if n.Site != county {
 		if err := errors.Join(enableBuiltin(ctx, n), addSyslogInput(ctx, n)); err != nil {
 			return err
 		}
 	}
-	// The sites below are configured to keep evidence.
+	// Only the province needs this setting, because the sites below it are already configured to keep evidence.
 	if n.Site == province {
 		keep := collectormod.KeepEvidenceRequest{Keep: true}
 		if err := collectormod.KeepEvidence.Do(ctx, c, api.BodyOf(keep)); err != nil {
@@ -92,7 +93,8 @@ func setUpCollection(ctx context.Context, n *Node) error {
 	if err := collectormod.SetHomeNetworks.Do(ctx, c, api.BodyOf(home)); err != nil {
 		return err
 	}
-	// The demo replays its traffic. It has no mirror port, and must not read the interfaces of this machine.
+	// Skip the checklist step that chooses a capture interface. The demo replays its traffic. It has no mirror port,
+	// and must not read the interfaces of this machine.
 	skip := collectormod.SkipRequest{Skipped: true}
 	return errorOnly(api.Call[api.Setup](ctx, c, http.MethodPut, collectormod.RouteSetup+"/interface", nil, skip))
 }
@@ -109,7 +111,7 @@ func addSyslogInput(ctx context.Context, n *Node) error {
 }
 
 // awaitHealthReports waits until the province no longer shows the problems that the sites had before they were set up.
-// A problem that outlasts healthReportDelay is a real one, which the console is there to show.
+// It gives up without an error after healthReportDelay, because a problem that lasts longer is real and should be seen.
 func (s *scenario) awaitHealthReports(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, healthReportDelay)
 	defer cancel()
@@ -119,13 +121,15 @@ func (s *scenario) awaitHealthReports(ctx context.Context) {
 	})
 }
 
-// lacksSetup ignores the problems that the machine causes, such as a disk that is filling up.
+// lacksSetup reports whether site, or any site below it, has a problem that its setup should have solved. Problems of
+// the level SiteDegraded, other than BlockLists, are ignored, because the machine causes them, as with a filling disk.
 func lacksSetup(site api.TopologySite) bool {
 	isOfSetup := func(p api.SiteProblem) bool { return p.Level != api.SiteDegraded || p.ID == sitehealth.BlockLists }
 	return slices.ContainsFunc(site.Health.Problems, isOfSetup) || slices.ContainsFunc(site.Children, lacksSetup)
 }
 
-// narrowBlockList takes the block list back from the counties that have refused it.
+// narrowBlockList issues the block list again with the demo's main county as its only target. That withdraws it from
+// the other counties, which have refused it.
 func (s *scenario) narrowBlockList(ctx context.Context) error {
 	request := api.PolicyRequest{Kind: kindBlock, Name: policyName, Targets: []string{county}, Shrink: true}
 	if len(s.blocked) > 0 {

@@ -13,8 +13,8 @@ import (
 
 const maxSeparations = 10_000
 
-// Separation is a person's decision that a name or a hardware address does not belong to an address. It holds until it
-// is removed, whatever the sources say.
+// Separation is a user's decision that a host name or a hardware address does not belong to an IP address. Until it is
+// removed, it overrides every link between the two. A link records that a source, such as DHCP, saw them together.
 type Separation struct {
 	docstore.Head
 	Address netip.Addr `json:"address"`
@@ -25,7 +25,7 @@ type Separation struct {
 // target returns the name or the hardware address.
 func (s *Separation) target() string { return cmp.Or(s.Name, s.MAC) }
 
-// normalize validates a separation, and spells it as links are spelled.
+// normalize validates a separation, and converts its values to the canonical form that links use.
 func (s *Separation) normalize() error {
 	name := hostmap.HostName(s.Name)
 	mac := hostmap.HardwareAddress(s.MAC)
@@ -78,11 +78,11 @@ func (h *Hosts) Separate(ctx context.Context, separation Separation) (*Separatio
 	if err != nil {
 		return nil, err
 	}
-	_ = h.applyDecisions() // so that the caller sees the effect; followDecisions tries again
+	_ = h.applyDecisions() // applies it to the host table at once; followDecisions retries after a failure
 	return h.separations.Get(separation.ID)
 }
 
-// RemoveSeparation takes a separation back. The links that it has hidden count again.
+// RemoveSeparation deletes a separation. The links that it overrode apply again.
 func (h *Hosts) RemoveSeparation(ctx context.Context, id string) error {
 	separation, err := h.separations.Get(id)
 	if err != nil {
@@ -96,14 +96,15 @@ func (h *Hosts) RemoveSeparation(ctx context.Context, id string) error {
 	return nil
 }
 
-// HostExplanation shows why addresses and names are taken for one host.
+// HostExplanation shows why a set of addresses and names is considered to be one host.
 type HostExplanation struct {
 	Host        hostmap.Host       `json:"host"`
 	Rivals      []hostmap.HostLink `json:"rivals,omitempty" doc:"links by which other hosts have the same name"`
 	Separations []*Separation      `json:"separations,omitempty" doc:"those that concern its addresses or its name"`
 }
 
-// Explain returns the host of a subject, with the evidence for and against.
+// Explain identifies the host behind subject, which gives an address or a name. It returns the host with its links, the
+// links of other hosts with the same name, and the separations that concern the host.
 func (h *Hosts) Explain(subject hostmap.Subject) (HostExplanation, error) {
 	if err := h.load(); err != nil {
 		return HostExplanation{}, err

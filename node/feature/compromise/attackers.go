@@ -25,7 +25,7 @@ type RecentFilter struct {
 	Limit  int          `query:"limit" default:"100" minimum:"1" maximum:"10000"`
 }
 
-// Activity sums up the alert groups of one attacker or account.
+// Activity sums up the alert groups of one attacker or account. Level runs from 1 (critical) to 4 (low).
 type Activity struct {
 	Level   int           `json:"level" doc:"the most severe"`
 	Outcome alert.Outcome `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded" doc:"the most severe"`
@@ -56,15 +56,15 @@ type AttackerList struct {
 	Partial   time.Time      `json:"partial,omitzero" doc:"attackers before this time may be missing"`
 }
 
-// AttackerStory tells what one outside address has done in the last seven days.
+// AttackerStory is the summary and timeline of one outside address over the last seven days.
 type AttackerStory struct {
 	Attacker Attacker `json:"attacker"`
 	Summary  Text     `json:"summary"`
 	Timeline
 }
 
-// recentGroups returns the groups in a scope since a time for which keep returns true, without false positives. partial
-// is zero if they are complete.
+// recentGroups returns the alert groups in scope that were active at or after since and that keep accepts. False
+// positives are left out. Groups before the time partial may be missing; partial is zero if the list is complete.
 func (svc *Service) recentGroups(
 	ctx context.Context, scope triage.Scope, since time.Time, keep func(*triage.Group) bool,
 ) (groups []storyGroup, partial time.Time, err error) {
@@ -76,6 +76,7 @@ func (svc *Service) recentGroups(
 	})
 	for _, r := range recent {
 		if r.Status.State != triage.StateFalsePositive {
+			// proves is the strength of the group's evidence that its victim is compromised.
 			groups = append(groups, storyGroup{Group: r.Group, status: r.Status, proves: r.Group.Proof.Victim})
 		}
 	}
@@ -87,7 +88,8 @@ func (svc *Service) recentGroups(
 
 func hoursAgo(hours int) time.Time { return time.Now().Add(-time.Duration(hours) * time.Hour) }
 
-// sumActivity reorders groups, which must not be empty.
+// sumActivity summarizes groups, which must not be empty. It sorts them in place by strength of evidence and then by
+// severity, so that the most significant group comes first.
 func sumActivity(groups []storyGroup) Activity {
 	const maxTitles = 3
 	slices.SortFunc(groups, compareTelling)
@@ -118,6 +120,8 @@ func compareActivity(a, b *Activity) int {
 	)
 }
 
+// hasOutsideAttacker reports whether the group's attacker is a known outside address. An address that equals
+// BehindRelay does not count, because it is only a relay, such as a proxy, and the host behind it is unknown.
 func hasOutsideAttacker(g *triage.Group) bool {
 	isLoopback := strings.HasPrefix(g.Attacker, "127.") || g.Attacker == "::1"
 	return g.Attacker != "" && !g.AttackerInside && !isLoopback && g.BehindRelay != g.Attacker
@@ -136,8 +140,8 @@ func (svc *Service) Attackers(ctx context.Context, filter RecentFilter) (Attacke
 	}
 	out := AttackerList{Origins: map[string]int{}, Partial: partial}
 	all := make([]*Attacker, 0, len(byAddress))
-	for _, own := range byAddress {
-		attacker := svc.describeAttacker(own)
+	for _, attackerGroups := range byAddress {
+		attacker := svc.describeAttacker(attackerGroups)
 		all = append(all, &attacker)
 		out.Origins[attacker.Origin]++
 		if attacker.Blocked {
@@ -186,7 +190,8 @@ func originOf(where place.Place, siteCode string) string {
 	isIn := func(names [2]string) bool {
 		return names[0] != "" && (strings.HasPrefix(region, names[0]) || strings.HasPrefix(region, names[1]))
 	}
-	// 境外 includes Hong Kong, Macao and Taiwan, which some tables list as regions.
+	// The origin "abroad" (境外) means outside the mainland. It includes Hong Kong, Macao and Taiwan, which some
+	// location tables list as regions of China.
 	isOutsideMainland := slices.ContainsFunc([][2]string{{"香港", "hong kong"}, {"澳门", "maca"}, {"台湾", "taiwan"}}, isIn)
 	switch country := strings.ToLower(where.Country); {
 	case country == "":
@@ -218,10 +223,10 @@ func (svc *Service) AttackerStory(ctx context.Context, scope triage.Scope, text 
 		return AttackerStory{}, ErrNoActivity
 	}
 	for i := range groups {
-		groups[i].attackerIsSelf = true
+		groups[i].attackerIsSelf = true // the subject of the timeline is the attacker
 	}
 	out := AttackerStory{Attacker: svc.describeAttacker(groups)}
-	out.Timeline, err = svc.buildTimeline(groups, nil)
+	out.Timeline, err = svc.buildTimeline(groups, nil /* owns: no host is hidden */)
 	out.Partial = partial
 	out.Summary = summarizeActivity(&out.Attacker.Activity, out.Steps)
 	return out, err

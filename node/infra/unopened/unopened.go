@@ -100,7 +100,7 @@ func Name(reason packet.Unopened, number uint16) Text {
 	return Text{ZH: name.ZH + "（如 " + example + "）", EN: name.EN + " (such as " + example + ")"}
 }
 
-// Advice says how the traffic can be brought to inspection.
+// Advice returns the advice on how to capture the traffic in a form that can be inspected.
 func Advice(reason packet.Unopened) Text { return wordings[reason].advice }
 
 // Title returns a heading for the traffic. number is as for Name.

@@ -49,6 +49,8 @@ func (s *Service) Matrix() (AttackMatrix, error) {
 	for _, t := range coverage.Tactics() {
 		matrix.Tactics = append(matrix.Tactics, AttackTactic{ID: t.ID, Name: api.Wording(t.Name)})
 	}
+	// A supply is the kinds of log that a host can send and does send. Hosts with the same supply have the same
+	// coverage, so they are counted together.
 	hostsBySupply := map[supply]int{}
 	for _, h := range s.mergeHosts(anyHost) {
 		hostsBySupply[h.supply]++
@@ -59,6 +61,7 @@ func (s *Service) Matrix() (AttackMatrix, error) {
 		technique, _ := coverage.LookupTechnique(id)
 		out := AttackTechnique{ID: id, Name: api.Wording(technique.Name), Tactics: technique.Tactics}
 		for _, d := range byTechnique[id] {
+			// d.need describes the logs or the traffic that the detection requires.
 			out.Traffic = out.Traffic || hasTraffic && d.need.Traffic
 			out.Detections = append(out.Detections, d.describe(d.need.Kinds()))
 		}
@@ -81,17 +84,19 @@ func groupByTechnique(detections []detection) map[string][]*detection {
 	return groups
 }
 
+// countHosts sets the host counts and Reach, from the technique's detections and the number of hosts with each supply.
 func (t *AttackTechnique) countHosts(detections []*detection, hostsBySupply map[supply]int) {
 	for supply, count := range hostsBySupply {
+		// hasState reports whether the logs that any of the detections needs are in the given state on these hosts.
 		hasState := func(state string) bool {
 			return slices.ContainsFunc(detections, func(d *detection) bool { return supply.stateOf(d.need) == state })
 		}
 		switch {
 		case hasState(Arriving):
 			t.Covered += count
-		case hasState(NotSeen):
+		case hasState(NotSeen): // a rare kind of log is needed, so its absence does not prove that it is turned off
 			t.Unconfirmed += count
-		case !hasState(Missing):
+		case !hasState(Missing): // none of the detections is meant for these hosts
 			continue
 		}
 		t.Hosts += count

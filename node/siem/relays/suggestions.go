@@ -17,13 +17,16 @@ const (
 	suggestionTTL  = 7 * 24 * time.Hour
 )
 
+// openSuggestions opens the collection in which the site's nodes share their suggestions. A suggestion is an address
+// that behaves like a relay, such as a proxy or a CDN, but that the operator has not declared as one.
 func openSuggestions(store *lwwstore.Store) *lwwstore.Collection[relay.Suggestion] {
 	suggestions := lwwstore.NewCollection[relay.Suggestion](store, lwwstore.Options{
 		Name:             "relay-suggestions",
 		MaxKeysPerOrigin: 2 * maxSuggestions,
 		TTL:              suggestionTTL,
 	})
-	// Any outside host can get itself suggested as a CDN, so those must not push out the site's own relays.
+	// Any outside host can get itself suggested as a CDN. When the collection is full, CDN suggestions are therefore
+	// evicted first (Transient), so that they cannot push out those about the site's own relays.
 	suggestions.Evict(maxSuggestions, func(item lwwstore.Item[relay.Suggestion]) lwwstore.Priority {
 		if item.Value.Kind == relay.CDN {
 			return lwwstore.Transient
@@ -66,7 +69,7 @@ func (s *Service) listSuggestions() ([]relay.Suggestion, error) {
 	list := []relay.Suggestion{}
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {
 		addr, err := netip.ParseAddr(byKey[key].Address)
-		if err == nil && s.cfg.Table.KindOf(addr) == "" {
+		if err == nil && s.cfg.Table.KindOf(addr) == "" { // the address is not a declared relay
 			list = append(list, byKey[key])
 		}
 	}

@@ -86,7 +86,7 @@ func (t *healthTracker) addEndedWorker(w *worker) {
 // Health returns the health of each configured source, by name.
 func (s *Sensor) Health() map[string]Health { return s.sampleHealth(time.Now()) }
 
-// watchHealth is called every second.
+// watchHealth takes a sample if healthStep has passed since the last one. It is called every second.
 func (s *Sensor) watchHealth(now time.Time) {
 	s.health.mu.Lock()
 	due := now.Sub(s.health.sampledAt).Abs() >= healthStep

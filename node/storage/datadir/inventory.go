@@ -28,8 +28,10 @@ const (
 	recheckInterval = 7 * 24 * time.Hour
 
 	// The record is the list of the directory's files, with their sizes and checksums, as saved on disk. Bulk files are
-	// those that are numerous or change often. Once the record lists smallRecordFiles files or more, changes that
-	// affect only Bulk files are saved only every bulkSaveInterval.
+	// those that are numerous or change often; their kinds have CheckedRarely set.
+	//
+	// Once the record lists smallRecordFiles files or more, changes that affect only Bulk files are saved only every
+	// bulkSaveInterval.
 	smallRecordFiles = 2000
 	bulkSaveInterval = 10 * time.Minute // see smallRecordFiles
 )

@@ -5,7 +5,7 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// Account accounts for the events of one class since the journal, the write-ahead log of events, was created. The
+// Account counts the outcomes of the events of one class since the journal, their write-ahead log, was created. The
 // counts should satisfy Journaled = Delivered + Waiting + Refused + Missed. Refused events were rejected by the store,
 // and Missed events could no longer be read from the journal.
 type Account struct {
@@ -41,8 +41,9 @@ func (p *Pump) StalledCount(c event.Class) uint64 {
 	return 0
 }
 
-// Settled returns how far the delivery of a class is final. next is the sequence number of the first event that is not
-// settled yet. acknowledged is the number of earlier events of the class that the store has acknowledged.
+// Settled returns the delivery position of a class. An event is settled once the store has accepted or rejected it.
+// next is the sequence number of the first event that is not settled yet. acknowledged is the number of earlier events
+// of the class that the store has accepted.
 func (p *Pump) Settled(c event.Class) (next, acknowledged uint64) {
 	at := p.primary[c].mostAdvanced().reader.SettledAt()
 	return at.Next, at.Delivered

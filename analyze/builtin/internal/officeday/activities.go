@@ -14,10 +14,10 @@ import (
 //go:embed data/*.txt data/activities/*.txt
 var files embed.FS
 
-// Activity is something that people or programs in an office do.
+// Activity is a routine task of people or programs at work, with the templates of the log lines that it produces.
 type Activity struct {
 	Name      string
-	role      string
+	role      string  // the kind of host on which it runs, such as "pc"
 	rate      float64 // runs a day, for each host of the role or for the domain
 	isPerHost bool
 	hours     period
@@ -43,7 +43,8 @@ const subjectFields = "SubjectUserSid=<sid> ;; SubjectUserName=<subject> ;; Subj
 
 const stepInterval = time.Second
 
-// step is a line of a data file, with the lines that are indented below it.
+// step is a line of a data file, with the lines that are indented below it. verb is the line's first word, and operands
+// is the rest.
 type step struct {
 	verb, operands string
 	children       []step
@@ -59,7 +60,8 @@ func parseSteps(lines []string, indent string) (steps []step, rest []string) {
 	return steps, lines
 }
 
-// readSteps parses the data files that match a pattern.
+// readSteps parses the data files that match a pattern. A line that begins with # is a comment, and one that begins
+// with "... " continues the previous line.
 func readSteps(pattern string) []step {
 	var lines []string
 	names, _ := fs.Glob(files, pattern) // the patterns are well formed
@@ -80,6 +82,9 @@ func readSteps(pattern string) []step {
 	return steps
 }
 
+// readActivities parses the embedded data. steps.txt defines macros: a name with the steps that it stands for.
+// names.txt defines abbreviations: a name with its text. An activity is a line such as "NAME pc 2 per host work", which
+// gives its role, daily rate and period, with its steps indented below.
 func readActivities() ([]*Activity, error) {
 	definitions := map[string][]step{}
 	for _, s := range readSteps("data/steps.txt") {
@@ -109,10 +114,11 @@ func readActivities() ([]*Activity, error) {
 	return activities, nil
 }
 
-// values holds the names that are known when the files are read: abbreviations, the account, the current process, and
-// the operands of a step.
+// values maps the name of a placeholder, written <name> in the data, to its text. It holds the values that are known
+// when the files are read: abbreviations, the account, the current process, and the operands of a step.
 type values map[string]string
 
+// expand replaces the placeholders in text that have a value in v, and leaves the others in place.
 func (v values) expand(text string) string {
 	return namePattern.ReplaceAllStringFunc(text, func(name string) string {
 		if value, ok := v[name[1:len(name)-1]]; ok {
@@ -132,12 +138,13 @@ func (v values) withFields(fields ...string) values {
 	return v
 }
 
-// withProcess returns a copy of v in which the current process has started a command.
+// withProcess returns a copy of v in which the current process has become the parent of a new one that runs command.
 func (v values) withProcess(command string) values {
 	image, _, _ := strings.Cut(command, " ")
 	if command[0] == '"' {
 		image, _, _ = strings.Cut(command[1:], `"`)
 	}
+	// A program without a path is in System32 (<sys>), unless the abbreviation <folder-of-PROGRAM> names its folder.
 	if !strings.ContainsAny(image, `\/`) {
 		program := strings.TrimSuffix(image, ".exe")
 		image = cmp.Or(v["folder-of-"+program], v["sys"]) + `\` + program + ".exe"
@@ -147,11 +154,11 @@ func (v values) withProcess(command string) values {
 		"original="+image[strings.LastIndexAny(image, `\/`)+1:])
 }
 
-// builder turns the steps of an activity into lines.
+// builder turns the steps of an activity into templates of log lines.
 type builder struct {
 	definitions map[string][]step
 	lines       []lineTemplate
-	delay       time.Duration
+	delay       time.Duration // from the start of the activity to the next line
 }
 
 func (b *builder) addSteps(steps []step, v values) error {
@@ -167,11 +174,11 @@ func (b *builder) addStep(s step, v values) error {
 	text := strings.ReplaceAll(s.operands, "<by>", subjectFields)
 	operands := strings.Split(v.expand(text), separator)
 	switch s.verb {
-	case "with":
+	case "with": // the children see the name=value operands as placeholders
 		return b.addSteps(s.children, v.withFields(operands...))
-	case "in":
+	case "in": // the children run in the given process, whose start is not logged
 		return b.addSteps(s.children, v.withProcess(operands[0]))
-	case "run", "exec":
+	case "run", "exec": // starts a process; the macro of the same name, added below, logs the start
 		v = v.withProcess(operands[0]).withFields(operands[1:]...)
 		v["argv"] = formatAuditArguments(operands[0])
 	case "wait":
@@ -184,15 +191,15 @@ func (b *builder) addStep(s step, v values) error {
 			err = b.addSteps(s.children, v)
 		}
 		return err
-	case "event":
+	case "event": // a Windows event: the log and event ID, followed by the fields
 		return b.addLine(formatWindowsEvent(v, operands))
-	case "line":
+	case "line": // a log line as written
 		return b.addLine(operands[0])
 	}
 	return b.addDefinedStep(s, operands, v)
 }
 
-// addDefinedStep adds a step that steps.txt defines, and then the steps below it.
+// addDefinedStep expands a macro of steps.txt, with the operands as <1>, <2> and so on. It then adds the children of s.
 func (b *builder) addDefinedStep(s step, operands []string, v values) error {
 	definition, ok := b.definitions[s.verb]
 	if !ok {

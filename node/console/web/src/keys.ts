@@ -11,12 +11,16 @@ export interface Binding {
   when?: () => boolean
 }
 
+/** The shortcuts of each mounted component, in order of registration. */
 const layers = shallowReactive(new Set<Binding[]>())
 
 /** Single-character shortcuts can be switched off, because they interfere with speech input (WCAG 2.1.4). */
 export const singleKeyShortcutsOn = storedRef('letters', true)
 
-/** Registers shortcuts until the component is unmounted. The latest take precedence: a panel over its page, and the page over the frame. */
+/**
+ * Registers shortcuts until the component is unmounted. The latest take precedence: a panel over its page, and the page
+ * over the application's outer frame.
+ */
 export function useKeys(bindings: Binding[]) {
   layers.add(bindings)
   onScopeDispose(() => layers.delete(bindings))
@@ -43,6 +47,7 @@ function shouldIgnoreKey(e: KeyboardEvent): boolean {
 }
 
 const sequenceTimeoutMs = 1500 // between the two keys of a sequence
+/** The previous key press. `at` is -Infinity unless that key begins a sequence. */
 let firstKey = { name: '', at: -Infinity }
 
 /** Runs the shortcut for a key press. The frame calls it for every key. */

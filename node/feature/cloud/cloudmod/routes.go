@@ -22,6 +22,8 @@ func cloudRoutes(router *api.Router, clouds *cloud.Service, disp *dispatch.Servi
 		func(ctx context.Context, in *cloud.Filter) (cloud.Posture, error) {
 			return clouds.Posture(ctx, *in)
 		})
+	// The next route returns the posture of only those tenants that belong to the caller's units (organisations). The
+	// dispatch service knows the units of an account.
 	dispatchmod.HandleWithService(router, disp, tag, api.Operation{
 		Method:     "GET",
 		Path:       RouteClouds + "/mine",

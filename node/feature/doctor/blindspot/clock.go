@@ -2,7 +2,8 @@ package blindspot
 
 import "fengsui/node/api"
 
-// SenderClock is the kind of blind spot of an input whose senders' times are off by whole hours.
+// SenderClock identifies the blind spot (a reason why attacks may be missed) of a log input whose senders write
+// timestamps that are off by whole hours.
 const SenderClock = "sender_clock"
 
 // senderClockSpots returns a SenderClock blind spot for each affected input, naming the busiest of its affected
@@ -26,6 +27,7 @@ func (f *Facts) senderClockSpots() (list []api.BlindSpot) {
 			s.Detail = wordingf("%s 的日志时间慢 %d 小时（此类发送方共 %d 个）", "%s is %d h behind (senders that are off: %d)",
 				o.Sender, -o.Hours, len(in.ClockOffsets))
 		}
+		// TimeZone is the setting that would correct the offset. It is empty if the logs name their own zone.
 		if o.TimeZone != "" {
 			s.Advice = wordingf("让发送方使用带时区的时间，或为它单设一路输入并设置 time_zone: %q",
 				"make the sender name its zone, or give it an input with time_zone: %q", o.TimeZone)

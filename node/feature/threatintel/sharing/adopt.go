@@ -252,14 +252,15 @@ func (s *snapshot) decideByRules(rules SharingRules, reports []*report) *decisio
 		d = &decision{
 			Rule:      RuleTrusted,
 			Via:       s.childOf(reports[trustedIndex].Origin),
-			Indicator: s.mergeReports(reports[trustedIndex:trustedIndex+1], 1),
+			Indicator: s.mergeReports(reports[trustedIndex:trustedIndex+1], 1 /* rank */),
 		}
 	}
 	// guard returns the reason why an indicator must not be used, for example because it is the site's own address.
 	if isWideNetwork(d.Indicator) || s.guard(d.Indicator) != "" {
 		return nil
 	}
-	// Platform lists affected products; it would trigger a notice to every organization that runs one
+	// Platform lists affected products. It is cleared, because it would trigger a notice to every organization that
+	// runs one of them.
 	d.Indicator.Platform = ""
 	return d
 }

@@ -53,7 +53,7 @@ func (m *Module) verifyDocument(doc cases.Document, s *cases.Signature) error {
 // Document lays out a case document for printing, in the name of the site that sent it.
 func (m *Module) Document(sent *cases.Document) *printdoc.Document {
 	var from render.Sender
-	sites, _ := m.Sites() // ignore the error: a document without its site's name still shows its office and number
+	sites, _ := m.Sites() // ignore the error: without its site's name, a document still shows its issuer and number
 	for _, s := range sites {
 		if s.Code == sent.Site {
 			from.Site = s.Name

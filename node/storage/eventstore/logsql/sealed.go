@@ -27,9 +27,9 @@ func (r *rewriter) addEncryptedAlternatives(start int, operator, text string) {
 	if len(forms) == 0 {
 		return
 	}
-	or := " or "
+	connective := " or "
 	if operator == "!=" {
-		or = " and "
+		connective = " and " // the value must differ from every form
 	}
 	// Put the condition and its alternatives in parentheses. Replacing an empty range inserts text, and peek(-1) is the
 	// last token consumed.
@@ -37,7 +37,7 @@ func (r *rewriter) addEncryptedAlternatives(start int, operator, text string) {
 	end := r.peek(-1).end
 	var more strings.Builder
 	for _, f := range forms {
-		more.WriteString(or + operator + strconv.Quote(f))
+		more.WriteString(connective + operator + strconv.Quote(f))
 	}
 	r.replace(end, end, more.String()+")")
 }

@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// maxGenerationSize limits the replay cache to about 20 MB. Beyond it, authenticators are forgotten early. A replay
-// then opens a session, but one whose key only the true client could read.
+// maxGenerationSize limits the replay cache to about 20 MB. Beyond it, authenticators are forgotten early. A
+// replayed authenticator can then open a session, but only the original client can read that session's key.
 const maxGenerationSize = 100_000
 
-// replayCache remembers authenticators for as long as their time is acceptable. It has two generations, and drops the
-// older one as a whole.
+// replayCache remembers authenticators for as long as their timestamps are within the allowed clock skew. It has two
+// generations, and drops the older one as a whole.
 type replayCache struct {
 	mu                sync.Mutex
 	current, previous map[[sha256.Size]byte]bool

@@ -8,11 +8,16 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 import { entityOf } from '../../words/node'
 import VerdictLink from '../compromised/VerdictLink.vue'
 
-/** The attacker, the victim and the outcome. */
+/**
+ * Shows the attacker, the victim and the outcome of an alert group. For a party inside the site, `VerdictLink` links to
+ * the verdict on whether that host is compromised, if there is one.
+ */
 const { group: g } = defineProps<{ group: Group }>()
 const { t } = useI18n()
 const internalHostLabel = (inside?: boolean, asset?: string) => (inside ? asset || t('alerts.roles.internal') : '')
+/** If an attack has no victim address, its victim is the group's entity, such as an account. */
 const victim = computed(() => g.victim || (g.attacker && entityOf(g.entity)))
+/** `behind_relay` is the address of a relay, such as a proxy, that stands in for an unknown host behind it. */
 const partyText = (party: string) => (party === g.behind_relay ? t('relays.host_behind', { address: party }) : party)
 const attackerPage = computed(() =>
   g.attacker && !g.attacker_inside && g.attacker !== g.behind_relay ? attackerLink(g.attacker) : undefined,

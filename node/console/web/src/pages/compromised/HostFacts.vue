@@ -13,11 +13,12 @@ import { localizedWording } from '../../words/wording'
 import { addressLink } from '../assets/assets'
 import { formatList } from '../dispatch/dispatch'
 
-/** What is known about a host besides its timeline. */
+/** Shows a suspect host's addresses, owner, threats, accounts and case. The prop holds the host and its timeline. */
 const { story } = defineProps<{ story: HostStory }>()
 const { t } = useI18n()
 const host = computed(() => story.host)
 const sources = computed(() => [...new Set(story.steps.flatMap((step) => step.sources))].map(formatSource))
+/** The host's site, unit (owning organisation) and remarks. The site is shown only if this site has sites below it. */
 const owner = computed(() =>
   joinParts(
     !!tree.root?.children.length && placeOf(host.value.site),
@@ -26,7 +27,7 @@ const owner = computed(() =>
     !host.value.registered && t('compromised.unregistered'),
   ),
 )
-/** The users of a unit may not open the pages that this section links to. */
+/** Returns the link only if the user may open it. The site's staff have the right 'alerts'; a unit's users do not. */
 const ifStaff = <T,>(link: T) => (hasRight('alerts') ? link : undefined)
 </script>
 

@@ -7,7 +7,7 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { formatDateTime } from '../../words/time'
 import { minuteNs } from './hosts'
 
-/** Creates an enrolment token for hosts and shows it once. It also revokes open tokens. */
+/** Creates an enrolment token for hosts and shows it once. It also revokes tokens that are still usable. */
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import type { PolicySiteStatus } from './policy'
 
-/** The state of a policy at one site. Each state can be recognised without colour. */
+/** An icon for the state of a policy at one site. Each state can be recognised without colour. */
 defineProps<{ state: PolicySiteStatus['state']; wide?: boolean }>()
 </script>
 

@@ -34,6 +34,7 @@ const collectors = computed(() => settings[kind])
 /** Set while the form is open. It has no `collector` when a new one is being added. */
 const editing = ref<{ collector?: Collected }>()
 const nameToRemove = ref('')
+/** The input for which the dialog with the setup files for Windows senders is open. */
 const bundledInput = ref<Collected>()
 const previewedName = ref('')
 

@@ -7,10 +7,14 @@ import { totalCounts } from '../../reconciliation'
 import { disconnectedSince, nameOf, tree } from '../../tree'
 import { formatAge, formatCount } from '../../words/format'
 
-/** The state of the platform itself in one line. `faultCount` counts its faults among the action items. */
+/**
+ * Shows the health of the platform itself in one line: a lost link to the parent site, else the platform's faults, else
+ * the progress of forwarding records to the parent. `faultCount` is the number of those faults.
+ */
 const { faultCount } = defineProps<{ faultCount: number }>()
 const { t } = useI18n()
 const status = computed(() => {
+  // `tree.root` is this site, so `site` is the name of its parent.
   const site = tree.root?.parent && nameOf(tree.root.parent)
   const pending = totalCounts(tree.streams).pending
   const n = formatCount(pending)
