@@ -12,7 +12,7 @@ import (
 // defaultValueName is what Sysmon calls the nameless value of a key.
 const defaultValueName = "(default)"
 
-// hives maps the spellings of the registry's roots to one each.
+// hives maps each spelling of a root key of the Windows registry to its canonical short name.
 var hives = map[string]string{
 	"hklm": "hklm", "hkey_local_machine": "hklm", "machine": "hklm",
 	"hkcu": "hkcu", "hkey_current_user": "hkcu",
@@ -20,8 +20,8 @@ var hives = map[string]string{
 	"hku": "hku", "hkey_users": "hku", "user": "hku",
 }
 
-// normalizeKey returns the one spelling of a registry path. It reports false, and returns the path in lower case, if
-// the path begins with no known root.
+// normalizeKey returns the canonical form of a registry path, so that all spellings of a key compare equal. It reports
+// false, and returns the path in lower case, if the path begins with no known root.
 func normalizeKey(path string) (string, bool) {
 	path = strings.ToLower(path)
 	rest := strings.TrimPrefix(path, `\registry\`)
@@ -36,12 +36,14 @@ func normalizeKey(path string) (string, bool) {
 		return path, false
 	}
 	hive, below := hives[rest[:end]], rest[end+1:]
-	if rest[end] == ':' { // a drive of PowerShell, which takes both slashes
+	if rest[end] == ':' { // a PowerShell drive such as hklm:, whose paths may use either kind of slash
 		below = strings.ReplaceAll(below, "/", `\`)
 	}
+	// Drop wow6432node, so that the 32-bit view of a key equals the 64-bit one.
 	parts := slices.DeleteFunc(strings.Split(below, `\`), func(part string) bool {
 		return part == "" || part == "wow6432node"
 	})
+	// Map a user's keys (hku\SID and hku\SID_classes) to hkcu, and a numbered control set to the current one.
 	switch {
 	case len(parts) == 0:
 	case hive == "hku" && strings.HasSuffix(parts[0], "_classes"):
@@ -54,13 +56,14 @@ func normalizeKey(path string) (string, bool) {
 	return hive + `\` + strings.Join(parts, `\`), true
 }
 
-// runKeys are the ends of the keys whose values Windows runs at start or at logon.
+// runKeys are the path suffixes of the keys whose values Windows runs as commands at startup or logon.
 var runKeys = []string{
 	`\currentversion\run\`, `\currentversion\runonce\`, `\currentversion\runonceex\`, `\currentversion\runservices\`,
 	`\currentversion\runservicesonce\`, `\policies\explorer\run\`,
 }
 
-// addRegistryWrite adds a write to a normalized key, and the service or command that it sets up.
+// addRegistryWrite adds a RegistryWrite to the activities derived from the current event. key is a normalized path that
+// ends with the value's name. If the write sets up a service or an autorun command, an activity for that is added too.
 func (d *deriver) addRegistryWrite(key, value string) {
 	d.add(Activity{Category: RegistryWrite, Key: key, Value: strings.ToLower(value)})
 	if below, ok := strings.CutPrefix(key, `hklm\system\currentcontrolset\services\`); ok {
@@ -74,7 +77,7 @@ func (d *deriver) addRegistryWrite(key, value string) {
 	}
 }
 
-// formatDecimal returns a number in decimal, and any other text as it is.
+// formatDecimal rewrites text in decimal if it is a number, such as 0x10, and otherwise returns it unchanged.
 func formatDecimal(text string) string {
 	if number, ok := cmdline.ParseNumber(text); ok {
 		return strconv.FormatUint(number, 10)
@@ -82,6 +85,7 @@ func formatDecimal(text string) string {
 	return text
 }
 
+// readSysmonRegistry derives a registry write from a Sysmon registry event. The actor is the writing program.
 func (d *deriver) readSysmonRegistry() {
 	if strings.HasPrefix(d.eventData("EventType"), "Delete") {
 		return
@@ -100,7 +104,9 @@ func (d *deriver) readSysmonRegistry() {
 	d.addRegistryWrite(key, value)
 }
 
+// readRegistryAudit derives a registry write from an audit event of the Windows Security log.
 func (d *deriver) readRegistryAudit() {
+	// The event holds Windows message codes in place of these texts.
 	const valueDeleted, typeDWORD = "%%1906", "%%1876"
 	if d.eventData("OperationType") == valueDeleted {
 		return

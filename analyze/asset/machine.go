@@ -28,7 +28,7 @@ type Machine struct {
 	// Prints holds the fingerprints of the machine's client software.
 	Prints   []string   `json:"prints,omitempty" doc:"fingerprints of it as a client: ja3:…, hassh:…, dhcp:…"`
 	Services []OpenPort `json:"services,omitempty" doc:"by port"`
-	Zone     string     `json:"zone,omitempty"`
+	Zone     string     `json:"zone,omitempty"` // the network zone in which the machine was observed
 	Sources  []string   `json:"sources" enum:"traffic,scan,cloud,agent"`
 	First    time.Time  `json:"first"`
 	Last     time.Time  `json:"last"`

@@ -26,7 +26,7 @@ type Detector struct {
 	set   *sigma.Set
 	steps []*activeStep // indexed by the number of each step's rule in set
 
-	census *beacon.Census
+	census *beacon.Census // records which hosts use each server, so that widely used servers can be ignored
 }
 
 // activeStep is a step of a scenario together with its runtime state. Events are grouped by a key, such as an address
@@ -39,10 +39,13 @@ type activeStep struct {
 	previousTable *table // the table of the scenario's previous step; nil for the first step
 	idleTTL       time.Duration
 	maxKeys       int
-	// reservedKeys is how many keys the step may always hold. It takes further ones from spareKeys, which all steps share.
+	// reservedKeys is how many keys the step may always hold. Further keys, up to maxKeys, count against spareKeys,
+	// which all steps share.
 	reservedKeys int
 	spareKeys    *atomic.Int64
-	calls        *beacon.Reader // nil unless the step has a beacon gauge
+	// calls turns events into calls, the contacts of a host with a server. It is nil unless the step has a "beacon"
+	// gauge, which looks for command-and-control traffic in the timing and sizes of calls.
+	calls *beacon.Reader
 
 	// These are the Memory's counters of evicted keys, and of logs that were dated long before their key's newest
 	// event.
@@ -146,6 +149,8 @@ func (ev *evaluator) fitsDirection(r *sigma.Rule) bool {
 // observe adds a matching event to the gauge of its key. If the gauge triggers, observe returns the record that the key
 // has completed this step. Otherwise it returns nil.
 func (as *activeStep) observe(view *eventView) *completion {
+	// A "beacon" gauge ignores events that are no relevant call, and a "tunnel" gauge ignores DNS queries that cannot
+	// carry tunnelled data. Drop these before a key is created for them.
 	if !as.readCall(view) {
 		return nil
 	}
@@ -252,12 +257,12 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 		}
 	}
 	addLabel("title_zh", sc.TitleZH)
-	if sc.NoAttack {
+	if sc.NoAttack { // the scenario reports a breach of policy or a weak setting, so it has no attack stage
 		addLabel(correlate.LabelStage, correlate.NoAttack)
 	} else {
 		addLabel(correlate.LabelStage, string(sc.Stage))
 	}
-	if sc.SourceOnly {
+	if sc.SourceOnly { // the destination address is only one of many, so leave it out
 		a.Dst = netip.AddrPortFrom(netip.Addr{}, a.Dst.Port())
 	}
 	for _, technique := range sc.Techniques {
@@ -273,9 +278,9 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	return a
 }
 
-// entity returns the subject of the alert. It consists of the host and those key fields that the alert does not already
-// show, as it does its source and destination. The values are written as in the event, rather than in lower case as in
-// the key, because the masking of personal data searches for them in that form.
+// entity returns the subject of the alert. It consists of the host and the key fields, except for those that the alert
+// already shows, such as source and destination. The values are written as in the event, rather than in lower case as
+// in the key, because the masking of personal data searches for them in that form.
 func (st *step) entity(view *eventView) string {
 	var parts []string
 	if host := view.host(); host != "" {

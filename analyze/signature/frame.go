@@ -77,12 +77,12 @@ func optFrame(b *builder, o rule.Option) error {
 	return errorAt(0, "frame %q is not known", name)
 }
 
-// scheduleFrame sets the plan of a rule that inspects a frame. A plan says for which protocol and directions the rule
-// is evaluated.
+// scheduleFrame sets the schedule of a rule that inspects a frame. A schedule says for which protocol and directions
+// the rule is evaluated.
 func (b *builder) scheduleFrame() error {
 	s := b.out
-	// A part holds the rule's keywords for one buffer. All parts must inspect the same frame, and none may test
-	// for its absence.
+	// A bufferMatcher holds the rule's keywords for one buffer. All matchers must inspect the same frame, and none may
+	// test for its absence.
 	isOutsideFrame := func(p bufferMatcher) bool { return p.buffer != s.txBuffers[0].buffer || p.absent }
 	needsTxOrPayload := len(s.txChecks) > 0 || s.payload != nil || s.bothSidesOfTx
 	if needsTxOrPayload || slices.ContainsFunc(s.txBuffers, isOutsideFrame) {
@@ -94,7 +94,7 @@ func (b *builder) scheduleFrame() error {
 
 // wantedFrames lists, by protocol, the frames that rules inspect.
 func (s *Set) wantedFrames() map[flow.App][]string {
-	if !s.needsRecords {
+	if !s.needsRecords { // no rule uses a buffer that has Record set
 		return nil
 	}
 	wanted := map[flow.App][]string{}

@@ -13,8 +13,8 @@ import (
 // Fields returns the fields in the order in which they were added. The items of a list are adjacent. The slice aliases
 // the event's storage.
 //
-// A field's word holds the value itself for a number, boolean, time, MAC address or IPv4 address. For text and IPv6
-// addresses, word is the offset of the value in e.text, and size is its length in bytes.
+// A field's numberOrOffset holds the value itself for a number, boolean, time, MAC address or IPv4 address. For text
+// and IPv6 addresses, it is the offset of the value in e.text, and size is the value's length in bytes.
 func (e *Event) Fields() []Field { return e.fields }
 
 // Name returns the field's name in numeric form. That is an index into the dictionary of standard field names, unless
@@ -91,7 +91,7 @@ func (e *Event) End(i int) int {
 	return i
 }
 
-// Text returns the value of a name as text, the items of a list joined by commas, "" when it is absent.
+// Text returns the value of the named field as text, or "" if it is absent. The items of a list are joined by commas.
 func (e *Event) Text(name Name) string {
 	for i := range e.fields {
 		if e.fields[i].name == name {

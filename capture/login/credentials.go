@@ -12,8 +12,8 @@ const (
 	maxHeaderBytes = 4096 // a longer header holds a Kerberos ticket, not a password
 )
 
-// FromNTLM returns the attempt that a security token makes, without its result. ok is false unless the token holds an
-// NTLM authenticate message ([MS-NLMP] 2.2.1.3) that names a user.
+// FromNTLM extracts a login attempt from a security token, and leaves its Result empty. ok is false unless the token
+// holds an NTLM authenticate message ([MS-NLMP] 2.2.1.3) that names a user.
 func FromNTLM(token []byte) (attempt Attempt, ok bool) {
 	const (
 		userOffset, hostOffset, flagsOffset, fixedBytes = 36, 44, 60, 64
@@ -35,8 +35,8 @@ func FromNTLM(token []byte) (attempt Attempt, ok bool) {
 	return attempt, len(attempt.User) > 0
 }
 
-// IsDesktopClient reports whether an NTLM client is part of an operating system. Those send their version and their
-// host's name, and try the same password many times. Libraries and tools mostly leave out one of the two.
+// IsDesktopClient reports whether an NTLM client is part of an operating system. Such clients send their version and
+// their host name, and retry the same password many times. Libraries and tools mostly omit the version or the name.
 func IsDesktopClient(hasVersion bool, host []byte) bool { return hasVersion && len(host) > 0 }
 
 // readNTLMField returns the bytes to which a descriptor points, or nil if they lie outside the message.
@@ -57,8 +57,8 @@ func decodeUTF16(b []byte) []byte {
 	return []byte(string(utf16.Decode(units)))
 }
 
-// FromHeader returns the attempt that an Authorization header of HTTP or SIP makes, without its result. ok is false if
-// the header tries no new password: it holds a token or a ticket, begins an NTLM exchange, or uses a nonce again.
+// FromHeader extracts a login attempt from an Authorization header of HTTP or SIP, and leaves its Result empty. ok is
+// false if the header tries no new password: it holds a token or a ticket, begins an NTLM exchange, or reuses a nonce.
 func FromHeader(header []byte) (attempt Attempt, ok bool) {
 	if len(header) == 0 || len(header) > maxHeaderBytes {
 		return attempt, false
@@ -73,7 +73,8 @@ func FromHeader(header []byte) (attempt Attempt, ok bool) {
 	case "digest":
 		user := findParameter(value, "username")
 		attempt.User = bytes.Clone(user[:min(len(user), maxUserBytes)])
-		// A server refuses a nonce that has become too old, whatever the password.
+		// Only the first use of a nonce counts as an attempt. The server may refuse a later use because the nonce has
+		// expired, even if the password is right.
 		count := findParameter(value, "nc")
 		isFirstUse := count == nil || string(count) == "00000001"
 		return attempt, len(user) > 0 && isFirstUse

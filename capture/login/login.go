@@ -30,12 +30,13 @@ type Attempt struct {
 	AutoRetry bool
 	// Delegated is set if such logins are commonly made by a server on behalf of its many users.
 	Delegated bool
-	// Incidental is set if the event is mainly about something else, such as a mail. It then keeps its outcome.
+	// Incidental is set if the event is mainly about something else, such as an email. Report then leaves the
+	// event's outcome field unchanged.
 	Incidental bool
 }
 
 // Report adds the attempt to e, unless it has no result. Call it after the event's outcome is set.
-// The event keeps its protocol's category, because sites' rules and searches select by it.
+// Report does not change the event's category, because users' rules and searches rely on the protocol's own category.
 func (a Attempt) Report(e *event.Event) {
 	if a.Result == "" {
 		return
@@ -66,8 +67,8 @@ func replaceField(e *event.Event, name event.Name, value string) {
 	}
 }
 
-// otherReasons are words with which servers refuse a login for another reason than its password. They include the
-// response codes of RFC 2449 and RFC 5530.
+// otherReasons are phrases which show that a server refused a login for a reason other than a wrong password. They
+// include the response codes of RFC 2449 and RFC 5530.
 var otherReasons = [...]string{
 	"expired", "locked", "disabled", "too many", "maximum number", "temporar", "unavailable", "unsupported",
 	"not supported", "encryption", "non-secure", "[in-use]", "[inuse]", "[sys/", "[login-delay]", "[privacyrequired]",

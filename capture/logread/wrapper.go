@@ -74,8 +74,9 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 			if err != nil {
 				break
 			}
+			// Mark an event that Fengsui itself has forwarded, and that has come back as a log.
 			r.markForwardedDocument(v)
-			if r.parseBareEVE(line, e) {
+			if r.parseBareEVE(line, e) { // a record of Suricata's EVE log, without a syslog header
 				return Read
 			}
 			inner, more, unwrapped = r.unwrapDocument(line, v, e)
@@ -91,7 +92,7 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 		if !complete {
 			return Held
 		}
-		line = r.decode(line)
+		line = r.decode(line) // converts to UTF-8
 	}
 	if r.wrapped {
 		line = bytes.TrimRight(line, "\r\n")
@@ -188,7 +189,7 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	return line, more, true
 }
 
-// loadMembers loads a document's members into r.members, dropping the fields that only a node may set.
+// loadMembers loads a document's members into r.members, dropping the reserved "fengsui." fields.
 func (r *Reader) loadMembers(doc []byte) {
 	members := &r.members
 	if r.object.Object(members, doc) != nil {
@@ -264,7 +265,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	if r.packs.MatchedSpecificPack() && r.packs.Structured() {
 		return false
 	}
-	if isOnlyEnvelope(v) {
+	if isOnlyEnvelope(v) { // v holds only the line, and where and when it was written
 		return true
 	}
 	// Now try the packs on the inner line. Its header must be read again, because applyPacksToDocument replaced it.
@@ -299,7 +300,7 @@ func (r *Reader) hasRecordFields(v *fastjson.Value, e *event.Event) bool {
 		e.Find(event.URLOriginal) != nil
 }
 
-// applyPacksToDocument runs the mapping packs on a document, which has no header.
+// applyPacksToDocument runs the mapping packs on a document, which has no syslog header and so no priority (-1).
 func (r *Reader) applyPacksToDocument(doc []byte, preferredPack string, e *event.Event) Result {
 	r.resetEvent(e, doc)
 	r.header = logs.Header{Priority: -1, Line: doc, Body: doc, Message: doc}

@@ -12,12 +12,14 @@ import (
 const (
 	sampleBytes   = 32
 	recentSamples = 4
-	// maxStampBytes is the room that ping programs take for a time stamp and identifiers, before their filler.
+	// maxStampBytes is the most that ping programs use for a timestamp and identifiers at the start of a payload. The
+	// rest of their payload is a fixed pattern, the filler.
 	maxStampBytes = 24
 
 	minDifferingReplies = 3
 	minIPPackets        = 2
-	// Pings with new content are reported after fewer packets if they are text, or if their sizes change too.
+	// Pings with new content are reported after minChangingPings packets if they hold text, or if their size has also
+	// changed minSizeChanges times. Otherwise it takes minLargePings packets of at least minLargePayload bytes.
 	minChangingPings = 8
 	minSizeChanges   = 4
 	minLargePings    = 16
@@ -62,14 +64,14 @@ func (r *sampleRing) add(s sample) {
 
 func (r *sampleRing) list() []sample { return r.samples[:min(r.count, recentSamples)] }
 
-// echoState compares the pings between two hosts.
+// echoState holds the evidence that the pings between two hosts carry an ICMP tunnel.
 type echoState struct {
-	requests, contents sampleRing
-	lastSize           int
+	requests, contents sampleRing // the starts of recent requests, and recent new content (see addContent)
+	lastSize           int        // payload size of the last ping with new content
 
-	differingReplies, ipPackets         uint8
-	textPings, largePings, resizedPings uint8
-	changingPings                       uint8
+	differingReplies, ipPackets         uint8 // replies unlike their request, and pings that hold an IP packet
+	textPings, largePings, resizedPings uint8 // subsets of changingPings
+	changingPings                       uint8 // pings with new content
 }
 
 func increment(counter *uint8) {
@@ -86,15 +88,18 @@ func isEchoReply(kind packet.Kind, icmpType uint8) bool {
 	return kind == packet.KindICMP && icmpType == 0 || kind == packet.KindICMPv6 && icmpType == 129
 }
 
+// observeEcho examines an ICMP packet of flow f for signs of a tunnel. It reports Nested if pings carry another
+// protocol, EchoDiffers if replies do not repeat their requests, and EchoChanges if pings keep carrying new data.
 func (o *Observer) observeEcho(s *State, p *packet.Packet, f *flow.Flow) {
 	isRequest := isEchoRequest(p.Kind, p.ICMP.Type)
 	if !isRequest && !isEchoReply(p.Kind, p.ICMP.Type) {
 		return
 	}
-	// A sweep sends one ping to each address, and should take no memory.
+	// Allocate the state only from the flow's second packet on, because a ping sweep sends one to each address.
 	if s.echo == nil && f.Count[0].Packets+f.Count[1].Packets > 1 {
 		s.echo = &echoState{}
 	}
+	// Look for the first message of another protocol, such as SSH, that is too structured to occur by chance.
 	if found, _ := findOpening(p.Payload); found.protocol.isDistinctive() {
 		o.report(s, f, Nested, found.protocol.String())
 	}
@@ -114,7 +119,7 @@ func (o *Observer) observeEcho(s *State, p *packet.Packet, f *flow.Flow) {
 	echo.addContent(p)
 	switch {
 	case s.reported != 0:
-		// One finding is enough for a flow of pings.
+		// The flow has already been reported, and one finding is enough.
 	case echo.ipPackets >= minIPPackets:
 		o.report(s, f, Nested, "ip")
 	case echo.differingReplies >= minDifferingReplies:
@@ -126,7 +131,7 @@ func (o *Observer) observeEcho(s *State, p *packet.Packet, f *flow.Flow) {
 }
 
 // differsFromRequest reports whether a reply's request was seen and had other content. Some servers shorten their
-// replies, and some probes write a time into them; neither counts.
+// replies, and some measurement tools write a timestamp into them; neither counts.
 func (e *echoState) differsFromRequest(reply *sample) bool {
 	const maxStampDifferences = 8
 	hasRequest := false
@@ -141,14 +146,16 @@ func (e *echoState) differsFromRequest(reply *sample) bool {
 			return false
 		}
 	}
-	// Padding to the minimum size of a frame is no content.
+	// A reply of only zero bytes does not count, because it may be padding to the minimum frame size.
 	return hasRequest && slices.ContainsFunc(reply.data[:reply.length], func(b byte) bool { return b != 0 })
 }
 
-// addContent counts a ping whose payload is neither filler nor like that of a recent ping.
+// addContent counts a ping if it has new content: a payload that is not filler, and that differs from each recent
+// content in more than half of the sampled bytes.
 func (e *echoState) addContent(p *packet.Packet) {
 	const minContent = 8
 	content := p.Payload
+	// Skip the bytes that may be a timestamp, unless the payload is short text.
 	if !isText(content[:min(len(content), sampleBytes)]) || len(content) >= maxStampBytes+sampleBytes {
 		content = content[min(len(content), maxStampBytes):]
 	}
@@ -176,7 +183,7 @@ func (e *echoState) addContent(p *packet.Packet) {
 	e.lastSize = current.size
 }
 
-// isFiller reports whether most bytes repeat or count on from the one before, as in the payloads of ping programs.
+// isFiller reports whether most bytes equal the previous byte or exceed it by one, as in the payloads of ping programs.
 func isFiller(data []byte) bool {
 	steps := 0
 	for i := 1; i < len(data); i++ {
@@ -191,16 +198,18 @@ func isText(data []byte) bool {
 	return !slices.ContainsFunc(data, func(b byte) bool { return (b < ' ' || b > '~') && b != '\r' && b != '\n' && b != '\t' })
 }
 
-// hasIPPacket reports whether a payload ends in a whole IP packet, after a short header at most.
+// hasIPPacket reports whether a payload consists of a whole IP packet, optionally preceded by a short tunnel header.
 func hasIPPacket(payload []byte) bool {
 	const maxHeader, ipv4Header, ipv6Header = 32, 20, 40
 	for offset := 0; offset <= maxHeader && offset+ipv4Header < len(payload); offset++ {
 		data := payload[offset:]
 		switch {
+		// IPv4 without options, whose total length matches the data.
 		case data[0] == 0x45 && int(binary.BigEndian.Uint16(data[2:])) == len(data):
 			if hasValidChecksum(data[:ipv4Header]) {
 				return true
 			}
+		// IPv6, whose payload length matches the data. It has no checksum, so test the next header instead.
 		case data[0]>>4 == 6 && int(binary.BigEndian.Uint16(data[4:])) == len(data)-ipv6Header:
 			next := packet.Proto(data[6])
 			if next == packet.ProtoTCP || next == packet.ProtoUDP || next == packet.ProtoICMPv6 {
@@ -216,5 +225,5 @@ func hasValidChecksum(header []byte) bool {
 	for i := 0; i < len(header); i += 2 {
 		sum += int(binary.BigEndian.Uint16(header[i:]))
 	}
-	return sum%math.MaxUint16 == 0
+	return sum%math.MaxUint16 == 0 // equivalent to a ones' complement sum of zero
 }

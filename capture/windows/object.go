@@ -234,7 +234,8 @@ func addByPath(e *event.Event, path string, v *fastjson.Value, depth int) {
 	field, isKnownField := event.Lookup(path)
 	switch {
 	case isKnownField && e.Find(field) != nil: // skip it: the field is already set from the event's own data
-	case field == event.HostName && e.Find(event.WinlogComputerName) != nil: // it may name a collector
+	case field == event.HostName && e.Find(event.WinlogComputerName) != nil:
+		// Skip host.name, because it may name the machine that collected the event instead of the one that logged it.
 	case v.Type() == fastjson.TypeObject && depth < depthMax:
 		v.GetObject().Visit(func(key []byte, m *fastjson.Value) { addByPath(e, path+"."+string(key), m, depth+1) })
 	case v.Type() == fastjson.TypeArray:

@@ -18,7 +18,7 @@ import (
 // These limits bound the stored state, however many epochs and sites a malicious child invents.
 const (
 	EpochsMax     = 256 // epochs per origin
-	maxEpochBurst = 8   // is both a count and a number of minutes: an origin may register 8 epochs in 8 minutes
+	maxEpochBurst = 8   // both a count and a number of minutes: an origin may register 8 epochs in 8 minutes
 	// origins to which one site may grant epochs; enforced only by the sites above the granting site
 	OriginsMax = 256
 )

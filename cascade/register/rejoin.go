@@ -9,9 +9,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// isUnderOtherRoot reports whether a child's stored certificate does not chain to the current root. That happens when
-// this site joined a parent after certifying the child. Only approved sites are checked. A standby member is not
-// checked either: it may connect here, but another site is its parent.
+// isUnderOtherRoot reports whether the stored certificate of m, an enrolled member, does not chain to the current root
+// certificate. That happens when this site certified a child site, and later joined a parent and adopted its root.
+//
+// The result is false unless m is an approved child site. It is also false for a standby member, which may connect here
+// but has another site as its parent.
 func (s *Server) isUnderOtherRoot(m *wire.Member) bool {
 	chain, err := parseChain(m.Chain)
 	if err != nil || m.Purpose != wire.PurposeSite || m.State != wire.EnrolApproved || m.Standby {
@@ -32,7 +34,7 @@ func (s *Server) recertify(
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s: %w", m.Site, err)
 	}
-	// Record the new chain as a renewal in which the next key equals the current key.
+	// Commit the new chain to the site's replicated state, as a renewal in which the next key equals the current key.
 	cmd := &wire.CommandRenew{Site: m.Site, Key: m.Key, Next: m.Key, Request: rawRequest}
 	for _, c := range chain {
 		cmd.Chain = append(cmd.Chain, c.Raw())

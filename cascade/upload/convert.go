@@ -9,8 +9,9 @@ import (
 // These functions convert between journal types and wire messages. The messages' Check methods have already validated
 // all lengths.
 //
-// A branch is an unbroken range of a record stream. It is a journal.Link in memory and a wire.Strand on the wire.
-// journal.Ends lists the branches of one stream.
+// A branch is an unbroken range of a hash-chained record stream. It is a journal.Link in memory and a wire.Strand on
+// the wire. First and Last are the sequence numbers at its ends, and Before and After are the chain's hashes before
+// and after it. journal.Ends lists the branches of one stream.
 
 func branchesToWire(e journal.Ends) []*wire.Strand {
 	list := make([]*wire.Strand, 0, len(e))
@@ -33,6 +34,8 @@ func endsFromWire(list []*wire.Strand) journal.Ends {
 	return e
 }
 
+// streamFromWire returns the stream of the given record class that m refers to. The origin is the site that produced
+// the records, and the epoch is a period of that site's history; a restore begins a new one.
 func streamFromWire(m interface {
 	GetOrigin() string
 	GetEpoch() uint32

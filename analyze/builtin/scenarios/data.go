@@ -6,6 +6,9 @@ import (
 	"fengsui/analyze/evidence"
 )
 
+// dataDescriptions describes the built-in scenarios (rules that correlate events) about data theft and destruction.
+// The field proves names the compromise of a host that an alert is evidence of, and the value nothing means that there
+// is none. noAttack marks a breach of policy rather than an attack.
 var dataDescriptions = map[string]description{
 	"database-sensitive": {
 		category: "data", victim: alert.SideDestination, advice: checkTheData,

@@ -119,7 +119,7 @@ func (e *entry) set(key, value string) error {
 		return setText(&e.Meaning, value)
 	case "advice":
 		return setText(&e.Advice, value)
-	case "proves":
+	case "proves": // which compromise of a host an alert of this rule is evidence of
 		proof, err := evidence.ParseProof(value)
 		e.Proves, e.hasProof = proof, true
 		return err

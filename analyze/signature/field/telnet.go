@@ -5,7 +5,8 @@ import (
 	telnetproto "fengsui/capture/proto/telnet"
 )
 
-// telnet has no keywords of its own in Suricata: rules on telnet match the stream and its frames.
+// telnet describes Telnet for signature rules. As in Suricata, it has no keywords of its own. Rules match the raw
+// stream, its frames (named parts of the stream), or the parser's anomalies.
 func telnet() Protocol {
 	return Protocol{
 		App:    flow.AppTelnet,

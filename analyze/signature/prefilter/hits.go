@@ -14,7 +14,7 @@ type Hits struct {
 	exhausted [16]exhaustedWindow
 	blockHits [vector.BlocksMax]uint16 // for each block of input being scanned, a bit mask of the positions to check
 	// space is scratch memory for the Hyperscan library. Only builds with the tag hyperscan use it.
-	space *workspace //nolint:unused // of accelerators, which builds with the tag hyperscan have
+	space *workspace //nolint:unused // used only in builds with the tag hyperscan
 }
 
 // exhaustedWindow records a window whose patterns have all been found, so that it can be skipped. A window is a run of

@@ -17,7 +17,7 @@ type check struct {
 	severity         vuln.Severity
 	tag              string
 	titleEN, titleZH string
-	solution         string // in Chinese, as tickets are
+	solution         string // only in Chinese, the language of remediation tickets
 }
 
 // checks lists all checks. Each entry gives, in order: the name, the event kinds, the predicate, the severity, the tag,
@@ -130,7 +130,9 @@ func fieldNumber(e *event.Event, name event.Name) uint64 {
 
 func succeeded(e *event.Event) bool   { return fieldIs(e, event.EventOutcome, "success") }
 func isAnonymous(e *event.Event) bool { return fieldIs(e, event.UserName, "anonymous", "ftp") }
-func weakLogin(e *event.Event) bool   { return fieldIs(e, event.Tags, password.Tag) && plainLogin(e) }
+
+// weakLogin reports whether e is a successful cleartext login whose password the parser has tagged as weak.
+func weakLogin(e *event.Event) bool { return fieldIs(e, event.Tags, password.Tag) && plainLogin(e) }
 
 func isDefaultAccount(e *event.Event) bool {
 	return fieldIs(e, event.UserName, "root", "admin", "administrator", "guest", "cisco", "huawei", "h3c", "pi", "sa",
@@ -160,7 +162,7 @@ func plainLogin(e *event.Event) bool {
 // telnetLogin reports whether a telnet login succeeded. Telnet has no success status, so the server must have answered
 // with neither a refusal nor another prompt.
 func telnetLogin(e *event.Event) bool {
-	// Consider only the reply to a password prompt that is no refusal and is not a command.
+	// The event must be the input at a password prompt. Skip it if the server refused it, or if it is a command.
 	if fieldIs(e, event.EventOutcome, "failure") || e.Find(event.ProcessCommandLine) != nil ||
 		!strings.Contains(strings.ToLower(e.Text(event.TelnetPrompt)), "pass") {
 		return false

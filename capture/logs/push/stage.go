@@ -131,9 +131,9 @@ type retryFilter struct {
 	attempts []*storeAttempt
 }
 
-// begin reports whether a is a retry of a request that was already stored. It returns logs.ErrFull if that request is
-// still being stored, so that the sender tries again later. If begin returns false and no error, the caller must call
-// end.
+// begin reports whether attempt is a retry of a request that was already stored. It returns logs.ErrFull if that
+// request is still being stored, so that the sender tries again later. If begin returns false and no error, the caller
+// must call end.
 func (f *retryFilter) begin(attempt *storeAttempt) (isRetry bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

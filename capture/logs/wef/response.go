@@ -43,6 +43,7 @@ func message(body string, headers ...string) string {
 		element("s:Body", body))
 }
 
+// reply returns the SOAP message that answers a request. to.Message and to.Operation are the request's IDs.
 func reply(to envelope, action, body string) string {
 	headers := []string{element("a:Action", action), element("a:RelatesTo", html.EscapeString(to.Message))}
 	if to.Operation != "" {
@@ -70,14 +71,16 @@ func authenticationPolicy(issuer *x509.Certificate) string {
 // Thumbprint returns the SHA-1 digest by which Windows identifies a certificate.
 func Thumbprint(c *x509.Certificate) string { return fmt.Sprintf("%X", sha1.Sum(c.Raw)) }
 
-// enumerateResponse returns the body that lists the only subscription. address is where the host reached this
-// collector, and issuer is the CA of the host's certificate, or nil with Kerberos.
+// enumerateResponse returns the body that answers a Windows host's request for its event forwarding subscriptions.
+// There is only one, which selects all events of channels. address is where the host reached this collector, and issuer
+// is the CA of the host's certificate, or nil with Kerberos. bookmark, if not empty, is XML that tells the host where
+// to resume sending.
 func enumerateResponse(address string, issuer *x509.Certificate, channels []string, bookmark string) string {
 	var selects []string
 	for _, c := range channels {
 		selects = append(selects, element(`Select Path="`+html.EscapeString(c)+`"`, "*"))
 	}
-	// a host resubscribes when the version changes
+	// The version is a hash of the address and the channels, because a host resubscribes when the version changes.
 	version := strings.ToUpper(uuid.NewSHA1(uuid.NameSpaceURL, fmt.Append(nil, address, channels)).String())
 	scheme := "https://"
 	if issuer == nil {

@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// resetTable creates an empty HPACK table for a direction, with the protocol's default size of 4096 bytes. p.half holds
+// resetTable creates an empty HPACK table for a direction, with the protocol's default size of 4096 bytes. p.dirs holds
 // the parser's state for each direction.
 func (p *Parser) resetTable(dir flow.Direction) {
 	half := &p.dirs[dir]
@@ -112,7 +112,7 @@ func (p *Parser) failBlock(dir flow.Direction, err error) {
 	half := &p.dirs[dir]
 	half.blockFailed = true
 	name := "invalid_header"
-	if strings.Contains(err.Error(), "varint") { // the library exports no error value for this
+	if strings.Contains(err.Error(), "varint") { // package hpack exports no error value for this
 		name = "header_integer_overflow"
 	}
 	half.blockStream.tx.Anomaly(name)

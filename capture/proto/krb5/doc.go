@@ -11,7 +11,8 @@
 // Concurrency: a parser belongs to the worker of its flow.
 package krb5
 
-// Anomalies lists the names that Transaction.Anomalies can hold, those of app-layer-event:krb5. Read-only.
+// Anomalies lists the names that Transaction.Anomalies can hold. Rules match them with the app-layer-event keyword. It
+// is read-only.
 var Anomalies = []string{"malformed_data", "weak_encryption"}
 
 const (

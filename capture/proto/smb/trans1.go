@@ -14,8 +14,8 @@ const (
 	levelDispose            = 0x0102
 	levelDisposePassthrough = 1000 + classDisposition // a pass-through level is an information class plus 1000
 	levelRename             = 1000 + classRename
-	transFixed              = 28 // bytes of words before the setup words
-	transRespFixed          = 20
+	transFixed              = 28 // size in bytes of a request's parameter words, up to its setup words
+	transRespFixed          = 20 // the same size for a response
 )
 
 // parsePipeRequest1 parses an SMB 1 transaction request on a pipe.
@@ -34,6 +34,7 @@ func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, blk block, msg 
 	dataLength := int(le.Uint16(words[22:]))
 	dataOffset := int(le.Uint16(words[24:]))
 	data := clampedSlice(msg, dataOffset, dataLength)
+	// If the data is DCE/RPC, the request takes the transaction of the last call in that data.
 	if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
 		r.handle.isPipe = true
 		r.tx = t
@@ -88,6 +89,7 @@ func (p *Parser) parseTrans2(c *proto.Context, r *request, hdr *header1, blk blo
 		r.tx.Delete = true
 	case level == levelRename && len(data) >= newNameOffset:
 		r.tx = p.begin(c, r)
+		// The mask keeps the length a small, non-negative int on every platform.
 		newNameLength := int(le.Uint32(data[8:]) & low24Bits)
 		r.tx.NewName = decodeString(clampedSlice(data, newNameOffset, newNameLength), hdr.isUnicode())
 	default:

@@ -78,10 +78,10 @@ func apiFacts(text []byte) (facts, error) {
 	return f, nil
 }
 
-// mapValueSchema returns the schema of a map's values.
+// mapValueSchema returns the schema of a map's values, or nil if s does not describe a map.
 func (s *schema) mapValueSchema() *schema {
 	var v *schema
-	// additionalProperties is absent or a boolean, and not a schema
+	// Unmarshal fails if additionalProperties is absent, or is a boolean instead of a schema.
 	if json.Unmarshal(s.AdditionalProperties, &v) != nil {
 		return nil
 	}

@@ -20,11 +20,11 @@ type Roles struct {
 	// HTTPStatus is the status of the HTTP response, if one was seen in time.
 	HTTPStatus int `json:"http_status,omitempty" doc:"of the response, where one was seen in time"`
 
-	// Proves is the strongest evidence in Proof.
+	// Proof says which threat the alert is evidence of, and on which host. Proves is the strongest evidence in Proof.
 	Proves evidence.Strength `json:"proves,omitempty" enum:"suspicious,conclusive" doc:"how strongly it shows that a host is compromised"`
 	Proof  evidence.Proof    `json:"-"`
-	// ProofInferred is set if the alert's origin has not recorded what it proves. That origin is then of an earlier
-	// release or a third-party platform, and keeps no list of compromised hosts.
+	// ProofInferred is set if the site that raised the alert did not record a Proof. Such a site runs an earlier
+	// release or is a third-party platform, and keeps no list of compromised hosts.
 	ProofInferred bool `json:"-"`
 
 	Host    string `json:"host,omitempty" doc:"the host on which a logged event happened: its name, or else its address"`
@@ -39,7 +39,7 @@ type Roles struct {
 	ReportedBy   string `json:"reported_by,omitempty" doc:"the security device that reported it"`
 	ReporterKind string `json:"reporter_kind,omitempty" doc:"firewall, ips, waf, antivirus or platform"`
 
-	SourceInside, TargetInside bool `json:"-"` // the same test for the source and the target, regardless of their roles
+	SourceInside, TargetInside bool `json:"-"` // like AttackerInside, for the alert's source and target addresses
 }
 
 // Known reports whether the attacker or the victim is known.

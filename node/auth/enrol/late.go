@@ -68,8 +68,8 @@ func joinExistingSite(ctx context.Context, cfg *Config, t *wire.Token) error {
 	// Determine the current parent. It is recorded both in the ledger (site.Parent) and in member.json
 	// (c.Member.Parent).
 	//
-	// An earlier join of this site updates member.json at once, and sets Joined there. The ledger learns of the new
-	// parent only later. So use member.json if the ledger has no parent, or has a different one after such a join.
+	// A join updates member.json at once, and sets Joined there. The ledger learns of the new parent only later. So use
+	// member.json if the ledger has no parent, or has a different one after such a join.
 	//
 	// The exception is a site with a topology document, which may have moved the site to another parent. The ledger's
 	// parent is then kept even if it differs.

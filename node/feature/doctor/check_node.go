@@ -172,7 +172,7 @@ func checkLinks(f *facts) finding {
 		return c.notMet("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice(
 			"%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
 	}
-	// Holder is the node of this site that maintains the link to the parent.
+	// UplinkNode is the node of this site that maintains the link to the parent.
 	if p := f.Status.Parent; p != nil && p.UplinkNode == f.Status.Node && !p.Connected {
 		return c.notMet("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, errors.New(cmp.Or(p.Error, "–"))).
 			withAdvice("放行到 %s 的 UDP，路径 MTU 不小于 1280；复联前记录留在本地",

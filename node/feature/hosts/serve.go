@@ -209,7 +209,7 @@ func (svc *Service) regularCheckIn(ctx context.Context, conn net.Conn, member *M
 }
 
 // setNextKey stores a host's next key, and reports whether it is stored. A failure is retried at the next check-in. A
-// pending key is replaced at most once an hour, so that a host cannot flood the ledger.
+// pending key is replaced at most once an hour, so that a host cannot flood the site's replicated state.
 func (svc *Service) setNextKey(ctx context.Context, member Member, next gmcrypto.Fingerprint) bool {
 	if member.NextKey == next {
 		return true

@@ -74,7 +74,7 @@ type Sighting struct {
 	// attachments.
 	UnreadAttachments []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
 	UnreadCount       int                 `json:"unread_count,omitempty" doc:"all of them"`
-	// Browser is the last check of the page in a browser.
+	// BrowserPass is the last check of the page in a browser.
 	BrowserPass Pass `json:"browser,omitzero"`
 	// Scans holds the last two vulnerability scans, newest first.
 	Scans    []vulnscan.Result `json:"checkups,omitempty" doc:"the last two, newest first"`

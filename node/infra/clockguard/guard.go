@@ -24,7 +24,7 @@ type reading struct {
 	Uptime time.Duration `json:"uptime"`
 }
 
-// advanceTo returns the time that the reading leads one to expect at a later uptime.
+// advanceTo extrapolates the reading: it returns the wall-clock time that is expected at a later uptime.
 func (r reading) advanceTo(uptime time.Duration) time.Time {
 	return r.Time.Add(uptime - r.Uptime)
 }
@@ -37,8 +37,11 @@ type jump struct {
 	Offset     time.Duration `json:"offset"`
 }
 
-// Guard watches the system clock of one process. It is safe for concurrent use. Now, HasPassed, Age, SpanAge and
-// Trusted also work on a nil Guard, which trusts the system clock.
+// Guard keeps a wrong system clock from expiring or deleting data. It detects jumps by comparing the system clock with
+// the time that it extrapolates from the anchor.
+//
+// A Guard is safe for concurrent use. Now, HasPassed, Age, SpanAge and Trusted also work on a nil Guard, which trusts
+// the system clock.
 type Guard struct {
 	file   string
 	log    *slog.Logger

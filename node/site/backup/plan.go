@@ -88,7 +88,7 @@ func (m *Manager) keyFingerprint() string {
 }
 
 // writeBackup makes a backup in dir with the package-level function Take. It also returns the names of the backup's
-// chunks, which are the files that hold the data from outside the ledger.
+// chunks, which are the files that hold the data from outside the ledger (the site's replicated state).
 func (m *Manager) writeBackup(ctx context.Context, s Site, dir string) (api.Backup, []string, error) {
 	key := m.keyFingerprint()
 	s.ScratchDir = filepath.Join(m.Data, trialDir)

@@ -82,7 +82,7 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 			// No list was ever issued, or all were withdrawn. Clearing the firewall may fail for lack of privileges,
 			// which is not an error when there is nothing to block.
 			if err := b.Enforcer.Apply(ctx, nil); err != nil {
-				return 0, nil //nolint:nilerr // an enforcer that cannot enforce enforces nothing
+				return 0, nil //nolint:nilerr // there is nothing to block, so the failure is harmless
 			}
 			return 0, nil
 		}

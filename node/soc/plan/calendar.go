@@ -19,7 +19,8 @@ type Calendar struct {
 
 const dateLayout = "2006-01-02"
 
-// ReadCalendar parses lines of date,weekday,off|work,occasion. The first line may be a header.
+// ReadCalendar parses a CSV file whose columns are the date, the weekday (such as Mon; may be empty), "off" or "work",
+// and an occasion that is ignored. The first line may be a header. file is the name used in error messages.
 func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 	c := &Calendar{days: map[string]bool{}}
 	lines := bufio.NewScanner(r)

@@ -16,12 +16,13 @@ import (
 	"syscall"
 )
 
-// Days detaches, attaches and snapshots the daily partitions of a storage whose engine is running. Any process of the
-// storage's owner may use it.
+// Days detaches, attaches and snapshots the daily partitions of a storage, which is a directory of events. It sends
+// requests to the engine, the running VictoriaLogs process that serves this directory, over a Unix socket. Any process
+// of the user who owns the storage may use it.
 type Days struct {
 	dir     string
 	http    *http.Client
-	dirFile *os.File
+	dirFile *os.File // keeps the socket's path valid; may be nil (see socketPath)
 }
 
 // OpenDays connects to the engine of the storage in dir. It returns nil if no engine is running.

@@ -15,41 +15,47 @@ import (
 	"fengsui/capture/event"
 )
 
-// Call is one connection, or one request in a connection that is kept alive.
+// Call is one contact of a host with a server: a connection, or one request in a connection that is kept alive. The
+// timing and sizes of a host's calls can reveal a command-and-control channel.
 type Call struct {
 	// Server is the domain that was called, or else the address and port.
 	Server string
 
 	sample
-	host        netip.Addr
-	isOutside   bool // the server is outside the site
-	isBare      bool // the server has no name, or is called on an unusual port
-	isFollowUp  bool // the call only adds the sizes to an earlier one with the same start
-	server      usage
-	fingerprint usage
+	host        netip.Addr // the client
+	isOutside   bool       // the server is outside the site
+	isBare      bool       // the server has no name, or is called on an unusual port
+	isFollowUp  bool       // the call only adds the sizes to an earlier one with the same start
+	server      usage      // how many hosts use the server, and on how many days
+	fingerprint usage      // the same for the client's TLS fingerprint
 
-	// firstProbeStart is the start of an earlier failed call that was held back, in Unix milliseconds, or 0.
+	// A probe is a TCP connection that the server did not accept. Probes count as calls only once they repeat.
+	// firstProbeStart is the start of the earlier probe that this call is the first to repeat, in Unix milliseconds,
+	// or 0.
 	firstProbeStart int64
 }
 
-// sample is the part of a call that a series keeps.
+// sample is the part of a call that is kept in a Series, the recent calls of one host to one server.
 type sample struct {
 	start          int64 // in Unix milliseconds
 	sent, received uint32
 	pathHash       uint32
-	signs          sign
+	signs          sign // bit set of oddities in the handshake or request
 	hasSizes       bool
 }
 
-// maxOpenHandshakes limits the handshakes that wait for the sizes of their flow. A later one takes an occupied slot.
+// maxOpenHandshakes is the number of hash slots for TLS handshakes that wait for the sizes of their flow. On a
+// collision, the later handshake replaces the earlier one.
 const maxOpenHandshakes = 1 << 14
 
 type openHandshake struct {
-	connection uint32
+	connection uint32 // hash of both endpoints
 	call       *Call
 }
 
-// Reader turns events into calls, and records them in the census.
+// Reader turns events into calls, and records them in the census, which tracks the hosts that use each server and
+// client fingerprint. A server is common if at least commonHosts hosts use it, or if Common lists its domain. Calls to
+// common servers are ignored.
 type Reader struct {
 	Census *Census
 	Model  *dnswatch.Model // recognises random names in certificates
@@ -74,11 +80,13 @@ func (r *Reader) Read(call *Call, e *event.Event, at time.Time, isOutside bool) 
 	var name string
 	isHandshake := false
 	switch {
-	case e.Find(event.SourcePackets) != nil:
+	case e.Find(event.SourcePackets) != nil: // a flow's event
+		// The call of an encrypted flow was already read from its handshake, so the flow only adds the sizes.
 		if slices.Contains([]string{"tls", "tlcp", "quic"}, string(readBytes(e, event.NetworkProtocol))) {
 			return r.closeHandshake(call, connection, e)
 		}
 		call.readFlow(e)
+		// Ignore a probe unless it repeats an earlier one, because a port scan tries each port only once.
 		if isProbe(e) && !r.recordProbe(call, server) {
 			return false
 		}
@@ -108,7 +116,7 @@ var usualPorts = []uint16{80, 443, 8080, 8443, 3128, 25, 110, 143, 465, 587, 993
 
 // identifyServer sets the call's server and its usage. It returns false if the server is common.
 func (r *Reader) identifyServer(call *Call, name string, address netip.AddrPort, hostHash uint32, at time.Time) bool {
-	// An inside server is known by its address, because all of a site's servers share one domain.
+	// A server inside the site is identified by its address, because all of a site's servers share one domain.
 	if name != "" && call.isOutside {
 		call.Server = registeredDomain(name)
 		call.isBare = call.isBare || !slices.Contains(usualPorts, address.Port())
@@ -116,7 +124,8 @@ func (r *Reader) identifyServer(call *Call, name string, address netip.AddrPort,
 		if call.server.users < commonHosts && !r.Common[call.Server] {
 			return true
 		}
-		// Anyone can claim a common name. It counts only while the certificate does not contradict it.
+		// Any server can claim a common domain. If its certificate is self-signed or for another name, distrust the
+		// claim, and identify the server by its address instead.
 		if call.signs&(signSelfSigned|signWrongName) == 0 {
 			return false
 		}
@@ -196,7 +205,7 @@ func readName(e *event.Event, field event.Name) string {
 var sharedDomains = []string{"aliyuncs.com", "fcapp.run", "myqcloud.com", "tencentcs.com", "tencentscf.com"}
 
 // registeredDomain returns the part of a name that has one owner. Unlike [dnswatch.Split], it tells the customers of a
-// hosting service apart, so that a controller is not common because its neighbours are.
+// hosting service apart, so that an attacker's server does not count as common because other customers are popular.
 func registeredDomain(name string) string {
 	domain, err := publicsuffix.EffectiveTLDPlusOne(name)
 	if err != nil || slices.Contains(sharedDomains, domain) {

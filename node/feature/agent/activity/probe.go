@@ -19,11 +19,12 @@ const (
 var ErrNotHeard = errors.New("the audit subsystem did not report a test process; load `fengsui agent rules`, " +
 	"and remove `-a never,task` from /etc/audit/rules.d")
 
-// Probe tests whether a source reports process starts. An open audit socket does not prove that: the rules may be
-// missing, or a rule such as "-a never,task" may exempt all new processes.
+// Probe tests whether a source of host activity, such as the Linux audit subsystem, reports process starts. An open
+// audit socket does not prove that: the rules may be missing, or a rule such as "-a never,task" may exempt all new
+// processes.
 type Probe struct {
-	marker  string
-	heard   chan struct{}
+	marker  string        // random argument that identifies the test process
+	heard   chan struct{} // signals that the source has reported the test process
 	timeout time.Duration
 	passed  time.Time // when the last check succeeded
 	start   func(ctx context.Context, argument string) error
@@ -41,7 +42,7 @@ func NewProbe() *Probe {
 	}
 }
 
-// Observe notes whether a is the start of the test process. It never blocks.
+// Observe signals Check if activity a is the start of the test process. It never blocks.
 func (p *Probe) Observe(a Activity) {
 	if !strings.HasSuffix(a.Command, p.marker) {
 		return
@@ -59,7 +60,7 @@ func (p *Probe) Check(ctx context.Context) error {
 		return nil
 	}
 	select {
-	case <-p.heard: // a late report of the previous process
+	case <-p.heard: // discard a late report of the previous test process
 	default:
 	}
 	if err := p.start(ctx, p.marker); err != nil {

@@ -14,7 +14,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Routes of the links between addresses and names.
+// Routes of host links and separations. A link says that an IP address and a name or hardware address belong to the
+// same host. A separation is a user's decision that they do not, and overrides the link until it is removed.
 const (
 	RouteHostLinks   = api.Prefix + "/host-links"
 	RouteSeparations = api.Prefix + "/separations"
@@ -26,7 +27,7 @@ type HostLinksInput struct {
 	At   time.Time `query:"at" doc:"the host that had the address at this time; now without it"`
 }
 
-// HostLinks explains why addresses and names are taken for one host.
+// HostLinks explains why certain addresses and names are considered to belong to one host.
 var HostLinks = api.Endpoint[HostLinksInput, assets.HostExplanation]{
 	Method:  "GET",
 	Path:    RouteHostLinks,
@@ -53,7 +54,7 @@ var Separate = api.Endpoint[api.Body[assets.Separation], *assets.Separation]{
 	Summary: "Separate a name or a hardware address from an address",
 }
 
-// RemoveSeparation takes a separation back.
+// RemoveSeparation deletes a separation, so that the links that it overrode apply again.
 var RemoveSeparation = api.Endpoint[api.PathID, struct{}]{
 	Method:  "DELETE",
 	Path:    RouteSeparations + "/{id}",
@@ -87,6 +88,7 @@ func linkRoutes(r *api.Router, svc *assets.Service) {
 		})
 }
 
+// parseSubject identifies the requested host, either by the IP address that it had at in.At or by its name.
 func parseSubject(hosts hostmap.Resolver, in *HostLinksInput) (hostmap.Subject, error) {
 	if address, err := netip.ParseAddr(in.Host); err == nil {
 		return hosts.SubjectAt(address, cmp.Or(in.At, time.Now())), nil
@@ -99,6 +101,7 @@ func parseSubject(hosts hostmap.Resolver, in *HostLinksInput) (hostmap.Subject, 
 }
 
 func assetLinksCommand() command.Command {
+	// The numbers are the minimum and maximum count of positional arguments.
 	return command.ForNode("asset links", "IP|NAME [--at TIME] [--json]", 1, 1,
 		"show which addresses and names belong to one host, and why",
 		`--at selects the host that had the address at an earlier time, such as 36h or 2026-03-12T08:00:00+08:00.
@@ -128,7 +131,7 @@ func assetSeparateCommand() command.Command {
 					return err
 				}
 				separation := assets.Separation{Address: address, MAC: hostmap.HardwareAddress(f.Args[1])}
-				if separation.MAC == "" {
+				if separation.MAC == "" { // the argument is not a hardware address
 					separation.Name = f.Args[1]
 				}
 				saved, err := Separate.Call(ctx, c, api.BodyOf(separation))

@@ -136,6 +136,7 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 	f.BoolVar(&in.Replace, "replace", false, "")
 	f.StringVar(&in.Source, "source", "", "")
 	f.StringVar(&in.As, "as", "", "")
+	// The numbers are the minimum and maximum count of positional arguments, where -1 means no limit.
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 	"fengsui/node/infra/spreadsheet"
 )
 
-// RouteIntelTemplate serves an empty table for an import.
+// RouteIntelTemplate serves a spreadsheet template that users fill in to import indicators.
 const RouteIntelTemplate = RouteIntel + "/template"
 
 func templateRoute(r *api.Router) {
@@ -36,7 +36,8 @@ func templateRoute(r *api.Router) {
 		Summary: "A table to fill in with indicators",
 	}
 	huma.Register(r.Huma, o.Describe("intel"), func(ctx context.Context, in *request) (*file, error) {
-		rows := table.Template(flat.Fields(), in.Language != "en")
+		inChinese := in.Language != "en"
+		rows := table.Template(flat.Fields(), inChinese) // the headings, followed by a row of examples
 		var content bytes.Buffer
 		if err := spreadsheet.Write(&content, in.Format, spreadsheet.Table{
 			Name:    "indicators",

@@ -22,6 +22,7 @@ func updateRoutes(router *api.Router, svc *updates.Service) {
 	api.Handle(router, tag,
 		SetUpdateSource,
 		func(ctx context.Context, in *SetSourceInput) (struct{}, error) {
+			// Only the operator, who calls through the local socket, may point a source at the node's own machine.
 			isOperator := api.CallerOf(ctx).Local()
 			return struct{}{}, api.StoreProblem(svc.Set(ctx, in.Name, in.Body, isOperator))
 		})
@@ -32,7 +33,7 @@ func updateRoutes(router *api.Router, svc *updates.Service) {
 		})
 	api.Handle(router, tag, PullUpdateSource,
 		func(ctx context.Context, in *PullSourceInput) (updates.UpdateResult, error) {
-			// Shrink accepts the update even if it has far fewer entries than the previous one.
+			// AllowShrink accepts the update even if it has far fewer entries than the previous one.
 			out, err := svc.Pull(ctx, in.Name, in.Body.AllowShrink)
 			return out, api.StoreProblem(err)
 		})

@@ -9,7 +9,8 @@ import (
 	"fengsui/federation/link"
 )
 
-// AgentInput returns the input that receives the logs of host agents, or nil if there is none.
+// AgentInput returns the input (a configured source of logs) that receives the logs of host agents, or nil if there is
+// none.
 func (m *Module) AgentInput() (found *agent.Config) {
 	for _, in := range m.svc.Inputs() {
 		if a, ok := in.Run.(*agent.Config); ok {
@@ -19,11 +20,12 @@ func (m *Module) AgentInput() (found *agent.Config) {
 	return found
 }
 
-// agentRouter passes the streams of agents from the secure port to the agent input.
+// agentRouter passes the streams of agents to the agent input. That input has no listener of its own, because agents
+// connect to the node's port for encrypted links.
 type agentRouter struct {
 	mu      sync.Mutex
-	handle  agent.Handler // nil while no agent input is running
-	ctx     context.Context
+	handle  agent.Handler   // nil while no agent input is running
+	ctx     context.Context // ends when the input stops, which closes its streams
 	serving sync.WaitGroup
 }
 
@@ -57,5 +59,7 @@ func (a *agentRouter) serve(ctx context.Context, s *link.Stream) error {
 	}
 	defer a.serving.Done()
 	defer context.AfterFunc(inputCtx, func() { _ = s.Close() })()
+	// The handler calls its last argument once the agent has presented a valid token. That extends the short time limit
+	// of an unauthenticated connection.
 	return handle(ctx, s, s.MarkInvitationVerified)
 }

@@ -59,7 +59,7 @@ func (m *Module) enforcementProblem(kind string) string {
 
 // dryRunnerFor returns the runner for dry runs of a policy kind. Rule sets, indicators and block lists are installed in
 // a separate engine or firewall, so that a dry run does not affect live traffic. For other kinds the runner has no
-// Worker, so nothing is installed and the live builder can be used.
+// NewInspector. Such a runner builds a draft but never installs it, so the live builder can be used.
 func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
 	rules := detection.NewRules(m.Config)
 	firewall := &dryrun.Firewall{}

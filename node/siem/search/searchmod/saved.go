@@ -10,6 +10,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
+// savedSearches returns the service that stores saved searches in the ledger, the site's replicated state. Sealer
+// encrypts them.
 func (m *Module) savedSearches() *savedsearch.Service {
 	return &savedsearch.Service{
 		Ledger:      m.Table(schema.TableSearches),
@@ -38,9 +40,9 @@ func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 	return out, err
 }
 
-// Save saves a search in the caller's name.
+// Save stores a search that the caller owns.
 func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
-	// The body omits the fields that are stored separately or depend on the reader.
+	// The body omits ID, Name and Shared, which are stored separately, and Mine, which depends on who lists the search.
 	stored := s
 	stored.ID = ""
 	stored.Name = ""

@@ -9,7 +9,8 @@ import (
 	"fengsui/node/site/policy/edit"
 )
 
-// These are the routes for editing policies.
+// Routes for editing policies. A policy is a signed, versioned document, such as a rule set. Issuing a policy signs a
+// new version and distributes it to sites.
 const (
 	RoutePolicyChanges  = api.RoutePolicy + "/changes"
 	RoutePolicyRollback = api.RoutePolicy + "/rollback"
@@ -19,6 +20,9 @@ const (
 	RouteRuleTrial      = RouteRules + "/trial"
 )
 
+// editingRoutes registers the routes. trials checks draft rules, and runs them on a packet capture. In an operation,
+// Need is the required right, and Approval names the class of action for which a site may require a second person's
+// approval.
 func editingRoutes(r *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 	const tag = "policies"
 	api.Handle(r, tag, PolicyChanges,

@@ -36,7 +36,7 @@ type fileResponse struct {
 }
 
 // HandleFile adds a GET route that returns the file that makeFile produces. The extension of the file's name determines
-// the media type. Each download is audited.
+// the media type. Each download is audited. The route requires the right o.Need, which defaults to user.RightCases.
 func HandleFile[I any](
 	router *api.Router,
 	engine CasesPort,

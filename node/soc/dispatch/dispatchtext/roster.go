@@ -22,7 +22,7 @@ func (p Printer) RosterImported(result duty.Imported) string {
 		notes, rowsRead = append(result.Table.Notes(), notes...), p.Sprintf("%d rows read; ", result.Table.Rows)
 	}
 	notes = slices.Clone(notes)
-	for i, note := range notes {
+	for i, note := range notes { // translate into the user's language
 		notes[i] = p.Message(note)
 	}
 	for _, f := range result.Faults {
@@ -46,15 +46,16 @@ func (p Printer) RosterImported(result duty.Imported) string {
 	if len(result.Faults) > 0 || len(result.Watches) == 0 {
 		return out.String() + rowsRead + p.T("nothing was applied\n")
 	}
-	span := p.Sprintf(" to %s", formatMinute(result.Watches[len(result.Watches)-1].End))
+	// spanEnd follows the start time in the summary. It is the end of the last shift, unless the roster repeats.
+	spanEnd := p.Sprintf(" to %s", formatMinute(result.Watches[len(result.Watches)-1].End))
 	state := p.T("applied")
 	if result.Weekly || result.Table == nil {
-		span = p.T(", repeating")
+		spanEnd = p.T(", repeating")
 	}
 	if !result.Applied {
 		state = p.T("not applied (dry run)")
 	}
 	return out.String() + rowsRead +
 		p.Sprintf("%d shifts from %s: %s\n", len(result.Watches),
-			beijing.Format(result.Watches[0].Start, "2006-01-02 15:04")+span, state)
+			beijing.Format(result.Watches[0].Start, "2006-01-02 15:04")+spanEnd, state)
 }

@@ -18,8 +18,8 @@ import { optionsOf, useContacts } from './dispatch/dispatch'
 /**
  * Lists this site's cloud tenants, with the result of the last read of each tenant's cloud API (`reading`).
  *
- * Only a saved tenant has a `version`. `reading.of` is the version that was read, and `reading.acts` counts the log
- * records collected so far.
+ * Only a saved tenant has a `version`. `reading.of` is the version of the tenant's settings that the last read used, so
+ * a different value means that a read is still due. `reading.acts` counts the log records collected so far.
  */
 type Tenant = Schemas['CloudTenant']
 const { t } = useI18n()
@@ -55,6 +55,7 @@ function save(tenant: Tenant) {
 }
 const remove = () =>
   unwrap(client.DELETE('/api/v1/clouds/tenants/{id}', { params: { path: { id: editing.value!.id! } } }))
+// `optionsOf(group, values)` labels each value with the translation of `group.value`.
 const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit', 'read']).map((o) => o.label))
 </script>
 

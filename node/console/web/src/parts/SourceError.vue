@@ -3,7 +3,10 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ErrorMessage from './ErrorMessage.vue'
 
-/** An error with its position: the source line, with the word underlined. Line and column count characters from 1. */
+/**
+ * Shows the error message `text` below the line of `source` that caused it. The word that begins at `column` is
+ * underlined. `line` and `column` start at 1, and `column` counts characters.
+ */
 const { source, column, line = 1 } = defineProps<{ source: string; line?: number; column: number; text: string }>()
 const { t } = useI18n()
 const parts = computed(() => {
@@ -45,6 +48,7 @@ u {
   text-decoration-style: wavy;
   text-underline-offset: 4px;
 }
+/* This class is on the root element of ErrorMessage. */
 .trouble {
   padding: 0 12px;
 }

@@ -26,6 +26,7 @@ func (s *Server) Record(events ...provider.AuditEvent) {
 	slices.SortStableFunc(s.auditEvents, func(a, b provider.AuditEvent) int { return b.At.Compare(a.At) })
 }
 
+// parseTime parses a time parameter in the format of the simulated provider: RFC 3339, Unix milliseconds or seconds.
 func (s *Server) parseTime(text string) time.Time {
 	n, _ := strconv.ParseInt(text, 10, 64) // an invalid time selects nothing
 	at, _ := time.Parse(time.RFC3339, text)

@@ -14,7 +14,10 @@ defineProps<{
   to: PlanTerm[]
   at: string
   values: Record<string, string>
-  /** In a step, `stated` names a person whose approval another user has recorded. */
+  /**
+   * The approval steps. `what` names a step, `who` is the user who recorded it, and `at` is unset until then. `stated`
+   * names the approver if the user recorded another person's approval.
+   */
   approvals?: Schemas['CaseStep'][]
   /** The names of the fields to highlight as changed. */
   changed?: string[]

@@ -13,7 +13,7 @@ import { displayName, handlePendingApproval, formatList, isPast, formatRoles, ty
 /**
  * One account, and the administrator's actions on it. `user.stopped` is the reason why the account is disabled.
  * `user.locked` is the end of a lockout, and `user.unused` means that it is locked for inactivity. After a reset,
- * `changed` passes on the new first password.
+ * the `changed` event carries the new initial password.
  */
 const { user } = defineProps<{ user: User }>()
 const emit = defineEmits<{ changed: [made?: Schemas['FirstPassword']]; edit: [] }>()
@@ -50,6 +50,7 @@ const calls = {
 }
 async function performAction(verb: keyof typeof calls) {
   const showToast = () => toast(t(`users.done.${verb}`, { name: displayName(user) }))
+  // A call that has to wait for a second person's approval also counts as succeeded, so that the dialog closes.
   const succeeded = await run(() => calls[verb]().then(showToast, handlePendingApproval))
   if (succeeded) pendingAction.value = undefined
   emit('changed')

@@ -20,12 +20,14 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const { data: admissions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/admissions', o)), { every: 10_000 })
 const form = ref<{ site: string; name: string; roles: string[]; until: string }>()
+/** By default, an admission lasts for one work shift of eight hours. */
 const shiftMs = 8 * 3_600_000
 
 const openForm = () =>
   (form.value = { site: parent, name: '', roles: [], until: toBeijingTime(Date.now() + shiftMs).slice(0, 16) })
 async function admit() {
   const body = { ...form.value!, until: parseBeijingTime(form.value!.until) }
+  // The form also closes if the request has to wait for a second person's approval.
   if (await run(() => unwrap(client.POST('/api/v1/admissions', { body })).catch(handlePendingApproval).then(reload)))
     form.value = undefined
 }

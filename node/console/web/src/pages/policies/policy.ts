@@ -16,7 +16,10 @@ export type PolicyRef = Pick<Policy, 'issuer' | 'kind' | 'name'>
 
 export const policyStates = ['applied', 'issued', 'received', 'waiting', 'held', 'ended', 'refused', 'unknown'] as const
 
-/** Returns a policy's kind and name. The names that the node gives its own policies are put into words. */
+/**
+ * Returns a label with a policy's kind and name. Two names that the server generates are not shown as they are: "site"
+ * is omitted for built-in detections, and "triage-CODE" is shown as coming from the alert triage of the site CODE.
+ */
 export function policyLabel(p: PolicyRef): string {
   const kind = translateValue('policies.kind', p.kind)
   if (p.kind === 'builtin' && p.name === 'site') return kind
@@ -103,13 +106,17 @@ export async function repairPolicies(sites: string[]) {
   toast(t('rollout.retried'))
 }
 
-/** Only the site that issued a policy can issue its next version. */
+/**
+ * Reports whether the user may change a policy. Only the site that issued a policy can issue its next version, and
+ * `tree.root` is this site. The catalogue of a site's threat intelligence is the one kind that is excluded.
+ */
 export const mayChangePolicy = (p: { issuer: string; kind?: string }) =>
   hasRight('issue') && p.kind !== 'library' && p.issuer === tree.root?.site
 
 export async function encodeBase64(content: Blob): Promise<string> {
   const bytes = new Uint8Array(await content.arrayBuffer())
   let text = ''
+  // Convert in chunks, because the number of arguments of a call is limited.
   for (let i = 0; i < bytes.length; i += 8192) text += String.fromCharCode(...bytes.subarray(i, i + 8192))
   return btoa(text)
 }

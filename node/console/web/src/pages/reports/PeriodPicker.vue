@@ -7,7 +7,8 @@ import SegmentedControl from '../../parts/SegmentedControl.vue'
 import { toBeijingTime } from '../../words/format'
 
 /**
- * Chooses a period: a month, a week, a half year, a year, or a range of days.
+ * Chooses a period: a month, a week, a half year, a year, or a range of days. The values of the first four look like
+ * 2026-02, 2026-W07, 2026-H1 and 2026.
  *
  * A range has the kind "key", for a key period (a time of heightened protection). Its value is two dates joined by "_".
  * With `reports`, the user also chooses the purpose of the range. A daily report has a single date. The purposes

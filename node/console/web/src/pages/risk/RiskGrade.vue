@@ -6,6 +6,7 @@ import type { Schemas } from '../../api/client'
 defineProps<{ risk?: Schemas['RiskCell'] }>()
 const { t } = useI18n()
 
+/** Returns the CSS class for a grade. 'second' is the muted colour of secondary text. */
 function toneOf(grade: number) {
   if (grade > 3) return 'bad'
   return grade === 3 ? 'warn' : 'second'

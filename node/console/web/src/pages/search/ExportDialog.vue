@@ -27,6 +27,7 @@ const formats = [
 ] as const
 /** `clear` leaves personal data unmasked, and `why` is the reason for the export. */
 const options = reactive({ format: 'csv' as (typeof formats)[number]['value'], clear: false, why: '' })
+/** `search.missing` lists the sites that did not answer in full. */
 const missingSitesError = computed(() =>
   search.missing.length
     ? t('search.export.incomplete', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) })
@@ -37,6 +38,7 @@ onBeforeUnmount(() => controller.abort())
 
 async function exportResults() {
   const name = `${search.store}.${options.format}`
+  // `all` ignores the query's row limit. `excel` adds a byte order mark to a CSV file, and writes Beijing time.
   const body = { ...search.lastRequest!, ...options, all: true, excel: options.format === 'csv' }
   download(
     name,

@@ -16,10 +16,11 @@ import UserForm from '../people/UserForm.vue'
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/users', o)))
+/** The enabled accounts. `stopped` is the reason why an account is disabled. */
 const users = computed(() => data.value?.filter((u) => !u.stopped) ?? [])
 const someUserHasRoles = (...roles: string[]) =>
   users.value.some((u) => roles.every((r) => u.roles.some((own) => own === r)))
-/** The roles that the form offers for a new account. */
+/** The roles that the form offers for a new account. Assigning security or auditor needs the right 'roles'. */
 const roles = computed(() => [
   'system',
   ...(hasRight('roles') ? ['security', 'auditor'] : []),

@@ -6,14 +6,17 @@ import { alertsLink, sum } from '../../alert-stats'
 import BarChart, { type Series } from '../../parts/BarChart.vue'
 import { toBeijingTime } from '../../words/format'
 
-/** The alert groups of 24 hours, in the same steps as above the alert list. */
+/**
+ * Shows the number of alert groups (sets of related alerts) over 24 hours as stacked bars. The time steps are the same
+ * as those of the bars above the alert list.
+ */
 const { groups } = defineProps<{ groups?: Schemas['TriageListing'] }>()
 const { t } = useI18n()
 const series = computed<Series[]>(() => [
   { name: t('group_trend.minor'), tone: 'low' },
   { name: t('group_trend.severe'), tone: 'high' },
 ])
-// `levels` runs from critical to low.
+// `levels` holds the counts for critical, high, medium and low. The first two make up the severe series.
 const bars = computed(() =>
   (groups?.bars ?? []).map(({ at, levels }, i, all) => ({
     label: toBeijingTime(at).slice(11, 16),

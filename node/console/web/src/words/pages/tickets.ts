@@ -1,6 +1,7 @@
 import type { Words } from '..'
 
 // Texts of the ticket list and the ticket page; a ticket asks a unit (a monitored organisation) to fix something.
+// Each text is a pair of Chinese and English. "|" separates the forms for a count of zero, one and more.
 export default {
   tickets: {
     open_count: [
