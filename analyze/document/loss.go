@@ -73,6 +73,8 @@ func (l *Losses) List() []Loss {
 // no examples, because scanners write their passwords into their reports.
 func (l *Losses) AddUnread(n *Node) { l.unread(n, "") }
 
+// unread does the work of AddUnread for the node n at path. An importer reads a value through a method of its node,
+// which sets the node's field read.
 func (l *Losses) unread(n *Node, path string) {
 	unreadCount, anyRead := 0, false
 	n.walk(func(node *Node) {

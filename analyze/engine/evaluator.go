@@ -9,7 +9,8 @@ import (
 type Evaluator struct {
 	// Cover, if set, may modify the parts of the triggering event that an alert quotes, for example to mask them.
 	Cover func(*alert.Alert, *event.Event)
-	// Rewrite, if set, returns the event that detectors evaluate in place of its argument. Taps get the original.
+	// Rewrite, if set, returns the event that detectors evaluate in place of its argument. A Tap, which is a detector
+	// that only observes events and raises no alerts, gets the original.
 	Rewrite func(*event.Event) *event.Event
 
 	engine     *Engine

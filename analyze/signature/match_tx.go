@@ -89,7 +89,8 @@ func (t *txState) reset(set *Set) {
 // from evaluating the transaction twice.
 type txDone struct{}
 
-// txStateOf returns the state of a transaction, creating it on first use.
+// txStateOf returns the state of a transaction, creating it on first use. The state is kept in Ext, the field that a
+// transaction reserves for its inspector.
 func (w *Worker) txStateOf(t *txView) *txState {
 	base := t.Tx.Base()
 	state, _ := base.Ext.(*txState)

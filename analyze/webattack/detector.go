@@ -5,8 +5,9 @@
 // package syntax checks every layer. A request raises at most one alert for each class of attack. In traffic, the alert
 // waits for the response, which shows the outcome of the attack (outcome.go).
 //
-// Web shells that encrypt their traffic are found by behaviour instead. Exchanges that are opaque in both directions
-// (opaque.go) are summed up for each path of a server (shell_sessions.go), and weighed by their signs (shell_signs.go).
+// Web shells that encrypt their traffic are found by behaviour instead. An exchange is opaque if its request and its
+// response both look encrypted or encoded (opaque.go). Such exchanges are accumulated for each path of a server
+// (shell_sessions.go), and the result is checked for the signs of a web shell (shell_signs.go).
 //
 // # Limits
 //
@@ -28,9 +29,10 @@ import (
 // Name is the detector's name in alerts.
 const Name = "web"
 
-// Detector detects attacks in HTTP requests. It does not use the Ext slots of flows and transactions.
+// Detector detects attacks in HTTP requests. Each packet worker has its own inspector, which holds the attacks that
+// wait for a response. It does not use Ext, the field in which a detector may keep state on a flow or transaction.
 type Detector struct {
-	enabled                      syntax.Set
+	enabled                      syntax.Set // the classes of attack to detect
 	partlyScanned, reportedEarly atomic.Uint64
 	shells                       *shellTracker // nil if the detection of web shell traffic is off
 

@@ -21,7 +21,7 @@ type pairsStep struct {
 	minPairs        int      // the step fails with fewer pairs
 	keys            *keyIndex
 	passthrough     passthroughRule
-	keepAllPairs    bool // also write every pair as a field named passthrough.to + key
+	keepAllPairs    bool // also write every pair as a field named passthrough.fieldPrefix + key
 	leftoversOnly   bool // write such a field only for a pair whose value no other field holds
 }
 
@@ -91,6 +91,7 @@ func (p *pairsStep) run(ps *parseState, input span) bool {
 	text := ps.text(input)
 	s := pairScan{pairsStep: p, text: text, pairSeparator: p.chooseSeparator(text)}
 	k, haveKey := s.firstKey()
+	// If ")" may end the pairs, find out whether a "(" precedes the first key.
 	if haveKey && strings.IndexByte(p.terminators, ')') >= 0 {
 		// k.name is a subslice of text, so the difference in capacity is its offset.
 		before := bytes.TrimRight(text[:cap(text)-cap(k.name)], " ")
@@ -101,6 +102,7 @@ func (p *pairsStep) run(ps *parseState, input span) bool {
 		value, next, haveNext := s.parseValue(k)
 		// value is relative to text, so convert it to offsets in the whole line.
 		valueInLine := span{input.from + value.from, input.from + value.to}
+		// slotData holds the structured data of RFC 5424 syslog, whose values have backslash escapes.
 		if p.sourceSlot == slotData {
 			valueInLine = ps.unescapeParam(valueInLine)
 		}

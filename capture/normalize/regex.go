@@ -18,6 +18,7 @@ type regexStep struct {
 	slots           []int // slot for each capture group; 0 if the group is not stored
 }
 
+// compileRegex compiles the step's YAML options. "from" names the source slot, and "find" is the expression.
 func (c *compiler) compileRegex(n yamlNode) step {
 	x := &regexStep{sourceSlot: slotMessage}
 	c.dispatchMembers(n, map[string]func(yamlNode){
@@ -69,8 +70,9 @@ func longestRequiredLiteral(r *syntax.Regexp) string {
 
 func (s *regexStep) source() int { return s.sourceSlot }
 
-func (s *regexStep) run(ps *parseState, from span) bool {
-	text := ps.text(from)
+// run matches the text in input, which is a byte range of the line, and reports whether the expression was found.
+func (s *regexStep) run(ps *parseState, input span) bool {
+	text := ps.text(input)
 	if s.requiredLiteral != "" && !bytes.Contains(text, unsafeBytes(s.requiredLiteral)) {
 		return false
 	}
@@ -80,7 +82,7 @@ func (s *regexStep) run(ps *parseState, from span) bool {
 	}
 	for i, slot := range s.slots {
 		if slot > 0 && bounds[2*i] >= 0 {
-			ps.setSlot(slot, span{from.from + int32(bounds[2*i]), from.from + int32(bounds[2*i+1])})
+			ps.setSlot(slot, span{input.from + int32(bounds[2*i]), input.from + int32(bounds[2*i+1])})
 		}
 	}
 	return true

@@ -4,13 +4,15 @@ package packet
 const tzspHeaderBytes = 4
 
 // decodeTZSP decodes the TaZmen Sniffer Protocol, in which MikroTik's routers and some access points send mirrored
-// frames. Its port is also an ephemeral one, so the header, the tags and the inner packet must all be valid.
+// frames. It reports whether it has decoded a packet into inner. TZSP's UDP port lies in the ephemeral range, where
+// other traffic may use it too, so the header, the tags and the inner packet must all be valid.
 func (p *Packet) decodeTZSP(inner *Packet) bool {
 	const (
 		version      = 1
 		typeTransmit = 1 // type 0 is a received frame, and higher types carry none
 	)
 	b := p.Payload
+	// Bytes 2 and 3 identify the link type of the mirrored frame. All known values fit in byte 3.
 	if len(b) < tzspHeaderBytes || b[0] != version || b[1] > typeTransmit || b[2] != 0 {
 		return false
 	}
@@ -34,7 +36,7 @@ func (p *Packet) decodeTZSP(inner *Packet) bool {
 		link = LinkPrism
 	case 126:
 		link = LinkRadiotap
-	case 2, 3: // Token Ring, SLIP
+	case 2, 3: // Token Ring and SLIP are not supported, so record that the tunnel's content was not decoded
 		p.Unopened = UnopenedTunnel
 		return false
 	default:

@@ -2,8 +2,8 @@ package pipeline
 
 import "fengsui/capture/packet"
 
-// UnopenedStats counts the packets whose content could not be decoded. Both arrays are indexed by packet.Unopened, and
-// leave room for further reasons.
+// UnopenedStats counts the packets whose content could not be decoded. Both arrays are indexed by packet.Unopened,
+// which is the reason, such as an unknown tunnel. They have spare elements for reasons that may be added.
 type UnopenedStats struct {
 	Packets [32]uint64
 	// LastType holds the latest link type, EtherType or GRE protocol that was not recognized.
@@ -17,7 +17,7 @@ func (pi *Pipeline) countUnopened(p *packet.Packet) {
 	}
 }
 
-// mergeTypes takes over the types that another worker has seen. Unlike counters, they cannot be added.
+// mergeTypes copies the nonzero LastType values of another worker. Unlike counters, they cannot be summed.
 func (s *UnopenedStats) mergeTypes(other *UnopenedStats) {
 	for reason, number := range other.LastType {
 		if number != 0 {
@@ -26,7 +26,8 @@ func (s *UnopenedStats) mergeTypes(other *UnopenedStats) {
 	}
 }
 
-// appendUnopenedFaults appends one fault for each reason, including those not seen.
+// appendUnopenedFaults appends one Fault for each reason, even if its count is zero. The Fault states how many packets
+// (Count) out of all packets (Of) could not be decoded for that reason.
 func appendUnopenedFaults(faults []Fault, s *Stats) []Fault {
 	for _, reason := range packet.UnopenedReasons() {
 		faults = append(faults, Fault{

@@ -27,7 +27,8 @@ type window struct {
 	suspect            []span    // sorted spans of suspect contiguous bytes; a copy of lower rank replaces them
 	outOfOrderSegments []segment // sorted by off, not overlapping, all beyond end
 	outOfOrderBytes    int       // capacity of the buffers in outOfOrderSegments
-	// the chunk after a gap is handed to pattern matching twice, as in Suricata; set in between
+	// Suricata hands the chunk after a gap to pattern matching twice. The same is done here, so that alert counts
+	// agree. gapDeliveredOnce is set between the two deliveries.
 	gapDeliveredOnce bool
 	gap              bool // bytes before base were lost; reported with the next chunk for pattern matching
 	parserStopped    bool // no parser wants these bytes
@@ -39,7 +40,8 @@ type span struct{ from, to, rank int64 }
 
 // Ranks of suspect segments. An ordinary segment's rank is its start offset, which is always lower.
 const (
-	// the receiver drops it only if it recorded the timestamp of an earlier, dropped packet
+	// Only some receivers drop such a segment. Its TCP timestamp is older than that of an earlier packet which was
+	// dropped, and only some hosts record the timestamp of a packet that they drop.
 	rankMaybeDropped  = math.MaxInt64 - 1
 	rankLikelyDropped = math.MaxInt64 // the receiver has probably dropped it
 )

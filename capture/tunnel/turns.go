@@ -13,8 +13,10 @@ const (
 	// maxAnswerDelay is how long the client may take to begin its answer.
 	maxAnswerDelay = 3 * time.Second
 
-	// A flow is driven once its server has led minLead more exchanges than its client. Chat programs have both kinds of
-	// exchange, so the client's lead is remembered up to maxClientLead.
+	// A flow is driven by its server if the server sends requests and the client answers them, as in a reverse shell.
+	// A side leads an exchange by sending its first data. A flow counts as driven once the server has led minLead more
+	// exchanges than the client. Chat programs have both kinds of exchange, so the client's lead is remembered up to
+	// maxClientLead.
 	minLead       = 3
 	maxClientLead = 12
 	// minSurplus is how many bytes an answer must have beyond its request, so that it is no mere acknowledgement.
@@ -25,8 +27,10 @@ const (
 	// maxHeartbeat is the size up to which a message may be a heartbeat, and counts for neither side.
 	maxHeartbeat = 128
 
+	// A standby is a pause of at least minStandby, as when a client waits to be called by its server. The two sizes
+	// are the minimum bytes of the server's request after a standby, and of the client's answer.
 	minStandby        = 2 * time.Second
-	minStandbyRequest = 8 // a single byte is a printer's "go on"
+	minStandbyRequest = 8 // excludes the single byte with which a printer asks for more data
 	minStandbyAnswer  = 1024
 
 	// A session is a burst in which the client answers minSessionAnswers times, with minSessionUpload bytes in all.
@@ -42,16 +46,16 @@ type turnState struct {
 	bytes    [2]uint32 // of the current burst, by direction
 	// answers, lastRequest and requestsVary describe the exchanges that the server led.
 	answers          sizeRange
-	lastRequest      uint16 // the low bits of its size
+	lastRequest      uint16 // the low 16 bits of the size of the server's latest request
 	earlierUpload    uint16 // bytes that the client sent before the current burst; stops at its maximum
 	requestsVary     bool
-	packets          uint8 // of the current burst; stops at its maximum
-	lead             int8  // exchanges led by the server, minus those led by the client
-	answerCount      uint8 // times that the client followed the server in the current burst; stops at its maximum
-	starter, speaker flow.Direction
-	isUnprompted     bool // the server began the current burst, and had also ended the previous one
-	isFirstBurst     bool // the current burst came soon after the flow began
-	followsStandby   bool // a long pause came before the current burst
+	packets          uint8          // of the current burst; stops at its maximum
+	lead             int8           // exchanges led by the server, minus those led by the client
+	answerCount      uint8          // times that the client followed the server in this burst; stops at its maximum
+	starter, speaker flow.Direction // directions of the current burst's first packet and of the latest packet
+	isUnprompted     bool           // the server began the current burst, and had also ended the previous one
+	isFirstBurst     bool           // the current burst came soon after the flow began
+	followsStandby   bool           // a long pause came before the current burst
 	hasLargeAnswer   bool
 }
 
@@ -75,6 +79,7 @@ func (t *turnState) startWaiting(at time.Time) {
 func (t *turnState) add(at time.Time, dir flow.Direction, size uint32) (isDriven bool) {
 	now := at.UnixNano()
 	pause := time.Duration(now - t.lastData)
+	// The client's first data in a burst still belongs to that burst if it arrives within maxAnswerDelay.
 	isLateAnswer := dir == flow.ToServer && t.bytes[flow.ToServer] == 0 && pause < maxAnswerDelay
 	switch {
 	case t.packets == 0:
@@ -107,6 +112,8 @@ func (t *turnState) endBurst() bool {
 	t.bytes = [2]uint32{}
 	t.earlierUpload = uint16(min(uint64(t.earlierUpload)+uint64(up), math.MaxUint16))
 	serverBegan := t.starter == flow.ToClient
+	// The client has answered if it sent clearly more than the server did. In a push, the server delivers data and the
+	// client at most acknowledges it. A push counts for the client, like an ordinary request.
 	isAnswered := up > down && up-down >= max(minSurplus, down/2)
 	isPush := serverBegan && down > maxHeartbeat && down >= up
 	isClientRequest := !serverBegan && down > 0 && max(up, down) > maxHeartbeat
@@ -120,7 +127,8 @@ func (t *turnState) endBurst() bool {
 		t.lastRequest = request
 		t.answers.add(up)
 		t.hasLargeAnswer = t.hasLargeAnswer || up >= minLargeAnswer && up/largeAnswerFactor >= down
-		// Polls, long polls and acknowledged uploads repeat their sizes in at least one direction.
+		// Polls, long polls and acknowledged uploads repeat their sizes in at least one direction. To exclude them, the
+		// requests must differ in size, and the largest answer must be at least twice the smallest.
 		varies := t.requestsVary && t.answers.largest/2 >= t.answers.smallest
 		return t.lead == minLead && t.hasLargeAnswer && varies
 	case isPush || isClientRequest:
@@ -129,14 +137,16 @@ func (t *turnState) endBurst() bool {
 	return false
 }
 
-// isAnswerAfterStandby reports whether a client that has not even logged in is answering the server at length.
+// isAnswerAfterStandby reports whether the server has sent a request after a standby, and the client is sending a large
+// answer although it had sent almost nothing before, not even a login.
 func (t *turnState) isAnswerAfterStandby() bool {
 	up, down := t.bytes[flow.ToServer], t.bytes[flow.ToClient]
 	return t.followsStandby && t.starter == flow.ToClient && t.earlierUpload <= maxHeartbeat &&
 		down >= minStandbyRequest && up >= minStandbyAnswer && up/largeAnswerFactor >= down
 }
 
-// isFirstCall reports whether the server has begun the current burst unasked, and the client had only logged in before.
+// isFirstCall reports whether the server has begun the current burst unasked after a standby, and the client had sent
+// no more than a login before.
 func (t *turnState) isFirstCall() bool {
 	return t.isUnprompted && t.followsStandby && t.earlierUpload <= maxLoginUpload
 }
@@ -153,12 +163,14 @@ const (
 	socksChoiceSize   = 2
 	socksRequestSize  = 10
 	maxSOCKSMethods   = 3
-	maxSOCKSName      = 40
+	maxSOCKSName      = 40 // how many bytes longer a request may be if it has a host name instead
 	// maxOverhead is how many bytes encryption and framing may add to each message.
 	maxOverhead = 96
 )
 
-// sizeHistory holds the size of the last packet in each of the last four turns, oldest first.
+// sizeHistory holds the size of the last packet in each of the last four turns, oldest first. A turn is a series of
+// packets in one direction. In a SOCKS handshake, the four turns are the greeting, the choice of a method, the request
+// and the reply.
 type sizeHistory struct {
 	sizes   [4]uint8
 	speaker flow.Direction
@@ -173,6 +185,7 @@ func (h *sizeHistory) add(dir flow.Direction, size int) bool {
 	h.sizes[3] = uint8(min(size, math.MaxUint8) & math.MaxUint8)
 	overhead := h.overhead()
 	methods := int(h.sizes[0]) - overhead - socksGreetingSize
+	// The reply has the size of a request for an IPv4 address, so any surplus of the request is due to a host name.
 	surplus := int(h.sizes[2]) - int(h.sizes[3])
 	return overhead >= 0 && overhead <= maxOverhead && methods >= 1 && methods <= maxSOCKSMethods &&
 		int(h.sizes[3]) == overhead+socksRequestSize && surplus >= 0 && surplus <= maxSOCKSName
@@ -181,4 +194,5 @@ func (h *sizeHistory) add(dir flow.Direction, size int) bool {
 // hasHostName reports whether the request was longer than one for an IPv4 address.
 func (h *sizeHistory) hasHostName() bool { return h.sizes[2] > h.sizes[3] }
 
+// overhead returns the bytes added to each message. It derives them from the choice of a method, whose size is fixed.
 func (h *sizeHistory) overhead() int { return int(h.sizes[1]) - socksChoiceSize }

@@ -22,11 +22,11 @@ const (
 // truncate long events. The zero value is ready to use. It reuses its buffers, and belongs to one goroutine.
 type XMLParser struct {
 	event *event.Event
-	rest  []byte
+	rest  []byte // the input that has not been read yet
 	depth int
 	part  eventPart
 
-	name    []byte // of the value being read; nil after an end tag
+	name    []byte // field name for the value being read; nil after an end tag
 	value   []byte
 	scratch []byte
 }
@@ -34,6 +34,7 @@ type XMLParser struct {
 // Parse adds the fields of an Event element to e. It reports whether the element has an event ID.
 func (p *XMLParser) Parse(e *event.Event, text []byte) bool {
 	p.parseElements(e, text, 0, partNone)
+	// Complete adds the Sysmon fields that rules expect to an event that records the creation of a process.
 	Complete(e)
 	return e.Find(event.WinlogEventID) != nil
 }
@@ -169,6 +170,8 @@ func partNamed(element []byte) eventPart {
 	return partData
 }
 
+// addAttribute adds an attribute to the event. The functions System and Data each add one value from the part of the
+// same name. System takes the path of an attribute in the form "Element_Attribute", such as "Provider_Name".
 func (p *XMLParser) addAttribute(element, attribute, value []byte) {
 	switch {
 	case len(value) == 0 || len(attribute) == 0 || string(attribute) == "xmlns":
@@ -177,7 +180,7 @@ func (p *XMLParser) addAttribute(element, attribute, value []byte) {
 		pathLength := len(p.scratch)
 		p.scratch = xmltext.AppendUnescaped(p.scratch, value)
 		System(p.event, unsafeString(p.scratch[:pathLength]), unsafeString(p.scratch[pathLength:]))
-	case p.part != partData:
+	case p.part != partData: // the attributes of other parts are ignored
 	// In <Data Name="User">, the attribute names the value.
 	case string(attribute) == "Name" && bytes.HasSuffix(element, []byte("Data")) && p.depth > partDepth:
 		p.name = value

@@ -55,7 +55,8 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 			err = errors.Join(err, release())
 		}
 	}()
-	// release the reserve file if the disk is nearly full, because opening the log needs space
+	// The reserve file sets disk space aside for emergencies. updateReserve releases it if the disk is nearly full,
+	// which is done here because opening the log needs space.
 	if _, err := updateReserve(cfg); err != nil {
 		cfg.Logger.Warn("the free disk space is unknown", "error", err)
 	}

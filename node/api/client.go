@@ -397,9 +397,9 @@ func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in
 			return nil, fmt.Errorf("build request of %s: %w", path, err)
 		}
 		req.Header, req.URL.RawQuery = header, v.Encode()
+		res, err := c.roundTrip(req)
 		// waitForRetry reports whether the call failed in a way that is worth a retry. If so, it first sleeps for the
 		// back-off delay.
-		res, err := c.roundTrip(req)
 		if retry := c.waitForRetry(ctx, retries, &backoff, err); !retry {
 			return res, err
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Other is the type of threats that match none of the other eight.
+// Other is the threat type that applies if none of the types in classes matches.
 const Other = "malware"
 
 type class struct {
@@ -13,12 +13,14 @@ type class struct {
 	keywords *regexp.Regexp
 }
 
+// newClass returns a threat type with its keywords. latin and chinese are regular expressions that list alternatives.
+// A Latin keyword must not be part of a longer word, whereas a Chinese keyword matches anywhere.
 func newClass(name, latin, chinese string) class {
 	return class{name, regexp.MustCompile(`(^|[^a-z])(` + latin + `)($|[^a-z])|` + chinese)}
 }
 
-// classes are the intelligence types of LD/T 04-2022 §5.3, with the keywords and best-known families that feeds use for
-// them. The first match wins.
+// classes are the threat types of the Chinese industry standard LD/T 04-2022 §5.3. Each has the keywords and the
+// best-known malware families by which intelligence feeds refer to it. The first match wins.
 var classes = []class{
 	newClass("apt", `apt|nation.state|espionage|oceanlotus|lazarus|sofacy|turla`, "高级持续|海莲花|蔓灵花"),
 	newClass("ransomware", `ransom(ware)?|lockbit|wannacry|locky|phobos|mallox|tellyouthepass`, "勒索"),
@@ -40,7 +42,7 @@ func Types() (names []string) {
 	return append(names, Other)
 }
 
-// Classify finds the type in the first of the texts that names one.
+// Classify returns the threat type of the first text that contains a keyword, or Other if none does.
 func Classify(texts ...string) string {
 	for _, text := range texts {
 		text = strings.ToLower(text)

@@ -28,7 +28,7 @@ func smtpLines(name string, dirs Dirs, get func(t *smtpproto.Transaction) [][]by
 }
 
 // smtp defines the buffers that SMTP rules can match. A buffer's Need is the stage that the transaction must reach
-// before the buffer's value is available.
+// before the buffer's value is available. Its Get returns the value with index i, or false if there is none.
 func smtp() Protocol {
 	singleBuffer := func(name string, need int, get func(t *smtpproto.Transaction) []byte) Buffer {
 		return Buffer{
@@ -58,6 +58,8 @@ func smtp() Protocol {
 		},
 			emailBuffers(ToServer, headerNeed, bodyNeed, multipleMails,
 				func(v *View) []*mime.Mail { return oneMail(smtpOf(v).Mail) })...),
+		// Rules can also name the parser's records (Frames), its points of progress (Stages) and its anomalies
+		// (Events). Files is the direction in which files are transferred.
 		Frames: smtpproto.Frames,
 		Stages: smtpStages(),
 		Files:  ToServer,

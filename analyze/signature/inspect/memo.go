@@ -118,7 +118,7 @@ func (m *failureMemo) keyAndSlot(index, offset int) (key uint64, slot int) {
 	return key, int(key * 0x9E3779B97F4A7C15 >> 52)
 }
 
-// isKnownFailure reports whether a keyword is known to fail from s.offset.
+// isKnownFailure reports whether a keyword is known to fail from s.matchEnd, the offset at which it starts.
 func (s *Scratch) isKnownFailure(kind memoKind, index int) bool {
 	if kind != memoSameStart {
 		return s.matchEnd >= int(s.memo.failsFrom[s.memo.keywordOffset+index])

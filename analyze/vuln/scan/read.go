@@ -79,10 +79,10 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 		}
 		in = bufio.NewReader(from)
 	}
-	// in buffers the input so that its first bytes can be examined. From here on, from is the reader that will be
-	// parsed. That is normally in, but may become a workbook in memory or the unbuffered file.
+	// The input is buffered so that its first bytes can be examined. toParse is normally that buffered reader, but may
+	// become a workbook in memory or the unbuffered file.
 	unbuffered := from
-	from = in
+	var toParse io.Reader = in
 	if magic, _ := in.Peek(len(zipMagic)); string(magic) == zipMagic {
 		workbook, err = io.ReadAll(io.LimitReader(in, table.BytesMax+1))
 		if err != nil {
@@ -91,15 +91,15 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 			return nil, nil, fmt.Errorf("%w: a workbook of more than %d MiB; split it", document.ErrTooLarge,
 				table.BytesMax>>20)
 		}
-		from = bytes.NewReader(workbook)
+		toParse = bytes.NewReader(workbook)
 	} else if s, ok := unbuffered.(io.Seeker); ok { // rewind and read a file directly, since a buffer hides its size
 		if _, err := s.Seek(-int64(in.Buffered()), io.SeekCurrent); err == nil {
-			from = unbuffered
+			toParse = unbuffered
 		}
 	}
 	limits := document.UntrustedLimits()
 	limits.Rows = table.RowsDefault
-	file, err = document.ReadText(from, limits)
+	file, err = document.ReadText(toParse, limits)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -126,7 +126,7 @@ func (r *reader) readTree(file *document.File) {
 	topValues := file.Root.All(".")
 	for i, top := range topValues {
 		if len(topValues) > 1 {
-			// place is the position that error messages name.
+			// location is the position that error messages name.
 			r.location = fmt.Sprint("entry ", i+1)
 		}
 		switch {

@@ -3,10 +3,13 @@ package disguise
 import "fengsui/capture/packet"
 
 // ignoredSegmentScripts returns cases with segments that hosts drop, or that never arrive, and that carry a timestamp,
-// an urgent byte or a FIN. Each seg is one TCP segment. Its ts and ack are offsets from the correct timestamp and
-// acknowledgement number, and a ttl of 2 makes it expire before it reaches the server.
+// an urgent byte or a FIN. Each case sends the HTTP request Attack, which a sensor must detect despite such a segment.
+//
+// Each seg is one TCP segment. Its timestampDelta and ackDelta are added to the correct timestamp and acknowledgement
+// number, and a ttl of 2 makes it expire before it reaches the server.
 func ignoredSegmentScripts() []script {
 	const future = 1 << 30
+	// Offset 9 lies inside the marker that rules search for. Harmless is a request of the same length without it.
 	firstPart := attackPart(0, 9)
 	rest := attackPart(9, len(Attack))
 	// afterFirstHalf sends the first part of the request, lets the server acknowledge it, and then sends list. The

@@ -6,7 +6,8 @@ import (
 	"fengsui/capture/login"
 )
 
-// loginResult returns the result of the login, or nothing for another exchange.
+// loginResult returns the result of a login, or "" if t is not a login. It recognises PostgreSQL's own error codes
+// (SQLSTATE), and leaves all other cases to LoginResult, which the database protocols share.
 func (t *Transaction) loginResult() login.Result {
 	if t.Kind != Login {
 		return ""

@@ -26,7 +26,8 @@ func (p *Parser) parseCommand(commandLine []byte) verb {
 			p.parseSASLResponse(commandLine)
 			return verbOther
 		}
-		p.mode = modeCommands // the login has ended unnoticed: its reply was not captured, or was a refusal
+		// A command shows that the login is over. The server's final reply was not captured, or was a refusal.
+		p.mode = modeCommands
 	}
 	switch name {
 	case "QUIT":
@@ -56,6 +57,7 @@ func (p *Parser) parseCommand(commandLine []byte) verb {
 			// A mail follows, unless the server refuses the command.
 			p.mode = modeDataPending
 			p.atLineStart = true
+			// advance raises a side's progress to the given stage, and marks that side for inspection by rules.
 			t.advance(flow.ToServer, InHeader)
 			return verbDataStart
 		}

@@ -15,17 +15,19 @@ import (
 	"fengsui/node/cli/demo/day"
 )
 
-// dropTakeovers rewrites a copy of the shipped capture, so that only attacks that fail and harmless visits remain. The
-// whole capture also shows a web shell on the portal and a hundred infected office machines, among which the demo's one
-// intrusion would be lost.
+// dropTakeovers removes the successful attacks from the file at path, a copy of the shipped capture. It keeps only the
+// traffic of the web servers other than the government portal, which consists of failed attacks and harmless requests.
+// The full capture also shows a web shell on the portal and a hundred infected workstations, whose alerts would hide
+// the one intrusion that the demo presents.
 func dropTakeovers(ctx context.Context, path string) error {
 	webServers := netip.MustParsePrefix("10.106.8.0/24")
+	// Package day simulates the county's network. Only an address is needed from it, so the attack rate is 0.
 	portal := day.New(county, siteName(county), 0).Portal()
 	var kept packettest.Capture
 	err := source.PcapFile(path, source.FileOptions{}).Run(ctx, func(f *source.Frame) error {
 		ends := ipv4Addresses(f.Data)
 		if slices.ContainsFunc(ends, webServers.Contains) && !slices.Contains(ends, portal) {
-			kept.Now = f.Time
+			kept.Now = f.Time // Add uses Now as the frame's timestamp
 			kept.Add(bytes.Clone(f.Data))
 		}
 		return nil

@@ -30,7 +30,7 @@ type scenario struct {
 	// reconciliation checks that a site holds all the records that their origin has written.
 	reconciledAlerts uint64
 
-	intrusion      compromise.HostStory // as the province told it at the end of that step
+	intrusion      compromise.HostStory // the compromised host's timeline, saved by the step "intrusion"
 	closedIncident string               // case number of the county's closed incident
 
 	summary Summary

@@ -86,7 +86,8 @@ func (svc *Service) Mark(ctx context.Context, key string, shared bool) error {
 			return err
 		}
 		old := entries[hashKey(key)]
-		// There is nothing to change if the entry is missing or expired, or if an entry to be unmarked has no mark.
+		// There is nothing to change if the entry is missing or expired (its Freshness is 0), or if an entry to be
+		// unmarked has no mark.
 		absent := old == nil || old.OwnClaim.Freshness(time.Now()) == 0
 		noMarkToRemove := !absent && !shared && old.Shared.IsZero()
 		if absent || noMarkToRemove {

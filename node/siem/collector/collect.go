@@ -88,7 +88,7 @@ type Collector struct {
 	blockingWorkers, droppingWorkers []*worker
 	// parserMemory holds the parsing state that outlives a line, such as unfinished multi-line records.
 	parserMemory logread.Memory
-	layouts      layoutSaver
+	layouts      layoutSaver // saves the column layouts (#Fields lines) of W3C logs
 	// owners records which input each saved read position belongs to.
 	owners         owners
 	blockedWorkers atomic.Int32 // number of workers that are waiting for the journal
@@ -185,8 +185,8 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 			}
 		case now := <-silenceTicker.C:
 			c.checkSilentSenders(now)
-			// Also save the column layouts of W3C logs, and the owners of the read positions. Otherwise the layouts
-			// would be saved only before logs are acknowledged.
+			// Also save the column layouts of W3C logs, and the owners of the read positions. Without this periodic
+			// save, the layouts would reach the disk only when an input is about to acknowledge logs to their sender.
 			c.saveLayouts()
 			c.saveOwners()
 		case <-decayTicker.C:

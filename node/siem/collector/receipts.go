@@ -28,7 +28,7 @@ func addTag(e *event.Event, from *logs.Sender) {
 	}
 }
 
-// receipts implements logs.Receipts for one input.
+// receipts implements logs.Receipts for one input. It lets the input read back the tags of its stored lines.
 type receipts struct{ in *input }
 
 func (in *input) withReceipts(ctx context.Context) context.Context {
@@ -41,13 +41,13 @@ func (in *input) withReceipts(ctx context.Context) context.Context {
 // Next implements logs.Receipts.
 func (r receipts) Next() uint64 { return r.in.collector.cfg.History.Next() }
 
-// Since implements logs.Receipts. It returns the tags of this input's events from the sequence number point on.
-func (r receipts) Since(point uint64) (tags []uint64, err error) {
+// Since implements logs.Receipts. It returns the tags of this input's events whose sequence number is first or higher.
+func (r receipts) Since(first uint64) (tags []uint64, err error) {
 	c := r.in.collector
 	if err := c.flushBatches(0); err != nil { // flush batches of any age: a failed input may have left lines in one
 		return nil, err
 	}
-	err = c.cfg.History.Since(point, func(e *event.Event) {
+	err = c.cfg.History.Since(first, func(e *event.Event) {
 		if e.Text(event.Collector) != r.in.Name {
 			return
 		}

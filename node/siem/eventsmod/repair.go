@@ -15,7 +15,7 @@ import (
 
 // repairStore quarantines and reports the damaged parts of one storage before its engine starts. A storage is the
 // directory that holds one class of events. If the whole storage is lost, it is refilled from the separate copies of
-// logs (package logcopy).
+// logs (package logcopy). lastEngineOutput is the engine's output from its last crash, which may name a damaged part.
 func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) {
 	// The callback verifies this node's signature on the manifest of a day's data.
 	repairs, err := maintenance.Repair(ctx, dir, lastEngineOutput, func(text, signature []byte) error {

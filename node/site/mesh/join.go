@@ -23,6 +23,7 @@ const (
 )
 
 // runCluster runs Raft. Meanwhile it keeps asking to join until this node is a member at its current address.
+// keepReady decides, also in the background, whether this node is up to date and may accept child sites.
 func (m *Mesh) runCluster(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	background := task.Group{Stop: cancel}

@@ -18,6 +18,7 @@ func selfApprovalRefusal() *Refusal {
 
 // refuseAuthor prevents the authors of a document or of a public text from approving or signing it.
 func (c *caseState) refuseAuthor(e *event) *Refusal {
+	// A Signed event adds a digital signature to an earlier approval, whose ID is in the attribute "event".
 	approval := e
 	if e.What == Signed {
 		approval = c.byID[e.Attrs["event"]]
@@ -48,6 +49,7 @@ func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) 
 	if approval.What != DocumentApproved {
 		return nil
 	}
+	// A document's authors are those who edited a draft of its form and, for a ticket, the person who opened it.
 	for _, e := range c.all(drafted, opened) {
 		editedForm := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"]
 		openedTicket := e.What == opened && c.Kind == KindTicket

@@ -18,7 +18,7 @@
 //   - show.go: reading. It uses clock.go, form.go, offer.go, task.go and warning.go.
 //   - index.go, run.go: scheduling. jobs.go computes the jobs that are due.
 //   - warning.go, forward.go: confirmations, and forwarding to units.
-//   - incharge.go: the body in charge.
+//   - incharge.go: the group of roles that currently leads an incident.
 //   - period.go: exercises and summaries.
 //   - autoticket.go: tickets drafted from unclaimed alerts.
 //   - quota.go: quotas per unit and per county.

@@ -19,8 +19,8 @@ import (
 const (
 	// DefaultHold is how long an engine must have held a batch before the batch counts as being on disk.
 	DefaultHold = 15 * time.Second
-	// groupInterval is the period whose delivered batches count as durable together. The journal position is then
-	// written once for all of them.
+	// groupInterval is the period within which delivered batches form one group. A group counts as durable as a whole,
+	// so the journal position is written only once for all of its batches.
 	groupInterval    = 5 * time.Second
 	livenessInterval = time.Second // how often to check for the exit of an idle engine
 	minRetryDelay    = 100 * time.Millisecond
@@ -112,7 +112,7 @@ func New(cfg Config) (*Pump, error) {
 }
 
 func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feeder, error) {
-	// Pins makes the journal retain events until this reader has acknowledged them.
+	// PinsEvents makes the journal retain events until this reader has acknowledged them.
 	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: readerName, Class: &c, PinsEvents: true})
 	if err != nil {
 		return nil, err
@@ -188,10 +188,10 @@ const catchUpUnset = math.MaxUint64
 
 // batchGroup is a sequence of delivered batches that are settled together.
 type batchGroup struct {
-	began           time.Time
-	last            time.Time
+	began           time.Time // when the first batch was delivered
+	last            time.Time // when the last batch was delivered
 	end             wal.Position
-	stored, refused uint64
+	stored, refused uint64 // numbers of events
 }
 
 // errEngineExited means that the engine process that accepted the unsettled batches is gone.

@@ -140,6 +140,7 @@ func (s *Store) priorityOf(ev *evictor, c *candidate) Priority {
 // the next one and returns that error at the end.
 func (s *Store) writeEvicting(ev *evictor, list []entry) (fullErr error) {
 	for batch := range slices.Chunk(list, evictBatchSize) {
+		// The nil peer marks a local write, as opposed to one that was replicated from another node.
 		if err := s.write(batch, nil); errors.Is(err, ErrFull) {
 			fullErr = err
 		} else if err != nil {

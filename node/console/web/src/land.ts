@@ -1,4 +1,7 @@
-/** What the console draws of a map: outlines in one box, and the point where each place stands. */
+/**
+ * A map that is ready to be drawn in a box of `width` by `height`. Each place has an SVG path (`outline`) and the
+ * position of its marker. `review` is the official review number (审图号) that is shown with the map.
+ */
 export type Land = {
   width: number
   height: number
@@ -6,13 +9,17 @@ export type Land = {
   places: { code: string; name: string; en: string; x: number; y: number; outline: string }[]
 }
 
-/** A subdivision, in longitudes and latitudes. `label` is the position of its marker. */
+/**
+ * An administrative subdivision, in longitudes and latitudes. `label` is the position of its marker. Each ring is a
+ * closed polygon whose last point repeats the first.
+ */
 export type Area = { code: string; name: string; name_en?: string; label: number[]; rings: number[][][] }
 
 type Point = [number, number]
 
 const width = 1000
-const tolerance = 1.1 // of 1000: less than a pixel on a desktop screen
+/** How far a simplified outline may deviate, in the units of `width`. It is less than a pixel on a desktop screen. */
+const tolerance = 1.1
 
 /** Projects areas and simplifies their outlines, without opening gaps between neighbours. */
 export function drawLand(areas: Area[], review: string): Land {
@@ -20,29 +27,34 @@ export function drawLand(areas: Area[], review: string): Land {
   const all = shapes.flat(2)
   const [west, east] = bounds(all.map((p) => p[0]!))
   const [south, north] = bounds(all.map((p) => p[1]!))
-  const squeeze = Math.cos((((south + north) / 2) * Math.PI) / 180)
-  const scale = width / ((east - west) * squeeze)
-  const place = ([lon = 0, lat = 0]: number[]): Point => [
-    Math.round((lon - west) * squeeze * scale * 10) / 10,
+  // The projection is equirectangular: a degree of longitude is shortened by the cosine of the middle latitude.
+  const longitudeFactor = Math.cos((((south + north) / 2) * Math.PI) / 180)
+  const scale = width / ((east - west) * longitudeFactor)
+  const project = ([lon = 0, lat = 0]: number[]): Point => [
+    Math.round((lon - west) * longitudeFactor * scale * 10) / 10,
     Math.round((north - lat) * scale * 10) / 10,
   ]
-  const rings = shapes.map((s) => s.map((ring) => ring.slice(0, -1).map(place)))
+  const rings = shapes.map((s) => s.map((ring) => ring.slice(0, -1).map(project)))
 
-  // A border belongs to two places. It is cut where a third one joins it, and each piece loses the same points on both sides.
+  // Two neighbours must simplify their common border in the same way, or gaps would open. Each ring is therefore cut
+  // at its junctions, the points where the bordering areas change, and each piece is simplified on its own.
+  // `owners` maps a point to the indexes of the areas that have it, joined into a string such as " 2 5".
   const owners = new Map<string, string>()
   rings.forEach((s, i) =>
     s.forEach((ring) => new Set(ring.map(String)).forEach((p) => owners.set(p, `${owners.get(p) ?? ''} ${i}`))),
   )
   const outline = (ring: Point[]) => {
-    const ends = ring
+    // A point is a junction if its list of owners is longer than that of an adjacent point, or differs from both.
+    const junctions = ring
       .map((_, i) => i)
       .filter((i) => {
         const [before, own, after] = [i - 1, i, i + 1].map((k) => owners.get(String(ring.at(k % ring.length)))!)
         return own!.length > before!.length || own!.length > after!.length || (own !== before && own !== after)
       })
-    if (ends.length < 2) ends.splice(0, ends.length, 0, Math.floor(ring.length / 2))
-    const kept = ends.flatMap((from, k) => {
-      const to = ends[(k + 1) % ends.length]!
+    // A ring with fewer than two junctions, such as an island, is cut into two halves instead.
+    if (junctions.length < 2) junctions.splice(0, junctions.length, 0, Math.floor(ring.length / 2))
+    const kept = junctions.flatMap((from, k) => {
+      const to = junctions[(k + 1) % junctions.length]!
       const piece = to > from ? ring.slice(from, to + 1) : [...ring.slice(from), ...ring.slice(0, to + 1)]
       return thin(piece).slice(0, -1)
     })
@@ -53,7 +65,7 @@ export function drawLand(areas: Area[], review: string): Land {
     height: Math.ceil((north - south) * scale),
     review,
     places: areas.map((area, i) => {
-      const [x, y] = place(area.label)
+      const [x, y] = project(area.label)
       const outlines = rings[i]!.map(outline).join('')
       return { code: area.code, name: area.name, en: area.name_en ?? area.name, x, y, outline: outlines }
     }),
@@ -64,22 +76,24 @@ function bounds(list: number[]): [number, number] {
   return list.reduce<[number, number]>(([a, b], v) => [Math.min(a, v), Math.max(b, v)], [Infinity, -Infinity])
 }
 
-/** Douglas and Peucker: leaves out what lies nearer to the line than the tolerance, the same in either direction. */
+/** Simplifies a line with the Douglas-Peucker algorithm. It keeps the same points if the line is reversed. */
 function thin(line: Point[]): Point[] {
   const a = line[0]!,
     b = line.at(-1)!
-  const long = Math.hypot(b[0] - a[0], b[1] - a[1])
-  let far = 0,
-    at = 0
+  const length = Math.hypot(b[0] - a[0], b[1] - a[1])
+  // Find the point that is farthest from the straight line through a and b, or from a if the two coincide.
+  let maxDistance = 0,
+    farthest = 0
   for (let i = 1; i < line.length - 1; i++) {
     const p = line[i]!
-    const d = long
-      ? Math.abs((b[0] - a[0]) * (a[1] - p[1]) - (a[0] - p[0]) * (b[1] - a[1])) / long
+    const distance = length
+      ? Math.abs((b[0] - a[0]) * (a[1] - p[1]) - (a[0] - p[0]) * (b[1] - a[1])) / length
       : Math.hypot(p[0] - a[0], p[1] - a[1])
-    if (d > far) {
-      far = d
-      at = i
+    if (distance > maxDistance) {
+      maxDistance = distance
+      farthest = i
     }
   }
-  return far < tolerance ? [a, b] : [...thin(line.slice(0, at + 1)).slice(0, -1), ...thin(line.slice(at))]
+  if (maxDistance < tolerance) return [a, b]
+  return [...thin(line.slice(0, farthest + 1)).slice(0, -1), ...thin(line.slice(farthest))]
 }

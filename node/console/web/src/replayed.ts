@@ -4,10 +4,13 @@ import { formatDateTime } from './words/time'
 
 type Timed = Pick<Alert, 'time' | 'detected' | 'metadata'>
 
-/** The time under which an alert is listed: that of its packet, or for a replayed capture that of the replay. */
+/**
+ * Returns the time under which an alert is listed. That is normally `time`, the time of its packet. An alert from a
+ * replayed capture has the file's name in `fengsui_replay`, and is listed under `detected`, the time of the replay.
+ */
 export const listedTimeOf = (a: Timed) => (a.metadata?.fengsui_replay ? a.detected : a.time)
 
-/** Returns a note with the original time of a replayed capture, or '' for other alerts. */
+/** Returns a note with the original time of a replayed capture, or '' for other alerts. `named` adds its name. */
 export function replayNote(a: Timed, named = false): string {
   const name = a.metadata?.fengsui_replay?.[0]
   return name

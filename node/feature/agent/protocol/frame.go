@@ -29,7 +29,7 @@ const (
 // ErrMalformed means that a frame is oversized or cannot be decoded.
 var ErrMalformed = errors.New("the message cannot be read")
 
-// WriteFrame sends one body.
+// WriteFrame sends one frame, which is the body's length as a big-endian uint32 followed by the body.
 func WriteFrame(w io.Writer, body []byte) error {
 	_, err := w.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(body))), body...))
 	return err
@@ -51,7 +51,7 @@ func ReadFrame(r io.Reader, maxBytes uint32) ([]byte, error) {
 	return body, err
 }
 
-// Write sends a message.
+// Write sends a message as one frame of JSON.
 func Write(w io.Writer, message any) error {
 	text, err := json.Marshal(message)
 	if err != nil {
@@ -80,6 +80,8 @@ func Read(r io.Reader, maxBytes uint32, message any) error {
 // interpret.
 func (r *Report) Sanitize() { sanitize(reflect.ValueOf(r), 0) }
 
+// sanitize recurses through v. maxItems applies if v is a slice, and comes from the struct field that holds the slice.
+// Byte slices are left unchanged.
 func sanitize(v reflect.Value, maxItems int) {
 	switch v.Kind() {
 	case reflect.Pointer:

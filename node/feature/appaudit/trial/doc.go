@@ -1,3 +1,4 @@
-// Package trial analyses logs and captures without a node. It proposes a description of a business system, and shows
-// which alerts a description would have raised.
+// Package trial analyses the logs and captures of a business system (an application that is audited) without a running
+// node. It proposes a description of that system, which is the policy by which the system is audited. It also shows
+// which alerts a given description would have raised.
 package trial

@@ -248,7 +248,7 @@ func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wa
 		if !wait || !all[i].Round.Ended.IsZero() {
 			return all[i], nil
 		}
-		// If an unfinished round is waiting, r.Why gives the reason.
+		// If an unfinished round is waiting, Reason says why.
 		if r := all[i].Round; r.Reason != "" {
 			progress.Show("%s …", e.Message(r.Reason))
 		} else {

@@ -33,10 +33,11 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	reportPath := f.String("report", "", "")
 	home := f.String("home", filecheck.PrivateNetworks, "")
+	// At least one path is required, and -1 means that there is no maximum.
 	if err := f.ParseArgs(args, 1, -1, "files or folders"); err != nil {
 		return err
 	}
-	// This also keeps "--report *.evtx" from overwriting a log.
+	// Requiring the suffix .html also prevents a mistake such as "--report *.evtx" from overwriting a log.
 	if name := strings.ToLower(*reportPath); name != "" && !strings.HasSuffix(name, ".html") {
 		return command.Usagef("the name of the report must end in .html")
 	}
@@ -65,10 +66,11 @@ func writeReportFile(path string, result *filecheck.CheckResult, e command.Env) 
 	if err := result.WriteReport(&page, e.Lang(), e.Version); err != nil {
 		return err
 	}
-	// Excerpts may hold passwords.
+	// Only the owner may read the file, because the log excerpts in it may contain passwords.
 	return os.WriteFile(path, []byte(page.String()), 0o600)
 }
 
+// checkResult formats the result for a terminal. p.text and p.Sprintf produce text in the user's language.
 func (p printer) checkResult(r filecheck.CheckResult) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n%s\n", p.text(r.Summary), p.text(r.Basis))

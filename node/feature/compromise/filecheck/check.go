@@ -3,6 +3,9 @@
 // One goroutine reads the files. Workers decode the chunks of EVTX files, and apply the rules that need only one event.
 // They set aside the events that correlations and scenarios count, which are replayed in time order at the end. So
 // neither the order of the files nor the number of workers changes the result.
+//
+// Correlations (of Sigma rules) and scenarios (of behaviour) are the two kinds of detection that match sequences of
+// events. The events for them are ordered by an external merge sort, in which a run is one sorted series of events.
 package filecheck
 
 import (
@@ -56,7 +59,7 @@ type checker struct {
 	packetEngine func() *engine.Engine
 
 	findings *findings
-	runs     *runStore
+	runs     *runStore // the temporary file that holds the runs
 	workers  []*worker
 	jobs     chan *job
 	jobPool  sync.Pool
@@ -65,7 +68,7 @@ type checker struct {
 	logReader            *logreader.StreamReader
 	files                []*fileState
 	jobCount             uint64
-	bytesRead, bytesSeen int64
+	bytesRead, bytesSeen int64 // bytesSeen is the total size of the files found
 	problems             []error
 }
 
@@ -92,7 +95,7 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	builtin := catalog.Select(nil)
+	builtin := catalog.Select(nil) // nil selects all built-in detections
 	c := &checker{
 		cfg:      cfg,
 		web:      builtin.Web.(engine.EventDetector),
@@ -199,6 +202,7 @@ func (c *checker) replayInOrder(ctx context.Context) error {
 
 func (c *checker) replayCorrelations(ctx context.Context, runs []io.Reader, counter *sigma.Counter) error {
 	addCorrelation := func(f sigma.Finding) {
+		// Match is set only for a correlation. The workers have already reported the rules that need only one event.
 		if f.Match != nil && isReported(f.Rule) {
 			c.findings.add(f.Alert(), f.Event)
 		}
@@ -211,6 +215,7 @@ func (c *checker) replayCorrelations(ctx context.Context, runs []io.Reader, coun
 
 func (c *checker) replayScenarios(ctx context.Context, runs []io.Reader) error {
 	var current *event.Event
+	// This evaluator reports its alerts while it handles an event, so current is the event that triggered them.
 	scenarios := c.scenarios.NewJudge(func(a *alert.Alert) { c.findings.add(a, current) })
 	return mergeRuns(ctx, runs, func(e *event.Event) {
 		current = e

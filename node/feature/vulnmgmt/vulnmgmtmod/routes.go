@@ -17,8 +17,7 @@ import (
 	"fengsui/node/soc/cases/casesmod"
 )
 
-// These are the routes of vulnerabilities and of risk. Paths and operation IDs use a different word for vulnerabilities
-// than the Go names do.
+// These are the routes of vulnerabilities and of risk.
 const (
 	RouteVulnerabilities = api.Prefix + "/weaknesses"
 	RouteVulnerability   = RouteVulnerabilities + "/{id}"

@@ -15,6 +15,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
+// deferredQueries returns the service that stores deferred queries in the site's replicated ledger. A deferred query
+// stays open, so that the sites that were offline can answer it when they are back online.
 func (m *Module) deferredQueries() *deferred.Service {
 	return &deferred.Service{
 		Ledger:      m.Table(schema.TableDeferred),
@@ -37,6 +39,7 @@ func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, erro
 	if r.Store == search.Logs {
 		m.AuditSearch(ctx, "searched for", &r.QueryRequest)
 	}
+	// runQueryWith prepares the query as usual, and calls the function to run it. r.Wait is how long it stays open.
 	var stored deferred.Query
 	if _, err := m.runQueryWith(ctx, r.QueryRequest,
 		func(ctx context.Context, q *wire.Query) (_ *query.Answer, err error) {
@@ -70,6 +73,7 @@ func (m *Module) ListDeferred(ctx context.Context) ([]DeferredQuery, error) {
 	list, err := m.callerDeferred(ctx, "")
 	out := []DeferredQuery{}
 	for _, q := range list {
+		// The list omits the rows and the aggregates of each result.
 		q.Answer.Rows = nil
 		q.Answer.Figures = nil
 		out = append(out, toDeferredQuery(q))
@@ -83,7 +87,8 @@ func (m *Module) GetDeferred(ctx context.Context, id string) (none DeferredQuery
 	if err != nil {
 		return none, err
 	}
-	// Refuse results that may contain fields which are now hidden from the caller.
+	// Query.Hidden lists the fields that were hidden from the user when the query ran. If more fields are hidden from
+	// the caller than that, the results may reveal them, so they are refused.
 	if len(list[0].Query.Hidden) < len(hiddenFields(api.CallerOf(ctx))) {
 		return none, api.Problemf(api.CodeRefused,
 			"run the query again", "this query was run with permission to read raw data, which you no longer have")
@@ -100,6 +105,7 @@ func (m *Module) Cancel(ctx context.Context, id string) error {
 	return m.FinishProposal(ctx, m.deferredQueries().Forget(ctx, list[0].ID))
 }
 
+// toDeferredQuery converts a stored query to its API form, and reconstructs the user's request from it.
 func toDeferredQuery(stored deferred.Query) DeferredQuery {
 	q := stored.Query
 	aggregate := stored.Query.GetFigure()
@@ -118,6 +124,7 @@ func toDeferredQuery(stored deferred.Query) DeferredQuery {
 		Top:   aggregate.GetField(),
 		Step:  time.Duration(aggregate.GetStep()),
 	}
+	// Keep only as many of the most frequent values as were requested.
 	out.Result.Top = out.Result.Top[:min(len(out.Result.Top), int(aggregate.GetTop()))]
 	return out
 }

@@ -107,6 +107,8 @@ func (m *Module) openSensor() error {
 			Flow:            flow.Config{FlowsMax: m.Limits.Value(limits.Flows)},
 			Frames:          func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
 		},
+		// Inspector creates the packet detector of one worker. Admit decides whether an aggregated alert is recorded.
+		// DescribeFaults turns the faults of a replayed capture into hints for the user.
 		Inspector:      m.detection.Rules.Worker,
 		Suppress:       m.detection.Suppressions.Gate,
 		NewEvaluator:   m.newEvaluator,
@@ -136,6 +138,8 @@ func (m *Module) openSensor() error {
 // newEvaluator returns an evaluator of events that passes its alerts to emit, unless they are suppressed.
 func (m *Module) newEvaluator(emit func(*alert.Alert)) sensor.Evaluator {
 	evaluator := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
+	// A relay forwards the traffic of its clients. Rewrite attributes an event to the client instead of the relay. The
+	// Cover hook runs on each alert before it is emitted. It records the relay in the alert, and masks the quoted data.
 	relays := &relay.Rewriter{Table: m.enrich.Relays, Enrich: m.enrich.TagTraffic}
 	evaluator.Rewrite = relays.Rewrite
 	evaluator.Cover = func(a *alert.Alert, e *event.Event) {

@@ -28,8 +28,8 @@ const (
 const TableBytesMax = 12 << 20
 
 // TableImport is a file with entries of the directory. Columns maps the file's headings to fields, and an empty field
-// name ignores that column. Overwrite allows changes which suggest that a row describes another unit, person or asset
-// than the stored entry does.
+// name ignores that column. Overwrite allows a row to update a stored entry even if the changes suggest that the row
+// describes a different unit, person or asset.
 type TableImport struct {
 	Content    []byte        `json:"content" doc:"CSV, TSV or XLSX, headings in either language"`
 	Columns    table.Mapping `json:"columns,omitempty" maxProperties:"256" doc:"the field for a heading of the file; empty leaves the column out"`

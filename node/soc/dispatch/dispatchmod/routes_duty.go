@@ -124,7 +124,10 @@ func notifyRoutes(r *api.Router, service *dispatch.Service) {
 		})
 	HandleWithService(r, service, tag, Notices,
 		func(ctx context.Context, svc *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
-			return svc.ListReceipts(*in, api.CallerOf(ctx).HasRight(user.RightAlerts))
+			// Receipts give the delivery status of notices. Callers who may not read alerts see only the tests and the
+			// notices about the roster.
+			maySeeAll := api.CallerOf(ctx).HasRight(user.RightAlerts)
+			return svc.ListReceipts(*in, maySeeAll)
 		})
 	HandleNoContent(r, service, tag, ConfirmNotice,
 		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {

@@ -8,7 +8,7 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// RouteSimilarGroups lists the groups from other sources that resemble a group.
+// RouteSimilarGroups lists the alert groups that resemble a given group but come from a different attacker.
 const RouteSimilarGroups = api.Prefix + "/triage/groups/{id}/similar"
 
 func similarRoutes(router *api.Router, svc *Adapter) {
@@ -23,6 +23,7 @@ func similarRoutes(router *api.Router, svc *Adapter) {
 		Summary: "Groups of other sources with a similar payload or the same tool",
 	},
 		func(ctx context.Context, in *groupParam) (triage.Similar, error) {
+			// MapError passes the result through, and converts a triage error to an API problem.
 			return MapError(svc.Similar(ctx, in.ID))
 		})
 }

@@ -14,13 +14,19 @@ import { translateValue } from '../words/node'
 
 type Level = Schemas['DeviceLevelChange']['min_level']
 
-/** Lists the security devices that report alerts, and lets the user choose from which level these are raised. */
+/**
+ * Lists the security devices that report alerts, and lets the user choose from which level these are raised.
+ *
+ * In the state 'offered', reported alerts are only counted, until an operator turns them on or off. For a device,
+ * `held` counts the alerts that the rate limit held back, and `own_level` means that its level overrides the default.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/device-alerts', o)))
 const action = useAction()
 const levels = ['critical', 'high', 'medium', 'low', 'off'] as const
 /** The name under which the node counts the devices that are too many to list. */
 const others = '*'
+/** Changing a level needs the right to issue policies. */
 const isLocked = computed(() => !hasRight('issue') || action.busy.value)
 
 /** Sets the level of one device or, without a device, the default. */

@@ -7,7 +7,11 @@ import { useAction } from '../load'
 import { passkeysSupported, signWithPasskey } from '../pages/people/passkey'
 import { session } from '../session'
 
-/** Asks for confirmation before signing with the user's own key. If `submit` finds the key locked, it asks for the second factor and calls `submit` again. */
+/**
+ * Asks for confirmation before `submit` signs with the user's own key. If the key is locked, `submit` fails with
+ * `factor_needed`. The dialog then asks for a second factor, unlocks the key with it through the `/me/wake` routes,
+ * and calls `submit` again.
+ */
 const { submit, ready = true } = defineProps<{
   title: string
   confirmLabel: string
@@ -22,6 +26,7 @@ const needsFactor = ref(false)
 const code = ref('')
 const input = ref<HTMLInputElement>()
 
+/** Does nothing if no code has been entered, as on the first attempt. */
 async function unlockWithCode() {
   const proof = code.value
   code.value = ''

@@ -21,7 +21,7 @@ function formatDelay(at: string) {
 }
 
 const detectionStep = () => ({
-  at: formatTime(alert.detected, true),
+  at: formatTime(alert.detected, /* millis */ true),
   text: t('alerts.delivery.seen', { site: nameOf(alert.origin) }),
   note: [t('alerts.delivery.sensor', { name: alert.sensor }), alert.zone].filter(Boolean).join(' · '),
   state: '',

@@ -3,7 +3,11 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { formatTermHeading } from '../../cases'
 
-/** One of the plan's classes of incidents. */
+/**
+ * Selects the class of an incident from those that the site's emergency plan defines. Each item of `classes` is a
+ * family whose `values` are its subclasses. A family without subclasses is offered itself. The model holds the English
+ * name (`en`), which serves as the ID of a class.
+ */
 defineProps<{ classes?: Schemas['CaseChoice'][]; required?: boolean }>()
 const chosen = defineModel<string>()
 const { t } = useI18n()

@@ -56,7 +56,7 @@ const primaryOffer = computed(() => {
   const assessment = verified.value ? [] : ['assessed']
   return caseDetails.offered(...assessment, 'notice sent', 'closed', 'retested')
 })
-/** Opens the dialog that logs a telephone call to the unit. */
+/** Opens the dialog that logs a telephone call to the unit. The arguments are the event and the fields to ask for. */
 const logCall = () => caseDetails.beginOwn('called', ['text', 'answered'])
 const showsTimeline = ref(false)
 

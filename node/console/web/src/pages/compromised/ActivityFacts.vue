@@ -10,7 +10,12 @@ import { placeOf, tree } from '../../tree'
 import { formatCount } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
-/** The hosts that an attacker or an account has touched, and when. */
+/**
+ * Lists the hosts (victims) that an attacker or an account has acted on, and the period of that activity.
+ *
+ * `steps` are the actions in its timeline, and a party is a host in a step. `activity.victims` and `activity.groups`
+ * are the total numbers of hosts and of alert groups.
+ */
 const { steps } = defineProps<{
   activity: Pick<Schemas['CompromiseAttacker'], 'first' | 'last' | 'groups' | 'victims'>
   steps: Step[]

@@ -24,6 +24,7 @@ const { data: connection, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/decoy-touches/{id}', { ...o, params: { path: { id } } })),
   { every: 2000 },
 )
+/** The transcript's lines. `said` is the attacker's input, and `grave` highlights a critical action (level 1). */
 const turns = computed(() =>
   connection.value?.lines?.map((l) => ({
     label: t(`honeypots.activity.${l.deed}`),
