@@ -25,7 +25,7 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// LedgerBenchmark configures BenchLedger.
+// LedgerBenchmark configures BenchLedger. The ledger is a site's replicated store, which holds its alerts.
 type LedgerBenchmark struct {
 	Records  int
 	Dir      string // emptied afterwards by the caller
@@ -103,7 +103,8 @@ func (be *bench) withPeakMemory(step func() error) func() error {
 	}
 }
 
-// initNode sets up and starts a node in its own directory.
+// initNode sets up and starts a node in its own directory. token is an invitation to an existing site, or "" to create
+// a new site.
 func (be *bench) initNode(dir, name, token string) (*Node, error) {
 	// Find a free UDP port by binding one. It is released below, so that the node can listen on it.
 	port, err := net.ListenPacket("udp", "127.0.0.1:0")

@@ -8,8 +8,10 @@ import (
 
 const dnsPort, smtpPort = 53, 25
 
-// Label writes an alert's relay labels into metadata, and removes any that a rule or a sender has put there. attacker
-// and victim are the alert's roles, and isInside reports whether an address is the site's own.
+// Label writes an alert's relay labels into metadata, and removes any that a rule or a log sender has put there. t
+// holds the addresses that the site has declared as relays (such as proxies and load balancers), scanners or jump
+// hosts. attacker and victim each name an end of the alert, its source or its destination. isInside reports whether an
+// address is the site's own.
 func (t *Table) Label(
 	metadata map[string][]string, a *alert.Alert, attacker, victim alert.Side, isInside func(netip.Addr) bool,
 ) {
@@ -20,12 +22,14 @@ func (t *Table) Label(
 	if a.Via.Relay.IsValid() {
 		metadata[alert.LabelRelay] = []string{a.Via.Relay.String()}
 	}
+	// Record the nearest address for which the client end claims, unverified, to forward the traffic.
 	if claimed, _ := popHop(a.Via.ForwardedFor); claimed.IsValid() {
 		metadata[alert.LabelForwardedFor] = []string{claimed.String()}
 	}
 	if kind := t.KindOf(a.End(attacker).Addr()); kind == Scanner || kind == JumpHost {
 		metadata[alert.LabelSourcePurpose] = []string{string(kind)}
 	}
+	// LabelBehindRelay names the end whose address is only a relay's, so that the real host is unknown.
 	client := clientSide(a)
 	server := client.Other()
 	switch {
@@ -37,11 +41,11 @@ func (t *Table) Label(
 }
 
 // hidesClient reports whether the client end of an alert is a relay that acts for another host. A relay is also a
-// machine that can be compromised, so traffic that is not part of its job is its own.
+// machine that can be compromised, so traffic of a kind that it does not relay is attributed to the relay itself.
 func (t *Table) hidesClient(a *alert.Alert, isInside func(netip.Addr) bool) bool {
 	client := a.End(clientSide(a))
 	server := a.End(clientSide(a).Other())
-	// An alert without a server and without a log line is about the host itself, as those of its agent are.
+	// An alert with no server and no log line (Events), such as one from the host's agent, is about the host itself.
 	if !server.IsValid() && len(a.Events) == 0 {
 		return false
 	}

@@ -1,7 +1,8 @@
 package scenario
 
-// keyQueue orders the keys of a step, least recently seen first. The links are part of each keyState, because a scan
-// creates many keys and the garbage collector would have to trace a list element for each.
+// keyQueue is a doubly linked list of keyStates, least recently seen first. A keyState is the state that one step of a
+// detection scenario keeps for one key, such as a source address. The links are part of each keyState, because a
+// network scan creates many keys and the garbage collector would have to trace a list element for each.
 type keyQueue struct{ front, back *keyState }
 
 func (q *keyQueue) pushBack(state *keyState) {

@@ -10,12 +10,15 @@ import (
 )
 
 // activityCategory returns the category of the activities on which r is evaluated, or 0 if r reads the event alone.
+//
+// An activity is an action derived from a log event, such as a command or a registry write, with fields of its own. One
+// event may yield several. A Category is a bit mask, and activity.Any is the bit for rules that read every kind.
 func (r *Rule) activityCategory() activity.Category {
 	category := activity.LookupCategory(r.Source.Product, r.Source.Category)
 	if r.Condition == nil {
 		return 0
 	}
-	// Sigma itself has this category, and most of its rules need nothing derived.
+	// Process creation is also a standard Sigma category. A rule that uses no derived field reads the event alone.
 	isDerived := func(field string) bool { return category.LookupField(field) != nil }
 	if category == activity.ProcessCreation && !testsField(r.Condition, isDerived) && !r.feedsField(isDerived) {
 		return 0
@@ -23,22 +26,25 @@ func (r *Rule) activityCategory() activity.Category {
 	return category
 }
 
-func testsField(expr *rule.Expr, isMeant func(string) bool) bool {
-	if expr.Op == rule.Is {
-		return isMeant(expr.Test.Field) || isMeant(expr.Test.With)
+// testsField reports whether expr reads a field for which isWanted returns true.
+func testsField(expr *rule.Expr, isWanted func(string) bool) bool {
+	if expr.Op == rule.Is { // a single test; With names the second field if it compares two fields
+		return isWanted(expr.Test.Field) || isWanted(expr.Test.With)
 	}
-	return slices.ContainsFunc(expr.Of, func(part *rule.Expr) bool { return testsField(part, isMeant) })
+	return slices.ContainsFunc(expr.Of, func(part *rule.Expr) bool { return testsField(part, isWanted) })
 }
 
-// feedsField reports whether a correlation that is built on r groups by such a field, or counts its values.
-func (r *Rule) feedsField(isMeant func(string) bool) bool {
+// feedsField reports whether a correlation rule that uses r's hits, directly or indirectly, reads a field for which
+// isWanted returns true. A correlation reads the fields by which it groups and those whose values it counts.
+func (r *Rule) feedsField(isWanted func(string) bool) bool {
 	return slices.ContainsFunc(r.feeds, func(input correlationInput) bool {
-		return slices.ContainsFunc(input.groupByFields, isMeant) || slices.ContainsFunc(input.valueFields, isMeant) ||
-			input.correlation != r && input.correlation.feedsField(isMeant)
+		return slices.ContainsFunc(input.groupByFields, isWanted) || slices.ContainsFunc(input.valueFields, isWanted) ||
+			input.correlation != r && input.correlation.feedsField(isWanted)
 	})
 }
 
-// activityCategory returns the category of the activities on which r is evaluated for events of this origin, or 0.
+// activityCategory returns the category of the activities on which r is evaluated for events from the log source o. It
+// returns 0 if r is for another log source, reads the event alone, or needs a category that o does not yield.
 func (o Origin) activityCategory(r *Rule) activity.Category {
 	if !o.matchesSource(rule.Source{Product: r.Source.Product, Service: r.Source.Service}) {
 		return 0
@@ -64,13 +70,15 @@ func activitySourceOf(o Origin) *activity.Source {
 
 var linuxCommandServices = []string{"auditd", "sudo", "cron"}
 
-// activityField binds a field of activities to the slot by which a matcher's rules read it.
+// activityField pairs the function that reads one field of an activity with the field's slot, which is the number under
+// which compiled rules look up its values.
 type activityField struct {
 	appendValues activity.Field
 	slot         slot
 }
 
-// buildWithActivities compiles the rules for the events of one origin, and those for the events' activities.
+// buildWithActivities returns the matcher (the compiled rules) for the events of one log source. It contains a further
+// matcher for each category of activity that has rules.
 func buildWithActivities(all []*Rule, o Origin) *matcher {
 	rulesByCategory := map[activity.Category][]*Rule{}
 	for _, r := range all {
@@ -84,7 +92,7 @@ func buildWithActivities(all []*Rule, o Origin) *matcher {
 		if category == 0 {
 			continue
 		}
-		// Each matcher also has the rules for all categories, so that an activity is searched only once.
+		// Each matcher also gets the rules of the category Any, so that an activity is searched only once.
 		if category != activity.Any {
 			rules = slices.Concat(rules, rulesByCategory[activity.Any])
 		}
@@ -105,13 +113,15 @@ func (ev *Evaluator) evaluateActivities(m *matcher, e *event.Event, hit func(r i
 			hit(r)
 		}
 	}
-	// A rule of the category Any may also describe an event that is no activity, by the event's own fields.
+	// A rule of the category Any may also match on the event's own fields. Use an empty activity if the event yields
+	// none, so that these rules still run.
 	if len(ev.activities) == 0 {
 		ev.activities = append(ev.activities, activity.Activity{})
 	}
 	for i := range ev.activities {
 		a := &ev.activities[i]
 		category := a.Category
+		// If the category has no matcher of its own, fall back to the matcher for Any, if there is one.
 		if m.wantedActivities&category == 0 {
 			category = activity.Any
 		}
@@ -134,6 +144,7 @@ func (ev *Evaluator) addActivity(a *activity.Activity) {
 			if value == "" {
 				continue
 			}
+			// lowercaseSpans has one element for each field, so its length is the number of the new field.
 			ev.addToSlot(field.slot, int32(len(ev.lowercaseSpans)))
 			ev.lowercaseSpans = append(ev.lowercaseSpans, span{})
 			ev.derived.Str(event.Message, value) // the slot identifies the value, so any name will do
@@ -141,7 +152,8 @@ func (ev *Evaluator) addActivity(a *activity.Activity) {
 	}
 }
 
-// removeActivity undoes addActivity. ownNodes is the length that ev.fieldNodes had before.
+// removeActivity undoes addActivity. Each slot has a linked list of fields, which starts at slotHeads[slot] and whose
+// nodes are in fieldNodes. ownNodes is the length that fieldNodes had before addActivity.
 func (ev *Evaluator) removeActivity(ownNodes int) {
 	for _, node := range ev.fieldNodes[ownNodes:] {
 		ev.slotHeads[node.slot] = 0

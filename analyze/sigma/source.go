@@ -17,8 +17,11 @@ type Origin struct {
 	// Sensor marks traffic seen by a sensor, which has only the fields that names.go lists for it.
 	Sensor bool
 
-	activitySource *activity.Source  // derives the activities of its events; nil if they have none
-	activity       activity.Category // set while the rules over these activities are compiled
+	// activitySource derives activities, such as commands and registry writes, from this origin's events. It is nil if
+	// they yield none.
+	activitySource *activity.Source
+	// activity is the category of activity whose rules are being compiled, or 0 for the rules on the event itself.
+	activity activity.Category
 }
 
 func (o Origin) hasProduct(s string) bool  { return listContains(o.Product, s) }
@@ -310,9 +313,10 @@ func (k sourceKey) clone() sourceKey {
 // rulesFor lists the rules that apply to events of an origin.
 func rulesFor(rules []*Rule, o Origin) []*Rule {
 	return slices.DeleteFunc(slices.Clone(rules), func(r *Rule) bool {
+		// For rules on activities, the caller has already checked the log source.
+		isForOtherSource := o.activity == 0 && !o.matchesSource(r.Source)
 		// o.condition returns nil if no event of this origin can match the rule.
-		// The rules over activities have been chosen by their log source already.
-		if o.activity == 0 && !o.matchesSource(r.Source) || o.condition(r) == nil {
+		if isForOtherSource || o.condition(r) == nil {
 			return true
 		}
 		return o.Sensor && !o.hasAllFields(r.Condition)
@@ -332,7 +336,7 @@ func (o Origin) hasAllFields(expr *rule.Expr) bool {
 	}
 	// With is the second field of a test that compares two fields.
 	for _, field := range []string{expr.Test.Field, expr.Test.With} {
-		// A condition that spells out a field of Windows is written for several sources, and expects it to be absent.
+		// A rule that names a Windows field in full is written for several log sources, and allows for its absence.
 		if strings.HasPrefix(field, "winlog.event_data.") {
 			continue
 		}

@@ -195,14 +195,14 @@ func (c *compiler) finishLine(
 		}
 		line.suppress = &suppress
 	case "threshold", "event_filter":
-		// The second argument indicates whether a type option is required. A threshold needs one; a rate_filter has none.
-		spec, err := parseThreshold(thresholdOptions, true)
+		// A threshold needs a type option, whereas a rate_filter has none.
+		spec, err := parseThreshold(thresholdOptions, true /* needType */)
 		if err != nil {
 			return line, err
 		}
 		line.threshold = &spec
 	case "rate_filter":
-		spec, err := parseThreshold(thresholdOptions, false)
+		spec, err := parseThreshold(thresholdOptions, false /* needType */)
 		if err != nil {
 			return line, err
 		}

@@ -32,7 +32,7 @@ type cut struct {
 	// full means that the cut accepts no more packets.
 	full bool
 
-	// the alert may turn out to be a repeat, so the cut is not written until the caller confirms it
+	// draft is set while the alert may turn out not to need a file. A draft is not written (see Draft.Keep).
 	draft               bool
 	waitsForPackets     bool      // still collecting, and so counted in the quota of open cuts
 	earlyWriteAt        time.Time // capture time of the early write; zero means that none is pending

@@ -84,8 +84,8 @@ func addressWords(a netip.Addr) address {
 	return address{binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint64(b[8:])}
 }
 
-// Hash mixes the key with a seed. The same seed spreads flows over workers. It should be secret where senders may be
-// hostile, to prevent hash flooding.
+// Hash returns a seeded hash of the key. With one fixed seed, it can assign flows to workers. The seed should be secret
+// where senders may be hostile, to prevent hash flooding.
 func (k *Key) Hash(seed uint64) uint64 { return k.hash(seed, k.vlan) }
 
 // hash is like Hash, but uses vlan in place of the key's own VLAN tags.

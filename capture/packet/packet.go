@@ -32,8 +32,8 @@ type LinkType uint16
 
 // Link types that are decoded.
 const (
-	LinkNull     LinkType = 0   // BSD loopback, family in host order
-	LinkEthernet LinkType = 1   //
+	LinkNull     LinkType = 0 // BSD loopback, family in host order
+	LinkEthernet LinkType = 1
 	LinkPPP      LinkType = 9   // PPP, RFC 1661, with or without HDLC framing
 	LinkRawAlt   LinkType = 12  // DLT_RAW of most systems
 	LinkRawBSD   LinkType = 14  // DLT_RAW of OpenBSD
@@ -99,12 +99,12 @@ type Kind uint8
 
 // Kinds of packets.
 const (
-	KindNone   Kind = iota // no IP (ARP, …), or IP that could not be decoded
-	KindIP                 // IP with a transport that is not decoded further, or a later fragment
-	KindTCP                //
-	KindUDP                //
-	KindICMP               // ICMP for IPv4
-	KindICMPv6             //
+	KindNone Kind = iota // no IP (ARP, …), or IP that could not be decoded
+	KindIP               // IP with a transport that is not decoded further, or a later fragment
+	KindTCP
+	KindUDP
+	KindICMP // ICMP for IPv4
+	KindICMPv6
 )
 
 // TCPHeader is the decoded TCP header.
@@ -133,8 +133,8 @@ type TCPOptions struct {
 // ICMPHeader is the decoded ICMP header, both versions.
 type ICMPHeader struct {
 	Type, Code uint8
-	HasID      bool   // ID and Seq are present (echo, timestamp, information, address mask)
-	ID, Seq    uint16 //
+	HasID      bool // ID and Seq are present (echo, timestamp, information, address mask)
+	ID, Seq    uint16
 	Rest       uint32 // the four bytes after the checksum: MTU, gateway, pointer
 }
 
@@ -142,11 +142,11 @@ type ICMPHeader struct {
 // of the frame, so its contents are valid only as long as the frame is.
 type Packet struct {
 	Time    time.Time
-	Number  uint64   // position in its source, from 1; 0 for a pseudo packet
-	Link    LinkType //
-	Data    []byte   // the whole frame as captured
-	OrigLen int      // its length on the wire
-	LinkLen int      // bytes before the IP header
+	Number  uint64 // position in its source, from 1; 0 for a pseudo packet
+	Link    LinkType
+	Data    []byte // the whole frame as captured
+	OrigLen int    // its length on the wire
+	LinkLen int    // bytes before the IP header
 
 	SrcMAC, DstMAC [6]byte
 	HasMAC         bool
@@ -163,7 +163,7 @@ type Packet struct {
 	FlowLabel uint32 // IPv6
 	DontFrag  bool   // IPv4 DF
 	Reserved  bool   // IPv4 reserved bit
-	MoreFrags bool   //
+	MoreFrags bool
 	FragOff   uint16 // fragment offset in bytes
 	Fragment  bool   // this packet is a fragment (MoreFrags or FragOff > 0)
 	Rebuilt   bool   // reassembled from fragments
@@ -203,7 +203,7 @@ type Packet struct {
 	// TunnelFragment is set by DecodeInner if the payload is part of a frame that a tunnel has split. See
 	// [Defragmenter.AddTunnelFragment].
 	TunnelFragment bool
-	// Unopened tells why traffic inside the packet was not decoded. Decode and DecodeInner both set it.
+	// Unopened is the reason why traffic inside the packet was not decoded. Decode and DecodeInner both set it.
 	Unopened Unopened
 	// UnopenedType is the link type, EtherType or GRE protocol that was not recognized, if Unopened names one of these.
 	UnopenedType uint16

@@ -24,7 +24,7 @@ func parseCAPWAP(b []byte) (capwapMessage, bool) {
 		headerBytesMin = 8
 		binding80211   = 1 // some access points leave the binding at 0
 	)
-	if len(b) < headerBytesMin || b[0] != 0 {
+	if len(b) < headerBytesMin || b[0] != 0 { // the first byte is 0 for version 0 without DTLS
 		return capwapMessage{}, false
 	}
 	word := binary.BigEndian.Uint32(b)
@@ -39,6 +39,7 @@ func parseCAPWAP(b []byte) (capwapMessage, bool) {
 		fragmentOffset: int(binary.BigEndian.Uint16(b[6:]) &^ 7),
 		payload:        b[headerLen:],
 	}
+	// Only a fragment may have an offset.
 	return m, m.flags&capwapFragment != 0 || m.fragmentOffset == 0
 }
 
@@ -49,7 +50,8 @@ func isCAPWAPWithDTLS(b []byte) bool {
 	return len(b) > preambleBytes+recordHeaderBytes && string(b[:6]) == "\x01\x00\x00\x00\x17\xfe"
 }
 
-// decodeCAPWAP decodes a message of the data channel. It leaves fragments to [Defragmenter.AddTunnelFragment].
+// decodeCAPWAP decodes the packet in a message of the data channel into inner, and reports whether it is valid. It
+// leaves fragments to [Defragmenter.AddTunnelFragment].
 func (p *Packet) decodeCAPWAP(inner *Packet) bool {
 	m, ok := parseCAPWAP(p.Payload)
 	switch {
@@ -58,7 +60,7 @@ func (p *Packet) decodeCAPWAP(inner *Packet) bool {
 	case ok:
 		return p.enterCAPWAP(inner, m.flags, m.payload)
 	case isCAPWAPWithDTLS(p.Payload):
-		p.Unopened = UnopenedCAPWAP
+		p.Unopened = UnopenedCAPWAP // records why the traffic inside was not decoded
 	}
 	return false
 }
@@ -71,8 +73,9 @@ func (p *Packet) enterCAPWAP(inner *Packet, flags uint32, frame []byte) bool {
 	if len(frame) < wifiHeaderBytes {
 		return false
 	}
-	// Cisco's devices swap the first two bytes. Traffic always goes to or from the distribution system, so the flags then
-	// show as a version other than 0.
+	// An 802.11 frame begins with a byte for version and type, and a byte of flags. Cisco's devices swap the two. The
+	// To DS or From DS flag is always set here, and has the position of the version bits. A version other than 0
+	// therefore means that the bytes are swapped.
 	kind, wifiFlags := frame[0], frame[1]
 	if kind&wifiVersionMask != 0 {
 		kind, wifiFlags = wifiFlags, kind
@@ -91,8 +94,8 @@ func (p *Packet) TunnelFragmentID() uint16 {
 }
 
 // AddTunnelFragment stores p, which [Packet.DecodeInner] has marked as a TunnelFragment. If p completes a frame with a
-// valid IP packet, it decodes that packet into inner and returns true. inner stays valid during the next call, which
-// may be made for inner itself. These fragments share their limits and counters with IP fragments.
+// valid IP packet, it decodes that packet into inner and returns true. The data of inner stays valid during the next
+// call, so inner may itself be passed as the next p. These fragments share their limits and counters with IP fragments.
 func (d *Defragmenter) AddTunnelFragment(p, inner *Packet) bool {
 	m, ok := parseCAPWAP(p.Payload)
 	if !ok {
@@ -105,7 +108,7 @@ func (d *Defragmenter) AddTunnelFragment(p, inner *Packet) bool {
 		d.stats.Refused++
 		return false
 	}
-	// The tracker takes IP fragments, so inner serves as one until the frame is complete.
+	// A tracker reassembles one datagram from IP fragments, so fill in inner as a temporary IP fragment for it.
 	*inner = *p
 	inner.IPPayload = m.payload
 	inner.MoreFrags = m.flags&capwapLastFragment == 0
@@ -119,7 +122,7 @@ func (d *Defragmenter) AddTunnelFragment(p, inner *Packet) bool {
 	if !d.enforceBytesMax(t) || !t.isComplete() {
 		return false
 	}
-	// Two buffers take turns, because p may lie in the frame that was reassembled last.
+	// Alternate between two buffers, because p may point into the frame that was reassembled last.
 	d.frame, d.previousFrame = d.previousFrame, d.frame
 	d.frame = append(d.frame[:0], t.data[:t.totalLength]...)
 	d.drop(t)

@@ -4,18 +4,19 @@
 // A zone has a name, a kind and members: networks, VLANs, and network identifiers (VNI) of VXLAN or GENEVE tunnels. The
 // kinds are:
 //
-//   - boundary: where the site meets other networks, such as the address ranges of its public services or the link to the province.
+//   - boundary: where the site meets other networks, such as the address ranges of its public services or the link to
+//     the provincial network.
 //   - management: the network from which the site is administered. Its traffic is classified separately.
 //   - in-vpc: one virtual private cloud, or one segment of a site without clouds.
-//   - inter-vpc: a transit network between them.
+//   - inter-vpc: a transit network between such clouds or segments.
 //
 // # Membership
 //
 // An address is in the zone whose network contains it with the longest prefix. A zone with both networks and tags
 // (VLANs or VNIs) matches its networks only in packets with one of its tags, because two clouds may use the same
-// addresses, and it takes precedence over zones without tags. A zone with only tags matches the addresses in such
-// packets that no network matches. A packet's tags are its innermost VLAN and the VNI of its tunnel; a VNI takes
-// precedence over a VLAN. An address that matches no zone is outside.
+// addresses. Such a zone takes precedence over zones without tags. A zone with only tags matches any address in a
+// packet with one of its tags, unless a network matches that address. A packet's tags are its innermost VLAN and the
+// VNI of its tunnel; a VNI takes precedence over a VLAN. An address that matches no zone is outside.
 //
 // # Class of a flow
 //

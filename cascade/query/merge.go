@@ -61,8 +61,9 @@ func (m *merger) add(p *partialResult, expected []identity.Site, source identity
 func (m *merger) addLocked(p *partialResult, expected []identity.Site, source identity.Site) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	// A source that counted matches at sites outside the filter runs an older version that ignores the filter. Its
-	// aggregates cannot be separated by site, so the whole result is rejected.
+	// m.filter holds the query's restriction to certain sites. A source that counted matches at other sites runs an
+	// older version that ignores the filter. Its aggregates cannot be separated by site, so the whole result is
+	// rejected.
 	matchedOutsideFilter := func(s *wire.SiteAnswer) bool {
 		return s.GetMatched() > 0 && !m.filter.allows(s.GetSite())
 	}
@@ -117,7 +118,7 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 		}
 	}
 	// Every expected site must appear in the answer. A site that no result has listed gets the status that p provides
-	// for missing sites (p.fallback, with its code and text).
+	// for missing sites.
 	fallback := &wire.SiteAnswer{Completeness: p.missingCompleteness, Code: p.missingCode, Text: p.missingText}
 	if s := m.sites[source]; s != nil && !hasSearched(s) {
 		fallback = s // the source's failure applies to all sites below it

@@ -24,8 +24,8 @@ type Coverage struct {
 	Sources []string       `json:"sources,omitempty"` // capture interfaces and log inputs that have not failed
 	Rules   map[string]int `json:"rules,omitempty"`   // number of rules in force, by kind
 	Applied []string       `json:"applied,omitempty"` // policies whose rules are in force
-	// Builtin counts, by kind, those of Rules that come with the program and that an older release may lack. A trial
-	// has it only if the operator has allowed a downgrade.
+	// Builtin counts, by kind, the rules in Rules that come with the program and that an older release may lack. In the
+	// coverage that a trial is compared with, it is set only if the operator has allowed a downgrade.
 	Builtin map[string]int `json:"builtin,omitempty"`
 	// Versions is compared before and after, to recognize rules that the operator has changed meanwhile.
 	Versions map[string]uint64 `json:"versions,omitempty"` // newest issued version of each policy that affects rules
@@ -141,7 +141,7 @@ func readCoverageWithin(ctx context.Context, inspector Inspector, timeout time.D
 }
 
 // reject rolls back to the program before a trial, even if the program on trial has confirmed itself meanwhile. It
-// records the reason, and the ID of the upgrade request (Order) that began the trial.
+// records the reason, and the ID of the upgrade request that began the trial.
 func (d Dir) reject(stateAtStart State, reason string) error {
 	return d.updateState(func(s *State) {
 		s.Current = stateAtStart.Current

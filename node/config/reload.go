@@ -44,6 +44,7 @@ type Reloaded struct {
 func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	merged := *c
 	r := Reloaded{Applied: []string{}, Restart: []string{}}
+	// keys returns every setting except the lists, which are compared below. k.field(c) refers to its field in c.
 	for _, k := range keys() {
 		same := dumpValue(k.field(c)) == dumpValue(k.field(next))
 		listsStorageNodes := k.path == "store.nodes" || k.path == "store.mirror_nodes"
@@ -58,8 +59,9 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 			r.Restart = append(r.Restart, k.path)
 		}
 	}
-	listsStart := len(r.Applied)
-	// Compare the lists by their dumped text. Changes to sources and inputs apply at once; the others need a restart.
+	listsStart := len(r.Applied) // the index in r.Applied at which the changed lists begin
+	// Compare the lists by their dumped text. Changes to capture sources and log inputs apply at once; the others need
+	// a restart.
 	for path, dump := range map[string]func(*Config, *strings.Builder){
 		sourcesPath: (*Config).dumpSources,
 		zonesPath:   (*Config).dumpZones,
@@ -88,6 +90,7 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	return &merged, r
 }
 
+// writtenSince reports whether value is a *string that names a file which was modified after since.
 func writtenSince(value any, since time.Time) bool {
 	name, ok := value.(*string)
 	if !ok {

@@ -19,19 +19,22 @@ var detectionsByID = sync.OnceValue(func() map[string]*builtin.Detection {
 	return byID
 })
 
-// ProofOf returns what an alert of any detector proves. r holds the alert's roles.
+// ProofOf returns how strongly an alert indicates that its victim, or its attacker, is compromised. A built-in
+// detection declares this in its Proves field, and for any other rule it is inferred from the alert. r identifies the
+// attacker and the victim, and holds the outcome of the attack.
 func ProofOf(a *alert.Alert, r correlate.Roles) evidence.Proof {
 	id := a.Rule
 	if a.SID != 0 {
 		id = strconv.FormatUint(uint64(a.SID), 10)
 	}
 	var proof evidence.Proof
-	// A rule from a policy may use the ID of a built-in one, so the title must match too.
+	// A rule that the site has added may use the ID of a built-in one, so the title must match too.
 	if d := detectionsByID()[id]; d != nil && d.Title.EN == a.Msg {
 		proof = d.Proves.WithOutcome(r.Outcome)
 	} else {
 		proof = correlate.InferProof(a, r)
 	}
+	// If the attacking host is declared as a scanner or a jump host, discount the behaviour that this explains.
 	for _, purpose := range a.Metadata[alert.LabelSourcePurpose] {
 		proof = proof.WithPurpose(purpose)
 	}

@@ -72,8 +72,8 @@ func (e *entry) write(b *strings.Builder) {
 			e.ID, e.rev)
 		return
 	}
-	// Map the levels to Suricata's priorities 1 to 3, for EVE consumers that ignore signature_severity. The two most
-	// severe levels share priority 1.
+	// Map the levels, 1 (Critical) to 4 (Low), to Suricata's priorities 1 to 3, for EVE consumers that ignore
+	// signature_severity. The two most severe levels share priority 1.
 	priority := max(1, int(e.Level)-1)
 	fmt.Fprintf(b, "alert %s (msg:\"%s\"; %s target:%s; classtype:%s; priority:%d; ", e.header, e.Title.EN, e.options,
 		e.target, e.class, priority)

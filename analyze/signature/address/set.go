@@ -51,8 +51,7 @@ func (s *Set) Contains(a netip.Addr) bool {
 func Parse(text string, vars Vars) (*Set, error) {
 	var included, excluded []span
 	includesAny, negatedOnly := false, true
-	// Visit each member of the expression, starting without negation at depth 0.
-	err := walk(text, vars, false, 0, func(member string, negated bool) error {
+	err := walk(text, vars, false /* negated */, 0 /* depth */, func(member string, negated bool) error {
 		spans, err := parseMember(member)
 		if err != nil {
 			return err

@@ -8,7 +8,7 @@ import (
 	ftpproto "fengsui/capture/proto/ftp"
 )
 
-// ftpDataCommand reads the value of ftpdata_command.
+// ftpDataCommand parses the value of the rule keyword ftpdata_command, and returns a test for transfers of that kind.
 func ftpDataCommand(value string) (func(v *View) bool, error) {
 	want := strings.ToUpper(value)
 	if want != "RETR" && want != "STOR" {
@@ -17,6 +17,7 @@ func ftpDataCommand(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { return v.Tx.(*ftpproto.DataTransaction).Command == want }, nil
 }
 
+// ftpData returns the rule keywords for FTP data connections.
 func ftpData() Protocol {
 	return Protocol{
 		App: flow.AppFTPData,
@@ -24,11 +25,11 @@ func ftpData() Protocol {
 			{
 				Names: []string{"ftpdata_command"},
 				Dirs:  Both,
-				Need:  After(ftpproto.Commanded),
+				Need:  After(ftpproto.Commanded), // testable once the transfer has begun
 				Value: ValueNeeded,
 				Parse: ftpDataCommand,
 			},
 		},
-		Files: Both,
+		Files: Both, // the file keywords apply in both directions
 	}
 }

@@ -10,7 +10,7 @@ const textBytesMax = 23
 
 // Source specifies where and how byte_test and related keywords read a number. Bytes is the number's length and Offset
 // its position; a Number is a constant or a rule variable. If Relative is set, Offset counts from the end of the
-// previous match (Scratch.offset). Little selects little-endian byte order.
+// previous match (Scratch.matchEnd). Little selects little-endian byte order.
 type Source struct {
 	Bytes    Number
 	Offset   Number

@@ -22,7 +22,7 @@ const ToolTable = "table"
 const portsPerCellMax = 100
 
 // vagueTitles are generic headings such as "name". They may hold the title of a finding, but also the name of an asset
-// or something else.
+// or something else. Like the other lists of names in this file, they are joined by "|" (see document.NameMatches).
 const vagueTitles = "名称|标题|问题|name|title|issue"
 
 // isFixedHeadings are headings that ask "is it fixed?". The values of such a status column are 是 (yes) or 否 (no).
@@ -34,6 +34,7 @@ const noteSheets = "填表说明|填写说明|填报说明|封面|目录|instruc
 // TableFields returns the columns of a plain table of vulnerabilities. hostname or url may replace host, and a
 // vulnerability ID may replace title.
 func TableFields() []table.Field {
+	// field takes the column's name, its Chinese heading, an example value, and the other headings that it may have.
 	field := func(name, zh, example, aliases string) table.Field {
 		return table.Field{
 			Name:     name,
@@ -193,7 +194,7 @@ func plainSeverity(s string) (vuln.Severity, bool) {
 	s = strings.Trim(s, "[]【】")
 	s, _, _ = strings.Cut(s, "(")
 	s = strings.TrimSuffix(s, "漏洞")
-	if s == "未定级" {
+	if s == "未定级" { // "not rated"
 		return vuln.Unrated, true
 	}
 	// A layout describes a scanner's format. The empty one has no numeric scale of severities.

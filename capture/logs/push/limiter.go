@@ -96,7 +96,7 @@ func (p *pacedBody) Read(b []byte) (int, error) {
 	}
 	began := time.Now()
 	// The read may last until the lag reaches lagMax, but not beyond the final deadline. If setting the deadline fails,
-	// the server's own one applies.
+	// the server's own deadline applies.
 	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.finalDeadline.Sub(began))))
 	n, err := p.ReadCloser.Read(b)
 	// Waiting adds to the lag, and each byte received takes timePerByte off it.

@@ -29,7 +29,7 @@ type Config struct {
 // New returns the default configuration.
 func New() *Config {
 	c := &Config{Rules: tail.DefaultRules()}
-	c.Every = time.Minute
+	c.Every = time.Minute // how often the files are polled
 	return c
 }
 
@@ -50,7 +50,7 @@ func (c *Config) Settings() []logs.Setting {
 	}, c.Rules.Settings()...)
 }
 
-// Check implements logs.Input.
+// Check implements logs.Input. It returns a description of the problem, or "" if the settings are valid.
 func (c *Config) Check() string {
 	for name, v := range map[string]string{
 		"address":     c.Address,

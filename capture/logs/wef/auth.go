@@ -25,14 +25,16 @@ type peer struct {
 
 type peerKey struct{}
 
-// withPeer gives a connection a place for its peer, because Kerberos authenticates only the first request.
+// withPeer adds an empty peer to a connection's context. Kerberos authenticates only the first request, so authenticate
+// stores the peer there for the later ones.
 func withPeer(ctx context.Context, _ net.Conn) context.Context {
 	return context.WithValue(ctx, peerKey{}, &peer{})
 }
 
-// authenticate returns the host that sent a request. If there is none, it answers the request and returns nil.
+// authenticate returns the host that sent a request. If the host is not authenticated, it responds with status 401 and
+// returns nil.
 func (c *collector) authenticate(w http.ResponseWriter, r *http.Request) *peer {
-	if c.acceptor == nil {
+	if c.acceptor == nil { // hosts authenticate with TLS client certificates, not with Kerberos
 		return peerOfChain(r.TLS.VerifiedChains[0])
 	}
 	host := r.Context().Value(peerKey{}).(*peer)
@@ -41,6 +43,7 @@ func (c *collector) authenticate(w http.ResponseWriter, r *http.Request) *peer {
 		*host, err = c.acceptTicket(w, authorization)
 		if err != nil {
 			addr := remoteAddr(r)
+			// Count the failure in the sender's statistics, with the error text as the sample.
 			c.intake.Sender(addr.String(), addr).Malformed(faultKind(err, "Kerberos"), []byte(err.Error()), time.Now())
 		}
 	}
@@ -61,7 +64,8 @@ func peerOfChain(chain []*x509.Certificate) *peer {
 	return &peer{name: strings.ToLower(name), issuer: chain[min(1, len(chain)-1)]}
 }
 
-// acceptTicket checks an Authorization header, and adds the collector's own proof to the response.
+// acceptTicket verifies the Kerberos ticket in an Authorization header. It adds the reply token, with which the
+// collector authenticates itself, to the response.
 func (c *collector) acceptTicket(w http.ResponseWriter, authorization string) (peer, error) {
 	scheme, encoded, _ := strings.Cut(authorization, " ")
 	var protocol string
@@ -80,7 +84,7 @@ func (c *collector) acceptTicket(w http.ResponseWriter, authorization string) (p
 		return peer{}, err
 	}
 	name := strings.ToLower(strings.Join(session.Name, "/") + "@" + session.Realm)
-	// Every user of the domain can get a ticket for the collector.
+	// Every user of the domain can get a ticket for the collector, so accept only computer accounts, which end in "$".
 	if len(session.Name) != 1 || !strings.HasSuffix(session.Name[0], "$") {
 		return peer{}, fmt.Errorf("%.80q is not the account of a computer", name)
 	}

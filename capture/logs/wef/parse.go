@@ -56,7 +56,7 @@ func parse(body []byte) (e envelope, err error) {
 	return e, err
 }
 
-// maxAccountName is the length to which Windows cuts a computer's name to name its account.
+// maxAccountName is the length to which Windows truncates a computer's name in the name of its account.
 const maxAccountName = 15
 
 // isFromHost reports whether an event names host as its computer. host is a DNS name or the principal of a computer,
@@ -68,11 +68,13 @@ func isFromHost(event, host string) bool {
 	if account, realm, isPrincipal := strings.Cut(host, "$@"); isPrincipal {
 		host = account + "." + realm
 		label, _, _ := strings.Cut(computer, ".")
+		// The account's name may be truncated. In that case, take the full name from the event.
 		if len(account) == maxAccountName && strings.HasPrefix(label, account) {
 			host = label + "." + realm
 		}
 	}
 	short := func(name string) string { return strings.SplitN(name, ".", 2)[0] }
+	// Reject an event with several Computer elements, because it could also name another host.
 	return strings.Count(system, "<Computer") == 1 &&
 		(computer == host || computer == short(host) || short(computer) == host)
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // chunkSize parses a chunk-size line (RFC 9112 7.1) as leniently as servers and clients do: white space and empty lines
-// may precede the digits, and anything may follow them.
+// may precede the digits, and anything may follow them. It returns the number of bytes consumed.
 func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	side := &p.sides[dir]
 	blank := 0
@@ -26,13 +26,13 @@ func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int,
 	}
 	size, digits := chunkNumber(b[blank:])
 	lineEnd := bytes.IndexByte(b[blank:], '\n')
-	if digits > 0 && lineEnd < 0 && len(b)-blank < chunkLineMax {
+	if digits > 0 && lineEnd < 0 && len(b)-blank < chunkLineMax { // wait for the rest of the line
 		return blank, proto.Continue
 	}
 	if digits == 0 || lineEnd < 0 {
 		side.tx.Anomaly("invalid_" + sideName(dir) + "_chunk_len")
-		// Either the header or the chunks are wrong. Like other readers, treat the rest as a body that ends with the
-		// connection.
+		// Either the Transfer-Encoding header or the chunks are wrong. Like other HTTP parsers, treat the rest as a
+		// body that ends with the connection.
 		side.stage = inBodyUntilClose
 		return 0, proto.Continue
 	}

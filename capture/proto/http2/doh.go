@@ -54,7 +54,7 @@ func (m *dohMessage) write(b []byte) bool {
 	return true
 }
 
-// finish begins the DNS transaction for the message, or returns nil if there is no valid message.
+// finish parses the collected bytes and returns a new DNS transaction for them, or nil if they are no valid message.
 func (m *dohMessage) finish(c *proto.Context, dir flow.Direction) *dns.Transaction {
 	if m.discarded || len(m.b) == 0 {
 		return nil

@@ -217,8 +217,8 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 			"." + strconv.Itoa(int(binary.BigEndian.Uint16(productVersion[2:])))
 	case tokEnvironment:
 		if r.U8() == envChangeDatabase {
-			if productName := utf16ToUTF8(r.Bytes(2 * int(r.U8()))); !r.Short() {
-				re.database = string(productName)
+			if databaseName := utf16ToUTF8(r.Bytes(2 * int(r.U8()))); !r.Short() {
+				re.database = string(databaseName)
 			}
 		}
 	}

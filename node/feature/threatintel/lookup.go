@@ -108,7 +108,7 @@ const maxRelated = 12
 // Details returns the details of an entry. key is the entry's key or its value. scope selects the sites whose sightings
 // are included.
 func (svc *Service) Details(key, scope string) (d Details, err error) {
-	parsed, err := parseValueOrKey("", key)
+	parsed, err := parseValueOrKey("" /* any kind */, key)
 	if err != nil {
 		return d, docstore.Invalidf("%v", err)
 	}
@@ -147,14 +147,15 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 // QueryCloud looks up a value at every intelligence source that is a cloud reputation service. A query reveals the
 // value to that service, so the site's own assets are never sent.
 func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.Answer, error) {
-	parsed, err := parseValueOrKey("", value)
+	parsed, err := parseValueOrKey("" /* any kind */, value)
 	if err != nil {
 		return nil, docstore.Invalidf("%v", err)
 	}
 	observable := parsed.Observable()
 	v := svc.view.Load()
+	// Of a value that contains a host, such as a URL, only the host is looked up.
 	if host := observable.Host(); host != "" {
-		observable, _ = threat.ParseObservable("", host)
+		observable, _ = threat.ParseObservable("" /* any kind */, host)
 	}
 	// Each guard returns the reason why the value is protected, or "". Any reason prevents the lookup. The guards
 	// protect, in order: this site's hosts, the hosts of the sites below, and the names and networks that users have

@@ -46,8 +46,9 @@ func (w *worker) saveRecentLogs() {
 		w.recentLogsScratch = append(w.recentLogsScratch, tally{name: name, input: w.c.inputByName(name)})
 		return &w.recentLogsScratch[len(w.recentLogsScratch)-1]
 	}
+	// w.senders has one element for each event in the batch. First count the events of each input. Then count down, and
+	// copy only the last recentLinesMax of each.
 	for _, from := range w.senders {
-		// w.senders has one element for each event in the batch.
 		tallyOf(from.Input).eventsLeft++
 	}
 	var e event.Event

@@ -53,8 +53,8 @@ type Config struct {
 	Site, Node string // name this node in error messages
 	Logger     *slog.Logger
 
-	// Mesh is the address of the node's own UDP socket, which is exempt from all blocks. The zero value exempts
-	// nothing.
+	// Mesh is the address of the UDP socket through which the node talks to other nodes. It is exempt from all blocks.
+	// The zero value exempts nothing.
 	Mesh netip.AddrPort
 	// Now is the clock by which blocks expire, or time.Now if nil. The kernel's timeouts follow it, so it should be the
 	// clock by which policies expire, and must not follow an unconfirmed jump of the system clock.
@@ -245,7 +245,8 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	for i, b := range blocks {
 		prefixes[i] = b.Prefix
 	}
-	if err := checkSafe(prefixes, e.cfg.Namespace == config.NamespaceHost); err != nil {
+	checkOwnAddrs := e.cfg.Namespace == config.NamespaceHost
+	if err := checkSafe(prefixes, checkOwnAddrs); err != nil {
 		return err
 	}
 	if e.lastWrite != nil && e.firewallChangedLocked() {

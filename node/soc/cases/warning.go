@@ -29,7 +29,7 @@ func (c *caseState) announcement() *event {
 }
 
 // proposal returns the proposal to issue, change or clear the warning that awaits a decision, or nil. A proposal is
-// pending if no announcement has been made since.
+// pending if no announcement has been made since. follows(a, b) means that a is not nil, and b is nil or earlier.
 func (c *caseState) proposal() *event {
 	if p := c.last(warningProposed); follows(p, c.announcement()) {
 		return p
@@ -76,7 +76,7 @@ func (c *caseState) nextAnnouncement() string {
 // A confirmation or reminder holds the ID of the announcement that it refers to in Attrs["event"]. A confirmation with
 // a nonempty To is recorded on behalf of those receivers, and its DecidedBy names the person who actually confirmed.
 func (c *caseState) refuseWarning(e *event) *Refusal {
-	if !c.Kind.isBroadcast() {
+	if !c.Kind.isBroadcast() { // neither a warning nor a period
 		return nil
 	}
 	announced := c.announcement()
@@ -128,6 +128,7 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 	if isIssuer || c.confirmation(unit) != nil {
 		return nil
 	}
+	// c.plan is the emergency plan that governs the case. Its delay before a reminder is the time allowed to confirm.
 	within := c.plan.Warning.Remind
 	deadline := c.newClock(eval.Clock{
 		ID:         confirmClock,
@@ -217,7 +218,7 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 		}
 		return append(list, Entry{What: Dismissed})
 	}
-	// the caller belongs to a site below the issuer, or to a unit (Staff is false)
+	// Callers must confirm if they belong to a site below the issuer, or to a unit (Staff is false).
 	mustConfirm := c.tree.Above(c.Site, c.localSite) || !who.Staff
 	if mustConfirm && !c.hasConfirmed(who.Person, c.unitOf(who)) {
 		list = append(list, Entry{What: confirmed, Attrs: map[string]string{"event": a.id()}})
@@ -253,6 +254,7 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 
 // isAddressedTo reports whether a warning or period is for a site. Sites on the path to a target are included.
 func (c *caseState) isAddressedTo(site identity.Site) bool {
+	// Contains(a, b) reports whether site b is a or lies below a.
 	if !c.tree.Contains(c.Site, site) {
 		return false
 	}

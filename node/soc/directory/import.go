@@ -23,7 +23,7 @@ const (
 type Upload struct {
 	Content    []byte
 	Columns    table.Mapping
-	Overwrite  bool // allow changes that suggest a row describes another unit, person or asset
+	Overwrite  bool // update an entry even if the row seems to describe a different unit, person or asset
 	ClearEmpty bool // an empty cell clears the stored value
 	// Manual marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty. Its cells are taken
 	// literally, whereas an import from a file treats some placeholder texts as empty. The entry is not recorded in the
@@ -95,7 +95,7 @@ func notesOf(counts map[string]int) (notes []Note) {
 
 // Import stores the valid rows of a table and reports the invalid ones; a dry run only reports. A row updates the entry
 // with its ID, or else with its address or name, and keeps the fields for which it has no value. A table can therefore
-// be corrected and imported again.
+// be corrected and imported again. An entry is a unit (an organisation), a person or an asset.
 func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Imported, error) {
 	out := Imported{Faults: []*Fault{}}
 	rows, summary, err := readRows[P](u, l.fields())
@@ -141,7 +141,8 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 
 // emptyImportResult returns the result for a table that yielded no entry. It counts as one bad row.
 func emptyImportResult(summary *table.Summary, reason string) Imported {
-	return Imported{Bad: 1, Faults: []*Fault{faultf("", "", "unreadable", "%s", reason)}, Table: summary}
+	fault := faultf("" /* column */, "" /* value */, "unreadable", "%s", reason)
+	return Imported{Bad: 1, Faults: []*Fault{fault}, Table: summary}
 }
 
 // tally counts the rows by outcome, and returns the entries that must be stored.

@@ -12,7 +12,8 @@ import (
 // the same bytes in the same order, so backups can be incremental.
 type exportHeader struct{ Key, Row uint32 }
 
-// keyAndRow is one exported item: its on-disk key at index 0, and its row at index 1.
+// keyAndRow is one exported item: its on-disk key at index 0, and its row at index 1. A row is the item's metadata
+// followed by its encrypted value.
 type keyAndRow = [2][]byte
 
 // importBatchBytes is the approximate amount of data that Import stores in one transaction.
@@ -21,7 +22,8 @@ const importBatchBytes = 16 * pageBytes
 // Export writes all items, still encrypted. It does not block writers: each item is consistent, but the export is not a
 // point-in-time snapshot.
 func (s *Store) Export(w io.Writer) (err error) {
-	walkErr := s.walk(nil, func(k []byte, r row) {
+	// walk passes every row to the first function, and stops early when the second returns false.
+	walkErr := s.walk(nil /* prefix */, func(k []byte, r row) {
 		if err == nil {
 			header := exportHeader{Key: uint32(len(k)), Row: uint32(len(r))}
 			b, _ := binary.Append(nil, binary.BigEndian, header) // cannot fail for a fixed-size type

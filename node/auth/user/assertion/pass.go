@@ -25,7 +25,7 @@ const (
 )
 
 // Pass holds the signed claims with which a user of one site, From, logs in at a site below it, To. Name is the account
-// name, Full the person's full name, and Unit their department.
+// name, and Unit is the person's department.
 type Pass struct {
 	From     identity.Site `json:"from"`
 	To       identity.Site `json:"to"`

@@ -18,8 +18,8 @@ var vulnerabilities = []struct {
 	{5, "22,Low,CVE-2008-5161,SSH 启用了 CBC 模式,停用 CBC 模式"},
 }
 
-// Scan returns the site's latest vulnerability scan report. Sites with an odd network number have fixed every second
-// vulnerability.
+// Scan returns a simulated vulnerability scan report for the site. A site whose network, 10.N.0.0/16, has an odd N has
+// fixed every second vulnerability.
 func (s *Site) Scan() []byte {
 	table := []byte("Plugin ID,Host,Port,Risk,CVE,Name,Solution\n")
 	for i, f := range vulnerabilities {

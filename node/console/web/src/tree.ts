@@ -16,7 +16,7 @@ export type LinkState = 'well' | 'behind' | 'offline' | 'none'
 export const tree = shallowReactive({
   root: null as TreeSite | null,
   status: null as Schemas['Status'] | null,
-  // A stream is the sequence of records of one class that one site, its origin, has produced.
+  // The delivery counts of each stream: the records of one class, such as alerts, that one site (its origin) produced.
   streams: [] as Schemas['Balance'][],
 })
 
@@ -87,7 +87,7 @@ export function reconciliationOf(site: TreeSite) {
   return byClass(deliversToParent ? tree.streams : countsOf(allSites(site)))
 }
 
-/** The number of pending records from which a link is behind. A link that is merely busy has fewer. */
+/** A link with at least this many pending records is behind. A link that is merely busy has fewer. */
 const backlogThreshold = 1000
 
 export function stateOf(site: TreeSite): LinkState {

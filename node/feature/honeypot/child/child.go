@@ -13,7 +13,8 @@ import (
 	"fengsui/node/infra/sandbox"
 )
 
-// Enter runs the honeypot child and never returns, if this process was started by Start. Otherwise it does nothing.
+// Enter runs the honeypot child and never returns, if this process was started by Start. Otherwise it does nothing. The
+// child is a sandboxed process that emulates services on connections that the node has accepted and passes to it.
 func Enter() {
 	if len(os.Args) != 3 || os.Args[1] != childArg {
 		return
@@ -32,8 +33,8 @@ func verifyConfinement() error {
 	root, errOpen := unix.Open("/", unix.O_RDONLY, 0)
 	_ = unix.Close(socket)
 	_ = unix.Close(root)
-	// A client's socket belongs to the node's network namespace, and connect could redirect it to another host. EBADF
-	// shows that connect reached the kernel, and so is not blocked.
+	// A client's socket belongs to the node's network namespace, and connect could redirect it to another host. Test
+	// with an invalid descriptor: EBADF shows that the sandbox let the call through.
 	errConnect := unix.Connect(-1, &unix.SockaddrInet4{})
 	if errSocket == nil || errOpen == nil || errors.Is(errConnect, unix.EBADF) {
 		return errors.New("it can still open files or connections")
@@ -47,7 +48,8 @@ func serve() error {
 		return err
 	}
 	message := make([]byte, roleBytesMax)
-	// Each message carries two file descriptors: the client's socket, and a socket for reporting the transcript.
+	// Each message holds an emulator.Role in JSON, which describes the service to emulate. It also carries two file
+	// descriptors of 4 bytes each: the client's socket, and a socket for reporting the transcript.
 	oob := make([]byte, unix.CmsgSpace(2*4))
 	for {
 		n, oobLen, _, _, err := unix.Recvmsg(unix.Stdin, message, oob, 0)
@@ -62,7 +64,7 @@ func serve() error {
 			return errors.New("the node has stopped passing connections")
 		}
 		if fds, _ := unix.ParseUnixRights(&attached[0]); len(fds) == 2 {
-			go serveClient(role, fds[0], fds[1]) // the node waits for it by reading the report socket
+			go serveClient(role, fds[0], fds[1]) // the node waits for this goroutine by reading the report socket
 		}
 	}
 }
@@ -79,8 +81,9 @@ func serveClient(role emulator.Role, clientFD, reportFD int) {
 		return
 	}
 	defer func() { _ = client.Close() }()
-	// fails only once the node has stopped reading
+	// Encode fails only once the node has stopped reading.
 	emit := func(l emulator.Line) { _ = json.NewEncoder(report).Encode(l) }
+	// Catch turns a panic of the emulator into an error, which is reported as an exploit.
 	if err := task.Catch(func() error { emulator.Serve(client, role, emit); return nil }); err != nil {
 		emit(emulator.Line{Action: emulator.Exploit, Text: "the decoy has crashed", Answer: err.Error()}.Clean())
 	}

@@ -10,8 +10,8 @@ import (
 	"fengsui/capture/stream"
 )
 
-// chunk is a run of data in one direction. The embedded field holds the data and the ranges of it that are marked as
-// matches. missing is the number of bytes before the chunk that the capture lacks.
+// chunk is a run of data in one direction. The embedded struct of type field holds the data and the ranges of it that
+// are marked as matches. missing is the number of bytes before the chunk that the capture lacks.
 type chunk struct {
 	field
 	dir     flow.Direction
@@ -113,7 +113,7 @@ func (c *chunkCollector) finish(t *Transcript, now time.Time) {
 	if len(c.list) == 0 {
 		c.list = c.segments
 		if c.tcp != nil && len(c.list) > 0 {
-			// Tell the reader that these are raw TCP segments. This note has no count.
+			// Note in the transcript that these are raw TCP segments. This note has no count.
 			t.addNote("not_reassembled", 0)
 		}
 	}
@@ -174,7 +174,7 @@ func (c *chunkCollector) write(t *Transcript, alertTime time.Time, side flow.Dir
 			Time:       jsonSafeTime(ch.at),
 			Missing:    ch.missing,
 			Alert:      n == 0,
-			Content:    ch.render("", &remaining),
+			Content:    ch.render("" /* contentType */, &remaining),
 		}
 	}
 	if len(shown) < len(c.list) {

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 )
 
-// readState reads a data set saved by an earlier run. The name comes from a rule, so it must not escape the folder. A
-// set that was never saved is empty.
+// readState reads a data set (of the rule keyword dataset) that an earlier run saved. The name comes from a rule, so it
+// must not escape dir. A set that was never saved is empty.
 func readState(dir, name string) ([]byte, error) {
 	root, err := os.OpenRoot(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -37,6 +37,7 @@ func readState(dir, name string) ([]byte, error) {
 
 // saveState saves the data sets whose rules request it. Each is written to a temporary file and then renamed.
 func (j *job) saveState() error {
+	// j.names holds the named objects that the rules define, including their data sets.
 	if j.opts.stateDir == "" || j.names == nil {
 		return nil
 	}

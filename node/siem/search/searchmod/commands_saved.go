@@ -88,6 +88,7 @@ func searchListCommand() command.Command {
 			if err != nil {
 				return err
 			}
+			// A heading that ends in "…" marks a column that may be shortened to fit. A command.Word is translated.
 			return command.PrintAll(f, list, []string{"name", "in", "last", "shared", "changed", "query…"},
 				func(s SavedSearch) []any {
 					return []any{

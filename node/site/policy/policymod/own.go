@@ -12,8 +12,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// IssueDraft signs and commits a policy that a module has generated. It skips the checks that Issue applies to a user's
-// request.
+// IssueDraft signs and commits a policy that a module has generated. A policy is a versioned document, such as a rule
+// set, for this site and the sites below. IssueDraft skips the checks that Issue applies to a user's request.
 func (m *Module) IssueDraft(ctx context.Context, draft issue.Draft) (*wire.Document, error) {
 	return m.tree.Publisher.Issue(ctx, draft)
 }
@@ -40,6 +40,7 @@ func (m *Module) ReplaceOwn(ctx context.Context, kind, name string, body []byte,
 	if err != nil {
 		return err
 	}
+	// Replaces: 0 alone would disable the conflict check. First makes the call fail if any version exists.
 	draft := issue.Draft{Kind: kind, Name: name, Body: body, Replaces: replaces, First: replaces == 0}
 	for _, target := range info.Newest().GetTargets() {
 		draft.Targets = append(draft.Targets, identity.Site(target))

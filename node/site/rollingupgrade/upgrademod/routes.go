@@ -32,6 +32,8 @@ func upgradeRoutes(r *api.Router, upgrades *rollingupgrade.Service) {
 	})
 }
 
+// upgradeAnswer passes a result through. It converts an error that the caller must fix in the request (ErrRequest) to
+// an API refusal without a hint.
 func upgradeAnswer[T any](v T, err error) (T, error) {
 	if errors.Is(err, rollingupgrade.ErrRequest) {
 		return v, api.Problemf(api.CodeRefused, "", "%v", err)

@@ -36,7 +36,7 @@ type Study struct {
 	Changes []Change `json:"changes,omitempty"`
 	// Trial lists the plan's requirements for the hypothetical incident in Query.Example.
 	Trial *Trial `json:"trial,omitempty"`
-	// Vacant lists the plan's roles that nobody at this site holds. A Word is a text in Chinese and English.
+	// Vacant lists the plan's roles that nobody at this site holds.
 	Vacant []BilingualText `json:"vacant,omitempty" doc:"roles at this site that nobody in the directory holds"`
 }
 
@@ -81,6 +81,7 @@ type Change struct {
 func Changes(old, p *plan.Plan) (list []Change) {
 	for _, d := range plan.Diff(old, p) {
 		change := Change{Where: d.Where, Old: d.Old, New: d.New}
+		// d.Where is the slash-separated path of the changed value. If it lies in a clock, describe that clock.
 		for _, c := range p.Clocks {
 			if strings.Contains(d.Where, "clocks/"+c.ID+"/") {
 				const separatorZH, separatorEN = "", ": "

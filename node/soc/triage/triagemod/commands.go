@@ -56,6 +56,7 @@ level, count, outcome, title, rule, attacker, victim, asset, site and state.
 			target := f.String("target", "", "address or network")
 			system := f.String("system", "", "business system")
 			sortBy := f.String("sort", "", "urgency, or a column; the default is time")
+			// The numbers are the minimum and maximum count of positional arguments, and -1 means no maximum.
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
 			}
@@ -92,6 +93,7 @@ level, count, outcome, title, rule, attacker, victim, asset, site and state.
 				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n",
 					command.FormatTime(list.Partial))
 			}
+			// A heading that ends in "…" marks a column that may be shortened to fit. A command.Word is translated.
 			return command.PrintAll(f, list.Groups, []string{
 				"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…",
 			}, func(g triage.Group) []any {
@@ -101,8 +103,8 @@ level, count, outcome, title, rule, attacker, victim, asset, site and state.
 					command.Word(alert.Level(g.Level).String()),
 					g.Count,
 					g.Source,
-					command.DescribeParty(e, g.Roles, g.Attacker, ""),
-					command.DescribeVictim(e, g.Roles, ""),
+					command.DescribeParty(e, g.Roles, g.Attacker, "" /* asset */),
+					command.DescribeVictim(e, g.Roles, "" /* asset */),
 					command.Word(g.Outcome),
 					formatStatus(e, g.Status),
 					groupTitle(e, &g),

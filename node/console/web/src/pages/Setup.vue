@@ -22,6 +22,7 @@ const { error, reload: reloadSteps } = useLoad(loadSetup, { every: 5000 })
 const { data: settings, error: loadError, reload: reloadSettings } = useCollectionSettings()
 const { run, error: actionError } = useAction()
 const reload = () => Promise.all([reloadSteps(), reloadSettings()])
+/** The steps that can be skipped. A step's state is `open`, `done` or `skipped`. */
 const optional = ['interface', 'inputs', 'notification']
 const skip = (step: string, skipped: boolean) =>
   run(() => unwrap(client.PUT('/api/v1/setup/{step}', { params: { path: { step } }, body: { skipped } })).then(reload))

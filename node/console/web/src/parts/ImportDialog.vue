@@ -8,7 +8,10 @@ import { useAction } from '../load'
 import type { Mapping, Preview } from '../preview'
 import { errorDetailOf, describeError } from '../words/format'
 
-/** An import dialog: the options, the column mapping and a preview of the result. `store` receives only a request that was previewed. */
+/**
+ * An import dialog: the options, the column mapping and a preview of the result. `store` receives only
+ * `preview.checked`, which is the current request once it has been previewed without error.
+ */
 const { preview, store, storable } = defineProps<{
   title: string
   confirmLabel: string

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A bar for a fraction from 0 to 1. Its number is shown beside it. */
+/** A bar for a fraction from 0 to 1. It is hidden from assistive technology, so the caller shows the number as text. */
 const { tone = 'low' } = defineProps<{ fraction: number; tone?: 'low' | 'medium' | 'high' | 'critical' | 'accent' }>()
 </script>
 

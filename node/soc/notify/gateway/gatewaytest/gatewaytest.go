@@ -32,7 +32,7 @@ type Server struct {
 }
 
 func newServer(g gateway.Gateway) *Server {
-	g.Local = true
+	g.Local = true // allows an address on this machine
 	g.Secret = "open sesame"
 	return &Server{Gateway: g, Accepted: make(chan Request, 64)}
 }
@@ -82,7 +82,7 @@ func SMTP(t testing.TB) *Server {
 	t.Cleanup(func() {
 		_ = server.Close()
 		_ = l.Close()
-		<-ended //nolint:errcheck // it says that it was closed
+		<-ended //nolint:errcheck // Serve only reports that it was closed
 	})
 	return s
 }

@@ -1,15 +1,16 @@
 // Package quietinit suppresses the notices that the store's metrics library logs before main starts, such as that a
 // machine has no PSI counters.
 //
-// Go initialises packages in the order of their paths once their imports are ready. This package therefore runs first,
-// as long as it imports only packages that the library also imports.
+// Go initialises packages in the order of their paths once their imports are ready. This package therefore runs before
+// the metrics library, as long as it imports only packages that the library also imports.
 package quietinit
 
 import (
 	"bytes"
 	"io"
 	"log"
-	// the library's last import: waiting for it puts this package after capnslog, which replaces the log's writer
+	// Importing net/http delays this package until after capnslog, an indirect dependency that replaces the log's
+	// writer and would discard the filter. The metrics library imports net/http too, so it still starts later.
 	_ "net/http"
 )
 

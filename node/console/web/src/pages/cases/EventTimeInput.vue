@@ -5,7 +5,10 @@ import { serverTime } from '../../clock'
 import SegmentedControl from '../../parts/SegmentedControl.vue'
 import { toBeijingTime } from '../../words/format'
 
-/** An input for the time of an event, in Beijing time; empty means now. It is needed because a call is recorded after it was made. */
+/**
+ * An input for the time of an event, in Beijing time; empty means now. An earlier time is needed for events that are
+ * recorded afterwards, such as a telephone call.
+ */
 defineProps<{ label: string }>()
 const at = defineModel<string>({ required: true })
 const { t } = useI18n()
@@ -14,6 +17,7 @@ const mode = ref(at.value ? 'earlier' : 'now')
 
 function choose(to: string) {
   mode.value = to
+  // The input takes the date and time without a zone: YYYY-MM-DDTHH:MM:SS.
   at.value = to === 'now' ? '' : toBeijingTime(serverTime()).slice(0, 19)
 }
 </script>

@@ -4,7 +4,10 @@ import { session } from '../../session'
 const maxDialogs = 50
 const unsentByDialog = new Map<string, (string | undefined)[]>()
 
-/** Keeps the input of a dialog that is closed without being submitted, for the same user and until the tab is reloaded. */
+/**
+ * Keeps the input of a dialog that is closed without being submitted, for the same user and until the tab is reloaded.
+ * `dialog` is any JSON value that identifies the dialog. Call the returned `sent` after submitting, to keep nothing.
+ */
 export function keepUnsentInput(dialog: unknown, fields: Ref<string | undefined>[]) {
   const key = JSON.stringify([session.me?.name, dialog])
   const initialValues = fields.map((f) => f.value)

@@ -11,7 +11,12 @@ import PageSummary from '../../parts/PageSummary.vue'
 import { useParam } from '../../url-state'
 import { formatCount, formatTime } from '../../words/format'
 
-/** The hosts that send logs to this site. The model is the name of the selected one. */
+/**
+ * The hosts that send logs to this site. The model is the name of the selected one.
+ *
+ * Each host has three counts of detections: `working` ones get the logs that they need, `blind` ones do not, and
+ * `unconfirmed` ones need a rare kind of log that has not been seen yet. A `silent` host has sent nothing for 10 days.
+ */
 const selected = defineModel<string>({ required: true })
 const { t } = useI18n()
 const text = useParam('text')

@@ -34,7 +34,7 @@ export function windowsSender({ settings }: Collected) {
   return { wef: 'wef', http: 'winlogbeat' }[String(settings.type)]
 }
 
-/** Patterns for the node's error texts, by their message key under `collect.cause`. */
+/** Patterns for the node's error texts, by their message key under `collection.error`. */
 const causes = {
   no_right: /capturing (\S+): no right to capture/,
   no_interface: /capturing (\S+): no such interface/,
@@ -56,7 +56,10 @@ const causes = {
   everything: /^entry (\d+), "(.*)", is every address/,
 }
 
-/** Explains why a source or input does not open, with the remedy, in the user's language. Returns undefined for a rare cause. */
+/**
+ * Explains why a source or input does not open, with the remedy, in the user's language. Returns undefined if the
+ * error text matches none of `causes`.
+ */
 export function explainOpenFailure(text = ''): string | undefined {
   for (const [name, pattern] of Object.entries(causes)) {
     const found = pattern.exec(text)
@@ -68,7 +71,10 @@ export function explainOpenFailure(text = ''): string | undefined {
 export const unwrapSettingsChange = <T>(call: Promise<{ data?: T; error?: unknown; response: Response }>) =>
   unwrap(call).catch((e) => Promise.reject((e instanceof Problem && explainOpenFailure(e.message)) || e))
 
-/** Adds a source or input, or replaces the one of that name. Empty values mean the default. */
+/**
+ * Replaces the source or input of that name, or adds one if `name` is undefined. Empty values mean the default. `files`
+ * holds the content for settings that name a file, such as `tokens_file`; the node stores those files.
+ */
 export function saveCollector(
   kind: CollectorKind,
   name: string | undefined,
