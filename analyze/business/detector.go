@@ -272,7 +272,7 @@ func (w *watchedSystem) actorFor(act *Act) *actor {
 	who := w.actors[name]
 	if who == nil {
 		if len(w.actors) >= w.maxActors {
-			// Evict some actors to make space, and count them.
+			// Evict some actors to make space, and add their number to the counter of evictions.
 			w.memory.Crowded.Add(w.evictActors())
 		}
 		who = &actor{}
@@ -339,7 +339,7 @@ func (w *watchedSystem) dayStats(at time.Time) *Day {
 	if w.days[date] == nil {
 		if len(w.days) >= daysMax {
 			delete(w.days, slices.Min(slices.Collect(maps.Keys(w.days))))
-			w.memory.Crowded.Add(1)
+			w.memory.Crowded.Add(1) // count the eviction
 		}
 		w.days[date] = &Day{System: w.Name, Title: w.Title, Date: date}
 	}

@@ -17,10 +17,10 @@ type tracedRule struct {
 // ruleDescription maps each part of a compiled rule to the text of the rule option that produced it.
 type ruleDescription struct {
 	parsed   *rule.Rule
-	checks   []string // by index of sig.checks
-	txChecks []string // by index of sig.txChecks
-	steps    map[inspect.Step]string
-	limits   string // threshold, detection_filter and suppressions, as written
+	checks   []string                // by index of sig.checks, the conditions on a packet
+	txChecks []string                // by index of sig.txChecks, the conditions on a protocol transaction
+	steps    map[inspect.Step]string // a step is a keyword that inspects bytes, such as content or pcre
+	limits   string                  // threshold, detection_filter and suppressions, as written
 }
 
 // describer collects the description of the rule with the given sid while a rule set is compiled. The set may hold
@@ -71,6 +71,7 @@ func (d *ruleDescription) recordOption(b *builder, o rule.Option) {
 			d.steps[b.lastContent] = before + "; " + text
 		}
 	}
+	// The builder has a list of steps for each buffer, and another for the steps that follow base64_data.
 	for _, l := range b.lists {
 		d.describeNewSteps(l.steps, text)
 	}

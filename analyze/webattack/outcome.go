@@ -109,6 +109,8 @@ type response struct {
 // harmless requests also produce.
 func (f *finding) evaluateResponse(r *response) verdict {
 	body := r.body
+	// A plain command is a value such as "whoami". A simple web shell takes such values, but so does a search. The
+	// output therefore counts only near the start of the response, where a web shell prints it.
 	if f.Form == formPlainCommand {
 		body = r.start
 		// JSON with such output is more likely the result of a search or of a monitoring check.
@@ -116,6 +118,7 @@ func (f *finding) evaluateResponse(r *response) verdict {
 			return verdict{outcome: alert.OutcomeAttempt}
 		}
 	}
+	// Some commands, such as pwd, print so little that their output is recognized only if it is the whole body.
 	if r.complete && r.status == 200 && isShortOutput(r.body, f.shortOutputCommands) {
 		return verdict{alert.OutcomeSucceeded, reasonCommandOutput}
 	}
@@ -172,9 +175,9 @@ func (f *finding) findCodeOutput(r *response) (reason text, found bool) {
 		return text{}, false
 	}
 	switch {
-	case isFramedOutput(r.whole):
+	case isFramedOutput(r.whole): // output between the delimiters that web shell clients use
 		return reasonFramedOutput, true
-	case isScriptListing(r.whole):
+	case isScriptListing(r.whole): // nothing but the file names of a directory that holds scripts
 		return reasonCommandOutput, true
 	}
 	return text{}, false

@@ -25,7 +25,7 @@ const (
 	responseTimeout = 15 * time.Second // how long an alert waits for the response
 	waitingMax      = 4096             // default limit of waiting attacks per inspector
 	lookAheadMax    = 16               // lookAhead examines only this many of a flow's newest transactions
-	// response bytes that are scanned again, to find evidence of success that spans two packets
+	// rescanOverlap is how many response bytes are scanned again, to find evidence of success that spans two packets.
 	rescanOverlap = 128
 )
 
@@ -47,7 +47,7 @@ type attack struct {
 	verdicts       []verdict
 	request, app   string
 	client, server netip.AddrPort
-	via            alert.Via
+	via            alert.Via // signs of relays, such as X-Forwarded-For addresses
 	network        networkID
 	at             time.Time
 	packet         uint64
@@ -124,10 +124,11 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 	if t == nil || !t.RequestSeen || !t.Complete(flow.ToServer) {
 		return
 	}
+	// Web shell detection, if it is on, examines each complete exchange.
 	if dir == flow.ToClient && in.detector.shells != nil && t.Complete(flow.ToClient) {
 		in.inspectForShell(p, f, t, tx.Protocol())
 	}
-	if in.detector.enabled == 0 {
+	if in.detector.enabled == 0 { // no attack class is enabled
 		return
 	}
 	id := exchangeID{flow: f.ID, tx: t.TxID + 1}

@@ -1,5 +1,5 @@
-// Package asset maps a site's IP addresses to their unit, asset name and owner, and tracks when each address was first
-// seen.
+// Package asset maps a site's IP addresses to their organisational unit, asset name and owner. The type Seen tracks
+// when each address was first seen.
 //
 // A Table is a site's own description of its networks. Any other source of assets can be used by implementing
 // Directory.

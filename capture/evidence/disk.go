@@ -39,14 +39,14 @@ func (s *Store) writeFile(j *job, shouldSync bool) error {
 		}
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
-		j.blocks = blocksOf(size)
+		j.blocks = blocksOf(size) // disk usage is accounted in blocks
 		if at, exists := s.find(j.id); exists {
 			// The job replaces an existing file. Keep the flag that says that the file's alert group has been part of
 			// an incident.
 			j.incident = s.files[at].incident
 		}
 		// The index is updated before the rename, so that a crash leaves no file without an index record.
-		// only for High and Critical files; lower levels are more severe
+		// It is synced only for High and Critical files. A lower level is more severe.
 		syncIndex := shouldSync && j.level.effective() <= High
 		s.addToIndex(syncIndex, j.fileInfo)
 		err = os.Rename(f.Name(), s.filePath(name))

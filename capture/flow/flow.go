@@ -99,7 +99,7 @@ type Flow struct {
 	AppDir      [2]App    // the protocol as recognised in each direction
 	AppDone     [2]bool   // recognition has ended for this direction
 	AppEvents   AppEvent  // anomalies of protocol detection
-	End         EndReason // set when FlowEnd is called
+	End         EndReason // set when the inspectors' FlowEnd method is called
 	NoPayload   bool      // the payload is encrypted or bypassed, so it is no longer inspected
 	NoPayloadAt uint64    // number of the packet that set NoPayload; later packets are affected
 	Cut         [2]bool   // by Direction: the payload is no longer matched, to shed load

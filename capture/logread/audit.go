@@ -73,6 +73,7 @@ func auditEventID(line []byte) string {
 	return keyPartTail(string(node) + " " + string(id))
 }
 
+// copyFields collects the named fields of e, except those that p already has. e.End steps over the items of a list.
 func (p *pending) copyFields(e *event.Event, names ...event.Name) {
 	fields := e.Fields()
 	for i := 0; i < len(fields); i = e.End(i) {

@@ -221,8 +221,9 @@ func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *lo
 	}
 }
 
-// Save emits events for a sender's incomplete lines. Their parts, for which the Reader returned [Held], exist only in
-// memory until then. Save must therefore be called before those parts are acknowledged to the sender.
+// Save emits events for a sender's incomplete lines. The parts received so far, for which the Reader returned [Held],
+// exist only in memory until they are emitted. Save must therefore be called before they are acknowledged to the
+// sender.
 func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
 	r.emitPending(r.memory.copyUnemitted(from), now, e, emit)
 }

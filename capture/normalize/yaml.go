@@ -23,7 +23,7 @@ type yamlMember struct {
 	value   yamlNode
 }
 
-// parse parses a file in which each YAML document is one pack.
+// parse parses a file in which each YAML document is one pack, which defines how log lines become events.
 func parse(file string, text []byte) ([]yamlNode, error) {
 	f, err := yamltext.Parse(text)
 	if err != nil {

@@ -118,6 +118,9 @@ func (p *Packet) decodeLink(link LinkType, b []byte) Event {
 // decodeEthernet decodes an Ethernet frame. Like the other decode methods, it returns the Event (a decoding anomaly)
 // that made the rest of the packet unreadable, or EventNone. p.fail records and returns such an event. An anomaly that
 // leaves the packet valid is only added to p.Events.
+//
+// p.Unopened is the reason why traffic inside the packet was left undecoded, although it may be well formed.
+// p.failUnopened sets that reason and then fails.
 func (p *Packet) decodeEthernet(b []byte) Event {
 	if len(b) < ethernetHeaderBytes {
 		return p.fail(EventEthernetTooSmall)
@@ -339,10 +342,10 @@ func (p *Packet) decodeNull(b []byte) Event {
 
 // decodePPP accepts the address and control bytes (0xff 0x03) and compressed protocol fields.
 func (p *Packet) decodePPP(b []byte) Event {
-	// Cisco HDLC, which can occur inside the PPP link type, has the address 0x0f or 0x8f and the control byte 0.
 	if len(b) >= 2 && b[0] == 0xff && b[1] == 0x03 {
 		b = b[2:]
 	} else if len(b) >= 4 && (b[0] == 0x0f || b[0] == 0x8f) && b[1] == 0 {
+		// Cisco HDLC, which can occur inside the PPP link type, has the address 0x0f or 0x8f and the control byte 0.
 		return p.decodeCHDLC(b)
 	}
 	return p.decodePPPProto(b, false /* inPPPoE */)

@@ -28,6 +28,7 @@ func System(e *event.Event, path, value string) {
 	case "Keywords":
 		value = trimHex(value)
 	}
+	// The dictionary of standard event fields lists the Windows names as aliases. The first value of a field wins.
 	if name, ok := event.LookupAlias(path); ok {
 		if e.Find(name) == nil {
 			addValue(e, name, value)
@@ -52,16 +53,17 @@ func Data(e *event.Event, key, value string) {
 	}
 	var buffer [96]byte
 	name, isAlias := dataAlias(key)
-	text := name.String()
+	fieldName := name.String()
 	if !isAlias {
-		text = unsafeString(append(append(buffer[:0], dataPrefix...), key...))
+		fieldName = unsafeString(append(append(buffer[:0], dataPrefix...), key...))
 	}
-	if f := e.Fields(); len(f) > 0 && e.NameOf(&f[len(f)-1]) == text {
+	// If the event's last field has this name too, extend that field to a list.
+	if f := e.Fields(); len(f) > 0 && e.NameOf(&f[len(f)-1]) == fieldName {
 		e.AppendListItem(value)
 		return
 	}
 	if !isAlias {
-		name = e.Name(text)
+		name = e.Name(fieldName)
 	}
 	addValue(e, name, value)
 }
@@ -71,8 +73,9 @@ const dataPrefix = "winlog.event_data."
 
 // dataAlias returns the dictionary field for a key of EventData.
 //
-// A key that also occurs in <System> has none, because its meaning differs. For example, when a log is cleared, Channel
-// in EventData is the cleared log, and Channel in System is the log that reports it.
+// A key that also occurs in <System>, and so maps to a "winlog." field, has none, because its meaning differs. For
+// example, when a log is cleared, Channel in EventData is the cleared log, and Channel in System is the log that
+// reports it.
 func dataAlias(key string) (event.Name, bool) {
 	name, ok := event.LookupAlias(key)
 	return name, ok && !strings.HasPrefix(name.String(), "winlog.")

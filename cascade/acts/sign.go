@@ -12,6 +12,8 @@ import (
 
 // This file signs and verifies acts. An act is an action that a person takes on a case. Acts are replicated between
 // sites, and each carries a proof: the signature of its origin, the site where it was made.
+
+// attestKind returns the kind of item as which the acts of this log are signed.
 func (l *Log) attestKind() attest.Kind {
 	// A lasting log holds acts that never expire. They are signed as a separate kind of item.
 	if l.Lasting {
@@ -20,6 +22,8 @@ func (l *Log) attestKind() attest.Kind {
 	return attest.Acts
 }
 
+// itemOf returns the item that stands for an act when it is signed or verified. The digest also covers the act's mark
+// (see hasOwnMark).
 func itemOf(a *wire.Act) attest.Item {
 	return attest.Item{
 		Origin: identity.Site(a.GetOrigin()),
@@ -59,8 +63,7 @@ func (s *session) sign(ctx context.Context, list []*wire.StoredAct) ([][]byte, e
 	for i, a := range list {
 		a.Act.Proof = items[i].Proof
 	}
-	// The peer is the parent, and now gets signed acts. Stop accepting unsigned acts that it sends back in this site's
-	// name.
+	// Once the parent gets signed acts, stop accepting unsigned acts that it sends back in this site's name.
 	if err == nil && s.peerIsParent && len(list) > 0 {
 		err = s.Signatures.RequireOwn(ctx, s.attestKind(), s.peer)
 	}

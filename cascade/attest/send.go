@@ -10,16 +10,16 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Send prepares one page of items for sending to another site. It signs this site's own items, and keeps the existing
-// proofs (signatures with their Merkle paths) of the items that this site only forwards. It removes a proof whose key
-// is no longer known. It returns the certificate chains that the receiver needs to verify the proofs.
+// Send prepares one page of items (replicated entries) for sending to another site. It signs this site's own items, and
+// keeps the existing proofs (signatures with their Merkle paths) of the items that this site only forwards. It removes
+// a proof whose key is unknown. It returns the certificate chains that the receiver needs to verify the proofs.
 func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][]byte, err error) {
 	if s == nil {
 		return nil, nil
 	}
 	var own []*Item
 	keys := map[string]*key{}
-	upgraded := s.cfg.Upgraded()
+	upgraded := s.cfg.Upgraded() // all nodes of this site run a release that signs items and forwards proofs
 	synced := false
 	for i := range items {
 		it := &items[i]
@@ -91,7 +91,7 @@ func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) 
 		}
 	}
 	if !bytes.Equal(encoded, encodeChain(s.cfg.Signer.Chain())) {
-		// the items are signed again in the next replication session
+		// The items are signed again in the next replication session.
 		return nil, errors.New("the site's key has changed while it signed")
 	}
 	return encoded, nil

@@ -14,7 +14,7 @@ import (
 // has none.
 func TermsOf(d *wire.Document) *wire.Terms {
 	t := &wire.Terms{}
-	_ = proto.Unmarshal(d.GetTerms(), t) // Check has already rejected documents whose terms do not decode
+	_ = proto.Unmarshal(d.GetTerms(), t) // Document.Check has already rejected terms that do not decode
 	return t
 }
 

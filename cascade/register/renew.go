@@ -88,6 +88,7 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s: %w", peer.Site, err)
 	}
+	// In the command, Key is the fingerprint of the key on record, and Next is that of the key just certified.
 	cmd := &wire.CommandRenew{Site: member.Site, Key: member.Key, Next: requestedKey, Request: req.GetRequest()}
 	for _, c := range chain {
 		cmd.Chain = append(cmd.Chain, c.Raw())
@@ -108,8 +109,8 @@ func (s *Server) certify(
 	if s.cfg.Site.Above(certRequest.Site) {
 		return s.cfg.Issuer.IssueSite(ctx, certRequest, req.GetName())
 	}
-	// The site code is not below this site's. Despite the similar name, cfg.Above is no test: it opens a renewal stream
-	// to the parent.
+	// The site code is not below this site's. Unlike the predicate Site.Above, cfg.Above opens a renewal stream to the
+	// parent.
 	conn, err := s.cfg.Above(ctx)
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w",

@@ -14,12 +14,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// decodeAll decodes all values whose key begins with prefix.
-//
 // The functions in this file read the register, the ledger table that records the enrolment of child sites and of this
 // site's nodes. They return copies, which stay valid after the transaction. Those that take a bucket treat nil as an
 // empty table.
 
+// decodeAll decodes all values whose key begins with prefix.
 func decodeAll[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) ([]M, error) {
 	if b == nil {
 		return nil, nil
@@ -42,7 +41,7 @@ func Members(b *bbolt.Bucket, purpose wire.Purpose) ([]*wire.Member, error) {
 	return decodeAll(b, []byte{prefixMember, byte(purpose)}, func() *wire.Member { return &wire.Member{} })
 }
 
-// MemberOf returns one member, nil when it is not known. Node is empty for a site.
+// MemberOf returns one member, nil when it is not known. node is empty for a site.
 func MemberOf(b *bbolt.Bucket, purpose wire.Purpose, site identity.Site, node string) (*wire.Member, error) {
 	if b == nil {
 		return nil, nil

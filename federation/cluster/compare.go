@@ -16,7 +16,7 @@ import (
 // corruption, which would otherwise show only as wrong answers from one node.
 
 // ErrDiffers means that a majority of the site's nodes agree on a state that differs from this node's. This node's
-// state must no longer be used; see Fetch.
+// state must not be used any more; see Fetch.
 var ErrDiffers = errors.New("the state of this node differs from that of the others")
 
 // stateDigest is the digest of the state after an entry.

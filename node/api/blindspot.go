@@ -26,7 +26,8 @@ type BlindSpot struct {
 	Of uint64 `json:"of,omitempty" doc:"all segments or sessions"`
 }
 
-// TransformSchema implements huma.SchemaTransformer. It describes ID, which takes too many words for a doc tag.
+// TransformSchema implements huma.SchemaTransformer. It sets the description of the field ID, which is too long for a
+// doc tag.
 func (BlindSpot) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Schema {
 	schema.Properties["id"].Description = "no_source, no_rules, no_traffic, packet_drops, traffic_memory, " +
 		"no_notification, nobody_on_duty, sender_clock, device_alerts_offered, device_alerts_held, or a fault of the " +

@@ -41,7 +41,7 @@ Unlike a token, the key never leaves this machine. Then see "fengsui help remote
     fengsui certificate request me.key > me.csr`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			if err := f.ParseArgs(args, 1, 1, "the file of the key"); err != nil {
+			if err := f.ParseArgs(args, 1 /* min */, 1 /* max */, "the file of the key"); err != nil {
 				return err
 			}
 			key, err := loadOrCreateClientKey(e, f.Args[0])

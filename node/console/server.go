@@ -100,7 +100,7 @@ func Open(cfg Config) (*Server, error) {
 		connections:   newLimiter(rate, connsPerAddressMax, connsMax),
 		authenticated: newLimiter(rate, callsPerAccountMax, callsMax),
 		anonymous:     newLimiter(rate/10, anonymousCallsPerAddressMax, anonymousCallsMax),
-		// no total limit, because a site has few platforms
+		// There is no total limit, because a site has few platforms.
 		platforms: newLimiter(rate, callsPerPlatformMax, math.MaxInt),
 	}
 	s.baseCtx, s.stop = context.WithCancelCause(context.Background())

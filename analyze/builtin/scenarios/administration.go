@@ -12,6 +12,9 @@ var askTheAdministrators = builtin.Text{
 		"two days. If not, isolate both hosts and reset the account that was used.",
 }
 
+// administrationDescriptions describes the scenarios (correlation rules) that detect unusual remote administration, by
+// scenario name. Each proof rates neither host as compromised. It only records the remote execution, which becomes
+// evidence against the target if the source turns out to be compromised.
 var administrationDescriptions = map[string]description{
 	"wmi-execution": {
 		category: "spreading", victim: alert.SideDestination, advice: askTheAdministrators,

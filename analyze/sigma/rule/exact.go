@@ -42,7 +42,7 @@ func ParseExact(text string) (Exact, bool) {
 	return Exact{Near: f}, err == nil && !math.IsNaN(f) && !math.IsInf(f, 0)
 }
 
-// HoldsExactly reports whether the relation holds between a and b, without loss of precision.
+// HoldsExactly reports whether the comparison o, such as less than, holds between a and b, without loss of precision.
 func (o Order) HoldsExactly(a, b Exact) bool {
 	if a.Near != b.Near {
 		return o.Holds(a.Near, b.Near)

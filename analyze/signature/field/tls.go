@@ -112,12 +112,14 @@ func tlsAltNames() Buffer {
 	}
 }
 
+// tls defines the rule keywords for TLS: buffers to match in, numbers to compare, and other tests. In each, Need is the
+// progress that the handshake must have made before the keyword is evaluated.
 func tls() Protocol {
 	return Protocol{
 		App: flow.AppTLS, Events: tlsproto.Anomalies,
 		Frames: tlsproto.Frames,
 		Stages: tlsStages(),
-		Silent: tlsSilent,
+		Silent: tlsSilent, // reports whether a side has sent nothing
 		Buffers: []Buffer{
 			withAliases(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone,
 				func(t *tlsproto.Transaction, _ flow.Direction, i int) ([]byte, bool) {
@@ -342,7 +344,7 @@ func tlsCertContains(name string, get func(c *tlsproto.Certificate) string) Test
 			if text == "" {
 				return nil, fmt.Errorf("text is empty")
 			}
-			// the stored fingerprint is lower case, but browsers and openssl print capitals
+			// The stored fingerprint is in lower case, but browsers and openssl print capitals.
 			if name == "tls.fingerprint" {
 				text = strings.ToLower(text)
 			}
@@ -362,7 +364,7 @@ var dateLayouts = []string{
 
 func parseDate(text string) (time.Time, error) {
 	text = strings.TrimSpace(text)
-	// a number too large for a year is a Unix time
+	// A number too large for a year is a Unix time.
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 9999 {
 		return time.Unix(n, 0), nil
 	}

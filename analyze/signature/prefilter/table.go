@@ -8,7 +8,7 @@ import (
 	"fengsui/analyze/signature/prefilter/vector"
 )
 
-// Builder gathers patterns.
+// Builder gathers patterns: byte strings that a Table searches for all at once, ignoring case.
 type Builder struct {
 	patterns []pattern
 }

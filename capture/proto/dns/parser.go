@@ -137,7 +137,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 	for _, a := range anomalies {
 		t.Anomaly(a)
 	}
-	// Malformations are the defects that are used to attack DNS parsers, and each has one bit. Raise a further anomaly
+	// t.malformations has one bit for each of the defects that are used to attack DNS parsers. Raise a further anomaly
 	// for each, except in multicast DNS, where harmless devices often send malformed messages.
 	if t.malformations != 0 && !p.mdns {
 		for i, name := range malformationNames {

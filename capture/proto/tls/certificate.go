@@ -136,7 +136,7 @@ func (c *Certificate) parse() {
 		return
 	}
 	// The serial number is written in upper case, unlike the fingerprint.
-	c.Serial = colonHex(current.body, true)
+	c.Serial = colonHex(current.body, true /* upper */)
 	if !readSequence() {
 		return
 	}

@@ -59,7 +59,9 @@ const namesHeader = `# The name of each Go type in the OpenAPI document. make ge
 # When a type is renamed or moved, change its second word here and keep the first.
 `
 
-// pinNames adds new types to the table of schema names.
+// pinNames returns the new content of the table of schema names. Each of its lines holds a name in the OpenAPI document
+// and the Go type, and schemas maps the current names to their types. It fails if a line of the old table is not among
+// them.
 func pinNames(table string, schemas map[string]string) (string, error) {
 	for _, line := range contentLines(table) {
 		if name, goType, _ := strings.Cut(line, " "); schemas[name] != goType {

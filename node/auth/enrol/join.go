@@ -73,7 +73,7 @@ func joinAsChildSite(ctx context.Context, cfg *Config, files store, t *wire.Toke
 	if err != nil {
 		return err
 	}
-	request, err := identity.NewRequest(siteKey, cfg.Site, "")
+	request, err := identity.NewRequest(siteKey, cfg.Site, "" /* node */)
 	if err != nil {
 		return fmt.Errorf("ask for a site certificate: %w", err)
 	}

@@ -177,7 +177,7 @@ func (l *Lab) startRelay(site string) error {
 // token, or "" for the first node of a root site. Each of settings is passed with --set.
 //
 // Init returns when the node is enrolled, which for a site's first node requires approval. Built-in detection is off,
-// because the scenarios count the alerts of the rules that they issue.
+// because the demo's scenarios count the alerts of the rules that they issue.
 func (l *Lab) Init(ctx context.Context, n *Node, siteName, invite string, settings ...string) error {
 	args := []string{
 		"node", "init", "--json", "--builtin=false", "--data", n.Data,

@@ -49,7 +49,7 @@ const (
 type Round struct {
 	ScanVersion uint32 `json:"of" doc:"the version of the scan"`
 	State       string `json:"state" enum:"queued,running,waiting,done,failed"`
-	// Why is the reason for the state, such as the error of a failed round.
+	// Reason explains the state, for example with the error of a failed round.
 	Reason string    `json:"why,omitempty"`
 	Began  time.Time `json:"began,omitzero"`
 	Ended  time.Time `json:"ended,omitzero"`

@@ -36,7 +36,7 @@ func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 	err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{
 		Kind:  cases.KindPeriod,
 		State: "open",
-		// The "!" excludes the sites below.
+		// A "!" after the site code selects only that site, without the sites below it.
 		Scope: svc.cfg.Site.String() + "!",
 	}, func(row *cases.Row) bool {
 		if row.Active {

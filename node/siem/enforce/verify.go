@@ -16,7 +16,8 @@ const (
 	readAttempts = 3
 )
 
-// tableWrite records the last write to the kernel's nftables table.
+// tableWrite records the last write to the kernel's nftables table. The table enforces the blocks as address ranges,
+// each with a timeout after which the kernel removes it.
 type tableWrite struct {
 	blocks       []policy.Block
 	ranges       []addrRange
@@ -114,7 +115,7 @@ func (e *Enforcer) compareRules(got tableState) error {
 }
 
 // addCountersLocked adds the packets and bytes that the table has dropped since it was last read. The table's counters
-// can decrease when rules are removed.
+// can decrease when rules are removed; a decrease adds nothing.
 func (e *Enforcer) addCountersLocked(got tableState) {
 	e.packets += got.packets - min(got.packets, e.lastReadPackets)
 	e.bytes += got.bytes - min(got.bytes, e.lastReadBytes)

@@ -1,5 +1,5 @@
 // Package eventsmod is the module that moves events and logs through the journal into the event store. It also copies
-// the ledger's alerts there.
+// the alerts there from the ledger, the site's replicated state. The journal is the node's write-ahead log of events.
 package eventsmod
 
 import (
@@ -30,7 +30,8 @@ type Module struct {
 	Journal *wal.Journal
 	Store   *victorialogs.Store // nil if this node stores no events
 	// Pump moves events from the journal into the store.
-	Pump  *eventstore.Pump
+	Pump *eventstore.Pump
+	// Index copies alerts from the ledger into the store.
 	Index *AlertIndex
 
 	nodes  *victorialogs.Replicated // the store's remote storage nodes; nil if there are none
@@ -51,11 +52,11 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	// Register the journal even if opening the store fails, so that it is closed.
+	err := m.openEvents()
+	// Register the journal even if openEvents has failed to open the store, so that the journal gets closed.
 	//
 	// Services start in ascending Order and stop in reverse, and Why gives the reason for a service's Order. Budget is
 	// the time that a service may take to stop. Restart means that Run may be called again after a panic.
-	err := m.openEvents()
 	if m.Journal != nil {
 		m.Lifecycle.Add(lifecycle.Service{
 			Name: "events", Order: 120, Budget: 3 * time.Second, Run: m.Journal.Run, Close: m.Journal.Close,

@@ -1,5 +1,6 @@
-// Package relays stores the relays that a site's staff have declared, keeps each node's table of them up to date, and
-// collects the nodes' suggestions. Package analyze/relay applies the table to traffic.
+// Package relays stores the relays that a site's staff have declared, and keeps each node's table of them up to date. A
+// relay is a machine that acts on behalf of others, such as a proxy or a NAT gateway. The package also collects the
+// nodes' suggestions of undeclared relays. Package analyze/relay applies the table to traffic.
 package relays
 
 import (
@@ -20,11 +21,12 @@ import (
 
 const (
 	maxRelays = 4096
-	// A wider network would let a large part of the internet choose whom its attacks are blamed on.
+	// These are the shortest prefixes that may be declared. A declared relay is trusted to name its client, so a wider
+	// network would let a large part of the internet choose whom its attacks are blamed on.
 	minIPv4Bits, minIPv6Bits = 8, 16
 )
 
-// Declaration says what an address or a network does.
+// Declaration states that an address or a network is a relay of a certain kind.
 type Declaration struct {
 	Address string     `json:"address" maxLength:"64" doc:"an address or a network, such as 10.0.0.8 or 203.0.113.0/24"`
 	Kind    relay.Kind `json:"kind" enum:"proxy,load_balancer,cdn,dns_forwarder,nat,mail_gateway,scanner,jump_host"`
@@ -70,7 +72,8 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Run follows the changes that are made on any node, and shares this node's suggestions, until ctx ends.
+// Run reloads the table whenever a declaration changes on any node, and periodically shares this node's suggestions
+// with the other nodes, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
 	tick := time.NewTicker(shareInterval)
 	defer tick.Stop()

@@ -23,7 +23,7 @@ type pendingEvidence struct {
 	draft *evidence.Draft
 }
 
-// attach stores the packets of the current alert, and puts the name of their file into the alert's metadata. If the
+// attach stores the packets of the alert current, and puts the name of their file into the alert's metadata. If the
 // alert is a repeat, previous is the earlier alert; otherwise it is nil. A repeat reuses the file of previous, unless
 // previous has no file or is less severe.
 func (e *pendingEvidence) attach(current, previous *alert.Alert) {
@@ -75,7 +75,8 @@ func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 	return req
 }
 
-// groupFields returns the fields of an alert's record that determine its group.
+// groupFields returns the fields of an alert's record that determine its group, the set of related alerts that are
+// triaged together.
 func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 	address := func(end netip.AddrPort) string {
 		if !end.IsValid() {

@@ -29,11 +29,12 @@ type stored struct {
 	Skipped      []string `json:"skipped,omitempty"`  // skipped setup steps
 }
 
-// entry is one source or input.
+// entry is one capture source or log input.
 type entry struct {
 	Name     string        `json:"name"`
 	Settings config.Values `json:"settings"`
-	// created over the network, so it may read only in console.log_directories
+	// Confined marks an input that was created over the network. It may read files only in the directories that the
+	// setting console.log_directories lists.
 	Confined bool `json:"confined,omitempty"`
 }
 

@@ -31,14 +31,14 @@ func (m *Module) markRestoredLosses(ctx context.Context) {
 		return m.Cluster.Catchup(ctx) == nil
 	})
 	for _, l := range m.Inventory.Losses() {
-		// Skip losses that are already restored, that only a restart can repair, or that stand for several files
-		// (More).
+		// Skip losses that are already restored, that only a restart can repair, or that also stand for further losses
+		// which the inventory does not list.
 		if !l.Restored.IsZero() || l.NeedsRestart || l.UnlistedCount > 0 || ctx.Err() != nil {
 			continue
 		}
 		restored := false
 		switch l.Kind {
-		case kindLedger:
+		case kindLedger: // the site's replicated state, which is back once this node has caught up with the leader
 			restored = caughtUp()
 		case kindObservations: // the site's other nodes send the observations again
 			// LastPeerChange is the time, in nanoseconds, of the newest change received from another node.
@@ -71,7 +71,7 @@ func (m *Module) restoreSegment(ctx context.Context, name string) bool {
 	}
 	m.segmentRequestedAt[name] = time.Now()
 	repair := func() bool {
-		// marks a damaged file so that Ensure repairs it; 0 means no pause between blocks
+		// The first Check marks a damaged file, so that Ensure repairs it. The 0 means no pause between blocks.
 		_ = m.storage.Archive.Check(ctx, digest, 0)
 		return m.storage.Archive.Ensure(ctx, digest) == nil && m.storage.Archive.Check(ctx, digest, 0) == nil
 	}

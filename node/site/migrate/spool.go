@@ -235,7 +235,7 @@ func (d *delivery) add(ctx context.Context, encrypted []byte) error {
 	// The ledger identifies the sender of a batch by a process ID. Derive it from the first record, so that it is the
 	// same at every attempt.
 	if d.process == (journal.Process{}) {
-		// an encrypted record begins with random bytes, so this id is unique to the spool
+		// An encrypted record begins with random bytes, so the ID is unique to this spool.
 		sum := gmcrypto.SM3(encrypted)
 		copy(d.process[:], sum[:])
 	}

@@ -31,7 +31,7 @@ const (
 )
 
 // openHistory opens the archive, serves it to the site's other nodes, and creates the archiver. The archiver moves
-// finished runs from the ledger's database into archive segments.
+// finished runs from the database of the ledger, the site's replicated state, into archive segments.
 func (m *Module) openHistory() (err error) {
 	m.Codec, err = journal.NewCodec()
 	if err != nil {

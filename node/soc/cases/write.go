@@ -41,8 +41,8 @@ func (ch *change) add(ev *event) {
 		At:     ch.now,
 		Case:   acts.Case{Topic: ch.topicOf(ev), Home: ch.actingSite(), Key: ch.number},
 	}
-	// Head is the case's header, the attributes that the case was opened with. The opening event carries it. The event
-	// that issues a warning repeats it, because the sites below never receive the opening event.
+	// Header holds the attributes that the case was opened with. The opening event carries it. The event that issues a
+	// warning repeats it, because the sites below never receive the opening event.
 	if oneOf(ev.What, opened, warningIssued) {
 		ev.Header = ch.caseHeader
 	}
@@ -102,7 +102,7 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 				drafts = append(drafts, acts.Draft{Case: planKey(ev), Body: ch.edition.Pack(), Unjudged: true})
 			}
 		}
-		if err := e.signReceipt(ch.caseState, ev); err != nil {
+		if err := e.signReceipt(ch.caseState, ev); err != nil { // signs ev only if it is the receipt for a report
 			return nil, err
 		}
 		// Error is the uncertainty of the event's time: the offset of this site's clock from its parent's.
@@ -136,7 +136,7 @@ func (e *Engine) write(ctx context.Context, action string, decide func() (*chang
 		}
 		defer e.writeMu.unlock()
 	}
-	e.WaitApplied(ctx)
+	e.WaitApplied(ctx) // so that decide sees all of this site's commits
 	for attempt := 1; ; attempt++ {
 		ch, err := decide()
 		if err == nil {

@@ -25,11 +25,11 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	if t == nil {
 		return nil, nil, err
 	}
-	// A unit is the organization that an entry belongs to. Below, loneText is the text of a row that fills only one
-	// cell, and so may be a section heading.
+	// A unit is the organization that an entry belongs to.
 	hasUnits := slices.ContainsFunc(fields, func(f table.Field) bool { return f.Name == "unit" })
 	supplementary := supplementaryColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
+		// loneText is the text of a row that fills only one cell, and so may be a section heading.
 		row := &row[P]{
 			Sheet:    in.Sheet,
 			Number:   in.Number,
@@ -112,6 +112,7 @@ func mergeSupplementaryColumns(cells map[string]string, in table.Row, supplement
 	for i, heading := range in.Headings[:min(len(in.Headings), len(in.Cells))] {
 		field, extra := supplementary[document.Heading(heading)], document.Fold(in.Cells[i])
 		cell, has := cells[field]
+		// placeholders lists the texts that people write in a cell that has no value.
 		hasNoValue := cell == "" || slices.Contains(placeholders, document.Fold(cell))
 		// Skip the column if the table lacks the field, or if the supplementary cell has no value.
 		if !has || extra == "" || slices.Contains(placeholders, extra) {
@@ -220,7 +221,7 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 			isTemplateExample = isTemplateExample && cell == f.Example
 		}
 		if isTemplateExample || row.example {
-			im.notes[noteExample]++
+			im.notes[noteExample]++ // counted for the report on the import
 		} else {
 			im.rows = append(im.rows, row)
 			above = row

@@ -70,10 +70,10 @@ func (c *Collection[T]) PutAll(values map[string]T) error {
 		}
 		list = append(list, c.ownEntry(key, s2.Encode(nil, text)))
 	}
-	// The nil argument of write, here and below, means that the entries are local and not from a peer.
 	if ev := c.store.evictor(c.opts.Name); ev != nil {
 		return c.store.writeEvicting(ev, list)
 	}
+	// The nil argument of write, here and below, means that the entries are local and not from a peer.
 	return c.store.write(list, nil)
 }
 

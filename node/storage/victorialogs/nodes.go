@@ -42,8 +42,9 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 		localEngine.flags = append(localEngine.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(keyPath))
 	}
 	c := newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, localEngine, cfg.NewEncryptor)
-	// The pool sends events to the storage nodes, and queues them in an outbox directory until then. cfg.SenderSuffix
-	// is a suffix that distinguishes this node's mirror store from its main store.
+	// The pool sends events to the storage nodes, and queues them in an outbox directory until then. A site may keep
+	// two full copies of its events, and the second is called the mirror. cfg.SenderSuffix distinguishes this node's
+	// store for the mirror from its main store.
 	pool, err := cluster.New(cluster.Config{
 		Class:         cls.name,
 		Sender:        cfg.Node + cfg.SenderSuffix,
@@ -58,8 +59,7 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 		Merger:          waitReadyTransport{next: c.http.Transport, process: localEngine},
 		Logger:          localEngine.log,
 		Clock:           cfg.Clock,
-		// A site may keep two full copies of its events, and the second is called the mirror. Second is true if this
-		// pool serves the mirror. OtherDir is the outbox directory of the other copy.
+		// Second is true if this pool serves the mirror. OtherDir is the outbox directory of the other copy.
 		Second:   cfg.SenderSuffix == mirrorPurpose,
 		OtherDir: otherOutboxDir(cfg, cls.name),
 	})

@@ -47,7 +47,7 @@ func (s *Site) BusinessLog(now time.Time) (lines []byte) {
 			log(clerk, fmt.Sprint(section, person), 12)
 		}
 	}
-	log(len(accounts)-1, "/citizens/export", 12000)
+	log(len(accounts)-1, "/citizens/export", 12000 /* rows */)
 	return lines
 }
 

@@ -229,7 +229,7 @@ const routes: RouteRecordRaw[] = [
   {
     path: '/risk/assets',
     component: () => import('./pages/risk/AttackSurface.vue'),
-    // Earlier releases listed the compromised hosts at this address.
+    // Links from earlier releases ask for the compromised hosts here, with `only=fallen`. Redirect them.
     beforeEnter: ({ query: { only, scope, q } }) =>
       only !== 'fallen' || { name: 'compromised', query: { certainty: 'compromised', scope, q } },
     meta: { right: 'alerts', rail: 'risk', tab: 'risk.title' },

@@ -8,7 +8,7 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// HostLabel returns the name of a host for people.
+// HostLabel returns the display name of a host.
 func HostLabel(host string) Text {
 	if host == UnnamedHost || host == "" {
 		return Text{ZH: "日志未注明名称的主机", EN: "unnamed host"}
@@ -16,7 +16,7 @@ func HostLabel(host string) Text {
 	return Text{ZH: host, EN: host}
 }
 
-// Verdict returns the host's verdict in words.
+// Verdict returns, in words, how certain it is that the host is compromised.
 func (h CheckedHost) Verdict() Text {
 	if h.Certainty == "" {
 		return Text{ZH: "未发现失陷证据", EN: "no evidence found"}
@@ -24,7 +24,7 @@ func (h CheckedHost) Verdict() Text {
 	return h.Certainty.Name()
 }
 
-// StrengthName returns the reason's strength in words.
+// StrengthName returns, in words, how strongly this reason for a verdict shows that the host is compromised.
 func (r CheckReason) StrengthName() Text {
 	if r.Strength == evidence.Conclusive {
 		return Text{ZH: "确证", EN: "conclusive"}
@@ -49,7 +49,7 @@ func (f CheckedFile) KindName() Text {
 	}[f.Kind]
 }
 
-// FormatTime formats a time of the result in Beijing time. It includes the year, because logs may be old.
+// FormatTime formats a time from a file check in Beijing time. It includes the year, because logs may be old.
 func FormatTime(t time.Time) string {
 	if t.Unix() <= 0 {
 		return "-"

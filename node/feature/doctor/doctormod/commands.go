@@ -86,7 +86,7 @@ func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) er
 			return err
 		}
 		// The node is merely not running, so check the machine without it. err is still returned at the end.
-		if err := format.Check(dir); err != nil {
+		if err := format.Check(dir); err != nil { // the data directory must not be from a newer release
 			return err
 		}
 		d.Findings = doctor.DiagnoseMachine(dir)
@@ -156,7 +156,7 @@ func (r doctorRun) printLine(state, name string, w api.Wording) {
 	out := r.Stdout
 	if state == api.Missing {
 		verdict = terminal.NewStyle(out, r.Getenv).Bad(verdict)
-		out = terminal.Unwrap(out)
+		out = terminal.Unwrap(out) // the wrapped writer would escape the colour codes
 	}
 	fmt.Fprintln(out, verdict, terminal.Pad(terminal.Clean(name), 13), terminal.Clean(w.In(r.lang)))
 }

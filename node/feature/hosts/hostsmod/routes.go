@@ -47,7 +47,8 @@ type HostRevoke struct {
 
 // HostAccept is a request to accept the file changes that a user has reviewed.
 type HostAccept struct {
-	// TotalChanges is the value of Host.TotalChanges that the user saw, so that later changes are not accepted unseen.
+	// TotalChanges is the value of hosts.Host.TotalChanges that the user saw, so that later changes are not accepted
+	// unseen.
 	TotalChanges int `json:"counted" doc:"as it was read"`
 }
 

@@ -28,7 +28,8 @@ var BuiltinDetection = api.Endpoint[BuiltinDetectionInput, api.BuiltinDetection]
 	Summary:        "What a built-in detection means, and what to do",
 }
 
-// SwitchBuiltin turns built-in detections on or off, and returns their new state.
+// SwitchBuiltin turns built-in detections on or off, and returns their new state. It needs the right to issue policies,
+// and a second person's approval if the site requires one for policies.
 var SwitchBuiltin = api.Endpoint[api.Body[api.BuiltinSwitch], api.Builtin]{
 	Method:   "POST",
 	Path:     RouteBuiltin,

@@ -16,7 +16,7 @@ type objectScanner struct {
 	in      *bufio.Reader
 	value   []byte
 	damaged uint64            // number of fragments that are not objects
-	onText  func(line []byte) // receives the text lines between objects; nil: they count as bad
+	onText  func(line []byte) // receives the text lines between objects; nil: they count as damaged
 }
 
 // next returns the next object, which is valid until the following call. It returns io.EOF at the end of the text.

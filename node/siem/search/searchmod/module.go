@@ -69,7 +69,7 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) ready() error {
 	// This service runs the deferred queries, which stay open for sites that were offline when first queried. Services
-	// start in ascending Order and stop in reverse. As Reason records, this one queries other sites and proposes ledger
+	// start in ascending Order and stop in reverse. As Why records, this one queries other sites and proposes ledger
 	// commands, so it must stop before the services that it uses for that. Budget is its timeout for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "questions",

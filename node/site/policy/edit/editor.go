@@ -77,6 +77,7 @@ func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
 // CheckShrink refuses a request that would remove half or more of a document's entries, unless the request confirms the
 // removal. Such a request usually comes from a truncated file or the wrong file.
 func (e *Editor) CheckShrink(r api.PolicyRequest) error {
+	// r.Shrink confirms any removal. r.Empty confirms only a body that is empty.
 	confirmedEmpty := func() bool { return r.Empty && policy.Empty(r.Body) }
 	if r.Shrink || confirmedEmpty() {
 		return nil

@@ -18,8 +18,9 @@ type Warning struct {
 // HasField returns a filter that matches the records that have the named field.
 func HasField(name string) string { return "!" + strconv.Quote(name) + `:""` }
 
-// Warnings lists the unknown fields and narrow negations of a query. A narrow negation is a negated Chinese word or
-// network. Such a term is not widened to a substring or an address range, so it excludes only the exact word.
+// Warnings lists the unknown fields and narrow negations of a query. A Chinese word in a query is normally widened to a
+// substring match, and a network to an address range. A narrow negation is such a term that is negated. It is not
+// widened, so it excludes only the exact word.
 //
 // lacks reports whether no stored record has a field. It is nil if the query is for future records; the fields are then
 // compared with the standard fields.

@@ -25,7 +25,7 @@ function describeAction(a: Schemas['TriageAct']) {
   if (!te(`alerts.history.${a.verb}`)) return a.verb
   return t(actionKeyOf(a), { to: formatPerson(a.to), source: a.order?.source })
 }
-/** Tiers are numbered from the top, so a smaller number is a higher site. */
+/** `tree.root` is this site. Tiers are numbered from the top, so a smaller number is a higher site. */
 const wasTakenAtThisTierOrBelow = (a: Schemas['TriageAct']) => tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
 const undoable = (a: Schemas['TriageAct']) =>
   hasRight('triage') && !a.undone && a.verb !== 'undo' && wasTakenAtThisTierOrBelow(a)

@@ -39,7 +39,7 @@ const failurePatterns = {
   silent: /^dial|timeout|no answer/,
 }
 
-/** Explains why a gateway rejected a message. The node's text is English; common failures have a Chinese translation here. */
+/** Explains why a message was not delivered. The node's text is English; common failures are translated here. */
 export function describeDeliveryFailure(error = ''): string {
   const [name, pattern] = Object.entries(failurePatterns).find(([, pattern]) => pattern.test(error)) ?? []
   return pattern && i18n.global.locale.value === 'zh'
@@ -47,7 +47,7 @@ export function describeDeliveryFailure(error = ''): string {
     : translateServerText(error)
 }
 
-/** The units and persons of this site, or of one below. */
+/** Loads the organisational units and persons of `site`, a site below this one. The empty string selects this site. */
 export function useContacts(site = () => '') {
   const load = useLoad(
     (o) => unwrap(client.GET('/api/v1/directory', { ...o, params: { query: { site: site() || undefined } } })),

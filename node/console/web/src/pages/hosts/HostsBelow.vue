@@ -16,7 +16,10 @@ const props = defineProps<{ fleets: Schemas['FleetFigures'][] }>()
 const { t } = useI18n()
 const { covers: isInScope } = useScope()
 const rows = computed(() => props.fleets.filter((f) => f.trend && isInScope(f.site)).sort((a, b) => a.score - b.score))
-/** `poor` counts the hosts that score below 60. `in_use` counts those with a vulnerability in a running program. */
+/**
+ * `poor` counts the hosts that score below 60, `in_use` those with a vulnerability in a running program, and `silent`
+ * those whose agent has stopped reporting.
+ */
 const countFields = ['hosts', 'poor', 'in_use', 'isolated', 'silent'] as const
 const columns = computed(() => [
   ...['site', 'score', 'trend'].map((c) => t(`hosts.column.${c}`)),

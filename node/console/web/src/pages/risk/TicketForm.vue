@@ -19,7 +19,7 @@ const fields = (): Field[] => [
 ]
 
 async function send({ unit, others }: { unit?: string; others?: boolean }) {
-  // A ticket holds at most 20 vulnerabilities.
+  // A ticket holds at most 20 vulnerabilities: this one and 19 others.
   const query = { scope: siteOnly(vulnerability.site), host: vulnerability.host, state: 'open', limit: 19 } as const
   const more = others ? (await unwrap(client.GET('/api/v1/weaknesses', { params: { query } }))).rows : []
   await unwrap(
