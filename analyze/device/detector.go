@@ -14,7 +14,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Each device has an allowance for each level, so that a flood hides neither other devices nor graver alerts.
+// Each device has an allowance (a token bucket) for each severity level. A flood of alerts from one device at one level
+// therefore displaces neither the alerts of other devices nor more severe ones.
 const (
 	// Burst is how many alerts of one level a device may raise at once.
 	Burst = 300
@@ -30,10 +31,11 @@ const (
 // Others is the name under which the devices beyond DevicesMax are counted.
 const Others = "*"
 
-// Off is the minimum level that no alert reaches.
+// Off is a minimum level that no alert reaches, because levels run from 1 (critical) to 4 (low).
 const Off alert.Level = 0
 
-// Levels holds the lowest level that becomes an alert. Its zero value lets nothing through.
+// Levels holds the minimum level that a device's report needs to become an alert of this site. ByDevice overrides
+// Default, by device name. The zero value lets nothing through.
 type Levels struct {
 	Default  alert.Level
 	ByDevice map[string]alert.Level
@@ -63,7 +65,8 @@ type deviceState struct {
 	allowances [alert.Low + 1]*rate.Limiter // by level
 }
 
-// Detector raises the alerts of security devices. It is safe for concurrent use.
+// Detector raises the alerts that other security devices, such as firewalls, report in their logs. It is safe for
+// concurrent use.
 type Detector struct {
 	isOwn  func(netip.Addr) bool
 	levels atomic.Pointer[Levels]
@@ -92,7 +95,7 @@ func (d *Detector) Evaluate(e *event.Event) *alert.Alert {
 	}
 	minLevel := d.levels.Load().Of(firstLabel(a, alert.LabelDevice))
 	d.countReport(a)
-	// A higher level is less severe.
+	// Grade is the alert's level. A higher number is less severe.
 	if a.Grade > minLevel {
 		return nil
 	}
@@ -118,8 +121,8 @@ func (d *Detector) countReport(a *alert.Alert) {
 	}
 }
 
-// Admit reports whether an alert is within its device's allowance. Alerts of other detectors always are. Call it after
-// suppression and aggregation, so that neither a suppressed rule nor a repeated one uses up the allowance.
+// Admit reports whether an alert is within its device's allowance. It admits all alerts of other detectors. Call it
+// after suppression and aggregation, so that neither suppressed nor repeated alerts use up the allowance.
 func (d *Detector) Admit(a *alert.Alert) bool {
 	if a.Detector != alert.Device {
 		return true
@@ -154,8 +157,8 @@ func (d *Detector) stateOf(a *alert.Alert, now time.Time) *deviceState {
 	return d.devices[name]
 }
 
-// evictQuiet forgets one device whose allowances are full again, so that a sender gains nothing by being forgotten. It
-// reports whether there was one. The caller holds mu.
+// evictQuiet evicts one device that has been quiet for refillTime, and reports whether there was one. The allowances of
+// such a device are full again, so the eviction cannot give it extra alerts. The caller holds mu.
 func (d *Detector) evictQuiet(now time.Time) bool {
 	for name, state := range d.devices {
 		if name != Others && now.Sub(state.Last) >= refillTime {

@@ -11,24 +11,27 @@ import (
 // maxHops limits the relays that are followed towards a client.
 const maxHops = 16
 
-// Request says what the client end of an alert or event has asked for.
+// Request is the name that the client end of an alert's or event's connection has asked for.
 type Request struct {
 	Name  []byte // the name in a DNS query, or else the server's name or address
 	IsDNS bool
 }
 
-// isRepeatedBy reports whether a relay of the given kind makes such requests when a client asks it for the same name.
+// isRepeatedBy reports whether a relay of the given kind makes such a request on behalf of a client that has just asked
+// it for the same name. If so, the client can be found among the recent requests to that relay.
 func (r Request) isRepeatedBy(kind Kind) bool {
 	return kind == Proxy || (kind == DNSForwarder && r.IsDNS)
 }
 
-// clientSide returns the end that opened an alert's connection. Alerts that do not say have it as their source.
+// clientSide returns the end that opened an alert's connection. The default is the alert's source.
 func clientSide(a *alert.Alert) alert.Side { return cmp.Or(a.Client, alert.SideSource) }
 
-// Attribute replaces a declared relay at the client end of an alert with the relay's client, if that is known. The port
-// stays the relay's, so that the connection can still be found.
+// Attribute replaces a declared relay at the client end of an alert with the relay's client, if that is known. A
+// declared relay is a proxy, load balancer or similar host that the site has listed as trusted to identify its clients.
+// The port stays the relay's, so that the connection can still be found.
 //
-// It reports whether a second attempt may succeed, because another worker may not have read the client's request yet.
+// It reports whether a second attempt may succeed, because another packet worker may not have read the client's request
+// yet.
 func (t *Table) Attribute(a *alert.Alert, request Request) (retry bool) {
 	end := &a.Src
 	if clientSide(a) == alert.SideDestination {
@@ -46,14 +49,15 @@ func (t *Table) Attribute(a *alert.Alert, request Request) (retry bool) {
 }
 
 // findClient follows declared relays from peer towards the client, and returns the last address that one of them
-// names. That is peer itself if it is no relay, or does not name its client.
+// names. That is peer itself if it is not a relay, or does not name its client. forwardedFor lists the addresses from
+// headers such as X-Forwarded-For, with the nearest hop last.
 func (t *Table) findClient(peer netip.Addr, forwardedFor []netip.Addr, request Request, at time.Time) netip.Addr {
 	declared := t.load()
 	client := peer
 	for range maxHops {
 		network, kind := declared.find(client)
 		var next netip.Addr
-		// An observed request comes before headers, which a client can forge inside a proxy's tunnel.
+		// Prefer a recently observed request to the relay over headers, which a client can forge in a proxy's tunnel.
 		if request.isRepeatedBy(kind) {
 			next = t.recent.findClient(network, request.Name, at)
 		}

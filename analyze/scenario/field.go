@@ -27,11 +27,11 @@ type eventView struct {
 	at      time.Time
 	arrived time.Time // when a log arrived; zero for other events
 	newest  time.Time // time of the newest event with the same key, such as the same address or account
-	redated bool      // the event is stored under another time than at
+	redated bool      // at is the time that the log claims, while the event is stored under its arrival time
 	site    *Site
-	model   *dnswatch.Model
-	census  *beacon.Census
-	call    beacon.Call // set while a step with a beacon gauge observes the event
+	model   *dnswatch.Model // recognizes generated domain names
+	census  *beacon.Census  // records which hosts use each server and client fingerprint
+	call    beacon.Call     // the event as a contact with a server; set while a step that detects beaconing observes it
 
 	// Many steps need the direction, so it is worked out once for each event.
 	cachedDirection string

@@ -21,7 +21,7 @@ type Totals struct {
 	RulesRefused  int
 }
 
-// WriteStats writes a stats record. It is independent of any worker.
+// WriteStats writes the totals as one "stats" record in Suricata's EVE JSON format. It uses no packet worker's state.
 func WriteStats(out *Output, iface string, t *Totals) {
 	var timestamps timeFormatter
 	s := &t.Pipeline

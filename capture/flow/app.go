@@ -1,7 +1,7 @@
 package flow
 
-// App is an application protocol. Numbers are internal to a run and may change; names (App.String) are stable, they are
-// those of the rule language (the protocol of a rule header, the argument of app-layer-protocol).
+// App is an application protocol. Its number is internal to the process and may change. Its name (App.String) is
+// stable, because rules use it as the protocol in a rule header and as the argument of app-layer-protocol.
 type App uint8
 
 // Application protocols. Fewer than 64, so that a set fits a uint64.

@@ -44,10 +44,10 @@ type parseState struct {
 	leftovers   int                     // number of key-value pairs that no field consumed
 
 	event          *event.Event
-	header         *logs.Header
-	deviceHeader   logs.Header // the device's header, found at the start of a relay's message
-	relayedHeader  logs.Header // the device's header, found between a relay's header and the marker
-	headerWithHost logs.Header // for a device's pack: the header with its ambiguous word taken as the host
+	header         *logs.Header // the line's header, such as that of syslog; a relay may put its own before the device's
+	deviceHeader   logs.Header  // the device's header, found at the start of a relay's message
+	relayedHeader  logs.Header  // the device's header, found between a relay's header and the marker
+	headerWithHost logs.Header  // for a device's pack: a copy of the header that takes the body's first word as the host
 	hints          Hints
 	outcome        Fate
 

@@ -9,8 +9,9 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// DescribeCommit returns the audit text for a KindCommit command: the document, its details and the table's result
-// code. Every replica stores this text, so its wording is a file format.
+// DescribeCommit returns the audit text for a KindCommit command, which stores a version of a document such as a
+// policy. body is the encoded command, and value is its encoded result. DescribeCommit returns the document's key, its
+// details and the result's code. Every replica stores this text, so its wording must not change.
 func DescribeCommit(body, value []byte) (object, detail string, code wire.Code) {
 	var c wire.CommandCommit
 	var answer wire.CommitResult
@@ -22,7 +23,8 @@ func DescribeCommit(body, value []byte) (object, detail string, code wire.Code) 
 		h.GetBodyDigest()), answer.GetCode()
 }
 
-// DescribeLocal returns the audit text for a KindHold or KindLabel command, like DescribeCommit.
+// DescribeLocal returns the audit text for a KindHold or KindLabel command, like DescribeCommit. A hold pins this site
+// to one version of a document, and a label names a set of sites.
 func DescribeLocal(kind uint16, body []byte) (object, detail string) {
 	// The two commands share no JSON field, so one struct decodes either.
 	var c struct {
@@ -34,6 +36,7 @@ func DescribeLocal(kind uint16, body []byte) (object, detail string) {
 		return "", ""
 	case kind == KindLabel:
 		return wire.Clip("label " + c.Label), fmt.Sprintf("given to %d sites", len(c.Sites))
+	// A hold command without a reason releases the hold.
 	case c.Why == nil:
 		return c.Key.String(), "released"
 	}

@@ -10,9 +10,9 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// index caches the list of documents for all sessions and lets each find the changes since its last read. A parent may
-// hold a document for every child, so if every session reread the list, the cost of a commit would be quadratic in the
-// number of children.
+// index caches the list of documents (the policies that sites issue) for all sessions, and lets each session find the
+// changes since its last read. A session sends the documents to one child site. A parent may hold a document for every
+// child, so if every session reread the list, the cost of a commit would be quadratic in the number of children.
 type index struct {
 	mu   sync.Mutex
 	last *listing
@@ -20,14 +20,14 @@ type index struct {
 
 // listing is a snapshot of the newest version of every document. It is immutable once shared.
 type listing struct {
-	revision uint64
+	revision uint64          // counts the rebuilds of the listing; unrelated to the versions of documents
 	entries  []entry         // sorted by revision
 	outdated <-chan struct{} // closed when the documents next change
 }
 
 type entry struct {
 	document *wire.StoredDocument
-	position int    // index in the result of Documents
+	position int    // index in the result of readDocuments
 	revision uint64 // revision of the first listing that had this version
 }
 
@@ -54,7 +54,8 @@ func (in *index) current(l *ledger.Handle) (*listing, error) {
 		known[KeyOf(e.document.GetHeader())] = e
 	}
 	for i, d := range all {
-		e := entry{d, i, next.revision}
+		e := entry{document: d, position: i, revision: next.revision}
+		// A document whose version is unchanged keeps its revision.
 		if old, ok := known[KeyOf(d.GetHeader())]; ok &&
 			old.document.GetHeader().GetVersion() == d.GetHeader().GetVersion() {
 			e.revision = old.revision
@@ -66,7 +67,7 @@ func (in *index) current(l *ledger.Handle) (*listing, error) {
 	return next, nil
 }
 
-// since returns the documents that have changed after a revision, in the order of Documents.
+// since returns the documents that have changed after a revision, in the order of readDocuments.
 func (l *listing) since(revision uint64) (list []*wire.StoredDocument) {
 	changed := l.entries[sort.Search(len(l.entries), func(i int) bool { return l.entries[i].revision > revision }):]
 	for _, e := range slices.SortedFunc(slices.Values(changed), func(a, b entry) int {

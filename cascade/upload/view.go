@@ -181,6 +181,7 @@ func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool
 		if isDirectChild {
 			kind, refusal = journal.CheckChildGrant(b, grant, time.Now())
 		} else {
+			// The grant of any other site is stored as a plain signed statement.
 			kind, refusal = journal.KindAttest, journal.CheckGrant(b, grant, time.Now())
 		}
 		return nil

@@ -25,14 +25,16 @@ const stream = "records"
 // stream below, which is how a hub collects from many leaves. Nothing is encrypted. The servers stop when the process
 // exits.
 //
-// The tuned variant uses mirrors, which need one stream per leaf, and acknowledges before it writes, so a killed server
-// loses records.
-func runJetStream(ctx context.Context, config workload.RunConfig, who string) (workload.Results, error) {
+// variant selects the configuration. The synced variant syncs every write to disk. The tuned variant uses mirrors,
+// which need one stream per leaf, and acknowledges before it writes, so a killed server loses records.
+func runJetStream(ctx context.Context, config workload.RunConfig, variant string) (workload.Results, error) {
 	var chain workload.Chain
 	tiers := make([]jetstream.JetStream, config.Hops+1)
 	hub := ""
+	// Tier 0 is the sender's server. Start from the top tier, because each server needs the address of its hub.
 	for i := config.Hops; i >= 0; i-- {
 		var err error
+		// To measure an outage, route the first link through a relay that can be cut.
 		if i == 0 && config.Cut {
 			l := &line{target: hub}
 			if hub, err = l.listen(); err != nil {
@@ -40,7 +42,7 @@ func runJetStream(ctx context.Context, config workload.RunConfig, who string) (w
 			}
 			chain.Cut, chain.Restore = func() { l.set(true) }, func() { l.set(false) }
 		}
-		if tiers[i], hub, err = serve(ctx, domain(i), hub, who == synced); err != nil {
+		if tiers[i], hub, err = serve(ctx, domain(i), hub, variant == synced); err != nil {
 			return nil, err
 		}
 	}
@@ -55,7 +57,7 @@ func runJetStream(ctx context.Context, config workload.RunConfig, who string) (w
 				{Name: stream + domain(i-1), Domain: domain(i - 1)},
 			}
 		}
-		if who == tuned {
+		if variant == tuned {
 			cfg.PersistMode = jetstream.AsyncPersistMode
 			if i > 0 {
 				cfg.Mirror, cfg.Sources = cfg.Sources[0], nil
@@ -90,7 +92,7 @@ func serve(ctx context.Context, name, hub string, syncAlways bool) (js jetstream
 	o := &server.Options{
 		ServerName: name, Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true,
 		JetStream: true, JetStreamDomain: name, StoreDir: filepath.Join(os.TempDir(), name), SyncAlways: syncAlways,
-		// otherwise a leaf would bypass the cut relay
+		// Without NoAdvertise, a leaf would learn the hub's own address and bypass the relay while it is cut.
 		LeafNode: server.LeafNodeOpts{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoAdvertise: true},
 	}
 	if hub != "" {

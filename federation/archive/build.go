@@ -45,7 +45,7 @@ type Build struct {
 	// The content of the current block is compressedFrames followed by pending, which is not compressed yet.
 	compressedFrames  []byte // zstd frames
 	pending           []byte
-	uncompressedBytes int // uncompressed size of frames and pending
+	uncompressedBytes int // uncompressed size of compressedFrames and pending together
 	block             Block
 	prevIngest        int64 // ingest time of the previous batch in this block
 }

@@ -175,7 +175,8 @@ func (l *Learner) Event(e *event.Event) {
 
 func (l *Learner) addAct(a *business.Act, day string) {
 	l.Acts++
-	r := getOrAdd(l, l.resources, resourceKey{a.Resource, a.Database})
+	// a.Database is true if the act is an SQL statement.
+	r := getOrAdd(l, l.resources, resourceKey{name: a.Resource, isTable: a.Database})
 	r.acts++
 	if r.verbs == nil {
 		r.verbs = map[business.Verb]int{}

@@ -207,8 +207,8 @@ func (r *Reader) readTable(root *document.Node) {
 	flush()
 }
 
-// cellText returns the text of the cell under one of the given headings, without the apostrophe that escapes a
-// spreadsheet formula.
+// cellText returns the text of the cell under one of the "|"-separated headings in names, without the apostrophe that
+// escapes a spreadsheet formula.
 func cellText(row *document.Node, names string) string {
 	return document.UnescapeFormula(row.Text(names))
 }

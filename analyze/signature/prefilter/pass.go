@@ -148,8 +148,8 @@ func (l *literals) merge(patterns []pattern) (needles []needle) {
 		text = append(text, n.lower...)
 	}
 	l.text = string(text)
+	// Count the patterns of each needle. The loops that follow reserve a range of ids for each needle, and fill it.
 	for _, n := range needleOfPattern {
-		// Count the patterns of each needle. The loops that follow reserve a range of ids for each needle, and fill it.
 		l.needles[n].count++
 	}
 	nextID := uint32(0)

@@ -10,7 +10,7 @@ import (
 // responds with Answer.
 func skewedCaptureScripts() []script {
 	// In these scripts, seg describes a TCP segment, and seg{} is a bare ACK. Its offset field is the position in the
-	// sender's stream. Its ack field is added to the correct acknowledgement number.
+	// sender's stream. Its ackDelta field is added to the correct acknowledgement number.
 	//
 	// sb.nextOffset[0] is the client's next stream offset, and sb.nextOffset[1] is the server's. Advancing an offset
 	// makes the other side acknowledge those bytes, without adding a packet. markReceived does this for the client's

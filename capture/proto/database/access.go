@@ -6,7 +6,7 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// Limits.
+// These limit the bytes of a statement, the number of its objects, and the bytes of other texts such as an error.
 const (
 	StatementMax = 4 << 10
 	ObjectsMax   = 32

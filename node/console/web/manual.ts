@@ -6,7 +6,10 @@ import { marked, type MarkedToken, type Token, type Tokens } from 'marked'
 import type { Plugin } from 'vite'
 import { indexPages, type ManualPart } from './src/pages/help/parts.ts'
 
-/** Files are named by their path in the repository. `dead` lists the links that lead to no file or heading. */
+/**
+ * The documentation that is built into the console's help. Each page is a list of parts: text, elements, links and
+ * images. Files are named by their path in the repository. `dead` lists the links that lead to no file or heading.
+ */
 export type Manual = { pages: Map<string, ManualPart[]>; pictures: Set<string>; dead: string[] }
 
 /** Returns a file's content, null for a folder, and undefined if there is neither. */
@@ -14,6 +17,7 @@ export type Read = (name: string) => Buffer | null | undefined
 
 const root = fileURLToPath(new URL('../../../', import.meta.url))
 const fileBytesMax = 512 << 10
+/** Files that the server itself serves, with their URLs. Links to them use the URL, and the files are not bundled. */
 const servedByNode: Record<string, string> = { 'docs/openapi.json': '/api/v1/openapi.json' }
 
 function fromDisk(name: string) {
@@ -21,14 +25,17 @@ function fromDisk(name: string) {
   return found && (found.isFile() ? readFileSync(root + name) : null)
 }
 
-/** Makes the module `virtual:manual`, and one for each page, which the browser loads when the page is opened. */
+/**
+ * The Vite plugin that generates the module `virtual:manual`, which lists the pages and images. It also generates a
+ * module `virtual:manual/PATH` for each page, which the browser loads when the page is opened.
+ */
 export function manual(): Plugin {
   const prefix = 'virtual:manual'
   const quote = JSON.stringify
   let all: Manual | undefined
   return {
     name: 'manual',
-    // The suffix keeps Vite from handling a page by the extension of its file.
+    // The \0 marks a virtual module. The suffix .js keeps Vite from handling a page by the extension of its file.
     resolveId: (id) => (id.startsWith(prefix) ? `\0${id}.js` : null),
     load(id) {
       if (!id.startsWith(`\0${prefix}`)) return null
@@ -41,7 +48,7 @@ export function manual(): Plugin {
         export const pictures = new Map([${pictures.map((p, i) => `[${quote(p)}, picture${i}]`)}])
         export const pages = new Map([${[...all.pages.keys()].map((p) => `[${quote(p)}, () => import(${quote(`${prefix}/${p}`)})]`)}])`
     },
-    // The Makefile builds the console again when one of these files changes.
+    // Write the list of source files to .manual. The Makefile builds the console again when one of them changes.
     generateBundle() {
       if (all)
         this.emitFile({ type: 'asset', fileName: '.manual', source: [...all.pages.keys(), ...all.pictures].join('\n') })
@@ -49,12 +56,15 @@ export function manual(): Plugin {
   }
 }
 
-/** Reads both indexes and every file that can be reached from them. A file that is not Markdown is shown as text. */
+/**
+ * Reads the Chinese and English index pages, and every file that can be reached from them by links. A PNG file is shown
+ * as an image, and any other file that is not Markdown as text.
+ */
 export function collect(read: Read = fromDisk): Manual {
   const all: Manual = { pages: new Map(), pictures: new Set(), dead: [] }
   const wanted = new Set(Object.values(indexPages)) // grows while it is walked
   const anchors = new Set<string>()
-  const toAnchors: [from: string, to: string][] = []
+  const anchorLinks: [from: string, to: string][] = [] // checked against `anchors` once all pages have been read
 
   /** Finds the file that a link names. Nothing outside the repository is read. */
   function find(from: string, href: string) {
@@ -73,7 +83,7 @@ export function collect(read: Read = fromDisk): Manual {
     if (!to) return { tag: 'span', parts }
     if (servedByNode[to.name]) return { href: servedByNode[to.name]!, parts }
     wanted.add(to.name)
-    if (to.anchor && to.name.endsWith('.md')) toAnchors.push([from, `${to.name}#${to.anchor}`])
+    if (to.anchor && to.name.endsWith('.md')) anchorLinks.push([from, `${to.name}#${to.anchor}`])
     return { page: to.name, anchor: to.anchor, parts }
   }
 
@@ -98,10 +108,11 @@ export function collect(read: Read = fromDisk): Manual {
       : undefined
     all.pages.set(name, parts ?? [element('h2', name), whole])
   }
-  all.dead.push(...toAnchors.filter(([, to]) => !anchors.has(to)).map(([from, to]) => `${from}: ${to}`))
+  all.dead.push(...anchorLinks.filter(([, to]) => !anchors.has(to)).map(([from, to]) => `${from}: ${to}`))
   return all
 }
 
+/** The callbacks that register and resolve the headings, links and images of one page. */
 type Targets = {
   anchor: (heading: string) => string
   link: (href: string, parts: ManualPart[]) => ManualPart
@@ -117,7 +128,7 @@ export const textOf = (parts: ManualPart[]): string =>
 const breakInChinese =
   /(?<=[\p{Script=Han}\u3000-\u303f\uff00-\uffef])\n(?=[\p{Script=Han}\u3000-\u303f\uff00-\uffef])/gu
 
-/** Turns Markdown into parts. No element is named by the source, so HTML in it stays text. */
+/** Converts Markdown tokens to parts. Tag names never come from the Markdown, so any HTML in it stays plain text. */
 function convert(tokens: Token[], targets: Targets): ManualPart[] {
   const inner = (t: { tokens: Token[] }) => convert(t.tokens, targets)
   const row = (cells: Tokens.TableCell[]) =>
@@ -129,7 +140,8 @@ function convert(tokens: Token[], targets: Targets): ManualPart[] {
         return []
       case 'heading': {
         const parts = inner(t)
-        return { tag: `h${Math.min(t.depth + 1, 6)}`, anchor: targets.anchor(textOf(parts)), parts } // h1 is the help's own
+        // Headings move down one level, because the help screen has its own h1.
+        return { tag: `h${Math.min(t.depth + 1, 6)}`, anchor: targets.anchor(textOf(parts)), parts }
       }
       case 'paragraph':
         return element('p', ...inner(t))
@@ -152,7 +164,8 @@ function convert(tokens: Token[], targets: Targets): ManualPart[] {
       case 'table':
         return element('table', element('thead', row(t.header)), element('tbody', ...t.rows.map(row)))
       case 'link':
-        return t.raw.startsWith('[') ? targets.link(t.href, inner(t)) : t.raw // a bare address is an example
+        // A URL without link brackets is only an example, and stays text.
+        return t.raw.startsWith('[') ? targets.link(t.href, inner(t)) : t.raw
       case 'image':
         return targets.picture(t.href, t.text)
       case 'text':

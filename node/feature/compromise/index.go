@@ -13,18 +13,20 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// entry is a record in the index.
+// entry is a record in the index. A record holds the findings (evidence of compromise) about one address or host name.
 type entry struct {
 	id ID
-	// reported was written by the record's own site, and derived by this site from that site's alerts. At least one is
-	// set. Both are set for a while after a site below has been upgraded.
+	// reported is the record as its own site wrote it. derived is the substitute that this site builds from the alerts
+	// of a site below whose release keeps no records. At least one of the two is set. Both are set for a while after
+	// that site has been upgraded.
 	reported, derived *record
 	host              *host
 }
 
 func (e *entry) record() *record { return cmp.Or(e.reported, e.derived) }
 
-// host is the records that have the same host key, with their verdict.
+// host groups the records that describe one machine, and so have the same host key. Its verdict states whether the
+// machine is compromised.
 type host struct {
 	hostKey
 	entries []*entry // the one with the earliest finding first
@@ -46,23 +48,23 @@ type change struct {
 
 // index holds all records and verdicts in memory. It applies changes when it is next read.
 type index struct {
-	log    *acts.Log
+	log    *acts.Log // the replicated log of users' actions (acts), which include their decisions about records
 	alerts Triage
 
-	// The store calls noteChange under its own lock, so changes wait here and not for mu.
+	// The store calls noteChange while holding its own lock, so noteChange queues changes in pending without taking mu.
 	pendingMu  sync.Mutex
 	pending    map[change]*record // nil for a deleted record
-	invalid    atomic.Uint64
+	invalid    atomic.Uint64      // counts the records that were dropped as invalid
 	hasRecords atomic.Bool
 
 	mu          sync.Mutex
 	entries     map[ID]*entry
 	hosts       map[hostKey]*host
 	decisions   map[ID]*decisions
-	falseGroups map[triage.ID]bool
+	falseGroups map[triage.ID]bool // alert groups that are marked as false positives
 	// dependents are the hosts with findings of remote execution, whose verdicts depend on those of other hosts.
 	dependents map[*host]bool
-	stale      map[*host]bool
+	stale      map[*host]bool // hosts whose verdicts must be computed again
 	// These are the positions in the log of acts up to which decisions and falseGroups are current.
 	decisionPosition, triagePosition uint64
 	evaluatedAt, nextExpiry          time.Time
@@ -153,6 +155,7 @@ func (ix *index) unlink(e *entry) {
 // maxRecordsPerHost bounds the work for one verdict. Further records with the same host key are hosts of their own.
 const maxRecordsPerHost = 64
 
+// link adds an entry to its host. A record that is joined with no other has no HostKey, and uses the key in its own ID.
 func (ix *index) link(e *entry) {
 	site, ownKey := e.id.split()
 	key := hostKey{site: site, key: cmp.Or(e.record().HostKey, ownKey)}
@@ -180,6 +183,8 @@ func (r *record) firstSeen() (first time.Time) {
 	return first
 }
 
+// readDecisions reloads the decisions on the records that have new acts. The log groups acts by acts.Case. Each case
+// under this package's topic stands for one record: Home is the record's site, and Key is the rest of its ID.
 func (ix *index) readDecisions() error {
 	changed := map[acts.Case]bool{}
 	position, err := ix.log.Changes(ix.decisionPosition, func(c acts.Case, _ identity.Site) {
@@ -239,7 +244,8 @@ func (ix *index) readFalseGroups() error {
 // reevaluate computes the verdicts that may have changed.
 func (ix *index) reevaluate(now time.Time) {
 	clockWentBack := now.Before(ix.evaluatedAt.Add(-time.Minute))
-	if clockWentBack || !ix.nextExpiry.IsZero() && !now.Before(ix.nextExpiry) {
+	someVerdictExpired := !ix.nextExpiry.IsZero() && !now.Before(ix.nextExpiry)
+	if clockWentBack || someVerdictExpired {
 		ix.nextExpiry = time.Time{}
 		for _, h := range ix.hosts {
 			if expires := h.verdict.expires; clockWentBack || !expires.IsZero() && !now.Before(expires) {

@@ -220,7 +220,6 @@ func (svc *Service) Sources() ([]SourceState, error) {
 			Shared:     doc.Shared && !doc.Private,
 		}
 		state.Endpoint = doc.Redacted()
-		// wantedParts lists all parts that the source should have, including those that could not be loaded.
 		for _, p := range s.wantedParts {
 			state.Bytes += p.Ref.Size
 		}

@@ -21,7 +21,9 @@ const (
 
 // buildRoot creates a root file system in memory with the given paths mounted in it, and pivots to it.
 func buildRoot(read, write []string) error {
-	const root = "/sys" // any directory that always exists and is not mounted into the sandbox
+	// The new root is assembled on top of /sys. Any directory would do that always exists and is not mounted into the
+	// sandbox.
+	const root = "/sys"
 	defer unix.Umask(unix.Umask(0))
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return err
@@ -35,21 +37,21 @@ func buildRoot(read, write []string) error {
 		}
 	}
 	for _, path := range strings.Fields(systemPaths) {
-		if err := bind(root, path, false); err != nil && !errors.Is(err, os.ErrNotExist) {
+		if err := bind(root, path, false /* writable */); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 	}
 	for _, path := range append(strings.Fields(devicePaths), write...) {
-		if err := bind(root, path, true); err != nil {
+		if err := bind(root, path, true /* writable */); err != nil {
 			return err
 		}
 	}
 	for _, path := range read {
-		if err := bind(root, path, false); err != nil {
+		if err := bind(root, path, false /* writable */); err != nil {
 			return err
 		}
 	}
-	// fails if the node's own /proc is masked; few programs need it
+	// This mount fails if the node's own /proc is masked. The error is ignored, because few programs need /proc.
 	_ = unix.Mount("proc", root+"/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "")
 	// /dev/shm holds the old root only until it is detached below.
 	if err := unix.PivotRoot(root, root+"/dev/shm"); err != nil {

@@ -2,5 +2,6 @@
 // "scenario" and "model", and stores the learnt baselines in an encrypted file. [Play] reads captures and logs, for
 // trying scenarios without a node.
 //
-// Scenarios are defined in analyze/scenario. Each node counts only its own events; gauges are not shared within a site.
+// A scenario detects a pattern of events over time, and is defined in analyze/scenario. Each node counts only its own
+// events; the counts and baselines are not shared within a site.
 package behavior

@@ -138,8 +138,8 @@ func (r *Reader) export(
 	for _, stream := range all {
 		signedBranches[stream.Lane] = stream.Ends
 	}
-	wantBatch := func(branch *journal.Entry) bool {
-		return want(branch.Lane) && signedBranches[branch.Lane].Spans(branch.Link())
+	wantBatch := func(batch *journal.Entry) bool {
+		return want(batch.Lane) && signedBranches[batch.Lane].Spans(batch.Link())
 	}
 	for _, class := range classes {
 		if err := r.exportClass(ctx, w, class, wantBatch, request, out); err != nil {

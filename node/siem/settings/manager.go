@@ -103,7 +103,7 @@ func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []str
 	if file.Store.Off && len(file.Inputs) > 0 {
 		return nil, errors.New("inputs: this node was started with store.off, and keeps no logs until it is restarted")
 	}
-	for _, err := range m.apply(ctx, m.buildState(file, m.current.Load().stored), "") {
+	for _, err := range m.apply(ctx, m.buildState(file, m.current.Load().stored), "" /* exclusiveLabel */) {
 		failed = append(failed, err.Error())
 	}
 	slices.Sort(failed)
@@ -185,7 +185,7 @@ func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stor
 		err = s.write(m.dir)
 	}
 	if err != nil {
-		m.apply(ctx, original, "")
+		m.apply(ctx, original, "" /* exclusiveLabel */)
 	}
 	return err
 }

@@ -38,12 +38,13 @@ type comparison struct {
 
 // checkFile compares a file with its inventory entry, and updates the entry. The caller must hold mu.
 //
-// phase says how the directory was used since the entry was recorded. At start-up it is stopped (after a clean
-// shutdown), crashed, or foreign (another program, such as an earlier release, has used the directory). For later
-// checks it is running.
+// phase says how the directory was used since the entry was recorded. At start-up it is lastRunStopped (after a clean
+// shutdown), lastRunCrashed, or lastRunUnknown (another program, such as an earlier release, may have used the
+// directory). For later checks it is nodeRunning.
 //
-// The file's Kind describes a group of similar files. Its Form says how they change in normal operation. Bulk files are
-// numerous or change often, so they are checked less thoroughly. A file's owner is the package that uses it.
+// The file's Kind describes a group of similar files. Its Form says how they change in normal operation. CheckedRarely
+// marks bulk files, which are numerous or change often, and so are checked less thoroughly. A file's owner is the
+// package that uses it.
 func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, phase runState, budget *int64) finding {
 	c := comparison{
 		finding:   finding{name: name, kind: k, checkPhase: phase, keepInPlace: k.KeepInPlace},
@@ -98,7 +99,7 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, phase 
 	return c.finding
 }
 
-// markDirty notes that the record (the saved inventory) needs saving. Saving may be delayed for changes to Bulk files,
+// markDirty notes that the record (the saved inventory) needs saving. Saving may be delayed for changes to bulk files,
 // which are numerous or change often.
 func (in *Inventory) markDirty(k *Kind) {
 	in.hasUnsavedChanges = true
@@ -170,7 +171,7 @@ func (c *comparison) spendBudget() bool {
 }
 
 // checksumDiffers reports whether the previously checksummed part of the file has changed. It returns false without
-// reading if there is no recorded checksum, if a Bulk or Appended file has the same size and time, or if the read
+// reading if there is no recorded checksum, if a bulk or Appended file has the same size and time, or if the read
 // budget does not suffice.
 func (c *comparison) checksumDiffers(ctx context.Context) bool {
 	assumedUnchanged := c.current.sameSizeAndTime(c.recorded) && (c.kind.CheckedRarely || c.kind.Form == Appended)
@@ -306,15 +307,15 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	}
 }
 
-// checksumAll computes the checksums of a stopped node's files, so that the next start can detect changes. The Bulk
-// files come last, and get the rest of the read budget.
+// checksumAll computes the checksums of a stopped node's files, so that the next start can detect changes. The bulk
+// files (CheckedRarely) come last, and get the rest of the read budget.
 func (in *Inventory) checksumAll() {
 	budget := int64(stopReadBytes)
 	names := slices.Sorted(maps.Keys(in.rec.Files))
 	for _, bulkPass := range []bool{false, true} {
 		for _, name := range names {
 			e, k := in.rec.Files[name], in.kindOf(name)
-			// Only undamaged Rewritten and Database files are checksummed here, and Bulk files only if they have no
+			// Only undamaged Rewritten and Database files are checksummed here, and bulk files only if they have no
 			// checksum yet.
 			if k == nil || k.CheckedRarely != bulkPass || e.Problem != "" {
 				continue

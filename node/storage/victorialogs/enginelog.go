@@ -15,7 +15,8 @@ import (
 // maxLogLineBytes is the length to which a line of the engine's log is truncated.
 const maxLogLineBytes = 512
 
-// engineLog forwards the engine's log to a logger, and remembers the last error as the likely cause of an exit.
+// engineLog forwards the log of the engine, the VictoriaLogs child process, to a logger. It remembers the last error as
+// the likely cause of an exit.
 type engineLog struct {
 	log         *slog.Logger
 	partialLine []byte

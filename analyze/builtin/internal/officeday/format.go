@@ -13,10 +13,10 @@ var (
 	argumentPattern = regexp.MustCompile(`'[^']*'|\S+`)
 )
 
-// lineTemplate is a line whose variables have no values yet.
+// lineTemplate is a simulated log line whose variables, written <name>, have no values yet.
 type lineTemplate struct {
-	delay time.Duration // since the start of the activity
-	parts []string      // text and names of variables by turns
+	delay time.Duration // since the start of the simulated activity that writes the line
+	parts []string      // literal text at the even indexes, and names of variables at the odd ones
 }
 
 func splitAtVariables(text string) (parts []string, err error) {
@@ -32,8 +32,10 @@ func splitAtVariables(text string) (parts []string, err error) {
 	return append(parts, text[end:]), nil
 }
 
-// formatWindowsEvent returns an event as a flat JSON object. The first operand holds its log and ID, and the others
-// are its fields. In a value, ⏎ stands for a line break.
+// formatWindowsEvent returns an event as a flat JSON object. The first operand holds the short name of its log and its
+// ID, as in "security 4624". The others are its fields, as name=value. In a value, ⏎ stands for a line break.
+//
+// v maps placeholders to their texts. Its entry "log-security", for example, holds that log's channel and provider.
 func formatWindowsEvent(v values, operands []string) string {
 	log, id, _ := strings.Cut(operands[0], " ")
 	channel, provider, _ := strings.Cut(v["log-"+log], separator)
@@ -52,6 +54,7 @@ func formatAuditArguments(command string) string {
 	text := fmt.Sprintf("argc=%d", len(arguments))
 	for i, argument := range arguments {
 		argument = strings.Trim(argument, "'")
+		// auditd writes an argument in hexadecimal if it contains a space or a double quote.
 		if strings.ContainsAny(argument, ` "`) {
 			text += fmt.Sprintf(" a%d=%X", i, argument)
 		} else {

@@ -10,7 +10,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// sign is a set of oddities in a call's handshake or request.
+// sign is a set of oddities in a call's handshake or request that suggest a command-and-control channel. A call is one
+// contact of a host with a server: a connection, or one request in it.
 type sign uint16
 
 const (
@@ -26,12 +27,13 @@ const (
 	signChangingPaths
 	signUnanswered
 
-	// certificateSigns count once seen, because a resumed session shows no certificate.
+	// certificateSigns need to appear in only one call to count, because a resumed session shows no certificate.
 	certificateSigns = signSelfSigned | signFreshCertificate | signOddSubject | signWrongName
 )
 
-// signWeights gives the points of each sign for an inside and for an outside server. Inside, a false browser or an
-// opaque body weighs more: monitoring has no cause to hide, while many consumer programs do both.
+// signWeights gives the points that each sign adds to the suspicion score, for a server inside the site and for one
+// outside. Posing as a browser and sending an encoded body weigh more inside. Monitoring programs, which call inside
+// servers, have no reason to do either, while many consumer programs do both when they call outside servers.
 var signWeights = []struct {
 	sign            sign
 	inside, outside int
@@ -50,11 +52,11 @@ var signWeights = []struct {
 	{signUnanswered, 1, 1, Text{"the server does not accept the connections", "对端不接受连接，主机仍不断重试"}},
 }
 
-// readRequest reads an HTTP transaction, and returns the name that it asks for.
+// readRequest records the signs of an HTTP transaction in c, and returns the requested host name.
 func (c *Call) readRequest(e *event.Event) string {
 	name := readName(e, event.URLDomain)
 	if string(readBytes(e, event.HTTPRequestMethod)) == "CONNECT" {
-		// The request shows nothing of the tunnel but its other end.
+		// CONNECT reveals only the tunnel's target. A domain reached through a proxy counts as an outside server.
 		c.isOutside = c.isOutside || IsDomain(name)
 		return name
 	}
@@ -64,16 +66,18 @@ func (c *Call) readRequest(e *event.Event) string {
 	}
 	c.readSizes(e, event.HTTPRequestBodyBytes, event.HTTPResponseBodyBytes)
 	c.pathHash = hashBytes(hashSeed, readBytes(e, event.URLPath))
-	// A reverse proxy passes on the user agents of real browsers.
+	// A real browser usually sends a referrer. A forwarded request is exempt too, because a reverse proxy passes on the
+	// user agents of real browsers.
 	isFromPage := e.Find(event.HTTPRequestReferrer) != nil || e.Find(event.NetworkForwardedIP) != nil
 	if !isFromPage && claimsBrowser(readBytes(e, event.UserAgentOriginal)) {
 		c.signs |= signFalseBrowser
 	}
-	// 204 and 304 are the proper ways to say that there is nothing new.
+	// An empty 200 response is odd, because 204 and 304 are the proper ways to say that there is nothing new.
 	isHead := string(readBytes(e, event.HTTPRequestMethod)) == "HEAD"
 	if readNumber(e, event.HTTPResponseStatusCode) == 200 && c.received == 0 && !isHead {
 		c.signs |= signEmptyAnswer
 	}
+	// HTTPRequestOpaque lists the parts of the request that carry data without any readable structure.
 	opaque := e.Text(event.HTTPRequestOpaque)
 	if strings.Contains(opaque, "cookie") {
 		c.signs |= signOpaqueCookie
@@ -92,7 +96,7 @@ func claimsBrowser(agent []byte) bool {
 
 const freshCertificateAge = 72 * time.Hour
 
-// readHandshake reads a handshake of TLS, TLCP or QUIC, and returns the name that it asks for.
+// readHandshake records the signs of a TLS, TLCP or QUIC handshake in c, and returns the requested server name.
 func (c *Call) readHandshake(e *event.Event, at time.Time, model *dnswatch.Model) string {
 	name := readName(e, event.TLSClientServerName)
 	if name == "" {
@@ -107,7 +111,8 @@ func (c *Call) readHandshake(e *event.Event, at time.Time, model *dnswatch.Model
 		c.signs |= signWrongName
 	}
 	if subject != string(readBytes(e, event.TLSServerIssuer)) {
-		// Authorities renew certificates all the time, and may leave the subject empty.
+		// The remaining signs apply only to self-signed certificates. Authorities renew certificates all the time, and
+		// may leave the subject empty.
 		return name
 	}
 	c.signs |= signSelfSigned
@@ -133,7 +138,8 @@ func readAttribute(subject, prefix string) string {
 // maxListedNames is the number of alternative names after which an event's list is cut off.
 const maxListedNames = 100
 
-// certifiesName reports whether a certificate is for a name, or for another name in the same domain.
+// certifiesName reports whether a certificate is for a name, or for another name in the same domain. It also
+// returns true if the list of names may have been cut off, because the name could be among the missing ones.
 func certifiesName(subject, alternativeNames, name string) bool {
 	domain := dnswatch.Split(name).Domain()
 	names := strings.Split(strings.ToLower(alternativeNames+","+readAttribute(subject, "CN=")), ",")
@@ -152,7 +158,8 @@ func isOddSubject(subject string, model *dnswatch.Model) bool {
 	return isRandomWord(commonName, model) || isRandomWord(organization, model)
 }
 
-// isRandomWord considers only letters, because ordinary devices put serial numbers into their names.
+// isRandomWord reports whether a word looks randomly generated. Only words that consist entirely of letters qualify,
+// because ordinary devices put serial numbers into their names.
 func isRandomWord(word string, model *dnswatch.Model) bool {
 	const minLetters, maxLetters = 8, 40
 	lower := strings.ToLower(word)
@@ -165,10 +172,11 @@ func isRandomWord(word string, model *dnswatch.Model) bool {
 			caseChanges++
 		}
 	}
-	const minCaseChanges = 6 // more than three words run together have
+	const minCaseChanges = 6 // three capitalized words run together have only five
 	if caseChanges >= minCaseChanges && caseChanges*2 >= len(word) {
 		return true
 	}
-	// The model is cautious, and knows the abbreviations of pinyin, which look random too.
+	// Score the word as a domain name with the model that detects generated domains; NameAbove is its threshold. The
+	// model is cautious, and accepts pinyin abbreviations, which look random too.
 	return model.ScoreName(dnswatch.Name{Label: lower, Suffix: "com"}) > model.NameAbove
 }

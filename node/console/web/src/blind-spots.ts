@@ -13,7 +13,10 @@ export type BlindSpot = Schemas['BlindSpot']
  */
 export const blindSpots = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.severity !== 'note'))
 
-/** The blind spots that prevent alerts from being raised. */
+/**
+ * The blind spots that prevent alerts from being raised. The severity "blind" also covers alerts that are raised but
+ * reach nobody, so those two blind spots are left out.
+ */
 export const detectionGaps = computed(() =>
   blindSpots.value.filter((s) => s.severity === 'blind' && !['no_notification', 'nobody_on_duty'].includes(s.id)),
 )

@@ -7,8 +7,8 @@ const reconnectDelayMs = 1000
 const gracePeriodMs = 3000 // a stream that reconnects within this time does not count as broken
 const silenceTimeoutMs = 10_000 // a connection that drops all packets raises no error
 
-const lostAt = ref(0)
-const lastResponseAt = ref(0)
+const lostAt = ref(0) // when the alert stream broke; 0 while it is connected or unused
+const lastResponseAt = ref(0) // when the node last answered the periodic poll; 0 while no poll is running
 
 /** Whether the page's data is stale (`broken`), and the time at which it was last current. */
 export const live = reactive({
@@ -29,7 +29,10 @@ type Listener = (fresh: Alert[]) => void
 const listeners = new Set<Listener>()
 let closeStream: () => void
 
-/** Passes new alerts to `listener`, newest first, until the returned function is called. All listeners of a page share one stream. */
+/**
+ * Passes new alerts to `listener`, newest first, until the returned function is called. All listeners of a page share
+ * one stream.
+ */
 export function subscribeToAlerts(listener: Listener): () => void {
   if (!listeners.size) closeStream = openAlertStream()
   listeners.add(listener)
@@ -38,7 +41,10 @@ export function subscribeToAlerts(listener: Listener): () => void {
   }
 }
 
-/** Keeps the stream open, resuming after the last alert received. The browser's own reconnection stops permanently at the first error response. */
+/**
+ * Keeps the stream open, resuming after the last alert received. It reconnects by itself, because the browser's own
+ * reconnection stops permanently at the first error response.
+ */
 function openAlertStream(): () => void {
   let stream: EventSource
   let position = ''

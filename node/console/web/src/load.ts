@@ -10,8 +10,12 @@ export type CallOptions = {
 }
 
 /**
- * Loads data immediately, whenever the `watch` value changes, and `every` milliseconds after each response. Only the latest request updates the result,
- * and a failed request keeps the previous data. `error` is the translated text of `rawError`.
+ * Loads data immediately, whenever the `watch` value changes, and `every` milliseconds after each response. Only the
+ * latest request updates the result, and a failed request keeps the previous data. `error` is the translated text of
+ * `rawError`.
+ *
+ * Periodic loads and `refresh` run in the background: unlike `reload`, they do not set `busy` and do not count as
+ * session activity. Periodic loads are skipped while the session is locked.
  */
 export function useLoad<T>(
   request: (o: CallOptions) => Promise<T>,

@@ -11,14 +11,15 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
+// tag is the group of these operations in the OpenAPI document.
 const tag = "compromised"
 
 func (m *Module) routes(r *api.Router) {
 	api.Handle(r, tag, Hosts, func(ctx context.Context, in *compromise.HostFilter) (compromise.HostList, error) {
-		return mapError(m.Service.List(ctx, *in, nil))
+		return mapError(m.Service.List(ctx, *in, nil /* owns: all hosts */))
 	})
 	api.Handle(r, tag, HostStory, func(ctx context.Context, in *HostInput) (compromise.HostStory, error) {
-		return mapError(m.Service.HostStory(ctx, in.ID, nil))
+		return mapError(m.Service.HostStory(ctx, in.ID, nil /* owns: all hosts */))
 	})
 	api.Handle(r, tag, Decide, func(ctx context.Context, in *DecisionInput) (compromise.HostDecisionResult, error) {
 		return mapError(m.Service.Decide(ctx, m.triage.Service.Caller(ctx), in.ID, in.Body))
@@ -53,6 +54,8 @@ func (m *Module) routes(r *api.Router) {
 
 func (m *Module) summarize(ctx context.Context, in *ScopeInput) (compromise.HostSummary, error) {
 	summary, err := m.Service.Summarize(in.Scope)
+	// A caller who may not read alerts gets neither the addresses that a campaign's hosts call (Controllers) nor the
+	// query that lists those hosts.
 	if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
 		for i := range summary.Campaigns {
 			summary.Campaigns[i].Controllers = nil
@@ -66,13 +69,15 @@ func (m *Module) listAttackers(ctx context.Context, in *compromise.RecentFilter)
 	if api.CallerOf(ctx).HasRight(user.RightAlerts) {
 		return mapError(m.Service.Attackers(ctx, *in))
 	}
-	// A search is dropped too, because its count would reveal addresses.
+	// Other callers get only the counts, without the list of attackers. Their search text is ignored too, because the
+	// number of matches would reveal addresses.
 	list, err := m.Service.Attackers(ctx, compromise.RecentFilter{Scope: in.Scope, Hours: in.Hours})
 	list.Attackers = []compromise.Attacker{}
 	return mapError(list, err)
 }
 
-// callerOwns returns a function that reports whether an address belongs to the caller's unit or groups.
+// callerOwns returns a function that reports whether an address belongs to the caller's unit (organization) or
+// groups.
 func (m *Module) callerOwns(ctx context.Context) (compromise.Owns, error) {
 	ownership, err := m.dispatch.Service.Ownership()
 	if err != nil {

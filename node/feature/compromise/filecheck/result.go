@@ -16,7 +16,8 @@ import (
 // Text is one text in both languages.
 type Text = evidence.Text
 
-// CheckResult is the outcome of a check.
+// CheckResult is the outcome of a check, which runs the built-in detection over the log files and captures of suspect
+// machines.
 type CheckResult struct {
 	Summary  Text             `json:"summary" doc:"the answer in one sentence"`
 	Basis    Text             `json:"basis" doc:"what was read, and how far the answer can be trusted"`
@@ -47,8 +48,8 @@ type CheckReason struct {
 	Text     Text              `json:"text"`
 }
 
-// CheckDetection stands for all alerts of one detection on one host. Account, Peer and Excerpt are those of the
-// earliest alert among those that prove the most.
+// CheckDetection stands for all alerts of one detection on one host. Proves is the strength of its evidence of a
+// compromise. Account, Peer and Excerpt come from one example: the earliest of the alerts with the strongest evidence.
 type CheckDetection struct {
 	Host     string            `json:"host"`
 	Detector string            `json:"detector"`
@@ -63,7 +64,7 @@ type CheckDetection struct {
 	Peer     string            `json:"peer,omitempty" doc:"the address at the other end"`
 	Excerpt  Text              `json:"excerpt"`
 
-	example example
+	example example // the strength and time of that example, for comparison with further alerts
 }
 
 // Kinds of file.
@@ -104,6 +105,8 @@ func (c *checker) buildResult() CheckResult {
 	return result
 }
 
+// describe returns the result for one file. Lines in an unknown format do not count as events. The problems include
+// f.unopened, which describes the traffic in a capture that could not be decoded.
 func (f *fileState) describe() CheckedFile {
 	var problems []error
 	if f.err != nil {
@@ -144,6 +147,7 @@ func (c *checker) listTimeline() []CheckDetection {
 	return timeline
 }
 
+// assessHosts computes the hosts' verdicts from the groups of alerts that the check has collected.
 func (c *checker) assessHosts() []compromise.Assessment {
 	groups := slices.Collect(maps.Values(c.findings.groups))
 	for _, g := range groups {
@@ -199,6 +203,7 @@ func (t *hostTable) describeHost(name string) CheckedHost {
 		h.First = time.Unix(0, logs.first).UTC()
 		h.Last = time.Unix(0, logs.last).UTC()
 	}
+	// logs.set is a bit set of the kinds of log that the host has supplied, out of those that detection depends on.
 	h.Missing = logs.set.listMissing()
 	if logs.set == 0 {
 		h.Missing = []Text{{ZH: "操作系统的日志", EN: "the logs of its operating system"}}

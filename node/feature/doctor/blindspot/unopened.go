@@ -6,7 +6,8 @@ import (
 	"fengsui/node/infra/unopened"
 )
 
-// spotForUnopened describes traffic that is encrypted or wrapped in something unknown.
+// spotForUnopened returns the blind spot for traffic that could not be decoded ("unopened"), because it is encrypted or
+// has an unknown encapsulation. f.Count of f.Of packets were affected, and f.Unopened gives the reason.
 func spotForUnopened(f pipeline.Fault) api.BlindSpot {
 	total := max(f.Of, f.Count)
 	s := api.BlindSpot{
@@ -18,6 +19,7 @@ func spotForUnopened(f pipeline.Fault) api.BlindSpot {
 		Count:    f.Count,
 		Of:       total,
 	}
+	// If at least half of the packets are affected, use the severity which means that attacks go undetected.
 	if 2*f.Count >= total {
 		s.Severity = api.SeverityBlind
 	}

@@ -69,8 +69,8 @@ func (m *Module) open(h *module.Host) (err error) {
 		Browser:      browser.Find,
 		IsListed:     m.isKnownMalicious,
 		FindPermit:   permits.Allows,
-		// KeyPeriod reports whether a period of heightened protection is in force. Survey receives the results of
-		// vulnerability scans.
+		// m.vulns.KeyPeriod reports whether a period of heightened protection is in force. m.vulns.Survey receives the
+		// results of vulnerability scans.
 		InHeightenedProtection: m.vulns.KeyPeriod,
 		ScanResults:            m.vulns.Survey,
 		Raise:                  m.Alerts.Raise,

@@ -25,7 +25,8 @@ var DeviceAlerts = api.Endpoint[api.NoInput, devicealerts.DeviceAlerts]{
 	Summary: "The security devices that report alerts, and from which level these become alerts",
 }
 
-// SetDeviceLevel sets the minimum level of a device or of the site.
+// SetDeviceLevel sets the minimum level that a device's alert needs to become an alert of this site. The setting
+// applies to one device or to the whole site.
 var SetDeviceLevel = api.Endpoint[api.Body[devicealerts.DeviceLevelChange], devicealerts.DeviceAlerts]{
 	Method:   "POST",
 	Path:     RouteDeviceAlerts,
@@ -35,11 +36,14 @@ var SetDeviceLevel = api.Endpoint[api.Body[devicealerts.DeviceLevelChange], devi
 	Summary:  "Set the level from which the alerts of security devices become alerts",
 }
 
-// openDevices installs the detector of other devices' alerts. It also runs while they are switched off, to count them.
+// openDevices installs the detector for the alerts of other security devices, such as firewalls. The detector also runs
+// while those alerts are switched off, so that it can count them.
 func (m *Module) openDevices() {
 	m.DeviceDetector = device.NewDetector(m.enrich.BelongsToSite)
 	m.Devices = devicealerts.New(m.Documents(), m.DeviceDetector, m.Builtin.IsNewSite())
 	m.Rules.Use(alert.Device, engine.EventFunc(m.DeviceDetector.Evaluate))
+	// The service follows changes of the minimum levels in the ledger, the site's replicated store. Order is its
+	// position in the start sequence, Why is the reason for that position, and Budget is the time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "device alerts",
 		Order:   291,
@@ -52,8 +56,8 @@ func (m *Module) openDevices() {
 		m.DeviceDetector.Held)
 }
 
-// loadDevices applies the site's choice before the first log is read. A failure does not keep the node from starting:
-// the service tries again, and shows in the node's status until it succeeds.
+// loadDevices applies the stored minimum levels before the first log is read. A failure does not keep the node from
+// starting: the service tries again, and the node's status shows the failure until a retry succeeds.
 func (m *Module) loadDevices() error {
 	if err := m.Devices.Load(); err != nil {
 		m.Log.Warn("the alerts of security devices are not raised yet", "error", err)

@@ -54,8 +54,8 @@ func (m *Module) openEngine() error {
 		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.Quarantine("baselines")))
 	}
 	m.BackupFiles = append(m.BackupFiles, m.Watch.BackupFiles)
-	// ExpiryClock supplies the time against which the expiry of blocks is checked. OnGap is called for a period in
-	// which the kernel did not hold the blocks. Reapply is called when the block lists must be applied again.
+	// Now supplies the time against which the expiry of blocks is checked. OnGap is called for a period in which the
+	// kernel did not hold the blocks. Reapply is called when the block lists must be applied again.
 	m.enforcer, err = enforce.New(enforce.Config{
 		Mode:      m.Config.Enforce.Mode,
 		Namespace: m.Config.Enforce.Namespace,

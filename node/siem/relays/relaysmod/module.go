@@ -34,6 +34,8 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	// m.enrich.Relays is the table of declared relays. The suggester looks for undeclared ones, and is installed as a
+	// Tap, a detector that observes events and raises no alerts.
 	suggester := relay.NewSuggester(m.enrich.Relays, m.enrich.BelongsToSite)
 	m.detection.Rules.Use("relays", engine.Tap(suggester.Event))
 	m.svc = relays.New(relays.Config{
@@ -48,6 +50,8 @@ func (m *Module) open(h *module.Host) error {
 		m.enrich.Relays.EvictedRequests)
 	m.Counter("fengsui_relay_candidates_evicted_total",
 		"Addresses that may be relays and were forgotten for lack of space.", suggester.Evicted.Load)
+	// The service keeps the table up to date. Services start in ascending Order and stop in reverse. Why gives the
+	// reason for this Order, and Budget is the time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "relays",
 		Order:   455,
@@ -59,8 +63,8 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// loadTable fills the table before the first packet is read. A failure does not stop the node, because the service
-// tries again.
+// loadTable fills the table of declared relays before the first packet is read. A failure does not stop the node,
+// because the service tries again.
 func (m *Module) loadTable() error {
 	if err := m.svc.Load(); err != nil {
 		m.Log.Warn("the declared relays cannot be read yet", "error", err)

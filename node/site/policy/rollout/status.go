@@ -52,6 +52,8 @@ func PolicyOf(d *wire.Document) api.Policy {
 	for _, n := range t.Needs {
 		out.Terms.Needs = append(out.Terms.Needs, n.Kind+"/"+n.Name)
 	}
+	// No site may stay on an older version of a mandatory policy. A default policy gives way to a nearer site's policy
+	// of the same kind and name.
 	if t.Mandatory {
 		out.Terms.Binding = "mandatory"
 	} else if t.Default {
@@ -159,7 +161,7 @@ func (svc *Service) Policies(ctx context.Context) ([]api.Policy, error) {
 type statusReader struct {
 	*Service
 	sites      []api.TopologySite
-	isDeparted func(site, node string) bool
+	isDeparted func(site, node string) bool // reports whether a node has left its site
 
 	// These indexes avoid scanning all sites for each policy, because there may be one policy per site.
 	nonReporting map[string]bool // sites that cannot currently report policy states

@@ -39,7 +39,7 @@ func (m *Module) openCases() error {
 		return err
 	}
 	caseArchive := archive.New(filepath.Join(m.Config.Data, archiveIndexFile), caseJournal{m}, m.Cred.Sealer)
-	// The archive calls Damaged to set a corrupt index aside. If quarantining fails, the archive deletes the file.
+	// The archive calls OnDamaged to set a corrupt index aside. If quarantining fails, the archive deletes the file.
 	caseArchive.OnDamaged = func() { _ = m.Inventory.Quarantine(archiveIndexFile) }
 	m.Engine = cases.New(cases.Config{
 		// The log holds the events of all cases, and is exchanged with other sites. Lasting means that its entries

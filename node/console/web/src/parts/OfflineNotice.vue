@@ -7,7 +7,7 @@ import { formatNames } from '../words/format'
 
 /** Names the sites in scope whose numbers are stale. It renders nothing while all are reachable. */
 const { t } = useI18n()
-const { site, alone } = useScope()
+const { site, alone } = useScope() // `alone` means that the scope excludes the sites below `site`
 const offlineSites = computed(() => {
   if (site.value && isUnreachable(site.value)) return [site.value]
   return alone.value ? [] : offlineSitesBelow(site.value)

@@ -6,7 +6,10 @@ import OptionalLink from './OptionalLink.vue'
 import type { Place } from '../alert-stats'
 import { formatCount } from '../words/format'
 
-/** The places of a map or a tier diagram, as a table. */
+/**
+ * Shows the places (child sites or network zones) of a map or a tier diagram as a table. A place's `load` counts its
+ * alerts in the last hour, and `critical` its unclaimed groups of critical alerts.
+ */
 defineProps<{ places: Place[] }>()
 const { t } = useI18n()
 const columns = computed(() => [

@@ -11,7 +11,7 @@ import { formatMinute } from '../../words/time'
 
 /**
  * Lists the documents of a case: those that were sent (`view.reports`), and the drafts (`view.forms`) of the others. A
- * draft is `begun` once a user has written in it.
+ * draft is `begun` once a user has written in it. A form is identified by its English name (`en`).
  */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()

@@ -3,7 +3,7 @@ import { serverTime } from '../../clock'
 import { useAction } from '../../load'
 import { maxBulkGroups, useTriageActions } from '../alerts/triage-actions'
 
-/** An address to block or isolate, and an alert group that has it. */
+/** The target of an order to block or isolate: an address, and the ID of an alert group that involves the address. */
 export interface OrderTarget {
   address?: string
   group?: string
@@ -18,17 +18,22 @@ async function loadGroupPerSite(address: string, scope: string) {
   const from = new Date(serverTime() - 7 * 86_400_000).toJSON()
   const query = { scope: scope || undefined, from, q: address, limit: maxBulkGroups }
   const { groups } = await unwrap(client.GET('/api/v1/triage/groups', { params: { query } }))
-  const own = groups.filter((g) => g.attacker === address)
-  return [...new Map(own.map((g) => [g.origin, g])).values()]
+  const attackerGroups = groups.filter((g) => g.attacker === address)
+  // A group's `origin` is its site, so the map keeps one group for each site.
+  return [...new Map(attackerGroups.map((g) => [g.origin, g])).values()]
 }
 
-/** Blocks and isolates as the alert list does. `OrderDialog.vue` shows the confirmation and any refusal. */
+/**
+ * Provides the actions that block an attacker or isolate a host, by reusing the triage actions of the alert list.
+ * `OrderDialog.vue` shows the confirmation and any refusal. `changed` reloads the page's data after an action.
+ */
 export function useOrders(changed: () => unknown) {
+  // Unlike the alert list, these pages fold no groups into one row and have no open panel for a group.
   const triage = useTriageActions({ changed, withFoldedGroups: (groups) => groups, open: () => undefined })
   const { run, error } = useAction()
   const begin = (verb: 'block' | 'isolate', { address, group }: OrderTarget) =>
     run(async () => triage.begin(verb, [await loadGroup(group!)], address))
-  /** A block holds only at the site of its alert group, so each site in the scope needs its own. */
+  /** Blocks an address at each site in the scope that has seen it. A block applies only at its alert group's site. */
   const blockEverywhere = ({ address, group }: Required<OrderTarget>, scope: string) =>
     run(async () => {
       const groups = await loadGroupPerSite(address, scope)

@@ -46,8 +46,8 @@ const firstRecipientOf = (call: Notice) => call.rounds[0]?.people?.[0]?.name ?? 
 
 /** The minutes of each escalation rule, by message key. The text of the rule "order" has no number. */
 const minutesByRule = (r: Schemas['NotifyRules']) => ({
-  urgent: r.wait_minutes,
-  other: r.patience_minutes,
+  urgent: r.wait_minutes, // the wait for a confirmation of an urgent call, before the next person is called
+  other: r.patience_minutes, // the same wait for any other call
   order: 0,
   below: r.climb_minutes, // the time that each tier below has to claim a critical alert
 })
