@@ -44,7 +44,7 @@ type value struct {
 	scalar     string
 	list       []string
 	isNumber   bool
-	isComputed bool // more than a literal, or than parentheses around an expression
+	isComputed bool // evaluation has produced the value; false for a bare literal and for anything in parentheses
 }
 
 func (v value) items() []string {
@@ -61,7 +61,11 @@ func (v value) text() string {
 	return v.scalar
 }
 
-// parser evaluates one expression. A method that fails may leave rest anywhere.
+// parser evaluates one expression. rest is the unread text; a method that fails may leave it at any position. disguises
+// collects the kinds of obfuscation that the expression uses.
+//
+// The normalizer's budget is the number of bytes that evaluation may still produce. spend takes bytes from it before a
+// text is built, and charge does so afterwards. Both return false if the text does not fit.
 type parser struct {
 	*normalizer
 	rest      string
@@ -101,6 +105,7 @@ func (p *parser) parseExpression() (value, bool) {
 	return left, ok
 }
 
+// applyOperator reads the next operator and its right operands, and applies it to left.
 func (p *parser) applyOperator(left value) (string, bool) {
 	if !isOneOf(byteAt(trimLeadingSpace(p.rest), 0), "+-.") || p.budget == 0 {
 		return "", false
@@ -130,6 +135,7 @@ func (p *parser) applyOperator(left value) (string, bool) {
 		}
 		return p.replaceAll(left.text(), arguments.list[0], arguments.list[1])
 	case p.accept("-replace"), p.accept("-creplace"):
+		// These operators take a regular expression. Only one without special characters is evaluated.
 		arguments, ok := p.parseList(p.parseOperand)
 		if !ok || len(arguments.list) != 2 || regexp.QuoteMeta(arguments.list[0]) != arguments.list[0] {
 			return "", false
@@ -142,7 +148,7 @@ func (p *parser) applyOperator(left value) (string, bool) {
 // concatenate appends the operands that follow a "+" to first.
 func (p *parser) concatenate(first string) (string, bool) {
 	joined := []byte(first)
-	end := ""
+	afterLastOperand := ""
 	count := 0
 	for more := true; more; more = p.accept("+") {
 		operand, ok := p.parseOperand()
@@ -150,15 +156,15 @@ func (p *parser) concatenate(first string) (string, bool) {
 			break
 		}
 		text := operand.text()
-		// Honest scripts join sentences and paths, but not the halves of a word.
+		// Legitimate scripts join sentences and paths, but not the halves of a word.
 		if len(joined) > 0 && isLetter(joined[len(joined)-1]) && isLetter(byteAt(text, 0)) {
 			p.disguises |= Concatenation
 		}
 		joined = append(joined, text...)
-		end = p.rest
+		afterLastOperand = p.rest
 		count++
 	}
-	p.rest = end
+	p.rest = afterLastOperand
 	return string(joined), count > 0 && p.charge(len(joined))
 }
 
@@ -226,7 +232,8 @@ func (p *parser) parseOperand() (value, bool) {
 	}
 	word := leadingWord(p.rest)
 	p.rest = p.rest[len(word):]
-	return value{scalar: word, isNumber: true}, byteAt(word, 0)-'0' < 10
+	startsWithDigit := byteAt(word, 0)-'0' < 10
+	return value{scalar: word, isNumber: true}, startsWithDigit
 }
 
 // parseCharCodes evaluates the operand of a cast to characters.
@@ -241,7 +248,7 @@ func (p *parser) parseCharCodes() (value, bool) {
 		if !ok || number > 0xffff {
 			return value{}, false
 		}
-		// Honest scripts use codes for quotes and control characters, but not for letters.
+		// Legitimate scripts use codes for quotes and control characters, but not for letters.
 		if number < 0x80 && isLetter(byte(number)) {
 			p.disguises |= CharCodes
 		}
@@ -259,6 +266,7 @@ func (p *parser) parseVariable(known map[string]string) (value, bool) {
 	if !ok {
 		return value{}, false
 	}
+	// Without an index, most variables are left as they are, because detection rules match them by name.
 	if !p.accept("[") {
 		return value{scalar: text, isComputed: true}, isAlwaysExpanded(name)
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Tally holds the number of distinct identifiers of each kind in a text.
+// Tally holds the number of distinct personal identifiers, such as phone numbers, of each kind in a text.
 type Tally map[Kind]int
 
 // People returns a lower bound on the number of people affected.
@@ -34,7 +34,7 @@ func (t Tally) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// Count tallies hits.
+// Count tallies hits, which are occurrences of identifiers in a text. A repeated value counts once.
 func Count(hits []Hit) Tally {
 	var c Counter
 	c.add(hits)
@@ -68,7 +68,8 @@ func (c *Counter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// splitPoint returns an offset near the end of text that does not separate a number from its label.
+// splitPoint returns an offset near the end of text at which to cut it. It prefers the end of a line or sentence, so
+// that a number is not separated from the words before it that state its kind.
 func splitPoint(text []byte) int {
 	for _, mark := range []string{"\n", "。", ",", " "} {
 		if i := bytes.LastIndex(text, []byte(mark)); i > len(text)/2 {

@@ -9,8 +9,9 @@ import (
 // spanColumns is the number of columns in which merged cells are tracked. Each costs a tab in every row.
 const spanColumns = 32
 
-// table keeps HTML cells aligned with their headings when some are merged, as the village or household often is in a
-// roster.
+// table holds the state for converting an HTML table to text, with a line for each row and tabs between cells. It keeps
+// cells aligned with their headings when some are merged. In a list of residents, for example, one cell with the
+// village or household often spans many rows.
 type table struct {
 	row, nextColumn, tabsWritten int
 	freeFrom                     [spanColumns]int // for each column, the first row that no cell from above reaches

@@ -40,7 +40,7 @@ type index struct {
 // is indexed by a hash of these bytes, and has bit n set for the length minAffixBytes+n.
 type affixFilter [256]uint8
 
-// lengthsOf returns the entry for the first three bytes of text.
+// lengthsOf returns the entry for the first three bytes of text. The top eight bits of their hash select it.
 func (f *affixFilter) lengthsOf(text string) *uint8 {
 	return &f[uint8(hash(uint32(text[0])|uint32(text[1])<<8|uint32(text[2])<<16)>>(gramBits-8))]
 }
@@ -53,7 +53,7 @@ func (in *index) isWorthCaching() bool {
 // add indexes atom a under the texts that a matching value must contain. A prefix or suffix needs at least three bytes
 // and a gram four. An atom with a text that is too short for these stays unindexed.
 func (in *index) add(a *atom, atomID int32) {
-	in.comparesFields = in.comparesFields || a.test.Kind == rule.Other
+	in.comparesFields = in.comparesFields || a.test.Kind == rule.Other // rule.Other compares with another field
 	texts := a.requiredTexts()
 	literal := texts[0] // only a regular expression has more than one
 	switch {
@@ -98,7 +98,7 @@ func addByLength(byLength *[maxAffixBytes + 1]map[string][]int32, key string, at
 	byLength[len(key)][key] = append(byLength[len(key)][key], atomID)
 }
 
-// commonPaths holds the parts of paths that most events of Windows have.
+// commonPaths holds path fragments that occur in most Windows events, and so make poor keys.
 const commonPaths = `c:\windows\system32\ c:\program files\ c:\users\ \appdata\local\temp\ .exe ` +
 	`hklm\software\microsoft\windows\currentversion\`
 

@@ -43,6 +43,7 @@ func buildKeywords() map[string]keyword {
 			m[name] = k
 		}
 	}
+	// A legacy modifier, such as http_uri, makes the preceding content keyword inspect the buffer target.
 	for name, target := range legacyModifiers {
 		m[name] = keyword{value: valueNone, parse: legacyModifier(target)}
 	}

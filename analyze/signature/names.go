@@ -10,7 +10,7 @@ import (
 
 // Names assigns numbers to the names that rules define (flowbits, xbits, hostbits, flowints, flowvars), and holds the
 // data sets that rules write to. A number keeps its meaning for the lifetime of the Names, so state that is keyed by
-// number survives a swap of sets.
+// number survives when one rule set replaces another.
 type Names struct {
 	mu       sync.Mutex
 	nums     map[string]uint32
@@ -49,8 +49,8 @@ func (n *Names) keepDataset(d *dataset.Set) {
 	n.datasets[d.Name] = d
 }
 
-// SaveDatasets calls write with the content of each data set whose rule has save or state. name is the file name in the
-// rule, which is a local path.
+// SaveDatasets calls write with the content of each data set whose rule has the option "save" or "state". name is the
+// file name that this option gives, which is a local path.
 func (n *Names) SaveDatasets(write func(name string, text []byte) error) error {
 	n.mu.Lock()
 	var sets []*dataset.Set

@@ -358,7 +358,7 @@ func (s *Store) write(digest string, pending *pendingFile) (int64, error) {
 		return err
 	})
 	if err != nil {
-		os.Remove(s.diskPath(path)) //nolint:errcheck // the first error is the one to tell
+		os.Remove(s.diskPath(path)) //nolint:errcheck // only the first error is reported
 		return 0, err
 	}
 	return contentSize + sidecarSize, nil
@@ -400,7 +400,7 @@ func (s *Store) writeAtomic(path string, fill func(io.Writer) error) (int64, err
 		err = os.Rename(f.Name(), path)
 	}
 	if err != nil {
-		os.Remove(f.Name()) //nolint:errcheck // the first error is the one to tell
+		os.Remove(f.Name()) //nolint:errcheck // only the first error is reported
 		return 0, fmt.Errorf("placing %s: %w", path, err)
 	}
 	return size, nil

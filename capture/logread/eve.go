@@ -12,15 +12,16 @@ import (
 // ceeCookie announces JSON in a syslog message.
 const ceeCookie = "@cee:"
 
-// eveReader is the state for parsing records of Suricata.
+// eveReader is the state for parsing EVE records, the JSON log format of Suricata. Reader embeds it.
 type eveReader struct {
 	readEVE   func(line []byte, e *event.Event) error
 	eveParser fastjson.Parser
 	original  []byte
 }
 
-// documentAfterTag returns the JSON object that follows a syslog header, or nil. It searches the body and not the
-// message, because in a line without a tag the header's parser may take the start of the object for one.
+// documentAfterTag returns the JSON object that follows a syslog header and its tag (the program's name), or nil. It
+// searches h.Body, which includes the tag, and not h.Message, which omits it. If a line has no tag, the header's parser
+// may mistake the start of the object for a tag.
 func documentAfterTag(h *logs.Header) []byte {
 	body := bytes.TrimRight(h.Body, " \r\n\x00")
 	if len(body) == 0 || body[len(body)-1] != '}' {
@@ -31,8 +32,8 @@ func documentAfterTag(h *logs.Header) []byte {
 		return nil
 	}
 	before := bytes.TrimSuffix(bytes.TrimSpace(body[:start]), []byte(ceeCookie))
-	// Only a tag may precede the object, and a host that the header's parser was unsure of. After other words, the
-	// object may be untrusted text that the line quotes.
+	// Only a tag may precede the object. h.Doubtful means that the body may also begin with a host name, so one more
+	// word is allowed. After further words, the object may be untrusted text that the line quotes.
 	maxWords := 1
 	if h.Doubtful {
 		maxWords = 2
@@ -49,7 +50,8 @@ func mayBeEVE(doc []byte) bool {
 		(bytes.Contains(doc, []byte(`"flow_id"`)) || bytes.Contains(doc, []byte(`"signature_id"`)))
 }
 
-// isEVE reports whether doc is a record of Suricata. A sender's configured pack takes precedence.
+// isEVE reports whether doc is an EVE record. It returns false if the sender is configured with a mapping pack (the
+// parsing rules of one log format), because that pack takes precedence.
 func (r *Reader) isEVE(doc []byte) bool {
 	if r.sender.Pack != "" || !mayBeEVE(doc) {
 		return false
@@ -61,7 +63,7 @@ func (r *Reader) isEVE(doc []byte) bool {
 	return v.Exists("flow_id") || v.Exists("alert", "signature_id")
 }
 
-// parseEVE adds the fields of doc to e if doc is a record of Suricata, and reports whether it is. e holds only the
+// parseEVE adds the fields of doc to e if doc is an EVE record, and reports whether it is. On entry, e holds only the
 // original line.
 func (r *Reader) parseEVE(doc []byte, e *event.Event) bool {
 	if !r.isEVE(doc) {
@@ -71,7 +73,8 @@ func (r *Reader) parseEVE(doc []byte, e *event.Event) bool {
 	if r.readEVE(doc, e) != nil {
 		return false // not expected: isEVE has parsed the document
 	}
-	// The line came to a log input, so it is kept whole and for as long as other logs.
+	// The line arrived at a log input. The event therefore keeps the whole line, and gets the class of logs so that it
+	// is retained as long as other logs.
 	e.Class = event.ClassLog
 	e.Remove(event.EventOriginal)
 	e.Bytes(event.EventOriginal, r.original)
@@ -85,13 +88,14 @@ func (r *Reader) parseBareEVE(doc []byte, e *event.Event) bool {
 		return false
 	}
 	r.resetEvent(e, doc)
-	r.header = logs.Header{Priority: -1, Line: doc, Body: doc, Message: doc}
+	r.header = logs.Header{Priority: -1, Line: doc, Body: doc, Message: doc} // -1 means no syslog priority
 	if !r.parseEVE(doc, e) {
 		return false
 	}
 	if r.Explain {
 		r.trace = Trace{Line: doc}
 	}
+	// The envelope is the metadata that a wrapper or transport supplied with the line.
 	r.addEnvelope(e)
 	return true
 }

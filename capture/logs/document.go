@@ -40,11 +40,10 @@ func AddTimeAndOriginal(e *event.Event, doc []byte) {
 		e.Time = timeOf(e)
 	}
 	switch name, line := LineOf(e); name {
-	// The line is already in place.
-	case "event.original":
-	case "":
+	case "event.original": // the line is already in place
+	case "": // the document has no line
 		e.Bytes(event.EventOriginal, doc)
-	case "message":
+	case "message": // the line is moved rather than copied
 		e.Remove(event.Message)
 		fallthrough
 	default:
@@ -55,14 +54,14 @@ func AddTimeAndOriginal(e *event.Event, doc []byte) {
 	}
 }
 
-// timeOf finds the time in the members that senders use for it.
+// timeOf returns the time from one of the usual timestamp members, in Unix nanoseconds, or 0 if there is none.
 func timeOf(e *event.Event) int64 {
 	fields := e.Fields()
 	for i := range fields {
 		switch e.NameOf(&fields[i]) {
 		case "timestamp", "time", "date", "timereported":
 			// Accept only a time that states its zone. The input's default zone is not known here, so other times are
-			// left to the log reader.
+			// left to the log reader. ReadTime needs a default zone, China(), but a result that uses it is discarded.
 			if at, zoned, _ := ReadTime(e.AppendValue(nil, &fields[i]), time.Now(), China()); zoned {
 				return at.UnixNano()
 			}

@@ -23,6 +23,7 @@ const (
 const wifiHeaderBytes = 24
 
 // decodeRadiotap skips a radiotap header (https://www.radiotap.org), and ignores frames that were damaged in the air.
+// Like every decoder here, it returns the malformation that made the rest of the packet unreadable, or EventNone.
 func (p *Packet) decodeRadiotap(b []byte) Event {
 	const (
 		headerBytesMin = 8
@@ -69,6 +70,7 @@ func (p *Packet) decodePrismOrAVS(b []byte) Event {
 	if len(b) < 8 {
 		return p.fail(EventEthernetTooSmall)
 	}
+	// A header is short, so the wrong byte order gives the larger number.
 	headerLen := min(binary.LittleEndian.Uint32(b[4:]), binary.BigEndian.Uint32(b[4:]))
 	return p.decodeAfterHeader(LinkWiFi, b, headerLen)
 }
@@ -106,9 +108,10 @@ func (p *Packet) decodeWiFiFrame(kind, flags byte, b []byte) Event {
 	p.setWiFiAddresses(flags, b)
 	body := b[headerLen:]
 	isProtected := flags&wifiProtected != 0
-	isFragment := flags&wifiMoreFragments != 0 || b[22]&0x0f != 0
+	isFragment := flags&wifiMoreFragments != 0 || b[22]&0x0f != 0 // the low bits of b[22] are the fragment number
 	isAggregate := hasQoS && b[qosOffset]&qosAggregate != 0
 	snapOffset := findWiFiSNAP(body, headerLen, isProtected)
+	// p.Unopened records the reason why traffic inside the frame is left undecoded.
 	switch {
 	case snapOffset >= 0 && !isFragment:
 		return p.decodeSNAP(body[snapOffset:])
@@ -157,7 +160,7 @@ func findWiFiSNAP(body []byte, headerLen int, isProtected bool) int {
 }
 
 // isPlainLLC reports whether body is too short for IP, or begins like the LLC header of STP or of a vendor's protocol.
-// Those have the same service access point at both ends.
+// Such a header has equal destination and source service access points, followed by the control byte 0x03.
 func isPlainLLC(body []byte) bool {
 	return len(body) < ipv4HeaderBytes || (body[0] == body[1] && body[2] == 0x03)
 }
@@ -167,7 +170,7 @@ func (p *Packet) decodeWiFiAggregate(body []byte) Event {
 	copy(p.DstMAC[:], body)
 	copy(p.SrcMAC[:], body[6:])
 	firstLen := ethernetHeaderBytes + int(binary.BigEndian.Uint16(body[12:]))
-	if len(body) > firstLen+ethernetHeaderBytes {
+	if len(body) > firstLen+ethernetHeaderBytes { // further packets follow, and are not decoded
 		p.Unopened = UnopenedWiFiFraming
 	}
 	return p.decodeSNAP(body[ethernetHeaderBytes:])

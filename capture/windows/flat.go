@@ -8,8 +8,9 @@ import (
 	"fengsui/capture/event"
 )
 
-// systemPaths maps the members of a flat object that belong to the System element to their paths there. All other
-// members are event data. Read-only.
+// systemPaths maps the members of a flat JSON object (see readFlat) to their paths in the <System> element of a Windows
+// event. A path names a child element, followed by "_" and an attribute if there is one. All other members are event
+// data. The map is read-only.
 var systemPaths = map[string]string{
 	"EventID":                "EventID",
 	"Channel":                "Channel",
@@ -37,9 +38,11 @@ var systemPaths = map[string]string{
 	"Security_UserID":        "Security_UserID",
 }
 
-// readFlat reads the form in which the parts of the System element and the event data are members of one object.
+// readFlat reads a Windows event in flat JSON, where the parts of the <System> element and the event data are members
+// of one object. The functions System and Data each add one value of these two kinds to e.
 func readFlat(e *event.Event, v *fastjson.Value) {
-	// NXLog has the opcode's name in Opcode. The first value of a field is kept.
+	// NXLog puts the opcode's name in Opcode and its number in OpcodeValue. A field keeps the first value that it gets,
+	// so add the number first.
 	System(e, "Opcode", firstText(v.Get("OpcodeValue")))
 	data := v.Get("EventData")
 	if data != nil {
@@ -53,7 +56,7 @@ func readFlat(e *event.Event, v *fastjson.Value) {
 			addFlatMember(e, v, name, m)
 		}
 	})
-	// Azure has its own names for these.
+	// Azure has its own names for the provider and the time.
 	if e.Find(event.WinlogProviderName) == nil {
 		System(e, "Provider_Name", firstText(v.Get("Provider")))
 	}
@@ -71,7 +74,8 @@ func addFlatMember(e *event.Event, object *fastjson.Value, name string, m *fastj
 			e.Time = at.UnixNano()
 		}
 	case m.Type() == fastjson.TypeObject:
-		addMembers(e, m, 1)
+		const depth = 1
+		addMembers(e, m, depth)
 	case m.Type() == fastjson.TypeArray:
 		for _, item := range m.GetArray() {
 			Data(e, name, scalarText(item))
@@ -88,12 +92,13 @@ func addFlatMember(e *event.Event, object *fastjson.Value, name string, m *fastj
 }
 
 // eventType returns the value of EventType. NXLog replaces Sysmon's value, such as SetValue, with the level of the
-// event, so it is taken from the message.
+// event, so the original value is taken from the "EventType:" line of the message.
 func eventType(object *fastjson.Value, value string) string {
 	if value != "INFO" || !strings.Contains(firstText(object.Get("Channel")), "Sysmon") {
 		return value
 	}
-	for _, v := range splitAtLabels(firstText(object.Get("Message")), sysmonLabels, 0) {
+	const noEventID = 0
+	for _, v := range splitAtLabels(firstText(object.Get("Message")), sysmonLabels, noEventID) {
 		if v.name == "EventType" {
 			return v.text
 		}

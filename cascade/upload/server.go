@@ -43,7 +43,7 @@ type ServerStats struct {
 	Refused   uint64 // batches, streams or sessions refused
 	Malformed uint64 // frames or batches that failed validation
 	// Disputed counts the streams that were halted because their origin signed a head that conflicts with the one
-	// stored here. A head is the latest position of a stream.
+	// stored here. A head is the hash of a stream's records up to some sequence number.
 	Disputed uint64
 	Busy     uint64 // sessions refused because the child has too many
 	Waits    uint64 // batches and streams deferred because there is no space for more of the child's records
@@ -52,8 +52,9 @@ type ServerStats struct {
 // Server receives and commits the uploads of child sites. Any number of sessions may run concurrently, including
 // several of one child and on several nodes of the site.
 //
-// Records arrive in batches, and each batch belongs to a stream of the site that created the records, their origin. A
-// stream's numbering is valid within an epoch. The server recognizes an epoch by signing a grant for it.
+// Records arrive in batches. Each batch belongs to a stream, which is a hash chain of records from one site, their
+// origin. An epoch is a period in which the origin numbers its records without starting over. The server accepts an
+// epoch by signing a statement, called a grant.
 //
 // Each child, together with the sites below it, has its own budget of sessions, proposals (pending writes to the
 // ledger) and uncommitted bytes. The load of one child therefore cannot use up the resources of another.

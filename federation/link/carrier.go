@@ -84,11 +84,13 @@ func carrierConfig() *quic.Config {
 		MaxStreamReceiveWindow:         streamWindowMaxBytes,
 		InitialConnectionReceiveWindow: connWindowBytes,
 		MaxConnectionReceiveWindow:     connWindowMaxBytes,
-		AllowConnectionWindowIncrease:  func(q *quic.Conn, _ uint64) bool { return slotOf(q).authenticated.Load() },
-		MaxIncomingStreams:             peerStreamsMax,
+		// Only the connection of an authenticated peer may grow its window. slotOf returns the connection's state.
+		AllowConnectionWindowIncrease: func(q *quic.Conn, _ uint64) bool { return slotOf(q).authenticated.Load() },
+		MaxIncomingStreams:            peerStreamsMax,
 		// A negative value forbids unidirectional streams.
-		MaxIncomingUniStreams:      -1,
-		RequireStreamCreditRelease: true, // credit is released when the handler returns, not when the peer resets
+		MaxIncomingUniStreams: -1,
+		// A stream counts against MaxIncomingStreams until its handler returns, even if the peer resets it earlier.
+		RequireStreamCreditRelease: true,
 		EnableDatagrams:            true,
 	}
 }
@@ -127,7 +129,7 @@ func addrPortOf(a net.Addr) netip.AddrPort {
 	return netip.AddrPortFrom(ap.Addr().Unmap(), ap.Port())
 }
 
-// resolve turns host:port into a UDP address. Literal addresses do not touch the resolver.
+// resolve turns host:port into a UDP address. Literal addresses need no DNS lookup.
 func (t *Transport) resolve(ctx context.Context, addr string) (*net.UDPAddr, error) {
 	if ap, err := netip.ParseAddrPort(addr); err == nil {
 		return net.UDPAddrFromAddrPort(ap), nil

@@ -7,12 +7,13 @@ import (
 	"time"
 )
 
-// eventsPerChunk of the largest office events fit into a chunk.
+// eventsPerChunk is a number of events that fits into one EVTX chunk, even if all are of the largest kind below.
 const eventsPerChunk = 32
 
 // WriteOfficeLog writes an event log with n events of an ordinary office PC: logons, process starts, changes of files
 // and of the registry, connections and scripts. The same n always gives the same file.
 func WriteOfficeLog(w io.Writer, n int) error {
+	// Without arguments, File returns only the file header.
 	if _, err := w.Write(File()); err != nil {
 		return err
 	}
@@ -50,15 +51,15 @@ var officePrograms = []struct{ image, arguments string }{
 
 func newOfficeEvent(random *rand.Rand) Event {
 	program := officePrograms[random.IntN(len(officePrograms))]
-	percent := random.IntN(100)
-	if percent >= 88 { // connections come from the browser
+	percent := random.IntN(100) // selects the kind of event
+	if percent >= 88 {          // connections come from the browser
 		program = officePrograms[len(officePrograms)-1]
 	}
 	parent := `C:\Windows\explorer.exe`
-	if program == officePrograms[0] {
+	if program == officePrograms[0] { // svchost.exe
 		parent = `C:\Windows\System32\services.exe`
 	}
-	id := random.Uint64N(1 << 16)
+	id := random.Uint64N(1 << 16) // serves as the process ID, the logon ID, the port and so on
 	user := fmt.Sprintf("user%02d", random.IntN(40))
 	command := `"` + program.image + `" ` + fmt.Sprintf(program.arguments, id)
 	security := func(eventID uint16, data ...Value) Event {
@@ -78,28 +79,28 @@ func newOfficeEvent(random *rand.Rand) Event {
 		return Event{ID: eventID, Provider: provider, Channel: provider + "/Operational", Data: append(process, data...)}
 	}
 	switch {
-	case percent < 20:
+	case percent < 20: // logon
 		return security(4624, Text("TargetUserName", user), Text("TargetDomainName", "CORP"), Hex("TargetLogonId", id),
 			Number("LogonType", 3), Text("LogonProcessName", "Kerberos"), Text("AuthenticationPackageName", "Kerberos"),
 			Text("WorkstationName", "-"), Text("LmPackageName", "-"), Number("KeyLength", 0), Text("ProcessName", "-"),
 			Text("IpAddress", fmt.Sprintf("10.1.2.%d", 1+id%200)), Number("IpPort", id))
-	case percent < 35:
+	case percent < 35: // logoff
 		return security(4634, Text("TargetUserName", user), Hex("TargetLogonId", id), Number("LogonType", 3))
-	case percent < 50:
+	case percent < 50: // process start
 		return security(4688, Hex("NewProcessId", id), Text("NewProcessName", program.image),
 			Text("TokenElevationType", "%%1938"), Text("CommandLine", command),
 			Text("ParentProcessName", parent), Text("MandatoryLabel", "S-1-16-8192"))
-	case percent < 65:
+	case percent < 65: // process start
 		return sysmon(1, Text("FileVersion", "10.0.19041.1"), Text("CommandLine", command),
 			Text("CurrentDirectory", `C:\Windows\System32\`), Hex("LogonId", id), Text("IntegrityLevel", "Medium"),
 			Text("Hashes", fmt.Sprintf("SHA256=%064X", id)), Text("ParentImage", parent),
 			Text("ParentCommandLine", parent))
-	case percent < 77:
+	case percent < 77: // registry value set
 		key := fmt.Sprintf(`HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Installer\Folders\%d`, id)
 		return sysmon(13, Text("EventType", "SetValue"), Text("TargetObject", key), Text("Details", "DWORD (0x00000001)"))
-	case percent < 88:
+	case percent < 88: // file created
 		return sysmon(11, Text("TargetFilename", fmt.Sprintf(`C:\Users\%s\AppData\Local\Temp\%x.tmp`, user, id)))
-	case percent < 98:
+	case percent < 98: // network connection
 		return sysmon(3, Text("Protocol", "tcp"), Text("Initiated", "true"), Text("SourceIp", "10.1.2.17"),
 			Number("SourcePort", id), Text("DestinationIp", fmt.Sprintf("10.1.9.%d", 1+id%8)), Number("DestinationPort", 443))
 	}

@@ -15,11 +15,12 @@ type Server string
 // skips the test if the server is missing.
 func Unpacked(t testing.TB, name string) Server {
 	t.Helper()
-	System(t, "the server "+name)
+	System(t, "the server "+name) // skips the test if system tests are switched off
 	dir, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)
 	}
+	// Walk up to the root of the checkout.
 	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
 			break
@@ -57,6 +58,7 @@ func (s Server) WorldAccessible(t testing.TB) Server {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	// Try hard links first, and fall back to a real copy.
 	const script = `{ cp -al "$0/." "$1" || cp -a --remove-destination "$0/." "$1"; } && chmod 755 "$1"`
 	if out, err := exec.Command("sh", "-c", script, string(s), dir).CombinedOutput(); err != nil {
 		t.Fatalf("copy %s: %v: %.500s", s, err, out)

@@ -22,7 +22,8 @@ type SkippedRules struct {
 	Reasons []string `json:"reasons" doc:"the first 20"`
 }
 
-// RuleOverride is one local change to rules. It survives updates of those rules.
+// RuleOverride is one local change to detection rules. It survives updates of those rules. It is a line of the policy
+// Name, which the site Issuer has issued, and applies Action to the rules that Selector matches.
 type RuleOverride struct {
 	Issuer string `json:"issuer"`
 	Name   string `json:"name" doc:"of its policy"`

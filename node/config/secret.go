@@ -8,7 +8,7 @@ import (
 	"os"
 )
 
-// passphraseBytesMax bounds the passphrase file: a passphrase is typed or generated, never a document.
+// passphraseBytesMax limits the size of a secret file. A passphrase is typed or generated, and so is short.
 const passphraseBytesMax = 4096
 
 // ErrSecretReadable is returned for a secret file that is accessible to users other than its owner.
@@ -29,7 +29,7 @@ func ReadSecret(setting, path string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", setting, err)
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // the file is only read, so a failed close loses nothing
 	info, err := f.Stat()
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", setting, err)

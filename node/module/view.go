@@ -12,8 +12,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Enrolment returns the parent at which this site enrolled, or nil at the top site. Until the ledger has that record,
-// it is taken from the node's enrolment credentials.
+// Enrolment returns the parent site at which this site enrolled, or nil at the top site. The parent is recorded in the
+// ledger, the site's replicated state. Until that record exists, the result is built from the node's credentials.
 func (h *Host) Enrolment() *wire.Parent {
 	var p *wire.Parent
 	_ = h.Table(schema.TableRegister).View(func(b *bbolt.Bucket) (err error) {
@@ -21,8 +21,8 @@ func (h *Host) Enrolment() *wire.Parent {
 		return err
 	})
 	enrolled := h.Cred.Member.Parent
-	// Joined is set if the site joined a parent later. The ledger may then still name a parent that the site has left,
-	// so its record counts only if it agrees with the credentials.
+	// Joined is set if the site existed before it joined its current parent. The ledger may then still name a parent
+	// that the site has left, so its record counts only if it agrees with the credentials.
 	if p != nil && (h.Cred.Member.Joined == nil || p.Site == enrolled.Site.String()) {
 		return p
 	}

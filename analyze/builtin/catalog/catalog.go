@@ -36,9 +36,9 @@ func Find(id string) (builtin.Detection, bool) {
 
 // Set is a selection of detections, in the forms that the engines take. The zero Set is empty.
 type Set struct {
-	Signatures string          // in Suricata's syntax
-	Web        engine.Detector // nil: none
-	Scenarios  []*scenario.Scenario
+	Signatures string               // in Suricata's syntax
+	Web        engine.Detector      // detects web attacks; nil if no such detection is selected
+	Scenarios  []*scenario.Scenario // rules about behaviour over time
 	Sigma      []sigma.File
 }
 
@@ -52,6 +52,7 @@ func Select(on func(*builtin.Detection) bool) (set Set) {
 			parts[d.Part] = true
 		}
 	}
+	// parts holds the engines that have a chosen detection. Each leaves out the detections for which off is true.
 	off := func(id string) bool { return !chosen[id] }
 	if parts[builtin.Signatures] {
 		set.Signatures = signatures.Rules(off)

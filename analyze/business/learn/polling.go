@@ -261,11 +261,13 @@ func (s *shape) variesOnlyInCacheBusters() bool {
 	return true
 }
 
-// recordKey matches a query parameter whose name suggests that it selects records, such as userid= or page=.
+// recordKey matches a query parameter whose name suggests that it selects records, such as userid= or page=. "sfz"
+// and "sfzh" are pinyin abbreviations for the resident ID number.
 var recordKey = regexp.MustCompile(`^([^=]*(id|no|num|number|code|key|card|page|offset)|sfzh?|q)=`)
 
 // Polls lists the polling found so far, the most frequent first.
 func (l *Learner) Polls() []Poll {
+	// The second pass over the events reuses the polls of the first (see StartSecondPass).
 	if l.secondPass {
 		return l.polls
 	}

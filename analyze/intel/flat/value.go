@@ -26,7 +26,7 @@ var (
 	// fileEndings are file extensions that are not top-level domains, so a name with one is a file name.
 	fileEndings = strings.Fields("exe dll sys bat vbs ps1 lnk scr msi jar apk elf bin dat tmp doc docx docm xls xlsx xlsm ppt pptx " +
 		"pdf rtf txt csv rar gz js jsp php asp aspx htm html")
-	// privateEndings are top-level names that are used without being delegated.
+	// privateEndings are top-level domains that are in use although they do not exist in the public DNS.
 	privateEndings = strings.Fields("example test invalid local lan internal onion bit")
 )
 
@@ -102,8 +102,8 @@ func isBare(text string) bool {
 	})
 }
 
-// parseRange gives the networks that cover a range of addresses, written 1.2.3.4-1.2.3.9, 1.2.3.4-9 or 1.2.3.*; nil for
-// anything else.
+// parseRange returns the networks that cover a range of addresses, written 1.2.3.4-1.2.3.9, 1.2.3.4-9 or 1.2.3.*. It
+// returns nil for any other word.
 func parseRange(word string) []threat.Observable {
 	// Rewrite 1.2.*.* and 1.2.3.* as ranges. m[1] holds the first two numbers, and m[2] the third if there is one.
 	if m := wildcardRange.FindStringSubmatch(word); m != nil && m[2] == "" {

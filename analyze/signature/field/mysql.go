@@ -6,7 +6,8 @@ import (
 	mysqlproto "fengsui/capture/proto/mysql"
 )
 
-// mysql returns the rule keywords of MySQL. In each Get, i is the index of the value: a transaction has one command and
+// mysql returns the rule keywords of MySQL. Each Buffer is a part of a transaction that rules can inspect. Its Need is
+// the parser progress at which its values are final. Its Get returns the i-th value: a transaction has one command and
 // may have many rows.
 func mysql() Protocol {
 	return Protocol{

@@ -75,7 +75,7 @@ type Buffer struct {
 
 // Step is one keyword of a program.
 type Step interface {
-	// match tries the keyword at s.offset and then the rest of the program.
+	// match tries the keyword at s.matchEnd and then the rest of the program.
 	match(p *Program, index int, s *Scratch, b *Buffer) bool
 }
 
@@ -167,12 +167,13 @@ func (p *Program) Match(s *Scratch, b *Buffer) bool {
 	return ok
 }
 
-// outerRun tries the program from s.offset on.
+// outerRun tries the whole program, starting at s.matchEnd.
 func (p *Program) outerRun(s *Scratch, b *Buffer) bool {
-	// Runs can be nested, so the memo's state for the enclosing run is saved here and restored afterwards.
-	outerRun, outerOffset := s.memo.begin(len(p.keywords))
+	// Runs can be nested, because base64_decode runs a program on its output. The memo's state for the enclosing run is
+	// therefore saved here and restored afterwards.
+	enclosingRun, enclosingOffset := s.memo.begin(len(p.keywords))
 	ok := p.matchFrom(0, s, b)
-	s.memo.end(outerRun, outerOffset)
+	s.memo.end(enclosingRun, enclosingOffset)
 	return ok
 }
 

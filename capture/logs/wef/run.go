@@ -67,7 +67,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return fmt.Errorf("serve Windows hosts: %w", err)
 }
 
-// collector serves Windows Event Forwarding. It handles one message of a host at a time.
+// collector serves Windows Event Forwarding. It handles at most one message from each host at a time.
 type collector struct {
 	intake       logs.Intake
 	channels     []string
@@ -163,7 +163,7 @@ func (c *collector) handleMessage(r *http.Request, host *peer, sender *logs.Send
 		sender.RecordLookup(time.Now())
 	case actionDroppedEvents: // the host reports that it has lost events
 		sender.CountDropped(1)
-	default: // End or SubscriptionEnd
+	default: // the WS-Management actions End and SubscriptionEnd need no response
 		return "", nil
 	}
 	return reply(e, actionAck, ""), nil

@@ -27,7 +27,7 @@ func junk(at, n int, c string) seg { return seg{offset: at, data: strings.Repeat
 //
 // Throughout this file, sb.nextOffset[0] and sb.nextOffset[1] are the next in-order offsets of the client and the
 // server. Setting sb.nextOffset[0] and then sending an empty segment to the client makes the server acknowledge up to
-// that offset. A segment's ack is relative to the normal acknowledgement number, and a window of -1 advertises a zero
+// that offset. A segment's ackDelta is added to the normal acknowledgement number, and a window of -1 advertises a zero
 // window.
 func segmentationScripts() []script {
 	thirds := attackThirds()

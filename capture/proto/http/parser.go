@@ -65,7 +65,8 @@ func New(l Limits) func(datagram bool) proto.Parser {
 	return func(bool) proto.Parser { return &Parser{limits: &shared.limits, shared: shared} }
 }
 
-// Frames lists the names of the frames that the parser marks. It must not be modified.
+// Frames lists the names of the frames that the parser marks, indexed by direction. A frame is a named byte range of
+// the stream that rules can inspect. The list must not be modified.
 var Frames = []string{"request", "response"}
 
 // Data implements proto.Parser.
@@ -133,7 +134,7 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		n := int(min(int64(len(b)), side.left))
 		side.body.write(c, b[:n])
 		side.left -= int64(n)
-		side.tx.Touch(dir)
+		side.tx.Touch(dir) // marks this direction for inspection
 		if side.left == 0 {
 			if side.stage == atData {
 				side.stage = atDataEnd

@@ -14,7 +14,7 @@ type Frames struct {
 	Max int
 
 	skip [2]int64 // bytes of the current message still to skip
-	lost [2]bool
+	lost [2]bool  // the start of the next message is unknown
 }
 
 // Frame is one message.

@@ -4,7 +4,7 @@ import (
 	"fengsui/analyze/asset"
 )
 
-// leaseIgnored is the kind of change that an alert about a leaseConflict reports.
+// leaseIgnored is the value of asset.Change.What in an alert about a leaseConflict.
 const leaseIgnored = "lease_ignored"
 
 // leaseConflict is a DHCP lease that was ignored because it claims a server's address.
@@ -23,6 +23,7 @@ func (svc *Service) alertLeaseConflicts(conflicts []leaseConflict) error {
 		return nil
 	}
 	svc.leasesIgnored.Add(uint64(len(conflicts)))
+	// The directory lists the assets that the site has registered.
 	view, err := svc.cfg.Directory.View()
 	if err != nil {
 		return err
@@ -31,8 +32,8 @@ func (svc *Service) alertLeaseConflicts(conflicts []leaseConflict) error {
 		if entry := svc.registrationOf(c.server, view); entry != nil {
 			// An asset.Change describes a change to a machine. The lease's Mark identifies the machine that claimed the
 			// address, for example by its MAC address.
-			svc.leaseAlerts.raiseWithinLimit(alertOf(c.server.Addr(),
-				asset.Change{What: leaseIgnored, To: c.lease.Mark + " " + c.lease.Addr.String()}, entry), svc.cfg.Raise)
+			change := asset.Change{What: leaseIgnored, To: c.lease.Mark + " " + c.lease.Addr.String()}
+			svc.leaseAlerts.raiseWithinLimit(alertOf(c.server.Addr(), change, entry), svc.cfg.Raise)
 		}
 	}
 	return nil

@@ -223,6 +223,7 @@ func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 		tc.buckets[key] = bucket
 	}
 	t.Level = min(max(t.Level, 1), 4)
+	// The precision of each format truncates the text to that many characters.
 	t.Msg = fmt.Sprintf("%.120s", t.Msg)
 	t.TitleZH = fmt.Sprintf("%.60s", label("title_zh"))
 	bucket.levels[t.Level-1]++

@@ -33,8 +33,8 @@ type Member struct {
 	NextKey      gmcrypto.Fingerprint `json:"next_key,omitzero"` // replaces Key when it is first used
 	RevokeReason string               `json:"revoked,omitempty"` // the reason for revocation; "": not revoked
 	Isolation    *Isolation           `json:"isolation,omitempty"`
-	// Hold indicates whether a response action has requested the host's isolation from the network. It is holdNone if not,
-	// holdExclusive if only a response action has, and holdShared if a user has too.
+	// Hold indicates whether a response action has requested the host's isolation from the network. It is holdNone if
+	// not, holdExclusive if only a response action has, and holdShared if a user has too.
 	Hold responseHold `json:"hold,omitempty"`
 	// Reviewed is the number of the host's reported file changes that a user has accepted.
 	Reviewed int `json:"reviewed,omitempty"`

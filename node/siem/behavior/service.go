@@ -28,8 +28,8 @@ const (
 	sealContext  = "baselines"
 )
 
-// Service holds the scenarios (rules that detect behaviour over time) and the domain name model that are in force. Set
-// its fields before first use. After that it is safe for concurrent use.
+// Service holds the scenarios (rules that detect behaviour over time) that are in force, and the model that recognises
+// algorithmically generated domain names. Set its fields before first use. After that it is safe for concurrent use.
 type Service struct {
 	HomeNet         string              // the site's addresses, in rule syntax
 	Vars            map[string]string   // variables that HomeNet may refer to
@@ -168,8 +168,8 @@ func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, erro
 	for _, d := range sortHighestFirst(docs) {
 		if model != nil {
 			refused[d.Key] = fmt.Sprintf("a node has one model, and that is %s", chosen)
-		} else if m, homeNetErr := dnswatch.ReadModel(d.Body); homeNetErr != nil {
-			refused[d.Key] = homeNetErr.Error()
+		} else if m, err := dnswatch.ReadModel(d.Body); err != nil {
+			refused[d.Key] = err.Error()
 		} else {
 			model = m
 			chosen = d.Key

@@ -60,10 +60,10 @@ type Addresses struct {
 	// Places maps addresses to geographic locations.
 	Places *place.Table
 	Zones  *zone.Table
-	Assets *asset.Live  // from assets_file and the directory
-	Relays *relay.Table // filled by package relays
+	Assets *asset.Live  // from assets_file and the site's directory of organisations and assets
+	Relays *relay.Table // the declared proxies, load balancers and the like; filled by package relays
 	seen   *asset.Seen
-	file   string
+	file   string // the path at which seen is saved
 
 	homeNet atomic.Pointer[func(netip.Addr) bool] // see InHomeNet and SetHome
 }

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	notesMax = 20_000 // beyond this the oldest are deleted
-	openMax  = 100    // handover notes that are not done yet
+	notesMax = 20_000 // at this number, each new note replaces the oldest note that is not open
+	openMax  = 100    // limit on open notes, which are handover notes that are not done yet
 )
 
 // Kinds of notes.
@@ -36,6 +36,7 @@ type Note struct {
 
 func (n *Note) isOpen() bool { return n.Kind == KindHandover && n.Done.IsZero() }
 
+// sortedNotes returns all notes, the newest first.
 func (svc *Service) sortedNotes() ([]*Note, error) {
 	all, err := svc.notes.All()
 	return slices.SortedFunc(maps.Values(all), func(a, b *Note) int { return b.At.Compare(a.At) }), err
@@ -66,6 +67,7 @@ func (svc *Service) Write(ctx context.Context, by, kind, text string) error {
 		if len(all) >= notesMax {
 			changes = append(changes, svc.notes.Remove(closed[len(closed)-1]))
 		}
+		// The two strings name the object and the action for the audit trail.
 		return svc.store.Commit(ctx, "duty note "+n.ID, "written: "+kind, append(changes, svc.notes.Put(n))...)
 	})
 }

@@ -18,7 +18,7 @@ import (
 const (
 	listMax                 = 100 // incidents or warnings in one response
 	openCasesPerPlatformMax = 20  // cases that one platform's reports may keep open
-	receiptsPerPlatformMax  = 200 // the oldest settled receipts are removed beyond this
+	receiptsPerPlatformMax  = 200 // beyond this, the oldest receipts whose cases are not open are removed
 	platformsMax            = 64  // per site
 )
 
@@ -51,7 +51,7 @@ type SharedIncident struct {
 	Changed  time.Time  `json:"changed"`
 }
 
-// SharedWarning is a warning in force.
+// SharedWarning is an early warning in force, as shown to a platform. Its Colour states its severity.
 type SharedWarning struct {
 	Number  string            `json:"number"`
 	Issuer  identity.Site     `json:"issuer"`
@@ -74,7 +74,7 @@ func (s *Service) Incidents(ctx context.Context, platform identity.Site) ([]Shar
 	if err != nil {
 		return nil, err
 	}
-	referenceByNumber := map[string]string{}
+	referenceByNumber := map[string]string{} // maps a case number to the platform's own ID for the incident
 	list := []SharedIncident{}
 	for _, r := range receipts {
 		referenceByNumber[r.Number] = r.Reference
@@ -85,7 +85,14 @@ func (s *Service) Incidents(ctx context.Context, platform identity.Site) ([]Shar
 		func(r *cases.Row) bool {
 			if id := referenceByNumber[r.Number]; id != "" || slices.ContainsFunc(r.Groups, isPlatformAlertGroup) {
 				list = append(list, SharedIncident{
-					r.Number, id, r.Title, r.Class, r.Level.Rank, r.Stage, r.Occurred, r.Changed,
+					Number:   r.Number,
+					ID:       id,
+					Title:    r.Title,
+					Class:    r.Class,
+					Level:    r.Level.Rank,
+					Stage:    r.Stage,
+					Occurred: r.Occurred,
+					Changed:  r.Changed,
 				})
 			}
 			return len(list) < listMax
@@ -98,7 +105,16 @@ func (s *Service) Warnings(ctx context.Context, platform identity.Site) ([]Share
 	views, err := s.cases.WarningsFor(ctx, platform, listMax)
 	list := []SharedWarning{}
 	for _, v := range views {
-		w := SharedWarning{v.Number, v.Site, v.Title, v.Colour.EN, v.Sent, v.Changed, map[string]string{}}
+		w := SharedWarning{
+			Number:  v.Number,
+			Issuer:  v.Site,
+			Title:   v.Title,
+			Colour:  v.Colour.EN,
+			Issued:  v.Sent,
+			Changed: v.Changed,
+			Fields:  map[string]string{},
+		}
+		// Reports holds the notices that were sent for the warning. The last one is its current text.
 		if n := len(v.Reports); n > 0 {
 			for _, f := range v.Reports[n-1].Fields {
 				w.Fields[f.Name] = s.cases.Mask(f.Value)

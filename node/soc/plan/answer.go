@@ -15,6 +15,7 @@ import (
 // A value that the plan does not list causes an error that names the valid values. If such a value were accepted, it
 // would match no row of the plan's decision tables, and the incident would be graded too low.
 func (p *Plan) Answer(key, value string) (string, error) {
+	// known lists the valid values. A Word is a pair of names: Chinese (ZH) and English (EN). Either is accepted.
 	var known []Word
 	switch f, isFact := p.Fact(key); {
 	case isFact && f.Kind == FactNumber:
@@ -30,20 +31,20 @@ func (p *Plan) Answer(key, value string) (string, error) {
 		for _, c := range p.Classes {
 			known = append(known, c.Word)
 		}
-	case key == "code":
+	case key == "code": // the letter code of an incident class
 		for _, c := range p.Classes {
 			if code := (Word{c.Code, c.Code}); !slices.Contains(known, code) {
 				known = append(known, code)
 			}
 		}
-	case key == "level":
+	case key == "level": // a severity level, which is stored as its key, a Roman numeral
 		if l, ok := p.Level(value); ok {
 			return p.LevelKey(l), nil
 		}
 		for _, n := range p.Levels.Names {
 			known = append(known, Word{n.ZH, n.Key})
 		}
-	case key == "colour":
+	case key == "colour": // the colour of an early warning
 		for _, c := range p.Warning.Colours {
 			known = append(known, c.Word)
 		}

@@ -27,7 +27,7 @@ func (s *Store) sweep() error {
 	}
 	return s.removeRows(nil, func(t tables, key itemKey, r row) bool {
 		ttl := s.optionsOf(key.collection).TTL
-		// Two kinds of row expire after fallbackTTL: tombstones (rows that are not live), and items from a site whose
+		// Two kinds of row expire after fallbackTTL: tombstones (rows without a value), and items from a site whose
 		// data no longer passes through this site.
 		if !r.hasValue() || !s.cfg.Tree.Carries(s.cfg.Site, key.origin) {
 			ttl = fallbackTTL
@@ -84,7 +84,8 @@ func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row
 		}
 		page = nil
 	}
-	// Collect the keys in read transactions, and remove them a page at a time between those transactions.
+	// Collect the keys in read transactions, and remove them a page at a time. walkTables calls the first function for
+	// each row. It calls the second between transactions, and stops if that returns false.
 	walkErr := s.walkTables(prefix, func(t tables, diskKey []byte, r row) {
 		if shouldRemove(t, parseItemKey(diskKey), r) {
 			page = append(page, bytes.Clone(diskKey))

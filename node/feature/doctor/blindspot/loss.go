@@ -27,6 +27,8 @@ func dropRatio(l sensor.Loss) float64 {
 	return float64(l.Dropped) / float64(l.Read+l.Dropped)
 }
 
+// lossSpots lists the blind spots of the source c that come from dropped packets, and from flows that had to release
+// their memory (Evictions).
 func (f *Facts) lossSpots(c api.CaptureStatus) (list []api.BlindSpot) {
 	h := f.Health[c.Name]
 	// Report the window with the higher drop ratio. The one-minute window shows a new overload at once. The ten-minute

@@ -13,8 +13,10 @@ import (
 
 const probesMax = 1000
 
-// ProbeAreas lists the network areas that a probe watches. "wan" is the access area for the links from the tier below,
-// "man" is the access area for the tier's own organisations, and "cloud" is its government cloud.
+// ProbeAreas lists the network areas that a probe watches. A probe is a captured interface, or a child site that only
+// monitors. Each belongs to a region, such as a city or a county, which is divided into areas. "wan" is where the links
+// from lower regions connect, "man" is where the region's own organisations connect, and "cloud" is its government
+// cloud.
 type ProbeAreas struct {
 	// Probe is the probe's ID.
 	Probe string `json:"probe" minLength:"1" maxLength:"200" doc:"its id"`

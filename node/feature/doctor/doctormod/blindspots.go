@@ -62,6 +62,7 @@ func (m *Module) runCaptureAlarm(ctx context.Context) error {
 // report fits in one protocol frame.
 const linksMax = 32
 
+// addSensorVitals adds the state of the captured interfaces and the number of evidence files to v.
 func (m *Module) addSensorVitals(v *api.Vitals) {
 	v.Captures = blindspot.Links(m.captureFacts())
 	v.Captures = v.Captures[:min(len(v.Captures), linksMax)]

@@ -165,6 +165,7 @@ func websiteListCommand() command.Command {
 			}
 			defer f.Notef("%d of %d websites\n", len(overview.Rows), overview.All)
 			// "reach" is the reachability, such as up or down. "owner" is the site that added the website.
+			// A heading that ends in "…" marks a column that may be shortened.
 			return command.PrintAll(f, overview.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"},
 				func(r website.Row) []any {
 					var problems []string

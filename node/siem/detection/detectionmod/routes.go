@@ -14,8 +14,10 @@ const (
 	RouteBuiltinDetection = RouteBuiltin + "/{id}"
 )
 
+// builtinRoutes registers the handlers that list the built-in detections, show one, and switch them on or off. Builtin,
+// BuiltinDetection and SwitchBuiltin are the declarations of these endpoints.
 func builtinRoutes(r *api.Router, builtins *builtin.Service) {
-	const tag = "policies"
+	const tag = "policies" // the group of the operations in the OpenAPI document
 	api.Handle(r, tag, Builtin,
 		func(_ context.Context, in *api.BuiltinFilter) (api.Builtin, error) { return builtins.List(*in) })
 	api.Handle(r, tag, BuiltinDetection,
@@ -34,7 +36,7 @@ func EnforcementRoutes(r *api.Router, enforcement func(context.Context) (api.Enf
 		Method:  "GET",
 		Path:    api.RouteEnforcement,
 		ID:      "enforcement",
-		Need:    user.RightPolicies,
+		Need:    user.RightPolicies, // the right that the caller must have
 		Summary: "What the block lists do on this node",
 	}, func(ctx context.Context, _ *api.NoInput) (api.Enforcement, error) {
 		return enforcement(ctx)

@@ -1,7 +1,7 @@
 package detect
 
 import (
-	"crypto/md5"  //nolint:gosec // a name for a file that lists of known files use
+	"crypto/md5"  //nolint:gosec // only identifies files, because lists of known files use this digest
 	"crypto/sha1" //nolint:gosec // as above
 	"crypto/sha256"
 	"errors"
@@ -23,8 +23,8 @@ func (j *job) loadDetectors() error {
 	if wanted == nil {
 		wanted = map[string]bool{}
 	}
-	logsFiles := j.opts.eve != "" && j.opts.eveTypes.Has("fileinfo")
-	if logsFiles || j.opts.extractDir != "" {
+	writesFileEvents := j.opts.eve != "" && j.opts.eveTypes.Has("fileinfo") // in Suricata's EVE JSON format
+	if writesFileEvents || j.opts.extractDir != "" {
 		wanted["md5"] = true
 		wanted["sha256"] = true
 	}
@@ -39,7 +39,7 @@ func (j *job) loadDetectors() error {
 		j.extraDetectors = append(j.extraDetectors, intel.NewDetector(set))
 	}
 	if j.opts.builtin {
-		j.extraDetectors = append(j.extraDetectors, webattack.New(nil))
+		j.extraDetectors = append(j.extraDetectors, webattack.New(nil)) // nil disables no detection
 	}
 	if len(j.opts.yara) > 0 {
 		set, err := readYARA(j.opts.yara)

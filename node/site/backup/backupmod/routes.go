@@ -18,7 +18,8 @@ func backupRoutes(r *api.Router, backups *Module) {
 		LongRunning: true,
 		Summary:     "Copy the site to a directory on the node's machine",
 	}, func(ctx context.Context, in *api.Body[api.BackupRequest]) (api.Backup, error) {
-		// An empty path is allowed, and selects the destination of scheduled backups.
+		// CheckPath limits a network caller to the configured directories. An empty path is allowed, and selects the
+		// destination of scheduled backups.
 		if err := r.CheckPath(ctx, in.Body.To); err != nil && in.Body.To != "" {
 			return api.Backup{}, err
 		}

@@ -28,8 +28,8 @@ type Reader struct {
 // compared with the plan in force. Otherwise the requested version of the plan in force is compared with the version
 // before it. If the plan does not parse, its errors are reported in Mistakes, and the plan in force is shown instead.
 func (r *Reader) Study(q outline.Query) (outline.Study, error) {
-	// An Edition is one parsed version of a plan. Its key names the policy that delivered it, and its field above lists
-	// the plans of higher sites that it must respect.
+	// An Edition is one parsed version of a plan. Its key names the policy that delivered it, and higherPlans lists the
+	// plans of higher sites that it must respect.
 	current := r.InForce()
 	// Calendar is the last date whose holidays are known.
 	study := outline.Study{Issuer: current.Issuer, Name: current.key.Name, Calendar: r.Calendar().Last()}
@@ -52,6 +52,7 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 			Key:  policy.Key{Issuer: r.Site.String(), Name: "draft"},
 			Body: []byte(q.Draft),
 		}, above)
+		// Errors in the plan's section on notifications do not stop it from parsing, but a draft must have none.
 		if err == nil && len(shown.Notify.Problems) > 0 {
 			err = shown.Notify.Problems
 		}

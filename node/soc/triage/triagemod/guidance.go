@@ -9,27 +9,29 @@ import (
 	"fengsui/node/soc/triage/guidance"
 )
 
-// guidance explains the rule of a group or an alert. It is empty for built-in rules, which have their own texts.
+// guidance returns an explanation, with references, of the rule that raised an alert or a group of alerts. id names
+// either. The result is empty for built-in rules, which have their own texts.
 func (ad *Adapter) guidance(
 	ctx context.Context, id string, isBuiltin func(*triage.Group) bool,
 ) (guidance.Guidance, error) {
 	none := guidance.Guidance{References: []guidance.Reference{}}
+	// Open returns the group with one of its alerts: the named one, or else the newest.
 	found, err := ad.Open(ctx, id)
 	if err != nil || isBuiltin(&found.Group) {
 		return none, err
 	}
-	g, text := &found.Group, ""
+	g, ruleText := &found.Group, ""
 	if found.Alert != nil && (g.Detector == alert.Signature || g.Detector == alert.Sigma) {
-		text, err = ad.rules.Text(ctx, forensics.RuleOf(&found.Alert.Alert))
+		ruleText, err = ad.rules.Text(ctx, forensics.RuleOf(&found.Alert.Alert))
 		if err != nil {
 			return none, err
 		}
 	}
 	switch g.Detector {
 	case alert.Signature:
-		return guidance.OfSignature(g.Msg, g.Category, text), nil
+		return guidance.OfSignature(g.Msg, g.Category, ruleText), nil
 	case alert.Sigma:
-		return guidance.OfSigma(g.Msg, text), nil
+		return guidance.OfSigma(g.Msg, ruleText), nil
 	}
 	return none, nil
 }

@@ -167,8 +167,8 @@ func unpackDay(
 			continue
 		}
 		// A full disk or a failed removal is a local failure, not damage in the backup.
-		if removeErr := os.RemoveAll(filepath.Join(stagingDir,
-			partPath)); removeErr != nil || errors.Is(err, syscall.ENOSPC) {
+		removeErr := os.RemoveAll(filepath.Join(stagingDir, partPath))
+		if removeErr != nil || errors.Is(err, syscall.ENOSPC) {
 			return errors.Join(err, removeErr)
 		}
 		summary.Damaged = append(summary.Damaged, fmt.Sprintf("%s %s: %v", day, partPath, err))

@@ -4,7 +4,7 @@ import { synonyms } from './synonyms'
 import { router } from '../router'
 import { i18n } from '../words'
 
-/** The titles of pages that are neither a navigation section nor a tab. */
+/** The i18n keys of the titles of pages that are neither a navigation section nor a tab, by path. */
 const titles: Record<string, string> = {
   '/situation/wall': 'situation.view.wall',
   '/policies/rules': 'rules.title',
@@ -19,6 +19,9 @@ const titles: Record<string, string> = {
 /**
  * Returns the permitted pages that match a text: by title, then by their entry in the menu, then by synonym. For an
  * empty text it returns the sections of the menu.
+ *
+ * The menu has two levels: an entry holds sections, and a section groups pages. A route names its section in
+ * `meta.rail`. The title of an entry or a section is the text `rail.NAME`. A section's `key` is its keyboard shortcut.
  */
 export function findPagesByName(text: string) {
   const { t } = i18n.global

@@ -7,7 +7,8 @@ import { translateServerText } from '../../words/server-text'
 
 /**
  * Asks for confirmation before several addresses, or any of the site's own, are blocked. It lists the addresses and
- * their assets. `verb` is `block` or `isolate`. `doubt` is a warning that the action may have no effect.
+ * their assets. `verb` is `block` or `isolate`. `doubt` is a warning that the action may have no effect. A host's
+ * `own` marks an address of this site, and its `relayWarning` explains why it may be a relay for other hosts.
  */
 const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; doubt: string; error: string }>()
 defineEmits<{ confirm: []; cancel: [] }>()

@@ -13,7 +13,10 @@ import { placeOf, tree } from '../../tree'
 import { useParam } from '../../url-state'
 import { localizedWording } from '../../words/wording'
 
-/** The page of one account of a site: what was done with it in the last seven days. */
+/**
+ * Shows the suspicious activity of one user account in the last seven days. The response has a `summary` and a timeline
+ * of `steps`. `account.proves` is the strongest evidence among the account's alerts: suspicious or conclusive.
+ */
 const { t } = useI18n()
 const name = useParam('name')
 const site = useParam('site')
@@ -24,7 +27,10 @@ const { data: story, rawError } = useLoad(
 )
 watch([name, site], () => (story.value = undefined))
 
-/** Logs spell the domain in many ways, so the search is for the name alone. */
+/**
+ * Links to a search of the logs for the account. Logs spell the domain of DOMAIN\user in many ways, so the search is
+ * for the user name alone. In the query language, i(...) ignores case.
+ */
 const logsLink = computed(() => {
   const user = name.value.split('\\').at(-1)
   const scope = tree.root?.children.length && site.value ? siteOnly(site.value) : undefined

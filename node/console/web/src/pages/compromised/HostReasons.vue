@@ -7,7 +7,10 @@ import SideSection from '../../parts/SideSection.vue'
 import { hasRight } from '../../session'
 import { localizedWording } from '../../words/wording'
 
-/** The findings that have decided a host's verdict. Each leads to its alert group. */
+/**
+ * Lists the findings (`reasons`) that decided how certain it is that a host is compromised. Each finding links to its
+ * alert group. The prop holds the server's whole analysis of the host.
+ */
 defineProps<{ story: HostStory }>()
 const { t } = useI18n()
 const limit = ref(4)

@@ -8,7 +8,10 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { translateServerText } from '../../words/node'
 
-/** The verdicts of cloud intelligence services. They are queried only at the user's request. */
+/**
+ * Shows the verdicts of cloud threat intelligence services on `value`, an indicator such as an address or a domain. The
+ * services are queried only at the user's request.
+ */
 const { value } = defineProps<{ value: string }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()

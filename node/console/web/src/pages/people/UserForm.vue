@@ -8,7 +8,10 @@ import { toBeijingTime } from '../../words/format'
 import { displayName, handlePendingApproval, parseBeijingTime, type User } from './people'
 import CheckboxGroup from './CheckboxGroup.vue'
 
-/** Creates or edits an account. Only changed fields are sent, because the audit log and the approver see exactly the request. */
+/**
+ * Creates or edits an account. The change may need a second person's approval, and the form then closes without
+ * waiting. Only changed fields are sent, because the audit log and the approver get the request exactly as it is.
+ */
 const { user } = defineProps<{ user?: User; roles: string[]; groups: string[] }>()
 const emit = defineEmits<{ done: [made?: Schemas['FirstPassword']] }>()
 const { t } = useI18n()

@@ -26,7 +26,9 @@ function formatField(name: string, value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
 
-/** Lists every field of a call, translated where possible. None is omitted, because the approver agrees to all of them. */
+/**
+ * Lists every field of a call, translated where possible. None is omitted, because the approver agrees to all of them.
+ */
 export function listCallFields(call: Call): [name: string, value: string][] {
   const text = textOf(call.body) || '{}'
   function label(name: string) {
@@ -43,7 +45,10 @@ export function listCallFields(call: Call): [name: string, value: string][] {
   }
 }
 
-/** Repeats an approved call. A password or link in the response is returned; any other response is downloaded as a file. */
+/**
+ * Repeats an approved call, so that the requester gets its response. A password or link in the response is returned;
+ * any other response is downloaded as a file.
+ */
 export async function repeatApprovedCall(call: Call): Promise<string> {
   const pendingResponse = fetch(call.target, {
     method: call.method,

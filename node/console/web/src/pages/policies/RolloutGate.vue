@@ -16,6 +16,7 @@ import { exceedsLimit, policyParams, type Policy, type Rollout } from './policy'
  */
 const { policy, rollout } = defineProps<{ policy: Policy; rollout: Rollout }>()
 const { t } = useI18n()
+/** Only the issuing site measures, and only until the rollout ends or a reading exceeds its limit. */
 const isMeasuring = computed(
   () =>
     policy.issuer === tree.root?.site &&

@@ -1,5 +1,6 @@
 // Just enough LogsQL parsing to highlight a query and add conditions to it. The node validates the query.
 
+// A token is a quoted string (the closing quote may be missing), a word with an optional colon, or any one character.
 const token = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|[\w.@]+:?|[^]/gu
 
 function kindOf(text: string) {
@@ -15,7 +16,7 @@ export function tokenizeQuery(query: string) {
   }))
 }
 
-/** Splits a query at the first `|` into its filter and its pipes. */
+/** Splits a query at the first `|` outside parentheses into its filter and its pipes. */
 export function splitFilterAndPipes(query: string): [filter: string, pipes: string] {
   let depth = 0
   for (const { 0: text, index } of query.matchAll(token)) {
@@ -27,7 +28,10 @@ export function splitFilterAndPipes(query: string): [filter: string, pipes: stri
 
 const quote = (text: string) => (/^[\w.]+$/.test(text) && !/^(and|or|not)$/i.test(text) ? text : JSON.stringify(text))
 
-/** Builds the condition that a field has one of some values. Both come from events, and so from attackers, and must never be read as query syntax. */
+/**
+ * Builds the condition that a field has one of some values. The field and the values come from events, which attackers
+ * control, so they are quoted to keep them from being read as query syntax.
+ */
 export const buildOneOfCondition = (field: string, values: string[]) =>
   `${quote(field)}:${values.length === 1 ? `=${quote(values[0]!)}` : `in(${values.map(quote).join(', ')})`}`
 

@@ -15,7 +15,10 @@ interface Line {
   all: number
 }
 
-/** Shows what is monitored: the sites below, or the sources of a site that has none. */
+/**
+ * Shows what `site` monitors: the sites below it, or its sources of packets and logs if it has no sites below.
+ * `situation.own` means that `site` is the site that serves this console.
+ */
 const { situation, site } = defineProps<{ situation: Situation; site: TreeSite }>()
 const { t } = useI18n()
 
@@ -25,6 +28,7 @@ const { data: sources, error } = useLoad(
   async (o) => (listsSources() ? unwrap(client.GET('/api/v1/feeds', o)) : undefined),
   { every: 10_000, watch: listsSources },
 )
+// The hosts that send logs. Only their counts are used, so the request asks for a single host.
 const { data: logHosts } = useLoad(
   async (o) =>
     listsSources()
@@ -63,7 +67,7 @@ function countSites(): Line[] {
 
 function countSources(feeds: Schemas['Feed'][]): Line[] {
   const kindOf = (f: Schemas['Feed']) => (f.kind === 'capture' || f.kind === 'agent' ? f.kind : 'logs')
-  // A source that is done was a file, such as a replayed capture. It monitors nothing.
+  // A source in the state "done" was a file, such as a replayed capture, and monitors nothing. "well" means healthy.
   const liveFeeds = feeds.filter((f) => f.state !== 'done')
   return ['capture', 'logs', 'agent'].map((kind) => {
     const ofKind = liveFeeds.filter((f) => kindOf(f) === kind)

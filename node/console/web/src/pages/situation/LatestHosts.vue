@@ -11,7 +11,10 @@ import { localizedWording } from '../../words/wording'
 
 type LatestHost = Schemas['CompromiseLatestThreat']
 
-/** The newest compromised and highly suspect hosts, by threat and unit. It shows no address and no name. */
+/**
+ * Lists the newest compromised and highly suspect hosts. Each row shows the threat and the organisation (`unit`) that
+ * owns the host, but not the host's address or name. With `linked`, each row links to the page of its host.
+ */
 defineProps<{ hosts?: LatestHost[]; linked?: boolean }>()
 const { t } = useI18n()
 
