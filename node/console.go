@@ -34,7 +34,7 @@ func (n *Node) openConsole() error {
 	// Plain means HTTP without TLS, which is allowed only on loopback.
 	if !c.Plain {
 		cfg.TLS = n.CA.LazyTLS()
-		cfg.TLCP = n.CA.Identity
+		cfg.TLCP = n.CA.Identity // TLCP is the Chinese national variant of TLS
 	}
 	cfg.SkipClientCertificates = c.SkipClientCertificates
 	if c.ClientAuthorities != "" {
@@ -89,6 +89,7 @@ func (n *Node) registerConsoleTelemetry() {
 	})
 }
 
+// checkConsole reports the console's certificates that have expired, expire soon or cannot be read.
 func (n *Node) checkConsole(context.Context) (telemetry.State, string) {
 	var texts []string
 	for _, notice := range n.CA.Notices(time.Now()) {

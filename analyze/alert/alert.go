@@ -50,7 +50,7 @@ type Alert struct {
 	Line   string
 	// Grade is the level assigned by the detector. If it is 0, the level is derived from Severity.
 	Grade Level
-	// Indicator is the list entry that matched, for Intel; yara:rule for YARA.
+	// Indicator is the list entry that matched if the detector is Intel, and "yara:" plus the rule's name for YARA.
 	Indicator string
 	// Count is how many matches this alert stands for; First and Last are the times of the first and the last of them.
 	Count       uint64
@@ -69,8 +69,8 @@ type Alert struct {
 	Via Via
 }
 
-// SetLabel sets the values of a metadata key, unless there are none or only an empty one. The alert must not share its
-// Metadata with others, as the alerts of a signature do.
+// SetLabel sets the values of a metadata key, unless there are none or only an empty one. It modifies Metadata in
+// place, so the map must belong to this alert alone. The alerts of one signature share their map.
 func (a *Alert) SetLabel(key string, values ...string) {
 	if len(values) == 0 || (len(values) == 1 && values[0] == "") {
 		return

@@ -4,7 +4,8 @@
 // The right format only makes a number a candidate, because one in ten of all order numbers passes a checksum. The
 // context decides, in this order:
 //
-//   - its column heading, or the label before it, names its kind ("身份证号", "mobile") or rules it out ("订单号", "举报电话", "示例");
+//   - the number's column heading, or the label before it, names its kind, as "身份证号" (ID number) and "mobile" do, or
+//     rules it out, as "订单号" (order number), "举报电话" (hotline) and "示例" (example) do;
 //   - the name of a person is next to it;
 //   - it is in a list in which nearly all numbers have the format, which does not happen by chance.
 //

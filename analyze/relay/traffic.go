@@ -16,8 +16,9 @@ import (
 	"fengsui/capture/proto/tls"
 )
 
-// ObservePacket remembers a request to a declared forward proxy. It reads the packet, because the pipeline delivers the
-// parsed request only after the proxy has acted on it.
+// ObservePacket remembers a request to a forward proxy that an operator has declared, so that the proxy's own request
+// for the same host can be attributed to the client. It reads the packet, because the pipeline delivers the parsed
+// request only after the proxy has acted on it.
 func (t *Table) ObservePacket(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	declared := t.load()
 	if declared == nil || !declared.hasProxy || f == nil || dir != flow.ToServer || len(p.Payload) == 0 {
@@ -28,6 +29,7 @@ func (t *Table) ObservePacket(p *packet.Packet, f *flow.Flow, dir flow.Direction
 		return
 	}
 	network, kind := declared.find(f.Server.Addr())
+	// GoesOn reports whether the payload begins an HTTP/1 request.
 	if kind != Proxy || !http.GoesOn(p.Payload) {
 		return
 	}
@@ -53,8 +55,8 @@ func (t *Table) ObserveTransaction(p *packet.Packet, f *flow.Flow, tx proto.Tran
 	}
 }
 
-// ViaOf returns what a flow and one of its transactions, which may be nil, say about relays. A detector that delays its
-// alerts calls it while the transaction still exists.
+// ViaOf returns the signs of relays, such as X-Forwarded-For addresses, in a flow and one of its transactions. tx may
+// be nil. A detector that delays its alerts calls ViaOf while the transaction still exists.
 func ViaOf(f *flow.Flow, tx proto.Transaction) alert.Via {
 	exchange, isHTTP := tx.(*http.Transaction)
 	return alert.Via{
@@ -69,13 +71,14 @@ func isProxyRequest(request *http.Request, server netip.AddrPort) bool {
 	if !ok {
 		return false
 	}
-	// A name on the server's own port may be the server's own name. That is unlikely if its address is private.
+	// IsBeyond reports whether the target is evidently not the server. It is false for a host name with the server's
+	// own port, which may be the server's own name. That is unlikely if the server's address is private.
 	namesOtherHost := !target.Addr.IsValid() && server.Addr().IsPrivate()
 	return string(request.Method) == "CONNECT" || target.IsBeyond(server) || namesOtherHost
 }
 
-// Describe fills in a.Via from the alert's flow f, unless the detector has done so, and returns what the flow's client
-// has asked for. p is the packet under inspection, and may be nil.
+// Describe fills in a.Via from the alert's flow f, unless the detector has done so. It returns the name that the flow's
+// client has asked for, or else the server's address. p is the packet under inspection, and may be nil.
 func Describe(a *alert.Alert, p *packet.Packet, f *flow.Flow) Request {
 	tx := findTransaction(a, p, f)
 	if len(a.Via.ForwardedFor) == 0 && !a.Via.ServerIsProxy {

@@ -75,7 +75,7 @@ type reader struct {
 
 // scenario reads one scenario. "by" names the event fields that form its key. "within" is the time allowed from one
 // step to the next, and "quiet" is how long a key raises no further alert. "off" gives the reason why the scenario is
-// disabled.
+// disabled. "common" lists widely used domains that beacon detection ignores. A document with that list needs no steps.
 func (r *reader) scenario(doc ast.Node) *Scenario {
 	s := &Scenario{Level: alert.Medium, maxStepInterval: 10 * time.Minute, suppressFor: time.Hour}
 	levels := []string{"critical", "high", "medium", "low"}

@@ -25,7 +25,8 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	if r.Condition == nil {
 		return "", false
 	}
-	// Derived fields are not stored, and a disguised command lacks the rule's texts. So only the source is tested.
+	// Some rules read activities, which are actions derived from a log event, such as a command or a registry write.
+	// Their fields are not stored, and an obfuscated command lacks the rule's texts. So only the log source is tested.
 	if category := r.activityCategory(); category != 0 {
 		return activityFilter(r.Source, category), class == event.ClassLog
 	}
@@ -118,7 +119,7 @@ func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	return strings.Join(all, " "), true
 }
 
-// activityFilter returns the query for the logs that may give activities of a category.
+// activityFilter returns the query for the log events from which activities of a category may be derived.
 func activityFilter(s rule.Source, category activity.Category) string {
 	if s.Product == "linux" {
 		return "process.command_line:*"

@@ -121,7 +121,7 @@ func (b *builder) protocol(name string) string {
 		// txApps holds the protocols whose transactions the rule may inspect, and apps the protocols of the flows that
 		// it accepts.
 		b.txApps, s.apps = appsForName(app)
-		// b.c.recognised holds the protocols that capture can identify; see recognisedApps.
+		// b.c.recognisedProtocols holds the protocols that capture can identify; see recognisedApps.
 		if b.c.recognisedProtocols&s.apps == 0 {
 			return "protocol is not recognised in this build"
 		}

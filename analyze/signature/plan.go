@@ -72,7 +72,7 @@ func (b *builder) addList(l *stepList) error {
 }
 
 // schedule determines on which transactions the rule can match, and when. The rule's transaction keywords are its
-// buffers (parts) and its other tests (txChecks). The rule gets one txSchedule for each protocol that supports all
+// buffers (txBuffers) and its other tests (txChecks). The rule gets one txSchedule for each protocol that supports all
 // these keywords in a common direction.
 func (b *builder) schedule() (keyword string, err error) {
 	compiled := b.out
@@ -313,7 +313,7 @@ func needsEnd(p *inspect.Program) bool {
 			if t.Negated {
 				return true
 			}
-		case *inspect.Check:
+		case *inspect.Check: // a test of the buffer as a whole
 			return true
 		}
 	}

@@ -33,15 +33,16 @@ func stringField(e *event.Event, name event.Name) string {
 	return ""
 }
 
-// isOwnTraffic reports whether an event comes from captured packets, which the inspector has already scanned. Events
-// from Zeek or Suricata are traffic too, but have a sender.
+// isOwnTraffic reports whether an event comes from this program's own packet capture, whose requests have already been
+// scanned. Events from Zeek or Suricata are traffic too, but name their sender or the module that shipped them.
 func isOwnTraffic(e *event.Event) bool {
 	return e.Class == event.ClassTraffic && e.Find(event.Sender) == nil && e.Find(event.EventModule) == nil
 }
 
 // Event implements engine.EventEvaluator.
 func (l *logEvaluator) Event(e *event.Event) {
-	if l.detector.enabled == 0 || isOwnTraffic(e) {
+	noChecksEnabled := l.detector.enabled == 0
+	if noChecksEnabled || isOwnTraffic(e) {
 		return
 	}
 	uri := stringField(e, event.URLOriginal)

@@ -68,7 +68,8 @@ type finding struct {
 	// succeeded. It records the ones that the request's value already contains. Those prove nothing, because the
 	// response may merely echo them.
 	proofsInRequest uint32
-	// shortOutputCommands is a bit set over shortOutputs, of the commands that the value contains.
+	// shortOutputCommands is a bit set over shortOutputs, the commands that print too little to be recognized inside a
+	// page. It records the ones that the value contains.
 	shortOutputCommands uint8
 }
 
@@ -122,7 +123,8 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 	s.hits++
 	earlierIndex := slices.IndexFunc(s.findings, func(f finding) bool { return f.Class == h.Class })
 	hasEarlierFinding := earlierIndex >= 0
-	// A plain command is the weakest hit, and must not keep out another doubtful one.
+	// A doubtful hit does not replace an earlier finding, unless that finding is of the least convincing kind: a value
+	// that is nothing but a command (formPlainCommand).
 	keepsEarlier := hasEarlierFinding && h.Doubtful && s.findings[earlierIndex].Form != formPlainCommand
 	if !s.classesWithoutCertainHit.Has(h.Class) || keepsEarlier {
 		return
@@ -211,7 +213,7 @@ func (s *scanner) scanValue(text string) {
 	// A value with no special characters beyond those of Base64 may be hexadecimal or Base64.
 	const base64Marks = syntax.Plus | syntax.Slash | syntax.Equals | syntax.Space | syntax.Separator
 	const minEncodedBytes = 8
-	isShortBase64 := len(text) == 4 && text[3] == '=' // as of the commands id and ls
+	isShortBase64 := len(text) == 4 && text[3] == '=' // such as the encoding of the command id or ls
 	if (len(text) >= minEncodedBytes || isShortBase64) && marks&^base64Marks == 0 && s.part != partPath {
 		if s.decodeLayer(layerHex, decodeHex, text, (*scanner).scanValue) {
 			return

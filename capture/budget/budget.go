@@ -37,7 +37,7 @@ func New(total int64) *Budget {
 	return &Budget{total: total}
 }
 
-// Total is the bytes of all workers together.
+// Total returns the size of the budget, which all packet workers share.
 func (b *Budget) Total() int64 { return b.total }
 
 // Join adds a worker and returns its share of the budget. The budget is divided equally, so the shares of the other

@@ -55,7 +55,7 @@ func (e *Explanation) recordStep(p *pack, s step, ok bool) {
 }
 
 // kindOfStep returns the name under which a step appears in the trace. "speech" extracts values from free text. "sides"
-// decides which of two endpoints is the client. "inside" stands for the only remaining kind, insideStep.
+// decides which of two endpoints is the client. "inside" splits the text of a slot further by patterns.
 func kindOfStep(s step) string {
 	switch s := s.(type) {
 	case *cefStep:
@@ -83,7 +83,7 @@ func kindOfStep(s step) string {
 	case *sidesStep:
 		return "sides"
 	}
-	return "inside"
+	return "inside" // insideStep is the only remaining kind
 }
 
 // recordTry records the attempt with pack p. It must be called while ps still holds that pack's slots.

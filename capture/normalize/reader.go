@@ -54,10 +54,10 @@ const KindUnread = "log"
 type Reader struct {
 	packs *Packs
 	state parseState
-	found []*pack
-	last  *pack // the pack that matched the last line
+	found []*pack // scratch space for the candidates of choosePack
+	last  *pack   // the pack that matched the last line
 
-	embedded   *embeddedReader // made at its first use
+	embedded   *embeddedReader // parses a log line that is embedded in a Windows event; made at its first use
 	isEmbedded bool            // this reader is another one's embedded reader
 }
 
@@ -104,6 +104,7 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 		}
 		ps.writeFields(matchedPack)
 		ps.deriveFields(matchedPack)
+		// The line is a Windows event. It may contain another program's log line, or name a login's workstation.
 		if ps.windows.filled {
 			r.readEmbeddedLine(e)
 			deriveWorkstation(e)
@@ -331,9 +332,9 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	ps.scratch = ps.scratch[:0]
 	ps.extras = ps.extras[:0]
 	ps.windows.filled = false
-	// Find the offset at which the pack starts to parse. Despite their names, afterHost starts after the header's host,
-	// and afterTime after the header's time, which is where the host begins. atMessage starts after the whole header,
-	// atDate at a date, and atMarker at the marker.
+	// Find the offset at which the pack starts to parse. afterHost starts after the header's host, and afterTime after
+	// the header's time, which is where the host begins. atMessage starts after the whole header, atDate at a date, and
+	// atMarker at the marker.
 	begin := marker
 	switch {
 	case p.begin == afterHost:

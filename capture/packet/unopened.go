@@ -61,7 +61,8 @@ func (p *Packet) markUnknownType(reason Unopened, number uint16) {
 	p.UnopenedType = number
 }
 
-// failUnopened is like fail, for a packet that may be well formed.
+// failUnopened ends the decoding with the event e, as fail does, and also records the reason. It is for a packet that
+// may be well formed but cannot be decoded further.
 func (p *Packet) failUnopened(e Event, reason Unopened) Event {
 	p.Unopened = reason
 	return p.fail(e)
@@ -113,7 +114,7 @@ func carriesNoIP(t uint16) bool {
 }
 
 // acceptInner reports whether inner, which was decoded from a tunnel in p, is a valid IP packet. If it is not, the
-// caller discards it, so p takes over the reason.
+// caller discards inner, so the reason why inner could not be decoded is recorded in p.
 func (p *Packet) acceptInner(inner *Packet) bool {
 	switch {
 	case inner.IPVersion != 0 && inner.Invalid == EventNone:
@@ -134,7 +135,7 @@ func (p *Packet) isESPOverUDP() bool {
 		indexMin       = 256 // lower values are reserved
 		firstUserPort  = 1024
 	)
-	// The client of a service such as DNS may have chosen the port by chance.
+	// If the other port is a well-known one, a client of a service such as DNS may have chosen this port by chance.
 	if min(p.SrcPort, p.DstPort) < firstUserPort {
 		return false
 	}

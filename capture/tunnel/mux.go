@@ -28,30 +28,33 @@ type muxState struct {
 	isYamux     bool
 	isConfirmed bool
 
-	tls12Overhead uint8 // bytes that encryption adds to a record; 0 for TLS 1.3
-	isEncrypting  [2]bool
-	records       uint8
+	tls12Overhead uint8    // bytes that encryption adds to a record; 0 for TLS 1.3
+	isEncrypting  [2]bool  // by direction: ChangeCipherSpec has been seen
+	records       uint8    // number of encrypted records examined
 	headers       [2]uint8 // consecutive records that have the size of a yamux header
-	hasStream     [2]bool
+	hasStream     [2]bool  // by direction: the record sizes have shown the start of a yamux stream
 }
 
-// addPlain reads the start of a packet. It returns the multiplexer's name once a stream has been opened and then
-// accepted (yamux) or used (smux).
+// addPlain reads the start of an unencrypted payload. It returns the multiplexer's name once a stream has been opened
+// and then accepted (yamux) or used (smux).
 func (m *muxState) addPlain(dir flow.Direction, data []byte) string {
 	if m.isConfirmed || len(data) < smuxHeader {
 		return ""
 	}
-	if stream := parseYamuxWindowUpdate(data, 1); stream != 0 {
+	// yamux opens a stream with a window update that has the SYN flag. The peer accepts it with one that has ACK.
+	const flagSYN, flagACK = 1, 2
+	if stream := parseYamuxWindowUpdate(data, flagSYN); stream != 0 {
 		m.stream, m.opener, m.isYamux = stream, dir, true
 		return ""
 	}
 	if m.isYamux {
-		if dir != m.opener && parseYamuxWindowUpdate(data, 2) == m.stream {
+		if dir != m.opener && parseYamuxWindowUpdate(data, flagACK) == m.stream {
 			m.isConfirmed = true
 			return "yamux"
 		}
 		return ""
 	}
+	// smux opens a stream with an empty frame, and sends data in push frames. data[2:] begins with a frame's length.
 	const open, push = 0, 2
 	if stream := parseSmuxFrame(data, open); stream != 0 && binary.LittleEndian.Uint16(data[2:]) == 0 {
 		m.stream, m.opener = stream, dir
@@ -70,7 +73,9 @@ func (m *muxState) addPlain(dir flow.Direction, data []byte) string {
 	return ""
 }
 
-// parseYamuxWindowUpdate returns the stream of a window update with the given flags, or 0.
+// parseYamuxWindowUpdate returns the stream ID of a window update with the given flags, or 0. The big-endian header has
+// the version 0, the type (1 for a window update), 2 bytes of flags, a 4-byte stream ID and a 4-byte window increment.
+// Only IDs that fit in 16 bits are accepted.
 func parseYamuxWindowUpdate(data []byte, flags byte) uint16 {
 	if len(data) < yamuxHeader || !hasPrefix(data, "\x00\x01\x00") || data[3] != flags || data[4]|data[5] != 0 {
 		return 0
@@ -82,7 +87,8 @@ func parseYamuxWindowUpdate(data []byte, flags byte) uint16 {
 	return binary.BigEndian.Uint16(data[6:])
 }
 
-// parseSmuxFrame returns the stream of a frame with the given command, or 0.
+// parseSmuxFrame returns the stream ID of a frame with the given command, or 0. The little-endian header has the
+// version (1 or 2), the command, a 2-byte length and a 4-byte stream ID. Only IDs that fit in 16 bits are accepted.
 func parseSmuxFrame(data []byte, command byte) uint16 {
 	if len(data) < smuxHeader || data[0] != 1 && data[0] != 2 || data[1] != command || data[6]|data[7] != 0 {
 		return 0
@@ -90,7 +96,8 @@ func parseSmuxFrame(data []byte, command byte) uint16 {
 	return binary.LittleEndian.Uint16(data[4:])
 }
 
-// addHandshakeRecord learns how much the cipher adds. Before TLS 1.3, the encrypted Finished message shows it.
+// addHandshakeRecord learns how many bytes the cipher adds to a record. Before TLS 1.3, the encrypted Finished message
+// shows that number, because its plaintext has a fixed size.
 func (m *muxState) addHandshakeRecord(dir flow.Direction, recordType byte, size int) {
 	switch recordType {
 	case tlsChangeCipherSpec:
@@ -110,8 +117,8 @@ func (m *muxState) recordOverhead() int {
 	return tls13Overhead
 }
 
-// addRecord takes the size of a TLS record's content, and reports whether the sizes show yamux. It writes every header
-// separately, so each side begins a stream with two records of 12 bytes, followed by one with data.
+// addRecord takes the size of a TLS record's content, and reports whether the sizes so far show yamux. yamux writes
+// every header separately, so each side begins a stream with two records of 12 bytes, followed by one with data.
 func (m *muxState) addRecord(dir flow.Direction, size int) bool {
 	m.records++
 	if size == yamuxHeader {
@@ -125,11 +132,13 @@ func (m *muxState) addRecord(dir flow.Direction, size int) bool {
 	return m.hasStream[flow.ToServer] && m.hasStream[flow.ToClient]
 }
 
+// The little-endian header of a KCP segment has the command at offset 4, the sequence number at 12, and the 4-byte
+// length of the data at 20. The commands range from kcpPush, which carries data, to kcpLastType.
 const (
 	// maxKCPProbes is how many datagrams of each direction are tried as KCP.
 	maxKCPProbes = 2
 	kcpHeader    = 24
-	fecHeader    = 8
+	fecHeader    = 8  // of forward error correction
 	cipherHeader = 20 // a nonce and a checksum, which kcp-go sends even with the cipher "none"
 	kcpPush      = 81
 	kcpLastType  = 84
@@ -148,7 +157,9 @@ func (o *Observer) observeKCP(s *State, p *packet.Packet, f *flow.Flow, dir flow
 	for len(rest) > 0 {
 		end := kcpHeader + int(binary.LittleEndian.Uint16(rest[20:]))
 		number := binary.LittleEndian.Uint32(rest[12:])
+		// s.position is the next expected sequence number, so retransmitted segments are skipped.
 		if rest[4] == kcpPush && end > kcpHeader && number >= s.position[dir] {
+			// If the first data seen is the client's segment 0, it is certain which side opened the flow.
 			s.knowsRoles = s.knowsRoles || s.packets == 0 && number == 0 && dir == flow.ToServer
 			s.position[dir] = number + 1
 			o.observeData(s, p, f, dir, rest[kcpHeader:end], binary.LittleEndian.Uint32(rest[20:]))
@@ -159,7 +170,8 @@ func (o *Observer) observeKCP(s *State, p *packet.Packet, f *flow.Flow, dir flow
 
 // findKCP returns the KCP segments that fill data, or nil.
 func findKCP(data []byte) []byte {
-	// With forward error correction, each datagram of data has another header, which ends in its size.
+	// With forward error correction, a datagram of data begins with another header: a 4-byte sequence number, the
+	// 2-byte type 0xf1, and a 2-byte size that counts itself and the rest of the datagram.
 	if len(data) > fecHeader && hasPrefix(data[4:], "\xf1\x00") && int(binary.LittleEndian.Uint16(data[6:])) == len(data)-6 {
 		data = data[fecHeader:]
 	}

@@ -125,6 +125,7 @@ func (s *session) planEntry(
 		delivery = stream.classify(chainRange, ends)
 	}
 	switch delivery {
+	// Held means that the parent has the entry, or will have it once the batches in flight arrive.
 	case journal.Held:
 		if stream.inFlight > 0 &&
 			slices.ContainsFunc(s.inFlight, func(batch sentBatch) bool {

@@ -1,6 +1,6 @@
 package wire
 
-// Short names of the generated constants of register, issue and query.
+// Short names for the enum constants that are generated from register.proto, issue.proto and query.proto.
 const (
 	PurposeSite = Purpose_PURPOSE_SITE
 	PurposeNode = Purpose_PURPOSE_NODE

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Former holds the roots under which a site signed before it joined the current tree.
+// Former holds the root certificates under which a site signed before it joined the current tree of sites.
 type Former struct {
-	Site  Site           // the roots apply to this site and the codes below it
+	Site  Site           // the roots apply to this site and to the sites whose codes lie below its code
 	Roots []*Certificate // roots of the tree that the site left
 	Until time.Time      // when the site joined the current tree
 }
@@ -23,7 +23,7 @@ func (t *Trust) SetFormer(list []Former) {
 	t.formerTrusts.Store(&formers)
 }
 
-// Present returns a trust that follows the same roots as t and accepts no former ones.
+// Present returns a Trust that shares t's current roots, including later changes to them, and accepts no former roots.
 func (t *Trust) Present() *Trust {
 	return &Trust{anchors: t.anchors, allowEnrolling: t.allowEnrolling, signatures: t.signatures}
 }

@@ -12,8 +12,8 @@ const (
 )
 
 // Site is the code of an operations centre: six digits of GB/T 2260 (440000 a province, 440100 a city, 440106 a
-// county), with further pairs of digits for sites below a county. Trailing pairs of zeros denote the level itself.
-// Nothing depends on the number of tiers.
+// county), with further pairs of digits for sites below a county. Trailing pairs of zeros only pad the code of a higher
+// tier to six digits. Nothing depends on the number of tiers.
 type Site string
 
 // ParseSite validates a site code. The error gives the position of an invalid character.

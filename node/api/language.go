@@ -114,7 +114,8 @@ func (w *localizedWriter) Write(b []byte) (int, error) {
 	}
 	if w.printer.Language == i18n.Chinese {
 		d.DetailZH = w.printer.Message(d.Detail)
-		if d.Code != CodeDenied { // its hint names the failed login step for programs, and is not translated
+		// With CodeDenied, the hint names the failed login step for programs to read, so it is not translated.
+		if d.Code != CodeDenied {
 			d.HintZH = w.printer.Message(d.Hint)
 		}
 	}

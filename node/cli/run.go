@@ -117,8 +117,9 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	configFlags := command.ConfigFlags{Values: map[string]string{}}
 	configFlags.DeclareSet(f)
-	// Stream declares that the command prints until it is interrupted. The command takes no positional arguments.
+	// Stream declares that the command prints until it is interrupted.
 	f.Stream()
+	// The minimum and maximum number of positional arguments are 0, so their usage text is empty.
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -185,7 +186,7 @@ func runNodeInProcess(
 		node.Options{
 			Logger:  logger,
 			Version: runningVersion,
-			Engine:  []string{self, eventsmod.EngineSubcommand},
+			Engine:  []string{self, eventsmod.EngineSubcommand}, // runs this program as the event store's engine
 			Process: process,
 			Ready: func() {
 				if err := systemd.Ready(e.Getenv("NOTIFY_SOCKET"),
@@ -217,7 +218,7 @@ configuration changes nothing. SIGHUP does the same and reports in the log.
     fengsui node reload` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			c, err := f.ParseAndDial(args, 0, 0, "")
+			c, err := f.ParseAndDial(args, 0, 0, "") // no positional arguments
 			if err != nil {
 				return err
 			}

@@ -25,7 +25,7 @@ func (s Setting) Text() string {
 type Portable struct {
 	Keys  []Setting              `json:"keys,omitempty"`
 	Lists map[string][][]Setting `json:"lists,omitempty"` // capture.sources, inputs, share
-	Zones string                 `json:"zones,omitempty"` // as YAML, with its key
+	Zones string                 `json:"zones,omitempty"` // the network zones as YAML, including the key "zones:"
 }
 
 // Portable returns the settings that were given or differ from their defaults.

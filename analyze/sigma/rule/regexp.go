@@ -42,7 +42,7 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 	parsed, err := syntax.Parse(r.Text, syntax.Perl)
 	switch {
 	case err == nil:
-		// Package regexp refuses only what its parser refuses.
+		// MustCompile cannot panic, because package regexp accepts every expression that its parser has accepted.
 		r.goRegexp = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(r.Text) })
 		r.Literal = requiredLiteral(parsed)
 		r.Literals = requiredLiterals(parsed)
@@ -93,7 +93,7 @@ func requiredLiteral(re *syntax.Regexp) string {
 	return ""
 }
 
-// maxLiterals is the size from which a set of texts takes longer to search for than the expression itself.
+// maxLiterals limits a set of required texts. Searching for more would take longer than running the expression.
 const maxLiterals = 16
 
 // requiredLiterals returns texts of which every match contains at least one, or nil. Where there are several such sets,

@@ -19,6 +19,8 @@ type Base64 struct {
 	Then     *Program // nil if the rule only requires that something decodes
 }
 
+// match decodes the selected bytes of b and runs Then on the result. On success it continues with the step of p that
+// follows this one, whose position is index. s.matchEnd is the end of the previous match.
 func (ba *Base64) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	data := b.Data
 	if ba.Relative {
@@ -87,6 +89,7 @@ func AppendBase64(dst, data []byte, mode Base64Mode) []byte {
 	if mode == Base64Strict && n > 0 && !padded {
 		return dst[:start]
 	}
+	// n characters of an incomplete group are left. Two of them hold one byte, and three hold two.
 	switch n {
 	case 2:
 		dst = append(dst, byte(group>>4))

@@ -33,8 +33,7 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The entries are about to change, so have the index of affected versions, which compile builds, rebuilt on its
-	// next use.
+	// The entries are about to change, so discard the index of affected versions. compile rebuilds it on its next use.
 	c.rangesByProduct = sync.OnceValue(c.compile)
 	switch headWithoutBOM := bytes.TrimPrefix(head, []byte("\ufeff")); {
 	case oldNVDPrefix.Match(headWithoutBOM):

@@ -61,7 +61,7 @@ func (r *reader) readLineReport(text string) {
 		if r.err != nil || unrecognized {
 			break
 		}
-		// place is the location that messages about unreadable input refer to.
+		// Messages about unreadable input refer to r.location.
 		r.location = fmt.Sprint("line ", lineNumber)
 		line = strings.TrimSpace(line)
 		switch {
@@ -78,7 +78,7 @@ func (r *reader) readLineReport(text string) {
 		case strings.HasPrefix(line, "[INF] Current nuclei version"):
 			r.Tool = cmp.Or(r.Tool, "nuclei")
 		case line == "" || line[0] == '#':
-		// Skip blank lines and other comments.
+			// Skip blank lines and other comments.
 		default:
 			recorded := r.readLine(line)
 			if !recorded && !toolOutputNoise.MatchString(line) {

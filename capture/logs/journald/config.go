@@ -16,10 +16,10 @@ type Config struct {
 	Directory string   // "" = this machine's
 	Units     []string // none = all
 	Start     string   // beginning or end
-	program   string
+	program   string   // the journalctl executable
 }
 
-// New returns the default.
+// New returns a Config with the default settings.
 func New() *Config { return &Config{Start: "beginning", program: "journalctl"} }
 
 // Settings implements logs.Input.
@@ -98,12 +98,12 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		return fmt.Errorf("read the journal: %w; is systemd installed?", err)
 	}
 	err = readEntries(ctx, in, out)
-	ended := ctx.Err() != nil
+	stopRequested := ctx.Err() != nil
 	cancel()
-	if wait := cmd.Wait(); !ended && errors.Is(err, io.EOF) {
-		return fmt.Errorf("journalctl has ended: %w: %s", wait, stderr)
+	if exitErr := cmd.Wait(); !stopRequested && errors.Is(err, io.EOF) {
+		return fmt.Errorf("journalctl has ended: %w: %s", exitErr, stderr)
 	}
-	if ended {
+	if stopRequested {
 		return nil
 	}
 	return err

@@ -16,10 +16,11 @@ const (
 
 // teardownScripts returns cases with FINs and RSTs that hosts ignore, and some that they accept.
 //
-// In all scripts, Attack is the request that must be detected, and Harmless is a request that must raise no alert.
+// A script writes the packets of one case, which is one attempt to evade detection. In all scripts, Attack is the
+// request that must be detected, and Harmless is a request that must raise no alert.
 //
 // A seg is one TCP segment. Its offset counts from the first byte after the SYN, so the SYN itself is at -1. Without
-// flags, it is sent with ACK, so the empty seg is a bare ACK. Its ack field is added to the correct acknowledgement
+// flags, it is sent with ACK, so the empty seg is a bare ACK. Its ackDelta is added to the correct acknowledgement
 // number.
 func teardownScripts() []script {
 	var list []script

@@ -14,7 +14,7 @@ func appendFilter(dst []byte, e *ber.Element, depth int) []byte {
 	switch e.ID {
 	case ber.Explicit(0), ber.Explicit(1), ber.Explicit(2): // and, or, not
 		const operatorByTag = "&|!"
-		dst = append(dst, operatorByTag[e.ID&3])
+		dst = append(dst, operatorByTag[e.ID&3]) // the low bits of the ID are the tag number
 		for r := e.Inside(); r.More() && len(dst) < filterMax; {
 			sub, err := r.Next()
 			if err != nil {
@@ -33,7 +33,7 @@ func appendFilter(dst []byte, e *ber.Element, depth int) []byte {
 		dst = appendAssertion(dst, e, "~=")
 	case ber.Explicit(4):
 		dst = appendSubstrings(dst, e)
-	case ber.Context(7):
+	case ber.Context(7): // present
 		dst = append(appendEscaped(dst, e.Body), "=*"...)
 	case ber.Explicit(9):
 		dst = appendExtensible(dst, e)

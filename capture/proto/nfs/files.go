@@ -84,7 +84,7 @@ func (p *Parser) transferFor(
 	// At the limit, end the oldest transfer as incomplete.
 	if len(p.transfers) >= filesMax {
 		p.detachTransfer(p.transfers[0])
-		p.transfers[0].close(false)
+		p.transfers[0].close(false /* complete */)
 		p.transfers = append(p.transfers[:0], p.transfers[1:]...)
 	}
 	t := p.begin(c, rpc)
@@ -114,7 +114,7 @@ func (p *Parser) closeTransfer(handle []byte, dir flow.Direction) {
 	for i, xfer := range p.transfers {
 		if xfer.dir == dir && bytes.Equal(xfer.handle, handle) {
 			p.detachTransfer(xfer)
-			xfer.close(true)
+			xfer.close(true /* complete */)
 			p.transfers = append(p.transfers[:i], p.transfers[i+1:]...)
 			return
 		}

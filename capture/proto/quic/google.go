@@ -34,6 +34,7 @@ func readPackedLengthHeader(version uint32, b []byte) (header, bool) {
 		}
 		return int(n) + 3
 	}
+	// The byte with the lengths follows one byte of flags and four of version. The destination ID comes first.
 	idEnd := 6 + size(b[5]>>4)
 	at := idEnd + size(b[5]&15)
 	if at > len(b) {
@@ -57,6 +58,7 @@ func (p *Parser) parseGoogleQUIC(c *proto.Context, dir flow.Direction, version u
 	if len(b) < 4 {
 		return
 	}
+	// The number of tags takes two bytes, and two bytes of padding follow. Each table entry then takes eight bytes.
 	n := min(int(binary.LittleEndian.Uint16(b)), tagsMax)
 	b = b[4:]
 	if len(b) < 8*n {
@@ -84,6 +86,7 @@ func (p *Parser) parseGoogleQUIC(c *proto.Context, dir flow.Direction, version u
 		}
 		from = end
 	}
+	// CYU is a client fingerprint similar to JA3. It consists of the version and the tags in their order.
 	if name := cyuVersion(version); name != "" {
 		t.CYU = name + "," + string(tags)
 		sum := md5.Sum([]byte(t.CYU))
@@ -96,9 +99,9 @@ func cyuVersion(version uint32) string {
 	switch version {
 	case 0x51303433: // Q043
 		return "43"
-	case 0x51303434, 0x51303435:
+	case 0x51303434, 0x51303435: // Q044, Q045
 		return "44"
-	case 0x51303436:
+	case 0x51303436: // Q046
 		return "46"
 	}
 	return ""

@@ -20,7 +20,7 @@ const (
 	headBytes       = 6 // record header and message type
 )
 
-// New makes a parser.
+// New returns a parser for TLCP, the Chinese national variant of TLS.
 func New(datagram bool) proto.Parser { return tls.NewTLCP(datagram) }
 
 // Recognise is the proto.Recogniser of TLCP: a hello in a record of version 1.1 (GB/T 38636-2020 6.3.3.1).
@@ -47,7 +47,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	case b[5] == clientHello && p.Dir == flow.ToClient, b[5] == serverHello && p.Dir == flow.ToServer:
-		return proto.Reversed
+		return proto.Reversed // the protocol matches, but the flow's client and server are swapped
 	case b[5] == clientHello || b[5] == serverHello:
 		return proto.Yes
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// NumberOf returns the number of the account that an audit object names, or 0 for other objects.
+// NumberOf returns the account number in the object of an audit entry, such as "user 7", or 0 for other objects.
 func NumberOf(object string) (n uint32) {
 	if _, err := fmt.Sscanf(object, "user %d", &n); err != nil {
 		return 0
@@ -13,8 +13,8 @@ func NumberOf(object string) (n uint32) {
 	return n
 }
 
-// ParseChange parses the roles, groups and stop reason from the audit text of a KindAccount command. The text does not
-// include the other fields.
+// ParseChange parses the audit text of a change to an account (a KindAccount command). It recovers the roles, the
+// groups and the reason for disabling the account, which follows "stopped: ". The text lacks Change's other fields.
 //
 // The text is a comma-separated list such as "roles duty, analyst, groups none, stopped: left". "roles" and "groups"
 // each begin a list that continues over the following items. "goes on" means that the account was enabled again,

@@ -196,7 +196,7 @@ func (n *Node) signal(sig os.Signal, expectExit bool) (*nodeProcess, error) {
 
 // Kill ends the process with kill -9 and waits until it is gone.
 func (n *Node) Kill() error {
-	proc, err := n.signal(syscall.SIGKILL, true)
+	proc, err := n.signal(syscall.SIGKILL, true /* expectExit */)
 	if proc == nil || err != nil {
 		return err
 	}
@@ -206,7 +206,7 @@ func (n *Node) Kill() error {
 
 // Stop asks the process to shut down gracefully, and kills it after stopTimeout.
 func (n *Node) Stop() error {
-	proc, err := n.signal(syscall.SIGTERM, true)
+	proc, err := n.signal(syscall.SIGTERM, true /* expectExit */)
 	if proc == nil || err != nil {
 		return err
 	}

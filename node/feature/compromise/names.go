@@ -2,7 +2,7 @@ package compromise
 
 import "cmp"
 
-// Name returns the certainty's name for people.
+// Name returns the display name of the certainty that a host is compromised.
 func (c Certainty) Name() Text {
 	return map[Certainty]Text{
 		Compromised:   {ZH: "已失陷", EN: "compromised"},
@@ -11,7 +11,7 @@ func (c Certainty) Name() Text {
 	}[c]
 }
 
-// Name returns the state's name for people.
+// Name returns the display name of a host's handling state.
 func (s State) Name() Text {
 	return map[State]Text{
 		Open:          {ZH: "待处置", EN: "open"},
@@ -21,7 +21,7 @@ func (s State) Name() Text {
 	}[s]
 }
 
-// Name returns the decision's name for people.
+// Name returns the display name of a user's decision about a host.
 func (v Verb) Name() Text {
 	return map[Verb]Text{
 		Contain:   {ZH: "标记为已隔离", EN: "marked as contained"},
@@ -46,5 +46,6 @@ var sourceNames = map[string]Text{
 	"antivirus":      {ZH: "终端杀毒", EN: "antivirus"},
 }
 
-// SourceName returns the name for people of one of a step's sources.
+// SourceName returns the display name of a source of evidence, such as traffic or a firewall. An unknown source is
+// shown as it is.
 func SourceName(source string) Text { return cmp.Or(sourceNames[source], Text{ZH: source, EN: source}) }

@@ -60,7 +60,7 @@ func (svc *Service) refresh() error {
 	for _, s := range append(ownCatalogueSources(sources, manualEntries), adoptedCatalogueSources(adopted)...) {
 		v.add(svc.loadSource(old, v, svc.cfg.Site, s))
 	}
-	// Remember the parts that each source had before its last update, because Undo needs them.
+	// Remember the parts that each source had before its last update. Undo needs them to revert that update.
 	for _, s := range sources {
 		v.undoParts = append(v.undoParts, s.PreviousParts...)
 	}
@@ -96,7 +96,7 @@ func (svc *Service) refresh() error {
 	return nil
 }
 
-// versionKeyOf returns a string that changes whenever the policies do.
+// versionKeyOf returns a string that changes whenever the version or state of one of the catalogues does.
 func versionKeyOf(documents []issue.Standing) (key string) {
 	for _, d := range documents {
 		key += fmt.Sprintln(d.Key, d.Newest.GetVersion(), d.State, d.Reason, len(d.Versions))

@@ -150,7 +150,7 @@ type source struct {
 	Updated     time.Time `json:"updated,omitzero"`
 	Entries     int       `json:"entries,omitempty"`
 	Digest      string    `json:"digest,omitempty"` // digest of the policy last issued
-	LastAlerted time.Time `json:"alerted,omitzero"`
+	LastAlerted time.Time `json:"alerted,omitzero"` // when a failed update last raised an alert
 }
 
 func (s *source) endpoint() client.Endpoint {

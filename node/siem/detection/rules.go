@@ -30,7 +30,7 @@ import (
 // Rules holds the engine and its detectors. Rules and indicators are compiled separately and swapped in together.
 //
 // SignatureSet and SigmaSet manage the sources of the rules. Each compiles three layers into one set: the rules in
-// policies, the built-in rules and the local overrides.
+// policies (signed documents that are distributed to sites), the built-in rules and the local overrides.
 type Rules struct {
 	Engine *engine.Engine
 	Opt    signature.Options
@@ -194,8 +194,7 @@ func (r *Rules) Use(name string, d engine.Detector) {
 	r.swapLocked()
 }
 
-// Signatures returns the policy builder for signature rule sets. A policy is a signed document that distributes rules
-// to sites, and its builder compiles the documents of one kind.
+// Signatures returns the policy builder for signature rule sets. A builder compiles all policies of one kind.
 func (r *Rules) Signatures() policy.Builder { return signatureBuilder{r} }
 
 type signatureBuilder struct{ *Rules }

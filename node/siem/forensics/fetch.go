@@ -18,12 +18,13 @@ const (
 	fetchTimeout  = 25 * time.Second // enough for a megabyte over a county's slowest link
 )
 
-// request is the expression of a query for evidence. It is sent between sites, so fields may only be added.
+// request names the evidence of one alert. It travels between sites as JSON, in the Expr field of a query to the store
+// evidenceStore, so fields may only be added.
 type request struct {
 	Alert   string    `json:"alert"`
-	Node    string    `json:"node"`
+	Node    string    `json:"node"` // the node that raised the alert
 	Packets string    `json:"packets,omitempty"`
-	Events  []uint64  `json:"events,omitempty"`
+	Events  []uint64  `json:"events,omitempty"` // sequence numbers of the stored events behind the alert
 	Time    time.Time `json:"time"`
 	Rule    RuleID    `json:"rule"`
 }
@@ -64,6 +65,7 @@ func Fetch(ctx context.Context, hub *query.Hub, requester Requester, a *api.Aler
 	if err != nil {
 		return out, err
 	}
+	// The evidence is one JSON document, which may be split over several rows of the answer.
 	var payload []byte
 	for _, r := range answer.Rows {
 		if r.GetOrigin() == a.Origin {

@@ -12,8 +12,8 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// FromJournal returns a Source of the events of a class that this node receives. It resumes at its saved position, or
-// else starts with the next new event.
+// FromJournal returns a Source that reads the events of one class from this node's write-ahead journal. It resumes at
+// the position saved for name and class, or else starts with the next new event.
 func FromJournal(j *wal.Journal, name string, class event.Class) (Source, error) {
 	r, err := j.Reader(wal.ReaderConfig{Name: fmt.Sprintf("share-%s-%d", name, class), Class: &class, StartAtEnd: true})
 	if err != nil {
@@ -41,7 +41,7 @@ func (s *journalSource) Missed() uint64 {
 	return outcomes.Missed
 }
 
-// Alerts reads the alerts in the site's ledger.
+// Alerts reads the alerts in the ledger, the site's replicated database.
 type Alerts interface {
 	// End returns the position after the newest alert.
 	End() (string, error)
@@ -57,7 +57,7 @@ func FromLedger(from Alerts, file string) Source { return &ledgerSource{from: fr
 type ledgerSource struct {
 	from     Alerts
 	file     string
-	at, next string
+	at, next string // the acknowledged position, and the position after the batch that awaits Ack
 }
 
 func (s *ledgerSource) Next(ctx context.Context, b *event.Batch) (err error) {

@@ -69,9 +69,9 @@ func (r *Reader) AlarmSequence() uint64 {
 	return c[0] // the position in the first alert journal, which holds the high and critical alerts
 }
 
-// TypeReader returns a function that reads the records of one class and type. The function scans at most limit records
-// of the class, beginning at the position from. It calls yield with the origin and payload of each record of the type.
-// It returns the position at which to continue.
+// TypeReader returns a function that reads the records of one class and type. Each class has its own journal. The
+// function scans at most limit records of that journal, beginning at the position from. It calls yield with the origin
+// site and the payload of each record of the type. It returns the position at which to continue.
 func (r *Reader) TypeReader(
 	class wire.Class, recordType string,
 ) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {

@@ -52,8 +52,8 @@ func (m *Mesh) openComponents() error {
 		// Final is the error after which the cluster is not reopened.
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
-	// The ledger's commands pass through two wrappers. The first marks each command that is proposed while this node's
-	// clock is not trusted. The second makes retried changes idempotent.
+	// The ledger is the site's replicated database. Its commands pass through two wrappers. The first marks each
+	// command that is proposed while this node's clock is not trusted. The second makes retried changes idempotent.
 	m.Ledger = ledger.New(m.State, clockCheckingProposer{
 		next:  idempotency.Proposer{Next: m.Cluster, PreparatoryKinds: preparatoryKinds()},
 		clock: m.Clock,
@@ -105,7 +105,7 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 		FSM:          m.State,
 		Layer:        layer,
 		Forward:      m.forward,
-		Confirm:      m.confirmDisk,
+		Confirm:      m.confirmDisk, // checks with the other voters that this node's disk is not an old copy
 		FreeBytesMin: uint64(m.Config.Limits.FreeBytes),
 		Logger:       m.Log.With("part", "raft"),
 	}
@@ -132,7 +132,7 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 }
 
 // Verifier returns a function that verifies chains against the trusted roots. It also accepts the certificates of peers
-// that have not enrolled yet, so that they can enrol. The authorizer checks the role.
+// that have not enrolled yet, so that they can enrol. The authorizer (Mesh.Auth) then checks the peer's role.
 func Verifier(trust *identity.Trust) func([]*identity.Certificate) (identity.Peer, error) {
 	trust = trust.WithEnrollingPeers()
 	return func(chain []*identity.Certificate) (identity.Peer, error) {
@@ -228,7 +228,7 @@ func (m *Mesh) peers() []string {
 	return list
 }
 
-// Addrs lists the addresses of this site's nodes, this one first, for a child to try.
+// Addrs lists the addresses of this site's nodes, this one first. A child site tries them when it connects.
 func (m *Mesh) Addrs() []*wire.NodeAddress {
 	list := []*wire.NodeAddress{{Node: m.Cred.Member.Node, Address: m.Link.Advertise()}}
 	for _, s := range m.Cluster.Servers() {

@@ -153,7 +153,7 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 		p.Next = ""
 		p.Pinned = false
 	case o.To == p.Parent:
-	// Nothing to do: the site is already below that parent.
+		// Nothing to do: the site is already below that parent.
 	case o.To == p.Next && o.Key == "":
 		// Nothing to do: the same move has already been ordered.
 	case p.Former != "" && p.Former != o.To:
@@ -236,7 +236,7 @@ func (d *draft) retire(p *topology.Place, o topology.Order) error {
 	case len(p.Key) == 0:
 		return wire.Refuse(wire.CodeConflict, "no key of %s is known here: revoke it at %s", o.Site, p.Parent)
 	case o.Force:
-	// A forced order skips the remaining checks.
+		// A forced order skips the remaining checks.
 	case !p.Drained || !p.NotMoving():
 		return wire.Refuse(wire.CodeConflict, "%s is at work: fengsui topology drain %s", o.Site, o.Site)
 	case !r.Live:

@@ -25,7 +25,7 @@ func (c *caseState) level() Level {
 	return levelOf(c.plan, c.evaluated.Level)
 }
 
-// row returns the case's entry in a list. clocks are the case's deadlines.
+// row returns the case's entry in a list. clocks are the case's deadlines. A Word is a text in Chinese and English.
 //
 // A case is an incident, a ticket, a warning or a period. A ticket asks a unit (a monitored organization) to fix a
 // problem. A period is an exercise or a time of heightened protection.
@@ -88,7 +88,7 @@ func (c *caseState) row(clocks []clock) Row {
 		// Until is the period's last day, so the period ends one day later.
 		r.Active = r.Closed.IsZero() && !c.now.Before(c.From) && c.now.Before(c.Until.AddDate(0, 0, 1))
 	}
-	// Now marks the current stage. A closed case has none, and shows how it ended instead.
+	// stage.Now marks the current stage. A closed case has none, and shows how it ended instead.
 	for _, stage := range c.stages() {
 		if stage.Now {
 			r.Stage = stage.Name

@@ -48,7 +48,8 @@ const maxYears = 999
 
 var spanPattern = regexp.MustCompile(`^(\d{1,4}) ?(分钟|小时|天|日|个工作日|工作日|个月|月|年)$`)
 
-// readSpan parses a numeric span, such as 20分钟, 7个工作日 or 1年. It returns false for any other text.
+// readSpan parses a numeric span in Chinese, such as 20分钟 (20 minutes) or 7个工作日 (7 working days). It returns
+// false for any other text.
 func readSpan(text string) (Span, bool) {
 	m := spanPattern.FindStringSubmatch(text)
 	if m == nil {

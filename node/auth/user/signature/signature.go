@@ -2,7 +2,8 @@
 //
 // A signature has two parts: the person's own SM2 signature over the document's digest, and their site's
 // countersignature, which attests that the key was theirs and that they were authorized at that time. Anyone who trusts
-// the tree's root can verify both, even after the person has left and the certificates have expired.
+// the root certificate of the tree of sites can verify both, even after the person has left and the certificates have
+// expired.
 //
 // Key storage and access control are left to package user. The package has no state.
 package signature
@@ -23,13 +24,13 @@ const (
 	countersignatureLabel gmcrypto.Label = "fengsui signature witness v1"
 )
 
-// Statement identifies the document and the case step that a person signs.
+// Statement identifies the document that a person signs, and the step of a case's workflow at which they sign it.
 type Statement struct {
 	Case     string               `json:"case"`
-	Subject  string               `json:"subject,omitempty"`
+	Subject  string               `json:"subject,omitempty"` // the kind of document, such as "report"
 	Step     string               `json:"step,omitempty"`
-	Role     string               `json:"role,omitempty"`
-	Level    string               `json:"level,omitempty"`
+	Role     string               `json:"role,omitempty"`  // the role in which the person signs
+	Level    string               `json:"level,omitempty"` // the case's level of severity
 	Document gmcrypto.Fingerprint `json:"document"`
 	Previous gmcrypto.Fingerprint `json:"previous,omitzero"` // Digest of the previous signature in a chain
 }
@@ -48,7 +49,8 @@ type Claim struct {
 	Key []byte `json:"key"`
 }
 
-// Signature is a Claim with its signatures. It contains personal data, so encrypt it before proposing it to the ledger.
+// Signature is a Claim with its signatures. It contains personal data, so it must be encrypted before it is stored in
+// the ledger, the site's replicated database.
 type Signature struct {
 	Claim
 	Own     []byte   `json:"own"`     // the person's signature, made with Key

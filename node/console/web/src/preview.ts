@@ -5,9 +5,11 @@ export type Mapping = Record<string, string>
 
 export interface Preview<Request, Answer> {
   columns: Mapping
-  /** The last response. It is kept while the next request is pending or fails, so that a wrong mapping can be corrected. */
+  /**
+   * The last response. It is kept while the next request is pending or fails, so that a wrong mapping can be corrected.
+   */
   readonly answer?: Answer
-  /** The current request, once it has been previewed. No other request may be stored. */
+  /** The current request, once its preview has succeeded. Only this request may be submitted as the real import. */
   readonly checked?: Request
   readonly error?: unknown
   readonly busy: boolean
@@ -16,8 +18,9 @@ export interface Preview<Request, Answer> {
 }
 
 /**
- * Previews an import, and again whenever its options or its mapping change. Undefined options mean no import, and clear the response and the mapping.
- * Requests are sent one at a time, because each carries the whole file.
+ * Previews the import of a file, and repeats the preview whenever the options or the mapping change. Undefined options
+ * mean no import, and clear the response and the mapping. Requests are sent one at a time, because each carries the
+ * whole file.
  */
 export function usePreview<Options extends object, Answer>(
   options: () => Options | undefined,

@@ -39,7 +39,10 @@ export function useListParam(name: string) {
   return computed({ get: () => JSON.parse(text.value) as string[], set: (v: string[]) => write(name, v) })
 }
 
-/** Binds the site scope: `?scope=440100` is that site and all below it, `440100!` is that site alone, and no value is the whole tree. */
+/**
+ * Binds the site scope: `?scope=440100` is that site and all below it, `440100!` is that site alone, and no value is
+ * the whole tree.
+ */
 export function useScope() {
   const scope = useParam('scope')
   const alone = computed(() => scope.value.endsWith('!'))

@@ -12,20 +12,22 @@ import (
 // all.
 const faultsMin = 20
 
-// isSignificant reports whether a fault of a live source is worth reporting. It must affect half of all segments or
-// sessions, or one in twenty and at least faultsMin.
+// isSignificant reports whether a fault of a live capture source is worth reporting. The fault affects f.Count out of
+// f.Of segments or sessions. That must be half of them, or one in twenty and at least faultsMin.
 func isSignificant(f pipeline.Fault) bool {
 	switch {
 	case f.Count == 0:
 		return false
 	case f.Unopened != packet.UnopenedNone && f.Count < faultsMin:
-		return false // a few odd frames may be half of what an idle port sees
+		// Unopened marks frames that could not be decoded. A few odd frames may be half of an idle port's traffic.
+		return false
 	case 2*f.Count >= f.Of:
 		return true
 	case f.Count < faultsMin:
 		return false
 	}
-	// Segments of length 0 count at any ratio: they are few, but they are the large ones.
+	// Segments with an IP length of 0 count at any ratio. Segmentation offload produces few of them, but they are the
+	// largest segments.
 	return 20*f.Count >= f.Of || f.Kind == pipeline.FaultZeroLength
 }
 

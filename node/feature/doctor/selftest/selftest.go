@@ -1,9 +1,10 @@
 // Package selftest sends a harmless test event through the alert pipeline, and reports the stage at which it stopped.
 //
 // A synthetic HTTP session passes through a pipeline with the node's settings and matches a test signature. The alert
-// becomes a record in the stream of urgent alerts, and is forwarded to the parent like any other. The record has its
-// own type, which every reader of alerts skips, also in older releases. So it appears in no list or count, and cannot
-// cause a block or an incident. A notification marked as a test goes to the recipients of real alerts.
+// is stored among the urgent alerts in the ledger, the site's replicated database, and is forwarded to the parent site
+// like any other. Its record has a type of its own, which all code that reads alerts skips, also in older releases. So
+// it appears in no list or count, and cannot cause an address to be blocked or an incident to be opened. A notification
+// marked as a test goes to the recipients of real alerts.
 package selftest
 
 import (
@@ -28,7 +29,8 @@ const (
 	pollInterval   = 50 * time.Millisecond
 )
 
-// Tester tests one node. Notifier is nil at a site that runs as a probe. All other fields are required.
+// Tester tests one node. Notifier is nil at a probe, a site that only monitors and whose users are at its parent. All
+// other fields are required.
 type Tester struct {
 	Site        identity.Site
 	Node        string
@@ -36,8 +38,8 @@ type Tester struct {
 	Intake      *ingest.Intake
 	Notifier    *notify.Notifier
 	Status      func(context.Context) (api.Status, error)
-	Balance     func(context.Context) (api.Balances, error)
-	WaitApplied func(context.Context) // waits until this node has applied all committed entries
+	Balance     func(context.Context) (api.Balances, error) // counts delivered and pending records, by stream
+	WaitApplied func(context.Context)                       // waits until this node has applied all committed Raft entries
 
 	running sync.Mutex
 }

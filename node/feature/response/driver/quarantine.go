@@ -70,8 +70,8 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	if leak := group.findLeak(); leak != "" {
 		return "", fmt.Errorf("%w: %s %s", ErrNotIsolating, values.scalar("quarantine"), leak)
 	}
-	// Check whether a denial overrides the default, which is written as a rule of the lowest priority. Open outbound
-	// IPv6 is only a warning, because the VPC may have no IPv6.
+	// Check whether a denial overrides the group's default of allowing outbound traffic, which is expressed here as a
+	// rule of the lowest priority. Open outbound IPv6 is only a warning, because the VPC may have no IPv6.
 	if group.openOutbound && !group.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {
 		group.warning = values.scalar("quarantine") +
 			" allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"

@@ -136,7 +136,8 @@ type intake struct {
 	forged          map[identity.Site]string // reason of the last forgery, by child
 }
 
-// quotaKey identifies the quota of a child, or of one of its counties. A county is the first six digits of a site code.
+// quotaKey identifies a quota on the number of stored reports: that of one county below a child or, if county is "",
+// that of the whole child. A county is the first six digits of a site code.
 type quotaKey struct{ child, county identity.Site }
 
 func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {

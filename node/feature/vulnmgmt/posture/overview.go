@@ -29,7 +29,7 @@ type Overview struct {
 	Cycle vulnmgmt.Cycle `json:"cycle"`
 }
 
-// Point is the score at one time, with the number of assets in each state.
+// Point is the score at one time, with the number of assets in each state. Ticketed counts those with an open ticket.
 type Point struct {
 	At          time.Time `json:"at"`
 	Score       int       `json:"score"`
@@ -45,7 +45,7 @@ type Site struct {
 	risk.Posture
 }
 
-// Overview scores a scope.
+// Overview returns the current score of a scope, with its trend and the score of each site in it.
 func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error) {
 	cycle, errCycle := svc.cfg.Vulnerabilities.Cycle(ctx)
 	snap, err := svc.getSnapshot(ctx, scope)
@@ -77,9 +77,9 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 	}
 	slices.SortFunc(o.Sites, func(a, b Site) int { return cmp.Or(*a.Score-*b.Score, cmp.Compare(a.Site, b.Site)) })
 
-	before, known, err := svc.dailyCensuses.Get(svc.cfg.Site, dayOf(snap.at.Add(-day)))
+	yesterday, known, err := svc.dailyCensuses.Get(svc.cfg.Site, dayOf(snap.at.Add(-day)))
 	if known {
-		o.Yesterday = new(sum(before).Posture())
+		o.Yesterday = new(sum(yesterday).Posture())
 	}
 	history := svc.dailyCensuses
 	// Period names the key period that is in force, if any. The hourly history is then used instead of the daily one.

@@ -131,8 +131,8 @@ func (m *Module) open(h *module.Host) error {
 		"Findings and weaknesses that found no room, or came from below and made no sense.", vulns.Dropped)
 	// The service receives the vulnerability catalogues that are distributed as policies.
 	m.policy.Handle(policy.KindCatalog, m.svc)
-	// Traffic finds vulnerabilities in observed traffic. Set its limit, and register the function (Held) that reports
-	// its current usage. Then pass every event to it through a tap, a detector that raises no alerts.
+	// Traffic finds vulnerabilities in observed traffic. Set its limit, and register the function that reports its
+	// current usage. Then pass every event to it through a tap, a detector that raises no alerts.
 	m.svc.Traffic.SetLimit(m.Limits.Value(limits.TrafficVulnerabilities))
 	m.Limits.Watch(limits.TrafficVulnerabilities, m.svc.Traffic.LimitUsage)
 	m.detection.Rules.Use("weaknesses", engine.Tap(m.svc.Traffic.Event))

@@ -9,7 +9,7 @@ import (
 	"fengsui/node/siem/collector"
 )
 
-// checkInputs names the inputs that cannot listen, reach their source or read a file.
+// checkInputs is a health check. It names the log inputs that cannot listen, reach their source or read a file.
 func (m *Module) checkInputs(context.Context) (telemetry.State, string) {
 	var failed []string
 	for _, in := range m.svc.Status() {

@@ -20,7 +20,7 @@ var Unmask = api.Endpoint[api.Body[UnmaskRequest], Unmasked]{
 	Description:      unmaskText,
 }
 
-// Defer starts a deferred query, which stays open for the sites that are offline.
+// Defer starts a deferred query, which stays open so that offline sites can answer when they reconnect.
 var Defer = api.Endpoint[api.Body[DeferRequest], DeferredQuery]{
 	Method:  "POST",
 	Path:    RouteDeferredQueries,

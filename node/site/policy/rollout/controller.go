@@ -117,7 +117,7 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	if err != nil {
 		return true, err
 	}
-	// The empty name excludes no measure, so failed holds all readings that are over their limits.
+	// The empty name excludes no measure, so failedReadings holds all readings that are over their limits.
 	failedReadings := failuresExcept(readings, "")
 	if len(failedReadings) == 0 {
 		delete(c.unhealthySince, key)

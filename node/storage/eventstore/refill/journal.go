@@ -16,8 +16,8 @@ const (
 	maxBatchBytes  = 4 << 20
 )
 
-// resender collects events from the journal, and sends those that one replica of the event store lacks. It is part of a
-// round, which is one check of the replicas for one class of events.
+// resender collects events from the journal, the node's write-ahead log, and sends those that one replica of the event
+// store lacks. It is part of a round, which is one check of the replicas for one class of events.
 type resender struct {
 	*round
 	target  *storeCopy
@@ -55,6 +55,8 @@ func (r *round) resendFromJournal(
 		now := r.Clock.Now()
 		for i := range read.Len() {
 			read.Event(i, &e)
+			// at is the timestamp under which the event was stored. storable is false if the event has become too old
+			// to be written under that timestamp again.
 			at, storable := target.store.StoredTime(r.class, &e, now)
 			if !storable || e.Sequence < span.First || e.Sequence >= span.Next {
 				continue

@@ -20,7 +20,7 @@ var errClosed = errors.New("the engine is stopping")
 
 // withBlocks wraps the engine's handler so that inserts go through blocks, a buffer that collects the rows of each
 // stream into full blocks. The buffer is flushed before the engine flushes, merges or takes a snapshot, so that these
-// operations include all rows. A search first flushes the older rows.
+// operations include all rows. Before a search, only the rows that have waited longer than maxSearchLag are flushed.
 func withBlocks(blocks *blockBuffer, engine http.Handler) http.Handler {
 	insert := insertHandler(blocks)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

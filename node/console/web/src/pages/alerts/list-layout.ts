@@ -47,7 +47,10 @@ export function useListLayout() {
     const usesChineseText = i18n.global.locale.value === 'zh' && (column === 'title' || column === 'name')
     return { sort: usesChineseText ? chineseSortKeys[column] : column, order: order.value }
   }
-  /** Opens a bucket, or returns to all buckets for ''. Buckets and groups have different columns, so the sort order is reset. */
+  /**
+   * Opens a bucket, or returns to all buckets for ''. Buckets and groups have different columns, so the sort order is
+   * reset.
+   */
   function open(id: string) {
     bucket.value = id
     sortParam.value = orderParam.value = ''

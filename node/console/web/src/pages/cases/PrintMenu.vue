@@ -3,7 +3,10 @@ import { FileDown } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import DropdownMenu from '../../parts/DropdownMenu.vue'
 
-/** Prints an official document: a draft, named by its form, or a sent report, named by its ID. */
+/**
+ * Offers an official document of the case `number` for download as PDF or DOCX. The second prop identifies the
+ * document: a draft by the English name of its form, or a sent report by its ID.
+ */
 defineProps<{ number: string; paper: string }>()
 const { t } = useI18n()
 </script>

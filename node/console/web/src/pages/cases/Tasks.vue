@@ -53,7 +53,7 @@ function completeTask({ offer, id, do: taskText }: Task) {
   } else caseDetails.begin(offer, formatTermHeading(taskText))
 }
 
-/** Opens the dialog for a new task. The list names its fields, and "?" marks the optional ones. */
+/** Opens the dialog for a new task. The array names the dialog's fields, and "?" marks the optional ones. */
 function addTask() {
   caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])
 }

@@ -21,7 +21,10 @@ import { formatCount } from '../../words/format'
 import { localizedWording } from '../../words/wording'
 import Pager from '../dispatch/Pager.vue'
 
-/** The compromised and suspect hosts, the most urgent first. The users of a unit see only the hosts of that unit. */
+/**
+ * Lists the compromised and suspect hosts, the most urgent first. Users who are not security staff see only the hosts
+ * of their own organisation.
+ */
 const { t } = useI18n()
 const isStaff = hasRight('alerts')
 const states = ['open', 'contained', 'cleaned', 'false'] as const
@@ -60,7 +63,7 @@ const certaintyOptions = computed(() => [
   { value: '' as const, label: t('compromised.filter.all') },
   ...certainties.map((value) => ({ value, label: formatCertainty(value) })),
 ])
-/** A link may name a kind of threat that no compromised host has at present. */
+/** The options of the threat filter. They include the kind that the URL selects, even if no host has it at present. */
 const kinds = computed(() => {
   const known = summary.value?.kinds.map(({ kind, name }) => ({ kind, label: localizedWording(name) })) ?? []
   const isKnown = !filter.kind || known.some(({ kind }) => kind === filter.kind)

@@ -6,8 +6,9 @@ import type { Evidence } from './evidence'
 import { escapeText } from './text'
 
 /**
- * Method, URL, host and status. They come from the packets once those are loaded. Until then, and for duty officers, they come from the session's masked
- * events.
+ * Shows the method, URL, host and status of an alert's HTTP request. They come from the captured packets once those are
+ * loaded. Until then, and for users who may not see packets, they come from the session's stored events, in which
+ * sensitive values are masked. `among` is the number of requests in that session.
  */
 const { evidence, events } = defineProps<{ evidence: Evidence; events: SessionEvents }>()
 const { t } = useI18n()

@@ -30,7 +30,10 @@ export function recentPeriods(kind: PeriodKind, today: string): string[] {
   return [...new Set(names)]
 }
 
-/** Formats a period for a list. A period with a purpose, such as 2026-10-01_2026-10-07_first, is shown as that purpose and its last day. */
+/**
+ * Formats a period for a list. A name of the form FIRSTDAY_LASTDAY_PURPOSE, such as 2026-10-01_2026-10-07_daily, is
+ * shown as its translated purpose and its last day. Any other name is shown unchanged.
+ */
 export function periodName(period: string): string {
   const [, last, purpose] = period.split('_')
   return purpose && i18n.global.te(`periodic.purpose.${purpose}`)

@@ -1,6 +1,6 @@
 import { language } from '../../api/client'
 
-/** Equal to UploadBytesMax of the API. */
+/** The node's limit for an uploaded capture. It must equal api.UploadBytesMax in the Go code. */
 const bytesMax = 2 ** 30
 
 // pcap in both byte orders and resolutions, pcapng, gzip, zstd (also a skippable frame), lz4
@@ -8,7 +8,10 @@ const captureMagic = /^(a1b2c3d4|d4c3b2a1|a1b23c4d|4d3cb2a1|0a0d0d0a|1f8b|28b52f
 // zip, rar, 7z, xz, bzip2
 const archiveMagic = /^(504b0304|52617221|377abcaf|fd377a58|425a68)/
 
-/** Returns why the node would refuse a file. It is checked first, because a browser that is refused during an upload may never read the response. */
+/**
+ * Returns why the node would refuse a file, or undefined. The file is checked before the upload, because a browser that
+ * is refused during an upload may never read the response.
+ */
 export async function checkCaptureFile(file: Blob): Promise<'empty' | 'large' | 'archive' | 'format' | undefined> {
   if (!file.size) return 'empty'
   if (file.size > bytesMax) return 'large'
@@ -19,7 +22,11 @@ export async function checkCaptureFile(file: Blob): Promise<'empty' | 'large' | 
   return archiveMagic.test(head) ? 'archive' : 'format'
 }
 
-/** Uploads the file as it is read from disk. It avoids fetch, which cannot report upload progress. */
+/**
+ * Uploads the file as it is read from disk, and calls `progress` with the fraction sent. It avoids fetch, which cannot
+ * report upload progress. The result has the shape that the API client returns: the body is in both `data` and `error`,
+ * and the status decides which applies.
+ */
 export const uploadCapture = (file: File, signal: AbortSignal, progress: (part: number) => void) =>
   new Promise<{ data?: unknown; error?: unknown; response: Response }>((resolve, reject) => {
     const xhr = new XMLHttpRequest()

@@ -45,6 +45,7 @@ export default {
       dark: ['深色主题', 'Dark theme'],
       light: ['浅色主题', 'Light theme'],
     },
+    // The language button offers the other language, so these two entries hold that language's name and tag.
     language: ['EN', '中文'],
     other_language: ['en', 'zh-CN'],
     switch_language: ['EN, switch to English', '换成中文'],
