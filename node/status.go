@@ -44,7 +44,7 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 			Queued: intake.Queued,
 			// OldSpool holds the records that an earlier release left on disk.
 			Spooled:    intake.Spooled + s.storage.OldSpool.Waiting(),
-			MemoryOnly: intake.Unspooled,
+			MemoryOnly: intake.Unspooled, // not on disk, because the disk is full or failing
 			Committed:  intake.Committed,
 			Shed:       intake.Shed,
 		},
@@ -67,7 +67,7 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	out.History = s.storage.HistoryStatus()
 	out.Events = s.events.EventsStatus()
 	out.Forwarding = s.forward.ShareStatus()
-	out.BlindSpots = s.doctor.BlindSpots(ctx)
+	out.BlindSpots = s.doctor.BlindSpots(ctx) // the reasons why this node may miss attacks
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
 	// Aggregated counts the alerts that were merged into another alert's record.
 	out.Pipeline.Aggregated = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)

@@ -18,8 +18,8 @@ type Roles struct {
 	Outcome          alert.Outcome
 }
 
-// Private reports whether a is a private, loopback or link-local address. It is the default for an unknown home
-// network.
+// Private reports whether a is a private, loopback or link-local address. Such addresses count as internal when the
+// site's own networks are not known.
 func Private(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() || a.IsLinkLocalUnicast() }
 
 // roleContext holds the facts from which the roles of an alert's two ends are decided.
@@ -277,8 +277,9 @@ func AwaitsResponse(a *alert.Alert) bool {
 	return traits.activity == attacking && !traits.blindExploit || DrivesWebShell(a)
 }
 
-// DrivesWebShell reports whether an alert is about a command that a client sends to a web shell. Only the response
-// shows whether the web shell exists.
+// DrivesWebShell reports whether an alert is about a command that a client sends to a web shell. The rule's labels show
+// this: the web shell technique, at the attack stage Foothold (persistence). Only the response shows whether the web
+// shell exists.
 func DrivesWebShell(a *alert.Alert) bool {
 	return a.Client == alert.SideSource && slices.Contains(a.Metadata[LabelStage], string(Foothold)) &&
 		slices.Contains(a.Metadata[LabelTechnique], techniqueWebShell)

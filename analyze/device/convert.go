@@ -25,7 +25,7 @@ const (
 	labelTitleZH = "title_zh"
 )
 
-// Fields that mapping packs write, and that are not in the dictionary of events.
+// Event fields that package event does not declare. Mapping packs, the parsing rules for log formats, write them.
 const (
 	fieldMalware = "threat.software.name"
 	fieldHostID  = "host.id"
@@ -57,9 +57,12 @@ func Convert(e *event.Event, isOwn func(netip.Addr) bool) *alert.Alert {
 	r.Msg = cleanText(e.Text(event.RuleName), titleBytesMax)
 	r.setParties()
 	r.setOutcome()
+	// A Suricata record carries the metadata of its rule. Any other alert, or an unreadable record, is classified by
+	// its words.
 	if r.product.id != suricata || !r.describeSignature() {
 		r.describeAct()
 	}
+	// Convert the level (Grade), from 1 for critical to 4 for low, to a Suricata priority, where 1 covers the top two.
 	r.Severity = max(1, int(r.Grade)-1)
 	r.setLabel(alert.LabelDevice, deviceName(e, r.product))
 	r.setLabel(alert.LabelDeviceKind, r.product.kind)
@@ -87,7 +90,8 @@ func isDeviceAlert(e *event.Event) bool {
 
 func isMalware(e *event.Event) bool { return strings.Contains(e.Text(event.EventCategory), "malware") }
 
-// report is an alert that is being filled in from a device's event.
+// report is an alert that is being filled in from a device's event. The alert's Target is the end (source or
+// destination) that is the victim. Its Entity is its subject if that is not an address, such as "host:pc1".
 type report struct {
 	*alert.Alert
 	event   *event.Event
@@ -95,6 +99,7 @@ type report struct {
 	isOwn   func(netip.Addr) bool
 }
 
+// setLabel sets a key of the alert's metadata. Without a value, or with an empty one, it removes the key.
 func (r *report) setLabel(key string, values ...string) {
 	if len(values) == 0 || values[0] == "" {
 		delete(r.Metadata, key)
@@ -120,7 +125,7 @@ func (r *report) setParties() {
 		address = e.Address(f)
 	}
 	if r.product.kind != KindAntivirus && !address.IsValid() {
-		// In the log of a network device, the host is the device itself.
+		// In the log of a network device, the host is the device itself and not a victim, so remove the host label.
 		r.setLabel(alert.LabelHost)
 		if r.Src.IsValid() || r.Dst.IsValid() {
 			r.Entity = ""
@@ -148,7 +153,7 @@ func (r *report) placeVictim(host netip.Addr) {
 	case host == r.Dst.Addr():
 		r.Target = alert.SideDestination
 	case host == r.Src.Addr():
-		// A host that connects to another may be attacking it, which only the act tells.
+		// A host that connects to another may be the attacker, so it is the victim only if there is no destination.
 		if !r.Dst.IsValid() {
 			r.Target = alert.SideSource
 		}
@@ -159,8 +164,8 @@ func (r *report) placeVictim(host netip.Addr) {
 	}
 }
 
-// setOutcome records what the device did, and how it says that the attack ended. A host that it calls compromised stays
-// so even if this connection was blocked.
+// setOutcome records whether the device blocked the attack, and the outcome that the device reports. A blocked attack
+// counts as failed, unless the device reports that it succeeded.
 func (r *report) setOutcome() {
 	r.Outcome = alert.ParseOutcome(r.event.Text(event.AlertOutcome))
 	isBlocked := strings.Contains(r.event.Text(event.EventType), "denied") ||
@@ -174,7 +179,9 @@ func (r *report) setOutcome() {
 	}
 }
 
-// describeAct derives the class, stage, technique and level from the words of the device.
+// describeAct derives the alert's class, attack stage, ATT&CK technique and level from the device's texts. It searches
+// them for the keywords of an act, which is a kind of hostile activity such as a worm or a web shell. The last argument
+// of findAct is its result if no keyword matches.
 func (r *report) describeAct() {
 	e := r.event
 	category := cleanText(e.Text(event.RuleCategory), titleBytesMax)
@@ -208,8 +215,8 @@ func (r *report) describeAct() {
 	}
 }
 
-// isAboutFile reports whether the device has found a malicious file. That differs from a trojan's traffic, which shows
-// that the trojan runs.
+// isAboutFile reports whether the device has found a malicious file, as opposed to the traffic of running malware. A
+// malware alert is about a file if an antivirus product removed it, or if no text suggests command and control.
 func (r *report) isAboutFile(texts []string) bool {
 	if !isMalware(r.event) {
 		return false
@@ -218,7 +225,8 @@ func (r *report) isAboutFile(texts []string) bool {
 	return wasRemoved || findAct([]*act{control}, texts, nil) == nil
 }
 
-// placeFile sets the victim of a malicious file, and returns the stage. Only a file that stays on a host is a foothold.
+// placeFile sets the victim of a malicious file, and returns the attack stage. The stage is Foothold only if an
+// antivirus product found the file on a host and did not remove it.
 func (r *report) placeFile() correlate.Stage {
 	if r.Target == alert.SideUnknown {
 		r.Target = alert.SideDestination
@@ -237,7 +245,7 @@ func (r *report) placeFile() correlate.Stage {
 func (r *report) placeAct(found *act) correlate.Stage {
 	switch {
 	case found.showsInfection() && r.Dst.Port() == dnsPort && r.Src.IsValid():
-		// The infected host looks up a name, and its resolver has no part in that.
+		// The source is an infected host that looks up a name. The destination is only its resolver.
 		r.Target = alert.SideSource
 	case found == unknownAct && r.event.Text(event.EventCategory) == "intrusion_detection":
 		// An intrusion is aimed at its destination, unless that is outside and may be a controller.
@@ -258,6 +266,7 @@ func (r *report) placeAct(found *act) correlate.Stage {
 // the stage of an attempt, and medium otherwise.
 func (r *report) level(stage correlate.Stage) alert.Level {
 	if severity := r.event.Severity; severity != event.SeverityNone {
+		// Reverse the scale: an event's severity runs from 1 (low) to 4 (critical), and an alert's level the other way.
 		return alert.Low + 1 - alert.Level(min(severity, event.SeverityCritical))
 	}
 	isPastAttempt := slices.Index(correlate.Stages, stage) > slices.Index(correlate.Stages, correlate.Access)
@@ -277,7 +286,8 @@ func (r *report) ruleID() string {
 }
 
 // ruleName returns the rule by which alerts are grouped and suppressed. It names the product, because vendors use the
-// same numbers. Malware goes by its title, because one id often stands for all that a scanner finds.
+// same numbers. A malware alert is identified by a hash of its title, because scanners often use one id for all their
+// findings. So is an alert without an id.
 func (r *report) ruleName(title string) string {
 	id := r.ruleID()
 	if id == "" || (isMalware(r.event) && title != "") {
@@ -287,7 +297,8 @@ func (r *report) ruleName(title string) string {
 	return r.product.id + ":" + id
 }
 
-// malwareName returns the name in a title such as "发现病毒文件:Trojan.Generic".
+// malwareName returns a title from its first ASCII letter on, such as "Trojan.Generic" from
+// "发现病毒文件:Trojan.Generic" (virus file found).
 func malwareName(title string) string {
 	isNameStart := func(c rune) bool { return c <= unicode.MaxASCII && unicode.IsLetter(c) }
 	if start := strings.IndexFunc(title, isNameStart); start > 0 {

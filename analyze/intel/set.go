@@ -57,7 +57,7 @@ func (k Kind) String() string {
 type Indicator struct {
 	Kind       Kind
 	Value      string // normalized
-	Severity   int    // 1 to 4
+	Severity   int    // 1 (worst) to 4
 	Name       string
 	Source     string
 	Confidence string

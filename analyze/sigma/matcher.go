@@ -8,10 +8,12 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// cond is a compiled condition.
+// cond is a compiled condition. Its leaves are atoms, each a single comparison. A slot is the number of a field that
+// rules read; the values of an event are collected by slot.
 type cond struct {
 	op rule.Op
-	// The next three fields are for rule.Is, a single comparison. Two repeat the atom, which saves loading it.
+	// The next three fields are for rule.Is, a single comparison. needsValue and slot are derived from the atom, so
+	// that evaluation can often avoid loading it.
 	needsValue bool // the comparison fails if the event has no value in the slot
 	slot       slot
 	atom       int32  // the index in matcher.atoms
@@ -20,7 +22,7 @@ type cond struct {
 	values *valueSet // for rule.Or: replaces the operands during evaluation, if it is set
 }
 
-// valueSet holds texts, of which one must equal or end a value in the slot.
+// valueSet matches if a value in the slot equals a text in equal, or ends with one of the suffixes.
 type valueSet struct {
 	slot     slot
 	equal    equalSet
@@ -46,7 +48,8 @@ type matcher struct {
 	indexBySlot    []*index       // the index of each slot's trigger atoms; nil or missing if it has none
 	isFallback     bool           // for all log sources that have no matcher of their own
 
-	// The rules over activities have a matcher for each category. wantedActivities is the set of these categories.
+	// An activity is the meaning of a log event, such as "a command was run", whichever log has recorded it. Rules that
+	// match activities have a separate matcher for each category. wantedActivities is the set of these categories.
 	activitySource   *activity.Source
 	activityMatchers map[activity.Category]*matcher
 	wantedActivities activity.Category
@@ -97,7 +100,8 @@ type builder struct {
 	slotByRef    map[fieldRef]slot // the results of findOrAddSlot
 }
 
-// fieldRef is the name of a field in a rule of a category of activities, or of none.
+// fieldRef is a field's name together with the activity category of the rule that reads it. The category is 0 for a
+// rule that matches events directly.
 type fieldRef struct {
 	name     string
 	category activity.Category
@@ -131,8 +135,8 @@ func (b *builder) compileTest(t *rule.Test) cond {
 	return cond{op: rule.Is, atom: atomID, slot: a.slot, needsValue: t.Kind != rule.Empty && !a.useEventTime}
 }
 
-// collectValues returns the texts of operands that all compare the whole or the end of one field, ignoring case. It
-// returns nil for any other operands.
+// collectValues merges the operands into a valueSet. It returns nil unless all of them are case-insensitive equality or
+// suffix tests of the same field.
 func (b *builder) collectValues(operands []cond) *valueSet {
 	var set *valueSet
 	for _, operand := range operands {
@@ -176,8 +180,8 @@ func (b *builder) atomFor(t *rule.Test) int32 {
 	return n
 }
 
-// slotFor returns the slot of a rule's field. An empty name means a keyword. Names that map to the same event fields
-// share a slot.
+// slotFor returns the slot of a rule's field. An empty name means a keyword, which is searched for in the whole event.
+// Names that map to the same event fields share a slot.
 func (b *builder) slotFor(name string) slot {
 	if name == "" {
 		b.slots.hasKeywords = true

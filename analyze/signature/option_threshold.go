@@ -8,6 +8,8 @@ import (
 	"fengsui/analyze/signature/track"
 )
 
+// thresholdKeywords returns the rule keywords that limit how often a rule alerts. Rules that test only the addresses
+// and ports of a flow may use them too (allowedInAddressOnly).
 func thresholdKeywords() map[string]keyword {
 	return map[string]keyword{
 		"threshold":        {value: valueNeeded, parse: optThreshold, allowedInAddressOnly: true},
@@ -31,7 +33,7 @@ var thresholdKinds = map[string]track.Kind{
 
 // parseThreshold parses the comma-separated parts that threshold, detection_filter and threshold.config share. Each
 // part is a name and a value. The required parts are track, count, and either seconds or multiplier. If needType is
-// set, type is required too.
+// set, type is required too. The 0 in errorAt positions each error at the start of the option's value.
 func parseThreshold(parts []string, needType bool) (spec track.Spec, err error) {
 	seen := map[string]bool{}
 	partCount := 3

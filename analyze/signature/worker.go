@@ -191,7 +191,7 @@ func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *s
 		return // a session that was never established has no stream; its packets were evaluated individually
 	}
 	// Keep the bytes only if some TCP rule for this direction inspects stream chunks. That may be a rule without a fast
-	// pattern (chunked), a rule with one (stream), or a transaction rule (txNeedsChunks).
+	// pattern (patternlessPayload), a rule with one (stream), or a transaction rule (txNeedsChunks).
 	ruleGroup := &w.set.groups[kindTCP][dir]
 	if ruleGroup.patternlessPayload.empty() && ruleGroup.stream == nil && !ruleGroup.txNeedsChunks {
 		return

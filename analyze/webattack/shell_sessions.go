@@ -9,8 +9,12 @@ import (
 	"time"
 )
 
+// Web shells that encrypt their traffic are found by their behaviour. An exchange (a request with its response) is
+// opaque if its content looks encrypted or encoded. Such exchanges are accumulated for each endpoint, a path on a
+// server. They yield signs, which are weighted observations for or against a web shell. The weights add up to a score.
 const (
-	// The table of endpoints has endpointSets sets of endpointWays entries. A full set drops its least recently used.
+	// The table of endpoints is set-associative: it has endpointSets sets of endpointWays entries. A full set evicts
+	// its least recently used entry.
 	endpointSets = 1024
 	endpointWays = 4
 	maxPages     = 8192
@@ -18,18 +22,19 @@ const (
 	manyClients          = 3
 	longSessionExchanges = 5
 	minOutputExchanges   = 3       // exchanges after which a shell's own output confirms a suspicion
-	minCodeBytes         = 1024    // a request that carries the code of its command
-	minLoaderBytes       = 8 << 10 // a request that carries the code of all later commands
-	maxCommandBytes      = 512     // a request that only names a function of that code
+	minCodeBytes         = 1024    // smallest request that can carry the code that executes its command
+	minLoaderBytes       = 8 << 10 // smallest loader, a first request that uploads the code for all later commands
+	maxCommandBytes      = 512     // largest request that only calls a function which a loader has uploaded
 
-	// sessionTimeout ends a session that is idle, and is also how often a session that goes on is reported again.
+	// sessionTimeout ends an idle session. It is also the interval at which a continuing session is reported again.
 	sessionTimeout = time.Hour
 
+	// These are the scores from which certaintyOf suspects a web shell, and from which it is certain of one.
 	suspectScore = 7
 	certainScore = 9
 )
 
-// certainty is how sure it is that an endpoint is a web shell.
+// certainty is the confidence that an endpoint is a web shell.
 type certainty uint8
 
 const (
@@ -60,7 +65,7 @@ type trackedPath struct {
 	session  shellSession
 }
 
-// shellSession sums up the recent exchanges of an endpoint.
+// shellSession summarizes the recent exchanges of an endpoint. Its four hashes are those of the last counted exchange.
 type shellSession struct {
 	exchanges                   int
 	request, response           uint64
@@ -75,7 +80,8 @@ type shellSession struct {
 // shellTracker follows the endpoints of all workers, because the connections of one session reach different workers.
 type shellTracker struct {
 	seed maphash.Seed
-	// pages holds the hashes of the pages that servers have delivered. A collision replaces the older page.
+	// pages holds the pathKey of each ordinary page that a server has delivered, so that a made-up page can be told
+	// from a real one. A collision replaces the older page.
 	pages [maxPages]atomic.Uint64
 
 	mu        sync.Mutex
@@ -92,7 +98,7 @@ func (t *shellTracker) pathKey(server netip.AddrPort, path string) uint64 {
 }
 
 func (t *shellTracker) addPage(key uint64) {
-	// Most pages are known already, and reading keeps the processors' caches valid.
+	// Most pages are known already. Skipping their store avoids invalidating the other processors' caches.
 	if slot := &t.pages[key%maxPages]; slot.Load() != key {
 		slot.Store(key)
 	}
@@ -137,7 +143,7 @@ func (t *shellTracker) record(x *opaqueExchange) shellReport {
 	return shellReport{certainty: found, signs: signs, exchanges: s.exchanges}
 }
 
-// certaintyOf grades a session. A single exchange counts one grade less.
+// certaintyOf grades a session by its score. A session with a single exchange is graded one step lower.
 func certaintyOf(signs signSet, exchanges int) certainty {
 	score := signs.score()
 	showsOutput := signs.has(signTaggedOutput) || signs.has(signCommandOutput)
@@ -183,8 +189,8 @@ func (e *trackedPath) addClient(client netip.Addr) int {
 	return count + 1
 }
 
-// addExchange reports whether the exchange counts: it has output, and does not repeat the previous request as a
-// heartbeat does.
+// addExchange adds x to the session, and reports whether x counts. It does not count if its response is empty, or if it
+// repeats the previous request, as a heartbeat does.
 func (s *shellSession) addExchange(x *opaqueExchange) bool {
 	if x.emptyResponse {
 		if s.exchanges == 0 && x.requestBytes >= minLoaderBytes {
@@ -197,7 +203,7 @@ func (s *shellSession) addExchange(x *opaqueExchange) bool {
 	}
 	s.exchanges++
 	s.signs.addIf(s.beganWithLoader && x.requestBytes <= maxCommandBytes, signLoader)
-	// A cipher with a fixed key and no nonce turns equal beginnings into equal beginnings.
+	// With a fixed key and no nonce, plaintexts with a common prefix give ciphertexts with a common prefix.
 	responsesBeginAlike := x.responseStart == s.responseStart && x.response != s.response
 	s.signs.addIf(x.requestStart == s.requestStart || responsesBeginAlike, signFixedKey)
 	if x.requestBytes < minCodeBytes {

@@ -3,7 +3,8 @@ package stream
 import "fengsui/capture/packet"
 
 // handleData handles a packet after the handshake. It validates the packet as the receiver would, applies the
-// acknowledgement, stores the payload and tracks FINs. It returns false if it rejects the packet.
+// acknowledgement, stores the payload and tracks FINs. It returns false if it rejects the packet. Anomalies are
+// recorded on the packet with Note.
 //
 // Offsets count from a side's first byte after the SYN. For each side, next is the offset after the highest byte that
 // it has sent, acked is the offset up to which its bytes are acknowledged, and limit is the end of the window in which

@@ -31,8 +31,9 @@
 //	'G' gap     u32 stream ‖ first u64 ‖ head before 32 ‖ records u32 ‖ head after 32 ‖ str8 site ‖ str8 reason ‖ time i64
 //	'E' end     u64 batches and gaps ‖ u64 records ‖ SM3 of all frames before
 //
-// Streams are numbered from 0. All signed statements (heads and receipts) come before the batches, so that a reader
-// needs little memory.
+// "first" is the sequence number of the first record, "ingest" is the time at which the origin accepted the records,
+// and a leaf is the hash of one record. Streams are numbered from 0. All signed statements (heads and receipts) come
+// before the batches, so that a reader needs little memory.
 //
 // # Concurrency
 //

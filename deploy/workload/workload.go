@@ -146,7 +146,7 @@ type run struct {
 
 // connect waits until one record has passed through the whole chain.
 func (r *run) connect(ctx context.Context) error {
-	if err := r.chain.Send(r.newRecord(time.Time{}), false); err != nil {
+	if err := r.chain.Send(r.newRecord(time.Time{}), false /* urgent */); err != nil {
 		return err
 	}
 	return r.drain(ctx, 0)
@@ -177,7 +177,7 @@ func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 		if !timed {
 			due = time.Time{}
 		}
-		if err := r.chain.Send(r.newRecord(due), false); err != nil {
+		if err := r.chain.Send(r.newRecord(due), false /* urgent */); err != nil {
 			return err
 		}
 	}
@@ -200,7 +200,7 @@ func (r *run) flood(ctx context.Context) error {
 		if err := r.drain(ctx, maxInFlight); err != nil {
 			return err
 		}
-		if err := r.chain.Send(r.newRecord(time.Time{}), false); err != nil {
+		if err := r.chain.Send(r.newRecord(time.Time{}), false /* urgent */); err != nil {
 			return err
 		}
 	}

@@ -257,8 +257,8 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 				items = append(items, strconv.Quote(strings.TrimSpace(item)))
 			}
 			v = "[" + strings.Join(items, ", ") + "]"
-			// Quote everything except whole numbers and booleans.
 		} else if strings.Trim(v, "0123456789") != "" && v != "true" && v != "false" {
+			// Quote everything except whole numbers and booleans.
 			v = strconv.Quote(v)
 		}
 		fmt.Fprintf(&b, "%s: %s\n", name, v)

@@ -116,7 +116,7 @@ func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.V
 		t.Anomaly("malformed_packet")
 	}
 	c.Begin(t)
-	t.Touch(dir)
+	t.Touch(dir) // marks the transaction for inspection
 	return len(b), proto.Continue
 }
 

@@ -2,8 +2,8 @@ package ca
 
 import "go.etcd.io/bbolt"
 
-// storedRoot returns one of the site's root certificates, with its encrypted key, as stored in the ledger. kind is
-// KindRoot for the P-256 root, or KindSM2Root.
+// storedRoot reads one of the site's root certificates, with its encrypted key, from the ledger (the site's replicated
+// store). kind is KindRoot for the P-256 root, or KindSM2Root for the SM2 root.
 func (a *Authority) storedRoot(kind uint16) (r *root, err error) {
 	err = a.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		r, err = readRoot(b, kind)

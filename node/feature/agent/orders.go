@@ -40,7 +40,8 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 		return fmt.Errorf("it is not trusted: %w", err)
 	}
 	if order.Action == protocol.DoRelease {
-		// the release was decided before the current isolation, so it comes from a node that lags behind its site
+		// Ignore a release that refers to an earlier isolation than the current one. Such an order comes from a node
+		// that lags behind its site. Decided is the time at which an isolation was decided.
 		if order.Decided.Before(e.isolation.current().Decided) {
 			return nil
 		}

@@ -156,7 +156,7 @@ func (svc *Service) indexUpdater(forThisSite bool) func(lwwstore.Item[*asset.Mac
 		switch {
 		case it.Deleted:
 			svc.indexBySite[it.Origin].Remove(keyAddr)
-		// Reject a record that exceeds the limits that apply to locally created records (Sound checks those). Also
+		// Reject a record that exceeds the limits that apply to locally created records (Valid checks those). Also
 		// reject a record that is stored under a key other than its own address.
 		case !it.Value.Valid() || it.Value.Addr() != keyAddr:
 			svc.refused.Add(1)
@@ -199,6 +199,7 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if err := svc.load(); err != nil {
 		return err
 	}
+	// A claim is an observation that an address belongs to a host name or a machine ID. Hosts stores it as a link.
 	linkErr := svc.Hosts.addClaims(agentClaims(sightings))
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
@@ -334,6 +335,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	background.Go(func() { svc.Scans.run(ctx) })
 	background.Go(func() { svc.runZoneLog(ctx) })
 	background.Go(func() { svc.Hosts.recordClaims(ctx) })
+	// followDecisions applies the names that users give to addresses or remove from them.
 	background.Go(func() { svc.Hosts.followDecisions(ctx) })
 	var lastWarning time.Time
 	for ctx.Err() == nil {

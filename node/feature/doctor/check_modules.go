@@ -30,8 +30,10 @@ func moduleOf(id string) string {
 		return "collection"
 	case "ledger", "state machine", "history", "events", "storage", "copies", "evidence", "shelves", "damage", "disk",
 		"backup", "restore":
+		// Besides the disk and backups, these cover the node's stores: of records, events, packets and observations.
 		return "storage"
 	case "intake", "lanes", "parent", "sites", "topology", "signatures", "share":
+		// These cover the transport of records: their queue, halted streams, links between sites, and forwarding.
 		return "bus"
 	case sitehealth.Firewall, sitehealth.BlockLists, blindspot.NoRules:
 		return "analysis"

@@ -52,7 +52,8 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 	}
 	lines := blockLines{}
 	for _, list := range lists {
-		// Include lists that target only sites below, because most blocks apply to a single county.
+		// A list that targets only sites below has no version in force here. Read its stored versions instead, because
+		// most blocks apply to a single county.
 		list, err = svc.includeVersionsForBelow(list)
 		if err != nil {
 			return nil, err

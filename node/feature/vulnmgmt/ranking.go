@@ -88,6 +88,7 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	def.EPSS = catalogEntry.EPSS
 	def.TitleZH = cmp.Or(def.TitleZH, catalogEntry.TitleZH)
 	def.Severity = cmp.Or(def.Severity, catalogEntry.Severity)
+	// Local is also set if the CVSS vector requires local or physical access, or affects only availability.
 	def.Local = def.Local || givesNoFoothold(catalogEntry.Vector)
 	// Number is a CVE, CNVD or CNNVD identifier. Replace a title that only repeats it.
 	if def.Title == def.Number {

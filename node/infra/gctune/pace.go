@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Pace sets how much garbage may accumulate: Percent of the live heap, but at least Bytes.
+// Pace sets how much garbage may accumulate between collections: Percent of the live heap, but at least Bytes.
 type Pace struct {
 	Percent int
 	Bytes   uint64

@@ -62,7 +62,8 @@ func (m *Module) openCopies() (err error) {
 		Dial: func(ctx context.Context, node string) (net.Conn, error) {
 			return m.mesh.OpenNode(ctx, node, link.KindLogCopy)
 		},
-		// origin is the node that first received the logs. It is another node for logs that this one has adopted.
+		// origin is the node that first received the logs. It differs from this node for logs that were taken over from
+		// a removed node; see Adopt below.
 		Store: func(origin string) logcopy.Store {
 			if origin == m.Config.Node {
 				return m.Store

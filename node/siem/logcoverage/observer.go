@@ -12,14 +12,17 @@ import (
 // maxCached limits each cache of an Observer. A full cache is emptied.
 const maxCached = 8192
 
-// Observer notes the kind and the host of logs. It belongs to one goroutine. For a host and kind that it has seen since
-// the last flush, it neither locks nor allocates.
+// Observer reports to the Service which kinds of log arrive from which hosts. A kind is a group of events that a host
+// enables together, and a coverage.Set is a bit set of kinds.
+//
+// The Service periodically flushes the arrivals to its store. Between two flushes, an Observer reports each host and
+// kind once, and neither locks nor allocates for a repeat. An Observer belongs to one goroutine.
 type Observer struct {
 	service     *Service
 	kindsByType map[sigma.EventType]coverage.Set
 	hash        maphash.Hash
-	reported    map[uint64]coverage.Set // by the hash of the fields that name a host
-	flushes     uint64                  // the service's count when reported was emptied
+	reported    map[uint64]coverage.Set // kinds reported since the last flush, by hashHost
+	flushes     uint64                  // the service's number of flushes when reported was last emptied
 }
 
 // NewObserver returns an observer that reports to s.
@@ -27,7 +30,7 @@ func (s *Service) NewObserver() *Observer {
 	return &Observer{service: s, kindsByType: map[sigma.EventType]coverage.Set{}, reported: map[uint64]coverage.Set{}}
 }
 
-// Event notes one log.
+// Event reports the host and the kinds of one log, unless they have already been reported.
 func (o *Observer) Event(e *event.Event) {
 	kinds := o.classify(e)
 	if kinds == 0 {
@@ -60,6 +63,7 @@ func (o *Observer) classify(e *event.Event) coverage.Set {
 	return kinds
 }
 
+// hashHost hashes the fields that name the event's host, which identifies the host without allocating.
 func (o *Observer) hashHost(e *event.Event) uint64 {
 	o.hash.Reset()
 	fields := e.Fields()

@@ -11,7 +11,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// List returns the owner's searches and the shared ones, sorted by name.
+// List returns the saved searches of the user with the number owner, and the shared ones, sorted by name. It decrypts
+// each search's name and body, which are stored encrypted.
 func (svc *Service) List(owner uint32) ([]Search, error) {
 	var out []Search
 	err := svc.Ledger.View(func(bucket *bbolt.Bucket) error {

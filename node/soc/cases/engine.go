@@ -313,7 +313,7 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, formOrEventID
 			Approvals: form.Approvals,
 		})
 		// Send holds the prefilled requests with which a user could send the form. They give the draft its sender and
-		// receivers.
+		// receivers. These are roles, whose names are adapted to the site's tier of government.
 		for _, option := range form.Send {
 			doc.By = c.officeName(option.Entry.By)
 			doc.To = append(doc.To, c.officeNames(option.Entry.To)...)

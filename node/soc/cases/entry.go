@@ -109,8 +109,8 @@ func (c *caseState) parseEntry(caller Caller, in Entry) (*event, error) {
 // result is moved forward if necessary, so that the event sorts after those that the user has already seen. That is
 // needed if another site's clock is ahead, or if the user gave only the minute.
 func (c *caseState) eventTime(stated time.Time) time.Time {
-	// slack is how much later than at the true time may be. If the case has events within that margin, the result is
-	// the time of the last of them.
+	// The true time lies between at and at+slack. If the case has events in that interval, the result is the time of
+	// the last of them.
 	at, slack := stated, time.Duration(0)
 	if stated.IsZero() || stated.After(c.now) {
 		at = c.now

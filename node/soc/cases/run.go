@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// a round is one pass over the cases with due jobs; it commits their jobs together
+	// A round is one pass over the cases with due jobs. It commits their jobs together.
 	maxCasesPerRound  = 100
 	debounceDelay     = 10 * time.Millisecond // between two rounds, so that a burst of events is replayed once
 	leaderPoll        = time.Second           // how soon a new leader takes over pending jobs
@@ -82,6 +82,7 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 	isLeader := e.IsLeader()
 	selected := map[string][]*event{} // by case number, the events of each case that this round handles
 	if err := e.withFreshIndex(ctx, func(i *index) {
+		// The first case in i.queue is the next whose state changes with time.
 		if len(i.queue) > 0 {
 			wait = min(wait, time.Until(i.queue[0].nextChange))
 		}
@@ -143,7 +144,7 @@ type jobBatch struct {
 
 // add adds the due jobs of a case, and returns the number of events that they will write.
 func (b *jobBatch) add(c *caseState) int {
-	// clocks returns the deadlines of the case.
+	// A clock is one deadline of the case.
 	clocks := c.allDeadlines()
 	due, _ := c.dueJobs(clocks)
 	receipts := &change{caseState: c}

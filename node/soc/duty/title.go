@@ -55,11 +55,11 @@ func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 	return found
 }
 
-// referenceTime returns the first day of the month, or otherwise if the title gives no year. A date without a year gets
+// referenceTime returns the first day of the month, or fallback if the title gives no year. A date without a year gets
 // the year that puts it closest to this time.
-func (t *titleMonth) referenceTime(otherwise time.Time) time.Time {
+func (t *titleMonth) referenceTime(fallback time.Time) time.Time {
 	if t.year == 0 {
-		return otherwise
+		return fallback
 	}
 	return time.Date(t.year, time.Month(t.month), 1, 0, 0, 0, 0, Zone)
 }

@@ -9,11 +9,13 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// suggestCompromised returns the sentence with which a report begins.
+// suggestCompromised returns the suggested opening sentence of a report, in Chinese. It gives the period's numbers of
+// compromised (失陷), unhandled (未处置) and highly suspect (高可疑) hosts. A name in braces is a placeholder, whose
+// value compromisedPlaceholders supplies. textIf omits its text if the count is zero.
 func suggestCompromised(summary *stats.Summary) string {
 	hosts := summary.CompromisedHosts
 	switch {
-	case hosts == nil: // counted by an earlier release
+	case hosts == nil: // a summary from an earlier release has no host counts
 		return ""
 	case hosts.Compromised == 0:
 		return "本期未发现失陷主机" + textIf(hosts.HighlySuspect, "，有高可疑主机 {高可疑主机} 台") + "。"
@@ -33,6 +35,9 @@ func compromisedPlaceholders(hosts *stats.CompromisedHosts) []Number {
 	}
 }
 
+// compromisedTables returns the table of compromised and highly suspect hosts. Its columns are the host, its unit
+// (organisation), the verdict, the threat, the time first seen, and the state at the time of counting. If not all hosts
+// are listed, the caption gives the total.
 func compromisedTables(summary *stats.Summary) []printdoc.Table {
 	hosts := summary.CompromisedHosts
 	if hosts == nil {

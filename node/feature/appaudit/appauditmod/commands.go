@@ -231,8 +231,8 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			}
 			// --out and --reason must be given together, and --clear, which leaves data unmasked, is valid only with
 			// them.
-			if hasOut, hasReason := *out != "",
-				request.Why != ""; hasOut != hasReason || (request.Unmasked && !hasOut) {
+			hasOut, hasReason := *out != "", request.Why != ""
+			if hasOut != hasReason || (request.Unmasked && !hasOut) {
 				return command.Usagef("an evidence package takes both --out and --reason")
 			}
 			c, err := f.Client()

@@ -16,6 +16,8 @@ const (
 	RouteFeeds            = api.Prefix + "/feeds"
 )
 
+// inspectionRoutes registers the routes for the node's diagnosis, its compliance report and its feeds. A feed is a
+// source of packets or logs, such as a captured interface or one sender of a log input.
 func inspectionRoutes(r *api.Router, doc *doctor.Doctor, feeds func(id string) api.Feeds) {
 	const tag = "node"
 	api.Handle(r, tag, Diagnose,

@@ -15,7 +15,7 @@ import (
 
 const routeLogHosts = api.Prefix + "/coverage/hosts"
 
-// LogHosts lists the hosts that send logs.
+// LogHosts lists the hosts that send logs. A detection is blind on a host if none of the logs that it needs arrives.
 var LogHosts = api.Endpoint[logcoverage.LogHostFilter, logcoverage.LogHostList]{
 	Method:  "GET",
 	Path:    routeLogHosts,
@@ -60,6 +60,8 @@ func (m *Module) openCoverage() (err error) {
 	}
 	m.Counter("fengsui_log_hosts_dropped_total", "Hosts that found no room in the table of log coverage.",
 		m.coverage.Dropped)
+	// Services start in ascending Order and stop in reverse. Why gives the reason for this Order, and Budget is the
+	// timeout for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "log coverage",
 		Order:   365,
@@ -71,7 +73,8 @@ func (m *Module) openCoverage() (err error) {
 	return nil
 }
 
-// countCapturedPackets leaves out capture files, which monitor nothing.
+// countCapturedPackets returns the number of packets captured on network interfaces. Capture files do not count,
+// because they do not show that the network is being monitored.
 func (m *Module) countCapturedPackets() (packets uint64) {
 	for _, source := range m.sensor.Service.Sources() {
 		if source.Kind == "interface" {
@@ -81,7 +84,8 @@ func (m *Module) countCapturedPackets() (packets uint64) {
 	return packets
 }
 
-// observedEvaluator notes each log for the coverage, and then evaluates it.
+// observedEvaluator records the host and the kind of each log for the coverage report, and then passes the log on to
+// detection.
 type observedEvaluator struct {
 	observer  *logcoverage.Observer
 	evaluator collector.Evaluator

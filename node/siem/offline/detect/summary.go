@@ -215,6 +215,7 @@ func (s *Summary) printLosses(out io.Writer) {
 			"%d TCP segments with a wrong checksum were not used; if the capture was taken on a host that leaves checksums to its card, "+
 				"give --checksum-validation=false\n", s.BadChecksum)
 	}
+	// Report the defects of the capture, and then the kinds of traffic that could not be opened for inspection.
 	writeFaults(out, s.faults)
 	writeUnopened(out, s.faults)
 }

@@ -151,6 +151,7 @@ type reader struct {
 	unknownLines        uint64
 }
 
+// builtinPacks compiles the built-in mapping packs. A pack holds the parsing rules for one log format.
 var builtinPacks = sync.OnceValues(func() (*normalize.Set, error) { return normalize.CompileOverBuiltin(nil) })
 
 func newReader(s logSource) (*reader, error) {
@@ -262,6 +263,7 @@ func (r *reader) readText(in *bufio.Reader, emit func(*event.Event)) error {
 			break
 		}
 		r.parseLine(line, emit)
+		// Cut reports whether the reader truncated the record for its length, which does not count as damage.
 		if isBrokenXMLEvent(line) && !records.Cut() {
 			r.damagedRecords++
 		}
@@ -301,7 +303,8 @@ func (r *reader) parseLine(line []byte, emit func(*event.Event)) {
 		return
 	}
 	result := r.lineParser.Line(r.sender, line, time.Now(), e)
-	// A syslog line needs no pack, because its header names the program that rules ask for.
+	// Count the lines that no pack matches. A syslog line is exempt, because its header names the program, which is
+	// enough to select rules.
 	if result == logread.Unparsed && e.Find(event.ProcessName) == nil && len(bytes.TrimSpace(line)) > 0 {
 		r.unknownLines++
 	}

@@ -95,8 +95,8 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 		if truncated {
 			e.Notef("only %d alerts are shown: --all prints the rest too\n", filter.Limit)
 		}
-		// Unreadable counts the records that could not be read because their files are damaged.
 		shown = shown + len(page.Alerts)
+		// Unreadable counts the records that could not be read because their files are damaged.
 		unreadable = unreadable + page.Unreadable
 		filter.After = page.Next
 	}
@@ -130,11 +130,12 @@ func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last ap
 // and the alert's level instead of its severity (the rule's priority).
 func AlertRow(e command.Env, a api.Alert) []any {
 	a.Msg = alertTitle(e, a)
+	// A relay is a proxy or a similar host through which the traffic passed.
 	if relay := command.DescribeRelay(e, a.Roles); relay != "" {
 		a.Msg = "[" + relay + "] " + a.Msg // in front, because a long title is cut off
 	}
-	a.Victim = command.DescribeVictim(e, a.Roles, "")
-	a.Attacker = command.DescribeParty(e, a.Roles, a.Attacker, "")
+	a.Victim = command.DescribeVictim(e, a.Roles, "" /* asset */)
+	a.Attacker = command.DescribeParty(e, a.Roles, a.Attacker, "" /* asset */)
 	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
 	row := command.AlertRow(a)
 	if e.Lang() == "zh" {

@@ -10,7 +10,8 @@ import (
 
 const routeRelays = api.Prefix + "/relays"
 
-// ListRelays lists the declared and the suggested relays.
+// ListRelays lists the relays that users have declared, and the addresses that are suggested because they behave like
+// relays. A relay passes on the traffic of other hosts, like a proxy, a load balancer or a DNS forwarder.
 var ListRelays = api.Endpoint[api.NoInput, relays.List]{
 	Method:  "GET",
 	Path:    routeRelays,
@@ -19,7 +20,7 @@ var ListRelays = api.Endpoint[api.NoInput, relays.List]{
 	Summary: "The site's declared relays, and the addresses that behave like relays",
 }
 
-// SetRelay declares a relay.
+// SetRelay declares a relay, which is then trusted to name the client behind its traffic.
 var SetRelay = api.Endpoint[api.Body[relays.Declaration], relays.Relay]{
 	Method:          "POST",
 	Path:            routeRelays,

@@ -67,9 +67,11 @@ func (m *Module) open(h *module.Host) error {
 	}
 	// When space for evidence runs out, the packets of alert groups that belong to incidents are deleted last.
 	m.triage.ProtectEvidence(m.Engine.IncidentGroups)
+	// Emergency plans and calendars of working days arrive as policies. A calendar can also be imported from a table.
 	m.policy.Handle(policy.KindPlan, m.Engine.Plans.Plans())
 	m.policy.Handle(policy.KindCalendar, m.Engine.Plans.Calendars())
 	m.policy.Convert(policy.KindCalendar, calendarfile.Format())
+	// Serve handles the case streams that child sites open, and Uplink sends this site's case log to its parent.
 	m.tree.Replicate(link.KindCases, m.Engine.Log.Serve, m.Engine.Log.Uplink)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "cases",

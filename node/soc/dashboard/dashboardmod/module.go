@@ -27,7 +27,7 @@ type Module struct {
 
 	svc           *dashboard.Service
 	unitAlerts    *unitalerts.Index
-	ownAlertCalls search.ConcurrencyLimit
+	ownAlertCalls search.ConcurrencyLimit // limits each account's concurrent queries of its unit's alerts
 }
 
 // New returns the module, not yet open.

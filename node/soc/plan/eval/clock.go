@@ -225,8 +225,8 @@ func (ev *evaluator) extendByPause(due plan.Due, limit plan.Span, pausedAt, resu
 		return due
 	}
 	lostDays := 0
-	for day := plan.Midnight(pausedAt).AddDate(0, 0,
-		1); !day.After(plan.Midnight(resumedAt)); day = day.AddDate(0, 0, 1) {
+	firstLostDay := plan.Midnight(pausedAt).AddDate(0, 0, 1)
+	for day := firstLostDay; !day.After(plan.Midnight(resumedAt)); day = day.AddDate(0, 0, 1) {
 		if limit.Unit != plan.Workdays || ev.calendar.IsWorkday(day) {
 			lostDays++
 		}

@@ -1,4 +1,5 @@
-// Package regionmapmod is the module that serves a site's map.
+// Package regionmapmod is the module that serves the geographic map of a site's subdivisions, which an administrator
+// loads from a GeoJSON file.
 package regionmapmod
 
 import (
@@ -33,6 +34,7 @@ func (m *Module) routes(r *api.Router) {
 		return m.svc.Get()
 	})
 	api.HandleStored(r, tag, LoadMap, func(ctx context.Context, in *api.Body[MapFile]) (regionmap.Map, error) {
+		// Review is the map's official review number (审图号). If it is empty, the file must contain the number.
 		return m.svc.Load(ctx, in.Body.Content, in.Body.Review)
 	})
 	api.HandleStored(r, tag, RemoveMap, func(ctx context.Context, _ *api.NoInput) (struct{}, error) {

@@ -8,7 +8,10 @@ import { officerOf } from '../pages/dispatch/dispatch'
 import { hasRight } from '../session'
 import { lastToast } from '../toast'
 
-/** Shows who is on duty and the count of the user's inbox. The count is red when a message awaits an answer. */
+/**
+ * Shows who is on duty, and how many messages in the user's inbox are unread or await a confirmation (`awaited`). The
+ * count is red while a confirmation is awaited. The duty roster needs the right `look`, the right to view the site.
+ */
 const { t } = useI18n()
 const { data: overview, refresh: refreshOverview } = useLoad(
   async (o) => (hasRight('look') ? unwrap(client.GET('/api/v1/duty', o)) : undefined),
@@ -18,6 +21,7 @@ const { data: overview, refresh: refreshOverview } = useLoad(
 )
 const { data: inbox, refresh } = useLoad((o) => unwrap(client.GET('/api/v1/me/inbox', o)), { every: 4000 })
 const inboxCount = computed(() => inbox.value?.items.filter((i) => i.awaited || !i.read).length)
+// A toast means that the user has just completed an action, which may have changed the inbox or the duty roster.
 watch(lastToast, (done) => done && Promise.all([refresh(), refreshOverview()]))
 </script>
 

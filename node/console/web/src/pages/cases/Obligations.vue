@@ -16,6 +16,7 @@ import { formatMinute } from '../../words/time'
  * - `may`: it is a right, not a duty.
  * - `past`: it was restarted, or the case has ended.
  * - `unproven`: it was sent, but there is no receipt yet.
+ * - `provisional`: the due day may still change, because the holidays of its year are not known yet.
  * - `again`: when the next progress report is due.
  * - `within`, `after`: the time limit, and the event from which it counts.
  * - `clause`: the clause of the emergency plan that imposes it.

@@ -1,7 +1,10 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 
-/** The grade of data. It is shown by font weight and not by colour, because a high grade is not a problem. */
+/**
+ * Shows the sensitivity grade of data, from 1 (public) to 4 (highly sensitive), or 0 for ungraded. High grades are
+ * emphasized without a warning colour, because a high grade is not a problem.
+ */
 const { grade = 0 } = defineProps<{ grade?: number }>()
 const { t } = useI18n()
 </script>

@@ -3,7 +3,7 @@ import { onScopeDispose, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Progress from '../../parts/Progress.vue'
 
-/** A step that takes as long as the node needs to compile a rule set. */
+/** Shows a progress indicator with the elapsed seconds while the node compiles a rule set. */
 defineProps<{ title: string }>()
 const { t } = useI18n()
 const seconds = ref(0)

@@ -9,7 +9,13 @@ import SideSection from '../../parts/SideSection.vue'
 import { formatNames, formatTime } from '../../words/format'
 import { localizedWording } from '../../words/wording'
 
-/** Which logs one host sends, how to get the others, and which detections wait for them. */
+/**
+ * Shows which kinds of log one host sends, how to enable the others, and which detections cannot work without them.
+ *
+ * A log is `not_seen` rather than `missing` if it is rare, so that there may have been nothing to log. Its `fix` is the
+ * advice on enabling it, and `adds` counts the detections that it would make work. A detection is `blind` if none of
+ * its logs arrives, and `unconfirmed` if it needs a rare log that has not been seen.
+ */
 const { name } = defineProps<{ name: string }>()
 defineEmits<{ close: [] }>()
 const { t } = useI18n()

@@ -10,7 +10,10 @@ import { formatCount } from '../../words/format'
 const { status } = defineProps<{ status: Schemas['Status'] }>()
 const { t } = useI18n()
 const { data: health } = useLoad((o) => unwrap(client.GET('/api/v1/health', o)), { every: 10_000 })
-/** The number in the help text of each function, by the name of its health check. The last two texts have none. */
+/**
+ * Maps the health check of each function to the number in its help text: the rules in force, or the block list entries.
+ * The texts for `ledger` and `disk` show no number.
+ */
 const countByCheck = computed(() => ({
   capture: status.detection.signatures,
   enforcement: status.detection.blocked,

@@ -22,11 +22,18 @@ import { hasRight } from '../../session'
 import { setup } from '../../setup'
 import type { TreeSite } from '../../tree'
 
-/** The home view for duty officers: the compromised hosts, and beside them where they are and what else is waiting. */
+/**
+ * The home view for duty officers. It lists the compromised hosts, with their regions and the pending action items in a
+ * side column.
+ *
+ * `situation.own` means that this site is selected. `situation.land` is the map of the sites below: null if there is
+ * none, and undefined while it loads. `places` are the child sites, and `pulses` those with newly compromised hosts.
+ */
 const { situation } = defineProps<{ situation: Situation; site: TreeSite }>()
 const { t } = useI18n()
 const showsTable = useParam('table')
 const { items, faults, isLoaded } = useActionItems()
+/** This site's unfinished setup checklist, which replaces the host list while there are no hosts to list. */
 const openSetup = computed(() => {
   const counts = situation.summary?.counts
   const hasNoHosts = counts && !counts.compromised && !counts.highly_suspect
@@ -151,7 +158,7 @@ const openSetup = computed(() => {
   .halves {
     display: contents;
   }
-  /* What asks for an action comes first. */
+  /* The sections that call for action come first. */
   .opening,
   .hosts,
   .todo {

@@ -7,14 +7,21 @@ import { describeCounts } from '../../compromised'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatCount } from '../../words/format'
 
-/** Opens a view with its answer: how many hosts are compromised, and what that number leaves out. */
+/**
+ * The headline of a home view. It states how many hosts are compromised. Below it are the number of alert groups, and
+ * `situation.limits`, which are sentences on the gaps in these numbers.
+ */
 const { situation } = defineProps<{ situation: Situation }>()
 const { t } = useI18n()
 const counts = computed(() => situation.summary?.counts)
+/** Whether a fault keeps the selected site from raising alerts. `situation.own` means that this site is selected. */
 const isBlind = computed(() =>
   situation.own ? detectionGaps.value.length > 0 : situation.site?.health.state === 'blind',
 )
-/** The answer in two parts. The first names the compromised hosts, and is empty if there are none. */
+/**
+ * The headline's sentence in two parts. `alarming` counts the compromised hosts, and is empty if there are none. `rest`
+ * is the full sentence with that part removed.
+ */
 const answer = computed(() => {
   if (!counts.value) return undefined
   const alarming = counts.value.compromised ? describeCounts({ ...counts.value, highly_suspect: 0 }) : ''

@@ -13,8 +13,8 @@ import { nameOf, siteOf, isUnreachable } from '../../tree'
 import { formatAge, formatCount } from '../../words/format'
 
 /**
- * Ranks the regions or units that have hosts, by their compromised hosts or by their time to containment. With
- * `linked`, a region leads to its own view, and a unit to its hosts.
+ * Ranks regions or units (monitored organisations) by their number of compromised hosts or, with `slowestFirst`, by
+ * their time to containment. With `linked`, a region links to its own view, and a unit to its list of hosts.
  */
 const { situation, of, slowestFirst, limit } = defineProps<{
   situation: Situation
@@ -51,13 +51,13 @@ const columns = computed(() => [
   t(`ranking.name.${of}`),
   ...['compromised', 'unhandled', 'containment'].map((name) => ({ label: t(`ranking.${name}`), number: true })),
 ])
-/** The time is only a lower bound while hosts are still open. */
+/** Formats the time to containment. It is only a lower bound while some hosts are unhandled. */
 function formatContainment({ counts, containment_seconds: seconds }: Schemas['CompromiseRegionHosts']) {
   if (!seconds) return '—'
-  const time = formatAge(0, seconds * 1000)
+  const time = formatAge(0, seconds * 1000) // the span from time 0 to the second argument
   return counts.unhandled ? `≥ ${time}` : time
 }
-/** A host belongs to a unit only if the asset directory says so. */
+/** The ranking can be empty despite compromised hosts, if the asset directory assigns none of them to a unit. */
 const emptyText = computed(() => {
   if (!situation.summary) return t('situation.loading')
   return t(situation.summary.counts.compromised ? 'ranking.no_units' : 'compromised.answer.none')

@@ -4,8 +4,9 @@ import { lastToast } from '../../toast'
 import { useScope } from '../../url-state'
 
 /**
- * Polls data of the scope in the URL. Unlike with `useLoad`, the data is undefined while another scope loads, so that
- * one site's numbers never stand under the name of another.
+ * Polls data for the scope (the selected sites) in the URL, at an interval of `every` milliseconds. Unlike with
+ * `useLoad`, the data is undefined while a newly selected scope loads, so that one site's numbers are never shown under
+ * the name of another.
  */
 export function useScopedLoad<T>(every: number, load: (scope: string | undefined, o: CallOptions) => Promise<T>) {
   const { scope } = useScope()
@@ -13,6 +14,6 @@ export function useScopedLoad<T>(every: number, load: (scope: string | undefined
     async (o) => ({ scope: scope.value, value: await load(scope.value || undefined, o) }),
     { every, watch: () => scope.value },
   )
-  watch(lastToast, refresh) // the user has just completed an action
+  watch(lastToast, refresh) // a toast means that the user has just completed an action
   return { data: computed(() => (data.value?.scope === scope.value ? data.value.value : undefined)), error }
 }
