@@ -8,12 +8,14 @@ import (
 )
 
 const (
-	minEnumerated        = 10 // records with nearby numbers that count as enumeration
-	maxMeanGap           = 10 // average distance between the numbers, since not every number is in use
+	// A caller enumerates an API's records if it fetches at least minEnumerated of them by nearby numbers (IDs). The
+	// numbers may be up to maxMeanGap apart on average, because not every number is in use.
+	minEnumerated        = 10
+	maxMeanGap           = 10
 	enumerationWindow    = 5 * time.Minute
 	maxAccesses          = 32
-	maxGenerationSize    = 10_000
-	maxTrackedParameters = 8 // per request
+	maxGenerationSize    = 10_000 // entries in one generation of a recentMap
+	maxTrackedParameters = 8      // per request
 )
 
 // accessSequence holds the latest records that one caller fetched through one parameter.

@@ -33,7 +33,7 @@ const (
 	Variables                           // %comspec:~-7,3%
 	Encoded                             // powershell -enc …
 	Base64                              // FromBase64String('…')
-	Renamed                             // the program's file has another name than its maker gave it
+	Renamed                             // the program's file name differs from its original one
 )
 
 var disguiseNames = []string{
@@ -51,7 +51,8 @@ func (d Disguises) Names() []string {
 	return names
 }
 
-// Command is a Windows command line or script with its disguises undone. Decoded text follows the original.
+// Command is a Windows command line or script with its disguises undone. Any payloads that were encoded in it, such as
+// Base64 text, are decoded and appended to both Text and Quoted.
 type Command struct {
 	// Text is in lower case, has one space between words, and has no quotes and no suffix ".exe".
 	Text string
@@ -99,8 +100,8 @@ func (n *normalizer) charge(size int) bool {
 	return fits
 }
 
-// revealLayer undoes the disguises of text, and appends the texts that are encoded in it. It keeps the case of
-// letters, which Base64 needs.
+// revealLayer undoes the disguises of text, and appends the texts that are encoded in it. layer is the depth of
+// nesting, counted from 1. The case of letters is kept, because decoding Base64 depends on it.
 func (n *normalizer) revealLayer(text string, layer int) string {
 	text = replaceTypography(truncate(text))
 	text = n.removeEscapes(text)
@@ -173,7 +174,7 @@ func removeExeSuffixes(text string) string {
 			return joinRest(&out, text)
 		}
 		out.WriteString(before)
-		// In ".execute" and "app.exe.config" it is no suffix.
+		// Keep ".exe" if the name continues, as in ".execute" and "app.exe.config", or if no name precedes it.
 		continues := isAlphanumeric(byteAt(strings.TrimPrefix(after, "."), 0))
 		if continues || byteAt(before, len(before)-1) <= ' ' {
 			out.WriteString(".exe")

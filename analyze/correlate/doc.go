@@ -1,11 +1,15 @@
 // Package correlate groups the alerts of all detectors into attacks, by the addresses involved and the stage reached.
+// A stage is a step of an attack, from reconnaissance to impact. A finding is an alert, or a group of similar alerts.
 //
 // Grouping all alerts that share an address would turn a whole day into one attack, because every attacker targets the
-// portal. Findings are therefore processed in time order, each is assigned to one attack, and attacks are never merged:
+// same public web server. Findings are therefore processed in time order, each is assigned to one attack, and attacks
+// are never merged:
 //
 //  1. Traffic from or back to an outside address belongs to the attack of that address.
-//  2. Activity on or from a machine belongs to the attack that has advanced furthest there, or the latest on a tie. A scan does not count as advancing.
-//  3. Anything else starts an attack. An attack ends after [IdleTimeout] without findings, and one with a single stage is not reported.
+//  2. Activity on or from a machine belongs to the attack that has advanced furthest there, or the latest on a tie.
+//     A scan does not count as advancing.
+//  3. Anything else starts an attack. An attack ends after [IdleTimeout] without findings, and one with a single
+//     stage is not reported.
 //
 // Attacks from different addresses are related without being merged: a [Sketch] compares their payloads, and [ToolOf]
 // and [FamilyOf] name their tools and malware.

@@ -31,7 +31,9 @@ type Finding struct {
 	Stage       Stage
 	Level       alert.Level
 	First, Last time.Time
-	Roles       Roles // from its alerts; if zero, derived from the stage and addresses
+	// Roles names the attacking end and the attacked end, as given by the finding's alerts. If it is zero, the roles
+	// are derived from the stage and the addresses.
+	Roles Roles
 }
 
 // toAlert returns a partial alert with the finding's addresses and stage.
@@ -164,8 +166,8 @@ func (j *joiner) victimAndOther(f *Finding) (victim, other party, outward bool) 
 }
 
 // assign adds finding number i to the attack that it continues, or starts a new attack. There are three ways to
-// continue an attack: the other end is its attacker, the other end is one of its victims (a pivot), or the activity
-// leaves one of its victims or inside attackers.
+// continue an attack: the finding's other end (see victimAndOther) is the attacker, the other end is one of the victims
+// (a pivot), or the activity originates from one of the victims or from an attacker inside the site.
 //
 // A finding without a stage can only join in the first way, and is otherwise ignored.
 func (j *joiner) assign(i int, f *Finding) {
@@ -186,11 +188,12 @@ func (j *joiner) assign(i int, f *Finding) {
 	if attack == nil && outward && f.Stage != "" {
 		attack = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}
-	// An inside host that has attacked others, and now calls a controller, was attacking on that controller's behalf.
+	// An inside host that has attacked others, and then calls a command-and-control server, was attacking on that
+	// server's behalf.
 	if attack == nil && outward && f.Stage == Control && !victim.isPublic() {
 		attack = j.attackByAttacker[victim].ifActiveAt(f)
 	}
-	// without a stage, only a known attacker ties a finding to an attack
+	// A finding without a stage joins an attack only if its other end is a known attacker.
 	if f.Stage == "" && (attack == nil || isPivot) {
 		return
 	}

@@ -9,7 +9,8 @@ import (
 	"fengsui/analyze/evidence"
 )
 
-// kindByTechnique names the threat of the techniques that are more specific than their stage.
+// kindByTechnique maps an ATT&CK technique to a kind of threat. It has only the techniques that imply a more specific
+// kind than their attack stage does. invertLists splits each list at "|", and maps every item to the list's key.
 var kindByTechnique = invertLists(map[evidence.Kind]string{
 	evidence.Ransomware:      "T1486|T1490",
 	evidence.WebShell:        techniqueWebShell,
@@ -34,8 +35,11 @@ var kindByStage = map[Stage]evidence.Kind{
 
 const classMining = "Crypto Currency Mining Activity Detected"
 
-// InferProof returns what an alert proves whose rule is not built in. That is the proof that the rule declares, or else
-// one that follows from its class, level and confidence. r holds the alert's roles.
+// InferProof returns the proof of an alert whose rule is not built in. A proof states how strongly the alert indicates
+// that its victim or attacker is compromised, and by which kind of threat. The zero Proof indicates nothing.
+//
+// The proof is the one that the rule declares, or else follows from the alert's class, level and confidence. r holds
+// the alert's attacker, victim and outcome.
 func InferProof(a *alert.Alert, r Roles) evidence.Proof {
 	if declared := a.Metadata[evidence.Label]; len(declared) > 0 {
 		if p, err := evidence.ParseProof(strings.Join(declared, " ")); err == nil {
@@ -49,7 +53,7 @@ func InferProof(a *alert.Alert, r Roles) evidence.Proof {
 	case detectorHoneypot:
 		return evidence.Proof{Kind: evidence.Attacking, Attacker: evidence.Suspicious}
 	case alert.Intel:
-		// A server answers listed scanners all day, so only a contact that the host has made itself counts.
+		// Scanners on threat lists contact servers all day. A match therefore counts only if the victim is the client.
 		if r.Victim == alert.SideUnknown || r.Victim == cmp.Or(a.Client, clientOf(a)).Other() {
 			return evidence.Proof{}
 		}
@@ -64,6 +68,7 @@ func InferProof(a *alert.Alert, r Roles) evidence.Proof {
 	return evidence.Proof{}
 }
 
+// suspectIfSevere marks the victim as suspicious if the alert is high or critical. A lower level is more severe.
 func suspectIfSevere(a *alert.Alert, kind evidence.Kind) evidence.Proof {
 	if a.Level() > alert.High {
 		return evidence.Proof{}
@@ -71,7 +76,8 @@ func suspectIfSevere(a *alert.Alert, kind evidence.Kind) evidence.Proof {
 	return evidence.Proof{Kind: kind, Victim: evidence.Suspicious}
 }
 
-// inferFromLog never returns a conclusive proof, because public Sigma rules also match administrators' work.
+// inferFromLog infers the proof of a Sigma rule's alert. That proof is never conclusive, because public Sigma rules
+// also match administrators' work.
 func inferFromLog(a *alert.Alert, r Roles) evidence.Proof {
 	stage := StageOf(a.Class, a.Metadata)
 	if stage == Reconnaissance || stage == Access {
@@ -82,12 +88,17 @@ func inferFromLog(a *alert.Alert, r Roles) evidence.Proof {
 		return evidence.Proof{}
 	}
 	kind := kindOf(a, stage)
-	if kind == evidence.Trojan || kind == evidence.Exploit { // a technique alone does not show either
+	if kind == evidence.Trojan || kind == evidence.Exploit { // a technique alone proves neither of these kinds
 		kind = evidence.Intrusion
 	}
 	return suspectIfSevere(a, kind)
 }
 
+// inferFromActivity infers a proof from the kind of activity that the alert's rule detects. "controlling" is the
+// traffic between a compromised host and its controller. "intruding" covers commands, their output and exfiltration.
+// "attacking" covers scans and exploits.
+//
+// A proof's OnSuccess applies to the victim only if the attack succeeded. WithOutcome resolves it from the outcome.
 func inferFromActivity(a *alert.Alert, r Roles) evidence.Proof {
 	if slices.Contains(a.Metadata[alert.LabelDeviceKind], "antivirus") && r.Attacker == alert.SideUnknown {
 		return suspectIfSevere(a, evidence.Malware).WithOutcome(r.Outcome)
@@ -107,7 +118,8 @@ func inferFromActivity(a *alert.Alert, r Roles) evidence.Proof {
 		return p
 	case traits.activity == intruding, traits.activity == controlling:
 		p.OnSuccess = evidence.Suspicious
-		// A signature has seen a command's output. Another device's "success" may mean no more than status 200.
+		// Only a signature's success can be conclusive, because the signature has seen a command's output. Another
+		// device's "success" may mean no more than HTTP status 200.
 		isLeak := p.Kind == evidence.DataTheft || a.Class == "Information Leak"
 		if a.Detector == alert.Signature && !isLeak && isFirm(a) {
 			p.OnSuccess = evidence.Conclusive
@@ -125,7 +137,7 @@ func inferFromActivity(a *alert.Alert, r Roles) evidence.Proof {
 	return p.WithOutcome(r.Outcome)
 }
 
-// isFirm reports whether a rule is severe and its title does not hedge.
+// isFirm reports whether an alert is high or critical, and its title has no word of doubt such as "possible".
 func isFirm(a *alert.Alert) bool {
 	hedges := titleHasAny(a, "possible", "potential", "suspected", "suspicious", "likely", "疑似", "可疑")
 	return a.Level() <= alert.High && !hedges

@@ -38,7 +38,7 @@ func (s Strength) Exceeds(other Strength) bool { return s.Stronger(other) != oth
 // Label is the metadata key in which a rule may declare its [Proof].
 const Label = "proves"
 
-// Proof says what a detection proves.
+// Proof states how strongly a detection indicates that each of its hosts is compromised, and by which kind of threat.
 type Proof struct {
 	// Victim applies to the attacked or infected host, unless the attack is known to have failed.
 	Victim Strength
@@ -129,14 +129,16 @@ func (p Proof) WithOutcome(outcome alert.Outcome) Proof {
 		p.Victim = None
 	}
 	p.OnSuccess = None
-	// Remote execution is kept even so, because it becomes evidence if its source turns out to be compromised.
+	// A proof without any strength is dropped. Remote execution is the exception, because it becomes evidence if its
+	// source turns out to be compromised.
 	if p.Strongest() == None && p.Kind != RemoteExecution {
 		return Proof{}
 	}
 	return p
 }
 
-// WithPurpose drops what the declared purpose of the attacking host explains; see [alert.LabelSourcePurpose].
+// WithPurpose removes the evidence that is explained by the attacking host's legitimate purpose. A site can declare a
+// host to be a vulnerability scanner or a jump host; see [alert.LabelSourcePurpose].
 func (p Proof) WithPurpose(purpose string) Proof {
 	switch {
 	// A scanner's exploit that works shows a vulnerability, not an intrusion. Malware on a scanner is still malware.

@@ -15,7 +15,8 @@ import (
 // that it holds.
 type Place struct {
 	Field event.Name
-	// IP also matches listed networks; for URL, Field holds the host and the field url.original holds the rest
+	// The kind IP also matches listed networks. For the kind URL, Field holds the host, and the event's url.original
+	// holds the rest.
 	Kind Kind
 	Port bool // the value is looked up together with the event's destination.port
 }
@@ -102,7 +103,8 @@ type eventEvaluator struct {
 
 // NewEventEvaluator returns an evaluator that matches events against indicators, and calls emit with an alert for each
 // hit. It checks all events against the STIX patterns and the indicators for mail senders. It looks up the fields of
-// Places in all events except this node's own captured traffic, which a Detector has already matched.
+// Places in all events except this node's own captured traffic, which a Detector (the matcher for packets) has
+// already matched.
 func NewEventEvaluator(indicators Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
 	ee := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
 	ee.seeker = Seeker{In: indicators, Found: ee.pendingHits.add}
@@ -118,14 +120,15 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 			ee.seeker.At(p, e)
 		}
 	} else if e.Find(event.SourceNATIP) != nil {
-		// The source is the client of a declared relay. The Detector has seen only the relay's address.
+		// The traffic came through a known proxy. The proxy's address was moved to SourceNATIP, and SourceIP holds the
+		// client behind it. The Detector has seen only the proxy's address, so look up the client's here.
 		ee.seeker.At(Place{Field: event.SourceIP, Kind: IP}, e)
 	}
 	ee.seeker.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
 	// Each STIX pattern that the event satisfies is looked up by its text, to find the indicator that it belongs to.
 	ee.patterns().evaluate(e, &ee.view, func(text string) { ee.seeker.tryValue(Pattern, []byte(text)) })
 	for _, h := range ee.pendingHits {
-		// cut off a URL's query: it may hold a password, and alerts are sent to the sites above
+		// Cut off a URL's query, because it may hold a password, and alerts are forwarded to other sites.
 		seen, _, _ := strings.Cut(h.observed, "?")
 		a := h.Alert(e.When(), seen)
 		a.Src = endpointOf(e, event.SourceIP, event.SourcePort)

@@ -24,8 +24,8 @@ type compiler struct {
 	recognisedProtocols appSet
 }
 
-// sortKey holds the values, besides the action, that determine the evaluation order of rules. Each bitUse indicates whether
-// the rule reads or changes that kind of state. position is the rule's number in load order, counted from 1.
+// sortKey holds the values, besides the action, that determine the evaluation order of rules. Each bitUse indicates
+// whether the rule reads or changes that kind of state. position is the rule's number in load order, counted from 1.
 type sortKey struct {
 	flowbits, flowint, variables, xbits, hostbits bitUse
 	position                                      int
@@ -89,7 +89,7 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 			refusals = append(refusals, problemRefusal(p))
 		})
 	}
-	// Count the rules before their mirrors are added, so that a bidirectional rule counts once.
+	// Count the rules before addMirrors adds their reversed copies, so that a bidirectional rule counts once.
 	ruleCount := len(sigs)
 	sigs = c.addMirrors(sigs)
 	refusals = append(refusals, c.applyThresholds(sigs)...)
@@ -122,8 +122,8 @@ func (c *compiler) addMirrors(sigs []*sig) []*sig {
 		}
 		mirror := *s
 		mirror.src, mirror.dst, mirror.srcPort, mirror.dstPort = s.dst, s.src, s.dstPort, s.srcPort
-		// Duplicate marks the rule as a mirror. Home indicates whether the source or the destination is in the home network,
-		// so it swaps too.
+		// Duplicate marks the rule as a mirror. Home indicates whether the source or the destination is in the home
+		// network, so it swaps too.
 		mirror.Duplicate, mirror.Home = true, s.Home.Other()
 		sigs = append(sigs, &mirror)
 		*c.sortKeyOf(&mirror) = *c.sortKeyOf(s)

@@ -28,6 +28,8 @@ func (b *builder) matchMAC(n *node) (*cond, error) {
 		return nil, b.fail(n, "there are no hardware addresses on this link type")
 	}
 	m := n.operand.mac
+	// The arguments of matchBytes are an offset, a size, a mask and a value. BPF loads at most four bytes, so the
+	// address is compared in two parts.
 	matchAt := func(off int) *cond {
 		return allOf(matchBytes(off+2, 4, 0xffffffff, binary.BigEndian.Uint32(m[2:])),
 			matchBytes(off, 2, 0xffff, uint32(binary.BigEndian.Uint16(m[:]))))

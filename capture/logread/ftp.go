@@ -10,7 +10,7 @@ import (
 )
 
 // parseFTPCommand parses the columns in which the IIS FTP server logs a command, its argument and the reply. They reuse
-// the HTTP column names.
+// the HTTP column names. l gives the column names of the W3C log, and r.values holds the current line's values.
 func (r *Reader) parseFTPCommand(l *layout, e *event.Event) {
 	column := func(name string) string {
 		if i := slices.Index(l.columns, name); i >= 0 && !bytes.Equal(r.values[i], []byte("-")) {

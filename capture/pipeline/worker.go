@@ -34,7 +34,7 @@ type flowState struct {
 	streamBytes        int  // stream bytes charged to the memory budget
 	// senders records, for each endpoint, whether it sends valid checksums.
 	senders [2]checksumState
-	tunnel  tunnel.State
+	tunnel  tunnel.State // for the detection of covert tunnels and remote shells
 }
 
 // processPacket runs a decoded packet through all stages, and then any packet that it carries. depth is the packet's
@@ -47,6 +47,8 @@ func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
 	pi.countPacket(p)
 	switch {
 	case p.Invalid != packet.EventNone || p.Kind == packet.KindNone:
+		// The packet is malformed or is not IP, so it has no flow. countUnopened counts the packets whose content could
+		// not be decoded, by reason.
 		pi.countUnopened(p)
 		pi.inspectPacket(p, nil, flow.ToServer)
 		return
@@ -138,6 +140,7 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 		}
 	}
 	fs := f.Layer.(*flowState)
+	// pi.ctx is the context that is passed to the flow's parser.
 	pi.ctx.Reset(f, p.Time, &fs.live)
 	pi.ctx.Files = pi.cfg.Files
 	// Under overload, some flows are no longer parsed or inspected. shedLoad returns true for their packets.
@@ -157,6 +160,7 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 			pi.feedDatagram(p, f, fs, dir)
 		}
 	}
+	// Look for signs of a covert tunnel or a remote shell, unless there is no sink to receive the resulting events.
 	if pi.sink != nil {
 		pi.tunnels.Packet(&fs.tunnel, p, f, dir)
 	}
@@ -214,7 +218,8 @@ func (pi *Pipeline) trackSegment(p *packet.Packet, f *flow.Flow, dir flow.Direct
 		return false
 	}
 	if f.TCP.Unconfirmed() {
-		return true // only one side was seen, which is easy to spoof; the flow stays in StateNew and is evicted first
+		// Only one side was seen, which is easy to spoof. The flow stays in flow.StateNew, and is evicted first.
+		return true
 	}
 	switch f.TCP.State {
 	case stream.StateEstablished, stream.StateFinWait1, stream.StateFinWait2, stream.StateClosing,

@@ -12,19 +12,20 @@
 //
 // # Choices
 //
-//   - Overlaps: contiguous bytes have been delivered and never change, on any host. After a hole, the bytes that came first
-//     win, unless a newer segment starts before the stored one (Novak's "BSD" policy, used by BSD and Windows hosts).
-//     Overlaps with different bytes set EventOverlapDifferent.
+//   - Overlaps: contiguous bytes have been delivered and never change, on any host. After a hole, the bytes that came
+//     first win, unless a newer segment starts before the stored one (Novak's "BSD" policy, used by BSD and Windows
+//     hosts). Overlaps with different bytes set EventOverlapDifferent.
 //   - Insertion attacks: a segment that the receiver has probably dropped (TTL too low for the path, broken IP header,
 //     unexpected TCP signature, acknowledgement of bytes never sent) is stored, but any other copy of its bytes replaces
 //     them, and its FIN, timestamp and urgent pointer are ignored. See lost.go.
 //   - Gaps: acknowledged bytes that were never seen become a gap, reported with its size, once their sender has sent later
 //     bytes. An acknowledgement alone is not enough, because it may have been captured before its data. Parsing and matching
-//     resume after the gap. The data after a gap is presented twice, as in Suricata, so that alert counts match.
+//     resume after the gap. Assembler.Raw returns the first chunk after a gap twice. Suricata also inspects that chunk
+//     twice, so both raise the same number of alerts.
 //   - SYN with data: the data is used if the SYN/ACK acknowledges it (TCP Fast Open), and dropped otherwise.
 //   - SYN and SYN/ACK repeated with other numbers: up to eight of each are remembered. The SYN/ACK selects the SYN, and the
 //     client's ACK selects the SYN/ACK.
-//   - A SYN within a session is ignored until the server answers it, which starts a new session (Renewal).
+//   - A SYN within a session is ignored until the server answers it, which starts a new session.
 //   - A RST closes a session only if its sequence number is the next one (RFC 5961); others set EventRSTInvalid. If the
 //     endpoints continue after a RST, so does the session.
 //   - Segments without ACK in an established session are ignored, as hosts do (RFC 9293 3.10.7.4).

@@ -1,10 +1,13 @@
-// Package acts replicates acts, the actions that people take on a case, to every site that has the case: its home site
-// and all sites above it.
+// Package acts replicates acts, the actions that people take on a case, such as an incident or a group of alerts. Sites
+// form a tree, and an act goes to every site that has the case: the case's home site and all sites above it.
 //
 // Each site appends its own acts. A case is the union of its acts, in an order that every site computes identically.
 // Sites can therefore work on a case while the link between them is down, and converge when it is restored, regardless
-// of the order of arrival. The owner of a topic defines the meaning of its acts: it reads a case, validates the action
-// and appends it, and [Log.Append] fails if the case has changed in between (optimistic locking).
+// of the order of arrival.
+//
+// Each case has a topic, which is its type. The package that owns a topic defines the meaning of its acts. It reads a
+// case, validates the action and appends it. [Log.Append] fails if the case has changed in between (optimistic
+// locking).
 //
 // # Between sites
 //
@@ -27,8 +30,8 @@
 // # Lasting logs
 //
 // Acts that must never be lost are stored in a separate, lasting log ([LastingTable]), which neither expires nor evicts
-// them. When it is full it refuses new acts, which stay with their sender. Each side repeats its hello to acknowledge
-// how far it has committed, so that a site can check that its neighbours have an act ([Log.Passed]) before it removes
-// the act ([Log.Release]). A topic may keep its acts at their origin ([Local]), or send them to all sites below their
-// home ([Down]).
+// them. When it is full it refuses new acts, which stay with their sender. Each side of a session acknowledges how far
+// it has committed, by sending its opening frame (hello) again with the new position. A site can therefore check that
+// its neighbours have an act ([Log.Passed]) before it removes the act ([Log.Release]). A topic may keep its acts at
+// their origin ([Local]), or send them to all sites below their home ([Down]).
 package acts

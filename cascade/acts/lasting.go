@@ -79,8 +79,9 @@ func (s *session) acknowledge() error {
 		return err
 	}
 	s.ackedHead = held.GetHead()
-	// An acknowledgement is a repeated hello. togglePositionMask binds the position to the session's routing scope, so
-	// that the peer sends its log from the start if that scope changes.
+	// An acknowledgement reuses the hello frame that opens a session. togglePositionMask XORs the head with a digest of
+	// the routing scope, which determines the acts that the two sites exchange. If that scope changes, the position
+	// matches nothing, and the peer sends its log from the start.
 	return s.conn.Write(helloFrame(s.togglePositionMask(held)))
 }
 

@@ -3,29 +3,34 @@
 //
 // # API
 //
-//	NewTable() *Table                                  // kinds 100–110; fsm.Spec{Name: "register", Kinds: register.Kinds(), Table: …}
-//	FormatToken(*wire.Token) (string, error); ParseToken(string) (*wire.Token, error)   // *TokenError gives the position
-//	VerifyParent(token, now) func([]*identity.Certificate) (identity.Peer, error)       // channel.Config.Verify of an enrolling peer
-//	NewServer(ServerConfig) (*Server, error)
-//	    ServeEnrol, ServeHeartbeats                    // each serves one stream
-//	    Run(ctx) error                                 // blocks; marks links offline whose session died with its node
-//	    Invite(ctx, Invitation) (token string, err error)
-//	    Approve, Reject, Revoke(ctx, Decision) error   // for a site or a node
-//	    SetParent(ctx, *wire.Parent) error             // the site's own record of its parent
-//	Enrol(ctx, EnrolConfig) (*Enrolled, error)         // client; blocks until decided; idempotent
-//	NewHeartbeat(HeartbeatConfig) (*Heartbeat, error)  // client; Run(ctx) error
-//	peers.go: CheckNode, CheckChild, CheckRenewer, CheckAncestor (authorization of peers)
-//	health.go: EncodeHealth, DecodeHealth, ReportHealth and Server.ServeHealth (a child without a leader), Server.Refresh
-//	view.go, view_tree.go: Members, MemberOf, Invites, ParentOf, Reports, ChildOf, WholeSubtree, Subtree
+// The state is a table of the ledger, the site's Raft-replicated database. [NewTable] returns that table, and [Kinds]
+// lists the kinds of its commands (100 to 110). The functions of view.go and view_tree.go, such as [Members] and
+// [Subtree], read it. Those of peers.go, such as [CheckNode] and [CheckChild], use it to authorize peers.
+//
+// The admitting side runs a [Server]:
+//
+//   - [Server.Invite] returns a token, which an operator gives to the new site or node.
+//   - [Server.ServeEnrol] and [Server.ServeHeartbeats] each serve one stream.
+//   - [Server.Approve], [Server.Reject] and [Server.Revoke] decide on a site or a node.
+//   - [Server.SetParent] stores the site's own record of its parent.
+//   - [Server.Run] blocks, and marks a child's link as offline if the node that held its session has died.
+//
+// The enrolling side uses these:
+//
+//   - [ParseToken] reverses [FormatToken]. A [TokenError] gives the position of a mistake in the token.
+//   - [VerifyParent] returns the channel.Config.Verify function that checks the admitting side against the token.
+//   - [Enrol] blocks until the request is decided, and is idempotent.
+//   - [NewHeartbeat] returns the client that sends heartbeats afterwards.
+//   - [ReportHealth] sends a child's health to [Server.ServeHealth] while that child has no leader; see health.go.
 //
 // The node supplies a [ledger.Handle], an [Issuer] (signs with the site key) and [Secrets] (encrypts the site's secrets
 // for a node).
 //
 // # The topology document
 //
-// The register also stores the topology document, which records where the tree of sites differs from the tree that the
-// site codes imply. The top site signs it, sites pass it to each other (topology.go), and each site updates its members
-// from it (table_topology.go).
+// A site's code is an administrative division code, which implies its place in the tree of sites. The register also
+// stores the topology document, which records where the actual tree differs. The top site signs the document, sites
+// pass it to each other (topology.go), and each site updates its members from it (table_topology.go).
 //
 // # Out of scope
 //

@@ -16,9 +16,9 @@ import (
 // serverSession is the parent's side of one upload session, in which a child site sends records. The parent stores them
 // by proposing commands to its ledger, the site's replicated state.
 //
-// A stream holds the records of one class that one site, the origin, wrote in one epoch. The wire and journal types
-// call a stream a Lane. An epoch is an unbroken period of the origin's history, numbered by the second in which it
-// began.
+// A stream holds the records of one class (such as alerts) that one site, the origin, wrote in one epoch. The wire and
+// journal types call a stream a Lane. An epoch is an unbroken period of the origin's history, numbered by the second in
+// which it began.
 //
 // The records of a stream form a hash chain. A head is the chain's hash after a record. A chain point (Place on the
 // wire) is a sequence number together with its head.
@@ -50,7 +50,7 @@ type incoming struct {
 	bytes       int64          // acquired from the child's budget of uncommitted bytes
 }
 
-// mayUpload reports whether the child may upload the records of site.
+// mayUpload reports whether the child may upload the records of site, which it may if they are routed through it.
 func (ss *serverSession) mayUpload(site identity.Site) bool {
 	return ss.cfg.Tree.Carries(ss.peer.Site, site)
 }
@@ -235,7 +235,7 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 		bytes += in.bytes
 		if in.refusal != nil {
 			if in.refusal.GetCode() != wire.CodeBusy {
-				// The terminator, which ends sessions, also keeps the counts of malformed and refused requests.
+				// sessionEnder also keeps the counts of malformed and refused requests.
 				ss.sessionEnder.CountMalformed()
 			}
 			answer.Refused = append(answer.Refused, in.refusal)

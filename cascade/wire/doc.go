@@ -2,6 +2,9 @@
 // published .proto schema (package fengsui.cascade.v1) and its generated code, the framing, the limits, the result
 // codes, and one validation function per message.
 //
+// Through these interfaces a site enrols at its parent (register), sends it records (upload), receives policies from it
+// (issue), and answers searches (query).
+//
 // # Framing
 //
 // A frame is a varint length and that many bytes of protobuf ([google.golang.org/protobuf/encoding/protodelim]). The

@@ -46,6 +46,7 @@ func main() {
 	}
 }
 
+// recorded is one line of a recording. The label of a recorded request is its HTTP method.
 type recorded struct {
 	Label   string
 	Request []byte
@@ -65,9 +66,9 @@ func record(path, listen, server string) error {
 		raw, err := httputil.DumpRequest(r, true)
 		_, body, _ := bytes.Cut(raw, []byte("\r\n\r\n"))
 		key := r.Method + r.RequestURI + string(body)
+		isStaticFile := strings.Contains(" .css .js .png .svg .gif .ico .jpg .woff2 ", " "+filepath.Ext(r.URL.Path)+" ")
 		mu.Lock()
-		if err == nil && !seen[key] &&
-			!strings.Contains(" .css .js .png .svg .gif .ico .jpg .woff2 ", " "+filepath.Ext(r.URL.Path)+" ") {
+		if err == nil && !seen[key] && !isStaticFile {
 			seen[key] = true
 			err = json.NewEncoder(out).Encode(recorded{r.Method, raw})
 		}
@@ -95,17 +96,19 @@ func read(path string) (cases []webtest.Case, err error) {
 		} else if err != nil {
 			return nil, err
 		}
+		// Place and Value serve only to describe the case in verbose output.
 		line, _, _ := strings.Cut(string(r.Request), "\r\n")
 		_, body, _ := strings.Cut(string(r.Request), "\r\n\r\n")
 		cases = append(cases, webtest.Case{Label: r.Label, Place: line, Value: body, Request: string(r.Request)})
 	}
 }
 
-// tally counts all requests, and those on which each detector alerts.
+// tally counts all requests, and those on which Fengsui (ours) and Coraza (theirs) alert.
 type tally struct{ all, ours, theirs int }
 
 func (t *tally) add(ours, theirs bool) {
-	if t.all++; ours {
+	t.all++
+	if ours {
 		t.ours++
 	}
 	if theirs {
@@ -135,10 +138,13 @@ func score(paths []string, verbose bool) error {
 				return err
 			}
 			if tallies[c.Label] == nil {
-				labels, tallies[c.Label] = append(labels, c.Label), &tally{}
+				labels = append(labels, c.Label)
+				tallies[c.Label] = &tally{}
 			}
 			tallies[c.Label].add(len(alerts) > 0, len(rules) > 0)
-			if total.add(len(alerts) > 0, len(rules) > 0); verbose {
+			total.add(len(alerts) > 0, len(rules) > 0)
+			if verbose {
+				// An alert's "why" begins with its explanation, usually followed by an excerpt of the attack.
 				var why []string
 				for _, a := range alerts {
 					why = append(why, a.Metadata["why"][:2]...)

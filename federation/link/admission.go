@@ -17,11 +17,12 @@ type Revocation struct {
 // accepted a connection.
 func (t *Transport) Revoked() *Revocation { return t.revokedBy.Load() }
 
-// noteRevoked records that a site rejected this node. clearRevoked removes the record when that site admits it again.
+// noteRevoked records that a site rejected this node.
 func (t *Transport) noteRevoked(by identity.Site) {
 	t.revokedBy.Store(&Revocation{By: by, At: time.Now()})
 }
 
+// clearRevoked removes the record of a rejection once the same site has admitted this node again.
 func (t *Transport) clearRevoked(by identity.Site) {
 	if r := t.revokedBy.Load(); r != nil && r.By == by {
 		t.revokedBy.CompareAndSwap(r, nil)
@@ -40,8 +41,9 @@ func (t *Transport) Renewed() {
 	}
 }
 
-// Readmit calls Verify and Admit again for every established connection and every stream that a peer has open, and ends
-// those that are no longer allowed. Call it whenever Admit's results may have changed. It also runs once a minute.
+// Readmit checks every established connection and every stream that a peer has open again, and ends those that fail.
+// Config.Verify checks the peer's certificates, and Config.Admit its permissions. Call Readmit whenever the results of
+// Admit may have changed. It also runs once a minute.
 func (t *Transport) Readmit() {
 	conns, _ := t.registry.snapshot()
 	t.readmit(conns)

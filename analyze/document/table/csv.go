@@ -45,7 +45,7 @@ func (c *csvReader) next() (record, bool) {
 	// A line that begins with a formula error such as #N/A is a row, not a comment.
 	case c.allowComments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
 		r.comment = true
-		r.cells, _, _ = c.splitRecord(strings.TrimLeft(line, "# "), true)
+		r.cells, _, _ = c.splitRecord(strings.TrimLeft(line, "# "), true /* lazy */)
 		// A comment near the top that is followed by rows may hold their headings.
 		r.precedesRows = c.rowNumber <= maxTitleRows && c.beginsWithRow(after)
 	case !strings.Contains(line, `"`):
@@ -113,8 +113,8 @@ func (c *csvReader) looksLikeTwoRows(line, after string) bool {
 		strings.Count(line, `"`) == 1
 }
 
-// splitRecord reads one record from the beginning of s. If lazy is set, a single quote character inside a quoted cell
-// is treated as text.
+// splitRecord reads one record from the beginning of s. If lazy is set, a stray quote inside a quoted cell is treated
+// as text.
 func (c *csvReader) splitRecord(s string, lazy bool) (cells []string, rest string, ok bool) {
 	for len(cells) <= cellsMax {
 		var cell string

@@ -54,8 +54,9 @@ func writeComponent(o threat.Object) threat.Object {
 	extension := maps.Clone(o)
 	delete(extension, "spec_version")
 	out := threat.Object{"id": idOf(o), "version": "1.0", "extension": extension}
+	// sharedFields pairs fields of the standard with STIX properties. A field's shape is the type of its value.
 	for _, f := range sharedFields {
-		// A field has several accepted names, of which the first is written.
+		// A field has several accepted names, separated by "|", of which the first is written.
 		name, _, _ := strings.Cut(f.names, "|")
 		property := propertyOf(o, f.property)
 		switch f.shape {
@@ -86,8 +87,9 @@ func writeComponent(o threat.Object) threat.Object {
 			delete(extension, "pattern")
 		}
 	}
-	// An observed value becomes a group with one equality test. Otherwise, restore the group that Read kept among the
-	// fields that it did not interpret.
+	// The member "object" of an observation lists groups of tests on values. A STIX observable, such as an address,
+	// becomes one group with one equality test. Otherwise the STIX object may have been imported by Read, which keeps
+	// the members that it does not interpret in a custom property. Restore "object" from there.
 	if x, ok := threat.ParseObservable(o.Type(), o.Text("value")); ok {
 		out["object"] = []threat.Object{
 			{

@@ -153,7 +153,8 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 	case ports == nil:
 		return hosts, false
 	}
-	// A destination with one port is exactly an observable of the kind IPPort or DomainPort.
+	// A destination with one port is exactly an observable of the kind IPPort or DomainPort. The name of that kind is
+	// the host's kind followed by ":port", and ParseObservable accepts its value as "host|port".
 	x, ok := ParseObservable(hosts[0].Kind+":port", hosts[0].Value+"|"+ports[0])
 	if ok && isDestination && len(ports) == 1 {
 		return []Observable{x}, true

@@ -16,7 +16,8 @@ import (
 // defanged matches a separator in brackets, such as [.] or (at). Its group captures the separator.
 var defanged = regexp.MustCompile(`(?i)[\[(【{〔（［] ?(\.|。|．|dot|点|:|：|://|@|at) ?[\])】}〕）］]`)
 
-// Refang undoes the brackets that keep people from clicking, as in bad[.]example and bad【.】example.
+// Refang removes the brackets with which a published indicator is made unclickable (defanged), as in bad[.]example and
+// bad【.】example.
 func Refang(text string) string {
 	if !strings.ContainsAny(text, "[({【〔（［") {
 		return text

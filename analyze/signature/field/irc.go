@@ -5,8 +5,9 @@ import (
 	ircproto "fengsui/capture/proto/irc"
 )
 
-// irc returns the table of IRC. Suricata does not know the protocol, so there are no keywords, and each message is a
-// frame.
+// irc returns the table of the IRC features that rules can match. Suricata does not know the protocol, so IRC has no
+// keywords of its own. A rule can match a whole message with the keyword frame, and a parser anomaly with
+// app-layer-event.
 func irc() Protocol {
 	return Protocol{
 		App:    flow.AppIRC,

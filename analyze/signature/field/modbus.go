@@ -169,6 +169,8 @@ func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 	return false
 }
 
+// modbus returns the table of Modbus rule keywords. Its only keyword applies to requests, and is evaluated once the
+// request is completely parsed.
 func modbus() Protocol {
 	return Protocol{
 		App: flow.AppModbus,

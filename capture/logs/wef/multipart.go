@@ -20,8 +20,8 @@ const (
 
 var errNotEncrypted = errors.New("the message is not encrypted with Kerberos")
 
-// parseMultipart returns the wrap token in the body of an encrypted message. The lengths that the framing states are
-// not authenticated, and the token can be read without them.
+// parseMultipart returns the Kerberos wrap token (the signed and encrypted payload) in the body of an encrypted
+// message. It ignores the lengths in the framing, because they are not authenticated and are not needed.
 func parseMultipart(body []byte) ([]byte, error) {
 	_, part, hasPart := bytes.Cut(body, []byte(binaryHeader))
 	part, isComplete := bytes.CutSuffix(bytes.TrimRight(part, "\r\n"), []byte(lastBoundary))

@@ -5,10 +5,12 @@ import (
 	"time"
 )
 
-// timestampScripts returns evasion cases with TCP timestamps. Each seg is one TCP segment, whose ts is an offset from
-// the session's timestamp clock. That clock starts at 100,000, and advances by one with each segment. Attack is the
-// request that must be detected, and Harmless is an innocent request of the same length. In the cases whose names end
-// in "-decoy", Harmless is sent first, for the same sequence numbers as Attack.
+// timestampScripts returns evasion cases with TCP timestamps. Each seg is one TCP segment, whose timestampDelta is an
+// offset from the session's timestamp clock. That clock starts at 100,000, and advances by one with each segment.
+//
+// Attack is the request that must be detected, and attackPart(from, to) is the segment with Attack[from:to]. Harmless
+// is an innocent request of the same length. In the cases whose names end in "-decoy", Harmless is sent first, for the
+// same sequence numbers as Attack.
 func timestampScripts() []script {
 	var list []script
 	// add adds a case that sends its request as the given segments. requestScript supplies the handshake, the response

@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Progress of one side.
+// These are the values of Transaction.Progress for one side, the request or the response.
 const (
 	NotStarted = iota
 	Done
@@ -56,7 +56,7 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return t.done[dir] }
 func (t *Transaction) finish(dir flow.Direction) {
 	if !t.done[dir] {
 		t.done[dir] = true
-		t.Touch(dir)
+		t.Touch(dir) // marks the side as changed, so that it is inspected again
 	}
 }
 

@@ -16,7 +16,7 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	if state.afterLiteral && p.currentResponse != nil { // continues the response after a literal
 		t := p.currentResponse
 		t.keepResponse(b)
-		t.Touch(flow.ToClient)
+		t.Touch(flow.ToClient) // marks the side as changed, so that it is inspected again
 		p.expectLiteral(t, beforeLiteral, literalLen)
 		return proto.Continue
 	}
@@ -84,7 +84,7 @@ func (p *Parser) expectLiteral(t *Transaction, beforeLiteral []byte, literalLen 
 // "BODY[HEADER]" or "RFC822". b is the text up to the item's literal.
 func isMail(b []byte) bool {
 	b = bytes.TrimRight(b, " ")
-	// a partial fetch; only one from offset 0 counts
+	// A partial fetch ends in its offset, as in "BODY[]<0>". It counts as a mail only if that offset is 0.
 	if i := bytes.LastIndexByte(b, '<'); i > 0 && len(b) > 0 && b[len(b)-1] == '>' {
 		if string(b[i:]) != "<0>" {
 			return false
@@ -158,7 +158,7 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 		return proto.Continue
 	}
 	switch string(t.Command) {
-	case "STARTTLS":
+	case "STARTTLS": // protocol detection restarts, and expects TLS
 		p.ctx.Next = flow.AppTLS
 		return p.stopParsing(proto.Restart)
 	case "COMPRESS": // RFC 4978: the rest of the flow is compressed and cannot be parsed

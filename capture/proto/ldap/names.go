@@ -1,6 +1,6 @@
 package ldap
 
-// Operations maps the rule language's operation names to their tags. Read-only.
+// Operations maps the operation names that detection rules use to their BER application tags. It is read-only.
 var Operations = map[string]uint64{
 	"bind_request": 0, "bind_response": 1, "unbind_request": 2,
 	"search_request": 3, "search_result_entry": 4, "search_result_done": 5,

@@ -40,7 +40,7 @@ func (l *linkScanner) flush(m *Mail) {
 	l.line = nil
 }
 
-// extractURLs adds the links in a line to m.URLs.
+// extractURLs adds the links in a line to m.URLs, without their scheme.
 func (m *Mail) extractURLs(b []byte) {
 	for len(m.URLs) < urlsMax {
 		i := bytes.Index(b, []byte("://"))

@@ -17,15 +17,15 @@ type Kind uint8
 const (
 	Encryption Kind = iota // SSL or GSSAPI request
 	Login
-	Query     // a simple query
-	Execution // an Execute in the extended query protocol
-	Preparation
-	Function
+	Query       // a simple query
+	Execution   // an Execute in the extended query protocol
+	Preparation // a statement that was parsed but not executed
+	Function    // a FunctionCall message
 	Cancellation
 	Broken // a message that cannot be parsed
 )
 
-// Transaction is one exchange.
+// Transaction is one request of a PostgreSQL client, together with the server's response.
 type Transaction struct {
 	proto.State
 	database.Access

@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/proto/tls"
 )
 
-// Progress of a packet.
+// These are the values of Transaction.Progress. A transaction is a single packet, so it is always Done.
 const (
 	NotStarted = iota
 	Done
@@ -27,7 +27,7 @@ type Transaction struct {
 	// Client and Server hold the hello that this packet completes, if any.
 	Client *tls.ClientHello
 	Server *tls.ServerHello
-	// SNI and UserAgent come from the hello, or from a Google QUIC CHLO.
+	// SNI and UserAgent come from the TLS hello, or from a CHLO, the client hello of Google QUIC.
 	SNI, UserAgent []byte
 	// CYU is the fingerprint of a CHLO (version and tags), CYUHash its MD5.
 	CYU, CYUHash string

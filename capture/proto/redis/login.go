@@ -23,7 +23,8 @@ func (t *Transaction) loginResult() login.Result {
 	return t.LoginResult()
 }
 
-// isInlineOpening reports whether a client begins with a command in a plain line, as scripts and scanners do.
+// isInlineOpening reports whether a flow's first bytes, held in p, are a Redis command in a plain line of text rather
+// than in RESP encoding. Scripts and scanners send commands in that way.
 func isInlineOpening(p *proto.Probe) bool {
 	const maxLineBytes = 256
 	first, _, isComplete := bytes.Cut(p.Data[:min(len(p.Data), maxLineBytes)], []byte{'\n'})
@@ -31,6 +32,7 @@ func isInlineOpening(p *proto.Probe) bool {
 		return false
 	}
 	command, rest := line.Word(bytes.TrimSpace(first))
+	// Fold converts the command to upper case. Its limit is the length of the longest command below.
 	switch string(line.Fold(command, len("CONFIG"))) {
 	case "AUTH":
 		argument, _ := line.Word(rest)
@@ -41,7 +43,8 @@ func isInlineOpening(p *proto.Probe) bool {
 	return false
 }
 
-// mechanisms follow AUTH in FTP and the mail protocols. Read-only.
+// mechanisms lists the words that follow AUTH in FTP and the mail protocols. A line with one of them is not taken for
+// Redis. The list is read-only.
 var mechanisms = []string{
 	"TLS", "SSL", "GSSAPI", "PLAIN", "LOGIN", "NTLM", "CRAM-MD5", "DIGEST-MD5", "XOAUTH2", "EXTERNAL", "ANONYMOUS",
 }

@@ -43,7 +43,7 @@ func Events(t *testing.T, capture string, kind string) []*event.Event {
 		t.Skipf("capture is missing: %v", err)
 	}
 	c := collector{kind: kind}
-	w := pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true}, nil, &c)
+	w := pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true}, nil /* inspectors */, &c)
 	if err := w.Run(context.Background(), source.PcapFile(capture, source.FileOptions{})); err != nil {
 		t.Fatal(err)
 	}
@@ -78,18 +78,19 @@ func Golden(t *testing.T, capture string, kind string, name string) []*event.Eve
 		t.Fatalf("%v (%s=1 writes it)", err, updateGoldenEnv)
 	}
 	if got := out.String(); got != string(want) {
-		g := strings.Split(got, "\n")
-		w := strings.Split(string(want), "\n")
-		for i := range max(len(g), len(w)) {
-			a, b := "", ""
-			if i < len(g) {
-				a = g[i]
+		gotLines := strings.Split(got, "\n")
+		wantLines := strings.Split(string(want), "\n")
+		for i := range max(len(gotLines), len(wantLines)) {
+			gotLine, wantLine := "", ""
+			if i < len(gotLines) {
+				gotLine = gotLines[i]
 			}
-			if i < len(w) {
-				b = w[i]
+			if i < len(wantLines) {
+				wantLine = wantLines[i]
 			}
-			if a != b {
-				t.Fatalf("%s, line %d of %d (golden %d):\ngot  %s\nwant %s", name, i+1, len(g)-1, len(w)-1, a, b)
+			if gotLine != wantLine {
+				t.Fatalf("%s, line %d of %d (golden %d):\ngot  %s\nwant %s", name, i+1, len(gotLines)-1,
+					len(wantLines)-1, gotLine, wantLine)
 			}
 		}
 	}

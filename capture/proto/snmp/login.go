@@ -6,8 +6,8 @@ import (
 	"fengsui/capture/login"
 )
 
-// loginResult returns the reason why an agent refuses a message of version 3 (RFC 3414 5). The earlier versions do not
-// answer a wrong community.
+// loginResult returns the reason why an agent refused an SNMPv3 message, as given by the first OID of its Report PDU
+// (RFC 3414, section 5). Earlier versions yield no result, because an agent does not answer a wrong community string.
 func (t *Transaction) loginResult() login.Result {
 	if t.PDU != Report || len(t.Bindings) == 0 {
 		return ""

@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// result is the latest run of a target, and one line of the progress file.
+// result describes the latest run of a target, which is one fuzz function. It is one line of the progress file.
 type result struct {
 	target
 	Passed  bool  `json:"passed"`
@@ -49,6 +49,7 @@ func loadProgress(file string) (*progress, error) {
 	return p, nil
 }
 
+// hasPassed reports whether t passed its latest run, and that run lasted at least the given duration.
 func (p *progress) hasPassed(t target, duration time.Duration) bool {
 	res := p.results[t]
 	return res.Passed && res.Seconds >= int(duration/time.Second)

@@ -21,9 +21,9 @@ type Authority struct {
 // IssueSite certifies a child's CA key.
 func (a Authority) IssueSite(_ context.Context, r identity.Request, name string) ([]*identity.Certificate, error) {
 	key, siteChain := a.Credentials.authority()
-	// After an unconfirmed jump of the system clock, the guarded clock lags behind it. Either may be right, so the
-	// certificate starts by the guarded clock and is extended by the difference. Round(0) strips the monotonic reading,
-	// so that wall times are compared.
+	// If the system clock has jumped ahead, a.Clock ignores the jump until it is confirmed, and so lags behind. Either
+	// clock may be right, so the validity starts at the time of a.Clock and is extended by the difference. Round(0)
+	// strips the monotonic reading, so that wall times are compared.
 	start := a.Clock.Now()
 	validity := SiteValidity + time.Since(start.Round(0)).Truncate(time.Minute)
 	crt, err := identity.IssueSite(key, siteChain[0], r.Site, name, r.Key, start.Add(-backdating), validity)

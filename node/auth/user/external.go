@@ -169,8 +169,8 @@ func (svc *Service) syncExternalAccount(
 	command.Constraints = defaultConstraints()
 	a, err := svc.loadAccountByName(p.Name)
 	switch {
-	// There is no account of that name yet, so the command creates one. Index is a keyed hash of the name, by which the
-	// account is found later.
+	// There is no account of that name yet, so the command creates one. NameIndex is a keyed hash of the name, by which
+	// the account is found later.
 	case errors.Is(err, ErrUnknown):
 		command.NameIndex = svc.nameIndex(p.Name)
 		command.Profile = svc.encryptProfile(p)

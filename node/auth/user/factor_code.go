@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// Offer is a one-time code secret that is not bound yet. It is bound once a valid code proves that the authenticator
-// has it.
+// Offer is a new secret for one-time codes, a second login factor. It is bound to the account (stored with it) only
+// after a valid code proves that the user's authenticator has the secret.
 type Offer struct {
 	Kind   string
 	URL    string // for the QR code that an authenticator scans
@@ -38,6 +38,7 @@ func (svc *Service) BindFactor(ctx context.Context, s *Session, o Offer, name, f
 	if err != nil || len(secret) != secretBytes {
 		return nil, invalidf("the secret is not one that was offered")
 	}
+	// matchingStep returns the TOTP time step for which the code is valid, or 0 if there is none.
 	step := matchingStep(o.Kind, secret, strings.ReplaceAll(firstCode, " ", ""), time.Now())
 	if step == 0 {
 		return nil, &DeniedError{Step: StepCode, AttemptsLeft: svc.Rules().Failures}
@@ -56,7 +57,7 @@ func normalizeCode(code string) string {
 }
 
 // codeCheck returns a check that accepts a one-time code from a later time step than the last one used, or an unused
-// recovery code.
+// recovery code. The check records the code as used and returns the kind of factor, or returns "" for a wrong code.
 func (svc *Service) codeCheck(given string) factorCheck {
 	given = normalizeCode(given)
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
@@ -73,14 +74,15 @@ func (svc *Service) codeCheck(given string) factorCheck {
 				})
 			}
 		}
-		spent := svc.recoveryHash(a.Number, given)
-		if slices.ContainsFunc(a.RecoveryCodes, func(x []byte) bool { return bytes.Equal(x, spent) }) {
-			return svc.consumeProof(ctx, recoveryFactor, credentialCommand{Number: a.Number, UsedRecoveryCode: spent})
+		hash := svc.recoveryHash(a.Number, given)
+		if slices.ContainsFunc(a.RecoveryCodes, func(x []byte) bool { return bytes.Equal(x, hash) }) {
+			return svc.consumeProof(ctx, recoveryFactor, credentialCommand{Number: a.Number, UsedRecoveryCode: hash})
 		}
 		return "", nil
 	}
 }
 
+// recoveryHash returns the keyed hash under which a user's recovery code is stored.
 func (svc *Service) recoveryHash(user uint32, code string) []byte {
 	return svc.cfg.Sealer.BlindIndex("recovery code", append(binary.BigEndian.AppendUint32(nil, user), code...))
 }

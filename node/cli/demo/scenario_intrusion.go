@@ -16,9 +16,10 @@ import (
 	"fengsui/node/siem/detection/detectionmod"
 )
 
-// showIntrusion lets an intruder break into a server of the county, and prints what the province makes of it. The demo
-// supplies only packets and log lines.
+// showIntrusion simulates a break-in at a server of a county site, and prints the timeline that the province, the top
+// site, derives from it. The demo supplies only packets and log lines.
 func (s *scenario) showIntrusion(ctx context.Context) error {
+	// The arguments are the step's ID, the symbol that is printed for it, and its English and Chinese headings.
 	s.out.beginStep("intrusion", "陷", "An intrusion in one county is one compromised host at the province",
 		"失陷：县区一次入侵，省级一台失陷主机")
 	// The earlier steps count the alerts of their own rules, so built-in detection was off until now.
@@ -26,6 +27,7 @@ func (s *scenario) showIntrusion(ctx context.Context) error {
 	if err := enableBuiltin(ctx, n); err != nil {
 		return err
 	}
+	// Package day generates the packets and logs of a simulated site. Portal is the address of its web server.
 	site := day.New(county, siteName(county), 0 /* no background traffic */)
 	s.out.note("%s exploits Log4j at the county's portal, leaves a web shell, adds an account and opens a "+
 		"reverse shell. From the packets and logs, the province is told:", day.Intruder)
@@ -82,8 +84,8 @@ func awaitTimeline(ctx context.Context, c *api.Client, address string) (compromi
 	return timeline, nil
 }
 
-// isWholeIntrusion reports whether a timeline has every act of [day.Site.Intrusion]. The traffic and the log both
-// show each of them, except the new account.
+// isWholeIntrusion reports whether a timeline has all four actions of [day.Site.Intrusion]. Each action except the
+// creation of the account must have been seen both in the traffic and in the log.
 func isWholeIntrusion(timeline *compromise.HostStory) bool {
 	kinds := []evidence.Kind{evidence.Exploit, evidence.WebShell, evidence.Intrusion, evidence.ReverseShell}
 	for _, kind := range kinds {
@@ -108,6 +110,7 @@ func (s *scenario) printTimeline(timeline *compromise.HostStory, counts compromi
 		}
 		at := step.First.In(chinatime.Zone()).Format(time.TimeOnly)
 		details := append([]string{strings.Join(sources, " + ")}, step.Accounts...)
+		// row prints a name, a text and a right-aligned value. choose picks a text in the output language.
 		s.out.row(at, s.out.choose(step.Title), "")
 		s.out.row("", "└ "+strings.Join(details, " · "), "")
 	}

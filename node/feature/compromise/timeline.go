@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	maxStoryGroups = 2000
+	maxStoryGroups = 2000 // alert groups in one timeline
 	maxSteps       = 100
 	maxStepItems   = 16 // victims, titles or accounts in one step
 	maxStepGroups  = 50
@@ -24,7 +24,9 @@ const (
 	sameActGap = 5 * time.Minute
 )
 
-// Timeline is the course of events from traffic, logs and other devices' alerts together.
+// Timeline lists the steps of an attack in time order, combining traffic, logs and the alerts of other devices. Its
+// subject is the host, account or attacker that it describes. It is built from alert groups, each of which holds the
+// repeats of one alert.
 type Timeline struct {
 	Steps    []StoryStep `json:"steps" doc:"at most 100, the oldest first"`
 	Accounts []string    `json:"accounts"`
@@ -33,7 +35,7 @@ type Timeline struct {
 	Partial  time.Time   `json:"partial,omitzero" doc:"before this time, only the deciding findings are known"`
 }
 
-// StoryStep is one act, however many alerts and sources have reported it.
+// StoryStep is one step of a timeline: one action of an attacker, however many alerts and sources have reported it.
 type StoryStep struct {
 	First    time.Time         `json:"first"`
 	Last     time.Time         `json:"last"`
@@ -72,13 +74,14 @@ type StoryParty struct {
 type storyGroup struct {
 	*triage.Group
 	status triage.Status
-	source string            // "" means that of the group
-	proves evidence.Strength // about the timeline's subject
-	// These say in which role the timeline's subject takes part.
+	source string            // the kind of data, such as traffic or log; if "", it is derived from the group
+	proves evidence.Strength // how strongly the group indicates that the timeline's subject is compromised
+	// These are set if the timeline's subject is the group's victim or attacker.
 	victimIsSelf, attackerIsSelf bool
 }
 
-// compareTelling orders groups by how much they tell, the most first.
+// compareTelling puts the most informative groups first. It orders by strength of evidence and by severity, and then
+// prefers a group with a Chinese title, and then the newest.
 func compareTelling(a, b storyGroup) int {
 	return cmp.Or(
 		cmp.Compare(strengthRank(a.proves), strengthRank(b.proves)),
@@ -89,13 +92,14 @@ func compareTelling(a, b storyGroup) int {
 	)
 }
 
-// sighting is a group with the identities of its parties. An identity is "" if the party is unknown.
+// sighting is a group with keys for its attacker and victim, by which the parties of different groups are compared. A
+// key is "" if the party is unknown.
 type sighting struct {
 	storyGroup
 	attacker, victim string
 }
 
-// act is the sightings that make one step.
+// act collects the sightings of one action of an attacker. Each act becomes one StoryStep.
 type act struct {
 	sightings   []sighting
 	attacker    string
@@ -107,7 +111,8 @@ type act struct {
 	first, last time.Time
 }
 
-// buildTimeline turns alert groups into steps. Of the hosts that owns rejects, it shows only the address.
+// buildTimeline merges alert groups into steps, and keeps the maxSteps most informative ones. owns reports whether the
+// caller may see the host at an address, and nil allows all hosts. For other hosts, only the address is shown.
 func (svc *Service) buildTimeline(groups []storyGroup, owns Owns) (Timeline, error) {
 	total := len(groups)
 	slices.SortFunc(groups, compareTelling)
@@ -143,24 +148,26 @@ func (svc *Service) buildTimeline(groups []storyGroup, owns Owns) (Timeline, err
 	return out, svc.addVerdicts(out.Steps, owns)
 }
 
+// sightingOf computes the keys of a group's attacker and victim. The key is "self" for the timeline's subject, a host
+// identifier for a site's own host, and the address for any other party.
 func (svc *Service) sightingOf(g storyGroup) sighting {
-	identityOf := func(p party, ok, isSelf bool, address string) string {
+	identityOf := func(p party, isOwnHost, isSelf bool, address string) string {
 		if isSelf {
 			return "self"
 		}
-		if !ok {
+		if !isOwnHost {
 			return address
 		}
 		hostKey, _ := svc.identify(g.Origin, p)
 		return cmp.Or(hostKey, string(p.id(g.Origin)))
 	}
 	g.source = cmp.Or(g.source, sourceOf(g.Group))
-	attacker, hasAttacker := svc.attackerOf(g.Group)
-	victim, hasVictim := svc.victimOf(g.Group)
+	attacker, attackerIsOwn := svc.attackerOf(g.Group)
+	victim, victimIsOwn := svc.victimOf(g.Group)
 	return sighting{
 		storyGroup: g,
-		attacker:   identityOf(attacker, hasAttacker, g.attackerIsSelf, g.Attacker),
-		victim:     identityOf(victim, hasVictim, g.victimIsSelf, g.Victim),
+		attacker:   identityOf(attacker, attackerIsOwn, g.attackerIsSelf, g.Attacker),
+		victim:     identityOf(victim, victimIsOwn, g.victimIsSelf, g.Victim),
 	}
 }
 
@@ -204,6 +211,7 @@ func findAct(all []*act, s *sighting) *act {
 	for _, belongs := range []func(*act) bool{
 		// The same detection on another day, or against another victim.
 		func(a *act) bool { return a.attacker == s.attacker && a.rules[rule] },
+		// Nearby alerts share a technique or a vulnerability.
 		func(a *act) bool {
 			return isNearby(a) && (haveCommon(a.techniques, techniques) || haveCommon(a.cves, cves))
 		},
@@ -279,9 +287,9 @@ func (svc *Service) describeAct(a *act) StoryStep {
 		Victims: []StoryParty{},
 		Sources: a.sources,
 	}
-	listed := map[string]bool{"": true}
+	listed := map[string]bool{"": true} // by victim key; an unknown victim ("") is never listed
 	for _, s := range a.sightings {
-		step.Level = min(step.Level, s.Level)
+		step.Level = min(step.Level, s.Level) // a lower level is more severe
 		step.Outcome = step.Outcome.Graver(s.Outcome)
 		step.Count += s.Count
 		step.Relay = cmp.Or(step.Relay, s.Relay)
@@ -332,6 +340,8 @@ func (svc *Service) victimParty(s *sighting) StoryParty {
 	return out
 }
 
+// setOwnHost fills in the details of a party that is a host of the given site. For a host of this site, it takes a
+// missing name or address from the table of known hosts.
 func (svc *Service) setOwnHost(out *StoryParty, site identity.Site, p party) {
 	out.Site = site
 	out.id = p.id(site)
@@ -346,7 +356,8 @@ func (svc *Service) setOwnHost(out *StoryParty, site identity.Site, p party) {
 	}
 }
 
-// addVerdicts links the parties of the steps to their hosts.
+// addVerdicts links each party that has a verdict (an assessment that it is compromised or suspect) to its host record.
+// It also removes the names of the hosts that the caller may not see.
 func (svc *Service) addVerdicts(steps []StoryStep, owns Owns) error {
 	return svc.read(func(ix *index) {
 		link := func(p *StoryParty) {

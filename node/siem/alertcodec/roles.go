@@ -28,7 +28,8 @@ const (
 	// labelAttackerAsset holds the name of the asset at the attacker's address.
 	labelAttackerAsset = "fengsui_attacker_asset"
 
-	// labelProof holds what the alert proves, as evidence.ParseProof reads it.
+	// labelProof holds the alert's proof: how strongly it indicates that the victim or the attacker is compromised.
+	// evidence.ParseProof reads the value.
 	labelProof = "fengsui_proves"
 
 	unknownSide = "unknown"
@@ -79,7 +80,8 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 	put(labelAttackerAsset, attacker.Name)
 }
 
-// isInside reports whether an address belongs to the site: to its home network, its directory or one of its zones.
+// isInside reports whether an address belongs to the site: it is in the site's home network or in one of its zones, or
+// is registered for one of its assets or units (organizations).
 func (k Known) isInside(a netip.Addr) bool {
 	if found, zoneName := k.lookup(a); found.Name != "" || found.Unit != "" || zoneName != "" {
 		return true
@@ -119,6 +121,7 @@ func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool)
 }
 
 // readProof returns the proof that the origin recorded. If there is none that this release can read, it infers one.
+// inferred is true only if the origin recorded no proof at all.
 func readProof(a *alert.Alert, r correlate.Roles) (proof evidence.Proof, inferred bool) {
 	recorded := firstOf(a.Metadata, labelProof)
 	if recorded != "" {
@@ -129,7 +132,8 @@ func readProof(a *alert.Alert, r correlate.Roles) (proof evidence.Proof, inferre
 	return catalog.ProofOf(a, r), recorded == ""
 }
 
-// SetRoles fills in the roles of an alert from its other fields.
+// SetRoles fills in an API alert's roles, its proof and the details of DetailLabels, from its metadata and other
+// fields.
 func SetRoles(out *api.Alert) {
 	src, _ := netip.ParseAddr(out.SrcIP) // either may be missing
 	dst, _ := netip.ParseAddr(out.DestIP)

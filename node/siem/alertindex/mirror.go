@@ -60,7 +60,7 @@ type Mirror struct {
 
 	ledger    Ledger
 	store     Store
-	node      string        // the site/node whose rows belong to this mirror
+	node      string        // this node's name as "site/node"; only the store's rows with this name are considered
 	retention time.Duration // alerts older than this are not resent, because the store would not keep them
 	log       *slog.Logger
 	flushNow  chan struct{} // signalled by IsUpToDate to skip batchDelay

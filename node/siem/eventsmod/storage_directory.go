@@ -17,6 +17,7 @@ import (
 func watchStorageDirectory(ctx context.Context, dir string) error {
 	known := map[string]fs.FileInfo{}
 	for {
+		// Each class of events (traffic, logs, alerts) has its own storage engine, in a subdirectory of dir.
 		for _, class := range storeClasses() {
 			path := filepath.Join(dir, class, "data", "partitions")
 			current, err := os.Stat(path)

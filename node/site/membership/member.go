@@ -56,7 +56,8 @@ type reply struct {
 	Health []byte     `json:"health,omitempty"`
 }
 
-// Site is the information about a site that a node may have missed while it was away.
+// Site is the information about a site that a node may have missed while it was offline. If Starts exceeds the node's
+// own count of its starts, the node is running from an old copy of its data directory.
 type Site struct {
 	NodeKeys map[string]gmcrypto.Fingerprint `json:"roll"`   // key fingerprints of the site's nodes, by name
 	Starts   uint64                          `json:"starts"` // how often the asking node has been seen to start

@@ -19,7 +19,8 @@ func (t *Tree) localBlob(ref blob.Ref) []byte {
 	return t.PolicyStore().FindBody(ref)
 }
 
-// openBlobs opens the blob cache, and serves it to other nodes.
+// openBlobs opens the blob cache, and serves it to other nodes. The store also serves the blobs that Kept finds outside
+// the cache.
 func (t *Tree) openBlobs() (err error) {
 	t.Blobs, err = blob.NewStore(blob.Config{
 		Site:     t.Site,
@@ -39,8 +40,8 @@ func (t *Tree) openBlobs() (err error) {
 }
 
 // blobSources lists the nodes to ask for a blob, in order. Every node asks the other live nodes of its site. Only the
-// leader also asks the parent site, and it does so last. Relay asks the source to fetch a blob that it lacks, so the
-// other nodes reach the parent through the leader.
+// leader also asks the parent site, and it does so last. A source with Relay set is asked to fetch a blob that it
+// lacks, so the other nodes reach the parent through the leader.
 func (t *Tree) blobSources() (list []blob.Source) {
 	leader, _ := t.Cluster.Leader()
 	for _, node := range t.aliveNodes() {

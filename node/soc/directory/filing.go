@@ -130,6 +130,7 @@ func (s *Service) File(
 	if err := send(ctx, records); err != nil {
 		return fmt.Errorf("file the directory: %w", err)
 	}
+	// "directory" and "filed" are the object and the action that the audit trail shows.
 	return s.cfg.Docs.Commit(ctx, "directory", "filed", s.bookmarks.Put(&progress))
 }
 
@@ -203,8 +204,8 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 	if e == nil || !idPattern.MatchString(e.Heading().ID) {
 		return f, "", errors.New("it names no entry")
 	}
-	// Validate each field by setting it to its own value. References to other entries are not resolved. The parser of a
-	// reference is therefore removed, and set gets nil for the table of references.
+	// Validate each field (column) by setting it to its own value. References to other entries are not resolved. The
+	// parser of a reference is therefore removed, and set gets nil for the table of references.
 	for _, c := range e.columns() {
 		if c.isReference {
 			c.parse = nil

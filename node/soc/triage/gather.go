@@ -25,7 +25,8 @@ const (
 	textMax          = 256 // bytes per text field of a group; the alert has the full text
 )
 
-// maxReadTime is how long catchUpBriefly reads. A query may wait for two such reads: the background's and its own.
+// maxReadTime is how long catchUpBriefly reads. A query may wait for two such reads: one that a background task has
+// begun, and its own.
 const maxReadTime = 100 * time.Millisecond
 
 // ErrNoStore is returned by Alerts.Stored on a node without an event store.
@@ -36,6 +37,7 @@ var ErrNoStore = errors.New("this node keeps no event store")
 // new group.
 func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 	part.ID = part.ComputeID()
+	// activeMinutes marks the minutes of the day in which the group is known to have had an alert.
 	part.activeMinutes.set(part.First)
 	part.activeMinutes.set(part.Last)
 	for _, text := range []*string{
@@ -49,7 +51,7 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 		}
 		*text = unique.Make(*text).Value() // interned: most groups have the same texts
 	}
-	part.keys = keysOf(part)
+	part.keys = keysOf(part) // values for sorting, computed once rather than for each list
 	before = groups[part.ID]
 	after = mergeGroups(before, part)
 	groups[part.ID] = after
@@ -59,8 +61,9 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 // truncationMark ends a truncated text.
 const truncationMark = "…"
 
-// recentGroups holds the groups of the last days in memory. It reads new alerts from the ledger lazily, when it is
-// queried. Its horizon is the time from which on it is complete. Older alerts have to be read from the event store.
+// recentGroups holds the groups of the last days in memory. It reads new alerts from the ledger (the site's replicated
+// database) lazily, when it is queried. Its horizon is the time since which it holds every alert. Older alerts have to
+// be read from the event store.
 type recentGroups struct {
 	alerts    Alerts
 	maxGroups int
@@ -137,7 +140,7 @@ func (r *recentGroups) readNew(ctx context.Context, afterAlert func()) (time.Tim
 }
 
 // rebuildFreeList frees the slots of deleted groups. It does not compact the list, because that would change
-// Group.listIndex in groups that readers share.
+// Group.listIndex in groups that callers may still be reading.
 func (r *recentGroups) rebuildFreeList() {
 	r.freeSlots = r.freeSlots[:0]
 	for i, g := range slices.Backward(r.list) {

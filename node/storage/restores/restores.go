@@ -1,8 +1,10 @@
-// Package restores keeps a record in the document store of each time that a site was restored, from a backup or from a
-// single node.
+// Package restores keeps a record in the document store of each time that a site (a cluster of nodes) was restored,
+// either from a backup or from the data of one of its nodes.
 //
-// A restored site does not know what it did after the state that was restored. It therefore asks its parent to send
-// back the data that the parent received in that time. A restore from a backup also skips a range of account numbers,
+// A restored site has lost everything that it did after the restored state was saved. It therefore asks its parent site
+// to send back the data that the parent received from it in that time.
+//
+// A restore from a backup also skips a range of account numbers,
 // which may have been given out already.
 package restores
 
@@ -36,7 +38,7 @@ type Log struct{ *docstore.Collection[*Record] }
 
 // Open returns the log. It does no I/O.
 func Open(s *docstore.Store) Log {
-	// ample: more than the number of journal epochs (fresh starts of its history) that a site may have
+	// Each restore begins a new epoch of the site's history, and a site may have fewer epochs than this.
 	const maxRecords = 1000
 	return Log{docstore.Open[*Record](s, "restores", maxRecords)}
 }

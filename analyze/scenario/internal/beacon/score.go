@@ -9,7 +9,8 @@ import (
 // Text is one text in English and Chinese.
 type Text struct{ EN, ZH string }
 
-// Finding describes a series that looks like a beacon.
+// Finding describes a series that looks like a beacon of malware. A series is the recent calls (connections or
+// requests) of one host to one server. It is steady if the calls come at regular intervals.
 type Finding struct {
 	Reason    Text
 	IsOutside bool // the server is outside the site
@@ -32,11 +33,12 @@ const (
 	longDuration   = 12 * time.Hour // longer than a working day
 	slowInterval   = 2 * time.Minute
 	bulkBytes      = 256 << 10
-	rareHosts      = 2
-	minPolledHosts = 3
+	rareHosts      = 2 // a server or TLS fingerprint is rare if at most this many hosts use it
+	minPolledHosts = 3 // a host that calls this many inside servers regularly is taken for a monitoring system
 )
 
-// scorecard adds up points, and keeps the reasons for those that speak against the series.
+// scorecard adds up the points of a series. More points mean more suspicion. Added points come with a reason for the
+// finding, and subtracted points have none.
 type scorecard struct {
 	points  int
 	reasons []Text
@@ -47,6 +49,8 @@ func (s *scorecard) addReason(points int, en, zh string) {
 	s.reasons = append(s.reasons, Text{en, zh})
 }
 
+// weighSigns returns the points for a set of signs. A sign is an oddity in a call's handshake or request, such as a
+// self-signed certificate.
 func weighSigns(signs sign, isOutside bool) (points int) {
 	for _, weight := range signWeights {
 		switch {
@@ -61,10 +65,14 @@ func weighSigns(signs sign, isOutside bool) (points int) {
 }
 
 // scoreSeries returns a finding if a steady series reaches the threshold. call is its latest call.
+//
+// census records which hosts use each server, and on how many days. After learnDays days of observation, it is assumed
+// to know the site's usual servers.
 func scoreSeries(call *Call, m measurement, census *Census, learnDays int) *Finding {
 	card := scorecard{points: m.signPoints, reasons: make([]Text, 0, 8)}
 	if !call.isOutside {
-		// A host that calls several inside servers regularly is monitoring them.
+		// A host that calls several inside servers regularly is monitoring them. The roles in the census are reversed
+		// here: the entry stands for the host, and its users are the servers that the host calls.
 		key := censusKey{subjectPoller, call.host.String()}
 		polled := census.recordUse(key, hashBytes(hashSeed, []byte(call.Server)), time.UnixMilli(call.start))
 		if polled.users >= minPolledHosts {
@@ -76,6 +84,7 @@ func scoreSeries(call *Call, m measurement, census *Census, learnDays int) *Find
 	}
 	card.scoreBehaviour(m)
 	card.scoreUsers(call)
+	// siteDays counts the days on which the census saw any call, and days those on which this server was called.
 	hasLearnt := call.server.siteDays > learnDays
 	switch {
 	case call.server.days > newDays:
@@ -91,8 +100,11 @@ func scoreSeries(call *Call, m measurement, census *Census, learnDays int) *Find
 	return describeSeries(call, m, card)
 }
 
+// countNeededCalls returns how many calls a series needs before it can be reported. The less other evidence there is,
+// the more calls are needed to rule out chance.
 func countNeededCalls(call *Call, m measurement) int {
-	isOdd := m.signPoints > 0 || call.isBare && call.isOutside
+	// isBare means that the server has no name, or is called on an unusual port.
+	isOdd := m.signPoints > 0 || (call.isBare && call.isOutside)
 	switch {
 	case m.signPoints >= strongSignPoints:
 		return minCallsWithSigns
@@ -117,6 +129,7 @@ func (s *scorecard) scoreBehaviour(m measurement) {
 	}
 }
 
+// scoreUsers scores how the server is addressed, and how many of the site's hosts use it.
 func (s *scorecard) scoreUsers(call *Call) {
 	if call.isOutside && call.isBare {
 		s.addReason(2, "the server is called without a name or on an unusual port", "不使用域名或常用端口")
@@ -124,7 +137,7 @@ func (s *scorecard) scoreUsers(call *Call) {
 	switch {
 	case call.server.users == 1:
 		s.addReason(1, "no other host uses the server", "没有其他主机访问该服务器")
-	case call.server.users <= rareHosts:
+	case call.server.users <= rareHosts: // neither suspicious nor reassuring
 	case call.isOutside:
 		s.points--
 	default: // agents that report to their server
@@ -132,8 +145,8 @@ func (s *scorecard) scoreUsers(call *Call) {
 	}
 }
 
-// scoreNewOutsideServer scores a server on its first days. Until the site has learnt, every server is new, and only
-// one without a name earns points for that.
+// scoreNewOutsideServer scores a server on its first days. During the census's learning period every server is new,
+// so only a server without a name or on an unusual port earns points for being new.
 func (s *scorecard) scoreNewOutsideServer(call *Call, m measurement, hasLearnt bool) {
 	if !hasLearnt {
 		if call.isBare {

@@ -60,6 +60,7 @@ func inventoryRoutes(r *api.Router, svc *assets.Service) {
 			}
 			return service.Profile(ctx, in.Scope, a, api.CallerOf(ctx).HasRight(user.RightAlerts))
 		})
+	// Claim registers a discovered machine as an asset.
 	handleInventory(r, svc, Claim,
 		func(ctx context.Context, service *assets.Service, in *api.Body[directory.Asset]) (*directory.Asset, error) {
 			return service.Claim(ctx, in.Body)

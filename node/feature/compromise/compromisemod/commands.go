@@ -27,6 +27,7 @@ Certainties are compromised, highly_suspect and suspect. States are open, contai
 WORDs must occur in a host's address, name, unit, threats or peers.
 
     fengsui compromised list --subtree --certainty compromised,highly_suspect`
+	// Here and below, the two numbers are the minimum and maximum count of positional arguments. -1 means no limit.
 	return command.ForNode("compromised list", usage, 0, -1, "list compromised and suspect hosts", help,
 		func(f *command.Flags) command.Action {
 			var certainties, states command.List
@@ -50,7 +51,8 @@ WORDs must occur in a host's address, name, unit, threats or peers.
 					return err
 				}
 				defer noteListEnd(f, &list)
-				p := newPrinter(f)
+				p := newPrinter(f) // p.text picks a text in the user's language
+				// A heading that ends in "…" lets its column be shortened to fit.
 				header := []string{"id", "certainty", "address", "name", "state", "last", "threat…"}
 				return command.PrintAll(f, list.Hosts, header, func(h compromise.Host) []any {
 					return []any{
@@ -62,6 +64,7 @@ WORDs must occur in a host's address, name, unit, threats or peers.
 		})
 }
 
+// noteListEnd prints how many hosts were listed, and how many more the sites below have.
 func noteListEnd(f *command.Flags, list *compromise.HostList) {
 	f.Notef("%d of %d hosts\n", len(list.Hosts), list.Total)
 	if list.Below > 0 {
@@ -69,6 +72,7 @@ func noteListEnd(f *command.Flags, list *compromise.HostList) {
 	}
 }
 
+// showCommand returns the command that prints a host's verdict and its timeline, which the API calls a HostStory.
 func showCommand() command.Command {
 	const help = `Shows why the host has its verdict, what has happened in order, and what to do next.
 
@@ -180,8 +184,11 @@ func accountsCommand() command.Command {
 		})
 }
 
+// activityHeader names the columns of activityRow. A trailing ">" aligns a column to the right.
 var activityHeader = []string{"level", "outcome", "groups>", "hosts>", "last", "alert…"}
 
+// activityRow returns the table cells that summarize the alerts of an attacker or an account. A command.Word is
+// translated when it is printed.
 func (p printer) activityRow(a *compromise.Activity) []any {
 	return []any{
 		command.Word(alert.Level(a.Level).String()), command.Word(cmp.Or(a.Outcome, "-")), a.Groups, a.Victims,

@@ -88,11 +88,12 @@ func (p *Process) Serve(ctx context.Context, conn *net.TCPConn, role emulator.Ro
 	if err != nil {
 		return err
 	}
+	// Unlike Close, CloseRead and CloseWrite also end the child's copy of conn.
 	hangUp := func() {
 		_ = conn.CloseRead()
 		_ = conn.CloseWrite()
 		_ = ours.Close()
-	} // unlike Close, CloseRead and CloseWrite also end the child's copy of conn
+	}
 	defer hangUp()
 	defer context.AfterFunc(ctx, hangUp)()
 	if err := errors.Join(p.handOver(role, conn, theirs), theirs.Close()); err != nil {
@@ -103,7 +104,7 @@ func (p *Process) Serve(ctx context.Context, conn *net.TCPConn, role emulator.Ro
 		if err := json.Unmarshal(lines.Bytes(), &l); err != nil {
 			return fmt.Errorf("read from the honeypot process: %w", err)
 		}
-		emit(l.Clean())
+		emit(l.Clean()) // Clean truncates the line and replaces characters that could affect a terminal
 	}
 	return nil
 }

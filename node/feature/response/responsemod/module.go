@@ -91,6 +91,8 @@ func (m *Module) open(h *module.Host) error {
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		},
+		// Records reads a list that the emergency plan requires the site to keep. UnitAt returns the organization that
+		// owns an address. HasHolder reports whether anyone holds a given role of the plan.
 		Records:   m.cases.Engine.KeyedRecords,
 		UnitAt:    func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
 		HasHolder: m.dispatch.Service.HasHolder,

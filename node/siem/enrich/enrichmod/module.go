@@ -31,8 +31,8 @@ func (m *Module) open(h *module.Host) (err error) {
 	// Seen is the table of the times at which addresses were first seen. Limit its size, and report its usage.
 	m.Seen().Limit(m.Limits.Value(limits.FirstSeen))
 	m.Limits.Watch(limits.FirstSeen, func() (int64, uint64) {
-		known, full := m.Seen().Stats()
-		return int64(known), full
+		tracked, notRecorded := m.Seen().Stats()
+		return int64(tracked), notRecorded
 	})
 	h.BackupFiles = append(h.BackupFiles, m.Addresses.BackupFiles)
 	// Services start in ascending Order and stop in reverse. Why is the reason for the Order: this service stops once

@@ -71,8 +71,8 @@ func (m *Module) Query(ctx context.Context, r api.QueryRequest) (api.QueryResult
 	return out, err
 }
 
-// Ask sends a query to the sites in its scope. If a site below cannot answer, Ask searches this site's copies of that
-// site's alerts instead.
+// Ask sends a query to the sites in its scope. Sites upload their alerts to their ancestors, so if a site below cannot
+// answer, Ask searches this site's copies of that site's alerts instead.
 func (m *Module) Ask(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 	return m.tree.Hub.AskWithCopies(ctx, q, m.localSearcher())
 }
@@ -198,7 +198,8 @@ func unixNanosOrZero(t time.Time) int64 {
 	return t.UnixNano()
 }
 
-// aggregateOf returns the aggregation (a wire.Figure) that a request asks for, or nil if it asks for rows.
+// aggregateOf returns the aggregation that a request asks for, or nil if it asks for rows. Step asks for counts per
+// interval of time, and Top for the most frequent values of a field.
 func aggregateOf(r api.QueryRequest) *wire.Figure {
 	switch {
 	case r.Step > 0:

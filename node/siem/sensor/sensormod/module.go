@@ -82,6 +82,7 @@ func New(
 	}
 	// The governor's token bucket limits the bandwidth of the link to the parent site.
 	m.tree.Hooks.Throttle = func(ctx context.Context, c net.Conn) net.Conn { return m.Governor.Bucket().Conn(ctx, c) }
+	// The policy module reads the sensor's counters when a policy changes, and tries draft policies on recent traffic.
 	m.policy.Hooks.Counters = m.counters
 	m.policy.Hooks.Traffic = func() recent.Traffic { return m.Service.Recent() }
 	return m

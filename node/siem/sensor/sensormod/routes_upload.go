@@ -15,7 +15,7 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// upload is the input of a call whose body is streamed.
+// upload is the input of the call that uploads a capture file. It is also the io.Reader that streams the file.
 type upload struct {
 	Name string `query:"name" required:"true" minLength:"1" maxLength:"200" doc:"of the file, for people"`
 
@@ -52,6 +52,7 @@ func uploadTooLarge() *api.Problem {
 		"a capture may have at most %d MiB", api.UploadBytesMax>>20)
 }
 
+// uploadRoutes adds the route that uploads a capture file. replay runs the file through the node's detection.
 func uploadRoutes(r *api.Router, replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error)) {
 	o := api.Operation{
 		Method:      "POST",
@@ -88,6 +89,7 @@ func uploadRoutes(r *api.Router, replay func(ctx context.Context, name string, c
 	})
 }
 
+// replayUpload checks the declared size of an upload, and passes it to replay. call is the ID of the API operation.
 func replayUpload(
 	ctx context.Context,
 	r *api.Router,

@@ -88,33 +88,33 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 
 // inForce loads the documents of a kind that apply to this site.
 func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Document, err error) {
-	// A head lists the usable versions of one policy, the newest first.
-	heads, err := e.Rollouts.Reconciler.EligibleVersions()
+	// Each result lists the usable versions of one policy, the newest first.
+	policies, err := e.Rollouts.Reconciler.EligibleVersions()
 	if err != nil {
 		return nil, err
 	}
-	for _, h := range heads {
-		if h.Kind != kind {
+	for _, p := range policies {
+		if p.Kind != kind {
 			continue
 		}
-		body, err := h.Load(ctx, h.Versions[0])
+		body, err := p.Load(ctx, p.Versions[0])
 		if err != nil {
 			return nil, err
 		}
 		text, _ := policy.Text(body) // An unreadable body counts as empty; see Editor.versionText.
-		docs = append(docs, policy.Document{Key: h.Key, Version: h.Versions[0], Body: []byte(text)})
+		docs = append(docs, policy.Document{Key: p.Key, Version: p.Versions[0], Body: []byte(text)})
 	}
 	return docs, nil
 }
 
-// sigmaFiles lists the built-in Sigma rules and those in force, except for the document without. The zero key excludes
-// nothing.
-func (e *Editor) sigmaFiles(ctx context.Context, without policy.Key) ([]sigma.File, error) {
+// sigmaFiles lists the built-in Sigma rules and those in force, except for the policy with the key excluded. The zero
+// key excludes nothing.
+func (e *Editor) sigmaFiles(ctx context.Context, excluded policy.Key) ([]sigma.File, error) {
 	docs, err := e.inForce(ctx, policy.KindSigma)
 	_, files := e.Builtin()
 	files = slices.Clone(files)
 	for _, d := range docs {
-		if d.Key != without {
+		if d.Key != excluded {
 			for _, f := range sigma.Unbundle(d.Name, d.Body) {
 				files = append(files, sigma.File{Name: d.Key.String() + ": " + f.Name, Text: f.Text})
 			}

@@ -27,7 +27,9 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// Service manages the policies of one site. All fields are required.
+// Service manages the policies of one site. A policy is a signed, versioned document, such as a rule set or a block
+// list, that applies to the site and the sites below it. A rollout sends a version to those sites in waves. All fields
+// are required.
 type Service struct {
 	Site       identity.Site
 	Tree       *topology.Lineage
@@ -82,7 +84,7 @@ func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (noPolicy ap
 // CheckLocally returns an error for a policy that this node would refuse, or that is too expensive to evaluate. The
 // check's Reason is the reason for a refusal, or "" if the node would accept the policy.
 func (svc *Service) CheckLocally(ctx context.Context, r api.PolicyRequest) error {
-	localCheck, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false /* dryRun */)
+	localCheck, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false /* withDryRun */)
 	switch {
 	case err != nil:
 		return err
@@ -128,6 +130,7 @@ func widePunctuationHint(r api.PolicyRequest) string {
 		policy.KindPlan, policy.KindWebsites, policy.KindPacks,
 		policy.KindSigma, policy.KindScenario, policy.KindBusiness,
 	}, r.Kind) {
+		// A body may bundle several files, which Unbundle separates.
 		for _, file := range sigma.Unbundle(r.Name, r.Body) {
 			if p := config.WidePunctuation(file.Text); p != nil {
 				return fmt.Sprintf("; %s:%d:%d: %s", file.Name, p.Line, p.Column, p.Text)
@@ -206,7 +209,7 @@ func (svc *Service) Act(
 	if verb == "withdraw" {
 		return svc.Restore(ctx, history, nil)
 	}
-	progress := history.Current()
+	progress := history.Current() // a copy of the newest version's rollout progress
 	pause := verb == "pause"
 	if !issue.Unfinished(history.Newest(), progress) {
 		return noPolicy, api.Problemf(api.CodeConflict, "see: fengsui policy status",

@@ -6,7 +6,7 @@ export type Schemas = components['schemas']
 export type Alert = Schemas['Alert']
 export type Me = Schemas['Me']
 
-/** An error response of the node (RFC 9457). Its code is stable. */
+/** An error response of the node (RFC 9457). `code` is a stable identifier, and `zh` holds the texts in Chinese. */
 export class Problem extends Error {
   constructor(
     readonly code: string,

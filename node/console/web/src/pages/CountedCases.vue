@@ -9,7 +9,10 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { formatCount } from '../words/format'
 import { formatDateTime } from '../words/time'
 
-/** The cases behind one number of the statistics. */
+/**
+ * Lists the cases (incidents, tickets or warnings) that one number of the statistics counts. `measure` names that
+ * number. For example, "faulty" counts the incidents whose reporting had problems.
+ */
 const { t } = useI18n()
 const levels = ['level1', 'level2', 'level3', 'level4', 'ungraded'] as const
 const measure = useEnumParam('measure', [

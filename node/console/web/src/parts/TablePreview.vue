@@ -6,13 +6,17 @@ import ImportRemarks from './ImportRemarks.vue'
 import type { Schemas } from '../api/client'
 import type { Mapping } from '../preview'
 
-/** How the node read a table: its columns, the field that each maps to, and the skipped parts. The model holds the user's corrections. */
+/**
+ * Shows how the node read an uploaded spreadsheet: its columns, the field that each maps to, and the skipped parts. The
+ * model holds the user's corrections, as a field name for each column heading.
+ */
 const { table } = defineProps<{ table: Schemas['TableSummary'] }>()
 const mapping = defineModel<Mapping>({ required: true })
 const { t, locale } = useI18n()
 
 const nameOf = (f: Schemas['TableField']) => (locale.value === 'zh' && f.zh) || f.name
-const corrections = computed(() => new Map(Object.entries(mapping.value))) // a heading may be "constructor"
+// A Map is used because a heading such as "constructor" would find an inherited property of a plain object.
+const corrections = computed(() => new Map(Object.entries(mapping.value)))
 const columns = computed(() =>
   table.columns.map((c) => ({ ...c, field: corrections.value.get(c.heading) ?? c.field ?? '' })),
 )
@@ -22,6 +26,7 @@ const missing = computed(() =>
 const ignored = computed(() => columns.value.filter((c) => !c.field).length)
 const format = computed(() => (table.format === 'xlsx' ? 'XLSX' : `CSV ${table.encoding ?? ''}`.trim()))
 
+// The codes "sheet" and "hidden" mark a whole skipped sheet. The code "more" stands for further, unlisted skipped rows.
 const isSheet = (s: Schemas['TableSkip']) => s.code === 'sheet' || s.code === 'hidden'
 const sheets = computed(() => table.skipped?.filter(isSheet) ?? [])
 const rows = computed(() => table.skipped?.filter((s) => !isSheet(s)) ?? [])

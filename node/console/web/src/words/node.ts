@@ -2,7 +2,7 @@ import { i18n } from '.'
 
 export { translateServerText } from './server-text'
 
-/** Short labels for rule classes, which are whole sentences and too long for a facet even in English. */
+/** Short labels, keyed by a rule's class. Many class names are whole sentences, too long for a list of filters. */
 const categoryLabels: Record<string, [zh: string, en: string]> = {
   'Not Suspicious Traffic': ['无可疑', 'Not suspicious'],
   'Unknown Traffic': ['未知流量', 'Unknown traffic'],
@@ -86,7 +86,10 @@ export const categoryLabel = (category: string | undefined): string =>
 export const translateValue = (group: string, name: string): string =>
   i18n.global.te(`${group}.${name}`) ? i18n.global.t(`${group}.${name}`) : name
 
-/** Translates the subject of an alert that is not an address, such as "user:li, host:pc1". */
+/**
+ * Formats an alert's subject that is not an address, such as "user:li, host:pc1". Each kind that has a translation,
+ * such as "user", is replaced by it, and the comma before it by a dot.
+ */
 export const entityOf = (entity = ''): string =>
   entity.replace(/(^|, )(\w+):/g, (part, comma: string, kind: string) =>
     i18n.global.te(`entity.${kind}`) ? `${comma && ' · '}${i18n.global.t(`entity.${kind}`)} ` : part,

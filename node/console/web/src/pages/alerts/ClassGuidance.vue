@@ -16,6 +16,7 @@ const { data, error } = useLoad(
       : undefined,
   { watch: () => alert.id },
 )
+/** The rule's references. Only an http or https URL is kept as a link. */
 const references = computed(
   () => data.value?.references.map((r) => ({ ...r, url: /^https?:\/\//.test(r.url ?? '') ? r.url : undefined })) ?? [],
 )

@@ -23,7 +23,7 @@ const cells: Record<string, (g: Group) => unknown> = {
   id: (g) => g.id,
 }
 
-/** Groups as the rows of a spreadsheet, under their headings. */
+/** Returns a row of headings, followed by one row for each group of related alerts. */
 export const toSpreadsheetRows = (groups: Group[]) => [
   Object.keys(cells).map((column) => i18n.global.t(`alerts.column.${column}`)),
   ...groups.map((g) => Object.values(cells).map((cell) => cell(g))),

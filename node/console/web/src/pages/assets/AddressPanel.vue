@@ -65,9 +65,10 @@ async function loadOpenCases(o: CallOptions) {
 }
 const { data: openCases } = useLoad(loadOpenCases)
 const incident = computed(() => openCases.value?.find((c) => c.kind === 'incident'))
-/** The site at which the host may have a verdict. */
+/** The site at which to look up whether this internal host is rated as compromised; falsy if no rating is shown. */
 const verdictSite = computed(() => hasRight('alerts') && profile.value?.inside && (row.value?.site ?? tree.root?.site))
 const isOutsideAttacker = computed(() => profile.value?.alerts.some((g) => g.attacker === ip && !g.attacker_inside))
+/** Counts the open alert groups of level 1 (critical) or 2 (high). */
 const severeAlertCount = computed(() => profile.value?.alerts.filter((g) => g.level <= 2 && g.state === 'open').length)
 /** An address without an inventory row has room for more alert groups. */
 const maxAlertGroups = computed(() => (row.value ? 4 : 8))

@@ -33,6 +33,7 @@ const {
   watch: params,
 })
 watch([() => address, scope], () => (story.value = undefined))
+/** Gives orders to block the address, and holds the state of their confirmation dialog. */
 const orders = useOrders(reload)
 </script>
 

@@ -18,13 +18,19 @@ export const isPast = (at?: string) => !!at && Date.parse(at) < Date.now()
 /** Converts the value of a datetime-local input, which is Beijing time like every time in the console. */
 export const parseBeijingTime = (typed: string) => new Date(`${typed}+08:00`).toJSON()
 
-/** Handles the error of a call that now waits for an approver. The form can close, because the request is shown beside the list. */
+/**
+ * Shows a notice if the error only means that the call awaits a second person's approval, and rethrows any other error.
+ * The calling form can then close, because the pending request is shown beside the list of users.
+ */
 export function handlePendingApproval(e: unknown): undefined {
   if (!(e instanceof Problem) || e.code !== 'second_person') throw e
   toast(describeError(e))
 }
 
-/** Rethrows an error with the node's codes for rights replaced by the labels that the form shows. */
+/**
+ * Rethrows an error. If it is about a right, the English codes of rights in its Chinese text, such as "audit", are
+ * first replaced by the labels that the form shows.
+ */
 export function rethrowWithRightLabels(e: unknown): never {
   if (!(e instanceof Problem) || !e.zh || !e.message.startsWith('the right ')) throw e
   const detail = e.zh.detail.replace(

@@ -76,7 +76,7 @@ const form = reactive({
   targets: previous?.targets ?? [],
   text: '',
 })
-/** The conditions under which the policy applies. */
+/** The conditions under which the policy applies, such as the tiers of sites and the period. */
 const terms = ref({ ...previous?.terms })
 /**
  * The plan for a rollout in waves. It is preset if the previous version had one, so that the policy does not go to all
@@ -103,6 +103,7 @@ const preview = usePreview(
  * - `refusal`: the reason why the node would not sign it.
  * - `from`: the version that it was compared with.
  * - `changes`: the list of individual changes.
+ * - `mistakes`: the errors in individual rules.
  * - `table`: the columns that were detected in an uploaded spreadsheet.
  */
 const previewed = computed(() => preview.answer)

@@ -6,7 +6,11 @@ import { useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
 
-/** Describes the effect of a decision, asks for the reason for the audit log, and carries it out. */
+/**
+ * Confirms an irreversible change to the tree of sites, such as approving or revoking a site. It shows the effects,
+ * asks for a reason for the audit log, and carries the decision out. If `decision.confirm` is set, the user must type
+ * that text to confirm.
+ */
 const { decision } = defineProps<{ decision: SiteDecision }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
