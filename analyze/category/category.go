@@ -33,8 +33,9 @@ const (
 )
 
 // Each classifier is a list of rows: a bucket, followed by its signs joined by "|". A sign is one attribute of an
-// alert: a class, "by DETECTOR", "in STAGE", ":PORT", an ATT&CK technique or a word of a Sigma log source. The first
-// row that has one of the alert's signs decides. The last row is the default.
+// alert: a class, "by DETECTOR", "in STAGE", ":PORT", an ATT&CK technique or a word of a Sigma log source. STAGE is the
+// stage of an attack, such as "control" for command and control. The first row that has one of the alert's signs
+// decides. The last row is the default.
 var (
 	threats = newClassifier(
 		"data", "data-security|Website leaks personal data",
@@ -42,6 +43,7 @@ var (
 		"violation", "by business|Potential Corporate Privacy Violation|Inappropriate Content was Detected|T1219",
 		"data", "in exfiltration|T1485|T1565",
 		"malware", "in control|Threat Intelligence Match",
+		// These detectors report silent log sources, changed assets, faults of response devices and vulnerabilities.
 		"other",
 		"by collection|by asset|by linkage|by weakness|Intelligence source silent|Not Suspicious Traffic|Generic Protocol Command Decode",
 		"other",
@@ -54,7 +56,7 @@ var (
 		"access",
 		"by business|Attempt to login by a default username and password|An attempted login using a suspicious username was detected|"+
 			"Successful Credential Theft Detected|T1003|T1078|T1098|T1110|T1550|T1558",
-		"scan", "by decoy|in reconnaissance",
+		"scan", "by decoy|in reconnaissance", // the detector is the honeypot
 		"vulnerability",
 		"by weakness|Web Application Attack|Attempted User Privilege Gain|Attempted Administrator Privilege Gain|Successful User Privilege Gain|"+
 			"Successful Administrator Privilege Gain|Exploit Kit Activity Detected|Known client side exploit attempt|T1068|T1190|T1203|T1210",

@@ -9,11 +9,12 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// Need says from which data a detection can raise an alert.
+// Need describes the data that a detection requires in order to raise an alert. A Kind is a group of log events that
+// are switched on together, and a Set is a bit set of kinds.
 type Need struct {
 	Traffic bool // captured traffic is enough
-	// Steps has, for each event that the detection waits for, the kinds of log of which any one can supply it. It is
-	// empty if logs cannot serve the detection.
+	// Steps has one Set for each event that the detection waits for. Any one kind in the Set can supply that event.
+	// Steps is empty if the detection cannot work from logs.
 	Steps []Set
 }
 
@@ -22,7 +23,7 @@ func (n Need) IsMetBy(kinds Set) bool {
 	return len(n.Steps) > 0 && !slices.ContainsFunc(n.Steps, func(step Set) bool { return step&kinds == 0 })
 }
 
-// Kinds returns all kinds that serve the detection.
+// Kinds returns all kinds that can supply an event to the detection.
 func (n Need) Kinds() Set {
 	var all Set
 	for _, step := range n.Steps {
@@ -36,11 +37,13 @@ func NeedOf(id string) Need {
 	if need, ok := builtinNeeds()[id]; ok {
 		return need
 	}
-	return Need{Traffic: true} // a signature or a web attack
+	return Need{Traffic: true} // all other detections are signatures or web attack checks
 }
 
+// builtinNeeds returns the needs of the built-in Sigma rules and scenarios, by name. A scenario is a detection that
+// correlates events, with one condition for each step.
 var builtinNeeds = sync.OnceValue(func() map[string]Need {
-	all := catalog.Select(nil)
+	all := catalog.Select(nil)                         // nil selects every detection
 	set, _ := sigma.Compile(all.Sigma, rule.Options{}) // a test of package logrules checks that none is refused
 	needs := deriveRuleNeeds(set)
 	for _, s := range all.Scenarios {
@@ -49,7 +52,7 @@ var builtinNeeds = sync.OnceValue(func() map[string]Need {
 			need.Traffic = need.Traffic && trafficSample.canMatch(step)
 			need.Steps = append(need.Steps, findSuppliers(step))
 		}
-		if slices.Contains(need.Steps, 0) {
+		if slices.Contains(need.Steps, 0) { // no kind of log can supply one of the steps
 			need.Steps = nil
 		}
 		needs[s.Name] = need
@@ -70,6 +73,8 @@ func deriveRuleNeeds(set *sigma.Set) map[string]Need {
 	return needs
 }
 
+// deriveSteps returns Need.Steps for a Sigma rule. For a correlation rule, r.Window.Rules names the input rules. A
+// temporal correlation needs an event for each of them.
 func deriveSteps(r *sigma.Rule, byName map[string]*sigma.Rule) []Set {
 	if !r.Correlates {
 		return []Set{findSuppliers(r)}
@@ -81,11 +86,12 @@ func deriveSteps(r *sigma.Rule, byName map[string]*sigma.Rule) []Set {
 	if r.Window.Type == rule.Temporal || r.Window.Type == rule.TemporalOrdered {
 		return inputs.Steps
 	}
-	// A count can be reached by any one of its rules.
+	// Any other correlation aggregates the hits of its input rules, so one of those rules is enough.
 	return []Set{inputs.Kinds()}
 }
 
-// findSuppliers returns the kinds that have events which r can match.
+// findSuppliers returns the kinds that have events which r can match. A sample holds the properties that all events of
+// one type share.
 func findSuppliers(r *sigma.Rule) Set {
 	return Select(func(k *Kind) bool {
 		return slices.ContainsFunc(samplesByKind()[k.ID], func(s sample) bool { return s.canMatch(r) })

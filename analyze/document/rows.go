@@ -16,12 +16,14 @@ func (h Header) Has(names string) bool {
 	return slices.ContainsFunc(h, func(column string) bool { return NameMatches(column, names) })
 }
 
-// Table reads the file with package table and sets Root to the list of its rows. It reports whether it found a header.
+// Table reads the file, a spreadsheet or delimited text, as a table. It sets Root, the file's tree of values, to the
+// list of rows, and reports whether it found a header.
 //
 // Each sheet is read from the first line that isHeader accepts, which may be a comment line. If a header was found,
 // Table calls isHeader once more at the end, with the header that it chose.
 //
-// A row that may have been misread is kept and counted in Losses. Its cells that hold spreadsheet errors are left out.
+// A row that may have been misread is kept, without the cells that hold spreadsheet errors. The row is counted in
+// Losses, the list of content that was not imported faithfully.
 func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	source := f.workbook
 	if source == nil {
@@ -87,6 +89,7 @@ func (f *File) addRow(root *Node, r table.Row) error {
 		if i < len(r.Headings) {
 			name = r.Headings[i]
 		}
+		// table.LeftOut replaces the heading of a column that f.Mapping excludes.
 		if cell == "" || name == table.LeftOut {
 			continue
 		}

@@ -28,8 +28,10 @@ func unmatchable(indicator *Indicator, written string) string {
 	corrected, valid := threat.ParseObservable(indicator.Kind.String(), written)
 	host, _, _ := strings.Cut(indicator.Value, "/")
 	malformedURL := !valid && strings.Contains(host, ".")
+	// A closing full-width bracket shows that a remark in Chinese is attached to the value.
 	endsInRemark := strings.HasSuffix(written, "）") || strings.HasSuffix(written, "】")
 	switch {
+	// Repair undoes damage from copying and typing, such as defanging and full-width characters.
 	case valid && threat.Repair(written) != written:
 		return fmt.Sprintf("%q can never match: write %s", written, corrected.Value)
 	case indicator.Kind == Domain && !valid:

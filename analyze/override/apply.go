@@ -55,7 +55,8 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 		return res
 	}
 	a := applier{changes: changes, outcomes: res.Outcomes, opt: res.Options, modified: map[*entry]*rule.Rule{}}
-	// The applier compiles rules only to check them, and these trial compilations must have no side effects.
+	// The applier compiles rules only to check them. These trial compilations need no thresholds, and must not add to
+	// Names, the numbering of flowbits that the running rule sets share.
 	a.opt.Names = nil
 	a.opt.Thresholds = ""
 	for i, s := range sources {
@@ -82,8 +83,8 @@ type applier struct {
 // type the last wins, except that all modifications apply. Selectors see the rule as it is in its source.
 func (a *applier) matchChanges() {
 	bySID := map[uint32][]int{}
-	// Changes that list single ids are looked up by sid. Each such id is stored as a range of one, so first is its sid.
-	// All other changes must be tried on every rule, including Class changes, which select by classtype.
+	// Changes that list single ids are looked up by sid. Each such id is stored as a range of one, so id.first is its
+	// sid. All other changes must be tried on every rule, including Class changes, which select by classtype.
 	changesToTry := []int{}
 	for i, c := range a.changes {
 		if c.selects.matches != nil || c.Action == Class {
@@ -278,8 +279,9 @@ func (a *applier) enabledSourceIDs() map[[2]uint32]bool {
 	return ids
 }
 
-// keepBitSetters keeps disabled rules running if they change a bit that a running rule tests. A rule that is commented
-// out in its source is restored only for a rule that an override has enabled; otherwise the source is left as shipped.
+// keepBitSetters keeps disabled rules running, without alerts, if they change a bit (such as a flowbit) that a running
+// rule tests. A setter that is commented out in its source is restored only if the testing rule was commented out too.
+// Otherwise the source is left as shipped.
 func (a *applier) keepBitSetters() {
 	setters := map[string][]*entry{}
 	idInUse := a.enabledSourceIDs()

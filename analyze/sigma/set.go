@@ -127,9 +127,11 @@ func (s *Set) matcher(o Origin) *matcher {
 	defer s.mu.Unlock()
 	m := s.matchers[o]
 	if m == nil && len(s.matchers) >= originsMax {
+		// Switch to the catch-all origin, but keep activitySource, which derives activities such as commands and
+		// registry writes from the events. It has few possible values, so the number of matchers stays bounded.
 		source := o.activitySource
 		o = s.catchAllOrigin()
-		o.activitySource = source // there are few of these
+		o.activitySource = source
 		m = s.matchers[o]
 	}
 	if m == nil {

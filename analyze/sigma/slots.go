@@ -13,7 +13,8 @@ type slot uint32
 const keywordSlot slot = 0
 
 // slotTable maps the fields of events to the slots that read them. One name in a rule may stand for several fields, and
-// one field may go by several names.
+// one field may go by several names. The dictionary is the list of well-known field names in package event, each of
+// which has a number (event.Name).
 type slotTable struct {
 	count       int
 	hasKeywords bool

@@ -26,9 +26,9 @@ var (
 // current value comes from. s.budgetLeft is the amount of text that may still be scanned, and scanning stops once it is
 // negative.
 //
-// The methods in this file build on three others. check tests a text for the given classes of attack. scanValue tests a
-// text as it is, and then in its decoded forms. decodeLayer decodes a text once and, if that changes it, passes the
-// result to a callback and returns true.
+// The methods in this file build on three others. s.check tests a text for the given classes of attack. s.scanValue
+// tests a text as it is, and then in its decoded forms. s.decodeLayer decodes a text once and, if that changes it,
+// passes the result to a callback and returns true.
 func (s *scanner) scanRequest(t *http.Transaction) []finding {
 	r := &t.Request
 	s.begin()
@@ -74,15 +74,15 @@ func mayHoldLookup(token string) bool {
 	return strings.IndexByte(token, '{') >= 0 || strings.IndexByte(token, '%') >= 0
 }
 
-// scanToken scans the method or the version of a request. Servers log them when they are invalid.
+// scanToken scans the method or the version of a request. Servers log an invalid one, which can trigger a lookup.
 func (s *scanner) scanToken(token string) {
 	if mayHoldLookup(token) {
 		s.scanValue(token)
 	}
 }
 
-// scanHeaderName scans the name of a header. The parser has ended the name at its first colon, so the rest of a lookup
-// is in the value.
+// scanHeaderName scans the name of a header for a lookup. The parser splits a header at its first colon, which may lie
+// inside ${jndi:…}, so the name and the value are joined again.
 func (s *scanner) scanHeaderName(name, value string) {
 	if !mayHoldLookup(name) {
 		return

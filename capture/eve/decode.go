@@ -8,6 +8,7 @@ import (
 
 // writeDecode writes one anomaly record for each decoder event and stream event of a packet.
 func (l *Logger) writeDecode(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+	// Event 0 means no event. p.Invalid is the event, if any, that stopped the decoding.
 	for e := packet.Event(1); e < packet.EventCount; e++ {
 		if p.Events.Has(e) || p.Invalid == e {
 			l.writePacketAnomaly(p, f, dir, "decode", e.String())

@@ -2,8 +2,9 @@ package event
 
 //go:generate go run ./generate
 
-// Name identifies a field by number. The constants of this package name the fields of the dictionary. Event.Name
-// assigns a number to any other name, valid only for that event.
+// Name identifies a field by number. The dictionary (dictionary.yaml) lists the well-known fields. A constant for each
+// of them is generated from it, as are the tables names, aliases, kinds and secrets. Event.Name assigns a number to any
+// other name, valid only for that event.
 type Name uint32
 
 // customName flags a Name that is an offset into its event's text, where a length byte is followed by the name.

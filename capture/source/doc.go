@@ -16,8 +16,8 @@
 // spreads packets over the rings by a symmetric hash of their addresses, using the inner addresses of a tunnel
 // (fanout_program.go). The kernel applies the filter, and counts the drops of each ring. VLAN tags, which the kernel
 // strips, are reinserted before the EtherType. The kernel's checksum status comes with the frame (Frame.Sound): with
-// offloading, many packets have no checksum yet, and several may have been merged into one. With the build tag libpcap,
-// Libpcap captures through that library where there is no AF_PACKET.
+// offloading, many packets have no checksum yet, and several may have been merged into one. Where there is no
+// AF_PACKET, the function Libpcap captures through libpcap; it needs the build tag libpcap.
 //
 // If an interface goes down or is removed, all rings wait for it and then resume (LiveOptions.Notice,
 // Counters.Outages). Loss of carrier is reported and counted in the same way.

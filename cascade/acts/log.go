@@ -39,8 +39,8 @@ type Log struct {
 	Lasting    bool            // acts never expire; set this if Ledger is a LastingTable
 	Signatures *attest.Service // signs and verifies acts; nil disables both
 
-	// sessionErrors ends failed replication sessions with other sites. It counts the sessions that were refused, and
-	// those that sent malformed frames.
+	// sessionErrors sends another site the final status of a failed replication session. It also counts refusals and
+	// malformed frames.
 	sessionErrors wire.Endings
 	index         index
 }

@@ -30,7 +30,7 @@ const (
 	// dialled at the same time. The window exceeds authTimeout. If our connection is older, the peer therefore knew of
 	// it before dialling, and can only have dialled because it has lost that connection.
 	simultaneousDialWindow = 2 * authTimeout
-	// kindTimeout is how long an accepted stream may take to send its kind.
+	// kindTimeout is how long an accepted stream may take to send its Kind, which selects the stream's handler.
 	kindTimeout = 3 * time.Second
 	// closeCodeTimeout is how long a failed handshake waits for the peer's close code, which gives the reason.
 	closeCodeTimeout = 250 * time.Millisecond
@@ -84,8 +84,8 @@ const (
 	preAuthStreamsMax = 2
 
 	// streamWindowBytes and connWindowBytes are the initial receive windows. An unauthenticated peer can make us buffer
-	// at most connWindowBytes. For an authenticated peer the windows grow up to the Max values, depending on how fast
-	// its data is consumed.
+	// at most connWindowBytes. For an authenticated peer the windows grow up to streamWindowMaxBytes and
+	// connWindowMaxBytes, depending on how fast its data is consumed.
 	streamWindowBytes    = 128 << 10
 	connWindowBytes      = 256 << 10
 	streamWindowMaxBytes = 6 << 20

@@ -6,6 +6,12 @@ import (
 	"fengsui/analyze/evidence"
 )
 
+// movementDescriptions describes the alerts of the scenarios (correlation rules) that detect lateral movement, by
+// scenario name.
+//
+// victim is the victim's side in the event that completes the scenario. proves says which host an alert marks as
+// possibly compromised, and by which threat. An attacker is marked only if it is one of the site's own hosts, and the
+// value nothing marks no host.
 var movementDescriptions = map[string]description{
 	"spreading": {
 		category: "spreading", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: isolateTheHost,

@@ -12,6 +12,11 @@ var checkTheGateway = builtin.Text{
 		"public, and block the source.",
 }
 
+// scanDescriptions describes the alerts of the scenarios (correlation rules) that detect scans, by scenario name.
+//
+// victim is the victim's side in the event that completes the scenario. proves says which host an alert marks as
+// possibly compromised; an attacker is marked only if it is one of the site's own hosts. sourceOnly leaves the
+// destination's address out of the alert, because it is only one of many.
 var scanDescriptions = map[string]description{
 	"port-scan": {
 		category: "scan", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: checkTheScanner,

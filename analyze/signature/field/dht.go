@@ -5,7 +5,8 @@ import (
 	"fengsui/capture/proto/dht"
 )
 
-// bitTorrentDHT has events only: the rule language has no keywords for this protocol.
+// bitTorrentDHT defines what rules can match in BitTorrent DHT. The protocol has no keywords of its own, so rules can
+// match only its parser's anomalies, with app-layer-event.
 func bitTorrentDHT() Protocol {
 	return Protocol{App: flow.AppBitTorrentDHT, Events: dht.Anomalies}
 }

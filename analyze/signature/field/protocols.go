@@ -45,7 +45,7 @@ func Protocols() []Protocol {
 		rdp(),
 	}
 	for i := range list {
-		withFiles(&list[i])
+		withFiles(&list[i]) // adds the file keywords if the protocol carries files
 	}
 	return list
 }

@@ -6,12 +6,12 @@ import (
 
 // Link layer (IEEE 1815 clause 9).
 const (
-	linkHeaderBytes = 10 // start, length, control, addresses, checksum
-	linkFixed       = 5  // bytes of the length field's count that are control and addresses
-	linkBlock       = 16 // bytes between checksums
-	userMax         = 250
+	linkHeaderBytes = 10  // start, length, control, addresses, checksum
+	linkFixed       = 5   // bytes of control and addresses, which the length field includes
+	linkBlock       = 16  // bytes between checksums
+	userMax         = 250 // bytes of user data in one frame
 	firstStartByte  = 0x05
-	start1          = 0x64
+	start1          = 0x64 // the second start byte
 	fromMaster      = 0x80 // DIR bit of the control octet
 )
 
@@ -55,15 +55,15 @@ func hasValidHeaderCRC(b []byte) bool {
 		checksum(b[:linkHeaderBytes-2]) == binary.LittleEndian.Uint16(b[linkHeaderBytes-2:])
 }
 
-// appendUserData appends the user data of a complete frame to to, without its checksums. valid is false if any checksum
-// is wrong.
-func appendUserData(frame, to []byte) (data []byte, valid bool) {
+// appendUserData appends the user data of a complete frame to dst, without its checksums. valid is false if any
+// checksum is wrong.
+func appendUserData(frame, dst []byte) (data []byte, valid bool) {
 	valid = hasValidHeaderCRC(frame)
 	for b := frame[linkHeaderBytes:]; len(b) > 2; {
 		n := min(linkBlock, len(b)-2)
 		valid = valid && checksum(b[:n]) == binary.LittleEndian.Uint16(b[n:])
-		to = append(to, b[:n]...)
+		dst = append(dst, b[:n]...)
 		b = b[n+2:]
 	}
-	return to, valid
+	return dst, valid
 }

@@ -175,7 +175,7 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 		} else {
 			t.Anomaly("invalid_frame_length")
 		}
-		t.Touch(dir)
+		t.Touch(dir) // marks the transaction as changed, so that rules inspect it again
 		// A reset cuts both sides short, so neither ends as complete.
 		p.endSide(c, dir, s, false)
 		p.endSide(c, dir.Other(), s, false)

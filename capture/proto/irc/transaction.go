@@ -20,7 +20,7 @@ var Anomalies = []string{"invalid_message", "line_too_long"}
 type Transaction struct {
 	proto.State
 	Message
-	DCC  *DCC
+	DCC  *DCC   // the message's offer of a direct client-to-client connection, if any
 	User []byte // the client's nickname at the time of the message
 }
 
@@ -41,7 +41,7 @@ const masked = "********"
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
-	// Only is the direction in which the message was sent.
+	// t.Only is the direction in which the message was sent.
 	e.Str(event.IRCDirection, [2]string{"to_server", "to_client"}[t.Only])
 	e.Str(event.IRCCommand, t.Command)
 	e.Bytes(event.IRCNick, t.Nick())

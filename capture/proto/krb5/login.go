@@ -11,7 +11,9 @@ const (
 	errorBadIntegrity  = 31 // the answer of MIT's KDC to a wrong password
 )
 
-// loginResult returns the result of an AS exchange. A service ticket is requested without a password.
+// loginResult returns the result of an AS exchange, which is a Kerberos login, or "" for any other message. A failed
+// TGS request is not a failed login, because it involves no password. In an error message, t.Failed is the type of the
+// request that failed, or 0 if that request was not seen.
 func (t *Transaction) loginResult() login.Result {
 	switch {
 	case t.Type == ASReply:

@@ -4,13 +4,14 @@ import (
 	"fengsui/capture/login"
 )
 
-// These are reason codes of CONNACK. Some brokers answer a wrong password with "not authorized".
+// These are reason codes of CONNACK in MQTT versions 3 and 5. Some brokers answer a wrong password with "not
+// authorized".
 const (
 	badPassword3, notAuthorized3 = 4, 5
 	badPassword5, notAuthorized5 = 0x86, 0x87
 )
 
-// loginResult returns the result of a CONNECT that names a user.
+// loginResult returns the result of a CONNECT that names a user, or "" if there is none or it is unanswered.
 func (t *Transaction) loginResult() login.Result {
 	hasUser := false
 	for i := range t.Messages {

@@ -14,7 +14,7 @@ import (
 const (
 	NotStarted = iota
 	Begun
-	Done // the line is ended; the next one has begun
+	Done // the client has entered its line, or the server's output for that line has ended
 )
 
 // Anomalies lists the names that Transaction.Anomalies can hold. It is read-only.

@@ -12,7 +12,8 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
-// The commands that store a root. The numbers are part of the file format.
+// These are the kinds of the commands that store a root CA certificate in the ledger, the site's replicated database.
+// The numbers are part of the file format.
 const (
 	KindRoot    uint16 = 520 // the P-256 root
 	KindSM2Root uint16 = 521

@@ -117,6 +117,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err := s.prepare(); err != nil {
 		return err
 	}
+	// Remove the successful attacks from the shipped capture, because their alerts would hide the one intrusion that
+	// the demo presents.
 	if o.Pcap == "" && o.Shape == (Shape{}) {
 		if err := dropTakeovers(ctx, s.pcap); err != nil {
 			return fmt.Errorf("write the capture: %w", err)

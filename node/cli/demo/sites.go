@@ -59,6 +59,7 @@ func siteName(code string) string {
 	return code
 }
 
+// parentOf returns the province for a city, whose code ends in 00, and the city for a county.
 func parentOf(code string) string {
 	if strings.HasSuffix(code, "00") {
 		return province

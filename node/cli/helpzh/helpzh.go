@@ -15,7 +15,7 @@ var files embed.FS
 // Entry is the help of one command or topic.
 type Entry struct{ Summary, Body string }
 
-// Of returns the entries of NOUN.txt by their names.
+// Of returns the entries of the commands whose first word is noun, keyed by command name.
 func Of(noun string) map[string]Entry {
 	text, _ := files.ReadFile(noun + ".txt") // without a file there are no entries
 	entries := map[string]Entry{}

@@ -18,6 +18,7 @@ func (svc *Service) TakeBack() error {
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
 	localMachines := map[string]lwwstore.Item[*asset.Machine]{}
+	// The empty key prefix selects all machines.
 	if err := svc.ownMachines.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool {
 		localMachines[it.Key] = it
 		return true

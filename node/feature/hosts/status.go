@@ -30,7 +30,7 @@ const (
 // inventory and checks. In return the agent gets orders, such as to isolate the host, and it reports the outcome of
 // each. Condition is the state of the agent itself.
 //
-// The embedded verdict is the result of evaluating the findings, such as the missing updates and the failed checks.
+// The embedded evaluation holds the conclusions from the findings, such as the missing updates and the failed checks.
 type Status struct {
 	Enrolled      time.Time `json:"enrolled"`
 	LastSeen      time.Time `json:"seen"`
@@ -118,7 +118,7 @@ func (svc *Service) processReport(
 		s.UnansweredSince = cmp.Or(old.UnansweredSince, now)
 	}
 	// Save the status if it has changed, or has not been saved for a while. A trial host gets an update before the
-	// other hosts do. Save its every check-in, because the site's leader waits for that status and may be another node.
+	// other hosts do. Save it at every check-in, because the site's leader waits for it and may be another node.
 	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval ||
 		hostPolicy.isTrialHost(host.ID)
 	s.LastSeen = now
@@ -134,7 +134,8 @@ func (svc *Service) processReport(
 	return s, nil
 }
 
-// raiseAlerts raises alerts for conditions that have worsened since the previous check-in.
+// raiseAlerts raises alerts for conditions that have worsened since the previous check-in. After the host and its
+// status, svc.raise takes the rule's name, an optional subject, the severity, and the text in English and Chinese.
 func (svc *Service) raiseAlerts(hostPolicy *policy, host *Member, old, s *Status) {
 	if stateOf(host, s) == IsolationLost && stateOf(host, old) != IsolationLost {
 		svc.raise(host.ID, s, "isolation-lost", "", severityIsolationLost,

@@ -10,19 +10,20 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// These are the names of the registers (logbooks of the emergency plan) that a service provider keeps, and of their
-// fields: the customer's response devices, the authorised action, and the unit's name.
+// A site that provides security services to other organisations (units) keeps two registers, which are lists of
+// records: its customers, and the actions that they have authorised. These are the names of the registers and of their
+// fields.
 const (
 	customerRegister      = "customer"
 	authorisationRegister = "authorisation"
 
-	devicesField = "联动设备"
-	actField     = "操作"
-	unitField    = "单位"
+	devicesField = "联动设备" // the customer's response devices, such as firewalls
+	actField     = "操作"   // the authorised action
+	unitField    = "单位"   // the customer's name
 )
 
 // unauthorisedCustomer returns the name of a customer whose address or device an order affects and who has not
-// authorised that kind of action, or "" if there is none.
+// authorised that kind of action, or "" if there is none. An order makes one device block or isolate one address.
 func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, error) {
 	if o.DryRun {
 		return "", nil

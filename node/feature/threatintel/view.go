@@ -56,10 +56,10 @@ type view struct {
 	// skippedPatterns is the number of patterns that are not evaluated because they exceed match.PatternsMax.
 	skippedPatterns int
 	feedGuard       guard.Guard
-	// replaces feedGuard for manual entries, which may name a private address or a value on a warning list
+	// manualGuard replaces feedGuard for manual entries, which may name a private address or a value on a warning list.
 	manualGuard guard.Guard
 
-	// countMu guards census, the cached counts of the entries.
+	// countMu protects census, the cached counts of the entries.
 	countMu sync.Mutex
 	census  *Census
 }

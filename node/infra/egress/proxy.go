@@ -30,8 +30,8 @@ var metadataHosts = map[string]bool{"metadata.google.internal": true, "metadata.
 
 // proxyGuard checks the target of each proxied request, because the dialer sees only the proxy.
 type proxyGuard struct {
-	guard  Guard
-	choose func(*http.Request) (*url.URL, error)
+	guard  Guard                                 // refuses the addresses that must not be connected to
+	choose func(*http.Request) (*url.URL, error) // selects the proxy, like http.Transport.Proxy
 	slow   atomic.Pointer[slowHost]
 }
 
@@ -85,7 +85,7 @@ func (p *proxyGuard) lookup(ctx context.Context, host string) []netip.Addr {
 	}
 	limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	resolver := hooksOf(ctx).Resolver
+	resolver := hooksOf(ctx).Resolver // set only by tests
 	if resolver == nil {
 		resolver = net.DefaultResolver
 	}

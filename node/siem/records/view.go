@@ -15,8 +15,8 @@ import (
 // pageBytes is the amount read from a journal at once.
 const pageBytes = 256 << 10
 
-// readPage reads one page of entries from the journal of a record class. An entry is a batch of records, and a position
-// is the index of a record in the journal, counted from 1.
+// readPage reads one page of entries from a journal, which is the log of all records of one class, such as alerts. An
+// entry is a batch of records, and a position is the index of a record in the journal, counted from 1.
 //
 // readPage reads forward from position or, if backward is set, backward from the entry before position. next is the
 // position to continue from, and end reports whether there are no more entries in that direction.

@@ -14,8 +14,8 @@ import (
 	"fengsui/node/auth/enrol"
 )
 
-// oldKeys holds the keys of the data directory that is being migrated. siteKey is the decrypted content of the site key
-// file, and sealer encrypts that file with the site's data keys. The content of siteKey identifies the directory's
+// oldKeys holds the keys of the data directory that is being migrated. siteKey is the decrypted file of the site's
+// signing key, and sealer encrypts that file with the site's data keys. The content of siteKey shows the directory's
 // format: format 1 holds one PEM block, and format 2 a JSON list of them.
 type oldKeys struct {
 	sealer         *gmcrypto.Sealer

@@ -18,7 +18,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// In format 1, the old storage format, records are kept in one table. A stream is the sequence of records of one class
+// In format 1, the old storage format, one table holds all records. A stream is the sequence of records of one class
 // that one site, the origin, produced in one epoch. An epoch is a period in which the origin numbers its records
 // consecutively.
 //
@@ -46,7 +46,7 @@ const (
 
 // oldStream is the progress of a stream in format 1.
 type oldStream struct {
-	journal.Lane // the stream's identity; Lane is another name for journal.Stream
+	journal.Lane // the stream's identity; this type is an alias of journal.Stream
 	// lastStored is the last sequence number stored, and lastAcked is the last one that the parent acknowledged.
 	lastStored, lastAcked uint64
 }
@@ -61,8 +61,8 @@ func recordKey(stream journal.Stream, seq uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(b, byte(stream.Class)), seq)
 }
 
-// getStream returns the progress of a stream. For an unknown stream both numbers are 0, because a reader returns 0 when
-// it runs out of data.
+// getStream returns the progress of a stream. For an unknown stream both numbers are 0, because readBigEndian returns 0
+// when it runs out of data.
 func getStream(b *bbolt.Bucket, stream journal.Stream) oldStream {
 	r := reader{b: b.Get(streamKey(stream))}
 	lastStored := r.readBigEndian(8)

@@ -121,8 +121,8 @@ func (s Suppression) key() (k suppressionKey, err error) {
 	return k, err
 }
 
-// Suppressions compiles the suppression documents that a site holds, as a Builder, and drops the alerts that they
-// match.
+// Suppressions compiles the suppression documents that a site holds, and drops the alerts that they match. Each
+// document is a text with one Suppression per line.
 type Suppressions struct {
 	Site string
 

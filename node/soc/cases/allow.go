@@ -8,8 +8,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// refuse returns the reason why an event is not allowed now, or nil. It does not check that the caller holds the
-// event's role.
+// refuse returns the reason why an event may not be added to the case's timeline now, or nil. It does not check that
+// the caller holds the event's role.
 //
 // In this file, e.What is the kind of an event and e.By the role that acts. c.localSite is this site, and c.Site is the
 // site that the case belongs to. The plan is the emergency plan under which the case is handled. Grading means deciding
@@ -100,7 +100,7 @@ func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 		return alreadyDone()
 	case e.What == regraded && grading != nil && statedLevel == grading.Attrs["level"]:
 		return refusal("级别没有变", "it has that level")
-		// An incident must be graded before it can be regraded, and before any step of an approval chain.
+	// An incident must be graded before it can be regraded, and before any step of an approval chain.
 	case c.Kind == KindIncident && grading == nil && (e.What == regraded || c.inChain(e.What)):
 		return c.refuseUntil(c.firstGradingEvent())
 	// Only a regrading may state a level other than the current one.
@@ -203,11 +203,11 @@ func (c *caseState) fromPlanRefusal(r *eval.Refusal) *Refusal {
 		Message: Word{cmp.Or(r.Message, refusalTexts[r.Reason]), string(r.Reason)},
 		Missing: r.Missing,
 		Clause:  r.Clause,
-		Needs:   c.officeName(r.Needs),
+		Needs:   c.officeName(r.Needs), // the role's name at this case's tier of government
 	}
 	// Needs is either a role, or a sentence in the form "Chinese | English".
 	if zh, en, both := strings.Cut(r.Needs, " | "); both {
-		// If the sentence begins with a role, replace that role with the name of the office that holds it.
+		// If the sentence begins with a role, adapt the name of that role in the same way.
 		out.Needs = c.renameLeadingOffice(Word{zh, en})
 	}
 	return out

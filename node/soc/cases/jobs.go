@@ -207,8 +207,8 @@ func (c *caseState) newsJobs() (list []job) {
 		case reportedToHere && e.Attrs["via"] == inWriting:
 			list = append(list, job{key: "receipt/" + e.id(), receipt: receiptFor(e, nil)})
 			n = c.noticeFor(Word{"收到书面报告", "a written report has come"}, e.To...)
-		// The remaining cases apply only to open cases other than warnings and periods. For any other, this empty case
-		// leaves n nil, so that no notice is sent.
+		// The remaining branches do not apply to a closed case, a warning or a period. This empty branch leaves n nil,
+		// so that no notice is sent.
 		case !isOpen || c.Kind.isBroadcast():
 		// The program drafted this ticket from alerts, and it has not been assessed yet.
 		case isOwnTicket && e.What == opened && byProgram && c.Source == "alert" && c.first(assessed) == nil:
@@ -221,7 +221,7 @@ func (c *caseState) newsJobs() (list []job) {
 		case isOwnTicket && byStaff && oneOf(e.What, noticeSent, retested, extended, Noted) &&
 			c.first(noticeSent) != nil:
 			n = &Notice{Title: c.localize("event", e.What), Units: []string{c.Unit.ID}}
-			// A unit or another site has acted on this site's case.
+		// A unit or another site has acted on this site's case.
 		case isOwnCase && byOutsider &&
 			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded):
 			n = c.noticeFor(c.localize("event", e.What))

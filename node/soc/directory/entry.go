@@ -99,7 +99,8 @@ func (a *Asset) IsComplete() bool {
 type Entry interface {
 	docstore.Document
 	// columns lists the entry's fields, for import, export and validation. Each column has an English name, a Chinese
-	// heading, a pointer to the field, and the format of its values.
+	// heading, a pointer to the field, and the format of its values. The arguments of the format oneOf are pairs of a
+	// stored value and its Chinese label.
 	columns() []column
 	// keys returns the values that must be unique among entries. When a table is imported, a row without an ID is
 	// matched to an existing entry by the first key.

@@ -87,7 +87,7 @@ func (n *node) problem(format string, args ...any) Problem {
 	return Problem{n.file, n.line, n.column, fmt.Sprintf(format, args...)}
 }
 
-// builder turns the library's syntax tree into nodes.
+// builder turns go-yaml's syntax tree into nodes.
 type builder struct {
 	file      string
 	nodesLeft int
@@ -120,7 +120,8 @@ func parse(file string, text []byte) (*node, error) {
 	return n, err
 }
 
-// node converts from and its children. It refuses anything but maps, lists and scalars, such as anchors and tags.
+// node converts a syntax node and its children. It accepts only maps, lists and scalars, so anchors and tags are
+// errors.
 func (b *builder) node(from ast.Node, depth int) (*node, error) {
 	n := &node{file: b.file, line: 1, column: 1}
 	if t := from.GetToken(); t != nil && t.Position != nil {

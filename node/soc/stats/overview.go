@@ -20,8 +20,8 @@ func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until 
 }
 
 // countVulnerabilities sets the measures Findings (open vulnerabilities) and Fixed for each region and for the total. A
-// tally accumulates the statistics of one period. Its function t.Findings runs the same query as the list of
-// vulnerabilities, so that the two agree.
+// tally accumulates the statistics of one period. Its callback t.CountVulnerabilities runs the same query as the list
+// of vulnerabilities, so that the two agree.
 func (t *tally) countVulnerabilities() error {
 	count := func(scope string, into Counts) error {
 		open, fixed, err := t.CountVulnerabilities(scope)

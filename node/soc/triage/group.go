@@ -115,17 +115,18 @@ func mergeGroups(a, b *Group) *Group {
 	// A lower level is more severe.
 	merged.Level = min(a.Level, b.Level)
 	merged.Payload = cmp.Or(b.Payload, a.Payload)
-	// Known reports whether the attacker and victim, which the field Roles holds, are identified. If the newer part
-	// does not identify them, keep those of the older part.
+	// Roles holds the attacker and the victim. If the newer part does not identify them, keep those of the older part.
 	if !b.Known() {
 		merged.Roles = a.Roles
 	}
-	// A later attempt does not take back what an earlier success has proved.
+	// Proof is the evidence that a host is compromised, and Proves is its strength. Keep the stronger evidence, even if
+	// it is the older one.
 	if a.Proves.Exceeds(b.Proves) {
 		merged.Proves = a.Proves
 		merged.Proof = a.Proof
 	}
-	// One request without a forwarding header must not lift the need to confirm a block.
+	// ForwardedFor is set if the client claimed to forward for another host. Such a client may be a proxy for many
+	// hosts, so a user must confirm before it is blocked. Keep the value even if the newer request made no such claim.
 	merged.ForwardedFor = cmp.Or(b.ForwardedFor, a.ForwardedFor)
 	// Keep the more severe outcome, together with the HTTP status that belongs to it.
 	merged.Outcome = b.Outcome.Graver(a.Outcome)

@@ -241,6 +241,7 @@ func urgencyKey(foldedGroups []row) sortKey {
 	case StateDone, StateFalsePositive:
 		key.high = 0
 	}
+	// Levels run from 1 (critical) to alert.Low. Doubling leaves the lowest bit for the outcome.
 	key.low = 2 * uint64(int(alert.Low)-foldedGroups[0].group.Level)
 	if mostSevereOutcome(foldedGroups) == alert.OutcomeSucceeded {
 		key.low++

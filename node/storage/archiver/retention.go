@@ -87,13 +87,13 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	recentSince, recentBytes := now, uint64(0)
 	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
 		class := state.Class
-		// The parent holds all records before the position Above.
+		// The parent site holds all records before the position state.Above.
 		s.parentPosition[class] = state.Above
 		for _, r := range runs {
 			newest := time.Unix(0, r.Newest)
 			opened := time.Unix(0, r.Opened)
 			if m.cfg.Clock.Age(newest) < m.cfg.Retention.forClass(class) {
-				// The run is still within its retention, so any records that it has lost were evicted. Given is the
+				// The run is still within its retention, so any records that it has lost were evicted. r.Given is the
 				// number of records that trimming has removed. If the run has already expired, its remaining records
 				// count too.
 				s.usage.EvictedRecords += r.Given
@@ -101,7 +101,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 					s.usage.EvictedRecords += r.Records - r.Given
 				}
 			}
-			// A segment is obsolete once a trim has replaced it, or once its run has expired. Past is the replaced
+			// A segment is obsolete once a trim has replaced it, or once its run has expired. r.Past is the replaced
 			// segment.
 			if r.Past != (journal.Hash{}) {
 				s.obsolete = append(s.obsolete, archive.Digest(r.Past))
@@ -113,7 +113,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 				continue
 			}
 			size := r.Size
-			// Next is a trimmed segment that is about to replace the current one.
+			// r.Next is a trimmed segment that is about to replace the current one.
 			if r.Next.Exists() {
 				size = r.Next.Size
 			}

@@ -15,8 +15,8 @@ import (
 
 const (
 	// engineRetention is the longest retention that the engine, the VictoriaLogs child process, accepts. It effectively
-	// turns off the engine's own expiry. That would trust the system clock, and delete days that are too old or lie in
-	// the future. This package handles expiry instead.
+	// turns off the engine's own expiry, which trusts the system clock and deletes days that seem too old or lie in the
+	// future. This package handles expiry instead.
 	engineRetention = "36500d"
 
 	expiryInterval = 5 * time.Second

@@ -25,7 +25,10 @@ function encodingOf(bytes: Uint8Array): string {
   return !threeByteChars && /[\u0220-\u02bf\u0460-\u05ff]/.test(text) ? 'gb18030' : 'utf-8'
 }
 
-/** Decodes a file in UTF-8, UTF-16 or GB 18030 to text with LF line endings and no byte order mark. Returns undefined for a damaged or binary file. */
+/**
+ * Decodes a file in UTF-8, UTF-16 or GB 18030 to text with LF line endings and no byte order mark. Returns undefined
+ * for a damaged or binary file.
+ */
 export function decodeText(bytes: Uint8Array): string | undefined {
   let text: string
   try {

@@ -5,7 +5,8 @@
 // They are parsed leniently, because the same field is a number in one version of an API and a string in the next. The
 // parameters of audited calls are dropped, because they contain tokens.
 //
-// No call was tested against a real cloud. Each was compared with these references:
+// No call was tested against a real cloud. Each item below names a call with its API version, then the vendor's
+// material that it was compared with (API reference, SDK or examples), and then its peculiarities.
 //
 //   - Alibaba DescribeVpcs (2016-04-28): Go SDK models and endpoints. Note: government regions use the central host,
 //     also for ECS.

@@ -105,6 +105,7 @@ func (c *client) send(r *http.Request, action, requiredField string) (answer val
 	if _, has := answer.members()[requiredField]; response.StatusCode == http.StatusOK && has {
 		return answer, nil
 	}
+	// Each cloud has its own names for the error's fields. answer.text returns the first of them that is set.
 	failed.code, failed.text = answer.text("Code", "Error.Code", "error_code", "error.code"),
 		answer.text("Message", "Error.Message", "error_msg", "error.message")
 	if failed.code+failed.text == "" {

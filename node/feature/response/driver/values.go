@@ -38,7 +38,7 @@ func (v Values) withJob(j Job, lease time.Duration) Values {
 		family = "4"
 	}
 	all := maps.Clone(v)
-	maps.Copy(all, j.SavedValues)
+	maps.Copy(all, j.SavedValues) // the values that Find has read from the device
 	maps.Copy(all, Values{
 		"address": {j.Target.WithZone("").String()},
 		"family":  {family},
@@ -110,7 +110,8 @@ func (v Values) fillStep(s Step) (_ Step, err error) {
 // 10.0.0.12.
 func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	text, err := v.fill(text, func(value string) string {
-		// as in 2001:db8::; \b would require a word character after the colon, and \B forbids one
+		// An IPv6 address such as 2001:db8:: ends in a colon. There, \b would require a word character to follow,
+		// whereas \B forbids one.
 		if strings.HasSuffix(value, ":") {
 			return `\b` + regexp.QuoteMeta(value) + `\B`
 		}

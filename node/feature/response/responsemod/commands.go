@@ -15,8 +15,7 @@ import (
 )
 
 // profilesCommand lists the built-in profiles. A profile describes how one kind of device blocks or isolates an
-// address. Its Via is the way in which the device is controlled, and its Acts are the actions that it supports: block,
-// isolate or both.
+// address. Its Via is the way in which the device is controlled, and its Actions are block, isolate or both.
 func profilesCommand() command.Command {
 	return command.Command{
 		Name: "response profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
@@ -25,6 +24,7 @@ func profilesCommand() command.Command {
     fengsui response profiles ios > ours.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
+			// Accept at most one positional argument, the profile's name.
 			if err := f.ParseArgs(args, 0, 1, ""); err != nil {
 				return err
 			}
@@ -136,8 +136,8 @@ fingerprint to compare.
 }
 
 // devicesCommand returns the command that lists the devices. It needs only the devices of the overview, so it limits
-// the overview's orders to one. The column "lease" indicates whether the device undoes its actions by itself when this site
-// stops renewing them.
+// the overview's orders to one. The column "lease" indicates whether the device undoes its actions by itself when this
+// site stops renewing them.
 func devicesCommand() command.Command {
 	return command.ForNode("response devices", "[--json]", 0, 0, "list this site's response devices",
 		`A device with a lease undoes its actions by itself when the connection to it is lost.

@@ -66,13 +66,13 @@ type LessonPage struct {
 }
 
 // AddLesson stores or replaces the lesson of an incident; the caller must have checked that the incident is closed. The
-// lesson is masked, and sent to the sites above and below.
+// lesson is sent to the sites above and below, with its sensitive data masked.
 func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	return docstore.Retry(func() error {
 		e, err := s.beginEdit()
 		if err == nil {
-			// The argument lessons selects the kind of shared item; the other kind is indicators. put stages the item
-			// for the outbox, the collection of the items that this site shares.
+			// A shared item is a lesson (lessonKind) or an indicator. put stages the item for the outbox, the
+			// collection of the items that this site shares.
 			err = e.put(lessonKind, outgoing{Item: item{Lesson: &lesson}, Since: e.now, ByUser: true})
 		}
 		if err != nil {
@@ -187,8 +187,8 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 	// A policy's terms are its issuer's conditions on where and when it is in force. They are evaluated for this site
 	// and the current time.
 	//
-	// Terms may also require another policy to be in force first. Runs returns the version of a policy that is in
-	// force. It returns 0 (none) for every policy here, so such a requirement is never met.
+	// Terms may also require another policy to be in force first. The callback Runs returns the version of a policy
+	// that is in force. Here it always returns 0 (none), so such a requirement is never met.
 	here := issue.Place{
 		Site: s.cfg.Site,
 		Tree: s.cfg.Tree,
@@ -260,7 +260,7 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, e
 		if err := errors.Join(it.check(lessonKind, l.Origin), marshalErr); err != nil {
 			return nil, fmt.Errorf("lesson %d: %w", i+1, err)
 		}
-		// Keep the normalized lesson, whose texts check has trimmed and truncated.
+		// Keep the normalized lesson: item.check has trimmed and truncated its texts.
 		list[i].Lesson = *it.Lesson
 	}
 	return list, nil

@@ -81,7 +81,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.BackupFiles = append(m.BackupFiles, func() ([]string, error) {
 		return []string{filepath.Join(m.Config.Data, "intel")}, nil
 	})
-	// decisions records which of the indicators that other sites share this site has adopted or rejected.
+	// decisions records whether this site has adopted or rejected each indicator that another site shares.
 	rules, decisions := m.detection.Rules, sharing.OpenDecisions(m.Documents())
 	// The service uses three stores. Documents holds the signed policies that sites issue, Docs is this site's general
 	// document store, and Observations holds data that is replicated to the sites above.

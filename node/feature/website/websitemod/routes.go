@@ -22,7 +22,7 @@ type WebsiteList struct {
 	Websites []website.Entry `json:"websites" minItems:"1" maxItems:"2000"`
 }
 
-// WebsiteAcceptance names the findings that a user has reviewed.
+// WebsiteAcceptance names the findings about a website's content that a user has reviewed and accepts as harmless.
 type WebsiteAcceptance struct {
 	Findings []string `json:"findings" maxItems:"2000"`
 }
@@ -32,8 +32,8 @@ type URLQuery struct {
 	URL string `json:"url" maxLength:"2000"`
 }
 
-// handleWithWatcher registers a route whose handler receives the watcher. It converts the handler's errors to API
-// errors.
+// handleWithWatcher registers a route whose handler receives the watcher, the service that runs the website checks. It
+// converts the handler's errors to API errors.
 func handleWithWatcher[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
 	watcher *website.Watcher,

@@ -8,8 +8,8 @@ import (
 	"fengsui/node/siem/collector/failover"
 )
 
-// openFailover creates the service that runs an input on only one of the nodes that have it. The document store records
-// which node that is, and the observation store holds the input's read positions.
+// openFailover creates the service that runs a log input on only one of the nodes on which it is configured. The
+// document store records which node that is, and the observation store holds the input's read positions.
 func (m *Module) openFailover() {
 	m.failover = failover.New(failover.Config{
 		Site:      m.Site,
@@ -20,7 +20,8 @@ func (m *Module) openFailover() {
 		Grace:     failover.Grace,
 		Logger:    m.Log.With("part", "logs"),
 		WaitCurrent: func(ctx context.Context) error {
-			// with one or two voters, every quorum includes this node, so it cannot have missed a commit
+			// Wait until this node has applied all Raft commits. With one or two voters, every quorum includes this
+			// node, so it cannot have missed one.
 			if n := len(m.mesh.Voters()); n == 1 || n == 2 {
 				return nil
 			}
@@ -28,7 +29,7 @@ func (m *Module) openFailover() {
 		},
 		Inputs: func() (list []logs.Input) {
 			for _, in := range m.svc.Inputs() {
-				list = append(list, in.Run)
+				list = append(list, in.Run) // the implementation that receives or fetches the logs
 			}
 			return list
 		},

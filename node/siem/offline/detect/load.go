@@ -85,6 +85,7 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 		return nil, nil, err
 	}
 	if s.builtin {
+		// The nil argument means that no built-in rule is disabled.
 		sources = append(sources, signature.Source{Name: catalog.Source, Text: signatures.Rules(nil)})
 	}
 	if s.digests == nil {

@@ -35,6 +35,7 @@ standard error, and is "alerts" with --json.
     fengsui ledger reconcile` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// The two numbers are the minimum and the maximum count of positional arguments.
 			c, err := f.ParseAndDial(args, 0, 0, "")
 			if err != nil {
 				return err

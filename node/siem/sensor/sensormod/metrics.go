@@ -21,10 +21,9 @@ func (m *Module) LoadStatus() api.LoadStatus {
 		ShedPayloadBytes:  shed.CutBytes,
 		ShedFlows:         shed.Flows,
 		ShedFlowBytes:     shed.FlowBytes,
-		TrafficMemory:     shed.Budget.Total(),
-		// shed.Budget has the statistics of the memory for buffered traffic. Total (above) is the memory in use, and
-		// Most is its limit. Times counts how often a flow had to release memory, and Bytes is the total that was
-		// released.
+		// shed.Budget has the statistics of the memory for buffered traffic. Total is the memory in use, and Most is
+		// its limit. Times counts how often a flow had to release memory, and Bytes is the total that was released.
+		TrafficMemory:    shed.Budget.Total(),
 		TrafficMemoryMax: shed.Budget.Most,
 		Evictions:        shed.Budget.Times,
 		EvictedBytes:     shed.Budget.Bytes,

@@ -7,7 +7,8 @@ import (
 	"fengsui/node/site/rollingupgrade"
 )
 
-// SendBundle uploads a bundle to the node, and returns the name by which an order refers to it.
+// SendBundle uploads an upgrade bundle to the node in pieces. It returns the name by which an instruction to upgrade
+// (rollingupgrade.Order) refers to the bundle.
 func SendBundle(ctx context.Context, c *api.Client, data []byte) (string, error) {
 	for at := 0; ; at += rollingupgrade.PieceBytes {
 		end := min(at+rollingupgrade.PieceBytes, len(data))

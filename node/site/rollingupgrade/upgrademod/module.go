@@ -61,7 +61,7 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	// The follower carries out upgrade orders on this node. It is unrelated to Raft followers. It calls Confirmed when
-	// a release has passed its trial.
+	// a release has passed its trial. Coverage lists the sources that the node monitors and the rules that it applies.
 	follower := &rollingupgrade.Follower{
 		Node:       m.Config.Node,
 		Version:    m.Version,
@@ -76,8 +76,8 @@ func (m *Module) open(h *module.Host) error {
 	}
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "upgrade",
-		// Services stop in descending Order, and Budget limits the time for stopping. Why gives the reason for this
-		// Order: the follower must stop early, or it would take the node's shutdown for a failed trial.
+		// Services stop in descending Order, and Budget limits the time for stopping. The field Why documents this
+		// Order: the follower must stop early, or it would mistake the node's shutdown for a failed trial.
 		Order:   470,
 		Budget:  10 * time.Second,
 		Run:     follower.Run,

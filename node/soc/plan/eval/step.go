@@ -6,8 +6,9 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// stepOf returns the number of the procedure step that an event completes, counted from 1. It returns 0 if the event
-// completes no step.
+// stepOf returns the number of the step that an event completes, counted from 1, or 0 if it completes none. An event is
+// an entry in the timeline of a case, such as an incident. The steps are those of a procedure, a list of tasks that the
+// emergency plan prescribes for the case.
 func stepOf(e *Event) int { return atoiOrZero(e.Attrs["step"]) }
 
 func atoiOrZero(text string) int {
@@ -77,7 +78,7 @@ func (ev *evaluator) refuseStepOrder(i int) *Refusal {
 			// May marks an optional step.
 			if !s.May && !done[before+1] {
 				// The refusal cites the plan's clause for the missing step, and names that step as "Chinese | English".
-				// StepClause cites the clause of the refused step.
+				// Its field StepClause cites the clause of the refused step.
 				r := newRefusal(WrongOrder, plan.StepClause(p.Clause, before+1),
 					s.Do.ZH+" | step "+strconv.Itoa(before+1))
 				r.StepClause = plan.StepClause(p.Clause, n)

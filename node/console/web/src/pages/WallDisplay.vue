@@ -32,6 +32,10 @@ import { localizedWording } from '../words/wording'
 const { t, locale } = useI18n()
 useDark()
 useSharedPolling()
+/**
+ * `limits` holds sentences on the gaps in the numbers. `land` is the map of the sites below: null if there is none, and
+ * undefined until that is known. `pulses` lists the regions whose number of compromised hosts has just risen.
+ */
 const situation = useSituation()
 const { data: incidents, error: incidentsError } = useOpenIncidents()
 
@@ -40,6 +44,7 @@ const failure = computed(() => {
   if (live.broken) return t('top_bar.live_updates_lost', { at: formatTime(live.last) })
   return situation.error || incidentsError.value
 })
+/** The caveats under the numbers. The first one reports a lost connection to the parent site, if there is one. */
 const notes = computed(() => {
   if (!disconnectedSince.value) return situation.limits
   const site = nameOf(tree.root?.parent ?? '')

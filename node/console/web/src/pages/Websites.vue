@@ -46,7 +46,7 @@ const query = () => ({
   limit: pageSize,
 })
 // `data.all` counts all websites, `data.matching` those that pass the filters, and `data.reach` those in each state of
-// reachability. Both the response and each row count the probe rounds of 30 days, which `formatAvailability` reads.
+// reachability. `formatAvailability` reads 30 days of probe counts, which both `data` and each row hold.
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/websites', { ...o, params: { query: query() } })),
   { every: 3000, watch: query },

@@ -1,4 +1,8 @@
-/** One call of a beacon. The first has no interval, and a connection that was still open has no size. */
+/**
+ * One call of a beacon, which is malware that contacts its server at regular intervals. `at` is in Unix milliseconds.
+ * `seconds` is the time since the previous call, so the first call has none. `bytes` is absent if the connection was
+ * still open.
+ */
 export interface Call {
   at: number
   seconds?: number
@@ -7,7 +11,10 @@ export interface Call {
 
 const splitWords = (values: string[] | undefined) => values?.[0]?.split(' ') ?? []
 
-/** Returns the calls in an alert's metadata, or none if it has no valid series. */
+/**
+ * Returns the calls in an alert's metadata, or none if it has no valid series. The metadata gives the time of the first
+ * call, and space-separated lists of the intervals in milliseconds and of the sizes. An unknown size is "-".
+ */
 export function parseCalls(metadata: Record<string, string[]> | undefined): Call[] {
   const intervals = splitWords(metadata?.call_intervals).map(Number)
   const sizes = splitWords(metadata?.call_bytes).map(Number)

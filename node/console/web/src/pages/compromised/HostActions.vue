@@ -18,7 +18,11 @@ import NewCaseDialog from '../cases/NewCaseDialog.vue'
 
 type HostVerb = Schemas['CompromiseHostDecisionRequest']['verb']
 
-/** The buttons of a host's page, with their dialogs. `isolationOrdered` is set while such an order is in force. */
+/**
+ * The buttons on the page of a compromised host, with their dialogs. The first prop holds the host, the `steps` of the
+ * attack, and the suggested `next` actions. `orders` starts the dialog that orders a device to isolate the host, and
+ * `isolationOrdered` is set while such an order is in force.
+ */
 const { story, orders, isolationOrdered } = defineProps<{
   story: HostStory
   orders: Orders
@@ -30,7 +34,10 @@ const { run, busy, error } = useAction()
 const host = computed(() => story.host)
 const name = computed(() => formatHostName(host.value))
 
-/** The isolation that can still be ordered. A host that is known only from logs has no address to order it for. */
+/**
+ * The suggested isolation, if it can still be ordered. It needs an alert `group` to act on. A host that is known only
+ * from logs has no address, and cannot be isolated.
+ */
 const isolation = computed(() =>
   isolationOrdered ? undefined : story.next.find((next) => next.action === 'isolate' && next.group && !next.done),
 )
@@ -40,7 +47,7 @@ const mainAction = computed(() => {
   return isolation.value ? 'isolate' : 'contain'
 })
 
-/** The decision whose dialog is open. */
+/** The decision whose dialog is open: to close the host as cleaned, or as a false positive. */
 const closing = ref<'clean' | 'false'>()
 const reason = ref('')
 function askToClose(verb: 'clean' | 'false') {
@@ -54,13 +61,15 @@ const sendDecision = (id: string, verb: HostVerb, text?: string) =>
 const decide = (verb: HostVerb, text?: string) =>
   run(async () => {
     const before = host.value
+    // `settled` counts the host's alert groups that the decision also changed. `unsettled` counts those that it left
+    // alone, because a colleague handles them or they involve another host.
     const { settled, unsettled } = await sendDecision(before.id, verb, text)
     const parts = [
       t(`compromised.decided.${verb}`, { name: name.value }),
       settled && t('compromised.decided.settled', { n: settled }),
       unsettled && t('compromised.decided.unsettled', { n: unsettled }),
     ]
-    // The node cannot undo a reopening, so the host is closed again instead.
+    // The toast offers an undo. The server cannot undo a reopening, so the host is closed again instead.
     const closeAgain = before.state === 'false' ? 'false' : 'clean'
     toast(parts.filter(Boolean).join(t('alert_list.separator')), async () => {
       await sendDecision(before.id, verb === 'reopen' ? closeAgain : 'undo')
@@ -85,7 +94,8 @@ const beginCase = (kind: CaseKind) =>
     }
   })
 
-// The button in a list's row opens this page with its dialog. A reload must not open the dialog again.
+// A button in the list of hosts links here with the URL parameter `act`, which opens a dialog. The parameter is then
+// cleared, so that a reload does not open the dialog again.
 const requested = useParam('act')
 if (hasRight('triage') && !isClosed(host.value)) {
   if (requested.value === 'isolate' && isolation.value) void orders.begin('isolate', isolation.value)

@@ -11,7 +11,7 @@ import { hasRight } from '../../session'
 /**
  * One week of the duty roster, with a row for each post of each shift. A click on a name in a shift that has not ended
  * starts a swap. In the API, a watch is one shift on one day, and a seat is one post of a watch with the person who
- * holds it. `overview.now` is the current watch.
+ * holds it. `overview.now` is the current watch, whose cells are set in bold by a global CSS class.
  */
 const { overview } = defineProps<{ overview: Schemas['OfficeBoard'] }>()
 const emit = defineEmits<{ swap: [DutyShift, Schemas['DutySeat']] }>()

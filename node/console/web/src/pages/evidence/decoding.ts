@@ -1,4 +1,5 @@
-// Decoders take and return bytes, so that they can be chained: URL and then GBK, or Base64 twice. Bytes are strings of the characters 0 to 255.
+// Decoders take and return bytes, so that they can be chained: URL and then GBK, or Base64 twice. Bytes are held in
+// "binary" strings, whose characters range from 0 to 255.
 
 const bytesOf = (binary: string) => Uint8Array.from(binary, (c) => c.charCodeAt(0))
 export const textToBinary = (text: string) =>
@@ -15,7 +16,10 @@ function decodeCharset(binary: string, charset: string): string | undefined {
   }
 }
 
-/** Decodes bytes as UTF-8. If they are invalid, non-ASCII bytes are shown as \xNN, because parts of a GBK text would decode to the wrong characters. */
+/**
+ * Decodes bytes as UTF-8. If they are invalid, all non-ASCII bytes are shown as \xNN, because parts of a GBK text would
+ * decode to the wrong characters.
+ */
 export const binaryToText = (binary: string) =>
   decodeCharset(binary, 'utf-8') ?? binary.replace(/[\x80-\xff]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`)
 
@@ -85,7 +89,7 @@ const entities = new Map(
   }),
 )
 
-/** Each decoder returns undefined for input that is not in its encoding. */
+/** `base64`, `hex` and `gbk` return undefined for invalid input. The others leave unrecognized text unchanged. */
 export const decoders = {
   url: (input: string) =>
     input.replace(/\+|((?:%u[\da-f]{4})+)|%([\da-f]{2})/gi, (_, utf16Run?: string, digits?: string) => {

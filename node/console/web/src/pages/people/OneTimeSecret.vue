@@ -6,6 +6,7 @@ import { useI18n } from 'vue-i18n'
 /** A secret that is shown only once: recovery codes, an initial password, a token or a pass. */
 const props = defineProps<{ title: string; lines: string[] }>()
 const { t } = useI18n()
+/** The lines that were last copied. The check mark disappears when the secret changes. */
 const copied = ref('')
 async function copy() {
   await navigator.clipboard.writeText(props.lines.join('\n'))

@@ -14,6 +14,7 @@ const { run, busy, error } = useAction()
 const url = ref('')
 /**
  * In the result, `signs` are the reasons for the verdict, and `partial` says why the page did not finish loading.
+ * A sign without `weight` is harmless by itself, and is shown as `calm`.
  * `trace` lists the page's requests. A request is `inward` if it was refused because it went to an internal address,
  * and `program` if its response was an executable.
  */
