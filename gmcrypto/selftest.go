@@ -57,7 +57,7 @@ func selfTestSM3() error {
 	return expectHex(d[:], "66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0")
 }
 
-// These vectors are not from a standard. They were computed with both SM libraries.
+// These vectors are not from a standard. They were computed with both emmansun/gmsm and tjfoc/gmsm.
 func selfTestKDF() error {
 	mac := HMACSM3([]byte("key"), []byte("The quick brown fox jumps over the lazy dog"))
 	return errors.Join(

@@ -61,7 +61,7 @@ func ParseSide(word string) Side {
 	return SideUnknown
 }
 
-// End returns the address and port of a side; the zero value when the alert has none.
+// End returns the address and port of a side, or the zero value if the alert has none.
 func (a *Alert) End(s Side) netip.AddrPort {
 	switch s {
 	case SideSource:

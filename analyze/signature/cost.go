@@ -18,12 +18,13 @@ func (w *Worker) Profile(on bool) {
 	}
 }
 
-// EachCost calls visit for each rule that has been evaluated since Profile was turned on, or since the last Swap.
-// Meta.Duplicate distinguishes the halves of a <> rule.
-func (w *Worker) EachCost(visit func(m *Meta, c Cost)) {
+// EachCost calls fn for each rule that has been evaluated since Profile was turned on, or since Swap last replaced the
+// rule set. A bidirectional (<>) rule is compiled into one rule for each direction, and Meta.Duplicate is set in the
+// reversed one.
+func (w *Worker) EachCost(fn func(m *Meta, c Cost)) {
 	for i := range w.costs {
 		if w.costs[i].Checks > 0 {
-			visit(&w.set.sigs[i].Meta, w.costs[i])
+			fn(&w.set.sigs[i].Meta, w.costs[i])
 		}
 	}
 }

@@ -18,9 +18,9 @@ import (
 
 func fileKeywords() map[string]keyword {
 	return map[string]keyword{
-		"filename":  {value: valueNeeded, parse: optFileText("file.name", "", false)},
-		"fileext":   {value: valueNeeded, parse: optFileText("file.name", ".", true)},
-		"filemagic": {value: valueNeeded, parse: optFileText("file.magic", "", false)},
+		"filename":  {value: valueNeeded, parse: optFileText("file.name", "", false /* atEnd */)},
+		"fileext":   {value: valueNeeded, parse: optFileText("file.name", ".", true /* atEnd */)},
+		"filemagic": {value: valueNeeded, parse: optFileText("file.magic", "", false /* atEnd */)},
 		"filesize":  {value: valueNeeded, parse: optFileSize},
 		"filemd5":   {value: valueNeeded, parse: optFileDigest("md5", func(b []byte) []byte { h := md5.Sum(b); return h[:] })},   //nolint:gosec // see import
 		"filesha1":  {value: valueNeeded, parse: optFileDigest("sha1", func(b []byte) []byte { h := sha1.Sum(b); return h[:] })}, //nolint:gosec // see import
@@ -133,8 +133,8 @@ func optFileDigest(algorithm string, sum func([]byte) []byte) func(*builder, rul
 				return false
 			}
 			digest := f.Sum(algorithm)
-			// The digest was not computed while the file was streaming. Cut is false if Data holds all of the file's
-			// bytes.
+			// If the digest was not computed while the file was streaming, compute it from Data. That requires Data to
+			// hold the whole file, in which case Cut is false.
 			if digest == nil && !f.Cut() {
 				digest = sum(f.Data)
 			}

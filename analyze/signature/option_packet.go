@@ -12,7 +12,8 @@ import (
 
 // packetKeywords returns the rule keywords that test a single packet. The arguments of packetNumberKeyword are the
 // field's largest value, a function that reports whether a packet has the field, and one that returns the field.
-// allowedInAddressOnly allows a keyword in address-only rules, which are evaluated only once per flow.
+// allowedInAddressOnly allows a keyword in address-only rules, which are evaluated only once per flow. The parsers
+// report errors with errorAt, whose first argument is the offset of the error in the keyword's value.
 func packetKeywords() map[string]keyword {
 	return map[string]keyword{
 		"dsize": {value: valueNeeded, parse: optDsize},
@@ -166,7 +167,8 @@ func packetNumberKeyword(
 ) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text := rule.Unquote(o.Value)
-		if sign, hex, ok := strings.Cut(text, "x"); ok && (sign == "" || sign == "!") { // tos allows the form xNN
+		// The keyword tos also allows a hexadecimal value without the leading 0, such as x1F.
+		if sign, hex, ok := strings.Cut(text, "x"); ok && (sign == "" || sign == "!") {
 			text = sign + "0x" + hex
 		}
 		cond, err := number.Parse(text, maxValue)

@@ -7,14 +7,14 @@ import (
 	"strings"
 )
 
-// A serialized batch has two tables of repeated strings (field names and event kinds), followed by the events. Numbers
-// are varints. A field refers to its name by an index into the table. It cannot use its Name, the number of the name in
-// the built-in dictionary, because those numbers change between builds of the program.
+// A serialized batch holds the number of events, two tables of repeated strings (field names and event kinds), and the
+// events. Numbers are varints. A field refers to its name by an index into the table. It cannot use its Name, the
+// number of the name in the built-in dictionary, because those numbers change between builds of the program.
 //
-// Both tables consist of a count, followed by the length and the text of each string. The batch begins with the number
-// of events. Each event holds its time, ingest time and sequence number as differences from the previous event. Then
-// come the index of its kind, one byte of class|severity<<4, the number of fields, and the fields. Each field holds the
-// index of its name, one byte of type|position<<4, and either a length with that many bytes, or a number.
+// Both tables consist of a count, followed by the length and the text of each string. Each event holds its time, ingest
+// time and sequence number as differences from the previous event. Then come the index of its kind, one byte of
+// class|severity<<4, the number of fields, and the fields. Each field holds the index of its name, one byte of
+// type|position<<4, and either a length with that many bytes, or a number.
 
 // errTruncated means that a batch ends too early, or declares more items than it can hold.
 var errTruncated = errors.New("it is cut off or damaged")
@@ -67,10 +67,10 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 			switch {
 			case f.typ == TypeText, f.typ == TypeIP && f.size == ipv6Bytes:
 				dst = binary.AppendUvarint(dst, uint64(f.size))
-				// For these types, word is an offset into e.text.
+				// For these types, numberOrOffset is an offset into e.text.
 				dst = append(dst, e.text[f.numberOrOffset:][:f.size]...)
 			case f.typ == TypeIP:
-				// An IPv4 address is stored in word itself.
+				// An IPv4 address is stored in numberOrOffset itself.
 				dst = binary.AppendUvarint(dst, ipv4Bytes)
 				dst = binary.BigEndian.AppendUint32(dst, uint32(f.numberOrOffset))
 			default:

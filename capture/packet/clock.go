@@ -26,7 +26,7 @@ func (c *Clock) At(now time.Time) time.Duration {
 	if step < 0 && step >= -clockSlack {
 		return c.age
 	}
-	// the timestamps returned to the previous clock
+	// If the timestamp is closer to the previous clock than to the current one, switch back to the previous clock.
 	if alternateStep := now.Sub(c.alternate); alternateStep.Abs() < step.Abs() {
 		c.latest, c.alternate = c.alternate, c.latest
 		step = alternateStep

@@ -39,10 +39,10 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	}
 	// Run a last inspection of each direction that needs one. No real packet is left, so a pseudo packet stands in. A
 	// direction needs an inspection in any of these cases:
-	//
-	// A transaction has changed. A frame (a protocol record that the parser has marked) is waiting for inspection. The
-	// inspectors have received stream data, but not the packet that must follow it. There are bytes that the inspectors
-	// have not received.
+	//   - A transaction has changed.
+	//   - A frame (a protocol record that the parser has marked) is waiting for inspection.
+	//   - The inspectors, such as the rule engine, have received stream data, but not the packet that must follow it.
+	//   - There are bytes that the inspectors have not received.
 	var outstanding [2]bool
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		hasUninspectedBytes := len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
@@ -71,6 +71,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	// Count the flow under its application protocol. The mask keeps the index within the 64 counters.
 	pi.stats.FlowsByApp[f.App&63]++
 	if pi.sink != nil {
+		// pi.tunnels detects protocols that are tunnelled through others. Let it evaluate the flow's last exchange.
 		pi.tunnels.End(&fs.tunnel, f)
 		pi.ev.Reset(event.KindFlow, f.Last)
 		f.Record(&pi.ev)
@@ -116,6 +117,7 @@ func (pi *Pipeline) emitTx(f *flow.Flow, tx proto.Transaction) {
 	}
 }
 
+// emitTunnelSign emits an event for an indication that a flow is used as a tunnel.
 func (pi *Pipeline) emitTunnelSign(f *flow.Flow, found tunnel.Finding) {
 	found.Event(f, &pi.ev)
 	pi.sink.Event(&pi.ev)

@@ -13,8 +13,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// libpcap is a Source that captures through libpcap, for systems without AF_PACKET and for cards with their own
-// library.
+// libpcap is a Source that captures through libpcap, for systems without AF_PACKET and for network adapters that
+// come with their own libpcap.
 type libpcap struct {
 	iface  string
 	opts   LiveOptions
@@ -75,8 +75,7 @@ func (s *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
 	if !f.Link.Supported() {
 		return fmt.Errorf("capturing %s: %w: %s", s.iface, ErrLinkType, f.Link)
 	}
-	// ticked is the time of the last frame that was emitted.
-	ticked := time.Now()
+	lastEmitted := time.Now()
 	for ctx.Err() == nil {
 		data, info, err := h.ZeroCopyReadPacketData()
 		switch {
@@ -84,18 +83,18 @@ func (s *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
 			now := time.Now()
 			s.drops(h)
 			s.counts.publish()
-			if now.Sub(ticked) < time.Second {
+			if now.Sub(lastEmitted) < time.Second {
 				continue
 			}
-			ticked = now
-			// After an idle second, emit an empty frame to advance the clock.
+			lastEmitted = now
+			// After an idle second, emit an empty frame, so that the receiver's packet clock keeps advancing.
 			f.Time, f.Data, f.OrigLen = now.UTC(), nil, 0
 		case err != nil:
 			return fmt.Errorf("capturing %s: %w", s.iface, err)
 		default:
 			f.Time, f.Data, f.OrigLen = info.Timestamp.UTC(), data, max(info.Length, len(data))
-			ticked = f.Time
-			f.Number = s.counts.delivered(len(data))
+			lastEmitted = f.Time
+			f.Number = s.counts.delivered(len(data)) // counts the frame, and returns its sequence number
 		}
 		if err := emit(&f); err != nil {
 			return err

@@ -14,11 +14,10 @@ import (
 
 // labelsMax limits a site's labels. A label is a name for a set of sites, by which a document's targets can be chosen.
 // Labels and holds (see Hold) are local to a site, and are never sent to other sites.
-
 const labelsMax = 256
 
-// Hold pins a site to one version of a document, until the hold is released or a mandatory or withdrawn version
-// arrives. Why is the reason for the hold.
+// Hold pins a site to one version of a document, such as a rule set that a site above has issued. It lasts until it is
+// released, or until a mandatory or withdrawn version arrives. Why is the reason for the hold.
 type Hold struct {
 	Version uint64 // 0: no version is applied
 	Why     string

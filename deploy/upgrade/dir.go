@@ -40,13 +40,13 @@ type Trial struct {
 	// RequestID is the ID of the upgrade request that began this trial.
 	RequestID  int64         `json:"order"`
 	HealthyFor time.Duration `json:"settle"` // time for which the release must stay healthy
-	// time limit for staying healthy for HealthyFor, counted from the release's start
+	// HealthyDeadline is the time, counted from the release's start, within which it must complete HealthyFor.
 	HealthyDeadline time.Duration  `json:"within"`
 	HealthBefore    map[string]int `json:"before"` // severity of each health check under the previous program
 	// Starts counts how often the release has been started. A release that is interrupted too often fails its trial.
 	Starts int `json:"starts"`
 
-	// the data sources and detection rules that the previous program ran; nil if unknown
+	// Coverage describes the data sources and detection rules that the previous program ran. It is nil if unknown.
 	Coverage *Coverage `json:"coverage,omitempty"`
 }
 

@@ -92,7 +92,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		err = &handshakeError{reason: reasonTimeout, code: codeTimeout, err: context.Cause(ctx)}
 		t.registry.remove(c)
 	}
-	// the limiter counted this failure when it evicted the handshake
+	// Do not count an evicted handshake as a failure here, because the limiter has already counted it.
 	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil {
 		t.log.Debug("incoming link evicted: too many pending handshakes", "err", err)
 		return

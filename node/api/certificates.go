@@ -15,19 +15,22 @@ const (
 	RouteFactorCertificate = Prefix + "/me/factors/certificate"
 )
 
-// SM2Port is the site's certificate authority for TLCP, the Chinese counterpart of TLS, which uses SM2 keys.
+// SM2Port is the interface to the site's certificate authority for TLCP, the Chinese counterpart of TLS, which uses SM2
+// keys.
 type SM2Port interface {
 	SM2Root() ([]byte, error)
 	IssueClient(name string, key *gmcrypto.PublicKey, validity time.Duration) (*tlcp.Certificate, error)
 }
 
-// CertificateFactor names the certificate that is to be bound.
+// CertificateFactor is a request to add the connection's certificate to the caller's account as a second factor. Name
+// is the user's label for that factor.
 type CertificateFactor struct {
 	Name string `json:"name,omitempty" maxLength:"64"`
 }
 
-// SessionIn looks up the caller's current session. A secret takes precedence over a certificate, because a browser
-// presents a certificate without being asked.
+// SessionIn looks up the caller's current session. The caller's Secret, a session or API token, takes precedence over a
+// certificate, because a browser presents a certificate without being asked. markActive resets the session's idle
+// timer.
 func (c *Caller) SessionIn(users *user.Service, markActive bool) (*user.Session, error) {
 	switch {
 	case c.Secret != "":
@@ -52,6 +55,7 @@ func certificateRoutes(router *Router) {
 		Public:  true,
 		Summary: "Log in: the connection's SM2 certificate as the second factor",
 	}
+	// The ticket identifies a login whose first step has passed. The handler's first result is the new session's token.
 	handleSessionChange(router, login,
 		func(ctx context.Context, in *Body[Ticket], caller *Caller) (string, LoginStep, error) {
 			if caller.Certificate == nil {
@@ -78,8 +82,8 @@ func certificateRoutes(router *Router) {
 	})
 }
 
-// issueClientCertificate answers a token request that contains a certificate request, by issuing a certificate for its
-// key.
+// issueClientCertificate answers a request for an API token that contains a certificate signing request (r.Request). It
+// issues a client certificate, which a program uses in place of a token, and grants it the requested rights.
 func (ro *Router) issueClientCertificate(ctx context.Context, r TokenRequest) (Token, error) {
 	key, err := tlcp.ParseRequest([]byte(r.Request))
 	if err != nil {

@@ -20,10 +20,11 @@ func manCommand() command.Command {
     fengsui man /usr/local/share/man`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			if err := f.ParseArgs(args, 1, 1, "a directory"); err != nil {
+			if err := f.ParseArgs(args, 1 /* minArgs */, 1 /* maxArgs */, "a directory"); err != nil {
 				return err
 			}
 			for lang, folder := range map[string]string{"en": "man1", "zh": "zh_CN/man1"} {
+				// Begin prepares the Env for a command, which includes choosing the language from the variable.
 				langEnv := command.Env{Environ: []string{config.EnvLanguage + "=" + lang}}
 				pages, err := manPages(langEnv.Begin(ctx, "man"))
 				if err == nil {
@@ -42,6 +43,7 @@ func manCommand() command.Command {
 // manPages returns the man pages in the language of e. There is one page for the program, one for each group of
 // commands, such as "alert", and one for each command, such as "alert list".
 func manPages(e command.Env) (map[string]string, error) {
+	// t is a tree of cobra commands, and t.commandOf maps its nodes to the program's own commands.
 	t := newCommandTree()
 	t.setSummaries(e.Lang())
 	t.root.Use = "fengsui COMMAND …"

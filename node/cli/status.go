@@ -31,7 +31,7 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 	watch := f.Bool("watch", false, "go on until interrupted")
 	// With --watch, the command prints until it is interrupted.
 	f.Stream("watch")
-	c, err := f.ParseAndDial(args, 0, 0, "")
+	c, err := f.ParseAndDial(args, 0 /* minArgs */, 0 /* maxArgs */, "" /* argsUsage */)
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	lines = append(lines, "history", historyLine(e, s.History))
 	lines = append(lines, eventLines(e, s.Events)...)
 	lines = append(lines, limitLines(e, s.Limits)...)
-	// Share lists the external targets to which the node forwards data.
+	// Forwarding lists the external targets to which the node forwards data.
 	for _, t := range s.Forwarding {
 		lines = append(lines,
 			"shared",
@@ -179,7 +179,7 @@ func parentLine(e command.Env, p *api.ParentStatus, node string) string {
 		return e.T("none: this is the top of the tree")
 	case p.Connected:
 		return e.Sprintf("%s, connected to %s for %s", p.Site, p.Addr, command.FormatAge(p.Since))
-	// Holder is the node of this site that maintains the link to the parent.
+	// UplinkNode is the node of this site that maintains the link to the parent.
 	case p.UplinkNode != "" && p.UplinkNode != node:
 		return e.Sprintf("%s, link runs on node %s", p.Site, p.UplinkNode)
 	case p.Since.IsZero() || p.UplinkNode == "":
@@ -299,7 +299,7 @@ func loadLines(e command.Env, s api.Status) (out []any) {
 			"evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",
 				ev.Files, ev.Bytes>>20, ev.BytesMax>>20, command.FormatTime(ev.Oldest), ev.NotKept,
 				e.Message(ev.Error))))
-		// For each alert severity that has had files deleted, show from when on its evidence is complete.
+		// For each alert severity that has had files deleted, show the time since which its evidence is complete.
 		for _, severity := range ev.Levels {
 			if !severity.RemovedUpTo.IsZero() {
 				out = append(out,

@@ -28,7 +28,7 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 		return err
 	}
 	for _, o := range c.Objects {
-		// a row has no column for this, so the value would be read back as hostile
+		// Skip benign indicators. No column marks them as such, so their values would be read back as malicious.
 		if slices.Contains(o.Texts("indicator_types"), "benign") {
 			continue
 		}
@@ -113,8 +113,9 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 	return counts, nil
 }
 
-// valuesInForce returns the values of o that belong in a list, or nil if o must be left out. It records the reason in
-// losses, and also the properties of o that a list cannot express.
+// valuesInForce returns the values of the STIX object o that belong in a list, or nil if o must be left out. It records
+// the reason in losses, and also the properties of o that a list cannot express. The arguments of losses.Add are the
+// thing that is lost, the reason, and an example.
 func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losses) []threat.Observable {
 	// exact is false if the indicator's pattern is more than a plain list of these values.
 	values, exact := o.Observables()

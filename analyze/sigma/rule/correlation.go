@@ -189,7 +189,7 @@ func (co *Correlation) parseCondition(n *node) error {
 func (co *Correlation) TriggerCount() int {
 	switch co.Type {
 	case EventCount, ValueCount:
-	// The bounds below decide.
+		// The count follows from the bounds, below.
 	case Temporal, TemporalOrdered:
 		// Without bounds, every rule must match.
 		if len(co.Bounds) == 0 {

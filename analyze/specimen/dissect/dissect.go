@@ -91,7 +91,8 @@ func Kinds() []string {
 	return strings.Fields("pe elf document macro pdf archive mail shortcut text data")
 }
 
-// Facts lists the facts that can be reported about a part.
+// Facts lists the facts that can be reported about a part. Each is the label of a suspicious property. Most are set
+// with addFactIf by the reader of the format concerned.
 func Facts() []string {
 	return strings.Fields(`false-name double-ending runnable escapes bomb encrypted carries-program
 		packed writable-code odd-entry no-sections macros old-macros remote-object dde equation script starts-itself launches hidden-names`)
@@ -247,7 +248,8 @@ func (p *Part) unpack(r io.Reader) []byte {
 	return data
 }
 
-// addChild reads a part that was found inside this one.
+// addChild analyzes a part that was found inside this one. This part gets the fact "carries-program" if the child is a
+// program, or an archive that contains one.
 func (p *Part) addChild(child Part) {
 	if len(child.Data) == 0 || !p.canAddPart() {
 		return

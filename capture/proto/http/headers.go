@@ -24,7 +24,7 @@ func headersEnd(b []byte, from int) int {
 		}
 		i += j + 1
 		end := i
-		for end < len(b) && b[end] == '\r' { // servers take any number of CR in front of the LF
+		for end < len(b) && b[end] == '\r' { // servers accept any number of CRs before the LF
 			end++
 		}
 		if end < len(b) && b[end] == '\n' {

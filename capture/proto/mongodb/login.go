@@ -7,7 +7,8 @@ import (
 	"fengsui/capture/login"
 )
 
-// loginResult returns the result of the command that ends an authentication.
+// loginResult returns the result of the command that ends an authentication, and "" for any other command. It refines
+// the generic LoginResult, which only maps the command's success or failure to a login result.
 func (t *Transaction) loginResult() login.Result {
 	isLogin := t.Operation == "authenticate" || strings.HasPrefix(t.Operation, "sasl")
 	switch {
@@ -17,7 +18,7 @@ func (t *Transaction) loginResult() login.Result {
 	case t.ErrorCode == "18", bytes.HasPrefix(t.Error, []byte("auth fail")):
 		return login.WrongPassword
 	case t.LoginResult() == login.Success && !t.loggedIn:
-		return "" // The SASL exchange goes on.
+		return "" // This step succeeded, but the SASL exchange is not complete yet.
 	}
 	return t.LoginResult()
 }

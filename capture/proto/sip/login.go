@@ -19,8 +19,10 @@ type pendingLogin struct {
 	attempt    login.Attempt
 }
 
-// trackLogin remembers a client's request with credentials, and gives its result to the final response.
+// trackLogin remembers a client's request with credentials. When the final response arrives, it records the login and
+// its result in that response's transaction.
 func (p *Parser) trackLogin(t *Transaction, dir flow.Direction) {
+	// Only the client's requests and the server's responses matter.
 	if t.Request != (dir == flow.ToServer) {
 		return
 	}
@@ -28,7 +30,7 @@ func (p *Parser) trackLogin(t *Transaction, dir flow.Direction) {
 		p.rememberLogin(t)
 		return
 	}
-	if bytes.HasPrefix(t.Code, []byte("1")) {
+	if bytes.HasPrefix(t.Code, []byte("1")) { // a provisional response
 		return
 	}
 	isRegistration := bytes.HasSuffix(t.Get("cseq"), []byte("REGISTER"))
@@ -43,7 +45,8 @@ func (p *Parser) trackLogin(t *Transaction, dir flow.Direction) {
 	case code == "200" && isRegistration:
 		attempt.Result = login.Success
 	}
-	attempt.Delegated = true // A gateway or proxy registers for many phones.
+	// Delegated marks a login that a server may make on behalf of many users, as a gateway or proxy does for phones.
+	attempt.Delegated = true
 	t.login = attempt
 }
 
@@ -54,7 +57,8 @@ func refusesNonce(response *Transaction) bool {
 		bytes.Contains(bytes.ToLower(response.Reason), []byte("nonce"))
 }
 
-// pendingLogins is held by a pointer, because callers may compare a Parser.
+// pendingLogins wraps a slice so that Parser can hold it by pointer. A slice field would make Parser incomparable, and
+// callers may compare parsers with ==.
 type pendingLogins struct{ list []pendingLogin }
 
 func (p *Parser) rememberLogin(request *Transaction) {
@@ -65,7 +69,7 @@ func (p *Parser) rememberLogin(request *Transaction) {
 	if !ok {
 		return
 	}
-	p.takeLogin(request) // The request may be a retransmission.
+	p.takeLogin(request) // If the request is a retransmission, drop its earlier entry.
 	if p.logins == nil {
 		p.logins = &pendingLogins{}
 	}

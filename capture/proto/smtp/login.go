@@ -12,9 +12,10 @@ const (
 
 // loginAttempt returns the login that precedes the transaction's mail, if any.
 func (t *Transaction) loginAttempt() login.Attempt {
+	// Incidental means that the event is mainly about a mail, so the login does not set the event's outcome.
 	attempt := login.Attempt{Incidental: t.MailFrom != nil || t.Mail != nil}
 	switch t.authCode {
-	case 0:
+	case 0: // there was no reply to AUTH, so the result stays empty
 	case codeAuthSucceeded:
 		attempt.Result = login.Success
 	case codeCredentialsInvalid:

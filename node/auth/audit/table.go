@@ -10,7 +10,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindDisclosure is the command that records that restricted data was shown to a person. The number is part of the file
+// KindDisclosure is the command that records that restricted data was shown to a person. A command is an entry in the
+// ledger, the site's replicated database, and its actor is the person who issued it. The number is part of the file
 // format.
 const KindDisclosure uint16 = 530
 
@@ -62,7 +63,7 @@ type Search struct {
 	What    string `json:"what"`           // the action: searched, exported as csv
 	Query   string `json:"query"`          // personal data in it is encrypted
 	Why     string `json:"why,omitempty"`  // the optional reason that the person gave
-	Repeats uint64 `json:"more,omitempty"` // repeats since the previous entry
+	Repeats uint64 `json:"more,omitempty"` // how often the search was repeated since its previous audit entry
 }
 
 // queryBytesMax limits the length of a query in an audit entry.

@@ -12,9 +12,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A recovery key decrypts the site's secrets in a backup. The site keeps only its public half, so the thief of a node
-// or a backup cannot read them. The key is written as 11 groups of 5 letters and digits, which encode its 32 bytes and
-// a 2-byte checksum against copying errors.
+// A recovery key is a private key that decrypts the site's secrets in a backup. The site keeps only the public key, so
+// the thief of a node or a backup cannot decrypt the backup's secrets. The key is written as 11 groups of 5 letters and
+// digits, which encode its 32 bytes and a 2-byte checksum against copying errors.
 const (
 	recoveryKeyBytes   = 32
 	recoveryCheckBytes = 2

@@ -202,8 +202,8 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 		return failLocked
 	case isDormant(a, svc.Rules(), now):
 		return failDormant
-		// A password that another person has set expires unless the user changes it in time. a.Set is the time when the
-		// password was set.
+	// A password that another person has set expires unless the user changes it in time. a.Set is the time when the
+	// password was set.
 	case a.MustChangePassword && now.Sub(timeFromNanos(a.Set)) > firstPasswordTTL:
 		return failFirstPasswordExpired
 	}

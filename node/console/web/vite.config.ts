@@ -3,7 +3,8 @@ import { defineConfig } from 'vite'
 import { manual } from './manual.ts'
 import { maps } from './maps.ts'
 
-// The node embeds what is built here. In development the pages come from here and the calls go to a node on this machine.
+// The node (the Go server) embeds the build output in its binary. In development, Vite serves the pages and forwards
+// API calls to a running node. The plugins `maps` and `manual` bundle the built-in maps and the documentation.
 export default defineConfig({
   plugins: [vue(), maps(), manual()],
   build: {

@@ -75,7 +75,8 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 	}
 
 	unreadEnd := f.findUnreadEnd(items, windowStart.Add(-f.lag), readEnd)
-	// If the list was too long, another read may be useless: it would return only the same items or the overlap.
+	// After a list that was too long, another read is useless in two cases. If the unread part is unknown, it would
+	// return the same items. If the unread part ends by windowStart, only the overlap with the previous window is left.
 	cannotReadMore := tooMany && !unreadEnd.After(windowStart)
 	// In every case next.Seen is the map seen itself, so the changes to seen below are stored too.
 	var next feedCursor
@@ -84,7 +85,7 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 		// Advance to the next window.
 		next = feedCursor{Until: windowEnd, Seen: seen}
 	case unreadEnd.IsZero():
-		// The read failed and the unread part is unknown, so repeat it.
+		// The read failed and the unread part is unknown, so repeat the same read next time.
 		next = feedCursor{Until: windowStart, Seen: seen, UnreadEnd: cursor.UnreadEnd, WindowEnd: cursor.WindowEnd}
 	default:
 		// The newer part of the window was read. Continue with the older part next time.

@@ -18,7 +18,7 @@ import (
 type AlertAccount struct {
 	Site identity.Site `json:"site"`
 	Name string        `json:"name" doc:"with its domain or host, as in corp\\li"`
-	// Proves is the strongest evidence among the account's alerts.
+	// Proves is how strongly the account's alerts show that a host is compromised. It is empty if they do not.
 	Proves evidence.Strength `json:"proves,omitempty" enum:"suspicious,conclusive" doc:"it was used in such evidence about a host"`
 	Activity
 }
@@ -30,14 +30,14 @@ type AlertAccountList struct {
 	Partial  time.Time      `json:"partial,omitzero" doc:"accounts before this time may be missing"`
 }
 
-// AccountStory tells what was done with one account in the last seven days.
+// AccountStory is the summary and timeline of the alerts about one account in the last seven days.
 type AccountStory struct {
 	Account AlertAccount `json:"account"`
 	Summary Text         `json:"summary"`
 	Timeline
 }
 
-// Accounts returns a page of the accounts in recent alerts. Each site's accounts are its own.
+// Accounts returns a page of the accounts in recent alerts. The same name at two sites counts as two accounts.
 func (svc *Service) Accounts(ctx context.Context, filter RecentFilter) (AlertAccountList, error) {
 	text := strings.ToLower(filter.Text)
 	groups, partial, err := svc.recentGroups(ctx, filter.Scope, hoursAgo(cmp.Or(filter.Hours, 7*24)),
@@ -55,8 +55,8 @@ func (svc *Service) Accounts(ctx context.Context, filter RecentFilter) (AlertAcc
 		byAccount[key] = append(byAccount[key], g)
 	}
 	all := make([]AlertAccount, 0, len(byAccount))
-	for _, own := range byAccount {
-		all = append(all, describeAccount(own))
+	for _, accountGroups := range byAccount {
+		all = append(all, describeAccount(accountGroups))
 	}
 	slices.SortFunc(all, func(a, b AlertAccount) int {
 		return cmp.Or(cmp.Compare(strengthRank(a.Proves), strengthRank(b.Proves)), compareActivity(&a.Activity, &b.Activity))
@@ -66,6 +66,7 @@ func (svc *Service) Accounts(ctx context.Context, filter RecentFilter) (AlertAcc
 	return out, nil
 }
 
+// describeAccount sums up the alert groups of one account. groups must not be empty.
 func describeAccount(groups []storyGroup) AlertAccount {
 	out := AlertAccount{Site: groups[0].Origin, Name: groups[0].Account, Activity: sumActivity(groups)}
 	for _, g := range groups {
@@ -76,10 +77,11 @@ func describeAccount(groups []storyGroup) AlertAccount {
 
 // AccountStory returns the summary and timeline of an account of a site. An empty site means this one.
 func (svc *Service) AccountStory(ctx context.Context, site identity.Site, name string) (AccountStory, error) {
-	scope := triage.Scope(cmp.Or(site, svc.cfg.Site) + "!")
-	// A name that is already in the usual form may be that of a host's built-in account, which Account would reject.
+	scope := triage.Scope(cmp.Or(site, svc.cfg.Site) + "!") // "!" excludes the sites below
+	// Groups name an account as domain\name or host\name, the form that hostmap.Account produces. Without a host,
+	// that function returns "" for a built-in account such as web01\root, so the name is also matched as given.
 	name = strings.ToLower(strings.TrimSpace(name))
-	normalized := hostmap.Account(name, "", "")
+	normalized := hostmap.Account(name, "" /* domain */, "" /* host */)
 	groups, partial, err := svc.recentGroups(ctx, scope, time.Now().Add(-lookBack), func(g *triage.Group) bool {
 		return g.Account != "" && (g.Account == name || g.Account == normalized)
 	})
@@ -90,7 +92,7 @@ func (svc *Service) AccountStory(ctx context.Context, site identity.Site, name s
 		return AccountStory{}, ErrNoActivity
 	}
 	out := AccountStory{Account: describeAccount(groups)}
-	out.Timeline, err = svc.buildTimeline(groups, nil)
+	out.Timeline, err = svc.buildTimeline(groups, nil /* the caller may see all hosts */)
 	out.Partial = partial
 	out.Summary = summarizeActivity(&out.Account.Activity, out.Steps)
 	return out, err

@@ -12,7 +12,8 @@ import (
 // maxSearchWorkers leaves the other cores of a large machine to detection.
 const maxSearchWorkers = 4
 
-// filterByWords returns the hosts in which all words of a text occur. It overwrites hosts.
+// filterByWords returns the hosts that match every word of a search text. It overwrites the slice hosts. views holds
+// the asset directory of each site.
 func (svc *Service) filterByWords(hosts []*host, views directories, text string) []*host {
 	if strings.TrimSpace(text) == "" {
 		return hosts
@@ -30,10 +31,11 @@ func (svc *Service) filterByWords(hosts []*host, views directories, text string)
 	return slices.Concat(parts...)
 }
 
-// wordSearch looks for words in one host after another. It reuses its memory, because it may visit 100 000 hosts.
+// wordSearch matches the words of a search against one host after another. Its findIn methods remove from missing the
+// words that occur in their argument. It reuses its memory, because it may examine 100 000 hosts.
 type wordSearch struct {
 	words       []string
-	missing     []string                   // the words that the current host has not shown yet
+	missing     []string                   // the words not yet found for the current host
 	threatNames map[evidence.Threat]string // in both languages and in lower case
 }
 
@@ -63,13 +65,15 @@ func (s *wordSearch) findInLowerCase(text string) {
 	s.missing = slices.DeleteFunc(s.missing, func(word string) bool { return strings.Contains(text, word) })
 }
 
+// containsWords reports whether every word of the search occurs in the host's labels (its address, names and owning
+// organisation), or in the findings (grounds) for which the host is considered compromised or suspect.
 func (svc *Service) containsWords(h *host, views directories, search *wordSearch) bool {
 	search.missing = append(search.missing[:0], search.words...)
 	for _, g := range h.verdict.grounds {
 		search.findInThreat(g.Threat)
 		search.findInTexts(g.Peer, g.Account)
 	}
-	// The labels come last, because they take look-ups.
+	// Search the labels last, because they require look-ups in the directory.
 	if len(search.missing) > 0 {
 		var labels Host
 		svc.setLabels(&labels, h, views)

@@ -73,8 +73,9 @@ func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, 
 		if unconfirmed {
 			o.requireApproval(logConfirmer)
 		}
-		// Acting on a declared relay cuts off every host behind it. A forwarded address from an undeclared peer does
-		// not count here, or any attacker could avoid being blocked by sending one.
+		// Acting on a relay (a proxy, load balancer or DNS forwarder) cuts off every host behind it. BehindRelay holds
+		// the address of a relay that the site has declared. An undeclared peer that claims to forward for another
+		// address does not count here, or any attacker could avoid being blocked by making that claim.
 		if c.group != nil && c.group.BehindRelay == c.Target && len(trigger.Approve) == 0 {
 			o.requireApproval(relayConfirmer)
 		}

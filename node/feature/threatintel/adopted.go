@@ -145,7 +145,7 @@ func (e *Entry) discountUnconfirmed(now time.Time) {
 
 // GuardFunc returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.
 func (svc *Service) GuardFunc() func(*claim.Claim) string {
-	// view is the current snapshot of the intelligence store.
+	// svc.view holds the current snapshot of the intelligence store.
 	v := svc.view.Load()
 	ownGuard := sync.OnceValue(svc.ownAssetsGuard)
 	return func(c *claim.Claim) string {

@@ -52,6 +52,7 @@ type Watcher struct {
 	Rounds, Failed, Late, Faults atomic.Uint64
 	Parsers                      *checks.Parsers
 
+	// policies holds the websites to monitor. Each entry's ProbeFrom lists the sites that check that website.
 	policies atomic.Pointer[policySet]
 	// sightings holds each site's latest observations of each website.
 	sightings     *lwwstore.Collection[Sighting]
@@ -60,8 +61,8 @@ type Watcher struct {
 	evidence      *lwwstore.Collection[Evidence]
 	// urlCheckSlot is a semaphore that allows one on-demand check of a URL at a time.
 	urlCheckSlot chan struct{}
-	// retryDelay is the wait before a failure is confirmed. A quarter of it is the minimum pause between the requests
-	// of a vulnerability scan.
+	// retryDelay is the wait before a failed check is repeated to confirm the failure. A quarter of it is the minimum
+	// pause between the requests of a vulnerability scan.
 	retryDelay time.Duration
 
 	mu            sync.Mutex
@@ -101,7 +102,7 @@ func New(c Config) (*Watcher, error) {
 	return w, w.sightings.Watch(w.indexSighting)
 }
 
-// jobKind is a kind of job with its own workers, so that a queue for the browser delays no basic round.
+// jobKind is a kind of check. Each has its own workers, so that slow browser checks do not delay the basic rounds.
 type jobKind struct {
 	freeWorkers int
 	due         func(*monitor, time.Time) time.Time // zero: not due

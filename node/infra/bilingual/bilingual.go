@@ -1,7 +1,7 @@
 // Package bilingual holds the type of a text that exists in both of the product's languages.
 //
-// The OpenAPI document has several names for this schema, and generated clients depend on them. A package that owns
-// such a name defines its type as Text.
+// This type appears in the OpenAPI document under several schema names, on which generated clients depend. To keep such
+// a name, a package declares a type of its own from Text, as in "type Word bilingual.Text".
 package bilingual
 
 // Text is one text in Chinese and English.

@@ -61,7 +61,7 @@ var (
 
 // formatOf detects a file's format from its first bytes.
 func formatOf(head []byte) format {
-	text := trimStart(head) // download handlers print blank lines before the file
+	text := trimStart(head) // some download scripts on web servers send blank lines before the file
 	switch {
 	case hasPrefix(head, "\x1f\x8b"):
 		return gzipped
@@ -90,6 +90,7 @@ func formatOf(head []byte) format {
 		hasPrefix(head, "BM") && isBinary(head),
 		hasPrefix(head, "RIFF") && hasPrefix(sliceFrom(head, 8), "WEBP"):
 		return imageFile
+	// Files encrypted with OpenSSL, age, PGP or LUKS.
 	case hasPrefix(head, "Salted__", "age-encryption.org/", "-----BEGIN PGP MESSAGE", "LUKS\xba\xbe"):
 		return encrypted
 	// Formats that may hold personal data, but whose text this package cannot extract: SQLite, PostgreSQL dumps,
@@ -110,8 +111,8 @@ func formatOf(head []byte) format {
 		"wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
 		hasPrefix(sliceFrom(head, 4), "ftyp"):
 		return nonDocument
-		// More sound and video formats, and also CAD drawings, JPEG XR (in which Office stores a second copy of a
-		// photo) and git packs. A "G" every 188 bytes is an MPEG transport stream.
+	// More sound and video formats, and also CAD drawings, JPEG XR (in which Office stores a second copy of a photo)
+	// and git packs. A "G" every 188 bytes is an MPEG transport stream.
 	case hasPrefix(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10",
 		"II\xbc", "PACK\x00"),
 		hasPrefix(head, "G") && hasPrefix(sliceFrom(head, 188), "G") && hasPrefix(sliceFrom(head, 376), "G"):

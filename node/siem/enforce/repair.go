@@ -199,7 +199,7 @@ func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 	err = e.replaceLocked(blocks, rebuild)
 	if err != nil && !rebuild {
 		// Retry with a rebuild of the table, because the sets may have been replaced by sets of another type.
-		err = e.replaceLocked(blocks, true)
+		err = e.replaceLocked(blocks, true /* rebuild */)
 	}
 	// The kernel may lack timeouts in sets, so try without them.
 	if errors.Is(err, ErrUnsupported) && e.layout.timeouts {
@@ -218,7 +218,7 @@ func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 // replaceWithoutTimeoutsLocked is for kernels before 4.18, which have no timeouts in sets of ranges.
 func (e *Enforcer) replaceWithoutTimeoutsLocked(blocks []policy.Block) error {
 	e.layout.timeouts = false
-	if err := e.replaceLocked(blocks, true); err != nil {
+	if err := e.replaceLocked(blocks, true /* rebuild */); err != nil {
 		e.layout.timeouts = true
 		return err
 	}

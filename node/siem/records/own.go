@@ -16,12 +16,13 @@ func (r *Reader) Own(
 	from uint64,
 	handle func(position uint64, payload []byte) bool,
 ) (uint64, error) {
-	// A walk normally merges the journals of two classes. The second is marked as ended here, so that only the given
-	// class is read. A cursor's field at is the position of its next record.
+	// A walk is an iterator that normally merges the journals of two classes of records. The second journal is marked
+	// as exhausted here, so that only the given class is read. The field position refers to a journal's next record.
 	w := &walk{r: r, journals: [...]journalState{{class: class, position: from, nextPage: from}, {exhausted: true}}}
+	// The first callback selects the batches of records to read, and the second receives each of their records.
 	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site },
 		func(_ *journal.Entry, _ uint64, rec *journal.Record) error {
-			// The cursor has already moved past rec, so the position of rec is one less.
+			// The walk has already moved past rec, so the position of rec is one less.
 			if rec.Type == recordType && !handle(w.journals[0].position-1, rec.Payload()) {
 				return errStopWalk
 			}

@@ -17,8 +17,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openIntake opens the intake, which commits this site's own records to the ledger. It also opens the spool, the disk
-// queue in which records wait while the ledger has no quorum.
+// openIntake opens the intake, which commits this site's own records to the ledger, the site's replicated database. It
+// also opens the spool, the disk queue in which records wait while the ledger has no quorum.
 func (m *Module) openIntake() (err error) {
 	log := m.Log.With("part", "intake")
 	m.spool, err = ingest.OpenSpool(filepath.Join(m.Config.Data, format.SpoolDir), m.Config.Limits.SpoolBytes, m.Clock,
@@ -41,8 +41,8 @@ func (m *Module) openIntake() (err error) {
 	return err
 }
 
-// isPermanent reports whether retrying cannot change the ledger's answer. That is true for a table's refusal, an
-// invalid command, and any wire code except CodeUnavailable.
+// isPermanent reports whether retrying cannot change the ledger's answer. That is true if the ledger refused the
+// command or found it invalid, and for any protocol error (wire.Error) except CodeUnavailable.
 func isPermanent(err error) bool {
 	var refusal *ledger.Refusal
 	var code *wire.Error

@@ -50,7 +50,7 @@ func (c *caseState) form(name string) *plan.Form {
 }
 
 // formOf returns the form that an event requires, or nil. A report made by telephone needs none. Neither does a report
-// that a unit (a monitored organization) wrote on its own letterhead.
+// that a unit wrote on its own letterhead. The event's attribute "form", if set, is the English name of its form.
 func (c *caseState) formOf(e *event) *plan.Form {
 	if e.What == reported {
 		isCall := e.Attrs["via"] != inWriting
@@ -226,6 +226,7 @@ func (c *caseState) finalText(
 	return text, missing
 }
 
+// digestOf returns the digest that identifies one text of a form, which maps field names to values.
 func digestOf(text map[string]string) string {
 	return fmt.Sprintf("%x", gmcrypto.SM3(fmt.Appendf(nil, "%q", text))) // fmt sorts the keys
 }
@@ -433,6 +434,7 @@ func (c *caseState) reports(who Caller) (list []Report) {
 			}
 		}
 		r.Approvals = c.approvalSteps(who, f, e.origin(), e.Fields)
+		// If the sending event is itself signed, as the announcement of a warning is, it is shown as the last step.
 		if takesSignature(e.What) {
 			r.Approvals = append(r.Approvals, c.stepOf(who, e))
 		}
@@ -537,6 +539,8 @@ func (c *caseState) editEvent(who Caller, f *plan.Form, in Edit) *event {
 	}
 	for _, current := range c.draft(f, e) {
 		v, edited := in.Fields[current.Name]
+		// in.Seen holds the version of each field that the writer edited. Merged marks a field that already combines
+		// the texts of two people.
 		basedOnOlderVersion := in.Seen[current.Name] < current.Version
 		hasOthersText := current.Who != who.Person || current.Merged
 		if edited && basedOnOlderVersion && hasOthersText && !strings.Contains(v, current.Value) {

@@ -177,7 +177,8 @@ func (i keyIndex) add(e Entry) {
 }
 
 // check validates an entry, and converts its values to their stored form. taken holds the unique keys of the existing
-// entries. check returns a Fault, which describes an invalid value, if the entry is invalid or conflicts with others.
+// entries. If the entry is invalid or conflicts with others, check returns a Fault. The arguments of faultf are the
+// column, its value, an error code and the message.
 func (r *references) check(e Entry, taken keyIndex) *Fault {
 	id := e.Heading().ID
 	if !idPattern.MatchString(id) {
@@ -200,8 +201,9 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	switch e := e.(type) {
 	case *Unit:
 		// Walk up the unit's ancestors, to find a cycle or excessive nesting.
-		for ancestor, depth := r.Unit(e.Parent),
-			1; ancestor != nil; ancestor, depth = r.Unit(ancestor.Parent), depth+1 {
+		depth := 0
+		for ancestor := r.Unit(e.Parent); ancestor != nil; ancestor = r.Unit(ancestor.Parent) {
+			depth++
 			if ancestor.ID == id || depth == depthMax {
 				return faultf("parent", ancestor.Name, "circle", "the unit would lie within itself, or %d deep",
 					depthMax)

@@ -16,9 +16,9 @@ import (
 
 // rangeSeparators rewrites as "~" the separators that people write between the two ends of a range. A plain hyphen is
 // left alone, because it also occurs inside dates.
-var rangeSeparators = strings.NewReplacer("——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~", "至",
-	"~", "到",
-	"~", " - ", "~", " to ", "~")
+var rangeSeparators = strings.NewReplacer(
+	"——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~",
+	"至", "~", "到", "~", " - ", "~", " to ", "~")
 
 // normalizeRange normalizes a cell to one lower-case line, with "~" between the ends of a range.
 func normalizeRange(cell string) string {

@@ -164,7 +164,8 @@ func (s *snapshot) startNextRound(n *Notice) {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}
-		case !n.Copy && !n.Drill: // a shared channel gets no drills, and only the first notice of each message
+		// A shared channel gets no drills, and only the first notice of each message. Copy marks the later notices.
+		case !n.Copy && !n.Drill:
 			r.Deliveries = append(r.Deliveries, d)
 		}
 	}

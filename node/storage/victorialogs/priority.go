@@ -2,8 +2,8 @@ package victorialogs
 
 import "errors"
 
-// lowPriorityNice is the niceness of the engines while packet capture is under load. The leftover CPU time is enough,
-// since the journal buffers the backlog.
+// lowPriorityNice is the niceness of the engines, the VictoriaLogs child processes that store events, while packet
+// capture is under load. The leftover CPU time is enough, since events wait in a journal on disk until they are stored.
 const lowPriorityNice = 19
 
 // errPriority means that this process could lower an engine's priority but not restore it.

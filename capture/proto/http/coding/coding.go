@@ -58,7 +58,7 @@ const (
 	OutputDefault = 64 << 20
 
 	maxHeaderBytes = 64 << 10 // size limit of a gzip header, and of the output that is withheld in Decoder.tentative
-	// how much input is kept until the first output, in case the body is not encoded at all
+	// maxRawPrefixBytes is how much input is kept until the first output, in case the body is not encoded at all.
 	maxRawPrefixBytes = 4096
 	maxZstdInputBytes = 512 << 10
 	readBufferBytes   = 8192

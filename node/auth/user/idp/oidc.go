@@ -70,7 +70,7 @@ func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
 	}
 	f := &Flow{state: rand.Text(), nonce: rand.Text(), verifier: oauth2.GenerateVerifier()}
 	f.client = egress.NewClient(egress.Options{
-		Guard:    egress.Service,
+		Guard:    egress.Service, // refuses to connect to link-local and unspecified addresses
 		TLS:      tlsConfig,
 		Redirect: egress.FollowRedirects,
 		Timeout:  loginTimeout,

@@ -4,7 +4,8 @@
 // With the right to open raw sockets it builds its own packets; otherwise it uses ordinary connections. [Nmap] performs
 // the same scan with the nmap program.
 //
-// The caller decides whether, when and how fast an address may be probed, before every single probe.
+// A Prober calls its Pace function before every packet or connection. The caller thus decides whether, when and how
+// fast an address may be probed.
 //
 // Concurrency: a Prober is safe for concurrent use.
 package portscan

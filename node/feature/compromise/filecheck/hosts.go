@@ -17,7 +17,7 @@ const (
 	maxHosts       = 5000
 	maxLogsPerHost = 32
 	kindAudit      = "auditd"
-	kindUnknown    = "log"
+	kindUnknown    = "log" // the event kind of a line whose format no parser has recognized
 )
 
 // hostOf returns the host on which a logged event happened. It returns "" for traffic, and for the log of a device that
@@ -29,6 +29,9 @@ func hostOf(e *event.Event) string {
 	if name := hostmap.HostOf(e); name != "" {
 		return name
 	}
+	// The event names no host. A log with a destination address is about another machine, unless it is a web server's
+	// own log. An observer vendor marks the log of a device such as a firewall. Windows events are always about the
+	// host that wrote them.
 	isAboutOthers := e.Find(event.DestinationIP) != nil && e.Text(event.LogsourceCategory) != "webserver"
 	if e.Find(event.WinlogEventID) == nil && (isAboutOthers || e.Find(event.ObserverVendor) != nil) {
 		return ""
@@ -60,7 +63,8 @@ const (
 	auditLog
 )
 
-// importantLogs lists the logs that a host should have, if it has any log of the same system.
+// importantLogs lists the logs that a host should have, if it has any log of the same operating system. text describes
+// the log to the user when it is missing.
 var importantLogs = []struct {
 	system, log logSet
 	text        Text
@@ -97,6 +101,7 @@ var logsByChannel = map[string]logSet{
 	"Windows Defender":   defenderLog,
 }
 
+// classifyEvent returns the kinds of log that an event shows its host to have.
 func classifyEvent(e *event.Event, logName string) logSet {
 	switch {
 	case e.Find(event.WinlogEventID) != nil:
@@ -153,7 +158,7 @@ type hostTable struct {
 	byName map[string]*hostLogs
 	isFull bool
 
-	// These repeat the entry of the previous Windows event, because a log has long runs of events of one computer.
+	// These cache the lookup for the previous Windows event, because a log has long runs of events of one computer.
 	lastComputer string
 	lastHost     *hostLogs
 }
@@ -195,7 +200,7 @@ func (t *hostTable) findHostOf(e *event.Event, logName string) *hostLogs {
 		return t.lastHost
 	}
 	name := hostOf(e)
-	// A line that nothing has understood says nothing about a host.
+	// An unrecognized line that names no host is not counted, not even for UnnamedHost.
 	if name == "" || name == UnnamedHost && logName == kindUnknown {
 		return nil
 	}

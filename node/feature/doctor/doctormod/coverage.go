@@ -39,13 +39,15 @@ func (m *Module) coverageRoutes(r *api.Router) {
 		})
 }
 
-// Nodes returns the vitals of the site's nodes that answer, this one first, and reports whether all answered.
+// Nodes asks each node of the site for its vitals, a report on its machine and capture interfaces. It returns the
+// answers, this node's first, and reports whether all nodes answered.
 func (m *Module) Nodes(ctx context.Context) (list []api.Vitals, all bool) {
 	nodes := m.mesh.Status().Nodes
 	list = m.Service.Nodes(ctx, nodes)
 	return list, len(list) >= len(nodes)
 }
 
+// coverage evaluates the probes from the tree of sites, the nodes' vitals, and the areas assigned to each probe.
 func (m *Module) coverage(ctx context.Context) (coverage.ProbeCoverage, error) {
 	tree, err := m.tree.Topology(ctx)
 	if err != nil {

@@ -479,5 +479,6 @@ func acceptAllChanges(ctx context.Context, c *api.Client, name string) error {
 	if err != nil {
 		return err
 	}
+	// Passing the current number of changes keeps later ones from being accepted too.
 	return AcceptHostChanges.Do(ctx, c, hostBodyInput[HostAccept]{Host: name, Body: HostAccept{host.TotalChanges}})
 }

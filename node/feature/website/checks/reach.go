@@ -44,7 +44,7 @@ func ReachabilitySigns(response *fetch.Answer, now time.Time) (signs []webpage.S
 	case response.Err != nil:
 		add(Down, "no whole page comes", "取不到完整页面", response.Err)
 	case slices.Contains([]int{401, 403, 412, 429, 521}, response.Status):
-		// firewalls use the last three to challenge bots
+		// Web application firewalls use 412, 429 and 521 to challenge bots.
 		add(ProbeRefused, "the probe is refused with status", "探测被拒绝，状态码", response.Status)
 	case !response.OK():
 		add(Down, "the server answers with status", "服务器返回状态码", response.Status)

@@ -46,7 +46,7 @@ Release 0.3.0 refuses the document, so issue it as a policy of its own.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			name := f.String("name", "common-domains", "")
-			c, err := f.ParseAndDial(args, 0, 0, "")
+			c, err := f.ParseAndDial(args, 0 /* minArgs */, 0 /* maxArgs */, "" /* argsUsage */)
 			if err != nil {
 				return err
 			}

@@ -8,11 +8,13 @@ import (
 	"fengsui/node/siem/enforce"
 )
 
-// raiseGap raises an alert that records a period in which the blocks were not enforced.
+// raiseGap raises an alert that records a period in which this node's firewall did not enforce its blocked addresses.
 func (m *Module) raiseGap(gap enforce.Gap) {
 	m.Alerts.Raise(gapAlert(m.Config.Node, gap))
 }
 
+// gapAlert builds the alert for a gap. gap.Until is zero while the blocks have not been restored. The alert comes from
+// no detector, so it uses alert.Collection, as the alerts about silent log sources do.
 func gapAlert(node string, gap enforce.Gap) *alert.Alert {
 	from := beijing.Stamp(gap.From)
 	a := &alert.Alert{Detector: alert.Collection, Class: "Blocks not in force", Entity: "firewall:" + node}

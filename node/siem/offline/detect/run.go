@@ -135,8 +135,8 @@ func Traffic(
 			firstErr = err
 		}
 	})
-	cfg.Frames = eng.Frames
-	pipe := pipeline.New(cfg, []pipeline.Inspector{worker}, nil)
+	cfg.Frames = eng.Frames // names the protocol records (frames) that the rules need the pipeline to extract
+	pipe := pipeline.New(cfg, []pipeline.Inspector{worker}, nil /* sink */)
 	begun := time.Now()
 	for _, name := range pcaps {
 		src := source.PcapFile(name, source.FileOptions{})

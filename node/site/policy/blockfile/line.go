@@ -37,7 +37,7 @@ var (
 	hostNameLike = regexp.MustCompile(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
 	// doNotBlockWords matches words which say that an address is not to be blocked.
 	doNotBlockWords = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
-	// victimWords matches words which name the victim of an attack. The next pattern matches words for the destination
+	// victimWords matches words which name the victim of an attack. destinationWords matches words for the destination
 	// of traffic, which may be the victim.
 	victimWords      = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
 	destinationWords = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
@@ -230,7 +230,7 @@ func (l *parsedLine) readWord(precedingSeparators, s string) (rest string, err e
 	case isMalformedAddress, isLeadingHostName:
 		return "", notAddressError(word)
 	case isLeadingLabel, isConjunction:
-	// These words do not change the meaning of the line, so they are skipped.
+		// These words do not change the meaning of the line, so they are skipped.
 	case isAmbiguousNumber, mayNameSite:
 		// Refuse the line rather than guess.
 		return "", fmt.Errorf(

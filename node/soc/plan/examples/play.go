@@ -50,6 +50,7 @@ func Play(p *plan.Plan, calendar *plan.Calendar, s *Scenario) (*Result, error) {
 		if e.ID == "" {
 			e.ID = fmt.Sprintf("event %d", n+1)
 		}
+		// Refuse returns the reason why the plan does not allow the event, or nil if it does.
 		if r := eval.Refuse(p, calendar, result.Case, e); r != nil {
 			result.Refused[e.ID] = r
 			continue

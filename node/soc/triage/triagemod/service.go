@@ -57,7 +57,7 @@ func (m *Module) openTriage() error {
 	adapter := &Adapter{
 		m: m,
 		rules: &forensics.Rules{
-			// Heads lists the policies that should be in force, with their usable versions.
+			// EligibleVersions lists the policies that should be in force, with their usable versions.
 			ListPolicies: func() ([]policy.DocumentVersions, error) { return m.policy.Reconciler.EligibleVersions() },
 			Options:      m.detection.Rules.Options,
 		},
@@ -114,6 +114,7 @@ func (m *Module) evidenceSearcher() *forensics.Searcher {
 	return &forensics.Searcher{
 		Site: m.Site.String(), Next: m.tree.Hooks.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
 		AuditDisclosure: func(ctx context.Context, alert, user, reason string) error {
+			// The audit entry's actor is the requesting site. The name of that site's user is stored encrypted.
 			return m.AuditDisclosure(ledger.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite},
 				m.records.Reader.SealActor(user)), alert, "evidence given out", reason)
 		},
@@ -123,7 +124,7 @@ func (m *Module) evidenceSearcher() *forensics.Searcher {
 // ActLog returns the log that replicates people's decisions between sites. Other topics share it with triage.
 func (ad *Adapter) ActLog() *acts.Log { return ad.actLog }
 
-// Caller returns the person who made the request.
+// Caller returns the person who made the request. A request without a session comes from the node's local operator.
 func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {
 		return triage.Person{Site: ad.m.Site, Name: c.Session.Account.Name, FullName: c.Session.Account.FullName}
@@ -181,7 +182,8 @@ func (ad *Adapter) lookUpAsset(site identity.Site, address string) (asset string
 	return asset, own
 }
 
-// isRelay reports whether this site has declared one of its alerts' addresses as a relay.
+// isRelay reports whether address has been declared a relay, such as a proxy or load balancer. Only the local site's
+// declarations are known, so it returns false for any other site.
 func (ad *Adapter) isRelay(site identity.Site, address string) bool {
 	addr, err := netip.ParseAddr(address)
 	return err == nil && site == ad.m.Site && ad.m.enrich.Relays.KindOf(addr).IsRelay()

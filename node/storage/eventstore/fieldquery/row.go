@@ -33,8 +33,9 @@ const (
 	kindTime
 )
 
-// field is a field that an expression may use. Exactly one getter is set, according to kind. A field may have two
-// values (ip, port).
+// field is a field that an expression may use. Exactly one getter is set, according to kind. The getters number and
+// addr return two values, because the fields "port" and "ip" stand for both the source and the destination. Other
+// fields return their one value twice.
 type field struct {
 	kind   fieldKind
 	text   func(*Row) string
@@ -86,7 +87,7 @@ var fields = map[string]field{
 	"detected": {kind: kindTime, time: func(r *Row) time.Time { return r.Detected }},
 }
 
-// haystack returns the texts in which a lone word is searched.
+// haystack returns the texts that are searched for a word without a field name.
 func haystack(r *Row) [5]string {
 	return [5]string{r.Msg, r.Category, r.Indicator, r.Site, r.Sensor}
 }

@@ -99,7 +99,10 @@ const entries: Entry[] = [
   },
 ]
 
-/** Reports whether the user is offered a page. The right "alerts" tells the centre's staff from the users of units. */
+/**
+ * Reports whether the user is offered a page. A page with `meta.staff` is only for the staff of the security centre.
+ * They have the right "alerts", which the users of the monitored organisations lack.
+ */
 export function isPageOffered({ meta }: RouteRecordRaw): boolean {
   return (!meta?.right || hasRight(meta.right)) && (!meta?.staff || hasRight('alerts'))
 }
@@ -108,7 +111,7 @@ export function isPageOffered({ meta }: RouteRecordRaw): boolean {
 function findSectionPath(section: string): string | undefined {
   const pages = router.options.routes.filter((r) => r.meta?.rail === section && isPageOffered(r))
   const page = pages.find((r) => r.name === section) ?? pages[0]
-  return page?.path.replace(/\/:.*$/, '')
+  return page?.path.replace(/\/:.*$/, '') // without the route's parameters
 }
 
 /** The entries and their sections, reduced to those with a page that the user may open. */

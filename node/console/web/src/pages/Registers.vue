@@ -72,11 +72,12 @@ function formatDue(clock: Schemas['CaseClock']) {
 /** The record being edited. `said` holds parameters for the node, such as the ID of the record that it replaces. */
 const draft = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
 const { run, busy, error: actionError } = useAction()
-/** Opens the form for a new record. For a deadline, the form starts with the values that the node proposes. */
+/** Opens the form for a new record. For a deadline, the form starts with the values of the node's `offer`. */
 function add(clock?: Schemas['CaseClock']) {
   const proposed = clock?.offer?.entry
   draft.value = { said: proposed?.said, fields: { ...proposed?.fields }, text: proposed?.text ?? '' }
 }
+/** Opens the form for a record that replaces `r`. */
 const correct = (r: Schemas['CaseRecord']) =>
   (draft.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
 const draftHasContent = computed(() =>

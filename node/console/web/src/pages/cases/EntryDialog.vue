@@ -45,7 +45,7 @@ const roleUndecided = !offer.entry.by && (asksFor('colour') || asksFor('by'))
 /** Returns the roles whose telephone numbers are shown. */
 function findRolesToCall() {
   if (asksFor('answered')) return offer.entry.to // the entry records a call to its receivers
-  if (offer.foreign && offer.entry.by) return [offer.entry.by] // the user needs the word of the acting role
+  if (offer.foreign && offer.entry.by) return [offer.entry.by] // the user must ask the acting role for its decision
   return undefined
 }
 const rolesToCall = findRolesToCall()

@@ -22,15 +22,18 @@ import { formatCount, formatTime } from '../../words/format'
 import { formatOutcome } from '../alerts/group'
 import Pager from '../dispatch/Pager.vue'
 
-/** The outside addresses that have attacked or controlled hosts, those that have succeeded first. */
+/** Lists the outside addresses that have attacked or controlled hosts. Successful attackers come first. */
 const { t } = useI18n()
 const router = useRouter()
+// The list covers the last 24 hours by default, or the last 168 (one week).
 const { filter, offset, query } = useRecentFilter(['24', '168'])
 const { data, rawError, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/compromised/attackers', { ...o, params: { query: query() } })),
   { every: 15_000, watch: query },
 )
+/** The actions that block an attacker. `OrderDialog` asks the user to confirm them. */
 const orders = useOrders(reload)
+/** The number of attackers for each kind of location, such as abroad or in this province. */
 const origins = computed(() =>
   Object.entries(data.value?.origins ?? {}).map(
     ([origin, n]) => `${t(`compromised.origin.${origin}`)} ${formatCount(n)}`,

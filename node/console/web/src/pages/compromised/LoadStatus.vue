@@ -7,7 +7,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import Progress from '../../parts/Progress.vue'
 import { describeError } from '../../words/format'
 
-/** Says that a page's subject is loading or has failed to load. If it does not exist, `missing` is shown. */
+/** Shows that a page's data is loading or has failed to load. After a 404, it shows the text `missing`, if given. */
 const { error } = defineProps<{ loaded: boolean; error: unknown; missing?: string }>()
 const { t } = useI18n()
 const isMissing = computed(() => error instanceof Problem && error.status === 404)
@@ -20,6 +20,7 @@ const isMissing = computed(() => error instanceof Problem && error.status === 40
 </template>
 
 <style scoped>
+/* These classes are on the root elements of ErrorMessage and Progress. */
 .trouble,
 .progress {
   margin: 12px 20px;

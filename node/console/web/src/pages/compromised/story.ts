@@ -1,18 +1,23 @@
 import type { Schemas } from '../../api/client'
 
+/** The verdict on a possibly compromised host, with the `reasons` for it and a timeline of `steps`. */
 export type HostStory = Schemas['CompromiseHostStory']
-/** One act, however many alerts and sources have reported it. */
+/** One action of an attacker in a timeline. It merges all the alerts that have reported the action. */
 export type Step = Schemas['CompromiseStoryStep']
-/** A host in a step. `self` marks the host or attacker that the story is about. */
+/**
+ * An attacker or victim in a step. `self` marks the subject of the timeline. A host that is considered compromised or
+ * suspect has a verdict. Only then does it have an ID in `host`, and the grade of the verdict in `certainty`.
+ */
 export type Party = Schemas['CompromiseStoryParty']
 
-/** Another host in a timeline, with the step that says most about it. */
+/** A party other than the timeline's subject, with the step that holds the strongest evidence about that party. */
 export interface Neighbour {
   party: Party
   step: Step
 }
 
 const strengthRanks = { conclusive: 0, suspicious: 1, none: 2 }
+/** Orders steps by how strongly they prove a compromise, and then by alert level, of which 1 is the most severe. */
 const compareSteps = (a: Step, b: Step) =>
   strengthRanks[a.proves ?? 'none'] - strengthRanks[b.proves ?? 'none'] || a.level - b.level
 
@@ -30,19 +35,22 @@ function listNeighbours(steps: Step[], partiesOf: (step: Step) => Party[]): Neig
   return [...found.values()]
 }
 
-/** Returns those who attack or control the story's host. */
+/** Returns the parties that attack or control the timeline's subject. */
 export const findAttackers = (steps: Step[]) => listNeighbours(steps, (s) => (s.attacker ? [s.attacker] : []))
 
-/** Returns the hosts that the story's host has attacked. Those with a verdict come first. */
+/** Returns the hosts that the timeline's subject has attacked. Those with a verdict come first. */
 export const findTargets = (steps: Step[]) =>
   listNeighbours(steps, (s) => (s.attacker?.self ? s.victims : [])).sort(
     (a, b) => Number(!a.party.certainty) - Number(!b.party.certainty),
   )
 
-/** Returns the hosts that an attacker or an account has touched. */
+/** Returns the victims in the timeline of an attacker or an account. */
 export const findVictims = (steps: Step[]) => listNeighbours(steps, (s) => s.victims)
 
-/** Returns the alert groups that a case about a host begins with: its evidence, then the other groups of its steps. */
+/**
+ * Returns the IDs of the alert groups to attach to a new case (an incident record) about a host. The groups behind the
+ * verdict come first, and then the other groups of the steps.
+ */
 export function pickCaseGroups({ reasons, steps }: Pick<HostStory, 'reasons' | 'steps'>, limit: number): string[] {
   const evidence = reasons.flatMap((reason) => reason.group ?? [])
   const others = steps.toSorted(compareSteps).flatMap((step) => step.groups)

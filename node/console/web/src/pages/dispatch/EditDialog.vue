@@ -9,7 +9,10 @@ import { toast } from '../../toast'
 
 export interface Field {
   name: string
-  /** Without a type the field is a text input, or a select if it has options. A `list` is comma-separated text. */
+  /**
+   * Without a type the field is a text input, or a select if it has options. `list` is an array that is edited as
+   * comma-separated text, `long` is a text area, and `several` is a multiple choice among the options.
+   */
   type?: 'checkbox' | 'date' | 'email' | 'list' | 'long' | 'number' | 'password' | 'several' | 'tel' | 'time'
   options?: Option[]
   required?: boolean
@@ -17,7 +20,10 @@ export interface Field {
   example?: string
 }
 
-/** A form that edits a copy of an object. Its labels are in the translation group `labelGroup`. If the node refuses, the input is kept. */
+/**
+ * A form that edits a copy of `value`. The label of each field is the translation `labelGroup.NAME`. If saving fails,
+ * the dialog stays open and keeps the input. `done` is emitted after every attempt, so that the page can reload.
+ */
 const props = defineProps<{
   title: string
   labelGroup: string

@@ -27,7 +27,7 @@ import { formatMinute } from '../../words/time'
  * alert's group.
  *
  * `evidence.waiting` means that the packets of a new alert are not stored yet. The user's `evidence.reason` covers one
- * alert group if it has a `group`, and otherwise the whole shift.
+ * alert group if it has a `group`, and otherwise all alerts during the user's duty shift.
  */
 const { alert, evidence } = defineProps<{
   alert: PlacedAlert

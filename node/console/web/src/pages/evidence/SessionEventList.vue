@@ -11,6 +11,7 @@ import { maskEncrypted, type ResultRow } from '../search/rows'
 /** The stored events of the alert's session, and a link to all other events between its two addresses. */
 defineProps<{ alert: PlacedAlert; events: SessionEvents }>()
 const { t } = useI18n()
+/** Returns the tag of an event: a file, the summary of a flow (which has a Community ID), or else its protocol. */
 function kindOf({ fields }: ResultRow) {
   if (fields['file.size']) return t('evidence.events.file')
   if (fields['network.community_id']) return t('evidence.events.flow')

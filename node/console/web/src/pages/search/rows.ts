@@ -20,6 +20,10 @@ export interface ResultRow {
 const nonEmptyFields = (fields: Record<string, unknown>): Fields =>
   Object.fromEntries(Object.entries(fields).flatMap(([name, v]) => (v ? [[name, String(v)]] : [])))
 
+/**
+ * Converts an alert to a row. An alert from a replayed capture is listed under the time of the replay. Only such an
+ * alert has the field `fengsui.time.claimed`, which holds the original time of its packet.
+ */
 function alertToRow(a: Alert): ResultRow {
   const fields = nonEmptyFields({
     '@timestamp': listedTimeOf(a),
@@ -42,6 +46,7 @@ function alertToRow(a: Alert): ResultRow {
   return { id: a.id, fields, summary: [alertTitle(a), a.asset].filter(Boolean).join(' · '), level: a.level }
 }
 
+/** Returns the one-line summary of an event, taken from the most informative field that the event has. */
 function summaryOf(e: Fields): string {
   if (e['event.dataset'] === 'asset') return translateServerText(e.message) // the node wrote this message
   if (e['event.kind'] === 'alert' && e['rule.name']) return e['rule.name'] // a security device's alert
@@ -73,5 +78,5 @@ export const toResultRows = (r: Schemas['QueryResult']): ResultRow[] => [
   ...(r.events ?? []).map(eventToRow),
 ]
 
-/** Replaces the encrypted values in a text with dots. */
+/** Replaces the encrypted values in a text, which have the form `<sealed_…>`, with dots. */
 export const maskEncrypted = (text = '') => text.replace(/<sealed_[^>]*>/g, '••••••')

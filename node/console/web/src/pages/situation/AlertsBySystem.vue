@@ -10,7 +10,10 @@ import { formatCount } from '../../words/format'
 import { formatMinute } from '../../words/time'
 import { useAlertFilter } from '../alerts/filter'
 
-/** All alerts of the scope and time range in the URL, by business system. */
+/**
+ * A bar for each business system, with its number of alerts. The URL selects the sites (`scope`) and the time range
+ * (`span`). The systems beyond the first `limit` share one last bar.
+ */
 const { limit } = defineProps<{ limit: number }>()
 const { t } = useI18n()
 const { filter, range } = useAlertFilter()
@@ -23,6 +26,7 @@ const { data, error } = useLoad(
 )
 const lines = computed(() => {
   const shown = (data.value?.systems ?? []).slice(0, limit).map((s) => ({
+    // The name "-" stands for the alerts that concern no registered system.
     label: s.system === '-' ? t('by_system.none') : s.system,
     n: s.alerts,
     tone: levelTones[s.level - 1],

@@ -1,6 +1,6 @@
 import type { Words } from '..'
 
-// Texts for the threat intelligence pages: the library of indicators, and the sources that fill it.
+// Texts for the threat intelligence pages: the store of indicators, and the sources that fill it.
 export default {
   intel: {
     indicators: ['指标', 'Indicators'],
