@@ -49,7 +49,7 @@ func nameRights(rights []right, mask uint64) []string {
 	return names
 }
 
-// accessMask returns the named value as a number. An unreadable mask grants nothing.
+// accessMask parses the named field of the Windows event as an access mask. An unreadable mask grants nothing.
 func (d *deriver) accessMask(key string) uint64 {
 	mask, ok := cmdline.ParseNumber(strings.TrimSpace(d.eventData(key)))
 	if !ok {
@@ -58,6 +58,8 @@ func (d *deriver) accessMask(key string) uint64 {
 	return mask
 }
 
+// addProcessOpen records that the program at the path source opened a process of the program at the path target. The
+// actor of an activity is the program that performs it.
 func (d *deriver) addProcessOpen(source, target string, mask uint64) {
 	access := nameRights(processRights, mask)
 	if mask&processAllAccess == processAllAccess {
@@ -71,6 +73,7 @@ func (d *deriver) readSysmonProcessAccess() {
 	d.addProcessOpen(d.eventData("SourceImage"), d.eventData("TargetImage"), d.accessMask("GrantedAccess"))
 }
 
+// readProcessHandle reads a security event about a handle (4656 or 4663), if the handle refers to a process.
 func (d *deriver) readProcessHandle() {
 	if strings.EqualFold(d.eventData("ObjectType"), "Process") {
 		d.addProcessOpen(d.eventData("ProcessName"), d.eventData("ObjectName"), d.accessMask("AccessMask"))
@@ -105,6 +108,7 @@ func (d *deriver) readShareAccess() {
 	}
 	folder := strings.TrimPrefix(strings.ToLower(d.eventData("ShareLocalPath")), `\??\`)
 	folder = strings.TrimSuffix(cmp.Or(folder, defaultShareFolder(share)), `\`)
+	// The writer is on another host. Rules match such a write by the placeholder program name "share".
 	d.actor.program = "share"
 	d.add(Activity{Category: FileWrite, Path: folder + `\` + path})
 }

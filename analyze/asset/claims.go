@@ -21,8 +21,8 @@ func (l *Listener) DrainClaims() []hostmap.Claim {
 	return claims
 }
 
-// addTrafficClaims records the names that a transaction shows. A failed login shows none, because anybody can try one
-// under any name.
+// addTrafficClaims records the names that a transaction shows. Failed logins are ignored, because anybody can attempt a
+// login under any name.
 func (l *Listener) addTrafficClaims(e *event.Event, summary *eventSummary) {
 	switch e.Kind {
 	case "krb5":
@@ -75,7 +75,7 @@ func (l *Listener) addDNSAnswer(e *event.Event) {
 // addLogClaims records the addresses that a log shows for its own host, and those that a domain controller or a DHCP
 // server logs for its clients.
 func (l *Listener) addLogClaims(e *event.Event, summary *eventSummary) {
-	// The sender of a device's log is not the host that the log names.
+	// An observer vendor marks the log of a device such as a firewall, which names hosts other than its sender.
 	if e.Find(event.ObserverVendor) != nil {
 		return
 	}
@@ -111,10 +111,10 @@ func (l *Listener) addLogClaims(e *event.Event, summary *eventSummary) {
 	}
 }
 
-// statedAddress returns the address that a shipper states for the host in host.ip. Of several, most belong to virtual
-// networks that many hosts have, so only the sender's counts.
+// statedAddress returns the address that a log shipper states for the host in the field host.ip. If there are several,
+// only the one that sent the log is accepted, because the others often belong to virtual networks that many hosts have.
 func (l *Listener) statedAddress(e *event.Event, host []byte, sender netip.Addr) netip.Addr {
-	// A shipper that forwards the events of other hosts describes itself.
+	// If the shipper forwards the events of another host, host.ip holds the shipper's own addresses.
 	shipper := rawValue(e, event.HostHostname)
 	if shipper != nil && !bytes.EqualFold(firstLabel(shipper), firstLabel(host)) {
 		return netip.Addr{}
@@ -165,6 +165,7 @@ func (l *Listener) addLeaseClaim(e *event.Event, a netip.Addr, mac string) {
 	l.addClaim(e, hostmap.SourceDHCP, a, digest, func() hostmap.Claim { return lease })
 }
 
+// addClaim queues the claim that build returns, unless one with the same address and digest was recorded recently.
 func (l *Listener) addClaim(
 	e *event.Event, source hostmap.Source, a netip.Addr, digest uint64, build func() hostmap.Claim,
 ) {
@@ -211,7 +212,7 @@ func addressValue(e *event.Event, name event.Name) netip.Addr {
 	return netip.Addr{}
 }
 
-// hasCustomValue reports whether a field that is not in the dictionary has a value.
+// hasCustomValue reports whether the named field, which is not in the event dictionary, equals value, ignoring case.
 func hasCustomValue(e *event.Event, name, value string) bool {
 	fields := e.Fields()
 	for i := range fields {

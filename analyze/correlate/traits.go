@@ -181,8 +181,7 @@ func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, n
 		if !incoming && (!hasClassOrStage || requestClassedAsAttack) {
 			t.activity = harmless
 		}
-	case familyActivity == unknownActivity:
-	// Keep the activity, because the family implies none.
+	case familyActivity == unknownActivity: // keep the activity, because the family implies none
 	case familyActivity == attacking && t.activity == intruding && hasClassOrStage,
 		familyActivity == attacking && t.activity == luring:
 		// Keep the activity, because the class is more specific than a family of scans and exploits.

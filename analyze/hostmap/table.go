@@ -18,10 +18,15 @@ type Config struct {
 	ServedSince func(netip.Addr, time.Time) bool
 }
 
-// Table implements Resolver. Its answers depend only on its links and decisions, not on the order in which it got them,
-// so the nodes of a site agree once they have the same links. It stores nothing itself.
+// Table implements Resolver, which identifies the host behind an address or a name. A link is a stored observation that
+// ties an address to a name or to a mark. A mark is unique to one machine, like a MAC address or an agent's ID. A
+// decision is a user's correction for one address.
 //
-// Each holder of an address is a host, and only marks join holders. A name leads to a host, but never joins two.
+// The Table's answers depend only on its links and decisions, not on the order in which it got them, so the nodes of a
+// site agree once they have the same links. It persists nothing itself.
+//
+// A holder is one machine during the time in which it has one address. Holders are merged into one host only if they
+// share a mark. A name can be used to look up a host, but never merges two.
 type Table struct {
 	cfg Config
 
@@ -36,7 +41,7 @@ type Table struct {
 	byName  holderSets
 	owners  map[string]nameOwner
 	version uint64
-	// These have changed since the last call of join.
+	// These have changed since the last call of join, which rebuilds the affected hosts before they are read.
 	staleHolders map[*holder]bool
 	staleMarks   map[string]bool
 	staleNames   map[string]bool
@@ -95,7 +100,7 @@ func findHolder(holders []*holder, since time.Time) *holder {
 	return nil
 }
 
-// describe leaves out the host's name if another host has it from a more trusted source.
+// describe returns the exported form of h. It leaves out the name if another host has it from a more trusted source.
 func (t *Table) describe(h *host) Host {
 	described := h.Host
 	if owner := t.owners[h.Name]; owner.trust > h.trust {
@@ -112,8 +117,8 @@ func (t *Table) Version() uint64 {
 	return t.version
 }
 
-// Rivals returns the links by which other hosts have the name of a subject. They explain why a name leads to no host,
-// or to another one.
+// Rivals returns the links that give the subject's name to other hosts. They explain why that name resolves to no host,
+// or to another one. A subject is a host as one alert identifies it, by address or by name.
 func (t *Table) Rivals(subject Subject) []HostLink {
 	key := t.Identify(subject).Key
 	t.mu.Lock()
@@ -192,12 +197,12 @@ func (t *Table) removeLink(address netip.Addr, i int) {
 	t.replaceHolders(address)
 }
 
-// replaceHolders derives the holders of an address anew, and notes what join has to look at.
+// replaceHolders derives the holders of an address anew, and flags the affected holders, marks and names as stale.
 func (t *Table) replaceHolders(address netip.Addr) {
 	holders := deriveHolders(address, t.links[address], t.decisions[address])
 	for _, old := range t.holders[address] {
 		if successor := findHolder(holders, old.since); successor != nil {
-			successor.host = old.host // join compares with it
+			successor.host = old.host // join compares the rebuilt host with this one
 		} else {
 			t.version++
 		}

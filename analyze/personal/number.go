@@ -33,8 +33,7 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		// number appends two more digits. After an X, the run has ended too early, so include those two digits.
 		case size == 18 && endOfDigits(text, to) == to+2:
 			to += 2
-		// A run of this length needs no adjustment.
-		case size >= digitsMin && size <= digitsMax:
+		case size >= digitsMin && size <= digitsMax: // a run of this length needs no adjustment
 		// A passport number is E or G with eight digits, or E and a letter with seven.
 		case size == 8 && from >= 1 && (text[from-1] == 'E' || text[from-1] == 'G'):
 			from--

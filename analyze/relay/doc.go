@@ -3,9 +3,10 @@
 // A [Table] holds the relays that people have declared. Only a declared relay is trusted to name its client. It does so
 // in a header, or by repeating a request that it has just received; the table remembers those requests.
 //
-// For packets, [Describe] reads what the traffic says about an alert, and [Table.Attribute] puts the client in the
-// relay's place. For events, a [Rewriter] does that before detectors see them, so that scenarios count each client
-// separately. [Table.Label] then writes the result into the alert's labels. A [Suggester] finds undeclared relays.
+// For packets, [Describe] extracts the details that attribution needs from an alert's traffic, and [Table.Attribute]
+// replaces the relay's address with the client's. For events, a [Rewriter] does that before detectors see them, so that
+// counting rules treat each client separately. [Table.Label] then writes the result into the alert's labels. A
+// [Suggester] finds undeclared relays.
 //
 // Concurrency: a Table takes no lock and may be shared by packet workers. A Suggester has a lock, and stays off the
 // packet path. A Rewriter belongs to one goroutine. The package does no I/O.

@@ -9,15 +9,17 @@ import (
 )
 
 const (
-	// requestWindow is how long after a client's request the relay's request for the same name counts as its repeat.
+	// requestWindow is how long after a client's request a relay's request for the same name is attributed to that
+	// client.
 	requestWindow = 5 * time.Second
 	// maxRecentRequests is the number of slots. A request replaces the one in its slot, whose client is then unknown.
 	maxRecentRequests = 1 << 15
 	maxNameBytes      = 255
 )
 
-// recentRequests remembers who has asked a DNS forwarder or a forward proxy for which name. The two requests are
-// different flows and may reach different workers, so the slots are shared and replaced atomically.
+// recentRequests remembers who has asked a DNS forwarder or a forward proxy for which name. The client's request
+// and the relay's onward request are different flows and may reach different workers, so the slots are shared and
+// replaced atomically.
 type recentRequests struct {
 	seed    maphash.Seed
 	slots   [maxRecentRequests]atomic.Pointer[recentRequest]
@@ -35,8 +37,8 @@ type recentRequest struct {
 // EvictedRequests returns how many requests were forgotten early for lack of space.
 func (t *Table) EvictedRequests() uint64 { return t.recent.evicted.Load() }
 
-// hashRequest ignores case, because resolvers vary it at random. It takes the declared network, because a relay may
-// listen on one of its addresses and ask from another.
+// hashRequest returns the key of a request. It ignores the name's case, because resolvers vary it at random. relay is
+// the relay's whole declared network, because a relay may listen on one of its addresses and ask from another.
 func (r *recentRequests) hashRequest(relay netip.Prefix, name []byte) uint64 {
 	type requestKey struct {
 		relay netip.Prefix
@@ -66,7 +68,7 @@ func (r *recentRequests) addRequest(relay netip.Prefix, name []byte, client neti
 			}
 		case old.client != client:
 			next.otherClient = old.last
-		case !at.Before(old.first):
+		case !at.Before(old.first): // the same client has asked again
 			next.first = old.first
 			next.otherClient = old.otherClient
 		}

@@ -9,7 +9,7 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// Kind says what a declared address does. Kinds are stored: do not change them.
+// Kind is the role that an operator has declared for an address. The values are stored, so do not change them.
 type Kind string
 
 // The kinds of declared addresses.

@@ -24,7 +24,7 @@ type Memory struct {
 	KeysMax int // limit for all steps together, used by detectors made from now on; 0 means keysMax
 
 	evicted, backdated atomic.Uint64
-	census             beacon.Census // shared by all beacon gauges
+	census             beacon.Census // records who uses each server; shared by all beacon gauges
 
 	mu     sync.Mutex
 	tables map[string]*table // one table for each step, by the ID of the step
@@ -104,6 +104,7 @@ func (as *activeStep) findOrCreateKey(key []byte, at time.Time) *keyState {
 		return state
 	}
 	as.evictKeys(at)
+	// A key beyond the step's reserved number is taken from the spare pool that all steps share; see divideKeys.
 	if len(as.keys) >= as.reservedKeys {
 		as.spareKeys.Add(-1)
 	}
@@ -157,8 +158,8 @@ func (as *activeStep) isFull() bool {
 	return len(as.keys) >= as.maxKeys || len(as.keys) >= as.reservedKeys && as.spareKeys.Load() <= 0
 }
 
-// divideKeys reserves half of the limit for the steps in equal shares, so that a flood in some cannot starve the others.
-// The other half goes to whichever steps need it, because most steps hold few keys.
+// divideKeys reserves half of the limit for the steps, in proportion to their keyShares, so that a flood in some steps
+// cannot starve the others. The other half is a spare pool for any step that needs it, because most hold few keys.
 func divideKeys(steps []*activeStep, limit int) {
 	totalShares := 0
 	for _, as := range steps {

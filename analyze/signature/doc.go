@@ -15,7 +15,7 @@
 //
 // Set, Detector and Options are safe for concurrent use. A Worker belongs to the goroutine that owns its flows. Shared
 // holds the per-host state (thresholds, xbits, hostbits), each part behind its own mutex, and is accessed only after a
-// rule has matched. Names is used while compiling.
+// rule has matched. Names, which numbers the names of flowbits and similar variables, is used while compiling.
 //
 // # Performance
 //

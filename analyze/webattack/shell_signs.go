@@ -32,15 +32,17 @@ const (
 	signFixedKey
 	signLongSession
 
-	signEmbedded
-	signNamedProgram
-	signTypesFit
-	signPage
-	signPublicServer
-	signOutbound
-	signSecondClient
-	signManyClients
-	signCount
+	// The following signs speak against a web shell.
+	signEmbedded     // the opaque data is only a part of a larger document
+	signNamedProgram // the user agent names a particular program, and neither a browser nor an HTTP package
+	signTypesFit     // the content types are those of a JSON or XML call, or of a particular protocol
+	signPage         // a web page has made the request
+	signPublicServer // the server is on the Internet
+	signOutbound     // a local client calls a server on the Internet by name
+	signSecondClient // a second client uses the same path
+	signManyClients  // many clients use the same path
+
+	signCount // the number of signs
 )
 
 // signWeights gives each sign its weight. Alerts list the signs that have a text.
@@ -91,7 +93,8 @@ func (s *signSet) addIf(observed bool, member sign) {
 
 func (s signSet) has(member sign) bool { return s&(1<<member) != 0 }
 
-// telltaleSigns are those that careless applications do not show. A session needs at least one.
+// telltaleSigns are the signs that even badly written legitimate applications do not show. A session without any of
+// them scores 0.
 const telltaleSigns signSet = 1<<signStaticFile | 1<<signUploadDirectory | 1<<signBrowserHeaders |
 	1<<signMalformedCookie | 1<<signInImage | 1<<signTaggedOutput | 1<<signCommandOutput | 1<<signLoader
 
@@ -99,7 +102,7 @@ func (s signSet) score() (sum int) {
 	if s&telltaleSigns == 0 {
 		return 0
 	}
-	// Tags inside a document show that the document is a disguise.
+	// If the output is delimited by a web shell's tags, a fitting content type is only a disguise and does not count.
 	if s.has(signTaggedOutput) {
 		s &^= 1 << signTypesFit
 	}
@@ -179,7 +182,7 @@ func pathSigns(r *http.Request) (signs signSet) {
 	return signs
 }
 
-// clientSigns returns the signs in the headers of a request. fromPage says that a page has made the request.
+// clientSigns returns the signs in the headers of a request. fromPage is set if a web page has made the request.
 func clientSigns(r *http.Request, fromPage bool) (signs signSet) {
 	agent := headerValue(&r.Message, "user-agent")
 	claimsBrowser := containsAny(agent, browserEngines) || strings.HasPrefix(agent, "Opera/") || agent == "Mozilla/5.0"
@@ -193,15 +196,16 @@ func clientSigns(r *http.Request, fromPage bool) (signs signSet) {
 	}
 	signs.addIf(containsAny(cookie, sessionCookies), signSessionCookie)
 	signs.addIf(claimsBrowser, signBrowserName)
-	// Desktop programs borrow a browser's name, but do not bother with its other headers. A browser itself sends
-	// these without a page only in a GET request.
+	// Desktop programs borrow a browser's name, but do not copy its other headers. A real browser sends a request
+	// that no page has made only as a GET, which has no body.
 	hasBrowserHeaders := strings.Contains(headerValue(&r.Message, "accept"), "text/html") ||
 		strings.Contains(headerValue(&r.Message, "accept-language"), "q=")
 	signs.addIf(claimsBrowser && hasBrowserHeaders && r.Body.Total > 0, signBrowserHeaders)
 	return signs
 }
 
-// contentSigns returns the signs in the bodies of an exchange, given the forms of their opaque data.
+// contentSigns returns the signs in the bodies of an exchange. request and response describe how each body carries its
+// opaque (encrypted or encoded) data.
 func contentSigns(t *http.Transaction, request, response opaqueForm) (signs signSet) {
 	requestType := headerValue(&t.Request.Message, "content-type")
 	responseType := headerValue(&t.Response.Message, "content-type")
@@ -223,7 +227,8 @@ func contentSigns(t *http.Transaction, request, response opaqueForm) (signs sign
 	return signs
 }
 
-// addressSigns weighs against servers on the Internet, with which desktop programs exchange opaque data all day.
+// addressSigns returns the signs in the addresses of a flow. A server on the Internet lowers the score, because desktop
+// programs exchange opaque data with such servers all day.
 func addressSigns(f *flow.Flow, r *http.Request, viaProxy bool) (signs signSet) {
 	isPublic := viaProxy || !isLocalAddress(f.Server.Addr())
 	signs.addIf(isPublic, signPublicServer)

@@ -34,7 +34,7 @@ func PcapStream(name string, in io.Reader, bytesMax int64) (src Source, release 
 // Run implements Source.
 func (s *stream) Run(ctx context.Context, emit func(*Frame) error) error {
 	defer s.counts.publish()
-	clock := pacer{disabled: true}
+	clock := pacer{disabled: true} // frames are delivered at once, and not at their captured pace
 	for ctx.Err() == nil {
 		err := s.advance(s.file)
 		if errors.Is(err, io.EOF) {

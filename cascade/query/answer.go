@@ -61,7 +61,7 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 }
 
 // writePages sends a partial result as pages. The last page carries the list of sites and the aggregates. failure is
-// the handler's error, if any; page may then be nil.
+// the handler's error, if any; result may then be nil.
 func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure error) error {
 	if result == nil {
 		result = newPartialResult(q)

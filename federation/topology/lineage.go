@@ -11,8 +11,8 @@ import (
 // also during a ledger read. Without a document, as for the zero value or a nil Lineage, the hierarchy follows from the
 // site codes alone.
 //
-// The Apply method of a ledger table must not use a Lineage. Replicas learn of a new document at different times, so
-// their results would differ.
+// The ledger is the site's replicated state machine. The Apply method of a ledger table must not use a Lineage.
+// Replicas learn of a new document at different times, so their results would differ.
 type Lineage struct {
 	mu        sync.Mutex
 	doc       *Document

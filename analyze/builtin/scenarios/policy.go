@@ -6,6 +6,9 @@ import (
 	"fengsui/analyze/evidence"
 )
 
+// policyDescriptions describes, by ID, the scenarios about forbidden kinds of connections. The field proves names the
+// threat that an alert shows on a host, and is nothing if the alert shows no compromise. noAttack marks a mere breach
+// of policy.
 var policyDescriptions = map[string]description{
 	"illegal-outbound": {
 		category: "command-and-control", victim: alert.SideSource,

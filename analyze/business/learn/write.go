@@ -41,7 +41,7 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 	if len(l.days) < 5 {
 		b.WriteString("# That is less than a week: hours, networks and limits are guesses.\n")
 	}
-	// Crowded counts the values that were dropped because of a size limit.
+	// Warn if the Learner has dropped values because of its size limits.
 	if l.Crowded > 0 {
 		fmt.Fprintf(&b,
 			"# %d times a day, account, network or path found no room. Are these the logs of one system?\n", l.Crowded)

@@ -1,4 +1,5 @@
-// Package index looks up indicator claims among millions, with little memory and without locks.
+// Package index looks up indicator claims among millions, with little memory and without locks. A claim is
+// one source's statement about one threat indicator, such as an address or a domain name, which is the claim's value.
 //
 // A part is up to PartClaims serialized claims, and is the unit of storage and transfer. A source is a sequence of
 // parts in which later parts override earlier ones, so a daily delta is one more part. A Table is a part in memory

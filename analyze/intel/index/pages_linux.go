@@ -19,7 +19,7 @@ func scattered[T uint32 | uint64](n int) []T {
 	// Skip to the first huge page boundary.
 	array = array[int(-uintptr(unsafe.Pointer(&array[0]))%huge)/size:]
 	pages := unsafe.Slice((*byte)(unsafe.Pointer(&array[0])), roundedSize)
-	// Both calls are only advice. The second drops small pages that the runtime has already touched; they are faulted
+	// Both calls are only advice. The second drops small pages that the runtime has already accessed; they are faulted
 	// in again as huge pages, still zeroed.
 	_ = unix.Madvise(pages, unix.MADV_HUGEPAGE)
 	_ = unix.Madvise(pages, unix.MADV_DONTNEED)

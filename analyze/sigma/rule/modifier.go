@@ -24,7 +24,7 @@ const (
 	groupExpand
 )
 
-// modifierGroups maps each modifier of the specification to its group.
+// modifierGroups maps each modifier of the Sigma specification to its group.
 var modifierGroups = map[string]modifierGroup{
 	"all": groupAll, "neq": groupNeq, "cased": groupCased,
 	"contains": groupSubstring, "startswith": groupSubstring, "endswith": groupSubstring,
@@ -38,7 +38,7 @@ var modifierGroups = map[string]modifierGroup{
 }
 
 // groupCompatibility has an entry for each group that changes the kind of comparison. If a key has a modifier of the
-// group one, its remaining modifiers must belong to that group or to others.
+// group in the field "one", its remaining modifiers must belong to that group or to the groups in the field "others".
 var groupCompatibility = []struct{ one, others modifierGroup }{
 	{groupRegex, groupRegexFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
 	{groupRegexFlag, groupRegex | groupRegexFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},

@@ -5,6 +5,6 @@
 // flow's protocol. The tables only read transactions of capture/proto. Package signature compiles and evaluates the
 // rules.
 //
-// Concurrency: tables are built once and are read-only. Get and the functions that Parse returns are called by the
-// worker that owns the transaction.
+// Concurrency: tables are built once and are read-only. A keyword's Get function, and the functions that its Parse
+// returns, are called by the worker that owns the transaction.
 package field

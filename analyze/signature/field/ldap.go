@@ -22,6 +22,9 @@ func ldapResponses(v *View) []ldapproto.Response {
 
 // ldapPerResponse defines a buffer with one value for each response. A buffer is a named source of bytes that a rule
 // can match. If get finds nothing in a response, the value for that response is empty.
+//
+// Need is the parser progress from which a keyword is evaluated. Multi means that Get is called with i = 0, 1, … until
+// it returns false.
 func ldapPerResponse(name string, get func(r *ldapproto.Response) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: ToClient, Need: After(ldapproto.Done), Multi: true,

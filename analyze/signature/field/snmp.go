@@ -7,7 +7,8 @@ import (
 	snmpproto "fengsui/capture/proto/snmp"
 )
 
-// snmp returns the rule keywords of SNMP. Each has a single value, so Get fails for an index i above 0.
+// snmp returns the rule keywords of SNMP. Each has a single value, so Get fails for an index i above 0. Need is the
+// parser progress from which a keyword is evaluated, and Words lists the names that may stand for numbers.
 func snmp() Protocol {
 	buffer := func(name string, get func(t *snmpproto.Transaction) []byte) Buffer {
 		return Buffer{

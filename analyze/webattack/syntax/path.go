@@ -107,7 +107,7 @@ func (c *Checker) checkTraversal() Hit {
 		}
 		return Hit{}
 	}
-	// Relative links to images, scripts and pages are common, so they must climb further to count. A value with a
+	// Relative links to images, scripts and pages are common, so they must go up more levels to count. A value with a
 	// control character is never taken for such a link.
 	isStaticFile := staticFileTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
 	h := Hit{Form: formTraversal, At: trimmedStart + firstUp}
@@ -118,7 +118,7 @@ func (c *Checker) checkTraversal() Hit {
 		return Hit{Form: formTraversal, At: h.At, Doubtful: true}
 	case !isStaticFile && containsAny(s, "../../../", `..\..\..\`):
 		return h
-	// The path climbs far above its start.
+	// The path rises far above its start.
 	case levelsUp >= 4, levelsUp >= 2 && !isStaticFile, levelsUp >= 3 && c.Place != Body:
 		return h
 	// One level is enough in a request path, or on the way to a private file.

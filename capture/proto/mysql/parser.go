@@ -257,7 +257,7 @@ func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
 	case comFieldList:
 		r := wire.NewReader(rest)
 		t.Text, _ = wire.Keep(r.Text(), maxNameBytes)
-		t.SetCommand("FIELD_LIST", nil, string(t.Text))
+		t.SetCommand("FIELD_LIST", nil, string(t.Text)) // there is no statement, and t.Text names the table
 	case comChangeUser:
 		r := wire.NewReader(rest)
 		t.User = truncateName(string(r.Text()))

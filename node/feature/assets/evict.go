@@ -26,7 +26,7 @@ func (svc *Service) evictAtLimits() {
 // Established items next. Referenced items are never evicted.
 func (svc *Service) machinePriority(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {
 	m := it.Value
-	// Sound reports whether the record is valid and within the limits on its size.
+	// Valid reports whether the record is well formed and within the limits on its size.
 	if !m.Valid() {
 		return lwwstore.Transient
 	}

@@ -20,28 +20,30 @@ const (
 	// passInterval is the shortest time between two passes over new alerts, and idleInterval the longest.
 	passInterval = 200 * time.Millisecond
 	idleInterval = 3 * time.Second
-	// lookBack is how far back a site reads its alerts if it has no note of its progress, as after an upgrade.
+	// lookBack is how far back a site reads its alerts if it has no stored checkpoint, as after an upgrade.
 	lookBack = 7 * 24 * time.Hour
 	// progressMargin covers differences between the clocks of a site's nodes, which stamp the alerts.
 	progressMargin = 10 * time.Minute
-	// progressAlerts is how many alerts are read between two notes of the progress. Reading them again is harmless.
+	// progressAlerts is how many alerts are read between two checkpoints. Reading them again is harmless.
 	progressAlerts = 10_000
-	// progressKey is the key of the time up to which all alerts are in the records.
+	// progressKey is the key of the checkpoint, which is the time up to which all alerts have been processed.
 	progressKey = "read-until"
-	// recheckInterval is how long the alerts of a site below are skipped after one has shown that it keeps records.
+	// recheckInterval is how long the alerts of a site below are skipped once that site is known to keep its own
+	// records.
 	recheckInterval = time.Minute
 	// maxBatchSize limits the alerts in one update and the records in one write, because both hold locks.
 	maxBatchSize = 2000
 	// maxHeldExecutions limits the remote executions that are held in case their source turns out to be compromised.
 	maxHeldExecutions = 10_000
-	// retention is how long a finding of a closed host is kept. It is shorter than decisionRetention, so that a host
-	// does not open again when the decision that closed it expires.
+	// retention is how long a finding is kept for a closed host, which an analyst has marked as cleaned or as a false
+	// positive. It is shorter than decisionRetention, so that the host does not open again when that decision expires.
 	retention         = 366 * 24 * time.Hour
 	decisionRetention = 400 * 24 * time.Hour
 	pruneInterval     = time.Hour
 )
 
-// Run turns alerts into records while this node is the leader, until ctx ends.
+// Run turns alerts into records while this node is the leader, until ctx ends. A record holds the findings about one
+// address or name of a host. A finding summarises the alerts of one detection that indicate a compromise.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
@@ -62,7 +64,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			}
 			if err := f.pass(ctx); err != nil && ctx.Err() == nil {
 				svc.cfg.Logger.Warn("the list of compromised hosts could not be updated", "error", err)
-				f = nil // the next one reads the same alerts again
+				f = nil // the next follower reads the same alerts again
 				ledgerChanged = nil
 			}
 		}
@@ -78,8 +80,8 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-// keepStoriesReady has triage read the new alerts, so that a host's page need not wait for a backlog. A site without
-// findings saves that memory.
+// keepStoriesReady makes the triage service load new alerts in the background, so that a host's timeline in the console
+// need not wait for them. A site without records skips this, to save memory.
 func (svc *Service) keepStoriesReady(ctx context.Context) {
 	for task.Sleep(ctx, idleInterval) {
 		if svc.index.hasRecords.Load() {
@@ -93,7 +95,7 @@ type follower struct {
 	*Service
 	feed  AlertFeed
 	since time.Time
-	// alertsRead counts the alerts since the last note of the progress.
+	// alertsRead counts the alerts since the last checkpoint.
 	alertsRead int
 	// keepsRecords holds, for the sites below that keep their own records, when an alert last showed that.
 	keepsRecords map[identity.Site]time.Time
@@ -118,10 +120,11 @@ func (svc *Service) newFollower() *follower {
 		prunedAt:       time.Now(),
 		announcer:      announcer{notifier: svc.cfg.Notifier, sent: map[string]bool{}},
 	}
-	// Without a readable note, the whole of lookBack is read.
+	// Without a readable checkpoint, the whole of lookBack is read.
 	if readUntil, ok, _ := svc.progress.Get(svc.cfg.Site, progressKey); ok {
 		f.since = later(f.since, readUntil.Add(-progressMargin))
 	}
+	// The feed skips the alerts of the sites for which the function returns true.
 	f.feed = svc.cfg.NewFeed(func(site identity.Site) bool {
 		return time.Since(f.keepsRecords[site]).Abs() < recheckInterval
 	})
@@ -143,7 +146,8 @@ func (f *follower) pass(ctx context.Context) error {
 	if err := f.update(ctx, func(b *batch) { b.addHeldExecutions() }); err != nil {
 		return err
 	}
-	// A site without records need not load its table of hosts.
+	// When the table of hosts has changed, assign the records to their hosts again. A site without records of its own
+	// (f.reported) need not load that table.
 	if f.reported.Len() > 0 && f.cfg.Hosts.Version() != f.hostsVersion {
 		f.hostsVersion = f.cfg.Hosts.Version()
 		if err := f.update(ctx, (*batch).rejoin); err != nil {
@@ -163,9 +167,10 @@ func (f *follower) pass(ctx context.Context) error {
 	return f.progress.Put(progressKey, readUntil)
 }
 
-// readEvidence returns the new alerts that prove something and are this site's to record, with repeats merged.
+// readEvidence returns the new alerts that indicate a compromise and that this site must record, with repeats merged.
+// An alert's Proof names the kind of threat, and the strength of the evidence against the victim and the attacker.
 func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, readUntil time.Time, err error) {
-	// Alerts are stamped by the clock, so they would be passed over after it has been set back.
+	// If the clock has been set back, new alerts get times before f.since and would be skipped.
 	if now := time.Now(); now.Before(f.since) {
 		f.since = now.Add(-progressMargin)
 	}
@@ -178,6 +183,8 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 	missed, err := f.feed.ReadNew(ctx, f.since, func(g *triage.Group) {
 		f.alertsRead++
 		readUntil = later(readUntil, g.Received)
+		// A site below that puts proofs into its alerts keeps its own records. For an earlier release or a third-party
+		// platform, the proof is inferred here, and this site derives the records.
 		if g.Origin != f.cfg.Site && !g.ProofInferred {
 			f.keepsRecords[g.Origin] = time.Now()
 			return
@@ -221,6 +228,7 @@ func (f *follower) update(ctx context.Context, edit func(*batch)) error {
 	}
 	changed := slices.Collect(maps.Keys(b.changes))
 	for ids := range slices.Chunk(changed, maxBatchSize) {
+		// The records of this site's own hosts are reported to the sites above. The others are derived for sites below.
 		reported := map[string]*record{}
 		derived := map[string]*record{}
 		for _, id := range ids {
@@ -250,7 +258,8 @@ func (f *follower) store(to *lwwstore.Collection[*record], records map[string]*r
 		}
 	}
 	err := errors.Join(to.Delete(deleted...), to.PutAll(records))
-	// The store has counted what it refused, and its health check warns. Reading the alerts again would not help.
+	// A full store counts the records that it refuses, and its health check warns about them. No error is returned,
+	// because reading the alerts again would not help.
 	if errors.Is(err, lwwstore.ErrFull) {
 		f.refused.Add(1)
 		return nil
@@ -285,11 +294,11 @@ func (b *batch) addGroups(groups []*triage.Group) {
 			attackerID = attacker.id(g.Origin)
 		}
 		if hasAttacker && g.Proof.Attacker != evidence.None {
-			b.addFinding(g, attacker, newFinding(g, true, victimID))
+			b.addFinding(g, attacker, newFinding(g, true /* asAttacker */, victimID))
 		}
 		switch {
 		case hasVictim && g.Proof.Victim != evidence.None:
-			b.addFinding(g, victim, newFinding(g, false, attackerID))
+			b.addFinding(g, victim, newFinding(g, false /* asAttacker */, attackerID))
 		case hasVictim && hasAttacker && g.Proof.Kind == evidence.RemoteExecution:
 			b.holdExecution(g, attackerID)
 		}
@@ -313,7 +322,7 @@ func (b *batch) addHeldExecutions() {
 	for id, held := range b.heldExecutions {
 		if g := held.group; b.ix.wasCompromised(held.source, g.First) {
 			victim, _ := b.victimOf(g)
-			b.addFinding(g, victim, newFinding(g, false, held.source))
+			b.addFinding(g, victim, newFinding(g, false /* asAttacker */, held.source))
 			delete(b.heldExecutions, id)
 		}
 	}
@@ -331,7 +340,8 @@ func (b *batch) addFinding(g *triage.Group, p party, f finding) {
 		r = &record{Subject: p.subject, BehindRelay: p.behindRelay, Name: p.subject.Name}
 		r.HostKey, r.Address = b.identify(g.Origin, p)
 	}
-	// After a host has been cleaned, even the next second's activity matters.
+	// A finding whose time advances by less than resolution is not written again. After an analyst has cleaned or
+	// contained the host, however, the first new activity must be written at once.
 	resolution := activityResolution
 	if b.ix.decisions[id] != nil && !b.isActiveSinceDecision(id, r) {
 		resolution = 0
@@ -355,8 +365,10 @@ func (b *batch) isActiveSinceDecision(id ID, r *record) bool {
 	return !slices.ContainsFunc(r.Findings, func(f finding) bool { return !f.Last.After(decidedAt) })
 }
 
+// hasSpace reports whether another record may be added. Mere suspicions have a lower limit, so that a flood of them
+// cannot hide a compromised host.
 func (b *batch) hasSpace(site identity.Site, strength evidence.Strength) bool {
-	if b.reported == nil { // Assess stores nothing
+	if b.reported == nil { // the batch is from Assess, which stores nothing
 		return true
 	}
 	stored := b.derived.Len()
@@ -369,7 +381,7 @@ func (b *batch) hasSpace(site identity.Site, strength evidence.Strength) bool {
 	return int(stored)+b.added < maxSuspectRecords
 }
 
-// rejoin updates the host keys and addresses of this site's records.
+// rejoin updates the host keys and addresses of this site's records. Records with the same key belong to one host.
 func (b *batch) rejoin() {
 	for id, e := range b.ix.entries {
 		if e.host.site != b.cfg.Site || e.reported == nil {
@@ -392,18 +404,19 @@ func (b *batch) prune() {
 		}
 		v := &e.host.verdict
 		keepFor := retention
-		if v.certainty == "" {
+		if v.certainty == "" { // all suspicions about the host have expired
 			keepFor = suspicionTTL
 		}
 		updated := *r
 		updated.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(f finding) bool {
+			// The grounds are the findings on which the host's verdict rests.
 			counts := !v.state.IsClosed() && slices.ContainsFunc(v.grounds, func(g ground) bool { return g.Key == f.Key })
 			return !counts && b.cfg.Clock.Age(f.Last) > keepFor
 		})
 		switch len(updated.Findings) {
 		case 0:
 			b.changes[id] = nil
-		case len(r.Findings):
+		case len(r.Findings): // nothing was deleted
 		default:
 			b.changes[id] = &updated
 		}

@@ -38,10 +38,11 @@ func Entries() ([]Entry, error) {
 	return all, nil
 }
 
-// parsePO reads msgctxt, msgid and msgstr. Chinese has no plural forms.
+// parsePO parses a gettext PO file. It accepts only msgctxt, msgid and msgstr, because Chinese has no plural forms.
 func parsePO(name, text string) ([]Entry, error) {
 	var entries []Entry
 	var current *string // the field that a continuation line appends to
+	// previous is the last keyword read. msgstr ends an entry, so the keyword after it begins a new one.
 	previous := "msgstr"
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
@@ -54,6 +55,7 @@ func parsePO(name, text string) ([]Entry, error) {
 			if previous == "msgstr" {
 				entries = append(entries, Entry{Position: position})
 			}
+			// The cases are the valid pairs of consecutive keywords.
 			switch e := &entries[len(entries)-1]; previous + " " + keyword {
 			case "msgstr msgctxt":
 				current = &e.Context

@@ -36,10 +36,10 @@ func NewRegistry() *Registry {
 
 // Family describes metrics that share a name and differ in their labels.
 type Family struct {
-	// such as fengsui_alerts_committed_total; counters end in _total, times in _seconds, sizes in _bytes
+	// Name has a form like fengsui_alerts_committed_total. Counters end in _total, times in _seconds, sizes in _bytes.
 	Name   string
-	Help   string   // one sentence
-	Kind   Kind     //
+	Help   string // one sentence
+	Kind   Kind
 	Labels []string // label names; nil for a single metric
 	// Read calls emit once for each combination of label values, in the order of Labels. It runs on the scraping
 	// goroutine.

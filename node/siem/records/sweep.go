@@ -8,9 +8,9 @@ import (
 	"fengsui/node/api"
 )
 
-// Sweep yields every alert once, in portions. It starts at the position where the ledger ended at its first call. Each
-// call first yields the alerts that arrived after that position, and then continues with the older ones, from newest to
-// oldest. The last hour is thus available long before the last month. A Sweep is not safe for concurrent use.
+// Sweep yields every alert once, in portions. It starts where the journal of alerts ends at the first call of Next.
+// Each call first yields the alerts that arrived after that position, and then continues with the older ones, from
+// newest to oldest. The last hour is thus available long before the last month. A Sweep is not safe for concurrent use.
 type Sweep struct {
 	r       *Reader
 	forward cursor // where the forward walk continues; zero before the first call

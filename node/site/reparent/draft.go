@@ -130,7 +130,7 @@ func (d *draft) advance() (progressed bool) {
 			progressed = true
 			d.setParent(&place, place.Next)
 			d.notef("%s has moved from %s to %s", site, place.Former, place.Parent)
-			// The move ends when the former parent has forwarded all of the site's records. Owes lists the sites whose
+		// The move ends when the former parent has forwarded all of the site's records. Owes lists the sites whose
 		// records it has yet to hand over.
 		case bothParentsKnowOfMove && !slices.Contains(d.bestReport(place.Former).GetOwes(), string(site)):
 			d.notef("%s has handed over all of %s", place.Former, site)

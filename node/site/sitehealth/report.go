@@ -29,6 +29,7 @@ const (
 )
 
 // rank orders the levels of problems, worst first. A level that this release does not recognise counts as degraded.
+// A site is stuck if its alerts are not stored or not accepted by its parent, and blind if attacks go unnoticed there.
 func rank(level string) int {
 	return slices.Index([]string{
 		api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown, api.SiteWarning,

@@ -134,7 +134,7 @@ func (e *Engine) indexAct(a acts.Act) {
 	entry.events = append(entry.events, ev)
 	entry.retryAt = time.Time{}
 	idx.stale[entry] = true
-	idx.addUsage(ev, 1)
+	idx.addUsage(ev, 1) // 1 adds the event to the storage usage, and -1 subtracts it
 	// Track the highest number of the cases that this site has opened.
 	if prefix, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
 		idx.highestNumber[prefix] = max(idx.highestNumber[prefix], n)
@@ -187,7 +187,6 @@ func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
 		e.ignoredEvents.Add(uint64(n - entry.ignoredEvents))
 		entry.ignoredEvents = n
 	}
-	// The clocks of a case are its deadlines.
 	deadlines := c.allDeadlines()
 	if c.isShownAt(c.localSite) {
 		entry.row = new(c.row(deadlines))

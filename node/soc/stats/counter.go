@@ -237,7 +237,7 @@ func (t *tally) addCase(r *cases.Row, measures []string) {
 		return
 	case r.Kind == cases.KindIncident:
 		t.Incidents = insertItem(t.Incidents, r)
-		// Detect, Respond and Close are the mean times to detect, to respond and to close.
+		// TimeToDetect, TimeToRespond and Close are the mean times to detect, to respond and to close.
 		t.TimeToDetect.add(r.Occurred, r.Opened)
 	case r.Closed.IsZero():
 		t.OpenTickets = insertItem(t.OpenTickets, r)

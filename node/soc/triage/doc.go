@@ -1,7 +1,7 @@
 // Package triage aggregates similar alerts into groups and records analysts' decisions about them.
 //
 // A group holds the alerts of one rule between one source and one target, raised at one site on one day. Its ID is
-// derived from those values alone, so every tier computes the same ID without coordination, and raising an alert needs
+// derived from those values alone, so every site computes the same ID without coordination, and raising an alert needs
 // no write or lookup. Groups are built on demand: recent ones in memory from the ledger, older ones by the event store.
 //
 // Related groups are correlated into an [Attack], which is also derived on demand (analyze/correlate). So are the
@@ -11,8 +11,8 @@
 // is derived from its acts alone, so sites that hold the same acts agree. An act is validated once, at the site where
 // it is entered, against that site's knowledge. Acts are append-only: undoing one adds another.
 //
-// Blocks and suppressions are orders carried by acts. [Orders] keeps the site's policy documents in sync with the
-// orders in force.
+// An act may carry an order to block an address or to suppress alerts. [Orders] keeps the site's policy documents in
+// sync with the orders in force.
 //
 // The package does not check permissions and does not know where alerts are stored; see [Alerts].
 package triage

@@ -22,7 +22,7 @@ type Workloads struct {
 	Partial bool // some groups are missing
 }
 
-// Workloads counts the groups that List gives for the same scope and time.
+// Workloads computes the statistics of the groups that List returns for the same scope (selection of sites) and period.
 func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.Time) (Workloads, error) {
 	now := time.Now().UTC()
 	groups, listing, err := svc.groupsInPeriod(ctx, &Filter{Scope: Scope(scope), From: from, To: to}, now)

@@ -209,8 +209,8 @@ func withoutSite(bytesByChild map[identity.Site]uint64, site identity.Site) map[
 	return rest
 }
 
-// evict discards one owner's records from a run. If the run has no other owner, shed discards it as a whole. Otherwise
-// trim rewrites its segment without those records.
+// evict discards one owner's records from a run. If the run has no other owner, evictRun discards it as a whole.
+// Otherwise trim rewrites its segment without those records.
 func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (err error) {
 	reason := fmt.Sprintf("the archive of %s is full", m.cfg.Site)
 	if !soleOwner || target.owner != m.cfg.Site {

@@ -7,7 +7,7 @@ import { hasRight, session } from './session'
 import { lastToast } from './toast'
 import { watchTree } from './tree'
 
-/** The unclaimed alert groups of the whole tree. */
+/** The counts of the alert groups that no analyst has claimed yet, in the whole tree of sites. */
 export const unclaimedGroups = shallowRef<Schemas['TriageWaiting']>()
 
 /** The number of requests that wait for the user's approval. */
@@ -15,6 +15,7 @@ export const undecidedRequests = shallowRef<number>()
 
 function watchRequests() {
   undecidedRequests.value = undefined
+  // "roles" is the right that an approver needs.
   if (!hasRight('roles')) return
   const { data } = useLoad((o) => unwrap(client.GET('/api/v1/requests', o)), { every: 10_000 })
   watch(data, (requests) => {
@@ -24,12 +25,16 @@ function watchRequests() {
   })
 }
 
-/** Keeps `tree`, the counts above and the case clocks current. The frame calls it for all its pages, and the wall display for itself. */
+/**
+ * Polls the data that all pages share: the tree of sites, the counts above, the deadlines of cases and the summary of
+ * compromised hosts. AppLayout calls it for all its pages, and WallDisplay for itself.
+ */
 export function useSharedPolling() {
   unclaimedGroups.value = undefined
   watchCases()
   watchRequests()
   watchHostSummary()
+  // "look" is the right to view sites and their statistics.
   if (!hasRight('look')) return
   onScopeDispose(watchTree())
   const { data, refresh } = useLoad((o) => unwrap(client.GET('/api/v1/triage/waiting', o)), { every: 4000 })

@@ -63,7 +63,9 @@ func (s *session) readRedisCommand() []string {
 	return words
 }
 
-// answer returns the action and the reply for a command. arguments must have at least three elements.
+// answer returns the action and the reply for a command. The action classifies the command for the honeypot's record:
+// Connect is the least severe, and Bridge is an attempt to reach another host through the honeypot. arguments must have
+// at least three elements.
 func (r redis) answer(name string, arguments []string) (Action, string) {
 	const ok = "+OK"
 	switch name {

@@ -9,6 +9,9 @@ import (
 
 // Intel lists entries of the intelligence store, which the API summaries call the library. An entry holds all that is
 // known about one indicator, such as an address or a domain name.
+//
+// In each endpoint, Need is the right that the caller must have. Approval names the kind of action for which a site may
+// require a second person's approval.
 var Intel = api.Endpoint[threatintel.Filter, threatintel.Page]{
 	Method:  "GET",
 	Path:    RouteIntel,

@@ -32,7 +32,7 @@ type Config struct {
 	Docs            *docstore.Store
 	IsLeader        func() bool
 	Logger          *slog.Logger
-	// EachCompromised calls visit for every compromised host in a scope. Either addr or name may be missing.
+	// EachCompromised calls the function for every compromised host in a scope. Either addr or name may be missing.
 	EachCompromised func(scope string, visit func(site identity.Site, addr netip.Addr, name string)) error
 }
 

@@ -29,7 +29,8 @@ const (
 	NXLog      = "nxlog"
 )
 
-// Target describes how hosts reach an input.
+// Target describes how Windows hosts reach a log input. A bundle, the zip file of scripts and settings that connects
+// the hosts to the input, is generated from it.
 type Target struct {
 	Sender     string
 	Host, Port string
@@ -102,6 +103,7 @@ func (t *Target) setForwarding(in *wef.Config) error {
 		}
 		t.Channels = append(t.Channels, channel)
 	}
+	// in.Clients is the path of a PEM file with the CAs of the hosts' certificates.
 	if in.Clients == "" {
 		return nil
 	}
@@ -180,8 +182,9 @@ func (t Target) SubscriptionManager() string {
 	return value
 }
 
-// InstallsRoot reports whether the script adds Root to the roots that Windows trusts. Event forwarding has no list of
-// its own. If the operator's certificate comes without its root, the domain must already trust that.
+// InstallsRoot reports whether the bundle's script adds Root to the roots that Windows trusts. Event forwarding needs
+// this, because it has no trust store of its own. If Root is not self-signed, the Windows domain must already trust the
+// real root of the chain.
 func (t Target) InstallsRoot() bool {
 	return t.Sender == Forwarding && t.Root != nil && bytes.Equal(t.Root.RawIssuer, t.Root.RawSubject)
 }

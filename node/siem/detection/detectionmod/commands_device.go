@@ -86,11 +86,13 @@ func printDevices(f *command.Flags, listing devicealerts.DeviceAlerts) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, listing)
 	}
+	// BuiltinOffered means that the feature is available, but nobody has switched it on yet.
 	if listing.State == api.BuiltinOffered {
 		f.Env.Notef("the alerts of security devices are not switched on yet; to do so: fengsui device set high\n")
 	} else {
 		f.Env.Notef("minimum level of devices without their own: %s\n", command.Word(listing.MinLevel))
 	}
+	// In a heading, a trailing ">" aligns the column to the right, and a trailing "…" lets it be shortened to fit.
 	header := []string{"minimum level", "kind", "reported>", "raised>", "held back>", "last", "device…"}
 	return command.PrintAll(f, listing.Devices, header, func(d devicealerts.ReportingDevice) []any {
 		return []any{

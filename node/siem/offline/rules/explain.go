@@ -20,7 +20,7 @@ import (
 // failed.
 func Explain(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	f := newFlags().withTraffic()
-	attempts := f.Int("attempts", 3, "")
+	attempts := f.Int("attempts", 3, "") // how many attempts to match the rule are shown
 	if err := f.parse(args); err != nil {
 		return exitCode("explain", stderr, usageError{err})
 	}

@@ -24,6 +24,8 @@ type listRow struct {
 }
 
 func listCommand() command.Command {
+	// The arguments of ForNode are the name, the synopsis, the least and the most positional arguments (-1 for no
+	// limit), the summary, the help text, and a function that declares the flags and returns the action.
 	return command.ForNode("relay list", "", 0, 0, "list the declared and the suggested relays",
 		`A suggestion is an address that behaves like a relay. It changes nothing until you declare it. Check it first: an
 attacker can send forwarding headers too.
@@ -34,7 +36,7 @@ attacker can send forwarding headers too.
 				if err != nil {
 					return err
 				}
-				header := []string{"address", "kind", "state", "note…"}
+				header := []string{"address", "kind", "state", "note…"} // "…" lets the column be shortened to fit
 				return command.PrintAll(f, listRows(list), header, func(r listRow) []any {
 					return []any{r.Address, command.Word(r.Kind), command.Word(r.State), describeRow(f, r)}
 				})

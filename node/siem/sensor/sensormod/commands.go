@@ -96,7 +96,7 @@ func uplinkLimitCommand() command.Command {
 			if err := f.ParseArgs(args, 1, 1, "megabits a second, or off"); err != nil {
 				return err
 			}
-			// Upward holds the upload limit in bytes per second. Zero means no limit.
+			// u.Limit is the upload limit in bytes per second. Zero means no limit.
 			var u api.UplinkLimit
 			if f.Args[0] != "off" {
 				mbits, err := strconv.ParseFloat(f.Args[0], 64)

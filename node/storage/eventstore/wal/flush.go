@@ -19,6 +19,7 @@ func (j *Journal) Commit(ctx context.Context) error {
 		if j.flushErr != nil {
 			return j.flushErr
 		}
+		// j.flushDone is nil unless another call is flushing.
 		flushDone := j.flushDone
 		if flushDone == nil {
 			j.flush()

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { casePath, warningsInForce } from '../cases'
 import LevelFlag from '../parts/LevelFlag.vue'
 
-/** The most severe warning in force, shown above every page. */
+/** Shows the level of the most severe early warning in force, and the number of warnings, above every page. */
 const { t } = useI18n()
 </script>
 

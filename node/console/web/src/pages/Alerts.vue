@@ -357,7 +357,7 @@ useKeys([
   flex-direction: column;
   min-width: 0;
 }
-/* An opened attack shows all its steps, so the whole column scrolls, and the table follows below them. */
+/* An opened attack shows all its steps (.move), so the whole column scrolls, and the table follows below them. */
 .list:has(.move) {
   overflow-y: auto;
 }

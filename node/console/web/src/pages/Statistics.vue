@@ -20,6 +20,7 @@ import { formatDuration } from '../words/time'
 
 /** The statistics of a period: mean times to detect, respond and close, daily counts, and counts by region and unit. */
 const { t } = useI18n()
+// The default period is the current month, as YYYY-MM.
 const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
 const { scope } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })

@@ -4,13 +4,13 @@ import { useI18n } from 'vue-i18n'
 import OptionalLink from './OptionalLink.vue'
 
 /**
- * The header of an object's page: breadcrumbs, the title between the slots `sign` and `tags`, a summary, buttons in `end`, and further content in
- * `below`.
+ * The header of an object's page: breadcrumbs, the title between the slots `sign` and `tags`, a summary, buttons in
+ * `end`, and further content in `below`.
  */
 defineProps<{
   title: string
   crumbs: { text: string; to?: string }[]
-  /** The title is a name from a log or from traffic, and is in no language. */
+  /** The title is a name from a log or from traffic, so the browser must not translate it. */
   verbatim?: boolean
 }>()
 const { t } = useI18n()

@@ -26,10 +26,13 @@ const kinds = {
 
 /** Splits the stored English text (`what`) into an action and its detail. */
 function inEnglish({ kind, what = '', object, name, refused }: Line): Schemas['AuditText'] {
+  // The action (`head`) is one of four known phrases, or else the text before the first colon, comma or semicolon.
   const [, head = '', rest = ''] =
     /^(searched for|traced|logged in|session unlocked|[^:,;]*)[:,;]? ?(.*)$/s.exec(what) ?? []
+  // A refusal that is a bare error code is shown with spaces instead of underscores.
   const line = { object, name, refused: refused?.replace(/^\w+$/, (code) => code.replaceAll('_', ' ')) }
   if (kind === kinds.issue) return { ...line, action: translateValue('operation', 'issue-policy'), detail: what }
+  // The text of an API call is "call: " followed by the ID of its operation.
   if (kind === kinds.event && head === 'call')
     return { ...line, action: rest.replace(/^\S+/, (call) => translateValue('operation', call)) }
   return { ...line, action: head, detail: rest }

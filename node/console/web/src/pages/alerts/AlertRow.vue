@@ -23,8 +23,8 @@ import { entityOf } from '../../words/node'
 /**
  * One alert group in the list. With `narrow` it is a compact two-line entry, and otherwise a row of the wide table.
  *
- * The groups that one request raised are folded under the first of them, which gets the others in `foldedGroups`. When
- * they are `unfolded`, each has its own `nested` row.
+ * The groups that one attack request raised are folded under the first of them, which gets the others in
+ * `foldedGroups`. When they are `unfolded`, each has its own `nested` row.
  */
 const { group: g, foldedGroups } = defineProps<{
   group: Group

@@ -20,6 +20,7 @@ const size = computed(() => ({
   width: Math.max(...hosts.value.map(x)) + boxWidth + 1,
   height: Math.max(...hosts.value.map(y)) + boxHeight + 1,
 }))
+/** Returns the SVG path of a right-angled line from one box to another. Its last three commands draw the arrowhead. */
 const arrowPath = (from: Place, to: Place) =>
   `M${x(from) + boxWidth} ${y(from) + boxHeight / 2} h${columnGap / 2} V${y(to) + boxHeight / 2} H${x(to)} m-7 -4 l7 4 l-7 4`
 /** Describes a host by the attack `step` that first reached it. The host where the attack began has no step. */

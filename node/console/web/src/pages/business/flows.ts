@@ -23,7 +23,10 @@ export interface Flow {
   alerts: number
 }
 
-/** Builds one side of the diagram: entries with alerts first, then by row count. The last entry combines all that do not fit. */
+/**
+ * Builds one side of the diagram: entries with alerts first, then by row count. The last entry combines all that do not
+ * fit.
+ */
 function buildSide(uses: Use[], keyOf: (u: Use) => string, maxEntries: number) {
   const all = new Map<string, FlowEndpoint>()
   for (const use of uses) {

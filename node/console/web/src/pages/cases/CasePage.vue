@@ -3,7 +3,10 @@ import { useCaseDetails } from './case-details'
 import EntryDialog from './EntryDialog.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** The wrapper of a case page. It shows the load error and the open entry dialog. */
+/**
+ * The wrapper of a case page. It passes the loaded case (`view`) to its slot, and shows any load error. While `prompt`
+ * is set, it also shows the dialog in which the user records an event in the case.
+ */
 const caseDetails = useCaseDetails()
 </script>
 

@@ -12,7 +12,11 @@ import { formatMinute } from '../../words/time'
 import { localizedWording } from '../../words/wording'
 import { formatOutcome, originOf } from '../alerts/group'
 
-/** The course of events of a host, an attacker or an account, the oldest step first. */
+/**
+ * The timeline of a host, an attacker or an account, the oldest step first. A step summarizes related alert groups.
+ * Its `also` lists the titles of its further alerts. `omitted` counts the groups that are in no step, and `partial` is
+ * the time before which steps may be missing.
+ */
 defineProps<{ timeline: Pick<HostStory, 'steps' | 'omitted' | 'partial'> }>()
 const { t, te } = useI18n()
 const maxVictims = 3

@@ -2,7 +2,10 @@ import { computed, shallowRef, watch } from 'vue'
 import { now, serverTime } from '../../clock'
 import { session } from '../../session'
 
-/** The user's reason for viewing evidence. The browser stores it only to save retyping: every fetch sends it and is audited with it. */
+/**
+ * The user's reason for viewing evidence. The browser stores it only to save retyping. Every request for evidence
+ * sends the reason, and the node records it in the audit log.
+ */
 export interface AccessReason {
   why: string
   until: number

@@ -10,6 +10,7 @@ import { formatCount } from '../../words/format'
 
 /** The three most urgent vulnerabilities that are not fixed yet. */
 const { t } = useI18n()
+// Poll once a minute for the selected sites (the scope). `o` holds the options for the API call.
 const { data, error } = useScopedLoad(60_000, (scope, o) =>
   unwrap(client.GET('/api/v1/weaknesses', { ...o, params: { query: { scope, limit: 3 } } })),
 )

@@ -16,6 +16,7 @@ export type Situation = ReturnType<typeof useSituation>
  */
 export function useSituation() {
   const { site, alone } = useScope()
+  // useScopedLoad polls at the given interval in milliseconds. `o` holds the options for the API call.
   const summary = useScopedLoad(4000, (scope, o) =>
     unwrap(client.GET('/api/v1/compromised/summary', { ...o, params: { query: { scope } } })),
   )
@@ -32,6 +33,7 @@ export function useSituation() {
   const hasSitesBelow = computed(() => !alone.value && !!site.value?.children.length)
   const siteMap = useLand(() => site.value?.site)
   const land = computed(() => (hasSitesBelow.value ? siteMap.value : null))
+  // A place describes one child site for display. Its number of compromised hosts is added here.
   const places = computed(() => {
     if (!site.value || !hasSitesBelow.value) return []
     const regions = summary.data.value?.regions
@@ -44,14 +46,14 @@ export function useSituation() {
 
   return proxyRefs({
     site,
-    /** Whether the scope is this site. */
+    /** Whether the selected site is the one that serves this console. */
     own: computed(() => site.value === tree.root),
     hasSitesBelow,
     summary: summary.data,
     attackers: attackers.data,
     groups: groups.data,
     error: computed(() => summary.error.value || attackers.error.value || groups.error.value),
-    /** Sentences on what the numbers leave out. */
+    /** Sentences that describe the gaps in the data behind the numbers. */
     limits: computed(() => (site.value ? describeLimits(site.value, hasSitesBelow.value, land.value) : [])),
     /** The map of the sites below. It is null if there is none, and undefined until that is known. */
     land,
