@@ -82,7 +82,7 @@ type bucket struct {
 }
 
 func (b *bucket) add(st *step, view *eventView) *reason {
-	// without timestamps, events cannot be shown to be close in time, so they do not add up
+	// Without timestamps, events cannot be shown to be close in time, so they do not add up.
 	if view.Time == 0 && view.Ingest == 0 {
 		b.level = 0
 	}
@@ -271,7 +271,8 @@ func (t *tunnel) add(_ *step, view *eventView) *reason {
 	return nil
 }
 
-// mayCarryData reports whether a tunnel gauge needs to see the event. Other events take no key.
+// mayCarryData reports whether a tunnel gauge needs to see the event. Other events are skipped, so that they
+// create no gauge.
 func (v *eventView) mayCarryData() bool {
 	return v.model.MayCarryData(v.domainText(), v.Text(event.DNSQuestionType))
 }

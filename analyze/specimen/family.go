@@ -56,7 +56,8 @@ func Distance(a, b string) int {
 	return x.Diff(y)
 }
 
-// nearestFamily returns the family of the nearest known member, if that is near enough.
+// nearestFamily returns the malware family of the known sample whose fuzzy hash is nearest to hash, and a Reason that
+// adds to the file's score. If no sample is within MaxSimilarDistance, name is empty and r is meaningless.
 func (k *Knowledge) nearestFamily(hash string) (name string, r Reason) {
 	h, nearest := parseFuzzy(hash), MaxSimilarDistance+1
 	if h == nil {

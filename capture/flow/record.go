@@ -10,7 +10,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// TransportName returns the name of an IP protocol as ECS network.transport has it, its number when it has none.
+// TransportName returns the name of an IP protocol for the field network.transport of the Elastic Common Schema. For a
+// protocol without a name, it returns the number.
 func TransportName(p packet.Proto) string {
 	switch p {
 	case packet.ProtoTCP:

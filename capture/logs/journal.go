@@ -52,8 +52,8 @@ func JournalEntry(e *event.Event, v *fastjson.Value) {
 		if n, ok := journalNames[name]; ok {
 			Put(e, n, journalText(v))
 		} else if !strings.HasPrefix(name, "_") {
-			// Skip the remaining fields that begin with "_". journald adds them itself, and they are numerous and the
-			// same in every entry.
+			// Keep any other field, unless its name begins with "_". journald adds those fields itself, and they are
+			// numerous and the same in every entry.
 			e.Bytes(e.Name("journald."+strings.ToLower(name)), journalText(v))
 		}
 	})

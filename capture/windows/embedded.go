@@ -15,7 +15,8 @@ const (
 )
 
 // EmbeddedLine returns the log line that an event of OpenSSH or SQL Server carries, and the name of the mapping pack
-// that reads it. Both programs write the same lines to text logs. The name is empty for any other event.
+// (the set of parsing rules) for that line. Both programs write the same lines to text logs, so the same packs apply.
+// The name is empty for any other event.
 func EmbeddedLine(e *event.Event) (pack, line string) {
 	f := e.Find(event.WinlogProviderName)
 	if f == nil {
@@ -34,8 +35,8 @@ func EmbeddedLine(e *event.Event) (pack, line string) {
 	return "", ""
 }
 
-// sqlLoginLine returns the sentence of a login event. Its values are the account, the reason of a failure, and the
-// client.
+// sqlLoginLine rebuilds the text log line of a SQL Server login event from the event's unnamed values. These are the
+// account, the reason for a failure, and the client.
 func sqlLoginLine(e *event.Event) (pack, line string) {
 	f := e.Find(event.WinlogEventID)
 	if f == nil || f.Type() != event.TypeUint {
@@ -59,8 +60,8 @@ func sqlLoginLine(e *event.Event) (pack, line string) {
 	return "mssql", "Login " + outcome + " for user '" + values[0] + "'." + strings.Join(values[1:], "")
 }
 
-// auditedLoginLine returns the sentence of a failed login in SQL Server's audit, whose one value has a line
-// "name:value" for each column.
+// auditedLoginLine extracts the log line of a failed login (action LGIF) from a SQL Server audit event. The audit
+// record is a single text with a line "name:value" for each column, and the log line is in the column "statement".
 func auditedLoginLine(e *event.Event) (pack, line string) {
 	for _, record := range append(unnamedValues(e), e.Text(event.Message)) {
 		columns, statement, _ := strings.Cut(record, "\nstatement:")

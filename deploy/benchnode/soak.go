@@ -37,7 +37,7 @@ type soakOptions struct {
 }
 
 // soakLimits are the node's settings for the soak test, a long run under constant load. The limits are small, so that
-// the node reaches them early.
+// the node reaches them early. startNode replaces the prefix DATA/ with the node's data directory.
 var soakLimits = []string{
 	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB",
 	"limits.raft_log=48MiB", "store.quota=128MiB", "history.quota=6MiB",

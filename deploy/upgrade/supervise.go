@@ -170,8 +170,8 @@ func (d Dir) selectRelease(installed string) (State, error) {
 		if reinstalled && next.Current != nil && release.Compare(installed, next.Current.Version) != release.Older {
 			next.Current = nil // the installed package is at least as new as the release, so it runs instead
 		}
-		// Installing a package cancels a trial that has already started. Order is the ID of an upgrade request. The
-		// state keeps the ID of the request whose trial ended last.
+		// Installing a package cancels a trial that has already started. LastRequestID records the upgrade request
+		// whose trial ended last.
 		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 {
 			next.LastRequestID = next.Trial.RequestID
 			next.Trial = nil
@@ -241,7 +241,7 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 		case <-deadline:
 			if d.isOnTrial(s) {
 				_ = cmd.Process.Kill() // fails only if it has just exited
-				<-exited               //nolint:errcheck // it says that it was killed
+				<-exited               //nolint:errcheck // the error only reports the kill
 				return fmt.Errorf("no word from it in %s", 2*s.Trial.HealthyDeadline)
 			}
 		}

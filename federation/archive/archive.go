@@ -60,7 +60,7 @@ type Config struct {
 	Dir    string
 	Sealer Sealer
 	Source Source // provides pieces that are missing locally; may be nil
-	// returns how long to pause after building each block, to limit the load; nil means no pause
+	// Rest returns how long to pause after building each block, to limit the load. If it is nil, there is no pause.
 	Rest func() time.Duration
 }
 

@@ -17,7 +17,8 @@ import (
 //	4 promote  empty        the spare connection (see helloWait) is to be used
 //
 // The hello is the first message in each direction. A reader ignores unknown message types, and any bytes of a hello
-// after the address, so that later versions can extend both.
+// after the address, so that later versions can extend both. A connection that is not wanted any more is retired: it
+// gets no new streams, and closes when its open streams have ended.
 const (
 	messageHello   = 1
 	messageRetire  = 2

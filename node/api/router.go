@@ -154,15 +154,16 @@ type Operation struct {
 	Public       bool       // public: needs no login
 	Platform     bool       // only for third-party platforms
 	OwnAccount   bool       // concerns the caller's own account
-	// requires a fully set-up account (self-chosen password and second factor), even without Need
+	// NeedsSetupDone requires a fully set-up account (self-chosen password and second factor), even without Need.
 	NeedsSetupDone bool
 	AllowLocked    bool // allowed while the session is locked
-	// requires authentication within the last few minutes; an older session is locked first
+	// NeedsRecentAuth requires authentication within the last few minutes. An older session is locked first.
 	NeedsRecentAuth bool
 	// Approval is the class of this action. The call waits for a second person's approval if the site's rules require
 	// one for that class.
 	Approval user.ApprovalClass
-	// once approved, the requester must repeat the call, because the response is for that person only
+	// RequesterRepeats makes the requester repeat the call once it is approved, because only that person may see the
+	// response.
 	RequesterRepeats bool
 	// Audited makes the router write an audit entry for the call. That is needed if the call commits no command to the
 	// ledger (the replicated state), because only commands are audited otherwise.

@@ -6,7 +6,7 @@ import (
 	mssqlproto "fengsui/capture/proto/mssql"
 )
 
-// mssql returns the table of SQL Server. Its keywords are extensions, since Suricata has none for this protocol.
+// mssql returns the rule keywords for SQL Server. They are extensions, since Suricata has none for this protocol.
 func mssql() Protocol {
 	return Protocol{
 		App: flow.AppMSSQL,
@@ -14,6 +14,7 @@ func mssql() Protocol {
 			Names: []string{"mssql.query"},
 			Dirs:  ToServer,
 			Need:  After(database.Done),
+			// Get returns the buffer's value number i. The only value is the SQL text.
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 				t, ok := v.Tx.(*mssqlproto.Transaction)
 				if !ok || i > 0 || len(t.Text) == 0 {

@@ -2,5 +2,5 @@ package field
 
 import "fengsui/capture/flow"
 
-// tftp has no keywords of its own in the rule language: rules of the protocol look at flows and payload.
+// tftp describes TFTP to the rule compiler. TFTP has no keywords of its own, so its rules match on flows and payload.
 func tftp() Protocol { return Protocol{App: flow.AppTFTP} }

@@ -6,15 +6,15 @@ import "sync"
 type Capture struct {
 	code        *code
 	anchored    bool
-	scratchPool sync.Pool // of *Scratch: captures are called without one
+	scratchPool sync.Pool // holds *Scratch (working memory for a search), because callers do not pass their own
 }
 
-// CompileCapture compiles an expression for First.
+// CompileCapture compiles an expression to extract the text of its first group.
 func CompileCapture(pattern string, opt Options) (*Capture, error) {
 	return CompileGroup(pattern, opt, 1)
 }
 
-// GroupNames lists the groups of an expression in their order; one without a name has "".
+// GroupNames returns the names of an expression's capture groups, in order. An unnamed group has the name "".
 func GroupNames(pattern string, opt Options) ([]string, error) {
 	p := &parser{text: pattern, opt: opt, groupIndexByName: map[string]int{}}
 	if _, err := p.alternation(); err != nil {
@@ -27,7 +27,7 @@ func GroupNames(pattern string, opt Options) ([]string, error) {
 	return list, nil
 }
 
-// CompileGroup compiles an expression for the text of one group, counted from 1.
+// CompileGroup compiles an expression to extract the text of the given group. Groups are numbered from 1.
 func CompileGroup(pattern string, opt Options, group int) (*Capture, error) {
 	root, err := parsePattern(pattern, opt)
 	if err != nil {
@@ -46,7 +46,8 @@ func (c *Capture) First(subject []byte) ([]byte, bool) {
 	return text, ok
 }
 
-// Group gives the group's text in the first match from start on; ok is false where the group took no part in it.
+// Group returns the group's text in the first match at or after start. ok is false if there is no match, or if the
+// group took no part in it.
 func (c *Capture) Group(subject []byte, start int) (text []byte, ok bool) {
 	text, ok, _ = c.find(subject, start)
 	return text, ok
@@ -65,6 +66,7 @@ func (c *Capture) find(subject []byte, start int) (text []byte, grouped, ok bool
 	if !ok {
 		return nil, false, false
 	}
+	// The search has stored the group's positions in consecutive registers. The end is noPos if it did not match.
 	group := s.search.registers[c.code.captureRegister:]
 	if from, to := group[groupBegin], group[groupEnd]; to != noPos {
 		return subject[from:to], true, true

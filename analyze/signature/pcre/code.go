@@ -26,8 +26,8 @@ const (
 )
 
 // command is one instruction of a compiled expression. op is its operation. x and y are the indexes of its successors
-// in code.list, or noPos. The fields n, low, high, set and other are operands, whose meaning is given with each action
-// above. "The group at n" is the capture group whose registers begin at n.
+// in code.commands, or noPos. The fields n, low, high, set and other are operands, whose meaning is given with each
+// action above. "The group at n" is the capture group whose registers begin at n.
 type command struct {
 	op         action
 	reached    bool // has a predecessor

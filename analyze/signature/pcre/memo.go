@@ -18,10 +18,10 @@ type spanState struct {
 // runEnd returns the end of the run of the span's set that starts at pos, up to limit.
 func (s *search) runEnd(state *spanState, sp *span, pos, limit int32) int32 {
 	switch {
-	// The position is inside the cached run, so the cache stays as it is.
 	case state.from != noPos && pos >= state.from && pos <= state.to:
-		// The position is before the cached run. Scan the bytes in between.
+		// The position is inside the cached run, so the cache stays as it is.
 	case state.from != noPos && pos < state.from:
+		// The position is before the cached run. Scan the bytes in between.
 		if to := s.scanSet(sp, pos, min(state.from, limit)); to < state.from {
 			// The new run ends before the cached one, and replaces it.
 			state.from = pos

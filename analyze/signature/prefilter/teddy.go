@@ -189,8 +189,8 @@ func (t *teddy) scanBlocks(
 				if position+teddyWindowBytes <= len(data) {
 					h.Tried++
 				}
-				// The witness is four further bytes of the needle, outside its window. Checking it first avoids most
-				// full comparisons.
+				// checkBytesMissing tests four further bytes of the needle, outside its window. Testing them first
+				// avoids most full comparisons.
 				if w := &t.windows[needleIndex]; !w.checkBytesMissing(data, position) &&
 					t.matchNeedle(w, data, position, anchor, alreadyScanned, h) {
 					found |= 1 << needleIndex

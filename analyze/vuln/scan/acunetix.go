@@ -12,7 +12,7 @@ import (
 var acunetixTimes = []string{"2/1/2006, 15:04:05", "2/1/2006 03:04 PM", "2/1/2006 15:04", "1/2/2006 3:04:05 PM -07:00"}
 
 // acunetixItem gives the path of each field of a finding in the XML report. In a path, "/" descends, "*" is any child,
-// and "|" separates alternatives. checkID identifies the scanner's test, and seen is when the finding was last seen.
+// and "|" separates alternatives. checkID identifies the scanner's test.
 // levels gives the meaning of numeric severities, where 0 is informational.
 var acunetixItem = layout{
 	path:        "Affects",

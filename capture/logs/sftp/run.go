@@ -57,6 +57,7 @@ func (f *remoteFiles) List() (out []tail.Entry, err error) {
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	for _, pattern := range f.paths {
+		// The wider pattern also finds rotated and compressed files. tail.Match below drops the unrelated ones.
 		names, err := f.client.Glob(tail.WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)

@@ -5,7 +5,7 @@ import (
 	"fengsui/capture/windows/auditing"
 )
 
-// Config configures one collector.
+// Config configures a collector for Windows Event Forwarding (WEF), to which Windows hosts send their event logs.
 type Config struct {
 	Listen   string
 	Clients  string // PEM file of the CAs of the hosts' certificates

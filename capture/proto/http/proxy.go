@@ -83,7 +83,7 @@ func ParseProxyTarget(method, uri []byte) (ProxyTarget, bool) {
 	}
 	scheme, _, _ := bytes.Cut(uri, []byte{':'})
 	switch {
-	case port > 0:
+	case port > 0: // an explicit port takes precedence over the defaults
 	case isConnect || equalFold(scheme, "https"):
 		port = 443
 	case equalFold(scheme, "ftp"):
@@ -95,7 +95,8 @@ func ParseProxyTarget(method, uri []byte) (ProxyTarget, bool) {
 }
 
 // IsBeyond reports whether the target is evidently not the server that received the request. Some trojans send absolute
-// URIs straight to their controller, so such a URI alone does not show a proxy.
+// URIs straight to their controller, so such a URI alone does not prove that the server is a proxy. A host name
+// cannot be compared with the server's address, so only the ports are compared then.
 func (t ProxyTarget) IsBeyond(server netip.AddrPort) bool {
 	if t.Addr.IsValid() {
 		return t.Addr != server.Addr().Unmap()

@@ -5,8 +5,8 @@ import (
 	"net/netip"
 )
 
-// splitURI takes a request target apart: the authority of an absolute one (or of CONNECT), the path, the query (without
-// its "?", nil when there is none) and the fragment.
+// splitURI splits a request target into its parts. Only an absolute URI or the target of CONNECT has an authority.
+// query excludes the "?", and is nil if the target has none.
 func splitURI(raw []byte, connect bool) (authority, path, query, fragment []byte) {
 	rest := raw
 	if connect {

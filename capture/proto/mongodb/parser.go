@@ -72,7 +72,8 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser. Its argument, which reports whether the flow consists of datagrams, is ignored.
+// New returns a parser. Its argument, which reports whether the flow consists of datagrams, is ignored. The Sync
+// callback recognises the start of a message after a gap in the stream.
 func New(bool) proto.Parser {
 	return &Parser{
 		pendingRequests: map[uint32]*Transaction{},
@@ -156,11 +157,11 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	if t == nil {
 		return
 	}
-	t.Touch(flow.ToClient)
+	t.Touch(flow.ToClient) // schedules this side of the transaction for inspection
 	result, ok := parseReply(h.op, body)
 	switch {
 	case !bodyReadable:
-	// The reply's outcome is unknown, but the reply does not count as malformed.
+		// The reply's outcome is unknown, but the reply does not count as malformed.
 	case !ok:
 		c.Malformed++
 		t.Anomaly("malformed_response")

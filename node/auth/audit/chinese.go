@@ -19,7 +19,6 @@ import (
 // context selects a gettext context in the catalogue (zh/audit.po). Each kind of entry has its own context. Otherwise
 // text that a user typed in one kind of entry, such as a query or a reason, could be mistaken for the fixed wording of
 // another kind.
-
 func translatePhrase(context, text string) string {
 	return i18n.Printer{Language: i18n.Chinese, Context: "audit " + context}.Phrase(text)
 }

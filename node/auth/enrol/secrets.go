@@ -61,7 +61,7 @@ func (c *Credentials) RotatedSecrets(nodeKeys NodeKeys) (Secrets, error) {
 
 // Seal encrypts the secrets to a node's key. Only a node that has been admitted to the site may receive them.
 func (s Secrets) Seal(node *gmcrypto.PublicKey) ([]byte, error) {
-	pem, err := gmcrypto.MarshalKey(s.SiteKey, nil)
+	pem, err := gmcrypto.MarshalKey(s.SiteKey, nil /* no passphrase */)
 	if err != nil {
 		return nil, fmt.Errorf("encode the site's key: %w", err)
 	}
@@ -99,7 +99,7 @@ func openSecrets(node *gmcrypto.PrivateKey, sealed []byte, site identity.Site) (
 		return Secrets{}, fmt.Errorf("the secrets received are not those of site %s", site)
 	}
 	s := Secrets{Site: decoded.Site, Name: decoded.Name, DataKeys: decoded.DataKeys, NodeKeys: decoded.NodeKeys}
-	s.SiteKey, err = gmcrypto.ParseKey(decoded.SiteKey, nil)
+	s.SiteKey, err = gmcrypto.ParseKey(decoded.SiteKey, nil /* no passphrase */)
 	if err == nil && len(decoded.Recovery) > 0 {
 		s.Recovery, err = gmcrypto.ParsePublicKey(decoded.Recovery)
 	}

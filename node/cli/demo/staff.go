@@ -72,7 +72,7 @@ const personsCSVFormat = `name,unit,title,phone,filed,deputy,account
 // files. The scenario's counties also get a scan report.
 func (s *scenario) setUpStaff(ctx context.Context, n *Node) error {
 	c := n.Client()
-	if n.Site != province { // the province got its administrator with the links
+	if n.Site != province { // openConsole creates the province's administrator
 		if _, err := c.AddUser(ctx, adminAccount()); err != nil {
 			return err
 		}

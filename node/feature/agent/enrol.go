@@ -137,7 +137,7 @@ func Enrol(ctx context.Context, dial Dial, dataDir, name string, token protocol.
 
 // ensureKey loads a key, or creates and saves one. The key is on disk before it is ever sent.
 func ensureKey(path string) (*gmcrypto.PrivateKey, error) {
-	key, err := gmcrypto.LoadKey(path, nil)
+	key, err := gmcrypto.LoadKey(path, nil /* no passphrase */)
 	if !errors.Is(err, os.ErrNotExist) {
 		return key, err
 	}
@@ -145,7 +145,7 @@ func ensureKey(path string) (*gmcrypto.PrivateKey, error) {
 	if err != nil {
 		return nil, err
 	}
-	return key, gmcrypto.SaveKey(path, key, nil)
+	return key, gmcrypto.SaveKey(path, key, nil /* no passphrase */)
 }
 
 func saveJSON(path string, v any) error {

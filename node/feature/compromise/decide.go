@@ -14,7 +14,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// maxSettledAtOnce is the number of alert groups that one decision of triage takes.
+// maxSettledAtOnce is the most alert groups that one call of Triage.Decide may settle. An alert group is a set of
+// similar alerts. To settle it is to close it, mark it as a false positive or reopen it.
 const maxSettledAtOnce = 500
 
 // HostDecisionRequest is a person's decision about a host.
@@ -31,11 +32,12 @@ type HostDecisionResult struct {
 	Unsettled int `json:"unsettled" doc:"alert groups that stay open: somebody else has them, or they concern another open host"`
 }
 
-// Decide records a decision about a host, and settles or reopens its alert groups. ref is as for [Service.HostStory].
+// Decide records a decision about a host, and settles or reopens its alert groups. ref is the host's ID, address or
+// name.
 func (svc *Service) Decide(
 	ctx context.Context, by triage.Person, ref string, request HostDecisionRequest,
 ) (HostDecisionResult, error) {
-	snap, err := svc.findHost(ref, nil)
+	snap, err := svc.findHost(ref, nil /* any host */)
 	if err != nil {
 		return HostDecisionResult{}, err
 	}
@@ -59,13 +61,13 @@ func (svc *Service) Decide(
 		}
 		result.Settled += len(outcome.Done)
 		for _, refusal := range outcome.Refused {
-			if refusal.Holder != nil {
+			if refusal.Holder != nil { // the group is assigned to somebody else
 				result.Unsettled++
 			}
 		}
 	}
-	// A reopened suspicion may have expired meanwhile. The host is then returned as it was.
-	if after, err := svc.findHost(string(snap.ID), nil); err == nil {
+	// The lookup fails if a reopened host has only expired findings. The result then keeps the host's earlier state.
+	if after, err := svc.findHost(string(snap.ID), nil /* any host */); err == nil {
 		result.Host = after.Host
 	}
 	return result, nil
@@ -90,18 +92,20 @@ func (svc *Service) checkDecision(snap *snapshot, by triage.Person, verb Verb) e
 		}
 	case verb != Reopen && snap.State.IsClosed():
 		return fmt.Errorf("%w: the host is closed; reopen it first", ErrInvalid)
-	// Otherwise a county could take a host off the list that the province has confirmed.
+	// A lower site, such as a county, must not undo a confirmation by a higher site, such as the province.
 	case (verb == MarkFalse || verb == Reopen) && snap.confirmedBy != "" && topology.Outranks(snap.confirmedBy, svc.cfg.Site):
 		return fmt.Errorf("%w: site %s has confirmed that the host is compromised; ask there", ErrInvalid, snap.confirmedBy)
 	}
 	return nil
 }
 
-// appendActs writes the action to each of the host's records, in one commit.
+// appendActs appends the action to the replicated log of decisions, in one commit. A host has one record for each of
+// its addresses and names, and each record gets its own log entry (an act).
 func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) error {
 	now := time.Now().UTC()
 	if a.Verb == Clean {
-		// The host's site may have a clock that is ahead of this one.
+		// Clean covers the host's activity until UpTo. The last alert may be later than now if the clock of the host's
+		// site is ahead of this one.
 		a.UpTo = later(now, snap.Last)
 	}
 	if a.Verb == Undo {
@@ -119,6 +123,7 @@ func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) er
 		if err != nil {
 			return err
 		}
+		// Pass the record's current acts as Seen, so that Append fails if another act is added in the meantime.
 		seen, err := svc.cfg.Log.Read(id.asCase())
 		if err != nil {
 			return err
@@ -146,12 +151,15 @@ func (svc *Service) groupsToSettle(
 	if err != nil {
 		return nil, 0, err
 	}
+	// Of the groups that involve the host, consider those that are relevant to its verdict.
 	for _, g := range snap.selectStory(involved) {
-		// Only the evidence is false. The attempts around it were real.
+		// Cleaning a host, or reopening a cleaned one, applies to all of them. A false positive applies only to the
+		// groups that indicate compromise (g.proves), because the other attack attempts were real.
 		if verb == Clean || snap.State == Cleaned || g.proves != "" {
 			groups = append(groups, g.ID)
 		}
 	}
+	// Add the groups of the findings on which the verdict is based (its grounds).
 	for _, g := range snap.grounds {
 		for _, span := range g.Groups {
 			groups = append(groups, span.ID)
@@ -162,7 +170,7 @@ func (svc *Service) groupsToSettle(
 		return groups, 0, nil
 	}
 	err = svc.read(func(ix *index) {
-		// Closing a false positive would make it count again.
+		// Leave false positives alone. Closing such a group would replace that mark, and make it count as evidence.
 		groups = slices.DeleteFunc(groups, func(id triage.ID) bool { return ix.falseGroups[id] })
 		needed := ix.groupsOfOpenHosts(snap)
 		total := len(groups)
@@ -172,7 +180,7 @@ func (svc *Service) groupsToSettle(
 	return groups, shared, err
 }
 
-// groupsOfOpenHosts returns the alert groups that decide about the other open hosts of a host's site.
+// groupsOfOpenHosts returns the alert groups that support the verdicts of the other open hosts at the site of except.
 func (ix *index) groupsOfOpenHosts(except *snapshot) map[triage.ID]bool {
 	groups := map[triage.ID]bool{}
 	for _, h := range ix.hosts {
@@ -195,7 +203,7 @@ func groupDecision(request HostDecisionRequest, groups []triage.ID) triage.Decis
 		d.Verb = triage.MarkFalsePositive
 		d.Text = cmp.Or(d.Text, "主机已标记为误报 (the host was marked as a false positive)")
 	case Reopen, Undo:
-		// The person who closed the groups still holds them.
+		// The groups are still assigned to the person who closed them, so Override is needed.
 		d.Verb = triage.Reopen
 		d.Override = true
 	}

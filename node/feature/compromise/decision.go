@@ -29,7 +29,8 @@ const (
 // Verbs lists all verbs. It is read-only.
 var Verbs = []Verb{Contain, Clean, MarkFalse, Confirm, Reopen, Undo}
 
-// action is the content of an act. It is exchanged between sites as JSON, so fields may only be added.
+// action is one decision as stored in the body of an act, which is an entry in a log that is replicated between sites.
+// It is exchanged as JSON, so fields may only be added.
 type action struct {
 	Verb Verb          `json:"verb"`
 	By   triage.Person `json:"by"`
@@ -50,7 +51,8 @@ type HostDecision struct {
 	Text string        `json:"text,omitempty"`
 }
 
-// decisions is the effect of all acts on one record. The zero value means that nobody has decided anything.
+// decisions is the combined effect of all acts on one record, which holds the findings about one address or host name.
+// The zero value means that nobody has decided anything.
 type decisions struct {
 	history     []HostDecision
 	confirmedBy identity.Site
@@ -63,12 +65,14 @@ type decisions struct {
 	wasConfirmed  bool // the host was confirmed when it was cleaned
 }
 
+// asCase returns the key under which the log stores the acts on the record with this ID.
 func (id ID) asCase() acts.Case {
 	site, key := id.split()
 	return acts.Case{Topic: topic, Home: site, Key: key}
 }
 
-// deriveDecisions replays the acts on a record. Acts that are unreadable or come from a later release have no effect.
+// deriveDecisions replays the acts on a record. An act has no effect if it is unreadable, has an implausible time, or
+// has an unknown verb from a later release.
 func deriveDecisions(list []acts.Act) *decisions {
 	type timedAction struct {
 		action
@@ -114,7 +118,7 @@ func (d *decisions) apply(a *action, at time.Time) {
 		d.confirmedBy = a.By.Site
 	case Reopen:
 		*d = decisions{history: d.history}
-	case Undo: // deriveDecisions has dropped the decision
+	case Undo: // deriveDecisions has already removed the decision that is undone
 	}
 }
 

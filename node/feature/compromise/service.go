@@ -31,8 +31,9 @@ var (
 	ErrInvalid    = errors.New("that cannot be done")
 )
 
-// A site keeps at most maxRecords records, and as many derived ones. The last sixth is reserved for conclusive
-// findings, so that a flood of suspicions cannot hide a compromised host.
+// A record holds the findings (evidence of compromise) about one address or host name. A site keeps at most maxRecords
+// records about its own hosts, and as many derived ones (see Service.derived). The last sixth is reserved for
+// conclusive findings, so that a flood of suspicions cannot hide a compromised host.
 const (
 	maxRecords        = 150_000
 	maxSuspectRecords = maxRecords * 5 / 6
@@ -46,7 +47,8 @@ type Triage interface {
 	Decide(ctx context.Context, by triage.Person, d triage.Decision) (triage.Outcome, error)
 }
 
-// AlertFeed supplies each new alert as a group of its own; see [triage.Alerts].
+// AlertFeed supplies each new alert, in the form of an alert group that holds only that alert. If there are too many,
+// it skips the oldest, and missed is the time up to which it skipped. See [triage.Alerts].
 type AlertFeed interface {
 	ReadNew(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error)
 }
@@ -73,7 +75,7 @@ type Config struct {
 	WaitApplied func(context.Context)
 	// WatchLedger returns a channel that is closed when the ledger next changes.
 	WatchLedger func() <-chan struct{}
-	// NewFeed returns a feed that has read nothing yet, and that passes over the sites which skip selects.
+	// NewFeed returns a feed that has read nothing yet. The feed omits the sites for which skip returns true.
 	NewFeed func(skip func(identity.Site) bool) AlertFeed
 	// Directories returns the asset directories of this site and the sites below.
 	Directories func() (map[identity.Site]*directory.View, error)
@@ -88,9 +90,13 @@ type Service struct {
 	cfg   Config
 	index *index
 
-	reported *lwwstore.Collection[*record]   // by the key in the record's ID
-	derived  *lwwstore.Collection[*record]   // by ID
-	progress *lwwstore.Collection[time.Time] // see progressKey
+	// reported holds the records that each site writes about its own hosts, by the key in the record's ID.
+	reported *lwwstore.Collection[*record]
+	// derived holds, by ID, the records that this site builds from the alerts of lower sites that run a release without
+	// records.
+	derived *lwwstore.Collection[*record]
+	// progress holds the time up to which all alerts have been processed.
+	progress *lwwstore.Collection[time.Time]
 
 	refused atomic.Uint64
 }
@@ -108,7 +114,7 @@ func New(cfg Config) (*Service, error) {
 		svc.index.noteChange(change{id: ID(item.Origin.String() + "-" + item.Key)}, valueOf(item))
 	})
 	errDerived := svc.derived.Watch(func(item lwwstore.Item[*record]) {
-		// A site below could send items of this collection, and name any site in their keys.
+		// Accept only this site's own items. A site below could send some too, and name any site in their keys.
 		if item.Origin == cfg.Site {
 			svc.index.noteChange(change{id: ID(item.Key), derived: true}, valueOf(item))
 		}
@@ -134,7 +140,8 @@ func (svc *Service) read(f func(ix *index)) error {
 	return svc.index.read(svc.cfg.Clock.Now(), func() { f(svc.index) })
 }
 
-// checkScope refuses a site that is not in this site's subtree, whose empty list would suggest that it is clean.
+// checkScope refuses a site outside this site's subtree. Returning an empty list of hosts instead would suggest that
+// the site is clean.
 func (svc *Service) checkScope(scope triage.Scope) error {
 	if site, _ := scope.Site(); site != "" && !svc.cfg.Tree.Contains(svc.cfg.Site, site) {
 		return fmt.Errorf("%w: site %s is not this site or below it", ErrInvalid, site)
@@ -148,28 +155,31 @@ func (svc *Service) isVisible(h *host, scope triage.Scope) bool {
 	return h.verdict.certainty != "" && svc.cfg.Tree.Contains(svc.cfg.Site, h.site) && scope.Covers(svc.cfg.Tree, h.site)
 }
 
-// subjectIn returns the holder of an address at the time of a group's newest alert. Only a site itself knows when its
-// addresses changed hands.
+// subjectIn returns the host that had an address at the time of a group's newest alert. Only a site itself knows when
+// its addresses were reassigned, so a host of another site is identified by the address alone.
 func (svc *Service) subjectIn(g *triage.Group, address netip.Addr) hostmap.Subject {
 	if g.Origin != svc.cfg.Site {
 		return hostmap.Subject{Address: address}
 	}
-	// In the replay of an old capture, leases have the times of their packets.
+	// Prefer the packet's time to the time of detection, because the address leases in a replayed capture are recorded
+	// with packet times too.
 	return svc.cfg.Hosts.SubjectAt(address, cmp.Or(g.Packet, g.Last))
 }
 
 // party is a host of a site, as the victim or the attacker of an alert group.
 type party struct {
 	subject     hostmap.Subject
-	behindRelay bool
+	behindRelay bool // the address belongs to a relay, such as a proxy, and the host behind it is unknown
 }
 
 // victimOf returns the site's own host that a group's alerts are about.
 func (svc *Service) victimOf(g *triage.Group) (party, bool) {
 	address, err := netip.ParseAddr(g.Victim)
 	name := hostNameOf(g)
-	// In a log, a loopback address means the host that wrote it.
-	if err == nil && g.VictimInside && (g.Host == "" && name == "" || !address.IsLoopback()) {
+	// g.Host is the name or address of the host on which a logged event happened. In a log, a loopback address means
+	// that host, which is handled below.
+	meansLoggingHost := address.IsLoopback() && (g.Host != "" || name != "")
+	if err == nil && g.VictimInside && !meansLoggingHost {
 		return party{svc.subjectIn(g, address), g.BehindRelay == g.Victim}, true
 	}
 	if logged, err := netip.ParseAddr(g.Host); err == nil {
@@ -189,7 +199,8 @@ func (svc *Service) attackerOf(g *triage.Group) (party, bool) {
 
 func (p party) id(site identity.Site) ID { return makeID(site, p.subject, p.behindRelay) }
 
-// identify returns the host key and the latest address of a party.
+// identify returns the host key and the latest address of a party. All records of one machine have the same host key.
+// The key is empty for a host of another site or behind a relay.
 func (svc *Service) identify(site identity.Site, p party) (hostKey string, address netip.Addr) {
 	if site != svc.cfg.Site || p.behindRelay {
 		return "", p.subject.Address
@@ -198,6 +209,6 @@ func (svc *Service) identify(site identity.Site, p party) (hostKey string, addre
 	if !known.Address.IsValid() {
 		known.Address = p.subject.Address
 	}
-	// The key may be a name or a hardware address, which must not leave the site.
+	// Hash the key, because it may be a name or a hardware address, which must not leave the site.
 	return digest(known.Key), known.Address
 }

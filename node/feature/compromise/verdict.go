@@ -42,10 +42,10 @@ const suspicionTTL = 14 * 24 * time.Hour
 type verdict struct {
 	certainty Certainty
 	state     State
-	// grounds are the findings that decide, the most telling first. They are not empty if certainty is set.
+	// grounds lists the findings that support the verdict, the strongest first. It is not empty if certainty is set.
 	grounds   []ground
-	level     int
-	confirmed bool
+	level     int  // the most severe alert level of the grounds; a lower number is more severe
+	confirmed bool // a person has confirmed the compromise
 	reopened  bool // activity has resumed after the host was cleaned
 
 	first, last time.Time
@@ -54,7 +54,8 @@ type verdict struct {
 	expires     time.Time // when the first of the grounds stops counting; zero for never
 }
 
-// ground is a finding that counts toward a verdict.
+// ground is a finding that counts toward a verdict. A finding summarises the alerts of one detection, and belongs to an
+// entry, which is the record of one of the host's addresses or names.
 type ground struct {
 	*finding
 	entry *entry
@@ -62,9 +63,11 @@ type ground struct {
 	fromCompromised bool
 }
 
-// strength is that of the finding, but at least suspicious: a finding that proves nothing is no ground.
+// strength returns the finding's strength, raised to at least Suspicious. This matters for a finding that has no
+// strength of its own and counts only because of fromCompromised.
 func (g ground) strength() evidence.Strength { return g.Strength.Stronger(evidence.Suspicious) }
 
+// compareGrounds sorts the strongest evidence first. Family.EN is set if the malware family is known.
 func compareGrounds(a, b ground) int {
 	return cmp.Or(
 		cmp.Compare(strengthRank(a.strength()), strengthRank(b.strength())),
@@ -100,7 +103,7 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 			g := ground{finding: &e.record().Findings[i], entry: e}
 			g.fromCompromised = g.isRemoteExecution() && ix.wasCompromised(g.PeerID, g.First)
 			switch {
-			case g.Strength == evidence.None && !g.fromCompromised:
+			case g.Strength == evidence.None && !g.fromCompromised: // no sign of compromise, so ignore it
 			case slices.Contains(d.falseFindings, g.Key), ix.areAllFalse(g.Groups):
 				dismissed = append(dismissed, g)
 			case !g.Last.After(d.cleanedUpTo):
@@ -110,7 +113,7 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 			}
 		}
 	}
-	// A confirmed or contained host stays listed until somebody closes it, however quiet it is.
+	// Findings do not expire while the host is confirmed, is contained or has conclusive evidence against it.
 	isKept := v.confirmed || ix.areAllContained(current) || slices.ContainsFunc(current, isConclusive)
 	if !isKept {
 		current = slices.DeleteFunc(current, func(g ground) bool { return now.Sub(g.Last) >= suspicionTTL })
@@ -140,7 +143,8 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 
 func isConclusive(g ground) bool { return g.Strength == evidence.Conclusive }
 
-// certaintyOf counts each detection once, however often it has fired.
+// certaintyOf derives the certainty from the grounds. Evidence that is not conclusive weighs more if it spans several
+// attack stages or detection sources. Each detection counts once, however often it has fired.
 func certaintyOf(grounds []ground, confirmed bool) Certainty {
 	if confirmed || slices.ContainsFunc(grounds, isConclusive) {
 		return Compromised
@@ -209,6 +213,7 @@ func (f *finding) firstAfter(t time.Time) time.Time {
 	return first
 }
 
+// areAllFalse reports whether all the alert groups are marked as false positives.
 func (ix *index) areAllFalse(groups []groupSpan) bool {
 	return !slices.ContainsFunc(groups, func(g groupSpan) bool { return !ix.falseGroups[g.ID] })
 }

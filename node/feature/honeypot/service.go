@@ -37,7 +37,7 @@ type Config struct {
 	Name, Node   string // the site's display name; this node's name
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
-	Memory       int64 // memory limit of the child process in bytes; 0: no limit
+	Memory       int64 // memory limit in bytes of the process that runs the honeypots; 0: no limit
 	IsLeader     func() bool
 	Nodes        func() map[string]bool // the site's nodes, and whether each is alive
 	LookupAsset  func(netip.Addr) (asset string, inside bool)
@@ -49,7 +49,7 @@ type Config struct {
 // Service manages a site's honeypots on one of its nodes.
 type Service struct {
 	ConnectionCount atomic.Uint64
-	// connections that were not served, or whose transcript or daily summary could not be stored
+	// DroppedCount counts connections that were not served, or whose transcript or daily summary could not be stored.
 	DroppedCount atomic.Uint64
 
 	cfg         Config

@@ -10,8 +10,8 @@ import (
 
 // Verdict is a user's decision about a vulnerability.
 type Verdict struct {
-	// The state "open" revokes a decision. "mended" records a fix that was verified manually, and holds until the
-	// vulnerability is reported again.
+	// The state "open" revokes a decision. The state Fixed records a fix that was verified manually, and holds until
+	// the vulnerability is reported again.
 	State  State  `json:"state" enum:"open,accepted,false,mended" doc:"open takes a decision back; mended is a retest by hand, and holds until it is seen again"`
 	Reason string `json:"reason,omitempty" maxLength:"500"`
 	// Until is the end of a risk acceptance. It must be within a year.

@@ -113,7 +113,7 @@ func borders(colour uint32, weight float64, sides ...string) (out string) {
 // such as a border.
 const thinParagraph = `<w:p><w:pPr>%s<w:spacing w:after="0" w:line="20" w:lineRule="exact"/></w:pPr></w:p>`
 
-// rule draws a horizontal line, as the bottom border of an empty paragraph.
+// horizontalRule draws a horizontal line, as the bottom border of an empty paragraph.
 func (r *docxRenderer) horizontalRule(colour uint32, weight float64) {
 	fmt.Fprintf(&r.body, thinParagraph, "<w:pBdr>"+borders(colour, weight, "bottom")+"</w:pBdr>")
 }

@@ -45,7 +45,7 @@ func (s *Server) Addr() net.Addr { return s.listener.Addr() }
 // Run serves until ctx ends, and then gives running requests up to shutdownTimeout to finish. It returns nil if ctx
 // stopped it.
 func (s *Server) Run(ctx context.Context) error {
-	// makes Serve below return, which reports any error
+	// Closing the listener makes Serve return.
 	stop := context.AfterFunc(ctx, func() { _ = s.listener.Close() })
 	defer stop()
 	err := s.http.Serve(s.listener)

@@ -34,7 +34,7 @@ type alertSink struct {
 	addressInfo alertcodec.Known
 
 	groupOf func(*api.Alert) string // names an alert's triage group; may be nil
-	admit   func(*alert.Alert) bool // see Config.Admit
+	admit   func(*alert.Alert) bool // reports whether to record an aggregated alert; nil records all
 
 	replayName string // name of a capture that is replayed with its own times; otherwise ""
 	batching   bool   // a file is read at full speed

@@ -69,7 +69,7 @@ func (m *Mesh) open(h *module.Host) error {
 	}
 	// Services start in ascending Order and stop in reverse, and Why gives the reason for each position. The service
 	// named "door" authorizes peers. It stops late, so that it can end the sessions of revoked peers during most of the
-	// shutdown.
+	// shutdown. Budget is a service's timeout for stopping.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "link",

@@ -7,8 +7,8 @@
 //
 // "enrol" and "agent" are open to any peer. The peer proves its invitation, or presents its token, inside the stream.
 //
-// "renew" and "topology" are open to the nodes of a child, including a child that was moved to another parent. They
-// must present the child's recorded site key or the previous one. Their certificates may have expired.
+// "renew" and link.KindTopology are open to the nodes of a child, including a child that was moved to another parent.
+// They must present the child's recorded site key or the previous one. Their certificates may have expired.
 //
 // "raft", "gossip", "forward", "segment" and "member" are open to the nodes of this site that are listed under the name
 // and key that they present.

@@ -10,9 +10,12 @@ import (
 	"fengsui/analyze/alert"
 )
 
+// A row is one group of alerts with its status. The alert list folds rows that show the same act of an attacker into
+// one line. A report is an alert from a third-party security device, as opposed to one of our own detectors.
+
 const (
-	// maxReportLag is how far apart a device's report and another finding of the same act may be. Devices report in
-	// batches, and their clocks drift.
+	// maxReportLag is the longest time between a device's report and another alert about the same act. Devices report
+	// in batches, and their clocks drift.
 	maxReportLag = 5 * time.Minute
 	// maxLinesCompared limits the lines of one attacker and victim with which a device's row is compared.
 	maxLinesCompared = 64
@@ -29,7 +32,8 @@ const (
 	sameTitle
 )
 
-// foldKey holds what the rows of one act have in common. Rows in different states are never folded together.
+// foldKey holds the values that rows must share to be folded together: the site, attacker and victim (pair), and the
+// triage state.
 type foldKey struct {
 	pair
 	state State
@@ -37,13 +41,15 @@ type foldKey struct {
 
 func (r row) foldKey() foldKey { return foldKey{r.group.pair(), r.state} }
 
-// isDeviceReport reports whether the row is a security device's, and has the two parties by which it can be folded.
+// isDeviceReport reports whether the row comes from a security device and names both an attacker and a victim,
+// without which it cannot be folded.
 func (r row) isDeviceReport() bool {
 	return r.group.Detector == alert.Device && r.group.Attacker != "" && r.group.Victim != ""
 }
 
-// foldLines yields all rows as the lines that the list displays. It extends foldRequests: a security device's row joins
-// the line that shows the same act, whether we or another device have seen it.
+// foldLines yields all rows as the lines that the list displays. First, foldRequests folds the rows that come from the
+// same network request. A security device's row then joins the line that shows the same act, whether that line comes
+// from our own detectors or from another device.
 func foldLines(rows []row) iter.Seq[[]row] {
 	// linesByKey has a key for each pair that a device has reported. Only their lines need to be kept in memory.
 	linesByKey := map[foldKey][][]row{}
@@ -74,7 +80,8 @@ func foldLines(rows []row) iter.Seq[[]row] {
 	}
 }
 
-// foldReports folds the devices' rows among the lines of one attacker and victim into the lines that are most like them.
+// foldReports takes the lines of one attacker and victim, and merges each device's line into the most similar other
+// line that shows the same act, if there is one.
 func foldReports(lines [][]row) (folded [][]row) {
 	// Our own lines come first. The order is fixed, so that all pages of a list fold alike.
 	slices.SortFunc(lines, func(a, b []row) int {
@@ -95,8 +102,8 @@ func foldReports(lines [][]row) (folded [][]row) {
 			folded = append(folded, line)
 			continue
 		}
-		// The line may share its array with other rows, so it is copied. The gravest row leads; among equals ours does,
-		// because it has the packets.
+		// The line may share its array with other rows, so it is copied. The most severe row (the lowest Level) comes
+		// first. On a tie our own row stays first, because it has the packets.
 		folded[best] = slices.Concat(folded[best], line)
 		slices.SortStableFunc(folded[best], func(a, b row) int { return cmp.Compare(a.group.Level, b.group.Level) })
 	}

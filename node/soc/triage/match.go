@@ -18,7 +18,8 @@ type matcher struct {
 	user   Person
 	filter *Filter
 	terms  []termMatcher
-	// reports whether a group is in the filter's bucket: one rule, attacker, victim or asset; nil: any
+	// inBucket reports whether a group belongs to the one rule, attacker, victim or asset that the filter's Bucket
+	// names. It is nil if the filter has no Bucket.
 	inBucket func(*Group) bool
 	source   netip.Prefix // zero: any
 	target   netip.Prefix

@@ -85,8 +85,8 @@ func (in *Inventory) isUnmodified(name string) bool {
 
 // syncSpare repairs a file from its copy in spare/, or the copy from the file. The caller must hold mu.
 //
-// sinceSave says what has happened since the inventory was saved. The value running means that the node is running now.
-// The value stopped means that it shut down cleanly, after which no file should have changed.
+// sinceSave says what has happened since the inventory was saved. nodeRunning means that the node is still running.
+// lastRunStopped means that it shut down cleanly, after which no file should have changed.
 func (in *Inventory) syncSpare(name string, k *Kind, sinceSave runState) error {
 	spareName := SpareDir + "/" + name
 	if sinceSave == nodeRunning && in.isUnmodified(name) && in.isUnmodified(spareName) {

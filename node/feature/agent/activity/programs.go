@@ -69,7 +69,7 @@ func newAssembler(ringBufferFD, missCounterFD int) (*assembler, error) {
 // executable is loaded but has not run yet.
 func (a *assembler) exec() asm.Instructions {
 	storeParentPID := a.copyMember(offsetParentPID, 4, "task_struct", "tgid")
-	// the kernel's global ID would name a different process in this PID namespace, so store 0
+	// Outside the initial PID namespace, the kernel's global ID would name a different process, so store 0.
 	if a.pidNamespace.Ino != initPIDNamespace {
 		storeParentPID = asm.Instructions{asm.StoreImm(regRecord, offsetParentPID, 0, asm.Word)}
 	}

@@ -12,7 +12,7 @@ const (
 	DeviceAlertsHeld    = "device_alerts_held"
 )
 
-// heldShownFor is how long a device is named after the rate limit last held back one of its alerts.
+// heldShownFor is how long a device is still reported once the rate limit has stopped holding back its alerts.
 const heldShownFor = time.Hour
 
 // deviceSpots finds alerts of security devices that did not reach the alert list, although nobody switched them off.
@@ -20,9 +20,12 @@ func (f *Facts) deviceSpots() (list []api.BlindSpot) {
 	var ignored, held uint64
 	var heldDevice string
 	for _, d := range f.Devices.Devices {
+		// BuiltinOffered means that the site has switched device alerts neither on nor off. A device's high and
+		// critical alerts (Severe) are then ignored, unless the device has a minimum level of its own (OwnLevel).
 		if f.Devices.State == api.BuiltinOffered && !d.OwnLevel {
 			ignored += d.Severe
 		}
+		// Find the device with the most alerts that the rate limit has held back.
 		if d.Held > held && f.Now.Sub(d.LastHeld) < heldShownFor {
 			held, heldDevice = d.Held, d.Name
 		}

@@ -35,8 +35,8 @@ type Job struct {
 	SavedValues Values // the result of Find
 }
 
-// Exchange is a step and its response, truncated and without secrets. Shows is set only for a check, and indicates whether
-// the action is present on the device or absent. Dry marks a step of a dry run, which was not sent.
+// Exchange is a step and its response, truncated and without secrets. Shows is set only for a check, and indicates
+// whether the action is present on the device or absent. Dry marks a step of a dry run, which was not sent.
 type Exchange struct {
 	At     time.Time `json:"at"`
 	Phase  string    `json:"phase" enum:"open,find,do,check,undo"`

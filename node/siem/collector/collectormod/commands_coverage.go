@@ -12,6 +12,9 @@ import (
 	"fengsui/node/siem/logcoverage"
 )
 
+// In this file, the two numbers passed to command.ForNode are the minimum and maximum number of positional arguments. A
+// table heading that ends in "…" marks a column that may be cut to fit the terminal.
+
 func logHostsCommand() command.Command {
 	const help = `Counts, for each host, the built-in detections that work, are unconfirmed, or are blind for lack of logs.
 A detection is unconfirmed if it needs a rare kind of log that has not been seen. TEXT is a part of the name.
@@ -65,6 +68,8 @@ func printLogHost(f *command.Flags, detail *logcoverage.LogHostDetail) error {
 	if err := logs.Print(f.Env.Stdout); err != nil {
 		return err
 	}
+	// gaps lists the missing kinds of log, the most useful first. Adds is the number of detections that a log would
+	// enable. NotSeen marks a rare kind of log, whose absence does not show a gap.
 	gaps := slices.DeleteFunc(slices.Clone(detail.Logs), func(log logcoverage.HostLog) bool {
 		return log.Adds == 0 || log.State == logcoverage.NotSeen
 	})

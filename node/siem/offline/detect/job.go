@@ -29,8 +29,8 @@ type job struct {
 	opts       *settings
 	eng        *engine.Engine
 	signatures atomic.Pointer[signature.Set]
-	names      *signature.Names
-	shared     *signature.Shared
+	names      *signature.Names  // numbers the names that rules define, such as flowbits
+	shared     *signature.Shared // rule state common to all workers, such as threshold counts
 	stderr     io.Writer
 
 	alertWriter       *bufio.Writer // for alert lines; nil if standard output carries EVE, Suricata's JSON log format

@@ -126,7 +126,7 @@ func (r *run) report(took time.Duration) error {
 	if r.undated > 0 {
 		localize.Fprintf(r.Stderr, "; %d events name no time and were not counted", r.undated)
 	}
-	// The counter holds the state of the correlation rules, for a limited number of groups.
+	// The correlation rules keep state for a limited number of groups, and evict groups beyond that limit.
 	if n := r.correlations.Evicted(); n > 0 {
 		localize.Fprintf(r.Stderr, "; %d groups of correlations made room for others", n)
 	}

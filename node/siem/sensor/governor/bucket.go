@@ -68,7 +68,7 @@ func (b *Bucket) Take(ctx context.Context, n int) error {
 	b.mu.Lock()
 	b.taken += uint64(n)
 	var wait time.Duration
-	// a limiter refuses more than its burst at once
+	// The limiter refuses a reservation above its burst, so reserve in pieces. The last piece's delay covers them all.
 	for now, burst := b.clock.Now(), b.limiter.Burst(); n > 0; n -= burst {
 		wait = b.limiter.ReserveN(now, min(n, burst)).DelayFrom(now)
 	}

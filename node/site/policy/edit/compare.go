@@ -56,7 +56,8 @@ func lines(kind, text string) iter.Seq[line] {
 	}
 }
 
-// countEntries counts the entries of a document as a user would: rules, packs, or lines other than blanks and comments.
+// countEntries counts the entries of a document as a user would: rules, packs (descriptions of log formats), or lines
+// other than blanks and comments.
 func countEntries(kind, text string) (n int) {
 	// In these kinds of document, an entry begins with a certain key. For other kinds the prefix is empty, so every
 	// active line counts.

@@ -9,6 +9,9 @@ import (
 	"fengsui/node/module/command"
 )
 
+// In this file, ParseArgs and ParseAndDial take the minimum and maximum number of positional arguments, and their
+// description for the usage error. ParseAndDial also connects to the node.
+
 func siteInviteCommand() command.Command {
 	return command.Command{
 		Name:    "site invite",

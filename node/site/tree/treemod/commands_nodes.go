@@ -10,6 +10,9 @@ import (
 
 // There are three commands by which a node leaves its site: node remove, node replace and node leave. In each case the
 // node's key is revoked, so that every node refuses it. The remaining nodes then create new keys for the site.
+//
+// ParseAndDial parses the arguments and connects to the node. Like ParseArgs, it takes the minimum and maximum number
+// of positional arguments, and their description for the usage error.
 
 func nodeRemoveCommand() command.Command {
 	return command.Command{
@@ -98,7 +101,7 @@ func nodeReplaceCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			// on a retry, the node is already gone
+			// Ignore "not found", because on a retry the node is already gone.
 			if _, err := c.RemoveNode(ctx, f.Args[0], *reason); err != nil && api.CodeOf(err) != api.CodeNotFound {
 				return err
 			}

@@ -42,9 +42,10 @@ func County(t testing.TB, s *docstore.Store) *directory.Service {
 		}
 	}
 	svc := Empty(s, "440106")
-	// The last argument of Import is dryRun.
+	const dryRun = false
 	mustImport(svc.Units.Import(t.Context(),
-		Rows("id,name,roles,group,networks", "office,网信办,县委网信办", "school,教育局,成员单位,teachers,10.1.0.0/16"), false))
+		Rows("id,name,roles,group,networks", "office,网信办,县委网信办", "school,教育局,成员单位,teachers,10.1.0.0/16"), dryRun))
+	// The column "filed" is the function in which a person is registered for the unit: leader or incident responder.
 	mustImport(svc.Persons.Import(t.Context(), Rows(
 		"id,name,unit,account,phone,mail,filed,deputy,roles,language",
 		"chen,陈志远,网信办,chen,10000000001,chen@example.cn,responder,郑凯",
@@ -52,6 +53,6 @@ func County(t testing.TB, s *docstore.Store) *directory.Service {
 		"luo,罗文斌,网信办,luo,10000000003,,leader,郑凯,县政府",
 		"lin,林楚珊,教育局,lin,10000000004,,responder",
 		"zhou,周建民,教育局,,10000000005,,leader,,县委",
-	), false))
+	), dryRun))
 	return svc
 }

@@ -28,7 +28,8 @@ import { translateServerText } from '../words/node'
  *
  * In `Stats`, `alerts` counts by severity with critical first, and `public` counts public instances. `unread` means
  * that the cloud's API could not be read the last time. `data.rough` means that not everything is counted.
- * `instances` is a count of virtual machines in `Stats`, and a list of them in `data`.
+ * `instances` is a count of virtual machines in `Stats`, and a list of them in `data`. Unless loading has failed,
+ * the error message shows the node's reason, if any, for being unable to tell VPCs apart.
  */
 type Stats = Schemas['CloudFigures']
 const { t } = useI18n()

@@ -3,7 +3,10 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { formatCount } from '../words/format'
 
-/** The values of one field with their counts: five, and the rest on request. A value without rows is hidden unless it is selected. */
+/**
+ * A filter that lists the values of one field with their counts. It shows the first five values, and the rest on
+ * request. A selected value is always shown; any other value is hidden if its count is zero.
+ */
 const props = defineProps<{
   title: string
   values: { value: string; label?: string; count: number }[]

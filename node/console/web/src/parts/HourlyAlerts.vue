@@ -6,7 +6,10 @@ import { buildAlertChart, sum, alertsLink, type AlertStats } from '../alert-stat
 import BarChart from './BarChart.vue'
 import { formatCount } from '../words/format'
 
-/** The alerts of 24 hours. A bar or a range of bars links to its alerts, within `scope` if that differs from the page's scope. */
+/**
+ * One bar of alerts for each of 24 hours. A bar or a range of bars links to its alerts. `scope` selects the sites for
+ * these links, if they differ from the page's own selection.
+ */
 const { stats, scope } = defineProps<{ stats: AlertStats; scope?: string }>()
 const { t } = useI18n()
 const router = useRouter()

@@ -318,8 +318,9 @@ for (const [prefixes, ...lines] of groups)
 export const fieldLabel = (name: string) => (i18n.global.locale.value === 'zh' && labels.get(name)) || name
 
 /**
- * Replaces the field names in a scenario's reason with their labels. Only the places where a scenario puts a name are
- * looked at, so that a value or a quoted request stays as it was seen.
+ * Replaces a field name with its label in the Chinese text that explains why a detection scenario raised an alert. The
+ * pattern matches only where the node's sentences put a field name: at the start of "NAME is ..." or "NAME is unusual",
+ * and at the end of "... N different NAME". Values and quoted requests thus stay unchanged.
  */
 export const labelFieldsInReason = (reason: string) =>
   reason.replace(/^[\w.]+(?= (?:为|不合习惯))|(?<=^\w+ 内出现 \d+ 个不同的 )[\w.]+$/, fieldLabel)

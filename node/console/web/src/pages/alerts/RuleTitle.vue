@@ -2,10 +2,13 @@
 import { computed } from 'vue'
 import { splitTitle, groupTitle, type Group } from './group'
 
-/** A group's title, on one or at most two lines. The vendor's prefix follows as a tag, so that titles begin with their distinguishing words. */
+/**
+ * The title of an alert group, on at most two lines. A rule vendor's prefix is moved behind the title as a tag, so that
+ * titles begin with their distinguishing words.
+ */
 const { group: g } = defineProps<{ group: Group; oneLine?: boolean }>()
 const parts = computed(() => splitTitle(groupTitle(g)))
-/** The reporting device without its address, for which a row has no room. */
+/** The name of the reporting device. Its address, which follows in parentheses, is cut off to save space. */
 const productName = computed(() => g.reported_by?.split(' (')[0])
 </script>
 

@@ -50,7 +50,10 @@ const downloadFile = (sm3: string) =>
     )
   })
 
-/** Opens a dialog that asks for a reason and records the withdrawal. `said` holds the parameters of the case entry. */
+/**
+ * Opens a dialog that asks for a reason, and then adds the built-in event "file withdrawn" to the case. `said` holds
+ * the event's parameters.
+ */
 function withdrawFile(sm3: string, name: string) {
   caseDetails.beginOwn('file withdrawn', ['reason'], { said: { sm3 } }, name)
 }

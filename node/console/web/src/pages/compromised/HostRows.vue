@@ -15,7 +15,11 @@ import { formatAge } from '../../words/format'
 import { formatMinute } from '../../words/time'
 import { localizedWording } from '../../words/wording'
 
-/** Hosts with their verdicts and next steps. It has a column for the site if the scope has several. */
+/**
+ * A table of possibly compromised hosts, with their verdicts and next steps. It has a column for the site if the
+ * selected scope covers several sites. `behind_relay` means that the address belongs to a relay, and that the verdict
+ * is about a host behind that relay.
+ */
 const { hosts } = defineProps<{ hosts: Host[] }>()
 const { t } = useI18n()
 const router = useRouter()

@@ -16,7 +16,8 @@ import { formatDateTime } from '../../words/time'
 
 /**
  * Shows one data asset: its sensitivity grade, its vulnerabilities (`flaws`), and the class of data in each field. Each
- * grade and class comes with its reason, and a user can correct it.
+ * grade and class comes with its reason, and a user can correct it. `asset.unread` is the reason why the asset's
+ * content could not be read in full.
  */
 const { id } = defineProps<{ id: string; classes: DataClass[] }>()
 const emit = defineEmits<{ done: []; close: [] }>()

@@ -8,7 +8,10 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 import { formatDateTime } from '../../words/time'
 import { localizedWording } from '../../words/wording'
 
-/** The cases included in a count. `all` is the count. */
+/**
+ * Lists the cases behind one number of a statistical report. `all` is that number, and `items` may hold only the first
+ * of the cases. If `linked` is set, each case number links to its case.
+ */
 const { items = [], all = 0 } = defineProps<{ items?: Schemas['StatsItem'][]; all?: number; linked?: boolean }>()
 const { t } = useI18n()
 const columns = computed(() => ['number', 'title', 'unit', 'opened', 'stage'].map((c) => t(`periodic.column.${c}`)))
