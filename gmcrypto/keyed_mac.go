@@ -8,7 +8,8 @@ import (
 	"github.com/emmansun/gmsm/sm3"
 )
 
-// keyedMAC is HMACSM3 under one key. It hashes the key's two pads once, which is half the work for a short value.
+// keyedMAC computes HMAC-SM3 under one key. It reuses pooled HMAC states, in which the key's inner and outer pads are
+// already hashed. That saves half the work for a short value.
 type keyedMAC struct{ states sync.Pool }
 
 type macState struct {

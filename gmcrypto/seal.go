@@ -153,8 +153,8 @@ func (s *Sealer) awaitKey(number byte) []byte {
 		case index < len(keys):
 			return keys[index]
 		}
+		// The key is the next one to be added. Wait for an addition, and then look again.
 		select {
-		// The key is the next one to be added, and a key has now been added, so look again.
 		case <-added:
 		case <-timeout.C:
 			return nil

@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// shippedOriginalNames lists programs of Windows whose original name differs although nobody has renamed them.
+// shippedOriginalNames maps the Windows programs that ship under a name other than the OriginalFileName in their
+// version information to that original name. These programs must not count as renamed.
 var shippedOriginalNames = map[string]string{
 	"magnify":    "screenmagnifier",
 	"mavinject":  "mavinject64",
@@ -29,8 +30,9 @@ func fileName(path string) string {
 
 func programName(path string) string { return strings.TrimSuffix(fileName(path), ".exe") }
 
-// originalProgramName returns the program that a file's version information names. Makers also write "pwsh.dll",
-// "psexec.c" and "Cmd.Exe.MUI" there.
+// originalProgramName returns the program name in the OriginalFileName of a file's version information, or "" if there
+// is none. Vendors also write names such as "pwsh.dll", "psexec.c" and "Cmd.Exe.MUI" there. program is the file's
+// current name.
 func originalProgramName(originalFileName, program string) string {
 	name := strings.TrimSuffix(fileName(originalFileName), ".mui")
 	for _, suffix := range []string{".exe", ".dll", ".c"} {
@@ -45,30 +47,35 @@ func originalProgramName(originalFileName, program string) string {
 	return name
 }
 
+// setActor records the executable of the actor, the process that performs the event's activities.
 func (d *deriver) setActor(path string) {
 	d.actor.path = strings.ToLower(path)
 	d.actor.program = programName(d.actor.path)
 }
 
-// isRenamed reports whether the actor's file has lost its original name. A build such as procdump64 has not.
+// isRenamed reports whether the name of the actor's executable differs from its original name. Trailing digits are
+// ignored, so that a build such as procdump64 does not count as renamed.
 func (a actor) isRenamed() bool {
 	const buildSuffix = "0123456789"
 	return a.original != "" && strings.TrimRight(a.original, buildSuffix) != strings.TrimRight(a.program, buildSuffix)
 }
 
+// readProcessStart derives the activities of a Windows process creation: the creation itself, its normalized command,
+// and the effects of that command.
 func (d *deriver) readProcessStart() {
 	d.setActor(d.eventData("Image"))
 	line := d.sysmonText("CommandLine")
-	written, arguments := cmdline.CutProgram(line, fileName(d.actor.path))
-	d.actor.program = cmp.Or(d.actor.program, programName(written))
+	programInLine, arguments := cmdline.CutProgram(line, fileName(d.actor.path))
+	d.actor.program = cmp.Or(d.actor.program, programName(programInLine))
 	d.actor.parent = programName(d.eventData("ParentImage"))
 	d.actor.original = originalProgramName(d.eventData("OriginalFileName"), d.actor.program)
-	// Without the command line, a rule would take the process for one that has no arguments.
+	// If the command line was not logged, report no command. Otherwise a rule would see a process without arguments.
 	if line == "" {
 		d.add(Activity{Category: ProcessCreation})
 		return
 	}
 	command := cmdline.Normalize(cmp.Or(d.actor.original, d.actor.program) + " " + arguments)
+	// Disguises records the obfuscation techniques that were found in the command. Renaming counts as one.
 	if d.actor.isRenamed() {
 		command.Disguises |= cmdline.Renamed
 	}

@@ -6,6 +6,7 @@ import (
 	"fengsui/analyze/cmdline"
 )
 
+// addScript normalizes PowerShell code. It adds the result as a command activity, and also adds the command's effects.
 func (d *deriver) addScript(text string) {
 	if text == "" {
 		return
@@ -23,7 +24,8 @@ func (d *deriver) addHostApplication(line string) {
 
 func (d *deriver) readScriptBlock() { d.addScript(d.eventData("ScriptBlockText")) }
 
-// readModuleLog reads event 4103. Its labels are in the language of the host.
+// readModuleLog reads event 4103, PowerShell's module log. Its labels are in the host's language, so both the English
+// and the Chinese ones are tried.
 func (d *deriver) readModuleLog() {
 	d.addScript(rebuildPipeline(d.eventData("Payload")))
 	context := d.eventData("ContextInfo")
@@ -31,8 +33,8 @@ func (d *deriver) readModuleLog() {
 	d.addHostApplication(textBetween(context, "主机应用程序 = ", "引擎版本 = "))
 }
 
-// readClassicPowerShell reads events 400 and 800. One of their values describes the context, and in event 800 another
-// lists the commands of a pipeline.
+// readClassicPowerShell reads events 400 (engine start) and 800 (pipeline execution). One of their unnamed values
+// describes the context, and in event 800 another lists the commands of a pipeline.
 func (d *deriver) readClassicPowerShell() {
 	for _, value := range d.unnamedData() {
 		context, _, _ := strings.Cut(value, invocationLabel)
@@ -86,7 +88,7 @@ func rebuildPipeline(record string) string {
 	return out.String()
 }
 
-// parseBinding returns the name and the quoted value of a line that binds a parameter, in whichever language.
+// parseBinding returns the name and the quoted value of a ParameterBinding line, in English or in Chinese.
 func parseBinding(line string) (name, value string, ok bool) {
 	label, rest, _ := strings.Cut(line, "(")
 	if label != "ParameterBinding" && label != "参数绑定" {
@@ -102,7 +104,7 @@ func parseBinding(line string) (name, value string, ok bool) {
 func (d *deriver) readSQLAudit() {
 	for _, record := range d.unnamedData() {
 		columns, _, _ := strings.Cut(record, "\nstatement:")
-		// For a login, the column holds connection options or an error message.
+		// Skip logins, whose action_id begins with LGI. Their statement holds connection options or an error message.
 		if !strings.Contains(columns, "\naction_id:LGI") {
 			d.addCommand("sql", cmdline.Normalize(textBetween(record, "\nstatement:", "\nadditional_information:")))
 		}

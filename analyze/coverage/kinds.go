@@ -18,29 +18,30 @@ const (
 	Linux   = "linux"
 )
 
-// Kind is a group of events that are switched on together.
+// Kind is a kind of log: a group of events that one logging setting on a host switches on together.
 type Kind struct {
 	ID       string // stored, so it never changes
 	Platform string // "" for an application that runs on any host
 	Name     builtin.Text
 	Fix      builtin.Text // how to make the events arrive
-	// Rare is set if a host that is set up well may write no such event for weeks, or lack the role that writes them.
+	// Rare is set if a correctly configured host may log no such event for weeks, or may lack the server role that logs
+	// them.
 	Rare bool
 	// Requires is the ID of a frequent kind without which this one cannot arrive.
 	Requires string
 
-	channel        string   // of the Windows event log
-	eventIDs       []uint64 // anyID stands for all others of the channel
+	channel        string   // the Windows event log channel; "" for other logs
+	eventIDs       []uint64 // anyID stands for every ID of the channel that is not listed
 	providers      []string
-	hasCommandLine bool          // for event 4688
-	sources        []rule.Source // of a log that is no Windows event log
+	hasCommandLine bool          // event 4688 counts only if it includes the command line
+	sources        []rule.Source // the Sigma log sources, if this is not a Windows event log
 	category       string        // the value of event.category by which rules may select the events
 	fields         []string      // prefixes of the fields that are typical of the events
 }
 
 const (
 	anyID = 0
-	// keywords stands for the field of a test that searches the whole event.
+	// keywords is a placeholder in Kind.fields for a rule's keyword search, which names no field.
 	keywords = "(keywords)"
 
 	securityProvider = "Microsoft-Windows-Security-Auditing"
@@ -68,7 +69,7 @@ func Select(keep func(*Kind) bool) Set {
 	return s
 }
 
-// KindsOf returns the kinds of which an event of type t shows that they arrive.
+// KindsOf returns the kinds to which an event of type t belongs. Such an event shows that those kinds are collected.
 func KindsOf(t sigma.EventType) Set {
 	origin := t.Origin()
 	return Select(func(k *Kind) bool {
@@ -79,6 +80,7 @@ func KindsOf(t sigma.EventType) Set {
 		if !hasID || k.hasCommandLine && t.LacksCommandLine() {
 			return false
 		}
+		// The event must also come from the kind's channel. WindowsType converts the channel to its Sigma service name.
 		return origin.Matches(rule.Source{Product: Windows, Service: sigma.WindowsType(k.channel, anyID).Origin().Service})
 	})
 }

@@ -23,8 +23,8 @@ const (
 	reasonsMax = 3
 )
 
-// Model distinguishes generated names from names that people chose. Its JSON form is a policy document of the kind
-// "model".
+// Model distinguishes machine-generated domain names from names that people chose. Spelling measures the features of a
+// name, and Forest scores them. The model's JSON form is a policy document of the kind "model".
 type Model struct {
 	ml.Forest
 	Spelling
@@ -79,11 +79,11 @@ func (m *Model) Reasons(n Name) (list []Feature) {
 		return nil
 	}
 	x := m.Measure(n)
-	shares := m.Explain(x[:])
-	for len(list) < reasonsMax && slices.Max(shares) > 0 {
-		i := slices.Index(shares, slices.Max(shares))
+	contributions := m.Explain(x[:])
+	for len(list) < reasonsMax && slices.Max(contributions) > 0 {
+		i := slices.Index(contributions, slices.Max(contributions))
 		list = append(list, Features[i])
-		shares[i] = 0
+		contributions[i] = 0
 	}
 	return list
 }

@@ -10,16 +10,17 @@ import (
 	"fengsui/capture/event"
 )
 
-// Reason says why an address looks like a relay. Reasons are stored: do not change them.
+// Reason says why an address looks like a relay: a proxy, load balancer, CDN or DNS forwarder that passes on the
+// traffic of other hosts. Reasons are stored: do not change them.
 type Reason string
 
 // The reasons for suggestions.
 const (
 	// AnswersProxyRequests means that a server has served CONNECT or absolute URIs of other servers.
 	AnswersProxyRequests Reason = "answers_proxy_requests"
-	// NamesClients means that a peer has sent forwarding headers or the PROXY protocol for many clients.
+	// NamesClients means that a peer has named many different clients in forwarding headers or in the PROXY protocol.
 	NamesClients Reason = "names_clients"
-	// ForwardsQueries means that an inside name server has asked outside ones.
+	// ForwardsQueries means that a name server inside the site has sent queries to outside servers.
 	ForwardsQueries Reason = "forwards_queries"
 )
 
@@ -30,7 +31,7 @@ const (
 	minDNSClients     = 3
 )
 
-// Suggestion is an undeclared address that behaves like a relay.
+// Suggestion is an address that behaves like a relay, but that no user has declared as one.
 type Suggestion struct {
 	Address string    `json:"address"`
 	Kind    Kind      `json:"kind" enum:"proxy,load_balancer,cdn,dns_forwarder"`
@@ -44,7 +45,7 @@ type Suggester struct {
 	// Evicted counts the candidates that were forgotten because the table was full.
 	Evicted atomic.Uint64
 
-	table    *Table
+	table    *Table // the declared relays
 	isInside func(netip.Addr) bool
 
 	mu         sync.Mutex
@@ -71,6 +72,7 @@ func NewSuggester(table *Table, isInside func(netip.Addr) bool) *Suggester {
 
 // Event examines one event.
 func (s *Suggester) Event(e *event.Event) {
+	// claimed is the client for which the sender claims to forward: the last address in X-Forwarded-For or the like.
 	if claimed, _ := popHop(forwardedIn(e)); claimed.IsValid() {
 		s.observeClaim(e, claimed)
 	}
@@ -82,6 +84,8 @@ func (s *Suggester) Event(e *event.Event) {
 	}
 }
 
+// observeClaim records that the event's sender claims to forward for the client claimed. An outside sender is taken for
+// a CDN. An inside sender is taken for a proxy if the server is outside, and otherwise for a load balancer.
 func (s *Suggester) observeClaim(e *event.Event, claimed netip.Addr) {
 	peer := addressIn(e, event.SourceIP)
 	server := addressIn(e, event.DestinationIP)
@@ -106,12 +110,15 @@ func (s *Suggester) observeHTTP(e *event.Event) {
 	server := netip.AddrPortFrom(addressIn(e, event.DestinationIP), uint16(numberIn(e, event.DestinationPort)))
 	status := numberIn(e, event.HTTPResponseStatusCode)
 	isServed := status >= 200 && status < 300
+	// IsBeyond reports whether the requested target is evidently another server than the one that got the request.
 	// Outside clients are ignored: they probe for open proxies, and many web servers answer them with their home page.
 	if isServed && target.IsBeyond(server) && s.isInside(client) && s.isInside(server.Addr()) {
 		s.addClient(candidateKey{server.Addr(), AnswersProxyRequests}, Proxy, client)
 	}
 }
 
+// observeDNS examines an answered query from an inside client. An inside server becomes a candidate forwarder. If the
+// server is outside and the client is such a candidate, the candidate is marked as asking outside servers.
 func (s *Suggester) observeDNS(e *event.Event) {
 	if numberIn(e, event.DestinationPort) != dnsPort || e.Find(event.DNSResponseCode) == nil {
 		return

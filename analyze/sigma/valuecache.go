@@ -9,8 +9,9 @@ const (
 	maxCachedAtoms      = 8
 )
 
-// valueCache remembers which atoms of an index hold for a value. Most values in logs and traffic repeat, such as
-// program paths, accounts and user agents. The cache is direct-mapped: a value replaces the one with the same hash.
+// valueCache remembers which atoms of an index are true for a value. An atom is a single comparison in a rule, and an
+// index holds the atoms that test one field. Most values in logs and traffic repeat, such as program paths, accounts
+// and user agents. The cache is direct-mapped: a value replaces the one with the same hash.
 type valueCache [valueCacheEntries]cacheEntry
 
 type cacheEntry struct {
@@ -21,7 +22,7 @@ type cacheEntry struct {
 	value       [maxCachedValueBytes]byte
 }
 
-// entryFor returns the only entry in which a value of the index can be.
+// entryFor returns the one entry in which the value can be cached for the given index.
 func (c *valueCache) entryFor(in *index, value []byte) *cacheEntry {
 	return &c[maphash.Bytes(in.seed, value)%valueCacheEntries]
 }

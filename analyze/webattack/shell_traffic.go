@@ -14,15 +14,20 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// messageStartBytes is how much of two messages must be equal for them to begin alike.
+// messageStartBytes is how many leading bytes of a message are hashed, to detect messages that begin alike.
 const messageStartBytes = 10
 
 // inspectForShell looks for the use of a web shell in a request whose response is complete. app names the protocol.
 // Seeing the same exchange again has no effect.
+//
+// Web shells hide their commands in opaque data, which is data that looks encrypted or encoded. Each such exchange is
+// described by signs, the features that suggest a web shell. The tracker collects the exchanges of each endpoint (a
+// server, host name and path), and decides when an alert is due.
 func (in *inspector) inspectForShell(p *packet.Packet, f *flow.Flow, t *http.Transaction, app string) {
 	tracker := in.detector.shells
 	status := t.Response.Status
 	isRedirect := status/100 == 3
+	// Remember the pages that exist, so that comesFromPage can recognize a made-up referrer.
 	if string(t.Request.Method) == "GET" && (status == 200 || status == 304) && isPageResponse(&t.Response) {
 		tracker.addPage(tracker.pathKey(f.Server, requestPath(&t.Request)))
 	}
@@ -74,11 +79,13 @@ func (in *inspector) readOpaqueExchange(t *http.Transaction) (x opaqueExchange, 
 	tracker := in.detector.shells
 	responseBody := trimBOMAndSpace(unsafeString(t.Response.Body.Data))
 	hasBody := len(t.Request.Body.Data) >= minOpaqueBytes
+	// A request without a body may carry a command in its headers, but only a script's encoded response suggests that.
 	if !hasBody && (!beginsEncoded(responseBody) || !isScriptPath(requestPath(&t.Request))) {
 		return x, false
 	}
 	requestType := headerValue(&t.Request.Message, "content-type")
 	responseType := headerValue(&t.Response.Message, "content-type")
+	// Skip a particular protocol, such as gRPC or OCSP, whose messages are opaque by design.
 	if namesProtocol(requestType) && namesProtocol(responseType) {
 		return x, false
 	}
@@ -101,8 +108,10 @@ func (in *inspector) readOpaqueExchange(t *http.Transaction) (x opaqueExchange, 
 	}
 
 	response := findOpaque(responseBody, responseType)
+	// Tagged output is enclosed in hexadecimal markers.
 	x.signs.addIf(response.tagged || isTaggedText(responseBody), signTaggedOutput)
 	if response.form == notOpaque {
+		// A readable response counts only if it is tagged, or if findProofs finds the typical output of a command.
 		x.signs.addIf(findProofs(firstBytes(responseBody, maxOutputOffset), syntax.Command) != 0, signCommandOutput)
 		if !x.signs.has(signTaggedOutput) && !x.signs.has(signCommandOutput) {
 			return x, false
@@ -117,18 +126,20 @@ func (in *inspector) readOpaqueExchange(t *http.Transaction) (x opaqueExchange, 
 
 func firstBytes(s string, n int) string { return s[:min(len(s), n)] }
 
-// beginsEncoded is a quick test of whether a response may be encoded output. It spares ordinary pages a closer look.
+// beginsEncoded reports whether the start of a response looks like encoded output. It is a quick test that rules out
+// ordinary pages.
 func beginsEncoded(body string) bool {
 	const sniffBytes = 48
 	start := firstBytes(body, sniffBytes)
 	if strings.HasPrefix(start, "<") {
 		return isInTagElement(start)
 	}
+	// The only punctuation allowed is that of Base64.
 	return syntax.MarksOf(start)&^(syntax.Plus|syntax.Slash|syntax.Equals) == 0 && looksEncoded(start)
 }
 
 // findOpaqueHeaders returns the longest opaque value in the headers and cookies of a request, and a hash of all such
-// values. Credentials and validators are left out.
+// values. Credentials, session cookies, cache validators (If-*) and the user agent are left out.
 func (in *inspector) findOpaqueHeaders(r *http.Request) (longest opaqueData, hash uint64) {
 	for _, h := range r.Headers {
 		name := unsafeString(h.Name)
@@ -149,7 +160,7 @@ func (in *inspector) findOpaqueHeaders(r *http.Request) (longest opaqueData, has
 	return longest, hash
 }
 
-// comesFromPage reports whether a request shows that a page of the site has made it.
+// comesFromPage reports whether a request's headers show that a browser sent it from one of the website's pages.
 func (t *shellTracker) comesFromPage(f *flow.Flow, r *http.Request) bool {
 	if r.Get("origin") != nil || r.Get("sec-fetch-site") != nil || r.Get("x-requested-with") != nil {
 		return true

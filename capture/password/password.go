@@ -24,7 +24,7 @@ var commonStems = []string{
 // keyboardWalks holds runs of adjacent characters in the alphabet or on the keyboard.
 const keyboardWalks = "abcdefghijklmnopqrstuvwxyz qwertyuiop asdfghjkl zxcvbnm qaz2wsx3edc4rfv qaz@wsx#edc q2w3e4r5t6y qazwsxedc qweasdzxc"
 
-// Mark adds Tag to e if the password is weak. The guest logins anonymous and ftp are exempt.
+// Mark adds Tag to e if the password is weak. The public logins "anonymous" and "ftp" are exempt.
 func Mark(e *event.Event, user, password []byte) {
 	if name := strings.ToLower(string(user)); name != "anonymous" && name != "ftp" && Weak(name, string(password)) {
 		e.Strs(event.Tags, []string{Tag})

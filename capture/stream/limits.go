@@ -1,16 +1,17 @@
 package stream
 
-// Config configures session tracking. A zero limit takes the default given in its comment.
+// Config configures session tracking. A limit of zero selects the default.
 type Config struct {
-	Depth       int64 // bytes reassembled for one direction, 1 MiB; -1 = no limit
-	DirBytesMax int   // bytes stored for one direction at a time, 1 MiB
-	SegmentsMax int   // segments out of order for one direction, 512
-	BytesMax    int64 // bytes stored for all sessions, 256 MiB
-	// bytes of the previous raw chunk that the next one repeats, so that patterns match across chunks, 512; -1 = none
+	Depth       int64 // bytes reassembled for one direction; default 1 MiB, -1 means no limit
+	DirBytesMax int   // bytes stored for one direction at a time; default 1 MiB
+	SegmentsMax int   // segments out of order for one direction; default 512
+	BytesMax    int64 // bytes stored for all sessions; default 256 MiB
+	// LookBack is how many bytes of the previous raw chunk the next one repeats, so that patterns match across chunks.
+	// The default is 512, and -1 means none.
 	LookBack    int
 	Midstream   bool // pick up sessions whose handshake was not seen
 	AsyncOneway bool // follow sessions of which one direction is seen
-	// keep bytes for pattern matching (see Assembler.Raw); otherwise they are kept only for the parser
+	// Raw keeps the bytes for pattern matching too (see Assembler.Raw). Otherwise they are kept only for the parser.
 	Raw bool
 
 	// Repairs selects the sessions that are followed tentatively although the capture lacks part of their handshake.

@@ -55,6 +55,7 @@ func (e *Entry) After() Hash {
 	if e.Gap != nil {
 		return e.Gap.After
 	}
+	// Next hashes the previous head together with the batch's metadata and Root, the root hash of its records.
 	return Next(e.Before, e.First, e.Records, e.Ingest, e.Root)
 }
 
@@ -100,7 +101,8 @@ const (
 	// The first byte of a row is its kind.
 	rowBatch = 1
 	rowGap   = 2
-	// an unencrypted batch that the ledger created without access to a key; its secrets are already encrypted
+	// rowPlain is an unencrypted batch, which the ledger created without access to a key. Any secrets in its records
+	// are already encrypted.
 	rowPlain = 3
 
 	reasonBytesMax  = 200
@@ -123,6 +125,7 @@ func appendOutline(b []byte, o *Outline) []byte {
 	return binary.BigEndian.AppendUint32(b, uint32(o.High))
 }
 
+// readOutline decodes the output of appendOutline. The strings passed to r name the fields in error messages.
 func readOutline(r *reader) (o Outline) {
 	o.Root = r.hash("root")
 	o.Records, o.Size = int(r.u16("records")), int(r.u32("size"))

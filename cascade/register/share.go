@@ -95,7 +95,8 @@ func (s *Server) Shared() (*Shared, error) {
 // first.
 func (s *Server) Share(ctx context.Context, sh *Shared, encrypt func(node *gmcrypto.PublicKey) ([]byte, error)) error {
 	if sh.lastRevokedAt.After(sh.Drawn) && sh.Left {
-		// the revocation's time came from a clock that is ahead; otherwise Left would stay true
+		// The revocation was dated by a clock that is ahead. Move Drawn up to that time, or Left would stay true
+		// although new keys have been generated.
 		sh.Drawn = sh.lastRevokedAt
 	}
 	k := &wire.SiteKeys{Number: sh.Number + 1, SiteKey: fingerprint(sh.SiteKey), Drawn: sh.Drawn.UnixNano()}

@@ -35,17 +35,17 @@ func (d *delegate) GetBroadcasts(int, int) [][]byte { return nil }
 // LocalState has nothing to add to memberlist's own exchange.
 func (d *delegate) LocalState(bool) []byte { return nil }
 
-// MergeRemoteState ignores additions.
+// MergeRemoteState does nothing, because no node adds state to memberlist's own exchange.
 func (d *delegate) MergeRemoteState([]byte, bool) {}
 
 // NotifyJoin records a node that has joined or come back.
-func (d *delegate) NotifyJoin(n *memberlist.Node) { d.g.recordChange(Joined, n, true) }
+func (d *delegate) NotifyJoin(n *memberlist.Node) { d.g.recordChange(Joined, n, true /* alive */) }
 
 // NotifyLeave records a node that has left or is dead.
-func (d *delegate) NotifyLeave(n *memberlist.Node) { d.g.recordChange(Gone, n, false) }
+func (d *delegate) NotifyLeave(n *memberlist.Node) { d.g.recordChange(Gone, n, false /* alive */) }
 
 // NotifyUpdate records new metadata.
-func (d *delegate) NotifyUpdate(n *memberlist.Node) { d.g.recordChange(Updated, n, true) }
+func (d *delegate) NotifyUpdate(n *memberlist.Node) { d.g.recordChange(Updated, n, true /* alive */) }
 
 // NotifyConflict warns of two processes with the same node name. The cause is a copied data directory, or a node that
 // changed its address before its old instance was declared dead.

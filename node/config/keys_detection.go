@@ -2,9 +2,9 @@ package config
 
 import "fengsui/capture/zone"
 
-// detectionKeys returns the settings of traffic capture and detection. In each key, ptr returns the field that receives
-// the value. isFilePath marks a file name, which is resolved relative to the configuration file. An autoBool accepts
-// true, false or auto.
+// detectionKeys returns the settings of traffic capture and detection. In each key, field returns a pointer to the
+// variable that receives the value. isFilePath marks a file name, which is resolved relative to the configuration file.
+// An autoBool accepts true, false or auto.
 func detectionKeys() []key[Config] {
 	return []key[Config]{
 		{

@@ -1,11 +1,11 @@
 // Package logrules holds the built-in Sigma rules, for Linux, Windows, web servers and databases.
 //
-// A file in rules/ is a category. Its rules are plain Sigma with these custom attributes: title_zh, description_zh,
-// advice, advice_zh and proves (see evidence.ParseProof). The name of a rule is its ID. Advice that a rule leaves out
-// is that of the rule before it.
+// Each file in rules/ holds one category. Its rules are plain Sigma with these custom attributes: title_zh,
+// description_zh, advice, advice_zh and proves. The last states how strongly a match shows that a host is compromised
+// (see evidence.ParseProof). The name of a rule is its ID. A rule without advice inherits that of the previous rule.
 //
-// A rule of level informational is a base rule. It raises no alert and is no detection of its own. Correlations count
-// only base rules, so that switching a detection off never affects another one.
+// A rule of level informational is a base rule. It raises no alert and is not listed as a detection. Sigma correlation
+// rules count only the matches of base rules, so that switching a detection off never affects another one.
 package logrules
 
 import (
@@ -112,20 +112,20 @@ func parseEntries(category string, text []byte) (list []entry, err error) {
 func Files(off func(id string) bool) []sigma.File { return selectFiles(entries(), off) }
 
 func selectFiles(all []entry, off func(id string) bool) (list []sigma.File) {
-	countsByID := map[string][]string{}
+	baseRulesByID := map[string][]string{}
 	var pending []string
 	for _, e := range all {
-		countsByID[e.ID] = e.counts
+		baseRulesByID[e.ID] = e.counts
 		if !e.isBase && (off == nil || !off(e.ID)) {
 			pending = append(pending, e.ID)
 		}
 	}
-	// A base rule may itself be a correlation.
+	// Add the base rules of the enabled rules transitively, because a base rule may itself be a correlation.
 	needed := map[string]bool{}
 	for i := 0; i < len(pending); i++ {
 		if id := pending[i]; !needed[id] {
 			needed[id] = true
-			pending = append(pending, countsByID[id]...)
+			pending = append(pending, baseRulesByID[id]...)
 		}
 	}
 	for _, e := range all {

@@ -105,6 +105,7 @@ func parseTicketEncryption(value string) (func(v *View) bool, error) {
 	}
 	return func(v *View) bool {
 		t, ok := v.Tx.(*krb5proto.Transaction)
+		// Ticket is the encryption type of the ticket in a reply. It is set only if HasEncrypted is true.
 		return ok && t.HasEncrypted && matchesType(t.Ticket) != negated
 	}, nil
 }

@@ -13,8 +13,8 @@ const (
 // compiler translates a syntax tree into code for the backtracking search. It works from the end of the expression to
 // its beginning, so that the successor of each part is known when that part is compiled.
 //
-// The embedded code holds the result. Its list field is the program: a list of commands (instructions), which refer to
-// each other by index. The methods that add commands return such an index.
+// The embedded code holds the result. Its commands field is the program: a list of instructions, which refer to each
+// other by index. The methods that add commands return such an index.
 //
 // In a command, the field op is the operation. The fields x and y are the successors, or noPos for none. A fork tries x
 // first and y on backtracking, and a conditional command continues at x if its condition holds. The fields n, low and

@@ -9,7 +9,7 @@ const (
 	statusProxyAuthRequired = 407
 )
 
-// loginAttempt returns the login of a request that carries a password.
+// loginAttempt describes a request that carries credentials as a login attempt. The status gives the result.
 func (t *Transaction) loginAttempt() login.Attempt {
 	if !t.RequestSeen || !t.ResponseSeen {
 		return login.Attempt{}
@@ -22,14 +22,17 @@ func (t *Transaction) loginAttempt() login.Attempt {
 	attempt, ok := login.FromHeader(t.Request.Get(credentials))
 	switch {
 	case !ok || login.IsStale(t.Response.Get(challenge)):
+		// There is no result without credentials, or if the server only rejected an expired Digest nonce.
 	case status == statusUnauthorized:
 		attempt.Result = login.WrongPassword
 	case status == statusProxyAuthRequired:
 		attempt.Result = login.WrongPassword
-		attempt.AutoRetry = true // Every program on the host sends the stored password.
+		// Every program on the host sends the stored proxy password, without asking the user.
+		attempt.AutoRetry = true
 	case status >= 200 && status < 400:
 		attempt.Result = login.Success
-		attempt.Incidental = true // The password is sent with every request.
+		// The password is sent with every request, so the event is mainly about the request and not about the login.
+		attempt.Incidental = true
 	}
 	return attempt
 }

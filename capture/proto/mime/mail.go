@@ -18,10 +18,10 @@ const (
 	nameBytesMax    = 255
 	lineBytesMax    = 998  // RFC 5322 2.1.1
 	encodedLineMax  = 76   // RFC 2045 6.7, 6.8
-	fieldNameMax    = 75   // with its colon a line of 76
-	fieldValueMax   = 2000 // Suricata's threshold
+	fieldNameMax    = 75   // with its colon, a name of this length fills a line of 76 bytes
+	fieldValueMax   = 2000 // a longer value is an anomaly, as in Suricata
 	boundaryMax     = 254
-	pieceBytesMax   = 8 << 10
+	pieceBytesMax   = 8 << 10 // how much of an unfinished line is buffered
 )
 
 // Field is one header field.

@@ -4,7 +4,7 @@ import (
 	"fengsui/capture/login"
 )
 
-// loginResult returns the result of the login, or nothing for another command.
+// loginResult returns the result of the login, or "" if the transaction is not the login.
 func (t *Transaction) loginResult() login.Result {
 	if !t.Login() {
 		return ""
@@ -17,5 +17,6 @@ func (t *Transaction) loginResult() login.Result {
 	case "1049": // ER_BAD_DB_ERROR
 		return login.UnknownService
 	}
+	// For other outcomes, use the result that is common to all database protocols.
 	return t.LoginResult()
 }

@@ -15,12 +15,13 @@ const (
 	// are further hosts.
 	maxAnnouncements = 10
 	announceWindow   = 10 * time.Minute
-	// announceMaxAge keeps old findings quiet, such as those that are read after an upgrade.
+	// A host whose latest finding is older than announceMaxAge is not announced. Such findings are read after an
+	// upgrade, for example.
 	announceMaxAge = time.Hour
 )
 
-// announcer limits the messages about hosts. The notifier ignores a message that it has accepted before, so sent merely
-// keeps repeats from using up the limit.
+// announcer rate-limits the messages about hosts. The notifier itself ignores a message whose key it has accepted
+// before, so the keys in the field sent serve only to keep repeats from using up the limit.
 type announcer struct {
 	notifier    Notifier
 	sent        map[string]bool
@@ -28,9 +29,11 @@ type announcer struct {
 	count       int
 }
 
-// announce tells the duty officer of those of this site's hosts that have become highly suspect or compromised. changed
-// lists the records that were just written. A failure is only logged, because the alerts are notified in any case.
+// announce notifies the duty officer about this site's hosts that have become highly suspect or compromised. changed
+// lists the host records that were just written. A failure is only logged, because the underlying alerts have their own
+// notifications. The receiver, a follower, reads the alerts on the leader node and keeps those records up to date.
 func (f *follower) announce(ctx context.Context, changed []ID) {
+	// Without a current duty shift or a notification channel, a message has no destination.
 	if !f.cfg.Notifier.IsDutyRoomReachable() {
 		return
 	}
@@ -41,7 +44,8 @@ func (f *follower) announce(ctx context.Context, changed []ID) {
 		err = f.read(func(ix *index) {
 			for _, h := range f.hostsToAnnounce(ix, changed) {
 				hosts = append(hosts, f.describe(h, views))
-				// The key changes when the host becomes more certain, and when it is reopened.
+				// The key changes, and the host is announced again, when the verdict becomes more certain or when the
+				// host is reopened after a user has marked it as cleaned.
 				cleanedAt := ix.decisionsOn(h.id()).cleanedUpTo
 				keys = append(keys, fmt.Sprintf("compromised/%s/%s/%d", h.id(), h.verdict.certainty, cleanedAt.Unix()))
 			}
@@ -58,6 +62,7 @@ func (f *follower) announce(ctx context.Context, changed []ID) {
 // hostsToAnnounce returns the candidates for a message, the most certain first.
 func (f *follower) hostsToAnnounce(ix *index, changed []ID) (list []*host) {
 	candidates := map[*host]bool{}
+	// The verdicts of these hosts depend on those of other hosts, so they can change although their records have not.
 	for h := range ix.dependents {
 		candidates[h] = true
 	}
@@ -68,6 +73,7 @@ func (f *follower) hostsToAnnounce(ix *index, changed []ID) (list []*host) {
 	}
 	for h := range candidates {
 		v := &h.verdict
+		// Suspect is the lowest certainty, below highly suspect and compromised.
 		if h.site == f.cfg.Site && v.state == Open && v.certainty != Suspect && time.Since(v.last) < announceMaxAge {
 			list = append(list, h)
 		}

@@ -140,7 +140,9 @@ func (svc *Service) publishCatalogue(ctx context.Context, _ *view) (time.Duratio
 
 // Republish signs the catalogue even if it has not changed: after a restore, sites below may hold a version that this
 // site has forgotten.
-func (svc *Service) Republish(ctx context.Context) error { return svc.signCatalogue(ctx, true) }
+func (svc *Service) Republish(ctx context.Context) error {
+	return svc.signCatalogue(ctx, true /* force */)
+}
 
 // signCatalogue builds the catalogue and issues it as a new version of the policy. Unless force is set, it does nothing
 // if the catalogue is unchanged.

@@ -5,7 +5,8 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Expand rewrites a user's expression for a store into the basic language that every release understands.
+// Expand rewrites a user's search expression into the basic query language that the sites of every release understand.
+// store names the data to search, and "" means the alerts.
 func Expand(store, expr string) logsql.Expansion {
 	if store == "" || store == Alerts {
 		return records.Expand(expr)

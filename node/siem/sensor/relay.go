@@ -9,8 +9,9 @@ import (
 	"fengsui/capture/flow"
 )
 
-// clientWait is how long, by the packets' clock, an alert about a relay's request waits for another worker to read the
-// request of the relay's client. The kernel hands packets to each worker at least every 50 ms.
+// clientWait is how long, in packet time, an alert waits for its real client to become known. A relay, such as a proxy,
+// repeats its client's request, so the client can be found from the original request. Another worker may not have read
+// that request yet, but the kernel hands packets to each worker at least every 50 ms.
 const clientWait = 200 * time.Millisecond
 
 // unattributedAlert is an alert about a relay's request, whose client is not known yet.
@@ -20,11 +21,14 @@ type unattributedAlert struct {
 	flow    *flow.Flow
 }
 
-// attribute receives an alert from the detector, and puts the client of a declared relay in the relay's place. That
-// comes first, because suppressions, zones and aggregation must all go by the client.
+// attribute receives an alert from the detector. If the alert names a relay that a user has declared, attribute
+// replaces the relay with its client. It then passes the alert on to admit. The replacement comes first, because
+// suppressions, zones and aggregation must all use the client's address.
 func (an *annotator) attribute(a *alert.Alert) {
 	f := an.flow
-	if f == nil || f.ID != a.FlowID { // the detector has delayed the alert, and has filled in a.Via itself
+	// If the alert is not about the current flow, the detector has delayed it. The detector has then already recorded
+	// the traffic's forwarding information in a.Via.
+	if f == nil || f.ID != a.FlowID {
 		an.relays.Attribute(a, relay.Request{})
 		an.admit(a)
 		return
@@ -37,6 +41,7 @@ func (an *annotator) attribute(a *alert.Alert) {
 		}
 	}
 	request := relay.Describe(a, an.packet, f)
+	// retry is true if the client's original request has not been seen, but may still arrive.
 	retry := an.relays.Attribute(a, request)
 	if retry && len(an.unattributed) < waitingMax {
 		an.unattributed = append(an.unattributed, unattributedAlert{a, request, f})

@@ -157,7 +157,7 @@ func checkName(list []item, kind, oldName, newName string, maxItems int) error {
 	}
 	isPathElement := !strings.Contains(newName, "/") && strings.Trim(newName, ".") != "" &&
 		newName == strings.TrimSpace(newName)
-	// this name is taken by the source that stands for all replays of capture files
+	// The name "replays" is taken by the source that stands for all replays of capture files.
 	isReserved := kind == kindSource && newName == "replays"
 	switch {
 	case !isPathElement || isReserved:

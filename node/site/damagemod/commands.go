@@ -15,6 +15,7 @@ import (
 const RouteAcknowledge = api.Prefix + "/damage/acknowledge"
 
 func (m *Module) routes(r *api.Router) {
+	// "node" is the tag under which the OpenAPI document lists the route.
 	api.Handle(r, "node", AcknowledgeDamage,
 		func(ctx context.Context, in *api.Body[api.LossAcknowledgement]) ([]api.FileLoss, error) {
 			// Exactly one of All and Files must be given.

@@ -207,8 +207,7 @@ func (p *Planner) Import(ctx context.Context, text string) (topology.Document, e
 	}
 	stored, err := p.Document()
 	switch {
-	case err != nil:
-	// The error is returned below.
+	case err != nil: // the error is returned below
 	case p.Site == p.Top && doc.Version > stored.Version:
 		doc.Note = fmt.Sprintf("chart %d is taken back from below", doc.Version)
 		doc.Version++

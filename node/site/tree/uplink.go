@@ -230,8 +230,9 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		// Away holds the records that were archived out of the ledger.
 		Away:   t.History,
 		Signer: t.Signer(),
-		Trust:  t.Cred.Trust.Present(),
-		Open:   openerFor(link.KindUpload),
+		// Present accepts only the current root certificates, and no former ones.
+		Trust: t.Cred.Trust.Present(),
+		Open:  openerFor(link.KindUpload),
 		// Fresh waits until everything committed so far is visible in this node's ledger.
 		Fresh: t.Cluster.Catchup,
 		// Child maps a record's origin to the direct child that it came through, so that the children share the link

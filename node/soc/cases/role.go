@@ -149,7 +149,7 @@ func (c *caseState) roleFor(caller Caller, e *event) string {
 			return ""
 		}
 	case len(allowed) == 0:
-		// no role is allowed; return any, so that the evaluator refuses the event and gives the reason
+		// No role is allowed. Return any, so that the evaluator refuses the event and gives the reason.
 		return c.plan.Roles[0].EN
 	}
 	for _, role := range allowed {
@@ -162,7 +162,7 @@ func (c *caseState) roleFor(caller Caller, e *event) string {
 
 // roleMatters reports whether any rule could depend on the role that enters an event.
 func (c *caseState) roleMatters(e *event) bool {
-	// The role always matters for an extension, and for a step of an approval chain.
+	// The role always matters for the extension of a deadline, and for a step of an approval chain.
 	if e.What == extended || c.inChain(e.What) {
 		return true
 	}

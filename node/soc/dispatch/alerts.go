@@ -86,6 +86,7 @@ func (w *alertWatcher) poll(ctx context.Context) error {
 	}
 	w.lastAlarmCount = severeAlertCount
 	w.lastPoll = now
+	// Without a current duty shift or a notification channel, a message has no destination.
 	if !w.Notifier.IsDutyRoomReachable() {
 		return nil
 	}

@@ -184,7 +184,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	}
 	// Scan the headings first, give each column of names a field of its own, and then read the table with those fields.
 	scannedColumns := scanColumns(source, options)
-	if slices.ContainsFunc(scannedColumns, func(parsed table.Column) bool { return parsed.Field == "shift" }) {
+	if slices.ContainsFunc(scannedColumns, func(column table.Column) bool { return column.Field == "shift" }) {
 		// The table has a shift column, so 白班 (day shift) and 夜班 (night shift) are cell values here. Drop them as
 		// fields, so that they do not make their row look like headings.
 		options.Fields = slices.DeleteFunc(options.Fields, func(f table.Field) bool {
@@ -245,11 +245,11 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	}
 	// Rewrite the summary with the field names that the user knows.
 	t.Summary.Fields = Fields()
-	for i, parsed := range t.Summary.Columns {
-		userField := cmp.Or(summaryFields[document.Heading(parsed.Heading)], parsed.Field)
+	for i, column := range t.Summary.Columns {
+		userField := cmp.Or(summaryFields[document.Heading(column.Heading)], column.Field)
 		t.Summary.Columns[i].Field = userField
 		if strings.HasPrefix(userField, headingFieldPrefix) {
-			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: userField, ZH: parsed.Heading})
+			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: userField, ZH: column.Heading})
 		}
 	}
 	return t, columns, err

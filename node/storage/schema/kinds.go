@@ -1,6 +1,6 @@
 package schema
 
-// Kind is one command of the replicated state.
+// Kind is one type of command that changes a site's replicated state.
 type Kind struct {
 	Number uint16
 	Name   string

@@ -54,7 +54,7 @@ func (p *player) playExport(path string, emit func(*event.Event)) (handled bool,
 // is not an export, and that is therefore left to the log reader.
 func (p *player) readExport(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return nil, nil //nolint:nilerr // the reader of logs says what is wrong
+		return nil, nil //nolint:nilerr // the log reader reports the error
 	}
 	f, err := os.Open(path)
 	if err != nil {
@@ -77,7 +77,7 @@ func (p *player) readExport(path string) ([]byte, error) {
 	// Unpack decompresses the file if necessary, and returns its text.
 	text, err := logfile.Unpack(f)
 	if err != nil {
-		return nil, nil //nolint:nilerr // it may be a capture
+		return nil, nil //nolint:nilerr // the file may be a packet capture
 	}
 	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // a read error occurs again below, or in the log reader
 	completeLines := head

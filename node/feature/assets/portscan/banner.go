@@ -3,7 +3,7 @@ package portscan
 import (
 	"bytes"
 	"context"
-	"crypto/sha1" //nolint:gosec // the fingerprint that traffic shows; nothing is secured by it
+	"crypto/sha1" //nolint:gosec // only for certificate fingerprints, as in captured traffic; it secures nothing
 	"crypto/tls"
 	"fmt"
 	"io"
@@ -69,7 +69,7 @@ func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (result bann
 		return result, err
 	}
 	err = p.withConn(ctx, to, func(conn net.Conn) {
-		secure := tls.Client(conn, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS10}) //nolint:gosec // it is looked at, and trusted with nothing
+		secure := tls.Client(conn, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS10}) //nolint:gosec // the server is only identified, and is sent no secrets
 		if secure.HandshakeContext(ctx) != nil {
 			return
 		}

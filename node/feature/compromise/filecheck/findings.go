@@ -25,13 +25,14 @@ const (
 
 const maxExcerptBytes = 400
 
-// localSite stands in for the site that alerts need.
+// localSite is a placeholder site code. Every alert record must name a site, but a check of files belongs to none.
 const localSite = "000000"
 
-// findings collects alerts into the rows of the timeline and the groups that verdicts are computed from. The order of
-// the alerts does not matter until a limit is reached.
+// findings collects the alerts that the checked files raise. rows holds the timeline, with one row for each host and
+// rule. groups holds the alert groups from which the verdict on each host is computed. The order of the alerts does not
+// matter until a limit is reached.
 type findings struct {
-	known alertcodec.Known
+	known alertcodec.Known // labels alerts with the attacker, the victim and the asset
 
 	mu      sync.Mutex
 	rows    map[rowKey]*CheckDetection
@@ -67,13 +68,15 @@ func (f *findings) add(a *alert.Alert, e *event.Event) {
 	}
 	key := rowKey{compromise.HostOf(g), g.Detector, g.Rule}
 	hasRow := f.addToRow(key, g, a, e)
+	// A Proof states how strongly an alert shows a compromise, and by which Kind of threat. An alert without one cannot
+	// affect a verdict, so it needs no group.
 	hasGroup := g.Proof.Kind == "" || f.addToGroup(key, g)
 	if !hasRow || !hasGroup {
 		f.dropped++
 	}
 }
 
-// groupOf converts an alert in the same steps as a node does.
+// groupOf converts an alert to a group of its own. It encodes and decodes the alert, as a running node does.
 func groupOf(a *alert.Alert) (*triage.Group, error) {
 	_, record, err := alertcodec.AlertRecord(a, localSite, "", a.Time)
 	if err != nil {
@@ -85,7 +88,7 @@ func groupOf(a *alert.Alert) (*triage.Group, error) {
 	}
 	converted := alertcodec.ToAPI(decoded, localSite, nil)
 	g := feed.PartialGroup(&converted)
-	// Verdicts accept no time before 1970, which is also the time of an event without one.
+	// Verdicts accept no time before 1970, so clamp earlier times. An event without a timestamp also gets that time.
 	epoch := time.Unix(0, 0).UTC()
 	g.Last = slices.MaxFunc([]time.Time{epoch, a.Time.UTC()}, time.Time.Compare)
 	g.First = g.Last
@@ -102,7 +105,7 @@ func hasSpace(used, limit int, g *triage.Group) bool {
 	return used < limit*5/6
 }
 
-// addToRow returns false if there is no space.
+// addToRow adds an alert to its row of the timeline. It returns false if there is no space for a new row.
 func (f *findings) addToRow(key rowKey, g *triage.Group, a *alert.Alert, e *event.Event) bool {
 	row := f.rows[key]
 	if row == nil {
@@ -119,7 +122,7 @@ func (f *findings) addToRow(key rowKey, g *triage.Group, a *alert.Alert, e *even
 		}
 		f.rows[key] = row
 	}
-	// The row quotes the alert that proves the most, and among those the earliest.
+	// The row quotes the alert with the strongest evidence of a compromise, and among those the earliest.
 	proves := g.Proof.Strongest()
 	example := example{proves: proves, at: g.Last}
 	if e != nil {
@@ -133,12 +136,12 @@ func (f *findings) addToRow(key rowKey, g *triage.Group, a *alert.Alert, e *even
 		row.Excerpt = excerptOf(a, e)
 	}
 	row.Count += g.Count
-	row.Level = min(row.Level, g.Level)
+	row.Level = min(row.Level, g.Level) // a lower level is more severe
 	widenSpan(&row.First, &row.Last, g)
 	return true
 }
 
-// example ranks the alerts of one row.
+// example holds the values by which a row chooses the alert that it quotes.
 type example struct {
 	proves   evidence.Strength
 	at       time.Time
@@ -152,12 +155,12 @@ func (e example) isBetterThan(other example) bool {
 	return cmp.Or(e.at.Compare(other.at), cmp.Compare(e.sequence, other.sequence)) < 0
 }
 
-// addToGroup returns false if there is no space.
+// addToGroup merges g into the group with the same key. It returns false if there is no space for a new group.
 func (f *findings) addToGroup(row rowKey, g *triage.Group) bool {
 	key := groupKey{row, g.Attacker, g.Victim, g.Proof}
-	if first := f.groups[key]; first != nil {
-		first.Level = min(first.Level, g.Level)
-		widenSpan(&first.First, &first.Last, g)
+	if existing := f.groups[key]; existing != nil {
+		existing.Level = min(existing.Level, g.Level)
+		widenSpan(&existing.First, &existing.Last, g)
 		return true
 	}
 	if !hasSpace(len(f.groups), maxGroups, g) {
@@ -185,7 +188,7 @@ func peerOf(g *triage.Group, host string) string {
 	return ""
 }
 
-// tellingFields are the fields of Windows events that say what happened, the most telling first.
+// tellingFields are the fields of Windows events that describe what happened, the most informative first.
 var tellingFields = []string{
 	"CommandLine", "ScriptBlockText", "Payload", "ImagePath", "ServiceFileName", "TaskName", "TargetObject", "Details",
 	"TargetFilename", "ImageLoaded", "PipeName", "QueryName", "SourceImage", "TargetImage", "GrantedAccess", "ShareName",
@@ -201,6 +204,7 @@ func excerptOf(a *alert.Alert, e *event.Event) Text {
 	}
 	text := a.Line
 	switch {
+	// Traffic has no log line to quote, so show its addresses.
 	case e == nil && text == "", e != nil && e.Class == event.ClassTraffic:
 		text = a.Src.String() + " → " + a.Dst.String()
 	case e == nil:

@@ -26,8 +26,8 @@ func Find() string {
 	return ""
 }
 
-// Chromium's own sandbox is off, because the whole process is confined. One renderer holds all frames, so that one
-// interception sees all requests.
+// flags are Chromium's command-line flags. Its own sandbox is off, because sandbox.Command confines the whole process.
+// Site isolation is off, so that one renderer holds all frames and a single request interceptor sees all requests.
 const flags = `--headless --remote-debugging-pipe --no-sandbox --no-zygote --user-data-dir=/tmp/profile --no-first-run --no-startup-window --hide-scrollbars --mute-audio
 	--disable-gpu --disable-software-rasterizer --disable-extensions --disable-component-extensions-with-background-pages --disable-background-networking
 	--disable-component-update --disable-sync --disable-breakpad --disable-site-isolation-trials --disable-blink-features=AutomationControlled --lang=zh-CN
@@ -62,6 +62,7 @@ func start(ctx context.Context, program string) (*process, error) {
 		io.Reader
 		io.Closer
 	}{io.LimitReader(fromChild, outputBytesMax), fromChild}, toChild)}
+	// With --remote-debugging-pipe, Chromium reads DevTools commands from descriptor 3 and answers on descriptor 4.
 	cmd.ExtraFiles = []*os.File{childIn, childOut}
 	cmd.Stderr = &p.stderr
 	if err := cmd.Start(); err != nil {

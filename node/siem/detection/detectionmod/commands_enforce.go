@@ -10,6 +10,7 @@ import (
 	"fengsui/node/siem/enforce"
 )
 
+// printGaps prints the periods during which the kernel's firewall did not enforce the blocks.
 func printGaps(e command.Env, gaps []api.EnforcementGap) {
 	for _, gap := range gaps {
 		reason := terminal.Clean(e.Message(gap.Reason))
@@ -29,7 +30,7 @@ Stop the node and the agent first: while they run, they put their tables back. R
 
     fengsui enforce remove`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
-			if err := command.NewFlags(e).ParseArgs(args, 0, 0, ""); err != nil {
+			if err := command.NewFlags(e).ParseArgs(args, 0, 0, ""); err != nil { // the command takes no arguments
 				return err
 			}
 			if err := enforce.RemoveTables(); err != nil {

@@ -11,7 +11,8 @@ import (
 	"fengsui/node/infra/unopened"
 )
 
-// writeUnopened prints one line for each kind of traffic that could not be opened.
+// writeUnopened prints one line for each kind of traffic whose encapsulation could not be decoded, so that its content
+// was not inspected. Count is the number of such packets, and Of is the number of all packets.
 func writeUnopened(w io.Writer, faults []pipeline.Fault) {
 	for _, f := range faults {
 		if f.Unopened == packet.UnopenedNone || f.Count == 0 {

@@ -50,7 +50,7 @@ func Check(_ context.Context, args []string, stdout, stderr io.Writer) int {
 	if err != nil {
 		return exitCode("check", stderr, err)
 	}
-	sources, opt, err := files.Read(nil)
+	sources, opt, err := files.Read(nil) // there is no earlier rule set whose flowbit names must be preserved
 	if err != nil {
 		return exitCode("check", stderr, err)
 	}

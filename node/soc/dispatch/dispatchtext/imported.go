@@ -31,6 +31,7 @@ func (p Printer) Imported(kind string, result directory.Imported, enteredByHand 
 		}
 		fmt.Fprintln(&b, p.Message(f.Text))
 	}
+	// Bad counts all invalid rows, but Faults describes only the first ones.
 	if more := result.Bad - len(result.Faults); more > 0 {
 		b.WriteString(p.Sprintf("and %d more bad rows\n", more))
 	}

@@ -31,7 +31,8 @@ func OfSignature(msg, class, text string) Guidance {
 // OfSigma returns the references of a Sigma rule, which has no class.
 func OfSigma(title, text string) Guidance { return Guidance{References: sigmaReferences(title, text)} }
 
-// topicOf prefers the classtype, unless it is a broad one that vendors give to rules of every kind.
+// topicOf chooses the explanation for a rule, by its classtype or by its category, such as EXPLOIT in "ET EXPLOIT". It
+// prefers the classtype, unless that is a broad one that vendors give to rules of every kind.
 func topicOf(msg, class string) *topic {
 	prefix, _ := SplitTitle(msg)
 	_, category, _ := strings.Cut(prefix, " ")
@@ -52,8 +53,8 @@ func SplitTitle(msg string) (prefix, name string) {
 	return "", msg
 }
 
-// subjectCategories are the vendors' categories that begin the title's sentence, as in "ET JA3 Hash - …" or "ET DNS
-// Query to …". The console has the same list.
+// subjectCategories are the vendors' categories that are also the first word of the title itself, as in
+// "ET JA3 Hash - …" or "ET DNS Query to …". The console has the same list.
 var subjectCategories = strings.Fields("DNS FTP ICMP IMAP JA3 NETBIOS P2P POP3 RPC SMTP SNMP SQL TELNET TFTP VOIP")
 
 // ShortTitle returns a message as the console's list shows it: without the vendor's prefix, except for a category that

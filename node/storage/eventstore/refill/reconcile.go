@@ -98,8 +98,8 @@ func highestCounts(found map[*storeCopy]hourCounts) hourCounts {
 // reconcile restores the missing events in a span, and returns the highest resulting count of each hour.
 //
 // It refills only the suspect targets. A target is suspect if it was marked as possibly lacking events before the round
-// began, in which case its suspicion field is not empty. The other targets are trusted. If a trusted target turns out
-// to lack events, it is marked as suspect for the next round.
+// began, in which case its suspectToken is not empty. The other targets are trusted. If a trusted target turns out to
+// lack events, it is marked as suspect for the next round.
 func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expectation) (hourCounts, error) {
 	found, err := r.countSources(ctx, span)
 	if err != nil {

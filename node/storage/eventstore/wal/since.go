@@ -46,6 +46,7 @@ func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 func (f *follower) emitRange(file segmentFile, first, end uint64, emit func(*event.Event)) error {
 	var e event.Event
 	for offset := int64(0); ; {
+		// h is the header of the next batch. The batch holds the sequence numbers [h.first, h.next()).
 		h, at, err := file.find(offset)
 		if err != nil || h.first >= end {
 			return err

@@ -6,6 +6,6 @@
 // The process prints "ready" on standard output, and shuts down gracefully when standard input closes, which also
 // happens when its parent dies. It leaves signals from the terminal and from systemd to its parent.
 //
-// The library registers its settings in flag.CommandLine and panics when a disk fails. The separate process isolates
+// VictoriaLogs registers its settings in flag.CommandLine and panics when a disk fails. The separate process isolates
 // the node from both.
 package child

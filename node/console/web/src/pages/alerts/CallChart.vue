@@ -5,12 +5,16 @@ import { parseCalls } from './calls'
 import BarChart from '../../parts/BarChart.vue'
 import { toBeijingTime } from '../../words/format'
 
-/** Draws the intervals and sizes of a beacon's calls. It shows nothing for other alerts. */
+/**
+ * Draws the intervals and sizes of the calls that a beaconing host has made to its controller, from the metadata of the
+ * alert. It shows nothing for other alerts.
+ */
 const { metadata } = defineProps<{ metadata?: Record<string, string[]> }>()
 const { t } = useI18n()
 
 const calls = computed(() => parseCalls(metadata))
 
+/** Returns one bar for each call, labelled with its time of day (HH:MM:SS). */
 function listBars(measure: 'seconds' | 'bytes') {
   return calls.value.flatMap((call) => {
     const value = call[measure]

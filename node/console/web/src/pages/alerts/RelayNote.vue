@@ -2,7 +2,13 @@
 import { useI18n } from 'vue-i18n'
 import type { Group } from './group'
 
-/** Says which relay the traffic of an alert group went through, or claims to have gone through. */
+/**
+ * Shows which relay, such as a proxy or a load balancer, the traffic of an alert group went through.
+ * - `relay`: the relay that the traffic went through.
+ * - `behind_relay`: a relay whose traffic does not name the host behind it.
+ * - `forwarded_for`: the address for which the request claims to be forwarded. The claim is unverified.
+ * - `source_purpose`: the kind of device that the attacker's address is declared as.
+ */
 const { group: g } = defineProps<{ group: Group }>()
 const { t } = useI18n()
 </script>

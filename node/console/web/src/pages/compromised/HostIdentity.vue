@@ -12,10 +12,13 @@ import { toast } from '../../toast'
 import { nameOf, tree } from '../../tree'
 import { formatMinute } from '../../words/time'
 
-/** An address with a name or a hardware address that does not belong to it. */
+/** A user's statement that a host name or a MAC address does not belong to the machine with an IP address. */
 type Separation = Pick<Schemas['HostLink'], 'address' | 'name' | 'mac'>
 
-/** Why a host's addresses and names are taken for one machine. A person can separate them, and take that back. */
+/**
+ * Shows why several addresses and names are treated as one host. Each of the host's `links` is a record, such as a
+ * DHCP lease, that ties an IP address to a name or a MAC address. A user can separate the two, and undo the separation.
+ */
 const { story } = defineProps<{ story: HostStory }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()

@@ -5,6 +5,7 @@ import { optionsOf, useContacts } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 
 type Asset = Schemas['DirectoryAsset']
+/** A dialog that adds an asset to the directory or, if `asset` has an ID, edits or removes it. */
 const { asset } = defineProps<{ asset: Partial<Asset> }>()
 const { t } = useI18n()
 const { unitOptions } = useContacts()
@@ -17,7 +18,7 @@ const fields = (): Field[] => [
     required: true,
     options: optionsOf('assets.importance', ['general', 'important', 'especially_important']),
   },
-  { name: 'cii', type: 'checkbox' },
+  { name: 'cii', type: 'checkbox' }, // critical information infrastructure
   { name: 'data', type: 'several', options: optionsOf('assets.data_label', ['state_secret', 'sensitive', 'key_data']) },
   { name: 'tags', type: 'list', wide: true },
 ]

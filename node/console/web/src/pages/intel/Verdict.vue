@@ -7,7 +7,11 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { formatNames } from '../../words/format'
 
-/** The intelligence store's verdict on a value, for use on other pages. */
+/**
+ * The intelligence store's verdict on a value, such as an address or a domain, for use on other pages. It lists the
+ * matching indicators (`entries`), and then the `candidates`: indicators that sites below have reported, and on which
+ * this site has not decided yet. The slot is shown if no indicator matches.
+ */
 const { value } = defineProps<{ value: string }>()
 const { t } = useI18n()
 const { data, error } = useLoad(

@@ -6,7 +6,8 @@ import DataTable from '../../parts/DataTable.vue'
 import { formatCount } from '../../words/format'
 
 /**
- * A table that counts the records of a register by the field `sums.by`. A value without any record is highlighted.
+ * A table that counts the records of a register, which is a list that the site must keep, by the field `sums.by`. A
+ * value without any record is highlighted. A row's `incomplete` counts the records that have missing fields.
  *
  * If `sums.of` names a numeric field, the table also shows its mean and maximum. A row's `numbers` counts the records
  * that have such a number. A row is `short` if its maximum does not exceed `sums.above`.

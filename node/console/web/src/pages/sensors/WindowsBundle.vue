@@ -6,7 +6,10 @@ import { client, unwrap } from '../../api/client'
 import { download, useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 
-/** Downloads the zip file that connects Windows hosts to a log input. */
+/**
+ * A dialog that downloads the zip file with which Windows hosts are set up to send their logs to the log input `input`.
+ * `windowsSender` names the program that sends them: nxlog, wef or winlogbeat.
+ */
 const { input } = defineProps<{ input: Collected }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
