@@ -1,8 +1,8 @@
-// Package activity says what a log event means: a command was run, a service was created, a registry value was
-// written. A rule over activities states a behaviour once, whichever log has recorded it.
+// Package activity derives from a log event the behaviours that it records, such as running a command, creating a
+// service or writing a registry value. One rule over these activities covers every log that records the behaviour.
 //
-// One event may be several activities. The start of "reg add" for a Run key is a process creation, a command, a write
-// to the registry, and the command that the key will run. Activities are derived on demand and are never stored.
+// One event may yield several activities. Starting "reg add" for a Run key yields a process creation, a command, a
+// registry write, and the command that the key will run. Activities are derived on demand and are never stored.
 package activity
 
 import (
@@ -33,18 +33,20 @@ const (
 type Activity struct {
 	Category Category
 
-	Command       string // see cmdline.Command.Text
+	Command       string // the command line; for Windows it is normalized like cmdline.Command.Text
 	CommandSource string // process, script, service, task, wmi, autorun or sql
-	Disguises     cmdline.Disguises
+	// Disguises holds the obfuscation techniques that were found in the command.
+	Disguises cmdline.Disguises
 
-	// A program is a file name without its folder and without ".exe".
+	// A program is a file name without its folder and without ".exe". OriginalProgram is the name in the file's version
+	// information, which renaming does not change. TargetProgram is the program whose process was opened.
 	Program, ParentProgram, OriginalProgram, TargetProgram string
 	ProgramPath                                            string
 
 	Service, Task string
-	Key, Value    string
+	Key, Value    string // of a registry write; Key ends with the value's name, and Value is its data
 	Share, Path   string
-	Access        []string
+	Access        []string // the access rights, such as "read" and "write"
 }
 
 // Field appends the values of one of an activity's fields to a list.
@@ -98,7 +100,8 @@ func (c Category) String() string {
 	return ""
 }
 
-// LookupCategory returns the category that a Sigma log source names, or 0 if it names none.
+// LookupCategory returns the category that a Sigma log source names, or 0 if it names none. Windows has all categories,
+// and Linux has only Command.
 func LookupCategory(product, name string) Category {
 	bit := slices.Index(categoryNames, name)
 	if bit < 0 {
@@ -111,7 +114,7 @@ func LookupCategory(product, name string) Category {
 	return 0
 }
 
-// LookupField returns the field of the category that rules know by name, or nil.
+// LookupField returns the Field with the given name, or nil if the category has no such field. Any has all fields.
 func (c Category) LookupField(name string) Field {
 	if c == Any || c != 0 && (slices.Contains(fieldNames[c], name) || slices.Contains(actorFields, name)) {
 		return fields[name]

@@ -8,8 +8,8 @@ import (
 // maxArguments limits the arguments that are read for one call.
 const maxArguments = 32
 
-// Calls yields the arguments of each call of a program or cmdlet, whose name is in lower case. A call may stand
-// anywhere, also in the quoted argument of another one.
+// Calls yields the arguments of each call of the named program or cmdlet. name must be in lower case. A call may appear
+// anywhere in the command, even inside a quoted argument of another call.
 func (c Command) Calls(name string) iter.Seq[[]string] {
 	return func(yield func([]string) bool) {
 		text := c.Quoted
@@ -25,6 +25,7 @@ func (c Command) Calls(name string) iter.Seq[[]string] {
 				rest = rest[1:]
 			}
 			rest = strings.TrimPrefix(rest, ")") // as in &('name')
+			// The name must be a whole word, and be followed by the space that precedes its arguments.
 			if isAlphanumeric(previous) || isOneOf(previous, "-_$") || !isOneOf(byteAt(rest, 0), " \t") {
 				continue
 			}
@@ -82,7 +83,7 @@ func cutArgument(text string) (argument, rest string) {
 // the name of the program's file in lower case, or "" if it is unknown.
 func CutProgram(line, fileName string) (program, arguments string) {
 	line = strings.TrimSpace(line)
-	// Whoever starts a process may leave the program out.
+	// The parent process may omit the program from the command line, which then begins with an option.
 	if isOneOf(byteAt(line, 0), "-/") {
 		return "", line
 	}
@@ -97,7 +98,8 @@ func CutProgram(line, fileName string) (program, arguments string) {
 			break
 		}
 	}
-	// Windows also accepts a path with spaces and without quotes.
+	// Windows also accepts an unquoted path with spaces. If the first word has a drive letter but no extension, it may
+	// be only the start of such a path, so extend it to the end of fileName.
 	if byteAt(line, 1) == ':' && fileName != "" && !strings.Contains(line[:end], ".") {
 		for i := end; i < min(len(line), maxPathBytes) && !isOneOf(line[i], `"/:`); i++ {
 			if line[i] == '\\' && hasPrefixFold(line[i+1:], fileName) {

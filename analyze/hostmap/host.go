@@ -1,4 +1,4 @@
-// Package hostmap joins the addresses and names of a site's hosts over time.
+// Package hostmap tracks which addresses and names belong to the same host at a site, as they change over time.
 package hostmap
 
 import (
@@ -35,9 +35,9 @@ type HostLink struct {
 	Last    time.Time  `json:"last"`
 }
 
-// Resolver answers which host an address or a name means at one site. It is safe for concurrent use.
+// Resolver finds the host that an address or a name refers to at one site. It is safe for concurrent use.
 type Resolver interface {
-	// SubjectAt returns the holder of an address at a time.
+	// SubjectAt returns the Subject for the host that had the address at the given time.
 	SubjectAt(address netip.Addr, at time.Time) Subject
 	// Identify returns the host of a subject. A subject about which nothing is known is a host of its own.
 	Identify(Subject) Host

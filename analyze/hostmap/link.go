@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// Source is the kind of evidence that ties an address to a name or a mark. The values are stored: do not change them.
+// Source is the kind of evidence that ties an address to a host name or to a mark. A mark is an identifier that is
+// unique to one machine, such as a hardware address. The values are stored: do not change them.
 type Source string
 
 // Sources, the most trusted first.
@@ -42,16 +43,18 @@ const MACPrefix = "mac:"
 type Claim struct {
 	Address netip.Addr
 	Name    string // as returned by HostName
-	// Mark is unique to a machine, as in package asset: "mac:…" or "agent:…". Unlike a name, it joins hosts.
+	// Mark has the form "mac:…" or "agent:…", as in package asset. A shared mark can join two addresses into one host,
+	// but a shared name cannot.
 	Mark   string
 	Source Source
 	At     time.Time
 }
 
-// Link is the stored form of equal claims about one holder of an address. Fields may only be added.
+// Link is the stored form of a claim and its repeats, which were observed from First to Last. It concerns one holder of
+// the address, that is, the machine that had the address during one period. Fields may only be added.
 type Link struct {
 	Address netip.Addr `json:"address"`
-	Since   time.Time  `json:"since,omitzero"` // identifies the holder, as in Subject
+	Since   time.Time  `json:"since,omitzero"` // when the holder took over the address; zero for the first holder
 	Name    string     `json:"name,omitempty"`
 	Mark    string     `json:"mark,omitempty"`
 	Source  Source     `json:"source"`
@@ -88,10 +91,10 @@ func (l *Link) toHostLink() HostLink {
 	}
 }
 
-// Decision holds what people have said about an address.
+// Decision holds the information that users have entered about an address.
 type Decision struct {
-	// Name is that of the address's entry in the directory, and Registered is when the entry was last changed. The name
-	// belongs to the holder at that time. It may be a description rather than the name of a host.
+	// Name is the name of the address's entry in the asset directory, and Registered is when the entry last changed.
+	// The name belongs to the address's holder at that time. It may be a description rather than a host name.
 	Name       string
 	Registered time.Time
 	// Separated lists the names and hardware addresses that do not belong to the address.
@@ -102,7 +105,8 @@ func (d Decision) equal(other Decision) bool {
 	return d.Name == other.Name && d.Registered.Equal(other.Registered) && slices.Equal(d.Separated, other.Separated)
 }
 
-// apply returns what remains of a link after the separations, and whether anything does.
+// apply removes a name in d.Separated from link, and reports whether to keep the link. A link is dropped if its
+// hardware address is in d.Separated, or if it loses its name and has no hardware address.
 func (d Decision) apply(link Link) (Link, bool) {
 	if slices.Contains(d.Separated, link.hardwareAddress()) {
 		return link, false

@@ -13,8 +13,8 @@ const (
 	maxLogAhead     = time.Minute
 )
 
-// setEvent sets the event and its effective time. An event that has no time, or is dated too far ahead, takes its
-// arrival time.
+// setEvent sets the event and its effective time, v.at. An event that has no time, or is dated too far ahead, takes its
+// arrival time (e.Ingest).
 func (v *eventView) setEvent(e *event.Event) {
 	v.Event, v.at, v.arrived = e, e.When(), time.Time{}
 	v.redated = false
@@ -24,6 +24,7 @@ func (v *eventView) setEvent(e *event.Event) {
 	}
 	ingested := time.Unix(0, e.Ingest).UTC()
 	ahead := maxTrafficAhead
+	// A traffic event with a sender was received as a log from another device, so it is treated as a log.
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
 		v.arrived = ingested
 		ahead = maxLogAhead
@@ -31,8 +32,9 @@ func (v *eventView) setEvent(e *event.Event) {
 	if e.Time == 0 || v.at.Sub(ingested) > ahead {
 		v.at = ingested
 	}
-	// A node stores a log that is older than its retention under the arrival time. By that time, the years of an
-	// imported Windows log would pass in seconds, and every mistyped password would belong to one burst.
+	// A node stores a log that is older than the retention period under its arrival time, and keeps the original time
+	// in TimeClaimed. Use the original time for Windows events. Otherwise the years of an imported log would pass in
+	// seconds, and all its mistyped passwords would look like one burst.
 	if claimed := e.Find(event.TimeClaimed); claimed != nil && claimed.Type() == event.TypeTime {
 		written := time.UnixMicro(int64(claimed.Number())).UTC()
 		if written.Before(v.at) && e.Find(event.WinlogEventID) != nil {
@@ -97,8 +99,8 @@ func (as *activeStep) stateForEvent(state *keyState, view *eventView) *keyState 
 }
 
 // isFollowedAt reports whether an event at the given time may continue a scenario after the step that c records as
-// completed. The event must not precede the completing event (c.triggeredAt). It must also be at most within after
-// c.at, the time of the key's newest event at completion.
+// completed. The event must not precede the completing event (c.triggeredAt). The parameter within limits how long
+// it may follow c.keyLastSeen, the time of the key's newest event at completion.
 func (c *completion) isFollowedAt(at time.Time, within time.Duration) bool {
 	return c != nil && !at.Before(c.triggeredAt) && at.Sub(c.keyLastSeen) <= within
 }

@@ -20,13 +20,16 @@ const maxCachedSources = 4096
 //
 // Some atoms are in an index, which finds the atoms that may hold for a value without trying each of them. A rule is
 // triggered if one of its indexed atoms holds, and always if it has none. Only triggered rules are evaluated in full.
+//
+// An activity is a behaviour that is derived from an event, such as running a command, whichever log recorded it. Some
+// rules match activities instead of the event's own fields.
 type Evaluator struct {
 	set      *Set
 	matchers map[sourceKey]*matcher
 	scratch  rule.Scratch
-	// trafficMatchers repeats the matchers of traffic by the kind of event, which is faster to look up.
+	// trafficMatchers also holds the matchers for network traffic, keyed only by event kind for a faster lookup.
 	trafficMatchers map[string]*matcher
-	isWanted        func(*Rule) bool // nil: all rules are
+	isWanted        func(*Rule) bool // nil: all rules are wanted
 
 	m              *matcher
 	e              *event.Event

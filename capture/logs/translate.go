@@ -8,12 +8,14 @@ import (
 	"fengsui/capture/event"
 )
 
-// ErrSkip is returned for lines that are no logs, such as the names of columns.
+// ErrSkip is returned by a parse function for a line that is not a log record, such as a row of column headings.
 var ErrSkip = errors.New("not a log")
 
-// Translated wraps an Intake so that each line is parsed into fields. Every Out that is opened calls newParser once for
-// its own parse function, which is therefore used by only one goroutine. Lines that fail to parse are counted as
-// malformed.
+// Translated wraps an Intake, through which an input delivers logs, so that each line is parsed into fields. Lines that
+// fail to parse are counted as malformed.
+//
+// Each goroutine of the input opens its own Out to write to. Each Out gets its own parse function from newParser, so
+// that function need not be safe for concurrent use.
 func Translated(in Intake, newParser func() func(from *Sender, line []byte, e *event.Event) error) Intake {
 	return translated{in, newParser}
 }

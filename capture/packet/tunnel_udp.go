@@ -23,6 +23,8 @@ const (
 // The decoders in this file pass the tunnel's payload to one of three methods. enterTunnel decodes it into inner.
 // enterVNI does the same for a tunnel with a virtual network identifier (VNI). tryEnterTunnel succeeds only if the
 // payload holds a valid IP packet. The type EtherTypeTEB stands for a whole Ethernet frame.
+//
+// If a tunnel is recognized but its payload cannot be decoded, p.Unopened records the reason.
 func (p *Packet) decodeOverUDP(inner *Packet) bool {
 	b := p.Payload
 	switch p.DstPort {
@@ -218,7 +220,8 @@ func (p *Packet) decodeGeneve(inner *Packet) bool {
 		return p.enterVNI(inner, binary.BigEndian.Uint32(b[4:])>>8, t, b[n:])
 	}
 	p.Events.Add(EventGeneveUnknownPayload)
-	// Other protocols may use the port. Geneve has a reserved byte of zero after the VNI.
+	// Other protocols may use the port. Record an undecoded tunnel only if Geneve's reserved bits (byte 7 and the low
+	// six bits of byte 1) are zero, and the payload type may carry IP.
 	if b[7] == 0 && b[1]&0x3f == 0 && !carriesNoIP(binary.BigEndian.Uint16(b[2:])) {
 		p.Unopened = UnopenedTunnel
 	}

@@ -30,8 +30,8 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	if flags&(packet.SYN|packet.FIN) == packet.SYN|packet.FIN {
 		Note(p, EventFinSyn)
 	}
-	// A guessed session is one that is followed although part of its handshake was not captured. A later packet may
-	// correct the guess.
+	// tentative marks a guessed session, one that is followed although part of its handshake was not captured. A later
+	// packet may correct the guess.
 	if s.tentative {
 		if fits, handled := a.reviseGuess(s, p, dir); handled {
 			return fits
@@ -206,8 +206,8 @@ func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
 // storeSynPayload stores the data of a SYN until the SYN/ACK shows whether the server accepted it.
 func (a *Assembler) storeSynPayload(s *Session, client *side, p *packet.Packet) {
 	s.synData = 0
-	// client.win is the client's reassembly buffer. Rewind its start, and the offsets up to which the parser and
-	// pattern matching have read.
+	// client.win is the client's reassembly buffer. Rewind its start, the offsets up to which the parser and pattern
+	// matching have read, and frozenBelow, below which bytes have been handed out and must not change.
 	client.win.base = 0
 	client.win.parserOffset = 0
 	client.win.rawOffset = 0

@@ -21,12 +21,13 @@ const (
 	minEncodedBytes = 12
 	// maxFieldName is how long the name of a form field before encoded data may be.
 	maxFieldName = 32
-	// maxFormPrefix is how long the other fields before it may be.
+	// maxFormPrefix is the maximum total length of the form fields that precede the field with the encoded data.
 	maxFormPrefix = 200
 	maxNameBytes  = 255
 )
 
-// Transaction examines a finished transaction. e is its event, which Report may overwrite.
+// Transaction examines a finished transaction for signs of a tunnel through HTTP or WebSocket. s is the Observer's
+// state for the flow f. e is the transaction's event, which the callback o.Report may overwrite.
 func (o *Observer) Transaction(s *State, f *flow.Flow, tx proto.Transaction, e *event.Event) {
 	switch tx := tx.(type) {
 	case *http.Transaction:
@@ -44,12 +45,12 @@ func (o *Observer) Transaction(s *State, f *flow.Flow, tx proto.Transaction, e *
 	}
 }
 
-// setServerName keeps the name that the client asked for. An address is no name.
+// setServerName records the host name that the client asked for. It ignores IP addresses.
 func (s *State) setServerName(name string) {
 	if name == "" || len(name) > maxNameBytes {
 		return
 	}
-	// Parsing allocates an error, so it is spared for names that end in a letter.
+	// ParseAddr allocates when it fails, so skip it for names that end in a letter. "]" ends a bracketed IPv6 address.
 	if last := name[len(name)-1]; last <= '9' || last == ']' {
 		if _, err := netip.ParseAddr(name); err == nil || last == ']' {
 			return
@@ -58,8 +59,11 @@ func (s *State) setServerName(name string) {
 	s.serverName = name
 }
 
+// readWebSocketMessage looks in a data message for the framing of a stream multiplexer (Multiplexed), and for the
+// handshake of another protocol (Nested). tx.Only is the message's direction.
 func (o *Observer) readWebSocketMessage(s *State, f *flow.Flow, tx *websocket.Transaction) {
 	const firstControlOpcode = 8
+	// s.turns.packets counts the packets since the last pause. A tunnelled connection usually begins after a pause.
 	if tx.Opcode >= firstControlOpcode || s.turns.packets > maxReadPackets || s.hasReported(Nested) {
 		return
 	}
@@ -70,6 +74,7 @@ func (o *Observer) readWebSocketMessage(s *State, f *flow.Flow, tx *websocket.Tr
 	if name := s.mux.addPlain(tx.Only, data); name != "" {
 		o.report(s, f, Multiplexed, name)
 	}
+	// An opening is a protocol's first message. A pair consists of matching openings from the two directions.
 	if pair, ok := s.openings.add(tx.Only, data); ok {
 		o.report(s, f, Nested, pair.protocol.String())
 	}
@@ -89,7 +94,7 @@ func (o *Observer) readRequestBody(s *State, f *flow.Flow, request *http.Request
 			body = decoded
 		}
 		found := findClientOpening(body)
-		// A plain request in a body may be part of a batch, unless it is declared as mere bytes.
+		// An unencoded HTTP request in a body may belong to a batch API call, unless the body is declared as binary.
 		mayBeBatch := decoded == nil && matchHTTP(body) != 0 && !hasPrefix(request.Get("content-type"), "application/octet-stream")
 		if found == protocolNone || mayBeBatch {
 			return
@@ -103,14 +108,16 @@ func (o *Observer) readRequestBody(s *State, f *flow.Flow, request *http.Request
 	})
 }
 
-// findClientOpening returns the protocol that a client begins in data, at once or after a binary header. After text,
-// the message is only quoted, as in a log.
+// findClientOpening returns the protocol whose first client message is at the start of data, or follows a binary
+// header. A message that follows text is ignored, because it is only being quoted, as in a log.
 func findClientOpening(data []byte) protocol {
 	found, offset := findOpening(data)
 	isBinary := func(b byte) bool { return b < '\t' }
 	switch {
 	case found.role&fromClient == 0, offset > 0 && !slices.ContainsFunc(data[:offset], isBinary):
 		return protocolNone
+	// Accept only messages with enough structure to count without a reply. That includes a complete SOCKS5 request,
+	// whose first byte is the version, 5.
 	case found.protocol.isDistinctive(), data[offset] == 5 && matchSOCKS5(data[offset:]) != 0:
 		return found.protocol
 	}
@@ -129,6 +136,7 @@ func (o *Observer) isSuo5Frame(body []byte) bool {
 	for i := range fields {
 		fields[i] = body[header+i] ^ body[header-1]
 	}
+	// The action field begins with the length of its name (2), the name, and the length of its value (1) in four bytes.
 	return bytes.Contains(fields, []byte("\x02ac\x00\x00\x00\x01"))
 }
 

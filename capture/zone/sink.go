@@ -16,7 +16,7 @@ type Sink struct {
 }
 
 // NewSink returns a Sink that hands every event on to next, with the zones of its addresses.
-func NewSink(t *Table, to eventSink) *Sink { return &Sink{t, to} }
+func NewSink(t *Table, next eventSink) *Sink { return &Sink{t, next} }
 
 // Event implements pipeline.Sink.
 func (s *Sink) Event(e *event.Event) {

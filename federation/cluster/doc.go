@@ -36,7 +36,7 @@
 //	log/                   raft-wal segments (16 MiB) and wal-meta.db (term, vote)
 //	snapshots/<id>/        raft's two newest file snapshots; state.bin is fsm's stream
 //	reserve                preallocated space, released on a full disk; see updateReserve
-//	lost                   the log was dropped: no votes until Rejoin or Reseed
+//	lost                   marks a dropped log; the node does not vote until Rejoin or Reseed has replaced the log
 //	quarantine/log/        the most recently dropped log
 //	quarantine/<id>/       snapshots that failed verification at start; never read again
 //

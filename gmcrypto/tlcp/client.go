@@ -59,7 +59,7 @@ func (h *handshake) exchangeHellos(suites []Suite) error {
 		offer = append(offer, uint16Bytes(uint16(s))...)
 	}
 	h.clientRandom = helloRandom()
-	// vector prefixes its content with a length of the given number of bytes. The empty vector is the session ID.
+	// The first argument of lengthPrefixed is the size of the length field in bytes. The empty field is the session ID.
 	h.send(typeClientHello, uint16Bytes(version), h.clientRandom, lengthPrefixed(1, nil), lengthPrefixed(2, offer),
 		lengthPrefixed(1, []byte{noCompression}))
 	if err := h.flush(); err != nil {

@@ -221,7 +221,7 @@ func etag(ctx huma.Context, next func(huma.Context)) {
 		next(ctx)
 		return
 	}
-	// record runs the handler, and holds its response in memory.
+	// recordResponse runs the handler, and holds its response in memory.
 	buffered := recordResponse(ctx.Context(), ctx, next)
 	if buffered.status == http.StatusOK {
 		currentTag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(buffered.Bytes()))

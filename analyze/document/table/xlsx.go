@@ -206,7 +206,7 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 			}
 			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
-		// a row without them would only repeat merged cells from above
+		// A row without cells of its own is skipped, because it would only repeat merged cells from above.
 		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty)
 		cells, openMerges = fillMerged(cells, rowNumber, append(openMerges, sheetInfo.merged[rowNumber]...))
 		if !hasOwnCells {

@@ -83,8 +83,8 @@ func withFiles(p *Protocol) {
 			continue
 		}
 		b.Dirs = p.Files
-		b.Multi = true
-		b.Grows = true
+		b.Multi = true // there is one value for each file
+		b.Grows = true // a value may get longer as more data arrives
 		p.Buffers = append(p.Buffers, b)
 	}
 }

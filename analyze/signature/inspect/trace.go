@@ -45,7 +45,7 @@ type traceState struct {
 	variables [][VarsMax]uint64
 }
 
-// match implements Step: it notes how far the search has come, then lets the keyword do its work.
+// match implements Step. It records the offset at which the keyword starts, and then runs the keyword.
 func (r *recorder) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	t := r.state
 	t.path = append(t.path[:r.index], s.matchEnd)
@@ -111,7 +111,7 @@ func matchSpan(step Step, end int, b *Buffer) Span {
 	return noSpan
 }
 
-// explainFailure describes why a keyword does not hold at s.offset.
+// explainFailure describes why a keyword does not hold at s.matchEnd, the end of the previous match.
 func explainFailure(step Step, s *Scratch, b *Buffer) (string, Span) {
 	none := noSpan
 	switch t := step.(type) {

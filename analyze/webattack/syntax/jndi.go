@@ -21,8 +21,8 @@ func (c *Checker) checkJNDI() Hit {
 	if firstLookup < 0 {
 		return Hit{}
 	}
-	// open is the stack of unclosed lookups. For each lookup, out is its start in the text that has been resolved so
-	// far, and at is its start in the input.
+	// open is the stack of unclosed lookups. For each lookup, the field resolved is its start in the text that has been
+	// resolved so far, and at is its start in the input.
 	var open [lookupDepthMax]struct{ resolved, at int }
 	resolved, depth := c.scratch[:0], 0
 	defer func() { c.scratch = resolved }()

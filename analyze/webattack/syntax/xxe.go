@@ -60,7 +60,7 @@ func (c *Checker) checkXXE() Hit {
 			return Hit{Form: formEntity, At: i}
 		case external && isUnpublishedDTD(rest):
 			return Hit{Form: formDTD, At: i}
-			// Two entities that each refer to more than four others suggest an exponential expansion.
+		// Two entities that each refer to more than four others suggest an exponential expansion.
 		case entity && strings.Count(rest, "&") > 4 && !strings.Contains(rest, "&#"):
 			nested++
 			if nested == 2 {

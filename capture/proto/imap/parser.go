@@ -89,7 +89,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// Frames lists the names of the frames that the parser marks. Read-only.
+// Frames lists the kinds of frames (named ranges of the stream that rules can inspect) that the parser marks.
+// Read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
@@ -359,7 +360,7 @@ func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
 		}
 	}
 	if t != nil {
-		t.Touch(dir)
+		t.Touch(dir) // have this side inspected again
 	}
 }
 

@@ -72,13 +72,13 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File {
 	return list
 }
 
-// markBegun records that a side has sent data. Touch, here and in finish, makes the inspectors look at that side again.
+// markBegun records that a side has sent data, and marks that side to be inspected again.
 func (t *Transaction) markBegun(dir flow.Direction) {
 	t.progress[dir] = max(t.progress[dir], Begun)
 	t.Touch(dir)
 }
 
-// finish completes both sides.
+// finish completes both sides, and marks them to be inspected again.
 func (t *Transaction) finish() {
 	t.progress = [2]int{Done, Done}
 	t.Touch(flow.ToServer)

@@ -106,7 +106,8 @@ func recogniseServer(b []byte) proto.Match {
 	return proto.No
 }
 
-// Frames lists the names of the frames that the parser marks. Read-only.
+// Frames lists the kinds of frames (named ranges of the stream that rules can inspect) that the parser marks.
+// Read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.

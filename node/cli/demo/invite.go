@@ -51,7 +51,8 @@ func withAccounts(persons string) string {
 	return strings.Join(rows, "\n")
 }
 
-// openConsole starts the login proxy, which runs until ctx ends, and creates the province's accounts.
+// openConsole creates the province's accounts, and starts the login proxy, which runs until ctx ends. The proxy logs a
+// browser in without a password when it opens a link that carries an account's secret.
 func (s *scenario) openConsole(ctx context.Context) (consoleLinks, error) {
 	links := consoleLinks{roles: map[user.Role]string{}}
 	n := s.lab.Site(province)[0]
@@ -71,6 +72,8 @@ func (s *scenario) openConsole(ctx context.Context) (consoleLinks, error) {
 	}
 	links.admin = welcome + "#" + secret
 	links.host = welcome + "?back=/compromised/" + string(s.intrusion.Host.ID) + "#" + secret
+	// A bare demo has only minimal sample data, and a demo with a Shape simulates a whole province. Neither gets an
+	// account for each role.
 	if s.opts.Bare || s.opts.Shape != (Shape{}) {
 		return links, nil
 	}

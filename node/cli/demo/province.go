@@ -84,6 +84,7 @@ func forEachNode(ctx context.Context, nodes []*Node, do func(context.Context, *N
 
 func (p *provinceScenario) startSites(ctx context.Context) error {
 	l, shape := p.lab, p.opts.Shape
+	// beginStep takes the step's name, a Chinese character as its symbol, and its headings in English and Chinese.
 	p.out.beginStep("start",
 		"起", fmt.Sprintf("%d sites start, and earn their place in the tree", 1+shape.Cities+shape.Counties),
 		"建站：邀请、登记、审批、入网")
@@ -120,7 +121,8 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 		return err
 	}
 	language := cmp.Or(p.out.lang.Language, i18n.English)
-	tree, err := l.runBinary(ctx, "", "topology", "show", "--data", p.provinceNode.Data, "--lang", string(language))
+	tree, err := l.runBinary(ctx, "" /* stdin */, "topology", "show",
+		"--data", p.provinceNode.Data, "--lang", string(language))
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// Assessment is the verdict on a host that has no site.
+// Assessment is the verdict on whether a host is compromised, as reached by an offline check of files.
 type Assessment struct {
 	Host      string // its name or its address
 	Certainty Certainty
@@ -17,15 +17,18 @@ type Assessment struct {
 	Reasons   []Reason
 }
 
-// Assess returns the verdicts that follow from alert groups alone, the most urgent first. It applies the rules of a
-// node, except that no finding expires. The groups must have their IDs, and all the same origin.
+// Assess returns the verdicts that follow from alert groups alone, the most urgent first. It applies the same rules as
+// a running node, except that no finding expires. Each group must have its ID set, and all must have the same Origin.
 func Assess(groups []*triage.Group) []Assessment {
 	if len(groups) == 0 {
 		return nil
 	}
-	ix := newIndex(nil, nil)
+	// Build in-memory versions of a running node's parts. The follower turns alert groups into records of findings,
+	// and the index derives each host's verdict from those records.
+	ix := newIndex(nil /* log */, nil /* alerts */)
 	svc := &Service{cfg: Config{Site: groups[0].Origin, Hosts: hostmap.NewTable(hostmap.Config{})}}
 	f := &follower{Service: svc, heldExecutions: map[triage.ID]heldExecution{}}
+	// update applies the changes that edit makes to the records, and computes the verdicts again.
 	update := func(edit func(*batch)) {
 		b := &batch{follower: f, ix: ix, changes: map[ID]*record{}}
 		edit(b)
@@ -36,18 +39,19 @@ func Assess(groups []*triage.Group) []Assessment {
 		ix.reevaluate(time.Time{}) // no finding has expired by the zero time
 	}
 	update(func(b *batch) { b.addGroups(groups) })
+	// A remote execution is held back until its source host is known to be compromised, so it needs a second pass.
 	update((*batch).addHeldExecutions)
 
 	var ranks []rank
 	for _, h := range ix.hosts {
-		if h.verdict.certainty != "" {
+		if h.verdict.certainty != "" { // the host is at least suspect
 			ranks = append(ranks, rankOf(h, nil))
 		}
 	}
 	slices.SortFunc(ranks, compareRanks)
 	var list []Assessment
 	for _, r := range ranks {
-		v := &r.host.verdict
+		v := &r.host.verdict // its grounds are the findings that support it
 		list = append(list, Assessment{
 			Host:      nameOfSubject(r.host.entries[0].record().Subject),
 			Certainty: v.certainty,

@@ -112,7 +112,7 @@ func (l *listener) flush(ctx context.Context) error {
 // handleCall evaluates one API call and raises its alerts. If the call changes its endpoint, the endpoint is added to
 // l.pending for the next flush.
 func (l *listener) handleCall(call *apiwatch.Call) {
-	// Judged counts the calls that were evaluated. A call is counted only after it has been handled.
+	// Count the call as evaluated, but only after it has been handled.
 	defer l.Judged.Add(1)
 	defer l.tap.Done(call)
 	verdict := l.evaluator.Call(l.Scheme(), call)
@@ -121,8 +121,8 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 		return
 	}
 	id := hashID(source.ID, verdict.Endpoint)
-	// An endpoint is notable if it is vulnerable (Flaws) or returns classified data (Labels). Notable endpoints may
-	// fill twice the limit.
+	// An endpoint is notable if it is vulnerable or returns classified data (Labels). Notable endpoints may fill
+	// twice the limit.
 	notable := len(verdict.Flaws) > 0 || len(verdict.Labels) > 0
 	// before is the endpoint's state before this call: the version that awaits a flush, or else the stored one.
 	before, known := l.pending[id]

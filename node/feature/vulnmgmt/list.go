@@ -203,8 +203,8 @@ func (svc *Service) List(f Filter) (Listing, error) {
 			byFacetMask[mask]++
 			if mask&s.stateMask != 0 && mask&s.onlyMask != 0 {
 				out.Total++
-				// The host counts once, however many of its vulnerabilities match. level runs from 1 (critical) to 4
-				// (low).
+				// The host counts once, however many of its vulnerabilities match. alertLevel runs from 1 (critical)
+				// to 4 (low).
 				hostGroup.Hosts = 1
 				hostGroup.Levels[ranked.alertLevel-1]++
 				top.offer(&ranked)

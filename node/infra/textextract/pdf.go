@@ -141,7 +141,7 @@ func markPagesWithImages(ctx context.Context, data []byte, needsOCR []bool) erro
 	seen := map[string]bool{}
 	for line := range strings.Lines(string(list)) {
 		// The columns are: page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio. An
-		// inline picture has no ID, and so only 15 columns. The type "smask" is only the transparency mask of another
+		// inline image has no ID, and so only 15 columns. The type "smask" is only the transparency mask of another
 		// image.
 		columns := strings.Fields(line)
 		if len(columns) < 15 || columns[2] == "smask" {

@@ -12,15 +12,15 @@ import (
 // List counts all detections by category, and describes those that f selects.
 func (s *Service) List(f api.BuiltinFilter) (api.Builtin, error) {
 	// The switches only select detections here, so it does not matter whether they are on or off.
-	selection, err := parseSelectors(true, strings.Fields(f.Select))
+	selection, err := parseSelectors(true /* on */, strings.Fields(f.Select))
 	if err != nil {
 		return api.Builtin{}, err
 	}
 	return s.list(selection), nil
 }
 
-// parseSelectors parses the selectors that a user typed. It returns one switch per selector, which turns the selected
-// detections on if on is true, and otherwise off.
+// parseSelectors parses the selectors that a user typed. A selector names all detections, those of one engine or
+// category, or a single one. Each becomes a switch, which turns its detections on if on is true, and otherwise off.
 func parseSelectors(on bool, selectors []string) (list builtin.Switches, err error) {
 	for _, word := range selectors {
 		list = append(list, builtin.Switch{On: on, Selector: builtin.Selector(strings.ToLower(word))})
@@ -73,7 +73,7 @@ func describe(policies []activePolicy, d *builtin.Detection) api.BuiltinDetectio
 	out := api.BuiltinDetection{
 		ID: d.ID, Part: string(d.Part), Category: d.Category, Level: int(d.Level), Techniques: d.Techniques,
 		Title: api.BuiltinText(d.Title), Meaning: api.BuiltinText(d.Meaning), Advice: api.BuiltinText(d.Advice),
-		Proves: d.Proves.Strongest(),
+		Proves: d.Proves.Strongest(), // how strongly one alert can show that a host is compromised
 	}
 	// OffBy names the policy that switches the detection off, if any.
 	out.On, out.OffBy = decide(policies, d)

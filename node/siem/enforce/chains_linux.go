@@ -55,8 +55,8 @@ func findTable(conn *nftables.Conn, name string) (*nftables.Table, error) {
 	return nil, errNoTable
 }
 
-// hasFlag reports whether a table has a flag. It accepts either byte order, because the library leaves the flags in the
-// kernel's.
+// hasFlag reports whether a table has a flag. It accepts either byte order, because package nftables does not convert
+// the flags from the kernel's byte order.
 func hasFlag(t *nftables.Table, flag uint32) bool {
 	return (t.Flags|bits.ReverseBytes32(t.Flags))&flag != 0
 }

@@ -91,7 +91,7 @@ func (s *Site) writeContents(
 }
 
 // OpenContents reads the Contents of the backup c, which Verify must have checked. It returns nil, without an error, if
-// the backup holds only the ledger. The early release at commit e345e9c0 wrote such backups.
+// the backup holds only the ledger. The early release e345e9c0 writes such backups.
 func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
 	if c.ContentsChunk == "" {
 		return nil, nil

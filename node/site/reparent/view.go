@@ -69,8 +69,8 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	// A site's Place is its entry in the topology document. The entry's Parent is empty if the document does not list
 	// the site.
 	entry := doc.Place(site)
-	// In the site's report, Chart is the version of its topology document. Trouble is the reason why the site has not
-	// moved to the parent that the document assigns to it.
+	// TopologyVersion is the version of the topology document that the site holds. MoveError is the reason why the site
+	// has not moved to the parent that the document assigns to it.
 	out := api.TopologySite{
 		Site:            s.GetSite(),
 		Name:            s.GetName(),

@@ -143,8 +143,9 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Ready, "tries again after: "+err.Error())
 	}
+	// coverage.Builtin counts the built-in rules that the trial may lose. Only a downgrade is allowed to lose them.
 	if !o.AllowOlder {
-		coverage.Builtin = nil // a newer release must keep the built-in rules
+		coverage.Builtin = nil
 	}
 	// The node must stay healthy for at least MinHealthyFor. That gives the supervising process time to compare the
 	// coverage (sources and rules) of the old and new programs. If the order asks for less, extend both the healthy
@@ -173,7 +174,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 
 // finalStage returns the final stage of an order that needs no more work, or "" if work remains.
 func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detail string) {
-	// An order without any bundles is a cancellation. state.Order is the ID of the last order that was tried here.
+	// An order without any bundles is a cancellation. state.LastRequestID is the ID of the last order tried here.
 	_, hasBundle := o.Bundles[runtime.GOARCH]
 	installed := f.installedVersion(state)
 	direction := release.Compare(o.Version, f.Version)
@@ -228,7 +229,7 @@ func (f *Follower) unpackBundle(ctx context.Context, o *StoredOrder) (time.Durat
 	}
 	ref := o.Bundles[runtime.GOARCH]
 	if err := f.Site.Fetch(ctx, ref); err != nil {
-		// a failure has already been reported, and each report costs a commit at every site above
+		// Report only the first failure, which sets Detail, because each report costs a commit at every site above.
 		if nodes[i].Detail != "" {
 			return fetchRetryDelay, nil
 		}

@@ -45,7 +45,7 @@ type Service struct {
 
 // New returns the service of a site.
 func New(site identity.Site, docs *docstore.Store) *Service {
-	return &Service{site: site, docs: docs, maps: docstore.Open[*Map](docs, "maps", 1)}
+	return &Service{site: site, docs: docs, maps: docstore.Open[*Map](docs, "maps", 1 /* maximum documents */)}
 }
 
 // Get returns the stored map, or an empty one.
@@ -71,7 +71,8 @@ func (s *Service) Load(ctx context.Context, file []byte, review string) (Map, er
 		return Map{}, docstore.Invalidf("the map needs its review number, in one line of at most %d characters",
 			maxNameChars)
 	}
-	// One area is enough, because a county that has moved here keeps its code.
+	// Area codes are hierarchical, so the site's subdivisions share its prefix. Require that of only one area, because
+	// a county that was transferred from another region keeps its old code.
 	isWithinSite := func(a Area) bool { return strings.HasPrefix(a.Code, s.site.Prefix()) }
 	if !slices.ContainsFunc(loaded.Areas, isWithinSite) {
 		return Map{}, docstore.Invalidf("this is the map of another region: no area has a code within %s", s.site)

@@ -1,7 +1,9 @@
-// Package officeday generates the logs of an ordinary working day in the Windows domain of a government office, for
-// tests of false alarms. The activities and their rates are a model's estimates, not measurements of a real office.
+// Package officeday generates the logs of an ordinary working day in the Windows domain of a government agency, for
+// tests of false alarms. The day consists of activities, which are routine tasks with templates for their log lines.
+// The activities and their rates are a model's estimates, not measurements of a real agency.
 //
-// data/README.md describes the files that define the day. They say what offices do: never change them to suit a rule.
+// data/README.md describes the files that define the day. These files represent normal behaviour, so never change them
+// to suit a rule.
 package officeday
 
 import (
@@ -31,6 +33,7 @@ type Office struct {
 	random      *rand.Rand
 }
 
+// host is a simulated machine with its user. rid is the relative ID, the last part of the user's Windows SID.
 type host struct{ name, address, user, rid string }
 
 // New returns an office with the given number of hosts, which is raised to the minimum that fills every role.
@@ -88,9 +91,10 @@ func (o *Office) Day() iter.Seq[Line] {
 	for _, a := range o.Activities {
 		hosts := o.hostsByRole[a.role]
 		first := o.random.IntN(len(hosts))
-		// The fraction of a rate is the chance of one more run.
+		// The fractional part of the rate is the probability of one more run.
 		for i := range int(o.DailyRate(a) + o.random.Float64()) {
 			h := o.pickHost(a.role)
+			// An activity that every host performs daily takes the hosts in turn, so that none is left out.
 			if a.isPerHost && a.rate >= 1 {
 				h = hosts[(first+i)%len(hosts)]
 			}
@@ -116,7 +120,7 @@ type run struct {
 	host     host
 	helpdesk host
 	dc       host
-	number   uint32
+	number   uint32 // a random value from which the IDs in the run's lines are derived
 }
 
 func (o *Office) pickHost(role string) host {
@@ -147,6 +151,7 @@ func (o *Office) playRuns(runs []*run) iter.Seq[Line] {
 	for _, r := range runs {
 		for i := range r.activity.lines {
 			t := &r.activity.lines[i]
+			// Adding i nanoseconds keeps lines with the same delay in order.
 			plan = append(plan, plannedLine{r, t, r.start.Add(t.delay).UnixNano() + int64(i)})
 		}
 	}
@@ -156,6 +161,7 @@ func (o *Office) playRuns(runs []*run) iter.Seq[Line] {
 			at := time.Unix(0, p.unixNano)
 			line := Line{Activity: p.run.activity.Name, Time: at}
 			s := scope{run: p.run, time: at, other: o.pickHost("pc")}
+			// The parts alternate between literal text and the names of variables.
 			for i, part := range p.template.parts {
 				if i%2 == 1 {
 					part = variables[part](s)

@@ -2,8 +2,8 @@
 
 package vector
 
-// There reports whether Skip can be used on this machine.
+// There reports whether the SIMD search Skip is available. It is implemented only for amd64 and arm64.
 const There = false
 
-// Skip is never called here.
+// Skip is a stub that lets callers compile on other architectures. It is never called, because There is false.
 func Skip([]byte, int, []uint32, uint32, uint32, int) (skipped int, hits uint32) { return 0, 0 }

@@ -52,7 +52,10 @@ export function planWord(w: Word): string {
   return tier ? text.replace(/^(county|city|provincial)(?= )/, tier) : text
 }
 
-/** Formats the name of a level, or a text made of grading criteria and answers, without identifiers such as `fairly_large`. */
+/**
+ * Formats the name of a level, or a text made of grading criteria and answers. Identifiers such as `fairly_large`
+ * become plain words.
+ */
 export function readablePlanText(w: Word, of: 'level' | 'facts' = 'facts'): string {
   const text = planWord(w)
   if (i18n.global.locale.value === 'zh') return text

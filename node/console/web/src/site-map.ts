@@ -7,14 +7,17 @@ import { i18n } from './words'
 
 const builtInMaps = import.meta.glob<Land>('../maps/*.geojson', { import: 'default' })
 
-/** Draws the map that this site has loaded. It returns null if there is none. */
+/**
+ * Converts the map that was uploaded to this site into a `Land`, which holds SVG outlines that are ready to be drawn.
+ * `review` is the map's official review number, which is shown with it. Returns null if no map was uploaded.
+ */
 export function drawLoadedMap({ areas, review }: Schemas['Map']): Land | null {
   return areas?.length ? drawLand(areas, i18n.global.t('site_map.review_label', { review })) : null
 }
 
 /**
- * Returns the map of a site: the one that this site has loaded for itself, or else the built-in one. The value is null
- * if there is neither, and undefined until that is known.
+ * Returns the map of a site. The local site (`tree.root`) may have an uploaded map, which takes precedence over the
+ * built-in one. The value is null if there is no map, and undefined while loading.
  */
 export function useLand(siteCode: () => string | undefined) {
   const { data } = useLoad(
@@ -24,7 +27,7 @@ export function useLand(siteCode: () => string | undefined) {
       const builtIn = loaded.areas ? undefined : await builtInMaps[`../maps/${code}.geojson`]?.()
       return { loaded, builtIn }
     },
-    // A wall display stays open for weeks, and should get a new map too.
+    // Reload periodically, because a wall display stays open for weeks and must notice a new map.
     { watch: siteCode, every: 600_000 },
   )
   return computed(() => data.value && (data.value.builtIn ?? drawLoadedMap(data.value.loaded)))

@@ -11,7 +11,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-// printer formats answers for a terminal, in the user's language.
+// printer formats API responses about compromised hosts for a terminal, in the user's language.
 type printer struct {
 	*command.Flags
 	isChinese bool
@@ -19,7 +19,8 @@ type printer struct {
 
 func newPrinter(f *command.Flags) printer { return printer{Flags: f, isChinese: f.Env.Lang() == "zh"} }
 
-// text also keeps the text on one line, because it may come from a rule or a device.
+// text returns t in the user's language. It forces the result onto one line, because t may come from a rule or a
+// device.
 func (p printer) text(t compromise.Text) string {
 	if p.isChinese {
 		return command.OneLine(t.ZH)
@@ -35,7 +36,7 @@ func (p printer) threats(h *compromise.Host) string {
 	return strings.Join(names, p.text(compromise.Text{ZH: "、", EN: ";"})+p.space())
 }
 
-// space separates words in English only.
+// space returns the separator between words: a space in English, and nothing in Chinese.
 func (p printer) space() string {
 	if p.isChinese {
 		return ""
@@ -47,6 +48,7 @@ func (p printer) headline(h *compromise.Host) string {
 	return strings.Join([]string{p.text(h.Label()), p.text(h.Certainty.Name()), p.text(h.State.Name())}, " · ") + "\n"
 }
 
+// hostStory formats the full report on one host: its summary, evidence, timeline, next steps and users' decisions.
 func (p printer) hostStory(s compromise.HostStory) string {
 	var b strings.Builder
 	b.WriteString(p.headline(&s.Host))
@@ -69,6 +71,7 @@ func (p printer) hostStory(s compromise.HostStory) string {
 			box = "[x]"
 		}
 		fmt.Fprintf(&b, "  %s %s\n", box, strings.TrimSpace(p.text(next.Text)+"  "+p.text(next.Note)))
+		// A step that names an alert group can be carried out by a command on that group.
 		if next.Group != "" && !next.Done {
 			fmt.Fprintf(&b, "      %s\n", commandFor(&next))
 		}
@@ -83,7 +86,7 @@ func (p printer) hostStory(s compromise.HostStory) string {
 	return b.String()
 }
 
-// commandFor returns the command that blocks or isolates.
+// commandFor returns the command line that carries out a suggested step, which blocks or isolates an address.
 func commandFor(next *compromise.NextAct) string {
 	line := fmt.Sprintf("fengsui triage act %s %s --address %s", next.Action, next.Group, next.Address)
 	if next.Action == "isolate" {

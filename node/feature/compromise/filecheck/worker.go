@@ -8,8 +8,8 @@ import (
 	logreader "fengsui/node/siem/offline/sigma"
 )
 
-// An event's sequence number keeps simultaneous events in the order of their file. It consists of the number of the
-// job, and the event's position in the job.
+// jobShift is the number of low bits of an event's sequence number that hold its position in its job. The high bits
+// hold the job's number. The sequence number keeps events with equal times in the order of their file.
 const jobShift = 20
 
 // job is either a chunk of an EVTX file, or events that are already parsed.
@@ -20,7 +20,8 @@ type job struct {
 	events event.Batch
 }
 
-// worker applies the detections that need no other event.
+// worker applies the detections that examine one event at a time: Sigma rules and the web attack detector. Sigma
+// correlations and scenarios (multi-step detections) need several events, so the worker only collects theirs.
 type worker struct {
 	checker       *checker
 	reader        *logreader.StreamReader
@@ -28,11 +29,11 @@ type worker struct {
 	web           engine.EventEvaluator
 	isForScenario func(*event.Event) bool
 
-	// These collect the events that are replayed in time order.
+	// These sort the collected events in a temporary file, from which they are later replayed in time order.
 	forCorrelations, forScenarios sorter
 
 	hosts   hostTable
-	undated uint64 // events that a sequence would count if they had a time
+	undated uint64 // events for a correlation or scenario that were left out because they have no time
 
 	current  *event.Event
 	job      *job
@@ -53,6 +54,7 @@ func (c *checker) newWorker() (*worker, error) {
 		forScenarios:    sorter{store: c.runs, maxBytes: maxRunBytes},
 		hosts:           hostTable{byName: map[string]*hostLogs{}},
 	}
+	// Create this worker's evaluator for web attacks, which passes its alerts to the callback.
 	w.web = c.web.NewJudge(func(a *alert.Alert) { c.findings.add(a, w.current) })
 	return w, nil
 }
@@ -85,6 +87,7 @@ func (w *worker) evaluateEvent(e *event.Event) {
 		if r.FeedsCorrelation() {
 			isForCorrelation = true
 		}
+		// Window is nil unless the rule counts or correlates several events.
 		if r.Window == nil && isReported(r) {
 			finding := sigma.Finding{Rule: r, Event: e}
 			w.checker.findings.add(finding.Alert(), e)

@@ -59,7 +59,7 @@ func (m *Module) open(h *module.Host) error {
 			return alive
 		},
 	})
-	// In metric and log names, "decoy" means a honeypot and "touch" means a connection to one.
+	// These metrics count the connections to honeypots, and those that were dropped or lost their transcript.
 	m.Counter("fengsui_decoy_touches_total", "Connections to decoys.", m.svc.ConnectionCount.Load)
 	m.Counter("fengsui_decoy_shed_total", "Touches that were not played, or whose transcript was not kept.",
 		m.svc.DroppedCount.Load)

@@ -34,10 +34,12 @@ func templateRoutes(r *api.Router, formats map[string]listfile.Format) {
 	huma.Register(r.Huma, o.Describe("policies"),
 		func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
 			format := formats[in.Kind]
+			// format.Template names the fields that the template has as columns.
 			fields := slices.DeleteFunc(slices.Clone(format.Fields), func(f table.Field) bool {
 				return !slices.Contains(format.Template, f.Name)
 			})
-			rows := table.Template(fields, in.Language != "en")
+			inChinese := in.Language != "en"
+			rows := table.Template(fields, inChinese)
 			return &huma.StreamResponse{Body: func(ctx huma.Context) {
 				_, w := humago.Unwrap(ctx)
 				w.Header().Set("Content-Disposition", `attachment; filename="`+in.Kind+"."+in.Format+`"`)

@@ -150,8 +150,8 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (empty ap
 		return empty, err
 	}
 	if q.DryRun {
-		// A dry run tests the draft on this node's recent packets, and so reveals data to the querying site. Disclose
-		// records that in the audit trail first.
+		// A dry run tests the draft on this node's recent packets, and so reveals data to the querying site. Record
+		// that in the audit trail first.
 		reason := fmt.Sprintf("asked by %s for a draft with the SM3 digest %x", key.Issuer, gmcrypto.SM3(body))
 		if err := mgr.cfg.AuditDryRun(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node,
 			reason); err != nil {

@@ -35,9 +35,9 @@ func List(w io.Writer, rows []cases.Row) error {
 	return t.Print(p.w)
 }
 
-// Punctuality writes a table of how punctually each office or unit has reported its incidents. The columns "false" and
-// "withheld" count reports that a higher site found to be false or concealed. The column "in" lists the newest cases
-// with such faults.
+// Punctuality writes a table of how punctually each authority or unit has reported its incidents. The columns "false"
+// and "withheld" count reports that a higher site found to be false or concealed. The column "in" lists the newest
+// cases with such faults.
 func Punctuality(w io.Writer, rows []cases.ReportingStats) error {
 	p := printerFor(w)
 	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")

@@ -9,7 +9,7 @@ import (
 	"fengsui/node/soc/dashboard"
 )
 
-// RouteSituation counts alerts.
+// RouteSituation is the route that returns the alert counts for the dashboard.
 const RouteSituation = api.Prefix + "/situation"
 
 func situationRoutes(r *api.Router, overview *dashboard.Service) {
@@ -31,6 +31,7 @@ func situationRoutes(r *api.Router, overview *dashboard.Service) {
 		out, err := overview.Situation(ctx, time.Now(), func(origin string) bool {
 			return len(wanted) == 0 || wanted[origin]
 		})
+		// A caller who may not read alerts gets the totals, but not the addresses involved.
 		if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
 			out.Sources = []api.ValueCount{}
 			out.Targets = []api.ValueCount{}

@@ -112,8 +112,8 @@ func (ev *evaluator) warningRefusals(i int) (roleRefusal, orderRefusal *Refusal)
 	if len(positions) == 0 {
 		return nil, nil
 	}
-	// The role is not checked if the event names no actor. A refusal cites c.Clause, the regulation's clause for the
-	// chain. A plan.Word is a bilingual term, whose English form EN serves as its identifier.
+	// The role is not checked if the event names no actor. A refusal cites chain.Clause, the regulation's clause for
+	// the chain. A plan.Word is a bilingual term, whose English form EN serves as its identifier.
 	if e.By != "" && !slices.ContainsFunc(positions, func(p chainPosition) bool { return ev.hasRole(e.By, p.role) }) {
 		return newRefusal(reason, chain.Clause,
 			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: eventKind}, Who: positions[0].role})), nil

@@ -21,8 +21,8 @@ func evidenceRoutes(router *api.Router, svc *Adapter) {
 		})
 }
 
-// FetchEvidence fetches an alert's evidence. It returns it only after both this site and the alert's origin have
-// audited the access.
+// FetchEvidence fetches an alert's evidence, such as its packets, from the site that raised the alert (its origin). The
+// evidence is returned only after both this site and the origin have audited the access.
 func (ad *Adapter) FetchEvidence(ctx context.Context, id, reason string) (forensics.Evidence, error) {
 	a, err := ad.alertByID(ctx, id)
 	if err != nil {

@@ -21,7 +21,7 @@ import { indicatorLink, trimmed } from './intel/intel'
 import SharedIndicators from './intel/SharedIndicators.vue'
 import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 
-// Lists the threat indicators that sites have reported, as candidates for this site's intelligence library. The side
+// Lists the threat indicators that sites have reported, as candidates for this site's intelligence store. The side
 // panel shows the selected candidate, or else the sharing rules and the indicators that this site has shared.
 
 /**

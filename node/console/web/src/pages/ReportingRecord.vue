@@ -38,6 +38,7 @@ const { data: rows, error } = useLoad(
 
 /** A "delayed" report was sent in time but received after the deadline, so it counts as compliant. */
 const compliantOutcomes = ['on_time', 'delayed'] as const
+/** A "false" report was found to be untrue, and "withheld" means that the incident was concealed. */
 const violations = ['late', 'missing', 'false', 'withheld'] as const
 const countReports = (names: typeof compliantOutcomes | typeof violations) =>
   sum((rows.value ?? []).flatMap((r) => names.map((name) => r[name] ?? 0)))

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** A main area and a side column. Each scrolls independently, also by keyboard. */
+/**
+ * A main area and a side column. Each scrolls independently, also by keyboard. `side` is the side column's accessible
+ * label, and `width` is its width in pixels.
+ */
 const { width = 392 } = defineProps<{ side: string; width?: number }>()
 </script>
 

@@ -6,15 +6,17 @@ import { decoders, textToBinary, binaryToText, type Encoding } from './decoding'
 import CapturedText from './CapturedText.vue'
 import { escapeRuns } from './text'
 
-/** Decodes a selection, one step after another. */
+/** Decodes text that the user has selected. The user picks each decoding, which applies to the previous result. */
 const text = defineModel<string>({ required: true })
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const stepsMax = 16
+/** The decodings applied so far. `bytes` is a step's output, as a string with one character for each byte. */
 const steps = ref<{ encoding: Encoding; bytes: string }[]>([])
 const failed = ref<Encoding>()
 const result = computed(() => escapeRuns([{ text: binaryToText(steps.value.at(-1)?.bytes ?? '') }]))
 
+/** Keeps the first `to` steps. As in `slice`, -1 drops only the last step. */
 function truncateSteps(to: number) {
   steps.value = steps.value.slice(0, to)
   failed.value = undefined

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 
 export type Way = 'code' | 'certificate' | 'passkey'
 
-/** The three kinds of second factor. */
+/** Tabs for choosing a kind of second factor. `way` is the selected kind, and 'code' means a one-time code (TOTP). */
 const way = defineModel<Way>({ required: true })
 const { t } = useI18n()
 const icons = { code: Smartphone, certificate: KeyRound, passkey: Fingerprint }

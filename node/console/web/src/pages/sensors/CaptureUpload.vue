@@ -13,7 +13,10 @@ import { hasRight } from '../../session'
 import { formatBytes, formatTime, formatCount } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
-/** Runs a capture from this computer through the node's detection. */
+/**
+ * Uploads a packet capture file, and replays it through the node's detection. In the result, `cut_off` means that the
+ * file ends inside a packet, and `hints` lists the reasons why attacks may have been missed.
+ */
 const emit = defineEmits<{ done: [Schemas['Replay']] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()

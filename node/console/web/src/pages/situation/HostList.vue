@@ -19,7 +19,7 @@ const { data, error } = useScopedLoad(4000, (scope, o) =>
   ),
 )
 
-// The rows stand still under the pointer and the focus, so that none moves before a click.
+// The list is not refreshed while it is hovered or focused, so that a row cannot move just before it is clicked.
 const hovered = ref(false)
 const focused = ref(false)
 const shown = shallowRef<Schemas['CompromiseHostList']>()

@@ -4,7 +4,10 @@ import { casePath, formatTermHeading, joinParts, type CaseRow } from '../../case
 import LevelFlag from '../../parts/LevelFlag.vue'
 import { formatMinute, formatDuration } from '../../words/time'
 
-/** For leaders: the incidents that are open, then the last that were closed. */
+/**
+ * Lists incidents on the overview page for managers. `rows` holds the open incidents, followed by the most recently
+ * closed ones. `open` is the number of open incidents, and a row's `late` counts its missed deadlines.
+ */
 defineProps<{ open: number; rows: CaseRow[] }>()
 const { t } = useI18n()
 const describeProgress = (c: CaseRow) =>

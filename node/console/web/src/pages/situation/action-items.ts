@@ -37,7 +37,7 @@ export interface ActionItem {
   since?: string
   /** Its deadline, where it has one. */
   clock?: DeadlineTimes
-  /** How many things it stands for, with their unit. */
+  /** A formatted count of the things that the item covers, such as "3 hosts". */
   amount?: string
   /** The label of its button, if the button does more than show the item. */
   verb?: string
@@ -48,6 +48,7 @@ export interface ActionItem {
   to?: RouteLocationRaw
 }
 
+// `alarm` is the time at which a deadline without a fixed `due` time turns red.
 const deadlineOf = (item: ActionItem) =>
   Date.parse(item.clock?.due ?? item.clock?.alarm ?? '') || Number.MAX_SAFE_INTEGER
 const waitStartOf = (item: ActionItem) => (item.since ? Date.parse(item.since) : Number.MAX_SAFE_INTEGER)
@@ -227,7 +228,7 @@ export function useActionItems() {
         ]
       : []
 
-  // A policy needs attention if a site has refused it, or if its rollout has paused. `states` counts the sites.
+  // A policy needs attention if a site has refused it, or if its rollout has paused. `states` counts the nodes.
   const isOwnPausedRollout = (p: Policy) => p.rollout?.state === 'paused' && p.issuer === tree.root?.site
   const policyItems = () =>
     (policies.value ?? [])
@@ -274,6 +275,7 @@ export function useActionItems() {
     })
   const healthItems = () =>
     (health.value?.checks ?? [])
+      // A lost link to the parent already has its own item.
       .filter((c) => c.status !== 'ok' && !(c.name === 'parent' && disconnectedSince.value))
       .map<ActionItem>((c) => ({
         key: c.name,
