@@ -8,7 +8,8 @@ import (
 	"fengsui/analyze/cmdline"
 )
 
-// effects lists the programs and cmdlets whose calls are activities of their own.
+// effects lists the programs and PowerShell cmdlets whose calls create a service, a scheduled task or a registry value.
+// read adds the activities for one call. It runs only if one of the activity categories in categories is wanted.
 var effects = []struct {
 	name       string
 	categories Category
@@ -56,6 +57,7 @@ func switchValue(arguments []string, name string) string {
 	return arguments[i+1]
 }
 
+// readRegCall reads "reg add KEY /v NAME /t TYPE /d DATA". /ve, or /d without a name, writes the key's default value.
 func (d *deriver) readRegCall(arguments []string) {
 	if len(arguments) < 2 || arguments[0] != "add" {
 		return
@@ -64,7 +66,7 @@ func (d *deriver) readRegCall(arguments []string) {
 	if findSwitch(arguments, "ve") >= 0 || findSwitch(arguments, "d") >= 0 {
 		name = cmp.Or(name, defaultValueName)
 	}
-	if strings.HasSuffix(switchValue(arguments, "t"), "word") {
+	if strings.HasSuffix(switchValue(arguments, "t"), "word") { // reg_dword or reg_qword
 		value = formatDecimal(value)
 	}
 	if key, ok := normalizeKey(arguments[1] + `\` + name); ok {
@@ -72,6 +74,7 @@ func (d *deriver) readRegCall(arguments []string) {
 	}
 }
 
+// readSCCall reads "sc [\\HOST] create|config NAME binpath= COMMAND". The space after "binpath=" is optional.
 func (d *deriver) readSCCall(arguments []string) {
 	if len(arguments) > 0 && strings.HasPrefix(arguments[0], `\\`) { // another host
 		arguments = arguments[1:]
@@ -92,6 +95,7 @@ func (d *deriver) readSCCall(arguments []string) {
 	}
 }
 
+// readSchtasksCall reads "schtasks /create|/change /tn NAME /tr COMMAND". A change counts only if it sets the command.
 func (d *deriver) readSchtasksCall(arguments []string) {
 	commandLine := switchValue(arguments, "tr")
 	if findSwitch(arguments, "create") >= 0 || findSwitch(arguments, "change") >= 0 && commandLine != "" {
@@ -127,6 +131,7 @@ func bindParameters(arguments []string, parameters ...string) []string {
 			positional = append(positional, arguments[i])
 			continue
 		}
+		// -LiteralPath is treated as -Path. A value may be attached with a colon, as in -Name:value.
 		name, value, hasValue := strings.Cut(strings.TrimPrefix(option, "literal"), ":")
 		isMeant := func(parameter string) bool { return strings.HasPrefix(parameter, name) }
 		position := slices.IndexFunc(parameters, isMeant)

@@ -8,10 +8,13 @@ import (
 	"fengsui/analyze/cmdline"
 )
 
+// addService adds two activities to the current event's list: the creation of a Windows service, and the command that
+// the service runs. It does nothing unless the caller wants one of these categories (ofService).
 func (d *deriver) addService(name, commandLine string) {
 	if !d.wants(ofService) {
 		return
 	}
+	// Disguises records the kinds of obfuscation that Normalize has found in the command line.
 	command := cmdline.Normalize(commandLine)
 	d.add(Activity{
 		Category:  ServiceCreation,
@@ -26,6 +29,7 @@ func (d *deriver) readServiceInstall() {
 	d.addService(d.eventData("ServiceName"), cmp.Or(d.eventData("ImagePath"), d.eventData("ServiceFileName")))
 }
 
+// addTask is like addService, for a scheduled task.
 func (d *deriver) addTask(name, commandLine string) {
 	if !d.wants(ofTask) {
 		return
@@ -41,7 +45,7 @@ func (d *deriver) addTask(name, commandLine string) {
 }
 
 // readTaskDefinition adds one task for each program that the definition runs. The XML is searched and not parsed,
-// because logs cut it.
+// because logs may truncate it.
 func (d *deriver) readTaskDefinition() {
 	name := d.eventData("TaskName")
 	content := cmp.Or(d.eventData("TaskContent"), d.eventData("TaskContentNew"))
@@ -72,13 +76,15 @@ func elementText(xml, name string) string {
 // mofEscapes undoes the escapes in the strings of WMI's object format.
 var mofEscapes = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `\n`, "\n", `\r`, "\r", `\t`, "\t")
 
+// readSysmonConsumer reads Sysmon event 20, whose Destination is the command or script of a WMI event consumer.
 func (d *deriver) readSysmonConsumer() {
 	if d.eventData("Operation") != "Deleted" {
 		d.addCommand("wmi", cmdline.Normalize(mofEscapes.Replace(d.sysmonText("Destination"))))
 	}
 }
 
-// readConsumerBinding reads event 5861, which quotes the consumer's definition.
+// readConsumerBinding reads WMI event 5861, which reports that an event consumer was bound to a filter. The event
+// quotes the consumer's definition, whose properties hold the command or script that it runs.
 func (d *deriver) readConsumerBinding() {
 	definition := d.eventData("PossibleCause")
 	for _, property := range []string{"CommandLineTemplate", "ExecutablePath", "ScriptText", "ScriptFilename"} {

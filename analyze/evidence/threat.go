@@ -83,7 +83,7 @@ func (k Kind) Rank() int {
 	return len(kindNames)
 }
 
-// Name returns the kind's name for people. A kind of a later release is shown as it is written.
+// Name returns the kind's display name. For a kind that this release does not know, it returns the raw value.
 func (k Kind) Name() Text {
 	if i := k.index(); i >= 0 {
 		return kindNames[i].name
@@ -96,6 +96,7 @@ func (k Kind) IsMalware() bool {
 	return slices.Contains([]Kind{Ransomware, Worm, WebShell, Trojan, Stealer, Botnet, Mining, Backdoor, Malware}, k)
 }
 
+// isPartOfScanning reports whether a legitimate vulnerability scanner can cause evidence of this kind.
 func (k Kind) isPartOfScanning() bool {
 	return k == Attacking || k == Exploit || k == RemoteExecution || k == AccountTakeover || k == CredentialTheft
 }
@@ -106,7 +107,7 @@ type Threat struct {
 	Family Text `json:"family,omitzero"`
 }
 
-// Name returns the threat's name for people, such as "STRRAT remote access trojan".
+// Name returns the threat's display name, such as "STRRAT remote access trojan".
 func (t Threat) Name() Text {
 	kind := t.Kind.Name()
 	if t.Family.EN == "" {

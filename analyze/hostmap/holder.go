@@ -8,15 +8,19 @@ import (
 	"time"
 )
 
-// holder is a machine for as long as it has one address. It is derived from the address's links and decision, and is
-// replaced whenever those change.
+// holder is one machine during the period in which it has one address. It is derived from the address's links and its
+// Decision, and is replaced whenever those change.
+//
+// A Link is a stored observation that the address belongs to a name or to a mark, which is a machine's unique
+// identifier, such as a MAC address. The Decision holds the users' input: the address's name in the asset directory,
+// and the names and MAC addresses that they have separated from the address, that is, declared not to belong to it.
 type holder struct {
 	address netip.Addr
 	since   time.Time
-	links   []Link // without what people have separated
+	links   []Link // without the separated names and marks
 
-	// name is the name from the most trusted source other than the directory, and trust is that source's. If the source
-	// gives several names, as for a relay of logs or a NAT gateway, name is empty.
+	// name is the name from the most trusted source other than the directory, and trust is that source's rank. If the
+	// source gives several names, as for a relay of logs or a NAT gateway, name is empty.
 	name  string
 	trust int
 	// registeredName is the name in the directory.
@@ -59,7 +63,7 @@ func deriveHolders(address netip.Addr, links []Link, decision Decision) []*holde
 	return holders
 }
 
-// holderAt returns nil if nothing is known about the holder at that time.
+// holderAt returns the holder that had the address at the given time, or nil if none is known.
 func holderAt(holders []*holder, at time.Time) *holder {
 	for _, h := range slices.Backward(holders) {
 		if !h.since.After(at) {
@@ -96,7 +100,7 @@ func (h *holder) addLink(link Link, decision Decision) {
 	}
 }
 
-// trustIn returns the trust of the source by which the holder has a name, or 0 if it does not have the name.
+// trustIn returns the trust of the source that gave the holder this name, or 0 if the holder does not have the name.
 func (h *holder) trustIn(name string) int {
 	switch {
 	case h.registeredName != "" && HostName(h.registeredName) == name:

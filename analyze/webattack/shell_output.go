@@ -10,8 +10,8 @@ import (
 // ShellOutputBytes is how much of a response body [IsShellOutput] needs.
 const ShellOutputBytes = 32
 
-// IsShellOutput reports whether the response to a web shell client's request comes from a web shell. A server without
-// one answers such a request with a page, JSON, a sentence or nothing, even if its status is 200.
+// IsShellOutput reports whether the response to a web shell client's request comes from a web shell. A server that
+// has no web shell answers such a request with a page, JSON, a sentence or nothing, even if its status is 200.
 func IsShellOutput(contentType, body []byte) bool {
 	const shortestOutput = 12
 	body = bytes.TrimLeft(body, " \t\r\n")
@@ -30,8 +30,9 @@ func IsShellOutput(contentType, body []byte) bool {
 	return isEncrypted || beginsWithTag(output) || isBase64Start(output)
 }
 
-// beginsWithTag reports whether s begins with a hexadecimal tag. An identifier or a checksum has the same characters,
-// but a hyphen, a space or nothing follows it.
+// beginsWithTag reports whether s begins with a tag, a short random string of hexadecimal digits with which a web shell
+// delimits its output. An identifier or a checksum also consists of such digits, but is followed by a hyphen, a space
+// or nothing.
 func beginsWithTag(s string) bool {
 	n := leadingHexBytes(s)
 	return isTag(s[:n]) && n < len(s) && s[n] != '-' && s[n] != ' '
@@ -53,7 +54,7 @@ var reasonFramedOutput = text{
 var outputMarks = [...]struct{ opening, closing string }{{"->|", "|<-"}, {"X@Y", "X@Y"}}
 
 // isFramedOutput reports whether a complete response ends with output between delimiters. The code that a web shell's
-// client sends prints them, and then ends the script.
+// client sends prints the delimiters, and then ends the script.
 func isFramedOutput(body string) bool {
 	body = strings.TrimSpace(trimBOMAndSpace(body))
 	for _, marks := range outputMarks {
@@ -69,7 +70,8 @@ func isFramedOutput(body string) bool {
 		}
 		offset += len(line)
 	}
-	// A shell that was appended to an image or a page prints that first.
+	// If the shell was appended to an image or a page, the response begins with that content. Look for the output after
+	// a GIF signature, and after the end of a page, a JPEG or a PNG.
 	for _, ending := range [...]string{"GIF89a", "</html>", "\xff\xd9", "IEND\xae\x42\x60\x82"} {
 		if _, output, found := strings.Cut(body, ending); found && isInTags(strings.TrimSpace(output)) {
 			return true
@@ -80,6 +82,7 @@ func isFramedOutput(body string) bool {
 
 // isInTags reports whether s is readable or encoded output between two hexadecimal tags.
 func isInTags(s string) bool {
+	// findOpaque looks for encoded or encrypted data. Its second argument is the content type, which is unknown here.
 	return beginsWithTag(s) && (isTaggedText(s) || findOpaque(s, "").tagged)
 }
 

@@ -14,12 +14,13 @@ type Types struct {
 	names map[string]bool
 }
 
-// All returns every event type except decode.
+// All returns every event type except "decode", which adds decode and stream anomalies and must be selected by name.
 func All() Types { return Types{all: true} }
 
 // knownTypes returns the event types that can be selected by name: the fixed ones and one for each protocol.
 func knownTypes() []string {
 	list := []string{"alert", "anomaly", "decode", "fileinfo", "flow", "stats"}
+	// The real protocols follow AppFailed, which means that no protocol was detected.
 	for app := flow.AppFailed + 1; app.Known(); app++ {
 		if app != flow.AppDoH2 { // only labels connections; their transactions are dns and http2
 			list = append(list, strings.ReplaceAll(app.String(), "-", "_"))

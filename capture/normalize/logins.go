@@ -23,8 +23,8 @@ type embeddedReader struct {
 	event  event.Event
 }
 
-// readEmbeddedLine parses the line in an event of OpenSSH or SQL Server with that program's own pack, so that a login
-// gets the same fields as in a text log.
+// readEmbeddedLine parses the log line inside a Windows event of OpenSSH or SQL Server. It uses that program's own pack
+// (the parsing rules for one log format), so that a login gets the same fields as in a text log.
 func (r *Reader) readEmbeddedLine(e *event.Event) {
 	pack, text := windows.EmbeddedLine(e)
 	// Only one level is read, because a line may quote another event.
@@ -36,8 +36,10 @@ func (r *Reader) readEmbeddedLine(e *event.Event) {
 		r.embedded.isEmbedded = true
 	}
 	inner, line := r.embedded, unsafeBytes(text)
+	// The line has no syslog header, and so no priority (-1).
 	inner.header = logs.Header{Priority: -1, Line: line, Body: line, Message: line}
 	inner.event.Reset("", time.Time{})
+	// Use the result only if a pack matched (Read), and that pack (inner.last) is the expected one.
 	if inner.Line(line, &inner.header, Hints{Pack: pack}, &inner.event) != Read || inner.last.name != pack {
 		return
 	}
@@ -54,8 +56,8 @@ func (r *Reader) readEmbeddedLine(e *event.Event) {
 	}
 }
 
-// deriveWorkstation writes source.domain for a failed Windows login that has no IP address. Beside an address the name
-// is left out, because the client chooses it and could attach another computer's name to its own address.
+// deriveWorkstation writes source.domain for a failed Windows login that has no IP address. If there is an address, the
+// workstation name is left out, because the client chooses that name and could claim another computer's.
 func deriveWorkstation(e *event.Event) {
 	outcome := e.Find(event.EventOutcome)
 	if outcome == nil || string(e.Raw(outcome)) != "failure" {

@@ -210,7 +210,7 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// Bind closes conn when ctx ends or when release is called.
+	// Bind closes conn when ctx ends or when closeConn is called.
 	closeConn := wire.Bind(ctx, conn)
 	s := &session{
 		Client:  c,

@@ -35,6 +35,7 @@ func runEtcd(ctx context.Context, config workload.RunConfig) (workload.Results, 
 		}
 		defer func() { _, _ = cmd.Process.Kill(), cmd.Wait() }()
 	}
+	// Connect to the members in turn, and keep only the connections to the leader.
 	var conns []*client.Client
 	for i := 0; len(conns) < etcdConnections; i++ {
 		at := address(i%len(members), clientPort)

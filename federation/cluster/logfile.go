@@ -9,7 +9,8 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// logFiles is raft-wal's file system with cheaper flushes. The files' content is the same.
+// logFiles wraps raft-wal's file system to make flushes cheaper, without changing the files' content. Its files write
+// zeros ahead of their data (durable.Prefill), so that a flush only overwrites existing blocks and changes no metadata.
 type logFiles struct{ *walfs.FS }
 
 // Create implements types.VFS.

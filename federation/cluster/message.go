@@ -27,7 +27,7 @@ import (
 //	4 remove      string node
 //	5 servers     empty
 //	6 progress    empty; answered by any node
-//	7 sum         empty; answered by any node
+//	7 digest      empty; answered by any node
 //	8 snapshot    empty; answered by any node, and the last exchange of its stream
 //
 // Answer payloads with statusOK (empty for the other operations):
@@ -36,7 +36,7 @@ import (
 //	read index    u64 index
 //	progress      u64 index
 //	servers       u16 count, each string node, string address, u8 flags (1 voter, 2 leader)
-//	sum           u64 index of the last mark, 32 bytes digest
+//	digest        u64 index of the last mark (see opStateDigest), 32 bytes digest
 //	snapshot      u64 index, u64 term, u64 index of the configuration, u64 bytes that follow the frame, servers
 //
 // With any other status, the payload is a human-readable string. A string is a u16 length (at most 1024) followed by

@@ -52,7 +52,7 @@ func (n *commitNotifier) notifyFollower(p *pipeline, send func(*raft.AppendEntri
 		}
 		select {
 		case <-changed:
-		case <-p.stored:
+		case <-p.stored: // the follower has stored more entries
 		case <-p.closed:
 			return
 		case <-n.stop:

@@ -15,7 +15,7 @@ var (
 	ErrMalformed = errors.New("malformed handshake message")
 	// ErrVersion means the peer speaks another version or suite.
 	ErrVersion = errors.New("peer speaks another protocol version")
-	// ErrPeer means Verify, or a rule of the channel, refused the peer's certificates.
+	// ErrPeer means Config.Verify, or a rule of the channel, refused the peer's certificates.
 	ErrPeer = errors.New("peer's certificate refused")
 	// ErrSelf means the peer holds our own key: we dialled ourselves, or our
 	// messages were sent back to us.

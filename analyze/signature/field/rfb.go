@@ -5,7 +5,8 @@ import (
 	rfbproto "fengsui/capture/proto/rfb"
 )
 
-// rfb returns the rule keywords of RFB, the protocol of VNC. Each has a single value, at index 0.
+// rfb returns the rule keywords of RFB, the protocol of VNC. Each has a single value, at index 0. Need is the
+// progress that the transaction must have reached before the value can be inspected.
 func rfb() Protocol {
 	txOf := func(v *View) *rfbproto.Transaction { return v.Tx.(*rfbproto.Transaction) }
 	return Protocol{

@@ -12,14 +12,14 @@ type sqlFeatures uint32
 const (
 	featureLogic         sqlFeatures = 1 << iota // and, or, xor
 	featureSymbolicLogic                         // && and ||
-	featureCompare                               //
+	featureCompare                               // a comparison, such as =, like or in
 	featureTautology                             // a condition that compares two constants
 	featureCall                                  // an SQL function call
 	featureAbusableCall                          // a function that waits, reads files or puts data into an error
 	featureServerInfo                            // the server's version, user or database
 	featureCatalog                               // a system table
-	featureSubquery                              //
-	featureUnion                                 //
+	featureSubquery                              // a nested select
+	featureUnion                                 // union select, or a similar set operation
 	featureStacked                               // a further statement
 	featureOrder                                 // order by a number, group by, having
 	featureClosesParen                           // closes a parenthesis that the application opened

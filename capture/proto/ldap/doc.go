@@ -10,8 +10,8 @@
 // Inside a SASL security layer (Kerberos, NTLM), messages are parsed as long as they are only signed. Parsing stops
 // when they are encrypted.
 //
-// The parser does not request raw matching at message boundaries (Context.Flush), because payload rules would then
-// evaluate LDAP on any port twice.
+// The parser does not set proto.Context.Flush, which asks for the raw stream to be matched against the rules at the end
+// of each message. If it did, payload rules would evaluate LDAP traffic on any port twice.
 //
 // Controls, the contents of extended operations, and SASL credentials are not parsed.
 //

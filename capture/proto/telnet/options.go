@@ -21,7 +21,7 @@ const (
 	variablesMax           = 16
 	valueMax               = 256
 
-	encryptStart = 3
+	encryptStart = 3 // the START subcommand of the ENCRYPT option (RFC 2946)
 )
 
 // decodeState is the state of a commandFilter.

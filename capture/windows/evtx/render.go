@@ -15,11 +15,14 @@ const (
 
 var errBroken = errors.New("broken binary XML")
 
-// Decoder converts the records of a chunk to XML. It reuses its buffers, and belongs to one goroutine.
+// Decoder converts the records of a chunk (one block of an EVTX file) to XML. It reuses its buffers, and belongs to one
+// goroutine.
 type Decoder struct {
 	chunk []byte // all offsets count from its start
 
-	// The chunk's compiled templates are ranges of segments, by the offset of their definition.
+	// A template is XML with placeholders (substitutions), which each record fills with its own values. It is compiled
+	// to a range of segments, each of which is a range of literals followed by one value. The key of templates is the
+	// offset of the template's definition.
 	templates map[int]span
 	segments  []segment
 	literals  []byte
@@ -79,6 +82,7 @@ func (d *Decoder) renderFragment(at, end, depth int) error {
 	if at < end && d.chunk[at] == tokenTemplate {
 		return d.renderTemplate(at, end, depth)
 	}
+	// A plain element is compiled at every use, so its size counts against the limit on steps.
 	d.stepsLeft -= max(0, end-at) / 2
 	element, err := d.compile(at, end, false)
 	if err != nil {
@@ -107,7 +111,7 @@ func (d *Decoder) renderTemplate(at, end, depth int) error {
 	if !fits(body, size, chunkSize) {
 		return errBroken
 	}
-	if definition == at {
+	if definition == at { // the definition is stored here, so the values follow it
 		at = body + size
 	}
 	template, isCompiled := d.templates[definition]

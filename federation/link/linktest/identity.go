@@ -79,7 +79,7 @@ func SelfSigned(tb testing.TB, site, name string) *Node {
 	return &Node{Site: code, Name: name, Key: key, chain: []*identity.Certificate{cert}}
 }
 
-// Anything is a link.Config.Admit function that allows every peer to use every kind.
+// Anything is a link.Config.Admit function that allows every peer to use every kind of stream and datagram.
 func Anything(identity.Peer, link.Kind) error { return nil }
 
 // Verify returns a link.Config.Verify function that accepts the given CAs and self-signed certificates.

@@ -14,8 +14,9 @@ func IsSoleOfficer(roles []Role) bool {
 	return slices.Contains(roles, RoleSystem) && slices.Contains(roles, RoleSecurity)
 }
 
-// soleOfficerConstraints allows one person to be both system and security administrator. Constraints are sent in each
-// command, so every version of the program applies them identically.
+// soleOfficerConstraints allows one person to be both system and security administrator. It removes that pair from
+// Exclusive, the pairs of roles that no account may hold together. Constraints are sent in each replicated command, so
+// that every version of the program applies them identically.
 func soleOfficerConstraints() roleConstraints {
 	c := defaultConstraints()
 	c.Exclusive = slices.DeleteFunc(c.Exclusive, func(pair [2]Role) bool { return IsSoleOfficer(pair[:]) })

@@ -145,7 +145,8 @@ func (svc *Service) Posture(ctx context.Context, f Filter) (Posture, error) {
 	return p, err
 }
 
-// PostureOf summarizes the tenants of the given units of this site, and reveals nothing about other tenants.
+// PostureOf summarizes the tenants that belong to the given organisational units of this site, and reveals nothing
+// about other tenants.
 func (svc *Service) PostureOf(ctx context.Context, f Filter, units []string) (Posture, error) {
 	p, err := svc.posture(ctx, f, func(site identity.Site, t *Tenant) bool {
 		return site == svc.cfg.Site && t.Unit != "" && slices.Contains(units, t.Unit)

@@ -1,11 +1,14 @@
 // Package hosts is the server side of the host agents. It enrols, renews and revokes hosts, receives their reports,
 // scores them, and sends them orders.
 //
-// Decisions by users (membership, isolations, updates and the baseline) are kept in the document store. Reports from
-// hosts are kept in the observation store, only under the name that the host's key has authenticated. Of those, only
-// the site's aggregate statistics are replicated upward. Orders are not queued: at each check-in, they are derived from
-// the difference between the desired and the reported state. Any node can therefore serve any host, and a host that was
-// offline for a month gets only the orders that currently apply.
+// Decisions by users are kept in the document store: membership, isolations, updates and the baseline (the
+// configuration checks that hosts run). Reports from hosts are kept in the observation store, a replicated
+// last-writer-wins store, and only under the name that the host's key has authenticated. Only the site's aggregate
+// statistics of those reports are replicated to the sites above.
+//
+// Orders are not queued: at each check-in, they are derived from the difference between the desired and the reported
+// state. Any node can therefore serve any host, and a host that was offline for a month gets only the orders that
+// currently apply.
 //
 // All methods are safe for concurrent use.
 package hosts

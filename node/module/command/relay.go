@@ -3,7 +3,8 @@ package command
 import "fengsui/node/api/parties"
 
 // DescribeParty returns the attacker or the victim of an alert as text. asset, which may be "", is the asset at the
-// address. A relay that did not name its client reads "a host behind" it.
+// address. If the address is a relay (a proxy, load balancer or DNS forwarder) that did not name its client, the text
+// is "a host behind ADDRESS".
 func DescribeParty(e Env, r parties.Roles, address, asset string) string {
 	if address != "" && address == r.BehindRelay {
 		return e.Sprintf("a host behind %s", WithAssetName(address, asset))
@@ -20,8 +21,8 @@ func DescribeVictim(e Env, r parties.Roles, asset string) string {
 	return DescribeParty(e, r, r.Victim, asset)
 }
 
-// DescribeRelay says which relay an alert's traffic went through, or claims to have gone through. It returns "" if
-// there is none, or if [DescribeParty] says it.
+// DescribeRelay returns a text about the relay that an alert's traffic went through, or claims to have gone through. It
+// returns "" if there is no relay, or if [DescribeParty] already names the relay as the attacker or the victim.
 func DescribeRelay(e Env, r parties.Roles) string {
 	switch {
 	case r.Relay != "":

@@ -31,7 +31,7 @@ func parseMatcher(expr string) (matcher, error) {
 	case fields == nil:
 		return matcherOf(filter), nil
 	}
-	// For a field=value expression, the LogsQL filter matches everything and m.fields decides.
+	// For a field=value expression, the LogsQL filter matches everything and m.fieldExpr decides.
 	filter, err = logsql.ParseFilter("*", now)
 	if err != nil {
 		return matcher{}, err

@@ -154,7 +154,7 @@ func (t *Tree) openServers() error {
 	return nil
 }
 
-// Serve registers f as the handler for streams of a kind. Streams are handled only while Tree.run is running, and f's
+// Serve registers f as the handler for streams of a kind. Streams are handled only while Tree.loop is running, and f's
 // context is cancelled when it ends.
 func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.Peer) error) {
 	t.mesh.Link.Handle(kind, func(ctx context.Context, s *link.Stream) {

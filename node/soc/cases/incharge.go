@@ -55,7 +55,7 @@ func (c *caseState) handoverJobs() (list []job) {
 	}
 	// Notify the role that is responsible for each duty that began with the latest grading. The plan names that role at
 	// the start of the duty's Chinese text, where leadingRole finds it. renameLeadingOffice replaces the role there
-	// with the local name of the office.
+	// with the local name of the organisation that fills it.
 	grading := c.lastLevelDecision()
 	for _, d := range c.evaluated.Duties {
 		if role := c.leadingRole(d.ZH); role != "" && grading != nil && d.Since.Equal(grading.At) {

@@ -94,8 +94,8 @@ func (r *reader) notify(n *node) {
 			}
 		}},
 		{"unanswered", func(n *node) {
-			// source adds the keys that cite the basis of a rule, such as a clause of a regulation. Their values are
-			// discarded here.
+			// sourceHandlers adds the keys that cite the basis of a rule, such as a clause of a regulation. Their
+			// values are discarded here.
 			chapterReader.readMap(n, "unanswered", append(chapterReader.sourceHandlers(n, &Source{}), []handler{
 				{"ring", func(n *node) { out.Ring = chapterReader.duration(n) }},
 				{"then", func(n *node) { out.Then = dutyPosts(chapterReader.choices(n, notifyPosts)) }},

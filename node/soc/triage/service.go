@@ -37,7 +37,8 @@ type Config struct {
 	Blockable func(at identity.Site, address string) error
 	// Owner returns the asset at an address, and whether the site owns the address. If it is nil, neither is known.
 	Owner func(at identity.Site, address string) (asset string, own bool)
-	// IsRelay reports whether the site has declared the address as a relay. If it is nil, only alerts show that.
+	// IsRelay reports whether the site has declared the address as a relay: a proxy, load balancer or DNS forwarder.
+	// If it is nil, only the relays that are recorded in the alerts themselves are known.
 	IsRelay func(at identity.Site, address string) bool
 	// People lists the users at this site to whom a group may be handed.
 	People func() ([]Person, error)

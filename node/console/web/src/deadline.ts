@@ -1,4 +1,7 @@
-/** The times of a deadline. `due` is absent when the plan sets no time limit: the deadline cannot be missed, and the elapsed time is shown. */
+/**
+ * The times of a deadline. `due` is absent if the emergency plan sets no time limit. Such a deadline cannot be missed,
+ * and the elapsed time is shown instead.
+ */
 export interface DeadlineTimes {
   start: string
   due?: string
@@ -14,7 +17,7 @@ export interface DeadlineStatus {
    * is not done. `met` and `late`: the task was done in time, or too late.
    */
   state: 'running' | 'counting' | 'paused' | 'over' | 'met' | 'late'
-  /** Milliseconds: the time left while running, the time overdue when over or late, and otherwise the time since the start. */
+  /** The milliseconds left if running, overdue if over or late, and elapsed if counting or met. It is 0 if paused. */
   ms: number
   /** How much of the time is used, from 0 to 1. */
   part: number

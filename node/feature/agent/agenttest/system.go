@@ -34,7 +34,7 @@ func control(name, version string) string {
 // System returns the root of a Debian 12 with one package, which owns /usr/sbin/NAME.
 func System(t testing.TB, name, version string) string {
 	t.Helper()
-	testenv.Root(t) // packages are installed into a directory of the test
+	testenv.Root(t) // skips the test unless it runs as root; packages are installed only into the test's directory
 	testenv.Programs(t, "dpkg")
 	root := t.TempDir()
 	Write(t, root, 0o644, map[string]string{

@@ -129,6 +129,7 @@ func dataSearchCommand() command.Command {
 }
 
 func printDataSources(f *command.Flags, sources []datasec.Summary) error {
+	// Here and below, a trailing "…" in a heading lets that column be shortened.
 	return command.PrintAll(f, sources, []string{
 		"site", "source", "type", "state", "searched",
 		"assets", "grade 3", "grade 4", "unread", "vulnerabilities", "error…",
@@ -384,6 +385,7 @@ func dataFindCommand() command.Command {
 				}
 				return err
 			})
+			// The command takes at least one argument, and -1 means that there is no maximum.
 			if err := f.ParseArgs(args, 1, -1, "a file or folder"); err != nil {
 				return err
 			}

@@ -241,8 +241,8 @@ func reportCheckCommand() command.Command {
 						"equal", f.Sprintf("%d of %d numbers", check.Compared-len(check.Differences), check.Compared),
 						"totals tie", command.Word(fmt.Sprint(check.TotalsAgree)),
 					}
-					// Differ lists the numbers that have changed. Was is the value in the report, and Is is the value
-					// counted now. An empty Row stands for the total.
+					// Differences lists the numbers that have changed. Was is the value in the report, and Is is the
+					// recounted value. An empty Row stands for the total.
 					for _, d := range check.Differences {
 						lines = append(lines, d.Measure,
 							f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))

@@ -16,7 +16,7 @@ import { localizedWording } from '../words/wording'
  *
  * In `health`, `enforcement` is the state of blocking, and `stale` means that the site is not online. `reported` is
  * false for a site that sends no metrics, such as a third-party platform. The state 'blind' means that the site may
- * miss attacks.
+ * miss attacks, and 'stuck' that its alerts are not being stored or are not accepted by its parent.
  */
 const { t } = useI18n()
 const { site, covers } = useScope()

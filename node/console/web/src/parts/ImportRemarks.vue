@@ -1,7 +1,10 @@
 <script setup lang="ts" generic="Row extends object">
 import { useI18n } from 'vue-i18n'
 
-/** Remarks on the rows of an imported file, each after its position if it has one. `total` includes those that the node did not list. */
+/**
+ * Lists remarks on the rows of an imported file. Each remark is preceded by its sheet and row number, if it has them.
+ * `total` is the number of all remarks, including those that the server left out of `rows`.
+ */
 defineProps<{ rows: Row[]; label: string; total?: number }>()
 defineSlots<{ default(props: { row: Row }): unknown }>()
 const { t } = useI18n()

@@ -1,7 +1,10 @@
 <script setup lang="ts">
 import type { LinkState } from '../tree'
 
-/** The SVG line from a place up to its site, red and dashed when the link is down. */
+/**
+ * An SVG line in a diagram, from a child site or a network zone up to its site. It is red and dashed when the link is
+ * down. The state 'behind' means that the link has a backlog of records, and 'none' that its state is not known.
+ */
 defineProps<{ d: string; state: LinkState; width: number }>()
 </script>
 

@@ -2,7 +2,11 @@
 import SiteIcon from './SiteIcon.vue'
 import type { LinkState } from '../tree'
 
-/** A place in a diagram. A red number counts what is critical there. */
+/**
+ * Marks a site or a network zone in a diagram or on a map. It shows an icon if the link to that place is offline.
+ * Otherwise it shows the count `critical`, such as that of compromised hosts, in red. Without a count, it shows a ring
+ * in the style of the link's state: 'behind' means a backlog of records, and 'none' that the state is not known.
+ */
 defineProps<{ state: LinkState; critical?: number; size: number }>()
 </script>
 

@@ -19,7 +19,7 @@ const props = defineProps<{
   /** Whether each group is a compact two-line entry instead of a row of columns. */
   narrow: boolean
   columns: string[]
-  /** The groups that one request raised are folded under the first of them. */
+  /** If one captured request raised several groups, they are collapsed (folded) into the row of the first. */
   folding: Folding
 }>()
 const emit = defineEmits<{

@@ -7,7 +7,10 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { formatTime, formatCount } from '../../words/format'
 
-/** Other sources that have sent a similar payload or used the same tool. */
+/**
+ * Lists other attack sources whose payload or tool resembles that of the alert group with the ID `group`. `data.groups`
+ * has the best match of each listed source, and `data.sources` counts all sources that have a match.
+ */
 const { group } = defineProps<{ group: string }>()
 const { t } = useI18n()
 const { data, error } = useLoad((o) =>

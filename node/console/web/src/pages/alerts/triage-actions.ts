@@ -29,7 +29,7 @@ export interface Host {
   asset?: string
   /** Whether the address belongs to the site's own network. */
   own: boolean
-  /** Why the address may be a relay of other hosts, in the node's words. */
+  /** The node's explanation of why the address may be a relay, such as a proxy, that carries other hosts' traffic. */
   relayWarning?: string
 }
 /** The state of the dialog that asks for an action's input, such as a note or an assignee. */
@@ -88,7 +88,7 @@ function distinctHosts(hosts: Host[]): Host[] {
 export function useTriageActions(list: {
   /** Reloads the list. */
   changed: () => unknown
-  /** Adds the groups that are folded under the given ones. */
+  /** Returns the given groups, plus those that the list has collapsed into their rows. */
   withFoldedGroups: (groups: Group[]) => Group[]
   /** Returns the group whose panel is open. */
   open: () => Group | undefined
@@ -204,8 +204,8 @@ export function useTriageActions(list: {
     const dialogToClose = findOpenDialog()
     if (dialogToClose) dialogToClose.value = undefined
 
-    // The code 'confirm' asks the user to confirm a relay or a host of the site's own. 'held' means that another user has the
-    // group.
+    // The code 'confirm' asks the user to confirm a relay or one of the site's own hosts. 'held' means that another
+    // user has claimed the group.
     const unconfirmed = refusals.filter((r) => r.code === 'confirm')
     const refused = refusals.filter((r) => r.code !== 'confirm')
     if (unconfirmed.length) {

@@ -6,7 +6,10 @@ import type { Schemas } from '../../api/client'
 import { formatTermHeading } from '../../cases'
 import ContentSection from '../../parts/ContentSection.vue'
 
-/** The approval chains of a case. If there are several, those that need no action now are collapsed. */
+/**
+ * The approval chains of a case. If there are several, those that need no action now are collapsed. A step's `at` is
+ * set once the step has been taken, and a chain's `clause` cites the rule on which the chain is based.
+ */
 defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 /** A step's `offer` is the action on it, and a `refusal` says why that action is not allowed yet. */

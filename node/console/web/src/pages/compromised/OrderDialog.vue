@@ -4,7 +4,10 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import ConfirmHostsDialog from '../alerts/ConfirmHostsDialog.vue'
 import DecisionFeedback from '../alerts/DecisionFeedback.vue'
 
-/** The confirmation of a block or an isolation, and the reason if it was refused. */
+/**
+ * Asks the user to confirm an order to block an attacker or isolate a host, and shows the reason if it is refused.
+ * `triage.confirming` holds the order that awaits confirmation. Its `doubt` says why the block may have no effect.
+ */
 const { orders } = defineProps<{ orders: Orders }>()
 const { triage, error } = orders
 </script>

@@ -6,7 +6,7 @@ import { useAction } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { refreshSession, session } from '../../session'
 
-/** The form in which users set their own password. */
+/** The form in which users set their own password. After a login by link (`by_link`), no old password is needed. */
 const emit = defineEmits<{ set: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()

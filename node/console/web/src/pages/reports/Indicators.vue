@@ -8,7 +8,7 @@ import { localizedWording } from '../../words/wording'
 
 /**
  * Shows the performance indicators of a year. The button records them in the KPI register, for which the node computes
- * them again. The `basis` of a percentage is its part and its whole.
+ * them again. For a percentage, `basis` shows the numerator and the denominator.
  */
 const { period } = defineProps<{ period: string }>()
 const { t } = useI18n()

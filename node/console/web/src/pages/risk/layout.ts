@@ -1,3 +1,4 @@
+/** A step (a machine) of an attack path, with its position in the grid. `from` is the previous step of the path. */
 export interface PlacedStep<T> {
   step: T
   column: number
@@ -5,7 +6,10 @@ export interface PlacedStep<T> {
   from?: PlacedStep<T>
 }
 
-/** Lays out paths as trees: a shared machine appears once, and each branch has a row. Paths with a common prefix must be adjacent. */
+/**
+ * Lays out paths as trees. Steps with the same key appear once, and each branch starts a new row. Paths with a common
+ * prefix must be adjacent in `paths`.
+ */
 export function layOutPaths<T>(paths: T[][], keyOf: (step: T) => string): PlacedStep<T>[] {
   const placed = new Map<string, PlacedStep<T>>()
   let last: PlacedStep<T> | undefined

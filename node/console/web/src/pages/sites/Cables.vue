@@ -2,7 +2,10 @@
 import { useI18n } from 'vue-i18n'
 import type { Cable } from './cables'
 
-/** Mirror ports and their capture sources. A cable without traffic is drawn broken. */
+/**
+ * Draws each capture source as a cable from a switch's mirror port (`from`) to the node or site that captures its
+ * traffic (`to`). A cable without traffic is drawn as a dashed red line.
+ */
 defineProps<{ cables: Cable[] }>()
 const { t } = useI18n()
 </script>

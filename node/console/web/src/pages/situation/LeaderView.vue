@@ -40,7 +40,7 @@ const { data: closedIncidents } = useScopedLoad(60_000, async (scope, o) => {
 })
 
 const rankings = computed(() => (situation.hasSitesBelow ? (['regions', 'units'] as const) : (['units'] as const)))
-/** The earliest deadline of each case, for the five cases that are due first. */
+/** The earliest deadline (`clock` in the API) of each case, for the five cases that are due first. */
 const deadlines = computed(() =>
   openClocks.value
     .filter((d) => d.clock.due && d.clock.state !== 'paused' && isInScope(d.case.site))
@@ -50,7 +50,8 @@ const deadlines = computed(() =>
 )
 const statusOf = (clock: Clock) => deadlineStatus(deadlineTimesOf(clock), now.value)
 function formatTimeLeft(clock: Clock) {
-  // A clock can have a due time before it has a start.
+  // The time left is computed from `due` alone, because a deadline can have a due time before it has a start time.
+  // `formatAge(0, ms)` formats a duration of `ms` milliseconds.
   const msLeft = Date.parse(clock.due!) - now.value
   return t(msLeft < 0 ? 'leader_view.overdue' : 'deadline.running', { time: formatAge(0, Math.abs(msLeft)) })
 }
