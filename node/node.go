@@ -98,6 +98,7 @@ func Run(ctx context.Context, cfg config.Config, opt Options) error {
 	case <-ctx.Done():
 		err = nil
 	case err = <-n.Lifecycle.Failed:
+		// ErrSwitch is not a failure. It means that another version of the program takes over.
 		if !errors.Is(err, upgrade.ErrSwitch) {
 			n.Log.Error("a part of the node cannot go on: stopping", "error", err)
 		}

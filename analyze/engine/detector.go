@@ -18,8 +18,8 @@ type Inspector interface {
 }
 
 // Detector is a compiled set of rules, immutable and shared by workers. It evaluates traffic, events, or both; see
-// TrafficDetector and EventDetector. At most one detector of a Ruleset may use the Ext slots of flows and transactions
-// (the signature detector does).
+// TrafficDetector and EventDetector. Flows and transactions have a single Ext field for an inspector's own state, so at
+// most one detector of a Ruleset may use it (the signature detector does).
 type Detector interface {
 	// Name is the detector's name in alerts.
 	Name() string
@@ -68,7 +68,8 @@ func (f EventFunc) NewJudge(emit func(*alert.Alert)) EventEvaluator {
 	return funcEvaluator{detect: f, emit: emit}
 }
 
-// funcEvaluator is not a [Tap], because a Tap does not get the events that [Evaluator.Rewrite] returns.
+// funcEvaluator runs an EventFunc. A [Tap] cannot serve for this, because a Tap gets the original event, whereas other
+// evaluators get the event that [Evaluator.Rewrite] returns.
 type funcEvaluator struct {
 	detect EventFunc
 	emit   func(*alert.Alert)

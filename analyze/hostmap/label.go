@@ -35,7 +35,8 @@ func HostOf(e *event.Event) string {
 	return name
 }
 
-// addressOfNamelessHost returns the address of a host that calls itself "localhost", or by its address, or nothing.
+// addressOfNamelessHost returns the address of a host whose log gives no usable name: "localhost", an address, or none
+// at all. It returns "" if the event comes from a device that observes other hosts.
 func addressOfNamelessHost(e *event.Event) string {
 	isFromDevice := e.Find(event.ObserverVendor) != nil || e.Find(event.ObserverHostname) != nil
 	if isFromDevice || isWrittenByObserver(e, "") {
@@ -49,8 +50,8 @@ func addressOfNamelessHost(e *event.Event) string {
 	return ""
 }
 
-// isWrittenByObserver reports whether the named host has only watched others, as a sensor, firewall, proxy or DNS
-// server does.
+// isWrittenByObserver reports whether the host called name has only observed the event, as a sensor, firewall, proxy or
+// DNS server does, so that the event happened elsewhere.
 func isWrittenByObserver(e *event.Event, name string) bool {
 	switch {
 	case e.Class == event.ClassTraffic:
@@ -69,13 +70,14 @@ func isWrittenByObserver(e *event.Event, name string) bool {
 
 // AccountOf returns the account that acted or was used in an event, or "" if the event does not say.
 func AccountOf(e *event.Event) string {
-	// Windows names the account of a process in one piece. Its user.name is the machine's account if that is SYSTEM.
+	// Prefer the Windows fields, which give a process's account together with its domain. For a process that runs as
+	// SYSTEM, user.name holds the machine's account instead.
 	name := cmp.Or(e.TextOf("winlog.event_data.User"), e.TextOf("winlog.event_data.SourceUser"), e.Text(event.UserName))
 	if name == "" {
 		return ""
 	}
 	host := cmp.Or(HostOf(e), e.Text(event.ObserverHostname))
-	// A login in traffic is to an account of the server.
+	// host owns the account if that is built in or has no domain. For a login seen in traffic, this is the server.
 	if e.Class == event.ClassTraffic {
 		host = cmp.Or(e.Text(event.SMBNtlmsspServer), e.Text(event.DestinationIP))
 	}

@@ -13,7 +13,8 @@ import (
 	"fengsui/capture/yamltext/form"
 )
 
-// These keys of an alert's metadata hold the calls of a beacon, as numbers that are separated by spaces.
+// These keys of an alert's metadata hold the calls of a beacon, as numbers that are separated by spaces. A call is one
+// contact of a host with a server: a connection, or one request in a connection that is kept alive.
 const (
 	// LabelCallsStart is the start of the first call, in Unix milliseconds.
 	LabelCallsStart = "calls_start"
@@ -24,15 +25,19 @@ const (
 )
 
 const (
-	// beaconKeyShares is how many shares of the keys a beacon step gets, because most traffic has a key there.
+	// beaconKeyShares is the weight of a beacon step when the limit on tracked keys is divided among the steps of all
+	// scenarios. Other steps have the weight 1. A beacon step needs more keys, because most traffic creates one.
 	beaconKeyShares = 4
-	// maxCommonDomains limits the list of one document.
+	// maxCommonDomains limits how many domains one scenario document may declare common. Calls to a common domain are
+	// ignored, unless the server's certificate is self-signed or for another name.
 	maxCommonDomains = 10_000
-	// censusID stands in the place of a gauge's name in the saved census. Earlier releases skip it.
+	// censusID is the gauge name under which the census, the record of which hosts use each server, is saved among the
+	// baselines. Earlier releases skip that entry.
 	censusID = "census"
 )
 
-// beaconGauge detects a host that calls one server as an implant calls its controller.
+// beaconGauge detects a host that calls one server as an implant calls its controller. Like every gauge, it accumulates
+// the events of one scenario step for one key, and its add method returns a reason when it triggers.
 type beaconGauge struct{ series beacon.Series }
 
 func (g *beaconGauge) add(st *step, view *eventView) *reason {
@@ -41,7 +46,7 @@ func (g *beaconGauge) add(st *step, view *eventView) *reason {
 		return nil
 	}
 	r := &reason{en: finding.Reason.EN, zh: finding.Reason.ZH, labels: labelCalls(finding.Points)}
-	if !finding.IsOutside {
+	if !finding.IsOutside { // the server is inside the site
 		r.maxLevel = alert.Medium
 	}
 	return r
@@ -67,7 +72,7 @@ func labelCalls(points []beacon.Point) map[string]string {
 }
 
 // readCall stores the event's call in view, if the step has a beacon gauge. It returns false if the step should ignore
-// the event. Calls to common servers end here, so that they take no key.
+// the event. That includes calls to common servers, so that the step does not track a key for them.
 func (as *activeStep) readCall(view *eventView) bool {
 	view.call.Server = ""
 	if as.calls == nil {
@@ -78,7 +83,8 @@ func (as *activeStep) readCall(view *eventView) bool {
 	if direction == inbound && as.step.direction != inbound {
 		return false
 	}
-	// Inside, the protocols that a parser knows are those of file servers, directories and databases.
+	// Inside the site, flows of a recognized protocol are the routine traffic of file servers, directories and
+	// databases.
 	if direction != outbound && isParsedFlow(view) {
 		return false
 	}
@@ -97,7 +103,7 @@ func isParsedFlow(view *eventView) bool {
 	return true
 }
 
-// calledServer is the derived field "server".
+// calledServer returns the value of the field "server" in scenarios: the domain that was called, or else the address.
 func (v *eventView) calledServer() string {
 	if v.call.Server != "" {
 		return v.call.Server
@@ -108,7 +114,7 @@ func (v *eventView) calledServer() string {
 	return v.Text(event.DestinationIP)
 }
 
-// keyShares returns how many shares of the memory's keys the step gets.
+// keyShares returns the step's weight when the limit on tracked keys is divided among all steps.
 func (st *step) keyShares() int {
 	if st.gauge == "beacon" {
 		return beaconKeyShares
@@ -138,8 +144,8 @@ func (r *reader) readCommonDomains(list ast.Node) []string {
 	})
 }
 
-// CommonDomains returns, in sorted order, the domains that many of the node's hosts have used for some days. There are
-// no more than one document may list.
+// CommonDomains returns, in sorted order, the domains that many of the node's hosts have used for some days. It returns
+// at most maxCommonDomains of them.
 func (m *Memory) CommonDomains() []string {
 	domains := m.census.CommonDomains()
 	return domains[:min(len(domains), maxCommonDomains)]

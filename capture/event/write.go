@@ -26,7 +26,7 @@ func (e *Event) AppendJSON(dst []byte) []byte {
 		dst = append(dst, '"')
 	}
 	for i := 0; i < len(e.fields); {
-		end := e.End(i)
+		end := e.End(i) // the values of a list are consecutive fields, and end is the index after the last one
 		if !e.isDuplicate(i) {
 			dst = append(dst, ',')
 			dst = append(jsontext.Text(dst, e.NameOf(&e.fields[i])), ':')

@@ -20,7 +20,7 @@ const (
 	Evicted         // deleted to free space
 	Flooded         // evicted because the files of its rule or source exceeded their share of the store
 	Vanished        // deleted from outside the store
-	NoSpace         // rejected, because files that may not be evicted had used up the space allowed to it
+	NoSpace         // rejected, because files that may not be evicted had used up the available space
 )
 
 // MissingError is returned by Open for a file that does not exist. It wraps fs.ErrNotExist.

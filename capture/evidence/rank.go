@@ -149,7 +149,7 @@ type ranking struct {
 // span holds the indexes of a group's first and last file.
 type span struct{ first, last int32 }
 
-// newRanking assigns each file its role. Call arrange to compute the order.
+// newRanking assigns each file its role. Call sortForEviction to compute the order.
 func newRanking(files []fileInfo, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
 	r := &ranking{
 		files: files, bytesMax: bytesMax, minCost: bytesMax / int64(filesMax),

@@ -40,9 +40,11 @@ func (pi *Pipeline) checkSecondDirection(f *flow.Flow, fs *flowState, b []byte) 
 		ServerPort: f.Server.Port(),
 		ClientPort: f.Client.Port(),
 	}
+	// pending means that some protocol needs more bytes to decide.
 	found, _, pending := proto.Detect(pi.protocols, &pi.probe)
 	switch {
 	case found != nil && found.App == f.App:
+		// Both directions speak the same protocol, so there is no anomaly.
 	case found != nil && found.BothSides:
 		f.AppEvents |= flow.AppEventMismatch
 	case found == nil && !pending && len(b) >= secondDirectionBytesMin:

@@ -21,8 +21,9 @@ func (pi *Pipeline) consumeProxyHeader(f *flow.Flow, b []byte) bool {
 	return true
 }
 
-// AppendForwardedFor appends the addresses for which a flow's client claims to act, the nearest hop last: those in the
-// headers of tx, which may be nil, and then that of the flow's PROXY protocol header.
+// AppendForwardedFor appends the addresses on whose behalf a flow's client claims to act, with the nearest hop last.
+// The addresses in the headers of tx, such as X-Forwarded-For, come first, and the one in the flow's PROXY protocol
+// header follows. tx may be nil.
 func AppendForwardedFor(dst []netip.Addr, f *flow.Flow, tx proto.Transaction) []netip.Addr {
 	if request, ok := tx.(forwardable); ok {
 		dst = request.AppendForwardedFor(dst)

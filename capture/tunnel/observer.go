@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// maxReadPackets is how many packets are read after each pause. A connection through a tunnel usually begins
-	// after one.
+	// maxReadPackets is how many packets are read after each pause in a flow. A connection through a tunnel usually
+	// begins after a pause.
 	maxReadPackets = 32
 	// maxHandshakePackets is how many packets of an SSH connection are searched for the key exchange.
 	maxHandshakePackets = 12
@@ -18,7 +18,7 @@ const (
 	maxSOCKSFindings = 3
 )
 
-// Observer looks for signs in flows. Report must be set.
+// Observer looks for signs that a flow is a tunnel or a remote shell. Report must be set.
 type Observer struct {
 	Report func(*flow.Flow, Finding)
 
@@ -29,10 +29,11 @@ type Observer struct {
 type State struct {
 	serverName string
 	echo       *echoState
-	turns      turnState
-	// position is the number of TCP bytes or KCP segments seen in each direction, by which repeats are ignored.
+	turns      turnState // who sends when; turns.packets counts the current burst, the packets since the last pause
+	// position is the number of TCP bytes, or of segments of KCP (a reliable transport over UDP), seen in each
+	// direction. It is used to ignore retransmissions.
 	position      [2]uint32
-	openings      openingState
+	openings      openingState // the first request and reply of a protocol that the flow carries
 	mux           muxState
 	sizes         sizeHistory
 	sshRecords    sshRecordState
@@ -50,7 +51,8 @@ type State struct {
 
 // Packet examines a packet after it has been added to its flow and stream.
 func (o *Observer) Packet(s *State, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	// An ICMP error is counted in the flow that it quotes.
+	// Skip an ICMP error, which is counted in the flow that it quotes. Also skip a carrier: its payload is another
+	// packet, which is inspected separately.
 	if p.Kind != f.Kind || p.Carrier {
 		return
 	}
@@ -116,12 +118,13 @@ func (o *Observer) readUnparsedDatagram(s *State, p *packet.Packet, f *flow.Flow
 			}
 		}
 	}
-	if f.Count[dir].Packets <= maxReadPackets && s.commands.add(dir, p.Payload, true, false) {
+	const followsPause, knowsRoles = true, false
+	if f.Count[dir].Packets <= maxReadPackets && s.commands.add(dir, p.Payload, followsPause, knowsRoles) {
 		o.report(s, f, Commands, "")
 	}
 }
 
-// observeData examines data that the flow has not carried before. newBytes exceeds its length after a gap.
+// observeData examines data that the flow has not carried before. newBytes exceeds len(data) after a gap in the stream.
 func (o *Observer) observeData(s *State, p *packet.Packet, f *flow.Flow, dir flow.Direction, data []byte, newBytes uint32) {
 	if s.packets < math.MaxUint8 {
 		s.packets++
@@ -129,7 +132,8 @@ func (o *Observer) observeData(s *State, p *packet.Packet, f *flow.Flow, dir flo
 	if s.turns.add(p.Time, dir, newBytes) {
 		o.reportDriven(s, f)
 	}
-	// A slow program behind SSH may begin an ordinary upload in the same way, so SSH has its own test for channels.
+	// The client appears to serve a session, such as a remote desktop. Over SSH, an ordinary upload to a slow program
+	// can look the same, so SSH is instead checked below for channels that the server opened.
 	if s.turns.isServingSession() && f.App != flow.AppSSH && f.App != flow.AppQUIC {
 		o.reportDriven(s, f)
 	}
@@ -159,7 +163,8 @@ func (o *Observer) observeData(s *State, p *packet.Packet, f *flow.Flow, dir flo
 
 // readTLSRecords examines the sizes of the first encrypted records.
 func (o *Observer) readTLSRecords(s *State, f *flow.Flow, dir flow.Direction, data []byte) {
-	// Heartbeats may have the size of a yamux header, but come one at a time.
+	// Heartbeats may have the size of a header of the yamux multiplexer, but come one at a time. The count of such
+	// headers therefore restarts with each burst.
 	if s.turns.packets == 1 {
 		s.mux.headers = [2]uint8{}
 	}
@@ -222,6 +227,7 @@ func (o *Observer) readUnparsed(s *State, f *flow.Flow, dir flow.Direction, data
 	if !s.openings.hasSSH && !s.usesProxy && !f.Tunnelled {
 		o.readSSHSize(s, f, dir, len(data))
 	}
+	// Standby means that the client sent almost nothing, waited, and then answered with much random-looking data.
 	if dir == flow.ToServer && s.turns.isAnswerAfterStandby() && looksRandom(data) {
 		o.report(s, f, Standby, "")
 	}
@@ -252,6 +258,7 @@ func (o *Observer) readOpening(s *State, f *flow.Flow, dir flow.Direction, data 
 // readSOCKSSizes reports four turns that have the sizes of a SOCKS handshake. dir is the direction of the last one.
 func (o *Observer) readSOCKSSizes(s *State, f *flow.Flow, dir flow.Direction) {
 	const maxEarlyPackets, maxEarlyRecords = 8, 14
+	// The overhead is the number of bytes by which each observed message exceeds the SOCKS message.
 	isFirstInTLS := f.App == flow.AppTLS && s.mux.records <= maxEarlyRecords && s.sizes.overhead() == tlsHeader+s.mux.recordOverhead()
 	switch {
 	case isFirstInTLS:
@@ -268,6 +275,8 @@ func (o *Observer) readSOCKSSizes(s *State, f *flow.Flow, dir flow.Direction) {
 	}
 }
 
+// reportDriven reports that the server drives the flow: after pauses it sends requests, and the client sends larger
+// replies.
 func (o *Observer) reportDriven(s *State, f *flow.Flow) {
 	if s.knowsRoles && (isUnparsed(f) || isEncryptedOrFramed(f.App)) {
 		o.report(s, f, Driven, "")
@@ -332,6 +341,7 @@ func looksRandom(data []byte) bool {
 		}
 		high += int(b >> 7)
 	}
+	// expected is the mean number of different values in a random sample of this length.
 	expected := 256 * (1 - math.Exp(-float64(len(sample))/256))
 	return high >= len(sample)/4 && float64(different) >= minShare*expected
 }

@@ -80,10 +80,10 @@ func nameFor(id uint64, name string) string {
 		return strings.Replace(name, "User", "", 1)
 	case id == 4634 || id == 4647:
 		return strings.Replace(name, "Subject", "Target", 1)
-		// 4769, a Kerberos service ticket request, is in this range but is not account management.
+	// 4769, a Kerberos service ticket request, is in this range but is not account management.
 	case name == "TargetUserSid" && id >= 4720 && id <= 4799 && id != 4769:
 		return "TargetSid"
-		// IDs up to 255 are those of Sysmon, which keeps the name SourcePort.
+	// IDs up to 255 are those of Sysmon, which keeps the name SourcePort.
 	case name == "SourcePort" && !filtering && id > 255:
 		return "IpPort"
 	case name == "SourceAddress" && !filtering:

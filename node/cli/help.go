@@ -56,6 +56,7 @@ With -o json or jsonl an error is the last line of standard error: {"error":{"co
 func runHelp(_ context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	all := f.Bool("all", false, "list every command")
+	// ParseArgs takes the minimum and maximum number of arguments, and their description for the error message.
 	if err := f.ParseArgs(args, 0, 2, "at most one command"); err != nil {
 		return err
 	}

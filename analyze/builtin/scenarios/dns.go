@@ -6,6 +6,8 @@ import (
 	"fengsui/analyze/evidence"
 )
 
+// dnsDescriptions describes the alerts of the DNS detection scenarios, by scenario name. The field proves gives the
+// threat that an alert shows, and on which host. The value nothing means that the alert shows no compromise of a host.
 var dnsDescriptions = map[string]description{
 	"dns-generated": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,

@@ -5,7 +5,9 @@ import (
 	ntpproto "fengsui/capture/proto/ntp"
 )
 
-// ntp returns the rule keywords of NTP. Each has a single value, so Get fails for an index i above 0.
+// ntp returns the rule keywords of NTP. Each has a single value, so Get fails for an index i above 0. Need is
+// the progress that the parser must reach before a keyword can be read, and Words are names that rules may use for
+// numbers.
 func ntp() Protocol {
 	number := func(name string, words map[string]uint64, get func(t *ntpproto.Transaction) (uint8, bool)) Number {
 		return Number{

@@ -7,7 +7,9 @@ import (
 
 func sipOf(v *View) *sipproto.Transaction { return v.Tx.(*sipproto.Transaction) }
 
-// sipLine makes a buffer out of a part of the start line.
+// sipLine defines a buffer, a source of bytes that rules can match, for a part of the start line. names are its rule
+// keywords. In every buffer, Need is the parser progress at which the data is available, and Get returns the value with
+// the index i. Only a buffer with Multi has more than one value.
 func sipLine(get func(t *sipproto.Transaction) []byte, names ...string) Buffer {
 	return Buffer{
 		Names: names,
@@ -73,7 +75,7 @@ func sdpMany(name string, get func(s *sipproto.SDP) [][]byte) Buffer {
 	}
 }
 
-// sdpMedia defines a buffer for a field of the media descriptions.
+// sdpMedia defines a buffer with one value for each media description that has the field.
 func sdpMedia(get func(m *sipproto.Media) []byte, names ...string) Buffer {
 	return Buffer{
 		Names: names,

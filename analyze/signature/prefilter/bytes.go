@@ -16,8 +16,8 @@ func buildLower() (t [256]byte) {
 }
 
 // rarity is the information content of each case-folded byte in the payload of mixed traffic, in quarters of a bit. A
-// byte of rarity r makes up the fraction 2^(-r/4) of all bytes. The values were measured over the captures named in
-// doc.go. Bytes that buildRarity does not list have rarityOther. The table is read-only.
+// byte of rarity r makes up the fraction 2^(-r/4) of all bytes. The values were measured over 20 MB of payload from
+// mixed captures. Bytes that buildRarity does not list have rarityOther. The table is read-only.
 var rarity = buildRarity()
 
 const (
@@ -40,7 +40,7 @@ func buildRarity() (t [256]uint8) {
 	set('0', 27, 27, 28, 29, 30, 29, 31, 32, 31, 30, 32, 34, 33, 33, 34, 35)
 	set('a', 20, 26, 25, 25, 23, 26, 27, 25, 25, 27, 27, 25, 25, 24, 25, 26, 28, 25, 23, 24, 25, 26, 26, 25, 27, 26)
 	t[0x80], t[0xff], t[0xfe] = 31, 29, 34
-	// case folding sets the bit foldByte and so also merges pairs of non-letters; both get the lower rarity
+	// Case folding sets the bit foldByte (0x20), so it also merges pairs of non-letters. Both get the lower rarity.
 	for i := range t {
 		if i&foldByte == 0 && (i < 'A' || i > 'Z') {
 			t[i] = min(t[i], t[i|foldByte])

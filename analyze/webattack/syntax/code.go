@@ -343,8 +343,8 @@ var (
 	}
 )
 
-// isWebShell reports whether a script executes input from the request. lower is the script in lower case. It must have
-// both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables.
+// isWebShell reports whether a script executes input from the request. lowerScript is the script in lower case. It must
+// have both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables.
 func isWebShell(lowerScript string) bool {
 	// The last two sinks, "($_post[" and "($_request[", each contain an input. They are left out of the first test,
 	// which either of them would satisfy on its own.

@@ -19,7 +19,7 @@ const (
 type Transaction struct {
 	proto.State
 	Message
-	// Failed is the type of the request an error answers, 0 when it was not seen.
+	// Failed is, in an error message, the type of the request that failed. It is 0 if that request was not seen.
 	Failed uint32
 	// requester is the client that the failed request named. Windows leaves it out of its errors.
 	requester string

@@ -47,8 +47,8 @@ func (p *Parser) addPending(rpc *call) {
 
 // parseCall parses a call, starting after its message type.
 func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
-	if protocolVersion, program := r.u32(),
-		r.u32(); r.failed || protocolVersion != rpcVersion || program != nfsProgram {
+	protocolVersion, program := r.u32(), r.u32()
+	if r.failed || protocolVersion != rpcVersion || program != nfsProgram {
 		return
 	}
 	rpc := &call{xid: xid, version: r.u32(), procedure: r.u32()}

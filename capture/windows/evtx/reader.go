@@ -47,7 +47,7 @@ type Record struct {
 // Read parses an EVTX file. It decodes each record into e and calls onRecord. The content of e is valid only until
 // onRecord returns. Read returns the number of chunks and records that could not be read.
 //
-// The event has only the fields that Windows wrote. For those that mapping packs add, such as source.ip, pass the
+// The event has only the fields that Windows wrote. To get normalized fields too, such as source.ip, pass the
 // records of [ReadRecords] to package logread.
 func Read(in io.Reader, e *event.Event, onRecord func()) (unreadable uint64, err error) {
 	var parser windows.XMLParser
@@ -60,8 +60,8 @@ func Read(in io.Reader, e *event.Event, onRecord func()) (unreadable uint64, err
 	})
 }
 
-// ReadRecords calls onRecord for each record of an EVTX file, in the order of the file, and stops at its first error.
-// It returns the number of chunks and records that could not be read.
+// ReadRecords calls onRecord for each record of an EVTX file, in the order of the file, until onRecord returns an
+// error. It returns the number of chunks and records that could not be read.
 func ReadRecords(in io.Reader, onRecord func(Record) error) (unreadable uint64, err error) {
 	d := NewDecoder()
 	missingChunks, err := SplitChunks(in, func(chunk []byte) error {
@@ -72,9 +72,9 @@ func ReadRecords(in io.Reader, onRecord func(Record) error) (unreadable uint64, 
 	return unreadable + missingChunks, err
 }
 
-// SplitChunks calls onChunk for each chunk of an EVTX file, and stops at its first error. Chunks can be decoded
-// independently of each other. A chunk is valid only until onChunk returns. missing counts the chunks that the file
-// announces and lacks.
+// SplitChunks calls onChunk for each chunk of an EVTX file, until onChunk returns an error. Chunks can be decoded
+// independently of each other. A chunk is valid only until onChunk returns. missing counts the chunks that the header
+// announces but the file lacks.
 func SplitChunks(in io.Reader, onChunk func([]byte) error) (missing uint64, err error) {
 	missingChunks, err := readHeader(in)
 	if err != nil {
@@ -219,7 +219,7 @@ func (d *Decoder) findRecord(at, end int) int {
 	return at + i
 }
 
-// recordTime converts the time in a record's header. It returns the zero time for one that an event cannot hold.
+// recordTime converts the time in a record's header. It returns the zero time if an event cannot hold that time.
 func recordTime(ticks uint64) time.Time {
 	at := filetime(ticks)
 	if at.Unix() < 0 || at.Unix() > (1<<62)/int64(time.Second) {

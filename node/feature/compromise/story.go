@@ -17,7 +17,7 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// HostStory tells what has happened on a host, and what to do.
+// HostStory holds the verdict on a host, the timeline of its alerts, and the recommended next steps.
 type HostStory struct {
 	Host    Host      `json:"host"`
 	Summary Text      `json:"summary" doc:"one or two sentences that say only what the evidence shows"`
@@ -36,17 +36,19 @@ type Reason struct {
 	Group    triage.ID         `json:"group,omitempty" doc:"its newest alert group"`
 }
 
-// snapshot is a copy of everything that the index holds about one host.
+// snapshot is a copy of everything that the in-memory index holds about one host. A host has one record for each of its
+// addresses and names. A record holds findings, each of which summarizes the alerts of one detection.
 type snapshot struct {
 	Host
 	ids         []ID
 	records     map[ID]*record
-	grounds     []ground // their entry must not be used
+	grounds     []ground // the findings that support the verdict; their entry field must not be used
 	history     []HostDecision
 	confirmedBy identity.Site
 }
 
-// findHost returns the host that an ID, an address or a name refers to.
+// findHost returns the host that an ID, an address or a name refers to. owns, if not nil, limits the search to the
+// addresses that the caller may see.
 func (svc *Service) findHost(ref string, owns Owns) (*snapshot, error) {
 	views, err := svc.cfg.Directories()
 	if err != nil {
@@ -84,7 +86,8 @@ func (svc *Service) lookUp(ix *index, ref string, views directories, owns Owns) 
 			matches = append(matches, h)
 		}
 	}
-	// An address may have been used at several sites and by several hosts. This site's open host is then meant.
+	// An address may have been used at several sites and by several hosts. Prefer the hosts that are not closed, and
+	// among them those of this site.
 	for _, prefer := range []func(*host) bool{
 		func(h *host) bool { return !h.verdict.state.IsClosed() },
 		func(h *host) bool { return h.site == svc.cfg.Site },
@@ -159,8 +162,8 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 	return out, nil
 }
 
-// dropIntruderBeacons removes the beacons that a host receives from its own intruder. The client of a web shell calls
-// it as regularly as an implant calls its controller, but that does not make the web server the attacker.
+// dropIntruderBeacons removes the beacons that a host receives from its own intruder. An attacker's client calls a web
+// shell as regularly as an implant calls its controller, but that does not make the web server the attacker.
 func dropIntruderBeacons(groups []storyGroup) []storyGroup {
 	intruders := map[string]bool{}
 	for _, g := range groups {
@@ -183,7 +186,7 @@ func (s *snapshot) addresses() []string {
 	return list
 }
 
-// mergedHistory lists each decision once, although it was written to every record.
+// mergedHistory lists each decision once, although it was written to every record of the host.
 func (s *snapshot) mergedHistory() []HostDecision {
 	list := append([]HostDecision{}, s.history...)
 	slices.SortStableFunc(list, func(a, b HostDecision) int { return a.At.Compare(b.At) })
@@ -192,8 +195,9 @@ func (s *snapshot) mergedHistory() []HostDecision {
 	})
 }
 
-// groupsOfHost returns the recent alert groups in which a host is the victim or the attacker, without false positives
-// unless the host itself is one.
+// groupsOfHost returns the recent alert groups in which a host is the victim or the attacker. It leaves out false
+// positives, unless the host itself is marked as one. It also returns the horizon, the time before which groups may be
+// missing.
 func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGroup, time.Time, error) {
 	first := snap.records[snap.ids[0]]
 	addresses := snap.addresses()
@@ -215,6 +219,8 @@ func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGr
 	if err != nil {
 		return nil, horizon, err
 	}
+	// A party is the victim or the attacker of a group. isSelf reports whether it is this host, and caches the answer
+	// in self. All records of one machine have the same host key.
 	self := map[party]bool{}
 	isSelf := func(p party, ok bool) bool {
 		if _, known := self[p]; ok && !known {
@@ -225,6 +231,8 @@ func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGr
 		return ok && self[p]
 	}
 	var list []storyGroup
+	// Proof rates how strongly a group indicates that its victim, and its attacker, is compromised. g.proves gets the
+	// rating that applies to this host.
 	for _, r := range recent {
 		g := storyGroup{Group: r.Group, status: r.Status}
 		g.victimIsSelf = isSelf(svc.victimOf(r.Group))
@@ -251,14 +259,14 @@ func (r *record) isAbout(p party, hostKey string) bool {
 		r.Subject.Name == p.subject.Name && isSameHolder
 }
 
-// leadUp is how long before a finding another address's severe attempt may be its cause.
+// leadUp is the time before a finding in which a severe attack from any address counts as a possible cause of it.
 const leadUp = 10 * time.Minute
 
 // selectStory drops the attempts that have no bearing on the verdict, of which a public server has thousands. It keeps
 // the evidence, everything that the host itself has done or logged, everything from the peers in the evidence, and the
 // severe attempts just before a finding.
 func (s *snapshot) selectStory(groups []storyGroup) []storyGroup {
-	peers := map[string]bool{"": true}
+	peers := map[string]bool{"": true} // "" keeps the groups that have no attacker, such as those from the host's logs
 	for _, g := range s.grounds {
 		peers[g.Peer] = true
 	}

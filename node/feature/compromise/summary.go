@@ -21,7 +21,8 @@ const (
 	maxUnits     = 20
 )
 
-// HostSummary counts the hosts of a scope. It names no host and no person.
+// HostSummary counts the compromised and suspect hosts of a scope, which is a site with or without the sites below it.
+// It names no host and no person.
 type HostSummary struct {
 	Counts    HostCounts     `json:"counts"`
 	Kinds     []ThreatCount  `json:"kinds" doc:"compromised hosts by the kind of their first threat, the most frequent first"`
@@ -50,7 +51,7 @@ type RegionHosts struct {
 	durations []time.Duration
 }
 
-// UnitHosts counts the hosts of one unit. Site is the site whose directory has the unit.
+// UnitHosts counts the hosts of one unit (a monitored organization). Site is the site whose directory has the unit.
 type UnitHosts struct {
 	Unit string `json:"unit"`
 	RegionHosts
@@ -87,7 +88,7 @@ type Campaign struct {
 	Last        time.Time       `json:"last"`
 }
 
-// LatestThreat is a host without its address and name.
+// LatestThreat describes a recently found host and its main threat, without the host's address and name.
 type LatestThreat struct {
 	ID        ID            `json:"id"`
 	Site      identity.Site `json:"site"`
@@ -110,7 +111,7 @@ func (svc *Service) Summarize(scope triage.Scope) (HostSummary, error) {
 	now := time.Now()
 	var out HostSummary
 	err = svc.read(func(ix *index) {
-		var hosts, serious []*host
+		var hosts, serious []*host // serious holds the compromised and the highly suspect hosts
 		for _, h := range ix.hosts {
 			if !svc.isVisible(h, scope) || h.verdict.state == FalsePositive {
 				continue
@@ -145,6 +146,7 @@ func countKinds(hosts []*host) []ThreatCount {
 	counts := map[evidence.Kind]int{}
 	for _, h := range hosts {
 		if v := &h.verdict; v.certainty == Compromised && !v.state.IsClosed() {
+			// The grounds are the findings that support the verdict, the strongest first.
 			counts[v.grounds[0].Threat.Kind]++
 		}
 	}
@@ -223,6 +225,7 @@ func (svc *Service) regionOf(site, top identity.Site) identity.Site {
 	return region
 }
 
+// countDays returns how many hosts were compromised on each of the last summaryDays days in Beijing time, today last.
 func countDays(hosts []*host, now time.Time) []int {
 	const day = 24 * time.Hour
 	dayNumber := func(t time.Time) int { return int(t.Add(chinatime.Offset).Unix() / int64(day.Seconds())) }
@@ -284,6 +287,7 @@ func findCampaigns(hosts []*host) []Campaign {
 // controller returns the public address that attacks or controls the host in this finding, or "".
 func (f *finding) controller() string {
 	address, err := netip.ParseAddr(f.Peer)
+	// The peer is no controller if this host is the attacker, or if the peer is a host of the same site (PeerID).
 	if err != nil || f.AsAttacker || f.PeerID != "" || correlate.Private(address) {
 		return ""
 	}

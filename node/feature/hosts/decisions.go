@@ -87,9 +87,9 @@ func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 		}
 		return &protocol.Order{ID: isolation.orderID(), Action: protocol.DoRelease, Decided: isolation.Since}
 	}
-	// Gaps are the updates that the host is missing. Order the first one that is ready for it.
-	for _, gap := range s.MissingUpdates {
-		if u := po.updates[gap.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
+	// Order the first missing update that has been released to this host and is still pending there.
+	for _, missing := range s.MissingUpdates {
+		if u := po.updates[missing.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
 			return &protocol.Order{
 				ID:      u.orderID(),
 				Action:  u.Kind,

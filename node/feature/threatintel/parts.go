@@ -90,8 +90,8 @@ func (svc *Service) Part(ref blob.Ref) []byte {
 // current in-memory snapshot of the intelligence store. fetchMissingParts is a background task, and returns the delay
 // after which it should run again, or 0 to wait for the next snapshot.
 func (svc *Service) fetchMissingParts(ctx context.Context, v *view) (_ time.Duration, errs error) {
-	// A part is referenced if it is needed to undo a change, if a source should have it (s.referenced), or if a source
-	// has it loaded now (s.Parts). The last two lists differ after a source has failed to load.
+	// A part is referenced if it is needed to undo a change, if a source should have it (s.wantedParts), or if a
+	// source has it loaded (s.Parts). The last two lists differ after a source has failed to load.
 	referenced := slices.Clone(v.undoParts)
 	for _, s := range v.sources {
 		referenced = slices.Concat(referenced, s.wantedParts, s.Parts)

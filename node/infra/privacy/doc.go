@@ -6,7 +6,9 @@
 // card numbers, mail addresses, and the value after "password=". The value of a sensitive field is also replaced in
 // every other text of the event, because the raw log line would otherwise reveal it.
 //
-// Rules specify the action for each kind at each destination outside the site. They are lines of text:
+// Rules specify the action for each kind at each destination outside the site. The destinations are answers (to queries
+// from sites above), sharing (with other systems) and exports. A rule is one line with a kind or field, an action and,
+// optionally, destinations:
 //
 //	phone       mask
 //	user.name   mask   answers

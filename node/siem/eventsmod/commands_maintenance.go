@@ -195,6 +195,7 @@ func copyStore(
 	all := map[string]maintenance.CopySummary{}
 	var damage error
 	progress := e.Progress()
+	// A trailing ">" aligns a column to the right.
 	t := terminal.NewTable("class", "days>", "parts copied>", "there already>", "MB>", "left as they are…")
 	err = eachStorage(dir, func(s classStorage) error {
 		progress.Show("copying %s (%d of %d) …", e.T(s.class), len(all)+1, len(storeClasses()))
@@ -287,7 +288,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	} else {
 		// The cluster consists of storage nodes (store.nodes). This command writes to them while the running node does
 		// too, so it needs its own directory for its engines and outboxes (the queues of events for each storage node).
-		// Purpose lets the storage nodes distinguish the two senders.
+		// SenderSuffix lets the storage nodes distinguish the two senders.
 		clusterConfig.Dir = filepath.Join(localConfig.Dir, "move")
 		clusterConfig.SenderSuffix = " move"
 		clusterConfig.KeyFile = cfg.Store.KeyFile

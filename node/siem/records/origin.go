@@ -39,7 +39,7 @@ func (r *Reader) BatchesOf(
 	each func(*journal.Entry) error,
 ) error {
 	for position, done := uint64(0), false; !done; {
-		// The argument true makes page read backwards.
+		// The argument true makes readPage read backwards.
 		list, next, isLastPage, err := r.readPage(ctx, class, position, true)
 		if err = errors.Join(err, ctx.Err()); err != nil {
 			return err

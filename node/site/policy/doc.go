@@ -29,7 +29,8 @@
 //   - packs: mapping packs of capture/normalize, as YAML documents.
 //   - indicators: see analyze/intel.
 //   - blocklist: one address or prefix per line, followed by "at SITE" if it is for that site alone.
-//     "#" starts a comment, which in a triage list may end with [Until].
+//     "#" starts a comment. In a list generated from analysts' decisions about alerts, the comment may end with the
+//     block's expiry time; see [Until].
 //   - masking: rules of node/infra/privacy, one per line.
 //   - suppress: one [Suppression] per line, as name=value pairs.
 //   - scenario: YAML of analyze/scenario, joined as Sigma rules are.

@@ -98,7 +98,7 @@ func (e *Engine) linkAlertsToExercise(ctx context.Context, number string) error 
 	})
 	groups = groups[:min(len(groups), hopsMax-len(path))]
 	for i := range groups {
-		// How is the description of the attack. Mask any sensitive data in it.
+		// The description of the attack may contain sensitive data.
 		groups[i].Description = e.Mask(groups[i].Description)
 	}
 	ch := &change{caseState: c}

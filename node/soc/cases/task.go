@@ -9,11 +9,11 @@ import (
 
 const stepPrefix = "step."
 
-// task is a Task with the entry that completes it.
+// task is a Task with the entry that a user adds to the case's history to complete it.
 type task struct {
 	Task
 	entry        Entry
-	prerequisite string // prerequisite: an event or another task
+	prerequisite string // the kind of an event that must occur first, or the ID of a task that must be done first
 }
 
 // tasks returns the tasks of a case: the steps of its procedure and the duties, both from the emergency plan, and the
@@ -26,8 +26,10 @@ func (c *caseState) tasks(unit string) (list []task) {
 		entry := Entry{What: TaskDone, Attrs: map[string]string{"task": t.ID}}
 		list = append(list, task{Task: t, entry: entry, prerequisite: prerequisite})
 	}
+	// c.evaluated is the result of applying the plan to this case. The plan's texts are in Chinese (ZH) and English
+	// (EN). officeName gives a role of the plan the name that it has at the case's site.
 	if c.Kind == KindIncident && len(c.evaluated.Procedures) > 0 {
-		// only the first procedure is shown, because steps are identified by their number alone
+		// Only the first procedure is shown, because steps are identified by their number alone.
 		p := c.evaluated.Procedures[0]
 		for i, s := range p.Steps {
 			n := strconv.Itoa(i + 1)
@@ -53,6 +55,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 			Clause:      d.Clause,
 		}, "")
 	}
+	// A user's text is not translated, so it serves for both languages of a Word.
 	for i, text := range c.Tasks {
 		add(Task{ID: strconv.Itoa(i + 1), Description: Word{text, text}}, "")
 	}

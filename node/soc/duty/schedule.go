@@ -12,7 +12,7 @@ import (
 
 // slot is one shift on one day of an imported duty table. A post is a role in a shift: leader, officer, analyst or
 // backup. The embedded shiftHours has the shift's name, and its start and end in minutes of the day. A start or end
-// that the table does not give has the value unstated.
+// that the table does not give has the value noTime.
 type slot struct {
 	shiftHours
 	posts map[string][]string // person IDs by post; a post with a column but no person is vacant
@@ -39,7 +39,7 @@ type schedule struct {
 	weekly bool
 	days   []time.Time // in order; for a weekly table, seven from today
 	// slots is indexed by the day's Unix time, and then by the shift's start in minutes of the day. Entries that name
-	// no shift are stored under the constant unstated, and apply to the whole day.
+	// no shift are stored under the constant noTime, and apply to the whole day.
 	slots      map[int64]map[int]*slot
 	shiftNames map[int]string     // shift names, by start minute
 	starts     []int              // start minutes of the shifts, in ascending order

@@ -95,7 +95,7 @@ type Intake struct {
 	queued                   atomic.Int64
 	committed, shed, refused atomic.Uint64
 	unspooledRecords         atomic.Uint64
-	// stalled is set once a proposal has been unanswered for stalledAfter.
+	// stallReported is set once a proposal has been unanswered for stalledAfter.
 	stallReported atomic.Bool
 	lastStall     atomic.Pointer[Stall]
 	allRecords    Job // tracks all records in memory

@@ -132,8 +132,8 @@ func (w *writer) respell(rows [][]string, o Options) {
 	padded := w.chance(4, "padded cells")
 	for _, row := range rows[1:] {
 		for i, cell := range row {
-			if day, err := time.Parse(time.DateOnly,
-				cell); err == nil && otherDateFormats && slices.Contains(o.Dates, i) {
+			day, err := time.Parse(time.DateOnly, cell)
+			if err == nil && otherDateFormats && slices.Contains(o.Dates, i) {
 				cell = day.Format([]string{
 					"2006/1/2", "2006.1.2", "2006年1月2日", "20060102", "2006-1-2", "2-Jan-06",
 				}[w.IntN(6)])

@@ -36,7 +36,7 @@ type AttackerInput struct {
 	Address string       `path:"address" maxLength:"64"`
 }
 
-// AccountInput names an account. The name is no part of the path, because it contains a backslash.
+// AccountInput names an account. The name is a query parameter, because it may contain a backslash.
 type AccountInput struct {
 	Site identity.Site `query:"site" pattern:"^[0-9]{6,12}$" doc:"default: this site"`
 	Name string        `query:"name" required:"true" maxLength:"256"`
@@ -114,7 +114,7 @@ var AccountStory = api.Endpoint[AccountInput, compromise.AccountStory]{
 	Summary: "The steps taken with one account in the last seven days",
 }
 
-// OwnHosts is like Hosts, for a member of a unit.
+// OwnHosts is like Hosts, but lists only the hosts of the caller's unit (a monitored organization).
 var OwnHosts = api.Endpoint[compromise.HostFilter, compromise.HostList]{
 	Method:     "GET",
 	Path:       routeOwnHosts,
@@ -124,7 +124,7 @@ var OwnHosts = api.Endpoint[compromise.HostFilter, compromise.HostList]{
 	Summary:    "The compromised and suspect hosts of one's unit",
 }
 
-// OwnHostStory is like HostStory, for a member of a unit.
+// OwnHostStory returns the verdict and timeline of a host of the caller's unit.
 var OwnHostStory = api.Endpoint[HostInput, compromise.HostStory]{
 	Method:     "GET",
 	Path:       routeOwnHosts + "/{id}",

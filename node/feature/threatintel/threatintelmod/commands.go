@@ -25,8 +25,8 @@ import (
 )
 
 // importIntoNode sends each file to the node's intelligence store. A source is a named collection of indicators in that
-// store. Unless options names a source, each file goes to a source named after the file. options.As indicates whether the
-// files are indicators (""), warning lists of harmless values, or malware samples.
+// store. Unless options names a source, each file goes to a source named after the file. options.As indicates whether
+// the files are indicators (""), warning lists of harmless values, or malware samples.
 func (f *intelFlags) importIntoNode(ctx context.Context, options threatintel.Import) error {
 	switch {
 	// The flags --own, --warninglist and --private apply only to files that are read without a node.

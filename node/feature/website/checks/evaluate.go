@@ -45,8 +45,8 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 			view.Signs = append(view.Signs, leakSign(answer.URL, file.LeakCounts))
 		}
 	} else if answer.Address.IsValid() {
-		// c.Files checks the page's scripts, styles and images. Surroundings holds their state from earlier checks, and
-		// is empty because there were none.
+		// c.Files checks the page's scripts, styles and images. PageResources holds their state from earlier checks,
+		// and is empty because there were none.
 		view.Signs = slices.Concat(view.Signs, c.CheckCloaking(ctx, view).Signs,
 			c.Files(ctx, view.Page, &PageResources{}))
 		rendered, err := c.Render(ctx)

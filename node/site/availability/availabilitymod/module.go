@@ -40,10 +40,13 @@ func (m *Module) open(h *module.Host) error {
 		Docs:         m.Documents(),
 		Observations: m.Observations,
 		Logger:       m.Log.With("part", "availability"),
+		// The node is in service if it can catch up with the site's replicated state, and that state accepts writes.
 		Serving: func(ctx context.Context) bool {
 			return m.Cluster.Catchup(ctx) == nil && m.Cluster.ReadOnly() == nil
 		},
 	})
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for the position. Budget is the
+	// timeout for stopping, and Restart lets Run be called again after a panic.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "availability",
 		Order:   411,

@@ -309,7 +309,8 @@ func policyListCommand() command.Command {
 	}
 }
 
-// stateText formats the counts by state, in a fixed order.
+// stateText formats the number of nodes in each state, in a fixed order. A node is "ahead" if it has reported a newer
+// version of the policy than this site has.
 func stateText(e command.Env, states map[string]int) string {
 	var out []string
 	for _, s := range []string{"applied", "refused", "received", "waiting", "held", "ended", "ahead"} {

@@ -31,7 +31,7 @@ type Move struct {
 	Node      string // identifies the node, as site/node
 	From      *victorialogs.Store
 	To        *victorialogs.Store
-	OnDayDone func(class string, moveDay time.Time, rows uint64) // called when a day is done
+	OnDayDone func(class string, day time.Time, rows uint64) // called when a day is done
 }
 
 // moveCheckpoint records the time up to which each class has been moved.

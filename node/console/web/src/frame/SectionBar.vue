@@ -5,7 +5,10 @@ import { useRoute } from 'vue-router'
 import { findEntry } from './menu'
 import MenuBadge from './MenuBadge.vue'
 
-/** The sections of the current entry of the menu. The bar is hidden if the user may open only one. */
+/**
+ * The sections of the current entry of the menu. The bar is hidden if the user may open only one. `route.meta.rail` is
+ * the name of the section that the current page belongs to.
+ */
 const { t } = useI18n()
 const route = useRoute()
 const entry = computed(() => findEntry(route.meta.rail))

@@ -18,9 +18,13 @@ import { placeOf, tree } from '../../tree'
 import { formatCount, formatTime } from '../../words/format'
 import Pager from '../dispatch/Pager.vue'
 
-/** The accounts that appear in alerts, those with the strongest evidence first. */
+/**
+ * The accounts that appear in alerts, those with the strongest evidence first. An account's `proves` is the strength of
+ * that evidence. If `data.partial` is set, accounts from before that time may be missing.
+ */
 const { t } = useI18n()
 const router = useRouter()
+// The list covers the last 168 hours (the default) or the last 24.
 const { filter, offset, query } = useRecentFilter(['168', '24'])
 const { data, rawError } = useLoad(
   (o) => unwrap(client.GET('/api/v1/compromised/accounts', { ...o, params: { query: query() } })),

@@ -20,7 +20,7 @@ import { localizedWording } from '../../words/wording'
 const { t, locale } = useI18n()
 const { run, busy, error } = useAction()
 
-/** Equal to MaxUploadBytes of the node. */
+/** The node's limit for an upload, filecheck.MaxUploadBytes. */
 const maxBytes = 32 << 20
 
 async function upload(file: File, signal: AbortSignal) {

@@ -10,7 +10,10 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatCount } from '../../words/format'
 import { formatDuration } from '../../words/time'
 
-/** Line charts of incidents, time to detect and time to respond over twelve months. The page's switch between charts and tables applies here too. */
+/**
+ * Line graphs of incidents, time to detect and time to respond over twelve months. If the URL parameter `table` is set,
+ * the same data is shown as a table.
+ */
 const { period, scope } = defineProps<{ period: string; scope?: string }>()
 const { t } = useI18n()
 const table = useParam('table')
