@@ -15,11 +15,16 @@ import (
 const (
 	// minEncodedBytes is the length of the Base64 of a command of three letters.
 	minEncodedBytes = 8
-	// inflateCost is charged for each attempt to decompress, which allocates about that much.
+	// inflateCost is the number of bytes that each attempt to decompress takes from the normalizer's budget, because
+	// the attempt allocates about that much.
 	inflateCost = 32 << 10
 )
 
-// decodePayloads returns the texts that are given in Base64 to -EncodedCommand and to FromBase64String.
+// decodePayloads returns the decoded texts that a PowerShell command passes in Base64 to -EncodedCommand or to
+// FromBase64String. It adds the kinds of obfuscation that it finds to n.found.
+//
+// The normalizer has a budget of bytes that it may still produce. n.charge and n.spend take bytes from that budget, and
+// return false if too few are left.
 func (n *normalizer) decodePayloads(text string) []string {
 	const call = "base64string("
 	var payloads []string
@@ -28,6 +33,8 @@ func (n *normalizer) decodePayloads(text string) []string {
 		var payload string
 		var disguise Disguises
 		switch c := text[i]; {
+		// An option that begins with "e" may be -ec, or -EncodedCommand in full or abbreviated. ORing with 0x20
+		// converts a letter to lower case.
 		case (c == '-' || c == '/') && isOneOf(byteAt(text, i-1), " \t\"',") && byteAt(text, i+1)|0x20 == 'e':
 			option := strings.ToLower(leadingWord(text[i+1:]))
 			if option == "ec" || strings.HasPrefix("encodedcommand", option) {
@@ -38,7 +45,7 @@ func (n *normalizer) decodePayloads(text string) []string {
 			data = decodeBase64(text[i+len(call):])
 			payload, disguise = n.decodeText(data), Base64
 		}
-		i += len(data) // Base64 is longer than its data, and need not be searched again
+		i += len(data) // skip most of the Base64, which is longer than data and need not be searched
 		if payload != "" && n.charge(len(payload)) {
 			n.found |= disguise
 			payloads = append(payloads, payload)
@@ -74,7 +81,7 @@ func (n *normalizer) decodeText(data []byte) string {
 	if err != nil {
 		reader = flate.NewReader(bytes.NewReader(data))
 	}
-	inflated, _ := io.ReadAll(io.LimitReader(reader, MaxBytes)) // a stream that was cut still has a beginning
+	inflated, _ := io.ReadAll(io.LimitReader(reader, MaxBytes)) // a truncated stream yields its beginning
 	return decodePlainText(inflated)
 }
 
@@ -100,7 +107,7 @@ func decodeUTF16(data []byte) string {
 	return ""
 }
 
-// isText reports whether text may be a script: a third or more of it is ASCII, and hardly any of it is unreadable.
+// isText reports whether text may be a script: a third or more of it is ASCII, and at most 5% of it is unreadable.
 func isText(text string) bool {
 	total, ascii, unreadable := 0, 0, 0
 	for _, r := range text {

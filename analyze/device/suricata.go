@@ -11,8 +11,9 @@ import (
 	"fengsui/capture/zone"
 )
 
-// describeSignature takes the class, metadata and roles from an alert of Suricata, as for our own signatures. It
-// reports false if the record cannot be read, for example because it was cut.
+// describeSignature fills in r, the alert that is being built from a log event, if that event is a Suricata alert in
+// EVE JSON. It derives the class, the metadata, the victim and the outcome in the same way as for this program's own
+// signatures. It returns false if the JSON cannot be parsed, for example because the line was truncated.
 func (r *report) describeSignature() bool {
 	line := r.event.Text(event.EventOriginal)
 	start, end := strings.IndexByte(line, '{'), strings.LastIndexByte(line, '}')
@@ -28,7 +29,8 @@ func (r *report) describeSignature() bool {
 			r.Metadata[key] = values
 		}
 	}
-	// Roles are read from the message of a signature only, so they are decided while the alert still is one.
+	// RolesOf decides which end is the victim, and r.isOwn reports whether an address belongs to the site. RolesOf
+	// uses the rule's message only for a signature alert, so it gets the parsed alert instead of r.
 	roles := correlate.RolesOf(signature, r.isOwn)
 	r.Target = roles.Victim
 	r.Outcome = cmp.Or(r.Outcome, roles.Outcome)

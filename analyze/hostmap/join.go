@@ -5,16 +5,18 @@ import (
 	"slices"
 )
 
-// maxHostLinks is how many links a Host shows. The latest are kept.
+// maxHostLinks is how many links a Host shows. The latest are kept. A link records that a source, such as DHCP or DNS,
+// has seen an IP address together with a host name or a hardware address.
 const maxHostLinks = 256
 
-// host is one or more holders that are the same machine.
+// host is one or more holders that are the same machine. A holder is a machine during the time in which it has one IP
+// address. Holders are joined if they share a mark, which is an ID unique to a machine: a MAC address or an agent's ID.
 type host struct {
 	Host
-	trust int // of the source of Name
+	trust int // rank of the source of Name; higher is more trusted, and 0 means no source
 }
 
-// nameOwner is the host that has a name. host is nil if several have it from equally trusted sources.
+// nameOwner is the host to which a name resolves. host is nil if equally trusted sources give several hosts that name.
 type nameOwner struct {
 	host  *host
 	trust int
@@ -37,8 +39,8 @@ func (s holderSets) remove(key string, h *holder) {
 	}
 }
 
-// join brings the hosts and the owners of names up to date. It is put off until they are read, so that a host is built
-// once for many changes.
+// join rebuilds the hosts and the owners of names that are affected by changes. A change only adds its holders, marks
+// and names to the stale sets. join runs when the table is read, so that a host is built once for many changes.
 func (t *Table) join() {
 	if len(t.staleHolders) == 0 && len(t.staleMarks) == 0 && len(t.staleNames) == 0 {
 		return
@@ -62,7 +64,8 @@ func (t *Table) join() {
 	t.staleNames = map[string]bool{}
 }
 
-// connectedHolders returns the holders that are connected to start by marks, in the order of their arrival.
+// connectedHolders returns start and the holders that share a mark with it, directly or through other holders. They are
+// sorted by arrival, the time at which the machine last came to the holder's address.
 func (t *Table) connectedHolders(start *holder) []*holder {
 	connected := []*holder{start}
 	found := map[*holder]bool{start: true}
@@ -86,7 +89,8 @@ func (t *Table) connectedHolders(start *holder) []*holder {
 }
 
 // splitByName separates holders that share a mark but have different names. The mark is then forged, or belongs to an
-// adapter that several machines use. A holder without a name stays with the one before it.
+// adapter that several machines use. A holder without a name joins the group of the holder before it, or of the first
+// named holder if there is none before it.
 func splitByName(holders []*holder) map[string][]*holder {
 	name := ""
 	for _, h := range holders {
@@ -104,11 +108,13 @@ func splitByName(holders []*holder) map[string][]*holder {
 func (t *Table) buildHost(members []*holder) {
 	built := &host{Host: Host{Address: members[len(members)-1].address}}
 	for _, h := range members {
-		// The smallest key does not depend on the order, which each renewal of a lease may change.
+		// The host's key is the smallest key of its holders. It thus does not depend on their order, which each renewal
+		// of a DHCP lease may change.
 		key := addressKey(h.address, h.since)
 		if built.Key == "" || key < built.Key {
 			built.Key = key
 		}
+		// A name that is registered in the asset directory takes precedence over the observed ones.
 		if h.registeredName != "" {
 			built.Name, built.trust = h.registeredName, SourceDirectory.trust()
 		} else if h.name != "" && h.trust > built.trust {
@@ -117,6 +123,7 @@ func (t *Table) buildHost(members []*holder) {
 	}
 	built.Links = latestLinks(members)
 	for _, h := range members {
+		// t.version lets callers detect that a host's key, address or name may have changed.
 		if !built.hasIdentityOf(h.host) {
 			t.version++
 		}
@@ -151,12 +158,12 @@ func latestLinks(holders []*holder) []HostLink {
 	return slices.Clone(links[:min(len(links), maxHostLinks)])
 }
 
-// chooseOwner gives a name to the host that has it from the most trusted source.
+// chooseOwner makes name resolve to the host for which the most trusted source reports that name.
 func (t *Table) chooseOwner(name string) {
 	var owner nameOwner
 	for h := range t.byName[name] {
 		switch trust := h.trustIn(name); {
-		case t.hasPassedOn(h, name):
+		case t.hasPassedOn(h, name): // h does not compete for the name
 		case trust > owner.trust:
 			owner = nameOwner{host: h.host, trust: trust}
 		case trust == owner.trust && h.host != owner.host:
@@ -174,8 +181,9 @@ func (t *Table) chooseOwner(name string) {
 	}
 }
 
-// hasPassedOn reports whether a later holder of the same address has the name from as good a source. A new network card
-// or a forged lease would otherwise leave a name with no host.
+// hasPassedOn reports whether a later holder of h's address has the same name, from a source that is at least as
+// trusted. A new network adapter or a forged DHCP lease creates such a holder. If both holders counted, they could tie,
+// and the name would resolve to no host.
 func (t *Table) hasPassedOn(h *holder, name string) bool {
 	return slices.ContainsFunc(t.holders[h.address], func(later *holder) bool {
 		return later.since.After(h.since) && later.trustIn(name) >= h.trustIn(name)

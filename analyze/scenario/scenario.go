@@ -42,7 +42,7 @@ type Scenario struct {
 	maxStepInterval time.Duration // longest time from one step to the next
 	suppressFor     time.Duration // how long further alerts for a key are suppressed after an alert
 	steps           []*step
-	commonDomains   []string // domains that beacon gauges ignore; a document with these needs no steps
+	commonDomains   []string // domains that beacon detection ignores; a scenario that lists them needs no steps
 }
 
 // Learns reports whether a step of the scenario compares events with a learnt baseline.
@@ -78,7 +78,7 @@ type step struct {
 	count         int             // events at which a bucket or a periodicity gauge triggers
 	leakInterval  time.Duration   // time in which one event drains from a bucket
 	limits        baseline.Limits // thresholds of the gauges that learn a baseline
-	habitCapacity int             // values that a habit remembers; 0 means the default
+	habitCapacity int             // usual values that a "habit" gauge remembers for a key; 0 means the default
 }
 
 // id identifies the saved state of step i. It leaves out the match and the limits, so that tuning them keeps the learnt

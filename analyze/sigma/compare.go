@@ -46,7 +46,7 @@ func (ev *Evaluator) isNonEmpty(i int32) bool {
 }
 
 // compare reports whether an atom holds for the value of field i. Text is compared case-sensitively if the test has
-// Cased set, and otherwise in lower case ("folded").
+// Cased set, and otherwise in lower case.
 func (ev *Evaluator) compare(a *atom, i int32) bool {
 	t := a.test
 	switch t.Kind {
@@ -132,11 +132,11 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	if t.Cased {
 		x = ev.text(i)
 		if field.Type() != event.TypeText {
-			x = bytes.Clone(x) // text formats such values in one buffer, which the next call overwrites
+			x = bytes.Clone(x) // ev.text formats such values in one buffer, which the next call overwrites
 		}
 		y = ev.text(other)
 	} else {
-		// folded caches lower-case values in a shared buffer, and adding a value may reallocate that buffer. The first
+		// lowercaseValue caches its results in a shared buffer, and adding one may reallocate that buffer. The first
 		// call only fills the cache, so that both values are in the buffer before the slice x is taken.
 		ev.lowercaseValue(i)
 		y = ev.lowercaseValue(other)

@@ -168,7 +168,7 @@ type extractor struct {
 	base  *url.URL
 	meter *meteredReader
 	// appearance returns the method by which an element is hidden, such as the constant tinyText. It returns the
-	// constant covering if the element covers the window, and "" for an ordinary element.
+	// constant coversWindow if the element covers the window, and "" for an ordinary element.
 	appearance     func(*html.Node) string
 	line           strings.Builder
 	hiddenBlocks   []hiddenBlock

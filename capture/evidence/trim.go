@@ -96,8 +96,8 @@ func (s *Store) trim() {
 	// protected files come last.
 	ranked := s.recomputeBudget().sortForEviction()
 	// Unprotected files are evicted until the reserve and some slack are free. Protected files are evicted only while
-	// the store is over its hard limits (filesOverLimit, bytesOverLimit) or the budget has a surplus. No protected file
-	// is evicted after a removal has failed.
+	// the store is over its hard limits (filesOverLimit, bytesOverLimit) or reserveOverrun is positive (see
+	// needsEviction). No protected file is evicted after a removal has failed.
 	filesToFree, bytesToFree := s.excess(true /* withReserve */)
 	// Free some more than necessary, so that the next files need no eviction.
 	filesToFree += s.cfg.FilesMax / slackDivisor

@@ -18,7 +18,8 @@ type frameFilter struct {
 
 func (ff *frameFilter) matches(f *Frame) (bool, error) {
 	if ff.program == nil || ff.last != f.Link {
-		// No expression can match on an unknown interface, and it must not end the reading of the others.
+		// A frame of an unsupported link type never matches. It is not an error, because an error would also end the
+		// reading of the other interfaces.
 		if !f.Link.Supported() {
 			return false, nil
 		}

@@ -45,7 +45,7 @@ func NewLink(serve Serve) *Link {
 	return &Link{ctx: ctx, cancel: cancel, serve: serve, conns: map[net.Conn]bool{}, upLimit: -1, downLimit: -1}
 }
 
-// Open opens a stream, as uplink.Open would.
+// Open opens a stream to the parent and returns the child's end. It stands in for uplink.Uplink.Open.
 func (l *Link) Open(ctx context.Context) (net.Conn, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -96,6 +96,7 @@ func (v *DocumentVersion) Check() error {
 // must carry that version; see CheckVersion.
 func (h *IssueHello) Check() error {
 	return firstError(
+		// Have lists the versions of the documents that the child already holds.
 		checkMax("have", len(h.GetHave()), HelloVersionsMax),
 		checkEach("have", h.GetHave()),
 		// Log is the ID of the sender's log of document states.

@@ -2,7 +2,7 @@ package tlcp
 
 import "fmt"
 
-// alert is the reason that one end gives the other for ending a connection (§6.4.3).
+// alert is the reason that one end gives the other for ending a connection (GB/T 38636-2020 §6.4.3).
 type alert uint8
 
 const (

@@ -16,8 +16,8 @@ type Situation struct {
 	Days  []Period              `json:"days" doc:"30 days of Beijing time, today last"`
 	// Kinds lists the most frequent kinds of alert in the last hour.
 	Kinds []ValueCount `json:"kinds" doc:"the most frequent in the last hour"`
-	// Like Kinds, the following lists hold the most frequent values of the last hour. Attackers, Sources and Targets
-	// are empty if the caller lacks the permission to read alerts.
+	// Like Kinds, the following lists hold the most frequent values of the last hour. Attackers, Victims, Sources
+	// and Targets are empty if the caller lacks the permission to read alerts.
 	Attackers []ValueCount `json:"attackers" doc:"likewise; empty without the right alerts"`
 	Victims   []ValueCount `json:"victims" doc:"likewise"`
 	Sources   []ValueCount `json:"sources" doc:"likewise; empty without the right alerts"`

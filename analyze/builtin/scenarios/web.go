@@ -6,6 +6,9 @@ import (
 	"fengsui/analyze/evidence"
 )
 
+// webDescriptions describes the built-in scenarios (rules that correlate events) for web attacks, by name. victim is
+// the victim's side in the event that completes the scenario. proves states whether an alert shows that a host is
+// compromised, and by which threat. meaning and advice are the texts for the analyst.
 var webDescriptions = map[string]description{
 	"exploit-answered": {
 		category: "intrusion", victim: alert.SideDestination, outcome: alert.OutcomeAttempt,

@@ -3,7 +3,8 @@ package scan
 import "fengsui/analyze/vuln"
 
 // nessusHost and nessusItem give the paths of a host's fields and a finding's fields in a .nessus file. In a path, "/"
-// descends into a child element and "|" separates alternatives.
+// descends into a child element and "|" separates alternatives. The field levels is not a path. It translates numeric
+// severities, which Nessus counts from 0 (Info) to 4 (Critical).
 var nessusHost = layout{
 	host: "HostProperties/host-ip|HostProperties/host-fqdn|name|HostProperties/netbios-name",
 	mac:  "HostProperties/mac-address", os: "HostProperties/operating-system",
@@ -37,6 +38,8 @@ func nessusXML(r *reader, top *node) {
 	for _, h := range top.All("*/Report/ReportHost") {
 		// Rename each <tag name="host-ip"> to <host-ip>, and so on, so that the paths can refer to it.
 		nameByKey(h.All("HostProperties/tag"), "name")
+		// fill returns a copy of a finding, with the fields that the layout names read from a node. Each item thus
+		// inherits the fields of its host.
 		host := r.fill(vuln.Finding{}, h, nessusHost)
 		r.addHost(host.Host)
 		for _, item := range h.All("ReportItem") {

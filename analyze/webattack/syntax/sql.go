@@ -56,7 +56,9 @@ func (c *Checker) checkSQL() Hit {
 	return h
 }
 
-// conclusiveForm returns the Form for features that no ordinary value has, or the zero Form.
+// conclusiveForm returns the Form for features that no ordinary value has, or the zero Form. A feature is a construct
+// that the parser has seen. featureCatalog is a system table, and featureServerInfo is the server's version, user or
+// database.
 func conclusiveForm(features sqlFeatures) Form {
 	switch {
 	case features&featureUnion != 0:

@@ -34,6 +34,7 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 		startsMessage = side.stage == afterMessage || responseLike(b) == proto.Yes
 	}
 	if startsMessage {
+		// End the current message. No bytes are consumed, so they are parsed again as the start of the next one.
 		return 0, p.complete(c, dir)
 	}
 	if dir == flow.ToServer {
@@ -46,6 +47,7 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 	}
 	side.body.write(c, b[:n])
 	side.tx.Touch(dir)
+	// midLine keeps the rest of an incomplete line from being taken for the start of a request.
 	side.midLine = dir == flow.ToServer && !lineComplete
 	return n, proto.Continue
 }

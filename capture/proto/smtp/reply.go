@@ -94,7 +94,7 @@ func (p *Parser) handleReply(code int) proto.Verdict {
 		return proto.Continue
 	}
 	cmd := p.awaitingReply[0]
-	// The client's lines within a SASL exchange are queued as verbOther.
+	// A SASL response that was read before the server's challenge looked like a command, and was queued as verbOther.
 	mayBeAuth := cmd.verb == verbAuth || cmd.verb == verbOther
 	if code == codeAuthChallenge && mayBeAuth {
 		// The command stays pending, because the final answer to AUTH is still to come.

@@ -36,7 +36,8 @@ func (s *sampleLoader) hosts(ctx context.Context) error {
 		s.startAgent(ctx, invitation.Token, "portal-02", "no")); err != nil {
 		return err
 	}
-	library := hosts.Notice{
+	// Announce a sample update for the hosts: version 2 of a file of web shell signatures.
+	update := hosts.Notice{
 		Kind:          "library",
 		Name:          "webshell.db",
 		TargetVersion: "2",
@@ -44,7 +45,7 @@ func (s *sampleLoader) hosts(ctx context.Context) error {
 		Note:          "网页后门特征库（演示）",
 	}
 	if _, err := hostsmod.AnnounceHostUpdate.Call(ctx, c, api.BodyOf(hostsmod.HostAnnounce{
-		Notice:  library,
+		Notice:  update,
 		Content: []byte("# no signatures\n"),
 	})); err != nil {
 		return err
@@ -65,9 +66,11 @@ func (s *sampleLoader) startAgent(ctx context.Context, token, name, permitRootLo
 			return err
 		}
 	}
+	// The invitation token is passed on standard input, which "-" selects.
 	if _, err := s.lab.runBinary(ctx, token, "agent", "enrol", "-", "--name", name, "--data", data); err != nil {
 		return err
 	}
+	// "--hear off" disables the monitoring of host activity through audit or eBPF.
 	cmd := s.lab.command("agent", "run", "--data", data, "--system", system, "--hear", "off")
 	if err := s.lab.spawner.do(cmd.Start); err != nil {
 		return fmt.Errorf("start the agent of %s: %w", name, err)

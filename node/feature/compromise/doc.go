@@ -1,19 +1,20 @@
 // Package compromise answers which hosts are compromised, by what, and what to do next.
 //
-// The leader of each site follows the site's alerts. An alert that proves something (see analyze/evidence) becomes a
-// finding in the record of its host. Records are observations (storage/lwwstore), which reach the sites above signed.
-// For a site below that keeps no records, because it is of an earlier release, each site above derives them from the
-// alerts that it holds.
+// Sites form a tree. The leader node of each site reads the site's alerts. An alert that is evidence of a compromise
+// (see analyze/evidence) becomes a finding in the record of its host. Records are kept in storage/lwwstore, which signs
+// them and replicates them to the sites above. A site that runs an earlier release keeps no records, so each site above
+// it derives them from its own copies of that site's alerts.
 //
-// People's decisions are acts (cascade/acts), which are replicated both up and down.
+// Users' decisions about records are stored in the log of cascade/acts, which is replicated both up and down the tree.
 //
-// A host's verdict is not stored. It is a pure function of its records, the decisions about them, the alert groups that
-// are marked as false positives, and the time. Every site that holds the same data therefore shows the same verdict,
-// and a decision takes effect where it is made, also while the link is down.
+// A host's verdict, which states whether it is compromised, is not stored. It is a pure function of the host's records,
+// the decisions about them, the alert groups that are marked as false positives, and the time. Every site that holds
+// the same data therefore shows the same verdict. A decision takes effect at the site where it is made, even while the
+// link to the other sites is down.
 //
-// A record belongs to an address or to a name, and records are never merged. The records of one host merely carry the
-// same host key. A wrong join is thus undone by changing a key, and a decision never applies to a record that was
-// joined later.
+// A record belongs to one address or one host name, and records are never merged. Records that describe the same
+// machine are joined only by carrying the same host key. A wrong join is thus undone by changing a key, and a decision
+// about a host never applies to a record that was joined to the host later.
 //
 // A Service is safe for concurrent use.
 package compromise

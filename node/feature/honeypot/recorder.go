@@ -22,7 +22,7 @@ const (
 
 // recorder collects updates of sessions and writes them in batches. A session is a connection that is still being
 // recorded. The recorder stores a transcript (a Connection) for each connection, and a tally (a Source) for each source
-// address and day. The embedded Service has the two stores, connections and tallies.
+// address and day. The embedded Service keeps the transcripts in connections, and the tallies in dailySummaries.
 type recorder struct {
 	*Service
 	lastFlushFailed bool

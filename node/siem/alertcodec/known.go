@@ -41,6 +41,7 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	maps.Copy(labelled.Metadata, a.Metadata)
 	roles := correlate.RolesOf(a, k.isInside)
 	k.labelRoles(labelled.Metadata, a, roles)
+	// Record whether the traffic passed a relay, such as a proxy, or came from a declared scanner or jump host.
 	k.Relays.Label(labelled.Metadata, a, roles.Attacker, roles.Victim, k.isInside)
 	first := cmp.Or(roles.Victim, alert.SideDestination)
 	for _, side := range [...]alert.Side{first, first.Other()} {
@@ -71,6 +72,7 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") {
 		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(labelled.Metadata)
 	}
+	// The proof states how strongly the alert indicates that the victim or the attacker is compromised.
 	labelled.Metadata[labelProof] = []string{catalog.ProofOf(&labelled, roles).String()}
 	return &labelled
 }

@@ -9,7 +9,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// alertClasses are the classes of the journals that hold alerts, the more urgent first.
+// alertClasses are the classes of records that hold alerts: ClassAlarm for the severe ones, and ClassAlert for the
+// rest. Each class has its own journal, which is a log of records.
 var alertClasses = [...]wire.Class{wire.ClassAlarm, wire.ClassAlert}
 
 // cursor is the position to continue from in each alert journal.

@@ -7,11 +7,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// selectOrder returns the upgrade order that applies, or nil if there is none. orders holds at most one order per
-// issuing site.
+// selectOrder returns the order (an instruction to upgrade) that applies, or nil if there is none. orders holds at most
+// one order per issuing site.
 //
 // The order of the highest site applies, unless a lower site issued its own order while knowing of the higher one. In
-// the result, outranked is set to the highest ID among the lower sites' orders that it overrides.
+// the result, maxOverriddenID is set to the highest ID among the lower sites' orders that it overrides.
 func selectOrder(orders []*StoredOrder) (selected *StoredOrder) {
 	// A higher site has a shorter prefix, so it sorts first.
 	slices.SortFunc(orders, func(a, b *StoredOrder) int {

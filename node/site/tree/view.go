@@ -197,6 +197,7 @@ func (t *Tree) ownState() *wire.SiteState {
 		Certified: certificate.NotBefore().Unix(),
 		// Chart is the version of the topology document that this site follows.
 		Chart: topo.Number(),
+		// Probe marks a site that only monitors. Its users and cases are at the parent.
 		Probe: t.Config.Probe,
 		// Refuses is the reason why this site does not accept children that are moved to it. Trouble is the reason why
 		// this site has not yet moved to its own new parent.

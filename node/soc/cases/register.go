@@ -394,7 +394,7 @@ func (c *caseState) recordClocks() (list []clock) {
 }
 
 // recordJobs returns the jobs (automatic actions) for a register of this site. They announce the records that await
-// approval or came from a unit, and escalate overdue records.
+// approval or came from a unit, and escalate overdue records. A job's key identifies it, so that it is done only once.
 func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	r := registerOf(c.plan, c.Register)
 	if c.Kind != KindRegister || c.Site != c.localSite || r == nil {

@@ -110,6 +110,7 @@ func (r *reader) builtinKeyValues(c *Cond, m member) {
 		}
 	case "change":
 		for _, item := range values {
+			// A level is raised (升) or lowered (降).
 			change, ok := map[string]string{"升": Up, "降": Down}[r.text(item)]
 			if !ok {
 				r.addProblem(item, "a level changes by 升 or 降")
@@ -150,7 +151,7 @@ func joinWords(words []Word) string {
 }
 
 // facts reads the definitions of the facts. A Word is a term of the plan in Chinese and English. The first argument of
-// r.readTerm and r.words, here and below, is the namespace of the plan's vocabulary in which the term is defined.
+// r.readTerm and r.readTerms, here and below, is the namespace of the plan's vocabulary in which the term is defined.
 func (r *reader) facts(n *node) {
 	for _, m := range n.members {
 		f := Fact{Word: r.readTerm(namespaceFact, m.key), Kind: FactChoice}

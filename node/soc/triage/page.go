@@ -52,8 +52,8 @@ const pageGroupsMax = 10_000
 // either a row or a bucket. A row shows one group, or several groups whose newest alerts come from one request. A
 // bucket aggregates the groups of one rule, attacker, victim or asset.
 //
-// The page begins after the position order.after. A position consists of an item's sort key, its time (at) and its ID.
-// With this keyset pagination, items that arrive between two pages do not shift the results.
+// The page begins after the position order.after. A position consists of an item's sort key, the time of its last alert
+// and its ID. With this keyset pagination, items that arrive between two pages do not shift the results.
 type page[T any] struct {
 	order *order
 	top   topN[positioned[T]]
@@ -99,8 +99,8 @@ func (p *page[T]) finish(groupCount func(T) int) (items []T, next string) {
 	return items, next
 }
 
-// defaultOrder is the name of the order of a list without parameters: rows, newest first. An order's name has the form
-// BY-COLUMN-DIRECTION, where BY is the attribute that forms buckets, and is empty for rows.
+// defaultOrder is the name of the order of a list without parameters: rows, newest first. An order's name, its
+// cursorTag, has the form BY-COLUMN-DIRECTION, where BY is the attribute that forms buckets, and is empty for rows.
 const defaultOrder = "-time-desc"
 
 // cursor encodes a position as a page token: TIME.ID for the default order, and otherwise the order's name, a dot, and

@@ -37,10 +37,12 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 		if err != nil {
 			return nil, after, err
 		}
+		// Read returns one list of acts for each case that it is given.
 		hist := deriveHistory(actsByCase[0])
 		v := Verdict{Group: idOf(c), FalsePositive: hist.status != nil && hist.status.State == StateFalsePositive}
 		for _, a := range hist.acts {
 			v.At = later(v.At, a.At)
+			// a.Order is the instruction that is enforced for the act. Its Source is the address to block.
 			blocksAddress := a.Verb == Block && !a.Isolate && !a.Undone && a.Order != nil
 			if blocksAddress && a.By.Site == svc.cfg.Log.Site {
 				v.Blocked = a.Order.Source

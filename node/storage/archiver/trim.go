@@ -148,7 +148,7 @@ func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 	return errors.Join(errs...)
 }
 
-// replaceTrimmedRun takes the next step of a run's pending trim. r.Next is the trimmed segment.
+// replaceTrimmedRun takes the next step of a run's pending trim. run.Next is the trimmed segment.
 func (m *Manager) replaceTrimmedRun(ctx context.Context, run *journal.Run) error {
 	result, known := m.trims[runRef(run)]
 	switch {

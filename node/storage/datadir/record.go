@@ -32,8 +32,8 @@ type record struct {
 	// PID is the process ID of the running node, which the lock file also holds. If the two match at the next start,
 	// the node had crashed.
 	PID int `json:"pid,omitempty"`
-	// Starts is the data directory's count of node starts, by any release, at the time when this node started. A larger
-	// gap at the next start shows that another release may have run in between.
+	// Starts is the data directory's count of node starts, by any release, at the time when this node started. If the
+	// count has grown by more than one at the next start, another release may have run in between.
 	Starts uint64           `json:"starts"`
 	Files  map[string]entry `json:"files"`
 	Losses []Loss           `json:"losses,omitempty"`

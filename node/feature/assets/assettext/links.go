@@ -8,7 +8,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// HostLinks formats a host with the evidence for its addresses and names.
+// HostLinks formats a host with its links, which are the evidence for its addresses and names. A link records that a
+// source, such as DHCP, saw an IP address together with a name or a MAC address.
 func (text Text) HostLinks(explanation assets.HostExplanation) string {
 	out := text.T("No source links it to an address or a name.\n")
 	if host := explanation.Host; len(host.Links) > 0 {
@@ -31,7 +32,8 @@ func (text Text) links(links []hostmap.HostLink) string {
 		})
 }
 
-// Separations formats a list of separations.
+// Separations formats a list of separations. A separation is a user's decision that a name or a MAC address does not
+// belong to an IP address, which overrides the links between the two.
 func (text Text) Separations(list []*assets.Separation) string {
 	return Table(text, list, []string{"id", "ip", "name", "mac", "changed"}, func(s *assets.Separation) []any {
 		return []any{s.ID, s.Address, s.Name, s.MAC, FormatTime(s.Changed)}

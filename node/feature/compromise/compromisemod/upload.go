@@ -11,7 +11,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// CheckUpload is a file of a suspect machine. Neither it nor the result is stored.
+// CheckUpload is a request to check a file from a machine that may be compromised. Neither the file nor the result is
+// stored.
 type CheckUpload struct {
 	Name    string `json:"name" minLength:"1" maxLength:"1024"`
 	Content []byte `json:"content" doc:"an EVTX file, a log, a capture, or an archive of these; at most 32 MiB"`
@@ -24,7 +25,8 @@ type CheckAnswer struct {
 	Report string                `json:"report" doc:"the result as one HTML file"`
 }
 
-// Check runs all built-in detection over an upload. BodyMax allows for base64.
+// Check is the endpoint that runs all built-in detections on an uploaded file. BodyMax exceeds the file's size limit,
+// because the request carries the file in base64.
 var Check = api.Endpoint[api.Body[CheckUpload], CheckAnswer]{
 	Method:      "POST",
 	Path:        routeCompromised + "/check",
@@ -57,6 +59,7 @@ func (m *Module) checkUpload(ctx context.Context, in *api.Body[CheckUpload]) (Ch
 	return CheckAnswer{Result: result, Report: report.String()}, err
 }
 
+// checkChildCommand returns the hidden command that CheckInSandbox runs as its confined child process.
 func checkChildCommand() command.Command {
 	return command.Command{
 		Name:   filecheck.ChildCommand,

@@ -74,6 +74,7 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	f.Var(&catalogs, "catalog", "")
 	f.Var(&exposed, "exposed", "")
 	f.Var(&important, "important", "")
+	// At least one file is required, and -1 means that there is no maximum.
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}

@@ -9,7 +9,8 @@ import (
 	"fengsui/node/site/policy/rollout"
 )
 
-// PolicyRoutes declares the routes that issue, list and roll out policies.
+// PolicyRoutes declares the routes that issue, list and roll out policies. A policy, which the summaries below call a
+// document, is a signed and versioned body, such as a rule set, that a site issues to itself and the sites below.
 func PolicyRoutes(r *api.Router, editor *edit.Editor, policies PolicyService, rollouts *rollout.Service) {
 	rolloutRoutes(r, editor, rollouts)
 	overrideRoutes(r, editor)
@@ -67,7 +68,7 @@ type PolicyService interface {
 	PolicyStatus(ctx context.Context, issuer, kind, name string) (api.PolicyStatus, error)
 }
 
-// RouteOverrides is the route that lists and changes rule overrides.
+// RouteOverrides is the route that lists and changes rule overrides: local changes to rules that survive rule updates.
 const RouteOverrides = api.Prefix + "/rule-overrides"
 
 // preview builds the policy body of a request, and compares it with the version that it would replace. Uploaded files

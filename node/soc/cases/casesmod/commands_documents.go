@@ -124,8 +124,8 @@ func registerAddCommand() command.Command {
 		`The fields are the plan's: register show names them. --for says which day, month or year it is for; --replaces corrects a record.
 
     fengsui register add training 内容=钓鱼邮件识别 参加人=42`, func(f *command.Flags) command.Action {
-			// --by is the role in which the user acts. --for is the period that the record covers, and --replaces is
-			// the ID of a record that it supersedes.
+			// --by is the unit (organization) that the record belongs to, or the role in which the user acts. --for is
+			// the period that the record covers, and --replaces is the ID of a record that it supersedes.
 			note := f.String("text", "", "")
 			by := f.String("by", "", "")
 			period := f.String("for", "", "")

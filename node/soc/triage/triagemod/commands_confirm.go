@@ -13,15 +13,16 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// confirmDecision asks the user to confirm a block, an isolation or a suppression, and shows the addresses or the scope
-// affected.
+// confirmDecision prompts the user before a decision about alert groups is sent, if the decision creates an order. An
+// order blocks an address, isolates a host or suppresses a rule's alerts. The prompt shows the affected addresses, or
+// the scope of the suppression (d.Suppress): the same source, the same target, or the same pair of them.
 func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *triage.Decision) error {
 	switch {
 	case !f.WillPrompt() || !d.CreatesOrder():
 		return nil
-	// d.Confirm lists the site's own addresses that the user has agreed to isolate. Without any, there is no need to
-	// prompt.
-	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node refuses, and its error names the address
+	// The node isolates one of the site's own addresses only if d.Confirm lists it. With an empty list, a prompt is
+	// pointless: the node refuses the request, and its error names the address.
+	case d.Verb == triage.Isolate && len(d.Confirm) == 0:
 		return nil
 	case d.Verb != triage.Block && d.Verb != triage.Isolate:
 		return f.Confirm("The rules of %d groups will raise no more alerts for the same %s for %d hours.",

@@ -17,9 +17,13 @@ import Drift from './policies/Drift.vue'
 import IssuePolicyDialog from './policies/IssuePolicyDialog.vue'
 import { policyLink, policyLabel, noticeOf, policyStates, describeTerms, type Policy } from './policies/policy'
 
-/** All policies that this site holds: its own and those from above. */
+/**
+ * Lists the policies (such as rule sets) that this site has issued or has received from the sites above. The link to
+ * the built-in detections is highlighted while they are 'offered', that is, available but not yet switched on.
+ */
 const { t } = useI18n()
 const { data: policies, error } = useLoad((o) => unwrap(client.GET('/api/v1/policies', { ...o })), { every: 3000 })
+/** Set while the drift panel is open, which lists where the policies that nodes run differ from those issued. */
 const drift = useParam('drift')
 const issuing = ref(false)
 // A policy's `sites` counts its target sites by state, such as "applied" or "refused".

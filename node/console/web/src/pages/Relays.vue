@@ -15,7 +15,11 @@ import { formatMinute } from '../words/time'
 import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 import { optionsOf } from './dispatch/dispatch'
 
-/** The site's declared relays, and beside them the addresses that behave like relays. */
+/**
+ * Lists the relays that users have declared. A relay is a host that passes on the traffic of others, such as a proxy,
+ * so its address in an alert can hide the real host. Scanners and jump hosts are declared here too. The side panel
+ * suggests addresses that behave like relays. Editing needs the right 'issue', which is the right to issue policies.
+ */
 type Relay = Schemas['Relay']
 const kinds = ['proxy', 'load_balancer', 'cdn', 'dns_forwarder', 'nat', 'mail_gateway', 'scanner', 'jump_host']
 

@@ -10,7 +10,10 @@ import { hasRight } from '../../session'
 import { nameOf } from '../../tree'
 import { categoryLabel, translateValue } from '../../words/node'
 
-/** The filters of the list: a text search, and the values of some fields with their counts. */
+/**
+ * The filters of the alert list: a text search, and the values of some fields with their counts. `narrowed` is true if
+ * any filter other than the scope and the time range is set.
+ */
 const { counts = {} } = defineProps<{ counts?: Schemas['TriageListing']['facets'] }>()
 const emit = defineEmits<{ leave: [] }>()
 const { t } = useI18n()
@@ -18,10 +21,16 @@ const { filter, narrowed, clear } = useAlertFilter()
 const field = useTemplateRef('field')
 useKeys([{ keys: ['/'], labelKey: 'alerts.shortcuts.filter', handler: () => field.value?.select() }])
 
+/**
+ * The classifications of an alert that standards define: by its threat, its cause, the kind of device that it concerns,
+ * and the kind of monitoring that raised it ('watch').
+ */
 const categoryFacets = ['threat', 'cause', 'device', 'watch'] as const
+/** The filters that are typed into text fields of their own. */
 const criteria = ['source', 'target', 'system', 'min_count'] as const
 const countsInOrder = (name: string, values: string[]) =>
   values.map((value) => ({ value, count: counts[name]?.find((v) => v.value === value)?.count ?? 0 }))
+/** Handles Enter and Esc in the search field, unless an input method is using the key to compose text. */
 const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
 </script>
 

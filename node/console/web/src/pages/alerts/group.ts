@@ -22,7 +22,7 @@ const vendorPrefix =
 /** The vendors' categories that begin the title's sentence, as in "ET JA3 Hash - …" or "ET DNS Query to …". */
 const subjectCategories = 'DNS FTP ICMP IMAP JA3 NETBIOS P2P POP3 RPC SMTP SNMP SQL TELNET TFTP VOIP'.split(' ')
 
-/** A title without its vendor's prefix, such as "ET EXPLOIT". The node sorts by the same name. */
+/** Splits a rule's title into the vendor's prefix, such as "ET EXPLOIT", and the name by which the server sorts. */
 export function splitTitle(text: string) {
   const [, prefix = '', name = text] = vendorPrefix.exec(text) ?? []
   const [vendor = '', category = ''] = prefix.split(' ')
@@ -67,8 +67,9 @@ export function hostToIsolate(g: Group) {
 }
 
 /**
- * Reports whether isolation is the next step: a host inside is affected, and there is no attacker to block. A doubtful
- * rule does not justify it, and a relay only speaks for the affected host.
+ * Reports whether isolation is the next step: the victim is inside the site, and there is no attacker to block. It is
+ * not the next step if the rule often matches harmless traffic, or if the victim's address is that of a relay (such as
+ * a proxy) that hides the affected host. The states 'false' and 'done' mean a false positive and a closed group.
  */
 export function isIsolationFirst(g: Group): boolean {
   const isSettled = !!g.isolated || g.state === 'false' || g.state === 'done'
@@ -93,9 +94,9 @@ export const formatTriageState = (g: Group) =>
   i18n.global.t(`alerts.state_with_assignee.${g.state}`, { who: formatPerson(g.holder) })
 
 /**
- * Reports whether `other` is `site` or a site below it. The tree decides if `other` is in it, because a county that
- * moves keeps its code. Otherwise the codes decide: without its trailing pairs of zeros, a site's code is a prefix of
- * the codes below it.
+ * Reports whether `other` is `site` or a site below it. If the parent of `other` is known, the parents are followed,
+ * because a county that moves to another parent keeps its code. Otherwise the codes are compared: without its trailing
+ * pairs of zeros, a site's code is a prefix of the codes below it.
  */
 export function siteContains(site: string, other: string): boolean {
   const parent = siteOf(other)?.parent

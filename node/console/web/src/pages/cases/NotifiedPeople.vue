@@ -10,8 +10,8 @@ import { formatMinute } from '../../words/time'
 type Person = Schemas['CaseConfirmation']
 
 /**
- * The people at this site who were notified of a warning or a key period. Those who have not confirmed receipt come
- * first. `via` is set for a person who confirmed by telephone.
+ * The people at this site who were notified of a warning or of a period of heightened protection. Those who have not
+ * confirmed receipt come first. `via` is set for a person who confirmed by telephone.
  */
 const { people } = defineProps<{ people: Person[] }>()
 const { t } = useI18n()

@@ -28,7 +28,8 @@ const { data: registers } = useLoad(async (call) => {
 })
 
 // `beginOwn` opens the dialog that records an event in the case, and asks for the listed fields; "?" marks an optional
-// one. `enter` records an event without a dialog. `said` holds the values of the event.
+// one. `enter` records an event without a dialog. `said` holds the values of the event. The last argument in
+// `removeMember` names the subject of the dialog.
 const addMember = () => caseDetails.beginOwn('member joined', ['name', 'duty?', 'office?', 'phone?'])
 const removeMember = (name: string) => caseDetails.beginOwn('member left', [], { said: { name } }, name)
 

@@ -11,7 +11,10 @@ import { formatCount, formatNames } from '../../words/format'
 import { formatDuration } from '../../words/time'
 import { localizedWording } from '../../words/wording'
 
-/** The campaigns that span sites, and the sites ranked by the time that they take to contain a host. */
+/**
+ * Shows the campaigns, and ranks the sites by their median time to contain a compromised host, the slowest first. A
+ * campaign is the same malware or controller (command-and-control server) on hosts of several sites.
+ */
 const { summary } = defineProps<{ summary: HostSummary }>()
 const { t } = useI18n()
 const { site, scope } = useScope()
@@ -25,7 +28,7 @@ const columns = computed(() => [
   { label: t('compromised.ranking.unhandled'), number: true },
   { label: t('compromised.ranking.time'), number: true },
 ])
-/** The region of the scope's own site leaves out the sites below it. */
+/** Reports whether a row is that of the selected site itself. Unlike the other rows, it excludes the sites below. */
 const isTop = (code: string) => code === site.value?.site
 const regionName = (code: string) =>
   isTop(code) ? t('management.this_site_only', { site: nameOf(code) }) : nameOf(code)

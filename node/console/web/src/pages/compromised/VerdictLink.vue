@@ -6,12 +6,16 @@ import CertaintyMark from '../../parts/CertaintyMark.vue'
 import { siteOnly } from '../../scope'
 import { localizedWording } from '../../words/wording'
 
-/** Links to the page of the host with an address or a host name. It shows nothing if that host has no verdict. */
+/**
+ * Shows the verdict on whether a host is compromised, as a link to the host's page. The host is identified by `address`
+ * or, without one, by `name`. Nothing is shown if the host has no verdict.
+ */
 const { site, address, name } = defineProps<{ site: string; address?: string; name?: string; showThreat?: boolean }>()
 
 async function findHost(o: CallOptions) {
   // The node keeps a host's name in lower case and without its domain.
   const wanted = address ?? name!.split('.')[0]!.toLowerCase()
+  // Include the hosts that have been dealt with. The state 'false' means a false positive.
   const state: HostState[] = ['open', 'contained', 'cleaned', 'false']
   const query = { scope: siteOnly(site), q: wanted, state, limit: 500 }
   const { hosts } = await unwrap(client.GET('/api/v1/compromised/hosts', { ...o, params: { query } }))

@@ -26,6 +26,7 @@ const pages: Record<string, string> = {
   assets: '/assets',
   vulnerabilities: '/risk/weaknesses',
 }
+/** Returns the link to a class's data. A class with a `query` opens the search page, and any other its own page. */
 function pageOf(c: Schemas['StoredClass']) {
   if (!hasRight('alerts') || (c.class === 'incidents' && !hasRight('cases'))) return undefined
   return c.query ? { path: '/search', query: { in: c.store, q: c.query, span: '24h' } } : pages[c.class]

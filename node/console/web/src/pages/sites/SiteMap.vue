@@ -15,17 +15,22 @@ import { toast } from '../../toast'
 import type { TreeSite } from '../../tree'
 import { formatNames } from '../../words/format'
 
-/** Shows, loads and removes this site's own map. `places` are the sites below it. */
+/**
+ * Shows, uploads and removes the geographic map of this site's region. `places` are the sites below it. A site appears
+ * on the map if its code (`key`) is the code of one of the map's areas.
+ */
 const { places } = defineProps<{ site: TreeSite; places: Place[] }>()
 const { t } = useI18n()
 const maxFileMiB = 4
 const { data: stored, error: loadError, reload } = useLoad((o) => unwrap(client.GET('/api/v1/map', o)))
+/** The map in a form that is ready to be drawn. `land.places` are its areas. */
 const land = computed(() => stored.value && drawLoadedMap(stored.value))
 const unmappedNames = computed(() =>
   places.filter((p) => !stored.value?.areas?.some((area) => area.code === p.key)).map((p) => p.name),
 )
 
 const file = shallowRef<File>()
+/** The map's official review number (审图号), which is shown with the map. */
 const review = ref('')
 const removing = ref(false)
 const { run, busy, error } = useAction()

@@ -18,7 +18,13 @@ import { localizedWording } from '../../words/wording'
 const { t } = i18n.global
 const namesOf = (sites: TreeSite[]) => formatNames(sites.map((s) => nameOf(s.site)))
 
-/** Returns sentences on what the numbers of a site leave out, the most serious first. */
+/**
+ * Returns sentences that describe the data missing from a site's statistics, the most serious first. `land` is the map
+ * of the site's region, and `land.places` are its administrative areas.
+ *
+ * `tree.root` is the site of this console, and `detectionGaps` lists its blind spots. The health state 'blind' means
+ * that a site has blind spots. `health.captures` and `health.inputs` count its traffic sources and its log inputs.
+ */
 export function describeLimits(site: TreeSite, withSitesBelow: boolean, land?: Land | null): string[] {
   if (isUnreachable(site)) return [describeOutage([site])]
   const gaps = site === tree.root ? detectionGaps.value.map((gap) => localizedWording(gap.title)) : []
@@ -40,6 +46,7 @@ function describeSitesBelow(site: TreeSite, land?: Land | null): string[] {
   const children = childrenOf(site)
   const below = children.flatMap((child) => allSites(child))
   const offline = offlineSitesBelow(site)
+  // A site is 'behind' if it has a backlog of records to upload. The link 'never' means that it has never connected.
   const behind = children.filter((s) => stateOf(s) === 'behind')
   const blind = below.filter((s) => s.link === 'online' && s.health.state === 'blind')
   const areasWithoutSite = land?.places.filter((area) => !children.some((s) => s.site === area.code)) ?? []
