@@ -7,16 +7,18 @@ import (
 	"fengsui/capture/event"
 )
 
-// maxActivities limits the activities of one event, which a long script could make many.
+// maxActivities limits the activities that are derived from one event. A long script could yield very many.
 const maxActivities = 256
 
-// Source is a kind of event from which activities are derived.
+// Source is a kind of event from which activities are derived. An activity is the meaning of an event in any log
+// format, such as that a command was run or a service was created.
 type Source struct {
-	Categories Category // those that its events may give
+	Categories Category // bit set of the kinds of activity that its events may yield
 	derive     func(*deriver)
 }
 
-// An activity may imply others: a registry write may create a service, and a service has a command.
+// These are the categories that an event about a service, a task, the registry or a script may yield. One activity may
+// imply others: a registry write may create a service, and a service has a command.
 const (
 	ofService  = ServiceCreation | Command
 	ofTask     = TaskCreation | Command
@@ -109,7 +111,8 @@ type deriver struct {
 	actor  actor
 }
 
-// actor is the process that did what the event reports.
+// actor is the process that performed the event's action. original is the name in its file's version information, which
+// renaming does not change.
 type actor struct{ program, path, parent, original string }
 
 func (d *deriver) wants(categories Category) bool {
@@ -141,7 +144,8 @@ func (d *deriver) eventData(key string) string {
 	return text
 }
 
-// sysmonText returns a value of an event that may be Sysmon's, in which most versions double each percent sign.
+// sysmonText is like eventData, but undoes the doubling of percent signs that most versions of Sysmon perform. It
+// leaves the value unchanged if any percent sign is single, or if the event is 4688, which Windows itself writes.
 func (d *deriver) sysmonText(key string) string {
 	text := d.eventData(key)
 	doubled := strings.Count(text, "%%")
@@ -151,7 +155,7 @@ func (d *deriver) sysmonText(key string) string {
 	return strings.ReplaceAll(text, "%%", "%")
 }
 
-// unnamedData returns the values of an event that does not name them.
+// unnamedData returns the event's Data elements that have no name, or its message if there are none.
 func (d *deriver) unnamedData() []string {
 	var values []string
 	all := d.event.Fields()

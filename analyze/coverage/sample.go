@@ -12,11 +12,15 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// sample holds what all events of one type have in common.
+// sample stands for all events of one type, such as one Windows event ID. It holds only the properties that those
+// events share, which are enough to decide whether a Sigma rule could match them.
+//
+// A rule reads either an event's own fields or its activities. An activity is the meaning of an event in any log
+// format, such as that a command was run or a service was created.
 type sample struct {
-	kind    *Kind
-	origin  sigma.Origin
-	eventID uint64
+	kind    *Kind        // the kind of log; kind.fields lists prefixes of the field names that are typical of it
+	origin  sigma.Origin // the Sigma log source
+	eventID uint64       // the Windows event ID; anyID (0) if there is no particular one
 }
 
 // trafficSample stands for all events of the sensor.
@@ -33,6 +37,7 @@ var samplesByKind = sync.OnceValue(func() map[string][]sample {
 		}
 		for _, id := range k.eventIDs {
 			t := sigma.WindowsType(k.channel, id)
+			// Event 4688, a process creation, includes the command line only if the host is configured to log it.
 			if id == 4688 && !k.hasCommandLine {
 				t = t.WithoutCommandLine()
 			}
@@ -42,7 +47,7 @@ var samplesByKind = sync.OnceValue(func() map[string][]sample {
 	return samples
 })
 
-// fit says how a condition relates to a sample.
+// fit grades how well a rule's condition suits a sample. A higher value is a better fit.
 type fit int
 
 const (
@@ -53,13 +58,16 @@ const (
 
 // canMatch reports whether r is meant for events like s.
 func (s sample) canMatch(r *sigma.Rule) bool {
+	// category is a bit set of the activities that the rule reads, or 0 if it reads the event's own fields.
 	condition, category := s.origin.ConditionOf(r)
 	if condition == nil {
 		return false
 	}
-	// Most values could occur in any event. Unless the log source is narrow, the condition must ask for this one.
+	// Most values could occur in any event, so the condition must ask for this type of event. That is not needed if the
+	// rule's log source already selects the events: a service, or a category narrower than all commands or activities.
 	required := intended
-	if r.Source.Service != "" || r.Source.Category != "" && category&(activity.Any|activity.Command) == 0 {
+	hasNarrowCategory := r.Source.Category != "" && category&(activity.Any|activity.Command) == 0
+	if r.Source.Service != "" || hasNarrowCategory {
 		required = possible
 	}
 	if category == 0 || category == activity.Any {
@@ -67,6 +75,7 @@ func (s sample) canMatch(r *sigma.Rule) bool {
 			return true
 		}
 	}
+	// Try each single category. Command is the lowest bit, and Any, which stands for all categories, is the highest.
 	for one := activity.Command; one < activity.Any; one <<= 1 {
 		if category&(one|activity.Any) != 0 && s.gives(one) && s.fitCondition(condition, one) >= required {
 			return true
@@ -75,8 +84,9 @@ func (s sample) canMatch(r *sigma.Rule) bool {
 	return false
 }
 
-// gives reports whether the events report activities of a category. A command line or a script may reveal a new
-// service, task or registry value, but misses all those that are made through the API. That does not count.
+// gives reports whether the events are a reliable source of activities of a category. A command line or a script may
+// reveal a new service, task or registry value, but misses all those that are made through the Windows API. Events that
+// record commands therefore count only for commands and process creations.
 func (s sample) gives(category activity.Category) bool {
 	all := s.origin.Activities()
 	switch {
@@ -88,17 +98,18 @@ func (s sample) gives(category activity.Category) bool {
 	return all&category != 0
 }
 
-// commandSource returns the value of CommandSource in the commands of the events.
+// commandSource returns the value that the activity field CommandSource has for these events, or "" if they hold no
+// commands. That field says where a command was found.
 func (s sample) commandSource() string {
 	all := s.origin.Activities()
 	switch {
 	case all&activity.ProcessCreation != 0 || s.origin.Matches(rule.Source{Product: Linux, Category: "process_creation"}):
 		return "process"
-	case s.eventID == 4104:
+	case s.eventID == 4104: // PowerShell script block
 		return "script"
-	case s.eventID == 33205:
+	case s.eventID == 33205: // SQL Server audit record
 		return "sql"
-	case s.eventID == 20 || s.eventID == 5861:
+	case s.eventID == 20 || s.eventID == 5861: // WMI event consumer, as logged by Sysmon and by WMI itself
 		return "wmi"
 	case all&activity.RegistryWrite != 0:
 		return "autorun"
@@ -119,11 +130,12 @@ func (s sample) runsCommands() bool {
 // fitCondition evaluates a condition for an activity of the events, or for the events themselves if category is 0.
 func (s sample) fitCondition(expr *rule.Expr, category activity.Category) fit {
 	switch expr.Op {
-	case rule.Is:
+	case rule.Is: // a single test of a field
 		return s.fitTest(expr.Test, category)
 	case rule.Not:
 		return possible
 	}
+	// The expression is an AND or an OR. It takes the best fit of its parts, but one excluded part excludes an AND.
 	best := excluded
 	for _, part := range expr.Of {
 		f := s.fitCondition(part, category)
@@ -159,11 +171,11 @@ func (s sample) fitTest(t *rule.Test, category activity.Category) fit {
 		}
 		return possible
 	}
-	if activity.Any.LookupField(t.Field) != nil {
+	if isActivityField := activity.Any.LookupField(t.Field) != nil; isActivityField {
 		return s.fitActivityField(t.Field, category)
 	}
 	field := t.Field
-	if field == "" {
+	if field == "" { // a keyword search, for which Kind.fields has a placeholder
 		field = keywords
 	}
 	if slices.ContainsFunc(s.kind.fields, func(prefix string) bool { return strings.HasPrefix(field, prefix) }) {
@@ -208,7 +220,7 @@ func (s sample) fitActivityField(field string, category activity.Category) fit {
 
 // fitValues evaluates a test of a field that has one of the given values in every event.
 func fitValues(t *rule.Test, values ...string) fit {
-	if t.Kind != rule.Like {
+	if t.Kind != rule.Like { // only comparisons with a wildcard pattern are evaluated
 		return possible
 	}
 	if slices.ContainsFunc(values, func(value string) bool { return matchesPattern(t.Pattern, value) }) {
@@ -217,7 +229,9 @@ func fitValues(t *rule.Test, values ...string) fit {
 	return excluded
 }
 
-// matchesPattern ignores case. It serves names of channels and the like, which have no special characters but "/".
+// matchesPattern reports whether value matches pattern, ignoring case. pattern holds the pieces between the "*"
+// wildcards. The values are names of channels and the like, in which only "/" is special to path.Match, so that
+// character is replaced on both sides.
 func matchesPattern(pattern rule.Pattern, value string) bool {
 	fold := func(text string) string { return strings.ReplaceAll(strings.ToLower(text), "/", " ") }
 	matches, err := path.Match(fold(strings.Join(pattern, "*")), fold(value))

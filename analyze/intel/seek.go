@@ -24,7 +24,7 @@ type Finder interface {
 // searches In, and calls Found for each hit, with the indicator and the text that was observed. A port of 0 means
 // unknown.
 //
-// A Seeker is not safe for concurrent use, because it builds each form in the reused buffer key.
+// A Seeker is not safe for concurrent use, because it builds each form in the reused buffer scratch.
 type Seeker struct {
 	In    Finder
 	Found func(indicator *Indicator, seen string)
@@ -106,13 +106,14 @@ func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
 }
 
 // seekHTTP looks up an HTTP request that was sent to server. A request to a forward proxy is looked up by the host and
-// port of its target, since no packet of the client goes there.
+// port of its target, because the client's packets go only to the proxy.
 func (s *Seeker) seekHTTP(method, host, uri []byte, server netip.AddrPort) {
 	target, ok := http.ParseProxyTarget(method, uri)
 	if !ok {
 		s.Request(host, server.Port(), uri)
 		return
 	}
+	// IsBeyond reports whether the target differs from the server that received the request.
 	if target.Addr.IsValid() && target.IsBeyond(server) {
 		s.Addr(target.Addr, target.Port)
 	}

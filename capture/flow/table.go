@@ -187,7 +187,7 @@ func (t *Table) Peek(p *packet.Packet) *Flow {
 	if !ok {
 		return nil
 	}
-	f, _, _ := t.find(&key, swapped, false)
+	f, _, _ := t.find(&key, swapped, false /* join */)
 	return f
 }
 

@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// kindAgent is the kind of a sender that is an agent on a host. The Reader's field from describes the sender of the
+// kindAgent is the kind of a sender that is an agent on a host. Reader.sender describes the sender of the
 // current line. An agent's host is authenticated by token or key. An agent's timestamps say when it read a line, not
 // when the line was written.
 const kindAgent = "agent"

@@ -13,8 +13,8 @@ const (
 	maxConnectionsPerAddr = 256  // allows for a relay with many connections, or many hosts behind NAT
 )
 
-// LimitConnections returns a listener that accepts no more than 2048 connections at once, and 256 from one address. The
-// others are closed and counted for their sender.
+// LimitConnections returns a listener that accepts no more than 2048 connections at once, and 256 from one address. It
+// closes any further connection, and counts it as malformed input in the statistics of the sending address.
 func LimitConnections(in Intake, l net.Listener) net.Listener {
 	return &limitListener{Listener: l, in: in, open: map[netip.Addr]int{}}
 }

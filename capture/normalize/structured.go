@@ -10,8 +10,8 @@ import (
 // nxlogElement begins the structured data in which NXLog's to_syslog_ietf() puts the fields of an event.
 const nxlogElement = "[NXLOG@14506 "
 
-// parseNXLogData adds a Windows event that NXLog has spread over a syslog line to e. It reports whether the line is
-// one.
+// parseNXLogData adds to e the fields of a Windows event that NXLog has put into the header, structured data and
+// message of a syslog line. It reports whether the line holds such an event.
 func (ps *parseState) parseNXLogData(e *event.Event, message []byte) bool {
 	_, params, found := bytes.Cut(ps.header.Data, []byte(nxlogElement))
 	if !found {
@@ -29,6 +29,7 @@ func (ps *parseState) parseNXLogData(e *event.Event, message []byte) bool {
 	setMember("Hostname", ps.header.Host)
 	setMember("SourceName", ps.header.Program)
 	setMember("Message", message)
+	// The parameters have the form name="value" and end at "]". ps.path serves here as a scratch buffer for a value.
 	for count := 0; count < extrasMax && len(params) > 0 && params[0] != ']'; count++ {
 		name, rest, _ := bytes.Cut(params, []byte(`="`))
 		end := indexUnescapedQuote(rest)

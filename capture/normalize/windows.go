@@ -53,7 +53,7 @@ func (s *winEventStep) run(ps *parseState, input span) bool {
 
 func (ps *parseState) parseWindowsEvent(e *event.Event, text []byte) bool {
 	start := bytes.IndexAny(text, "{<")
-	// NXLog's structured data comes first, because the message beside it may quote JSON or XML.
+	// Try NXLog's syslog structured data first, because the message beside it may quote JSON or XML.
 	isJSON := start == 0 && text[0] == '{'
 	if !isJSON && ps.parseNXLogData(e, text) {
 		return true
@@ -140,7 +140,7 @@ func (ps *parseState) copyWindowsFields() {
 func copyField(dst *event.Event, name event.Name, src *event.Event, f *event.Field) {
 	text := src.Raw(f)
 	switch {
-	case !f.StartsValue():
+	case !f.StartsValue(): // a further item of the list that an earlier field began
 		dst.AppendListItem(string(src.AppendValue(nil, f)))
 	case f.Type() == event.TypeUint:
 		dst.Uint(name, f.Number())

@@ -60,8 +60,9 @@ type Fault struct {
 	Count, Of uint64
 	Handled   bool // the traffic was inspected despite the fault
 
-	// Unopened is set if the fault is traffic that could not be opened. Count and Of are then packets, and Kind is the
-	// name of the reason. UnopenedType is an example of the numbers that were not recognized.
+	// Unopened is set if the fault is traffic that could not be decoded, such as an unknown or encrypted tunnel. Count
+	// and Of are then packets, and Kind is the name of the reason. UnopenedType is an example of the link types,
+	// EtherTypes or GRE protocols that were not recognized.
 	Unopened     packet.Unopened
 	UnopenedType uint16
 }

@@ -8,7 +8,8 @@ import (
 )
 
 const (
-	// maxFrameHeader is how far into a packet or body an inner protocol may begin.
+	// maxFrameHeader is how far into a packet or body an inner protocol may begin. A tunnel may put a frame header of
+	// its own before each message that it carries.
 	maxFrameHeader = 80
 	// maxSeparateHeader is the size up to which a packet may be the frame header of the next one.
 	maxSeparateHeader = 32
@@ -39,7 +40,7 @@ var protocolNames = [...]string{
 
 func (p protocol) String() string { return protocolNames[p] }
 
-// role says which side of a protocol sends a message.
+// role says which side of a protocol sends a message. The match functions below return 0 if the data does not match.
 type role uint8
 
 const (
@@ -52,22 +53,22 @@ const (
 type opening struct {
 	protocol protocol
 	role     role
-	isFramed bool
+	isFramed bool // a frame header preceded the message, in the same packet or in the previous one
 }
 
 // openingPair describes the opening messages of both sides.
 type openingPair struct {
 	protocol   protocol
 	isReversed bool // the protocol's client is the flow's server
-	isFramed   bool // in both directions
+	isFramed   bool // both messages had a frame header
 }
 
 // openingState pairs the opening messages of a flow's two directions.
 type openingState struct {
-	last             [2]opening
-	remaining        uint8 // packets until last is forgotten
-	speaker          flow.Direction
-	followsHeader    bool // the speaker's previous packet may have been a frame header
+	last             [2]opening     // the latest unpaired opening, by direction
+	remaining        uint8          // packets until last is forgotten
+	speaker          flow.Direction // the direction of the previous packet
+	followsHeader    bool           // the speaker's previous packet may have been a frame header
 	hasSSH, hasSOCKS bool
 }
 
@@ -95,6 +96,7 @@ func (s *openingState) add(dir flow.Direction, data []byte) (openingPair, bool) 
 	s.remaining = maxReplyDistance
 	s.hasSOCKS = s.hasSOCKS || found.protocol == protocolSOCKS
 	up, down := s.last[flow.ToServer], s.last[flow.ToClient]
+	// A pair needs the same protocol in both directions, with one message from a client and one from a server.
 	if up.protocol != down.protocol || up.role|down.role != fromEither {
 		return openingPair{}, false
 	}
@@ -116,6 +118,7 @@ func findOpening(data []byte) (opening, int) {
 	if sender := matchRedis(data); sender != 0 {
 		return opening{protocol: protocolRedis, role: sender}, 0
 	}
+	// The other protocols may follow a frame header. At each offset, the first byte selects the protocol to try.
 	for offset, first := range data[:min(len(data), maxFrameHeader+1)] {
 		var found opening
 		switch rest := data[offset:]; first {
@@ -123,9 +126,9 @@ func findOpening(data []byte) (opening, int) {
 			found = opening{protocol: protocolSSH, role: matchSSH(rest)}
 		case tlsHandshake:
 			found = opening{protocol: protocolTLS, role: matchTLS(rest)}
-		case 3:
+		case 3: // the version of RDP's TPKT header
 			found = opening{protocol: protocolRDP, role: matchRDP(rest)}
-		case 5:
+		case 5: // the SOCKS version
 			found = opening{protocol: protocolSOCKS, role: matchSOCKS5(rest)}
 		case 'G', 'P', 'H', 'C', 'O':
 			found = opening{protocol: protocolHTTP, role: matchHTTP(rest)}
@@ -166,7 +169,8 @@ func hasSSHKeyExchangeInit(data []byte) bool {
 		if size%blockSize != 0 {
 			return false
 		}
-		// The message is one string, so the three lengths must agree.
+		// The header holds the packet length (4 bytes), the padding length (1), the message number (1) and the length
+		// of the message's only string (4). The three lengths must agree.
 		padding := int64(data[4])
 		if data[5] == keyExchangeInit && size == header+int64(binary.BigEndian.Uint32(data[6:]))+padding {
 			return true
@@ -179,6 +183,8 @@ func hasSSHKeyExchangeInit(data []byte) bool {
 // matchTLS recognises a record that begins with a hello.
 func matchTLS(data []byte) role {
 	const clientHello, serverHello, minHello = 1, 2, 38
+	// The record's version (bytes 1 and 2) and the hello's version (bytes 9 and 10) must be 3.0 to 3.3. Byte 5 is the
+	// handshake type, and bytes 6 to 8 are the hello's length, which must be below 64 KiB.
 	if len(data) < 11 || data[1] != 3 || data[2] > 3 || data[6] != 0 || data[9] != 3 || data[10] > 3 {
 		return 0
 	}
@@ -206,11 +212,15 @@ func matchRDP(data []byte) role {
 	if len(data) < header || data[1] != 0 {
 		return 0
 	}
+	// A 4-byte TPKT header holds the total size. X.224 follows, with the length of the rest (byte 4), the message type
+	// (byte 5), and the destination and source references (bytes 6 to 9).
 	size := int(binary.BigEndian.Uint16(data[2:]))
 	switch {
 	case size < header || int(data[4]) != size-5:
 		return 0
-	case data[5] == request && binary.BigEndian.Uint32(data[6:]) == 0 && (size == header || len(data) > header && data[header] < 0xc0):
+	// An RDP request has zero references and none of the X.224 parameters whose codes begin at 0xc0.
+	case data[5] == request && binary.BigEndian.Uint32(data[6:]) == 0 &&
+		(size == header || len(data) > header && data[header] < 0xc0):
 		return fromClient
 	case data[5] == confirm && (size == header || size == withNegotiation):
 		return fromServer
@@ -225,8 +235,9 @@ func matchSMB(data []byte) role {
 	switch {
 	case len(data) < header:
 		return 0
-	case hasPrefix(data, "\xffSMBr"):
+	case hasPrefix(data, "\xffSMBr"): // SMB 1, in which 'r' (0x72) is the command Negotiate
 		isResponse = data[9]&0x80 != 0
+	// SMB 2 has a header length of 64, and its command 0 is Negotiate.
 	case hasPrefix(data, "\xfeSMB\x40\x00") && binary.LittleEndian.Uint16(data[12:]) == 0:
 		isResponse = data[16]&1 != 0
 	default:
@@ -240,7 +251,10 @@ func matchSMB(data []byte) role {
 
 // matchSOCKS5 recognises a request to connect, or its success, that reaches exactly to the end of data.
 func matchSOCKS5(data []byte) role {
-	const header, port, ipv4, name, ipv6 = 4, 2, 1, 3, 4
+	// The header holds the version, 1 for CONNECT or 0 for success, a zero byte, and the address type. The address and
+	// the port follow.
+	const header, port = 4, 2        // sizes
+	const ipv4, name, ipv6 = 1, 3, 4 // address types
 	if len(data) <= header+port || data[1] > 1 || data[2] != 0 {
 		return 0
 	}
@@ -259,9 +273,11 @@ func matchSOCKS5(data []byte) role {
 // matchShortSOCKS recognises the messages of SOCKS that are too short to be searched for, if they fill a packet.
 func matchShortSOCKS(data []byte) role {
 	switch {
+	// These are a SOCKS 5 greeting with its list of methods, and a SOCKS 4 CONNECT request.
 	case len(data) > 2 && data[0] == 5 && data[1] <= maxSOCKSMethods && len(data) == socksGreetingSize+int(data[1]),
 		len(data) > 8 && hasPrefix(data, "\x04\x01") && data[len(data)-1] == 0 && len(data) <= maxFrameHeader:
 		return fromClient
+	// These are a SOCKS 5 server's choice of no authentication or of a password, and SOCKS 4's "request granted".
 	case string(data) == "\x05\x00", string(data) == "\x05\x02", len(data) == 8 && hasPrefix(data, "\x00\x5a"):
 		return fromServer
 	}
@@ -270,7 +286,11 @@ func matchShortSOCKS(data []byte) role {
 
 // startsWithSOCKS reports whether a client's first data is a SOCKS greeting, with or without a request after it.
 func startsWithSOCKS(data []byte) bool {
-	return len(data) > 2 && (data[0] == 5 && data[1] >= 1 && len(data) >= socksGreetingSize+int(data[1]) || hasPrefix(data, "\x04\x01"))
+	if len(data) <= 2 {
+		return false
+	}
+	isSOCKS5Greeting := data[0] == 5 && data[1] >= 1 && len(data) >= socksGreetingSize+int(data[1])
+	return isSOCKS5Greeting || hasPrefix(data, "\x04\x01") // SOCKS 4 begins directly with its CONNECT request
 }
 
 var httpMethods = [...]string{"GET ", "POST ", "HEAD ", "PUT ", "CONNECT ", "OPTIONS "}
@@ -294,6 +314,8 @@ func matchHTTP(data []byte) role {
 
 // matchMySQL recognises a greeting or a login that fills a packet.
 func matchMySQL(data []byte) role {
+	// The header holds a 3-byte length and a sequence number. A greeting continues with the protocol version and the
+	// server's version as text. A login has a filler of zeros.
 	const header, version, fillerStart, fillerEnd = 4, 10, 13, 32
 	if len(data) <= fillerEnd || data[2] != 0 || int(binary.LittleEndian.Uint16(data)) != len(data)-header {
 		return 0

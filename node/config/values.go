@@ -22,7 +22,7 @@ func (v Values) Text(name string) string {
 }
 
 // interfaceKeys returns the keys that are valid for a network interface source, which excludes those for capture files.
-// A key[T] describes one setting of a T: path is its name, and ptr returns a pointer to its field.
+// A key[T] describes one setting of a T: path is its name, and field returns a pointer to its field.
 func interfaceKeys() []key[Capture] {
 	return slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool {
 		return k.path == "pcap" || k.path == "speed" || k.path == "repeat"
@@ -117,7 +117,7 @@ func setValues[T any](keys []key[T], target *T, dir string, v Values) error {
 	return nil
 }
 
-// setValue stores a value in the setting k of into. Like setList, it returns a description of the problem, or "" on
+// setValue stores a value in the setting k of target. Like setList, it returns a description of the problem, or "" on
 // success.
 func setValue[T any](k key[T], target *T, dir string, value any) string {
 	var text string

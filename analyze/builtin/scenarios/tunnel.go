@@ -6,6 +6,7 @@ import (
 	"fengsui/analyze/evidence"
 )
 
+// These are the recommended responses that several tunnel scenarios share.
 var (
 	checkTheTunnel = builtin.Text{
 		ZH: "在主机上查明持有该连接的进程，并向负责人核实是否经过批准。未经批准的，结束进程、封禁对端，并排查该主机能访问的内网系统；已批准的添加抑制。",
@@ -19,6 +20,9 @@ var (
 	}
 )
 
+// tunnelDescriptions describes the tunnel scenarios (detection rules over events) by name. victim is the affected
+// host's side of the connection. proves is the threat that an alert shows on that host, or nothing if the alert does
+// not show a compromise. sourceOnly leaves the destination out of the alerts, because it is only one of many.
 var tunnelDescriptions = map[string]description{
 	"dns-tunnel": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,

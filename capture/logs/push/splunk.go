@@ -37,10 +37,12 @@ func readSplunk(req *request) error {
 	}
 }
 
+// fillFromEnvelope fills e from the envelope v. The member "event" holds the log, and the others hold its metadata.
 func (re *request) fillFromEnvelope(e *event.Event, v *fastjson.Value) error {
 	payload := v.Get("event")
 	if payload.Type() == fastjson.TypeObject {
 		text := payload.MarshalTo(nil)
+		// Add the object's members to e as fields, and then pick those that hold the log line and its time.
 		if err := re.reader.Object(e, text); err != nil {
 			return err
 		}
@@ -62,7 +64,7 @@ func (re *request) fillFromEnvelope(e *event.Event, v *fastjson.Value) error {
 	}
 	if t := v.Get("time"); t != nil {
 		seconds, err := t.Float64()
-		if err != nil { // some senders send a string; 0 means the time of arrival
+		if err != nil { // some senders send a string; if it is invalid, seconds is 0 and e.Time is left unchanged
 			seconds, _ = strconv.ParseFloat(string(t.GetStringBytes()), 64)
 		}
 		const maxSeconds = math.MaxInt32 * 4 // the year 2242, which still fits in an int64 of nanoseconds

@@ -32,7 +32,7 @@ type position struct {
 	Seen []uint64  `json:"seen"` // digests of the newest rows, the oldest first
 }
 
-const positionKey = "row"
+const positionKey = "row" // the key under which the Intake stores the position
 
 // Run implements logs.Input. It polls the table, and saves the read position (Intake.Keep) only after the new rows have
 // been committed.

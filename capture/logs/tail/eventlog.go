@@ -17,19 +17,20 @@ import (
 
 const (
 	maxEventLogMarks = filesMax + maxRetiredMarks
-	maxChunksPerPoll = maxBytesPerPoll / (64 << 10)
+	maxChunksPerPoll = maxBytesPerPoll / (64 << 10) // an EVTX file stores its records in chunks of 64 KiB
 	// incompleteTimeout is how long an event log that lacks chunks must stay unchanged before it is read. Until then it
 	// may be a copy in progress, whose oldest records can arrive last.
 	incompleteTimeout = time.Minute
 )
 
-// eventLogMark is the stored read state of an EVTX file. Any file that holds the same record under the same number is
-// read from the next record on, so a log may grow, wrap around, be renamed or be copied.
+// eventLogMark is the stored read position in an EVTX file: the number and digest of the last record that was read. A
+// mark applies to any file that holds that record under that number, and reading resumes at the next record. A log may
+// therefore grow, wrap around, be renamed or be copied without being read twice.
 type eventLogMark struct {
 	Number uint64 `json:"number"` // of the last record that was read
 	Last   uint64 `json:"last"`   // digest of that record
 	First  uint64 `json:"first"`  // digest of the file's oldest record, by which an earlier copy is recognized
-	ID     string `json:"id"`
+	ID     string `json:"id"`     // Entry.ID of the file
 	// Size and Modified are set once the file has been read to its end. While they match, it is not opened again.
 	Size     int64 `json:"size,omitempty"`
 	Modified int64 `json:"modified,omitempty"`
@@ -40,12 +41,12 @@ func (m eventLogMark) finishes(e Entry) bool {
 	return m.ID == e.ID && m.Size == e.Size && m.Modified == e.Modified.UnixNano()
 }
 
-// eventLog is a listed EVTX file. It is open only while it is read.
+// eventLog is an EVTX file that the latest directory listing found. It is open only while it is read.
 type eventLog struct {
 	Entry
 	done         bool // it has been read to its end, and has not changed since
-	skipExisting bool // its present records are not wanted
-	idlePolls    int
+	skipExisting bool // the first pass only moves the mark to the end, and emits no records
+	idlePolls    int  // polls since the file last changed
 }
 
 // eventLogPass is the reading of one event log from its mark to its end, which may take several polls.
@@ -64,7 +65,7 @@ type eventLogPass struct {
 // original.
 type eventLogs struct {
 	files   map[string]*eventLog // by ID
-	marks   []eventLogMark       // the least recently moved first
+	marks   []eventLogMark       // the least recently updated first
 	pass    *eventLogPass
 	decoder *evtx.Decoder
 }
@@ -118,7 +119,7 @@ func (f *follower) readEventLogs() (more bool, err error) {
 	})
 	if pass := f.eventLogs.pass; pass != nil {
 		pending = []*eventLog{pass.log}
-		more = true // the others wait for their turn
+		more = true // the other files are read after this pass has finished
 	}
 	chunksLeft := maxChunksPerPoll
 	for _, log := range pending {
@@ -232,7 +233,8 @@ func (f *follower) findEventLogMark(
 			newest = eventLogMark{Number: r.Number, Last: digest(r.XML)}
 			first = cmp.Or(first, newest.Last)
 			for _, m := range marksByNumber[r.Number] {
-				// Of equal marks the file's own is preferred, so that it is replaced and they do not pile up.
+				// Among marks for the same record, keep the one with this file's ID. The pass then replaces that mark
+				// instead of adding another.
 				if m.Last == newest.Last && (best.Number != m.Number || best.ID != id) {
 					best = m
 				}
@@ -243,7 +245,8 @@ func (f *follower) findEventLogMark(
 			return best, 0, err
 		}
 	}
-	// A file that begins like another one, and ends before that one's mark, is an earlier copy of it.
+	// If this file has the same first record as a marked file, but ends before that mark, it is an earlier copy. All
+	// its records have then been read already.
 	isEarlierCopy := slices.ContainsFunc(f.eventLogs.marks, func(m eventLogMark) bool {
 		return m.First == first && m.Number > newest.Number
 	})
@@ -301,7 +304,8 @@ func (f *follower) storeEventLogMark(pass *eventLogPass) {
 	state := &f.eventLogs
 	state.marks = slices.DeleteFunc(state.marks, func(m eventLogMark) bool { return m == pass.stored })
 	if len(state.marks) >= maxEventLogMarks {
-		// A listed file would be read again without its mark, so the mark of another one is dropped.
+		// A file that is still followed would be read again if it lost its mark. Drop the mark of a file that is gone,
+		// or an outdated mark of a finished file. If there is neither, drop the oldest mark.
 		i := max(0, slices.IndexFunc(state.marks, func(m eventLogMark) bool {
 			log := state.files[m.ID]
 			return log == nil || (log.done && !m.finishes(log.Entry))
@@ -310,5 +314,5 @@ func (f *follower) storeEventLogMark(pass *eventLogPass) {
 	}
 	state.marks = append(state.marks, pass.mark)
 	pass.stored = pass.mark
-	f.dirty = true
+	f.dirty = true // the marks need to be saved
 }

@@ -252,6 +252,7 @@ func everyNth(list []script, n int) []script {
 // Cases returns all evasion cases. The result is deterministic.
 func Cases() []Case {
 	var all []Case
+	const overIPv4, overIPv6 = false, true
 	add := func(v6 bool, list []script) {
 		for _, s := range list {
 			sb := newSessionBuilder(len(all), v6)
@@ -265,9 +266,9 @@ func Cases() []Case {
 		repeatedSYNScripts(), sequenceWrapScripts(), timestampScripts(), clockJumpScripts(),
 		portReuseScripts(), ipv4FragmentScripts(), ipv4HeaderScripts(), tunnelScripts(),
 	} {
-		add(false, list)
+		add(overIPv4, list)
 	}
-	add(true, ipv6ExtensionScripts())
+	add(overIPv6, ipv6ExtensionScripts())
 	// Repeat every fifth script of these lists over IPv6.
 	for _, list := range [][]script{
 		segmentationScripts(), urgentDataScripts(), overlapScripts(),
@@ -276,7 +277,7 @@ func Cases() []Case {
 		for i := range list {
 			list[i].name = "v6-" + list[i].name
 		}
-		add(true, everyNth(list, 5))
+		add(overIPv6, everyNth(list, 5))
 	}
 	return append(all, partialCaptureCases(len(all))...)
 }

@@ -137,7 +137,7 @@ func (c *call) addName(name []byte) {
 func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 	switch op {
 	case opGetFH, opReadLink, opSaveFH:
-	// These operations have no arguments.
+		// These operations have no arguments.
 	case opAccess, opOpenAttr, opSecNoName, opReclaimDone:
 		r.skip(4) // a single flag or mask
 	case opCommit:
@@ -290,7 +290,7 @@ func (r *reader) skipOpResult(op uint32) bool {
 	case opPutFH, opPutRoot, opPutPublic, opLookup, opLookupParent, opRestoreFH, opSaveFH, opDelegReturn, opRenew,
 		opVerify, opNotVerify,
 		opOpenAttr, opReleaseOwner, opDestroySess, opDestroyID, opReclaimDone, opConfirmID:
-	// These results consist only of the status.
+		// These results consist only of the status.
 	case opAccess, opCommit:
 		r.skip(8) // two access masks, or a verifier
 	case opClose, opOpenConfirm, opDowngrade, opLock, opUnlock, opSetClientID:

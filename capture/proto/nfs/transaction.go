@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Progress of a side.
+// The stages that each direction of a transaction goes through, as Progress returns them.
 const (
 	NotStarted = iota
 	Begun      // the first bytes of a file have arrived
@@ -59,7 +59,7 @@ func (t *Transaction) advance(dir flow.Direction, to int) {
 	if t.progress[dir] < to {
 		t.progress[dir] = to
 	}
-	t.Touch(dir)
+	t.Touch(dir) // marks the direction as changed, so that it is inspected again
 }
 
 func (t *Transaction) end(dir flow.Direction) {

@@ -34,6 +34,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if b[4] < 0xfc || string(b[5:8]) != "SMB" {
 		return proto.No
 	}
+	// The header's flags are at offset 9 in SMB 1, and at offset 16 in SMB 2.
 	var response bool
 	switch {
 	case b[4] == 0xff && len(b) > nbssBytes+9:

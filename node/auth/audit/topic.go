@@ -31,7 +31,8 @@ func (l Line) Topics() []string {
 	if l.Refused() {
 		topics = append(topics, TopicRefused)
 	}
-	// An entry is notable unless its action is routine and succeeded.
+	// An entry is notable unless its action is routine and succeeded. A "proof" is a user's credential, such as a
+	// one-time code.
 	routineActions := []string{"", user.AuditProofUsed, "logged out", "session renewed", "first password given"}
 	if !slices.Contains(routineActions, l.Action) || l.Refused() {
 		topics = append(topics, TopicNotable)
@@ -40,7 +41,7 @@ func (l Line) Topics() []string {
 }
 
 // mainTopic returns the topic that follows from the entry's command kind and, where that is ambiguous, from the text of
-// its action (What). It returns "" if no topic applies. A "proof" is a user's credential, such as a one-time code.
+// its Action. It returns "" if no topic applies.
 func (l Line) mainTopic() string {
 	switch l.Kind {
 	case user.KindSession, user.KindLock:
@@ -85,7 +86,7 @@ func (l Line) mainTopic() string {
 func (l Line) ActorRoles() []user.Role {
 	var roles []user.Role
 	for i, r := range user.Roles() {
-		if l.Roles&(1<<i) != 0 {
+		if l.Roles&(1<<i) != 0 { // bit i stands for the i-th built-in role
 			roles = append(roles, r)
 		}
 	}

@@ -10,17 +10,18 @@ const (
 	RightViewSite  Right = "look"     // view the site, its links and statistics, but no alert details
 	RightAlerts    Right = "alerts"   // read alerts and search
 	RightTriage    Right = "triage"   // claim alerts, mark them as false positives, hand them over
-	RightRaw       Right = "raw"      // packets, payload excerpts, masked values
+	RightRaw       Right = "raw"      // see packets, payload excerpts and values that are otherwise masked
 	RightPolicies  Right = "policies" // read policies and rules
 	RightIssue     Right = "issue"    // issue and withdraw policies
 	RightSites     Right = "sites"    // invite, approve, revoke sites
-	RightSystem    Right = "system"   // nodes, backups, replays, limits
-	RightUsers     Right = "users"    // add, change and stop accounts
+	RightSystem    Right = "system"   // manage nodes, backups, replays and limits
+	RightUsers     Right = "users"    // add, change and disable accounts
 	RightRoles     Right = "roles"    // set the login rules, and approve actions that need an approver
 	RightAudit     Right = "audit"    // read, check and export the audit
 	RightListUsers Right = "people"   // list accounts
 	RightOwnAlerts Right = "own"      // read the alerts about the networks of one's groups
-	// work on incidents, warnings and tickets: all with RightAlerts, otherwise those of one's unit
+	// RightCases allows work on incidents, warnings and tickets. It covers all of them if the user also has
+	// RightAlerts, and otherwise only those of the user's unit (organization).
 	RightCases Right = "cases"
 )
 

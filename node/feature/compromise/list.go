@@ -19,13 +19,14 @@ import (
 // activeWindow is how long after its last alert a host counts as still active.
 const activeWindow = 15 * time.Minute
 
-// Host is a host with its verdict.
+// Host is the API form of a host and its verdict, which is the conclusion on whether the host is compromised. The
+// findings that support a verdict are called its grounds. A finding summarises the alerts of one detection.
 type Host struct {
 	ID      ID            `json:"id" doc:"the same at every tier"`
 	Site    identity.Site `json:"site"`
 	Address string        `json:"address" doc:"empty if only its name is known"`
 	Name    string        `json:"name" doc:"that of its asset, or else its host name; may be empty"`
-	// HostName is discovered in traffic or given by logs. Only the latter is known at the sites above.
+	// HostName is discovered in traffic or given by logs. The sites above know only a name that logs gave.
 	HostName    string `json:"host_name,omitempty"`
 	Unit        string `json:"unit,omitempty" doc:"the name of the unit that owns it"`
 	Registered  bool   `json:"registered,omitempty" doc:"it is in the asset directory"`
@@ -75,7 +76,8 @@ func (h *Host) Label() Text {
 	return label
 }
 
-// PublicLabel is like the Chinese Label, but leaves out a name that was merely discovered.
+// PublicLabel returns the Chinese text of Label. If the host has an address but is not in the asset directory, its name
+// is left out.
 func (h *Host) PublicLabel() string {
 	public := *h
 	if !h.Registered && h.Address != "" {
@@ -110,7 +112,7 @@ type HostList struct {
 	Counts HostCounts `json:"counts" doc:"of all hosts in the scope"`
 }
 
-// HostCounts counts the hosts that are open or contained by their certainty.
+// HostCounts counts the open and contained hosts at each level of certainty, and the recently cleaned hosts.
 type HostCounts struct {
 	Compromised   int `json:"compromised"`
 	HighlySuspect int `json:"highly_suspect"`
@@ -123,7 +125,7 @@ func (c *HostCounts) add(v *verdict, now time.Time) {
 	switch {
 	case v.state == Cleaned && now.Sub(v.closed) < 7*24*time.Hour:
 		c.Cleaned++
-	case v.state.IsClosed():
+	case v.state.IsClosed(): // false positives and hosts cleaned earlier are not counted
 	case v.certainty == Compromised:
 		c.Compromised++
 		if v.state == Open {
@@ -152,8 +154,8 @@ func (svc *Service) List(ctx context.Context, filter HostFilter, owns Owns) (Hos
 		filter.States = []string{string(Open), string(Contained)}
 	}
 	out := HostList{Hosts: []Host{}}
-	top, _ := filter.Scope.Site()
-	top = cmp.Or(top, svc.cfg.Site)
+	scopeSite, _ := filter.Scope.Site()
+	scopeSite = cmp.Or(scopeSite, svc.cfg.Site)
 	now := time.Now()
 	err = svc.read(func(ix *index) {
 		matching := make([]*host, 0, len(ix.hosts))
@@ -169,7 +171,7 @@ func (svc *Service) List(ctx context.Context, filter HostFilter, owns Owns) (Hos
 		matching = svc.filterByWords(matching, views, filter.Text)
 		ranks := make([]rank, 0, len(matching))
 		for _, h := range matching {
-			if filter.SiteOnly && h.site != top {
+			if filter.SiteOnly && h.site != scopeSite {
 				out.Below++
 			} else {
 				ranks = append(ranks, rankOf(h, views))
@@ -193,6 +195,7 @@ func (svc *Service) EachCompromised(scope string, visit func(site identity.Site,
 	return svc.read(func(ix *index) {
 		for _, h := range ix.hosts {
 			v := &h.verdict
+			// The address of a relay, such as a proxy, is not that of the compromised host.
 			isRelay := h.entries[0].record().BehindRelay
 			if v.certainty == Compromised && !v.state.IsClosed() && !isRelay && svc.isVisible(h, triage.Scope(scope)) {
 				visit(h.site, h.address(), h.loggedName())
@@ -217,9 +220,10 @@ func (f *HostFilter) matches(v *verdict) bool {
 // rank holds the sort keys of a host, so that sorting need not follow pointers.
 type rank struct {
 	host *host
-	// class orders by these, in turn: not closed, certainty, not contained, level, importance. The lowest comes first.
+	// class combines several sort keys into one number, and the lowest comes first. In order of precedence, it favours
+	// hosts that are not closed, more certainly compromised, not yet contained, more severe, and important.
 	class int
-	last  int64
+	last  int64 // time of the latest finding, in Unix nanoseconds
 }
 
 func rankOf(h *host, views directories) rank {
@@ -230,6 +234,7 @@ func rankOf(h *host, views directories) rank {
 		}
 		return 0
 	}
+	// Each step multiplies by the number of values that the next key can have. The level is at most 4.
 	class := bit(v.state.IsClosed())
 	class = class*len(certainties) + slices.Index(certainties, v.certainty)
 	class = class*2 + bit(v.state != Open)
@@ -245,7 +250,8 @@ func compareRanks(a, b rank) int {
 	return cmp.Compare(a.host.id(), b.host.id())
 }
 
-// address returns the host's latest address, which is invalid if only its name is known.
+// address returns the host's latest address, from the first entry that has one. An entry holds the findings about one
+// of the host's addresses or names. The result is invalid if only the host's name is known.
 func (h *host) address() netip.Addr {
 	for _, e := range h.entries {
 		if address := e.record().Address; address.IsValid() {
@@ -300,7 +306,7 @@ func (svc *Service) setLabels(out *Host, h *host, views directories) {
 // describe converts a host that has a verdict to its API form.
 func (svc *Service) describe(h *host, views directories) Host {
 	v := &h.verdict
-	main := v.grounds[0]
+	strongest := v.grounds[0]
 	out := Host{
 		ID:          h.id(),
 		Site:        h.site,
@@ -309,8 +315,8 @@ func (svc *Service) describe(h *host, views directories) Host {
 		State:       v.state,
 		Level:       v.level,
 		Threats:     threatsOf(v.grounds),
-		Evidence:    main.describe(),
-		Group:       main.Groups[len(main.Groups)-1].ID,
+		Evidence:    strongest.describe(),
+		Group:       strongest.Groups[len(strongest.Groups)-1].ID,
 		First:       v.first,
 		Last:        v.last,
 		Active:      !v.state.IsClosed() && time.Since(v.last) < activeWindow && v.last.After(v.contained),
@@ -318,7 +324,7 @@ func (svc *Service) describe(h *host, views directories) Host {
 		Reopened:    v.reopened,
 		Contained:   v.contained,
 		Closed:      v.closed,
-		Derived:     h.entries[0].reported == nil,
+		Derived:     h.entries[0].reported == nil, // the host's own site has sent no record
 	}
 	out.Threat = out.Threats[0].Name.EN
 	out.ThreatZH = out.Threats[0].Name.ZH
@@ -326,7 +332,7 @@ func (svc *Service) describe(h *host, views directories) Host {
 	return out
 }
 
-// threatsOf groups sorted findings by threat. A finding that names no family attaches to a threat of its kind.
+// threatsOf groups sorted findings by threat. A finding that names no malware family joins a threat of its kind.
 func threatsOf(grounds []ground) (list []HostThreat) {
 	for _, g := range grounds {
 		name := g.Threat.Name()
@@ -363,7 +369,8 @@ func (svc *Service) addCases(ctx context.Context, hosts []Host) error {
 			concerned = append(concerned, byGroup[group]...)
 		}
 		for _, h := range concerned {
-			// A site above may handle the case itself. Its groups then show whose address is meant.
+			// The same address may occur at several sites. A case may also belong to a site above the host's. Its alert
+			// groups then identify the host's site, because a group's ID begins with a site code.
 			isAboutSite := row.Site == h.Site || slices.ContainsFunc(row.Groups, func(group string) bool {
 				return strings.HasPrefix(group, h.Site.String()+"-")
 			})

@@ -101,8 +101,8 @@ func (svc *Service) nextReport() (r *Report, finished []Report, err error) {
 	return r, finished, errors.Join(err, honeypotsErr)
 }
 
-// fillReport adds the daily counts and the sources of r's period. It reads them from the stored tallies, each of which
-// sums up the activity of one source address on one day.
+// fillReport adds the daily counts and the sources of r's period. It reads them from svc.dailySummaries, in which each
+// item sums up the activity of one source address on one day. An item's key begins with its date.
 func (svc *Service) fillReport(r *Report) error {
 	sources := map[string]Source{}
 	r.Days = make([]int, reportDays)

@@ -39,8 +39,8 @@ type Row struct {
 	Trend             []Point `json:"trend,omitempty"`
 }
 
-// rowOf summarizes a host from its enrolment record m and its reported status s. s.MissingUpdates lists the updates
-// that the host is missing.
+// rowOf summarizes a host from its enrolment record m and its reported status s. In each of s.MissingUpdates,
+// Programs names running programs that still use the vulnerable code.
 func rowOf(m *Member, s *Status) Row {
 	r := Row{
 		Name:              m.ID,
@@ -129,7 +129,8 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 }
 
 // Host holds all details of one host. From is the address from which the site sees the host connect. Revoked is the
-// reason if the host was revoked. Isolation is set while the host is ordered to be isolated.
+// reason if the host was revoked. Isolation is set while the host is ordered to be isolated. Libraries lists the files
+// of signatures that the site has sent to the host's agent.
 type Host struct {
 	Row
 	From           string                   `json:"from,omitempty" doc:"the address that the site sees"`

@@ -184,7 +184,7 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 		return 0, ""
 	}
 	state := m.refill.States()[class]
-	// if the list of accepted losses cannot be read, all losses are reported
+	// The error is ignored: if the list of accepted losses cannot be read, Gaps reports all losses.
 	gaps, _ := state.Record.Gaps(state.Dir, m.Clock.Now())
 	if len(gaps) > 0 {
 		from, to := hourRange(gaps...)

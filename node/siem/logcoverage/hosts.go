@@ -14,7 +14,9 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// The states of a kind of log on a host.
+// The states of a kind of log on a host. A kind is a group of events that one logging setting switches on. Missing
+// means that the kind is expected but has never arrived. NotSeen means that it is a rare kind, whose absence may only
+// show that nothing has happened.
 const (
 	Arriving = "arriving"
 	Stopped  = "stopped"
@@ -101,7 +103,8 @@ func (s *Service) listDetections() ([]detection, error) {
 	return list, err
 }
 
-// supply holds the kinds of log of a host. Hosts with the same supply have the same coverage.
+// supply holds the kinds of log of a host, as bit sets in which bit i stands for coverage.Kinds()[i]. Hosts with the
+// same supply have the same coverage.
 type supply struct {
 	relevant coverage.Set // those of its platform, and of the applications that it is known to run
 	arriving coverage.Set
@@ -138,11 +141,12 @@ func (s supply) stateOf(need coverage.Need) string {
 // host is the merged record of a host.
 type host struct {
 	LogHost
-	seen   map[string]time.Time
+	seen   map[string]time.Time // the last arrival of each kind of log, by the kind's ID
 	supply supply
 }
 
-// mergeHosts returns the hosts whose names are wanted.
+// mergeHosts merges the stored records of each host for which isWanted returns true. It leaves out hosts whose last log
+// is older than retention.
 func (s *Service) mergeHosts(isWanted func(name string) bool) []host {
 	s.mu.Lock()
 	records := slices.Collect(maps.Values(s.records))
@@ -193,6 +197,8 @@ func newHost(name string, seen map[string]time.Time, now time.Time) host {
 			continue
 		}
 		h.supply.relevant |= 1 << i
+		// k.Requires names a frequent kind without which k cannot arrive. A rare kind that has been seen once counts as
+		// arriving for as long as it can arrive.
 		canArrive := !h.Silent && (k.Requires == "" || now.Sub(seen[k.Requires]) < logWindow)
 		switch {
 		case now.Sub(seen[k.ID]) < logWindow, k.Rare && canArrive && wasSeen:
@@ -212,7 +218,7 @@ func (s *Service) Hosts(filter LogHostFilter) (LogHostList, error) {
 	}
 	var list LogHostList
 	counts := map[string]*LogHostCount{coverage.Windows: &list.Windows, coverage.Linux: &list.Linux, otherPlatform: {}}
-	countsBySupply := map[supply][3]int{}
+	countsBySupply := map[supply][3]int{} // caches the three results of countDetections
 	selected := []LogHost{}
 	for _, h := range s.mergeHosts(anyHost) {
 		counts[h.Platform].Known++
@@ -267,7 +273,7 @@ func (s *Service) Host(name string) (LogHostDetail, error) {
 	return detail, nil
 }
 
-// describe lists only the logs that are among kinds.
+// describe returns the detection's ID and title, and those of the given kinds of log that can serve it.
 func (d *detection) describe(kinds coverage.Set) DetectionCoverage {
 	out := DetectionCoverage{ID: d.ID, Title: api.Wording(d.Title), Logs: []string{}}
 	kinds &= d.need.Kinds()

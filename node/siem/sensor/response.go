@@ -25,7 +25,8 @@ const (
 // distinguishes a failed attack from one that may have worked.
 func (an *annotator) forwardOrHold(a raisedAlert) {
 	if an.flow != nil && len(an.waiting) < waitingMax && correlate.AwaitsResponse(a.Alert) {
-		// Start collecting the packets now. As a draft, they can still be discarded when the alert is forwarded.
+		// Start collecting the alert's evidence packets while it waits. They form a draft, which can still be discarded
+		// when the alert is forwarded.
 		if pending := a.packets; pending != nil {
 			pending.draft = pending.rec.Draft(pending.request(a.Alert))
 		}
@@ -62,18 +63,20 @@ func (an *annotator) applyResponse(f *flow.Flow, tx proto.Transaction) {
 		if a.Status != statusOK || !correlate.DrivesWebShell(a) {
 			return true
 		}
+		// The request sent a command to a web shell. Only the response body shows whether the command ran.
 		body := &t.Response.Body
 		if webattack.IsShellOutput(t.Response.Get("Content-Type"), body.Data) {
 			a.Outcome = alert.OutcomeSucceeded
 			return true
 		}
-		// The body may arrive after the header.
+		// The body may arrive after the header, so keep waiting until it is complete or long enough to check.
 		return body.Done || len(body.Data) >= webattack.ShellOutputBytes
 	})
 }
 
-// expire forwards the alerts that have waited for clientWait or responseWait. A clock that jumps back also ends the
-// wait.
+// expire passes on the alerts whose wait is over. Those in an.unattributed wait up to clientWait for the real client
+// behind a proxy to become known, and those in an.waiting wait up to responseWait for a response. A clock that jumps
+// back also ends a wait.
 func (an *annotator) expire(now time.Time) {
 	if len(an.unattributed) > 0 && now.Sub(an.unattributed[0].alert.Time).Abs() >= clientWait {
 		an.retryAttribution(func(a *alert.Alert) bool { return now.Sub(a.Time).Abs() >= clientWait })

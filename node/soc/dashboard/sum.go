@@ -51,7 +51,7 @@ func (s *Service) sumHours(out *api.Situation, w window, includeSite func(string
 		if !includeSite(origin) {
 			continue
 		}
-		var site api.SiteAlerts
+		var site api.SiteAlerts // Day and Hour count the site's alerts of the last day and the last hour
 		for hour, n := range hours {
 			at := time.Unix(hour*secondsPerHour, 0)
 			daily.add(at, n)

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Status describes the state of log replication.
+// Status describes the state of log replication. A node reads the logs from its event journal, appends them to files,
+// and copies each file to a peer, which is another node of the site.
 type Status struct {
 	Active          bool   // the site has other nodes, or this node stores files of logs
 	Waiting         uint64 // logs accepted since this process started that have no copy yet
@@ -49,6 +50,7 @@ func (s *Service) Status() Status {
 	case len(s.peers) == 0:
 	case s.writeErr != nil:
 		st.Problem = fmt.Sprintf("%d logs are on this node only: %v", st.Waiting, s.writeErr)
+	// A copy is overdue.
 	case !s.copyDeadline.IsZero() && !time.Now().Before(s.copyDeadline):
 		st.Problem = fmt.Sprintf("%d logs are on this node only, and senders are acknowledged without a copy%s",
 			st.Waiting, s.peerErrorsLocked())

@@ -12,12 +12,13 @@ import (
 const (
 	// MaxCensusEntries limits the servers, fingerprints and polling hosts of a census together.
 	MaxCensusEntries = 1 << 16
-	// commonHosts is the number of hosts from which a server is common. An entry lists no more than that.
+	// A server is common if at least commonHosts hosts use it. An entry lists no more users than that.
 	commonHosts = 10
-	// hostTTLDays keeps one host from making a server common by changing its own address.
+	// hostTTLDays is how long a host stays among an entry's users after its last use. Without this expiry, one host
+	// whose address keeps changing would make a server common.
 	hostTTLDays    = 30
-	entryTTLDays   = 90
-	evictionSample = 16
+	entryTTLDays   = 90 // an entry that has been unused for longer is reset
+	evictionSample = 16 // entries that are compared to choose one for eviction
 )
 
 // subject is the kind of thing that a census entry describes.
@@ -27,7 +28,7 @@ type subject uint8
 const (
 	subjectServer      subject = iota // its users are hosts
 	subjectFingerprint                // its users are hosts
-	subjectPoller                     // its "users" are the inside servers that the host calls regularly
+	subjectPoller                     // a host; its "users" are the internal servers that it calls regularly
 )
 
 type censusKey struct {
@@ -68,7 +69,8 @@ type usage struct {
 	siteDays int // days on which the census saw any call, including today
 }
 
-// Census records who uses each server and client fingerprint. The zero value is ready to use.
+// Census records which hosts use each server and TLS client fingerprint, so that beacon detection can distinguish rare
+// ones from common ones. The zero value is ready to use.
 type Census struct {
 	mu      sync.Mutex
 	site    dayCounter
@@ -136,7 +138,8 @@ func (c *Census) insertEntry(entry *censusEntry) {
 	c.entries[entry.censusKey] = entry
 }
 
-// isWeakerThan puts entries that were used only once first, so that a scan does not push out the known servers.
+// isWeakerThan reports whether e should be evicted before other. Entries that were used only once go first, so that a
+// scan does not push out the known servers.
 func (e *censusEntry) isWeakerThan(other *censusEntry) bool {
 	if e.Repeated != other.Repeated {
 		return other.Repeated
@@ -158,8 +161,9 @@ func (c *Census) IsEmpty() bool {
 	return len(c.entries) == 0
 }
 
-// CommonDomains returns, in sorted order, the domains that are common and no longer new. A new one could be the
-// controller of an outbreak. Addresses are left out, because they mean different things at different sites.
+// CommonDomains returns, in sorted order, the common domains that have been used on more than newDays days. A newer
+// one could be the command-and-control server of many freshly infected hosts. Addresses are left out, because they mean
+// different things at different sites.
 func (c *Census) CommonDomains() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -17,25 +17,29 @@ const (
 	longBurstGap = 3 * time.Second
 )
 
-// Series holds the latest calls of one host to one server. The zero value is ready to use.
+// Series holds the latest calls of one host to one server. A call is a connection, or one request in a connection. A
+// sign is an oddity of a call, such as a self-signed certificate. The zero value is ready to use.
 type Series struct {
 	samples     []sample // by start
 	first, last int64    // starts of the earliest and latest call, in Unix milliseconds
-	certificate sign
-	// unscored counts the calls to let pass after a finding, so that a beacon is not described anew for each call.
+	certificate sign     // the certificate signs of any call so far; a resumed TLS session shows no certificate
+	// unscored is the number of further calls that are not scored. It is set after a finding, so that a beacon is not
+	// reported again for each call.
 	unscored int
 }
 
-// Add adds a call, and returns a finding if the series now looks like a beacon. learnDays is the number of days after
-// which the census knows the site's usual servers.
+// Add adds a call, and returns a finding if the series then looks like a beacon. The census records which hosts use
+// each server. learnDays is the number of days after which it knows the site's usual servers.
 func (s *Series) Add(call *Call, census *Census, learnDays int) *Finding {
+	// A probe is a connection that the server did not accept. The first probe is ignored until a second one repeats it,
+	// and is then added together with the second.
 	if call.firstProbeStart != 0 {
 		firstProbe := call.sample
 		firstProbe.start = call.firstProbeStart
 		s.insertSample(firstProbe)
 	}
 	isChanged := false
-	if call.isFollowUp {
+	if call.isFollowUp { // the end of a flow supplies the byte counts for a call that was added at its handshake
 		isChanged = s.addSizes(call.sample)
 	} else {
 		isChanged = s.insertSample(call.sample)
@@ -111,18 +115,19 @@ type measurement struct {
 	sizes      sizeProfile
 }
 
-// These are the numbers of calls from which a series is measured, and from which it can be reported. The less else
-// speaks against it, the more calls it takes to rule out chance.
+// These are the numbers of calls that a series needs before it is measured, and before it can be reported. The less
+// other evidence there is, the more calls it takes to rule out chance.
 const (
 	minCallsToMeasure = 5
-	minCallsWithSigns = 8
-	minCalls          = 12
-	minCallsAlone     = 20
+	minCallsWithSigns = 8  // if its signs weigh at least strongSignPoints
+	minCalls          = 12 // if its intervals are not jittered, or its calls are odd in some way and alike in size
+	minCallsAlone     = 20 // if jittered timing is the main evidence
 	// strongSignPoints is the weight of signs from which fewer and less regular calls are enough.
 	strongSignPoints = 3
 )
 
-// measure looks for a steady run among the calls.
+// measure describes the calls, and reports whether they are steady, which means that most intervals between them are
+// close to the median. isOutside is true if the server is outside the site.
 func (s *Series) measure(isOutside bool) (measurement, bool) {
 	if len(s.samples) < minCallsToMeasure {
 		return measurement{}, false
@@ -132,7 +137,8 @@ func (s *Series) measure(isOutside bool) (measurement, bool) {
 		signs:    s.certificate | findUsualSigns(s.samples),
 	}
 	m.signPoints = weighSigns(m.signs, isOutside)
-	// The band holds the intervals of a jitter of 50 % in both directions, and about half of those between random calls.
+	// The band is wide enough for a beacon with a jitter of ±50 %. Of the intervals between random calls, only about
+	// half fall into it.
 	band := intervalBand{low: 0.4, high: 1.7, share: 0.85}
 	if m.signPoints >= strongSignPoints {
 		band.share = 0.7
@@ -141,7 +147,7 @@ func (s *Series) measure(isOutside bool) (measurement, bool) {
 	switch {
 	case m.measureTiming(s.samples, band):
 	case len(merged) >= minCalls && m.measureTiming(merged, band):
-	// The latest calls alone count if they are more punctual, as after an operator has changed the interval.
+	// An attacker may have changed the interval, so try the latest calls alone, with a stricter band.
 	case len(merged) > minCalls && m.measureTiming(merged[len(merged)-minCalls:], intervalBand{0.7, 1.3, 0.9}):
 	default:
 		return measurement{}, false
@@ -154,7 +160,7 @@ func (s *Series) measure(isOutside bool) (measurement, bool) {
 	return m, true
 }
 
-// intervalBand asks for a share of the intervals to lie between two multiples of their median.
+// intervalBand requires that at least the fraction share of the intervals lie between low and high times their median.
 type intervalBand struct{ low, high, share float64 }
 
 // measureTiming reports whether the intervals between the samples fit the band. If so, it stores them in m.
@@ -177,7 +183,7 @@ func (m *measurement) measureTiming(samples []sample, band intervalBand) bool {
 	return true
 }
 
-// isJittered reports whether sorted intervals, in milliseconds, are spread as a random number would spread them.
+// isJittered reports whether sorted intervals, in milliseconds, vary as if a random delay had been added to each.
 func isJittered(intervals []int64, median float64) bool {
 	// A timer's intervals differ only by the delays of host and network.
 	const minSpreadShare, minSpreadMillis = 0.08, 400
@@ -185,7 +191,8 @@ func isJittered(intervals []int64, median float64) bool {
 	if spread < max(minSpreadShare*median, minSpreadMillis) {
 		return false
 	}
-	// A chat program asks again early when a message arrives, but many of its intervals are exactly its timeout.
+	// The intervals of a long-polling chat program vary too, because it polls again as soon as a message arrives. But
+	// many of them equal its timeout, so a cluster of nearly equal intervals rules out jitter.
 	const timeoutShare = 0.01
 	cluster := max(len(intervals)/3, 3)
 	for i := cluster; i < len(intervals); i++ {
@@ -223,6 +230,7 @@ func findUsualSigns(samples []sample) (usual sign) {
 	return usual
 }
 
+// minChangingPaths is the number of distinct URL paths from which calls of similar size get signChangingPaths.
 const minChangingPaths = 3
 
 func countPaths(samples []sample) int {

@@ -104,6 +104,7 @@ func ServeChild(in io.Reader, out io.Writer) error {
 	if _, err := io.ReadFull(io.MultiReader(decoder.Buffered(), in), content); err != nil {
 		return err
 	}
+	// The checker puts events in time order with an external merge sort, whose runs go into the scratch file.
 	runs := &runStore{file: os.NewFile(scratchDescriptor, "temporary file")}
 	// One worker leaves the other cores to the node.
 	c, err := newChecker(request.Config, runs, 1)

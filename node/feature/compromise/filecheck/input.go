@@ -29,10 +29,10 @@ import (
 const (
 	maxFiles = 10_000 // including the members of archives
 	// An archive may unpack to unpackAllowance bytes, plus maxUnpackRatio times its size. The allowance covers event
-	// logs that are nearly empty, and so pack as well as a bomb.
+	// logs that are nearly empty, whose compression ratio is as high as that of a zip bomb.
 	unpackAllowance = 1 << 30
 	maxUnpackRatio  = 200
-	maxJobBytes     = 128 << 10
+	maxJobBytes     = 128 << 10 // size at which a batch of events (a job) is handed to the workers
 )
 
 var (
@@ -48,7 +48,7 @@ type fileState struct {
 	name, kind            string
 	events, damaged       atomic.Uint64
 	unknownLines, packets uint64
-	unopened              []Text // the traffic in a capture that could not be opened
+	unopened              []Text // describes captured traffic that could not be decoded, such as encrypted tunnels
 	err                   error
 }
 
@@ -108,7 +108,7 @@ func (c *checker) appendFiles(paths []string, root string) []string {
 	if info, err := os.Stat(root); err == nil && info.IsDir() {
 		root += string(filepath.Separator) // WalkDir then follows it if it is a link
 	}
-	// The function returns no error, because it lists the failures.
+	// WalkDir cannot fail, because the callback records each failure as an unread file.
 	_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		if len(paths) > maxFiles {
 			return fs.SkipAll
@@ -168,7 +168,7 @@ func (r progressReader) ReadAt(p []byte, offset int64) (int, error) {
 	return n, err
 }
 
-// readFile reads a file, or all members of an archive.
+// readFile reads all members of an archive. Any other file is read as an archive with one unnamed member.
 func (c *checker) readFile(ctx context.Context, name string, file io.ReaderAt, size int64) {
 	archive := logfile.NewArchive(io.NewSectionReader(progressReader{ctx, c, file}, 0, size))
 	archive.MaxBytes = unpackAllowance + maxUnpackRatio*size
@@ -236,7 +236,7 @@ func (c *checker) readEVTX(f *fileState, in io.Reader) error {
 }
 
 func (c *checker) readCapture(ctx context.Context, sink *eventSink, in io.Reader) error {
-	// The archive has already unpacked the capture, within its own limit.
+	// The archive has already unpacked the capture within its own size limit, so no further limit is set here.
 	src, release, err := source.PcapStream(sink.file.name, in, math.MaxInt64-1)
 	if err != nil {
 		return err

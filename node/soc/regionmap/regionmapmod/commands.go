@@ -14,6 +14,7 @@ func commands() []command.Command {
 }
 
 func mapLoadCommand() command.Command {
+	// The two numbers that ForNode takes are the minimum and maximum count of positional arguments.
 	return command.ForNode("map load", "FILE [--review NUMBER]", 1, 1, "load the map of the site's subdivisions",
 		`FILE is GeoJSON in degrees, with a name and an adcode for each subdivision. It replaces the map loaded before.
 The console shows the review number in the map's corner. It is required, unless the file has it as "review".

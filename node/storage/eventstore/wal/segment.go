@@ -127,8 +127,8 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 	return nil
 }
 
-// recoverTail scans the newest segment and returns the end of its last complete record. It also sets j.next and j.total
-// from that record. It returns io.EOF if the segment has no complete record.
+// recoverTail scans the newest segment and returns the end of its last complete record. It also sets j.nextSequence and
+// j.total from that record. It returns io.EOF if the segment has no complete record.
 func (j *Journal) recoverTail(file segmentFile) (end int64, err error) {
 	var codec batchCodec
 	var offset int64

@@ -11,9 +11,10 @@ const { points = [], small } = defineProps<{ points?: Schemas['FleetPoint'][]; s
 const { t } = useI18n()
 /** Set in the URL when the user wants tables instead of charts. */
 const table = useParam('table')
+/** The SVG path of the score, in a 100 × 100 box whose x axis runs from the first point to the present. */
 const stepPath = computed(() => {
   const times = points.map((p) => Date.parse(p.at))
-  const span = Math.max(serverTime(), ...times) - times[0]! + 1000
+  const span = Math.max(serverTime(), ...times) - times[0]! + 1000 // the extra second keeps the span above zero
   const segments = points.map((point, i) => {
     const x = (100 * (times[i]! - times[0]!)) / span
     const y = 100 - point.score
@@ -40,6 +41,7 @@ const stepPath = computed(() => {
       :aria-label="t('hosts.score_change', { from: points[0].score, to: points.at(-1)?.score })"
     >
       <path class="area" :d="`${stepPath}V100H0Z`" />
+      <!-- Dashed guide lines at the scores 100 and 60. -->
       <path v-if="!small" class="rule" d="M0 0H100M0 40H100" />
       <path :d="stepPath" />
     </svg>

@@ -33,7 +33,10 @@ const newToken = () =>
   [...crypto.getRandomValues(new Uint8Array(20))].map((b) => b.toString(16).padStart(2, '0')).join('')
 const token = ref(input ? '' : newToken())
 const fileContent = ref('')
-/** The setting that names a file whose content is typed into the form, for the input types that have one. */
+/**
+ * The setting that names a file whose content is typed into the form, for the input types that have one. A 'wef'
+ * (Windows Event Forwarding) input that uses a Kerberos `keytab` needs no file of clients.
+ */
 const fileKey = computed(() =>
   form.value.keytab ? undefined : { wef: 'clients', snmptrap: 'secrets_file' }[type.value],
 )
