@@ -103,6 +103,7 @@ func TestLogins(t *testing.T) {
 	f("user", "C: a AUTHENTICATE PLAIN", "S: + ", "C: AHVzZXIAc2VjcmV0")
 	f("user", "C: a AUTHENTICATE PLAIN AHVzZXIAc2VjcmV0")
 	f("user", "C: a authenticate login", "S: + VXNlcm5hbWU6", "C: dXNlcg==", "S: + UGFzc3dvcmQ6", "C: c2VjcmV0")
+	f("user", "C: a AUTHENTICATE LOGIN dXNlcg==", "S: + UGFzc3dvcmQ6", "C: c2VjcmV0")
 	f("tim", "C: a AUTHENTICATE CRAM-MD5", "S: + PDE4OTYu", "C: dGltIGI5MTNhNjAyYzdlZGE3YTQ5NWI0ZTZlNzMzNGQzODkw")
 }
 

@@ -268,10 +268,11 @@ func (p *Parser) parseArguments(t *Transaction, b []byte) {
 // parseSASLResponse extracts the user name from the client's response to a SASL challenge.
 func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	plain, err := base64.StdEncoding.DecodeString(string(b[:min(len(b), lineBytesMax)]))
-	// Requests[0] is the command and Requests[1] is the client's first response. Once the user is known, ignore any
-	// later responses, which may hold the password.
-	userKnown := len(t.Requests) > 2 && len(t.User) > 0
-	if err != nil || userKnown {
+	// Only the first response names the user, whether it is on the command's line or follows it. Later ones may hold
+	// the password.
+	isFirst := !t.hasSASLResponse
+	t.hasSASLResponse = true
+	if err != nil || !isFirst {
 		return
 	}
 	var name []byte
@@ -291,9 +292,7 @@ func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 		}
 	case "LOGIN":
 		// The first response is the user name, and the second is the password.
-		if len(t.Requests) <= 2 {
-			name = plain
-		}
+		name = plain
 	case "CRAM-MD5":
 		// The response is the user name, a space and a digest.
 		name = plain[:max(bytes.LastIndexByte(plain, ' '), 0)]

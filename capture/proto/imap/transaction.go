@@ -44,6 +44,8 @@ type Transaction struct {
 	progress [2]int
 	sasl     bool // the command is AUTHENTICATE, so further client lines belong to its SASL exchange
 	files    int  // number of attachments so far
+
+	hasSASLResponse bool // the client has sent a response in the SASL exchange
 }
 
 var (
