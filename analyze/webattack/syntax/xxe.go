@@ -85,5 +85,6 @@ func isUnpublishedDTD(identifier string) bool {
 	isPublicID := identifier[0] == 'p' // otherwise it begins with "system"
 	isNamedHost := host != "" && !isDigit(host[0]) && !strings.Contains(host, ":")
 	published := strings.HasSuffix(path, ".dtd") && isNamedHost && (isPublicID || strings.Contains(path, "/"))
-	return !published && !strings.HasSuffix(host, "w3.org")
+	isW3C := host == "w3.org" || strings.HasSuffix(host, ".w3.org")
+	return !published && !isW3C
 }
