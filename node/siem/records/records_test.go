@@ -303,6 +303,17 @@ func TestSearchFindsOwnAlerts(t *testing.T) {
 	}
 }
 
+func TestUnreadableLedgerIsAnError(t *testing.T) {
+	s := newSite(t)
+	r := reader(t, s)
+	if err := s.Site.FSM.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, _, err := r.readPage(t.Context(), wire.ClassAlert, 1, false); err == nil {
+		t.Error("a closed ledger was read without an error")
+	}
+}
+
 func TestEmptyLedger(t *testing.T) {
 	r := reader(t, newSite(t))
 	if p, err := r.Alerts(t.Context(), api.AlertFilter{Limit: 5}); err != nil || len(p.Alerts) != 0 || p.Next != "" {

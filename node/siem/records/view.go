@@ -35,8 +35,11 @@ func (r *Reader) readPage(
 			page, err = read(b, class, position, pageBytes)
 			return err
 		})
-		if err != nil || page.Away == nil {
-			return page.Entries, page.Next, page.End, err
+		if err != nil {
+			return nil, 0, false, err
+		}
+		if page.Away == nil {
+			return page.Entries, page.Next, page.End, nil
 		}
 		// page.Away is set, so the entries at page.Next have been moved from the ledger to the archive. They belong to
 		// a run, a contiguous range of the journal that is archived as one segment file. Skip the run if it has
