@@ -290,17 +290,18 @@ func (x *ActsPage) GetChains() [][]byte {
 
 // Act is one thing done about a case. It is named by the digest of all its fields but the proof.
 type Act struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Topic         string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`      // who reads the body: triage
-	Home          string                 `protobuf:"bytes,2,opt,name=home,proto3" json:"home,omitempty"`        // site whose case it is
-	Key           string                 `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`          // of the case, within topic and home
-	Origin        string                 `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`    // site where it was done: the home, or one above it
-	At            int64                  `protobuf:"varint,5,opt,name=at,proto3" json:"at,omitempty"`           // ns since 1970, by the origin's clock
-	Order         int64                  `protobuf:"varint,6,opt,name=order,proto3" json:"order,omitempty"`     // at, or later: behind every act of the case that the origin knew
-	Expires       int64                  `protobuf:"varint,7,opt,name=expires,proto3" json:"expires,omitempty"` // when every site forgets it
-	Body          []byte                 `protobuf:"bytes,8,opt,name=body,proto3" json:"body,omitempty"`        // opaque to the cascade; sealed in a ledger
-	Mark          []byte                 `protobuf:"bytes,9,opt,name=mark,proto3" json:"mark,omitempty"`        // by which the origin, and nobody else, can tell that it is its own
-	Proof         []byte                 `protobuf:"bytes,50,opt,name=proof,proto3" json:"proof,omitempty"`     // the origin's signature (cascade/attest). It stays the last field: earlier releases store it there, unread
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Topic   string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`      // who reads the body: triage
+	Home    string                 `protobuf:"bytes,2,opt,name=home,proto3" json:"home,omitempty"`        // site whose case it is
+	Key     string                 `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`          // of the case, within topic and home
+	Origin  string                 `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`    // site where it was done: the home, or one above it
+	At      int64                  `protobuf:"varint,5,opt,name=at,proto3" json:"at,omitempty"`           // ns since 1970, by the origin's clock
+	Order   int64                  `protobuf:"varint,6,opt,name=order,proto3" json:"order,omitempty"`     // at, or later: behind every act of the case that the origin knew
+	Expires int64                  `protobuf:"varint,7,opt,name=expires,proto3" json:"expires,omitempty"` // when every site forgets it
+	Body    []byte                 `protobuf:"bytes,8,opt,name=body,proto3" json:"body,omitempty"`        // opaque to the cascade; sealed in a ledger
+	Mark    []byte                 `protobuf:"bytes,9,opt,name=mark,proto3" json:"mark,omitempty"`        // by which the origin, and nobody else, can tell that it is its own
+	// The origin's signature (see cascade/attest). It must stay the last field, because earlier releases store it there.
+	Proof         []byte `protobuf:"bytes,50,opt,name=proof,proto3" json:"proof,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

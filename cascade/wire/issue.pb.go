@@ -364,13 +364,19 @@ func (x *Terms) GetRollout() *Rollout {
 // Rollout is the plan by which a version reaches its sites. The first wave is
 // open at once; a Progress opens the others.
 type Rollout struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`                                                                                    // stays when the version is signed anew
-	Begins        int64                  `protobuf:"varint,2,opt,name=begins,proto3" json:"begins,omitempty"`                                                                            // ns
-	Waves         []*Wave                `protobuf:"bytes,3,rep,name=waves,proto3" json:"waves,omitempty"`                                                                               // the last takes all sites that no other names
-	Watch         int64                  `protobuf:"varint,4,opt,name=watch,proto3" json:"watch,omitempty"`                                                                              // ns for which each wave is watched
-	Limits        map[string]float64     `protobuf:"bytes,5,rep,name=limits,proto3" json:"limits,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"` // of the gate, by measure
-	RollBack      bool                   `protobuf:"varint,6,opt,name=roll_back,json=rollBack,proto3" json:"roll_back,omitempty"`                                                        // when the gate fails; otherwise it pauses
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The ID stays the same when the version is signed again.
+	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// The start, in nanoseconds.
+	Begins int64 `protobuf:"varint,2,opt,name=begins,proto3" json:"begins,omitempty"`
+	// The last wave takes all sites that no other wave names.
+	Waves []*Wave `protobuf:"bytes,3,rep,name=waves,proto3" json:"waves,omitempty"`
+	// How long each wave is watched, in nanoseconds.
+	Watch int64 `protobuf:"varint,4,opt,name=watch,proto3" json:"watch,omitempty"`
+	// The limits of the health gate, by the name of the measure.
+	Limits map[string]float64 `protobuf:"bytes,5,rep,name=limits,proto3" json:"limits,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
+	// Roll back when the gate fails, instead of pausing.
+	RollBack      bool `protobuf:"varint,6,opt,name=roll_back,json=rollBack,proto3" json:"roll_back,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

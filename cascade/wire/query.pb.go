@@ -321,13 +321,13 @@ type Query struct {
 	BudgetBytes   uint64                 `protobuf:"varint,8,opt,name=budget_bytes,json=budgetBytes,proto3" json:"budget_bytes,omitempty"` // answer bytes wanted at most
 	Via           string                 `protobuf:"bytes,9,opt,name=via,proto3" json:"via,omitempty"`                                     // between nodes of one site: hand it to this child's session
 	User          string                 `protobuf:"bytes,10,opt,name=user,proto3" json:"user,omitempty"`                                  // who asked, for the audit of the answering site
-	Store         string                 `protobuf:"bytes,11,opt,name=store,proto3" json:"store,omitempty"`                                // what is looked through: alerts (also ""), events, logs, evidence
+	Store         string                 `protobuf:"bytes,11,opt,name=store,proto3" json:"store,omitempty"`                                // alerts (also ""), events, logs or evidence
 	Since         int64                  `protobuf:"varint,12,opt,name=since,proto3" json:"since,omitempty"`                               // ns since 1970: not older than this; 0 = any
 	Until         int64                  `protobuf:"varint,13,opt,name=until,proto3" json:"until,omitempty"`                               // older than this; 0 = any
-	After         *Row                   `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`                                // the last row of the page before, without its payload: only what follows it
+	After         *Row                   `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`                                // the previous page's last row, without its payload
 	Figure        *Figure                `protobuf:"bytes,15,opt,name=figure,proto3" json:"figure,omitempty"`                              // to be computed from everything that matches
 	Hidden        []string               `protobuf:"bytes,16,rep,name=hidden,proto3" json:"hidden,omitempty"`                              // fields that whoever asks may neither read nor ask for
-	Why           string                 `protobuf:"bytes,17,opt,name=why,proto3" json:"why,omitempty"`                                    // the reason a person gave, where the answering site audits what it shows
+	Why           string                 `protobuf:"bytes,17,opt,name=why,proto3" json:"why,omitempty"`                                    // the user's reason, for the answering site's audit
 	Only          []string               `protobuf:"bytes,18,rep,name=only,proto3" json:"only,omitempty"`                                  // of the sites in scope, these alone
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
