@@ -174,6 +174,7 @@ func (d *Decoder) Release(pool *Pool) {
 	d.inflate = nil
 	d.brotli = nil
 	d.buffered = nil
+	d.rawPrefix = nil
 }
 
 // Approximate memory use of decoders, excluding the brotli window.
@@ -253,7 +254,10 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 	// Until there is output, keep the start of the input, so that it can be passed through if it proves not to be
 	// encoded.
 	var overflow []byte
-	if d.outputBytes == 0 {
+	switch {
+	case d.kind == Zstd: // the buffered input serves as the prefix
+		overflow = b[min(len(b), maxZstdInputBytes-len(d.buffered)):]
+	case d.outputBytes == 0:
 		n := min(len(b), maxRawPrefixBytes-len(d.rawPrefix))
 		d.rawPrefix = append(d.rawPrefix, b[:n]...)
 		overflow = b[n:]
@@ -265,6 +269,7 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 // through instead: first rawPrefix, and then overflow, the part of the latest input that did not fit into rawPrefix.
 func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 	if d.outcome != Fine { // emit has already set the outcome
+		d.rawPrefix = nil
 		return d.outcome
 	}
 	hasOutput := d.outputBytes > 0
@@ -378,6 +383,7 @@ func (d *Decoder) decodeBrotli(b []byte) error {
 // decodeZstd decodes the buffered input.
 func (d *Decoder) decodeZstd() error {
 	d.ended = true
+	d.rawPrefix = d.buffered // passed through if it proves not to be zstd
 	r, err := zstd.NewReader(bytes.NewReader(d.buffered), zstd.WithDecoderConcurrency(1),
 		zstd.WithDecoderMaxMemory(16<<20), zstd.WithDecoderMaxWindow(8<<20))
 	if err != nil {

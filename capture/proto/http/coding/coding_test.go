@@ -256,3 +256,18 @@ func BenchmarkInflate(b *testing.B) {
 		d.Release(pool)
 	}
 }
+
+func TestPlainBodyLabelledZstdIsPassedThroughWhole(t *testing.T) {
+	const zstdMagic = "\x28\xb5\x2f\xfd"
+	for _, prefix := range []string{"", zstdMagic + "\xff"} {
+		for _, length := range []int{maxRawPrefixBytes + 1, maxZstdInputBytes, maxZstdInputBytes + 5000} {
+			body := prefix + strings.Repeat("a", length) + "<?php eval($_POST[1]);"
+			for _, size := range []int{1460, len(body)} {
+				got, outcome := inPieces(New(Zstd, 0, nil), []byte(body), size)
+				if outcome != Fine || string(got) != body {
+					t.Errorf("%d bytes in pieces of %d: outcome %d, %d bytes", len(body), size, outcome, len(got))
+				}
+			}
+		}
+	}
+}
