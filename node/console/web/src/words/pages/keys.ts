@@ -6,6 +6,7 @@ export default {
     title: ['本页快捷键', 'Shortcuts on this page'],
     enable_single_key: ['启用单键快捷键', 'Enable single-key shortcuts'],
     undo: ['撤销上一步', 'Undo the last action'],
+    hold: ['暂停或继续刷新告警', 'Pause or resume alert updates'],
     table: ['图换成表格', 'Show charts as tables'],
     find: ['查找或跳转', 'Search or jump to'],
     sibling: ['上一个、下一个同级站点', 'Previous or next sibling site'],
