@@ -3,6 +3,7 @@ package pop3
 import (
 	"bytes"
 	"encoding/base64"
+	"slices"
 
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
@@ -177,10 +178,20 @@ func (p *Parser) handleCommand(l line.Line) {
 	p.lastCommand = t
 	if len(p.waiting) >= waitingMax {
 		t.Anomaly("too_many_transactions")
-		p.waiting[0].finish()
-		p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
+		p.evictCommand()
 	}
 	p.waiting = append(p.waiting, t)
+}
+
+// evictCommand gives up on the oldest waiting command. A command whose mail is arriving stays, because the remaining
+// lines of the mail belong to it.
+func (p *Parser) evictCommand() {
+	oldest := 0
+	if p.mail != nil {
+		oldest = 1
+	}
+	p.waiting[oldest].finish()
+	p.waiting = slices.Delete(p.waiting, oldest, oldest+1)
 }
 
 // handleSASLResponse extracts the user name from the client's response to a challenge. It keeps nothing else of the

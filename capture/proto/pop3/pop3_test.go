@@ -155,3 +155,12 @@ func FuzzParser(f *testing.F) {
 		prototest.Check(t, New(false), b, Anomalies)
 	})
 }
+
+func TestTooManyCommandsDuringAMail(t *testing.T) {
+	d := prototest.New(New(false))
+	retrieval := talk(d, "S: +OK ready", "C: RETR 1", "S: +OK\nSubject: hi")[1]
+	talk(d, "C: "+strings.Repeat("NOOP\n", waitingMax)+"NOOP", "S: \nbody\n.")
+	if !retrieval.Mail.HeaderDone || !retrieval.Complete(flow.ToClient) {
+		t.Errorf("the mail was not read to its end: %+v", retrieval)
+	}
+}
