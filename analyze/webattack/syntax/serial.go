@@ -154,6 +154,8 @@ func (c *Checker) checkDeserialization() Hit {
 	return Hit{}
 }
 
+const maxPHPClassNameBytes = 999
+
 // indexPHPObject returns the index of an object such as O:4:"Name":1:{ whose name has the stated length, or -1. It
 // ignores stdClass, which has no methods that could run.
 func indexPHPObject(s string) int {
@@ -163,16 +165,19 @@ func indexPHPObject(s string) int {
 		if !beginsObject || isWordByte(byteAt(s, i-1)) {
 			continue
 		}
-		// The length of the name follows. It has up to three digits, and may have a plus sign, or a space in its place.
+		// The length of the name follows. It may have leading zeros, and a plus sign or a space in its place.
 		from := i + 2
 		if s[from] == '+' || s[from] == ' ' {
 			from++
 		}
 		end := skipWhile(s, from, isDigit)
-		if end == from || end-from > 3 || substring(s, end, 2) != `:"` {
+		if substring(s, end, 2) != `:"` {
 			continue
 		}
-		n, _ := strconv.Atoi(s[from:end]) // only digits, so it cannot fail
+		n, err := strconv.Atoi(s[from:end])
+		if err != nil || n > maxPHPClassNameBytes {
+			continue
+		}
 		nameStart := end + len(`:"`)
 		afterName := substring(s, nameStart+n, 10)
 		opensFields := strings.HasPrefix(afterName, `":`) && strings.Contains(afterName, ":{")
