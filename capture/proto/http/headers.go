@@ -15,22 +15,23 @@ func headersEnd(b []byte, from int) int {
 	if hasPrefix(b, "\n") {
 		return 1
 	}
-	// Back up by three bytes, because the earlier search may have ended inside the closing "\r\n\r\n".
-	i := max(0, from-3)
-	for {
-		j := bytes.IndexByte(b[i:], '\n')
-		if j < 0 {
-			return -1
+	for from < len(b) {
+		i := bytes.IndexByte(b[from:], '\n')
+		if i < 0 {
+			break
 		}
-		i += j + 1
-		end := i
-		for end < len(b) && b[end] == '\r' { // servers accept any number of CRs before the LF
-			end++
+		lineEnd := from + i
+		// Look backwards from the LF, because the line may have begun before from. Servers accept any number of CRs.
+		previous := lineEnd - 1
+		for previous >= 0 && b[previous] == '\r' {
+			previous--
 		}
-		if end < len(b) && b[end] == '\n' {
-			return end + 1
+		if previous >= 0 && b[previous] == '\n' {
+			return lineEnd + 1
 		}
+		from = lineEnd + 1
 	}
+	return -1
 }
 
 // isSpace reports whether c is white space around names and values. That includes NUL, as it does for servers.
