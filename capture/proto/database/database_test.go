@@ -50,6 +50,8 @@ func TestMask(t *testing.T) {
 	f("select 'password' from t", "select 'password' from t")
 	f("create user u identified by 'geheim'", "create user u identified by '***'")
 	f("ALTER USER u IDENTIFIED WITH sha2 BY 'it''s'", "ALTER USER u IDENTIFIED WITH sha2 BY '***'")
+	padding := strings.Repeat("select 1;", tokensMax)
+	f(padding+"create user u identified by 'x'", padding+"create user u identified by '***'")
 	f("set password = 'x'", "set password = '***'")
 	f("set password for 'me'@'h' = password('x')", "set password for 'me'@'h' = password('***')")
 	f("create role r with login password 'x' valid until '2030'",

@@ -234,11 +234,9 @@ func Mask(sql []byte) []byte {
 	lex := lexer{text: sql}
 	var out []byte
 	copiedUpTo, secretTokensLeft := 0, 0 // a string within the next secretTokensLeft tokens is a password
-	for range tokensMax {
-		t := lex.next()
-		if t.kind == endOfInput {
-			break
-		}
+	setsPassword := isSetPassword(sql)
+	// The limit tokensMax does not apply here, because the whole text is stored.
+	for t := lex.next(); t.kind != endOfInput; t = lex.next() {
 		switch {
 		case (t.kind == stringLiteral || t.kind == quotedIdentifier) && secretTokensLeft > 0:
 			out = append(append(out, sql[copiedUpTo:t.start]...), "'***'"...)
@@ -249,7 +247,7 @@ func Mask(sql []byte) []byte {
 			if t.upper == "PASSWORD" && nextIsFor(lex) {
 				secretTokensLeft = 0
 			}
-		case t.kind == punctuation && (t.body[0] == '=' || t.body[0] == '(') && isSetPassword(sql[:t.start]):
+		case t.kind == punctuation && (t.body[0] == '=' || t.body[0] == '(') && setsPassword:
 			// In SET PASSWORD, the password is one of the two tokens after "=" or "(".
 			secretTokensLeft = 2
 		default:
@@ -263,10 +261,10 @@ func Mask(sql []byte) []byte {
 // The lexer is passed by value, so the token is not consumed.
 func nextIsFor(l lexer) bool { return l.next().upper == "FOR" }
 
-// isSetPassword reports whether before starts with SET PASSWORD, so that a following "=" or "(" introduces the
+// isSetPassword reports whether sql starts with SET PASSWORD, so that a following "=" or "(" introduces the
 // password.
-func isSetPassword(before []byte) bool {
-	lex := lexer{text: before}
+func isSetPassword(sql []byte) bool {
+	lex := lexer{text: sql}
 	first, second := lex.next(), lex.next()
 	return first.upper == "SET" && second.upper == "PASSWORD"
 }
