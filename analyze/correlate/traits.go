@@ -9,7 +9,7 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// activity is the kind of behaviour that a rule detects. It determines which end is the victim.
+// activity is the kind of behaviour that a rule detects. It determines which end of a connection is the victim.
 type activity uint8
 
 const (
@@ -108,6 +108,8 @@ func messageFamily(msg string) string {
 
 // traitsOf infers the traits of an alert's rule from its detector, class, stage and message.
 func traitsOf(a *alert.Alert) (traits ruleTraits) {
+	// The class is the description of the rule's classtype, and the stage is a phase of an attack. A rule may declare
+	// its stage in the metadata LabelStage, or declare NoAttack there if it reports a policy breach or a weak setting.
 	stage := StageOf(a.Class, a.Metadata)
 	traits.activity = activityByDetector[a.Detector]
 	if slices.Contains(a.Metadata[LabelStage], NoAttack) {
@@ -127,14 +129,16 @@ func traitsOf(a *alert.Alert) (traits ruleTraits) {
 	return traits
 }
 
-// readMessage refines the traits from the message of a signature.
+// readMessage refines the traits from the message of a signature. a.Home is the end of the packet that the rule places
+// in the home network.
 func (t *ruleTraits) readMessage(a *alert.Alert) {
 	family := messageFamily(a.Msg)
 	msg := strings.ToLower(a.Msg)
 	mentions := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(msg, w) })
 	}
-	// The packet is a response if its destination is the client.
+	// The packet is a response if its destination is the client. If the alert does not name the client's side, clientOf
+	// infers it from the ports.
 	isResponse := cmp.Or(a.Client, clientOf(a)) == alert.SideDestination
 	familyActivity := activityByFamily[family]
 	t.adjustActivity(a, family, isResponse, mentions("webshell", "web shell", "backdoor"))
@@ -164,7 +168,7 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 }
 
 // adjustActivity replaces the activity derived from the rule's class with the one that its family implies, except where
-// the class is the better guide. a.Home is the end of the packet that the rule places in the home network.
+// the class is the better guide.
 func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, namesBackdoor bool) {
 	// hasClassOrStage is set if the activity was derived from the rule's class or declared stage, and not only from its
 	// techniques.

@@ -11,7 +11,7 @@ import (
 )
 
 // Outcome summarizes the effect of one change. A change is one override: it selects rules, and disables, enables or
-// modifies them, or sets their level or threshold.
+// modifies them, or sets their level or threshold. A change with the action Class defines a classtype instead.
 type Outcome struct {
 	Matched int    // rules that it selects; for a modify, those that it alters
 	Kept    int    // of these, disabled rules that keep running because others need them
@@ -50,7 +50,8 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 		}
 		res.Options.Classes = classes
 	}
-	// There is nothing more to do if all changes are for Sigma rules.
+	// There is nothing more to do if all changes are for Sigma rules. c.selects has at most one field set: sigma is a
+	// predicate on Sigma rules, ids lists signature ids, and matches is a predicate on signatures.
 	if !slices.ContainsFunc(changes, func(c Change) bool { return c.selects.sigma == nil }) {
 		return res
 	}
@@ -70,7 +71,8 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 	return res
 }
 
-// applier applies changes to entries, each of which is one signature in a source.
+// applier applies changes to entries, each of which is one signature in a source. An entry's enabledInSource is false
+// if the signature is commented out there, whereas its field enabled includes the effect of the changes.
 type applier struct {
 	changes  []Change
 	outcomes []Outcome
@@ -330,6 +332,7 @@ func (a *applier) finalText(e *entry) string {
 	r := a.currentRule(e)
 	if e.silent {
 		// The rule runs only for its bits, so drop the options that have other visible effects.
+		// rewrite takes the rule's new action, the options to drop, and the options to append.
 		dropped := []string{"alert", "noalert", "tag", "filestore", "bypass"}
 		return rewrite(r, "alert", dropped, "noalert;")
 	}

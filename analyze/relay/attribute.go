@@ -55,6 +55,7 @@ func (t *Table) findClient(peer netip.Addr, forwardedFor []netip.Addr, request R
 	declared := t.load()
 	client := peer
 	for range maxHops {
+		// A relay is declared by its network. kind is empty if client is in no such network.
 		network, kind := declared.find(client)
 		var next netip.Addr
 		// Prefer a recently observed request to the relay over headers, which a client can forge in a proxy's tunnel.

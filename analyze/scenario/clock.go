@@ -15,11 +15,14 @@ const (
 
 // setEvent sets the event and its effective time, v.at. An event that has no time, or is dated too far ahead, takes its
 // arrival time (e.Ingest).
+//
+// v.arrived is set only for a log. v.redated means that v.at is the time that the log claims, while the event is stored
+// under its arrival time. e.When always returns the stored time.
 func (v *eventView) setEvent(e *event.Event) {
 	v.Event, v.at, v.arrived = e, e.When(), time.Time{}
 	v.redated = false
-	v.hasDirection = false
-	if e.Ingest == 0 { // read from a file, without a node
+	v.hasDirection = false // discards the cached traffic direction of the previous event
+	if e.Ingest == 0 {     // read from a file, without a node
 		return
 	}
 	ingested := time.Unix(0, e.Ingest).UTC()
@@ -65,19 +68,19 @@ func (v *eventView) earliest() time.Time {
 
 // maxLateness returns how much older than a key's newest event another event may be without resetting the key's gauge.
 // A step of a scenario tracks events by key, such as an address or an account, and keeps one gauge (an accumulated
-// measurement) for each key.
+// measurement) for each key. A gauge takes a larger step back in time to mean that a clock was changed.
 func (st *step) maxLateness() time.Duration {
 	switch st.gauge {
 	case "habit": // a "habit" gauge is a baseline of usual values, and a late event never resets it
 		return 1<<63 - 1
-	case "volume":
+	case "volume": // a "volume" gauge keeps hourly totals, and accepts a late event for any of the previous 24 hours
 		return 24 * time.Hour
 	}
 	return maxEventDelay
 }
 
-// stateForEvent returns the state in which the event is counted, and updates seen, the time of that state's newest
-// event. It must be called with mu held.
+// stateForEvent returns the state in which the event is counted, and updates its lastSeen, the time of its newest
+// event. It copies that time to view.newest, where gauges read it. It must be called with mu held.
 //
 // The result is normally state itself. A log never moves state.lastSeen backward. A log that is dated more than
 // maxLateness before state.lastSeen is counted in state.backdatedState instead, so that it cannot reset the key's

@@ -7,7 +7,7 @@ import (
 )
 
 // This file decides whether a message is opaque: whether its content is ciphertext or encoded data rather than a page,
-// a form, a document or a file of a known format.
+// a form, a document or a file of a known format. Web shells use such content to hide their commands and output.
 
 const (
 	opaqueSampleBytes = 8 << 10 // how much of a body is examined
@@ -77,6 +77,7 @@ func (o *opaqueFinder) findInRequest(body, contentType string) opaqueData {
 		body = largestPart(sample)
 		contentType = "image/"
 	} else if strings.IndexByte(sample, '%') >= 0 && !isBinary(sample, binarySniffBytes) {
+		// Undo percent-encoding as for a URL path, which keeps the "+" of Base64.
 		o.decoded = decodePath(o.decoded[:0], sample)
 		body = unsafeString(o.decoded)
 	}

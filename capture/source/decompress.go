@@ -34,8 +34,8 @@ func decompress(in io.Reader, name string) (io.Reader, func(), error) {
 			return nil, nil, fmt.Errorf("reading %s: %w: gzip header: %w", name, ErrFormat, err)
 		}
 		return decompressReader{z, name, "gzip"}, noRelease, nil
-		// Zstandard data (RFC 8878) begins with either kind of frame.
 	case n == 4 && (isZstdFrame || isSkippableFrame):
+		// Zstandard data (RFC 8878) begins with either kind of frame.
 		z, err := zstd.NewReader(full, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(zstdWindowMax),
 			zstd.WithDecoderLowmem(true))
 		if err != nil {

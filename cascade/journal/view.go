@@ -21,7 +21,8 @@ import (
 //
 // A stream is the hash chain of the records of one class that one origin (the producing site) wrote in one epoch. A
 // site begins a new epoch after a recovery, for example. Sequence numbers count the records within a stream. A head is
-// the chain's hash after a given record, and a branch is an unbroken range of the chain.
+// the chain's hash after a given record, and a branch is an unbroken range of the chain. Branches overlap if two copies
+// of the origin have both continued the stream.
 //
 // "The state" is the site's replicated database. It groups consecutive entries into runs. A run is open while entries
 // are added to it. After it closes, it is archived as one segment file, and its entries are dropped from the state.
@@ -100,6 +101,8 @@ func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err erro
 // ClosedRuns returns up to limit closed runs of a class whose entries are still in the state, oldest first.
 func ClosedRuns(b *bbolt.Bucket, class wire.Class, limit int) (list []*Run, err error) {
 	s := store{b}
+	// bucketData has a nested bucket of entries for each run that is still in the state. bucketRuns holds the run's
+	// metadata under the same key.
 	err = s.each(bucketData, []byte{byte(class)}, func(k, _ []byte) (bool, error) {
 		r, err := readRun(k, s.get(bucketRuns, k))
 		if err == nil && r.Closed {
@@ -145,7 +148,7 @@ func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error)
 // CheckGrant returns an error if storing the grant now would exceed the limits on epochs and origins. Callers use it to
 // avoid proposing a command that would be refused.
 func CheckGrant(b *bbolt.Bucket, grant *Signed, now time.Time) error {
-	const enrolled = false
+	const enrolled = false // the origin is not treated as an enrolled child, so the limit on origins applies
 	return store{b}.checkEpochBudget(grant, now.UnixNano(), enrolled)
 }
 
@@ -297,6 +300,7 @@ func Place(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (position uint
 	if b == nil || b.Bucket(bucketData) == nil {
 		return 0, false, nil
 	}
+	// Each run has an index of its entries by stream and last sequence number, which headKey encodes after prefixHead.
 	key := headKey(stream, seq)
 	runs := b.Bucket(bucketData).Cursor()
 	k, _ := runs.Seek(runKey(stream.Class, math.MaxUint64)) // past all runs of the class
@@ -309,8 +313,7 @@ func Place(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (position uint
 	for ; len(k) > 0 && k[0] == byte(stream.Class); k, _ = runs.Prev() {
 		oldestInState = binary.BigEndian.Uint64(k[1:])
 		c := b.Bucket(bucketData).Bucket(k).Cursor()
-		// Each run has an index of its entries by stream and last sequence number. An index key ends with the entry's
-		// position, and its value is the head after the entry.
+		// An index key ends with the entry's position, and its value is the head after the entry.
 		for indexKey, headAfterEntry := c.Seek(key); bytes.HasPrefix(indexKey,
 			key); indexKey, headAfterEntry = c.Next() {
 			if Hash(headAfterEntry) == head {

@@ -20,8 +20,8 @@ var ErrTruncated = errors.New("search ended before it had seen everything")
 // shown to the requester.
 var ErrBehind = errors.New("its store is not accepting writes now")
 
-// StoreNodes is the store name for queries about the nodes themselves. Every live node is queried, wherever its events
-// are stored.
+// StoreNodes is the value of a query's Store field that asks about the nodes themselves instead of stored records.
+// Every live node is queried, wherever its events are stored.
 const StoreNodes = "nodes"
 
 // Searcher searches this site's own records.
@@ -40,8 +40,10 @@ type Place struct {
 	Site, Via identity.Site
 }
 
-// HubConfig configures a Hub. Site, Searcher, Known and Logger are required. The caller must authorize a peer before
-// passing its stream to Serve.
+// HubConfig configures a Hub, which answers queries for this site and all sites below it. Each child site opens a
+// stream (a session) to the Hub of one node, and waits there for queries.
+//
+// Site, Searcher, Known and Logger are required. The caller must authorize a peer before passing its stream to Serve.
 type HubConfig struct {
 	Site     identity.Site
 	Tree     *topology.Lineage // nil = derive the tree from the site codes
@@ -61,8 +63,8 @@ type HubConfig struct {
 	// returns nil for any other child. The field may be nil.
 	Foreign func(child identity.Site) Searcher
 	// Holdings reports which of its own alerts this site still has. After a restore from backup, the sites above may
-	// have more. They use the report in AskWithCopies, to search their own copies for the missing alerts. The field may
-	// be nil, and may return nil.
+	// have more. Given this report, their Hub.AskWithCopies searches their own copies for the missing alerts. The field
+	// may be nil, and may return nil.
 	Holdings func() *wire.Holdings
 	Logger   *slog.Logger
 }

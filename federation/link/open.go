@@ -35,6 +35,7 @@ func (t *Transport) OpenStream(ctx context.Context, target Target, k Kind) (*Str
 			break
 		}
 	}
+	// errRetired is internal, so the caller gets a ClosedError instead.
 	if errors.Is(lastErr, errRetired) {
 		lastErr = &ClosedError{Reason: lastErr.Error(), Err: errSuperseded}
 	}
@@ -96,7 +97,7 @@ func (t *Transport) SendDatagram(target Target, k Kind, p []byte) error {
 		t.stats.datagramsDropped.Add(1)
 		return &DialError{Target: target, Reason: ErrNotConnected}
 	}
-	dial, err := t.joinOrStartDial(target, nil /* replaces */)
+	dial, err := t.joinOrStartDial(target, nil /* no connection to replace */)
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 // SocketName is the file name of the local API inside the data directory.
 const SocketName = "fengsui.sock"
 
-// Status is a node's report on its own state.
+// Status is a node's report on its own state. The ledger is the site's state, which Raft replicates among its nodes.
 type Status struct {
 	Version   string    `json:"version"`
 	Site      string    `json:"site"`
@@ -49,7 +49,7 @@ type Status struct {
 	Forwarding []ForwardingStatus `json:"share"`
 	// Damage lists the damaged files in the data directory, including those that were restored within the last week.
 	Damage []FileLoss    `json:"damage,omitempty"`
-	Limits []LimitStatus `json:"limits,omitempty"`
+	Limits []LimitStatus `json:"limits,omitempty"` // how much of each configured limit is used
 
 	BlindSpots []BlindSpot `json:"blind_spots" doc:"why this node may miss attacks, the worst first"`
 }
@@ -239,7 +239,7 @@ type Site struct {
 	Fingerprint string    `json:"fingerprint"`
 	Link        string    `json:"link"`             // online, offline, never
 	Holder      string    `json:"holder,omitempty"` // the node that holds the link
-	Since       time.Time `json:"since"`
+	Since       time.Time `json:"since"`            // when the link's current state began
 
 	KeyRefused bool `json:"key_refused,omitempty" doc:"it tries to connect with a key that has been replaced"`
 }
@@ -270,9 +270,10 @@ type PolicyRequest struct {
 	Shrink   bool   `json:"shrink,omitempty"`
 	Replaces uint64 `json:"replaces,omitempty"` // refuse unless this is the newest version; 0 = any
 
-	Terms   PolicyTerms  `json:"terms,omitzero"`
+	Terms   PolicyTerms  `json:"terms,omitzero"`    // where and when the policy is in force
 	Rollout *RolloutPlan `json:"rollout,omitempty"` // absent: everywhere at once
-	// Force signs and issues the policy even if this node would refuse it, or if it exceeds the cost limit.
+	// Force signs and issues the policy even if this node would refuse it, or if it exceeds the limit on
+	// the cost of rule sets, which is measured in matching steps per packet.
 	Force bool `json:"force,omitempty"`
 
 	// Files may be given instead of Body. These files and archives are combined into one body.
@@ -314,7 +315,9 @@ type Policy struct {
 	Table        *table.Summary      `json:"table,omitempty" doc:"only in the answer to issuing a table"`
 }
 
-// PolicyState is one node's state for the newest policy version that it has seen.
+// PolicyState is one node's state for the newest policy version that it has seen. A "waiting" version waits for its
+// roll-out wave, its start time or another policy. "held" means that the site stays on another version. "ended" means
+// that the policy was withdrawn, has expired, or is overridden by a nearer site.
 type PolicyState struct {
 	Site    string    `json:"site"`
 	Node    string    `json:"node"`
@@ -343,7 +346,7 @@ type Alert struct {
 	Origin   string `json:"origin"`
 	Sensor   string `json:"sensor"` // the node of the origin site that detected it
 	Epoch    uint32 `json:"epoch"`
-	Class    string `json:"class"`
+	Class    string `json:"class"` // the class of the record, not of the rule
 	Seq      uint64 `json:"seq"`
 
 	Time     time.Time `json:"time"`     // time of the packet
@@ -382,6 +385,7 @@ type Alert struct {
 	First    time.Time           `json:"first"`
 	Last     time.Time           `json:"last"`
 	Metadata map[string][]string `json:"metadata,omitempty"`
+	// Roles names the attacker and the victim, and gives the outcome of the attack.
 	parties.Roles
 }
 
@@ -422,8 +426,8 @@ type AlertIDPage struct {
 	Unreadable uint64    `json:"unread,omitempty"` // as in AlertPage
 }
 
-// TailRequest starts a tail. If After is "", the tail starts with the next commit. If it is "start", the tail starts
-// with the oldest record. Otherwise it starts after that position.
+// TailRequest starts a tail, a live feed of alerts. If After is "", the tail starts with the next commit. If it is
+// "start", the tail starts with the oldest record. Otherwise it starts after that position.
 type TailRequest struct {
 	After  string
 	Origin string
@@ -435,6 +439,9 @@ const TailStart = "start"
 
 // ReplayRequest runs a capture file through the node's own detection. Each replay has its own flow table and alert
 // aggregation, so replaying a file twice counts twice.
+//
+// By default, its alerts keep the recorded packet times, but are listed under the time of the replay. With Rebase or
+// OwnTime they are listed under their packet times, which only Rebase changes.
 type ReplayRequest struct {
 	Path   string  `json:"path"`             // on the node's machine, absolute
 	Speed  float64 `json:"speed,omitempty"`  // 0 = as fast as possible, 1 = as recorded, 10 = ten times faster
@@ -499,11 +506,12 @@ type UplinkLimit struct {
 	Limit int64 `json:"limit" minimum:"0"` // bytes a second; 0: no limit
 }
 
-// LabelReplay marks alerts of a capture that was replayed with its own times. Its value is the file's name.
+// LabelReplay is the metadata key that marks the alerts of a replay with neither Rebase nor OwnTime. Its value is the
+// name of the capture file.
 const LabelReplay = "fengsui_replay"
 
-// When returns the time under which an alert is listed, counted and stored: the packet's time or, for a replayed
-// capture, the time of the replay.
+// When returns the time under which an alert is listed, counted and stored: the packet's time or, for an alert
+// with LabelReplay, the time of the replay.
 func (a *Alert) When() time.Time {
 	if len(a.Metadata[LabelReplay]) > 0 && !a.Detected.IsZero() {
 		return a.Detected

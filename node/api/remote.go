@@ -15,7 +15,8 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
-// Remote describes how to reach a node over the network, on its console port.
+// Remote describes how to reach a node over the network, on its console port. The connection uses TLS or its Chinese
+// counterpart TLCP, whose certificates have SM2 keys.
 type Remote struct {
 	URL        string           // https://host:port
 	Roots      []byte           // PEM. An SM2 root selects TLCP, any other TLS 1.3; nil: the system roots
@@ -51,8 +52,8 @@ func NewRemoteClient(r Remote) (*Client, error) {
 	}}, nil
 }
 
-// dialer returns the function that opens a secure connection to host. It uses TLCP, the Chinese counterpart of TLS, if
-// r.Roots holds SM2 certificates, and TLS 1.3 otherwise.
+// dialer returns the function that opens a secure connection to host. It uses TLCP if r.Roots holds SM2 certificates,
+// and TLS 1.3 otherwise.
 func (r Remote) dialer(host string) (func(ctx context.Context, network, addr string) (net.Conn, error), error) {
 	tcp := &net.Dialer{Timeout: dialTimeout}
 	if roots, err := tlcp.ParsePEM(r.Roots); err == nil {

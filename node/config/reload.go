@@ -79,7 +79,7 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 			r.Restart = append(r.Restart, path)
 		}
 	}
-	merged.Capture = next.Capture
+	merged.Capture = next.Capture // only the list capture.sources, not the other capture keys
 	merged.Inputs = next.Inputs
 	// Whether a key was set explicitly comes from next for reloadable keys, and from c for the others.
 	fromCurrent := slices.DeleteFunc(slices.Clone(c.explicitKeys), isReloadable)

@@ -19,8 +19,8 @@ func ReadRows(text []byte, c *threat.Collection, losses *document.Losses) bool {
 	return NewReader(c, losses).ReadWithoutHeader(text)
 }
 
-// ReadWithoutHeader is like ReadRows. It also counts the rows that were read and skipped, in the Reader's embedded
-// Account.
+// ReadWithoutHeader is like ReadRows. It also counts the rows that were read and skipped, in the Reader's reading
+// report (r.Account).
 func (r *Reader) ReadWithoutHeader(text []byte) bool {
 	column := r.valueColumn(text)
 	if column < 0 {

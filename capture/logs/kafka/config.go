@@ -101,6 +101,7 @@ func (c *Config) options() ([]kgo.Opt, error) {
 		kgo.SeedBrokers(c.Brokers...), kgo.ConsumeTopics(c.Topics...), kgo.ConsumerGroup(c.Group),
 		// If the committed offset has expired, reading restarts at the oldest remaining record.
 		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
+		// Offsets are committed explicitly, after the polled records have been stored. A rebalance waits until then.
 		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.FetchMaxBytes(fetchBytes), kgo.ClientID("fengsui"),
 	}
 	if c.TLS {

@@ -94,7 +94,8 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 			if !r.failed {
 				hasFileData = true
 				xfer := p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite)
-				// If the data extends beyond the buffered bytes, so do the later operations.
+				// writeFileData returns false if the data extends beyond the buffered bytes. The later operations then
+				// lie beyond them too.
 				canContinue = p.writeFileData(flow.ToServer, xfer, r, fileOffset, dataStart, dataLen)
 			}
 		case opClose:

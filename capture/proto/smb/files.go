@@ -22,6 +22,7 @@ func (t *fileTransfer) beginPiece(offset uint64, n int) {
 	if t.dir == flow.ToClient {
 		name = "read"
 	}
+	// Pieces that arrive early wait in a queue. TooMany and TooLarge mean that it has too many pieces or bytes.
 	switch t.file.Begin(offset, n) {
 	case pieces.Overlap:
 		t.tx.Anomaly("file_overlap")
@@ -51,7 +52,7 @@ func (t *fileTransfer) finishPiece() {
 	}
 }
 
-// close ends the file.
+// close ends the file. complete is false if the end of the file was not seen.
 func (t *fileTransfer) close(complete bool) {
 	t.file.Close(complete)
 	t.tx.end(t.dir)

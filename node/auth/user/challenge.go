@@ -14,7 +14,7 @@ import (
 // challengeTTL is how long a user has to answer a challenge, such as the request for a second factor.
 const challengeTTL = 5 * time.Minute
 
-// linkTTL is how long a login link is valid.
+// linkTTL is how long a login link is valid. Such a link lets a new account log in once without its first password.
 const linkTTL = time.Hour
 
 // challengeStore holds this node's unanswered login challenges, such as CAPTCHAs and requests for a second factor.

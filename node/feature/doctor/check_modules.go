@@ -92,6 +92,7 @@ func analysisModule(f *facts) finding {
 }
 
 func displayModule(f *facts) finding {
+	// On a node without a console, consoleFinding returns a complete finding with the state unknown.
 	result, hasConsole := f.consoleFinding("", "展示与应用", "Display and application")
 	if hasConsole {
 		result = result.metIf(true, "控制台开放于 %s", "the console listens on %s",
@@ -119,6 +120,8 @@ func managementModule(f *facts) finding {
 			len(f.Health.Checks)))
 }
 
+// coverage reports which network areas have a working probe, in each administrative region. A probe is a capture
+// interface of this site, or a child site that only monitors traffic.
 func (f *facts) coverage() coverage.ProbeCoverage {
 	return coverage.Evaluate(f.Tree, f.nodeVitals, f.Areas)
 }
@@ -155,7 +158,8 @@ func checkProbeAreas(f *facts) finding {
 		result = result.notMet("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s",
 			strings.Join(uncoveredZH, "、"),
 			strings.Join(uncoveredEN, ", "))
-		// If no area is known to lack a probe, report the state as unknown rather than as not met.
+		// An uncovered area is either api.Missing, or api.Unknown if the state of one of its probes is unknown. If no
+		// area is known to lack a working probe, report the state as unknown rather than as not met.
 		if !slices.ContainsFunc(ownAreas, func(a coverage.AreaCoverage) bool { return a.State == api.Missing }) {
 			result.State = api.Unknown
 		}

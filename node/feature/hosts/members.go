@@ -80,7 +80,7 @@ func (svc *Service) Invite(
 		// Remove used-up and expired invitations in the same commit.
 		var changes []docstore.Change
 		for _, old := range all {
-			// A positive age means that Until is in the past.
+			// Age returns a lower bound, so a positive age means that Until is certainly in the past.
 			if old.UsesLeft <= 0 || svc.cfg.Docs.Clock.Age(old.Until) > 0 {
 				changes = append(changes, svc.invitations.Remove(old))
 			}
@@ -259,7 +259,7 @@ func (svc *Service) Remove(ctx context.Context, host string) error {
 }
 
 // AcceptChanges marks the given number of a host's oldest file changes as reviewed, so that they no longer lower its
-// score.
+// security score.
 func (svc *Service) AcceptChanges(ctx context.Context, host string, changes int) error {
 	return svc.updateMember(ctx, host, "accept changes of files", func(m *Member) error {
 		m.Reviewed = max(m.Reviewed, min(changes, svc.statusOf(m).Changes))

@@ -34,9 +34,11 @@ const errBusy = refusal("the node is busy")
 
 // Client is the peer that opened a stream, as far as the link has verified it.
 type Client struct {
-	Key               gmcrypto.Fingerprint
-	From              netip.Addr
-	MarkAuthenticated func() // informs the link that the client is authenticated
+	Key  gmcrypto.Fingerprint
+	From netip.Addr
+	// MarkAuthenticated informs the link that the client is authenticated. That extends the connection's time limit,
+	// which is otherwise a few seconds.
+	MarkAuthenticated func()
 }
 
 // hostLimiter limits the rate and concurrency of one host's check-ins.
@@ -192,7 +194,7 @@ func (svc *Service) regularCheckIn(ctx context.Context, conn net.Conn, member *M
 	}
 	if o := sitePolicy.orderFor(member, status); o != nil {
 		o.Host = member.ID
-		o.Nonce = report.Nonce
+		o.Nonce = report.Nonce // ties the order to this report, so that it cannot be replayed
 		answer.Order, err = o.Sign(svc.cfg.Authority.SiteKey(), svc.cfg.Authority.SiteChain())
 		if err != nil {
 			return err

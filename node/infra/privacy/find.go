@@ -112,8 +112,7 @@ func matchNumber(list []match, text []byte, from, to int) []match {
 	switch n := text[from:to]; {
 	case personal.IsIdentity(text[from:end]):
 		return append(list, match{Identity, from, end})
-	// No other kind of number ends in X.
-	case end != to:
+	case end != to: // no match, because no other kind of number ends in X
 	case personal.IsPhone(n):
 		return append(list, match{Phone, from, to})
 	// This is a phone number after China's country code, which is left out of the match.

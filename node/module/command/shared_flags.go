@@ -65,6 +65,8 @@ func (f *Flags) applyFormat() {
 			shape:      &s.shape,
 			toTerminal: terminal.IsTerminal(f.Env.Stdout),
 		}
+		// s.stdout escapes control characters, and is set only on a terminal. Otherwise the converter writes to the raw
+		// output, which Unwrap returns.
 		if s.stdout != nil {
 			s.converter.out = s.stdout
 		}
@@ -292,5 +294,5 @@ func (f *Flags) Complete(name string, c Completer) { f.completers[name] = c }
 // Completer returns the completer that Complete registered for name, or nil.
 func (f *Flags) Completer(name string) Completer { return f.completers[name] }
 
-// TargetsNode reports whether ForNode was called.
+// TargetsNode reports whether the command has the flags that select a node, which ForNode adds.
 func (f *Flags) TargetsNode() bool { return f.dataDir != nil }

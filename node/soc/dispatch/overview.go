@@ -37,14 +37,15 @@ type Contacts struct {
 // Contacts returns the contacts of this site, or those that a site below has filed. An empty site means this site.
 func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	site = cmp.Or(site, svc.cfg.Site)
+	// A view is one site's directory. Views returns all of them by site. Below returns one, which may be this site's.
 	all, errAll := svc.Directory.Views()
 	v, errSite := svc.Directory.Below(site)
 	p, err := svc.cfg.Plan()
 	if err = errors.Join(err, errAll, errSite); err != nil {
 		return Contacts{}, err
 	}
-	// Holdings reports vacancies only for the roles of this tier. For another site the tier stays empty, because only
-	// some of that site's people are known here.
+	// Holdings lists the plan's roles with their holders, and reports vacancies only for the roles of the given tier
+	// (administrative level). For another site the tier stays empty, because only some of its people are known here.
 	tier := ""
 	if site == svc.cfg.Site { // this site's own directory is complete
 		tier = tierOf(site, p)
@@ -68,6 +69,7 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 		if u.Parent != "" {
 			continue // an office within a unit needs no contacts of its own
 		}
+		// FiledAs lists the unit's people who are registered with the sites above as its contacts in the given role.
 		hasLeader := len(v.FiledAs(u.ID, directory.FiledLeader)) > 0
 		hasResponder := len(v.FiledAs(u.ID, directory.FiledResponder)) > 0
 		if !hasLeader || !hasResponder {
@@ -139,6 +141,7 @@ func (svc *Service) notifyRosterGaps(ctx context.Context) error {
 	watches, err := svc.Duty.Watches(time.Now(), time.Now().Add(48*time.Hour))
 	var messages []notify.Message
 	for _, w := range watches {
+		// w.Holders lists every post of the watch, such as leader or analyst, even if nobody holds it.
 		vacant := slices.DeleteFunc(w.Holders, func(s duty.PostHolder) bool { return s.Person != "" })
 		if when := w.Start.Format("01-02 15:04 ") + w.Shift; len(vacant) > 0 {
 			messages = append(messages, notify.Message{
@@ -238,6 +241,7 @@ func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*
 			}
 		}
 	}
+	// Refuse the test if one of its recipients has had too many tests recently.
 	if err := svc.checkTestRepeats(m, channels); err != nil {
 		return nil, err
 	}

@@ -55,6 +55,8 @@ func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 	m.mu.Lock()
 	m.stats.Built++
 	m.mu.Unlock()
+	// The command includes the number of voting nodes, because the segment may be replaced only while no majority of
+	// them holds it.
 	if err := m.propose(ctx, journal.KindSealed,
 		journal.SealedBody(runRef(run), built.Digest, uint64(built.Bytes), len(m.cfg.Voters()))); err != nil {
 		return err // another leader may have sealed the run first; an unreferenced file is deleted later
@@ -70,7 +72,7 @@ func footerMetadata(e *journal.Entry) archive.Outline {
 		Before: e.Before,
 		After:  e.After(),
 		Event:  archive.Span{First: e.From, Last: e.To},
-		Level:  e.Level,
+		Level:  e.Level, // the highest severity among the entry's records
 	}
 	// A gap is an entry that stands for dropped records. It has no event times, so the time at which the originating
 	// site accepted it is used.
@@ -120,7 +122,7 @@ func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 		got := uncompared[0]
 		uncompared = uncompared[1:]
 		// Link returns an entry's range in the hash chain, with the hashes at both ends. The field Lane identifies the
-		// entry's stream.
+		// entry's stream. Ingest is when the originating site accepted the entry, and Received is when this site did.
 		if got.Link() != e.Link() || got.Lane != e.Lane || got.Position != e.Position || got.Ingest != e.Ingest ||
 			got.Received != e.Received || !reflect.DeepEqual(got.Gap, e.Gap) {
 			return fmt.Errorf("%w: position %d", errSegmentMismatch, e.Position)

@@ -79,7 +79,7 @@ func (s *Store) evictor(collection string) *evictor {
 // cutoff returns the time up to which the items of key's collection and origin are evicted; 0 if none are.
 func (s *Store) cutoff(t tables, key itemKey) int64 {
 	cutoffKey := itemKey{collection: cutoffCollection, origin: key.origin, key: key.collection}
-	at, known := t.cutoffs[cutoffKey]
+	at, known := t.cutoffs[cutoffKey] // the transaction's cache
 	if !known {
 		if r := row(t.items.Get(s.encryptKey(cutoffKey))); r.hasValue() {
 			at = r.timestamp()
@@ -162,6 +162,7 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 	}
 	defer ev.mu.Unlock()
 	used := s.collectionUsage(ev.opts.Name)
+	// ownQuotaBytes is the default quota for this site's data in all collections.
 	limit := Usage{Items: ev.limit, Bytes: cmp.Or(s.cfg.Bytes, ownQuotaBytes) / evictingShareDivisor}
 	if used.Items < limit.Items && used.Bytes < limit.Bytes {
 		ev.usageAtLastFailure = Usage{}
@@ -242,6 +243,7 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 					continue
 				}
 				e := s.decodeRow(c.key, old)
+				// Each write takes a new number in the change log, whose sequence holds the last number used.
 				next := t.nextChangeNumber(now)
 				if e.isTombstone() { // an undecodable row looks like a tombstone, but must not be replicated as one
 					continue

@@ -6,8 +6,8 @@ import (
 	"fengsui/node/feature/response"
 )
 
-// GetOverview returns the response devices, the emergency plan's rules for them, and their orders. An order tells one
-// device to block or isolate an address. Operation IDs call this feature "linkage".
+// GetOverview returns the response devices, such as firewalls, the emergency plan's rules for them, and their orders.
+// An order tells one device to block or isolate an address. Operation IDs call this feature "linkage".
 var GetOverview = api.Endpoint[response.Filter, response.Overview]{
 	Method:  "GET",
 	Path:    RouteResponse,

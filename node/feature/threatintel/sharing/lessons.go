@@ -25,8 +25,9 @@ import (
 // document that a site issues to its subtree. A lesson records what was learned from a closed incident, and is
 // identified by that incident's number (Lesson.Case).
 //
-// A site submits its own lessons to the sites above, where a person adopts or rejects each of them. The policy holds
-// the site's own lessons, and those that it has adopted.
+// A site submits its own lessons to the sites above. There each one is a candidate, which a person adopts or rejects.
+// A lesson from a trusted site may be adopted automatically. The policy holds the site's own lessons, and those that it
+// has adopted.
 const (
 	DocumentKind = "lessons"
 	DocumentName = "adopted"
@@ -71,8 +72,8 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	return docstore.Retry(func() error {
 		e, err := s.beginEdit()
 		if err == nil {
-			// A shared item is a lesson (lessonKind) or an indicator. put stages the item for the outbox, the
-			// collection of the items that this site shares.
+			// A shared item is a lesson (lessonKind) or an indicator. e collects changes to the outbox, the collection
+			// of the items that this site shares. ByUser keeps automatic steps from undoing the change.
 			err = e.put(lessonKind, outgoing{Item: item{Lesson: &lesson}, Since: e.now, ByUser: true})
 		}
 		if err != nil {
@@ -159,7 +160,7 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 		if d := snap.decisions[id]; d != nil {
 			l.State = d.state()
 			l.By = d.By
-			// A lesson is revised if its origin's text differs from the one that was adopted.
+			// d.Lesson holds the text that was adopted, if any. The lesson is revised if its origin's text differs.
 			l.Revised = d.Lesson != nil && *d.Lesson != l.Lesson
 		} else if l.From != "" && all[l.Case].Lesson == l.Lesson {
 			// A site above already passes the same text down, so there is nothing to decide.
@@ -254,7 +255,8 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, e
 		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), maxLessons)
 	}
 	for i, l := range list {
-		// Validate the lesson like an item that was submitted from below. Its time must also be encodable as JSON.
+		// Validate the lesson like an item that was submitted from below. That check requires a positive version, so
+		// 1 serves as a placeholder. The lesson's time must also be encodable as JSON.
 		it := item{ID: lessonKind.id(l.Case), Version: 1, Lesson: &l.Lesson}
 		_, marshalErr := l.Added.MarshalJSON()
 		if err := errors.Join(it.check(lessonKind, l.Origin), marshalErr); err != nil {
@@ -348,7 +350,7 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 	decisions, decisionsErr := s.decisions.All()
 	all := map[string]publishedLesson{}
 	for _, d := range decisions {
-		if d.Lesson != nil {
+		if d.Lesson != nil { // only the adoption of a lesson holds its text
 			all[d.ID] = publishedLesson{*d.Lesson, d.Origin, d.Added}
 		}
 	}

@@ -192,6 +192,7 @@ func (ex *exchangeCollector) findAlertExchange(
 		m, score := e.sides[alertDirection], 0
 		var found []location
 		for _, h := range hits {
+			// locate searches the fields for the bytes that the hit matched. The score rates how well the place fits.
 			if loc := locate(h, m.fieldsForBuffer(h.Buffer)); loc.field != nil {
 				found = append(found, loc)
 				score += loc.score

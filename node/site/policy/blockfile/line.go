@@ -222,7 +222,7 @@ func (l *parsedLine) readWord(precedingSeparators, s string) (rest string, err e
 	// "192.0.2.0 24".
 	isAmbiguousNumber := afterAddress && isNumber && isFirstWord &&
 		(strings.Contains(precedingSeparators, "、") || l.endsInZero())
-	// The word "at" may be meant to restrict the entry to a site.
+	// In a canonical block list, "ADDRESS at SITE" restricts the entry to one site. The word "at" may mean that here.
 	mayNameSite := afterAddress && word == "at"
 	switch {
 	case dateOrTime.MatchString(word):

@@ -32,7 +32,7 @@ type Config struct {
 	HomeNet    string
 	Vars       map[string]string // variables that HomeNet may refer to
 	Registered []Registered
-	// Find looks up a single address in sources that cannot be listed. It may be nil.
+	// Find looks up a single address in sources that cannot be listed, such as the site's assets file. It may be nil.
 	Find func(netip.Addr) (asset, unit string)
 }
 
@@ -120,7 +120,7 @@ func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 // Entry is an address or a network that is to be blocked.
 type Entry struct {
 	Prefix netip.Prefix
-	Line   int
+	Line   int // its line number in the block list
 }
 
 // Check reports the entries that cover any of the site's own addresses. It returns nil if none does.

@@ -42,6 +42,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	if err != nil {
 		return out, err
 	}
+	// An explainer is an inspector that records where one rule matches, and why it fails elsewhere.
 	set, draftExplainer, err := ru.compileWithExplainer(r.Text)
 	if err != nil {
 		return out, err
@@ -58,7 +59,8 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	ctx, cancel := context.WithTimeout(ctx, timeMax)
 	defer cancel()
 	src := source.PcapBytes("the capture", capture)
-	// Accept flows in midstream, because excerpts seldom begin with a handshake.
+	// Accept flows in midstream, because excerpts seldom begin with a handshake. The repairs compensate for capture
+	// faults that mirror ports and NIC offloading cause, as a node does by default.
 	cfg := pipeline.Config{
 		IgnoreChecksums: true,
 		Midstream:       true,
@@ -90,8 +92,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	return out, nil
 }
 
-// compileWithExplainer compiles the text of one rule. It also returns an explainer for the rule, an inspector that
-// records where the rule matches and why it fails elsewhere.
+// compileWithExplainer compiles the text of one rule. It also returns an explainer for the rule.
 func (ru *Runner) compileWithExplainer(text string) (*signature.Set, *signature.Explainer, error) {
 	var gid, sid uint32
 	set, _ := signature.Compile(sources(text), ru.CurrentOptions()) // the explainer reports the same errors

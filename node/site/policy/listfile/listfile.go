@@ -31,7 +31,7 @@ const (
 type Format struct {
 	Fields  []table.Field // the columns of its tables
 	RowsMax int
-	// Template lists the fields of the template table, in order.
+	// Template lists, in order, the fields of the template table that users can download and fill in.
 	Template []string
 	// Canonical reports whether a text needs no conversion.
 	Canonical func(text []byte) bool

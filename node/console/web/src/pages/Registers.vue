@@ -30,12 +30,14 @@ import { displayName } from '../words/node'
  * is not the newest one recorded.
  *
  * Of a record, `who` is its author, `by` is the author's role, and `ages` holds the age in days of each date that must
- * be renewed. The register's `sums` count the records by the values of a field.
+ * be renewed. `missing` lists the fields that are empty or fail a requirement, and `changes` lists the edits of its
+ * recent versions. The register's `sums` count the records by the values of a field.
  */
 const props = defineProps<{ id?: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
-const site = computed(() => scope.value.replace('!', '')) // a final "!" in the scope means the site alone
+/** The code of the site that the URL selects, or empty. A final "!" in the scope excludes the sites below it. */
+const site = computed(() => scope.value.replace('!', ''))
 const isOwnSite = computed(() => !site.value || site.value === tree.root?.site)
 const registersRequest = useLoad(
   (o) => unwrap(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })),
@@ -72,7 +74,7 @@ function formatDue(clock: Schemas['CaseClock']) {
 /** The record being edited. `said` holds parameters for the node, such as the ID of the record that it replaces. */
 const draft = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
 const { run, busy, error: actionError } = useAction()
-/** Opens the form for a new record. For a deadline, the form starts with the values of the node's `offer`. */
+/** Opens the form for a new record. A deadline's `offer` holds a prefilled entry that would meet that deadline. */
 function add(clock?: Schemas['CaseClock']) {
   const proposed = clock?.offer?.entry
   draft.value = { said: proposed?.said, fields: { ...proposed?.fields }, text: proposed?.text ?? '' }
@@ -83,6 +85,7 @@ const correct = (r: Schemas['CaseRecord']) =>
 const draftHasContent = computed(() =>
   [draft.value?.text, ...Object.values(draft.value?.fields ?? {})].some((v) => v?.trim()),
 )
+/** Posts the draft. In a request, `what` is the kind of event to record. */
 async function save() {
   register.value = await unwrap(
     client.POST('/api/v1/registers/{id}', {
@@ -165,6 +168,7 @@ const columns = computed(() => [
           </p>
         </div>
         <p v-if="register.unfiled" class="owed warn">{{ t('register.plan_not_filed') }}</p>
+        <!-- A deadline's `period` is its reporting period, such as 2026-03, and `from` is the party that must act. -->
         <p v-for="(c, i) in register.clocks" :key="i" class="spread owed">
           <span>
             {{ c.period ?? t('register.next_due') }} {{ c.from && localizedWording(c.from) }}
@@ -231,6 +235,7 @@ const columns = computed(() => [
       @confirmed="run(save)"
       @cancel="draft = undefined"
     >
+      <!-- `register.columns` describes the fields that this user may write. -->
       <RecordForm v-model="draft.fields" :columns="register.columns ?? []" />
       <label class="labelled">
         {{ t('register.note') }}

@@ -29,7 +29,8 @@ type Settings = Schemas['UpdateSettings'] & { name: string }
 
 /**
  * The update sources for rules and data, and the result of the last update from each. A `custom` source was added by
- * this site, and the others are built in. `own_url` means that the site has set the source's URL itself.
+ * this site, and the others are built in. `own_url` means that the site has set the source's URL itself. Changes need
+ * the right to issue policies (`issue`).
  */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/updates', o)), { every: 3000 })

@@ -18,7 +18,7 @@ defineEmits<{ loadMore: []; scrolled: [boolean] }>()
 const { t } = useI18n()
 const layout = useListLayout()
 
-/** Returns the message key for the heading of the name column. */
+/** Returns the message key for the heading of the name column. `layout.by` is the kind of the listed buckets. */
 const nameHeadingKey = () => `alerts.column.${!layout.by || layout.by === 'rule' ? 'what' : layout.by}`
 
 /** Describes the asset at a bucket's address. The asset's site is named too if there is more than one site. */

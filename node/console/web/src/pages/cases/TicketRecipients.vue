@@ -10,7 +10,7 @@ import { translateValue } from '../../words/node'
 
 /**
  * Shows the people whom a ticket has reached. If it is not `sent` yet, shows those whom it would reach. Only the
- * ticket's own site knows their names.
+ * ticket's own site knows their names. A ticket asks a unit, an organisation that a site looks after, to fix a problem.
  */
 const { view, sent } = defineProps<{ view: CaseView; sent?: boolean }>()
 const { t } = useI18n()
@@ -47,6 +47,7 @@ function describeDeliveries(person: Schemas['CaseRecipient']): string {
       <b>{{ p.name }}</b>
       <span class="second">{{ describeDeliveries(p) }}</span>
     </p>
+    <!-- The links need the right to view the site ("look"), and appear only at the ticket's own site. -->
     <template v-if="reachesNobody && hasRight('look') && view.site === tree.root?.site">
       <RouterLink v-if="reach?.state === 'failed'" class="link" to="/duty/notices">
         {{ t('tickets.notification.deliveries') }}
