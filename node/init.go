@@ -72,6 +72,7 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 	if opt.Token == "" {
 		err = enrol.Create(c)
 	} else {
+		// Via lists addresses to use instead of those that the parent announces, for example behind NAT.
 		err = enrol.Join(ctx, c, opt.Token, cfg.Parent.Via)
 	}
 	if err != nil {

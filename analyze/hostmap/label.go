@@ -21,7 +21,8 @@ func LabelAlert(a *alert.Alert, e *event.Event) {
 // HostOf returns the name of the host on which a logged event happened. If the log gives no name, it returns the host's
 // address, or else "".
 func HostOf(e *event.Event) string {
-	// In a forwarded Windows event, host.name may be the collector.
+	// In a forwarded Windows event, host.name may be the collector. HostName reduces a name to its first label in lower
+	// case, and returns "" for an address or "localhost".
 	if computer := e.Text(event.WinlogComputerName); computer != "" {
 		return HostName(computer)
 	}

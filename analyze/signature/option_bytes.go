@@ -130,6 +130,7 @@ func (b *builder) useDCE(src *inspect.Source) {
 		return
 	}
 	b.out.usesDCEByteOrder = true
+	// These are the protocols of the transactions to inspect, and those of the flows in which they can occur.
 	carriers, flows := appsForName(flow.AppDCERPC)
 	if b.txApps == 0 {
 		b.txApps = carriers

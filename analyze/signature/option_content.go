@@ -20,6 +20,7 @@ const streamBytesMax = 1<<16 - 1
 const relativeMax = 1 << 20
 
 // contentKeywords returns the parsers of the Suricata rule keywords that match bytes or modify such a match.
+// In the parsers, the first argument of errorAt is the offset of the error in the option's value.
 func contentKeywords() map[string]keyword {
 	return map[string]keyword{
 		"content":      {value: valueNeeded, parse: optContent},
@@ -110,6 +111,8 @@ func optContent(b *builder, o rule.Option) error {
 	// A position is either a constant (Plain) or a rule variable (Var). All four begin as the constant 0.
 	zero := inspect.Plain(0)
 	c := &inspect.Content{Pattern: pattern, Negated: negated, Offset: zero, Depth: zero, Distance: zero, Within: zero}
+	// A content always goes to the current buffer. With "relative", addStep could redirect it to the buffer of the last
+	// content or pcre.
 	b.addStep(c, false /* relative */)
 	b.lastContent = c
 	// A rule has one list of steps (tests such as this content) for each buffer. Remember the content's list, for later
@@ -133,7 +136,9 @@ func optURIContent(b *builder, o rule.Option) error {
 // buffer named target. The content thus moves from one list of steps to another.
 func legacyModifier(target string) func(*builder, rule.Option) error {
 	return func(b *builder, _ rule.Option) error {
-		if b.sticky && b.lastContent == nil { // with no content before it, the keyword acts as a sticky buffer
+		// b.sticky is set while a sticky buffer, such as http.uri, applies to the keywords that follow it. With no
+		// content before it, the older keyword then acts as a sticky buffer too.
+		if b.sticky && b.lastContent == nil {
 			b.setBuffer(findBuffer(target))
 			return nil
 		}

@@ -50,10 +50,10 @@ type opaqueExchange struct {
 	at           time.Time
 	signs        signSet
 	requestBytes uint64
-	request      uint64
+	request      uint64 // hash of the body, or of the headers that carry the opaque data
 	// requestStart and responseStart are the hashes of the first bytes of the opaque data.
 	requestStart, responseStart uint64
-	response                    uint64
+	response                    uint64 // hash of the response's data
 	emptyResponse               bool
 }
 
@@ -80,8 +80,9 @@ type shellSession struct {
 // shellTracker follows the endpoints of all workers, because the connections of one session reach different workers.
 type shellTracker struct {
 	seed maphash.Seed
-	// pages holds the pathKey of each ordinary page that a server has delivered, so that a made-up page can be told
-	// from a real one. A collision replaces the older page.
+	// pages holds the pathKey of each ordinary page that a server has delivered. Web shell clients make up a Referer
+	// header to look like a browser, and this table tells such a page from a real one. A collision replaces the older
+	// page.
 	pages [maxPages]atomic.Uint64
 
 	mu        sync.Mutex
@@ -130,6 +131,7 @@ func (t *shellTracker) record(x *opaqueExchange) shellReport {
 	signs := x.signs | s.signs
 	signs.addIf(!s.hadSmallRequest, signLargeRequests)
 	signs.addIf(s.exchanges >= longSessionExchanges, signLongSession)
+	// Further clients of the same path count against a web shell.
 	signs.addIf(clients > 1, signSecondClient)
 	signs.addIf(clients >= manyClients, signManyClients)
 
@@ -146,6 +148,7 @@ func (t *shellTracker) record(x *opaqueExchange) shellReport {
 // certaintyOf grades a session by its score. A session with a single exchange is graded one step lower.
 func certaintyOf(signs signSet, exchanges int) certainty {
 	score := signs.score()
+	// Tagged output is a response that is enclosed in a web shell's start and end markers.
 	showsOutput := signs.has(signTaggedOutput) || signs.has(signCommandOutput)
 	switch {
 	case score >= certainScore && exchanges > 1:

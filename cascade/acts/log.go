@@ -31,7 +31,7 @@ var (
 // All exported fields except Tree, Lasting and Signatures are required. A Log is safe for concurrent use.
 type Log struct {
 	Site   identity.Site
-	Tree   *topology.Lineage
+	Tree   *topology.Lineage // the tree of sites; nil derives it from the site codes alone
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
 	Logger *slog.Logger
@@ -42,7 +42,7 @@ type Log struct {
 	// sessionErrors sends another site the final status of a failed replication session. It also counts refusals and
 	// malformed frames.
 	sessionErrors wire.Endings
-	index         index
+	index         index // finds the acts for a child site without reading the whole log
 }
 
 // Draft is an act to be appended.
@@ -58,7 +58,7 @@ type Draft struct {
 }
 
 // Append commits drafts atomically on behalf of this site and the actor of ctx, and returns their IDs. auditLabel names
-// the action in the audit trail.
+// the action in the audit trail. If this site has used up its quota in a lasting log, Append returns ErrQuotaExceeded.
 func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([]string, error) {
 	// Via is the site through which the acts enter the ledger, which here is this site itself.
 	command := &wire.CommandActs{Via: l.Site.String(), What: auditLabel}

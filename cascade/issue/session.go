@@ -114,9 +114,9 @@ func (s *session) handshake() (parentPosition uint64, err error) {
 		h := &wire.IssueHello{
 			Version: wire.Version,
 			Have:    unsentVersions[:n],
-			Log:     logID[:],
+			Log:     logID[:], // identifies the state log
 			Last:    lastChange,
-			Blobs:   s.cfg.Blobs != nil,
+			Blobs:   s.cfg.Blobs != nil, // this site can fetch large bodies separately
 		}
 		unsentVersions = unsentVersions[n:]
 		h.More = len(unsentVersions) > 0

@@ -37,8 +37,8 @@ type Build struct {
 	run     Run
 	file    *os.File
 	footer  Footer
-	// openStretches maps the end of each stretch to its index in footer.Stretches, so that a batch can find the stretch
-	// that it continues.
+	// openStretches maps the end of each stretch (a contiguous part of one origin's records) to its index in
+	// footer.Stretches, so that a batch can find the stretch that it continues.
 	openStretches map[stretchEnd]int
 	writtenBytes  int64
 
@@ -47,7 +47,7 @@ type Build struct {
 	pending           []byte
 	uncompressedBytes int // uncompressed size of compressedFrames and pending together
 	block             Block
-	prevIngest        int64 // ingest time of the previous batch in this block
+	prevIngest        int64 // ingest time of the block's previous batch; headers store the difference to it
 }
 
 // A stream is the sequence of records from one origin, linked by a hash chain. A stretch is a contiguous part of one
@@ -288,6 +288,6 @@ func (a *Archive) commitFile(f *os.File, d Digest, footer []byte) error {
 	if err := a.disk.syncDir(a.shardDir(d)); err != nil {
 		return fmt.Errorf("placing segment %s: %w", d, err)
 	}
-	a.clearDamaged(d)
+	a.clearDamaged(d) // the file may have replaced a damaged copy of the same segment
 	return nil
 }

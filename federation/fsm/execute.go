@@ -19,9 +19,9 @@ type execution struct {
 	tx            *bbolt.Tx
 	reg           *registry
 	root          *ledger.Command
-	out           *batch
-	followUps     int // number so far
-	followUpBytes int // total size of the follow-ups' bodies
+	out           *batch // collects the outcome of all log entries in the transaction
+	followUps     int    // number so far
+	followUpBytes int    // total size of the follow-ups' bodies
 }
 
 // execute runs the command and its follow-ups, depth first.
@@ -57,6 +57,7 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	if err != nil || refusal != nil {
 		return nil, refusal, err
 	}
+	// Record whose watchers to wake after the commit: those of the table, and those of each topic that it has named.
 	e.out.changed[change{table: string(info.name)}] = true
 	for _, topic := range tx.Topics() {
 		e.out.changed[change{table: string(info.name), topic: topic}] = true

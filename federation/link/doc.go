@@ -26,6 +26,9 @@
 //	other streams    encrypted records; the first plaintext byte is the Kind
 //	datagrams        encrypted; the first plaintext byte is the Kind; kind 0 is padding that makes a restarted peer answer
 //
+// On the control stream, retire announces that the sender will open no more streams, and drained that all its streams
+// have ended. promote puts a spare connection, left from simultaneous dials, into use.
+//
 // # Failure detection
 //
 // A restarted peer answers the first packet longer than 42 bytes with a stateless reset. The reset key is derived from

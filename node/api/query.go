@@ -47,7 +47,8 @@ type QueryResult struct {
 	Warnings []QueryWarning `json:"warnings,omitempty"`
 }
 
-// QueryWarning explains why a result may differ from the one intended.
+// QueryWarning explains why a result may differ from the one intended. The code "narrow_negation" means that a negated
+// Chinese word or network excludes only whole-word matches.
 type QueryWarning struct {
 	Code       string `json:"code" doc:"unknown_field or narrow_negation"`
 	Term       string `json:"term" doc:"the field or the word of the query"`
@@ -73,7 +74,8 @@ type StepCount struct {
 	Count uint64    `json:"count"`
 }
 
-// SiteAnswer reports how completely one site answered a query.
+// SiteAnswer reports how completely one site answered a query. The status "partial" means that the site did not search
+// all its records, and "late" that it did not answer before the deadline.
 type SiteAnswer struct {
 	Site    string        `json:"site"`
 	Status  string        `json:"status"` // answered, partial, late, offline, refused

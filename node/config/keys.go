@@ -7,7 +7,8 @@ import (
 
 // key describes one setting: its path in the file, its documentation, its destination field and its validation. field
 // returns a pointer to the destination. The pointer's type determines the value's format: *string, *bool, *int, *int64
-// (a size), *float64, *time.Duration, *[]string, *map[string]string, autoBool or limitValue.
+// (a size), *float64, *time.Duration, *[]string, *map[string]string, autoBool (true, false or auto) or limitValue (a
+// configurable resource limit).
 type key[T any] struct {
 	path       string
 	doc        string
@@ -178,6 +179,7 @@ func rangeOf(path string) (numericRange, bool) {
 		return numericRange{0, 1024}, true
 	case "snaplen":
 		return numericRange{0, 262144}, true
+	// The memory that each capture worker shares with the kernel.
 	case "ring":
 		return numericRange{0, 1 << 32}, true
 	// The number of leading bytes of a transferred file that rules inspect.
@@ -264,6 +266,7 @@ func Keys() []Key {
 	for _, k := range append(inputKeys(), failoverKey()) {
 		out = append(out, Key{inputsPath + "[]." + k.path, "", k.doc})
 	}
+	// A share is an external system to which alerts and events are forwarded.
 	for _, k := range shareKeys() {
 		out = append(out, Key{sharePath + "[]." + k.path, "", k.doc})
 	}

@@ -11,8 +11,8 @@ import (
 	"unicode"
 )
 
-// lexer splits a pattern into tokens. A word or a symbol is a Literal without a Kind, and the end of input is the zero
-// Literal.
+// lexer splits a STIX pattern into tokens. A word or a symbol is a Literal without a Kind, and the end of input is the
+// zero Literal.
 type lexer struct {
 	text       string
 	start, end int // offsets of the current token in text

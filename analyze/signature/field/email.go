@@ -34,8 +34,8 @@ func (mails carriedMails) valueAt(v *View, i int, get func(m *mime.Mail, k int) 
 	return nil, false
 }
 
-// emailBuffers returns the email keywords, for any protocol that carries mail. headerNeed and bodyNeed are the parser
-// progress at which values from the header and from the body are final.
+// emailBuffers returns the email keywords, for any protocol that carries mail in the directions dirs. headerNeed and
+// bodyNeed are the parser progress at which values from the header and from the body are final.
 //
 // severalMails means that a transaction may carry several mails. A buffer then has several values (Multi), and gains
 // more with each mail (Grows).
@@ -85,6 +85,7 @@ func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, severalMails bool, mails
 			},
 		},
 		{
+			// The URLs are the links in a mail's text, so even a single mail gains values after its header.
 			Names: []string{"email.url"},
 			Dirs:  dirs,
 			Need:  headerNeed,

@@ -13,18 +13,17 @@ import (
 )
 
 // readPDF reads a PDF sequentially rather than by its cross-references, because viewers repair those and so attackers
-// break them.
+// break them. p is the file, which may be nested in another. The files embedded in it become its child parts.
 func readPDF(p *Part) error {
 	var text []byte
 	rest := p.Data
 	for n := 1; len(rest) > 0 && p.canAddPart(); n++ {
 		var before, data []byte
 		before, data, rest = nextStream(rest)
-		// Record the facts from all objects before the stream. The second scan, below, gets only the stream's own
-		// names.
+		// Record any active content, such as scripts, in the objects before the stream.
 		p.scanPDFNames(before)
 		text = append(text, before...)
-		// The stream's own dictionary follows the last obj keyword.
+		// The stream's own dictionary follows the last obj keyword. Scan it again to get only the stream's names.
 		dictionaryStart := max(0, bytes.LastIndex(before, []byte(" obj")))
 		names := p.scanPDFNames(before[dictionaryStart:])
 		isImage := slices.Contains(names, "Image") && slices.Contains(names, "Width")

@@ -133,6 +133,7 @@ func niktoText(r *reader, text string) {
 			r.addUnreadable("line", "not understood", "")
 		}
 	}
+	// A missing line end may be the only sign that the file was cut off.
 	if !strings.HasSuffix(text, "\n") {
 		r.noteMissingNewline()
 	}

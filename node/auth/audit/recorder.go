@@ -33,6 +33,9 @@ type Config struct {
 
 // Recorder audits actions that change nothing and therefore have no command of their own: searches, failed logins and
 // refused calls. Without a quorum, its entries wait in the node's spool, a local queue, and keep their original time.
+//
+// An aggregator writes an entry when an actor first takes an action. It only counts the repeats within
+// aggregationWindow, and writes that repeat count as one further entry.
 type Recorder struct {
 	cfg          Config
 	searches     aggregator[Search]

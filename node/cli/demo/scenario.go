@@ -14,7 +14,7 @@ import (
 // below it, and counties below the city. A tail is a live subscription to a site's alerts.
 type scenario struct {
 	opts    Options
-	lab     *Lab
+	lab     *Lab // the nodes' processes and the simulated links between their sites
 	out     *printer
 	watcher *watcher
 	wg      sync.WaitGroup // background goroutines, such as alert tails
@@ -33,7 +33,7 @@ type scenario struct {
 	intrusion      compromise.HostStory // the compromised host's timeline, saved by the step "intrusion"
 	closedIncident string               // case number of the county's closed incident
 
-	summary Summary
+	summary Summary // the final output; its Balance counts the counties' alerts that arrived at the sites above
 }
 
 type step struct {

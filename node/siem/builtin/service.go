@@ -68,8 +68,8 @@ func (s *Service) key(name string) policy.Key {
 	return policy.Key{Issuer: s.cfg.Site.String(), Kind: policy.KindBuiltin, Name: name}
 }
 
-// Check validates a document before it is signed. It refuses a selector that matches nothing, which is most likely a
-// typo.
+// Check validates a document before it is signed. Each line is a switch, whose selector names one detection, a group of
+// them, or all. Check refuses a selector that matches nothing, which is most likely a typo.
 func Check(body []byte) error {
 	text, err := policy.Text(body)
 	var list builtin.Switches

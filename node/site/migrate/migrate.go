@@ -170,6 +170,7 @@ func (m *migration) build(keys *oldKeys) error {
 		return err
 	}
 	m.afterStep("membership")
+	// The term is saved with the spool. Delivery waits for a later term, when this node has the site's agreed state.
 	if err := copySpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.workPath, oldSpoolDir),
 		history.Term); err != nil {
 		return err

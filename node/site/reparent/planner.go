@@ -71,6 +71,7 @@ func (p *Planner) beginDraft() (d *draft, signedByCurrentRoot bool, err error) {
 	}
 	reports, err := register.Reports(p.Ledger, p.Site)
 	d = newDraft(stored, p.Self(), reports, time.Now())
+	// A chain begins with the signer's own certificate, which at the top site is the root.
 	signedByCurrentRoot = stored != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0])
 	return d, signedByCurrentRoot, err
 }
@@ -166,6 +167,7 @@ func (p *Planner) step(ctx context.Context) error {
 		}
 		d.notef("signed by the new root")
 	}
+	// Take each move one step further if the reports allow it, and bring the sites' keys up to date.
 	progressed := d.advance()
 	next := d.finish()
 	// next is nil if nothing has changed. A changed document that advances no move only refreshes keys or addresses,

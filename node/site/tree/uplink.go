@@ -259,6 +259,7 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 	if err != nil {
 		return nil, err
 	}
+	// This client receives the queries of the site above. The Hub answers them for this site and all sites below it.
 	queries, err := query.NewClient(query.ClientConfig{
 		Site:   t.Site,
 		Hub:    t.Hub,
@@ -271,9 +272,10 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 	replies := make(chan *wire.HeartbeatReply, 1)
 	heartbeatClient, err := register.NewHeartbeat(register.HeartbeatConfig{
 		Open:    openerFor(link.KindHeartbeat),
-		Summary: t.Subtree,
+		Summary: t.Subtree, // each heartbeat summarizes this site and all sites below it
 		Logger:  log,
 		OnReply: func(r *wire.HeartbeatReply) {
+			// The parent's clock is trusted unless it has made a jump that is not confirmed yet.
 			if r.GetClockTrusted() {
 				t.Clock.CompareWithParent(time.Unix(0, r.GetTime()))
 			}
@@ -288,17 +290,19 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 	}
 	t.Up.set(connection, uploader, heartbeatClient)
 	loops := []func(context.Context) error{
+		// A policy session decides only once which policies apply, so it must restart when the tree of sites changes.
 		connection.Run, uploader.Run, t.restartOnTopologyChange(policies.Run), queries.Run, heartbeatClient.Run,
 		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, openerFor(link.KindTopology)) },
 		func(ctx context.Context) error {
 			// Watch returns when the uplink must move to another site, or when ctx ends.
 			t.selector.Watch(ctx, route)
 			if ctx.Err() == nil {
-				connection.Leave()
+				connection.Leave() // the old connection closes when its last stream ends
 				stop()
 			}
 			return nil
 		},
+		// Observations are data outside the ledger, such as discovered assets, of which only the newest state is kept.
 		func(ctx context.Context) error { return t.Observations.Uplink(ctx, openerFor(link.KindObservations)) },
 		func(ctx context.Context) error { return t.recordHeartbeatReplies(ctx, replies) },
 		func(ctx context.Context) error { return t.watchParentCertificate(ctx, connection) },
@@ -443,7 +447,7 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 		// Gossip only if one of the three values has changed. Cut is the time at which the uplink went down, or ""
 		// while it is up.
 		meta := t.mesh.MetaOf(t.Config.Node)
-		role := t.Hooks.Role()
+		role := t.Hooks.Role() // "voter" if the node has a source of packets or logs, and "idle" otherwise
 		if meta.Cut != disconnectedSince || meta.Role != role || meta.Signs != t.isSigning() {
 			meta.Cut = disconnectedSince
 			meta.Role = role

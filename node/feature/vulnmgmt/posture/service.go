@@ -28,8 +28,8 @@ type Config struct {
 	Cases           *cases.Engine
 	Alerts          func(context.Context, triage.Filter) (triage.Listing, error)
 	Listed          func(host string) (name string, listed bool) // looks a host up in threat intelligence
-	Observations    *lwwstore.Store
-	Docs            *docstore.Store
+	Observations    *lwwstore.Store                              // holds the history of asset counts
+	Docs            *docstore.Store                              // holds the risks that assessors have entered
 	IsLeader        func() bool
 	Logger          *slog.Logger
 	// EachCompromised calls the function for every compromised host in a scope. Either addr or name may be missing.
@@ -43,7 +43,7 @@ type Service struct {
 	manualRisks                   *docstore.Collection[*Entry]
 
 	mu             sync.Mutex
-	cachedSnapshot *snapshot
+	cachedSnapshot *snapshot // the risk of all assets in one scope at one time
 }
 
 // censuses holds a census for each site. A census counts the site's assets by their combination of risk properties,

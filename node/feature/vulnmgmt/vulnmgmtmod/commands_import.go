@@ -305,6 +305,7 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, sho
 				// name.
 				return errors.New(err.Error())
 			}
+			// Dropped counts the findings that have no host, or exceed the limit for one host.
 			return command.Present(f, imported, err, func(imported vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
 					terminal.Clean(name), imported.Tool, imported.Hosts, imported.Findings, imported.Informational,

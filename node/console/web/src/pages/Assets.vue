@@ -34,9 +34,10 @@ import ImportExport from './dispatch/ImportExport.vue'
  * In a row, `asset` is the entry in the register and `machine` is the host as discovered on the network. Either can be
  * absent. `weak` summarizes the vulnerabilities. "cii" stands for critical information infrastructure.
  *
- * An "unclaimed" machine is not registered, and a "shadow" is an unregistered one that provides services. An "unseen"
- * asset is registered but has never been discovered. "overdue" means that the entry is due for review, and "unapproved"
- * that the machine has no valid record in the site's network admission register.
+ * An "unclaimed" machine is not registered, or belongs to no unit (organisation). A "shadow" is an unregistered one
+ * that provides services. An "unseen" asset is registered but has never been discovered. "overdue" means that the entry
+ * is due for review, and "unapproved" that the machine has no valid record in the site's network admission register. A
+ * "targeted" asset has both a vulnerability and open alerts. A row's `standing` is its registration status.
  */
 const { t } = useI18n()
 const { scope, site } = useScope()

@@ -20,7 +20,10 @@ import EnrolHostsDialog from './hosts/EnrolHostsDialog.vue'
 import ScoreTrend from './hosts/ScoreTrend.vue'
 import Updates from './hosts/Updates.vue'
 
-/** Hosts with an agent: their overall state, the shortcomings of each, and the updates sent to them. */
+/**
+ * Hosts with an agent: their overall state, the shortcomings of each, and the updates sent to them. `data.below` holds
+ * the statistics of the sites below. Adding hosts needs the right 'issue', which is the right to issue policies.
+ */
 const { t } = useI18n()
 const views = { hosts: HostList, updates: Updates, baseline: Baseline }
 const viewNames = ['hosts', 'updates', 'baseline'] as const

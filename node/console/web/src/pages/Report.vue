@@ -28,7 +28,8 @@ import { localizedWording } from '../words/wording'
  * In the API, `figures` holds the report's statistics, and `may` lists the actions that the user may take now. A
  * section's `gap` is the reason why it keeps the report from being submitted.
  * The section "fixes" is about tickets, and `figures.pending` lists the open ones. The action "return" sends a report
- * back to draft.
+ * back to draft. After a report is issued, "send" repeats a delivery that has failed, "read" acknowledges receipt, and
+ * "correct" starts a new version as a draft.
  */
 const { id } = defineProps<{ id: string }>()
 const { t, locale } = useI18n()
@@ -47,6 +48,7 @@ const sectionEditors = useTemplateRef<InstanceType<typeof SectionEditor>[]>('sec
 const actionToConfirm = ref<ReportRequest['action']>()
 const currentSection = ref('overview')
 
+/** Only this site's own reports link their numbers to the records behind them (`linked`). */
 const isOwnReport = computed(() => report.value?.site === tree.root?.site)
 const incompleteSectionCount = computed(() => report.value?.sections.filter((s) => s.gap).length)
 /** The actions in the header. The button that recounts the statistics is in the sidebar. */
@@ -74,7 +76,7 @@ const sectionCounts = computed<Record<string, string | number | undefined>>(() =
   const { regions, units, total } = report.value!.figures
   return {
     regions: regions.length,
-    units: units?.filter((u) => u.name).length,
+    units: units?.filter((u) => u.name).length, // a row without a name holds the remainder of the total
     incidents: formatCount(total['incidents']),
     fixes: `${formatCount(total['closed'])} / ${formatCount(total['tickets'])}`,
   }

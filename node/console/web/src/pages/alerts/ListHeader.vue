@@ -35,7 +35,7 @@ const { t } = useI18n()
 const { filter, query } = useAlertFilter()
 /**
  * The arrangement of the list. `by` is the field that it is grouped by, and `buckets` is true while the list shows one
- * row for each value of that field. `fold` puts the alert groups of one request into one row.
+ * row for each value of that field. `fold` puts the alert groups that one network request raised into one row.
  */
 const layout = useListLayout()
 const { codes } = useScope()

@@ -87,6 +87,7 @@ export function formatPerson(p?: Person): string {
   return p.site === tree.root?.site ? name : `${name} · ${nameOf(p.site)}`
 }
 
+/** Reports whether `p` includes the current user. A person without a name stands for anyone on duty at the site. */
 export const isMe = (p?: Person) => !!p && p.site === tree.root?.site && (!p.name || p.name === session.me?.name)
 
 /** Formats a group's triage state, with the user who holds it. */

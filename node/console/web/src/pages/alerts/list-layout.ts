@@ -18,6 +18,7 @@ const rowSorts = [
   'site',
   'state',
 ] as const
+// 'open' sorts buckets by the number of their groups that no analyst has taken or closed.
 const bucketSorts = ['level', 'time', 'count', 'outcome', 'name', 'groups', 'open'] as const
 const descendingByDefault = ['urgency', 'time', 'level', 'count', 'outcome', 'groups', 'open']
 const chineseSortKeys = { title: 'title_zh', name: 'name_zh' } as const
@@ -26,7 +27,7 @@ const chineseSortKeys = { title: 'title_zh', name: 'name_zh' } as const
  * The layout of the alert list, which is stored in the URL.
  *
  * A row is normally a group of alerts. With a grouping (`by`), the rows are buckets: each holds the groups of one rule,
- * attacker, victim or asset. With `fold`, the groups that one request raised share a row.
+ * attacker, victim or asset. With `fold`, the groups that one network request raised share a row.
  */
 export function useListLayout() {
   const by = useEnumParam('by', groupings)

@@ -33,7 +33,9 @@ const store = async (request: Request) => emit('done', await send(request))
 const importedRowCount = computed(() => (preview.answer ? preview.answer.added + preview.answer.changed : 0))
 /** A fault without a row number is about the column headings. */
 const headingError = computed(() => preview.answer?.faults.find((f) => !f.row))
+/** A row conflicts if it would make an existing entry describe something else. `overwrite` allows that. */
 const hasConflicts = computed(() => preview.answer?.faults.some((f) => f.code === 'conflict'))
+/** An empty cell keeps the stored value, unless `clear_empty` is set. */
 const keepsOldValues = computed(() => preview.answer?.notes?.some((n) => n.code === 'kept'))
 /** Translates the name of a column. The name column of persons has its own label. */
 const columnLabel = (name: string) =>

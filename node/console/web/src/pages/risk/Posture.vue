@@ -28,7 +28,8 @@ import { formatDateTime, formatMinute } from '../../words/time'
  * lists the inputs of each part. `data.cycle.period` is set during a key period (a time of heightened protection), when
  * the score is computed every hour.
  *
- * `data.assets` counts the scored assets, and `data.paths` the attack paths.
+ * `data.assets` counts the scored assets, and `data.paths` the attack paths. `data.partial` means that some of the
+ * week's alerts could not be counted.
  */
 const { t } = useI18n()
 const { data, error } = usePosture()
