@@ -47,7 +47,8 @@ func originalProgramName(originalFileName, program string) string {
 	return name
 }
 
-// setActor records the executable of the actor, the process that performs the event's activities.
+// setActor records the executable of the actor, the process that performs the event's activities. An activity is one
+// behaviour that a log event records, such as running a command. A deriver collects the activities of one event.
 func (d *deriver) setActor(path string) {
 	d.actor.path = strings.ToLower(path)
 	d.actor.program = programName(d.actor.path)
@@ -61,8 +62,10 @@ func (a actor) isRenamed() bool {
 }
 
 // readProcessStart derives the activities of a Windows process creation: the creation itself, its normalized command,
-// and the effects of that command.
+// and the effects of that command, which are the services, tasks and registry values that it creates.
 func (d *deriver) readProcessStart() {
+	// eventData returns a field of the event by its Windows name. sysmonText does the same, and also undoes Sysmon's
+	// doubling of percent signs.
 	d.setActor(d.eventData("Image"))
 	line := d.sysmonText("CommandLine")
 	programInLine, arguments := cmdline.CutProgram(line, fileName(d.actor.path))

@@ -75,7 +75,7 @@ func (f *Finding) partyNamed(name string) party {
 // isPublic reports whether p is a public address. These are the only named parties without a site.
 func (p party) isPublic() bool { return p.name != "" && p.site == "" }
 
-// host returns the lower-case host name in f.Entity, or "" if there is none.
+// host returns the lower-case host name in f.Entity, or "" if there is none. Windows events call the host "Computer".
 func (f *Finding) host() string {
 	for part := range strings.SplitSeq(f.Entity, ", ") {
 		if kind, name, _ := strings.Cut(part, ":"); kind == "host" || kind == "Computer" {
@@ -176,7 +176,8 @@ func (j *joiner) assign(i int, f *Finding) {
 	// In a pivot, the other end is itself a victim of an ongoing attack, which now spreads from it.
 	isPivot := false
 	otherProgress := j.progressByVictim[other]
-	// A victim's response, such as a backdoor's answer, is outward but still shows that the other end attacks.
+	// A victim's response, such as a backdoor's answer, is outward but still shows that the other end attacks. The
+	// finding's roles then name an attacker.
 	otherAttacks := !outward || f.Roles.Attacker != alert.SideUnknown
 	comesFromVictim := otherAttacks && otherProgress.attack.ifActiveAt(f) != nil
 	// If the other end is also a known attacker, it counts as a pivot only after it has been breached.
@@ -188,8 +189,8 @@ func (j *joiner) assign(i int, f *Finding) {
 	if attack == nil && outward && f.Stage != "" {
 		attack = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}
-	// An inside host that has attacked others, and then calls a command-and-control server, was attacking on that
-	// server's behalf.
+	// An inside host that has attacked others, and then calls a command-and-control server (the stage Control), was
+	// attacking on that server's behalf.
 	if attack == nil && outward && f.Stage == Control && !victim.isPublic() {
 		attack = j.attackByAttacker[victim].ifActiveAt(f)
 	}

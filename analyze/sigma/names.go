@@ -219,6 +219,7 @@ func fieldNames(field string, o Origin) []string {
 			}
 		}
 	}
+	// An alias is the name that Windows logs use for an event field, such as "Image" for process.executable.
 	if target, ok := event.LookupAlias(field); ok {
 		add(target.String())
 	}

@@ -33,7 +33,7 @@ const (
 	signLongSession
 
 	// The following signs speak against a web shell.
-	signEmbedded     // the opaque data is only a part of a larger document
+	signEmbedded     // the opaque (encrypted or encoded) data is only a part of a larger document
 	signNamedProgram // the user agent names a particular program, and neither a browser nor an HTTP package
 	signTypesFit     // the content types are those of a JSON or XML call, or of a particular protocol
 	signPage         // a web page has made the request
@@ -215,7 +215,8 @@ func contentSigns(t *http.Transaction, request, response opaqueForm) (signs sign
 	posesAsForm := hasPrefixFold(requestType, formType) && !isForm
 	posesAsPage := hasPrefixFold(requestType, "text/html")
 	signs.addIf(requestBody != "" && (posesAsForm || posesAsPage), signRequestMislabelled)
-	// A script that only prints its result leaves the server's default type.
+	// A script that only prints its result leaves the server's default type. If the opaque data is only embedded in a
+	// page, that type is correct.
 	hasDefaultType := responseType == "" || hasPrefixFold(responseType, "text/html")
 	signs.addIf(hasDefaultType && response != opaqueEmbedded, signResponseMislabelled)
 
@@ -228,7 +229,8 @@ func contentSigns(t *http.Transaction, request, response opaqueForm) (signs sign
 }
 
 // addressSigns returns the signs in the addresses of a flow. A server on the Internet lowers the score, because desktop
-// programs exchange opaque data with such servers all day.
+// programs exchange opaque data with such servers all day. viaProxy is set if the flow's server is a forward proxy. The
+// real server is then assumed to be on the Internet.
 func addressSigns(f *flow.Flow, r *http.Request, viaProxy bool) (signs signSet) {
 	isPublic := viaProxy || !isLocalAddress(f.Server.Addr())
 	signs.addIf(isPublic, signPublicServer)

@@ -63,7 +63,7 @@ type attack struct {
 type inspector struct {
 	*scanner
 	emit   func(*alert.Alert)
-	opaque opaqueFinder
+	opaque opaqueFinder // finds encrypted or encoded data in bodies, for web shell detection
 	// recentlyScanned is a hash table of the requests that were scanned recently. It prevents a second scan, since
 	// HTTP/2 delivers a stream again for every frame.
 	recentlyScanned [512]exchangeID
@@ -80,6 +80,8 @@ func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	in.maxWaiting = cmp.Or(d.waitingMax, waitingMax)
+	// The detector lists its inspectors so that Waiting can read their gauges. The pointers are weak, so that the list
+	// does not keep an unused inspector alive.
 	live := slices.DeleteFunc(d.inspectors, func(p weak.Pointer[inspector]) bool { return p.Value() == nil })
 	d.inspectors = append(live, weak.Make(in))
 	return in
@@ -190,7 +192,7 @@ func (in *inspector) findWaiting(id exchangeID) *attack {
 func (in *inspector) enqueue(a *attack) bool {
 	a.verdicts = slices.Repeat([]verdict{{outcome: alert.OutcomeAttempt}}, len(a.findings))
 	if in.waitingCount >= in.maxWaiting {
-		in.detector.reportedEarly.Add(1)
+		in.detector.reportedEarly.Add(1) // counts the attacks that are reported without waiting for the response
 		return false
 	}
 	if len(in.queue) >= 2*in.maxWaiting {
@@ -224,6 +226,8 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 	if responseComplete && len(r.Body.Data) < 8<<10 {
 		from = 0
 	}
+	// body is the part to examine in this call, and complete is set if that part is the entire body. start is the
+	// beginning of the body, where a simple web shell prints the output of a command.
 	observed := response{
 		status:   a.status,
 		latency:  a.latency,
@@ -234,7 +238,7 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 	}
 	if responseComplete {
 		observed.whole = unsafeString(r.Body.Data)
-		observed.decoded = decodeOutput(observed.whole)
+		observed.decoded = decodeOutput(observed.whole) // empty unless the body is mostly Base64 or hex
 	}
 	a.bytesScanned = len(r.Body.Data)
 	allSucceeded := true

@@ -141,8 +141,8 @@ type mismatch struct {
 	want string
 }
 
-// run matches the pattern against a span and fills the slots. On failure it leaves the slots unchanged and returns the
-// mismatch.
+// run matches the pattern against a span (a byte range of the log line) and fills the slots. On failure it leaves the
+// slots unchanged and returns the mismatch.
 func (p *pattern) run(ps *parseState, input span) (bool, mismatch) {
 	for !input.empty() && ps.text(input)[0] == ' ' {
 		input.from++
@@ -161,6 +161,8 @@ func (p *pattern) run(ps *parseState, input span) (bool, mismatch) {
 		}
 	}
 	if p.name != "" {
+		// A slot holds a span, but the name is not in the line. Copy it to the scratch buffer, to which spans can refer
+		// as well.
 		start := len(ps.scratch)
 		ps.scratch = append(ps.scratch, p.name...)
 		ps.setSlot(slotCase, ps.scratchSpan(start))
@@ -250,7 +252,7 @@ var levelWords = func() *keyIndex {
 	x := newKeyIndex(&caseFoldMap)
 	for i, w := range strings.Fields("emergency emerg panic fatal alert critical crit severe error err warning warn notice info information informational debug trace verbose " +
 		"ftl wrn inf dbg 致命 严重 错误 警告") {
-		x.set(w, i+1)
+		x.set(w, i+1) // the value must not be 0, which get returns for an unknown word
 	}
 	return x
 }()

@@ -160,6 +160,8 @@ func (p *Packet) decodeEtherType(t uint16, b []byte) Event {
 
 // decodeOther decodes the less common headers that can occur between Ethernet and IP. An E-Tag or MACsec header that is
 // too short, and a MACsec payload that is unreadable, are treated like an unknown EtherType.
+//
+// A header that leads to another link-layer header or EtherType is called a shim. p.shims counts the shims in a frame.
 func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	switch t {
 	case EtherTypePPPoES:
@@ -208,6 +210,7 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		}
 		return p.decodeEthernet(b[16:])
 	}
+	// Skip a tag that switches insert, such as a timestamp or a TRILL header. tagLen is 0 if there is none.
 	tagLen := switchTagLen(t, b)
 	if tagLen > 0 {
 		return p.followEtherType(b, tagLen, EventEthernetUnknownType)
@@ -219,15 +222,14 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	// Frames with an 802.3 length field (LLC), LLDP and the like carry no IP, but are not malformed. After a VLAN tag,
 	// however, an unknown type is an error, because detection rules expect that event.
 	p.Events.Add(EventEthernetUnknownType)
-	p.markUnknownEtherType(t)
+	p.markUnknownEtherType(t) // sets p.Unopened if the frame may hide IP traffic
 	if p.VLANs > 0 {
 		return p.fail(EventVLANUnknownType)
 	}
 	return EventNone
 }
 
-// shimsMax limits the shims in one frame. A shim is a header, such as VN-Tag or MACsec, that leads to another
-// link-layer header or EtherType. Packet.shims counts them.
+// shimsMax limits the shims, such as VN-Tag or MACsec headers, in one frame.
 const shimsMax = 4
 
 // followEtherType continues decoding after a shim, with the EtherType at offset off. It fails if shimsMax is exceeded.
@@ -336,7 +338,7 @@ func (p *Packet) decodeNull(b []byte) Event {
 		p.EtherType = EtherTypeIPv6
 		return p.decodeIPv6(b[4:])
 	}
-	p.markUnknownType(UnopenedLinkType, uint16(LinkNull))
+	p.markUnknownType(UnopenedLinkType, uint16(LinkNull)) // sets p.Unopened and records the link type
 	return p.fail(EventNullUnsupported)
 }
 

@@ -97,7 +97,7 @@ func parseSmuxFrame(data []byte, command byte) uint16 {
 }
 
 // addHandshakeRecord learns how many bytes the cipher adds to a record. Before TLS 1.3, the encrypted Finished message
-// shows that number, because its plaintext has a fixed size.
+// shows that number, because its plaintext has a fixed size. A number above maxOverhead is implausible and is ignored.
 func (m *muxState) addHandshakeRecord(dir flow.Direction, recordType byte, size int) {
 	switch recordType {
 	case tlsChangeCipherSpec:
@@ -159,9 +159,11 @@ func (o *Observer) observeKCP(s *State, p *packet.Packet, f *flow.Flow, dir flow
 		number := binary.LittleEndian.Uint32(rest[12:])
 		// s.position is the next expected sequence number, so retransmitted segments are skipped.
 		if rest[4] == kcpPush && end > kcpHeader && number >= s.position[dir] {
-			// If the first data seen is the client's segment 0, it is certain which side opened the flow.
+			// If the first data seen is the client's segment 0, it is certain which side opened the flow. s.packets
+			// counts the earlier packets with data.
 			s.knowsRoles = s.knowsRoles || s.packets == 0 && number == 0 && dir == flow.ToServer
 			s.position[dir] = number + 1
+			// The last argument is the number of new bytes in the flow, here the length of the segment's data.
 			o.observeData(s, p, f, dir, rest[kcpHeader:end], binary.LittleEndian.Uint32(rest[20:]))
 		}
 		rest = rest[end:]
@@ -181,7 +183,8 @@ func findKCP(data []byte) []byte {
 	return data
 }
 
-// isKCP reports whether data consists of whole KCP segments.
+// isKCP reports whether data consists of whole KCP segments. The length of each must fit in 16 bits, so bytes 22 and 23
+// of its header must be zero.
 func isKCP(data []byte) bool {
 	for len(data) >= kcpHeader && data[4] >= kcpPush && data[4] <= kcpLastType && data[22]|data[23] == 0 {
 		end := kcpHeader + int(binary.LittleEndian.Uint16(data[20:]))

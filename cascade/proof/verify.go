@@ -40,6 +40,9 @@ type Report struct {
 // same origin site, class and epoch. An epoch is one unbroken period of the origin's history; a restore begins a new
 // one. The head of a stream at a sequence number is the chain's hash after that record. Field names and error messages
 // call a stream a "lane", and an epoch a "life".
+//
+// A record consists of parts. An export can withhold a part, such as one with identifying data, by replacing its
+// content with its hash. The record can still be verified.
 type StreamReport struct {
 	journal.Lane        // the stream
 	First, Last  uint64 // range of sequence numbers in the file
@@ -49,7 +52,7 @@ type StreamReport struct {
 	Signed       uint64 // the origin's signature covers all records up to this sequence number
 	Whole        bool   // the file has the stream unbroken from its first record
 	Receipts     []Receipt
-	epochIDs     []journal.Hash
+	epochIDs     []journal.Hash // normally one, but distinct epochs of the origin can have the same number
 	branchEnds   []branchEnd
 }
 
@@ -311,6 +314,7 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 			}
 		}
 	}
+	// RootOf combines the hashes of the records into the root of a hash tree, which stands for the batch in the chain.
 	headAfter := journal.Next(headBefore, first, len(recordHashes), acceptedAt, journal.RootOf(recordHashes))
 	stream.Records += uint64(len(recordHashes))
 	v.Records += uint64(len(recordHashes))

@@ -16,7 +16,8 @@ import (
 const magic = "fengsui export v1\n"
 
 // These are the kinds of frames. A frame consists of its kind, the length of its content, and the content.
-// frameExporter names the exporting site and the time, and frameStatement holds one signed statement.
+// frameExporter names the exporting site and the time. frameStatement holds one signed statement, in which a site
+// attests to the state of a hash chain of records.
 const (
 	frameExporter  = 'F'
 	frameStream    = 'L'
@@ -30,10 +31,11 @@ const (
 //
 // A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. A class
 // is a category of records, such as alerts. An epoch is a period of the site's history; a restore begins a new one.
+// Epochs are numbered. Two distinct epochs of a site can get the same number, so each also has a hash as its ID.
 // Package journal also calls a stream a Lane.
 type Stream struct {
 	journal.Lane                   // identifies the stream: origin, epoch and class
-	Lives        []journal.Hash    // epoch IDs: hashes that distinguish epochs with the same number
+	Lives        []journal.Hash    // IDs of the epochs that have the stream's epoch number; normally one
 	Signed       []*journal.Signed // signed statements about the stream's epoch and chain hashes
 }
 
@@ -115,9 +117,11 @@ func (w *Writer) beginEntry(e *journal.Entry) ([]byte, error) {
 	return append(b, e.Before[:]...), nil
 }
 
-// Batch adds a batch with its records, some parts of which may have been withheld. The frame also holds the time at
-// which the origin accepted the batch (Ingest), and the leaf hash of each record. A leaf hash covers all parts of its
-// record.
+// Batch adds a batch with its records. The frame also holds the time at which the origin accepted the batch (Ingest),
+// and the hash of each record, which is a leaf of the batch's hash tree.
+//
+// A record consists of parts. The caller may have withheld a part, such as one with identifying data, by replacing its
+// content with its hash. That does not change the hash of the record, so the record can still be verified.
 func (w *Writer) Batch(e *journal.Entry, records []journal.Record) error {
 	b, err := w.beginEntry(e)
 	if err != nil {

@@ -146,7 +146,7 @@ func (s *suricata) start(ctx context.Context, dir string, args ...string) (*proc
 	if err != nil {
 		return nil, err
 	}
-	if err := p.waitForLog(ctx, "Engine started", nil); err != nil {
+	if err := p.waitForLog(ctx, "Engine started", nil /* onPoll */); err != nil {
 		p.stop()
 		return nil, err
 	}

@@ -65,7 +65,7 @@ type Lane struct {
 	Epoch  uint32
 }
 
-// Stream is the usual name of Lane. The type keeps its older name, because exported structs embed it.
+// Stream is the usual name of Lane. It is only an alias, because exported structs embed the type under the other name.
 type Stream = Lane
 
 // Block is the footer's index entry for one block, a group of records that is compressed as a whole. Ingest and Event
@@ -112,7 +112,8 @@ type stretchPart struct {
 // Footer is the index of the contents of a segment, which is one archive file.
 //
 // A site keeps all records of one class, from all streams, in one log called a journal. A record's journal position is
-// its index in that log. Run identifies the range of the journal that the segment holds.
+// its index in that log. Run identifies the range of the journal that the segment holds. It has the class, the range's
+// number within that class, and the position of its first record.
 type Footer struct {
 	Run       Run
 	Blocks    []Block
@@ -142,7 +143,7 @@ func (f *Footer) Shares() map[string]uint64 {
 			if part.bytes > 0 {
 				storedBytes := uint64(f.Blocks[part.block].length)
 				share := storedBytes * uint64(part.bytes) / blockTotals[part.block]
-				shares[s.Origin] += max(1, share)
+				shares[s.Origin] += max(1, share) // rounding must not reduce the share of stored records to zero
 			}
 		}
 	}
@@ -283,6 +284,7 @@ func decodeFooter(b []byte) (*Footer, error) {
 		block.Level = c.u8()
 		block.ids = c.idRanges()
 		positionOverflows := position+uint64(block.Records) < position
+		// sealedBytesMax is the maximum size of a block after compression and encryption.
 		if block.Records == 0 || block.length > sealedBytesMax || positionOverflows {
 			return nil, fmt.Errorf("%w: footer's block %d of %d is invalid", ErrDamaged, i, blocks)
 		}

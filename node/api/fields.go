@@ -81,7 +81,7 @@ func (ro *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
 	o := OperationOf(ctx)
 	// Names are not checked on public routes, because a failed login must reach the audit trail with any user name.
 	// They are not checked on the routes for third-party platforms either, because a report must not be lost on account
-	// of its title.
+	// of its title. Other routes opt out with AnyNames, for example to accept the name of a malware sample.
 	anyNames := o.Public || o.Platform || o.AnyNames
 	checker := bodyChecker{schemas: ro.Huma.OpenAPI().Components.Schemas, checkNames: !anyNames}
 	return checker.checkValue(declared.Content[jsonType].Schema, value)

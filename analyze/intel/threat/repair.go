@@ -97,6 +97,7 @@ func foldValue(value string) string {
 		path = value[pathStart:]
 		value = value[:pathStart]
 	}
+	// Fold converts full-width characters to ASCII and removes invisible ones, but it leaves "。" alone.
 	return strings.ReplaceAll(document.Fold(value), "。", ".") + path
 }
 
@@ -113,11 +114,13 @@ var hasExplicitZone = regexp.MustCompile(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:
 
 // ParseTime parses a time as people, spreadsheets and feeds write it. zone applies unless the text names one.
 func ParseTime(s string, zone *time.Location) (time.Time, bool) {
+	// ParseTimeIn reads Unix timestamps and the formats that programs write, and knows abbreviations of zones.
 	t, ok := document.ParseTimeIn(s, zone)
 	if ok && hasExplicitZone.MatchString(s) {
 		return t, true
 	}
-	// For a text without a zone, the result of ParseDate takes precedence.
+	// ParseDate reads the forms that people and spreadsheets write, such as 2026年1月5日, 20260105 or the serial number
+	// 46027. For a text without a zone, its result takes precedence.
 	if date, err := document.ParseDate(s, zone); err == nil {
 		return date.UTC(), true
 	}

@@ -97,12 +97,13 @@ func Text(raw []byte) []byte {
 // Check parses l and compares the event with its expectations. received is the line's arrival time.
 func Check(r *normalize.Reader, l Line, received time.Time) Result {
 	text := Text(l.Bytes)
+	// Parse the part of the line before its message, such as a syslog header. Times without a zone are in China's.
 	var h logs.Header
 	h.Read(text, received, logs.China())
 	var e event.Event
 	e.Reset("", received)
 	res := Result{Line: l, Fields: len(l.Expect)}
-	// Unread means that no pack matched the line.
+	// Unread means that no pack matched the line. Otherwise the event's kind is the name of the pack.
 	if r.Line(text, &h, normalize.Hints{Received: received}, &e) != normalize.Unread {
 		res.Pack = e.Kind
 	}

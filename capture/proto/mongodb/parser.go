@@ -105,6 +105,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	if len(b) < headerBytes {
+		// The header is incomplete. Wait for more data only if either end of the flow uses MongoDB's default port.
 		if p.Port(27017) {
 			return proto.Maybe
 		}
@@ -124,6 +125,7 @@ func Recognise(p *proto.Probe) proto.Match {
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	consumed := 0
 	for {
+		// f.Taken is the number of input bytes that Next has consumed. f.Bytes is nil if no message is ready yet.
 		f, ok := p.frames.Next(dir, b[consumed:])
 		consumed += f.Taken
 		if !ok {
@@ -192,7 +194,7 @@ func (p *Parser) handleRequest(
 		t.Mechanism = req.mechanism
 		t.login = req.user
 		t.SetCommand(req.name, req.text)
-		t.Cut = t.Cut || truncated
+		t.Cut = t.Cut || truncated // t.Cut marks the recorded statement as truncated
 		if req.collection != "" {
 			t.Objects = []string{req.collection}
 		}

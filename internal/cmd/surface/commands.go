@@ -29,6 +29,7 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 		if start == nil {
 			return nil, nil, fmt.Errorf("the code of the command %q is not found at %s:%d", c.Name, c.File, c.Line)
 		}
+		// Spellings lists every name that invokes the command.
 		for _, name := range c.Spellings {
 			w := &callWalker{source: s, factPrefix: name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
 			w.walk(start, scope{})
@@ -65,6 +66,7 @@ func (s *source) findCommand(c cli.Description) ast.Node {
 	group, verb, _ := strings.Cut(c.Name, " ")
 	for _, file := range s.commands {
 		name := s.fset.Position(file.Pos()).Filename
+		// name begins with the package's import path. Without the module's name, it is the path within the repository.
 		inCommandFile := strings.HasSuffix(c.File, strings.TrimPrefix(name, "fengsui"))
 		for n := range ast.Preorder(file) {
 			switch n := n.(type) {
@@ -107,7 +109,7 @@ type callWalker struct {
 	factPrefix string
 	printed    facts
 	flags      []string
-	inAPI      map[string]bool // Go types whose fields api.txt lists
+	inAPI      map[string]bool // Go types whose fields are in api.txt, the list of facts about the HTTP API
 	seen       map[string]bool
 }
 

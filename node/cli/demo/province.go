@@ -27,7 +27,7 @@ const (
 )
 
 // provinceScenario is the scenario for --shape. It runs as many sites as a real province has, each as a process with
-// its own ledger. Only the province has an event store.
+// its own ledger, the store for the site's alerts and state. Only the province has an event store.
 //
 // The scenario's lab holds these processes. The reconciler counts the alerts that the sites raise, and checks that they
 // reach the ledgers of the sites above.
@@ -94,6 +94,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 	for i, codes := range tierCodes {
 		firstOfTier := len(l.Nodes)
 		for _, code := range codes {
+			// Give the site one node, named n1. This appends the node to l.Nodes, but does not start it.
 			if _, err := l.ReserveNodes(code, "n1"); err != nil {
 				return err
 			}
@@ -105,6 +106,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 			if n == p.provinceNode {
 				return l.startFirstNode(ctx, n, nil /* parent */)
 			}
+			// enforcementSettings lets the node enforce block lists in a network namespace of its own.
 			if err := l.enrol(ctx, n, l.RunningNode(parentOf(n.Site)),
 				append(enforcementSettings(n), smallReserve, "store.off=true")...); err != nil {
 				return err

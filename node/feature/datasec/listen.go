@@ -114,7 +114,8 @@ func (l *listener) flush(ctx context.Context) error {
 func (l *listener) handleCall(call *apiwatch.Call) {
 	// Count the call as evaluated, but only after it has been handled.
 	defer l.Judged.Add(1)
-	defer l.tap.Done(call)
+	defer l.tap.Done(call) // releases the call's space in the tap's queue
+	// The scheme defines the classes of sensitive data and their grades.
 	verdict := l.evaluator.Call(l.Scheme(), call)
 	source := l.sourcesByID[call.Source]
 	if source == nil || source.excludes(verdict.Path) {

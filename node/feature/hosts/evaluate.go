@@ -37,8 +37,9 @@ type evaluation struct {
 	Penalties Costs `json:"costs"`
 }
 
-// MissingUpdate is an update that a host is missing. An update is a package patch or a signature library. The field
-// Update holds its ID, and InstalledVersion is the version on the host's disk.
+// MissingUpdate is an update that a host is missing. An update is a package patch or a signature library, which is a
+// file of malware signatures for the host's scanner. The field Update holds its ID, and InstalledVersion is the version
+// on the host's disk.
 type MissingUpdate struct {
 	Update           string `json:"update"`
 	InstalledVersion string `json:"has,omitempty" doc:"the version on its disk"`
@@ -130,6 +131,7 @@ func (u *Update) missingOn(report *protocol.Findings, allowedActions []string) *
 			missing.InstalledVersion = report.Libraries[i].Version
 		}
 		// A host needs a signature library if its version is older, or if it has none and accepts libraries.
+		// These versions are ordered by Debian's rules on every system.
 		installed := missing.InstalledVersion != ""
 		outdated := installed && software.Deb.Compare(missing.InstalledVersion, u.TargetVersion) < 0
 		absentButAccepted := !installed && slices.Contains(allowedActions, protocol.DoLibrary)
@@ -212,7 +214,7 @@ func (po *policy) buildSurvey(name string, s *Status, report *protocol.Findings)
 				Component:   u.Name,
 				Version:     missing.InstalledVersion,
 				FixedIn:     u.TargetVersion,
-				IDs:         slices.Clone(u.Fixes),
+				IDs:         slices.Clone(u.Fixes), // the vulnerabilities that the update fixes, such as CVE numbers
 				Description: u.Note,
 				Evidence:    strings.Join(missing.Programs, " "),
 			}

@@ -20,13 +20,16 @@ import (
 // the value. Key has the form kind:value, and is the name by which alerts refer to the entry. Profile holds the value's
 // attributes, and Standing holds its state. WeightedClaims lists the individual claims. A claim's weight is the product
 // of its confidence, its source's trust and its freshness.
+//
+// An entry is in force, which means that it is matched against traffic and logs, if its state is active or watched. A
+// match of an active entry raises an alert. A match of a watched entry is only counted.
 type Entry struct {
 	Key   string `json:"key" doc:"as alerts name it"`
 	Value string `json:"value"`
 	claim.Profile
 	claim.Standing
-	// HoldReason is set if the entry would probably match harmless traffic, and says why. Such an entry is not in
-	// force.
+	// HoldReason is set if the entry would probably match harmless traffic, and says why. Such an entry gets the state
+	// claim.Held instead of being in force.
 	HoldReason     string                `json:"why,omitempty" doc:"it is held"`
 	WeightedClaims []claim.WeightedClaim `json:"voices"`
 
@@ -67,7 +70,8 @@ type view struct {
 // source is a source of intelligence that is loaded in memory, such as a feed. Its claims are stored in files called
 // parts. The exception is the manual source, which holds the claims that users enter in InlineClaims.
 type source struct {
-	catalogueSource
+	catalogueSource // the fields that are passed to the sites below, such as Name, Trust, Parts and InlineClaims
+
 	site        identity.Site
 	tables      []*index.Table // the in-memory form of each of Parts
 	warningList *guard.Guard
@@ -149,6 +153,8 @@ func (v *view) buildEntry(key string, places []index.Place, now time.Time) *Entr
 		return nil
 	}
 	parsed := claim.FromKey(key)
+	// Weigh sets the Weight of each claim, and derives the entry's confidence and state from them. Join merges the
+	// claims' descriptive fields.
 	confidence, standing := claim.Weigh(weighted, now)
 	e := &Entry{
 		Key:            key,
@@ -158,7 +164,8 @@ func (v *view) buildEntry(key string, places []index.Place, now time.Time) *Entr
 		WeightedClaims: weighted,
 	}
 	e.Confidence = confidence
-	// An unconfirmed report from a single site must not trigger an automatic response.
+	// An unconfirmed report from a single site must not trigger an automatic response. This sets AlertOnly if the entry
+	// is active only because of such a report.
 	e.discountUnconfirmed(now)
 	// An entry with a manual claim that still has weight is checked with the more permissive guard.
 	g := &v.feedGuard

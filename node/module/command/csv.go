@@ -20,6 +20,8 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 	var header []string
 	columns := map[string]int{}
 	lines := make([][]string, len(rows))
+	// On a terminal, control characters are replaced with spaces. Elsewhere they are written in the form \u001b, and
+	// tabs and line ends are kept.
 	escape := func(cell string) string {
 		if onTerminal {
 			return terminal.Clean(cell)
@@ -32,6 +34,7 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 			if !ok {
 				column = len(header)
 				columns[name] = column
+				// EscapeFormula puts an apostrophe before a cell that a spreadsheet might run as a formula.
 				header = append(header, document.EscapeFormula(escape(name)))
 			}
 			lines[i] = padCells(lines[i], column+1)

@@ -27,7 +27,10 @@ type Known struct {
 	Assets asset.Directory
 	Zones  *zone.Table
 	Relays *relay.Table
-	Home   func(netip.Addr) bool // nil means the private addresses
+	// Home reports whether an address is in the site's home network. If it is nil, the home network consists of the
+	// private addresses. An address counts as inside the site (isInside) if it is in that network, or belongs to one of
+	// the assets, units or zones.
+	Home func(netip.Addr) bool
 }
 
 // Label returns a copy of the alert with added metadata. It adds the roles, which say which end is the attacker and

@@ -69,8 +69,10 @@ type Progress struct {
 	Detail string `json:"detail,omitempty"`
 	Alive  bool   `json:"alive"`
 
-	Version   string `json:"version,omitempty" doc:"of the program that the node was last known to run"`
-	Overtaken bool   `json:"overtaken,omitempty" doc:"with the stage done: the node keeps a program that was installed after the order"`
+	Version string `json:"version,omitempty" doc:"of the program that the node was last known to run"`
+	// Overtaken is set if the node has ignored the order, because its program was installed after the order was issued.
+	// Its stage is then Done.
+	Overtaken bool `json:"overtaken,omitempty" doc:"with the stage done: the node keeps a program that was installed after the order"`
 }
 
 // waitReason returns why the node self must wait for the other nodes of its site, or "" if it may upgrade now. No node
@@ -83,6 +85,7 @@ func waitReason(self string, nodes []Progress) string {
 	for _, p := range nodes {
 		switch {
 		case p.Node == self:
+		// A node on trial restarts to switch versions, so it is not reported as down. The next case waits for it.
 		case !p.Alive && p.Stage != Trying:
 			return "waits for " + p.Node + ", which is down"
 		// Nodes take turns in the order of their names. Earlier ones must be done, and later ones at least ready.

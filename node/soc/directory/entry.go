@@ -32,7 +32,8 @@ type Person struct {
 	Mail  string `json:"mail,omitempty"`
 	// Language is the language of the messages sent to the person. The default is Chinese.
 	Language string `json:"language,omitempty" enum:",zh,en" doc:"of messages; Chinese without it"`
-	Account  string `json:"account,omitempty" doc:"the name with which the person logs in"`
+	// Account is the name with which the person logs in to this platform.
+	Account string `json:"account,omitempty" doc:"the name with which the person logs in"`
 	// Logins lists the person's accounts in business systems, each in the form system:account.
 	Logins []string `json:"logins,omitempty" doc:"in business systems, each as system:account"`
 	// Roles lists the roles in the emergency plan that the person holds directly, not through the unit.
@@ -153,6 +154,7 @@ func (a *Asset) columns() []column {
 		{"ip", "IP地址", &a.IP, address},
 		{"system", "业务系统", &a.System, freeText},
 		{"place", "部署位置", &a.Place, freeText},
+		// The owner is normalized like any person's name. Unlike the format fullName, this one allows an empty value.
 		{"owner", "责任人", &a.Owner, format{normalize: fullName.normalize}},
 		{"unit", "单位", &a.Unit, unitName},
 		{"importance", "重要性", &a.Importance, oneOf(General, "一般", Important, "重要", EspeciallyImportant, "特别重要")},

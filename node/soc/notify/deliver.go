@@ -89,7 +89,7 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 // independent: one that hangs does not delay the others.
 func (n *Notifier) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	senders := task.Group{Stop: cancel}
+	senders := task.Group{Stop: cancel} // Stop is called if a goroutine of the group panics
 	defer senders.Wait()
 	defer cancel()
 	busyQueues := map[string]bool{}
@@ -164,6 +164,7 @@ func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) erro
 			return false
 		}
 		s.startNextRound(notice)
+		// The notice becomes Unanswered if no round is left. Count and log that it has reached nobody.
 		if notice.State == Unanswered {
 			n.recordUnreached(notice, "all were called, and nobody has confirmed")
 		}
@@ -171,8 +172,8 @@ func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) erro
 	})
 }
 
-// priority returns 0 for alerts, 1 for other urgent notices and 2 for the rest, so that a warning to a thousand units
-// does not delay the call to the duty officer.
+// priority returns 0 for alerts, 1 for other urgent notices and 2 for the rest, so that a warning to a thousand
+// organizations does not delay the call to the duty officer.
 func priority(notice *Notice) int {
 	switch {
 	case notice.Kind == KindAlert:

@@ -130,6 +130,7 @@ func findSameAct(lines [][]row, report *Group) int {
 func likenessOf(report, other *Group) likeness {
 	isClose := report.First.Sub(other.Last) <= maxReportLag && other.First.Sub(report.Last) <= maxReportLag
 	switch {
+	// ReportedBy names the security device. Two groups from the same device count as separate acts.
 	case !isClose, other.ReportedBy == report.ReportedBy:
 		return differentActs
 	case report.Msg == other.Msg:

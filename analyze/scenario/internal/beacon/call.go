@@ -30,8 +30,8 @@ type Call struct {
 	fingerprint usage      // the same for the client's TLS fingerprint
 
 	// A probe is a TCP connection that the server did not accept. Probes count as calls only once they repeat.
-	// firstProbeStart is the start of the earlier probe that this call is the first to repeat, in Unix milliseconds,
-	// or 0.
+	// The first probe is therefore left out, and the call that first repeats it carries its start in firstProbeStart,
+	// in Unix milliseconds. For all other calls, the field is 0.
 	firstProbeStart int64
 }
 
@@ -192,7 +192,8 @@ func IsDomain(text string) bool {
 	return dot > 0 && strings.Trim(text[dot+1:], "0123456789") != ""
 }
 
-// readName returns the host name in a field, or "" if the field is missing or holds an address.
+// readName returns the host name in a field, or "" if the field is missing or holds an address. Besides domains, it
+// accepts names without a dot.
 func readName(e *event.Event, field event.Name) string {
 	name := strings.TrimSuffix(strings.ToLower(e.Text(field)), ".")
 	if !IsDomain(name) && (len(name) > maxNameBytes || strings.ContainsAny(name, ".:")) {
@@ -211,6 +212,7 @@ func registeredDomain(name string) string {
 	if err != nil || slices.Contains(sharedDomains, domain) {
 		return name
 	}
+	// Split knows the providers of dynamic DNS. For a name under one of them, its domain includes the customer's label.
 	if dynamic := dnswatch.Split(name).Domain(); len(dynamic) > len(domain) {
 		return dynamic
 	}

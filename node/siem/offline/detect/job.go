@@ -40,8 +40,8 @@ type job struct {
 	fileStore         *file.Store
 	evidence          *evidence.Store
 	extraDetectors    []engine.Detector // in addition to the signature rules, such as indicators and YARA
-	digests           []file.Digest
-	budget            *budget.Budget // memory limit shared by all workers
+	digests           []file.Digest     // hash algorithms to apply to the files found in traffic
+	budget            *budget.Budget    // memory limit shared by all workers
 	workersMu         sync.Mutex
 	workers           []*worker
 	sources           []source.Source
@@ -118,6 +118,8 @@ func (j *job) ruleset(set *signature.Set) *engine.Ruleset {
 func (j *job) config() pipeline.Config {
 	cfg := j.opts.pipeline()
 	cfg.Budget = j.budget
+	// A frame here is a named part of a flow, such as an HTTP request. The pipeline extracts only the frames that the
+	// engine's detectors inspect.
 	cfg.Frames = j.eng.Frames
 	if len(j.digests) > 0 || j.fileStore != nil {
 		cfg.Files = &file.Config{Store: j.fileStore, StoreAll: j.fileStore != nil, Digests: j.digests}
@@ -254,7 +256,7 @@ func (j *job) close() error {
 			}
 		}
 		if w.recorder != nil {
-			j.evidence.Release(w.recorder)
+			j.evidence.Release(w.recorder) // closes the recorder
 		}
 	}
 	if j.evidence != nil {
@@ -265,6 +267,7 @@ func (j *job) close() error {
 	if j.eveOut != nil && j.opts.eveTypes.Has("stats") {
 		eve.WriteStats(j.eveOut, j.opts.iface, j.totals())
 	}
+	// The state consists of the data sets that rules have asked to save.
 	if err := j.saveState(); err != nil {
 		j.fail(err)
 	}

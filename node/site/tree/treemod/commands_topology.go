@@ -321,6 +321,7 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 		if time.Now().After(deadline) {
 			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.timeout, reason)
 		}
+		// Message translates the reason into the user's language.
 		progress.Show("%s", o.Env.Message(reason))
 		task.Sleep(ctx, treePollInterval) // if ctx ends, the next request fails
 	}

@@ -41,10 +41,12 @@ type Module struct {
 	sensor    *sensormod.Module
 	dispatch  *dispatchmod.Module
 
+	// Service embeds the triage.Service, and connects it to this node's accounts, records and evidence. It is nil until
+	// the module is open.
 	Service *Adapter
 }
 
-// New returns the module, not yet open.
+// New returns the module, not yet open. It sets hooks, which are the callbacks through which other modules use triage.
 func New(
 	mesh *mesh.Mesh, tree *tree.Tree, policy *policymod.Module, masking *maskingmod.Module,
 	records *recordsmod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
@@ -66,6 +68,7 @@ func New(
 	m.policy.Hooks.IsReservedName = triage.IsReservedName
 	// PartialGroup builds a group from this one alert, which is enough to compute the ID of the alert's group.
 	m.sensor.Hooks.GroupOf = func(a *api.Alert) string { return string(feed.PartialGroup(a).ComputeID()) }
+	// The dispatch module notifies people, and needs the triage service to find the open alert groups.
 	m.dispatch.Hooks.Alerts = func() *triage.Service { return m.Service.Service }
 	return m
 }
@@ -85,10 +88,11 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openTriage(); err != nil {
 		return err
 	}
-	// FoldWindow is the time for which the repeats of an alert are aggregated. Closing a group covers only the alerts
-	// that were older than that.
+	// Closed maps each closed group to the time up to which its alerts are resolved. That is FoldWindow before the
+	// closing, because repeats of an alert are aggregated for that long before they are recorded, and may reopen it.
 	m.sensor.Hooks.ClosedGroups = func() (map[string]time.Time, error) { return m.Service.Closed(m.Config.FoldWindow) }
 	m.sensor.Hooks.AlertByID = m.records.Reader.ByID
+	// Wrap the handler of queries from other sites, so that it also answers queries for an alert's evidence.
 	m.tree.Hooks.Searcher = m.evidenceSearcher()
 	// Exchange acts with other sites: Serve handles the child sites, and Uplink handles the parent.
 	m.tree.Replicate(link.KindActs, m.Service.actLog.Serve, m.Service.actLog.Uplink)
@@ -111,6 +115,7 @@ func (m *Module) ProtectEvidence(groups func(context.Context) ([]string, error))
 }
 
 func (m *Module) routes(r *api.Router) {
+	// Builtin lets the routes look up the built-in detection that raised a group.
 	triageRoutes(r, m.detection.Builtin, m.Service)
 	evidenceRoutes(r, m.Service)
 	similarRoutes(r, m.Service)

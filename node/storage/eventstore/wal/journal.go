@@ -52,7 +52,7 @@ type Config struct {
 	Logger       *slog.Logger
 }
 
-// Journal is the queue of events on disk.
+// Journal is the queue of events on disk. It stores each batch of events as one record in a segment.
 type Journal struct {
 	cfg    Config
 	codecs sync.Pool // *batchCodec
@@ -60,7 +60,7 @@ type Journal struct {
 	mu           sync.Mutex
 	segments     []*segment // oldest first; only the last is written to, and only if this process created it
 	nextSequence uint64     // the next event's sequence number
-	total        Totals     // events accepted since the journal was created
+	total        Totals     // events accepted since the journal was created, counted by event class
 	bytes        int64      // allocated on disk
 	readers      map[*Reader]bool
 	changed      chan struct{} // closed and replaced when there is new data or free space

@@ -122,8 +122,8 @@ export function formatEventLine(e: Record<string, string>): string {
 }
 
 /**
- * Formats an alert's transcript as a text file. The file identifies the packet capture by its SM3 digest. `hits` are
- * the places where the rule matched.
+ * Formats an alert's transcript as a text file. The second argument is the alert's evidence. The file identifies the
+ * packet capture by its SM3 digest. Each of `hits` names an `option` of the rule, and the `buffer` in which it matched.
  */
 export function transcriptFile(
   alert: Schemas['PlacedAlert'],
@@ -141,6 +141,7 @@ export function transcriptFile(
   ])
   const streamLines = (transcript?.stream ?? []).flatMap((chunk) => {
     const direction = t(chunk.from_client ? 'evidence.from_client' : 'evidence.from_server')
+    // `missing` is the number of bytes before this chunk that the capture lacks.
     const gapLines = chunk.missing ? [`[${t('evidence.missing', { n: formatCount(chunk.missing) })}]`] : []
     return [
       heading(`${t('evidence.view.stream')} ${direction} ${formatTimestamp(chunk.time)}`),

@@ -17,6 +17,10 @@ const emit = defineEmits<{ created: [token: string] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
 const { data: tokens, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/tokens', o)))
+/**
+ * The values in the dialog for a new token, or undefined while it is closed. `request` is an optional PKCS#10
+ * certificate request. If it is given, the node issues a certificate instead of a secret token.
+ */
 const form = ref<{ name: string; rights: string[]; days: number; request?: string }>()
 
 const createToken = () =>

@@ -23,14 +23,16 @@ import { formatMinute } from '../../words/time'
 /**
  * The assets that some vulnerabilities affect: which are vulnerable, attacked, compromised and fixed, now or at an
  * earlier hour. The vulnerabilities are chosen by a package (an issued vulnerability catalogue), by a search text, or
- * by a warning.
+ * by the number of a security warning. A warning selects the vulnerabilities that its text and its packages name.
  *
  * In the response, `numbers` are the vulnerabilities' CVE, CNVD or CNNVD numbers, and an asset's `weakness` is its
  * vulnerability record. Each of `hours` counts the assets that are `weak` (vulnerable), `attacked`, `fallen`
  * (compromised) and `mended` (fixed).
  * `unsurveyed` counts the assets without a recent scan, and `partial` means that some alerts could not be counted.
+ * `total` counts all affected assets, of which `assets` lists those at the greatest risk.
  */
 const { t } = useI18n()
+/** The sites whose assets are shown, as chosen in the URL. */
 const { scope } = useScope()
 const [packageParam, q, warning] = [useParam('package'), useParam('q'), useParam('warning')]
 const { data: packages } = useLoad((o) => unwrap(client.GET('/api/v1/risk/packages', o)), { every: 10_000 })
