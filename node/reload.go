@@ -30,6 +30,7 @@ type Process struct {
 
 // CheckConfig reads the files that a configuration names, as a start would, and changes nothing.
 func CheckConfig(cfg *config.Config) error {
+	// Refuse a data directory that a newer release has written.
 	if err := format.Check(cfg.Data); err != nil {
 		return err
 	}

@@ -79,7 +79,9 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, memory
 	}
 	slices.Reverse(d.steps) // Later steps come first, so that one event never completes two consecutive steps.
 	var matches []*rule.Expr
+	// Scenarios may declare domains as common, which makes beacon detection ignore them.
 	commonDomains := collectCommonDomains(scenarios)
+	// Share the limit on keys among the steps. This sets their maxKeys, reservedKeys and spareKeys.
 	divideKeys(d.steps, cmp.Or(memory.KeysMax, keysMax))
 	for _, as := range d.steps {
 		if as.step.gauge == "beacon" {
@@ -191,7 +193,7 @@ func (as *activeStep) observe(view *eventView) *completion {
 		return nil
 	}
 	state.lastCompletion = &completion{
-		triggeredAt: view.earliest(),
+		triggeredAt: view.earliest(), // the event's time, or a log's arrival time if that is earlier
 		keyLastSeen: state.lastSeen,
 		reasons:     append(slices.Clone(previousCompletion.reasons), *reason),
 		events:      keepLast(slices.Concat(previousCompletion.events, state.events), alert.EventsMax),
@@ -242,7 +244,8 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	a.Class = Name
 	a.Grade = sc.Level
 	for _, r := range completed.reasons {
-		a.Grade = max(a.Grade, r.maxLevel) // a larger number is less severe
+		// A step's reason may cap the alert's severity at maxLevel. A larger number is less severe, and 0 sets no cap.
+		a.Grade = max(a.Grade, r.maxLevel)
 	}
 	a.Severity = max(int(a.Grade)-1, 1) // Suricata's scale: 1 for critical and high, 2 for medium, 3 for low
 	a.Time = view.alertTime()

@@ -348,6 +348,7 @@ func (t *Table) Swap(f *Flow) {
 	f.Client, f.Server = f.Server, f.Client
 	f.Count[0], f.Count[1] = f.Count[1], f.Count[0]
 	f.TCPFlags[0], f.TCPFlags[1] = f.TCPFlags[1], f.TCPFlags[0]
+	// For each direction, AppDir is the recognised application protocol, and AppDone is set once recognition has ended.
 	f.AppDir[0], f.AppDir[1] = f.AppDir[1], f.AppDir[0]
 	f.AppDone[0], f.AppDone[1] = f.AppDone[1], f.AppDone[0]
 	f.link.clientIsB = !f.link.clientIsB

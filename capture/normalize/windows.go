@@ -18,7 +18,7 @@ import (
 // because detection rules refer to them.
 type winEventStep struct {
 	sourceSlot int
-	keys       *keyIndex
+	keys       *keyIndex // maps a field's name to the number of its slot
 }
 
 func (c *compiler) compileWinEvent(n yamlNode) step {
@@ -65,6 +65,7 @@ func (ps *parseState) parseWindowsEvent(e *event.Event, text []byte) bool {
 		return ps.windows.xml.Parse(e, text[start:])
 	}
 	v, err := ps.windows.parser.ParseBytes(text[start:])
+	// windows.Object reads a Windows event from a JSON object into e.
 	return err == nil && windows.Object(e, v)
 }
 
@@ -121,6 +122,7 @@ func (s *winTextStep) run(ps *parseState, input span) bool {
 // copyWindowsFields copies the parsed Windows event into the output event.
 func (ps *parseState) copyWindowsFields() {
 	parsed, e := &ps.windows.event, ps.event
+	// The sender is untrusted, so drop the "fengsui." fields, which describe an event's source and type.
 	parsed.RemoveReservedFields()
 	if parsed.Time != 0 {
 		e.Time = parsed.Time
@@ -128,6 +130,8 @@ func (ps *parseState) copyWindowsFields() {
 	list := parsed.Fields()
 	for i := range list {
 		f := &list[i]
+		// A Name is a numeric ID. Unless it is a predefined (Known) one, it is valid only within its own event, so the
+		// output event must assign its own ID to the name's text.
 		name := f.Name()
 		if !name.Known() {
 			name = e.Name(parsed.NameOf(f))

@@ -249,7 +249,8 @@ func (a *Assembler) storeEarlyData(s *Session, sender *side, p *packet.Packet) {
 	off := sender.offset(p.TCP.Seq)
 	fitsWindow := off >= 0 && off+int64(len(p.Payload)) <= int64(p.TCP.Window)
 	if len(p.Payload) > 0 && fitsWindow {
-		// With rankLikelyDropped, these bytes lose to any overlapping segment of a better rank.
+		// With rankLikelyDropped, these bytes lose to any overlapping segment of a better rank. InStream would mean
+		// that pattern matching sees the payload in the TCP stream, so it is cleared again.
 		a.store(s, sender, off, p, rankLikelyDropped)
 		p.InStream = false // not yet part of any session
 	}

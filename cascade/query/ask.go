@@ -163,7 +163,7 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, su
 			scope, h.cfg.Site, where)
 	}
 	includeSelf = wanted(h.cfg.Site)
-	// Known lists every site below this one. Via is the child through which a site is reached.
+	// Known lists every site below this one. A site's Via, unlike a query's, is the child through which it is reached.
 	known, err := h.cfg.Known()
 	if err != nil {
 		return false, nil, err
@@ -333,6 +333,7 @@ func (h *Hub) forward(ctx context.Context, q *wire.Query, via identity.Site, nod
 	}
 	hop, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// Bind closes conn when hop ends. release closes it at once, which ends the session below.
 	release := wire.Bind(hop, conn)
 	s := newSession(wire.NewSmallConn(conn))
 	var wg task.Group

@@ -13,8 +13,8 @@ import (
 )
 
 // Switch connects machines that are network namespaces. Each has one interface, whose other end is in this process, and
-// each pair is connected through a [Relay]. The machines need no configuration for it and cannot bypass it. It needs
-// root, or a user namespace (unshare -r).
+// each pair is connected through a [Relay], which can delay, drop, reorder and duplicate their packets. The machines
+// need no configuration for the switch and cannot bypass it. It needs root, or a user namespace (unshare -r).
 type Switch struct {
 	ports []atomic.Pointer[os.File]
 	lines map[[2]int]*Relay
@@ -22,7 +22,7 @@ type Switch struct {
 	wg    sync.WaitGroup
 }
 
-// NewSwitch returns a switch for the given number of machines, at most 254.
+// NewSwitch returns a switch for the given number of machines, at most 254. seed seeds the random faults.
 func NewSwitch(machines int, seed uint64) *Switch {
 	s := &Switch{ports: make([]atomic.Pointer[os.File], machines), lines: map[[2]int]*Relay{}, seed: seed}
 	for b := range machines {
@@ -81,6 +81,7 @@ func (s *Switch) Plug(machine int) (string, error) {
 // serve forwards a machine's packets until its port is closed.
 func (s *Switch) serve(from int) {
 	const headerBytes = 20 // IPv4 header, which ends with the destination address
+	// The shaper draws the random faults for the packets that this machine sends.
 	shaper := newShaper(s.seed, uint64(from))
 	buf := make([]byte, packetBytesMax)
 	for {

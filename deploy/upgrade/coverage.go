@@ -24,8 +24,9 @@ type Coverage struct {
 	Sources []string       `json:"sources,omitempty"` // capture interfaces and log inputs that have not failed
 	Rules   map[string]int `json:"rules,omitempty"`   // number of rules in force, by kind
 	Applied []string       `json:"applied,omitempty"` // policies whose rules are in force
-	// Builtin counts, by kind, the rules in Rules that come with the program and that an older release may lack. In the
-	// coverage that a trial is compared with, it is set only if the operator has allowed a downgrade.
+	// Builtin counts, by kind, the rules in Rules that come with the program. An older release may lack them, so
+	// lostRules does not expect them of the program on trial. Only a downgrade gets this allowance: unless the operator
+	// has allowed one, Builtin is cleared in the coverage that is recorded before the trial.
 	Builtin map[string]int `json:"builtin,omitempty"`
 	// Versions is compared before and after, to recognize rules that the operator has changed meanwhile.
 	Versions map[string]uint64 `json:"versions,omitempty"` // newest issued version of each policy that affects rules
@@ -55,7 +56,7 @@ func (c *Coverage) missingSources(current Coverage, isConfigured func(string) bo
 // policy.
 //
 // The numbers of rules are compared only if no policy has changed. A release may retire some built-in rules, so a kind
-// of rule counts as lost only when more than half of its rules are gone.
+// of rule counts as lost only when more than half of its expected rules are gone, or when it has no rule left.
 func (c *Coverage) lostRules(current Coverage) []string {
 	var lost []string
 	isChanged := func(policy string) bool { return current.Versions[policy] > c.Versions[policy] }
@@ -144,6 +145,7 @@ func readCoverageWithin(ctx context.Context, inspector Inspector, timeout time.D
 // records the reason, and the ID of the upgrade request that began the trial.
 func (d Dir) reject(stateAtStart State, reason string) error {
 	return d.updateState(func(s *State) {
+		// During a trial, Current still names the earlier program. Only the confirmation replaces it.
 		s.Current = stateAtStart.Current
 		s.Trial = nil
 		s.LastRequestID = stateAtStart.Trial.RequestID

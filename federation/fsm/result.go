@@ -8,6 +8,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
+// A result is the response of a table, one part of the replicated state, to a command.
+//
 // Results layout, big-endian: u16 count, then for each result
 //
 //	u8 0, u32 length, value              the table returned a value

@@ -77,7 +77,7 @@ func TableFields() []table.Field {
 }
 
 // readPlainTable reads a plain table, which is a table that matches no scanner's format. r.Table gets the summary of
-// the table even if reading fails.
+// the table even if reading fails. The error wraps ErrUnknown (an unknown file format) if the data is no such table.
 func (r *reader) readPlainTable(data []byte, o Options) error {
 	t, err := table.Read(data, table.Options{Fields: TableFields(), Mapping: o.Columns})
 	if t != nil {
@@ -122,6 +122,7 @@ func (r *reader) readPlainTable(data []byte, o Options) error {
 		if !isSheet {
 			continue
 		}
+		// findingInText matches a CVE ID or an IPv4 address.
 		holdsOnlyNotes := document.NameMatches(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text)
 		if holdsOnlyNotes {
 			r.losses.Add("sheet of notes", document.NotRead, skip.Sheet)
@@ -190,6 +191,7 @@ func hasSeverity(row table.Row) bool {
 
 // plainSeverity parses a severity, ignoring brackets, a remark in parentheses and the suffix 漏洞 (vulnerability).
 func plainSeverity(s string) (vuln.Severity, bool) {
+	// FoldName also removes the spaces between Chinese characters.
 	s = document.FoldName(document.Fold(s))
 	s = strings.Trim(s, "[]【】")
 	s, _, _ = strings.Cut(s, "(")
@@ -219,6 +221,7 @@ func plainStatus(s string) (vuln.Status, bool) {
 
 // rowStatus parses a row's status, including a yes or no under a heading such as 是否修复.
 func (r *reader) rowStatus(row table.Row) vuln.Status {
+	// document.Heading normalizes the column's heading for comparison.
 	if document.NameMatches(document.Heading(row.Heading("status")), isFixedHeadings) {
 		switch document.Fold(cell(row, "status")) {
 		case "是":

@@ -156,7 +156,8 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 		Until:     new(admissions[i].Until.UnixNano()),
 	}
 	// Create or update the visitor's account, and then check that it is not inactive, locked or otherwise barred. An
-	// empty denialReason means that the login may proceed.
+	// empty denialReason means that the login may proceed. The visitor's name serves both as the account's name and as
+	// the user's identifier at the external source.
 	account, denialReason := svc.syncExternalAccount(ctx, Profile{
 		Name:     visitorName(p),
 		FullName: p.FullName,

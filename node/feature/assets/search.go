@@ -32,7 +32,8 @@ type Filter struct {
 	Text  string       `query:"q" maxLength:"256" doc:"words that must all occur: in the entry, addresses, names, ports (22/tcp) or software"`
 
 	// Only selects one category. "targeted" assets have both a vulnerability and open alerts, "unclaimed" ones belong
-	// to no unit or are not registered, and "cii" means critical information infrastructure.
+	// to no unit or are not registered, and "cii" means critical information infrastructure. "exposed" assets have
+	// served clients on the Internet, and "important" ones have a grade of importance above the lowest, General.
 	Only string `query:"only" enum:"exposed,targeted,unclaimed,shadow,unseen,important,cii,overdue,unapproved" doc:"targeted: has a weakness and open alerts; unclaimed: of no unit, or not registered"`
 
 	Type   string `query:"type" maxLength:"64"`
@@ -58,8 +59,9 @@ type Row struct {
 	Registration string        `json:"standing" enum:"known,unseen,shadow,unknown"`
 	// Unit is the name of the owning unit. For an unregistered machine, it is the unit whose network contains the
 	// address.
-	Unit    string `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
-	Overdue bool   `json:"overdue,omitempty"`
+	Unit string `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
+	// Overdue means that the directory entry has not been changed or reviewed for a month.
+	Overdue bool `json:"overdue,omitempty"`
 	// Unapproved means that this site keeps a list of the machines that are admitted to its network, and that the
 	// machine has no valid record in that list.
 	Unapproved bool             `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"` //nolint:lll // a tag cannot be wrapped

@@ -71,12 +71,14 @@ func (svc *Service) recentGroups(
 	if err := svc.checkScope(scope); err != nil {
 		return nil, partial, err
 	}
+	// Recent reads a cache, which may lack the groups from before the time horizon.
 	recent, horizon, err := svc.cfg.Triage.Recent(ctx, func(g *triage.Group) bool {
 		return !g.Last.Before(since) && keep(g) && scope.Covers(svc.cfg.Tree, g.Origin)
 	})
 	for _, r := range recent {
 		if r.Status.State != triage.StateFalsePositive {
-			// proves is the strength of the group's evidence that its victim is compromised.
+			// Wrap the group in the form that timelines use. proves is the strength of the group's evidence that its
+			// victim is compromised.
 			groups = append(groups, storyGroup{Group: r.Group, status: r.Status, proves: r.Group.Proof.Victim})
 		}
 	}
@@ -92,7 +94,7 @@ func hoursAgo(hours int) time.Time { return time.Now().Add(-time.Duration(hours)
 // severity, so that the most significant group comes first.
 func sumActivity(groups []storyGroup) Activity {
 	const maxTitles = 3
-	slices.SortFunc(groups, compareTelling)
+	slices.SortFunc(groups, compareTelling) // "telling" means informative
 	out := Activity{Level: groups[0].Level, Groups: len(groups), Group: groups[0].ID}
 	type siteHost struct{ site, host string }
 	victims := map[siteHost]bool{}
@@ -161,6 +163,7 @@ func (svc *Service) describeAttacker(groups []storyGroup) Attacker {
 	out := Attacker{Address: groups[0].Attacker, Origin: "unknown", Activity: sumActivity(groups)}
 	out.Blocked = slices.ContainsFunc(groups, func(g storyGroup) bool { return g.status.BlockedAddress == out.Address })
 	address, _ := netip.ParseAddr(out.Address) // an invalid address has no location
+	// A private address that is not the site's own also counts as part of the government network.
 	if correlate.Private(address) || governmentNetwork.Contains(address) {
 		out.Origin = "government"
 	} else if where, ok := svc.cfg.Locate(address); ok {
@@ -191,7 +194,7 @@ func originOf(where place.Place, siteCode string) string {
 		return names[0] != "" && (strings.HasPrefix(region, names[0]) || strings.HasPrefix(region, names[1]))
 	}
 	// The origin "abroad" (境外) means outside the mainland. It includes Hong Kong, Macao and Taiwan, which some
-	// location tables list as regions of China.
+	// location tables list as regions of China. The prefix "maca" covers both Macao and Macau.
 	isOutsideMainland := slices.ContainsFunc([][2]string{{"香港", "hong kong"}, {"澳门", "maca"}, {"台湾", "taiwan"}}, isIn)
 	switch country := strings.ToLower(where.Country); {
 	case country == "":
@@ -226,7 +229,8 @@ func (svc *Service) AttackerStory(ctx context.Context, scope triage.Scope, text 
 		groups[i].attackerIsSelf = true // the subject of the timeline is the attacker
 	}
 	out := AttackerStory{Attacker: svc.describeAttacker(groups)}
-	out.Timeline, err = svc.buildTimeline(groups, nil /* owns: no host is hidden */)
+	// The second argument would restrict the hosts whose details the caller may see. nil allows all hosts.
+	out.Timeline, err = svc.buildTimeline(groups, nil)
 	out.Partial = partial
 	out.Summary = summarizeActivity(&out.Attacker.Activity, out.Steps)
 	return out, err

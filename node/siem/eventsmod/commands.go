@@ -53,11 +53,13 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	if filterText == "" {
 		filterText = "*"
 	}
+	// Expand corrects the filter's punctuation, and widens its terms to match other spellings too.
 	expanded := logsql.Expand(filterText)
 	filter, err := logsql.ParseFilter(expanded.Text, time.Now())
 	if err = cmp.Or(expanded.Err, err); err != nil {
 		return command.Usagef("%v", err)
 	}
+	// With nil, the filter's field names are checked against the standard fields instead of the stored ones.
 	for _, w := range expanded.Warnings(nil) {
 		e.Notef("warning: %s\n", e.Message(w.Text))
 	}

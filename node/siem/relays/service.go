@@ -48,9 +48,9 @@ type List struct {
 // Config configures a Service.
 type Config struct {
 	Site         identity.Site
-	Docs         *docstore.Store
-	Observations *lwwstore.Store
-	Table        *relay.Table // the table that the node's detection uses
+	Docs         *docstore.Store // holds the declarations
+	Observations *lwwstore.Store // a replicated last-write-wins store, which holds the suggestions
+	Table        *relay.Table    // the table that the node's detection uses
 	Suggester    *relay.Suggester
 }
 
@@ -137,6 +137,7 @@ func (s *Service) Set(ctx context.Context, d Declaration) (Relay, error) {
 		if old := stored[id]; old != nil {
 			next.Head = old.Head
 		}
+		// The two strings name the object and the action in the audit trail.
 		return s.cfg.Docs.Commit(ctx, "relay "+d.Address, fmt.Sprintf("declared as %s", d.Kind), s.relays.Put(next))
 	})
 	if err != nil {

@@ -15,12 +15,15 @@ import (
 // An Entry is a request to record an event in a case. In both, What is the kind of event, By is the role that acted,
 // and To lists the recipients. An Offer is a prefilled entry that the caller may submit.
 var promptedAttrs = map[string][]string{
+	// An incident first gets its severity level from one of the next two kinds of event. The emergency plan, which
+	// holds the rules for handling cases, decides which one. A regraded event changes that level later.
 	verified: {"class", "facts", "level"},
 	graded:   {"class", "facts", "level"},
 	regraded: {"facts", "level", "reason"},
 	retested: {"result"},
 	// An entry of the kind "state" supplies facts about the case.
-	"state":         {"facts"},
+	"state": {"facts"},
+	// A released event records that information was published, for example to the public.
 	released:        {"text"},
 	Summarised:      {"text"},
 	extended:        {"until", "reason"},
@@ -32,7 +35,7 @@ var promptedAttrs = map[string][]string{
 
 // offer builds the offer for an entry. prompts names attributes that the user must fill in, besides those in
 // promptedAttrs. offer validates the entry in a dry run, with placeholders for those attributes. It returns nil if the
-// entry is not available to this caller.
+// entry is not available to this caller. The offer has Sign set if the user must sign the entry with a personal key.
 func (c *caseState) offer(caller Caller, entry Entry, prompts ...string) *Offer {
 	o := &Offer{
 		Name:    c.localize("event", entry.What),
@@ -40,7 +43,7 @@ func (c *caseState) offer(caller Caller, entry Entry, prompts ...string) *Offer 
 		Prompts: append(prompts, promptedAttrs[entry.What]...),
 		Sign:    takesSignature(entry.What) || entry.What == Signed,
 	}
-	// For a report that is not made in writing, the user must also say who answered.
+	// For a report that is not made in writing, the user must also name the person who took the report.
 	if entry.What == reported && entry.Attrs["via"] != inWriting {
 		o.Prompts = append(o.Prompts, "answered")
 	}
@@ -127,7 +130,8 @@ func (c *caseState) offers(caller Caller) (list []Offer) {
 			list = appendOffer(list, c.offer(caller, Entry{What: eventKind}))
 		}
 	}
-	// Once verification has been requested, offer to record its result, until a notice or a warning is issued.
+	// Once verification has been requested, offer to record its result, until a notice or a warning is issued. That
+	// result is an assessed event. It is unrelated to the verified event, which sets an incident's level.
 	if c.first(verificationRequested) != nil && c.first(noticeSent, warningIssued) == nil {
 		list = appendOffer(list, c.offer(caller, Entry{What: assessed}, "result", "text"))
 	}
@@ -146,6 +150,7 @@ func (c *caseState) offers(caller Caller) (list []Offer) {
 					o.Name.ZH += "：" + localizeValue(c.plan, key, entry.Attrs[key]).ZH
 				}
 				if entry.What == released && len(entry.To) > 0 {
+					// The recipient is a role of the plan. Look up the name that the role has in this case.
 					to := c.officeName(entry.To[0])
 					o.Name = Word{o.Name.ZH + "：" + to.ZH, o.Name.EN + ": " + to.EN}
 				}
@@ -173,8 +178,8 @@ func (c *caseState) offers(caller Caller) (list []Offer) {
 // them from three parts of the plan: Flow (the states of a case and the events that lead to them), Gates (preconditions
 // of events) and Clocks (deadlines).
 func (c *caseState) awaitedEntries() (list []Entry) {
-	// A plan rule can be restricted to a procedure and to incident levels. c.evaluated holds those that apply to this
-	// case.
+	// A plan rule can be restricted to incident levels and to a procedure, which is a list of steps for a class of
+	// incidents. c.evaluated, the result of applying the plan to this case, holds the case's level and procedures.
 	applies := func(procedure string, levels []plan.Level) bool {
 		return (len(levels) == 0 || oneOf(c.evaluated.Level, levels...)) &&
 			(procedure == "" ||

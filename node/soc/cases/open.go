@@ -34,12 +34,12 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 		in = report
 	}
 	// in.Groups names the alert groups that the case is about, and site is where they originated. e.Log.Site is this
-	// site.
+	// site. Each hop describes one of the alert groups as a step of the attack.
 	hops, site, err := e.hopsOfGroups(ctx, cmp.Or(in.Site, e.Log.Site), in.Groups)
 	if err != nil {
 		return View{}, err
 	}
-	// A hop describes one alert group as a step of the attack. The first hop supplies the defaults of the request.
+	// The first hop supplies the defaults of the request.
 	if len(hops) > 0 {
 		first := hops[0]
 		in.Title = cmp.Or(in.Title, first.Description)
@@ -135,6 +135,7 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 // buildHeader validates the request and returns the header of the case: the attributes that are fixed when the case is
 // opened, with defaults filled in. edition is the version of the emergency plan that applies.
 func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*caseHeader, error) {
+	// e.Mask, here and below, hides personal data in text that leaves the site.
 	h := &caseHeader{
 		Kind:    in.Kind,
 		Site:    cmp.Or(in.Site, e.Log.Site),
@@ -197,12 +198,14 @@ func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*case
 			return nil, invalidf("a warning wants its colour")
 		}
 	case KindPeriod:
+		// The mode is the kind of period. StoredName converts a Chinese term or an alias to its stored English name.
 		h.Mode = cmp.Or(edition.StoredName("mode", in.Mode), "key_period")
 		h.From = plan.Midnight(cmp.Or(in.From, h.Opened).In(edition.Zone))
 		h.Until = plan.Midnight(in.Until.In(edition.Zone))
 		if !isPlausibleTime(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
 			return nil, invalidf("a period wants its last day, within a year of its first")
 		}
+		// In a special check, the recipients look for the problems that a notice names, fix them and report back.
 		if h.Mode == modeSpecialCheck && strings.TrimSpace(in.Text) == "" {
 			return nil, invalidf("a special check wants the notice that has caused it as its text")
 		}
@@ -247,7 +250,7 @@ func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	facts := map[string]string{}
 	// Each fact of the plan lists its possible values. applies holds the values that are true of the asset, and each
 	// fact gets the first of its values that applies. "cii" stands for critical information infrastructure. a.Data
-	// already holds such a value.
+	// is the most sensitive kind of data that the asset holds, and is already written as a value of the plan.
 	applies := map[string]bool{
 		"cii":                  a.CII,
 		"especially_important": a.Vital,
@@ -265,7 +268,7 @@ func assetFacts(p *plan.Plan, a Asset) map[string]string {
 // addOpeningEvents adds the first events of a case.
 func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error {
 	began := earliest(in.Occurred, ch.Opened)
-	unit := ch.unitOf(who)
+	unit := ch.unitOf(who) // "" if the caller is on the site's staff
 	if ch.Kind == KindIncident {
 		ch.add(&event{What: occurred, At: began, Who: who.Person, Unit: unit})
 	}

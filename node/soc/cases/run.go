@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	// A round is one pass over the cases with due jobs. It commits their jobs together.
+	// A round is one pass over the cases with due jobs. It replays each case, that is, rebuilds its state from its
+	// events, and then commits the jobs of all these cases together.
 	maxCasesPerRound  = 100
 	debounceDelay     = 10 * time.Millisecond // between two rounds, so that a burst of events is replayed once
 	leaderPoll        = time.Second           // how soon a new leader takes over pending jobs
@@ -50,9 +51,10 @@ func (e *Engine) Run(ctx context.Context) error {
 }
 
 // runBackground does the slow work that reads the journal, so that no reminder has to wait while an archive segment is
-// read. Each pass updates the index of the vault, which is the archive of closed cases. It then archives the cases
-// received on toArchive. If there are none, the leader instead links new alerts to open incidents and exercises, and
-// drafts tickets for unclaimed alerts.
+// read. The journal is an append-only log that holds the vault, which is the archive of closed cases.
+//
+// Each pass updates the index of the vault. It then archives the cases received on toArchive. If there are none, the
+// leader instead links new alerts to open incidents and exercises, and drafts tickets for unclaimed alerts.
 func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseState) {
 	var casesToArchive []*caseState // the cases to archive in this pass
 	for {
@@ -94,8 +96,10 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 				break
 			}
 			// Select the case, and schedule a retry in advance in case its job fails. The event of a completed job
-			// clears retryAt. The retry is delayed further while the case's site is over its rate limit. Marking the
-			// entry as stale makes the index recompute its row.
+			// clears retryAt. Marking the entry as stale makes the index recompute its row.
+			//
+			// e.limiter limits the rate of jobs for each county below this site. The retry is delayed further while
+			// the county of the case's site is over that limit.
 			selected[entry.number] = entry.events
 			entry.retryAt = time.Now().Add(jobRetryDelay)
 			i.stale[entry] = true
@@ -114,8 +118,8 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 			continue
 		}
 		jobCount := batch.add(c)
-		// Charge the rate limit only for cases from the counties that are below this site, or were below it before a
-		// move. A county's code is the first six digits of a site code.
+		// Charge the rate limit only for cases from the counties that are below this site, or were below it before
+		// they were moved in the tree of sites. A county's code is the first six digits of a site code.
 		if county := c.Site[:6]; c.wasAbove(c.localSite, county) {
 			e.limiter.charge(c.Site, jobCount)
 			if e.limiter.delay(c.Site) > 0 {
@@ -162,6 +166,7 @@ func (b *jobBatch) add(c *caseState) int {
 			j.receipt.JobKey = j.key
 			receipts.add(j.receipt)
 		case notice != nil:
+			// What is the kind of event. A notified event records that this job's automatic notice was sent.
 			sentRecord := &event{What: notified, JobKey: j.key}
 			if notice.IsDeadline {
 				sentRecord.Text = notice.Title.ZH

@@ -48,8 +48,8 @@ type client struct {
 	proc           *process
 	clock          *clockguard.Guard // nil for a cluster at a URL, which drops rows by its own clock
 	http           *http.Client
-	encoders       sync.Pool // reuses *rowEncoder values
-	streams        *streamAssigner
+	encoders       sync.Pool       // reuses *rowEncoder values
+	streams        *streamAssigner // spreads rows over the engine's log streams, so that each has few field names
 	refusedInserts atomic.Uint64
 }
 

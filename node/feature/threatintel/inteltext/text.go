@@ -88,6 +88,7 @@ func (te Text) Page(p threatintel.Page) string {
 	if p.More || p.Cut {
 		out += te.T("… and maybe more: ask more narrowly, or with a higher --limit\n")
 	}
+	// An entry is disputed if one source calls it harmless and another does not.
 	out += "\n" +
 		te.Line("%d in force, %d met today, %d blocked, %d expiring, %d disputed", p.InForce, p.Today, p.Blocked,
 			p.Expiring, p.Disputed)
@@ -160,7 +161,8 @@ func (te Text) Details(d threatintel.Details) (out string) {
 			te.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, te.T("its targets"))))
 	}
 	out += "\n" +
-		// WeightedClaims lists each source's statement about the indicator.
+		// WeightedClaims lists each source's statement about the indicator. A statement's weight combines its
+		// confidence, its freshness and the trust in its source.
 		table(te, d.WeightedClaims, []string{"source", "says", "trust", "weight", "since"},
 			func(v claim.WeightedClaim) []any {
 				verdict := fmt.Sprint(v.Confidence)

@@ -20,14 +20,14 @@ type RuleFiles struct {
 	HomeNet     string
 	ExternalNet string
 	Vars        map[string]string
-	Thresholds  string // path of a threshold.config
-	Categories  string // path of iprep categories
-	Reputation  []string
-	State       string // folder of data sets that persist between runs
+	Thresholds  string   // path of a threshold.config
+	Categories  string   // path of iprep categories
+	Reputation  []string // paths of iprep lists, which give addresses a score in those categories
+	State       string   // folder of data sets that persist between runs
 }
 
-// Read reads the rules and their supporting files. names preserves the flowbit names of an earlier rule set; nil starts
-// afresh.
+// Read reads the rules and their supporting files. names holds the numbers that an earlier rule set gave to its flowbit
+// names. Reusing them keeps the state of flows valid when the rules are replaced. nil starts afresh.
 func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.Options, error) {
 	f, err := readRules(r.Files)
 	if err != nil {
@@ -40,6 +40,7 @@ func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.
 		ReadFile:    f.readDataFile,
 		Names:       names,
 	}
+	// Collect the classtypes that the files define. The nil argument means that no override changes them.
 	opt.Classes = override.Classes(slices.Concat(f.sources, f.classifications), nil)
 	if r.Thresholds != "" {
 		text, err := readText(r.Thresholds)

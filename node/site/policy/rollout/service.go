@@ -259,7 +259,7 @@ func (svc *Service) Restore(
 	if err != nil && !issue.Unfinished(newest, history.Progress) {
 		return noPolicy, err
 	}
-	draft.Replaces = newest.Version
+	draft.Replaces = newest.Version // publishing fails if another version has been issued meanwhile
 	return svc.publish(ctx, draft)
 }
 

@@ -21,6 +21,7 @@ const indexedWordsMax = 4
 // The returned query uses WordsField, which must stay hidden from users. ok is therefore false if the user's query
 // could read or match that field. It is also false if the bloom filters cannot help.
 func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) {
+	// The Text of an Expansion quotes the user's input in its first line, from which OriginalInput recovers it.
 	original := OriginalInput(text)
 	expansion := Expand(original)
 	// Give up if Expand changed nothing, or if text was expanded by another release that expands differently.
@@ -30,7 +31,7 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	// Expand the query's filters again. With useIndex, the expander adds a bloomPrefilter to the terms that allow one.
 	e := &expander{
 		rewriter:    rewriter{src: expansion.Normalized, tokens: tokenize(expansion.Normalized)},
-		validSource: expansion.valid,
+		validSource: expansion.valid, // the meaning of a query that is already valid LogsQL must be kept
 		widen:       true,
 		useIndex:    true,
 	}
@@ -123,8 +124,8 @@ func bloomPrefilter(text string, prefix bool) string {
 		return ""
 	}
 	// A row passes in three cases. Its log stream has no word lists, because an earlier release wrote it, which shows
-	// in a PartField that is not PartBytes long. Or its WordsField holds scanMarker, which replaces the list in a row
-	// that must always be scanned. Or it has all the words.
+	// in a PartField that is not PartBytes long: the length of that field serves as a format version. Or its WordsField
+	// holds scanMarker, which replaces the list in a row that must always be scanned. Or it has all the words.
 	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, scanMarker,
 		strings.Join(lookups, " "))
 }
