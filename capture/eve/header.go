@@ -79,7 +79,7 @@ func (l *Logger) beginRecord(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 	b = append(b, `,"event_type":"`...)
 	b = append(b, eventType...)
 	b = append(b, '"')
-	b = appendVLANs(b, f.VLAN[:min(f.VLANs, len(f.VLAN))])
+	b = appendVLANs(b, f.VLAN[:min(f.VLANs, len(f.VLAN))]) // VLANs is the number of tags
 	b = append(b, h.endpoints[dir]...)
 	b = append(b, `,"proto":"`...)
 	b = append(b, protoName(f.Proto)...)

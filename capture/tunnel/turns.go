@@ -146,7 +146,7 @@ func (t *turnState) isAnswerAfterStandby() bool {
 }
 
 // isFirstCall reports whether the server has begun the current burst unasked after a standby, and the client had sent
-// no more than a login before.
+// no more than a login before. Such a burst is the server's first request to a waiting client.
 func (t *turnState) isFirstCall() bool {
 	return t.isUnprompted && t.followsStandby && t.earlierUpload <= maxLoginUpload
 }

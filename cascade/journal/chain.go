@@ -13,6 +13,9 @@ type Hash = [32]byte
 
 // Domain separation: every hash input begins with one of these bytes, so that different kinds of content never share a
 // digest.
+//
+// The batches of a stream form a hash chain; the functions below describe its hashes. hashEnds is for the digest of an
+// Ends value, which lists the ranges of a chain that a site holds.
 const (
 	hashLeaf    = 0
 	hashRoot    = 1
@@ -23,7 +26,8 @@ const (
 )
 
 // appendLeafHeader appends the start of the hash input of a leaf, which is the hash of one record: 0 ‖ u16 length ‖
-// header ‖ u8 number of parts. The caller appends SM3(part 1) ‖ … after it.
+// header ‖ u8 number of parts. The caller appends SM3(part 1) ‖ … after it. A part is a section of the record. It is
+// hashed separately, so that its content can be left out and the leaf still be verified.
 func (r *Record) appendLeafHeader(b []byte) []byte {
 	// at is the offset of the two length bytes, which are filled in once the header has been appended.
 	at := len(b) + 1

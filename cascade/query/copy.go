@@ -57,6 +57,7 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 		switch c := s.GetCompleteness(); {
 		// This site's own alerts need no copy.
 		case site == h.cfg.Site:
+		// Search the whole copy only if the site has contributed no matches, so that no alert is counted twice.
 		case (c == wire.Offline || c == wire.Late) && s.GetMatched() == 0:
 			sitesToSearch[site] = nil
 		case hasSearched(s) && s.GetHoldings() != nil:
@@ -66,6 +67,7 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 	if len(sitesToSearch) == 0 {
 		return
 	}
+	// The search gets the rest of the query's time, but at least a tenth of that time and at least copyTimeMin.
 	allowed := time.Duration(q.GetRemainingMs()) * time.Millisecond
 	ctx, cancel := context.WithTimeout(ctx, max(allowed-time.Since(start), allowed/10, copyTimeMin))
 	defer cancel()

@@ -72,7 +72,8 @@ func (r *redoLog) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid boo
 	return r.failure
 }
 
-// hasGrownTooMuch reports whether the state has grown by more than redoGrowthBytesMax since the checkpoint.
+// hasGrownTooMuch reports whether the state has grown by more than redoGrowthBytesMax since the checkpoint. The
+// state file keeps growing while a checkpoint is open, because bbolt cannot reuse the pages written since then.
 func (r *redoLog) hasGrownTooMuch(tx *bbolt.Tx) bool {
 	return r.checkpoint != nil && tx.Size()-r.checkpoint.Size() > redoGrowthBytesMax
 }

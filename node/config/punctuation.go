@@ -38,6 +38,7 @@ func fullWidthMessage(from []byte) string {
 	if mark == '\u3000' || mark == '\u00a0' {
 		return fmt.Sprintf("this line has a full-width or no-break space (%U): type an ordinary space", mark)
 	}
+	// document.Fold converts full-width forms to ASCII. The replacer covers the remaining marks.
 	quotesAndBrackets := strings.NewReplacer("“", `"`, "”", `"`, "‘", "'", "’", "'", "【", "[", "】", "]")
 	ascii := quotesAndBrackets.Replace(document.Fold(string(mark)))
 	return fmt.Sprintf("this line has the full-width %c: type %s instead", mark, ascii)

@@ -8,7 +8,8 @@ import (
 
 // loginDescriptions describes the built-in login scenarios (rules that correlate events), by scenario name. victim is
 // the attacked side of the last event. proves says which host an alert casts suspicion on, and for which threat. The
-// value nothing means that the alert does not show that any host is compromised.
+// value nothing means that the alert does not show that any host is compromised. noAttack marks a scenario that reports
+// a weak setting or a breach of policy.
 var loginDescriptions = map[string]description{
 	"password-guessing": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: stopGuessing,

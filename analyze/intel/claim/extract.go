@@ -25,6 +25,7 @@ var mention = regexp.MustCompile(`(?i)h(tt|xx)ps?://[\w.:/?=&%~+-]+|([a-z0-9-]+\
 // agrees. Each claim names its sample.
 func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) {
 	sum := sha256.Sum256(sample)
+	// A Profile holds the attributes that the claims share. The type Other is malware of no particular kind.
 	p := Profile{
 		Name:        threat.Truncate(name),
 		Type:        Other,
@@ -64,6 +65,7 @@ func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) 
 	return all
 }
 
+// utf16String matches visible ASCII characters in UTF-16LE. It needs seven, the length of the shortest IPv4 address.
 var utf16String = regexp.MustCompile(`(?:[!-~]\x00){7,}`)
 
 // appendUTF16Strings appends, as ASCII, the strings that Windows programs store in UTF-16.

@@ -21,8 +21,8 @@ const (
 	sharingMarkPaths = "handling|handling/*|tlp|密级|共享范围"
 )
 
-// Is reports whether a JSON document is in the GB/T 36643 format: it declares that standard, or holds a component with
-// an id or an indicator expression.
+// Is reports whether a JSON document follows GB/T 36643, the Chinese standard for threat intelligence. Such a document
+// declares that standard, or holds a component (see walk) with an id or an indicator expression.
 func Is(root *node) bool {
 	found := strings.Contains(root.Peek("standard"), "36643")
 	// One component with an id or an indicator expression is enough.
@@ -102,6 +102,7 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 		return id
 	}
 	for _, n := range root.All("relations") {
+		// With an empty first argument, Relate derives the relationship's ID from the other three.
 		o := threat.Relate("", resolve(n.Text("source_idref")), n.Text("relationship"), resolve(n.Text("target_idref")))
 		maps.Copy(o, embeddedObject(n.First("extension")))
 		c.Add(o, losses)
@@ -132,10 +133,13 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 	e.object = threat.New(kind.types[0], cmp.Or(id, content))
 	o := e.object
 	if extension == nil {
+		// Keep the original id. customPrefix marks the properties that only this format has.
 		o.Set(customPrefix+"id", id)
 	}
 	// Set ignores an empty value, so without an extension the default type stays.
 	o.Set("type", extension.Type())
+	// Copy the fields that the standard and the model share. f.names holds the standard's names for a field. propertyOf
+	// returns the model's name, which may depend on the object's type, as in "malware_types".
 	for _, f := range sharedFields {
 		switch property := propertyOf(o, f.property); f.shape {
 		case text:
@@ -143,6 +147,7 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 		case texts:
 			o.Append(property, n.Texts(f.names)...)
 		case timestamp:
+			// Take returns the first value that parses, and marks it as read.
 			t, _ := document.Take(n, f.names, func(s string) (time.Time, bool) {
 				return threat.ParseTime(s, threat.China)
 			})
@@ -257,6 +262,7 @@ func (e *entry) addTo(byID map[string]*entry, c *threat.Collection, losses *docu
 		}
 		values = append(values, other.observables...)
 	}
+	// An indicator needs a STIX pattern. Unless it already has one, build a pattern that matches any of the values.
 	if o.Type() == "indicator" && o["pattern"] == nil {
 		if values == nil {
 			losses.Add("indicator", "has no value that is a hit by itself", e.node.Peek(idPaths))

@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// pass is one sweep over a buffer, which finds a group of patterns that share a window size and a stride (see step). A
-// window is a run of two to four bytes. It is folded before use: bit 0x20 is set in each byte, which makes letters
-// lower case. The folded window is called a key.
+// pass is one sweep over a buffer, which finds a group of patterns that share a window size and a stride. The stride is
+// the distance between the examined positions. A window is a run of two to four bytes. It is folded before use: bit
+// 0x20 is set in each byte, which makes letters lower case. The folded window is called a key.
 //
 // At every stride-th position, the pass hashes the key and tests the hash against a bit table and then a second filter.
 // If both accept the key, its slot in a hash table leads to the patterns that must be compared.
@@ -35,8 +35,8 @@ type pass struct {
 	literals
 }
 
-// literals holds the needles to which windows belong. A needle is a pattern's text and bounds; equal patterns share
-// one.
+// literals holds the needles to which windows belong. A needle is a pattern's text, with the byte range of the
+// buffer in which it must occur. Equal patterns share one needle.
 type literals struct {
 	needles []packedNeedle
 	text    string   // all needles, concatenated
@@ -86,6 +86,7 @@ type packedNeedle struct {
 	ids, count    uint32 // offset and number of its pattern IDs in literals.ids
 }
 
+// buildPass builds the pass for the patterns, the window size and the stride that s specifies.
 func buildPass(s step) pass {
 	p := pass{windowSize: s.window, stride: s.stride, minBytes: s.window, mask: uint32(uint64(1)<<(8*s.window) - 1)}
 	needles := p.merge(s.patterns)

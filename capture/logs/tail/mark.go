@@ -22,7 +22,7 @@ import (
 // Older releases write and read only the first five fields.
 type Mark struct {
 	Path   string `json:"path"`
-	ID     string `json:"id"`
+	ID     string `json:"id"`     // the file's device and inode numbers, or its path if these are unavailable
 	Offset int64  `json:"offset"` // everything before it was committed
 	Head   uint64 `json:"head"`   // digest of the Length bytes that start at the offset Lead
 	Length int    `json:"length"`
@@ -168,8 +168,8 @@ func (f *follower) loadPosition() error {
 		}
 		maps.Copy(f.firstSeenModTime, entry.Since)
 		f.eventLogs.marks = append(f.eventLogs.marks, entry.EventLogs...)
-		// Add the lines that reached the journal after the position was saved. f.receipts looks them up, and may be
-		// nil.
+		// Add the lines that reached the journal after the position was saved. f.receipts, which may be nil, looks up
+		// the tags of this input's lines in the journal.
 		if entry.From != 0 && f.receipts != nil {
 			tags, err := f.receipts.Since(entry.From)
 			if err != nil {
@@ -209,6 +209,7 @@ func (f *follower) savePosition(mayEmitMore bool) error {
 		all = append(all, positionEntry{Mark: m})
 	}
 	for _, s := range f.followedFiles() {
+		// An archive has one part for each file in it. A plain file has a single part.
 		for _, part := range s.parts {
 			all = append(all, positionEntry{Mark: part.Mark})
 		}
@@ -224,7 +225,7 @@ func (f *follower) savePosition(mayEmitMore bool) error {
 	}
 	inputState := positionEntry{Since: f.firstSeenModTime, EventLogs: f.eventLogs.marks}
 	if mayEmitMore && f.receipts != nil {
-		inputState.From = f.receipts.Next()
+		inputState.From = f.receipts.Next() // lines emitted after this call are stored from this position on
 	}
 	if time.Since(f.positionLoadedAt) > storedTagTTL {
 		clear(f.storedTags)
@@ -236,6 +237,8 @@ func (f *follower) savePosition(mayEmitMore bool) error {
 	if err != nil {
 		return fmt.Errorf("save file read positions: %w", err)
 	}
+	// dirty means that a mark has changed since the last save. hasUnsavedFile means that the stored position may lack a
+	// followed file.
 	f.dirty = false
 	f.hasUnsavedFile = false
 	f.journalPointSaved = inputState.From != 0

@@ -79,6 +79,7 @@ func (s store) ensureRecoveryKey(cfg *Config) error {
 		return err
 	}
 	cfg.ShowRecoveryKey(text) // shown before it is saved: after a crash here, the next run shows a new key
+	// writeOwned lets the node's user read the file, even if root runs this command.
 	return s.writeOwned(recoveryFile, pub.Bytes())
 }
 

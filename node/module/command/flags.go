@@ -29,8 +29,8 @@ type Flags struct {
 	dataDir, Config, server *string // set only for commands that call a node
 
 	format            string // value of -o
-	yes               bool
-	waitValueOptional bool // --wait may be given without a duration
+	yes               bool   // value of --yes, which skips confirmation prompts
+	waitValueOptional bool   // --wait may be given without a duration
 	// streamFlags names the flags that make the command print until it is interrupted.
 	streamFlags []string
 	hidden      map[string]bool // older flags, omitted from suggestions and completion
@@ -43,6 +43,7 @@ func NewFlags(e Env) *Flags {
 	fs := flag.NewFlagSet("", flag.ContinueOnError)
 	fs.SetOutput(io.Discard)
 	fs.Usage = func() {}
+	// The session holds the state that all copies of the command's Env share, such as the language and output format.
 	if e.session == nil {
 		e.session = &session{language: i18n.English}
 	}
@@ -68,8 +69,11 @@ func (f *Flags) ForNode() *Flags {
 // ParseArgs parses args and checks the number of positional arguments. A negative maxArgs means no limit. expectedArgs
 // describes the positional arguments for the error message, and is empty for a command that takes none.
 func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, expectedArgs string) error {
-	f.declareCommon()
+	f.declareCommon() // adds --lang, --yes and -o (--output)
+	// Set up the output format from -o and --json, even if parsing fails.
 	defer f.applyFormat()
+	// Apply --lang and -o first, so that they also govern the message for an error in an earlier flag. This call also
+	// rewrites two forms that package flag cannot parse: --wait without a value, and days in --duration.
 	args = f.preprocessArgs(args)
 	// Package flag stops at the first positional argument, so collect that argument and parse again. Everything after
 	// "--" is positional.
@@ -96,6 +100,7 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, expectedArgs stri
 		}
 		return Usagef("want %s", expectedArgs)
 	}
+	// Mark the output as a stream if one of streamFlags was given. This fails for CSV, which cannot be streamed.
 	return f.detectStreaming()
 }
 

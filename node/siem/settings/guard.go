@@ -16,7 +16,8 @@ import (
 	"fengsui/node/siem/collector"
 )
 
-// confinable is an input that tails local files, and can be restricted to some paths.
+// confinable is implemented by an input's transport (config.Input.Run) if it tails local files. Such a transport can be
+// restricted to some paths.
 type confinable interface{ Confine(tail.Scope) }
 
 // remoteScope returns the paths that an input created over the network, as from the console, may read. These are the
@@ -64,7 +65,7 @@ func checkRemoteInput(current *state, change api.CollectorChange, in config.Inpu
 				"%s cannot name a file of the machine from the console", key)
 		}
 	}
-	scope := remoteScope(current.file)
+	scope := remoteScope(current.file) // file is the node's configuration file
 	for _, pattern := range localPatterns(in) {
 		hasDotDot := slices.Contains(strings.Split(pattern, "/"), "..")
 		if hasDotDot || !scope.Allows(existingPrefix(pattern)) {
@@ -177,7 +178,7 @@ func checkPortFree(in config.Input) error {
 	}
 	socket, err := net.ListenPacket("udp", values.Text("listen"))
 	if err != nil {
-		return collector.Explain(err)
+		return collector.Explain(err) // adds a suggested remedy
 	}
 	return socket.Close()
 }

@@ -90,7 +90,8 @@ func StatusLines(e command.Env, list []api.FileLoss) (lines []any) {
 		if l.MovedTo != "" {
 			text += e.Sprintf(", kept as %s", l.MovedTo)
 		}
-		// Refilled is the time at which the file's content was restored, or zero if it is still lost.
+		// Refilled is the time at which the file's content was restored, or zero if it is still lost. Lost describes
+		// the data that the file held.
 		if l.Refilled.IsZero() {
 			lines = append(lines, "damaged", text, "  lost", l.Lost.In(e.Lang()),
 				"  remedy",

@@ -36,6 +36,7 @@ func (m *Mesh) offlineClusterConfig() cluster.Config {
 		FreeBytesMin: uint64(m.Config.Limits.FreeBytes),
 		Logger:       m.Log.With("part", "raft"),
 	}
+	// Tests and simulations use this hook to adjust the configuration.
 	if m.opt.Raft != nil {
 		m.opt.Raft(&cfg)
 	}
@@ -102,7 +103,8 @@ func (m *Mesh) otherNodes() (others []string, known bool) {
 	return others, hasState && (includesThisNode || m.Cred.Member.First)
 }
 
-// refetchState fetches the state from another node. After a lost log, it must be the leader's state.
+// refetchState fetches the state from another node. After a lost log, it must be the leader's state, because only that
+// is certain to hold every entry that this node has acknowledged.
 func (m *Mesh) refetchState(ctx context.Context) error {
 	if !cluster.LogLost(m.raftDir()) {
 		return m.fetchState(ctx, m.raftDir())

@@ -61,6 +61,8 @@ var titles = map[string]api.Wording{
 
 // Title returns the display name of a problem or a health check.
 func Title(id string) api.Wording {
+	// An ID may name a reason why the traffic inside packets could not be decoded ("unopened"). The argument 0 leaves
+	// an example protocol number out of the title.
 	for _, reason := range packet.UnopenedReasons() {
 		if id == reason.String() {
 			return api.Wording(unopened.Title(reason, 0))
@@ -71,9 +73,10 @@ func Title(id string) api.Wording {
 
 // View converts a site's health report, which may be nil, to its API form. reached is false if the site is unreachable.
 //
-// The site's state is normally the level of its worst problem. It is unknown in two cases. One is that the site is
-// unreachable, unless its last report said that it is stuck (cannot deliver its alerts). The other is that the site has
-// sent no full report, and has no problem worse than a warning.
+// The levels of problems are, worst first: stuck (the site cannot deliver its alerts), blind (attacks go unnoticed),
+// degraded, unknown and warning. The site's state is normally the level of its worst problem. It is unknown in two more
+// cases. One is that the site is unreachable, unless its last report said that it is stuck. The other is that the site
+// has sent no full report, and has no problem worse than a warning.
 func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	out := api.SiteHealth{
 		State: api.SiteOK,
@@ -81,7 +84,7 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 		// one.
 		Reported:    h.GetEnforcement() != "",
 		Stale:       h != nil && !reached,
-		Waiting:     h.GetWaiting(),
+		Waiting:     h.GetWaiting(), // records that wait to be committed to the ledger, the site's replicated database
 		Captures:    int(h.GetCaptures()),
 		Inputs:      int(h.GetInputs()),
 		Rules:       int(h.GetRules()),

@@ -27,6 +27,8 @@ func (m *Module) openIntake() (err error) {
 		return err
 	}
 	m.Lifecycle.OnClose(m.spool.Close)
+	// The inventory watches the data directory. Delivered spool files are deleted through it, so that it does not
+	// report them as lost.
 	m.spool.Remove = m.Inventory.Remove
 	m.Intake, err = ingest.New(ingest.Config{
 		Site:        m.Site,
@@ -65,9 +67,9 @@ func (m *Module) openOldSpool() error {
 	return nil
 }
 
-// openObservations opens the observation store, a key-value store in which the last write wins. It holds the items of
-// this site and of the sites below, each with its own size limit. Its file, metrics and health check call the store
-// "shelves".
+// openObservations opens the observation store, a key-value store in which the last write wins. It holds observed data,
+// such as discovered assets and vulnerabilities. The items of this site and those of the sites below have separate size
+// limits. Its file, metrics and health check call the store "shelves".
 func (m *Module) openObservations() (err error) {
 	m.Observations, err = lwwstore.Open(lwwstore.Config{
 		Site:       m.Site,
@@ -106,6 +108,7 @@ func (m *Module) openObservations() (err error) {
 
 func (m *Module) checkObservations(context.Context) (telemetry.State, string) {
 	for _, id := range []limits.ID{limits.Observations, limits.ObservationsBelow} {
+		// Use returns a limit's current usage, with its Effective value.
 		if u := m.Limits.Use(id); limits.NearlyFull(u.Used, u.Effective) {
 			return telemetry.Degraded, fmt.Sprintf(
 				"the observation store uses %d of %d MB and refuses new items when it is full: raise %s", u.Used>>20,

@@ -58,8 +58,10 @@ type Notice struct {
 // Config configures an Engine. All fields except Clock, Lineage, Restored, Messenger, NoticeRecipients, Groups,
 // SiteName, Installed, Sign, Verify and SignReceipt are required.
 //
-// Plans provides the emergency plans under which cases are handled. Vault is the archive of closed cases. Groups lists
-// alert groups.
+// Log stores its entries in the ledger, the site's replicated database. Clock detects a wrong system clock. Plans
+// provides the emergency plans under which cases are handled. Vault is the archive of closed cases. Lineage knows the
+// parent of each site. Messenger reports the delivery status of notices. Groups lists alert groups, each as a Hop,
+// which is one step of an attack from a source to a target.
 type Config struct {
 	Log         *acts.Log // the replicated log of case events; must keep its entries (acts) permanently
 	Clock       *clockguard.Guard
@@ -98,7 +100,7 @@ type Engine struct {
 	// writeMu serializes the changes that would otherwise conflict and have to be retried.
 	writeMu       ctxMutex
 	editions      editions
-	limiter       jobLimiter
+	limiter       jobLimiter // rate-limits the background jobs for each county below this site
 	ignoredEvents atomic.Uint64
 }
 
@@ -136,6 +138,7 @@ type editions struct {
 // planKey returns the log key under which the plan of a case is replicated. opening is the event that opened the case.
 // It carries the attributes that the case was opened with, including the plan's digest.
 func planKey(opening *event) acts.Case {
+	// An acts.Case is a key of the log. Topic selects the kind of subject, and Home is the site that it belongs to.
 	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Header.Site, Key: opening.Header.Plan}
 }
 
@@ -224,7 +227,8 @@ func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseStat
 	if err != nil {
 		return c, err
 	}
-	// The local site may store a case that it does not show.
+	// A stored case is shown only if it is addressed to this site, or if this site carries, or once carried, the data
+	// of the site that opened it.
 	if !c.isShownAt(c.localSite) {
 		return nil, unknownCase(number)
 	}
@@ -267,9 +271,9 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	if who.Staff && c.Kind == KindIncident && v.Closed.IsZero() && v.Class.EN != "" {
-		// List similar closed incidents, leaving out dismissed ones, which have an Outcome. This calls walk rather than
-		// Engine.Each, which would first update the archive's index: an incident must be shown even while the archive
-		// is being indexed.
+		// List the closed incidents of the same class, leaving out dismissed ones, which have an Outcome. Both walk and
+		// Engine.Each iterate over the matching rows, but Each would first update the archive's index. An incident must
+		// be shown even while the archive is being indexed.
 		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN},
 			maxArchiveRowsPerPage, func(r *Row) bool {
 				if r.Outcome == "" {

@@ -7,6 +7,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
+// isReceipt reports whether an event type is a receipt. A site records delivered automatically when a written report
+// arrives. ReceiptSigned records that a person has acknowledged the report.
 func isReceipt(what string) bool { return oneOf(what, delivered, ReceiptSigned) }
 
 // receipts returns the receipts for a report that was sent about this case. Reports and receipts are both events in the
@@ -25,6 +27,7 @@ func (c *caseState) receipts(report *event) (list []Receipt) {
 // the receiver's help. number is the case number. The text covers the report's content through the report's ID, which
 // is its digest.
 func receiptText(number string, receipt, report *event) []byte {
+	// By is the role that sent the report, and To lists the receiving roles. "via" is the channel, such as a telephone.
 	return fmt.Appendf(nil, "%q %q %d %q %q %q %d", number, receipt.Attrs["event"], report.At.UnixNano(), report.By,
 		report.To, report.Attrs["via"], receipt.At.UnixNano())
 }

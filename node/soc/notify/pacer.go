@@ -100,8 +100,8 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 // deliveries is sent as a summary. If the rate limit allows no post, the batch has only the time at which to try again.
 func (p *pacer) next(deliveries []dueDelivery) batch {
 	now := time.Now()
-	// During a cooldown, return as many deliveries as a batch holds. The method post then sends nothing, and marks them
-	// all as throttled.
+	// A batch holds at most noticesPerCommit deliveries, the limit for one commit to the store. During a cooldown,
+	// return as many as fit. pacer.post then sends nothing, and marks them all as throttled.
 	if now.Before(p.cooldownEnd) {
 		return batch{deliveries: deliveries[:min(len(deliveries), noticesPerCommit)], robot: p}
 	}
@@ -159,7 +159,7 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 	}
 	first := deliveries[0].notice
 	// Build a temporary notice, so that gatewayMessage can format the summary. It needs one round (a step of
-	// escalation, with the people to notify) and one delivery.
+	// escalation, with the people to notify) and one delivery. Head is the document header with the notice's ID.
 	summary := &Notice{Head: first.Head, At: s.now, Rounds: []Round{{Deliveries: []Delivery{{}}}}}
 	summary.Kind = first.Kind
 	summary.Urgent = first.Urgent

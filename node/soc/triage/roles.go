@@ -63,6 +63,7 @@ func (g *Group) canStillSucceed() bool {
 // provesCompromise reports whether a group shows that its attacker got in: its outcome says so, or the victim calls
 // back. A threat intelligence match is not a callback, because a listed address is contacted for many reasons.
 func (g *Group) provesCompromise() bool {
+	// Control is the command-and-control stage of an attack.
 	callsBack := g.Stage == correlate.Control && g.Victim == g.Source && g.Detector != alert.Intel
 	return g.Attacker != "" && g.Victim != "" && (g.Outcome == alert.OutcomeSucceeded || callsBack)
 }
@@ -123,8 +124,8 @@ func (svc *Service) upgradeOutcomes(groups, proofCandidates []*Group) error {
 
 // possibleProofs returns a superset of the groups that may prove that g succeeded.
 func (svc *Service) possibleProofs(ctx context.Context, g *Group) ([]*Group, error) {
-	// Search from the start of the day of g's last alert until followUpWindow after that alert. The suffix "!" limits
-	// the scope to the site itself, without the sites below it.
+	// A group holds the alerts of one day. Search from the start of g's day until followUpWindow after its last alert.
+	// The suffix "!" limits the scope to the site itself, without the sites below it.
 	groups, _, err := svc.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followUpWindow))
 	return slices.DeleteFunc(groups, func(other *Group) bool { return other.pair() != g.pair() }), err
 }

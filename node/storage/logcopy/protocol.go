@@ -28,7 +28,7 @@ const (
 	listBytesMax   = 64 << 20
 	callTimeout    = 3 * time.Second
 	listTimeout    = 30 * time.Second
-	idleTimeout    = 5 * listInterval
+	idleTimeout    = 5 * listInterval // a connected node sends a list request every listInterval
 )
 
 // header is the header of a frame. A request sets Op, Owner and, as needed, the file's Name and an Offset in it. A
@@ -121,11 +121,12 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 		}
 	case opAppend:
 		size, err = f.append(h.Name, h.Offset, data)
-		s.addOwner(h.Owner)
+		s.addOwner(h.Owner) // records that this node holds copies for that owner
 	case opRead:
 		body, err = f.read(h.Name, h.Offset, maxChunkBytes)
 	case opRemove:
 		err = f.remove(h.Name)
+		// Wake the repair loop, which ensures that each of this node's files has a copy on a peer.
 		notify(s.wakeRepair)
 	default:
 		err = fmt.Errorf("unknown request %q", h.Op)

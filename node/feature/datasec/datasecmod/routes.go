@@ -11,7 +11,11 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
-// Routes of data security.
+// These are the routes of data security, which finds and classifies sensitive data.
+//
+// A source is a database, share, folder or API, and an asset is a table, file or endpoint in it. The search route scans
+// a source for assets. A class is a type of data, and a correction is a user's override of a classification. The
+// posture summarizes the assets, their vulnerabilities and the threats to them.
 const (
 	RouteDataPosture     = api.Prefix + "/data/posture"
 	RouteDataClasses     = api.Prefix + "/data/classes"
@@ -48,6 +52,8 @@ func handleDataAction[I any, D api.Declaration[I, struct{}]](
 func dataRoutes(r *api.Router, catalog *datasec.Catalog, triageService *triagemod.Adapter) {
 	handleDataRoute(r, DataPosture,
 		func(ctx context.Context, in *DataPostureInput) (datasec.Posture, error) {
+			// The threats are the data security alert groups of the last in.Days days that are not closed. MapError
+			// converts a triage error into an API problem.
 			threats, err := triagemod.MapError(triageService.List(ctx, triageService.Caller(ctx),
 				datasec.ThreatFilter(in.Scope, in.Days)))
 			if err != nil {
@@ -55,6 +61,7 @@ func dataRoutes(r *api.Router, catalog *datasec.Catalog, triageService *triagemo
 			}
 			return catalog.Posture(in.Scope, threats)
 		})
+	// Scheme returns the classification scheme in force, which defines the classes.
 	handleDataRoute(r, DataClasses,
 		func(context.Context, *api.NoInput) ([]dataclass.Class, error) { return catalog.Scheme().Classes, nil })
 	handleDataRoute(r, DataSources,

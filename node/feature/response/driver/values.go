@@ -38,7 +38,7 @@ func (v Values) withJob(j Job, lease time.Duration) Values {
 		family = "4"
 	}
 	all := maps.Clone(v)
-	maps.Copy(all, j.SavedValues) // the values that Find has read from the device
+	maps.Copy(all, j.SavedValues) // the values that Session.Find read from the device before the action
 	maps.Copy(all, Values{
 		"address": {j.Target.WithZone("").String()},
 		"family":  {family},
@@ -93,6 +93,8 @@ func format(list []string, formatName, argument string) (string, error) {
 	return "", errors.New("the formats are json, query, list and numbered NAME")
 }
 
+// fillStep returns a step with the placeholders in its command, body and headers replaced. The step's service, which
+// names a Tencent Cloud service, is copied unchanged.
 func (v Values) fillStep(s Step) (_ Step, err error) {
 	fill := func(text string) string {
 		text, formatErr := v.fill(text, func(value string) string { return value })

@@ -46,7 +46,7 @@ func (m *Module) open(h *module.Host) error {
 		Logger:   m.Log.With("part", "updates"),
 	})
 	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
-	// time allowed for stopping.
+	// time allowed for stopping. Restart lets Run be called again after a panic.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "updates",
 		Order:   310,
@@ -75,7 +75,8 @@ func (p policyAdapter) Issue(ctx context.Context, r api.PolicyRequest) (api.Poli
 	return p.m.policy.Issue(ctx, r)
 }
 
-// Newest returns the newest version of a policy issued by this site, with its roll-out.
+// Newest returns the newest version of a policy issued by this site, with its roll-out. If there is none, it returns
+// the zero Policy.
 func (p policyAdapter) Newest(ctx context.Context, kind, name string) (api.Policy, error) {
 	all, err := p.m.policy.Policies(ctx)
 	for _, one := range all {

@@ -133,6 +133,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 		return command.Usagef("there is no pack %q; there are auto, %s", hints.Pack, strings.Join(set.Names(), ", "))
 	}
 	sender.Pack = hints.Pack
+	// Memory holds the state that the parser learns from a sender's earlier lines, such as their encoding.
 	parser := logread.New(normalize.NewPacks(set), &logread.Memory{})
 	parser.Explain = true
 	var ev event.Event
@@ -214,6 +215,7 @@ func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *nor
 	if explanation.Fate == normalize.Dropped {
 		localize.Fprintf(w, "dropped  the pack says that nobody needs this line\n")
 	}
+	// sample.Grades holds the name of each severity.
 	localize.Fprintf(w, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity],
 		command.FormatTime(ev.When()))
 	list := ev.Fields()

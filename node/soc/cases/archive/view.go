@@ -186,7 +186,8 @@ func (c *catalogue) scan(from, before, tags []byte, yield func(order, summary []
 	})
 }
 
-// hasAll reports whether itemTags contains every wanted tag. Both are concatenated hashes of tagBytes bytes each.
+// hasAll reports whether itemTags contains every wanted tag. Both are concatenated hashes of tagBytes bytes each. The
+// hashes are short and the search ignores their boundaries, so a rare false match is possible.
 func hasAll(itemTags, wanted []byte) bool {
 	for ; len(wanted) > 0; wanted = wanted[tagBytes:] {
 		if !bytes.Contains(itemTags, wanted[:tagBytes]) {

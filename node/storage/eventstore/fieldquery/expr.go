@@ -11,6 +11,7 @@ type Expr struct {
 	source string
 	root   node
 
+	// These fields help to decide in which of the two query languages the source was written.
 	hasComparison bool // at least one term compares a field with a value
 	hasLogsQLWord bool // a bare word looks like LogsQL, the other query language
 }

@@ -111,7 +111,12 @@ const phone = useMedia('(max-width: 700px)')
 /** Whether the list has little room: on a phone, or beside the open panel on all but a wide screen. */
 const narrow = computed(() => phone.value || (!!openGroup.value && !wideScreen.value))
 
-/** The triage actions, such as claim, close and block, with their dialogs. */
+/**
+ * The triage actions, such as claim, close and block, with their dialogs. An action's name is its verb.
+ *
+ * `prompt` is set while a dialog asks for a reason, a note or an assignee. `confirming` is set while a dialog confirms
+ * the hosts to block, and its `doubt` explains why the block may have no effect.
+ */
 const triage = useTriageActions({
   changed() {
     selected.clear()
@@ -244,6 +249,7 @@ useKeys([
   <div class="alerts" :class="{ unfolded: facetsOpen }">
     <Facets :counts="listing?.facets" @leave="table?.focus()" />
     <div class="list">
+      <!-- `all` asks for an action on every group that matches the filter. -->
       <ListHeader
         v-model:held="paused"
         v-model:columns="columns"
@@ -255,6 +261,7 @@ useKeys([
           {{ t('alerts.filter') }}
         </button>
       </ListHeader>
+      <!-- An attack is a series of related groups. `take` assigns its groups to the user. -->
       <Attacks @open="showGroup" @take="triage.begin('take', $event)" @incident="beginNewCase('incident', $event)" />
       <BucketBreadcrumb v-if="filter.bucket" :first="rows[0]" />
       <div class="notices">

@@ -26,7 +26,7 @@ import { formatMinute, formatDuration } from '../words/time'
 /**
  * The list of tickets, with one of them open. The staff of the security centre send a ticket to a unit, which is an
  * organisation that they monitor. This is the home page of a unit's users, who get only their unit's tickets. A
- * ticket's `urgent` is its earliest open deadline.
+ * ticket's `urgent` is its earliest open deadline, and its `severity` runs from 1 (the worst) to 4.
  */
 const { number = '' } = defineProps<{ number?: string }>()
 const { t } = useI18n()

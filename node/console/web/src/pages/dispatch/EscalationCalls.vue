@@ -48,13 +48,14 @@ const firstRecipientOf = (call: Notice) => call.rounds[0]?.people?.[0]?.name ?? 
 const minutesByRule = (r: Schemas['NotifyRules']) => ({
   urgent: r.wait_minutes, // the wait for a confirmation of an urgent call, before the next person is called
   other: r.patience_minutes, // the same wait for any other call
-  order: 0,
+  order: 0, // the order in which people are called
   below: r.climb_minutes, // the time that each tier below has to claim a critical alert
 })
 
 /** The call that the user is about to end. */
 const ending = ref<Notice>()
 const testing = ref(false)
+/** Ends a call by confirming its notice, which stops the escalation. */
 const endCall = (body: { text: string }) =>
   unwrap(client.POST('/api/v1/notify/notices/{id}/confirm', { params: { path: { id: ending.value!.id! } }, body }))
 const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))

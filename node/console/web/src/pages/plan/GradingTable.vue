@@ -13,7 +13,7 @@ import { planWord, readablePlanText } from '../../plan-labels'
  * level is framed, and its procedures are listed below the table.
  *
  * The plan's texts are bilingual. `planWord` picks the user's language, and `readablePlanText` also replaces
- * identifiers with words.
+ * identifiers with words. A `clause` cites the regulation on which a rule or a procedure is based.
  */
 const { outline, trial } = defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
 const { t } = useI18n()

@@ -30,7 +30,8 @@ const newEntry: Partial<Entry> = {
 }
 /**
  * The factors that the user grades from 1 to 5. The further factor `controls` is the number of grades by which existing
- * controls reduce the vulnerability.
+ * controls reduce the vulnerability. Each factor is a number in the entry's `factors`. The entry's own fields of the
+ * same names, such as `threat` and `controls`, describe the factors in words.
  */
 const gradedFactors = ['confidentiality', 'integrity', 'availability', 'threat', 'weakness'] as const
 const fields = (): Field[] => [

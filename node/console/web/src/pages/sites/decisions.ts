@@ -40,6 +40,7 @@ export const revokeSiteDecision = (s: TreeSite): SiteDecision => ({
   name: nameOf(s.site),
   consequences: [
     t('sites.revoke.alerts', allSites(s).length),
+    // This counts the records that the site and the sites below it have produced but not yet delivered.
     t('sites.revoke.pending', { n: formatCount(totalCounts(reconciliationOf(s)).pending) }),
     t('sites.revoke.then'),
   ],
@@ -57,8 +58,11 @@ export const removeNodeDecision = (s: TreeSite, node: string): SiteDecision => (
 })
 
 /**
- * Resumes a halted stream, which carries one class of records from one origin site. `disputed` is the number of the
- * record at which the origin's signed history differs from the copy here. The API calls the stream's ID `lane`.
+ * Resumes a halted stream, which carries one class of records from one origin site in one epoch. A site begins a new
+ * epoch when it cannot continue its streams, such as after a recovery.
+ *
+ * A `Balance` holds a stream's record counts. `disputed` is the number of the record at which the origin's signed
+ * history differs from the copy here. The request identifies the stream by its origin, epoch and class.
  */
 export const resumeStreamDecision = (stream: Schemas['Balance']): SiteDecision => ({
   kind: 'resume',
