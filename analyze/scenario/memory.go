@@ -19,7 +19,8 @@ const (
 )
 
 // Memory holds the gauges of a node. A gauge accumulates the events of one step for one key until it triggers; examples
-// are a leaky bucket and a baseline of normal behaviour. The zero value is ready to use.
+// are a leaky bucket and a baseline of normal behaviour. A beacon gauge looks for command-and-control traffic in a
+// host's calls to a server. The zero value is ready to use.
 type Memory struct {
 	KeysMax int // limit for all steps together, used by detectors made from now on; 0 means keysMax
 
@@ -159,7 +160,8 @@ func (as *activeStep) isFull() bool {
 }
 
 // divideKeys reserves half of the limit for the steps, in proportion to their keyShares, so that a flood in some steps
-// cannot starve the others. The other half is a spare pool for any step that needs it, because most hold few keys.
+// cannot starve the others. A step with a beacon gauge has several shares, and any other step has one. The other half
+// is a spare pool for any step that needs it, because most hold few keys.
 func divideKeys(steps []*activeStep, limit int) {
 	totalShares := 0
 	for _, as := range steps {
@@ -245,7 +247,7 @@ func (m *Memory) Restore(saved []byte) error {
 				return fmt.Errorf("read a baseline of %s: %w", censusID, err)
 			}
 		}
-		if !gauges[entry.Gauge].learns { // an unknown kind of gauge, saved by a newer version
+		if !gauges[entry.Gauge].learns { // the census, or an unknown kind of gauge that a newer version saved
 			continue
 		}
 		if tables[entry.Step] == nil {

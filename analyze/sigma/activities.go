@@ -37,6 +37,7 @@ func testsField(expr *rule.Expr, isWanted func(string) bool) bool {
 // feedsField reports whether a correlation rule that uses r's hits, directly or indirectly, reads a field for which
 // isWanted returns true. A correlation reads the fields by which it groups and those whose values it counts.
 func (r *Rule) feedsField(isWanted func(string) bool) bool {
+	// A rule with the legacy "| count()" syntax is its own correlation, so the recursion must exclude r.
 	return slices.ContainsFunc(r.feeds, func(input correlationInput) bool {
 		return slices.ContainsFunc(input.groupByFields, isWanted) || slices.ContainsFunc(input.valueFields, isWanted) ||
 			input.correlation != r && input.correlation.feedsField(isWanted)
@@ -104,6 +105,7 @@ func buildWithActivities(all []*Rule, o Origin) *matcher {
 }
 
 // evaluateActivities evaluates m's rules for the activities of e. A rule that several of them match is reported once.
+// hit receives the rule's index in ev.m, the current matcher, which startMatcher sets for each activity.
 func (ev *Evaluator) evaluateActivities(m *matcher, e *event.Event, hit func(r int32)) {
 	ev.activities = m.activitySource.Append(ev.activities[:0], e, m.wantedActivities)
 	ev.matchedRules = ev.matchedRules[:0]
@@ -129,13 +131,15 @@ func (ev *Evaluator) evaluateActivities(m *matcher, e *event.Event, hit func(r i
 			ev.startMatcher(m.activityMatchers[category])
 			ownNodes := len(ev.fieldNodes)
 			ev.addActivity(a)
+			// An index of the slots' values selects (triggers) the rules that may match. Only those are evaluated.
 			ev.evaluateTriggered(hitOnce)
 			ev.removeActivity(ownNodes)
 		}
 	}
 }
 
-// addActivity puts the values of a into their slots. They are numbered after the event's own fields.
+// addActivity puts the values of a into their slots. Each value becomes a field of the scratch event ev.derived. These
+// fields are numbered after the event's own fields.
 func (ev *Evaluator) addActivity(a *activity.Activity) {
 	ev.derived.Reset("", time.Time{})
 	for _, field := range ev.m.activityFields {
@@ -144,7 +148,8 @@ func (ev *Evaluator) addActivity(a *activity.Activity) {
 			if value == "" {
 				continue
 			}
-			// lowercaseSpans has one element for each field, so its length is the number of the new field.
+			// lowercaseSpans locates the cached lower-case form of each field. It has one element for each field, so
+			// its length is the number of the new field.
 			ev.addToSlot(field.slot, int32(len(ev.lowercaseSpans)))
 			ev.lowercaseSpans = append(ev.lowercaseSpans, span{})
 			ev.derived.Str(event.Message, value) // the slot identifies the value, so any name will do

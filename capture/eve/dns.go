@@ -73,6 +73,7 @@ func appendQuestions(b []byte, list []dns.Question) []byte {
 			b = append(b, ',')
 		}
 		b = append(b, `{"rrname":`...)
+		// WireText appends a JSON string, and escapes invalid UTF-8 as Suricata does.
 		b = jsontext.WireText(b, list[i].Name)
 		b = append(b, `,"rrtype":`...)
 		b = appendType(b, list[i].Type)
@@ -97,7 +98,8 @@ func appendType(b []byte, t uint16) []byte {
 	return jsontext.WireText(b, name)
 }
 
-// appendRecords appends one section of a DNS message.
+// appendRecords appends one section of a DNS message. A record has its data in two forms: Raw holds the bytes as sent,
+// and Data holds them as text.
 func appendRecords(b []byte, key string, list []dns.Record) []byte {
 	if len(list) == 0 {
 		return b
@@ -173,6 +175,7 @@ func dataKey(r *dns.Record) (key string, ok bool) {
 func appendData(b []byte, r *dns.Record) []byte {
 	switch r.Type {
 	case dns.TypeAAAA:
+		// Suricata writes IPv6 addresses uncompressed, so r.Data is not used.
 		if len(r.Raw) == 16 {
 			b = append(b, '"')
 			b = appendAddr6(b, [16]byte(r.Raw))

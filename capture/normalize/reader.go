@@ -61,7 +61,7 @@ type Reader struct {
 	isEmbedded bool            // this reader is another one's embedded reader
 }
 
-// NewReader returns a Reader that uses the current Set of p.
+// NewReader returns a Reader that uses the current Set (the compiled packs) of p.
 func NewReader(p *Packs) *Reader { return &Reader{packs: p, found: make([]*pack, 0, 8)} }
 
 // Line parses a UTF-8 line and adds its fields, kind, class, severity and, if present, time to e. Line does not
@@ -124,7 +124,8 @@ func (r *Reader) MatchedSpecificPack() bool {
 	return r.last != nil && !slices.Contains(r.packs.current().fallbackPacks, r.last)
 }
 
-// Structured reports whether the last line matched a pack for JSON or Windows events.
+// Structured reports whether the last line matched a pack for JSON or Windows events. A pack's steps are its
+// parsers, each of which splits one piece of the line into further pieces.
 func (r *Reader) Structured() bool {
 	return r.last != nil && slices.ContainsFunc(r.last.steps, func(s step) bool {
 		_, json := s.(*jsonStep)
@@ -264,7 +265,7 @@ func (r *Reader) choosePack(s *Set) *pack {
 }
 
 // markerOffset returns the offset of the first of the pack's markers that occurs in line. It returns fallback if none
-// occurs, or if the pack does not start parsing at a marker.
+// occurs, or if the pack does not start parsing at a marker. p.begin selects where in a line the pack starts parsing.
 func (p *pack) markerOffset(line []byte, fallback int) int {
 	if p.begin == atMarker {
 		for _, m := range p.markers {
@@ -364,7 +365,7 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	ps.slots[slotHost] = ps.spanOf(h.Host)
 	ps.slots[slotProgram] = ps.spanOf(h.Program)
 	ps.slots[slotPID] = ps.spanOf(h.PID)
-	ps.slots[slotData] = ps.spanOf(h.Data)
+	ps.slots[slotData] = ps.spanOf(h.Data) // the structured data of RFC 5424
 	ps.slots[slotID] = ps.spanOf(h.MsgID)
 	// slotBefore holds the text between the start of the message and the marker.
 	if from := ps.suffixOffset(h.Message); p.begin == atMarker && from < begin {
@@ -428,7 +429,7 @@ func (ps *parseState) writeFields(p *pack) {
 	// Reset the bit sets of the fields that have been written and of the slots whose text they have used.
 	ps.written = [targetsMax / 64]uint64{}
 	ps.consumed = [slotsMax / 64]uint64{}
-	ps.leftovers = 0
+	ps.leftovers = 0 // counts the key-value pairs that no field has used, so that their number can be limited
 	if ps.windows.filled {
 		ps.copyWindowsFields()
 		if ps.windows.event.Time != 0 {
@@ -456,7 +457,8 @@ func (ps *parseState) writeFields(p *pack) {
 	}
 	// Extras are parsed key-value members that may be written under their own names. An extra that is marked as a
 	// leftover is written only if no field already holds its text. Any other extra is written if the pack has a
-	// passthrough rule for it. The remaining extras were recorded only for the trace.
+	// passthrough rule for it, which keeps all members under some path. The remaining extras were recorded only for the
+	// trace.
 	for i := range ps.extras {
 		switch extra := &ps.extras[i]; {
 		case extra.isLeftover:

@@ -65,7 +65,7 @@ func (p *Packet) DecodeInner(inner *Packet) bool {
 // EtherTypeTEB (transparent Ethernet bridging) means that b is a whole Ethernet frame.
 func (p *Packet) enterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 	if !p.beginInner(inner, b) {
-		p.markTooDeep()
+		p.markTooDeep() // sets p.Unopened, and also adds an anomaly to p.Events
 		return false
 	}
 	switch etherType {

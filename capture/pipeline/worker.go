@@ -64,6 +64,7 @@ func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
 	}
 	// The tunnel header is decoded first, because its errors are events of the outer packet.
 	hasInner := !pi.cfg.NoTunnels && depth+1 < len(pi.pkts) && p.DecodeInner(&pi.pkts[depth+1])
+	// DecodeInner sets TunnelFragment if the payload is part of a frame that the tunnel, rather than IP, has split.
 	if p.TunnelFragment {
 		hasInner = pi.defrag.AddTunnelFragment(p, &pi.pkts[depth+1])
 		defragHolder{pi}.updateCharge()
@@ -242,6 +243,7 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 	if f.TCP != nil && pi.isStreamChunkDue(f, fs, dir) {
 		pi.inspectStream(p, f, dir)
 		if fs.inspectStreamNow[dir] {
+			// A chunk normally repeats some earlier bytes. The next one must not reach back beyond this point.
 			f.TCP.MarkMessageEnd(dir)
 			fs.inspectStreamNow[dir] = false
 		}
@@ -300,7 +302,7 @@ func (pi *Pipeline) inspectStream(p *packet.Packet, f *flow.Flow, dir flow.Direc
 	c := pi.chunks[pi.chunksUsed]
 	if pi.streams.Raw(f.TCP, dir, c) {
 		pi.chunksUsed++
-		pi.streamSeenSincePacket[dir] = true
+		pi.streamSeenSincePacket[dir] = true // the inspectors get a chunk, and have yet to get the packet after it
 		for _, in := range pi.inspectors {
 			in.Stream(p, f, dir, c)
 		}

@@ -25,14 +25,14 @@ import (
 //
 // A journal interleaves several streams. A stream (journal.Stream) is the hash chain of the records of one class that
 // one site, the origin, produced in one epoch. A site starts a new epoch when it cannot continue its chains, for
-// example because another copy of the site has written to them.
+// example because another copy of the site has written to them. The parent accepts an epoch by signing a grant.
 //
 // A head is the hash of a chain up to some record. journal.Ends lists the ranges of a chain that a site holds.
 type ClientConfig struct {
 	Origin identity.Site // this site
 	// upload only the urgent classes; set for a link that bypasses the parent and goes to a higher site
 	Urgent bool
-	Ledger *ledger.Handle
+	Ledger *ledger.Handle   // the site's replicated state, which holds the journals; changed by proposing commands
 	Sealer journal.Sealer   // decrypts records that this site encrypted
 	Signer journal.Signer   // signs the heads of this site's own streams
 	Trust  journal.Verifier // verifies the parent's signatures on epoch grants and on receipts for records
@@ -161,6 +161,7 @@ func (c *Client) Run(ctx context.Context) error {
 	// A ledger failure stops all sessions, because there is nothing to upload from.
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+	// A task.Group is a WaitGroup that calls Stop if one of its goroutines panics.
 	wg := task.Group{Stop: func() { cancel(errors.New("a component panicked")) }}
 	defer wg.Wait()
 	wg.Go(func() { c.acks.run(ctx) })

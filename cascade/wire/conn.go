@@ -48,7 +48,7 @@ func NewSmallConn(c net.Conn) *Conn {
 }
 
 // Read reads the next frame into m and checks it. A clean end of the stream is io.EOF; a frame
-// that is too large, does not decode, or breaks a rule is an *Error with CodeMalformed or
+// that is too large, does not decode, or fails m.Check is an *Error with CodeMalformed or
 // CodeTooLarge. After an error the stream is of no further use.
 func (c *Conn) Read(m Message) error {
 	err := protodelim.UnmarshalOptions{MaxSize: FrameBytesMax}.UnmarshalFrom(c.r, m)

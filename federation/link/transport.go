@@ -129,7 +129,7 @@ func Open(cfg Config) (*Transport, error) {
 
 // Handle registers the handler for streams of kind k that Config.Admit allows. h owns the stream until it returns, and
 // its context ends with the connection. A nil h removes the registration. Registering a kind twice is a programming
-// error and panics.
+// error and panics. So does registering KindLink, which is reserved for the link's own control stream.
 func (t *Transport) Handle(k Kind, h func(ctx context.Context, s *Stream)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -123,7 +123,7 @@ func convertLegacyParams(u *url.URL, q url.Values) error {
 			q.Del(name)
 		}
 	}
-	// The first release listed only the IDs of alerts if form=ids was given. That now has a route of its own.
+	// The first release listed only the IDs of alerts if form=ids was given. The current API has a route for that.
 	if u.Path == RouteAlerts && q.Has("form") {
 		if form := q.Get("form"); form != "ids" {
 			return Problemf(CodeBadRequest, "", "form is %q, want ids or nothing", form)

@@ -46,8 +46,7 @@ func (l *lexer) skipBlank() {
 		switch c := rest[0]; {
 		case c <= ' ':
 			l.pos++
-			// "#" begins a comment only before white space. Otherwise it may begin a name, such as #temp in
-			// Transact-SQL.
+		// "#" begins a comment only before white space. Otherwise it may begin a name, such as #temp in Transact-SQL.
 		case bytes.HasPrefix(rest, []byte("--")), c == '#' && (len(rest) == 1 || rest[1] <= ' '):
 			n := bytes.IndexByte(rest, '\n')
 			if n < 0 {

@@ -71,7 +71,7 @@ func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 
 // write consumes body bytes whose transfer coding has been removed.
 func (bo *body) write(c *proto.Context, b []byte) {
-	bo.stored.Wire += uint64(len(b))
+	bo.stored.Wire += uint64(len(b)) // Wire counts the bytes before decoding, and Total those after it
 	bo.parserCtx = c
 	switch {
 	case bo.undecodable: // Discard b, because an encoded body cannot be decoded after a gap.

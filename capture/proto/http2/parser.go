@@ -47,7 +47,7 @@ type halfState struct {
 	blockStream      *stream
 	pushed           bool // the block is of PUSH_PROMISE
 	headersEndStream bool // the block's HEADERS frame has END_STREAM
-	blockFailed      bool
+	blockFailed      bool // HPACK decoding failed, so the rest of the block is not decoded
 	atBlockStart     bool // no byte of the block was read
 
 	// framingLost is set after a gap in the captured bytes, until a plausible frame header is found.
@@ -202,7 +202,7 @@ func (p *Parser) beginConnectionTx(c *proto.Context, dir flow.Direction) *Transa
 	c.Begin(t)
 	t.Request.Protocol = []byte(protocolName)
 	t.Response.Protocol = []byte(protocolName)
-	t.Response.StatMsg = []byte{}
+	t.Response.StatMsg = []byte{} // HTTP/2 has no reason phrase; rules see an empty one, whereas nil would be absent
 	t.Advance(dir, http.Done)
 	t.Advance(dir.Other(), http.Done)
 	c.Flush[dir] = true // requests that the raw stream up to here be matched against the rules
@@ -270,7 +270,7 @@ func (p *Parser) beginData(
 	h.dataStream = s
 	h.dataLeft = payloadBytes - h.padding
 	h.dataEndsStream = flags&flagEndStream != 0
-	s.tx.Touch(dir)
+	s.tx.Touch(dir) // marks the side as changed, so that it is inspected again
 	if h.dataLeft == 0 {
 		p.endData(c, dir)
 	}

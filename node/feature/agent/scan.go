@@ -58,7 +58,7 @@ func (f *fileState) markReported(path string) error {
 	return saveJSON(path, f)
 }
 
-// scanHost takes the inventory, runs the baseline checks and scans the files.
+// scanHost takes the inventory, checks the host's configuration against the baseline, and scans the files.
 func (e *enrolledAgent) scanHost(ctx context.Context) error {
 	e.lastScan = time.Now()
 	if e.AfterScan != nil {

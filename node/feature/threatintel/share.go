@@ -24,6 +24,7 @@ func (s *source) collectionID() string { return threat.UUID(threat.ID("collectio
 // SourceUnconfirmed, which holds indicators that only one site has reported.
 func (svc *Service) Collections() (list []taxii.Collection) {
 	for _, s := range svc.view.Load().sources {
+		// s.tables holds the source's claims in memory.
 		if !s.private && len(s.tables) > 0 && s.Name != SourceUnconfirmed {
 			list = append(list, taxii.Collection{ID: s.collectionID(), Title: s.id()})
 		}
@@ -50,13 +51,14 @@ func (svc *Service) Objects(
 		if entry != nil && !d.Revoked { // a stricter marking from a user or another source also applies
 			tlp = threat.Stricter(tlp, entry.TLP)
 		}
-		restricted := tlp == claim.Red || tlp == claim.Strict
+		restricted := tlp == claim.Red || tlp == claim.Strict // Strict is TLP:AMBER+STRICT
 		claimsMalicious := !d.Benign && !d.Revoked
 		rejectedHere := entry != nil && (entry.State == claim.Held || entry.State == claim.Dismissed)
 		overruled := claimsMalicious && rejectedHere
 		if v.sources[sourceIndex].Name == SourceUnconfirmed || restricted || overruled {
 			return ctx.Err() == nil // skip this claim
 		}
+		// Seen is the time at which the source last asserted the claim. It defaults to the source's last update.
 		d.Seen = cmp.Or(d.Seen, v.sources[sourceIndex].LastUpdate)
 		return ctx.Err() == nil && yield(d.Object(v.sources[sourceIndex].id(), d.Added), d.Added)
 	}), ctx.Err())
@@ -69,7 +71,7 @@ type Export struct {
 	Source string `json:"source,omitempty" maxLength:"48" doc:"none: all that are not private"`
 }
 
-// Exported is the result of an export.
+// Exported is the result of an export. Losses describes the data that could not be written to the file.
 type Exported struct {
 	Content    []byte          `json:"content"`
 	Indicators int             `json:"indicators"`

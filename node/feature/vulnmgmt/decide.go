@@ -18,7 +18,8 @@ type Verdict struct {
 	Until time.Time `json:"until,omitzero" doc:"of accepted: within a year"`
 }
 
-// Decision is a stored verdict. Its ID is that of the vulnerability.
+// Decision is a stored verdict. Its ID is that of the vulnerability. Head holds that ID, the version for optimistic
+// locking, and the time of the last write (Changed).
 type Decision struct {
 	docstore.Head
 	Verdict
@@ -75,14 +76,17 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 		if v.State == Open {
 			change = svc.decisions.Remove(d)
 		}
+		// The two strings are the object and the action for the audit trail.
 		return svc.cfg.Docs.Commit(ctx, "weakness "+id, string(v.State), change)
 	}); err != nil {
 		return row, err
 	}
-	// Recompute the state of the host's vulnerabilities, so that the decision takes effect.
+	// Recompute the state of the host's vulnerabilities, so that the decision takes effect. rebuild lets the function
+	// edit their tracking states.
 	if err := svc.rebuild(func(t *tracking) {
 		// LastSeen is nonzero as long as a source reports the vulnerability. If such a vulnerability was marked as
-		// fixed, any verdict other than Fixed reopens it.
+		// fixed, any verdict other than Fixed reopens it. Its ticket number is cleared too, or it would count as
+		// ticketed instead of open.
 		markedFixedButReported := t.FixedAt != 0 && t.LastSeen != 0
 		if t.ID == id && v.State != Fixed && markedFixedButReported {
 			t.FixedAt = 0

@@ -28,8 +28,8 @@ type Config struct {
 	Tree         *topology.Lineage
 	Sites        func() ([]identity.Site, error) // this site and all below it
 	IsLeader     func() bool
-	Documents    Documents
-	Observations *lwwstore.Store
+	Documents    Documents       // reads and writes this site's policies that list websites
+	Observations *lwwstore.Store // replicated key-value store for the results of checks
 	Network      fetch.Network
 	Browser      func() string         // path of the browser, or ""
 	IsListed     func(url string) bool // reports whether threat intelligence lists the URL
@@ -50,15 +50,15 @@ type Watcher struct {
 	// down, and Late those that started late. Faults counts internal errors, after which a check was not completed or
 	// not saved.
 	Rounds, Failed, Late, Faults atomic.Uint64
-	Parsers                      *checks.Parsers
+	Parsers                      *checks.Parsers // limits how many pages are parsed at once
 
 	// policies holds the websites to monitor. Each entry's ProbeFrom lists the sites that check that website.
 	policies atomic.Pointer[policySet]
 	// sightings holds each site's latest observations of each website.
 	sightings     *lwwstore.Collection[Sighting]
-	baselineStore *lwwstore.Collection[baselines]
+	baselineStore *lwwstore.Collection[baselines] // each website's known state, against which changes are detected
 	screenshots   *lwwstore.Collection[[]byte]
-	evidence      *lwwstore.Collection[Evidence]
+	evidence      *lwwstore.Collection[Evidence] // copies of pages that had a problem, with their changes
 	// urlCheckSlot is a semaphore that allows one on-demand check of a URL at a time.
 	urlCheckSlot chan struct{}
 	// retryDelay is the wait before a failed check is repeated to confirm the failure. A quarter of it is the minimum
@@ -79,15 +79,15 @@ func New(c Config) (*Watcher, error) {
 		sightingCache: map[Key]map[identity.Site]*Sighting{},
 		sightings: lwwstore.NewCollection[Sighting](c.Observations, lwwstore.Options{
 			Name:             "websites",
-			ReplicateUp:      true,
-			MaxKeysPerOrigin: websitesMax,
+			ReplicateUp:      true,        // also sent to the sites above
+			MaxKeysPerOrigin: websitesMax, // the origin is the site that wrote the key
 			TTL:              daysKept * day,
 		}),
 		evidence: lwwstore.NewCollection[Evidence](c.Observations, lwwstore.Options{
 			Name:             "website-evidence",
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: 5000,
-			TTL:              186 * day,
+			TTL:              186 * day, // at least six months
 		}),
 		baselineStore: lwwstore.NewCollection[baselines](c.Observations, lwwstore.Options{
 			Name:             "website-baselines",

@@ -13,11 +13,14 @@ import (
 //
 // In this file, e.What is the kind of an event and e.By the role that acts. c.localSite is this site, and c.Site is the
 // site that the case belongs to. The plan is the emergency plan under which the case is handled. Grading means deciding
-// an incident's level, and a clock is a deadline. The Needs of a refusal names the event or role that is missing.
+// an incident's level, and a clock is a deadline. The Needs of a refusal names the event or role that is missing,
+// and its Clause cites the plan. c.evaluated holds the level, deadlines and approval chains that the plan yields for
+// the case.
 //
 // A broadcast is a case that a site sends to the sites below it, such as a warning. Those sites may add only answers to
 // it, such as confirmations and reports.
 func (c *caseState) refuse(who Caller, e *event) *Refusal {
+	// The event "filed" is a submission for the record, and is distinct from a report ("reported").
 	answersBroadcast := c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
 	// A closed case still accepts a late signature, a receipt for a report, and the finding of a site above that a
 	// report was false or withheld.
@@ -59,7 +62,8 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 func readOnly() *Refusal { return refusal("已经归档，只能查看", "it is closed and read-only") }
 
 // isPermitted reports whether the caller may enter this kind of event. Staff may enter any. Users of a unit (an
-// organisation that the site looks after) are restricted.
+// organisation that the site looks after) are restricted. e.Unit is the unit for which the caller acts, or "" if the
+// caller has none.
 func (c *caseState) isPermitted(who Caller, e *event) bool {
 	switch {
 	case who.Staff:
@@ -67,7 +71,8 @@ func (c *caseState) isPermitted(who Caller, e *event) bool {
 	case e.Unit == "" || !c.holdsRole(who, e.By):
 		return false
 	case e.What == confirmed:
-		return len(e.To) == 0 // a unit may not confirm on behalf of others
+		// On a confirmation, e.To lists those on whose behalf it is made. A unit may confirm only for itself.
+		return len(e.To) == 0
 	case oneOf(e.What, TaskDone, TaskReopened):
 		return c.Kind != KindIncident
 	}
@@ -89,7 +94,7 @@ func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	grading := c.lastLevelDecision() // the event that last decided the level, or nil
 	statedLevel := e.Attrs["level"]
 	switch {
-	// A repeat of these events would restart their deadlines.
+	// A repeat of these events would restart their deadlines. c.first returns the first event of a kind, or nil.
 	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil:
 		return alreadyDone()
 	// The previous request for a retest is still unanswered.
@@ -194,7 +199,7 @@ var refusalTexts = map[eval.Reason]string{
 	eval.NotApproved:    "尚未批准",
 	eval.NoReason:       "未填写理由",
 	eval.NotExtendable:  "该时限不可延长",
-	eval.NotOpen:        "该级别不可越级报告",
+	eval.NotOpen:        "该级别不可越级报告", // the plan does not allow this optional report at the incident's level
 	eval.CriterionUnmet: "条件尚未满足",
 }
 

@@ -28,7 +28,7 @@ type (
 		Entries uint16
 	}
 	entryHeader struct {
-		At               int64
+		At               int64 // time of the write, in Unix nanoseconds
 		ReplicateUp      bool
 		KeyLen, ValueLen uint32 // lengths of the item key and the compressed value that follow
 	}

@@ -88,7 +88,7 @@ func New(
 	m.tree.Hooks.Role = m.role
 	m.tree.Hooks.Vitals = func() api.Vitals { return m.Service.Vitals() }
 	m.tree.Hooks.NodeHealth = m.nodeHealth
-	m.sensor.Hooks.ReplayBlindSpots = m.replayHints
+	m.sensor.Hooks.ReplayBlindSpots = m.replayHints // the blind spots in the replay of a capture file
 	m.collector.Hooks.CanNotify = m.dispatch.CanNotify
 	m.sensor.Hooks.CaptureBlindSpots = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
 	return m
@@ -108,7 +108,7 @@ func (m *Module) open(h *module.Host) error {
 		Version:         m.Version,
 		Signer:          m.Signer(),
 		Node:            m.collectNodeFacts,
-		Peer:            m.fetchVitals,
+		Peer:            m.fetchVitals, // queries another node of this site
 		VerifyAudit:     m.records.VerifyAudit,
 		AddSensorVitals: m.addSensorVitals,
 		Clock:           m.Clock,
@@ -127,6 +127,7 @@ func (m *Module) open(h *module.Host) error {
 			{Kind: "waiting", Dirs: []string{dataPath(format.EventsDir), dataPath(format.SpoolDir)}},
 		},
 	}
+	// ReadZones lists the configured network zones, and OpenZones builds a lookup table of the same zones.
 	zones, err := enrich.ReadZones(cfg)
 	if err != nil {
 		return err
@@ -149,7 +150,8 @@ func (m *Module) open(h *module.Host) error {
 	m.publishBlindSpots()
 	m.Lifecycle.Add(lifecycle.Service{
 		// Services start in ascending Order and stop in reverse. Why gives the reason for the order, and Budget is the
-		// time allowed for stopping. The service "feeds" updates inputStats.
+		// time allowed for stopping. Restart allows Run to be called again after a panic. The service "feeds" updates
+		// inputStats.
 		Name:    "feeds",
 		Order:   500,
 		Budget:  time.Second,
@@ -201,7 +203,7 @@ func commands() []command.Command {
 
 func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out := doctor.Node{
-		Rules: m.Users.Rules(),
+		Rules: m.Users.Rules(), // the site's password and login requirements
 		// CryptoModule names the cryptographic module that holds the site's key. It is "" for a key in software.
 		CryptoModule: m.Cred.SiteKey().Holder().Module(),
 		Certificates: []api.Expiry{
@@ -248,6 +250,8 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out.Status, errs[0] = m.node.Status(ctx)
 	out.Health, errs[1] = m.node.Health(ctx)
 	out.Tree, errs[2] = m.tree.Topology(ctx)
+	// A balance compares how many records their origin site has signed, this site holds, and the parent holds. A
+	// receipt is the signed statement of a site above that it holds this site's records.
 	out.StreamBalances, errs[3] = m.records.Balance(ctx)
 	out.Receipts, errs[4] = m.records.Receipts(ctx)
 	out.Policies, errs[5] = m.policy.Policies(ctx)

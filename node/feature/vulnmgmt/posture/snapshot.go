@@ -36,6 +36,9 @@ var staffCaller = cases.Caller{Staff: true}
 
 // assetState is one asset with its vulnerabilities, alerts and risk. Its marks only accumulate: marks.Set adds a mark
 // if the condition is true, and never clears it.
+//
+// The embedded Asset has two parts, either of which may be nil. Entry is the record in the site's directory of
+// registered assets, and Machine is the machine as asset discovery has seen it.
 type assetState struct {
 	lookup.Asset
 	assetKey
@@ -69,7 +72,7 @@ type hop struct {
 	risk.Step
 }
 
-// snapshot holds the risk of all assets in a scope at one time.
+// snapshot holds the risk of all assets in a scope at one time. A scope is a site, with or without the sites below it.
 type snapshot struct {
 	scope           string
 	at, cachedUntil time.Time
@@ -170,8 +173,7 @@ func (sn *snapshot) addAsset(key assetKey, a lookup.Asset) *assetState {
 	s := &assetState{Asset: a, assetKey: key}
 	s.marks.Set(risk.Important, a.Important())
 	s.marks.Set(risk.Exposed, a.Exposed(0 /* any port */))
-	// Entry is the asset's entry in the directory. The directory lists only addresses, so an asset that is known by
-	// name never counts as unregistered.
+	// The directory lists only addresses, so an asset that is known by name never counts as unregistered.
 	s.marks.Set(risk.Unregistered, a.Entry == nil && key.addr.IsValid())
 	s.marks.Set(risk.Unowned, a.Entry != nil && a.Entry.Unit == "")
 	s.marks.Set(risk.HoldsData, a.Entry != nil && len(a.Entry.Data) > 0)
@@ -252,6 +254,8 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 	snap.partial = list.Next != "" || !list.Partial.IsZero()
 	for i := range list.Groups {
 		g := &list.Groups[i]
+		// Parties returns g.Attacker and g.Victim, or the source and target of the traffic if neither is known. The
+		// source need not be the attacker. g.Origin is the site that raised the alerts.
 		attackerHost, victimHost := g.Parties()
 		affected := snap.find(g.Origin, victimHost)
 		source := snap.find(g.Origin, g.Source)
@@ -284,7 +288,8 @@ func sourceIsCompromised(g *triage.Group) bool {
 	return g.Stage == correlate.Control || g.Stage == correlate.Movement || g.Stage == correlate.Exfiltration
 }
 
-// provesCompromise reports whether an alert group is conclusive evidence that an asset is compromised.
+// provesCompromise reports whether an alert group is conclusive evidence that an asset is compromised. g.Proof grades
+// that evidence separately for the victim and for the attacker.
 func (sn *snapshot) provesCompromise(g *triage.Group, s *assetState) bool {
 	return g.Proof.Victim == evidence.Conclusive && sn.find(g.Origin, g.Victim) == s ||
 		g.Proof.Attacker == evidence.Conclusive && sn.find(g.Origin, g.Attacker) == s
@@ -306,6 +311,7 @@ func (sn *snapshot) evaluateSite(assets []*assetState) {
 	machines := make([]risk.Machine, len(assets))
 	for i, s := range assets {
 		machines[i] = risk.Machine{Address: s.addr, Marks: s.marks, Openings: s.remoteAccessVulns}
+		// Only a discovered machine has known services and clients.
 		if s.Machine == nil {
 			continue
 		}

@@ -39,7 +39,7 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 	}
 	r := &net.Resolver{PreferGo: true}
 	if at, err := ResolverAddress(resolver); err == nil {
-		name = strings.TrimSuffix(name, ".") + "."
+		name = strings.TrimSuffix(name, ".") + "." // the final dot keeps the system's search domains from being tried
 		r.Dial = func(ctx context.Context, network, _ string) (net.Conn, error) {
 			return new(net.Dialer).DialContext(ctx, network, at.String())
 		}

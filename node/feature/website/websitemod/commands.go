@@ -78,6 +78,7 @@ func websiteAddCommand() command.Command {
 // returns err.
 func reportDone(f *command.Flags, doneMessage string, err error) error {
 	if err == nil {
+		// Word marks a fixed text of the program, which is translated when it is printed.
 		f.Notef("%s %s\n", f.Args[0], command.Word(doneMessage))
 	}
 	return err
@@ -244,6 +245,7 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	if c := observation.Certificate; c != nil {
 		add("certificate", "of %s, until %s", c.Issuer, command.FormatTime(c.Until))
 	}
+	// e.T translates a fixed text, and e.Message an already formatted one, such as a stored error.
 	for _, r := range observation.Resolutions {
 		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "),
 			e.Message(r.Error))
@@ -318,6 +320,7 @@ func websiteEvidenceCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, evidence)
 			}
+			// Change measures how much of the page was removed or altered.
 			changed := f.Sprintf("structure %d%%, text %d%%, picture %d%%", evidence.Change.Structure,
 				evidence.Change.Text, evidence.Change.Picture)
 			lines := append([]any{

@@ -32,9 +32,9 @@ const (
 // Target describes how Windows hosts reach a log input. A bundle, the zip file of scripts and settings that connects
 // the hosts to the input, is generated from it.
 type Target struct {
-	Sender     string
+	Sender     string // Forwarding, Winlogbeat or NXLog
 	Host, Port string
-	Channels   []auditing.Channel
+	Channels   []auditing.Channel // the Windows event logs to send
 
 	Root              *x509.Certificate // the end of the node's certificate chain; nil without TLS
 	ClientCertificate bool              // each host needs a certificate of its own
@@ -125,6 +125,7 @@ func (t *Target) setForwarding(in *wef.Config) error {
 func (t *Target) setWinlogbeat(in *push.Config, token string) error {
 	t.Sender = Winlogbeat
 	t.ClientCertificate = in.Clients != ""
+	// in.Tokens is the path of a file with one token and its name per line.
 	if in.Tokens == "" {
 		return nil
 	}

@@ -78,6 +78,7 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 		if class, ok := classes[sourceName]; ok {
 			s, err = forward.FromJournal(m.events.Journal, c.Name, class)
 		} else {
+			// The file stores the position at which forwarding resumes.
 			s = forward.FromLedger(m.records.Reader,
 				filepath.Join(m.Config.Data, format.EventsDir, "share-"+c.Name+".alerts"))
 		}

@@ -134,7 +134,7 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 			holdApplies := nodeCheck.State == "holds" && siteCheck.State == "accepts" && !draft.Terms.Mandatory
 			if nodeCheck.State == "refuses" || holdApplies {
 				siteCheck.State = nodeCheck.State
-				siteCheck.Reason = wire.Clip(nodeCheck.Reason)
+				siteCheck.Reason = wire.Clip(nodeCheck.Reason) // Clip shortens the text and makes it safe to display
 			}
 			// Cost is the number of evaluation steps per packet. The site reports that of its most expensive node.
 			siteCheck.Cost = max(siteCheck.Cost, reply.Check.Cost)

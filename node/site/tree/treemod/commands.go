@@ -223,6 +223,7 @@ func siteShowCommand() command.Command {
 				if *f.JSON {
 					return command.PrintJSON(e.Stdout, s)
 				}
+				// Link is online, offline or never. Holder is the node that holds the link to the site.
 				return command.PrintPairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State),
 					"reason", siteRemark(e, s), "fingerprint", s.Fingerprint,
 					"requested", command.FormatTime(s.Requested), "decided", command.FormatTime(s.Decided),

@@ -11,7 +11,10 @@ const boxWidth = 150
 const boxHeight = 44
 const columnGap = 60
 const rowHeight = 56
-/** The hosts with their grid positions. The layout puts each host in `step`, and the preceding host in `from`. */
+/**
+ * The hosts with their grid positions. In an item `h`, `h.step` is the host itself, and `h.from` is the item of the
+ * preceding host. The host has a `step` of its own: `h.step.step` is the step of the attack that first reached it.
+ */
 const hosts = computed(() => layOutAttack(attack))
 type Place = { column: number; row: number }
 const x = (p: Place) => 1 + p.column * (boxWidth + columnGap)
@@ -23,7 +26,10 @@ const size = computed(() => ({
 /** Returns the SVG path of a right-angled line from one box to another. Its last three commands draw the arrowhead. */
 const arrowPath = (from: Place, to: Place) =>
   `M${x(from) + boxWidth} ${y(from) + boxHeight / 2} h${columnGap / 2} V${y(to) + boxHeight / 2} H${x(to)} m-7 -4 l7 4 l-7 4`
-/** Describes a host by the attack `step` that first reached it. The host where the attack began has no step. */
+/**
+ * Describes a host by its number among the victims, and by the start time (`first`) and stage of the attack step that
+ * reached it. The host where the attack began has no such step.
+ */
 const caption = ({ order, step }: (typeof hosts.value)[number]['step']) =>
   step
     ? [`${order}.`, formatTime(step.first), step.stage && t(`attacks.stage.${step.stage}`)].filter(Boolean).join(' ')

@@ -152,6 +152,7 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
   /** Polls the groups on screen while the list is frozen, so that their state stays current. */
   const visibleRowsRequest = useLoad(
     async (o) => {
+      // The API accepts at most 100 IDs in one request.
       const ids = frozen.value ? visibleIds().slice(0, 100) : []
       if (!ids.length) return []
       const listing = await unwrap(

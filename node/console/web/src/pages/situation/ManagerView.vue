@@ -23,6 +23,7 @@ import { allSites, type TreeSite } from '../../tree'
  */
 const { situation, site } = defineProps<{ situation: Situation; site: TreeSite }>()
 const { t } = useI18n()
+// `scope` is the selected part of the tree of sites, or empty for the whole tree. `codes` lists the sites in it.
 const { scope, codes } = useScope()
 const { data: stats, error } = useAlertStats(() => (scope.value ? codes.value : undefined))
 const { items, isLoaded } = useActionItems()
@@ -34,6 +35,7 @@ const groupCountsByState = computed(() =>
     to: alertsLink({ state }),
   })),
 )
+/** At a blind site, attacks go unnoticed. A stuck site cannot store its alerts, or its parent does not accept them. */
 const siteCountsByHealth = computed(() =>
   ['ok', 'degraded', 'blind', 'stuck', 'unknown']
     .map((state) => ({
