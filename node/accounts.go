@@ -35,7 +35,8 @@ func (n *Node) WithOperator(ctx context.Context, uid int) context.Context {
 		name+" at "+n.Config.Node)
 }
 
-// ownCertificates returns the console certificates and keys that the operator has configured.
+// ownCertificates returns the console certificates and keys that the operator has configured. TLCP, the Chinese
+// counterpart of TLS, uses separate certificates for signing and for encryption.
 func ownCertificates(console config.Console) ca.OwnCertificates {
 	return ca.OwnCertificates{
 		Certificate:           console.Certificate,
@@ -56,6 +57,8 @@ type accounts struct{ n *Node }
 
 // Spec implements module.Module.
 func (a accounts) Spec() module.Spec {
+	// These are the module's ledger tables, each with the kinds of command that it applies. TableRequests holds the API
+	// calls that wait for a second person's approval, and TableRoot the site's root certificates.
 	return module.Spec{Name: "accounts", Open: a.n.openAccounts, Tables: []module.Table{
 		{Name: schema.TableUsers, Kinds: user.Kinds(), Table: user.NewTable()},
 		{Name: schema.TableRequests, Kinds: approval.Kinds(), Table: approval.NewTable()},
@@ -87,11 +90,12 @@ func (n *Node) openAccounts(*module.Host) error {
 		HashMemoryKiB: n.opt.PasswordHashKiB,
 		Documents:     n.Documents(),
 		Site:          n.Site,
-		Signer:        n.Signer(),
-		Trust:         n.Cred.Trust,
-		Tree:          &n.Lineage,
-		Audit:         n.Recorder,
-		ReadOnly:      n.Cluster.ReadOnly,
+		// Signer, Trust and Tree (the tree of sites) let a user of one site log in at the sites below it.
+		Signer:   n.Signer(),
+		Trust:    n.Cred.Trust,
+		Tree:     &n.Lineage,
+		Audit:    n.Recorder,
+		ReadOnly: n.Cluster.ReadOnly,
 	})
 	n.Gauge("fengsui_account_numbers_used",
 		"Account numbers of this site that are taken, or were skipped after a restore.", n.Users.NumbersUsed)
@@ -123,7 +127,8 @@ func (n *Node) openAccounts(*module.Host) error {
 			Budget:  time.Second,
 			Run:     n.Users.Run,
 			Restart: true,
-			// The service proposes ledger commands, so it needs the ledger to be running.
+			// The service retries the account commands that were queued while the ledger was unavailable. It proposes
+			// them to the ledger, so it needs the ledger to be running.
 			Why: "it proposes",
 		},
 	)

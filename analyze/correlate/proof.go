@@ -39,7 +39,7 @@ const classMining = "Crypto Currency Mining Activity Detected"
 // that its victim or attacker is compromised, and by which kind of threat. The zero Proof indicates nothing.
 //
 // The proof is the one that the rule declares, or else follows from the alert's class, level and confidence. r holds
-// the alert's attacker, victim and outcome.
+// the alert's outcome, and names the side (source or destination) that is the attacker and the one that is the victim.
 func InferProof(a *alert.Alert, r Roles) evidence.Proof {
 	if declared := a.Metadata[evidence.Label]; len(declared) > 0 {
 		if p, err := evidence.ParseProof(strings.Join(declared, " ")); err == nil {
@@ -54,6 +54,7 @@ func InferProof(a *alert.Alert, r Roles) evidence.Proof {
 		return evidence.Proof{Kind: evidence.Attacking, Attacker: evidence.Suspicious}
 	case alert.Intel:
 		// Scanners on threat lists contact servers all day. A match therefore counts only if the victim is the client.
+		// a.Client is the side that opened the connection. If that is unknown, clientOf infers it.
 		if r.Victim == alert.SideUnknown || r.Victim == cmp.Or(a.Client, clientOf(a)).Other() {
 			return evidence.Proof{}
 		}
@@ -62,6 +63,7 @@ func InferProof(a *alert.Alert, r Roles) evidence.Proof {
 		return suspectIfSevere(a, evidence.Malware)
 	case alert.Sigma:
 		return inferFromLog(a, r)
+	// Device alerts come from the logs of other security devices, and platform alerts from other vendors' platforms.
 	case alert.Signature, alert.Device, detectorPlatform:
 		return inferFromActivity(a, r)
 	}
@@ -83,6 +85,8 @@ func inferFromLog(a *alert.Alert, r Roles) evidence.Proof {
 	if stage == Reconnaissance || stage == Access {
 		return inferFromActivity(a, r)
 	}
+	// The alert must be about activity on the victim itself: it has no source address, or it names the host on which
+	// the event happened (LabelHost), or its source is the victim.
 	isAboutOwnHost := !a.Src.IsValid() || a.Metadata[alert.LabelHost] != nil || r.Victim == alert.SideSource
 	if !isAboutOwnHost {
 		return evidence.Proof{}
@@ -107,8 +111,10 @@ func inferFromActivity(a *alert.Alert, r Roles) evidence.Proof {
 	p := evidence.Proof{Kind: kindOf(a, StageOf(a.Class, a.Metadata))}
 	clientAttacks := r.Attacker != alert.SideUnknown && r.Attacker == cmp.Or(a.Client, clientOf(a))
 	switch {
+	// onlyHint marks the rules whose match proves no compromise, such as hunting rules and JA3 fingerprints.
 	case traits.onlyHint, a.Class == "Possibly Unwanted Program Detected":
 		return evidence.Proof{}
+	// The victim calls its controller. If the attacker connects instead, as to a web shell, the next case applies.
 	case traits.activity == controlling && p.Kind != evidence.WebShell && !clientAttacks:
 		p.Victim = evidence.Suspicious
 		if r.Outcome == alert.OutcomeSucceeded && isFirm(a) && p.Kind != evidence.Tunnel {

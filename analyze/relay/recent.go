@@ -10,7 +10,7 @@ import (
 
 const (
 	// requestWindow is how long after a client's request a relay's request for the same name is attributed to that
-	// client.
+	// client. A relay is a DNS forwarder or a forward proxy, which repeats the requests of its clients.
 	requestWindow = 5 * time.Second
 	// maxRecentRequests is the number of slots. A request replaces the one in its slot, whose client is then unknown.
 	maxRecentRequests = 1 << 15
@@ -38,13 +38,15 @@ type recentRequest struct {
 func (t *Table) EvictedRequests() uint64 { return t.recent.evicted.Load() }
 
 // hashRequest returns the key of a request. It ignores the name's case, because resolvers vary it at random. relay is
-// the relay's whole declared network, because a relay may listen on one of its addresses and ask from another.
+// the whole network that a user has declared as the relay, because a relay may listen on one of its addresses and ask
+// from another.
 func (r *recentRequests) hashRequest(relay netip.Prefix, name []byte) uint64 {
 	type requestKey struct {
 		relay netip.Prefix
 		name  uint64
 	}
 	var buffer [maxNameBytes]byte
+	// Drop the final dot of a DNS name, and the brackets around an IPv6 address.
 	lower := buffer[:copy(buffer[:], bytes.Trim(name, ".[]"))]
 	for i, c := range lower {
 		if 'A' <= c && c <= 'Z' {

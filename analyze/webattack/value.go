@@ -209,7 +209,7 @@ func (s *scanner) scanValue(text string) {
 		return
 	}
 	s.check(text, s.part.place(), marks, s.detector.enabled)
-	s.checkPlainCommand(text)
+	s.checkPlainCommand(text) // a value that is nothing but a command, such as "whoami"
 	// A value with no special characters beyond those of Base64 may be hexadecimal or Base64.
 	const base64Marks = syntax.Plus | syntax.Slash | syntax.Equals | syntax.Space | syntax.Separator
 	const minEncodedBytes = 8
@@ -232,7 +232,8 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 	if s.part == partPath || marks&syntax.Space != 0 {
 		decode = decodePath
 	}
-	// A plus alone triggers decoding only in headers, cookies and files.
+	// A plus alone triggers decoding only in headers, cookies and files. Query and form values have already been
+	// URL-decoded once when they get here.
 	inHeaderCookieOrFile := s.part >= partHeader
 	mayBeURLEncoded := marks&syntax.Percent != 0 || (marks&syntax.Plus != 0 && inHeaderCookieOrFile)
 	if mayBeURLEncoded && s.decodeLayer(layerURL, decode, text, (*scanner).scanValue) {
@@ -289,7 +290,7 @@ func (s *scanner) scanBinary(b string) {
 		// this recursion to half of the usual decoding depth.
 		s.decodeLayer(layerOverlong, decodeOverlong, b, (*scanner).scanBinary)
 	}
-	// Check the beginning of an embedded JNDI lookup as if it were a header value.
+	// Check the first 256 bytes of an embedded JNDI lookup as if it were a header value.
 	if i := strings.Index(b, "${jndi:"); i >= 0 {
 		s.check(b[i:min(i+256, len(b))], syntax.Header, syntax.Brace, syntax.JNDI.Set())
 	}

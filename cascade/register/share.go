@@ -12,6 +12,9 @@ import (
 )
 
 // Shared holds the keys that the nodes of this site share, as recorded in this node's replica of the ledger.
+//
+// The site key is the key pair of the site's certificate authority. Its private half and the site's data encryption
+// keys are the site's secrets. The ledger holds one copy of the secrets for each node, wrapped (encrypted) for it.
 type Shared struct {
 	Number  uint64 // number of the last change; 0 while the first node's initial keys are in use
 	SiteKey *gmcrypto.PublicKey
@@ -69,6 +72,7 @@ func (s *Server) Shared() (*Shared, error) {
 		wrappedFor[w.Node] = string(w.Key)
 	}
 	for _, m := range nodes {
+		// DecidedAt is when the node was approved or revoked.
 		switch decided := time.Unix(0, m.DecidedAt); m.State {
 		case wire.EnrolRevoked:
 			out.Left = out.Left || decided.After(out.Drawn)
@@ -81,6 +85,7 @@ func (s *Server) Shared() (*Shared, error) {
 				return nil, fmt.Errorf("the request on record of node %s: %w", m.Node, err)
 			}
 			out.nodes[m.Node] = r.Key
+			// m.Key is the fingerprint of the node's enrolled key. A copy that was wrapped for another key is useless.
 			if wrappedFor[m.Node] != string(m.Key) {
 				delete(out.Wrapped, m.Node)
 				out.Missing = append(out.Missing, m.Node)

@@ -221,7 +221,8 @@ func (f *FSM) Hash() (sum [32]byte, err error) {
 }
 
 func hash(tx *bbolt.Tx) ([32]byte, error) {
-	// Without a destination, the frame writer only computes the digest.
+	// The frame writer splits a snapshot stream into frames and hashes them. Without a destination, it only computes
+	// the digest.
 	w := newFrameWriter(nil, newDigestChain(hashLabel, nil))
 	if err := writeState(w, tx); err != nil {
 		return [32]byte{}, err

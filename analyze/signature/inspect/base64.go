@@ -43,6 +43,7 @@ func (ba *Base64) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		saved := s.matchEnd
 		s.matchEnd = 0
 		s.inner = Buffer{Data: s.decoded}
+		// outerRun runs a whole program from its first step.
 		ok := ba.Then.outerRun(s, &s.inner)
 		s.matchEnd = saved
 		if !ok {

@@ -49,11 +49,11 @@ const (
 
 // search is the state of one search.
 type search struct {
-	*code
+	*code         // the compiled expression
 	data          []byte
 	startOffset   int32 // the caller's start offset
 	lookBehindPos int32 // position at which the innermost running look-behind must end
-	stepsLeft     int   // remaining budget of steps
+	stepsLeft     int   // remaining budget of steps, which all searches share until the next Scratch.Reset
 	memoAfter     int   // number of steps after which failures at joins are memoized
 	memoBelow     int   // memoization is active once stepsLeft has fallen below this value
 	frames        []frame
@@ -238,7 +238,7 @@ func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) 
 		if !s.assertionHolds(kind(cmd.low), pos) {
 			return pos, noPos
 		}
-	case doSave:
+	case doSave: // n is the register that receives the position
 		s.setRegister(cmd.n, pos)
 	case doClose:
 		// A capture group ends. Its registers begin at n, and groupOpen holds the position at which it was entered.

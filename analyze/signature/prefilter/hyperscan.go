@@ -7,10 +7,15 @@ package prefilter
 #include <stdlib.h>
 #include <hs.h>
 
-// bounds says which occurrences of a pattern count.
+// bounds describes a pattern. from and to are the range in which it must lie. They count from the offset search.anchor,
+// and a negative to means no upper bound.
 typedef struct { unsigned int id, length; long long from, to; } bounds;
 
-// search is one scan: what the callback needs, and what it found. Each pattern is reported once.
+// search holds the input and the results of a scan. round numbers the scans. stamp holds for each pattern the round in
+// which it last matched, so that it is reported only once per scan. out receives the IDs of the matching patterns, and
+// found counts them.
+//
+// seen is the number of leading bytes that were scanned before. A match that ends within them is ignored.
 typedef struct {
 	const bounds *patterns;
 	unsigned int *stamp, *out;
@@ -59,13 +64,6 @@ const Parted = false
 // accelerator is a Hyperscan (or Vectorscan) database of the patterns of a zone. A zone is a group of patterns that
 // must all occur within the same number of leading bytes. The accelerator finds the same matches as the package's own
 // lookup tables.
-//
-// In the C code above, bounds.from and bounds.to are the range in which a pattern must lie. They count from the offset
-// search.anchor, and a negative to means no upper bound. search.seen is the number of leading bytes that were scanned
-// before. A match that ends within them is ignored.
-//
-// search.round numbers the scans. search.stamp holds for each pattern the round in which it last matched, so that it is
-// reported only once per scan. search.out receives the IDs of the matching patterns, and search.found counts them.
 type accelerator struct {
 	db       *C.hs_database_t
 	patterns *C.bounds

@@ -15,6 +15,9 @@ import (
 // The readers in this file find values by paths. In a path, "/" descends, "|" separates alternatives, "*" is any child,
 // and "." is the node itself. A layout gives the path of each field of a finding, and r.fill returns a copy of a
 // finding with those fields added.
+//
+// Text returns the first text at a path and marks it as read, because unread texts are reported afterwards. Peek
+// returns it without marking it.
 func testssl(r *reader, row *node) {
 	// The CSV column "fqdn/ip" (paths ignore punctuation in names) and the JSON member "ip" both hold NAME/ADDRESS.
 	name, address, _ := strings.Cut(row.Text("fqdn ip|ip"), "/")
@@ -54,7 +57,9 @@ func testsslResult(r *reader, location vuln.Finding, n *node) {
 	if f.Check != "" {
 		f.Title = fmt.Sprintf("%s: %.100s", f.Check, f.Evidence)
 	}
-	if document.NameMatches(n.Peek("severity"), "WARN|FATAL") { // these are about the scan, not about the server
+	// NameMatches compares a text with each alternative, ignoring case and punctuation. These two severities are about
+	// the scan, not about the server.
+	if document.NameMatches(n.Peek("severity"), "WARN|FATAL") {
 		r.markFailed(f.Title)
 		f.Severity = vuln.Info
 	}

@@ -15,7 +15,8 @@ import (
 )
 
 // elementFields maps information elements to event fields. The numbers are from IANA's IPFIX registry, and NetFlow v9
-// uses the same ones.
+// uses the same ones. Several elements can give the same field, such as the IPv4 and the IPv6 form of an address, or
+// different kinds of byte and packet counter.
 var elementFields = map[uint16]event.Name{
 	1: event.SourceBytes, 2: event.SourcePackets, 23: event.DestinationBytes,
 	24: event.DestinationPackets, 85: event.SourceBytes, 86: event.SourcePackets,

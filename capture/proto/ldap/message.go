@@ -127,7 +127,8 @@ func parseEnvelope(b []byte) (id uint64, op ber.Element, err error) {
 	}
 	id, ok := n.Uint()
 	op, err = in.Next()
-	// The operation must have a tag of the application class, 0x40.
+	// op.ID is the element's identifier octet, whose top two bits are the class, and op.Tag is its tag number. The
+	// operation must have a tag of the application class, 0x40.
 	if err != nil || !ok || op.ID&0xc0 != 0x40 {
 		return 0, op, ErrMalformed
 	}
@@ -168,7 +169,8 @@ func (re *Request) parse(op *ber.Element, txBudget *budget) bool {
 		return true
 	case ExtendedRequest:
 		r := op.Inside()
-		// This element is the requestName, the OID of the operation.
+		// This element is the requestName, the OID of the operation. ber.Context(n) is the identifier octet of a
+		// primitive element with the context-specific tag n, and ber.Explicit(n) that of a constructed one.
 		e, err := r.Expect(ber.Context(0))
 		re.Name = txBudget.clone(e.Body)
 		return err == nil

@@ -121,6 +121,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	if len(b) < 8 {
+		// Wait for more bytes only if one of the flow's two ports is PostgreSQL's.
 		if p.Port(5432) {
 			return proto.Maybe
 		}
@@ -139,6 +140,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	case !found:
 		return proto.No
 	case p.Dir == flow.ToClient:
+		// A client's message came from the supposed server, so the flow's client and server are swapped.
 		return proto.Reversed
 	}
 	return proto.Yes
@@ -173,6 +175,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	}
 }
 
+// begin starts the transaction of a request that has been read completely, which Requested records. Touch schedules a
+// side of the transaction for inspection by the detectors.
 func (p *Parser) begin(c *proto.Context, kind Kind, operation string) *Transaction {
 	t := &Transaction{Kind: kind, Exchange: database.Exchange{Requested: true}}
 	t.User = p.user
@@ -191,7 +195,7 @@ func (p *Parser) finish(t *Transaction) {
 	if t.DataRows > 0 && !t.HasRows {
 		t.AddRows(t.DataRows)
 	}
-	// Over marks both sides as complete. Touch schedules a side for another inspection by the detectors.
+	// Over marks both sides as complete, so both are inspected again.
 	t.Over = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
@@ -217,7 +221,7 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 	if b[0] == 0 {
 		return p.handleStartup(c, b)
 	}
-	// Skip the type byte and the 4-byte length.
+	// Skip the type byte and the 4-byte length. r.Text reads a NUL-terminated string.
 	r := wire.NewReader(b[5:])
 	switch b[0] {
 	case 'Q':

@@ -16,7 +16,8 @@ type tree struct {
 }
 
 // handle is an open file or named pipe. It has no ID until the server has answered its create request. transfers holds
-// its file transfers, indexed by direction.
+// its file transfers, indexed by direction. Its close method ends those transfers, as complete only if the end of the
+// file was seen.
 type handle struct {
 	id        [16]byte
 	hasID     bool // id is set
@@ -54,10 +55,10 @@ type Parser struct {
 	trees              []*tree
 	pipes              []*handle // pipes that have carried calls
 	dialect            string
-	dialects           []string
-	negotiatedVersions uint8 // bit set of the SMB versions that have been negotiated
-	maxRead            uint32
-	maxWrite           uint32
+	dialects           []string    // the dialects that an SMB 1 negotiate request offered; the response selects by index
+	negotiatedVersions uint8       // bit set of the SMB versions that have been negotiated
+	maxRead            uint32      // largest read that the SMB 2 negotiation allows; 0 if unknown
+	maxWrite           uint32      // the same for a write
 	pool               pieces.Pool // buffers out-of-order file data
 	// opaqueTx is the transaction that reports, once per flow, that messages are encrypted or compressed.
 	opaqueTx          *Transaction
@@ -221,7 +222,7 @@ func (p *Parser) findHandle(id [16]byte) *handle {
 	return nil
 }
 
-// closeHandle forgets a handle and ends its files.
+// closeHandle forgets a handle and ends its file transfers.
 func (p *Parser) closeHandle(id [16]byte) {
 	for i := len(p.handles) - 1; i >= 0; i-- {
 		if p.handles[i].id == id {

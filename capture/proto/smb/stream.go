@@ -304,7 +304,8 @@ func (p *Parser) dropRPCFragments(dir flow.Direction) {
 	}
 }
 
-// End implements proto.Parser.
+// End implements proto.Parser. It closes the file transfers that are still open as incomplete, because the end of their
+// files was not seen.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	side := &p.sides[dir]
 	if side.inBulk && side.transfer != nil {

@@ -32,6 +32,7 @@ func (s *scenario) showIntrusion(ctx context.Context) error {
 	s.out.note("%s exploits Log4j at the county's portal, leaves a web shell, adds an account and opens a "+
 		"reverse shell. From the packets and logs, the province is told:", day.Intruder)
 	began := time.Now()
+	// Replay the intrusion's packets at the node, and deliver its log lines.
 	if err := s.feedTraces(ctx, n, site.Intrusion(began)); err != nil {
 		return err
 	}
@@ -45,7 +46,7 @@ func (s *scenario) showIntrusion(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("list the compromised hosts: %w", err)
 	}
-	s.intrusion = timeline
+	s.intrusion = timeline // later steps create an incident for this host, and link to it
 	s.printTimeline(&timeline, list.Counts, delay)
 	s.out.endStep(map[string]any{
 		"host":           timeline.Host.ID,

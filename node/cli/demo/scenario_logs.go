@@ -63,6 +63,7 @@ func (s *scenario) awaitLogAlert(ctx context.Context, began time.Time) (time.Dur
 	for {
 		// Get the channel that signals new alerts before reading the list, so that no arrival is missed.
 		_, changed := s.watcher.count(tierProvince)
+		// For each tier of sites, seenCount is how often the alert was seen there, and seen is when.
 		for _, tracked := range s.watcher.alertsFrom(0) {
 			if strings.Contains(tracked.alert.Msg, attackTitle) && tracked.seenCount[tierProvince] > 0 {
 				return tracked.seen[tierProvince].Sub(began), nil

@@ -51,6 +51,7 @@ type Source struct {
 	// ScanIntervalDays is the interval between scans. The default is 7.
 	ScanIntervalDays int `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
 	// MaxGrade is the highest sensitivity grade that the source may hold without raising an alert; 0 means no limit.
+	// Grades run from 1 (public) to 4 (highly sensitive).
 	MaxGrade int `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
 	// Exclude holds glob patterns of the tables, files and paths that are not scanned.
 	Exclude []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
@@ -80,6 +81,7 @@ func (s *Source) normalize(mounts []string) error {
 		return err
 	case port == "":
 		return fmt.Errorf("%.40q is not a valid source kind", s.Kind)
+	// A MySQL source may omit the database, and then covers all databases of the server.
 	case s.Database == "" && s.Kind != sqltable.MySQL:
 		return errors.New("name the database or share")
 	case s.host() == "":

@@ -90,6 +90,7 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 		} else {
 			applyErr = s.apply(ctx, u)
 		}
+		// record stores the result with the source, and raises an alert if the update failed.
 		r, err := s.record(ctx, u, applyErr)
 		s.running.Delete(u.ID)
 		if err != nil {
@@ -124,6 +125,7 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 		trusted = append(trusted, k.Fingerprint)
 	}
 	opened, err = bundle.OpenUpdate(in.Content, trusted)
+	// Problemf takes a hint for the user first, and then the format of the message.
 	switch {
 	case errors.Is(err, bundle.ErrUpdateSigner):
 		return nil, nil, api.Problemf(api.CodeRefused,

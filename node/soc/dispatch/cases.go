@@ -18,8 +18,8 @@ import (
 // directoryOf returns a site's directory, which lists its assets, its people and its units. A unit is an organisation
 // that the site looks after. Below returns this site's own directory, or the copy that a lower site has submitted.
 //
-// If the directory cannot be read, directoryOf returns an empty one, because a case must open anyway. Run logs the
-// error.
+// If the directory cannot be read, directoryOf returns an empty one, because a case must open anyway. Service.Run
+// also reads the directory periodically, and logs the error.
 func (svc *Service) directoryOf(site identity.Site) *directory.View {
 	v, _ := svc.Directory.Below(site)
 	return cmp.Or(v, &directory.View{})
@@ -112,6 +112,7 @@ func outcomeOf(r *notify.Result, err error) (*cases.Outcome, error) {
 	if r == nil {
 		return nil, err
 	}
+	// Next is the time of the next delivery attempt. It is zero when all deliveries have ended.
 	out := &cases.Outcome{Next: r.Next}
 	for _, a := range r.People {
 		out.People = append(out.People, cases.Recipient(a))
@@ -152,7 +153,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		// A post is a position on the duty roster.
 		m.To = append(m.To, notify.Address{Post: duty.Officer})
 	}
-	if n.Leader {
+	if n.Leader { // the notice is also for the leader on duty
 		m.To = append(m.To, notify.Address{Post: duty.Leader})
 	}
 	for _, role := range n.Roles {
@@ -185,7 +186,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		m.Urgent = true
 	}
 	// Add the recipients and delivery methods of the plan's matching rules. The argument 0 is the severity, which only
-	// alerts have.
+	// alerts have. TimeLeft says whether half or none of the time until a deadline remains.
 	svc.applyPlanRules(&m, notifyPlan.MatchingRules(m.Kind, 0, n.TimeLeft))
 	return m
 }

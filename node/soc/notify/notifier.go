@@ -89,7 +89,7 @@ func (n *Notifier) loadSnapshot() (*snapshot, error) {
 	s := &snapshot{
 		now:             time.Now().UTC(),
 		groupMembers:    sync.OnceValue(n.cfg.Members),
-		escalationPosts: n.cfg.Plan().Then,
+		escalationPosts: n.cfg.Plan().Then, // the posts that are called, in order, if nobody confirms
 	}
 	var errs [4]error
 	s.directory, errs[0] = n.cfg.People()
@@ -202,11 +202,11 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 	needsNotice := func(r Recipient) bool { return !notified[r] }
 	for _, a := range m.To {
 		for _, p := range s.parties(a) {
-			// Copy marks every notice of the message but the first, so that shared channels get the message only once.
-			// Calling is the state of a notice that waits for a confirmation.
+			// Copy marks every notice of the message but the first, so that shared channels (chat robots, webhooks and
+			// files) get the message only once. Calling is the state of a notice that waits for a confirmation.
 			n := &Notice{Message: m, At: s.now, For: p.address, Copy: list != nil, State: Calling, Rounds: p.rounds}
 			switch {
-			case p.rounds == nil:
+			case p.rounds == nil: // the party has nobody to notify
 				n.State = NoRecipient
 				// The code below needs a first round, even an empty one.
 				n.Rounds = []Round{{}}

@@ -15,6 +15,8 @@ import (
 // trimResult describes a trimmed segment, which this node, as leader, rewrote without the records of one child site. A
 // segment is the archive file of a run, and a run is a range of the journal's records. stretches lists the ranges of
 // records that were replaced with gaps. A gap is a placeholder that keeps the journal's hash chain unbroken.
+//
+// Segments are trimmed when the archive is full.
 type trimResult struct {
 	segment   journal.Hash
 	stretches []journal.Stretch
@@ -31,7 +33,8 @@ func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
 }
 
 // addEntry adds a journal entry, which is a batch of records, to the segment being built. The field Lane identifies the
-// entry's stream: the hash chain of one site's records.
+// entry's stream: the hash chain of one site's records. Position is the index of the entry's first record in the whole
+// journal, and First is that record's number in the stream. Ingest is when the originating site accepted the entry.
 func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal.Entry) error {
 	batch := archive.Batch{
 		Lane:     archive.Stream{Origin: string(e.Origin), Epoch: e.Epoch},
@@ -74,7 +77,7 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 	now := time.Now().UnixNano()
 	evicted := map[identity.Site]bool{}
 	// Shares has a key for each site whose records are in the segment. Evict the records of the child and of the sites
-	// below it.
+	// below it. cfg.Child maps a site to the direct child whose subtree contains it.
 	for origin := range segment.Shares() {
 		evicted[identity.Site(origin)] = m.cfg.Child(identity.Site(origin)) == child
 	}

@@ -32,6 +32,7 @@ export function usePreview<Options extends object, Answer>(
     return o && { ...o, columns: Object.keys(columns.value).length ? columns.value : undefined }
   })
   const answer = shallowRef<Answer>()
+  /** The last request that has finished, with its error. It is the current result only until the request changes. */
   const settled = shallowRef<{ request: object; error?: unknown }>()
   const currentResult = computed(() => (settled.value?.request === currentRequest.value ? settled.value : undefined))
   let inFlight = false

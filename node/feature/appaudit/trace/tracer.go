@@ -76,7 +76,8 @@ type Search struct {
 // asset at an address.
 type Tracer struct {
 	Systems []*business.System
-	// Search returns decrypted events, and reports whether the result is complete.
+	// Search returns decrypted events, and reports whether the result is complete. A Row is one event, as a map from
+	// field names to values.
 	Search  func(context.Context, Search) (rows []Row, all bool, err error)
 	Person  func(system, account string) (name, unit string)
 	Machine func(netip.Addr) (asset, place string)
@@ -205,7 +206,8 @@ func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.
 		})
 		t.addGapIf(!complete, Cut)
 		for _, row := range rows {
-			// An event usually gives one action, but SQL gives one for each table of each statement.
+			// An event usually gives one action, but SQL gives one for each table of each statement. Acts appends
+			// them to its first argument.
 			for _, a := range t.system.Acts(nil, eventOf(&e, row)) {
 				found = append(found, action{Act: a, row: row, store: store})
 			}
@@ -285,7 +287,8 @@ func eventOf(e *event.Event, row Row) *event.Event {
 //
 // For a database statement, three criteria are tried in order. The first one that any request meets is used.
 func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action {
-	// Requests are the nearby events that have an account and no database statement.
+	// Requests are the nearby events that have an account and no database statement. In LogsQL, field:"" matches the
+	// events that lack the field.
 	since, until := seed.At.Add(-requestStatementWindow), seed.At.Add(requestStatementWindow)
 	requests := t.find(ctx, `fengsui.db.statement:""`, since, until)
 	requests = slices.DeleteFunc(requests, func(act action) bool { return act.Account == "" })
@@ -298,7 +301,8 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 		exportOfWholeTable := func(act action) bool {
 			return seed.Reads() && seed.Whole && act.Reads() && act.Verb == business.Export
 		}
-		// Either both return data or neither does. A statement with the verb Alter fits any request.
+		// Either both return data or neither does. A statement that changes the schema or privileges (Alter) fits any
+		// request.
 		sameTimeAndKind := func(act action) bool {
 			return isSimultaneous(act) && (act.Reads() == seed.Reads() || seed.Verb == business.Alter)
 		}

@@ -62,6 +62,7 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	r.Type = RecordType
 	r.Level = 0
 	// A blind spot is a reported gap in the node's monitoring. Here the gap of interest is that no rules are loaded.
+	// SeverityBlind means that attacks go undetected because of it.
 	hasNoRules := func(blindSpot api.BlindSpot) bool {
 		return blindSpot.ID == blindspot.NoRules && blindSpot.Severity == api.SeverityBlind
 	}
@@ -107,7 +108,8 @@ func (t *Tester) raiseTestAlert(id journal.ID) (found *alert.Alert, err error) {
 	return found, nil
 }
 
-// commit is the stage that writes the test record to the ledger, the site's replicated state.
+// commit is the stage that writes the test record to the ledger, the site's replicated state. The record goes into
+// ClassAlarm, the class of urgent alerts.
 func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 	var job ingest.Job
 	if err := t.Intake.Put(ctx, ingest.Record{Class: wire.ClassAlarm, Record: *r}, &job); err == nil {
@@ -120,6 +122,7 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 			detail: wordingf("测试记录已写入本站点的记录库", "the site's ledger has the test record"),
 		}
 	}
+	// Find out why the record was not committed. ReadOnly is the reason why the ledger refuses writes, or "".
 	reason := "no answer in time"
 	if s, err := t.Status(context.WithoutCancel(ctx)); err == nil && s.ReadOnly != "" {
 		reason = s.ReadOnly
@@ -284,6 +287,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 		parent = s.Parent
 	}
 	if parent.DisconnectedSince.IsZero() {
+		// BlockedClasses lists the classes of record that the parent is not accepting, each with the reason.
 		return outcome{
 			api.StageFailed,
 			wordingf("与上级 %s 的链路正常，但上级未及时确认 %s",

@@ -128,6 +128,7 @@ func (m *Module) reassignWork(ctx context.Context, from, to string) (err error) 
 func (m *Module) revokeSite(ctx context.Context, code, reason string, restoredAt time.Time) (bool, error) {
 	sites, err := m.tree.Sites(ctx)
 	needsRevoking := func(s api.Site) bool {
+		// A standby site has another parent, and uses this site only as its backup parent.
 		isActive := s.State == "approved" || s.State == "standby"
 		return s.Site == code && isActive && s.Requested.Before(restoredAt)
 	}
@@ -138,6 +139,7 @@ func (m *Module) revokeSite(ctx context.Context, code, reason string, restoredAt
 	return true, err
 }
 
+// revokePlatform repeats the revocation of another vendor's security platform that has joined this site as a child.
 func (m *Module) revokePlatform(ctx context.Context, code, _ string, _ time.Time) (bool, error) {
 	all, err := m.tree.Hooks.Platforms.Platforms()
 	for _, p := range all {
@@ -148,6 +150,7 @@ func (m *Module) revokePlatform(ctx context.Context, code, _ string, _ time.Time
 	return false, err
 }
 
+// revokeHost repeats the revocation of a host agent, the program that runs on a monitored machine.
 func (m *Module) revokeHost(ctx context.Context, name, reason string, _ time.Time) (bool, error) {
 	err := m.hosts.Service.Revoke(ctx, name, reason)
 	// The host was enrolled after the backup, or is already revoked.

@@ -31,6 +31,7 @@ func (te Text) reportTable(list []threatintel.Candidate) string {
 	for _, c := range list {
 		// T translates a text into the user's language, and command.Word marks a table cell for translation.
 		state := te.T(c.State)
+		// AlertOnly means that the indicator's alerts trigger no automatic response.
 		if c.AlertOnly && c.State == sharing.StateAdopted {
 			state += te.T(" (alert only)")
 		}
@@ -63,7 +64,7 @@ func (te Text) reportTable(list []threatintel.Candidate) string {
 	}
 	// The column "independent" counts the independent reporters of the candidate. This site counts as one, and so does
 	// each direct child together with the sites below it. The rows are already lists of cells, so the last argument
-	// returns them unchanged.
+	// returns them unchanged. A heading that ends in "…" lets its column be shortened to fit.
 	return table(te, rows, []string{
 		"candidate", "state", "independent", "origin", "basis", "confidence", "sightings", "last", "evidence…",
 	}, func(row []any) []any { return row })
@@ -118,6 +119,8 @@ func (te Text) Rules(r sharing.SharingRules) string {
 		te.pair(nameWidth, "withheld", cmp.Or(strings.Join(r.Withhold, ", "), te.T("none")))
 }
 
+// lessonState formats the state of a lesson learned from an incident. Revised means that the site that wrote the lesson
+// has changed it since it was adopted.
 func (te Text) lessonState(l sharing.LessonEntry) string {
 	if l.Revised {
 		return te.T(l.State) + te.T(" (revised since)")

@@ -79,7 +79,9 @@ func (r *PageResources) HasQueuedAttachments() bool {
 }
 
 var (
-	extensionPattern   = regexp.MustCompile(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
+	// extensionPattern matches a file extension, which begins with a letter or, for .7z, with a 7.
+	extensionPattern = regexp.MustCompile(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
+	// downloadURLPattern matches words in the URLs of downloads. "fujian" is the pinyin for attachment.
 	downloadURLPattern = regexp.MustCompile(`(?i)down|attach|annex|accessor|upload|fujian|export|file|blob`)
 	// rosterPattern matches words for published lists of people: public notice, name list, register, details.
 	rosterPattern = regexp.MustCompile(`公示|名单|名册|明细`)
@@ -325,7 +327,8 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 		updated.LeakCounts, err = c.readFile(ctx, a.Name, answer)
 		updated.Sum = sum[:]
 		updated.UnreadReason = ""
-		// The read was incomplete: keep earlier findings, and read the file again next time.
+		// The read was incomplete: keep earlier findings, and read the file again next time. ErrNoTool means that the
+		// external program that reads this format could not be run.
 		if answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
 			updated.Sum = nil
 			updated.LeakCounts = cmp.Or(updated.LeakCounts, a.LeakCounts)
@@ -355,6 +358,7 @@ func (c Checker) readFile(ctx context.Context, extension string, answer *fetch.A
 	if textextract.IsMedia(answer.Body) {
 		return "", nil
 	}
+	// Only a limited number of attachments are parsed at the same time, so wait for a free slot.
 	if !c.Parsers.acquireReader(ctx) {
 		return "", ctx.Err()
 	}

@@ -246,7 +246,8 @@ func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 	}
 	s := vuln.Survey{Source: "websites", Scope: sc.client.Website.String(), At: sc.At}
 	if sc.abortErr == nil {
-		// Covered lists the hosts that were scanned completely, so an aborted scan leaves it empty.
+		// Covered lists the hosts that were scanned completely. Their earlier findings count as fixed unless they are
+		// repeated, so an aborted scan must leave it empty.
 		s.Covered = []vuln.Host{host}
 	}
 	for _, v := range sc.Vulnerabilities {

@@ -21,8 +21,9 @@ type Lesson = Schemas['Lesson']
 
 /**
  * The lessons learned from closed incidents. A lesson is identified by the number of its case. This site can edit its
- * `own` lessons and read those `received` from above. It adopts or rejects the lessons from sites below; an adopted
- * lesson is passed down. `revised` means that the author has changed a lesson since it was adopted.
+ * `own` lessons and read those `received` from above. A lesson from a site below is `new` until this site adopts or
+ * rejects it. An adopted lesson is passed down. `revised` means that the author has changed a lesson since it was
+ * adopted.
  */
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
@@ -43,6 +44,7 @@ const fields: Field[] = [
   { name: 'title' },
   ...textFields.map((name): Field => ({ name, type: 'long', required: name === 'advice' })),
 ]
+/** Opens the dialog. The incident's `class` has no input there, and is copied so that saving keeps it. */
 const edit = (l: Lesson) =>
   (editing.value = {
     case: l.case,

@@ -28,6 +28,7 @@ const uploadFiles = (files: Iterable<File> = []) =>
     for (const file of [...files]) {
       if (file.size > bytesMax)
         throw new Problem('refused', t('cases.file.too_large', { name: file.name, size: formatBytes(file.size) }))
+      // The upload returns the updated case, which `change` puts on the page.
       await caseDetails.change(
         unwrap(
           client.POST('/api/v1/cases/{number}/files', {

@@ -13,7 +13,12 @@ const { t } = useI18n()
 const stepsMax = 16
 /** The decodings applied so far. `bytes` is a step's output, as a string with one character for each byte. */
 const steps = ref<{ encoding: Encoding; bytes: string }[]>([])
+/** The decoding that was just tried, if it gave no output or changed nothing. */
 const failed = ref<Encoding>()
+/**
+ * The last step's output, as a list of runs (pieces of text). `escapeRuns` makes it safe to show: control,
+ * bidirectional and invisible characters become escape sequences.
+ */
 const result = computed(() => escapeRuns([{ text: binaryToText(steps.value.at(-1)?.bytes ?? '') }]))
 
 /** Keeps the first `to` steps. As in `slice`, -1 drops only the last step. */
@@ -102,6 +107,7 @@ output {
   background: var(--sunken);
   white-space: pre-wrap;
   word-break: break-all;
+  /* Right-to-left characters stay in the order in which they were sent. */
   unicode-bidi: bidi-override;
 }
 </style>

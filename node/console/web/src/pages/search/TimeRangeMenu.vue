@@ -20,7 +20,7 @@ const typed = reactive({ from: '', to: '' })
 const label = computed(() => {
   if (from.value) return `${formatTime(from.value)} – ${to.value ? formatTime(to.value) : t('search.now')}`
   if (timeRanges.includes(span.value)) return t(`search.time_range.${span.value}`)
-  // The age of time 0 at time n is the duration n.
+  // formatAge formats the time between its two arguments, such as "5 min". Starting at 0 makes it format a duration.
   return t('search.last', { time: formatAge(0, parseSpanMs(span.value)) })
 })
 
