@@ -19,6 +19,8 @@ type groupLevel struct {
 	level Level
 }
 
+// groupLevel returns the group and level of the alert that caused a file. The effective level is Medium if the alert's
+// level is unknown, and is never less severe than Low.
 func (o origin) groupLevel() groupLevel { return groupLevel{o.group, o.level.effective()} }
 
 // protectedBudget tracks the space used by protected files. These are normally never evicted, so a new one is admitted
@@ -34,9 +36,10 @@ type protectedBudget struct {
 	// total cost minus the space outside the reserve. While it is positive, even protected files are evicted. That
 	// happens only in unusual cases, such as after the limits were lowered.
 	reserveOverrun int64
-	usedByHolder   map[holder]int64
-	firstFiles     map[groupLevel][16]byte // first file of each open group and level
-	incidents      map[uint64]bool
+	// usedByHolder is the cost charged to each holder. A holder is one rule or one traffic source, at one level.
+	usedByHolder map[holder]int64
+	firstFiles   map[groupLevel][16]byte // ID of the first file of each open group and level
+	incidents    map[uint64]bool         // the alert groups that belong to an incident
 }
 
 func (b *protectedBudget) cost(blocks uint32) int64 { return max(int64(blocks)*blockBytes, b.minCost) }
@@ -86,6 +89,8 @@ func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 // recomputeBudget recounts the protected files, which change as groups are closed, reopened or expire. It returns the
 // ranking that it used, which classifies each file for eviction. s.dirMu must be held.
 func (s *Store) recomputeBudget() *ranking {
+	// s.decisions lists the groups that analysts have closed or made part of an incident. ExpiryNow returns the time
+	// against which openGroupTTL is checked.
 	ranks := newRanking(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decisions, s.cfg.Hooks.ExpiryNow())
 	s.budget = protectedBudget{
 		total:        ranks.bytesMax,
@@ -102,6 +107,7 @@ func (s *Store) recomputeBudget() *ranking {
 	// Start reserveOverrun at minus the space outside the reserve. The loop adds the cost of the files that it
 	// considers.
 	s.budget.reserveOverrun = ranks.bytesMax/reserveDivisor - ranks.bytesMax
+	// A file's role combines the state of its group (closed, open or incident) with its position in that group.
 	for i, fileRole := range ranks.roles {
 		if fileRole == firstOfOpen && s.files[i].level.effective() >= Medium { // Medium or Low; higher is less severe
 			s.budget.reserveOverrun += ranks.cost(int32(i))
@@ -133,7 +139,7 @@ func (s *Store) admit(j *job) bool {
 	admitted := s.budget.admits(&j.fileInfo, cost)
 	// Before other files are evicted for this one, check again with the latest triage decisions.
 	if admitted && s.needsEviction(1, size) {
-		_ = s.refreshDecisions() // the last known decisions apply, and Review reports the error
+		_ = s.refreshDecisions() // the last known decisions apply, and the periodic Store.Review reports the error
 		s.recomputeBudget()
 		admitted = s.budget.admits(&j.fileInfo, cost)
 	}

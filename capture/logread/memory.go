@@ -61,7 +61,7 @@ type Memory struct {
 	layouts       map[stream]*layoutEntry
 	layoutChanges atomic.Uint64 // counts layout changes
 
-	// previous holds the last syslog line of each host.
+	// previous holds the last syslog line of each host, to resolve the notice "last message repeated".
 	previous previousLines
 
 	// joinMu guards the fields below.

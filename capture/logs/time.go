@@ -221,7 +221,7 @@ func (s *timeScanner) skipSeparator() bool {
 	case 'T', 't', ' ', ':', '-':
 		s.at++
 		s.skipSpaces()
-		s.skipWord("- ")
+		s.skipWord("- ") // as in "2026/12/20 - 10:00:05"
 		return true
 	}
 	return false

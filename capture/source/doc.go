@@ -22,8 +22,9 @@
 // If an interface goes down or is removed, all rings wait for it and then resume (LiveOptions.Notice,
 // Counters.Outages). Loss of carrier is reported and counted in the same way.
 //
-// Every frame that passes the filter is delivered or counted as dropped, IP fragments individually. A tunnel whose
-// outer packets are fragmented goes to a single ring from its first fragment on.
+// Every frame that passes the filter is delivered or counted as dropped, IP fragments individually. Only the first
+// fragment of a tunnel packet has the inner addresses. Once a fragment is seen in a tunnel, all of that tunnel's
+// packets therefore go to a single ring, so that its flows are not split.
 //
 // A Source delivers frames in order on the goroutine that calls Run, and stops when its context is cancelled. It
 // returns errors and does not retry a failed open; the caller supervises it. A frame's bytes are reused for the next

@@ -3,8 +3,12 @@ package stream
 import "fengsui/capture/packet"
 
 // Repairs selects the kinds of incompletely captured TCP sessions that are followed anyway. Such a session is only a
-// guess: a real handshake replaces it, and the usual checks apply again as soon as both sides are seen. In contrast,
-// Config.Midstream and Config.AsyncOneway accept such sessions without treating them as guesses.
+// guess: a real handshake replaces it, and the usual checks apply again as soon as both sides are seen. A guessed
+// session has its field tentative set.
+//
+// Config has two similar settings, which accept such sessions without treating them as guesses. Config.Midstream
+// corresponds to Midstream below, and Config.AsyncOneway to OneSided. Session.Midstream is not a setting: it marks a
+// session that was picked up without its handshake.
 type Repairs struct {
 	SynAckFirst bool // the SYN/ACK is captured before its SYN
 	OneSided    bool // only one direction is captured
@@ -36,7 +40,8 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 		a.stats.Midstream--
 		return true, true
 	case s.State == StateSynRecv && kind == packet.ACK && dir == packet.ToClient:
-		// The server continues without any packet from the client. Follow it only if one side is enough.
+		// The server continues without any packet from the client. With the OneSided repair, the packet goes on to the
+		// usual handling. Without it, the packet is rejected. seenDir is the only direction that has been seen.
 		s.seenDir = dir
 		return false, !a.cfg.Repairs.OneSided
 	// Nothing changes. The remaining cases handle the first packet from the side that was not seen.
@@ -51,7 +56,8 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 		return true, true
 	case kind == packet.ACK:
 		s.Async = false
-		// The window that the other side granted to this sender is unknown, so allow a generous one.
+		// The window that the other side granted to this sender is unknown, so allow a generous one. limit is the
+		// stream offset at which that window ends.
 		sender.limit = max(sender.limit, sender.acked+unseenWindow)
 	}
 	return false, false
@@ -93,7 +99,7 @@ func (s *Session) refutesGuess(p *packet.Packet, dir Direction) (Opening, bool) 
 		return Opening{}, !s.isMissingSyn(p, dir)
 	case p.TCP.Flags&packet.ACK == 0:
 		// Only the client has been seen. A SYN with a new sequence number after the client's FIN means that it reuses
-		// its port.
+		// its port. fin is the offset of the FIN, or -1 if none was seen.
 		return Opening{}, sender.fin >= 0 && p.TCP.Seq != sender.isn
 	// The remaining cases handle a SYN/ACK. It refutes the guess if it has another initial sequence number.
 	case s.Midstream:

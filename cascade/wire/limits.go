@@ -21,14 +21,14 @@ const (
 
 	// HelloStreamsMax caps the streams of one UploadHello and of its reply. More streams need more hellos.
 	//
-	// A stream is the hash chain of one site's records of one class in one epoch. An epoch is a generation of a site's
-	// chains; a restored site begins a new one.
+	// A stream is the hash chain of one site's records of one class, such as alerts, in one epoch. An epoch is a
+	// generation of a site's chains; a restored site begins a new one.
 	HelloStreamsMax = 256
 	// BranchesMax caps the branches of one stream that a site holds. A branch is an unbroken range of the stream's
-	// records.
+	// records. There can be several, because a child site may send its newest records ahead of older ones.
 	BranchesMax = 8
-	// EpochsMax caps the epochs that one stream's entry in a hello may list. Normally there is one, but epochs that
-	// began in the same second have the same number, and so share a stream.
+	// EpochsMax caps the epochs that one stream's entry in a hello may list. Normally there is one. However, an epoch
+	// is numbered by its start in Unix seconds, so epochs that began in the same second share a number and a stream.
 	EpochsMax = 16
 	// AskPlacesMax caps the positions in a stream's hash chain that one UploadAsk asks about.
 	AskPlacesMax = 64
@@ -104,7 +104,8 @@ const (
 	ActBodyBytesMax = 64 << 10
 	PageActsMax     = 32
 
-	// ProofBytesMax caps a proof, which is the signature on one act or observation (see cascade/attest).
+	// ProofBytesMax caps a proof, which is the signature on one act or observation (see cascade/attest). An observation
+	// is something that a site has observed, such as a discovered asset.
 	// ProofChainBytesMax caps the certificate chain of the signing key.
 	ProofBytesMax      = 255
 	ProofChainBytesMax = 8 << 10

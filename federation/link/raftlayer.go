@@ -100,7 +100,7 @@ func (l *RaftLayer) Close() error {
 // Addr is the address peers reach this node at.
 func (l *RaftLayer) Addr() net.Addr { return textAddr(l.t.advertise) }
 
-// textAddr is an address of the form host:port.
+// textAddr is an address of the form host:port. Its network is UDP, because the streams run over QUIC.
 type textAddr string
 
 func (textAddr) Network() string  { return "udp" }

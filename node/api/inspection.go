@@ -98,7 +98,9 @@ type CaptureLink struct {
 	State string `json:"state" enum:"up,unplugged,silent,failed"`
 }
 
-// Stored is the disk space that one kind of data uses on a node.
+// Stored is the disk space that one kind of data uses on a node. The kind "ledger" is the site's replicated state,
+// "archive" is the archived history, and "store" is the event store. "waiting" covers the events on their way to that
+// store, and the records that wait for a quorum.
 type Stored struct {
 	Kind  string `json:"kind" enum:"ledger,archive,store,waiting,evidence"`
 	Bytes uint64 `json:"bytes"`
@@ -142,7 +144,8 @@ type Clause struct {
 	Findings []Finding `json:"findings" doc:"the one that decides first"`
 }
 
-// ComplianceRequest requests a compliance report file for an inspector.
+// ComplianceRequest requests a compliance report file for an inspector. The standards are "mlps" (GB/T 22239,
+// classified protection), "crypto" (GB/T 39786, use of cryptography) and "dsag" (T/DSAG 003, security monitoring).
 type ComplianceRequest struct {
 	Standard string `json:"standard,omitempty" enum:",mlps,crypto,dsag" doc:"absent: all"`
 	Format   string `json:"format" enum:"html,csv"`
@@ -155,7 +158,7 @@ type ComplianceFile struct {
 	Text string `json:"text"`
 }
 
-// Feeds lists the sources of this node's packets and logs.
+// Feeds lists the sources of this node's packets and logs. Zones names the configured parts of the network.
 type Feeds struct {
 	Zones []string      `json:"zones"`
 	Step  time.Duration `json:"step_ns" doc:"between samples"`

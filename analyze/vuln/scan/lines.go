@@ -93,6 +93,7 @@ func (r *reader) readLineReport(text string) {
 	case awaitingClosingComment:
 		r.markTruncated()
 	case !strings.HasSuffix(text, "\n") && !closingComment.MatchString(lastLine):
+		// Scanners end every line, so the file may have been cut off.
 		r.noteMissingNewline()
 	}
 }
@@ -184,6 +185,7 @@ func readNucleiLine(r *reader, parts []string) {
 	f.Service = parts[2]
 	f.URLs = parts[4:5]
 	f.Evidence = parts[5]
+	// nucleiResult describes nuclei's JSON format, which has the same severities.
 	if severity, ok := nucleiResult.parseSeverity(parts[3]); ok {
 		f.Severity = severity
 	}

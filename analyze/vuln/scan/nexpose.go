@@ -15,7 +15,7 @@ var nexposeLevels = []vuln.Severity{
 
 // nexposeDefinition locates the fields in the definition of a vulnerability. A layout gives, for each field of a
 // finding, the path of the element or column that holds it. In a path, "/" descends, "*" matches any element and "|"
-// separates alternatives. The field checkID is the ID of the scanner's test.
+// separates alternatives. The field checkID is the ID of the scanner's test, whereas ids holds public IDs such as CVEs.
 var nexposeDefinition = layout{
 	checkID:     "id",
 	title:       "title",

@@ -125,7 +125,7 @@ func readHeader(b []byte) (h header, ok bool) {
 		return h, false
 	}
 	h.version = be.Uint32(b[1:])
-	// These are Google's versions Q044 to Q048.
+	// These are Google's versions Q044 to Q048, which pack the lengths of both connection IDs into one byte.
 	if h.version >= 0x51303434 && h.version <= 0x51303438 {
 		return readPackedLengthHeader(h.version, b)
 	}

@@ -18,6 +18,8 @@ func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 			return false
 		}
 		matchedRequest = true
+		// Some requests, such as locks, have no transaction. A negotiate, session setup, tree connect or open always
+		// has one.
 		if r.tx != nil {
 			r.tx.Status = hdr.status
 			r.tx.DOSStatus = hdr.isDOSStatus && hdr.status != 0
@@ -98,6 +100,7 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 	case cmd1NTCreate, cmd1OpenAndX, cmd1Open, cmd1Create, cmd1CreateNew:
 		if !hdr.succeeded() {
 			if r.handle != nil {
+				// End the handle's file transfers, and mark their files as incomplete.
 				r.handle.close(false /* complete */)
 			}
 			return
@@ -206,7 +209,8 @@ func (p *Parser) parseReadResponse1(c *proto.Context, r *request, hdr *header1, 
 		return
 	}
 	data := clampedSlice(msg, dataOffset, dataLength)
-	// The handle is a pipe that carries DCE/RPC. The first response data answers the call's transaction.
+	// The handle is a pipe that carries DCE/RPC. feedRPC returns the transaction of the call that the data belongs to.
+	// The first data for a call marks it as answered.
 	if r.handle.rpc != nil {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToClient, r, data); ok && t != nil && !t.Answered {
 			t.Status = hdr.status
@@ -219,5 +223,5 @@ func (p *Parser) parseReadResponse1(c *proto.Context, r *request, hdr *header1, 
 	if len(data) < dataLength {
 		transfer.markLost(dataLength - len(data))
 	}
-	transfer.finishPiece()
+	transfer.finishPiece() // a piece is the file content that one message carries
 }

@@ -84,7 +84,7 @@ func (d *Decoder) renderFragment(at, end, depth int) error {
 	}
 	// A plain element is compiled at every use, so its size counts against the limit on steps.
 	d.stepsLeft -= max(0, end-at) / 2
-	element, err := d.compile(at, end, false)
+	element, err := d.compile(at, end, false /* inTemplate */)
 	if err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func (d *Decoder) renderTemplate(at, end, depth int) error {
 	template, isCompiled := d.templates[definition]
 	if !isCompiled {
 		var err error
-		template, err = d.compile(body, body+size, true)
+		template, err = d.compile(body, body+size, true /* inTemplate */)
 		if err != nil {
 			return err
 		}

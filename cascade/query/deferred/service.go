@@ -83,6 +83,7 @@ func (s *Service) Ask(
 // missingSites lists the sites that have contributed no matches and may still answer.
 func missingSites(a *query.Answer) (sites []string) {
 	for _, s := range a.Sites {
+		// Late means that the site did not answer before the query's deadline.
 		unreachable := s.Completeness == wire.Offline || s.Completeness == wire.Late
 		temporary := s.Code == wire.CodeBusy || s.Code == wire.CodeUnavailable
 		mayStillAnswer := unreachable || temporary

@@ -28,8 +28,8 @@ const (
 // Text is one text in both languages.
 type Text = evidence.Text
 
-// ID identifies a record by its site and a digest of its subject, as in 440106-9f2c41d07be3a6558c10. Any of a host's
-// records identifies the host.
+// ID identifies a record by its site and a digest of its subject, as in 440106-9f2c41d07be3a6558c10. The subject is a
+// host as an alert names it. A host can have several records, and any of them identifies the host.
 type ID string
 
 func digest(parts ...any) string {
@@ -38,6 +38,8 @@ func digest(parts ...any) string {
 }
 
 func makeID(site identity.Site, subject hostmap.Subject, behindRelay bool) ID {
+	// Since is when the host took its address over from another host. It distinguishes the successive users of one
+	// address.
 	since := subject.Since.UTC().Format(time.RFC3339Nano)
 	return ID(site.String() + "-" + digest(subject.Address.String(), since, subject.Name, fmt.Sprint(behindRelay)))
 }
@@ -55,7 +57,8 @@ func (id ID) split() (site identity.Site, key string) {
 // origin. In particular, it has no name that was discovered in traffic.
 type record struct {
 	Subject hostmap.Subject `json:"subject"`
-	// BehindRelay means that the subject is a relay, and that the findings are about unknown hosts behind it.
+	// BehindRelay means that the subject is a relay, such as a proxy, and that the findings are about unknown hosts
+	// behind it.
 	BehindRelay bool `json:"behind_relay,omitempty"`
 	// HostKey is equal in all records of one host. It is empty if the record is not joined with any other.
 	HostKey  string     `json:"host_key,omitempty"`
@@ -72,9 +75,9 @@ type finding struct {
 	Strength evidence.Strength `json:"strength,omitempty"`
 	Threat   evidence.Threat   `json:"threat"`
 	Title    Text              `json:"title"`
-	Stage    correlate.Stage   `json:"stage,omitempty"`
-	Source   string            `json:"source"` // see sourceOf
-	Level    int               `json:"level"`  // the most severe alert level; a lower number is more severe
+	Stage    correlate.Stage   `json:"stage,omitempty"` // how far the attack has advanced
+	Source   string            `json:"source"`          // see sourceOf
+	Level    int               `json:"level"`           // the most severe alert level; a lower number is more severe
 	// AsAttacker is set if the subject is the attacker in the alerts, and not their victim.
 	AsAttacker bool `json:"as_attacker,omitempty"`
 	// Peer is the address at the other end of the newest alert. PeerID is set if that is a host of the same site.
@@ -94,7 +97,9 @@ type groupSpan struct {
 	Last  time.Time `json:"last"`
 }
 
-// Sources of findings, besides the kinds of other security devices.
+// These are values of finding.Source. If another security device reported the alerts, the source is instead the kind of
+// that device (Group.ReporterKind), such as "firewall". sourcePlatform stands for a third-party platform, or for a
+// device of unknown kind.
 const (
 	sourceTraffic    = "traffic"
 	sourceLog        = "log"
@@ -146,7 +151,8 @@ func truncate(text string) string {
 	return strings.ToValidUTF8(text[:maxTextSize], "") + "…"
 }
 
-// newFinding returns the finding that a group's alerts make about their victim or their attacker.
+// newFinding returns the finding that a group's alerts make about their victim or their attacker. g.Proof states how
+// strongly the alerts indicate that each of the two is compromised, and by which kind of threat.
 func newFinding(g *triage.Group, asAttacker bool, peerID ID) finding {
 	f := finding{
 		Strength:   g.Proof.Victim,

@@ -24,10 +24,11 @@ func buildRoot(read, write []string) error {
 	// The new root is assembled on top of /sys. Any directory would do that always exists and is not mounted into the
 	// sandbox.
 	const root = "/sys"
-	defer unix.Umask(unix.Umask(0))
+	defer unix.Umask(unix.Umask(0)) // clears the umask until buildRoot returns, so that the modes below apply in full
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return err
 	}
+	// A tmpfs has no source device, so "cell" is only a label.
 	if err := unix.Mount("cell", root, "tmpfs", unix.MS_NOSUID, tmpfsOptions); err != nil {
 		return err
 	}

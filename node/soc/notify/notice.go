@@ -48,7 +48,7 @@ func Kinds() []string {
 	return []string{KindAlert, KindDeadline, "incident", "warning", "ticket", "report", KindDuty}
 }
 
-// Message is a notification to send.
+// Message is a notification to send. It becomes one Notice for each party that it addresses.
 type Message struct {
 	// Key deduplicates messages: Send ignores a message whose key it has already accepted.
 	Key         string    `json:"key" doc:"a message is taken once by it"`
@@ -132,7 +132,7 @@ const (
 // the error of the last attempt. Summarized means that a chat robot was sent one summary of this and other notices.
 type Delivery struct {
 	Channel    string    `json:"channel"`
-	Kind       string    `json:"kind"`
+	Kind       string    `json:"kind"` // of the channel
 	Person     string    `json:"person,omitempty" doc:"none: one post for the whole round"`
 	State      string    `json:"state" enum:"waiting,accepted,failed,dropped,unchecked"`
 	At         time.Time `json:"at" doc:"waiting: the next try; else when it ended"`

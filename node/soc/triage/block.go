@@ -10,14 +10,16 @@ import (
 	"fengsui/analyze/correlate"
 )
 
-// blocksAddress reports whether the verb blocks the traffic of an address.
+// blocksAddress reports whether the verb blocks the traffic of an address. Block shuts out an attacker, whereas Isolate
+// cuts one of the site's own hosts off the network.
 func (v Verb) blocksAddress() bool { return v == Block || v == Isolate }
 
 // maxAuditedAddresses limits the addresses that one audit entry lists. It equals the limit on the alert groups in an
 // entry.
 const maxAuditedAddresses = 20
 
-// auditText returns the audit text: the verb and the affected addresses.
+// auditText returns the audit text: the verb and the affected addresses. done has one Receipt for each action that was
+// recorded on an alert group.
 func auditText(verb Verb, done []Receipt) string {
 	var addresses []string
 	for _, r := range done {
@@ -58,7 +60,8 @@ func (d *Decision) normalizeAddresses() error {
 }
 
 // addressOwner returns the name of the asset at address, which is the source or the target of the alert group g. It
-// also reports whether the address belongs to the site that raised the alerts (g.Origin).
+// also reports whether the address belongs to the site that raised the alerts (g.Origin). Source and Target are the two
+// ends of the traffic. Attacker and Victim say which end has which role, if that is known.
 //
 // That site recorded the asset and the ownership in the alerts. Config.Owner is consulted too, to cover assets
 // registered since then and alerts from older releases. In doubt, the address counts as the site's own; the user then
@@ -109,7 +112,8 @@ func (svc *Service) addressToBlock(decision *Decision, g *Group) (string, *Refus
 }
 
 // checkConfirmation refuses an isolation, or a block of a relay or of one of the site's own addresses, unless the
-// decision lists the address in Confirm. It returns nil if the decision may proceed.
+// decision lists the address in Confirm. It returns nil if the decision may proceed. A relay is a proxy, load balancer
+// or DNS forwarder. Either its site has declared it as one, or its own requests claim to be forwarded.
 func (svc *Service) checkConfirmation(decision *Decision, g *Group, address string) (r *Refusal) {
 	asset, belongsToSite := svc.addressOwner(g, address)
 	label := address

@@ -93,6 +93,7 @@ func settingsRoutes(r *api.Router, settings settingsHandler) {
 		func(ctx context.Context, in *nameInput) ([]LastLine, error) {
 			return settings.LastLines(ctx, in.Name)
 		})
+	// A bundle is a zip file whose script and configuration make Windows hosts send their logs to an input.
 	api.Handle(r, tag, MakeBundle,
 		func(ctx context.Context, in *bundleInput) (WindowsBundle, error) {
 			out, err := settings.m.makeBundle(in.Name, in.Body)

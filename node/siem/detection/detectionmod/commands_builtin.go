@@ -38,6 +38,7 @@ func builtinListCommand() command.Command {
 			case len(f.Args) > 0:
 				return command.PrintAll(f, listing.Detections, []string{"id", "category", "state", "level", "title…"},
 					func(d api.BuiltinDetection) []any {
+						// command.Word marks a fixed text of the program, which is translated when it is printed.
 						return []any{
 							d.ID,
 							d.Part + "/" + d.Category,

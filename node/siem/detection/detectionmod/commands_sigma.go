@@ -109,7 +109,7 @@ Each rule that matched is one line: level, events, files, id, title.
 				}
 			}
 			if *builtin {
-				cfg.Builtin = logrules.Files(nil)
+				cfg.Builtin = logrules.Files(nil) // nil means that no rule is switched off
 			} else if len(cfg.Rules) == 0 {
 				return command.Usagef("want --rules DIR or --builtin")
 			}
@@ -147,6 +147,8 @@ Each rule that matched is one line: level, events, files, id, title.
 	}
 }
 
+// scenarioShippedCommand returns the command that prints the built-in scenarios. A scenario detects behaviour over
+// time, as a sequence of steps in logs and traffic events.
 func scenarioShippedCommand() command.Command {
 	return command.Command{
 		Name: "scenario shipped", Args: "[--all]", Summary: "print the built-in scenarios, to edit and issue them",
@@ -219,6 +221,7 @@ func scenarioTryCommand() command.Command {
 			if len(findings) == 0 {
 				return readErr
 			}
+			// A heading that ends in "…" marks a column that may be shortened.
 			err = command.PrintAll(f, findings, []string{"time", "scenario", "source", "about", "why…"},
 				func(finding behavior.Finding) []any {
 					return []any{

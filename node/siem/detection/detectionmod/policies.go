@@ -68,6 +68,7 @@ func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
 	case policy.KindRuleset:
 		// Copy the overrides that are in force. The first result of Layers, the built-in rules, is not needed.
 		_, rules.SignatureSet.Overrides = m.Rules.SignatureSet.Layers()
+		// Cost reads rules.Rules when it is called. That field holds the compiled set that Builder has installed.
 		return reconciler.Runner{
 			Builder:      rules.Signatures(),
 			NewInspector: rules.Worker,
@@ -76,6 +77,7 @@ func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
 	case policy.KindIndicators:
 		return reconciler.Runner{Builder: rules.Indicators(), NewInspector: rules.Worker}
 	case policy.KindBlocklist:
+		// Protected returns the addresses that must never be blocked.
 		return reconciler.Runner{
 			Builder:      &policy.Blocklists{Site: m.Config.Site, Enforcer: firewall, Protected: m.tree.Protected},
 			NewInspector: firewall.Worker,

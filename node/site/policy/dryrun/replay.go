@@ -45,6 +45,8 @@ func Cost(ctx context.Context, set *signature.Set) (uint64, error) {
 	w := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
 	err = newExcerptPipeline(w).Run(ctx, source.PcapBytes("the reference capture", capture))
 	st := w.Stats()
+	// Candidates counts the rules that were tried in full. Steps counts the patterns compared, the keywords tried and
+	// the steps of regular expressions.
 	return (st.Candidates + st.Steps) / max(st.Packets, 1), err
 }
 

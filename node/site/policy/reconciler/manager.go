@@ -35,15 +35,15 @@ type Config struct {
 	Reporter *issue.Reporter
 	Logger   *slog.Logger
 
-	Counters func() Counters
+	Counters func() Counters            // returns the node's totals of alerts, packets, drops and processor time
 	Failing  func(context.Context) bool // reports whether a service of the node is failing
 	Fault    func(kind string) string   // why applied policies of a kind have no effect on this node; "" if they do
-	// NewRunner returns a Runner, which builds drafts separately from the policies in force.
+	// NewRunner returns a Runner, which builds drafts separately from the policies in force. A draft is a policy that
+	// has not been issued yet.
 	NewRunner func(kind string) Runner
-	// Traffic returns the recent packets on which dry runs test a draft.
+	// Traffic returns the recent packets for a dry run, which tests a draft by replaying them.
 	Traffic func() recent.Traffic
-	// Mask masks the personal data in traffic before a dry run (a test of a draft policy on recent packets) that a site
-	// above has requested.
+	// Mask masks the personal data in traffic before a dry run that a site above has requested.
 	Mask        func(recent.Traffic) recent.Traffic
 	AuditDryRun func(ctx context.Context, object, what, why string) error // records a dry run in the audit log
 	// FetchBlob fetches the body of a draft that is to be checked.
@@ -54,7 +54,8 @@ type Config struct {
 // policy, the node writes a report to the ledger, the site's replicated state. The report says which version is in
 // force, or why the newest is not.
 type Manager struct {
-	cfg   Config
+	cfg Config
+	// wakes is signalled to apply the policies again. Each kind of policy has its own loop and its own channel.
 	wakes wakeChannels
 	// repairRequests is signalled when a repair of the policies is requested. Like wakes, it wakes the loop of each
 	// kind. The loop then also reads this node's reports from the ledger again.

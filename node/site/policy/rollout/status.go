@@ -88,6 +88,8 @@ func (svc *Service) Online(ctx context.Context) map[string]bool {
 	return online
 }
 
+// targetSites returns the sites to which a policy applies. It leaves out a site that runs a third-party platform if
+// such platforms do not support the policy's kind.
 func (svc *Service) targetSites(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
 	return slices.DeleteFunc(slices.Clone(all), func(s api.TopologySite) bool {
 		unsupported := s.ThirdParty && !thirdparty.IsSupportedKind(doc.GetKind())
@@ -296,6 +298,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 			slices.DeleteFunc(reportsBySite[site.Site], func(st *wire.DocumentState) bool {
 				return s.isDeparted(st.Site, st.Node)
 			}))
+		// Copy the site's health into its status. If the health explains the state, it also supplies the reason.
 		addHealth(&siteStatus, site, newest)
 		if plan != nil {
 			// The API numbers the waves of a roll-out from 1.
@@ -415,7 +418,7 @@ func rolloutOf(history *issue.DocumentInfo) *api.Rollout {
 		}
 	}
 	terms := issue.TermsOf(rolledOut.Newest())
-	progress := rolledOut.Current()
+	progress := rolledOut.Current() // ignores stored progress that belongs to another roll-out
 	out := &api.Rollout{
 		Version:           rolledOut.Newest().Version,
 		Base:              terms.Base,
@@ -432,7 +435,7 @@ func rolloutOf(history *issue.DocumentInfo) *api.Rollout {
 	times := slices.Concat([]int64{terms.Rollout.Begins}, progress.Passed, make([]int64, len(terms.Rollout.Waves)))
 	for i, w := range terms.Rollout.Waves {
 		out.Waves = append(out.Waves, api.RolloutWave{
-			Share:  int(w.Share),
+			Share:  int(w.Share), // percentage of all sites that have the version once this wave is open
 			Opened: timeOf(times[i]),
 			Passed: timeOf(times[i+1]),
 		})
@@ -455,6 +458,8 @@ func rolloutOf(history *issue.DocumentInfo) *api.Rollout {
 	return out
 }
 
+// readingsOf converts the gate's measurements to their API form. The values come from other sites, so they are clamped
+// to a range in which sums and JSON encoding cannot fail.
 func readingsOf(readings []*wire.Reading) []api.GateReading {
 	list := []api.GateReading{}
 	for _, r := range readings {

@@ -101,6 +101,7 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 			v.State, v.Next = s.State, s.Next
 		}
 	}
+	// A run is one instance of a deadline, such as that of the report for March.
 	for i := range p.Clocks {
 		ev.addClocks(v, ev.clockRuns(&p.Clocks[i]), now)
 	}
@@ -110,6 +111,8 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 		v.updateNextChange(now, r.Clock)
 	}
 	ev.addDuties(v, now)
+	// List the procedures whose conditions the case meets. The steps taken are counted for the case as a whole, so each
+	// procedure gets the same numbers.
 	for _, procedure := range ev.procedures(ev.lastEventIndex()) {
 		v.Procedures = append(v.Procedures, Procedure{Procedure: procedure, Done: ev.stepsDone(ev.lastEventIndex())})
 	}
@@ -133,6 +136,7 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 		// Escalate if the deadline has passed and was not met in time. An "at once" deadline passes when it starts.
 		if len(r.EscalateTo) > 0 {
 			dueAt := r.Due.LastInstant() // zero if the deadline has no fixed time
+			// Due.Word holds the plan's wording if the plan gives no number for the deadline.
 			if r.Due.Word == plan.AtOnce {
 				dueAt = r.Start
 			}
@@ -160,7 +164,7 @@ func (v *View) updateNextChange(now time.Time, c Clock) {
 }
 
 // addVerdicts adds a verdict for each event that fulfilled the run. An event is never late for a deadline that has no
-// fixed time, such as "at once".
+// fixed time, such as "at once". An Optional run, whose action is permitted but not required, gives no verdicts.
 func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 	// metIndexes holds the index of the fulfilling event for each recipient, or -1 if there is none yet.
 	for _, i := range r.metIndexes {
@@ -204,8 +208,8 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 			d.Ended = now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
 		} else {
 			startIndex := ev.latestMatch(t.After, ev.lastEventIndex())
-			// Skip the task if its starting event has not happened, or if the task is not meant for the level that
-			// applies.
+			// Skip the task if its starting event has not happened, or if the task is meant for other levels. ruleLevel
+			// returns the case's current level or, if the starting event is a warning, the level of that warning.
 			if startIndex < 0 || !levelMatches(ev.ruleLevel(startIndex, ev.lastEventIndex()), t.Levels) {
 				continue
 			}

@@ -13,7 +13,7 @@ import CheckboxGroup from './CheckboxGroup.vue'
 
 /**
  * Lists the admissions of this site. An admission lets a user of a site above log in here, with given roles and until a
- * given time. An admission without a name applies to any user of that site.
+ * given time. An admission without a name lets in any user who holds one of those roles at that site.
  */
 const { parent } = defineProps<{ parent: string; roles: string[] }>()
 const { t } = useI18n()

@@ -85,6 +85,7 @@ export const describeTerms = ({ tiers = [], labels = [], needs = [], binding, fr
  * policy.
  */
 export function noticeOf(p: Policy): { text: string; tone?: 'bad' | 'warn' } | undefined {
+  // The API omits a hold's version if it is 0.
   if (p.hold) return { text: t('rollout.held', { version: 0, ...p.hold }), tone: 'warn' }
   if (!p.rollout) return p.withdrawn ? { text: t('rollout.action_done.withdraw') } : undefined
   const state = t(`rollout.state.${p.rollout.state}`, p.rollout)

@@ -14,7 +14,10 @@ import { formatCount } from '../../words/format'
 const { situation } = defineProps<{ situation: Situation }>()
 const { t } = useI18n()
 const counts = computed(() => situation.summary?.counts)
-/** Whether a fault keeps the selected site from raising alerts. `situation.own` means that this site is selected. */
+/**
+ * Whether a fault keeps the selected site from raising alerts. `situation.own` means that the selected site is the one
+ * that serves this console.
+ */
 const isBlind = computed(() =>
   situation.own ? detectionGaps.value.length > 0 : situation.site?.health.state === 'blind',
 )
