@@ -88,8 +88,8 @@ type Act struct {
 	allowedRoles []string // roles that may use the resource
 
 	database, table string // as written in the statement
-	asset           string // the table's name as a data asset
-	// grade is the sensitivity grade of the data asset, from 1 to 4, or 0 if unknown.
+	asset           string // the table's name in the catalogue of data assets, or "" if it is not listed
+	// grade is the sensitivity grade of the data asset, from 1 to 4 (the most sensitive), or 0 if unknown.
 	grade int
 }
 
@@ -386,6 +386,7 @@ func lastAddress(text string) netip.Addr {
 
 // timeOf returns the event's own time or, if that is missing or too far in the future, the time when it was received.
 func timeOf(e *event.Event) time.Time {
+	// Ingest is the time of receipt. It is 0 for an event that was observed live.
 	if e.Ingest == 0 {
 		return e.When()
 	}

@@ -75,7 +75,8 @@ var (
 		"coinminer|bitminer|cryptomin| miner | mining |xmrig|挖矿|矿池",
 	}
 	tunnel = &act{"隐蔽隧道", classControl, correlate.Control, "T1572", "tunnel|隧道"}
-	// control is contact with a command-and-control server. Its keywords never describe a file at rest.
+	// control is contact with a command-and-control server. Its keywords never describe a file at rest. The keyword
+	// " c c " matches "C&C".
 	control = &act{
 		"远程控制", classControl, correlate.Control, "T1071",
 		" c2 | c c | cnc |command and control|botnet|beacon|callback|reverse shell| dga |僵尸|远控|回连|反弹|控制行为|恶意域名",

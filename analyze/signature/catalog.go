@@ -21,7 +21,7 @@ type buffer struct {
 	// multiValued means that the buffer can have several values. grows means that it gains bytes over time. Each flag
 	// is set if it applies to any of the buffer's protocols.
 	multiValued, grows bool
-	frame              frameKind // set if the buffer holds a frame, a record marked by a parser
+	frame              frameKind // set if the buffer holds a frame, a named range of bytes that a parser marks
 }
 
 func appBit(a flow.App) appSet { return 1 << a }
@@ -58,7 +58,7 @@ type catalog struct {
 	// it is evaluated.
 	stages [appsMax]field.Stages
 	// neverSent holds, for each protocol, a function that reports whether one side of a transaction, the request or the
-	// response, was never sent.
+	// response, was never sent. Such a silent side counts as complete only because its flow has ended.
 	neverSent [appsMax]func(v *field.View) bool
 }
 
@@ -102,6 +102,7 @@ func makeCatalog(list []field.Protocol) *catalog {
 		if prefix == "" {
 			prefix = p.App.String()
 		}
+		// Besides its own frames, every protocol has StreamFrame, which is the entire stream of one side.
 		for _, name := range append([]string{proto.StreamFrame}, p.Frames...) {
 			kind := frameKind{p.App, name}
 			c.frames[kind] = frameBuffer(kind)

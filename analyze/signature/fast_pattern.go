@@ -7,7 +7,8 @@ import (
 	"fengsui/analyze/signature/transform"
 )
 
-// prefilterPattern is the pattern that represents a rule in the prefilter. If pattern is nil, the rule has none and is
+// prefilterPattern is the pattern that represents a rule in the prefilter. The prefilter searches for the patterns of
+// all rules at once, and a rule is tried only if its pattern is found. If pattern is nil, the rule has none and is
 // tried whenever its header matches.
 type prefilterPattern struct {
 	pattern  []byte
@@ -40,6 +41,7 @@ func (b *builder) choosePattern() prefilterPattern {
 		pattern := c.Pattern
 		score := len(pattern)
 		if c == b.fastPattern {
+			// The range is the whole content, unless fast_pattern:offset,length selects a piece of it.
 			pattern = pattern[b.fastPatternRange[0]:b.fastPatternRange[1]]
 			score = fastPatternScore
 		}

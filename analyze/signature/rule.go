@@ -93,7 +93,7 @@ type phase uint8
 const (
 	phaseAddress phase = iota // once per flow and direction
 	phasePacket               // on each packet
-	phaseTx                   // on transactions
+	phaseTx                   // on transactions, such as an HTTP request with its response
 )
 
 // check is a condition on the packet, the flow, or stored state.
@@ -160,7 +160,12 @@ type txSchedule struct {
 // sig is one compiled rule (signature). Its fields hold, in order, the conditions of the rule's header, its conditions
 // on the flow and the packet, its conditions on bytes and transactions, and the actions that follow a match.
 //
-// wantsPacket and wantsStream indicate whether the payload keywords inspect single packets or the reassembled TCP stream.
+// wantsPacket and wantsStream indicate whether the payload keywords inspect single packets or the reassembled TCP
+// stream. A rule with only wantsStream may still inspect a packet that is not part of a stream, unless onlyStream is
+// set.
+//
+// A pseudo packet is not captured, but is made up to flush the remaining stream data and transactions of a flow.
+//
 // tags come from the tag keyword. thresholds, filter and suppressions limit which matches become alerts, and
 // rateFilters change the rule's action while it matches too often.
 type sig struct {
@@ -174,7 +179,7 @@ type sig struct {
 	srcPort, dstPort *address.Ports
 	dirs             dirSet
 	bothSidesOfTx    bool // a "=>" rule, which inspects the request and the response of one transaction
-	bothWays         bool // <> rules: also evaluated with source and destination swapped
+	bothWays         bool // a "<>" rule, which gets a second, swapped copy that is marked Duplicate
 
 	established, notEstablished bool
 	wantsPacket, wantsStream    bool
@@ -182,24 +187,30 @@ type sig struct {
 	noFrag, onlyFrag            bool
 	onlyStream                  bool // never inspects single packets
 	matchesEmpty                bool // its payload keywords match an empty payload
-	addressOnlyButNegated       bool // would be in phaseAddress if it had no negated address
-	protocolDetectionOnly       bool // evaluated only on the packet that decides the protocol
+	// addressOnlyButNegated marks a rule that would be in phaseAddress if it had no negated address. As in Suricata,
+	// such a rule is evaluated on every packet, including pseudo packets.
+	addressOnlyButNegated bool
+	protocolDetectionOnly bool // evaluated only on the packet that decides the protocol
 
-	checks              []check
-	streamSizeCheck     check            // the first of checks that tests stream_size, or nil
-	payload             *inspect.Program // on packet or stream bytes
-	hasDepthOrOffset    bool             // payload has depth or offset
-	usesAbsoluteOffsets bool             // some payload keyword counts from the start of the payload
-	dsizeMax            int              // the longest packet payload that dsize allows; 0: no bound
-	headers             []bufferMatcher  // packet header buffers
-	txBuffers           []bufferMatcher  // transaction buffers
+	checks []check
+	// streamSizeCheck is the first of checks that tests stream_size, or nil. It is tried early, so that a rule about
+	// the start of a connection is not a candidate for every later packet.
+	streamSizeCheck  check
+	payload          *inspect.Program // on packet or stream bytes
+	hasDepthOrOffset bool             // a content keyword in payload has depth or offset
+	// usesAbsoluteOffsets is broader than hasDepthOrOffset. It is set if any keyword in payload, such as a byte_test,
+	// counts from the start of the data.
+	usesAbsoluteOffsets bool
+	dsizeMax            int             // the longest packet payload that dsize allows; 0: no bound
+	headers             []bufferMatcher // packet header buffers
+	txBuffers           []bufferMatcher // transaction buffers
 	txChecks            []txCheck
 	schedules           []txSchedule // in phaseTx, one for each protocol whose transactions the rule inspects
 	needsCompleteSide   bool         // tests for absence or for the end of a buffer
 
 	usesDCEByteOrder bool // reads numbers in the byte order of a DCE/RPC call
 	effects          []effect
-	txEffects        []func(v *field.View)
+	txEffects        []func(v *field.View) // side effects on the matching transaction, such as storing its files
 	tags             []tagSpec
 	thresholds       []track.Spec
 	filter           *track.Spec // detection_filter

@@ -42,8 +42,8 @@ func (p *Page) Outline() *Outline {
 // Digest returns a checksum of the page that ignores volatile content such as clocks and counters.
 func (p *Page) Digest() uint32 {
 	var all strings.Builder
-	// Unseen is the hidden text, and Covers lists the elements that cover the whole window. The Hidden field of a
-	// reference names the method by which the reference is hidden, if any.
+	// Unseen is the hidden text, Covers lists the elements that cover the whole window, and Code holds the scripts.
+	// Refs are the URLs that the page refers to. The Hidden field of each names the method that hides it, if any.
 	fmt.Fprint(&all, p.Title, p.Lines, p.Unseen, p.Covers, p.Code, p.Styles)
 	for _, r := range p.Refs {
 		all.WriteString(r.URL.Host + r.URL.Path + r.Hidden)
@@ -64,7 +64,7 @@ func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 type Baseline struct {
 	Seen    bool     `json:"seen"`
 	Outline *Outline `json:"outline,omitempty"`
-	// the known signs: keys (Sign.Key) of the signs that are accepted as normal, oldest first
+	// Marks holds the keys (Sign.Key) of the known signs, which are accepted as normal. The oldest comes first.
 	Marks []string `json:"marks,omitempty"`
 }
 
@@ -74,8 +74,8 @@ type Baseline struct {
 // Evaluate also compares current with the baseline's outline. Unless the page is defaced, current becomes the new
 // outline. If current is nil, only the signs are evaluated.
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
-	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion. MostSuspicious limits the number of signs
-	// of each kind, so that one kind cannot fill the list of known signs.
+	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion. Only Sure is conclusive. MostSuspicious
+	// limits the number of signs of each kind, so that one kind cannot fill the list of known signs.
 	for _, sign := range MostSuspicious(signs, knownSignsMax/4) {
 		if slices.Contains(b.Marks, sign.Key()) {
 			continue

@@ -25,7 +25,7 @@ type libpcap struct {
 // opts.RingBytes sets the size of libpcap's buffer, opts.FanoutGroup is ignored, and libpcap itself compiles
 // opts.Filter.
 func Libpcap(iface string, opts LiveOptions) Source {
-	opts.fill()
+	opts.fill() // replaces unset options with their defaults
 	return &libpcap{iface: iface, opts: opts}
 }
 
@@ -70,6 +70,7 @@ func (s *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
 		return fmt.Errorf("capturing %s: %w", s.iface, err)
 	}
 	defer h.Close()
+	// Frames are counted locally. publish makes the counts visible to Counters, which other goroutines call.
 	defer s.counts.publish()
 	f := Frame{Link: packet.LinkType(h.LinkType()), Iface: s.iface}
 	if !f.Link.Supported() {

@@ -122,8 +122,8 @@ func requirementID(kind Kind, via, origin identity.Site) string {
 }
 
 // requireSignatures records that items of this kind and origin must be signed when they arrive through the neighbouring
-// site via. An item is a piece of data that sites exchange, such as an observation. Its origin is the site that created
-// it.
+// site via. An item is a piece of data that sites exchange, such as the observation of a newly discovered asset. Its
+// origin is the site that created it.
 func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin identity.Site) error {
 	id := requirementID(kind, via, origin)
 	if _, found, err := s.cfg.Store.Get(id); found || err != nil {

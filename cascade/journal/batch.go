@@ -32,9 +32,10 @@ type Batch struct {
 // Outline is the metadata of a batch. A site's replicated store (the ledger) can read it without decrypting the batch.
 // The creator and every receiver compute it from the records.
 //
-// Root is the root hash of the records, which represents them in the hash chain. A record ID consists of the ID of the
-// creating process (one run of the program) and a counter. Process, Low and High thus describe the range of the batch's
-// IDs.
+// Root is the root hash of the records. It represents them in the hash chain that links successive batches.
+//
+// A record ID consists of the ID of the creating process (one run of the program) and a counter. Process, Low and High
+// thus describe the range of the batch's IDs.
 type Outline struct {
 	Root     Hash
 	Records  int
@@ -77,7 +78,7 @@ func (r *Record) Size() int {
 	)
 	n := idBytes + timeBytes + levelBytes + typeLengthBytes + len(r.Type) + partCountBytes
 	// A part is a section of the record that can be withheld, leaving only its hash. It counts with the larger of its
-	// two encodings: withheld, or complete.
+	// two encodings: withheld, or complete. A complete part may include a random salt; see addSalts.
 	for i := range r.Parts {
 		completeBytes := dataLengthBytes + saltBytes + len(r.Parts[i].Data)
 		n += tagBytes + max(len(Hash{}), completeBytes)
@@ -113,7 +114,7 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 }
 
 // addSalts generates a random salt for every part that needs one and has none yet. The salt keeps anyone who has only a
-// withheld part's hash from guessing the content.
+// withheld part's hash from guessing the content. A part's Tag is its kind, which decides whether it needs a salt.
 func addSalts(records []Record) {
 	totalBytes := 0
 	forEachUnsalted := func(f func(p *Part)) {

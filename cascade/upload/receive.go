@@ -12,8 +12,8 @@ import (
 
 // receive handles the parent's replies until the connection ends, and then cancels the session.
 //
-// A session uploads streams of records to the parent site. The records of a stream have consecutive sequence numbers,
-// and form a hash chain. A head is the chain's hash at one record.
+// A session uploads the streams of one class of records, such as alerts, to the parent site. The records of a stream
+// have consecutive sequence numbers, and form a hash chain. A head is the chain's hash at one record.
 //
 // A site may hold only parts of a stream. Each unbroken range that it holds is a branch. The list of its branches is
 // called its ends. The wire format and package journal call a stream a Lane, and a branch a Strand or Link.
@@ -86,6 +86,7 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 			return wire.Refuse(wire.CodeMalformed, "ends.lanes[%d]: %s/%d, asked for %s", i, reply.GetOrigin(),
 				reply.GetEpoch(), stream.Lane)
 		}
+		// suspendStream pauses the stream until the next retry, which resumes at the given position.
 		if reply.GetCode() != wire.CodeOK {
 			s.suspendStream(stream, stream.firstSkipped, "the parent takes nothing of it",
 				(&wire.Status{Code: reply.GetCode(), Text: cmp.Or(reply.GetReason(), "asked for its ends")}).Err())
@@ -112,7 +113,8 @@ func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) 
 		return err
 	}
 	// info.Above lists the ranges that this site has recorded as held by the parent. If the parent's ends do not span
-	// all of them, the parent has lost records.
+	// all of them, the parent has lost records. stream.delivered is the session's copy of that list, which grows with
+	// each acknowledged batch.
 	stream.delivered = info.Above
 	regressed := slices.ContainsFunc(info.Above, func(link journal.Link) bool { return !parentEnds.Spans(link) })
 	if regressed {
@@ -139,7 +141,9 @@ func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) err
 		s.suspendStream(stream, stream.firstSkipped, "what the parent holds of it cannot be looked up here", err)
 		return nil
 	}
+	// reset makes the stream ready for sending, and stores the heads that both sites hold in stream.sharedHeads.
 	stream.reset(parentEnds, isOwnHead)
+	// Clear the recorded reason for which the parent refused the stream, if any.
 	s.rejections.set(stream.Lane, "")
 	// The stream is this site's own, but the parent holds records of it that this site does not have. Another copy of
 	// this site may have written them, which would be a fork.
@@ -156,7 +160,8 @@ func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) err
 // rewind makes the session examine all journal entries from position onwards again.
 //
 // Normally backlogCursor reads the whole journal, and its end is 0. A nonzero end splits the journal: backlogCursor
-// reads the positions before that end, and newestCursor reads the rest.
+// reads the positions before that end, and newestCursor reads the rest. The split lets the newest records go ahead of a
+// large backlog.
 func (s *session) rewind(position uint64) {
 	if s.backlogCursor.backlogEnd == 0 || position < s.backlogCursor.backlogEnd {
 		s.backlogCursor.rewind(position)
@@ -185,6 +190,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	for len(s.inFlight) > 0 && s.inFlight[0].number <= m.GetHandled() {
 		batch := s.inFlight[0]
 		s.inFlight = s.inFlight[1:]
+		// source is the mechanism that sent the batch, such as one of the two cursors. Each source has its own share of
+		// the bytes that may be in flight.
 		s.inFlightBytes[batch.source] -= batch.bytes
 		s.pacer.onAck(&batch, s.lastBatchNumber)
 		stream := batch.stream
@@ -194,7 +201,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		}
 		reportedEnds, hasReportedEnds := parentEnds[stream.Lane]
 		// The batch was delivered if one of the parent's branches contains it, and that branch's last head (After) is
-		// also in this site's chain. Otherwise the batch's position is marked for a retry.
+		// also in this site's chain. Otherwise the batch's position is marked for a retry. batch.link is the range of
+		// the chain that the batch covers.
 		containsBatch := func(branch journal.Link) bool {
 			return branch.First <= batch.link.First && batch.link.Last <= branch.Last &&
 				stream.sharedHeads[branch.After]
@@ -227,7 +235,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 				return err
 			}
 		}
-		// deliveredRecords is the total for all streams, so it is passed only with the first.
+		// Queue the progress for saving. The parent holds everything before ackedPosition. deliveredRecords is the
+		// total for all streams, so it is passed only with the first.
 		s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), deliveredRecords)
 		deliveredRecords = 0
 	}
@@ -237,6 +246,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 // handleHeld handles the parent's reply to a request that asked which chain points the parent holds. A chain point is a
 // sequence number with its head. s.pendingChainQueries lists the streams with such a request outstanding, and
 // stream.asked lists the chain points of the request.
+//
+// This site sends such a request when the branches of the two sites do not show whether the parent holds a batch.
 func (s *session) handleHeld(h *wire.UploadHeld) error {
 	// The reply must match the oldest pending request: the same stream, and one result for each chain point.
 	if len(s.pendingChainQueries) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingChainQueries[0].Lane ||

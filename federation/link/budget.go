@@ -50,6 +50,7 @@ func (c *conn) acquireStreamSlot() bool {
 	// peerStreamsSeen counts every stream that the peer has ever opened, including those refused here.
 	c.peerStreamsSeen++
 	limit := peerStreamsMax
+	// A self-signed peer is not a node of any site.
 	if c.isSelfSigned() {
 		limit = selfSignedStreamsMax
 	}
@@ -67,6 +68,7 @@ func (c *conn) acquireStreamSlot() bool {
 	return true
 }
 
+// releaseStreamSlot frees the slot that acquireStreamSlot took. It leaves activeStreams to streamEnded.
 func (c *conn) releaseStreamSlot() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -177,6 +177,8 @@ func (h *handshake) runClient() error {
 		return fmt.Errorf("send hello: %w", err)
 	}
 	h.transcript.add(helloMsg)
+	// A party's identity is its SM2 user ID: a label for its role, and the transcript so far. The shared key and the
+	// confirmations depend on it, and so cover the channel binding and all earlier bytes.
 	client := party{static: h.cfg.Key.Public().ECDH(), identity: h.transcript.identity(labelClient), point: localPoint}
 
 	b, err := readMessage(h.conn, typeReply)

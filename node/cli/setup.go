@@ -94,7 +94,7 @@ type setupResult struct {
 	// how the node was started: "before" (already running), "systemd", "background" or "foreground"
 	Started  string         `json:"started"`
 	PID      int            `json:"pid"`
-	Stop     string         `json:"stop"`
+	Stop     string         `json:"stop"` // the shell command that stops the node
 	Console  string         `json:"console,omitempty"`
 	Accounts []setupAccount `json:"accounts,omitempty"`
 }
@@ -219,9 +219,11 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 		s.result.Started = "before"
 		return nil, s.checkRunning(st)
 	}
+	// Root must not run another user's node, because that user could not open the files afterwards.
 	if err := s.checkOwner(); err != nil {
 		return nil, err
 	}
+	// A new node needs its settings. An existing one only gets a console, if `node init` created it without one.
 	if isNewNode {
 		// The joining marker is a file which shows that the node is waiting to join a parent. Remove a stale marker,
 		// left by a run that ended before it wrote the configuration.
@@ -243,6 +245,7 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 
 // checkRunning refuses flags that conflict with the node that is already running.
 func (s *setup) checkRunning(st api.Status) error {
+	// UsedToken reports whether the node was enrolled with this same invitation, as when the command is repeated.
 	if s.invitationToken != "" && !enrol.UsedToken(s.dataDir, s.invitationToken) {
 		advice := "choose another directory with --data"
 		if s.invitationDefaults["site"] == st.Site {
@@ -403,9 +406,9 @@ func (s *setup) initNode(ctx context.Context) error {
 		if err := errors.Join(os.MkdirAll(s.dataDir, 0o700), os.WriteFile(joiningMarkerPath, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
 		}
-		// Without an invitation, check whether an earlier run began to join a parent. Continuing would then create a
-		// separate site by mistake.
 	} else if _, err := os.Stat(joiningMarkerPath); err == nil && !isEnrolled(s.dataDir) {
+		// An earlier run began to join a parent. Continuing without the invitation would create a separate site by
+		// mistake.
 		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.dataDir)
 	}
 	if err := runNodeInit(ctx, e, args); err != nil {
@@ -530,7 +533,7 @@ func (s *setup) printConsoleAccess(st api.Status) {
 			"\nWarning: this program was built without the console, so the address below opens no page. Build it with make build.")
 	}
 	switch {
-	// A probe is a kind of node that has no console by design.
+	// A probe is a node that only monitors. It has no console, because its users work at the parent site.
 	case r.Console == "" && config.Peek(filepath.Join(s.dataDir, config.FileName), config.Overrides{}).Probe:
 		s.printLine("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s",
 			"\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", dataFlag)

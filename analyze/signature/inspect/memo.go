@@ -6,9 +6,9 @@ import "math"
 // of which is a Step, and it is matched by backtracking. A keyword fails if no match of it lets all later keywords
 // match too.
 //
-// This result depends only on the offset at which the keyword starts, and on variables. As long as no variable has been
-// written, a start offset that has failed need not be tried again. A keyword that may match anywhere after its start
-// offset also fails from every later offset.
+// This result depends only on the offset at which the keyword starts, and on the variables that the keywords
+// byte_extract and byte_math write. As long as no variable has been written, a start offset that has failed need not be
+// tried again. A keyword that may match anywhere after its start offset also fails from every later offset.
 type memoKind uint8
 
 const (
@@ -35,6 +35,8 @@ func memoKinds(keywords []Step) []memoKind {
 	return list
 }
 
+// memoKindOf returns the memoKind of one keyword. A relative keyword starts where the previous match ended. Any other
+// keyword counts from the beginning of the buffer.
 func memoKindOf(keyword Step) memoKind {
 	switch t := keyword.(type) {
 	case *Content:
@@ -76,8 +78,8 @@ func (p *Program) failsFromLaterStarts(index int) bool {
 	return index < len(p.memoKinds) && p.memoKinds[index] == memoLaterStarts
 }
 
-// failureMemo records the failed attempts of the programs that a Scratch runs. A run is one execution of one program.
-// One program may run inside another.
+// failureMemo records the failed attempts of the programs that run on a Scratch, the working memory of one goroutine. A
+// run is one execution of one program. One program may run inside another.
 type failureMemo struct {
 	failsFrom     []int32  // by keyword: the lowest start known to fail, or math.MaxInt32
 	currentRun    int      // number of the current run, which is part of each key in table

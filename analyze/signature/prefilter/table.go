@@ -18,7 +18,8 @@ type pattern struct {
 	id uint32
 }
 
-// needle is the text and range to search for. Equal patterns share one.
+// needle is the text and range to search for. Patterns that differ only in id have equal needles, and a table merges
+// these into one entry.
 type needle struct {
 	lower    string
 	from, to int32 // only occurrences within [from, to) of the buffer count
@@ -60,6 +61,7 @@ func Prepare(text []byte, id uint32, from, to int) (p Pattern, ok bool) {
 	}
 	n := needle{lower: string(lower), from: int32(from), to: int32(to)}
 	// longMin is the minimum length of a long pattern, one that can be searched for at only every fourth position.
+	// bestWindowsFrequency estimates the fraction of positions in traffic that match the pattern's rarest windows.
 	n.common = len(lower) >= longMin && bestWindowsFrequency(n.lower) > commonMax
 	return Pattern{pattern{needle: n, id: id}}, true
 }
@@ -224,7 +226,7 @@ const splitMin = 100
 func (t *Table) Scan(data []byte, h *Hits) { t.scan(data, 0, 0, h) }
 
 // ScanNew adds the identifiers of the patterns that occur in data and do not end in its first seen bytes, which were
-// scanned before. Bounds count from the beginning of data.
+// scanned before. Bounds, which are the ranges given to AddWithin, count from the beginning of data.
 func (t *Table) ScanNew(data []byte, seen int, h *Hits) { t.scan(data, seen, 0, h) }
 
 // ScanChunk is like ScanNew, for a piece of a stream. The first seen bytes of data repeat the end of the previous

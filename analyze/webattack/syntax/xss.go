@@ -90,8 +90,8 @@ func (c *Checker) checkXSS() Hit {
 	}
 	if hasAnyPrefix(c.lower, "window[", "self[", "top[", "this[", "document.location", "document.write(", "new image",
 		"[].", "[][", "(![]") && hostileScript.isMetBy(c.lower) {
-		// The value is a script without any tag. In a free-text parameter the hit is doubtful: it counts only if the
-		// response shows that the attack succeeded.
+		// The value is a script without any tag. If the parameter's name (c.Name) suggests free text, the hit is
+		// doubtful: it counts only if the response shows that the attack succeeded.
 		return Hit{Form: formBareScript, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
 	if h := c.checkTagBreakout(); h.found() {

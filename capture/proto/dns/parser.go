@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// RecogniseDNS is the proto.Recogniser of DNS.
+// RecogniseDNS is the proto.Recogniser of DNS. p.Port(n) reports whether either end of the flow uses port n.
 func RecogniseDNS(p *proto.Probe) proto.Match {
 	switch {
 	case p.Port(5353), p.Port(5355), p.Port(137): // multicast DNS, LLMNR and NetBIOS names resemble DNS
@@ -156,6 +156,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 			t.Anomaly("not_a_response")
 		}
 	}
+	// Note in a response whether it answers a query that was sent more than once with this ID.
 	if t.Response {
 		t.queryRepeated = !p.mdns && p.queries.isRepeated(t.MsgID)
 	} else {

@@ -106,6 +106,7 @@ type scanner struct {
 // scan that is permitted only at night can therefore finish over several nights.
 type fileCache map[string][]dataclass.Label
 
+// errOutdated ends a scan early. Only the leader of the site's cluster of nodes runs scans.
 var errOutdated = errors.New("the source has changed, or the leader has changed")
 
 func (s *scanner) scanDue(ctx context.Context) error {
@@ -251,7 +252,7 @@ func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
 		a.Fields = append(a.Fields, Element{Label: l})
 	}
 	if a.UnreadableReason != "" {
-		s.Unread.Add(1)
+		s.Unread.Add(1) // the metric of unreadable tables and files
 		if old := s.storedAsset(a.ID); old != nil && (a.Kind == Table || len(labels) == 0) {
 			a.Fields = old.Fields
 			a.Rows = old.Rows
@@ -276,13 +277,13 @@ func unreadableReason(err error) string {
 	}{
 		{database.ErrLocked, "locked"},
 		{database.ErrDenied, "denied"},
-		{database.ErrSchemaMismatch, "unlike"},
+		{database.ErrSchemaMismatch, "unlike"}, // the table differs from its listed definition
 		{fs.ErrPermission, "denied"},
 		{fileshare.ErrTooDeep, "too-large"},
 		{textextract.ErrEncrypted, "encrypted"},
 		{textextract.ErrTooLarge, "too-large"},
 		{textextract.ErrFormat, "format"},
-		{textextract.ErrNoTool, "no-tool"},
+		{textextract.ErrNoTool, "no-tool"}, // the program that reads this format cannot be run
 		{textextract.ErrIllegible, "illegible"},
 	} {
 		if errors.Is(err, known.err) {
@@ -338,6 +339,7 @@ func (s *sourceScan) openShare(ctx context.Context) (*fileshare.Share, error) {
 		// For SMB, the field Database holds the name of the share.
 		return fileshare.OpenSMB(ctx, s.source.Address, s.source.Database, s.source.User, s.source.Password)
 	}
+	// A folder must lie below one of the allowed mount points, so that no user can scan the node's own files.
 	mount, dir, err := s.source.splitMount(s.cfg.Mounts)
 	if err != nil {
 		return nil, err

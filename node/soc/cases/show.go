@@ -11,10 +11,14 @@ import (
 )
 
 // openingEvent returns the event that opened the case, or an empty event if there is none.
+//
+// A case consists of events, whose kind is in the field What. c.first and c.last return the first and the last event of
+// any of the given kinds, or nil. The time of a nil event is zero.
 func (c *caseState) openingEvent() *event { return cmp.Or(c.first(opened), &event{}) }
 
-// level returns the case's severity level under its emergency plan. A warning is issued with a colour, such as red or
-// orange, and the plan maps that colour to a level. Any other case has no level until an event has assigned one.
+// level returns the case's severity level under its emergency plan, the procedure by which the case is handled. One
+// kind of case, a warning, is issued with a colour such as red or orange, and the plan maps that colour to a level. Any
+// other case has no level until an event has assigned one.
 func (c *caseState) level() Level {
 	switch {
 	case c.Kind == KindWarning:
@@ -22,17 +26,16 @@ func (c *caseState) level() Level {
 	case c.lastLevelDecision() == nil:
 		return Level{}
 	}
+	// c.evaluated is the result of applying the plan to the case's events.
 	return levelOf(c.plan, c.evaluated.Level)
 }
 
 // row returns the case's entry in a list. clocks are the case's deadlines. A Word is a text in Chinese and English.
 //
 // A case is an incident, a ticket, a warning or a period. A ticket asks a unit (a monitored organization) to fix a
-// problem. A period is an exercise or a time of heightened protection.
-//
-// A case consists of events, whose kind is in the field What. c.first and c.last return the first and the last event of
-// any of the given kinds, or nil. The time of a nil event is zero.
+// problem. A period is an exercise or a time of heightened protection, and Mode tells the two apart.
 func (c *caseState) row(clocks []clock) Row {
+	// c.evalCase is the case as input for the plan's evaluator. Its facts are the properties that decide the level.
 	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
 		Number:         c.number,
@@ -64,8 +67,8 @@ func (c *caseState) row(clocks []clock) Row {
 		if e.act.Case.Topic != topicLocal {
 			r.Changed = latest(r.Changed, e.act.At)
 		}
-		// Answered is the time of the first reaction to the case, such as its verification or a fix. In a ticket, any
-		// event that the unit's user has entered counts too.
+		// Answered is the time of the first reaction to the case: its verification, the assignment of a level (graded),
+		// a fix or a retest request. In a ticket, any event that a unit's user has entered (e.Unit is set) counts too.
 		if e.Unit != "" && c.Kind == KindTicket {
 			r.Answered = earliest(r.Answered, e.At)
 		}
@@ -105,6 +108,7 @@ func (c *caseState) row(clocks []clock) Row {
 		r.Stage = Word{"已办结", "closed"}
 	}
 	for _, deadline := range clocks {
+		// A Late deadline was met after it had passed. An Overdue one has passed and is still not met.
 		if oneOf(deadline.State, Late, Overdue) {
 			r.Late++
 		}
@@ -125,6 +129,7 @@ func (c *caseState) stages() (list []Phase) {
 		add("核实", "verification", c.first(verified, graded).time())
 		add("上报", "report", c.firstReport())
 		add("响应", "response", c.first(responseStarted).time())
+		// Disposal is the hands-on work of dealing with the incident.
 		add("处置", "disposal", c.last(disposed).time())
 		add("结束", "end", c.last(responseEnded).time())
 		add("总结", "review", c.last(reviewFinished).time())
@@ -221,8 +226,10 @@ func (c *caseState) members() (list []Member) {
 }
 
 // canRead reports whether the caller may read an event. Staff, who work at the site's security centre, may read all
-// events. A unit's user may read the announcements of a warning and the unit's own events. In a ticket, the user may
-// also read all other events except records of sent notices and delivery statuses.
+// events. A unit's user may read the unit's own events, and announcements, which issue, recolour or clear a warning.
+//
+// In a ticket, the user may also read all other events except delivery statuses and notified events. A notified event
+// records that the program has sent an automatic message, whereas noticeSent is the step of sending the ticket itself.
 func (c *caseState) canRead(who Caller, e *event) bool {
 	if who.Staff || isAnnouncement(e.What) {
 		return true
@@ -238,7 +245,8 @@ func (c *caseState) canRead(who Caller, e *event) bool {
 // received some of the earlier ones.
 func (c *caseState) objections() map[string]*Refusal {
 	// Registers, which are lists of records that a site must keep, are not checked. Neither is a case of a site above,
-	// such as a warning: this site does not know the proposals that preceded its events.
+	// such as a warning: this site does not know the proposals that preceded its events. Contains(a, b) reports whether
+	// site b is a or is below a.
 	if c.Kind == KindRegister || !c.tree.Contains(c.localSite, c.Site) {
 		return nil
 	}
@@ -265,10 +273,14 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	for _, e := range c.events {
 		// In a warning or period, each receiver's confirmations and tasks are shown in the list of receivers instead.
 		shownWithReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
+		// A notified event has a text only if its message was about a deadline.
 		isBookkeeping := oneOf(e.What, drafted, verificationRequested) || (e.What == notified && e.Text == "")
 		if shownWithReceivers || isBookkeeping || !c.canRead(who, e) {
 			continue
 		}
+		// At is when the event happened, and Entered is when it was recorded. Who is the user who entered it, DecidedBy
+		// the person on whose behalf it was entered, and By the role that acted. Unsigned means that it arrived without
+		// the signature of its site.
 		l := Line{
 			ID:        e.id(),
 			At:        e.At,

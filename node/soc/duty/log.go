@@ -54,6 +54,7 @@ func (svc *Service) Write(ctx context.Context, by, kind, text string) error {
 	if n.Text == "" && kind != KindTakeover {
 		return docstore.Invalidf("a note needs a text")
 	}
+	// Retry runs the function again if the commit conflicts with a concurrent change.
 	return docstore.Retry(func() error {
 		all, err := svc.sortedNotes()
 		if err != nil {

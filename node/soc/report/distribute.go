@@ -181,6 +181,7 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 	for id := range changed {
 		switch r, err := svc.loadReceived(id); {
 		case err == nil:
+			// Of the steps, keep only the time of the last one. It decides whether a notification is still due.
 			cache.reports[id] = workflow{
 				Head:      r.Workflow.Head,
 				Receivers: svc.relevantReceivers(&r.Workflow),
@@ -206,6 +207,8 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 
 // relevantReceivers returns the receivers whose receipts concern this site. For a report that this site issued, these
 // are all receivers. For another site's report, it is only this site itself.
+//
+// A receiver is a unit (a supervised organization) of a site or, if Unit is empty, the site itself.
 func (svc *Service) relevantReceivers(w *workflow) (list []Receiver) {
 	for _, r := range w.Receivers {
 		ownReport := w.Site == svc.Site
@@ -251,7 +254,7 @@ func (svc *Service) receiversWithReceipts(who Caller, w *workflow) ([]Receiver, 
 }
 
 // mayAcknowledgeFor reports whether the caller may acknowledge a report for r. The site's staff acknowledge for the
-// site. The users of a unit (a supervised organization) acknowledge for their unit.
+// site. The users of a unit acknowledge for their unit.
 func (svc *Service) mayAcknowledgeFor(who Caller, r Receiver) bool {
 	if r.Site != svc.Site {
 		return false

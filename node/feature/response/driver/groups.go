@@ -14,7 +14,7 @@ var errNoRules = errors.New("the answer has no list of rules")
 
 // alibabaGroup reads the quarantine group, the security group into which isolated machines are moved. That takes two
 // API calls: one lists the group with its type, and the other returns its rules. values holds the variables for the
-// ${name} placeholders in the requests.
+// ${name} placeholders in the requests. ${name|query} escapes the value for a URL, and ${name|json} quotes it as JSON.
 func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGroup, err error) {
 	var list struct {
 		SecurityGroups *struct {

@@ -39,6 +39,7 @@ func New(
 	inventory *assetsmod.Module, vulns *vulnmgmtmod.Module, doctor *doctormod.Module,
 ) *Module {
 	return &Module{storecatalog.Catalog{
+		// doctor.Nodes asks each node of the site for a report on its machine and capture interfaces.
 		Nodes: doctor.Nodes, Events: search.CountByNode,
 		Alerts: func(ctx context.Context) (n int, err error) {
 			// Balance returns the record counts of every stream in the site's journal.

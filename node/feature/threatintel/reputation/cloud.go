@@ -66,7 +66,7 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	keyParam := ""
 	if adapter.parameter != "" {
 		keyParam = "&" + adapter.parameter + "=" + url.QueryEscape(endpoint.Secret)
-		endpoint.Secret = ""
+		endpoint.Secret = "" // otherwise the client would also send it in a header
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()

@@ -81,12 +81,13 @@ func backupDay(
 		return err
 	}
 	oldIndex, err := readDayIndex(dayBackupDir, storageName, day, vault)
+	// Leave the old backup alone if a newer release of the program wrote it.
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
 	// The new index covers the old one if the day has only grown since: it has at least as many rows, and still has the
-	// events of the same storages. An old backup that is unreadable or not covered is kept under another name, because
-	// it may be the only copy of events that the store has lost.
+	// events that were restored into it from other storages. An old backup that is unreadable or not covered is kept
+	// under another name, because it may be the only copy of events that the store has lost.
 	hasOldBackup := !errors.Is(err, fs.ErrNotExist)
 	supersedesOld := err == nil && newIndex.covers(oldIndex)
 	if hasOldBackup && !supersedesOld {

@@ -17,7 +17,7 @@ import (
 )
 
 // File names in a storage directory, which is the data directory of one instance of the storage engine (VictoriaLogs).
-// partitionsDir has one directory for each day.
+// partitionsDir has one directory for each day. sourcesDir records from which storages each day's events came.
 const (
 	partitionsDir = "data/partitions"
 	partsFile     = "parts.json"

@@ -38,8 +38,8 @@ import EvidenceViewer from '../evidence/EvidenceViewer.vue'
 import { entityOf } from '../../words/node'
 
 /**
- * The side panel of one alert group: its attacker, victim and outcome, the triage buttons, the evidence, the reason for
- * the detection, the history of actions, and the delivery path.
+ * The side panel of one group of similar alerts. It shows the attacker, victim and outcome, the triage buttons, the
+ * evidence, the reason for the detection, the history of actions, and the path by which the alert reached this site.
  *
  * A verb is a triage action: "take" claims the group, "hand" reassigns it, and "false" marks it as a false positive.
  * The group's `holder` is the user who has claimed it, and `origin` is the site that raised it.
@@ -51,6 +51,7 @@ const {
   triage,
 } = defineProps<{
   group: Group
+  /** The group's details, such as its newest alert and its history, once they have loaded. */
   detail?: Schemas['AlertGroup']
   /** The group's position in the list, such as "3 / 120". */
   place: string
@@ -78,6 +79,7 @@ const evidence = useEvidence(
 const events = useSessionEvents(() => pinned.value?.alert)
 
 const summary = computed(() => {
+  // An entity is a subject that has no address, such as "user:li".
   const target = formatEndpoint(group.target, group.port) || entityOf(group.entity)
   const parties =
     group.source && target
@@ -96,11 +98,12 @@ const summary = computed(() => {
     group.asset && t('alerts.summary.asset', { name: group.asset }),
   ].join('')
 })
-/** The next step in the group's triage. It is the main button, unless isolation comes first. */
+/** The next step in the group's triage. It is the main button, unless `isolatesFirst` is set. */
 const primaryVerb = computed<Verb>(() => {
   if (group.state === 'false' || group.state === 'done') return 'reopen'
   return group.state === 'taken' && isMe(group.holder) ? 'close' : 'take'
 })
+/** Whether the main button isolates the victim, because that is inside the site and there is no attacker to block. */
 const isolatesFirst = computed(() => isIsolationFirst(group))
 const begin = (verb: Verb, address?: string) => triage.begin(verb, [group], address)
 // A rule of low confidence is no reason to block, so its addresses are offered only in the menu.
@@ -197,6 +200,7 @@ async function copyLink() {
       <ErrorMessage :text="error" />
     </div>
     <div v-if="detail" class="rest">
+      <!-- The evidence of a website alert is shown by Findings instead. -->
       <EvidenceViewer
         v-if="pinned && pinned.alert.detector !== 'website'"
         :key="`evidence ${pinned.alert.id}`"

@@ -22,6 +22,7 @@ import Verdict from '../intel/Verdict.vue'
 /** The page of one outside address: what it has done in the last seven days. */
 const { address } = defineProps<{ address: string }>()
 const { t } = useI18n()
+/** The sites that the user has selected; empty for all sites. */
 const { scope } = useScope()
 const params = () => ({ path: { address }, query: { scope: scope.value || undefined } })
 const {
@@ -33,7 +34,10 @@ const {
   watch: params,
 })
 watch([() => address, scope], () => (story.value = undefined))
-/** Gives orders to block the address, and holds the state of their confirmation dialog. */
+/**
+ * Gives orders to block the address, and holds the state of their confirmation dialog. `blockEverywhere` blocks it at
+ * each site in the scope that has seen it.
+ */
 const orders = useOrders(reload)
 </script>
 

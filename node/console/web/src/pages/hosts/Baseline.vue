@@ -25,6 +25,7 @@ const rows = computed(() =>
     .sort((a, b) => b.failing - a.failing),
 )
 const { run, error: actionError } = useAction()
+/** A copy of `data.own`, the YAML document with this site's checks, while the user edits it. */
 const draft = ref<Schemas['FleetOwnChecks']>()
 const example =
   'skip: [umask]\nchecks:\n- id: banner\n  severity: low\n  title: {zh: 有登录提示, en: A banner}\n  files: [/etc/ssh/sshd_config]\n  has: ^Banner'

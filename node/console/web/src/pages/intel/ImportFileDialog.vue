@@ -28,6 +28,7 @@ const options = reactive({ source, as: '' as Schemas['IntelImport']['as'], repla
 type Request = Omit<Schemas['IntelImport'], 'body'>
 const send = async (request: Request) =>
   unwrap(client.POST('/api/v1/intel/import', { body: { ...request, file: file.name, body: await content } }))
+/** `preview.columns` holds the user's assignment of spreadsheet columns to fields. */
 const preview = usePreview(
   () => options,
   (request) => send({ ...request, trial: true }), // a trial stores nothing

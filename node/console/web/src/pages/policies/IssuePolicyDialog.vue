@@ -182,6 +182,7 @@ async function issue() {
     client.POST('/api/v1/policies', {
       body: {
         ...request,
+        // The node refuses the request unless this is still the newest version.
         replaces: previous?.version ?? changes.from,
         // These two confirm that the policy may lose half or all of its entries.
         shrink: lossConfirmed.value,
@@ -297,6 +298,7 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
           <input v-model.trim="form.name" name="name" required autocomplete="off" />
         </label>
       </template>
+      <!-- The first of allSites() is this site, which the empty list of targets already stands for. -->
       <label class="labelled">
         {{ t('policies.targets') }}
         <select v-model="form.targets">

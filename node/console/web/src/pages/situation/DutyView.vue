@@ -32,6 +32,7 @@ import type { TreeSite } from '../../tree'
 const { situation } = defineProps<{ situation: Situation; site: TreeSite }>()
 const { t } = useI18n()
 const showsTable = useParam('table')
+// `items` are the tasks that need a person. `faults` are those of them that concern the platform itself.
 const { items, faults, isLoaded } = useActionItems()
 /** This site's unfinished setup checklist, which replaces the host list while there are no hosts to list. */
 const openSetup = computed(() => {
