@@ -26,8 +26,9 @@ const (
 // are used below:
 //
 // Described means that the description lists the resource. Role is the actor's role in the description, or "" if it has
-// none. Database means that the operation is an SQL statement, and Whole that the statement affects all rows. Counted
-// means that the number of rows is known. terms holds the hours, networks and limits that are permitted to the actor.
+// none. Program means that this role is a program's. Database means that the operation is an SQL statement, and Whole
+// that the statement affects all rows. Counted means that the number of rows is known. terms holds the hours, networks
+// and limits that are permitted to the actor.
 type checkInput struct {
 	*Act
 	actor   *actor
@@ -105,8 +106,8 @@ func (i *checkInput) checkBulkExport() *finding {
 	return nil
 }
 
-// checkTableDump detects a query that reads a whole table that is large, or sensitive and of unknown size. It also
-// detects a single response that reaches the row limit Limits.Read.
+// checkTableDump detects a query that reads a whole table that has at least Limits.Exported rows, or is sensitive and
+// of unknown size. It also detects a single response that reaches the row limit Limits.Read.
 func (i *checkInput) checkTableDump() *finding {
 	if i.Verb != View || i.Refused {
 		return nil
@@ -173,6 +174,7 @@ func (i *checkInput) checkAgainstPeers() *finding {
 	if !i.Reads() || !i.isPerson() || i.isAnonymousPublicUser() {
 		return nil
 	}
+	// views is the actor's number of reads within an hour. Fewer than Limits.Views never raise this alert.
 	views := i.actor.countView(i.At)
 	limits := &i.terms.Limits
 	if views < limits.Views || i.actor.inCooldown(BulkViewing, i.At) {

@@ -6,7 +6,7 @@ import (
 )
 
 // The model's alphabet has the 26 letters, followed by these symbols. A label is the part of a domain name that is
-// modelled.
+// modelled: the registered label, such as "example" in www.example.com.cn, where com.cn is the suffix.
 const (
 	digit     = 26 + iota // any digit
 	otherChar             // any other character, usually a hyphen

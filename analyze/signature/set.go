@@ -24,7 +24,8 @@ const (
 	kindCount
 )
 
-// kindBits maps each packet kind to its bit in the set of protocols that a rule applies to. It is read-only.
+// kindBits maps each packet kind to its bit in the set of protocols that a rule applies to. protoPkt is the bit
+// of the rule protocol pkthdr, which also covers packets without IP. The array is read-only.
 var kindBits = [kindCount]protoSet{protoTCP, protoUDP, protoICMP, protoICMPv6, protoSCTP, protoOther, protoPkt}
 
 func kindOf(p *packet.Packet) packetKind {
@@ -59,8 +60,9 @@ func kindOf(p *packet.Packet) packetKind {
 // appsMax is the number of application protocols that an appSet, and each table indexed by protocol, can hold.
 const appsMax = 64
 
-// A slot is a set of prefilter patterns that are searched for in the same data. The payload patterns of each group of
-// rules (see group) are divided into three slots.
+// A prefilter searches for the patterns of many rules at once, and a rule with such a pattern is evaluated only if its
+// pattern is found. A slot is a set of prefilter patterns that are searched for in the same data. The payload patterns
+// of each group of rules (see group) are divided into three slots.
 const (
 	packetSlot     = iota // the payload of every packet
 	unstreamedSlot        // the payload of packets that are in no stream
@@ -255,8 +257,9 @@ func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 }
 
 // addTx registers the pattern of a rule in the prefilter of the buffer that matcher inspects. s.schedules has one entry
-// for each of the rule's protocols. The pattern is registered for each of those protocols, in each direction in which
-// the protocol has the buffer and the rule inspects it.
+// for each of the rule's protocols, with the directions and the progress at which the rule is evaluated. The pattern is
+// registered for each of those protocols, in each direction in which the protocol has the buffer and the rule inspects
+// it.
 func (a *assembler) addTx(s *sig, matcher *bufferMatcher, pattern prefilterPattern) {
 	for i := range s.schedules {
 		schedule := &s.schedules[i]

@@ -58,10 +58,11 @@ type Spread struct {
 	// workerByAddressPair is indexed by the hash of an address pair. It holds the index of the pair's worker plus one,
 	// or 0 if the pair has no worker yet.
 	workerByAddressPair [1 << 16]uint8
-	layers              [packet.TunnelDepthMax + 2]packet.Packet
-	lastFrameNumber     uint64
-	unordered           bool          // see Unordered
-	runTokens           chan struct{} // semaphore of running workers; nil means no limit, see Limit
+	// layers is scratch space in which pickWorker decodes a frame's packet and those that are tunnelled in it.
+	layers          [packet.TunnelDepthMax + 2]packet.Packet
+	lastFrameNumber uint64
+	unordered       bool          // see Unordered
+	runTokens       chan struct{} // semaphore of running workers; nil means no limit, see Limit
 }
 
 // New makes a Spread over workers, at least one and at most WorkersMax.
@@ -266,7 +267,7 @@ func (s *Spread) work(i int) {
 
 // pickWorker chooses the worker of a frame by the addresses of its innermost packet. A new pair of addresses goes to
 // the worker that has been assigned the fewest bytes. A frame without addresses goes to worker 0. A tunnel that
-// fragments its frames is not entered, and goes to one worker as a whole.
+// fragments its frames (TZSP or CAPWAP) goes to one worker as a whole, because fragments hide the inner addresses.
 func (s *Spread) pickWorker(f *source.Frame) int {
 	if len(s.slots) == 1 {
 		return 0
@@ -276,8 +277,8 @@ func (s *Spread) pickWorker(f *source.Frame) int {
 	for k := 1; k < len(s.layers) && !p.MayFragmentFrames() && p.DecodeInner(&s.layers[k]); k++ {
 		p = &s.layers[k]
 	}
-	// If the packet's IP length is zero, decode it again with the length of its frame. It then goes to its flow's
-	// worker, even if that worker will not parse it.
+	// A sender that uses segmentation offload may write an IP length of zero. Decode such a packet again with the
+	// length of its frame. It then goes to its flow's worker, even if that worker will not parse it.
 	p.UseFrameLength()
 	i := 0
 	if h, ok := hashAddressPair(p); ok {

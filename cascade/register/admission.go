@@ -17,8 +17,8 @@ func fingerprint(k *gmcrypto.PublicKey) []byte {
 }
 
 // buildClaim turns an enrolment request into a claim. A claim is the command, committed to the site's replicated
-// ledger, with which an applicant redeems its invite. buildClaim checks that the channel has authenticated a key, and
-// that the applicant can be a child site or a node of this site.
+// ledger, with which an applicant redeems its invite. buildClaim checks that the channel (the applicant's connection)
+// has authenticated a key, and that the applicant can be a child site or a node of this site.
 func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.CommandClaim, identity.Request, error) {
 	var certRequest identity.Request
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {

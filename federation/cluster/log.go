@@ -35,7 +35,7 @@ func newLogAdapter(logger *slog.Logger) *logAdapter {
 	return &logAdapter{logger: logger, seen: map[string]*repeatState{}}
 }
 
-// hclog returns a logger for the libraries.
+// hclog returns a logger for raft and raft-wal. Its own output is turned off, so messages go only to the adapter.
 func (a *logAdapter) hclog() hclog.Logger {
 	l := hclog.NewInterceptLogger(&hclog.LoggerOptions{Name: "raft", Level: hclog.Off, Output: io.Discard})
 	l.RegisterSink(a)

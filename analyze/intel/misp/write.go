@@ -79,6 +79,7 @@ func Events(c *threat.Collection) []Event {
 		}
 	}
 	if ids := extraReport.Texts("object_refs"); ids != nil {
+		// threat.ID derives the ID from its arguments, so the same objects always give the same event UUID.
 		extraReport["id"] = threat.ID("report", strings.Join(ids, " "))
 		events = append(events, w.event(extraReport))
 	}
@@ -167,7 +168,7 @@ func (w *writer) event(report threat.Object) Event {
 		case sighted != nil && o[mispPropertyPrefix+"type"] != nil:
 			s := w.newRecord(o, []string{"type", "source"})
 			s["date_sighting"] = w.timestamp(o.Time("first_seen"))
-			s["Organisation"] = record{"name": o.Text(threat.Source)}
+			s["Organisation"] = record{"name": o.Text(threat.Source)} // this property names the object's source
 			appendMember(sighted, "Sighting", s)
 		default:
 			appendMember(e, "Object", w.wrapSTIXObject(o))

@@ -36,7 +36,7 @@ type directionState struct {
 	body           body
 	truncated      bool // the message ended prematurely
 	midLine        bool // the next bytes continue a line that is not a request
-	expectRejected bool // the response came before the body, so the body may never arrive
+	expectRejected bool // a request with Expect: 100-continue was rejected, so its body may never arrive
 }
 
 // pendingRequest is a request that awaits its response.
@@ -128,6 +128,7 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	case afterMessage, atHeadlessBody:
 		return p.readTrailing(c, dir, b)
 	case inSizedBody, atData:
+		// After a rejection, the client may skip the body and send its next request instead.
 		if side.expectRejected && p.isBodySkipped(b) {
 			return 0, p.complete(c, dir)
 		}
@@ -234,7 +235,7 @@ func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byt
 		return proto.Continue
 	}
 	t := p.begin(c, dir)
-	t.Response.ContentLength = -1
+	t.Response.ContentLength = -1 // no length is declared
 	// A response without a status line is valid only after an HTTP/0.9 request, which names no protocol.
 	if !t.RequestSeen || t.Request.Protocol != nil {
 		t.Anomaly("response_invalid_protocol")
@@ -336,7 +337,7 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	side := &p.sides[dir]
 	t := side.tx
 	side.body.finish(c, !side.truncated)
-	// Host anomalies are raised only for a complete request.
+	// Anomalies in the host name are raised only for a complete request.
 	if dir == flow.ToServer && !side.truncated {
 		for _, name := range t.hostAnomalies {
 			t.Anomaly(name)

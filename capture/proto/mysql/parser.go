@@ -43,6 +43,7 @@ var _ proto.Parser = (*Parser)(nil)
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[uint32][]byte{}}
 	// frames splits the byte stream into packets. It calls Sync to find the start of a packet after bytes were lost.
+	// It keeps at most packetMax bytes of a packet, which is less than the protocol allows.
 	p.frames = wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
 		n := packetSize(dir, b)
 		// After a gap, resume only at the start of a command or response. b[3] is the sequence number, which is 0 for a
@@ -165,7 +166,7 @@ func (p *Parser) begin(c *proto.Context, command uint8) *Transaction {
 }
 
 func (p *Parser) finish(t *Transaction) {
-	t.Requested = true
+	t.Requested = true // the request has been read completely
 	// Over marks both directions as complete. Touch records that a direction has advanced, so that the transaction is
 	// inspected again.
 	t.Over = true

@@ -1,5 +1,5 @@
 // Package smb parses SMB 1 ([MS-CIFS], [MS-SMB]), 2 and 3 ([MS-SMB2]) over direct TCP (445) and the NetBIOS session
-// service (RFC 1002 4.3; 139).
+// service (RFC 1002 4.3; 139). A record is one SMB message with its four-byte session header.
 //
 // A transaction is a request with its response, matched by message ID. File data is one transaction for each handle and
 // direction (reads, writes), and a DCE/RPC call in a named pipe is one transaction, whichever commands carried it.
@@ -16,8 +16,8 @@
 // 128 KiB. Out-of-order file data is buffered in at most 64 pieces and 4 MiB per file, and 16 MiB per flow. The limits
 // of package file apply to files.
 //
-// The parser does not request raw matching at record boundaries (Context.Flush), because rules on port 445 that match
-// packet payloads would be evaluated twice.
+// A parser can set Context.Flush to have the rules' patterns matched against the stream up to the end of a record. This
+// one does not, because rules on port 445 that match packet payloads would be evaluated twice.
 //
 // A gap within file data becomes a gap in the file. After any other gap, the parser searches for the next plausible
 // record.
@@ -26,7 +26,7 @@
 package smb
 
 const (
-	nbssBytes        = 4 // type and 24-bit length
+	nbssBytes        = 4 // the NetBIOS session header: type and 24-bit length
 	pendingMax       = 256
 	handlesMax       = 256
 	treesMax         = 64
@@ -37,7 +37,8 @@ const (
 	minStreamedBytes = 4 << 10   // reads and writes of at least this size are streamed
 	maxIOBytes       = 16 << 20  // larger reads and writes are anomalies, as in Suricata's defaults
 	maxTokenBytes    = 64 << 10  // of a security token
-	resyncWindow     = nbssBytes + 4
+	// resyncWindow covers the session header and the protocol ID, by which a record is recognized after a gap.
+	resyncWindow = nbssBytes + 4
 )
 
 // Anomalies lists the names that Transaction.Anomalies can hold, as in app-layer-event:smb. It is read-only.

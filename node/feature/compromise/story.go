@@ -17,7 +17,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// HostStory holds the verdict on a host, the timeline of its alerts, and the recommended next steps.
+// HostStory holds the verdict on a host, the timeline of its alerts, and the recommended next steps. The verdict
+// states whether the host is compromised. A host is closed once it is marked as cleaned or as a false positive.
 type HostStory struct {
 	Host    Host      `json:"host"`
 	Summary Text      `json:"summary" doc:"one or two sentences that say only what the evidence shows"`
@@ -37,19 +38,21 @@ type Reason struct {
 }
 
 // snapshot is a copy of everything that the in-memory index holds about one host. A host has one record for each of its
-// addresses and names. A record holds findings, each of which summarizes the alerts of one detection.
+// addresses and names; that address or name is the record's Subject. A record holds findings, each of which summarizes
+// the alerts of one detection. The index wraps each record in an entry.
 type snapshot struct {
 	Host
 	ids         []ID
 	records     map[ID]*record
 	grounds     []ground // the findings that support the verdict; their entry field must not be used
 	history     []HostDecision
-	confirmedBy identity.Site
+	confirmedBy identity.Site // the site at which a person has confirmed the compromise
 }
 
 // findHost returns the host that an ID, an address or a name refers to. owns, if not nil, limits the search to the
 // addresses that the caller may see.
 func (svc *Service) findHost(ref string, owns Owns) (*snapshot, error) {
+	// views holds the asset directory of this site and of each site below.
 	views, err := svc.cfg.Directories()
 	if err != nil {
 		return nil, err
@@ -75,6 +78,7 @@ func (svc *Service) findHost(ref string, owns Owns) (*snapshot, error) {
 }
 
 func (svc *Service) lookUp(ix *index, ref string, views directories, owns Owns) (*host, error) {
+	// A host is visible if it has a verdict and belongs to this site or to one below. The "" adds no narrower scope.
 	mayShow := func(h *host) bool { return svc.isVisible(h, "") && svc.isOwned(h, owns) }
 	if e := ix.entries[ID(ref)]; e != nil && mayShow(e.host) {
 		return e.host, nil
@@ -146,9 +150,12 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 		return HostStory{}, err
 	}
 	out.Omitted += len(involved) - len(groups)
+	// Alert groups from before the horizon may be missing. Partial is the time until which the timeline is incomplete.
 	if snap.First.Before(horizon) {
 		out.Partial = horizon
 	}
+	// Each link records that an address was seen with a name or a MAC address. BehindRelay means that the address is a
+	// relay's, such as a proxy's, so its links would not describe the unknown host behind it.
 	if snap.Site == svc.cfg.Site && !snap.BehindRelay {
 		out.Links = svc.cfg.Hosts.Identify(snap.records[snap.ids[0]].Subject).Links
 	}
@@ -165,6 +172,7 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 // dropIntruderBeacons removes the beacons that a host receives from its own intruder. An attacker's client calls a web
 // shell as regularly as an implant calls its controller, but that does not make the web server the attacker.
 func dropIntruderBeacons(groups []storyGroup) []storyGroup {
+	// "Self" is the host that the timeline describes. proves is how strongly a group shows that it is compromised.
 	intruders := map[string]bool{}
 	for _, g := range groups {
 		if g.victimIsSelf && g.proves == evidence.Conclusive && g.Attacker != "" {
@@ -251,8 +259,8 @@ func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGr
 	return list, horizon, nil
 }
 
-// isAbout reports whether a record is about a party. Without a host key, as at the sites above, the time at which the
-// address changed hands is unknown and is ignored.
+// isAbout reports whether a record is about a party. Since is the time at which a host took its address over from
+// another host. Without a host key, as at the sites above, that time is unknown and is ignored.
 func (r *record) isAbout(p party, hostKey string) bool {
 	isSameHolder := hostKey == "" || r.Subject.Since.Equal(p.subject.Since)
 	return r.BehindRelay == p.behindRelay && r.Subject.Address == p.subject.Address &&
@@ -268,7 +276,7 @@ const leadUp = 10 * time.Minute
 func (s *snapshot) selectStory(groups []storyGroup) []storyGroup {
 	peers := map[string]bool{"": true} // "" keeps the groups that have no attacker, such as those from the host's logs
 	for _, g := range s.grounds {
-		peers[g.Peer] = true
+		peers[g.Peer] = true // the address at the other end of the finding's newest alert
 	}
 	for _, g := range groups {
 		if g.proves != evidence.None {
@@ -277,6 +285,8 @@ func (s *snapshot) selectStory(groups []storyGroup) []storyGroup {
 	}
 	var selected []storyGroup
 	for _, g := range groups {
+		// A lower level is more severe. A possible cause ends at most leadUp before a finding begins, and begins at
+		// most a minute after the finding does.
 		mayBeCause := g.Level <= int(alert.High) && g.Outcome != alert.OutcomeFailed &&
 			slices.ContainsFunc(s.grounds, func(found ground) bool {
 				return found.First.Sub(g.Last) <= leadUp && g.First.Sub(found.First) <= time.Minute
@@ -306,6 +316,7 @@ func (s *snapshot) olderGroups(present []storyGroup) (list []storyGroup) {
 			Last:     found.Last,
 		}
 		g.Account = found.Account
+		// AsAttacker means that this host is the attacker. PeerID is set if the peer is a host of the same site.
 		if found.AsAttacker {
 			g.Attacker, g.AttackerInside = s.Address, true
 			g.Victim, g.VictimInside = found.Peer, found.PeerID != ""

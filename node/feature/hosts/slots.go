@@ -62,8 +62,8 @@ func (s *slotConn) trackWait() (done func()) {
 	}
 }
 
-// preemptIfSlow aborts the check-in if it is currently waiting for its host and has waited too long. It reports whether
-// it did so.
+// preemptIfSlow aborts the check-in if it is currently waiting for its host, and either has waited too long or comes
+// from a host that was marked slow. It reports whether it did so.
 func (s *slotConn) preemptIfSlow() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -26,12 +26,14 @@ const (
 // take over.
 type planFollower struct {
 	*Service
-	lastAlert       string
+	lastAlert       string               // marks the newest alert that has been processed
 	nextListAt      time.Time            // alerts are not listed again before this time
 	incidentChanged map[string]time.Time // for each open incident, the time of its last change that has been processed
 	lastLimitAlert  map[string]time.Time // time of the last limit alert, by rule
 }
 
+// systemCaller returns the identity with which the program itself accesses cases, such as incidents. Staff lets it see
+// the cases of all units.
 func systemCaller() cases.Caller { return cases.Caller{Staff: true} }
 
 // cause is an alert, or a completed step of an incident's procedure, that triggers a response rule. Its Order is the
@@ -57,6 +59,7 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 		return err
 	}
 	f.nextListAt = time.Now().Add(pollInterval)
+	// The Person is the user for whom the list is made, and there is none here.
 	list, err := f.cfg.Alerts.List(ctx, triage.Person{}, triage.Filter{
 		Scope: triage.Scope(f.cfg.Site + "!"),
 		From:  time.Now().Add(-maxAlertAge),

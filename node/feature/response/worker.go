@@ -34,15 +34,15 @@ const (
 type worker struct {
 	*Service
 	deviceName string
-	busy       atomic.Bool
+	busy       atomic.Bool // set by the caller that starts work, and cleared when work returns
 
-	device       *Device
-	driver       *driver.Device
+	device       *Device        // the device's stored settings; nil if it has been removed
+	driver       *driver.Device // opens sessions to the device; connect makes it from the settings
 	session      *driver.Session
-	loginErr     error    // error of the last failed login
-	loginBackoff schedule // login backoff, because devices lock an account after too many attempts
-	schedules    map[string]schedule
-	exchanges    []driver.Exchange // since the current order was last saved
+	loginErr     error               // error of the last failed login
+	loginBackoff schedule            // login backoff, because devices lock an account after too many attempts
+	schedules    map[string]schedule // by order ID
+	exchanges    []driver.Exchange   // since the current order was last saved
 }
 
 // schedule holds the time of the next attempt, and the backoff state.
@@ -65,8 +65,8 @@ func (w *worker) work(ctx context.Context) {
 	defer w.busy.Store(false)
 	defer w.disconnect(ctx)
 	for ctx.Err() == nil {
-		// Start afresh if the device's document has changed, because its settings may have been fixed. If the device
-		// was removed, connect reports that.
+		// Start afresh if the device's settings have changed, because they may have been fixed. If the device was
+		// removed, connect reports that.
 		if device, _ := w.devices.Get(w.deviceName); device != w.device {
 			w.disconnect(ctx)
 			w.device = device
@@ -176,6 +176,8 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		}
 	}
 	if err == nil {
+		// If the action isolates a cloud machine in a quarantine security group, Verify checks that the group lets no
+		// traffic pass. It gives only a warning if it cannot read the group's rules.
 		warning, err = w.session.Verify(ctx, job)
 	}
 	switch {

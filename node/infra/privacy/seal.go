@@ -60,8 +60,9 @@ func accessClass(k Kind) byte {
 	return classPersonal
 }
 
-// transformForKey returns a function that gives the encrypting transform for a kind. The transform uses the site's key
-// with the given number. Keys are numbered from 1, and the constant newestKey selects the latest.
+// transformForKey returns a function that gives the encrypting Transform for a kind. A Transform appends the
+// replacement for a sensitive value to dst. This one uses the site's key with the given number. Keys are numbered from
+// 1, and the constant newestKey selects the latest.
 func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 	return func(k Kind) Transform {
 		return func(dst, value []byte) []byte {
@@ -94,6 +95,7 @@ func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
 // may read it.
 func (s *Seals) SealText(text []byte) []byte {
 	const noField event.Name = 0
+	// A Masker finds the sensitive values in a text, and replaces each by using the Transform for its kind.
 	masker := NewMasker(s.transforms(s.transformForKey(newestKey)))
 	return masker.Text(nil, noField, text)
 }
@@ -231,6 +233,7 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 	for _, k := range e.ForbiddenKinds {
 		seals.sealedKinds[k] = false
 	}
+	// A name that is not in the dictionary of fields gives the zero Name, whose type is text.
 	n, known := event.Lookup(name)
 	// Only text is encrypted. The event's header fields ("event.") and the storage engine's own fields ("_") never are.
 	typ, _ := n.Type()

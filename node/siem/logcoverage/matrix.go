@@ -76,6 +76,7 @@ func groupByTechnique(detections []detection) map[string][]*detection {
 	for i := range detections {
 		d := &detections[i]
 		for _, id := range d.Techniques {
+			// For a sub-technique, such as T1003.001, LookupTechnique returns its parent.
 			if t, ok := coverage.LookupTechnique(id); ok && !slices.Contains(groups[t.ID], d) {
 				groups[t.ID] = append(groups[t.ID], d)
 			}

@@ -15,8 +15,8 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// When a capture file is read at full speed, its records go to the intake (the ledger's input queue) in batches.
-// Otherwise each record would cost a commit with its disk flushes.
+// The intake is the input queue of the ledger, the site's replicated store. When a capture file is read at full speed,
+// its records go to the intake in batches. Otherwise each record would cost a commit with its disk flushes.
 const (
 	batchAgeMax     = 200 * time.Millisecond
 	batchRecordsMax = 1024
@@ -31,9 +31,9 @@ type alertSink struct {
 	job         *ingest.Job // tracks the records until they are committed; nil for live traffic
 	ctx         context.Context
 	log         *slog.Logger
-	addressInfo alertcodec.Known
+	addressInfo alertcodec.Known // the site's assets and networks, with which alerts are labelled
 
-	groupOf func(*api.Alert) string // names an alert's triage group; may be nil
+	groupOf func(*api.Alert) string // names the triage group for an alert's stored packets; may be nil
 	admit   func(*alert.Alert) bool // reports whether to record an aggregated alert; nil records all
 
 	replayName string // name of a capture that is replayed with its own times; otherwise ""

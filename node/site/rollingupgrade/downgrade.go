@@ -9,8 +9,8 @@ import (
 )
 
 // checkDowngrade refuses an upgrade order that would, or might, downgrade a node, unless the order sets AllowOlder.
-// targets lists the sites that the order names, if any, and subtree holds the version of each node at or below this
-// site.
+// An order tells nodes to install the release o.Version. targets lists the sites that the order names, if any, and
+// subtree holds the version of each node at or below this site.
 //
 // If both versions are semantic version numbers, a node detects a downgrade by itself and skips the order. Such a node
 // causes a refusal only if the order applies to no other node. A pilot site that already runs a newer version therefore

@@ -26,6 +26,8 @@ import (
 func (t *Tree) openTopologyControl() {
 	log := t.Log.With("part", "topology")
 	// Register is the service that enrols child sites and tracks their state. Top is the site at the root of the tree.
+	// Trust.Present gives the current root certificates, without the former ones. ChildrenReported reports whether the
+	// children have had time to report their state since this node started.
 	t.Planner = &reparent.Planner{
 		Site:             t.Site,
 		Top:              t.Cred.Root().Site(),
@@ -81,8 +83,8 @@ func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
 	if enrolledParent := t.Enrolment(); enrolledParent.GetSite() == site.String() {
 		addrs = slices.Concat(t.Live.Load().Parent.Via, addrs)
 		recordedAddrs = append(nodeAddressesOf(enrolledParent), recordedAddrs...)
-		// If this site existed before it joined its parent, a restored ledger may hold only outdated addresses. Add
-		// those in the node's credentials.
+		// Joined is set if this site existed before it joined its parent. A ledger (the site's replicated state) that
+		// was restored from a backup may then hold only outdated addresses. Add those in the node's credentials.
 		if m := t.Cred.Member; m.Joined != nil {
 			recordedAddrs = append(recordedAddrs, m.Parent.Addrs...)
 		}

@@ -49,7 +49,7 @@ type Group struct {
 	ID     ID            `json:"id" doc:"the same at every tier"`
 	Origin identity.Site `json:"origin"`
 	GroupKey
-	Roles
+	Roles // the attacker, the victim and the outcome of the attack
 	// OutcomeFrom is set if another group, with the same attacker and victim, has shown that this attack succeeded. It
 	// is the ID of that group.
 	OutcomeFrom ID     `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
@@ -69,10 +69,12 @@ type Group struct {
 	Received time.Time `json:"-"`
 	// ReplicationDelay is the time from the detection of the newest alert until this site committed it.
 	ReplicationDelay time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
+	// Status is the result of the analysts' actions on the group, such as its state and assignee.
 	Status
 
 	Stage      correlate.Stage `json:"stage,omitempty" doc:"of an attack, as far as its rule tells"`
 	Techniques string          `json:"techniques,omitempty" doc:"of ATT&CK, with spaces between"`
+	// Buckets holds the group's category in each of the classifications that standards prescribe.
 	category.Buckets
 
 	LowConfidence bool `json:"low_confidence,omitempty" doc:"its rule says that it often matches harmless traffic"`
@@ -85,7 +87,7 @@ type Group struct {
 	Packet        time.Time `json:"-"` // timestamp of the newest alert; Last may instead be when it was detected
 	listIndex     int       // 1-based index in recentGroups.list; 0 for groups from the event store
 	activeMinutes minuteBitmap
-	keys          derivedKeys
+	keys          derivedKeys // precomputed values for sorting and folding lists of groups
 }
 
 // ID identifies a group by site, day and a digest of its key, as in 440106-20261225-9f2c41d07be3a6558c10.
@@ -139,7 +141,8 @@ func mergeGroups(a, b *Group) *Group {
 	return &merged
 }
 
-// asCase returns the key under which the group's acts (recorded analyst actions) are logged.
+// asCase returns the key under which the group's acts (recorded analyst actions) are logged. Its Home is the
+// group's site, and its Key is the rest of the ID.
 func (id ID) asCase() acts.Case {
 	home, key, _ := strings.Cut(string(id), "-")
 	return acts.Case{Topic: topic, Home: identity.Site(home), Key: key}

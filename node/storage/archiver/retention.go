@@ -17,7 +17,7 @@ const day = 24 * time.Hour
 // Retention is the retention policy: how long records are kept and how much space they may use. Records are archived in
 // files called segments. A record's class is its kind, such as alert or ticket.
 type Retention struct {
-	Days  int    // for most classes; cases are kept for at least three years
+	Days  int    // for all classes, except where minCaseRetention is longer
 	Bytes uint64 // for all segments together
 }
 
@@ -33,7 +33,8 @@ func (r Retention) forClass(class wire.Class) time.Duration {
 	return d
 }
 
-// Thresholds, in percent of the quota.
+// These thresholds are in percent of the quota. A record is legally protected if its class counts as history or log
+// data, and it is younger than the six months for which such data must be kept (journal.LegalFloor).
 const (
 	warnPercent           = 80 // operators are warned and shown how many days fit
 	evictPercent          = 95 // records without legal protection are evicted
@@ -92,6 +93,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 		for _, r := range runs {
 			newest := time.Unix(0, r.Newest)
 			opened := time.Unix(0, r.Opened)
+			// Unlike the system clock, cfg.Clock guards against clock jumps, so its Age never overstates an age.
 			if m.cfg.Clock.Age(newest) < m.cfg.Retention.forClass(class) {
 				// The run is still within its retention, so any records that it has lost were evicted. r.Given is the
 				// number of records that trimming has removed. If the run has already expired, its remaining records

@@ -55,7 +55,7 @@ func (t tables) loadRelayInfo(diskKey []byte) relayInfo {
 func subtreeCounter(child identity.Site) []byte { return []byte("branch " + child) }
 
 // childOf returns the site one tier below this one whose subtree contains origin. It follows the site codes, except
-// where the topology document has moved a site.
+// where the topology document, which can assign a site another parent, has moved a site.
 func (s *Store) childOf(origin identity.Site) identity.Site {
 	// A site code has two digits per tier and is padded with zeros to six digits. Prefix returns it without the
 	// padding. Each round of the loop replaces origin with its parent, until it reaches the tier of this site's
@@ -94,7 +94,8 @@ func (s *Store) newRelayInfo(t tables, e entry, diskKey []byte, r row) (info rel
 	} else if digits < countyDigits {
 		quota = cityQuotaBytes
 	}
-	// The key counts three times, because the items bucket, the change log and bucketRelayed each hold it.
+	// The row counts with the larger of its stored size and its decoded size (memorySize). The key counts three times,
+	// because the items bucket, the change log and bucketRelayed each hold it.
 	size := int64(max(len(r), r.memorySize()) + 3*len(diskKey) + len(e.proof))
 	// See relayInfo for this encoding. Seal appends to info.
 	info = bytes.Join([][]byte{r.changeNumber(), encodeUint64(uint64(size)), []byte(child), {0}}, nil)

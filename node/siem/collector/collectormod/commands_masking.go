@@ -71,7 +71,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	in := bufio.NewScanner(e.Stdin)
 	in.Buffer(nil, logs.FrameMax)
 	for in.Scan() && ctx.Err() == nil {
-		line := sample.Text(in.Bytes())
+		line := sample.Text(in.Bytes()) // converts the line from GB 18030 if it is not valid UTF-8
 		if len(line) == 0 {
 			continue
 		}
@@ -79,7 +79,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		// A timestamp without a time zone is taken to be in China Standard Time.
 		header.Read(line, time.Now(), logs.China())
 		var ev event.Event
-		ev.Reset("", time.Now())
+		ev.Reset("", time.Now()) // the event's kind is not known yet
 		ev.Bytes(event.EventOriginal, line)
 		reader.Line(line, &header, normalize.Hints{Received: time.Now()}, &ev)
 		masked := ev.Clone()

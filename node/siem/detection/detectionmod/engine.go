@@ -24,7 +24,8 @@ func (m *Module) openEngine() error {
 	m.Rules = detection.NewRules(m.Config)
 	m.Suppressions = &policy.Suppressions{Site: m.Config.Site}
 	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
-	// Names holds the flowbit numbers and datasets of the live rules, which a dry run of draft rules must not share.
+	// Names holds the live rules' datasets and the numbers assigned to their flowbits (named flags on a flow). A dry
+	// run of draft rules must not share these.
 	m.dryRunner.Options.Names = nil
 	// The socket on which this node talks to other nodes is exempt from the blocks. If it is not a UDP socket, the
 	// address stays zero and nothing is exempt.
@@ -48,7 +49,7 @@ func (m *Module) openEngine() error {
 		Sealer:          m.Cred.Sealer,
 		InstallDetector: func(scenarios engine.Detector) { m.Rules.Use("scenarios", scenarios) },
 	}
-	m.applyLimits()
+	m.applyLimits() // caps the state that the detectors keep
 	// If the saved baselines cannot be read, quarantine their file and start without them.
 	if err := m.Watch.Restore(); err != nil {
 		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.Quarantine("baselines")))
@@ -97,7 +98,7 @@ func (m *Module) Status() api.Detection {
 	}
 	// InForce returns the numbers of signatures and Sigma rules, and whether the web attack detector is running.
 	out.Signatures, out.Sigma, out.Web = m.Rules.InForce()
-	// Each verdict indicates whether one policy document was applied or refused.
+	// Each verdict indicates whether one policy document, such as a block list, was applied or refused.
 	for _, v := range summary.Verdicts {
 		state := "refused"
 		if v.Applied {
@@ -148,7 +149,8 @@ func (m *Module) openBuiltin() *builtin.Service {
 		Site:    m.Site,
 		Version: m.Version,
 		Data:    m.Config.Data,
-		// Founder is set on the first node of the site.
+		// Founder is set on the first node of the site. SaveFirstChoice stores a new site's initial minimum level for
+		// the alerts that it accepts from security devices.
 		Founder:      m.Cred.Member.First,
 		Policies:     m.policy.Rollouts,
 		Logger:       m.Log.With("part", "built-in detection"),

@@ -78,7 +78,8 @@ func (p *printer) addSite(s api.TopologySite, rowPrefix, childPrefix string) {
 	// The most severe alerts are counted in the separate record class "alarm".
 	alerts := s.Counts["alert"] + s.Counts["alarm"]
 	// The cells follow the headings in Print. terminal.Word marks a cell for translation. "sources" counts the capture
-	// sources and log inputs, and "blocks" shows how the site enforces blocks.
+	// sources and log inputs, and "blocks" shows how the site enforces blocks. statOrDash gives "-" instead of the
+	// count if the site has not reported its health.
 	p.Row(rowPrefix+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts,
 		s.Version,
 		formatNodes(p.tr, s),
@@ -112,7 +113,7 @@ func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	if s.Link == "unknown" {
 		return true
 	}
-	// A third-party platform counts as healthy.
+	// A third-party platform counts as healthy. TooOld means that the site's release is too old to deliver its alerts.
 	reportsOK := s.Health.State == api.SiteOK || s.ThirdParty
 	hasProblem := s.ClockSkewed || s.TooOld || s.Backlog >= normalBacklogMax ||
 		slices.ContainsFunc(s.Nodes, isDownOrOtherVersion)
@@ -158,7 +159,7 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 	}
 	addIf(s.TooOld, "too old: upgrade it, its alerts wait there")
 	addIf(s.ClockSkewed, "clock is off")
-	addIf(s.Probe, "probe")
+	addIf(s.Probe, "probe") // a site of one node that can have no children
 	addIf(s.ThirdParty, "third-party")
 	// During a move, Next is the future parent. Former is the previous parent, which is still forwarding the site's
 	// data ("hands over"). Direct allows the site to send urgent data to the top site when no parent answers. A drained
@@ -174,7 +175,8 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 		addIf(p.Drained, "drained")
 		addIf(p.Retired, "retired")
 	}
-	// Add the site's health problems that have one of these states.
+	// Add the site's health problems that have one of these states. A stuck site cannot store or deliver its alerts,
+	// and attacks go unnoticed at a blind one.
 	text := problems(tr, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown)
 	addIf(text != "", "%s", text)
 	return list

@@ -109,7 +109,8 @@ func PartialGroup(a *api.Alert) *triage.Group {
 	if a.SID != 0 {
 		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
-	// Use the alert's own time if it precedes the detection by a plausible delay.
+	// Use the alert's own time if it precedes the detection by a plausible delay. When returns that time, except for an
+	// alert from a replayed capture, for which it returns the detection time.
 	if detectionDelay := a.Detected.Sub(a.When()); detectionDelay > 0 && detectionDelay < maxDetectionDelay {
 		g.Last = a.Time
 	}
@@ -121,7 +122,7 @@ func PartialGroup(a *api.Alert) *triage.Group {
 }
 
 // stageOf returns the attack stage of an alert. Besides the stages that rules declare, it treats a host that contacts a
-// listed address or name as command and control.
+// listed address or name (a threat intelligence indicator) as command and control.
 func stageOf(a *api.Alert) correlate.Stage {
 	if a.SrcIP != "" && a.Detector == alert.Intel {
 		// The host must be the client, which has the higher port, because a server answers listed scanners all day.
@@ -141,6 +142,7 @@ type quotaKey struct {
 	class  wire.Class
 }
 
+// quotaKeyOf returns the sender of a journal entry. An entry is a batch of e.Records alerts from one site.
 func quotaKeyOf(e *journal.Entry) quotaKey { return quotaKey{triage.County(e.Origin), e.Class} }
 
 // fairShare returns the max-min fair limit per sender at which the total fits into capacity. Capacity that one sender
@@ -158,7 +160,7 @@ func fairShare(waiting map[quotaKey]int, capacity int) int {
 // skipExcess advances the read position until at most countedMax alerts remain in each journal. skippedUntil is the
 // arrival time up to which it skipped alerts, or zero if it skipped none.
 func (f *Feed) skipExcess(ctx context.Context, end records.Position) (skippedUntil time.Time, err error) {
-	// A Position holds one position for each of the two journals of alerts. Positions start at 1.
+	// A Position holds one position in the journal of urgent alerts, and one in that of the rest. Both start at 1.
 	for journalIndex := range end {
 		f.readPosition[journalIndex] = max(f.readPosition[journalIndex], 1)
 		if end[journalIndex] <= f.readPosition[journalIndex]+countedMax {

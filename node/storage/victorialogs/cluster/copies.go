@@ -42,7 +42,7 @@ func NewCopies(pools ...*Pool) *Copies {
 // localGapReason returns the reason why a copy may lack events from this node, or nil.
 func (c *Copies) localGapReason(copyIndex int) error {
 	switch {
-	case c.pools[copyIndex].SuspectToken() != "":
+	case c.pools[copyIndex].SuspectToken() != "": // a pool has this token only while it is suspect
 		return errSuspect
 	case c.Behind(copyIndex):
 		return errBehind
@@ -64,7 +64,7 @@ func (c *Copies) lackingMask() (mask uint8) {
 // ReportedBy returns another node of the site that has reported that a copy may lack its events, or "" if there is
 // none.
 func (c *Copies) ReportedBy(copyIndex int) string {
-	// A sender's name begins with its node, up to the first space.
+	// A sender is a process that sends events to the storage nodes. The first word of its name is its node.
 	self, _, _ := strings.Cut(c.pools[0].cfg.Sender, " ")
 	for _, p := range c.pools {
 		for sender, mask := range p.lackingReports() {
@@ -128,6 +128,7 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	strictCtx := context.WithValue(r.Context(), gapKey{}, nil)
 	var failure error
 	for i, p := range c.pools {
+		// A pool's gaps are not known until it has checked its storage nodes once.
 		if err := await(strictCtx, p.firstCheckDone); err != nil {
 			return nil, err
 		}

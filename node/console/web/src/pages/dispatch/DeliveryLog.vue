@@ -9,11 +9,13 @@ import { formatMinute } from '../../words/time'
  * The delivery record of a notice: who was notified, when and by which channel, and who is next.
  *
  * A notice escalates in rounds until a recipient confirms it. A round without a time (`at`) has not begun, and `as` is
- * the post in which its people are called. A person with an `account` also gets the notice in the console.
+ * the role in which its people are called, such as duty officer or deputy. A person with an `account` also gets the
+ * notice in the console.
  */
 type Round = Schemas['NotifyRound']
 const { notice } = defineProps<{ notice: Notice }>()
 const { t } = useI18n()
+/** A `told` notice needs no confirmation, a `calling` one still waits for it, and `nobody` means no recipient. */
 const stepStateByNoticeState: Record<Notice['state'], StepState> = {
   told: 'done',
   confirmed: 'done',

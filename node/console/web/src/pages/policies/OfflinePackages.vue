@@ -16,7 +16,8 @@ import CompileProgress from './CompileProgress.vue'
 
 /**
  * Uploads a signed package of updates, for sites that cannot download them, and shows the result. It also manages the
- * keys that may sign packages. `updates.package` is when the last imported package was created.
+ * keys that may sign packages. `updates.package` is when the last imported package was created. Changes need the right
+ * to issue policies ('issue').
  */
 defineProps<{ updates: Schemas['Updates'] }>()
 const emit = defineEmits<{ changed: [] }>()

@@ -12,7 +12,8 @@ import { formatExactDuration, minuteNs, defaultRolloutPlan } from './policy'
  *
  * The terms say which tiers get the policy, whether it is binding, and when it expires. The other terms (labels,
  * requirements and the start time) are kept from the previous version. With the binding 'mandatory', no site may stay
- * on an older version. With 'default', a site may replace the policy with its own of the same name.
+ * on an older version. With 'default', a site may replace the policy with its own of the same name. Without a binding,
+ * a site may put the policy on hold.
  *
  * A staged rollout goes in waves: first to the canary sites, then to growing percentages of all sites (`shares`). Each
  * wave is watched for `watch_ns` before the next begins.

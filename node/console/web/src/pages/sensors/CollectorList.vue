@@ -34,7 +34,10 @@ const collectors = computed(() => settings[kind])
 /** Set while the form is open. It has no `collector` when a new one is being added. */
 const editing = ref<{ collector?: Collected }>()
 const nameToRemove = ref('')
-/** The input for which the dialog with the setup files for Windows senders is open. */
+/**
+ * The input for which the dialog with the setup files for Windows senders is open. The dialog is offered only if
+ * `windowsSender` names a program with which Windows hosts can send to the input.
+ */
 const bundledInput = ref<Collected>()
 const previewedName = ref('')
 
