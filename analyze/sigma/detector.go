@@ -22,8 +22,9 @@ type Detector struct {
 // NewDetector makes the detector of a set.
 func NewDetector(s *Set) *Detector { return &Detector{set: s, counter: s.NewCounter()} }
 
-// SourceOverflows counts the events whose log source exceeded the set's limit on distinct log sources. These events
-// were not skipped: every rule was evaluated for them.
+// SourceOverflows counts the events whose log source exceeded the set's limit on distinct log sources. Within that
+// limit, an event is evaluated only against the rules for its log source. The counted events were not skipped: every
+// rule was evaluated for them.
 func (d *Detector) SourceOverflows() uint64 { return d.set.SourceOverflows() }
 
 // SetMaxGroups sets how many groups each correlation rule tracks. A group is one combination of the rule's group-by
@@ -92,6 +93,7 @@ const lineMax = 4096
 // AlertFromEvent returns a partial alert filled from an event. e may be nil. If the event names its host or account,
 // Metadata holds them, so the caller must add to Metadata and not replace it.
 func AlertFromEvent(e *event.Event) *alert.Alert {
+	// The action "allowed" is Suricata's word for an alert that blocked nothing.
 	a := &alert.Alert{Action: "allowed", Count: 1}
 	if e != nil {
 		a.Time = e.When()
@@ -131,7 +133,8 @@ func (f *Finding) Alert() *alert.Alert {
 	a.SetLabel("title_zh", f.Rule.TitleZH)
 	a.First = a.Time
 	a.Last = a.Time
-	// Such a rule is about a program on the host that opened the connection, wherever that leads.
+	// Target is the attacked end of a connection. A network_connection rule is about a program on the host that opened
+	// the connection, so that host is the target, wherever the connection leads.
 	if f.Rule.Source.Category == "network_connection" && isOpenedByLoggingHost(f.Event) {
 		a.Target = alert.SideSource
 	}

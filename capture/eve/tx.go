@@ -92,6 +92,7 @@ func (l *Logger) appendTransaction(b []byte, tx proto.Transaction) []byte {
 	case *tls.Transaction:
 		return appendTLS(b, t)
 	}
+	// The object of any other protocol is built from the fields of the transaction's event.
 	return l.appendNested(b, tx)
 }
 

@@ -42,7 +42,7 @@ type File struct {
 	hasGap        bool
 	tailDropped   bool // tail exceeded a limit of the store
 	logged        bool
-	done          bool // Finish has run
+	done          bool // Config.Finish, which passes the file to the store, has run
 
 	cachedType    Type
 	cachedTypeLen int // number of bytes from which cachedType was identified

@@ -37,6 +37,7 @@ func findAccount(b []byte) (begin, end int) {
 		for _, label := range accountLabels {
 			if rest, ok := strings.CutPrefix(text[i:], label); ok {
 				isChinese := label[0] >= utf8.RuneSelf
+				// MongoDB does not quote the name, as in "authenticated as principal admin".
 				allowUnquoted := isChinese || (label == "principal" && strings.HasPrefix(rest, " "))
 				if name, remaining := parseAccountAfterLabel(rest, allowUnquoted); name != "" {
 					begin = len(text) - remaining
@@ -81,6 +82,7 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 	}
 	name = strings.TrimRight(rest[:n], ".")
 	_, _, isAddress := parseIPv4Prefix(unsafeBytes(name))
+	// The word may belong to the label of another value, as "IP" does in "用户IP：10.1.2.3".
 	isAnotherLabel := strings.HasPrefix(rest[n:], ":") || strings.HasPrefix(rest[n:], "：") ||
 		strings.EqualFold(name, "ip") ||
 		strings.EqualFold(name, "id")

@@ -83,8 +83,8 @@ func (p *Packet) decodeWiFi(b []byte) Event {
 	return p.decodeWiFiFrame(b[0], b[1], b)
 }
 
-// decodeWiFiFrame decodes the 802.11 frame b, whose first two bytes are given as kind and flags. Management and control
-// frames carry no traffic, and are ignored.
+// decodeWiFiFrame decodes the 802.11 frame b. Its first two bytes are given separately as kind and flags, because some
+// devices swap them in CAPWAP tunnels. Management and control frames carry no traffic, and are ignored.
 func (p *Packet) decodeWiFiFrame(kind, flags byte, b []byte) Event {
 	const qosAggregate = 0x80
 	if kind&(wifiVersionMask|wifiTypeMask|wifiSubtypeNull) != wifiTypeData {

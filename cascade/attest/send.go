@@ -36,7 +36,7 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 		if !cached {
 			k, err = s.loadKey(name)
 			if k == nil && err == nil && !synced { // another node of this site may just have stored the key
-				s.cfg.Store.Sync(ctx)
+				s.cfg.Store.Sync(ctx) // waits until this node has caught up with the site's writes
 				synced = true
 				k, err = s.loadKey(name)
 			}
@@ -73,7 +73,7 @@ func (p proof) encodeForwarded(upgraded bool) []byte {
 // site's encoded certificate chain.
 func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) {
 	encoded := encodeChain(s.cfg.Signer.Chain())
-	k := s.verifyChain(encoded)
+	k := s.verifyChain(encoded) // the key that the chain certifies, or nil
 	if k == nil {
 		return nil, fmt.Errorf("sign %s: this site's certificates lead to no known root, or take more than %d bytes",
 			kind, wire.ProofChainBytesMax)

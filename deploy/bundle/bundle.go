@@ -29,6 +29,7 @@ const (
 	frameBodyBytesMax = 4 << 10
 	programName       = "fengsui"
 
+	// label names the purpose of the signature, so that a signature made for another purpose does not verify.
 	label gmcrypto.Label = "fengsui bundle v1"
 )
 

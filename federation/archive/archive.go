@@ -19,7 +19,7 @@ var (
 	// ErrDamaged means that data does not match its digest, its authentication tag or its own counts.
 	ErrDamaged = errors.New("segment is damaged")
 	// ErrMissing means that a piece (a segment's encrypted footer or one of its blocks) is available neither locally
-	// nor from the Source.
+	// nor from the Source, which is the site's other nodes or a backup.
 	ErrMissing = errors.New("segment is unavailable")
 
 	// errLocalDamage means that the local file is damaged. Another copy of the segment can repair it.
@@ -69,7 +69,7 @@ type Config struct {
 // followed by an index (the footer).
 type Archive struct {
 	dir        string
-	packer     *packer
+	packer     *packer // compresses and encrypts blocks, and decodes them again
 	source     Source
 	blockPause func() time.Duration
 	disk       disk

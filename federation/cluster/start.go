@@ -18,8 +18,8 @@ import (
 // storage is the open Raft log and snapshot store in Config.Dir. They are consistent with the state, the database
 // (Config.FSM) to which the log is applied.
 type storage struct {
-	release func() error // unlocks the directory
-	logs    *guardedStore
+	release func() error  // unlocks the directory
+	logs    *guardedStore // stops this node in an orderly way if the log fails, where raft would panic
 	cache   *raft.LogCache
 	snaps   *raft.FileSnapshotStore
 }
@@ -101,6 +101,7 @@ func removeUnfinishedSnapshots(dir string) error {
 // reconcile restores the newest snapshot if the state's applied index is behind it. It fails if entries would be
 // skipped or the log does not belong to the state. Raft itself would detect neither.
 func (s *storage) reconcile(cfg *Config) error {
+	// A marker file remains from the time when the log was dropped until the log has been replaced.
 	if LogLost(cfg.Dir) {
 		return ErrLogLost
 	}

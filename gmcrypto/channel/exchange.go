@@ -49,7 +49,7 @@ func (t *transcript) identity(label string) []byte { return append([]byte(label)
 // exchange is the key agreement of GB/T 32918.3-2016 §6.1, with the optional confirmation made mandatory. It is used
 // once and then destroyed. Names follow the standard, in which A is the client and B the server.
 type exchange struct {
-	static    gmcrypto.Holder
+	static    gmcrypto.Holder // this side's long-term private key, in memory or in a cryptographic module
 	ephemeral *ecdh.PrivateKey
 
 	key      [32]byte // the shared key K, of 256 bits

@@ -12,8 +12,8 @@ import (
 // Endpoint is an [Operation] together with the types of its input and its result. One value serves both the router and
 // the callers, so the compiler checks that they agree.
 //
-// I is a struct in huma's form: fields tagged `path` and `query` go into the URL, and a field named Body is sent as
-// JSON.
+// I is a struct in the form that the HTTP framework huma expects: fields tagged `path` and `query` go into the URL, and
+// a field named Body is sent as JSON.
 type Endpoint[I, O any] Operation
 
 // Declaration is the description under which a handler is registered: an [Endpoint] whose types match the handler's, or

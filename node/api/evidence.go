@@ -19,7 +19,7 @@ type AlertEvidence struct {
 	Packets [2]uint64     `json:"packets" doc:"in the capture: from the client, from the server"`
 	// Bytes is the size of those packets on the wire, per direction.
 	Bytes [2]uint64     `json:"bytes" doc:"the same, on the wire"`
-	Span  time.Duration `json:"span_ns"`
+	Span  time.Duration `json:"span_ns"` // from the first packet to the last
 	// Events are the events that caused the alert, with personal data masked as in any query result of that site.
 	Events []Event `json:"events,omitempty" doc:"that the alert rests on, masked as in any answer of that site"`
 }
@@ -57,7 +57,8 @@ type EvidenceStatus struct {
 	Levels    []EvidenceReach `json:"levels,omitempty"`
 }
 
-// EvidenceReach reports how far back the evidence for one alert level goes.
+// EvidenceReach reports how far back the evidence for one alert level goes. RemovedUpTo is the time of the newest file
+// that was removed, or zero if none was.
 type EvidenceReach struct {
 	Level       string    `json:"level" enum:"critical,high,medium,low"`
 	Files       uint64    `json:"files"`

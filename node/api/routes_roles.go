@@ -23,7 +23,8 @@ func roleRoutes(router *Router) {
 		Summary: "What each role may do, and what is asked of logins",
 	}, func(context.Context, *NoInput) (RoleList, error) {
 		// Rules are the site's login rules, and Bounds the permitted ranges of the numeric ones. SiteRights are the
-		// rights that a custom role may have.
+		// rights that a custom role may have. ApprovalClasses are the classes of action for which the site can require
+		// a second person's approval.
 		out := RoleList{
 			Rights:          user.Rights(),
 			Rules:           users.Rules(),

@@ -37,7 +37,7 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 		Caseless:  strings.Contains(flags, "i"),
 		Multiline: strings.Contains(flags, "m"),
 		DotAll:    strings.Contains(flags, "s"),
-		DollarEnd: true,
+		DollarEnd: true, // as in package regexp, $ without the flag m does not match before a final newline
 	})
 	parsed, err := syntax.Parse(r.Text, syntax.Perl)
 	switch {
@@ -57,7 +57,7 @@ func (r *Regexp) Match(s *Scratch, v []byte) bool {
 	if r.goRegexp != nil && (r.pcreRegexp == nil || !isASCII(v)) {
 		return r.goRegexp().Match(v)
 	}
-	s.Reset(len(v))
+	s.Reset(len(v)) // sets the step budget, which grows with the length of the value
 	return r.pcreRegexp.Match(s, v)
 }
 

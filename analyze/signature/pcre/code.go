@@ -1,6 +1,8 @@
 package pcre
 
-// action is the opcode of a command of the backtracking search.
+// action is the opcode of a command of the backtracking search. The lower-case names below, such as n, x and y, are
+// fields of the command. A register holds a position in the subject. A sub-search is a nested search for the content of
+// an atomic group or a look-around.
 type action uint8
 
 const (
@@ -42,13 +44,14 @@ type command struct {
 // noPos stands for the absence of a successor, or of a position in the subject.
 const noPos = -1
 
-// span is a repeat of one set of bytes, such as [a-z]{2,5}.
+// span is a repeat of one set of bytes, such as [a-z]{2,5}. If set lacks only one byte, the search finds the end of a
+// run quickly by looking for that byte (stop).
 type span struct {
 	set      *byteSet
 	min, max int32
-	form     repeatForm
-	follow   *byteSet // the bytes that may follow the span; nil if unknown
-	stop     int16    // the only byte that is not in set; stopNever when all are, stopMany when several are not
+	form     repeatForm // greedy, lazy or possessive
+	follow   *byteSet   // the bytes that may follow the span; nil if unknown
+	stop     int16      // the only byte that is not in set; stopNever when all are, stopMany when several are not
 }
 
 const (

@@ -136,7 +136,8 @@ func acunetixExport(r *reader, top *node) {
 		// The export describes each type of vulnerability once. Each result starts from the type that its vt_id names.
 		types := r.definitions(scanNode.All("vulnerability_types"), acunetixType)
 		for _, n := range scanNode.All("vulnerabilities/info") {
-			// Peek reads a field without marking it as read. withLocation adds the scan's host and time.
+			// Fields that are never read are reported as not imported. Peek gets a field without counting it as read.
+			// withLocation adds the scan's host and time.
 			vulnerabilityType := types[strings.ToLower(n.Peek("vt_id"))]
 			r.add(r.fill(withLocation(vulnerabilityType, siteDefaults), n, layout{
 				checkID:   "vt_id",

@@ -177,6 +177,7 @@ func (f *form) beginPart(head []byte) {
 		}
 		hasDisposition = true
 		if fileName := DispositionName(value); len(fileName) > 0 && len(f.body.tx.files[flow.ToServer]) < partsMax {
+			// flagLongName records an anomaly if the name is too long, and returns the name unchanged.
 			f.file = f.body.parserCtx.NewFile(f.body.dir, f.body.tx.flagLongName(fileName))
 			f.body.tx.addFile(f.body.dir, f.file)
 			f.awaitingData = true

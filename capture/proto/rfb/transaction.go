@@ -77,7 +77,7 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return t.progress[dir]
 
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	t.progress[dir] = max(t.progress[dir], to)
-	t.Touch(dir)
+	t.Touch(dir) // marks this side as changed, so that it is inspected again
 }
 
 // Event implements proto.Transaction.

@@ -33,6 +33,7 @@ func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 		32, 40, 32, 24, // change notify, query info, set info, oplock break
 	}
 	if int(hdr.command) >= len(minBodyBytes) || len(body) < minBodyBytes[hdr.command] {
+		// Count the unreadable request, and report it in a transaction that expects no response.
 		c.Malformed++
 		t := p.begin(c, r)
 		t.Anomaly("malformed_data")
@@ -136,7 +137,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 		p.copyHandleInfo(t, r.handle)
 		p.parseCloseRequest2(r)
 	case cmd2Ioctl:
-		t.Function = le.Uint32(body[4:])
+		t.Function = le.Uint32(body[4:]) // the ioctl code
 		t.HasFunction = true
 		// The ID relatedHandle stands for the handle of an earlier command in the compound, which is r.related.
 		if id := [16]byte(body[8:24]); id != relatedHandle {
@@ -228,6 +229,7 @@ func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byt
 			return
 		}
 	}
+	// A transfer reassembles the uploaded file. Each write is one piece of it.
 	transfer := p.beginWrite(c, r, r.handle, offset, n)
 	transfer.write(data)
 	if len(data) < n {
@@ -294,6 +296,7 @@ func (p *Parser) parseSetInfo2(c *proto.Context, r *request, hdr *header2, b []b
 	default:
 		return false
 	}
+	// For a set-info request, the information class serves as the function code.
 	r.tx.Function = uint32(infoClass)
 	r.tx.HasFunction = true
 	p.copyHandleInfo(r.tx, r.handle)

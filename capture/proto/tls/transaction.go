@@ -111,7 +111,8 @@ type Transaction struct {
 	Latest Stage
 	// Alert is the last clear-text alert, level<<8 | description.
 	Alert uint16
-	// TLCP is set for a TLCP handshake. Its chains begin with the signing certificate and the encryption certificate.
+	// TLCP is set for a handshake of TLCP, the Chinese variant of TLS. Its chains begin with the signing certificate
+	// and the encryption certificate.
 	TLCP bool
 
 	progress [2]int

@@ -212,7 +212,7 @@ const (
 	codeConflict // the rules about roles and rights forbid the change
 	codeFull
 	codeAlreadyUsed
-	codeLastRemaining // the last manager or second factor would be removed
+	codeLastRemaining // the last account that can manage accounts, or the last second factor, would be removed
 	codeMissing       // something other than an account does not exist, such as a group or a session
 )
 
@@ -269,7 +269,8 @@ func apply[T any](
 }
 
 // applyExpiring is like apply, for a command that also deletes expired sessions, tokens or admissions. f may delete
-// those that have expired by the time expiry.
+// those that have expired by the time expiry. That is normally the command's time, at. If the node that proposed the
+// command did not trust its own clock, expiry is so early that nothing is deleted.
 func applyExpiring[T any](
 	b *bbolt.Bucket,
 	c *ledger.Command,

@@ -87,6 +87,7 @@ func (svc *Service) nextReport() (r *Report, finished []Report, err error) {
 		}
 		r.Honeypots = append(r.Honeypots,
 			fmt.Sprintf("%s (%s, %s)", honeypot.ID, honeypot.Service, cmp.Or(honeypot.State.Address, honeypot.Listen)))
+		// Since is when the honeypot was switched on.
 		if honeypot.Since.Before(earliestEnabled) {
 			earliestEnabled = honeypot.Since
 		}

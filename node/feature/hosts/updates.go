@@ -170,6 +170,7 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 		if old.Kind != n.Kind || old.Name != n.Name || old.System != n.System || old.Arch != n.Arch {
 			continue
 		}
+		// Versions are compared by Debian's rules, whatever the format of the update.
 		switch comparison := software.Deb.Compare(old.TargetVersion, n.TargetVersion); {
 		case comparison > 0 && n.Kind == protocol.DoLibrary:
 			return nil, docstore.Invalidf("%s is announced at version %s, and libraries cannot be downgraded", n.Name,
@@ -231,6 +232,7 @@ func (svc *Service) canBeTrialHost(u *Update, m *Member) bool {
 	if m.RevokeReason != "" || s.isSilent() || !slices.Contains(s.Condition.Allows, u.Kind) {
 		return false
 	}
+	// The findings are the result of the host's scan of itself, which includes the inventory.
 	findings, ok, _ := svc.findings.Get(svc.cfg.Site, m.ID)
 	if !ok {
 		return false

@@ -10,7 +10,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// These sources hold the indicators that a site has adopted from below. User-defined sources cannot have these names.
+// These sources hold the indicators that a site has adopted from the sites below it. User-defined sources cannot have
+// these names. Two reporting sites are independent unless they are in the subtree of the same direct child.
 const (
 	SourceAdopted     = "@adopted"     // adopted by an analyst, or reported by independent sites
 	SourceUnconfirmed = "@unconfirmed" // reported by one trusted site
@@ -59,14 +60,15 @@ type Report struct {
 	Evidence
 }
 
-// Candidate is an indicator that sites below have reported.
+// Candidate is an indicator that sites below have reported. Its Profile holds the descriptive fields, such as the kind,
+// the malware family and the severity.
 type Candidate struct {
 	Key   string `json:"key"`
 	Value string `json:"value"`
 	claim.Profile
 	State string `json:"state" enum:"new,adopted,rejected,held"`
 	// HoldReason says why the candidate is held back as a likely false positive. A candidate is held back by a guard,
-	// which is a check against warning lists or the site's own assets.
+	// which is a check against warning lists (lists of values known to be harmless) or the site's own assets.
 	HoldReason string `json:"why,omitempty" doc:"a guard holds it"`
 	By         string `json:"by,omitempty" doc:"the person who has adopted or rejected it"`
 	// Rule is the rule that adopted the candidate automatically, if any. "sites" means that enough independent sites
@@ -118,8 +120,9 @@ func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 }
 
 // discountUnconfirmed prevents the report of a single site from triggering a response. e combines the claims of all
-// sources about one value. If the unconfirmed claims are all that makes e active, e is marked AlertOnly. If the other
-// claims make it active too, its confidence and severity are recomputed from those alone.
+// sources about one value, and is active if its matches raise alerts. If the unconfirmed claims are all that makes e
+// active, e is marked AlertOnly. If the other claims make it active too, its confidence and severity are recomputed
+// from those alone.
 func (e *Entry) discountUnconfirmed(now time.Time) {
 	isUnconfirmed := func(v claim.WeightedClaim) bool { return v.Source == SourceUnconfirmed }
 	if !slices.ContainsFunc(e.WeightedClaims, isUnconfirmed) {
@@ -152,6 +155,8 @@ func (svc *Service) GuardFunc() func(*claim.Claim) string {
 		if e := v.entryByKey(c.Key(), svc.cfg.Docs.Clock.Now()); e != nil && e.State == claim.Dismissed {
 			return "dismissed as harmless"
 		}
+		// feedGuard is the guard for indicators from feeds, and includes the warning lists. ownGuard protects the hosts
+		// that the site is known to have.
 		return cmp.Or(guardReason(&v.feedGuard, c), guardReason(ownGuard(), c))
 	}
 }

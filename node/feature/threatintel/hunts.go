@@ -117,19 +117,22 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 	entries := map[string]*Entry{}
 	found := map[string]Sighting{}
 	var matched []*Entry
+	// An entry combines all claims about one value. The seeker looks values up in the intelligence store, and appends
+	// each matching entry to matched.
 	seeker := v.seekerForAll(func(e *Entry) { matched = append(matched, e) })
+	// Search covers the events that this node, named SITE/NODE, stored before knownAt.
 	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, targets.claims, targets.knownAt,
 		func(g *hunt.Group) {
 			matched = matched[:0]
-			// g is a group of events with the same value in the field g.Place. seeker.At looks that value up, and the
-			// seeker's callback appends each intelligence entry for it to matched.
+			// g is a group of events with the same value in one field. g.Place names that field, and g.Event holds the
+			// value. seeker.At looks the value up.
 			seeker.At(g.Place, &g.Event)
 			for _, e := range matched {
-				// An entry combines all claims about one value. Count only entries in force, which are those that are
-				// matched against traffic and logs. Add no further values beyond sightingsMax. A sighting's Stored
-				// counts the stored events that a hunt found, whereas its Hits counts live matches.
+				// A sighting's Stored counts the stored events that a hunt found, whereas its Hits counts live matches.
 				sighting := found[e.Key]
 				alreadyFound := sighting.Stored > 0
+				// Count only entries in force, which are those that are matched against traffic and logs. Add no
+				// further values beyond sightingsMax.
 				if e.InForce() && (alreadyFound || len(found) < sightingsMax) {
 					sighting.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
 					entries[e.Key] = e
@@ -154,7 +157,8 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 		if isNew || earlier[0].Hits == 0 {
 			svc.sightings.record(e, sighting)
 		}
-		// An entry in force is either Active or only Watched. A watched entry raises no alert here.
+		// Only an Active entry raises an alert. The other entries in force have too low a confidence, so their matches
+		// are only counted.
 		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
 			a := e.annotateAlert(e.indicator().Alert(time.Now(), ""))
 			a.Metadata["title_zh"] = []string{"回查发现：" + a.Metadata["title_zh"][0]}
@@ -175,7 +179,9 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 func (svc *Service) huntedSites(
 	v *view, c *claim.Claim, within func(identity.Site) bool,
 ) (sites []string, err error) {
+	// Each location says where one source stores its claim about the value.
 	claimLocations := v.placesOf(c)
+	// The empty origin and key prefix select the progress of every node of every site.
 	err = svc.hunts.Each("", "", func(it lwwstore.Item[huntProgress]) bool {
 		for _, location := range claimLocations {
 			// The node has searched for the value if its progress in the source has reached the time when the claim was

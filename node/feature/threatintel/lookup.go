@@ -33,15 +33,16 @@ type Finding struct {
 	Candidates []Candidate `json:"candidates,omitempty" doc:"what sites below have reported of it"`
 }
 
-// Lookup returns the entries that match a value, whether or not they are in force. It does not read from disk.
+// Lookup returns the entries that match a value, including those that are not applied to traffic and logs, such as
+// expired ones. It does not read from disk.
 func (svc *Service) Lookup(value string) []Entry { return svc.LookupAll([]string{value})[0].Entries }
 
 // LookupAll looks up several values, and returns the results in the same order. Instead of a plain value, the caller
 // may give an entry's key, which has the form kind:value.
 func (svc *Service) LookupAll(values []string) []Finding {
 	findings := make([]Finding, len(values))
-	// svc.view is the current snapshot of the store. The seeker searches it, and adds each match to f, the finding that
-	// the loop is working on.
+	// svc.view is the current snapshot of the store. A seeker looks a value up in it, under each form in which the
+	// value may be listed. This one adds each match to f, the finding that the loop is working on.
 	var f *Finding
 	seeker := svc.view.Load().seekerForAll(func(e *Entry) { f.Entries = append(f.Entries, *e) })
 	for i, value := range values {
@@ -90,7 +91,8 @@ func seekMatches(seeker *match.Seeker, c *claim.Claim) {
 	}
 }
 
-// Details is an entry with its sightings (matches in the sites' events), the blocks that cover it, and related entries.
+// Details is an entry with its sightings (matches in the sites' events), the lines of block lists that cover it
+// (Blocks), and related entries.
 type Details struct {
 	Entry
 	// Sightings has one item per site, the earliest first.
@@ -130,6 +132,7 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 		Search:    hunt.Query(parsed),
 	}
 	address, _ := netip.ParseAddr(e.Value)
+	// Look for related entries among those that the sites in scope have sighted most recently.
 	for _, other := range svc.sightedRows(v, scope) {
 		neighbour, _ := netip.ParseAddr(other.Value)
 		sameFamily := e.Family != "" && other.Family == e.Family

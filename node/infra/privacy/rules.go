@@ -61,7 +61,7 @@ type Rule struct {
 type Rules []Rule
 
 // Builtin holds the default rules: no phone number, identity card number, bank card number, mail address, person's
-// name, password or excerpt leaves the site in plain text. Login names do.
+// name, password or excerpt of transferred content leaves the site in plain text. Login names do.
 const Builtin = `credential hide
 excerpt    hide
 person     mask
@@ -179,6 +179,8 @@ func (r Rules) Transforms(dest Destination, seals *Seals) *Transforms {
 		}
 		return nil // Keep needs no transform
 	}
+	// Hide has two effects. Its transform replaces a value with a placeholder, and drop and dropKinds mark the fields
+	// that are omitted altogether.
 	for _, rule := range r {
 		switch {
 		case !rule.Where[dest]:

@@ -123,7 +123,7 @@ func (ad *Addresses) BelongsToSite(a netip.Addr) bool {
 // Seen returns the table of the times at which addresses were first seen.
 func (ad *Addresses) Seen() *asset.Seen { return ad.seen }
 
-// Tag adds the asset and first-seen information of an event's addresses.
+// Tag adds the asset and first-seen information of an event's addresses. Unlike TagTraffic, it adds no locations.
 func (ad *Addresses) Tag(e *event.Event) { asset.Tag(e, ad.Assets, ad.seen) }
 
 // Run saves the first-seen times periodically, and when ctx ends. It returns if a save fails.

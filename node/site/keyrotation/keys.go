@@ -41,7 +41,8 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Roots distributes the root certificates through the tree.
+// Roots distributes the root certificates through the tree of sites. The roots form a succession, in which each is
+// signed by the one that it replaces.
 type Roots interface {
 	// Announced returns the roots that the top site last announced, the newest first, or nil if it never did.
 	Announced() ([]*identity.Certificate, error)
@@ -123,8 +124,9 @@ func (m *Manager) Run(ctx context.Context) error {
 // step adopts the site's current keys and, on the leader, performs the first maintenance task that is due. more reports
 // whether it performed one.
 //
-// The keys come from the register. In its record, Number is the generation of the keys, and Chain is the certificate
-// chain of the site key. Chain is empty until that key is certified.
+// The keys come from the register's record of the shared keys (shared). Its Number is the generation of the keys, and
+// its Chain is the certificate chain of the site key. Chain is empty until that key is certified. At the top site,
+// Chain is the succession of roots.
 func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -201,7 +203,8 @@ func (m *Manager) needsNewCertificate(now time.Time) bool {
 // another key or another root. A change at the top of the tree thus reaches its leaves one tier at a time. chain[0] is
 // the site's certificate, and chain[1] is that of its issuer.
 func (m *Manager) hasNewerIssuer(chain []*identity.Certificate) bool {
-	for _, cert := range m.cfg.ParentChain() { // after a move, the issuer is further up in the new parent's chain
+	// If the site has moved to another parent, the issuer may be further up in the new parent's chain.
+	for _, cert := range m.cfg.ParentChain() {
 		if cert.Site() == chain[1].Site() {
 			return !cert.Equal(chain[1]) && !cert.NotBefore().Before(chain[1].NotBefore())
 		}
@@ -346,5 +349,6 @@ func (m *Manager) certify(ctx context.Context, shared *register.Shared) error {
 // commit wraps secrets for every listed node and puts them into the ledger.
 func (m *Manager) commit(ctx context.Context, shared *register.Shared, secrets enrol.Secrets) error {
 	shared.SiteKey = secrets.SiteKey.Public()
+	// Share calls Seal with each node's public key to make that node's wrapped copy.
 	return m.cfg.Register.Share(ctx, shared, secrets.Seal)
 }

@@ -14,13 +14,14 @@ import (
 const userWarningsMax = 10
 
 // shouldForward reports whether an event of an incident is to be forwarded to the units that it names. Only the site
-// that owns the incident (c.Site) forwards its events.
+// that owns the incident (c.Site) forwards its events. The result is stored in the event as ForwardToUnits.
 //
 // An event's What is its kind, By is the role that acted, and To lists the receiving roles. Roles are defined by the
-// emergency plan, and some of them stand for units.
+// emergency plan. Some stand for units, some for offices (government bodies), and some for outside parties.
 //
-// A release of information is forwarded if it has a text and the site's own staff entered it. A report is forwarded
-// only if the plan requires it, because a unit's user must not be able to write to arbitrary units.
+// A release of information, which is an announcement about the incident, is forwarded if it has a text and the site's
+// own staff entered it. A report is forwarded only if the plan requires it, because a unit's user must not be able to
+// write to arbitrary units.
 func (c *caseState) shouldForward(caller Caller, e *event) bool {
 	unitRoles := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
 	switch {
@@ -38,6 +39,7 @@ func (c *caseState) shouldForward(caller Caller, e *event) bool {
 		isNotReceiver := func(role string) bool { return !oneOf(role, deadline.To...) }
 		return !slices.ContainsFunc(unitRoles, isNotReceiver)
 	}
+	// c.evaluated is the result of applying the plan to this case, and its Clocks are the deadlines.
 	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, requiresReport)
 }
 
@@ -54,6 +56,7 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 		notice := &Notice{Title: c.localize("event", e.What), Text: e.Text}
 		switch e.What {
 		case UsersWarned:
+			// A Word is a text in Chinese and English.
 			notice.Title = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}
 			notice.Units = []string{c.Unit.ID}
 			// Notify all members of the unit, not only its contacts.
@@ -61,7 +64,7 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 			notice.Urgent = true
 		case reported:
 			// The reporter is the incident's unit or, if there is none, the government office that has the event's
-			// role.
+			// role. The text begins with the incident's case number.
 			reporter := cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)
 			notice.Text = c.number + " " + reporter + "：" + c.Title + "\n" + c.maskPersonalData(e.Text)
 			notice.Units = c.unitsIn(e.To)
@@ -101,14 +104,14 @@ type Acknowledgement struct {
 }
 
 // acknowledgements lists the receivers of the report that met a deadline, each with its acknowledgement if there is
-// one. It returns nil if all receivers are offices, because their sites send automatic receipts. An office is a
-// government body, as opposed to a unit or an outside party.
+// one. It returns nil if all receivers are offices, because their sites send automatic receipts.
 func (c *caseState) acknowledgements(caller Caller, deadline *eval.Clock) (list []Acknowledgement) {
 	report := c.byID[deadline.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {
 		return nil
 	}
 	for _, role := range report.To {
+		// officeName returns the display name of any role, not only of an office.
 		a := Acknowledgement{To: c.officeName(role)}
 		receipt := c.lastMatching(func(receipt *event) bool {
 			return receipt.What == ReceiptSigned && receipt.Attrs["event"] == report.id() && oneOf(role, receipt.To...)

@@ -177,6 +177,7 @@ func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
 			changes = append(changes, svc.rosters.Remove(other))
 		}
 	}
+	// The two texts are the object and the action for the audit trail.
 	return svc.store.Commit(ctx, "roster "+r.From, "saved", append(changes, svc.rosters.Put(&r))...)
 }
 

@@ -26,7 +26,8 @@ type Area struct {
 	Rings  [][]Point `json:"rings" doc:"closed outlines, of islands and holes too"`
 }
 
-// Map is a site's map. It has no areas if the site has loaded none.
+// Map is a site's map. It has no areas if the site has loaded none. Review is the review number, under which the
+// Chinese authorities approve a map for publication.
 type Map struct {
 	docstore.Head
 	Review string `json:"review,omitempty" doc:"the official review number (审图号)"`

@@ -7,7 +7,7 @@ import (
 
 // Unmask returns events of this site with their encrypted values in clear. The site's rules may require an approver's
 // consent. Only the requester may see the response, so the requester repeats the call after the approval
-// (RequesterRepeats).
+// (RequesterRepeats). The call changes nothing although it is a POST (ReadOnly).
 var Unmask = api.Endpoint[api.Body[UnmaskRequest], Unmasked]{
 	Method:           "POST",
 	Path:             api.RouteUnmask,

@@ -91,7 +91,8 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, acceptedSoFar *u
 			return err
 		}
 		// Events are missing if the header counts more earlier events than were read. The first batch of the oldest
-		// segment is exempt, because older segments are removed to free space.
+		// segment is exempt, because older segments are removed to free space. A header has one count for each class of
+		// event (traffic, log and alert), and Sum adds these up.
 		startOfJournal := oldest && validEnd == 0 && at == 0
 		if before := h.totalsBefore.Sum(); before > *acceptedSoFar && !startOfJournal {
 			fi.Damaged = append(fi.Damaged, Damage{

@@ -49,7 +49,7 @@ func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	// When the list of nodes changes, also abort blocked writes, so that a slow client cannot delay the change.
 	defer context.AfterFunc(nodesCtx, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })()
 	abortOnLateError(m.next).ServeHTTP(w, r.WithContext(ctx))
-	if nodesCtx.Err() != nil { // abort, because the library ends a cancelled search as if it were complete
+	if nodesCtx.Err() != nil { // abort, because VictoriaLogs ends a cancelled search as if it were complete
 		panic(http.ErrAbortHandler)
 	}
 }
@@ -93,6 +93,8 @@ func abortOnLateError(next http.Handler) http.Handler {
 	})
 }
 
+// lateErrorWriter takes a status that is written after the body has begun as the sign of a failure. It discards the
+// rest of the response, which is the text of the error.
 type lateErrorWriter struct {
 	http.ResponseWriter
 	begun, failed bool

@@ -40,7 +40,8 @@ func hasStatus(err error, code int) bool {
 
 func isRejected(err error) bool { return hasStatus(err, http.StatusBadRequest) }
 
-// request sends a request to one storage node. body, if not nil, holds zstd-compressed rows.
+// request sends a request to one storage node. A session is that node's address and the token for it. body, if not nil,
+// holds zstd-compressed rows.
 func (p *Pool) request(ctx context.Context, to session, path string, body []byte) (io.ReadCloser, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+to.address+"/"+p.cfg.Class+path,
 		bytes.NewReader(body))
@@ -81,8 +82,8 @@ func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
 // senderParams returns the query parameters that this node sends with each status request.
 //
 // A site keeps one or two full copies of its events, each in its own Pool. "lacking" has a bit for each copy that may
-// lack events from this node. The storage nodes relay it to the site's other nodes. "time" is this node's time, and is
-// sent only if its clock is trusted.
+// lack events from this node. The storage nodes relay it to the site's other nodes, which search the same copies and so
+// must know of the gap. "time" is this node's time, and is sent only if its clock is trusted.
 func (p *Pool) senderParams() url.Values {
 	query := url.Values{"lacking": {strconv.Itoa(int(p.lackingMask()))}}
 	if p.cfg.Clock != nil && p.cfg.Clock.Trusted() {
@@ -133,7 +134,7 @@ func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // pickLocked chooses the storage node for a batch, so that each gets bytes in proportion to its free disk. It returns
-// the one with the lowest load, which is the number of bytes sent to a storage node divided by its free bytes.
+// the pool's member with the lowest load, which is the number of bytes sent to that node divided by its free bytes.
 func (p *Pool) pickLocked() (best *member) {
 	for _, m := range p.members {
 		// A storage node has a session token only while it is up.
@@ -244,7 +245,8 @@ func (p *Pool) sessions() (up []session, gap error) {
 	case len(down) > 0:
 		gap = fmt.Errorf("%d of %d storage nodes are down and were not searched: %s", len(down), len(p.members),
 			strings.Join(down, ", "))
-	// Orphans are the outboxes of storage nodes that are no longer listed.
+	// Orphans are the outboxes of storage nodes that were removed from the list. Their batches have yet to be moved
+	// to a storage node that is up.
 	case len(p.orphans) > 0:
 		gap = errors.New("the last events of a removed storage node are not stored again yet")
 	}

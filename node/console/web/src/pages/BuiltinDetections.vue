@@ -26,7 +26,8 @@ type Detection = Schemas['BuiltinDetection']
 
 /**
  * Lists the detections that are built into the program, and lets the user switch them on or off. The state "offered"
- * means that the site was upgraded from a release without them, and nobody has switched them on yet.
+ * means that the site was upgraded from a release without them, and nobody has switched them on yet. Switching needs
+ * the right to issue policies ("issue").
  */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) =>

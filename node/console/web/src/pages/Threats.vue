@@ -22,6 +22,7 @@ import AlertsBySystem from './situation/AlertsBySystem.vue'
  * vulnerabilities, IP entities, threat intelligence and endpoints.
  */
 const { t } = useI18n()
+// `range` returns the query's sites and times. It follows `span` below, because both use the same URL parameter.
 const { filter, range } = useAlertFilter()
 const spans = ['1h', '24h', '7d'] as const
 const span = useEnumParam('span', ['24h', '1h', '7d']) // the first is the default

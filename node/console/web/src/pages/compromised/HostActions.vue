@@ -41,6 +41,10 @@ const name = computed(() => formatHostName(host.value))
 const isolation = computed(() =>
   isolationOrdered ? undefined : story.next.find((next) => next.action === 'isolate' && next.group && !next.done),
 )
+/**
+ * The highlighted button. `certainty` is how sure the verdict is, and `state` is how far the response has come.
+ * "isolate" orders a device to cut the host off, whereas "contain" only records that it has been cut off.
+ */
 const mainAction = computed(() => {
   if (host.value.state === 'contained') return 'clean'
   if (host.value.certainty !== 'compromised') return 'confirm'

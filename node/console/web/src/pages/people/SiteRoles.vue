@@ -12,7 +12,7 @@ import CheckboxGroup from './CheckboxGroup.vue'
 
 /**
  * The site's custom roles. Users cannot change a role that they hold. `holders` returns the number of users with a
- * role.
+ * role. `list.site_rights` holds the rights that a custom role may have.
  */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const emit = defineEmits<{ changed: [] }>()
@@ -40,6 +40,8 @@ function save() {
     error.value = t('site_roles.no_permissions')
     return
   }
+  // A change that awaits a second person's approval arrives as an error, but closes the form like a success. In an
+  // error about a right (a permission), the right's code is replaced by its label.
   return run(() =>
     unwrap(client.POST('/api/v1/roles', { body: { role, rights, description } }))
       .catch(handlePendingApproval)

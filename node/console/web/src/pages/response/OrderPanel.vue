@@ -43,10 +43,16 @@ const { data: covers } = useLoad(
   },
 )
 const { run, error } = useAction()
-/** How the user is about to end the order. "forget" stops the attempts to undo it on the device. */
+/**
+ * How the user is about to end the order. An order is in the state "undoing" until its action has been removed from the
+ * device, and "forget" stops those attempts.
+ */
 const ending = ref<'decline' | 'lift' | 'forget'>()
 
-/** The progress of the order. In a step, `what` is the label and `office` is the note beside the name. */
+/**
+ * The progress of the order. It was requested at `asked`, had all its approvals at `decided`, and was confirmed on the
+ * device at `began`. A `Signature` is any step of the list: `what` is its label, and `office` the note beside the name.
+ */
 const steps = computed<Signature[]>(() => {
   const o = order.value!
   const beganStep = {
