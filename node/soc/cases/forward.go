@@ -17,7 +17,7 @@ const userWarningsMax = 10
 // that owns the incident (c.Site) forwards its events. The result is stored in the event as ForwardToUnits.
 //
 // An event's What is its kind, By is the role that acted, and To lists the receiving roles. Roles are defined by the
-// emergency plan. Some stand for units, some for offices (government bodies), and some for outside parties.
+// emergency plan. Some stand for units, some for government bodies, and some for outside parties.
 //
 // A release of information, which is an announcement about the incident, is forwarded if it has a text and the site's
 // own staff entered it. A report is forwarded only if the plan requires it, because a unit's user must not be able to
@@ -104,14 +104,14 @@ type Acknowledgement struct {
 }
 
 // acknowledgements lists the receivers of the report that met a deadline, each with its acknowledgement if there is
-// one. It returns nil if all receivers are offices, because their sites send automatic receipts.
+// one. It returns nil if all receivers are government bodies, because their sites send automatic receipts.
 func (c *caseState) acknowledgements(caller Caller, deadline *eval.Clock) (list []Acknowledgement) {
 	report := c.byID[deadline.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {
 		return nil
 	}
 	for _, role := range report.To {
-		// officeName returns the display name of any role, not only of an office.
+		// To is the role's display name, whether or not the role is a government body.
 		a := Acknowledgement{To: c.officeName(role)}
 		receipt := c.lastMatching(func(receipt *event) bool {
 			return receipt.What == ReceiptSigned && receipt.Attrs["event"] == report.id() && oneOf(role, receipt.To...)
