@@ -1,7 +1,8 @@
 // Package node assembles the modules into one node of a site, and starts and stops it.
 //
 // modules.go lists the modules, and start.go opens them. The other files handle the node as a whole: status, reload,
-// accounts, the console's listener, setting up and restoring a data directory, and the ledger benchmark.
+// accounts, the console's listener, setting up and restoring a data directory, and the benchmark of the ledger. The
+// ledger is the state that the nodes of a site replicate with Raft.
 //
 // Concurrency: Run owns all goroutines of a node, and returns when they have all ended.
 package node
@@ -42,9 +43,11 @@ type Options struct {
 	Logger  *slog.Logger // nil = discard
 	Version string       // of the program
 	// command line that starts this program as the event store's engine; nil = this node stores no events
-	Engine  []string
-	Ready   func()   // called once everything has started; may be nil
-	Process *Process // nil = the node is embedded in another program
+	Engine []string
+	Ready  func() // called once everything has started; may be nil
+	// Process holds the hooks that a node in its own process needs, for example to reload its configuration. It is nil
+	// if the node is embedded in another program.
+	Process *Process
 
 	// The remaining options are for tests. A zero value selects the default.
 
@@ -65,13 +68,13 @@ type Node struct {
 	console   *console.Server // nil when not configured
 
 	// The modules that status, reload and the benchmark use.
-	mesh      *mesh.Mesh
+	mesh      *mesh.Mesh // joins the nodes of the site
 	storage   *storagemod.Module
-	damage    *damagemod.Module
-	tree      *tree.Tree
-	platforms *thirdpartymod.Module
+	damage    *damagemod.Module     // watches the data directory for lost and damaged files
+	tree      *tree.Tree            // links the site to its parent and its children
+	platforms *thirdpartymod.Module // lets other vendors' platforms join as child sites
 	policy    *policymod.Module
-	records   *recordsmod.Module
+	records   *recordsmod.Module // reads alerts and the audit trail from the ledger
 	settings  *settingsmod.Module
 	events    *eventsmod.Module
 	detection *detectionmod.Module

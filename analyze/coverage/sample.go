@@ -132,7 +132,7 @@ func (s sample) fitCondition(expr *rule.Expr, category activity.Category) fit {
 	switch expr.Op {
 	case rule.Is: // a single test of a field
 		return s.fitTest(expr.Test, category)
-	case rule.Not:
+	case rule.Not: // a negation is not evaluated, so it neither asks for such events nor excludes them
 		return possible
 	}
 	// The expression is an AND or an OR. It takes the best fit of its parts, but one excluded part excludes an AND.
@@ -148,7 +148,7 @@ func (s sample) fitCondition(expr *rule.Expr, category activity.Category) fit {
 }
 
 func (s sample) fitTest(t *rule.Test, category activity.Category) fit {
-	if t.Kind == rule.Empty {
+	if t.Kind == rule.Empty { // the test is that the field is absent or has no value
 		return possible
 	}
 	switch t.Field {
@@ -186,9 +186,9 @@ func (s sample) fitTest(t *rule.Test, category activity.Category) fit {
 
 func (s sample) fitEventID(t *rule.Test) fit {
 	switch {
-	case s.kind.channel == "":
+	case s.kind.channel == "": // not a Windows event log
 		return excluded
-	case s.eventID == anyID || t.Kind != rule.Like:
+	case s.eventID == anyID || t.Kind != rule.Like: // Like compares with a text that may have wildcards
 		return possible
 	}
 	return fitValues(t, strconv.FormatUint(s.eventID, 10))
@@ -200,7 +200,7 @@ func (s sample) fitActivityField(field string, category activity.Category) fit {
 	}
 	isTypical := true
 	switch field {
-	case "Command", "Disguises":
+	case "Command", "Disguises": // Disguises lists the obfuscation techniques that were found in a command
 		if !s.gives(activity.Command) {
 			return excluded
 		}

@@ -10,11 +10,13 @@ import (
 
 // rareState is the detector's state for the few flows that a rarely used keyword has inspected.
 type rareState struct {
-	tags           []activeTag
-	flowvars       variableValues
-	rates          [2]rateWindow
-	elephant       [2]bool
-	appEventSeenAt [8]uint64 // the flow's packet count, plus one, when each protocol detection event was first seen
+	tags     []activeTag    // set by the keyword "tag", which marks the packets that follow an alert
+	flowvars variableValues // texts that regular expressions have captured
+	rates    [2]rateWindow
+	elephant [2]bool // by direction: whether it has reached the rate of elephantBytes per elephantTime
+	// appEventSeenAt holds the flow's packet count when each protocol detection event was first seen. One is added, so
+	// that 0 means never. Such an event is an anomaly, for example that the directions speak different protocols.
+	appEventSeenAt [8]uint64
 }
 
 // rare returns the flow's rare state, creating it on first use.

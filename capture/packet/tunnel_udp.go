@@ -20,7 +20,7 @@ const (
 // decodeOverUDP decodes UDP tunnels into inner, and reports whether p is one. It recognizes them by the destination
 // port, and Teredo and CAPWAP by either port.
 //
-// The decoders in this file pass the tunnel's payload to one of three methods. enterTunnel decodes it into inner.
+// Most decoders in this file pass the tunnel's payload to one of three methods. enterTunnel decodes it into inner.
 // enterVNI does the same for a tunnel with a virtual network identifier (VNI). tryEnterTunnel succeeds only if the
 // payload holds a valid IP packet. The type EtherTypeTEB stands for a whole Ethernet frame.
 //
@@ -182,6 +182,8 @@ func (p *Packet) decodeL2TP(inner *Packet) bool {
 	if n >= len(b) {
 		return false
 	}
+	// The payload is PPP, so it is decoded here. inherit copies p's capture metadata to inner, and acceptInner reports
+	// whether the result is a valid IP packet.
 	inner.inherit(p, b[n:])
 	inner.Depth = p.Depth + 1
 	inner.decodePPP(b[n:])

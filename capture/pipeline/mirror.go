@@ -15,7 +15,10 @@ type Repairs struct {
 	Offload bool
 	// ZeroLength takes the frame's length where the IP header of a TCP segment says 0.
 	ZeroLength bool
-	VLAN       flow.VLANMode
+	// VLAN selects how VLAN tags distinguish flows. With VLANStrict, different tags mean different flows. VLANAuto
+	// also accepts a first reply with different tags.
+	VLAN flow.VLANMode
+	// The embedded Repairs cover TCP sessions whose handshake is reordered or missing, or that have only one direction.
 	stream.Repairs
 }
 
@@ -89,6 +92,7 @@ func (c *Config) Faults(s *Stats) []Fault {
 	oneSidedHandled := repairs.OneSided || c.AsyncOneside
 	// Config.Midstream alone does not follow a session that has a SYN but no SYN/ACK.
 	midstreamOptionSuffices := c.Midstream && (mirror.NoSynAck == 0 || oneSidedHandled)
+	// s.TCP counts segments, s.Invalid counts packets that could not be decoded, and s.Flows.TCP counts sessions.
 	faults := []Fault{
 		{Kind: FaultBadChecksum, Count: s.BadChecksum, Of: s.TCP, Handled: false},
 		{Kind: FaultOffload, Count: mirror.Offloaded, Of: s.TCP, Handled: true},
@@ -133,7 +137,8 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
 			// One valid checksum does not prove that the sender has stopped offloading. A host that offloads still
 			// computes the checksum of some bare ACKs itself. Also, the partial checksum that it leaves for the NIC is
 			// valid by chance in one of 65536 segments. So only a SYN, or a data segment that does not look offloaded,
-			// changes the state.
+			// changes the state. A segment looks offloaded if it exceeds the MTU, or if its checksum is zero or
+			// partial.
 			isSYN := p.TCP.Flags&packet.SYN != 0
 			if isSYN || (len(p.Payload) > 0 && !p.Offloaded()) {
 				*senderState = checksumValid

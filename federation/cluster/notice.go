@@ -43,7 +43,7 @@ func (n *commitNotifier) watch() (entryID, <-chan struct{}) {
 	return n.lastCommitted, n.changed
 }
 
-// notifyFollower sends commit notices to one follower while its pipeline is open.
+// notifyFollower sends commit notices to one follower while p, Raft's replication pipeline to that follower, is open.
 func (n *commitNotifier) notifyFollower(p *pipeline, send func(*raft.AppendEntriesRequest)) {
 	for {
 		entry, changed := n.watch()

@@ -68,6 +68,7 @@ func verifyFile(path string) (err error) {
 			err = fmt.Errorf("%w: %v", ErrCorrupt, p)
 		}
 	}()
+	// The file is memory-mapped, so a bad sector causes a memory fault. catchReadFault converts that into an error.
 	return catchReadFault("reading", func() error { return readAll(path) })
 }
 

@@ -25,13 +25,13 @@ import (
 type conn struct {
 	transport      *Transport
 	quicConn       *quic.Conn
-	sess           *channel.Session
+	sess           *channel.Session // the keys from the handshake of package channel, which encrypts the traffic
 	datagramCipher *channel.Datagrams
 
 	peer                identity.Peer
-	isOtherSite         bool       // the peer is a node of another site
-	usage               *siteUsage // resource usage of the peer's site
-	key                 peerKey
+	isOtherSite         bool                 // the peer is a node of another site
+	usage               *siteUsage           // resource usage of the peer's site
+	key                 peerKey              // identifies the peer in the transport's registry of connections
 	fingerprint         gmcrypto.Fingerprint // of the peer's public key
 	dialed              bool                 // this node dialled, and is the channel's client
 	dialAddr            string
@@ -40,6 +40,8 @@ type conn struct {
 	createdAt           time.Time
 	renewalsAtHandshake uint64 // how often this node's identity had been renewed when the handshake began
 
+	// control is the stream for messages about the connection itself. Its first message in each direction is the
+	// hello, which carries the three values below.
 	control        *channel.Conn
 	instance       [instanceBytes]byte // random id of the peer's process
 	serial         uint64              // the dialler's sequence number for this dial
@@ -54,7 +56,8 @@ type conn struct {
 	invitationVerified atomic.Bool // a self-signed peer has proved that it holds an invitation
 	failed             atomic.Bool // QUIC reported the connection closed, possibly before its context ended
 
-	// signalled when the peer asks to use this connection, which was kept as a spare (see peerConns.spare)
+	// promote is signalled when the peer asks to use this connection, which was kept as a spare. A connection is a
+	// spare if both nodes have dialled each other, and the other dial takes priority.
 	promote chan struct{}
 
 	mu              sync.Mutex
@@ -64,11 +67,11 @@ type conn struct {
 	streamsOpened   uint64     // streams we opened
 	opensInProgress int        // streamsOpened is not final until this is 0
 	retireSent      bool
-	peerStreamsSeen uint64 // streams received from the peer
-	servedStreamSet map[*Stream]struct{}
-	activeStreams   int  // open streams of both sides
-	peerStreamsOpen int  // open streams that the peer opened
-	retired         bool // we open no more streams
+	peerStreamsSeen uint64               // streams received from the peer
+	servedStreamSet map[*Stream]struct{} // the peer's streams that are being served
+	activeStreams   int                  // open streams of both sides
+	peerStreamsOpen int                  // open streams that the peer opened
+	retired         bool                 // we open no more streams
 	peerRetired     bool
 	peerOpened      uint64 // total streams the peer opened; valid when peerRetired
 	drainedSent     bool   // we have sent messageDrained
@@ -114,6 +117,7 @@ func (c *conn) run() {
 	if c.isOtherSite && c.renewalsAtHandshake != c.transport.renewals.Load() {
 		c.retire()
 	}
+	// These loops serve the connection itself, so their panics are logged under KindLink, the kind reserved for that.
 	var loops sync.WaitGroup
 	for _, loop := range []func(){c.controlLoop, c.datagramLoop, c.sendLoop} {
 		loops.Go(func() {
@@ -182,6 +186,8 @@ func (c *conn) serve(qs *quic.Stream) {
 		refuse(streamKindUnknown)
 		return
 	}
+	// admitStream checks that the peer may open this kind of stream. It first adds the stream to servedStreamSet, so
+	// that the check can be repeated when permissions change. untrackStream removes it from there.
 	defer c.untrackStream(s)
 	if err := c.admitStream(s); err != nil {
 		c.transport.log.Debug("stream refused", "peer", c.name(), "kind", s.kind, "err", err)

@@ -130,7 +130,7 @@ func (c *Conn) readRecord(p []byte) (int, error) {
 	if err != nil {
 		return 0, ErrRecord
 	}
-	c.in.advance(len(plain))
+	c.in.advance(len(plain)) // counts the record and its bytes, and changes the key when a limit is reached
 	c.bytesRead = 0
 	if kind == kindEnd {
 		return 0, errEnd

@@ -40,7 +40,7 @@ func (t *Transaction) openFile(c *proto.Context, dir flow.Direction) *file.File 
 			f.Whole = total
 		}
 	}
-	f.Expect(t.Side(dir).ContentLength)
+	f.Expect(t.Side(dir).ContentLength) // a size hint, so that the file's buffer is allocated only once
 	t.addFile(dir, f)
 	return f
 }

@@ -89,7 +89,8 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 }
 
 // adoptUpgradeRequest turns the HTTP/1 upgrade request into stream 1 (RFC 7540 3.2), with its header fields as sent,
-// and its settings into a connection-level frame.
+// and its settings into a connection-level frame. Each stream is one transaction, and so is each connection-level
+// frame. A transaction's Frames field collects the frame types and values of each direction.
 func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 	upgrade := p.upgradeTx
 	p.upgradeTx = nil

@@ -94,7 +94,7 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.Maybe
 		case !isNegotiation(b):
 			return proto.No
-		case p.Port(23):
+		case p.Port(23): // the port of either the client or the server
 			return proto.Yes
 		case len(b) < 2*negotiationBytes:
 			return proto.Maybe // wait for the second negotiation
@@ -129,7 +129,7 @@ var Frames = []string{"pdu", "ctl", "data"}
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	p.ctx = c
-	if c.Frames == nil {
+	if c.Frames == nil { // no rule inspects frames
 		p.text = p.filters[dir].appendText(p.text[:0], b)
 	} else {
 		p.text = p.filters[dir].appendFramedText(c.Frames, p.text[:0], b)
@@ -145,7 +145,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.subnegotiationTooLong = false
 		c.Malformed++
 		p.currentTx().Anomaly("subnegotiation_too_long")
-		p.tx.Touch(dir)
+		p.tx.Touch(dir) // marks the transaction as changed, so that rules inspect it again
 	}
 	// Once the session is encrypted, nothing more can be parsed.
 	if p.encrypted {
@@ -185,6 +185,8 @@ func (f *commandFilter) appendFramedText(frames *proto.Framer, dst, b []byte) []
 func (p *Parser) currentTx() *Transaction {
 	if p.tx == nil {
 		p.tx = &Transaction{Kind: Banner}
+		// Each side of a transaction progresses from NotStarted through Begun to Done. A banner has no typed line, so
+		// the client's side is done at once.
 		p.tx.progress[flow.ToServer] = Done
 		p.ctx.Begin(p.tx)
 	}

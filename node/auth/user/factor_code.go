@@ -19,7 +19,8 @@ type Offer struct {
 	Secret string // the same secret, for manual entry
 }
 
-// OfferFactor generates a secret. Nothing is stored until BindFactor is called.
+// OfferFactor generates a secret. Nothing is stored until BindFactor is called. kind selects time-based codes that use
+// SHA-1 (FactorTOTP) or the Chinese hash function SM3 (FactorSM3).
 func (svc *Service) OfferFactor(s *Session, kind string) (Offer, error) {
 	if kind != FactorTOTP && kind != FactorSM3 {
 		return Offer{}, invalidf("there is no factor %q: want %s or %s", kind, FactorTOTP, FactorSM3)
@@ -41,12 +42,14 @@ func (svc *Service) BindFactor(ctx context.Context, s *Session, o Offer, name, f
 	// matchingStep returns the TOTP time step for which the code is valid, or 0 if there is none.
 	step := matchingStep(o.Kind, secret, strings.ReplaceAll(firstCode, " ", ""), time.Now())
 	if step == 0 {
+		// Failures is the number of failures that lock an account. A wrong code here uses up none of these attempts.
 		return nil, &DeniedError{Step: StepCode, AttemptsLeft: svc.Rules().Failures}
 	}
 	return svc.bindFactor(ctx, s, o.Kind, name, secret, step)
 }
 
-// LoginWithCode performs the second step of a login with a one-time code or a recovery code.
+// LoginWithCode performs the second step of a login with a one-time code or a recovery code. ticket is the secret that
+// the first step returned, and given is the code that the user entered.
 func (svc *Service) LoginWithCode(ctx context.Context, ticket, given string, from netip.Addr) (LoginResult, error) {
 	return svc.finishLogin(ctx, ticket, from, svc.codeCheck(given))
 }
@@ -67,6 +70,8 @@ func (svc *Service) codeCheck(given string) factorCheck {
 		}
 		for _, f := range list {
 			if step := matchingStep(f.Kind, f.Secret, given, now); step > f.LastStep {
+				// consumeProof commits the command, which marks the code as used in the account with this Number. It
+				// returns f.Kind, or "" if the code had been used before.
 				return svc.consumeProof(ctx, f.Kind, credentialCommand{
 					Number:       a.Number,
 					UsedFactorID: f.ID,

@@ -29,6 +29,7 @@ type NextAct struct {
 	Group   triage.ID `json:"group,omitempty" doc:"isolate, block: an alert group that has this address"`
 }
 
+// label names a host that takes part in a step of a timeline, as an attacker or a victim.
 func (p *StoryParty) label() string { return cmp.Or(p.Address, p.Name) }
 
 // entryStep returns the step of the host's timeline by which the attacker came in, or nil if none is known.
@@ -70,7 +71,7 @@ func (s *HostStory) insideTargets() (list []string) {
 	return list
 }
 
-// summarize writes the first sentence of a host's page.
+// summarize writes the opening sentences of a host's page. s holds the verdict on the host and its timeline of alerts.
 func summarize(s *HostStory) Text {
 	h := &s.Host
 	// Threats is never empty, and begins with the threat that has the strongest evidence.
@@ -97,10 +98,11 @@ func summarize(s *HostStory) Text {
 	case h.Reopened:
 		zh += "清除后再次出现。"
 		en += " The activity has returned after the host was cleaned."
+	// h.Last is the time of the latest finding, and h.Contained is the time when the host was first contained.
 	case h.State == Contained && h.Last.After(h.Contained):
 		zh += "隔离后仍有活动，请检查隔离是否生效。"
 		en += " It was active after it was contained: check that it is really cut off."
-	case h.Active:
+	case h.Active: // it had a finding in the last 15 minutes
 		zh += "目前仍在活动。"
 		en += " It is still active."
 	}

@@ -42,7 +42,7 @@ type session struct {
 	transcriptBytes int
 	// lastAlertedAction is the action for which the latest alert was raised.
 	lastAlertedAction emulator.Action
-	// counted is set once the connection has been added to the connection counts.
+	// counted is set once the connection has been counted in the daily summary of its source address.
 	counted bool
 	// keepTranscript is set if the transcript is to be stored.
 	keepTranscript bool
@@ -105,7 +105,7 @@ func infoForAction(action emulator.Action) actionInfo {
 		return actionInfo{alert.High, correlate.Execution, "执行操作", "commands were given"}
 	case emulator.Exploit:
 		return actionInfo{alert.Critical, correlate.Execution, "尝试利用", "an exploit was tried"}
-	case emulator.Bridge:
+	case emulator.Bridge: // an attempt to reach another machine through the honeypot
 		return actionInfo{alert.Critical, correlate.Movement, "试图外连", "it was to reach another machine"}
 	}
 	return actionInfo{alert.Medium, correlate.Reconnaissance, "连接探测", "somebody has connected"}
@@ -149,7 +149,7 @@ type Filter struct {
 // Connections lists the newest connections that match the filter, without their transcripts.
 func (svc *Service) Connections(filter Filter) ([]Connection, error) {
 	list := []Connection{}
-	err := svc.connections.Each(svc.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
+	err := svc.connections.Each(svc.cfg.Site, "" /* key prefix */, func(it lwwstore.Item[Connection]) bool {
 		conn := it.Value
 		conn.Lines = nil
 		searchedFields := []string{conn.Source, conn.Honeypot, conn.Service, string(conn.Action), conn.Summary}

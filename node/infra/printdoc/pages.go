@@ -156,7 +156,7 @@ func (p *pdfRenderer) tableHeader(g *grid) {
 	if g.headings != nil {
 		const black, thick, thin = 0, 1, 0.5
 		cells, lineCount := g.wrap(g.headings, true /* isHeader */)
-		p.ensureSpace(2 * textLine)
+		p.ensureSpace(2 * textLine) // textLine is the height of a line of body text
 		p.horizontalRule(black, thick)
 		p.row(g, cells, 0, lineCount, true /* isHeader */)
 		p.horizontalRule(black, thin)

@@ -149,9 +149,9 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 		return e.readHTML(ctx, in, depth)
 	case encrypted:
 		return ErrEncrypted
-	case unreadable:
+	case unreadable: // a known format that may hold text, but has no reader
 		return ErrFormat
-	case unknown, nonDocument:
+	case unknown, nonDocument: // an unrecognized format, or a program, font, sound or video
 		if IsDocumentName(name) {
 			return ErrFormat
 		}

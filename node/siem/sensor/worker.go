@@ -36,7 +36,7 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	// The tap contributes this worker's frames to the sample that Recent returns.
 	w := &worker{tap: s.recentTraffic.NewTap()}
 	var inspectors []pipeline.Inspector
-	if s.recording.Load() {
+	if s.recording.Load() { // new workers are to keep evidence
 		w.recorder = s.cfg.Evidence.NewRecorder()
 		// The recorder comes first, so that a frame is assigned to its flow before an alert requests it.
 		inspectors = append(inspectors, w.recorder)
@@ -50,6 +50,7 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 		raise:    out.addAlert,
 	}
 	// An alert from the detector passes through an.attribute, an.admit, an.onAlert and an.raise, in this order.
+	// They replace a proxy's address with its client's, drop suppressed alerts, add labels, and deliver the alert.
 	an.admit = an.onAlert
 	if s.cfg.Suppress != nil {
 		an.admit = s.cfg.Suppress(an.onAlert)
@@ -64,10 +65,13 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	}
 	var sink pipeline.Sink
 	if s.cfg.Events != nil {
-		// Only a replay has a job, which tracks its alerts until they are committed.
+		// Only a replay has a job, which tracks its alerts until they are committed. A file can wait for the event
+		// store, whereas live traffic cannot.
 		fromFile := out.job != nil
 		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, fromFile)
 		w.observer.enrich = s.cfg.Enrich
+		// A replay has a replayName only if its results are listed under the current time instead of the packets'
+		// times. The observer then files its events under their arrival time.
 		w.observer.replayed = out.replayName != ""
 		sink = zone.NewSink(s.cfg.Zones, w.observer)
 	}
@@ -85,9 +89,9 @@ func (w *worker) frame(f *source.Frame) {
 	}
 	w.tap.Frame(f)
 	w.pipe.Frame(f)
-	w.annotator.expire(f.Time)
+	w.annotator.expire(f.Time) // forwards the held alerts whose wait is over
 	if w.observer != nil {
-		w.observer.tick()
+		w.observer.tick() // hands the buffered events to the writer if a flush is due
 	}
 }
 
@@ -128,7 +132,7 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 	evicted = s.evicted
 	for w := range s.workers {
 		flows := w.pipe.Stats().Flows
-		open = open + int64(flows.Now)
+		open = open + int64(flows.Now) // Now is the number of open flows
 		evicted = evicted + flows.Evicted
 	}
 	return open, evicted
@@ -140,6 +144,7 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 func (s *Sensor) AggregationUsage() (largest int64, bypassed uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
+	// eventAlerts is the sink for alerts from events that other components collect. It counts as one more source.
 	largest = s.eventAlerts.openWindows.Load()
 	for w := range s.workers {
 		largest = max(largest, w.annotator.sink.openWindows.Load())

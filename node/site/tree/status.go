@@ -30,7 +30,7 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		Addr:           linkState.Addr,
 		Since:          linkState.Since,
 		Addrs:          parent.Addrs,
-		BlockedClasses: t.Up.blockedClasses(),
+		BlockedClasses: t.Up.blockedClasses(), // the classes of records that the parent is not accepting
 	}
 	if linkState.Err != nil {
 		out.Error = linkState.Err.Error()
@@ -145,7 +145,7 @@ func (t *Tree) registerMetrics() {
 	})
 	t.Counter("fengsui_upload_duplicates_total",
 		"Batches of children that changed nothing: repeats, rivals, news out of order.", func() uint64 {
-			// Passed counts the batches that were skipped because they changed nothing, such as those received before.
+			// Passed counts the batches that changed nothing, because they were duplicate, competing or out of order.
 			return t.upload.Stats().Passed
 		})
 	t.Counter("fengsui_upload_refused_total", "Batches and sessions of children refused.", func() uint64 {
@@ -156,11 +156,13 @@ func (t *Tree) registerMetrics() {
 	})
 	t.Gauge("fengsui_upload_sent", "Records acknowledged by the parent since this node holds the uplink.",
 		func() uint64 { return t.Up.Uploads().Delivered })
+	// Blobs are large files, such as rule sets and upgrade bundles, that are passed down the tree of sites.
 	t.Counter("fengsui_blob_received_bytes_total", "Bytes of large bodies fetched.", t.Blobs.Received)
 	t.Counter("fengsui_blobs_damaged_total", "Large bodies thrown away for a wrong digest.", t.Blobs.Damaged)
 	t.Counter("fengsui_documents_sent_total", "Documents sent to children.", func() uint64 {
 		return t.issue.Stats().Documents
 	})
+	// The hub sends queries down the tree of sites and merges the answers. Asked counts the queries that it received.
 	t.Counter("fengsui_queries_total", "Questions put to this node.", func() uint64 { return t.Hub.Stats().Asked })
 	t.Gauge("fengsui_children_sessions", "Heartbeat sessions of children held here.", func() uint64 {
 		return uint64(t.Register.Stats().Open)

@@ -49,7 +49,8 @@ func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) 
 	if approval.What != DocumentApproved {
 		return nil
 	}
-	// A document's authors are those who edited a draft of its form and, for a ticket, the person who opened it.
+	// A document is a form of the emergency plan, filled in. Its authors are those who edited a draft of that form
+	// and, for a ticket, the person who opened it. c.all lists the case's events of the given kinds.
 	for _, e := range c.all(drafted, opened) {
 		editedForm := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"]
 		openedTicket := e.What == opened && c.Kind == KindTicket
@@ -62,9 +63,9 @@ func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) 
 	return list
 }
 
-// needsApprover reports whether a ticket's notice needs the approval of the role plan.NoticeApprover at a site. For a
-// new text, it does if the site is this one and a person holds the role. For a text that was approved or sent before,
-// the earlier result applies.
+// needsApprover reports whether the notice that a site sends for a ticket needs the approval of the role
+// plan.NoticeApprover. For a new text, it does if the site is this one and a person holds the role. For a text that was
+// approved or sent before, the earlier result applies.
 func (c *caseState) needsApprover(site identity.Site, text map[string]string) bool {
 	withSameText := slices.DeleteFunc(c.all(DocumentApproved, noticeSent), func(e *event) bool {
 		return e.origin() != site || !maps.Equal(e.Fields, text)
@@ -83,6 +84,7 @@ func (c *caseState) needsApprover(site identity.Site, text map[string]string) bo
 // until the verdict is given.
 func (ch *change) addVerdict(who Caller, in OpenRequest) {
 	hasVerdict := in.Text != "" && !in.Unverified
+	// The plan requires a verdict if it defines this kind of event. EN is the name under which a kind is stored.
 	needsVerdict := slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verificationRequested })
 	switch {
 	case needsVerdict && oneOf(ch.Kind, KindTicket, KindWarning):

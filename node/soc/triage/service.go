@@ -12,7 +12,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ErrUnknown means that this site has no alert of the group.
+// ErrUnknown means that this site has no alert of the group. A group holds the alerts of one rule between one source
+// and one target, raised at one site on one day.
 var ErrUnknown = errors.New("there is no such group of alerts at this site")
 
 // Alerts provides the alerts of a site and its subtree. Both methods pass groups of alerts to a callback, which takes
@@ -42,7 +43,8 @@ type Config struct {
 	IsRelay func(at identity.Site, address string) bool
 	// People lists the users at this site to whom a group may be handed.
 	People func() ([]Person, error)
-	Clocks func() ClockOffsets // nil: all clocks are correct
+	// Clocks returns how far the clocks of other sites are ahead of this site's. If it is nil, all clocks are correct.
+	Clocks func() ClockOffsets
 
 	// Systems returns a function that maps a site's addresses to their business systems. If it is nil, no system is
 	// known.
@@ -54,9 +56,9 @@ type Config struct {
 // Service lists groups and applies decisions. It is safe for concurrent use.
 type Service struct {
 	cfg    Config
-	recent recentGroups
-	older  storeCache
-	closed closedGroups
+	recent recentGroups // the groups of the last days, held in memory
+	older  storeCache   // reads older groups from the event store, and caches them briefly
+	closed closedGroups // tracks which of this site's own groups are closed
 
 	mu       sync.Mutex
 	statuses map[ID]*Status // cache for groups that were read; nil for those without acts
@@ -90,7 +92,7 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 		return Group{}, nil, err
 	}
 	// Another group between the same attacker and victim may show that this attempt succeeded. upgradeOutcomes then
-	// replaces the group with one whose outcome says so.
+	// replaces the group with one whose outcome says so. possibleProofs returns the groups that might show it.
 	if found.canStillSucceed() {
 		single := []*Group{found} // upgradeOutcomes returns its result by replacing slice elements
 		candidates, err := svc.possibleProofs(ctx, found)
@@ -130,7 +132,7 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 	switch {
 	case g != nil:
 		return g, nil
-	case err != nil && !errors.Is(err, ErrNoStore):
+	case err != nil && !errors.Is(err, ErrNoStore): // ErrNoStore means that this node keeps no event store
 		return nil, err
 	}
 	return nil, ErrUnknown

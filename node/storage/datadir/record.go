@@ -41,6 +41,9 @@ type record struct {
 
 // entry is the recorded state of one file. Time is its modification time in Unix nanoseconds. Some fields apply only to
 // an Immutable file, whose content never changes, or to a Database, which is a bbolt file.
+//
+// ZeroRuns helps to explain a changed checksum. A file that was fetched again is encrypted anew and is intact, whereas
+// a file whose blocks were zeroed has additional runs of zeros.
 type entry struct {
 	Size int64 `json:"size"`
 	Time int64 `json:"time"`
@@ -94,7 +97,7 @@ func readRecord(dir string) (newest *record, problems [2]string) {
 // save writes both copies of the record, and reports whether at least one is on disk. A failure is logged and retried
 // later, because a node must keep running on a full disk. The caller must hold mu.
 func (in *Inventory) save() bool {
-	in.publishLosses()
+	in.publishLosses() // copies in.rec.Losses to where they can be read without the lock
 	in.rec.Number++
 	text, err := json.Marshal(in.rec)
 	written := 0
@@ -110,7 +113,7 @@ func (in *Inventory) save() bool {
 	if err != nil && !in.saveFailed {
 		in.cfg.Logger.Warn("the inventory of the data directory could not be written", "error", err)
 	}
-	// After a failure the changes remain unsaved, and saveUrgently makes the next scan try again.
+	// After a failure the changes remain unsaved, and saveUrgently makes the next scan of the files try again.
 	in.saveFailed = err != nil
 	in.saveUrgently = err != nil
 	in.hasUnsavedChanges = err != nil

@@ -20,8 +20,8 @@ const (
 	// columnPart is the name of the part tag. The engine requires every tag to be stored as a field too. Users do not
 	// see that field, because its name begins with _stream, and every release hides such names from search results.
 	columnPart = logsql.PartField
-	// partKnown is the part tag of rows whose field names are all in the event dictionary. Every part tag has the same
-	// length, logsql.PartBytes.
+	// partKnown is the part tag of rows that have only the field names that are built into package event. Every part
+	// tag has the same length, logsql.PartBytes.
 	partKnown = "-------------"
 
 	streamNamesMax   = 1000 // hard limit on field names in a stream, and on fields in a row

@@ -64,6 +64,8 @@ func (m *Module) open(h *module.Host) error {
 	// The sweep is a cursor over the stored alerts. Each call of Next continues where the previous one stopped, and
 	// reports whether all alerts have now been read.
 	sweep := m.records.Reader.Sweep()
+	// Observations is the replicated store for observed data, and Docs is the store for users' decisions. AddSightings
+	// reports the machines that were seen in a cloud to the asset inventory.
 	m.svc = cloud.New(cloud.Config{
 		Site:          m.Site,
 		Node:          m.Config.Node,
@@ -102,7 +104,7 @@ func (m *Module) open(h *module.Host) error {
 		Order:   350,
 		Budget:  3 * time.Second,
 		Run:     m.svc.Run,
-		Restart: true,
+		Restart: true, // Run may be called again after a panic
 		Why:     "the last flows are still counted",
 	})
 	return nil
@@ -126,5 +128,6 @@ func (m *Module) recordCloud(ctx context.Context, b *event.Batch) error {
 		b.Event(i, &e)
 		evaluator.Event(&e)
 	}
+	// Wait until the appended logs are on disk. In a site of several nodes, a second node must have them too.
 	return m.events.Logs().Commit(ctx)
 }

@@ -33,10 +33,12 @@ type Intel interface {
 	IsPrivate(key string) bool
 	// GuardFunc returns a function that gives the reason why an indicator must not be used, or "".
 	GuardFunc() func(*claim.Claim) string
+	// Sightings returns how often and when the indicator's value has occurred at each site.
 	Sightings(key string) []threatintel.Sighting
 	Changed() <-chan struct{}
-	// Republish signs the site's catalogue of sources again, even if it has not changed. After a restore, the sites
-	// below may hold a version that this site has lost.
+	// Republish signs the site's catalogue again, even if it has not changed. The catalogue is the policy that lists
+	// the site's intelligence sources for the sites below. After a restore, they may hold a version that this site has
+	// lost.
 	Republish(context.Context) error
 }
 
@@ -203,6 +205,7 @@ func expiryCheckTick() int64 { return time.Now().UnixNano() / int64(expiryCheckI
 func (s *Service) Run(ctx context.Context) {
 	l := &leader{Service: s, positions: map[string]uint64{}, lastInputs: map[string]any{}}
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: expiryCheckInterval}
+	// reported holds, for each policy, the last status that was sent to its issuer.
 	reported := map[issue.Key]issue.Report{}
 	failing := false // whether the previous round failed; only the first failure in a row is logged
 	for ctx.Err() == nil {
@@ -220,9 +223,11 @@ func (s *Service) Run(ctx context.Context) {
 			intelChanged = s.cfg.Intel.Changed()
 			verdictsChanged = s.cfg.Triage.Changed()
 			treeChanged = s.cfg.Tree.Changed()
+			// Unlike policiesChanged, this also signals a change in whether a site or node has applied a policy.
 			policyStateChanged = s.cfg.Policies.Ledger.Watch()
 			err = errors.Join(err, l.work(ctx))
 		}
+		// ErrChanged is only a conflict with a concurrent write, so the round is retried without a warning.
 		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, docstore.ErrChanged) {
 			s.cfg.Logger.Warn("intelligence sharing failed and will be retried", "error", err)
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // Evaluation is the result of checking a URL once, without a baseline (a known-good version to compare with). Each of
-// its Signs is one indication of a problem.
+// its Signs is one indication of a problem. Trace lists the requests that the page made in the browser.
 type Evaluation struct {
 	URL        string         `json:"url" doc:"where the redirects ended"`
 	Verdict    string         `json:"verdict" enum:"harmful,suspicious,clean,unknown"`
@@ -27,7 +27,7 @@ type Evaluation struct {
 // Evaluate runs every check that needs no baseline.
 func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	answer := c.Get(ctx)
-	view := c.Read(ctx, answer)
+	view := c.Read(ctx, answer) // the parsed page, with the signs that were found in it
 	result := Evaluation{URL: webpage.Clip(answer.URL.String()), Title: view.Page.Title, Verdict: "clean"}
 	// A URL that serves a document is checked as an attachment. Otherwise, if a server answered, run the page checks.
 	isDocument := answer.Status/100 == 2 && !isPage(answer) && !textextract.IsText(answer.Body) &&
@@ -77,7 +77,7 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	return result
 }
 
-// Mask redacts personal numbers in signs, in place.
+// Mask redacts personal identifiers, such as identity numbers, in signs. It changes the signs in place.
 func Mask(signs []webpage.Sign) []webpage.Sign {
 	for i, s := range signs {
 		signs[i].Why, signs[i].WhyZH, signs[i].Subject = personal.Redact(s.Why), personal.Redact(s.WhyZH),

@@ -44,7 +44,8 @@ func New(
 	intel *threatintelmod.Module, vulns *vulnmgmtmod.Module,
 ) *Module {
 	m := &Module{tree: tree, policy: policy, enrich: enrich, intel: intel, vulns: vulns}
-	// Tell threat intelligence that the monitored URLs belong to this organization.
+	// Tell threat intelligence that the monitored URLs belong to this organization. It rejects indicators that would
+	// match this site's own hosts.
 	m.intel.OwnValueSources = append(m.intel.OwnValueSources, m.monitoredURLs)
 	return m
 }
@@ -56,8 +57,12 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
+	// Loopback allows websites on this machine.
 	network := fetch.Network{IsInternal: m.enrich.InHomeNet, Loopback: m.Config.Websites.Loopback}
+	// A permit authorises the scanning of a target. Permits are kept in the node's document store, m.Documents().
 	permits := scanpermit.New(m.Documents())
+	// The Documents field is unrelated to that store. It gives access to this site's website policies, through m.Read
+	// and m.Write. Observations is the replicated store for the results of checks.
 	m.Service, err = website.New(website.Config{
 		Site:         m.Site,
 		Tree:         &m.Lineage,
@@ -141,12 +146,13 @@ func (m *Module) isKnownMalicious(url string) bool {
 	})
 }
 
-// Read implements website.Documents.
+// Read implements website.Documents. It returns the newest text and version of a policy that this site has issued.
 func (m *Module) Read(name string) ([]byte, uint64, error) {
 	return m.policy.ReadOwn(policy.KindWebsites, name)
 }
 
-// Write implements website.Documents.
+// Write implements website.Documents. It issues the next version of a policy, and fails if the version replaces is not
+// the newest one.
 func (m *Module) Write(ctx context.Context, name string, body []byte, replaces uint64) error {
 	return m.policy.ReplaceOwn(ctx, policy.KindWebsites, name, body, replaces)
 }

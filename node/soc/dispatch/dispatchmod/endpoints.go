@@ -80,7 +80,8 @@ var WriteDutyNote = api.Endpoint[api.Body[DutyLine], struct{}]{
 	Summary: "Write into the log, hand over, take over",
 }
 
-// FinishDutyNote marks a handover note, a task that was passed on to the next shift, as done.
+// FinishDutyNote marks a handover note, a task that was passed on to the next shift, as done. The input holds the
+// note's ID and a remark.
 var FinishDutyNote = api.Endpoint[remarkInput, struct{}]{
 	Method:  "POST",
 	Path:    RouteDutyNoteDone,

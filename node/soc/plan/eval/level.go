@@ -10,6 +10,7 @@ import (
 // none. The emergency plan lists the deciding kinds of event in Levels.DecidedBy. Levels are numbered from 1, the most
 // severe.
 func (ev *evaluator) decidedLevel(i int) plan.Level {
+	// The evaluator embeds the plan. ev.Level is the plan's lookup of a level by its key or name.
 	for ; i >= 0; i-- {
 		if l, ok := ev.Level(ev.events[i].Attrs["level"]); ok && ev.matchesAny(ev.Levels.DecidedBy, i) {
 			return l
@@ -31,6 +32,7 @@ func (ev *evaluator) advisedRow(tables []plan.Table, i int) *plan.Row {
 	}
 	var mostSevere *plan.Row
 	for _, t := range tables {
+		// A table selects its first row whose conditions all hold.
 		row := t.Row(func(c plan.Cond) bool { return ev.conditionsHold([]plan.Cond{c}, i) })
 		if row != nil && (mostSevere == nil || row.Level < mostSevere.Level) {
 			mostSevere = row
@@ -93,8 +95,8 @@ func (ev *evaluator) levelChange(e *Event, i int) string {
 }
 
 // ruleLevel returns the level that applies to a rule of the plan that event i has started. Normally this is the case's
-// level after the event at index now. If event i is a warning, it is the level that the plan assigns to the warning's
-// colour.
+// level after the event at index now. Warnings are graded by colour instead, so if event i is a warning, it is the
+// level that the plan assigns to that colour.
 func (ev *evaluator) ruleLevel(i, now int) plan.Level {
 	if i >= 0 && isWarning(ev.events[i].Kind) {
 		return ev.colourOf(i).Level

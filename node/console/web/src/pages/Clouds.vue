@@ -24,7 +24,8 @@ import { translateServerText } from '../words/node'
 
 /**
  * Cloud activity of the last 24 hours, grouped by platform, tenant or VPC. The four views are kinds of traffic: at the
- * boundary, within a VPC, between VPCs, and management. A unit's users see only their own tenants.
+ * boundary, within a VPC, between VPCs, and management. The users of a unit (a supervised organisation) see only their
+ * own tenants. The tabs are shown only to users with the right "look", who may view the whole site.
  *
  * In `Stats`, `alerts` counts by severity with critical first, and `public` counts public instances. `unread` means
  * that the cloud's API could not be read the last time. `data.rough` means that not everything is counted.
@@ -54,6 +55,7 @@ const narrowedTo = computed(() =>
   groupings.flatMap((by) => data.value?.[by] ?? []).find((stats) => stats.key === filter.within),
 )
 // The table lists the severities with critical first. The chart takes its series and values in the reverse order.
+// A tone is the colour of a severity.
 const series = computed(() => levelTones.map((tone, i) => ({ tone, name: t(`severity.${i + 1}`) })))
 const bars = computed(
   () => data.value?.hours.map((h) => ({ label: formatTimeOfDay(h.at), values: [...h.levels].reverse() })) ?? [],

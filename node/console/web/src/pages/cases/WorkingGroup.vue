@@ -12,6 +12,9 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
  * The roles in charge of an incident, and the members of its working group with their phone numbers. Staff of the
  * security centre can add a member by hand, or from a register: a list that the emergency plan requires the site to
  * keep.
+ *
+ * The roles in charge form a body. The emergency body leads during an emergency response, and the standing body at
+ * other times. Roles and the names of registers (`what`) are bilingual terms of the plan.
  */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()

@@ -27,10 +27,11 @@ import Pager from '../dispatch/Pager.vue'
  */
 const { t } = useI18n()
 const isStaff = hasRight('alerts')
-const states = ['open', 'contained', 'cleaned', 'false'] as const
+const states = ['open', 'contained', 'cleaned', 'false'] as const // 'false' is a false positive
+// `scope` selects a part of the tree of sites, and `codes` lists the sites in it.
 const { scope, codes } = useScope()
 const filter = reactive({
-  certainty: useEnumParam('certainty', ['', ...certainties]),
+  certainty: useEnumParam('certainty', ['', ...certainties]), // compromised, highly suspect or suspect
   state: useEnumParam('state', ['', ...states]),
   kind: useParam('kind'),
   q: useParam('q'),

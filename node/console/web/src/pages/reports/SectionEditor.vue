@@ -17,7 +17,8 @@ import { displayName } from '../../words/node'
  * stored it.
  *
  * The text can contain placeholders such as `{name}`, which show the report's statistics (`report.numbers`). Typing `#`
- * suggests them. If `linked` is set, each value links to the records behind it.
+ * suggests them. If `linked` is set, each value links to the records behind it. The link is built from the report's
+ * full statistics, in which the value's `measure` names one count.
  */
 const { report, section } = defineProps<{
   report: Report

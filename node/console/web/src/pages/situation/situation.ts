@@ -31,9 +31,11 @@ export function useSituation() {
   )
 
   const hasSitesBelow = computed(() => !alone.value && !!site.value?.children.length)
+  // The "land" is the geographic map of a site. It is shown only if there are sites below.
   const siteMap = useLand(() => site.value?.site)
   const land = computed(() => (hasSitesBelow.value ? siteMap.value : null))
-  // A place describes one child site for display. Its number of compromised hosts is added here.
+  // A place describes one child site for display. Its number of compromised hosts is added here, from the region with
+  // the same site code. The second argument of `placesBelow`, the alert statistics, is left out.
   const places = computed(() => {
     if (!site.value || !hasSitesBelow.value) return []
     const regions = summary.data.value?.regions
