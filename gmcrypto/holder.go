@@ -55,6 +55,7 @@ type softwareHolder struct{ k *PrivateKey }
 func (softwareHolder) Module() string { return "" }
 
 func (s softwareHolder) Sign(identity, msg []byte) ([]byte, error) {
+	// The option true selects standard SM2 signing, which takes the whole message and hashes it with the identity.
 	return s.k.key.Sign(rand.Reader, msg, sm2.NewSM2SignerOption(true, identity))
 }
 

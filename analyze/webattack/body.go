@@ -110,6 +110,7 @@ func (s *scanner) scanJSON(text string) bool {
 		s.inJSONArray = wasInArray
 	}()
 	var lastPunct byte // the last punctuation character
+	// s.budgetLeft limits the work for one request. Each scanned value reduces it by its length and a fixed cost.
 	for i := 0; i < len(text) && s.budgetLeft >= 0; i++ {
 		switch c := text[i]; {
 		case c == '"' || c == '\'':

@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// appendHTTP appends the http object.
+// appendHTTP appends the "http" object of an event in EVE JSON, Suricata's log format.
 func appendHTTP(b []byte, t *http.Transaction) []byte {
 	req, resp := &t.Request, &t.Response
 	b = append(b, `,"http":{`...)
@@ -38,7 +38,7 @@ func appendHTTP(b []byte, t *http.Transaction) []byte {
 			}
 		}
 	}
-	b = appendUint(b, "length", resp.Body.Wire)
+	b = appendUint(b, "length", resp.Body.Wire) // the body's size on the wire, before decoding
 	return append(b, '}')
 }
 

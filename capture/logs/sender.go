@@ -31,7 +31,9 @@ type Sender struct {
 	lastLookup atomic.Int64 // when an input last looked the sender up in the table of senders
 	longestGap atomic.Int64 // longest pause between lines, halved every day
 
-	tag atomic.Uint64 // a number that the input attaches to the next line, to recognize its receipt; see SetTag
+	// tag is a number with which the input identifies the next line. After a crash, the input asks which tags were
+	// stored, and skips those lines when it reads them again; see Receipts.
+	tag atomic.Uint64
 
 	finite    atomic.Bool // it is expected to end, so silence is not reported
 	evicted   atomic.Bool // it was removed from the node's table of senders

@@ -64,7 +64,8 @@ func (h *Heartbeat) State() HeartbeatState {
 
 // Run maintains a session, reconnecting as needed, until ctx ends. It then returns nil.
 func (h *Heartbeat) Run(ctx context.Context) error {
-	// Keep runs the first function repeatedly, with backoff, and passes each session's error to the second.
+	// Keep runs the first function repeatedly, with backoff, and passes each session's error to the second. The
+	// backoff is reset after a session in which the parent answered.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		answered, err := h.runSession(ctx)
 		h.mu.Lock()
@@ -76,7 +77,7 @@ func (h *Heartbeat) Run(ctx context.Context) error {
 		h.state.Err = err
 		return answered, err
 	}, func(err error) {
-		if !wire.Ended(err) {
+		if !wire.Ended(err) { // a normal close by either side needs no warning
 			h.cfg.Logger.Warn("heartbeat: session ended, will open another", "err", err)
 		}
 	})
@@ -92,7 +93,7 @@ func (h *Heartbeat) runSession(ctx context.Context) (answered bool, err error) {
 	}
 	// Close the stream when ctx ends or this function returns.
 	defer wire.Bind(ctx, conn)()
-	c := wire.NewSmallConn(conn)
+	c := wire.NewSmallConn(conn) // small buffers suffice, because the session is mostly idle
 	tick := time.NewTicker(wire.HeartbeatEvery)
 	defer tick.Stop()
 	var lastSent *wire.Summary

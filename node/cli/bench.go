@@ -36,12 +36,15 @@ other machines: docs/bench-ledger.md.
 	}
 }
 
+// runBenchLedger measures the ledger, the site's replicated state. Records are first committed to the state database,
+// state.db, and are later archived in files called segments.
 func runBenchLedger(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
 	records := f.Int("records", 1_000_000, "alerts")
 	parentDir := f.String("dir", "", "directory for the site's data")
 	capture := f.String("pcap", "", "capture whose alerts are varied")
 	ruleFile := f.String("rules", "", "rules that raise them")
+	// The command takes no positional arguments.
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -127,6 +130,8 @@ during merges. Results from other machines: docs/bench-store.md.
 	}
 }
 
+// runBenchStore measures the event store. Each ratio is the cost of an operation through the store's client, divided by
+// its cost on the bare engine, which receives requests that are already encoded and whose responses are discarded.
 func runBenchStore(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
 	rows := f.Int("rows", 1_000_000, "events")

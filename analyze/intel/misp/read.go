@@ -205,6 +205,7 @@ func (r *reader) readAttribute(n *node, parent threat.Object) {
 	value := n.Text("value")
 	forDetection := n.Bool("to_ids")
 	if kind == "" || value == "" {
+		// Unlike node.Skip, the collection's Skip records a loss.
 		r.collection.Skip(r.losses, "attribute", "has no type or no value", n.Peek("uuid"))
 		return
 	}
@@ -247,6 +248,7 @@ func (r *reader) readAttribute(n *node, parent threat.Object) {
 		parent.Append("object_refs", o.ID())
 	}
 	for _, cluster := range r.readGalaxies(n) {
+		// The empty seed makes Relate derive the relationship's ID from its source, type and target.
 		link := threat.Relate("", o.ID(), "related-to", cluster)
 		link["modified"] = o["modified"]
 		r.add(link)

@@ -86,6 +86,7 @@ func readQualysXML(r *reader, top *node) {
 	}
 	// Rename each <KEY value="X"> to <X>, so that a path can select it.
 	nameByKey(top.All("SCAN/HEADER/KEY"), "value")
+	// A scan whose status is given, but is not FINISHED, counts as failed.
 	r.checkFinished(top.Text("SCAN/HEADER/STATUS"), "FINISHED")
 	// The glossary describes each test once. Results refer to a test by its QID (Qualys ID). Peek, which reads that ID
 	// below, is like Text but does not mark the element as read.

@@ -50,6 +50,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 	if err != nil {
 		return err
 	}
+	// A Windows event log is binary, and is followed separately from text files.
 	if evtx.Is(head) {
 		return f.addEventLog(e)
 	}
@@ -78,6 +79,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 		return err
 	}
 	f.followed[e.ID] = s
+	// The saved position is out of date and lacks this file, so it must be saved before any line is emitted.
 	f.dirty = true
 	f.hasUnsavedFile = true
 	return nil
@@ -215,7 +217,7 @@ func (f *follower) checkNotCopy(s *followedFile, part *filePart, head []byte) er
 		// If the other file no longer matches its own mark, the original was just truncated. The copy may have grown
 		// since it was examined, so both must be discovered again.
 		if ok, err := otherPart.matches(other.file); err == nil && !ok {
-			f.forget(other)
+			f.forget(other) // stops following it and retires its marks
 			return errReplaced
 		}
 	}

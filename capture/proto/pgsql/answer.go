@@ -16,6 +16,7 @@ var authNames = [...]string{"", "", "kerberos", "password", "crypt", "md5", "scm
 func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdict {
 	const typeAndLengthBytes = 5
 	b := f.Bytes
+	// p.encryption and p.login hold the transaction of an encryption request or a login that is still in progress.
 	if t := p.encryption; t != nil {
 		p.encryption = nil
 		if b[0] != 'E' {
@@ -25,9 +26,9 @@ func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdi
 			switch b[0] {
 			case 'S':
 				c.Next = flow.AppTLS
-				return proto.Restart
+				return proto.Restart // another protocol follows on this connection
 			case 'G':
-				return proto.Stop
+				return proto.Stop // the rest is encrypted, so parsing ends
 			}
 			return proto.Continue
 		}
@@ -51,7 +52,7 @@ func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdi
 // handleAuthMessage handles a server message during the login: an authentication request ('R', whose code 0 is success
 // and 10 is SASL), ParameterStatus ('S'), ErrorResponse ('E') or ReadyForQuery ('Z').
 func (p *Parser) handleAuthMessage(t *Transaction, serverType byte, body []byte) {
-	t.Answering = true
+	t.Answering = true // the response has begun
 	r := wire.NewReader(body)
 	switch serverType {
 	case 'R':
@@ -80,6 +81,7 @@ func (p *Parser) handleAuthMessage(t *Transaction, serverType byte, body []byte)
 		p.finishLogin(t)
 		return
 	}
+	// Record that the server's side of the transaction has advanced, so that it is inspected again.
 	t.Touch(flow.ToClient)
 }
 

@@ -158,6 +158,7 @@ func (c *accountCommand) auditText() string {
 	if c.Groups != nil {
 		parts = append(parts, "groups "+cmp.Or(joinWithCommas(c.Groups), "none"))
 	}
+	// Source names the external authenticator of an account that has no local password.
 	if c.Source != "" {
 		parts = append(parts, "from "+c.Source)
 	}

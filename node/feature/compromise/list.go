@@ -77,7 +77,7 @@ func (h *Host) Label() Text {
 }
 
 // PublicLabel returns the Chinese text of Label. If the host has an address but is not in the asset directory, its name
-// is left out.
+// is left out, because a discovered host name may name a person and the label is used in reports that leave the site.
 func (h *Host) PublicLabel() string {
 	public := *h
 	if !h.Registered && h.Address != "" {
@@ -195,7 +195,8 @@ func (svc *Service) EachCompromised(scope string, visit func(site identity.Site,
 	return svc.read(func(ix *index) {
 		for _, h := range ix.hosts {
 			v := &h.verdict
-			// The address of a relay, such as a proxy, is not that of the compromised host.
+			// Each entry's record holds the findings about one of the host's addresses or names. The address of a
+			// relay, such as a proxy, is not that of the compromised host.
 			isRelay := h.entries[0].record().BehindRelay
 			if v.certainty == Compromised && !v.state.IsClosed() && !isRelay && svc.isVisible(h, triage.Scope(scope)) {
 				visit(h.site, h.address(), h.loggedName())
@@ -261,6 +262,7 @@ func (h *host) address() netip.Addr {
 	return netip.Addr{}
 }
 
+// loggedName returns the host's name as its logs give it, or "" if they give none.
 func (h *host) loggedName() (name string) {
 	for _, e := range h.entries {
 		name = cmp.Or(name, e.record().Name)
@@ -276,6 +278,7 @@ func (h *host) asset(views directories) *directory.Asset {
 	return nil
 }
 
+// isImportant reports whether an asset is critical information infrastructure (CII) or is rated at least important.
 func isImportant(a *directory.Asset) bool {
 	return a != nil && (a.CII || a.Importance == directory.Important || a.Importance == directory.EspeciallyImportant)
 }
@@ -284,10 +287,12 @@ func isImportant(a *directory.Asset) bool {
 func (svc *Service) setLabels(out *Host, h *host, views directories) {
 	first := h.entries[0].record()
 	out.HostName = h.loggedName()
+	// For a host of this site, fall back on a discovered name. Subject is the address or name by which the alerts
+	// identify the host.
 	if out.HostName == "" && h.site == svc.cfg.Site {
 		out.HostName = svc.cfg.Hosts.Identify(first.Subject).Name
 	}
-	out.Name = cmp.Or(first.Asset, out.HostName)
+	out.Name = cmp.Or(first.Asset, out.HostName) // Asset is the asset name that came with the alerts
 	address := h.address()
 	if !address.IsValid() {
 		return

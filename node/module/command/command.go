@@ -45,7 +45,7 @@ type Env struct {
 
 	Terminal bool // for tests: treat all three streams as a terminal
 
-	session *session
+	session *session // state shared by all copies of one command's Env
 }
 
 // Getenv returns the value of an environment variable, or "" if it is not set.

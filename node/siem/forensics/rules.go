@@ -75,6 +75,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	if text, known := r.texts[id]; known {
 		return text, nil
 	}
+	// In each case, cmp.Or keeps the first text that is found.
 	switch id.Detector {
 	case alert.Signature:
 		err = r.eachSignature(ctx, func(parsed *rule.Rule) {
@@ -85,7 +86,6 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 			}
 		})
 	case scenario.Name:
-		// Here and in the other cases, cmp.Or keeps the first text that is found, because text is then no longer empty.
 		err = r.eachBody(ctx, policy.KindScenario, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
 	case alert.Sigma:
 		err = r.eachBody(ctx, policy.KindSigma, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
@@ -208,8 +208,8 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, evidence *api.A
 	}
 	p := pipeline.New(pipeline.Config{
 		IgnoreChecksums: true,
-		Midstream:       true,
-		Repairs:         pipeline.AllRepairs(),
+		Midstream:       true,                  // follow TCP sessions whose start is missing
+		Repairs:         pipeline.AllRepairs(), // compensate for capture faults, as a node does by default
 	}, inspectors, nil)
 	defer p.Close()
 	if err := p.Run(ctx, source.PcapBytes(req.Packets, evidence.Capture)); err != nil || explainer == nil {

@@ -31,6 +31,7 @@ func (s *Service) setPeers() []*peer {
 	}
 	if !slices.Equal(peers, s.peers) {
 		s.peers = peers
+		// Wake the goroutines that wait for a change of peers, and the loops that repair and restore copies.
 		s.broadcastLocked()
 		notify(s.wakeRepair)
 		notify(s.wakeRestore)
@@ -41,7 +42,7 @@ func (s *Service) setPeers() []*peer {
 // watchPeers runs pollPeer for every other node of the site.
 func (s *Service) watchPeers(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
-	pollers := task.Group{Stop: cancel}
+	pollers := task.Group{Stop: cancel} // if one poller panics, Stop ends the others
 	defer pollers.Wait()
 	defer cancel()
 	running := map[*peer]context.CancelFunc{}

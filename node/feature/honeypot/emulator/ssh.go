@@ -54,6 +54,7 @@ func serveSSH(s *session) {
 	if err != nil {
 		return
 	}
+	// If one goroutine panics, Stop closes the connection, so that the others return.
 	tasks := task.Group{Stop: func() { _ = conn.Close() }}
 	defer tasks.Wait()
 	tasks.Go(func() {

@@ -21,12 +21,15 @@ const (
 	RouteHoneypotReport      = RouteHoneypotReports + "/{id}"
 )
 
+// honeypotRoutes registers the honeypot API. The case engine is needed only for the route that prints a report, where
+// it identifies the caller.
 func honeypotRoutes(router *api.Router, svc *honeypot.Service, engine casesmod.CasesPort) {
 	const tag = "decoys"
 	type printInput struct {
 		ID     string `path:"id" maxLength:"64"`
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
+	// HandleStored registers a handler for a declared endpoint, and converts the document store's errors to API errors.
 	api.HandleStored(router, tag, Honeypots,
 		func(context.Context, *api.NoInput) ([]honeypot.Honeypot, error) { return svc.Honeypots() })
 	api.HandleStored(router, tag, SetHoneypot,

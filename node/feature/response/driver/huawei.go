@@ -52,8 +52,9 @@ func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err
 }
 
 // findSteps returns the Find steps of the job's action (j.Act): the read-only requests that look up the values that the
-// action needs. For a quarantine on Huawei Cloud, the search for the port is narrowed to the subnet of the device's VPC
-// that contains the target address.
+// action needs. A quarantine is an action that moves a machine into a security group that isolates it. For a quarantine
+// on Huawei Cloud, the search for the port is narrowed to the subnet of the device's VPC that contains the target
+// address.
 func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, error) {
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
 	portSearch := slices.IndexFunc(steps, func(step Step) bool {

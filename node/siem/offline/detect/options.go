@@ -31,8 +31,8 @@ type settings struct {
 	externalNet       string
 	vars              map[string]string
 	validateChecksums bool
-	midstream         bool
-	asyncOneSide      bool
+	midstream         bool // follow TCP sessions whose start is missing
+	asyncOneSide      bool // follow TCP sessions of which one direction is missing
 	// repairs selects the capture faults to compensate for.
 	repairs        pipeline.Repairs
 	builtin        bool
@@ -41,16 +41,16 @@ type settings struct {
 	reputation     []string
 	indicators     []string
 	yara           []string
-	stateDir       string
+	stateDir       string          // where the rules' data sets are kept between runs
 	digests        map[string]bool // the kinds of file digest that the rules need
-	eve            string
+	eve            string          // the file for events in Suricata's EVE JSON format; "-" is standard output
 	eveTypes       eve.Types
 	evePayload     bool
 	evePacket      bool
-	evidenceDir    string
-	extractDir     string
+	evidenceDir    string // receives a capture of each alert's flow
+	extractDir     string // receives the files that were transferred in the traffic
 	statsInterval  time.Duration
-	topRules       int
+	topRules       int // how many rules the summary lists
 }
 
 // workersMax exceeds the useful number of workers on any supported machine.

@@ -46,7 +46,7 @@ func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) 
 			for doc, status := range statuses {
 				f := api.DriftFinding{
 					Site:     site,
-					Node:     wire.Clip(node.Node),
+					Node:     wire.Clip(node.Node), // Clip shortens remote text and makes it safe to display
 					Document: issue.KeyOf(doc.Newest()).String(),
 				}
 				f.Finding, f.Detail = findDrift(doc, status, site, node)

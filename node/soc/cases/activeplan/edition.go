@@ -101,7 +101,8 @@ func Unpack(packed []byte, want string) (*Edition, error) {
 	return readTextChain(bytes.SplitN(all, []byte{0}, textsMax))
 }
 
-// readTextChain parses texts[0] as a plan that is based on texts[1], and so on.
+// readTextChain parses texts[0] as a plan that is based on texts[1], and so on. It fails if a plan names a base whose
+// text is missing.
 func readTextChain(texts [][]byte) (*Edition, error) {
 	if len(texts) == 0 {
 		return nil, errors.New("it did not come with the plan")

@@ -19,7 +19,8 @@ import (
 )
 
 // List writes a table of cases, each with its next deadline. A case is an incident, a ticket or a warning that is
-// handled according to an emergency plan. A unit is a monitored organisation.
+// handled according to an emergency plan. A unit is a monitored organisation. The column "late" counts the deadlines
+// that were met late or are overdue.
 //
 // In column titles, a trailing ">" aligns the column to the right, and a trailing "…" lets it be truncated.
 func List(w io.Writer, rows []cases.Row) error {
@@ -35,9 +36,10 @@ func List(w io.Writer, rows []cases.Row) error {
 	return t.Print(p.w)
 }
 
-// Punctuality writes a table of how punctually each authority or unit has reported its incidents. The columns "false"
-// and "withheld" count reports that a higher site found to be false or concealed. The column "in" lists the newest
-// cases with such faults.
+// Punctuality writes a table of how punctually each authority or unit has reported its incidents. A "delayed" report
+// was sent in time but received after the deadline, whereas a "late" one was sent after it. The columns "false" and
+// "withheld" count reports that a higher site found to be false or concealed. The column "in" lists the newest cases in
+// which the reporting was at fault.
 func Punctuality(w io.Writer, rows []cases.ReportingStats) error {
 	p := printerFor(w)
 	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")

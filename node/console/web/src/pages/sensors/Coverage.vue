@@ -14,8 +14,9 @@ type Probe = Schemas['ProbeState']
 type Area = Schemas['AreaCoverage']['area']
 
 /**
- * Assigns probes (capture sources) to the network areas that they monitor. It covers this site, and those regions
- * below it that have only probes.
+ * Assigns probes to the network areas that they monitor, such as a region's government cloud. A probe is a captured
+ * interface of this site, or a child site that only monitors. A region is a province, city or county. The page shows
+ * this site's region and the regions of those child sites.
  */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/coverage', o)), { every: 5000 })

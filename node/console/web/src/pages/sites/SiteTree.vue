@@ -18,7 +18,10 @@ const input = ref<HTMLInputElement>()
 const filter = ref('')
 const isLarge = computed(() => allSites(root).length > 20)
 
-/** Ranks a site: 3 if it is offline, 2 if it has a backlog, 1 if a site below it is offline, and otherwise 0. */
+/**
+ * Ranks a site: 3 if it is offline, 2 if it has a backlog, 1 if a site below it is offline, and otherwise 0. The state
+ * "well" means that the site's link is up and has no backlog.
+ */
 function problemRank(s: TreeSite): number {
   const state = stateOf(s)
   if (state === 'offline') return 3
