@@ -238,12 +238,13 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 	if f != nil && f.App.Known() {
 		a.Proto += "/" + f.App.String()
 	}
+	// The worker's match belongs to this trace if no step failed, or only a condition on stored state did.
 	a.Matched = e.matched && t.mayHaveMatched()
 	if a.Matched {
 		a.Alerted = e.alerted
 		a.Steps = e.stepsWithOutcome(t, a)
-		// Otherwise, if no step of the trace failed, explain why the worker still found no match.
 	} else if t.failedStep() == nil {
+		// No step of the trace failed, so explain why the worker still found no match.
 		a.Steps = append(a.Steps, ExplainStep{
 			What:   "all of it holds here",
 			Detail: "but the rule is not due yet: more of the buffer may come, or it has matched on this side before",

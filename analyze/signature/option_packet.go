@@ -156,7 +156,7 @@ func isPacketTooBig(p *packet.Packet) bool {
 // directly instead.
 func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
 	b.out.needsRealPacket = true
-	b.out.wantsPacket = true
+	b.out.wantsPacket = true // the rule's payload keywords inspect single packets
 	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return test(w.pkt) })
 }

@@ -38,6 +38,7 @@ func (l *Logger) writeAlert(a *Alert, p *packet.Packet, f *flow.Flow, dir flow.D
 	b = appendUint(b, "gid", uint64(a.GID))
 	b = appendUint(b, "signature_id", uint64(a.SID))
 	b = appendUint(b, "rev", uint64(a.Rev))
+	// WireText appends a JSON string, and escapes invalid UTF-8 as Suricata does.
 	b = jsontext.WireText(appendKey(b, "signature"), a.Signature)
 	b = jsontext.WireText(appendKey(b, "category"), a.Category)
 	b = appendUint(b, "severity", uint64(max(a.Severity, 0)))

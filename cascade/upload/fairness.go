@@ -10,8 +10,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// usageDecayBytes makes old uploads count less. When the usage of one child site exceeds it, the usage counts of all
-// children are halved.
+// usageDecayBytes makes old uploads count less. A child site's usage is the number of its bytes that this session has
+// recently uploaded. When the usage of one child exceeds usageDecayBytes, the usage of every child is halved.
 const usageDecayBytes = 16 << 20
 
 // chargeChild adds uploaded bytes to a child's usage.
@@ -49,6 +49,7 @@ func (s *session) sendFairShare() (progressed bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	// The plan collects the batches and announcements to send, and writePlan then sends them to the parent.
 	var p sendPlan
 	for _, stream := range s.starvedStreams(&p, states) {
 		if err := s.continueStream(&p, stream); err != nil {
@@ -76,6 +77,7 @@ func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (li
 		}
 		hasUnsentRecords := state.Ends.Last() > stream.parentEnds.Last()
 		belowMaxUsage := s.recentBytesByChild[stream.child] < maxUsage
+		// Batches may be sent only in phaseReady, which begins when the parent has listed its branches.
 		if stream.phase == phaseReady && hasUnsentRecords && belowMaxUsage {
 			list = append(list, stream)
 		}
@@ -102,6 +104,7 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 		s.mu.Lock()
 		resumeAt, canResume := stream.resumePoint()
 		belowMaxUsage := s.recentBytesByChild[stream.child] < s.maxChildUsage()
+		// sourceFairShare identifies the batches sent from here, which have their own limit within the window.
 		maySend := canResume && stream.phase == phaseReady && s.windowHasSpace(sourceFairShare) && belowMaxUsage
 		s.mu.Unlock()
 		if !maySend {
@@ -117,6 +120,8 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 			s.mu.Unlock()
 			return nil
 		}
+		// planEntry adds the entry to p as a batch if the parent lacks it. It uses the map to cache this site's
+		// branches of each stream.
 		emptyBranchCache := map[journal.Stream]journal.Ends{}
 		windowFull, err := s.planEntry(p, entry, sourceFairShare, emptyBranchCache)
 		resumeAfterPlanning, _ := stream.resumePoint()

@@ -93,10 +93,13 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	}
 	e.Printf("%s is restored as it was at %s, with %d segments\n", r.Site, beijing.Format(r.DataAsOf, time.DateTime),
 		r.Segments)
+	// Observations are the site's findings, such as discovered assets and vulnerabilities.
 	e.Printf("taken over: %d observations, %d files, %d settings\n", r.Observations, r.Files, r.Settings)
 	if err := printRestoreResult(e, r, cfg.Data); err != nil {
 		return err
 	}
+	// The parent site sends back the data that it has received since the backup. A filing is a reported change of a
+	// unit, person or asset.
 	if r.Parent != "" {
 		e.Printf("from %s, once it is reached: later cases, triage decisions, observations and filings; accounts are stopped and sites revoked again\n",
 			r.Parent)
@@ -161,6 +164,7 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if !*f.JSON {
+		// Index is the last entry of the Raft log that this node has applied.
 		e.Printf("%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n",
 			r.Site, r.Node, r.Index, beijing.Format(r.DataAsOf, time.DateTime))
 	} else {

@@ -29,6 +29,8 @@ func TooLong(text []byte) bool {
 	if bytes.Count(text, []byte("\n"))+countSeparators(text) < threat.ObjectsMax {
 		return false
 	}
+	// A label is the meaning of a word or heading that introduces values, such as "malicious domain". The parser caches
+	// labels, because lines repeat them.
 	labels := labelCache{}
 	rows := 0
 	preambleLines := 0
@@ -39,8 +41,8 @@ func TooLong(text []byte) bool {
 		case rows == 0 && preambleLines < preambleMax &&
 			!labels.holdsValue(string(line[:min(len(line), lineBytesMax)])):
 			preambleLines++
-			// The line is a list of several values, each of which counts as a row.
 		case countSeparators(line) > 0 && bytes.IndexFunc(line, outsideList) < 0:
+			// The line is a list of several values, each of which counts as a row.
 			rows += 1 + countSeparators(bytes.TrimRight(line, listSeparators))
 		default:
 			rows++
@@ -223,7 +225,7 @@ func (l *listReader) readLine(line, rest string) {
 		l.readHeading(line, p)
 		return
 	}
-	l.reportPhrase("line", p)
+	l.reportPhrase("line", p) // records the parts of the line that were not accepted as values
 	// A line that begins with a label for the attacker (p.leadingLabel) ends a section of victims.
 	if p.leadingLabel.role == hostile && l.section.role == bystander {
 		l.section = label{}
@@ -234,6 +236,7 @@ func (l *listReader) readLine(line, rest string) {
 		marks = append(marks, sharingMark{tlp: threat.MarkOfTag(comment[1:]), text: comment})
 	}
 	for _, x := range p.values {
+		// AnyOf returns the STIX pattern that matches x. The indicator's ID is derived from that pattern.
 		o := threat.New("indicator", threat.AnyOf(x))
 		l.applyMarks(o, marks)
 		l.readFields(o, fields)
@@ -262,18 +265,18 @@ func (l *listReader) readHeading(line string, p phrase) {
 	case !announcesValue && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
 		l.skip("line", reasonInvalidValue, line)
 		return
-		// A short heading begins a section of victims or contacts.
 	case nameLabel.role == bystander && len(name) <= headingBytesMax:
+		// A short heading begins a section of victims or contacts.
 		l.section = nameLabel
+	case p.leadingLabel.role == hostile, p.leadingLabel.role == neutral && l.section.role != bystander:
 		// A heading for the attacker always begins a section. One that names only a kind does not end a section of
 		// victims.
-	case p.leadingLabel.role == hostile, p.leadingLabel.role == neutral && l.section.role != bystander:
 		l.section = p.leadingLabel
 	// Other labels, column headings and sharing marks leave the section unchanged. This empty case keeps the next case
 	// from reporting them as damaged values.
 	case p.leadingLabel.role != unspecifiedRole, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
-		// A lone word, or a line that begins like a name or an address, is a damaged value.
 	case isLoneWord(line), damagedValue.MatchString(line):
+		// A lone word, or a line that begins like a name or an address, is a damaged value.
 		l.skip("line", reasonInvalidValue, line)
 		return
 	}

@@ -11,6 +11,8 @@ func appendFilter(dst []byte, e *ber.Element, depth int) []byte {
 		return append(dst, '?')
 	}
 	dst = append(dst, '(')
+	// Explicit(n) is the ID of a constructed element with the context-specific tag n, and Context(n) that of a
+	// primitive one.
 	switch e.ID {
 	case ber.Explicit(0), ber.Explicit(1), ber.Explicit(2): // and, or, not
 		const operatorByTag = "&|!"

@@ -50,7 +50,7 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return t.done[dir] }
 
 func (t *Transaction) finish(dir flow.Direction) {
 	t.done[dir] = true
-	t.Touch(dir)
+	t.Touch(dir) // marks this side as changed, so that rules inspect it
 }
 
 // eventValuesMax is the maximum number of written values in an event.

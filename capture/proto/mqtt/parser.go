@@ -73,7 +73,7 @@ type exchangeKey struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames         wire.Frames
+	frames         wire.Frames // splits the stream into MQTT packets
 	version        uint8
 	connackSeen    bool // CONNACK was seen
 	connectTx      *Transaction
@@ -109,13 +109,15 @@ func canResync(_ flow.Direction, b []byte) bool {
 	return true
 }
 
-// Frames lists the names of the frames that the parser marks. It must not be modified.
+// Frames lists the names of the frames that the parser marks. These frames are ranges of the stream that rules can
+// inspect, whereas a wire.Frame is one MQTT packet. The list must not be modified.
 var Frames = []string{"pdu", "header", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	done := 0
 	for {
+		// Taken counts the consumed bytes. ok is false for an invalid packet, and Bytes is nil if more data is needed.
 		f, ok := p.frames.Next(dir, b[done:])
 		done += f.Taken
 		if !ok {

@@ -43,7 +43,7 @@ func New(bool) proto.Parser { return &Parser{} }
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	switch {
-	// A TPKT begins with its version and a reserved zero byte.
+	// A TPKT begins with its version and a reserved zero byte. Port reports whether either end uses that port.
 	case len(b) > 0 && b[0] != tpktVersion, len(b) > 1 && b[1] != 0, p.Port(102):
 		return proto.No
 	case len(b) < tpktBytes+x224FixedBytes:
@@ -175,7 +175,7 @@ func (p *Parser) parsePDU(c *proto.Context, dir flow.Direction, b []byte) {
 	default:
 		c.Malformed++
 		t.Anomaly("malformed_message")
-		t.Touch(dir)
+		t.Touch(dir) // marks this side as changed, so that rules inspect it
 	}
 }
 

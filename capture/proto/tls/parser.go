@@ -54,7 +54,7 @@ type directionState struct {
 type Parser struct {
 	tx           *Transaction
 	dirs         [2]directionState
-	tlcp         bool
+	tlcp         bool // the flow uses TLCP, the Chinese variant of TLS
 	leakReported bool // an oversized encrypted heartbeat response was reported
 	sawAppData   bool // an application data record was seen
 }
@@ -153,7 +153,7 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 	}
 	if malformed {
 		p.tx.Anomaly("invalid_ssl_record")
-		p.tx.Touch(dir)
+		p.tx.Touch(dir) // marks this side as changed, so that rules inspect it
 		p.endSide(dir)
 		return 0, proto.Fail
 	}
@@ -250,11 +250,11 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b
 		if !t.Client.parse(b) {
 			t.Anomaly("invalid_handshake_message")
 		}
-		// Report the anomalies of the extensions. Setting Flush below requests pattern matching of the raw stream up to
-		// here.
+		// Report the anomalies of the extensions.
 		for _, name := range t.Client.anomalies {
 			t.Anomaly(name)
 		}
+		// Request pattern matching of the raw stream up to here.
 		c.Flush[dir] = true
 		t.advance(dir, HelloDone)
 	case msgServerKeyExch:

@@ -126,6 +126,7 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 			"%w: use the profile agent; other agent profiles are set up at the node's command line",
 			ErrNotAllowed)
 	}
+	// A cloud may isolate a machine by moving it into a quarantine security group, which must let no traffic pass.
 	if err := s.verifyQuarantineGroup(ctx, &device, deviceDriver); err != nil {
 		return Device{}, err
 	}
@@ -176,7 +177,8 @@ func (s *Service) fillDefaults(device *Device) error {
 	sameProfileAndSettings := device.Text == old.Text && maps.Equal(device.Settings, old.Settings)
 	if device.Secret == "" && old.Secret != "" {
 		// Reuse the stored secret only if it will be sent to the same peer in the same way. Otherwise a caller who does
-		// not know the secret could have it sent anywhere.
+		// not know the secret could have it sent anywhere. Fingerprint identifies the peer's SSH host key or
+		// certificate.
 		fingerprintChanged := old.Fingerprint != "" && device.Fingerprint != old.Fingerprint
 		if !sameProfileAndSettings || device.Address != old.Address || fingerprintChanged {
 			return docstore.Invalidf(

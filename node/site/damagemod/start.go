@@ -40,6 +40,7 @@ func RestoreConfig(path string) error {
 func CheckRelease(dataDir string) error {
 	state, err := upgrade.In(dataDir).State()
 	if errors.As(err, new(*json.SyntaxError)) {
+		// Discard moves the state file (releasesFile) aside. It records the file's kind and problem for Inspect.
 		return datadir.Discard(dataDir, kindRelease, releasesFile, datadir.Unreadable)
 	}
 	// Without state.Current there is no upgrade to check. Other read errors, and an upgrade that is still on trial, are

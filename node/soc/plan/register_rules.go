@@ -15,8 +15,8 @@ type RecordRules struct {
 	Checklist []string // fields that are shown as missing while they are empty
 	Columns   []Column
 	Deadlines []Deadline
-	Approval  bool // a second user must approve each version, which must meet Checklist and Needs
-	Needs     []Requirement
+	Approval  bool          // a second user must approve each version, which must meet Checklist and Needs
+	Needs     []Requirement // preconditions for approval
 	Sums      []Sum
 	Escalate  []Escalation
 	Attach    []Attachment
@@ -68,6 +68,9 @@ type Requirement struct {
 
 // Sum is a summary of a register. By and Of are field names. The records are grouped by their value in the By field,
 // and each group is counted. The summary also gives each group's mean and maximum of the Of field.
+//
+// Above is a value that each group's maximum must exceed. For example, some backup of each data set must be more than
+// 100 km away.
 type Sum struct {
 	By, Of string
 	Above  int // a group is flagged as falling short if its maximum is at most Above; 0 flags none
@@ -266,7 +269,8 @@ func (r *rulesReader) escalate(n *node) {
 
 func (r *rulesReader) attach(n *node) {
 	// The kinds of report are daily, weekly, monthly, half-yearly and yearly reports, the special report for a time of
-	// heightened protection ("key"), the first report, and the acceptance report.
+	// heightened protection ("key"), a service provider's first analysis of threats, and the acceptance report at the
+	// end of a contract.
 	reports := []Word{
 		{"日报", "daily"},
 		{"周报", "week"},

@@ -135,10 +135,12 @@ func (svc *Service) View(who Caller, id string) (View, error) {
 		Sections:    r.sections(),
 		Numbers:     placeholderValues(summary), // the values that a section's text can insert
 		Steps:       w.Steps,
-		Returned:    w.Returned,
+		Returned:    w.Returned, // the step that turned the report back into a draft, if any
 	}
+	// A request to review or issue the report carries this digest, to identify the document that the user has read.
 	v.Digest = r.document(time.Now()).Digest().String()
-	// Of all actions on a report, keep those that the caller may take in its current state.
+	// Of all actions on a report, keep those that the caller may take in its current state. Send retries the delivery
+	// of an issued report, Read gives a receipt, and Correct starts a new version.
 	v.AllowedActions = slices.DeleteFunc([]string{Recount, Discard, Submit, Return, Review, Issue, Send, Read, Correct},
 		func(a string) bool { return svc.checkAction(who, w, a) != nil })
 	v.Receivers, err = svc.receiversWithReceipts(who, w)

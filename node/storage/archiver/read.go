@@ -34,7 +34,8 @@ func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int
 		if !ok {
 			hashBefore = journal.Hash(segment.HeadIn(b.Stretch, i))
 		}
-		// b.Lane identifies the batch's stream.
+		// b.Lane identifies the batch's stream. Position is the index of the batch's first record among all records of
+		// its class at this site, and Sequence is that record's number within the stream.
 		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(segment.Run.Class), b.Lane), b.Position, b.Sequence,
 			hashBefore,
 			b.Ingest, b.Body)

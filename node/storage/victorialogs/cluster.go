@@ -28,7 +28,7 @@ func (s *Store) watchCluster(ctx context.Context) error {
 // CheckCluster checks that a VictoriaLogs cluster is configured to keep events long enough. If the URL points to a
 // front end, it checks each storage node behind that front end.
 func (s *Store) CheckCluster(ctx context.Context) error {
-	// The store is configured with storage nodes, which it addresses directly. Probe those instead.
+	// s.pools is set if the store is configured with storage nodes, which it addresses directly. Probe those instead.
 	if s.pools != nil {
 		return s.checkNodes(ctx)
 	}

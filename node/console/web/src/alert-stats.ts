@@ -66,7 +66,7 @@ export interface Place {
   load: number
   /** The alerts are not counted yet, so `load` must not be shown. */
   loading?: boolean
-  /** The number of unclaimed groups of critical alerts, if known. */
+  /** The number of groups of critical alerts that no analyst has claimed yet, if known. */
   critical?: number
   /** The number of compromised hosts, where a map shows them. */
   compromised?: number
@@ -82,7 +82,8 @@ export function countUnclaimed(site: TreeSite, level: number): number {
 
 /**
  * Describes the problem with a site or with its link to its parent, or returns ''. The state "well" means that the link
- * is up and has no backlog. `clock_off` means that the site's clock differs too much from its parent's.
+ * is up and has no backlog. `clock_off` means that the site's clock differs too much from its parent's. The health
+ * state "stuck" means that the site's alerts are not being stored, or are not accepted by its parent.
  */
 export function linkProblemOf(site: TreeSite): string {
   const state = stateOf(site)
@@ -92,7 +93,7 @@ export function linkProblemOf(site: TreeSite): string {
   const problem = site.link === 'unknown' ? 'unknown' : state
   return t(`link_status.${problem}`, {
     time: formatAge(site.since),
-    n: formatCount(totalCounts(reconciliationOf(site)).pending),
+    n: formatCount(totalCounts(reconciliationOf(site)).pending), // records that are not delivered yet
   })
 }
 

@@ -56,10 +56,12 @@ type Check struct {
 
 // Setting describes a "key value" or "key = value" line, and its permitted values.
 type Setting struct {
-	Key    string `yaml:"key"`    // if empty, the whole line is the value
-	First  bool   `yaml:"first"`  // the first occurrence wins, not the last
-	Until  string `yaml:"until"`  // the key at which a file's general part ends
-	Blocks string `yaml:"blocks"` // the key that starts a block of overrides, whose values must comply too
+	Key   string `yaml:"key"`   // if empty, the whole line is the value
+	First bool   `yaml:"first"` // the first occurrence wins, not the last
+	Until string `yaml:"until"` // the key after which the rest of a file is ignored
+	// Blocks is the key that starts a block of overrides, such as Match in sshd_config. The values in such a block must
+	// comply too.
+	Blocks string `yaml:"blocks"`
 	// Default is the value that applies if no file sets the key.
 	Default string `yaml:"default"`
 	// Is lists the permitted values. Alternatively, Between gives an inclusive numeric range.

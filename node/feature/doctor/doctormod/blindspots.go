@@ -76,7 +76,7 @@ func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f := m.captureFacts()
 	f.Inputs = m.collector.InputsStatus()
 	f.Detection = m.detection.Status()
-	f.Devices = m.detection.Devices.List()
+	f.Devices = m.detection.Devices.List() // the security devices that send their alerts to this node
 	f.SiblingHasSource = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
 		return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
 	})
@@ -153,7 +153,7 @@ func (m *Module) selfTester() *selftest.Tester {
 		Pipeline:    m.sensor.Service.Pipeline(),
 		Intake:      m.Intake,
 		Status:      m.node.Status,
-		Balance:     m.records.Balance,
+		Balance:     m.records.Balance, // counts delivered and pending records
 		WaitApplied: m.WaitApplied,
 	}
 	if !m.Config.Probe {

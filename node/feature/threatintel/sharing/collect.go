@@ -77,7 +77,8 @@ func (s *Service) responsibleChildren() (func(identity.Site) identity.Site, []id
 }
 
 // collect reads the new records from the sites below, and stores the items in them as reports. The records come from
-// the ledger, the site's replicated database. k selects either indicators or lessons.
+// the ledger, the site's replicated database. k selects either indicators or lessons. Only the site's Raft leader runs
+// collect.
 func (l *leader) collect(ctx context.Context, k kind) error {
 	bookmarkID := "read " + k.class.Word() // Word returns the name of the record class
 	for {

@@ -40,9 +40,9 @@ type Module struct {
 	detection *detectionmod.Module
 
 	Service   *sensor.Sensor
-	Evidence  *evidence.Store
-	FileStore *file.Store // files extracted from traffic; nil if none are stored
-	Governor  *governor.Governor
+	Evidence  *evidence.Store    // the captured packets around each alert
+	FileStore *file.Store        // files extracted from traffic; nil if none are stored
+	Governor  *governor.Governor // keeps the node within the CPU, memory and bandwidth that its machine can spare
 
 	Hooks Hooks
 }
@@ -142,6 +142,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Health.Add("evidence", m.checkEvidence)
 	m.registerAlertMetrics()
 	m.registerLoadMetrics()
+	// Watch registers the function that reports how much of a limit is in use.
 	m.Limits.Watch(limits.Flows, m.Service.Flows)
 	// Folded alerts are repeats that are being aggregated into one alert.
 	m.Limits.Watch(limits.FoldedAlerts, m.Service.AggregationUsage)

@@ -66,7 +66,8 @@ var ChangeOverrides = api.Endpoint[api.Body[api.OverrideRequest], api.OverrideRe
 	Summary:  "Add and remove overrides of rules",
 }
 
-// PreviewPolicy returns the changes that issuing a policy would make, without contacting other sites.
+// PreviewPolicy returns the changes that issuing a policy would make, without contacting other sites. ReadOnly
+// marks a call that changes nothing although it is not a GET.
 var PreviewPolicy = api.Endpoint[api.Body[api.PolicyRequest], api.PolicyChanges]{
 	Method:   "POST",
 	Path:     RoutePolicyPreview,
@@ -77,7 +78,8 @@ var PreviewPolicy = api.Endpoint[api.Body[api.PolicyRequest], api.PolicyChanges]
 	Summary:  "What issuing would change",
 }
 
-// CheckPolicy asks each target site whether it would accept a policy.
+// CheckPolicy asks each target site whether it would accept a policy. Audited makes the router write an audit entry.
+// A call that commits a change to the site's replicated state is audited without it.
 var CheckPolicy = api.Endpoint[api.Body[api.PolicyCheckRequest], api.PolicyCheck]{
 	Method:   "POST",
 	Path:     RoutePolicyCheck,

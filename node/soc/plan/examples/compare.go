@@ -213,7 +213,7 @@ func (c *comparison) checkVerdicts(all []Verdict) {
 		got := "on time"
 		if v.Late {
 			got = "late"
-		} else if v.Uncertain {
+		} else if v.Uncertain { // so close to the deadline that an error in the site's time could change the outcome
 			got = "unclear"
 		}
 		if !ok {
@@ -253,6 +253,7 @@ func (c *comparison) checkRefusals(want []Refused) {
 			c.addDiff("%s is refused as %q, expected %q", w.Event, r.Reason, w.Why)
 		case w.Missing != nil && !sameSet(w.Missing, r.Missing):
 			c.addDiff("%s lacks %s, expected %s", w.Event, joinNames(r.Missing), joinNames(w.Missing))
+		// If a step is taken out of order, StepClause cites that step, and Clause the step that was skipped.
 		case w.Clause != "" && r.Clause != w.Clause && r.StepClause != w.Clause:
 			c.addDiff("%s is refused by %q, expected %s", w.Event, r.Clause, w.Clause)
 		}
@@ -309,6 +310,7 @@ func (c *comparison) checkEscalations(want []Escalation) {
 	}
 }
 
+// checkWarning compares a warning's state and its colour, which stands for a level of severity.
 func (c *comparison) checkWarning(w *Warning) {
 	if w == nil {
 		return

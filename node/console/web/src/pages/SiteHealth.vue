@@ -19,6 +19,7 @@ import { localizedWording } from '../words/wording'
  * miss attacks, and 'stuck' that its alerts are not being stored or are not accepted by its parent.
  */
 const { t } = useI18n()
+// `site` is the site that the user has selected, and `covers` reports whether a site code is within that selection.
 const { site, covers } = useScope()
 const statesWorstFirst = ['stuck', 'blind', 'degraded', 'unknown', 'warning', 'ok']
 const filters = ['all', 'stuck', 'blind', 'degraded', 'unknown', 'warning', 'ok', 'no_blocking'] as const
@@ -29,6 +30,7 @@ const verdictOf = ({ health: h }: TreeSite) => (h.state === 'ok' && h.problems.l
 
 function matchesFilter(s: TreeSite, filter: (typeof filters)[number]): boolean {
   const { enforcement, problems } = s.health
+  // A problem with the ID 'block lists' means that block lists are not in force at the site.
   if (filter === 'no_blocking')
     return enforcement === 'off' || enforcement === 'failing' || problems.some((p) => p.id === 'block lists')
   return filter === 'all' || verdictOf(s) === filter

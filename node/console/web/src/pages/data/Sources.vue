@@ -21,6 +21,10 @@ import { formatDateTime } from '../../words/time'
 /**
  * The data sources of this site and those below, and the result of the last scan of each for sensitive data. In a
  * summary, `read` counts the tables or files that were scanned, and `flaws` counts the vulnerabilities of an API.
+ * `assets` counts the items found in a source, such as tables and files, and `unread` those that were unreadable.
+ *
+ * The state 'unauthorised' means that no permit to scan covers the source. A source is stalled if it is in that state
+ * or its scan has failed.
  */
 const { summaries } = defineProps<{ summaries: Schemas['DataSummary'][] }>()
 const emit = defineEmits<{ done: [] }>()
@@ -38,6 +42,7 @@ const rows = computed(() =>
     settings: localSources.value?.find((o) => o.id === s.name && s.site === tree.root?.site),
   })),
 )
+/** The source that is open in the form. Its `days` is the interval between scans. */
 const editing = ref<Partial<Schemas['DataSource']>>()
 
 async function reloadAndNotify() {

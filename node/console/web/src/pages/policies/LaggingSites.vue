@@ -16,6 +16,12 @@ import { repairPolicies, sitesInStates, type PolicySiteStatus } from './policy'
 const { sites } = defineProps<{ sites: PolicySiteStatus[] }>()
 const { t } = useI18n()
 const showsTable = useParam('table')
+/**
+ * The sites that have not applied the newest version. The version is 'issued' until it reaches a site, and then
+ * 'received'. 'waiting' means that the site is not meant to apply it yet, and 'held' that a user has pinned the site to
+ * an earlier version. 'ended' means that the policy has ceased to be in force there, and 'unknown' that the site cannot
+ * report its state.
+ */
 const lagging = computed(() =>
   sitesInStates(sites, 'refused', 'held', 'unknown', 'issued', 'received', 'waiting', 'ended'),
 )
@@ -34,6 +40,7 @@ const groups = computed(() => {
 })
 
 // The English reasons that nodes give for not applying a policy (see cascade/issue), by their translation key.
+// A wave is a stage of a roll-out. `need` means that the node waits for a version of another policy.
 const reasonPatterns = {
   wave: /^for wave (\d+)$/,
   need: /^for (.+) version \d+$/,

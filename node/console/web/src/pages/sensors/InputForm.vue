@@ -22,6 +22,7 @@ const asText = (settings: Record<string, unknown>) =>
   Object.fromEntries(
     Object.entries(settings).map(([key, v]) => [key, listKeys.includes(key) && Array.isArray(v) ? v.join('\n') : v]),
   ) as Record<string, string>
+/** `inputTypes` holds, for each type of input, the settings that the form shows and their defaults. */
 const defaultsFor = (type: string) => asText({ ...inputTypes[type], type })
 const form = ref(input ? asText(input.settings) : defaultsFor('syslog'))
 const type = computed(() => form.value.type!)
@@ -46,6 +47,7 @@ const unusedName = computed(() =>
 )
 
 function changeType(e: Event) {
+  // `unit` is the organization that the senders belong to, and is unrelated to `units`.
   const { name = '', unit = '' } = form.value
   form.value = { ...defaultsFor((e.target as HTMLSelectElement).value), name, unit }
   fileContent.value = ''

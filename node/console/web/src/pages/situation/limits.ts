@@ -24,6 +24,7 @@ const namesOf = (sites: TreeSite[]) => formatNames(sites.map((s) => nameOf(s.sit
  *
  * `tree.root` is the site of this console, and `detectionGaps` lists its blind spots. The health state 'blind' means
  * that a site has blind spots. `health.captures` and `health.inputs` count its traffic sources and its log inputs.
+ * `health.reported` is false if the site sends no such metrics.
  */
 export function describeLimits(site: TreeSite, withSitesBelow: boolean, land?: Land | null): string[] {
   if (isUnreachable(site)) return [describeOutage([site])]

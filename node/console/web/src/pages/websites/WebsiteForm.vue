@@ -13,12 +13,12 @@ const fields: Field[] = [
   { name: 'url', required: true, wide: true, example: 'https://www.example.gov.cn/' },
   ...(entry.id ? [] : [{ name: 'id', required: true, example: '4401060001' }]),
   { name: 'name', required: true },
-  { name: 'unit' },
+  { name: 'unit' }, // the organisation that is responsible for the website
   { name: 'every', type: 'number', example: '300' }, // seconds between checks
   // The Fengsui sites that run the checks.
   { name: 'from', type: 'several', options: allSites().map((s) => ({ value: s.site, label: placeOf(s.site) })) },
   { name: 'expect' }, // words that the page must show
-  { name: 'trusted', type: 'list' }, // domains that do not count as foreign to the website
+  { name: 'trusted', type: 'list' }, // other domains that belong with the website, and so are not suspicious
   { name: 'addresses', type: 'list' }, // networks to which its name may resolve
   { name: 'resolvers', type: 'list', example: '114.114.114.114, 223.5.5.5' },
   { name: 'inside', type: 'checkbox' }, // the website is in an internal network
