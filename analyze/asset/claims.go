@@ -33,6 +33,7 @@ func (l *Listener) addTrafficClaims(e *event.Event, summary *eventSummary) {
 			l.addName(e, hostmap.SourceNTLM, summary.server, rawValue(e, event.SMBNtlmsspServer))
 		}
 	case event.KindDNS:
+		// Use only the answers of a DNS server inside the site's networks.
 		if summary.serverInside {
 			l.addDNSAnswer(e)
 		}
@@ -159,8 +160,10 @@ func (l *Listener) addLeaseClaim(e *event.Event, a netip.Addr, mac string) {
 	if mac == "" || !l.isHostAddress(a) {
 		return
 	}
+	// A Mark identifies a machine. Unlike a shared name, a shared mark can join two addresses into one host.
 	lease := hostmap.Claim{Mark: hostmap.MACPrefix + mac, Name: hostmap.HostName(e.Text(event.DHCPHostname))}
-	// The time is part of the key, because a machine may get an address back soon after it has lost it.
+	// The digest includes the time, so that a later lease is not dropped as a duplicate. A machine may get an address
+	// back soon after it has lost it.
 	digest := maphash.Comparable(l.seed, lease) + uint64(e.When().Unix())
 	l.addClaim(e, hostmap.SourceDHCP, a, digest, func() hostmap.Claim { return lease })
 }
@@ -169,6 +172,7 @@ func (l *Listener) addLeaseClaim(e *event.Event, a netip.Addr, mac string) {
 func (l *Listener) addClaim(
 	e *event.Event, source hostmap.Source, a netip.Addr, digest uint64, build func() hostmap.Claim,
 ) {
+	// The function below runs with l.mu held, and reports whether the queue had space for the claim.
 	l.recordOnce(e, dedupKey{addr: a.As16(), digest: digest, isClaim: true}, func() bool {
 		// Datagrams can be forged, so their claims may fill only half of the queue.
 		limit := l.maxWaiting

@@ -10,7 +10,7 @@ import (
 )
 
 // Need describes the data that a detection requires in order to raise an alert. A Kind is a group of log events that
-// are switched on together, and a Set is a bit set of kinds.
+// one logging setting on a host switches on together, and a Set is a bit set of kinds.
 type Need struct {
 	Traffic bool // captured traffic is enough
 	// Steps has one Set for each event that the detection waits for. Any one kind in the Set can supply that event.
@@ -49,6 +49,8 @@ var builtinNeeds = sync.OnceValue(func() map[string]Need {
 	for _, s := range all.Scenarios {
 		need := Need{Traffic: true}
 		for _, step := range sigma.SetOf(s.Conditions()).Rules() {
+			// A sample holds the properties that all events of one type share. trafficSample stands for all events from
+			// captured traffic, and canMatch reports whether the rule can match such an event.
 			need.Traffic = need.Traffic && trafficSample.canMatch(step)
 			need.Steps = append(need.Steps, findSuppliers(step))
 		}
@@ -90,8 +92,7 @@ func deriveSteps(r *sigma.Rule, byName map[string]*sigma.Rule) []Set {
 	return []Set{inputs.Kinds()}
 }
 
-// findSuppliers returns the kinds that have events which r can match. A sample holds the properties that all events of
-// one type share.
+// findSuppliers returns the kinds that have events which r can match.
 func findSuppliers(r *sigma.Rule) Set {
 	return Select(func(k *Kind) bool {
 		return slices.ContainsFunc(samplesByKind()[k.ID], func(s sample) bool { return s.canMatch(r) })

@@ -39,7 +39,7 @@ func (k Kind) writesHeaders() bool { return k == Proxy || k == LoadBalancer || k
 // Table holds the declared relays. A nil Table has none.
 type Table struct {
 	declared atomic.Pointer[declarations] // nil while nothing is declared
-	recent   recentRequests
+	recent   recentRequests               // which client has asked a DNS forwarder or a forward proxy for which name
 }
 
 // declarations is an immutable set of declared networks.

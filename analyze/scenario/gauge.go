@@ -19,7 +19,8 @@ import (
 // gauge accumulates the events of one scenario step for one key, such as an address or account, and triggers when they
 // meet the step's threshold.
 type gauge interface {
-	// add returns a reason when the gauge triggers.
+	// add returns a reason when the gauge triggers. The eventView is the event with its context, in which at is the
+	// time at which the event counts: normally its own time, and otherwise its arrival time.
 	add(*step, *eventView) *reason
 }
 
@@ -39,6 +40,9 @@ const baselineTTL = 180 * 24 * time.Hour
 
 // gauges lists all kinds of gauge, by the name that scenarios use. keep is how long a gauge keeps its state without
 // events. A bucket has no such value, because idleTTL computes it from the leak rate.
+//
+// dnswatch.Span is the longest time for which that package considers an observation. dnswatch.Race is the longest
+// expected time between a forged DNS response and the genuine one.
 var gauges = map[string]struct {
 	make   func() gauge
 	keep   time.Duration
@@ -82,7 +86,8 @@ type bucket struct {
 }
 
 func (b *bucket) add(st *step, view *eventView) *reason {
-	// Without timestamps, events cannot be shown to be close in time, so they do not add up.
+	// Events with neither a time of their own nor an arrival time (Ingest) cannot be shown to be close in time, so they
+	// do not add up.
 	if view.Time == 0 && view.Ingest == 0 {
 		b.level = 0
 	}
@@ -192,6 +197,7 @@ func (h *habit) add(st *step, view *eventView) *reason {
 	if !st.isLast && derivedFields[st.measuredField.name] == nil {
 		return newReason("an unusual %s", "%s 不合习惯", st.measuredField)
 	}
+	// LearnDays is the length of the learning period. Without one, every value is unusual at first.
 	if st.limits.LearnDays == 0 {
 		return newReason("%s %s is not yet usual", "%s 为 %s，尚未成为惯例", st.measuredField, clip(st.measuredField.read(view)))
 	}
@@ -231,6 +237,7 @@ func (v *volume) add(st *step, view *eventView) *reason {
 type generated struct{ dnswatch.Generated }
 
 func (g *generated) add(_ *step, view *eventView) *reason {
+	// view.model recognizes generated names, and worst is the name that looks most generated.
 	worst, found := g.Add(view.model, view.at, view.domainName())
 	if !found {
 		return nil
@@ -253,6 +260,8 @@ type tunnel struct {
 
 func (t *tunnel) add(_ *step, view *eventView) *reason {
 	name, kind := view.domainName(), view.Text(event.DNSQuestionType)
+	// The embedded Tunnel examines only answers of type TXT or NULL (text). The burst detector, which triggers sooner
+	// on a quick run of messages, examines every answer that has room for arbitrary data.
 	answer, text := "", ""
 	if dnswatch.CarriesData(kind) {
 		answer = view.Text(event.DNSAnswersData)

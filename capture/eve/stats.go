@@ -51,10 +51,11 @@ func WriteStats(out *Output, iface string, t *Totals) {
 		{"icmpv4", s.ICMP},
 		{"icmpv6", s.ICMPv6},
 		{"no_ip", s.NoIP},
-		{"inner", s.Inner},
+		{"inner", s.Inner}, // packets found in tunnels
 	} {
 		b = appendUint(b, x.key, x.n)
 	}
+	// InvalidBy counts the malformations in packets by the name of their decoder event.
 	if by := s.InvalidBy(); len(by) > 0 {
 		b = beginObject(b, "event")
 		keys := make([]string, 0, len(by))

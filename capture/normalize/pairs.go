@@ -5,8 +5,11 @@ import (
 	"strings"
 )
 
-// pairsStep parses key-value pairs into slots, the named pieces of a line from which a mapping pack writes event
-// fields. It is lenient, because vendors put separators inside values, leave quotes unclosed or unescaped, write a
+// pairsStep parses key-value pairs into slots, which are named pieces of a line. It is one step of a mapping pack, a
+// YAML file that describes a log format and writes event fields from the slots. The pack "knows" a key if it has a slot
+// of that name.
+//
+// The step is lenient, because vendors put separators inside values, leave quotes unclosed or unescaped, write a
 // sentence before the first key, and omit spaces or add them around "=". The parser therefore looks ahead: a value ends
 // where another key begins.
 type pairsStep struct {
@@ -56,11 +59,13 @@ func (c *compiler) compilePairs(n yamlNode) step {
 		"lengths": func(node yamlNode) { p.hasLengthPrefix = c.boolean(node) },
 		"least":   func(node yamlNode) { p.minPairs = c.number(node) },
 		"keys": func(node yamlNode) {
+			// c.slot creates any slot that does not exist yet, which makes these keys known.
 			for _, name := range c.texts(node) {
 				c.slot(node, name)
 			}
 		},
 		"rest": func(node yamlNode) {
+			// The option's text is the fieldPrefix. The rule's path is empty, because pairs are not nested.
 			p.passthrough = passthroughRule{"", c.text(node)}
 			p.keepAllPairs = true
 		},
@@ -78,7 +83,7 @@ func (c *compiler) compilePairs(n yamlNode) step {
 	return p
 }
 
-// pairKey is a key found in the text. The pack "knows" a key if it has a slot of that name. Otherwise slot is 0.
+// pairKey is a key found in the text. slot is 0 if the pack does not know the key.
 type pairKey struct {
 	name        []byte
 	slot        int
@@ -114,7 +119,7 @@ func (p *pairsStep) run(ps *parseState, input span) bool {
 		} else if p.keepAllPairs {
 			ps.addExtra(&p.passthrough, k.name, valueInLine)
 		} else if k.slot == 0 {
-			// With a nil rule, the unused pair is recorded only for an explanation of the parse.
+			// With a nil rule, the unused pair becomes no field. It is recorded only if the parse is being traced.
 			ps.addExtra(nil, k.name, valueInLine)
 		}
 		k, haveKey = next, haveNext

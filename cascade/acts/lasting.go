@@ -22,7 +22,8 @@ const (
 	Down  = "down."  // acts also go to every site below their home
 )
 
-// ErrQuotaExceeded means that this site has used up its quota in a lasting log. Nothing was written.
+// ErrQuotaExceeded means that this site's acts have used up the bytes allowed to them in a lasting log. Nothing was
+// written.
 var ErrQuotaExceeded = errors.New("the ledger holds as much of open cases as it may: close what is done")
 
 // hasScope reports whether this is a lasting log and the act's topic has the given prefix, Local or Down.
@@ -32,6 +33,8 @@ func (l *Log) hasScope(a *wire.Act, prefix string) bool {
 
 // belongsAt reports whether site should store an act. It should if the data of the act's home passes through site, or
 // if the act has a Down topic and site is at or below its home.
+//
+// The receiver, a session, exchanges the acts of a log with one neighbouring site, the peer.
 func (s *session) belongsAt(a *wire.Act, site identity.Site) bool {
 	home := identity.Site(a.GetHome())
 	return s.topology.Carries(site, home) || s.hasScope(a, Down) && s.topology.Contains(home, site)
@@ -46,6 +49,7 @@ func (l *Log) Release(ctx context.Context, list []Act) error {
 		if err != nil {
 			return fmt.Errorf("release action record %q: %w", a.ID, err)
 		}
+		// storageKey returns a wire.Act with only the fields that locate the act: its case and the site that made it.
 		command.Acts = append(command.Acts, &wire.StoredAct{Id: id, Act: a.storageKey()})
 	}
 	return l.propose(ctx, KindRelease, command)

@@ -5,7 +5,7 @@
 // leader), linearizable reads on any node, membership, snapshots, log compaction by size, and the start-up checks that
 // log, snapshots and state are consistent. It leaves three things to its callers: the transport (it takes a
 // raft.StreamLayer and a function that opens a stream to a named node), the meaning of commands, and authorization (the
-// link has authenticated the peer as a node of this site, and package node decides who may propose).
+// transport has authenticated the peer as a node of this site, and package node decides who may propose).
 //
 // # Lifecycle
 //
@@ -24,9 +24,12 @@
 //   - monitorLoop watches leadership, disk space and log size.
 //   - compareLoop compares this node's state with that of the other voters.
 //
-// A leader has one more goroutine for each follower, which sends it commit notices (notice.go). raft v1.8.0 never
-// resolves some futures that are queued when it shuts down; await abandons those, which leaks a parked goroutine for
-// each. A dial in progress when raft stops ends by its own timeout (10 s), after Close has returned.
+// A leader has one more goroutine for each follower. It informs the follower at once that an entry is committed, which
+// raft itself does only with the next entry or after a delay (notice.go).
+//
+// raft v1.8.0 never resolves some futures that are queued when it shuts down. The function await abandons those, which
+// leaks a parked goroutine for each. A dial in progress when raft stops ends by its own timeout (10 s), after Close has
+// returned.
 //
 // # Files
 //
@@ -36,7 +39,8 @@
 //	log/                   raft-wal segments (16 MiB) and wal-meta.db (term, vote)
 //	snapshots/<id>/        raft's two newest file snapshots; state.bin is fsm's stream
 //	reserve                preallocated space, released on a full disk; see updateReserve
-//	lost                   marks a dropped log; the node does not vote until Rejoin or Reseed has replaced the log
+//	lost                   marks a dropped log, one that DropLog has moved to quarantine/ (as it does after damage);
+//	                       the node does not vote until Rejoin or Reseed has replaced the log
 //	quarantine/log/        the most recently dropped log
 //	quarantine/<id>/       snapshots that failed verification at start; never read again
 //

@@ -127,6 +127,7 @@ func writeSnapshot(w io.Writer, tx *bbolt.Tx) error {
 	if _, err := w.Write(header); err != nil {
 		return err
 	}
+	// The stream's running digest starts from the label and the header, so it also detects a damaged header.
 	out := newFrameWriter(w, newDigestChain(snapshotLabel, header))
 	if err := writeState(out, tx); err != nil {
 		return err

@@ -51,6 +51,7 @@ type Remark struct {
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o := OperationOf(ctx)
 	caller := CallerOf(ctx.Context())
+	// o.Approval is the class of the route's action. The site's rules say which classes need an approval.
 	routeNeedsNone := o.Approval == ""
 	isOperator := caller.Session == nil
 	noApprovalService := ro.Core.Requests == nil
@@ -65,6 +66,7 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	}
 	r, w := humago.Unwrap(ctx)
 	body, _ := r.Body.(bufferedBody)
+	// RequesterRepeats means that only the requester may see the response, and so must repeat the call once approved.
 	call := approval.Call{
 		Operation:        o.ID,
 		Method:           r.Method,
@@ -80,6 +82,7 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 			"request %d waits for approval", number)
 	}
 	if err != nil {
+		// accountProblem converts the errors of the account services to a Problem, the API's form of an error.
 		Refuse(w, ro.Problem(ctx.Context(), o.ID, accountProblem(err)))
 		return
 	}
@@ -168,6 +171,8 @@ func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
 
 func requestRoutes(router *Router) {
 	const tag = "requests"
+	// NeedsSetupDone admits only users who have chosen their own password and set up a second factor. OwnAccount marks
+	// a route that concerns the caller's own account.
 	Handle(router, tag, Operation{
 		Method:         "GET",
 		Path:           RouteApprovalRequests,

@@ -232,6 +232,7 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 	// The length n excludes its own 2 bytes, so the fixed fields take 9.
 	if b[2] != msgClientHello || n < 9 {
 		p.tx.Anomaly("invalid_sslv2_header")
+		// Mark this direction of the transaction as changed, so that inspectors examine it again.
 		p.tx.Touch(dir)
 		p.endSide(dir)
 		return 0, proto.Fail
@@ -239,6 +240,7 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 	if len(b) < 2+n {
 		return 0, proto.Continue
 	}
+	// Offer the header and the whole message to inspectors as frames, which are named parts of the stream.
 	c.Frames.Mark("ssl2.hdr", b, 0, 3)
 	c.Frames.Mark("ssl2.pdu", b, 0, 2+n)
 	h := &p.tx.Client
@@ -255,8 +257,9 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 	p.dirs[dir].sawRecord = true
 	// The message is complete, so request pattern matching of the raw stream up to here.
 	c.Flush[dir] = true
+	// Latest is the stage of the most recent handshake message.
 	p.tx.Latest = ClientHelloStage
-	// Touch marks the other direction as changed, so that inspectors examine it again too.
+	// Mark the other direction as changed, so that inspectors examine it again too.
 	p.tx.Touch(dir.Other())
 	p.tx.advance(dir, HelloDone)
 	return 2 + n, proto.Continue

@@ -109,6 +109,9 @@ type pendingSwitch struct {
 
 // switchTo writes the credentials that the parent has certified to disk. It first saves them all in pendingSwitchFile,
 // so that an interrupted switch can be finished. c keeps the old credentials in memory.
+//
+// key is the site's CA key from here on. token is the parent's invitation, and enrolled is the parent's answer: its
+// site code, its addresses, and the certificate chain for key.
 func (c *Credentials) switchTo(
 	key *gmcrypto.PrivateKey, enrolled *register.Enrolled, token *wire.Token, now time.Time,
 ) error {
@@ -116,6 +119,7 @@ func (c *Credentials) switchTo(
 	if c.Member.Joined != nil {
 		joined = *c.Member.Joined
 	}
+	// authority returns the site's current CA key and its certificate chain.
 	oldKey, oldChain := c.authority()
 	if !oldKey.Public().Equal(key.Public()) {
 		joined.AbandonedKeys = append(joined.AbandonedKeys, oldKey.Public().Fingerprint())
@@ -147,6 +151,7 @@ func (c *Credentials) switchTo(
 	if err != nil {
 		return err
 	}
+	// Member describes this node's membership of its site. Invite identifies the invitation that it last enrolled with.
 	member := c.Member
 	member.Joined, member.Invite = &joined, inviteID(token)
 	member.Parent = &ParentSite{

@@ -52,6 +52,8 @@ func Release(dataDir string, firewall Firewall) error {
 // isolate executes an order to cut the host off from the network. The site's nodes stay reachable, so that the site can
 // release the host.
 func (e *enrolledAgent) isolate(ctx context.Context, o *protocol.Order) error {
+	// A host that is already isolated keeps the node addresses of that isolation. Otherwise resolve both the nodes
+	// given at enrolment and those that the site has announced since.
 	nodes := e.isolation.current().Nodes
 	if len(nodes) == 0 {
 		nodes = resolveNodes(ctx, slices.Concat(e.state.Nodes, e.state.AnnouncedNodes))

@@ -37,6 +37,8 @@ type HostDecisionResult struct {
 func (svc *Service) Decide(
 	ctx context.Context, by triage.Person, ref string, request HostDecisionRequest,
 ) (HostDecisionResult, error) {
+	// snap is a copy of everything that is known about the host. That includes its findings, each of which summarizes
+	// the alerts of one detection, and the verdict that follows from them.
 	snap, err := svc.findHost(ref, nil /* any host */)
 	if err != nil {
 		return HostDecisionResult{}, err
@@ -113,6 +115,7 @@ func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) er
 	}
 	var drafts []acts.Draft
 	for _, id := range snap.ids {
+		// MarkFalse lists the record's current findings. It covers only these and their future repeats.
 		a.Findings = nil
 		if a.Verb == MarkFalse {
 			for _, f := range snap.records[id].Findings {
@@ -123,7 +126,8 @@ func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) er
 		if err != nil {
 			return err
 		}
-		// Pass the record's current acts as Seen, so that Append fails if another act is added in the meantime.
+		// The log files a record's acts under the key that asCase returns, and Read returns one list for each key. Pass
+		// the record's current acts as Seen, so that Append fails if another act is added in the meantime.
 		seen, err := svc.cfg.Log.Read(id.asCase())
 		if err != nil {
 			return err
@@ -159,7 +163,8 @@ func (svc *Service) groupsToSettle(
 			groups = append(groups, g.ID)
 		}
 	}
-	// Add the groups of the findings on which the verdict is based (its grounds).
+	// Add the groups of the findings on which the verdict is based (its grounds). Each span holds the ID and the time
+	// range of one group.
 	for _, g := range snap.grounds {
 		for _, span := range g.Groups {
 			groups = append(groups, span.ID)

@@ -23,8 +23,9 @@ import (
 // A hand-back returns to a child site, which was restored from a backup, the records that it had sent to its parent.
 // The child sends a request, and the parent replies with frames, each a line of JSON. The frames carry, in this order:
 //
-// First, the chain heads that the child has signed. The records of one class form a stream, whose batches are chained
-// by hashes. A chain head is the hash of a stream up to some batch.
+// First, the chain heads that the child has signed. The records of one class, such as audit entries or alerts, form a
+// stream, whose batches are chained by hashes. A chain head is the hash of a stream up to some batch. An epoch is a
+// period of a site's streams, and a restore begins a new one.
 //
 // Second, the child's batches of audit entries and of directory filings. A filing is a change to the child's units
 // (monitored organizations) and assets.
@@ -88,9 +89,8 @@ func readLine(lines *bufio.Scanner, v any) error {
 	return json.Unmarshal(lines.Bytes(), v)
 }
 
-// alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded. An epoch is a
-// period of a site's record streams, and a restore begins a new one. Alerts are in two classes: ClassAlarm holds the
-// high and critical ones, and ClassAlert the others.
+// alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded. Alerts are in
+// two classes: ClassAlarm holds the high and critical ones, and ClassAlert the others.
 func alertsByEpoch(streams []*journal.StreamState) map[uint32]uint64 {
 	counts := map[uint32]uint64{}
 	for _, stream := range streams {
@@ -271,6 +271,7 @@ func (c *collector) addBatch(b *batch) error {
 		if c.retainedBytes > maxRetainedBytes {
 			return errTooMuchData
 		}
+		// Date the record by the time at which its batch was stored. finish sorts the records by this time.
 		r.At = b.Ingest
 		c.records = append(c.records, lostRecord{Record: r, seq: b.First + uint64(i), after: link.After})
 	}

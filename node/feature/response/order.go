@@ -62,7 +62,7 @@ type Order struct {
 
 	State     State     `json:"state" enum:"waiting,ordered,doing,active,undoing,ended,failed,declined,tried"`
 	Requested time.Time `json:"asked"`
-	Decided   time.Time `json:"decided,omitzero"`
+	Decided   time.Time `json:"decided,omitzero"` // when it became Ordered, which starts its duration
 	// Began is when a check confirmed that the action was in force.
 	Began time.Time `json:"began,omitzero" doc:"when the device, asked again, showed it"`
 	// Until is when the action ends or, while the order waits for approval, when the request lapses.
@@ -171,6 +171,7 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 		return nil, err
 	}
 	for _, o := range orders {
+		// The plan may have a rule that limits manual orders with this action on this device.
 		if rule := s.manualRule(o); rule != nil {
 			o.applyRule(*rule)
 			if o.Duration > rule.For {
@@ -216,7 +217,8 @@ func (s *Service) draftOrders(
 	if err != nil {
 		return nil, err
 	}
-	// Never block one of the devices themselves. The empty argument means that no cached host name is resolved again.
+	// Never block one of the devices themselves. deviceAt resolves and caches the devices' host names to compare them
+	// with target. Its last argument could name a host whose cached addresses must be refreshed.
 	if name := s.deviceAt(ctx, devices, target, ""); name != "" {
 		return nil, docstore.Invalidf("%s is the device %s, which must stay within reach", target, name)
 	}
@@ -269,7 +271,7 @@ func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 		changes...); err != nil {
 		return err
 	}
-	// Count the orders that wait for an approval beyond those that the plan requires.
+	// Update the statistics counter of orders that wait for an approval beyond those that the plan requires.
 	s.countExtraApprovals(orders)
 	for _, o := range orders {
 		s.notifyApprover(ctx, o)
@@ -283,6 +285,7 @@ func (s *Service) notifyApprover(ctx context.Context, o *Order) {
 		return
 	}
 	to := notify.Address{Role: next.Role.EN}
+	// If nobody holds the role, notify the current shift leader on the duty roster.
 	if !s.cfg.HasHolder(to.Role) {
 		to = notify.Address{Post: duty.Leader}
 	}

@@ -17,9 +17,11 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// attrApproves is the attribute by which a record approves the record that it replaces. A record is an event in a
-// register. A register is a list that the emergency plan requires a site to keep, and a plan.RecordList holds its
-// rules. A record is never edited: a correction is a new record whose attribute "replaces" names the earlier one.
+// A register is a list that the emergency plan requires a site to keep, and a plan.RecordList holds its rules. A
+// register is stored in a case, and each of its records is an event of that case. A record is never edited: a
+// correction is a new record whose attribute "replaces" names the earlier one.
+
+// attrApproves is the attribute by which a record approves the record that it replaces.
 const attrApproves = "approves"
 
 // ParseNetwork reads the value of an address column.
@@ -36,8 +38,8 @@ func parseNumber(text string) (float64, bool) {
 	return n, err == nil && math.Abs(n) <= 1e12 // also false for NaN
 }
 
-// storedDate converts a date as people write it, such as 2027年3月31日, to the form that every release reads. Other text
-// is returned unchanged.
+// storedDate converts a date as people write it, such as 2027年3月31日, to the form 2027-03-31 or 2027-03-31 09:30,
+// which every release of this program can parse. Other text is returned unchanged.
 func storedDate(text string, zone *time.Location) string {
 	if _, ok := parseDueTime(text, zone); ok {
 		return text
@@ -107,6 +109,7 @@ func (c *caseState) applyRules(r *plan.RecordList, record *event) error {
 		}
 	}
 	if missing := emptyFields(record.Fields, slices.Concat(r.Key, r.Required)); len(missing) > 0 {
+		// Word holds a text in Chinese and English. Clause cites the clause of the plan behind the refusal.
 		return &Refusal{Message: Word{"必填项未填写", "required fields are empty"}, Missing: missing, Clause: r.Clause}
 	}
 	for _, column := range r.Columns {
@@ -143,7 +146,7 @@ func (c *caseState) applyRules(r *plan.RecordList, record *event) error {
 }
 
 // sameKey reports whether two records have the same values in the register's key fields. A unit (an organisation that
-// the site looks after) is compared by ID, so a renamed unit keeps its record.
+// the site looks after) is compared by its ID, which is in the attribute "unit", so a renamed unit keeps its record.
 func sameKey(r *plan.RecordList, a, b *event) bool {
 	for _, name := range r.Key {
 		if a.Fields[name] == b.Fields[name] {
@@ -166,6 +169,7 @@ func (c *caseState) storeColumn(column plan.Column, record *event) error {
 	}
 	switch column.Kind {
 	case plan.ColumnNumber:
+		// Fold converts full-width characters to ASCII, and removes invisible ones.
 		v = document.Fold(v)
 		if _, ok := parseNumber(v); !ok {
 			return invalidf("%s takes a number, not %.60q", name, v)
@@ -268,6 +272,7 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 			return nil, staffOnly()
 		}
 	}
+	// The field Unit names the unit whose user entered an event. The attribute "unit" names the unit that it is about.
 	if c.count(func(e *event) bool { return e.Unit == unit }) >= unitEventsMax {
 		return nil, refusal("单位在这件事里的记录已到上限，请电话联系运营中心",
 			"the unit has entered as many events as a case takes: telephone the centre")
@@ -293,6 +298,7 @@ const choicesMax = 500
 // referenceValues returns the values that a reference column accepts: those of the field column.Other in the register
 // column.Register.
 func (e *Engine) referenceValues(ctx context.Context, column plan.Column) (values []string, _ error) {
+	// An empty site means this site.
 	c, err := e.loadRegister(ctx, Caller{Staff: true}, "", column.Register)
 	if errors.Is(err, ErrUnknown) {
 		return nil, nil
@@ -352,6 +358,7 @@ func (e *Engine) FiledPlan(ctx context.Context, who Caller, site identity.Site, 
 	}
 	filing := c.byID[record]
 	isFiling := filing != nil && filing.Header != nil && filing.Header.Kind == kindFiling
+	// c.Site is the site that owns the register. Unlike c.localSite, it may be a site below this one.
 	if !isFiling || filing.Header.Site != c.Site {
 		return nil, fmt.Errorf("%w: the record %.60q has filed no plan", ErrUnknown, record)
 	}

@@ -1,5 +1,5 @@
 // Package datadir tracks the files that a node's data directory should hold, detects damage to them, and maintains a
-// list of losses.
+// list of losses, each of which describes one damaged file.
 //
 // The inventory records the size and checksum of every file of a known Kind. How strictly the files are compared with
 // it depends on what has happened since it was written. There are four cases.
@@ -15,8 +15,8 @@
 // Running: the node is still running. Files are compared as after a crash, but damaged files that are open stay in
 // place until the next start.
 //
-// The lock file distinguishes these cases. Every release empties it when taking the lock, and a crash leaves the
-// process id in it. Close leaves a random token in it, which the inventory also holds.
+// The lock file distinguishes these cases. Every release replaces its content with the process id when taking the
+// lock, so a crash leaves that id in it. Close leaves a random token in it, which the inventory also holds.
 //
 // On disk, the file "inventory" holds the inventory, preceded by a line with its checksum. The folder spare/ holds a
 // second copy of the inventory, and of small files that are irreplaceable. The folder damaged/ holds the newest 64

@@ -80,6 +80,7 @@ func (s *Service) awaitPeers(ctx context.Context) bool {
 // open creates the journal reader. The reader does not keep the journal from deleting unread logs, because a disk too
 // full for copies must not stop the inputs.
 func (w *writer) open() (err error) {
+	// NoTraffic skips the events that describe captured traffic, and leaves logs and alerts.
 	w.journalReader, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true})
 	if err != nil {
 		return err
@@ -199,6 +200,7 @@ func (w *writer) append(record []byte, totalLogs uint64) error {
 		w.pending = append(w.pending, file)
 	}
 	file.size = size
+	// logCount is a running total for the whole journal, not the number of logs in this file.
 	file.logCount = totalLogs
 	// Set the time by which these logs should be on a peer. After that time, Service.Commit stops waiting for copies.
 	w.startDeadlineLocked(totalLogs)
@@ -209,6 +211,7 @@ func (w *writer) append(record []byte, totalLogs uint64) error {
 
 // ship sends newly appended data to a peer, in order. That unblocks the calls of Service.Commit that wait for the copy.
 func (s *Service) ship(ctx context.Context) {
+	// The loop also runs every listInterval without being woken, which retries a file that could not be sent.
 	for sleepOrWake(ctx, s.wakeShip, listInterval) {
 		// Repeat until nothing more can be sent now.
 		for s.shipOldest(ctx) {
@@ -249,6 +252,8 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 // send ensures that a reachable peer has the first size bytes of a file. If one peer fails, it tries the next.
 func (s *Service) send(ctx context.Context, name string, size int64) error {
 	for ctx.Err() == nil {
+		// p is the reachable peer that has the longest copy of the file. A failed call marks its peer as unreachable,
+		// so the next iteration chooses another one.
 		p, peerSize := s.bestHolder(name)
 		if p == nil {
 			return errNoPeer

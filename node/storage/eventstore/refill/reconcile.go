@@ -53,14 +53,16 @@ func (e expectation) lacks(found hourCounts, foundTotal uint64, hour string) boo
 // isRetained reports whether an hour is still within the retention period, so that its events should exist. An hour
 // that has expired in either replica is not retained.
 //
-// The receiver, a round, is one check of one class of events in both replicas (r.copies). Its sources are the replicas
-// that are reachable. Its targets are the sources that have caught up with the event journal.
+// The receiver, a round, is one check of one class of events (traffic, logs or alerts) in both replicas (r.copies). Its
+// sources are the replicas that are reachable. Its targets are the sources that have caught up with the event journal.
 func (r *round) isRetained(hour string) bool {
 	for _, rep := range r.copies {
+		// The pool manages the replica's storage nodes, and knows the day before which they have deleted events.
 		if hour < rep.pool.ExpiredBefore() {
 			return false
 		}
 	}
+	// Record holds the counts of the last round. It also treats as expired a day that may be deleted within an hour.
 	return !r.state.Record.Expired(hour, r.Clock.Now())
 }
 
@@ -274,6 +276,7 @@ func (r *round) checkOtherNodes(ctx context.Context, others otherNodes) error {
 	}
 	var result error
 	for node, next := range others.next {
+		// The span covers all of the node's events with a sequence number below next.
 		span := victorialogs.Span{Class: r.class, Node: node, Next: next}
 		var err error
 		if r.ownsFormerNodes() && !slices.Contains(r.Members(), node) {

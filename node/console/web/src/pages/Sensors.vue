@@ -35,7 +35,8 @@ type Feed = Schemas['Feed']
  * kind of feed and a column for each network zone. The feeds of the selected cell are listed below it. The node lists
  * only the busiest feeds; `more` counts the others.
  *
- * A feed's `total` counts its packets or lines. `unread` lines were stored, but no parsing rule recognized them.
+ * A feed's `total` counts its packets or lines. `unread` lines were stored, but no parsing rule recognized them. Its
+ * `asset` is the name that the asset inventory has for the sender's address.
  */
 const { t } = useI18n()
 const views = [
@@ -52,7 +53,7 @@ const view = useEnumParam('view', views)
 const selectedCell = useParam('cell')
 const selectedId = useParam('feed')
 const selectedHost = useParam('host')
-// `id` does not filter the list. It selects the feed whose history of samples is included, one every `step_ns`.
+// `id` does not filter the list. It selects the feed whose past counts are included, one sample every `step_ns`.
 const { data, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: selectedId.value } } })),
   {
@@ -75,7 +76,10 @@ const countDead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f
 /** Counts the feeds that are losing packets or lines. */
 const countLosing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
 const formatRate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
-/** The status bars are made for sites, so each state of a feed maps to a state of a site. 'well' is healthy. */
+/**
+ * The status bars are made for sites, so each state of a feed maps to a state of a site. 'well' is healthy. A feed is
+ * 'waiting' while it is on standby or has no sender yet, and 'done' once its source has finished normally.
+ */
 const barStateByFeedState = {
   well: 'well',
   losing: 'behind',
