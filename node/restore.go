@@ -42,7 +42,7 @@ type RecoveryResult struct {
 	DataAsOf time.Time     `json:"through"` // time of the backup, or of the last entry that this node applied
 	Index    uint64        `json:"index"`
 	Revoked  []string      `json:"revoked"`           // nodes of the old site, whose membership is revoked
-	Segments int           `json:"segments"`          // number of archive segments restored
+	Segments int           `json:"segments"`          // number of segments (files of archived history) restored
 	Damaged  []string      `json:"damaged,omitempty"` // segments that are damaged in the backup
 
 	// The remaining fields are set only by Restore. Parent is the parent site, which sends back the data that it has
@@ -153,6 +153,8 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	}, backupCopy.NewestKeys(recoveryKey), recoveryKey); err != nil {
 		return nil, err
 	}
+	// The clock guard detects jumps of the system clock. It starts from the time of the backup, because this machine's
+	// clock has not been checked.
 	if err := clockguard.SetLastKnownTime(cfg.Data, backupCopy.At); err != nil {
 		return nil, err
 	}
@@ -261,6 +263,7 @@ func prepareRestoreDir(dir string) error {
 // permanently lost most of its nodes. Data that only those nodes had is lost, and none of them may be started again.
 // Unless confirmed is set, it changes nothing and only reports the node's state.
 func RecoverQuorum(cfg config.Config, log *slog.Logger, confirmed bool) (*RecoveryResult, error) {
+	// lockAndMigrate holds the directory's lock only while it migrates the data, so the lock is taken again below.
 	if err := lockAndMigrate(&cfg, log); err != nil {
 		return nil, err
 	}

@@ -63,6 +63,7 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 	}
 	// Drop the oldest name, so that the window slides by one name per call.
 	g.recentNames = slices.Delete(g.recentNames, 0, 1)
+	// Harmless names that fail to resolve are typos, which look odder than usual, so they have their own threshold.
 	return top.name, sum/Batch > m.FailedBatchThreshold()
 }
 

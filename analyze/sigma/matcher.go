@@ -50,7 +50,7 @@ type matcher struct {
 
 	// An activity is the meaning of a log event, such as "a command was run", whichever log has recorded it. Rules that
 	// match activities have a separate matcher for each category. wantedActivities is the set of these categories.
-	activitySource   *activity.Source
+	activitySource   *activity.Source // derives the activities from this origin's events
 	activityMatchers map[activity.Category]*matcher
 	wantedActivities activity.Category
 	activityFields   []activityField // in a matcher for activities: the derived fields that its rules read
@@ -66,10 +66,13 @@ func build(all []*Rule, o Origin, slots *slotTable) *matcher {
 		slotByRef:    map[fieldRef]slot{},
 	}
 	for _, r := range b.rules {
-		// A rule's own category decides which fields of an activity it reads.
+		// o.activity is nonzero when compiling a matcher for activities. A rule's own category then decides which
+		// fields of an activity it reads.
 		if o.activity != 0 {
 			b.origin.activity = o.activityCategory(r)
 		}
+		// o.condition returns the rule's condition, adapted to the fields that Windows event 4688 lacks if o is that
+		// event.
 		b.conds = append(b.conds, b.compileCond(o.condition(r)))
 		b.inputs = append(b.inputs, b.bindInputs(r))
 	}
@@ -132,6 +135,8 @@ func (b *builder) compileCond(expr *rule.Expr) cond {
 func (b *builder) compileTest(t *rule.Test) cond {
 	atomID := b.atomFor(t)
 	a := &b.atoms[atomID]
+	// Two kinds of test can hold without a value: a test for an empty field, and a time comparison that falls back to
+	// the event's time if the field is absent (useEventTime).
 	return cond{op: rule.Is, atom: atomID, slot: a.slot, needsValue: t.Kind != rule.Empty && !a.useEventTime}
 }
 
@@ -144,6 +149,7 @@ func (b *builder) collectValues(operands []cond) *valueSet {
 			return nil
 		}
 		a := &b.atoms[operand.atom]
+		// The shape is the form of the atom's text pattern, such as a whole value, a prefix or a suffix.
 		isSupported := a.shape == shapeEqual || a.shape == shapeSuffix
 		if !isSupported || a.test.Cased {
 			return nil

@@ -67,8 +67,11 @@ func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(def *T) (ap
 	return nil
 }
 
-// numberTests compiles a numeric keyword for each protocol. In a keyword's definition, Need is the progress that a side
-// must reach before it is tested, and Late means that values may still appear after that.
+// numberTests compiles a numeric keyword for each protocol.
+//
+// A transaction has two sides, the request and the response. A side's progress is a number that grows as it is parsed.
+// In a keyword's definition, Need is the progress that a side must reach before it is tested, and Late means that
+// values may still appear after that. Words and Bits are the names that a rule may use for values and for single bits.
 func (b *builder) numberTests(check *txCheck, byApp map[flow.App]*field.Number, o rule.Option) error {
 	if o.Value == "" {
 		return errorAt(0, "needs a value")
@@ -164,6 +167,7 @@ func (b *builder) hook(name string) error {
 	default:
 		return fmt.Errorf("hook %q is not all, flow_start, pre_flow or pre_stream", name)
 	}
+	// This stops the engine from evaluating the rule only once per flow.
 	b.needsPerPacketCheck = true
 	return nil
 }

@@ -65,10 +65,12 @@ type openingPair struct {
 
 // openingState pairs the opening messages of a flow's two directions.
 type openingState struct {
-	last             [2]opening     // the latest unpaired opening, by direction
-	remaining        uint8          // packets until last is forgotten
-	speaker          flow.Direction // the direction of the previous packet
-	followsHeader    bool           // the speaker's previous packet may have been a frame header
+	last          [2]opening     // the latest unpaired opening, by direction
+	remaining     uint8          // packets until last is forgotten
+	speaker       flow.Direction // the direction of the previous packet
+	followsHeader bool           // the speaker's previous packet may have been a frame header
+	// hasSSH is set once the SSH openings of both sides have formed a pair. hasSOCKS is set by any SOCKS opening, even
+	// an unpaired one. Each turns off the recognition of that protocol by packet sizes, as it is visible in the clear.
 	hasSSH, hasSOCKS bool
 }
 

@@ -17,8 +17,8 @@ const (
 	// doubling in size.
 	indexSlack     = 1024
 	indexBatchSize = 256 // positions that a session fetches at a time
-	// keyDown is the index key for acts whose topic begins with Down. Such acts are sent to every site below their
-	// case's home site, the site that owns the case.
+	// keyDown is the index key for acts whose topic begins with Down, the prefix "down.". Such acts are sent to every
+	// site below their case's home site, the site that owns the case.
 	keyDown = "down"
 )
 
@@ -85,7 +85,8 @@ func (in *index) update(b *bbolt.Bucket) error {
 
 func (in *index) add(seq uint64, a *wire.StoredAct) {
 	keys := []string{keyVia(a.GetVia())}
-	// Index the act under its home site and each ancestor. Every level of the tree adds two digits to the site code.
+	// Index the act under its home site and each ancestor. A site's Prefix is its code without the trailing pairs of
+	// zeros, and every level of the tree adds two digits to it.
 	for prefix := identity.Site(a.GetAct().GetHome()).Prefix(); len(prefix) >= 2; prefix = prefix[:len(prefix)-2] {
 		keys = append(keys, keyHome(prefix))
 	}

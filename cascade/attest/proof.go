@@ -14,7 +14,9 @@ import (
 const signatureLabel gmcrypto.Label = "fengsui items v1"
 
 const (
-	batchMax = 32 // items under one signature
+	// batchMax limits the items under one signature. An item is a piece of data that sites exchange, such as an
+	// observation or an action on a case.
+	batchMax = 32
 	keyBytes = 8
 	// The header holds the flags, the key ID and the signature length.
 	headerBytes = 1 + keyBytes + 1

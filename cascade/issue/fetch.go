@@ -27,6 +27,7 @@ func bodyRef(d *wire.Document) blob.Ref {
 // that. A "detached" document arrived without its body, which has to be fetched. Or the document names a base version
 // that has not been committed yet. The base is the earlier version that stays in force until the new one takes effect.
 func (s *session) postpone(ctx context.Context, d *wire.Document) (postponed bool, err error) {
+	// Without a blob store, every body arrives inside the session.
 	if s.cfg.Blobs == nil {
 		return false, nil
 	}
@@ -58,6 +59,8 @@ func (s *session) fetchPostponed(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case d := <-s.postponed:
+			// queueResult queues the outcome for the parent. If the document itself did not cause the error,
+			// queueResult returns that error instead.
 			if err := s.queueResult(d, s.fetchAndCommit(ctx, d)); err != nil {
 				// The error ends the session, and the next session retries at once. Wait first, because a cause such as
 				// a full disk would recur.

@@ -7,6 +7,10 @@ import (
 )
 
 // Archive reads entries that have been moved from the replicated state to segment files.
+//
+// An entry is either a batch of records, or a gap that stands for discarded records. It belongs to a stream, which is a
+// hash chain of one site's records of one class (a priority category). Its position is the index of its first record
+// among all records of its class at this site.
 type Archive interface {
 	// Around returns the entry at position, together with the entries that its segment file stores next to it, in
 	// order. run is a range of entries. It must have been archived as one segment file and removed from the replicated
@@ -73,9 +77,8 @@ func (c *Codec) plain(e *Entry, s Sealer) ([]byte, error) {
 	return c.decompress(nil, packed)
 }
 
-// Body encodes an entry for a segment, which compresses and encrypts many entries together. An entry is either a batch
-// of records, or a gap that stands for discarded records. The encoding is the kind (u8), the time received (i64), and
-// then the records or the gap. The segment stores the entry's other fields itself.
+// Body encodes an entry for a segment, which compresses and encrypts many entries together. The encoding is the kind
+// (u8), the time received (i64), and then the records or the gap. The segment stores the entry's other fields itself.
 func (c *Codec) Body(e *Entry, s Sealer) ([]byte, error) {
 	if e.Gap != nil {
 		return appendGap(binary.BigEndian.AppendUint64([]byte{rowGap}, uint64(e.Received)), e.Records, e.Gap), nil
@@ -156,7 +159,8 @@ func EncodeRecords(records []Record) []byte { return appendRecords(nil, records)
 // returns a *RecordError.
 func DecodeRecords(b []byte) ([]Record, error) { return readRecords(b) }
 
-// Leaves returns the leaf hash of each record, which covers all of its parts.
+// Leaves returns the Merkle leaf hash of each record. A record's content consists of parts, and the leaf covers the
+// hash of each part. It therefore stays the same if a relaying site replaces a part with that hash.
 func Leaves(records []Record) []Hash {
 	s := getScratch()
 	defer s.release()

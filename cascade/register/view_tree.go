@@ -37,8 +37,8 @@ func reportsByChild(b *bbolt.Bucket, thisSite string) ([][]Report, error) {
 
 // reportsOf is like reportsByChild, but only for the given children.
 func reportsOf(b *bbolt.Bucket, thisSite string, topo *topology.Document, members []*wire.Member) ([][]Report, error) {
-	// Only approved children count. A standby child, whose parent is another site, counts only while it is connected
-	// here.
+	// Only approved children count. A standby child uses this site only as its backup parent, and counts only while it
+	// is connected here.
 	members = slices.DeleteFunc(members, func(m *wire.Member) bool {
 		offlineStandby := m.Standby && !m.GetLink().GetOnline()
 		return m.State != wire.EnrolApproved || m.Site == thisSite || offlineStandby

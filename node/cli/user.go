@@ -78,8 +78,8 @@ officer: system, security, duty and analyst in one account, which the compliance
 	}
 }
 
-// printPassword prints an account's initial password. For an account that has no password at this site, the password is
-// empty and only a note is printed.
+// printPassword prints an account's initial password. An account that logs in through an external authenticator has no
+// password at this site, so only a note is printed for it.
 func printPassword(f *command.Flags, p api.FirstPassword) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, p)
@@ -119,6 +119,7 @@ func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, user api.
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, l)
 	}
+	// ConsoleNote is set if the console's address serves the API but no pages, and gives the reason.
 	if st.ConsoleNote != "" {
 		f.Notef("warning: the link opens no page: %s\n", f.Env.Message(st.ConsoleNote))
 	}

@@ -56,7 +56,7 @@ func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
 			}
 			prevEndMin = rangeFrom + int64(len(t.Pattern))
 			prevEndMax = rangeTo
-		// These keywords do not move the match position.
+		// These keywords do not move the match position. A Check tests the buffer as a whole, as bsize does.
 		case *DataAt, *ByteTest, *Check:
 		case *Regex:
 			if !t.Negated {

@@ -63,7 +63,7 @@ func identify(text string) cpe {
 	return c
 }
 
-// compile indexes the affected version ranges, one rule each, by product name.
+// compile indexes the affected version ranges, one rule each, by product name. c.rangesByProduct caches the result.
 func (c *Catalog) compile() map[string][]rule {
 	rules := map[string][]rule{}
 	for e := range c.entries {
@@ -76,7 +76,7 @@ func (c *Catalog) compile() map[string][]rule {
 }
 
 // Edition returns a hash that changes when product matching or the merging of findings would change. A daily EPSS
-// update does not change it.
+// update does not change it. An entry's Alias is the ID of the same CVE in a Chinese national database.
 func (c *Catalog) Edition() uint64 {
 	sum := fnv.New64a()
 	for e := range c.entries {
@@ -138,7 +138,7 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 			Protocol:    p.Protocol,
 			Component:   installed.name,
 			Version:     installed.version,
-			FixedIn:     r.Before,
+			FixedIn:     r.Before, // the exclusive upper bound of the affected range
 			Description: e.Description,
 			Evidence:    reason + caveat,
 		})

@@ -142,7 +142,8 @@ func literalSize(b []byte) (before []byte, n int64) {
 	return bytes.TrimSuffix(b[:i], []byte{'~'}), int64(v)
 }
 
-// parseRequest parses a line from the client.
+// parseRequest parses a line from the client. It calls markBegun for every line of a command, because that call also
+// makes the rules inspect the request again.
 func (p *Parser) parseRequest(b []byte) {
 	state := &p.dirs[flow.ToServer]
 	p.clientSeen = true
@@ -209,7 +210,7 @@ func (p *Parser) beginCommand(b []byte) {
 	p.ctx.Begin(t)
 	if len(t.Command) == 0 || len(tag) == 0 {
 		t.Anomaly("invalid_data")
-		p.ctx.Malformed++
+		p.ctx.Malformed++ // counts the messages that could not be read at all
 	}
 	t.sasl = string(t.Command) == "AUTHENTICATE"
 	p.currentCommand = t
@@ -383,7 +384,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 	p.abortMail(dir)
 	state.literalLeft = 0
 	state.afterLiteral = false
-	state.lines.Lose()
+	state.lines.Lose() // skips the bytes up to the next line ending
 	return proto.Continue
 }
 

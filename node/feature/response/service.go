@@ -93,7 +93,7 @@ type Service struct {
 	devices *docstore.Collection[*Device]
 	orders  *docstore.Collection[*Order]
 
-	addresses hostAddresses
+	addresses hostAddresses // caches the addresses of the devices that are configured with a host name
 }
 
 // New returns a Service. No order is carried out before Run.
@@ -185,7 +185,7 @@ func (s *Service) raiseAlert(rule, entity string, title notify.Text, detail stri
 		Rule:     rule,
 		Entity:   entity,
 		Grade:    alert.High,
-		Severity: int(alert.High),
+		Severity: int(alert.High), // the Suricata-style priority; Grade, if set, decides the alert's level
 		Msg:      title.EN,
 		Line:     detail,
 		Metadata: map[string][]string{"title_zh": {title.ZH}},

@@ -67,6 +67,7 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 	pause := time.Second
 	for task.Sleep(ctx, pause) {
 		began := time.Now()
+		// For a single report, Merge sorts the problems, removes duplicates and limits their number.
 		own := sitehealth.Merge(t.Hooks.NodeHealth(ctx))
 		t.health.node.Store(sampleOf(own))
 		// Spend at most a twentieth of the time on checks, within the bounds of the interval.
@@ -95,7 +96,8 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 	return nil
 }
 
-// isLeaderless reports whether this node has known no leader for longer than an election takes.
+// isLeaderless reports whether this node has known no leader for longer than an election takes, or whether its own Raft
+// member has failed. In both cases the ledger is read-only.
 func (t *Tree) isLeaderless() bool { return t.Cluster.ReadOnly() != nil }
 
 func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
@@ -198,7 +200,8 @@ func (t *Tree) checkKeys(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// lacksQuorum reports whether the site has lost its quorum, as seen by this node.
+// lacksQuorum reports whether the site has lost its quorum, as seen by this node. Unlike isLeaderless, it does not
+// count a failure of this node's own Raft member.
 func (t *Tree) lacksQuorum() bool {
 	ro := t.Cluster.ReadOnly()
 	return ro != nil && errors.Is(ro.Err, cluster.ErrNoLeader)

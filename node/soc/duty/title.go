@@ -39,6 +39,7 @@ func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 			text += "," + skip.Text
 		}
 	}
+	// Fold converts full-width digits and punctuation to ASCII.
 	for _, m := range monthInTitle.FindAllStringSubmatch(monthsToDigits.Replace(document.Fold(text)), -1) {
 		year := atoiOrZero(m[1])
 		month := atoiOrZero(m[2])

@@ -96,7 +96,7 @@ func (s *Service) findMissing(p *peer) fileSizes {
 	s.mu.Unlock()
 	own, err := s.ownFolder.list()
 	if err != nil {
-		return nil // the repair loop reports this error
+		return nil // Service.repair, which keeps this node's files copied to a peer, reports this error
 	}
 	maps.DeleteFunc(peerFiles, func(name string, size int64) bool { return size <= own[name] || s.isExpired(name) })
 	s.mu.Lock()
@@ -236,11 +236,13 @@ func (s *Service) insertMarked(ctx context.Context) (err error) {
 		return err
 	}
 	accepted := s.acceptedLogCount()
+	// Stored counts the journal's logs that the pump has handed to the store or skipped.
 	for s.cfg.Stored() < accepted {
 		if !task.Sleep(ctx, time.Second) {
 			return ctx.Err()
 		}
 	}
+	// cfg.Store returns the event store, for the logs that the named node first received.
 	store := s.cfg.Store(s.cfg.Node)
 	generations := func() [2]uint64 {
 		return [2]uint64{store.Generation(event.ClassLog), store.Generation(event.ClassAlert)}
@@ -315,6 +317,7 @@ func (s *Service) insertFile(ctx context.Context, name string, size int64) error
 	if err := s.insertClass(ctx, store, event.ClassLog, bodies); err != nil {
 		return err
 	}
+	// The files also hold the alerts that other devices have sent as log lines.
 	return s.insertClass(ctx, store, event.ClassAlert, bodies)
 }
 
@@ -344,7 +347,8 @@ func (s *Service) insertClass(ctx context.Context, store Store, class event.Clas
 					return err
 				}
 			}
-			// Collect the logs that the store lacks and that are recent enough.
+			// Collect the logs that the store lacks and that are recent enough. Time is when the event happened, and
+			// Ingest is when it was received.
 			if _, has := slices.BinarySearch(stored, e.Sequence); !has && max(e.Time, e.Ingest) > cutoff {
 				missing.Add(&e)
 			}

@@ -114,7 +114,8 @@ var AccountStory = api.Endpoint[AccountInput, compromise.AccountStory]{
 	Summary: "The steps taken with one account in the last seven days",
 }
 
-// OwnHosts is like Hosts, but lists only the hosts of the caller's unit (a monitored organization).
+// OwnHosts is like Hosts, but lists only the hosts of the caller's unit (a monitored organization). OwnAccount
+// restricts an endpoint to logged-in users: it refuses API tokens, and the node's operator on the local socket.
 var OwnHosts = api.Endpoint[compromise.HostFilter, compromise.HostList]{
 	Method:     "GET",
 	Path:       routeOwnHosts,

@@ -55,6 +55,7 @@ type fileState struct {
 // addFile lists a file in the result. It returns nil if there are too many.
 func (c *checker) addFile(name string) *fileState {
 	if len(c.files) == maxFiles {
+		// Report the limit only once. No other problem of the whole check can have been recorded at this point.
 		if len(c.problems) == 0 {
 			c.problems = append(c.problems, errTooManyFiles)
 		}
@@ -231,17 +232,19 @@ func (c *checker) readEVTX(f *fileState, in io.Reader) error {
 		c.jobs <- j
 		return nil
 	})
-	f.damaged.Add(missing)
+	f.damaged.Add(missing) // chunks that the file's header announces but the file lacks
 	return err
 }
 
 func (c *checker) readCapture(ctx context.Context, sink *eventSink, in io.Reader) error {
-	// The archive has already unpacked the capture within its own size limit, so no further limit is set here.
+	// The archive has already unpacked the capture within its own size limit, so no further limit is set here. The
+	// source reads one byte beyond its limit, so MaxInt64 itself would overflow.
 	src, release, err := source.PcapStream(sink.file.name, in, math.MaxInt64-1)
 	if err != nil {
 		return err
 	}
 	defer release()
+	// The second argument of findings.add is the event that caused the alert. An alert on packets is added without one.
 	err = sensor.InspectCapture(ctx, src, c.packetEngine(), sink, func(a *alert.Alert) { c.findings.add(a, nil) })
 	counters := src.Counters()
 	sink.file.packets = counters.Frames
@@ -279,7 +282,8 @@ func (s *eventSink) Event(e *event.Event) {
 	}
 }
 
-// Faults implements sensor.FaultSink.
+// Faults implements sensor.FaultSink. A fault is a defect of the captured traffic. Only the faults for traffic that
+// could not be decoded are kept: Unopened is the reason, and it applies to Count packets out of Of.
 func (s *eventSink) Faults(faults []pipeline.Fault) {
 	for _, f := range faults {
 		if f.Unopened != packet.UnopenedNone && f.Count > 0 {

@@ -38,7 +38,7 @@ var IntelEntry = api.Endpoint[IntelEntryInput, threatintel.Details]{
 	Summary: "An indicator: who says so, and where it was seen",
 }
 
-// LookUp looks up at most IntelValuesMax values in the intelligence store.
+// LookUp looks up at most IntelValuesMax values in the intelligence store. ReadOnly marks a POST that changes nothing.
 var LookUp = api.Endpoint[api.Body[IntelValues], []threatintel.Finding]{
 	Method:   "POST",
 	Path:     RouteIntel + "/lookup",
@@ -49,7 +49,8 @@ var LookUp = api.Endpoint[api.Body[IntelValues], []threatintel.Finding]{
 	Summary:  "Look values up",
 }
 
-// AskCloud queries the cloud reputation services about one value.
+// AskCloud queries the cloud reputation services about one value. Audited records the call in the audit trail, which
+// otherwise holds only changes.
 var AskCloud = api.Endpoint[api.Body[IntelKey], []reputation.Answer]{
 	Method:   "POST",
 	Path:     RouteIntel + "/cloud",
@@ -109,7 +110,7 @@ type SourceInput struct {
 	Name string `path:"name" maxLength:"48"`
 }
 
-// PullIntelSource fetches a feed immediately.
+// PullIntelSource fetches a feed immediately. It needs RightIssue, the right to issue and withdraw policies.
 var PullIntelSource = api.Endpoint[SourceInput, threatintel.Update]{
 	Method:      "POST",
 	Path:        RouteIntelSource + "/pull",

@@ -83,7 +83,8 @@ func workerCount(threads int, unordered bool) int {
 	return spread.WorkersFor(threads)
 }
 
-// FrameAt implements spread.Worker.
+// FrameAt implements spread.Worker. It passes a frame to the worker's pipeline, and first to its recorder if it has
+// one. The recorder buffers recent frames, so that the packets of an alert can be saved as evidence.
 func (w *worker) FrameAt(number uint64, f *source.Frame) {
 	if w.job.checkOutput() != nil { // the output has failed
 		w.stop()
@@ -153,7 +154,8 @@ func (w *worker) run(ctx context.Context, src source.Source) error {
 		}
 		w.pipe.Frame(f)
 		w.lastPacketNanos.Store(f.Time.UnixNano())
-		if live && w.log != nil && f.Time.Sub(lastFlush) >= time.Second { // a reader may be following the EVE file
+		// w.log writes the EVE file, a JSON event log. Flush it every second, as another program may be following it.
+		if live && w.log != nil && f.Time.Sub(lastFlush) >= time.Second {
 			lastFlush = f.Time
 			if err := errors.Join(w.log.Flush(), w.job.eveOut.Flush()); err != nil {
 				w.job.fail(err)
@@ -200,6 +202,7 @@ func (j *job) reloadOnSignal(ctx context.Context, ready chan<- struct{}) {
 
 func (j *job) reload() {
 	begun := time.Now()
+	// A reload also writes the rules' data sets to the state directory, if their rules ask for that.
 	if err := j.saveState(); err != nil {
 		localize.Fprintf(j.stderr, "fengsui detect: %v\n", err)
 	}

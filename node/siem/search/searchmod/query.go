@@ -50,7 +50,7 @@ func limitsFor(c *api.Caller) (search.Limits, string) {
 	switch {
 	case c == nil:
 		return search.InteractiveLimits(), ""
-	case c.Session == nil:
+	case c.Session == nil: // the node's operator on the local socket, identified by the Unix user ID
 		return search.InteractiveLimits(), "uid " + strconv.Itoa(c.UID)
 	case c.Session.TokenName != "":
 		return search.ProgramLimits(), c.Session.Account.Name + " " + c.Session.TokenName
@@ -140,7 +140,7 @@ func (m *Module) runQueryWith(
 		Since:       unixNanosOrZero(r.Since),
 		Until:       unixNanosOrZero(r.Until),
 		Figure:      aggregateOf(r),
-		Hidden:      hiddenFields(api.CallerOf(ctx)),
+		Hidden:      hiddenFields(api.CallerOf(ctx)), // fields that the caller may neither read nor query
 	}
 	// An aggregation (which the wire format calls a Figure) or a count needs no rows.
 	if q.Figure != nil || r.Count {
@@ -199,7 +199,7 @@ func unixNanosOrZero(t time.Time) int64 {
 }
 
 // aggregateOf returns the aggregation that a request asks for, or nil if it asks for rows. Step asks for counts per
-// interval of time, and Top for the most frequent values of a field.
+// interval of time, and Top for the most frequent values of a field. Offset shifts the intervals from midnight UTC.
 func aggregateOf(r api.QueryRequest) *wire.Figure {
 	switch {
 	case r.Step > 0:
@@ -237,12 +237,12 @@ func parseRowCursor(s string) (*wire.Row, error) {
 
 // resultOf converts the answer to query q into its API form. In the answer, Rows holds alerts, events or groups, and
 // Figures holds the results of an aggregation. In the API form, events and groups go to Events, and only alerts go to
-// Rows.
+// Rows. A group is a row that the query has computed, rather than a stored event.
 func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 	statusNames := map[wire.Completeness]string{
 		wire.Answered: "answered",
-		wire.Partial:  "partial",
-		wire.Late:     "late",
+		wire.Partial:  "partial", // the site answered, but did not search all its records
+		wire.Late:     "late",    // the site did not answer before the deadline
 		wire.Offline:  "offline",
 		wire.Refused:  "refused",
 	}
@@ -277,6 +277,7 @@ func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 	if pageable && isFullPage && answer.Rows[n-1].GetType() != search.TypeGroup {
 		out.Next = rowCursor(answer.Rows[n-1])
 	}
+	// Each site reports only its own most frequent values, so a value's true count lies between Count and Count+More.
 	for _, v := range answer.Figures.GetValues() {
 		out.Top = append(out.Top, api.ValueCount{Value: v.GetValue(), Count: v.GetCount(), More: v.GetMore()})
 	}
@@ -293,7 +294,7 @@ func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 			Reason:   s.GetText(),
 			FromCopy: fromCopy,
 			CopyRows: copied,
-			TimedOut: s.GetCode() == wire.CodeDeadline,
+			TimedOut: s.GetCode() == wire.CodeDeadline, // the status may be "partial" or "late"
 		})
 	}
 	return out

@@ -50,6 +50,7 @@ func IsWanted(kind, name string) bool {
 		return ext == ".rules" || override.ConfKind(name) == override.Class
 	case policy.KindOverrides:
 		return ext == ".overrides" || override.ConfKind(name) != ""
+	// Scenarios detect behaviour over time, business rules detect abuse of business systems, and packs map log fields.
 	case policy.KindSigma, policy.KindScenario, policy.KindBusiness, policy.KindPacks:
 		return ext == ".yml" || ext == ".yaml"
 	}

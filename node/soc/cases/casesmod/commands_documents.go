@@ -55,8 +55,8 @@ func formatMinute(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04")
 }
 
-// printRegisters prints one row for each register, a logbook that the emergency plan requires. A trailing ">"
-// aligns a column to the right.
+// printRegisters prints one row for each register, a logbook that the emergency plan requires. Cycle is how often the
+// register must be updated, and Clause cites the regulation behind it. A trailing ">" aligns a column to the right.
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"},
 		func(r cases.RecordList) []any {
@@ -170,6 +170,7 @@ func registerExportCommand() command.Command {
     fengsui register export training 培训.xlsx`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "")
 			return func(ctx context.Context, c *api.Client) error {
+				// PrintRegister fetches the register from the node as a file in the given format.
 				return SaveDocument(f,
 					func(format string) ([]byte, error) { return PrintRegister(ctx, c, *site, f.Args[0], format) },
 					"xlsx", "csv")

@@ -103,7 +103,7 @@ func (f *follower) seekToLast(remaining uint64) error {
 			}
 			searchFrom = headerOffset + headerBytes + int64(h.size)
 			offsets = append(offsets, headerOffset)
-			eventCounts = append(eventCounts, h.events.Sum())
+			eventCounts = append(eventCounts, h.events.Sum()) // the header counts the batch's events by class
 			f.offset = searchFrom
 		}
 		// Step back from the end of the segment, one batch at a time, until enough events follow the offset.

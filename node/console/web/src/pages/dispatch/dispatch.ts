@@ -31,7 +31,7 @@ export const officerOf = (shift?: DutyShift) => shift?.seats.find((s) => s.post 
 
 /** Patterns for the node's texts about common delivery failures, by their message key under `channels.failure`. */
 const failurePatterns = {
-  inward: /own machine/,
+  inward: /own machine/, // the channel's address points at the node itself
   contact: /directory has no/,
   off: /switched off/,
   code: /answers\D* (\d+)$/,

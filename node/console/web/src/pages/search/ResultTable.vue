@@ -90,6 +90,7 @@ useKeys([
       <template v-for="r in search.rows" :key="r.id">
         <tr class="row" :class="{ open: openRowId === r.id }" @click="openRowId = openRowId === r.id ? '' : r.id">
           <td>
+            <!-- The second argument of `formatTime` selects a more precise time. -->
             <button
               :id="r.id"
               class="second"
