@@ -27,7 +27,7 @@ type Scenario struct {
 	Name           string
 	Title, TitleZH string
 	Level          alert.Level
-	Stage          correlate.Stage
+	Stage          correlate.Stage // how far the attack has advanced, in terms of ATT&CK tactics
 	Techniques     []string
 	Off            string // why it does not run; "" when it does
 	// Target (the side of the connection that is attacked) and Outcome are copied into the scenario's alerts. Only
@@ -69,7 +69,7 @@ func (s *Scenario) Conditions() []*rule.Expr {
 // the step triggers.
 type step struct {
 	match     *rule.Expr
-	direction string
+	direction string // inbound, outbound or internal, relative to the site; "" accepts any
 	keyFields []field
 	isLast    bool // this is the last step of its scenario
 
@@ -90,5 +90,5 @@ func (s *Scenario) id(i int) string {
 // Site describes the site in which scenarios run.
 type Site struct {
 	Inside func(netip.Addr) bool // reports whether an address belongs to the site
-	Places *place.Table          // may be nil
+	Places *place.Table          // maps addresses to their locations; may be nil
 }

@@ -64,9 +64,9 @@ type Pipeline struct {
 	defrag        *packet.Defragmenter
 	defragAccount budget.Account // memory held by defrag
 	protocols     []proto.Protocol
-	tunnels       tunnel.Observer
+	tunnels       tunnel.Observer // looks for signs of covert tunnels and remote shells, which become events
 	stats         Stats
-	published     atomic.Pointer[Stats]
+	published     atomic.Pointer[Stats] // a copy of stats for other goroutines, renewed by publish
 
 	// pkts holds the current packet and those nested in it, by depth. Each tunnel and each reassembly of fragments adds
 	// one level. Besides the tunnels, the size allows for the outermost packet and two reassemblies.
@@ -74,15 +74,15 @@ type Pipeline struct {
 	pseudo                [2]packet.Packet // by direction: stand-in packets for inspectors, see makePseudo
 	ctx                   proto.Context
 	probe                 proto.Probe     // reused, so that detection does not allocate
-	chunks                []*stream.Chunk // passed to inspectors for the current packet
-	chunksUsed            int
-	streamSeenSincePacket [2]bool // by direction: Inspector.Stream was called since the last Inspector.Packet
+	chunks                []*stream.Chunk // reusable pieces of a TCP stream, for passing to inspectors
+	chunksUsed            int             // number of chunks in use for the current packet
+	streamSeenSincePacket [2]bool         // by direction: Inspector.Stream was called since the last Inspector.Packet
 	ev                    event.Event
 	forwardedFor          []netip.Addr // reused for each event
 	freeFlowStates        []*flowState
 	packetNumber          uint64
 
-	expected      []expectedFlow // flows that parsers have announced
+	expected      []expectedFlow // future flows that parsers have announced, with their protocols
 	lastPublished time.Time      // packet time at which stats was last copied to published
 }
 
@@ -96,7 +96,7 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 	}
 	cfg.Stream.Midstream = cfg.Midstream
 	cfg.Stream.AsyncOneway = cfg.AsyncOneside
-	cfg.Stream.Repairs = cfg.Repairs.Repairs
+	cfg.Stream.Repairs = cfg.Repairs.Repairs // the embedded stream.Repairs, which concern TCP sessions
 	cfg.Flow.VLAN = cfg.Repairs.VLAN
 	cfg.Stream.Raw = len(insp) > 0
 	if cfg.Flow.FlowsMax <= 0 {
@@ -179,7 +179,8 @@ func (pi *Pipeline) Flush() {
 	pi.publish()
 }
 
-// Transactions returns the live transactions of a flow, oldest first, for inspectors.
+// Transactions returns the live transactions of a flow, oldest first, for inspectors. f.Layer holds the pipeline's
+// state for the flow.
 func Transactions(f *flow.Flow) []proto.Transaction {
 	if fs, ok := f.Layer.(*flowState); ok && fs != nil {
 		return fs.live.List

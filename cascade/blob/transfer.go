@@ -20,7 +20,7 @@ const (
 	servingMax  = 8  // concurrent transfers to one child site; each costs a fetch, or a body in memory
 )
 
-// Source is a node that may have a blob.
+// Source is a node that may have a blob. A blob is a file that is identified by a Ref: its digest and its size.
 type Source struct {
 	Open  func(context.Context) (net.Conn, error) // opens a stream to the node's Store.Serve
 	Relay bool                                    // the node should fetch the blob if it lacks it
@@ -187,6 +187,7 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 		}
 		defer release()
 	}
+	// The digest's length was checked when the request was read.
 	ref := Ref{[32]byte(request.GetDigest()), request.GetSize()}
 	if body := s.externalBody(ref); body != nil {
 		return sendPieces(conn, bytes.NewReader(body), &request)

@@ -22,7 +22,8 @@ import (
 )
 
 // Client calls a node over its local socket or over the network. An error is a *Problem if the node refused the call or
-// could not be reached, and the context's error if the context ended the call.
+// could not be reached, and the context's error if the context ended the call. A Problem has a code, a hint for the
+// user and a message, which Problemf takes in that order.
 type Client struct {
 	socket string // "" for a remote node
 	base   string

@@ -23,7 +23,7 @@ const (
 	comStmtClose      = 25
 	comStmtFetch      = 28
 	comBinlogDumpGTID = 30
-	comLast           = 32
+	comLast           = 32  // the highest command code
 	commandLogin      = 255 // not in the protocol: marks the login transaction
 )
 
@@ -56,12 +56,12 @@ const (
 
 const (
 	headerBytes     = 4
-	packetMax       = 64 << 10
-	payloadLenMax   = 0xffffff
+	packetMax       = 64 << 10 // the parser keeps at most this many bytes of a packet
+	payloadLenMax   = 0xffffff // the protocol's limit; a payload of this size continues in the next packet
 	protocolVersion = 10
 	// The first byte of a server's packet marks its type.
 	markerOK        = 0x00
-	markerMore      = 0x01
+	markerMore      = 0x01 // more authentication data
 	markerLocalFile = 0xfb
 	markerEOF       = 0xfe
 	markerError     = 0xff
@@ -74,6 +74,8 @@ type greeting struct {
 	plugin  string
 }
 
+// parseGreeting parses the server's greeting. Here and below, r.Text reads a NUL-terminated string, and r.Short reports
+// whether a read has gone past the end of the packet.
 func parseGreeting(b []byte) (g greeting, ok bool) {
 	r := wire.NewReader(b)
 	if r.U8() != protocolVersion {
@@ -108,8 +110,7 @@ type handshakeResponse struct {
 	program  string
 }
 
-// parseHandshakeResponse parses the client's reply to the greeting. Here, r.Text reads a NUL-terminated string, and
-// r.Short reports whether a read has gone past the end of the packet.
+// parseHandshakeResponse parses the client's reply to the greeting.
 func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 	r := wire.NewReader(b)
 	p.caps = uint32(r.LE16())

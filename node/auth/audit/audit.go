@@ -23,8 +23,8 @@ import (
 // Type is the record type of audit entries.
 const Type = "audit"
 
-// Line is the audit entry for one command. It is a file format: fields are only ever added. Roles has one bit for each
-// built-in role that the actor held.
+// Line is the audit entry for one command, which is a change to the ledger, the site's replicated database. It is a
+// file format: fields are only ever added. Roles has one bit for each built-in role that the actor held.
 type Line struct {
 	Kind   uint16           `json:"kind"`             // the kind of command
 	Actor  ledger.ActorType `json:"actor"`            // the kind of actor
@@ -51,6 +51,10 @@ func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 // isAlwaysAudited reports whether commands of this kind get an audit entry even if no person issued them. Other
 // automatic commands get no entry. They are accounted for by comparing record counts instead.
 func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
+	// The register kinds change the enrolment of sites and nodes. The journal kinds begin a new generation of a site's
+	// records, remove stored records or hold them against removal, or halt or resume a stream of records.
+	// issue.KindCommit stores a policy. KindDisclosure and KindSearch record that a person saw restricted data or
+	// searched raw logs.
 	switch kind {
 	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew,
 		register.KindTopology,
@@ -58,6 +62,7 @@ func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 		journal.KindHalt, journal.KindResume, issue.KindCommit, KindDisclosure, KindSearch:
 		return true
 	}
+	// KindEvent records something that changes no state, such as a refused call.
 	return subjects[kind].Always || kind == KindEvent || slices.Contains(user.Kinds(), kind)
 }
 
@@ -117,8 +122,10 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 		l.Object, l.Action = acts.About(c.Body)
 	case c.Kind == acts.KindAppendLasting:
 		l.Object, l.Action = acts.AboutLasting(c.Body)
+	// These commands pin this site to one version of a policy, or name a set of sites.
 	case c.Kind == issue.KindHold || c.Kind == issue.KindLabel:
 		l.Object, l.Action = issue.DescribeLocal(c.Kind, c.Body)
+	// A deferred query is one that is kept open for the sites that have yet to answer.
 	case c.Kind == deferred.KindSave:
 		l.Object, l.Action = deferred.DescribeCommand(c.Body)
 	case c.Kind == issue.KindCommit:

@@ -51,7 +51,9 @@ type Member struct {
 	// Parent is set on the first node of a child site. It is used until the ledger records the parent.
 	Parent *ParentSite `json:"parent,omitempty"`
 	Invite string      `json:"invite,omitempty"` // id of the invite that the node last enrolled with
-	Joined *Joined     `json:"joined,omitempty"` // set only if the site existed before it joined its parent
+	// Joined is set only if the site existed before it joined its parent. It records the site's former root
+	// certificates and abandoned keys.
+	Joined *Joined `json:"joined,omitempty"`
 }
 
 // NodeKeys maps the names of a site's nodes to the fingerprints of their keys.

@@ -11,14 +11,15 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// consoleLinks are the URLs that open the province's console.
+// consoleLinks are the URLs that open the console of the province, the demo's top site.
 type consoleLinks struct {
 	admin string
 	host  string // opens the compromised host's page as the administrator
 	roles map[user.Role]string
 }
 
-// adminAccount is a site's first account, with every role but the auditor's.
+// adminAccount is a site's first account. As the site's only security officer, it has the roles of both administrators,
+// the duty officer and the analyst, but not the auditor's.
 func adminAccount() api.NewUser {
 	return api.NewUser{Name: "admin", FullName: "管理员", Roles: user.SoleOfficerRoles(), SoleOfficer: true}
 }
@@ -64,6 +65,7 @@ func (s *scenario) openConsole(ctx context.Context) (consoleLinks, error) {
 	if err != nil {
 		return links, err
 	}
+	// A locked session would ask for the account's random password, which the user does not know.
 	s.wg.Go(func() { proxy.keepUnlocked(ctx) })
 	welcome := "http://" + address + "/welcome"
 	secret, err := addAccount(ctx, proxy, adminAccount())

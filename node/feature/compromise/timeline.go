@@ -19,14 +19,16 @@ const (
 	maxSteps       = 100
 	maxStepItems   = 16 // victims, titles or accounts in one step
 	maxStepGroups  = 50
-	// sameActGap is the longest pause between two alerts of one act. It allows for devices whose clocks are a little
-	// off.
+	// sameActGap is the longest pause between two alerts of one act, which is one action of an attacker. It allows for
+	// devices whose clocks are a little off.
 	sameActGap = 5 * time.Minute
 )
 
 // Timeline lists the steps of an attack in time order, combining traffic, logs and the alerts of other devices. Its
 // subject is the host, account or attacker that it describes. It is built from alert groups, each of which holds the
 // repeats of one alert.
+//
+// If Partial is not zero, alert groups from before that time may be missing.
 type Timeline struct {
 	Steps    []StoryStep `json:"steps" doc:"at most 100, the oldest first"`
 	Accounts []string    `json:"accounts"`
@@ -57,7 +59,8 @@ type StoryStep struct {
 	Groups      []triage.ID `json:"groups" doc:"at most 50 of its alert groups, the most telling first"`
 }
 
-// StoryParty is a host in a step.
+// StoryParty is a host in a step. If the host has a verdict, an assessment that it is compromised or suspect, Host is
+// the ID of its record. Certainty is set only while that verdict is not closed.
 type StoryParty struct {
 	Address   string        `json:"address,omitempty"`
 	Name      string        `json:"name,omitempty"`
@@ -73,7 +76,7 @@ type StoryParty struct {
 // storyGroup is an alert group in a timeline.
 type storyGroup struct {
 	*triage.Group
-	status triage.Status
+	status triage.Status     // how the group has been handled, including any address that was blocked for it
 	source string            // the kind of data, such as traffic or log; if "", it is derived from the group
 	proves evidence.Strength // how strongly the group indicates that the timeline's subject is compromised
 	// These are set if the timeline's subject is the group's victim or attacker.
@@ -158,6 +161,8 @@ func (svc *Service) sightingOf(g storyGroup) sighting {
 		if !isOwnHost {
 			return address
 		}
+		// g.Origin is the site that raised the alerts. All records of one machine share a host key. A host of another
+		// site or behind a relay has none, so the ID of its record is used instead.
 		hostKey, _ := svc.identify(g.Origin, p)
 		return cmp.Or(hostKey, string(p.id(g.Origin)))
 	}
@@ -267,6 +272,7 @@ func (a *act) mainSighting() sighting {
 		if s.proves != a.sightings[0].proves || s.proves == evidence.None {
 			break
 		}
+		// NameThreat looks for a known family of malware or tools in the alert's message and declared family.
 		if evidence.NameThreat(s.Proof.Kind, s.Msg, s.Family).Family.EN != "" {
 			return s
 		}
@@ -341,7 +347,8 @@ func (svc *Service) victimParty(s *sighting) StoryParty {
 }
 
 // setOwnHost fills in the details of a party that is a host of the given site. For a host of this site, it takes a
-// missing name or address from the table of known hosts.
+// missing name or address from the table of known hosts. p.subject is the address or name that the alerts give for the
+// host.
 func (svc *Service) setOwnHost(out *StoryParty, site identity.Site, p party) {
 	out.Site = site
 	out.id = p.id(site)
@@ -356,8 +363,8 @@ func (svc *Service) setOwnHost(out *StoryParty, site identity.Site, p party) {
 	}
 }
 
-// addVerdicts links each party that has a verdict (an assessment that it is compromised or suspect) to its host record.
-// It also removes the names of the hosts that the caller may not see.
+// addVerdicts links each party that has a verdict to its host record. It also removes the names of the hosts that the
+// caller may not see.
 func (svc *Service) addVerdicts(steps []StoryStep, owns Owns) error {
 	return svc.read(func(ix *index) {
 		link := func(p *StoryParty) {

@@ -33,7 +33,7 @@ var ErrSize = errors.New("a file to analyze must be 1 byte to 32 MiB")
 type childRequest struct {
 	Name      string
 	Size      int
-	Documents []string
+	Documents []string // YAML texts that define traits (detection rules) in addition to the built-in ones
 }
 
 // Serve runs the child process. The first byte of its output signals that it is sandboxed and ready, so any later crash
@@ -94,7 +94,8 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	}
 	// The child started but produced no report, so the file crashed it or exhausted its limits.
 	part := specimen.Describe(name, data)
-	// Unread is the reason why the part could not be read completely. The reason's weight becomes the report's score.
+	// A part is the file itself or a file nested in it. Unread is the reason why it could not be read completely. The
+	// reason's weight becomes the report's score, and 35 is the lowest score that counts as suspicious.
 	part.Unread = "limits"
 	part.Reasons = []specimen.Reason{
 		{Trait: "limits", Weight: 35, EN: "Reading it took more time or memory than a file may", ZH: "分析耗尽了允许的时间或内存"},

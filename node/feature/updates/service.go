@@ -184,7 +184,7 @@ func Fetch(ctx context.Context, from client.Endpoint) ([]byte, error) {
 	defer cancel()
 	downloader := from.Open(fetchBytesMax)
 	defer downloader.Close()
-	content, _, err := downloader.Get(ctx, from.URL, "")
+	content, _, err := downloader.Get(ctx, from.URL, "" /* accept */)
 	return content, err
 }
 
@@ -204,6 +204,7 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 		r.State, r.Failure, r.Error = stateFailed, f.kind, fmt.Sprintf("%.900s", f.err)
 	}
 	var shouldAlert bool
+	// Retry calls the function again if the document was changed concurrently.
 	err := docstore.Retry(func() error {
 		src, err := s.loadSource(u.ID)
 		// A document that is not stored has version 0. Do not recreate a source that was removed during the update.
@@ -227,7 +228,7 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 		if r.State == stateUpdated || r.State == stateUnchanged {
 			src.Updated = u.fetchedAt
 			src.Entries = r.Entries
-			src.Digest = u.Digest
+			src.Digest = u.Digest // of the policy that was last issued for the source
 		}
 		auditText := fmt.Sprintf("%s, %d entries", r.State, r.Entries)
 		if updateErr != nil {

@@ -60,7 +60,8 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 func (e *extraction) readStorage(ctx context.Context, s storage, depth int) (known bool, err error) {
 	has := func(name string) bool { _, ok := s[name]; return ok }
 	switch {
-	// The number is the header token of an encrypted presentation.
+	// The number is the header token of an encrypted presentation. u32 and u16 read a little-endian number at an
+	// offset, and tolerate a stream that is missing or too short.
 	case has("encryptedpackage"), has("encryptedsummary"), u32(s["current user"], 12) == 0xf3d1c4df:
 		err = ErrEncrypted
 	case has("worddocument"):
@@ -119,6 +120,7 @@ func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (fir
 		case !complete:
 			firstErr = errDamaged
 		case kind == wideText, kind == narrowText:
+			// cellText puts the record's text on one line.
 			text.add(cellText(decodeOfficeText(body, kind == wideText)) + "\n")
 		// Instance 1 is a compressed object. Skip its 4-byte size and the 2-byte zlib header.
 		case kind == embeddedObject && instance == 1:

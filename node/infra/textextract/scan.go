@@ -222,6 +222,7 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 		inColumn := wordAt("", lines[i].Shown)
 		onPage := wordAt(w.text, lines[i].Place)
 		if lines[i].Cell {
+			// cellText puts the text on one line, and joins a personal number that line breaks have split.
 			onPage.text = cellText(onPage.text)
 		} else if w.height()*2 < inColumn.height() {
 			// The word is less than half as high as its line, so several touching lines were cut out as one. Give the

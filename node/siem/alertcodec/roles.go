@@ -41,6 +41,9 @@ func RoleLabels() []string {
 }
 
 // DetailLabels lists the keys that name an alert's host, account, relay and reporting device.
+//
+// A relay is an intermediary such as a proxy. LabelBehindRelay names the side whose address is a relay's, with an
+// unknown host behind it. LabelSourcePurpose marks an attacker's address that is declared as a scanner or a jump host.
 func DetailLabels() []string {
 	return []string{
 		alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelBehindRelay, alert.LabelForwardedFor,
@@ -72,6 +75,7 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 		put(labelStatus, strconv.Itoa(a.Status))
 	}
 	for _, side := range [...]alert.Side{alert.SideSource, alert.SideDestination} {
+		// End returns the address and port of a side.
 		if end := a.End(side); end.IsValid() && k.isInside(end.Addr().Unmap()) {
 			put(labelInside, side.String())
 		}
@@ -141,7 +145,7 @@ func SetRoles(out *api.Alert) {
 		Detector:  out.Detector,
 		SID:       out.SID,
 		Rule:      out.Rule,
-		Grade:     alert.Level(min(max(out.Level, 0), int(alert.Low))),
+		Grade:     alert.Level(min(max(out.Level, 0), int(alert.Low))), // Low has the highest number; 0 means unset
 		Msg:       out.Msg,
 		Class:     out.Category,
 		Proto:     out.Proto,
@@ -153,6 +157,7 @@ func SetRoles(out *api.Alert) {
 	}
 	r, inside := readRoles(a)
 	out.Proof, out.ProofInferred = readProof(a, r)
+	// Proof rates the evidence against the victim and the attacker separately. Proves is the strongest of its ratings.
 	out.Proves = out.Proof.Strongest()
 	// The element for alert.SideUnknown is "".
 	addrBySide := [...]string{alert.SideSource: out.SrcIP, alert.SideDestination: out.DestIP}

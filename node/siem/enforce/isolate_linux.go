@@ -39,7 +39,7 @@ func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration t
 		return fmt.Errorf("isolate the host: %w", err)
 	}
 	t := conn.AddTable(inetTable(isolationTable))
-	duration = max(duration, minTimeout)
+	duration = max(duration, minTimeout) // the kernel would round a shorter one down to zero, which means no timeout
 	families := &nftables.Set{Table: t, Name: isolationSet, KeyType: nftables.TypeNFProto, HasTimeout: true}
 	replyPorts := &nftables.Set{Table: t, Name: replyPortsSet, KeyType: nftables.TypeInetService, HasTimeout: true}
 	members := []nftables.SetElement{
@@ -49,6 +49,7 @@ func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration t
 	if err := errors.Join(conn.AddSet(families, members), conn.AddSet(replyPorts, nil)); err != nil {
 		return fmt.Errorf("isolate the host: %w", err)
 	}
+	// The other machine is the source of an incoming packet, and the destination of an outgoing one.
 	queueChains(conn, t, []chain{
 		newChain("input", nftables.ChainHookInput,
 			isolationRules(isolationExceptions(source, nodes, allow, replyPorts), families)),

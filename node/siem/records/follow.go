@@ -32,9 +32,10 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	}
 	m := matcherOf(all)
 	for {
+		// The ledger is the site's replicated state. It holds the journals, which are logs of records such as alerts.
 		changed := r.cfg.Ledger.Watch()
 		// A walk reads the two alert journals in merged order. One holds the high and critical alerts, and the other
-		// holds the rest.
+		// holds the rest. A journal.Entry is a batch of records from one origin site. m.event is a reusable buffer.
 		w := r.walk(from, false /* back */)
 		_, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 			if a := r.decodeMatching(m, e, rec); a != nil {

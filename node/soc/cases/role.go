@@ -13,7 +13,8 @@ import (
 // countyDepth is the depth of a county in the tree of sites. A province is at depth 1, and a city at depth 2.
 const countyDepth = 3
 
-// depth returns a site's depth in the tree. The prefix of a site code has two digits for each tier.
+// depth returns a site's depth in the tree. Prefix is the site's code without its trailing pairs of zeros, such as 4401
+// for 440100. It has two digits for each tier.
 func depth(s identity.Site) int { return len(s.Prefix()) / 2 }
 
 // tiersUp returns how many tiers of government a role is above the tier for which the emergency plan is written. The
@@ -110,8 +111,8 @@ func (c *caseState) signers(kind string) (roles []string) {
 
 func (c *caseState) inChain(kind string) bool { return len(c.signers(kind)) > 0 }
 
-// hasValidSigner reports whether the role e.By may enter an event of the kind e.What. Any role may if the kind has no
-// signers.
+// hasValidSigner reports whether e.By, the role in which the event is entered, may enter an event of the kind e.What.
+// Any role may if the kind has no signers.
 //
 // An event that decides something needs one of its signers. An intermediate step of an approval chain needs only a
 // non-empty role. That is harmless, because the event satisfies only the step that is assigned to its role.
@@ -131,6 +132,7 @@ func (c *caseState) roleFor(caller Caller, e *event) string {
 		return ""
 	}
 	var allowed []string
+	// evalEvent and c.evalCase are the event and the case in the form that the plan's evaluator takes.
 	evalEvent := c.toEvalEvent(e)
 	// Try each role on the plan's evaluator, and keep the roles that it does not refuse because of the role.
 	for _, r := range c.plan.Roles {

@@ -11,8 +11,9 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// isAnnouncement reports whether an event of the given kind issues a warning, changes its colour or clears it. An event
-// is an entry in a case's history, and its What field is its kind. The colour of a warning is its severity.
+// isAnnouncement reports whether an event of the given kind issues a warning, changes its colour or clears it. A
+// warning is a kind of case, and its colour is its severity. An event is an entry in a case's history, and its What
+// field is its kind.
 func isAnnouncement(what string) bool {
 	return oneOf(what, warningIssued, warningRaised, warningLowered, warningCleared)
 }
@@ -23,6 +24,7 @@ func isAnnouncement(what string) bool {
 // heightened protection or an exercise. It is announced only once, when it is opened.
 func (c *caseState) announcement() *event {
 	if c.Kind == KindPeriod {
+		// c.first, c.last and c.all search the case's history by the kind of event.
 		return c.first(opened)
 	}
 	return c.lastMatching(func(e *event) bool { return isAnnouncement(e.What) })
@@ -51,6 +53,7 @@ func (c *caseState) colourOf(e *event) plan.Colour {
 	if e != nil {
 		name = e.Attrs["colour"]
 	}
+	// c.plan is the emergency plan that governs the case. It defines the colours and their levels.
 	colour, _ := c.plan.Colour(name)
 	return colour
 }
@@ -93,14 +96,16 @@ func (c *caseState) refuseWarning(e *event) *Refusal {
 		return refusal("预警刚有变化，请再看一遍", "it has changed: read it again")
 	case e.What == confirmed && len(e.To) > 0 && e.DecidedBy == "":
 		return refusal("代为确认要写明对方是谁", "to confirm for others, state who gave their word")
+	// e.Who is the person who entered the event. e.Unit is that person's unit, an organisation that this site looks
+	// after, or "" for the site's own staff.
 	case e.What == confirmed && len(e.To) == 0 && c.hasConfirmed(e.Who, e.Unit):
 		return alreadyDone()
 	}
 	return nil
 }
 
-// confirmation returns the event that confirms the last announcement for a unit, or nil. A unit is an organisation that
-// this site looks after. If unit is "", the confirmation is that of the site itself.
+// confirmation returns the event that confirms the last announcement for a unit, or nil. If unit is "", the
+// confirmation is that of the site itself.
 func (c *caseState) confirmation(unit string) *event {
 	a := c.announcement()
 	return c.lastMatching(func(e *event) bool {
@@ -115,6 +120,7 @@ func (c *caseState) confirmation(unit string) *event {
 	})
 }
 
+// confirmClock is the ID of the deadline for confirming an announcement.
 const confirmClock = "confirm"
 
 // confirmationClocks returns the clock (deadline) by which a unit must confirm the announcement. If unit is "", the
@@ -128,8 +134,10 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 	if isIssuer || c.confirmation(unit) != nil {
 		return nil
 	}
-	// c.plan is the emergency plan that governs the case. Its delay before a reminder is the time allowed to confirm.
+	// The plan's delay before a reminder is the time allowed to confirm.
 	within := c.plan.Warning.Remind
+	// Obligation names the required action, as a Word: a term in Chinese (ZH) and English (EN). After is the kind of
+	// event that started the clock. c.after adds the allowed time according to the working calendar.
 	deadline := c.newClock(eval.Clock{
 		ID:         confirmClock,
 		Obligation: plan.Word(c.localize("event", confirmed)),
@@ -173,7 +181,7 @@ func (c *caseState) warningChains() []chain {
 		}
 		ch := chain{
 			Chain:   &c.plan.Warning.Chains[i],
-			subject: c.localize("event", what),
+			subject: c.localize("event", what), // the announcement that the chain approves
 			attrs:   map[string]string{"colour": colour.EN},
 		}
 		for _, s := range rule.Steps {
@@ -183,6 +191,7 @@ func (c *caseState) warningChains() []chain {
 				s.Event = plan.Word(ch.subject)
 			}
 			ch.steps = append(ch.steps, s)
+			// stepEvents holds, for each step, the event that completed it, or nil.
 			ch.stepEvents = append(ch.stepEvents,
 				c.lastMatching(func(e *event) bool { return e.What == s.Event.EN && follows(e, previousAnnouncement) }))
 		}
@@ -227,7 +236,8 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 		return list
 	}
 	list = append(list, Entry{What: Reminded})
-	// Only the issuing site and the sites above it may change the warning.
+	// Only the issuing site and the sites above it may change the warning. Contains(a, b) reports whether site b is a
+	// or lies below a.
 	if !c.tree.Contains(c.localSite, c.Site) {
 		return list
 	}
@@ -254,7 +264,6 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 
 // isAddressedTo reports whether a warning or period is for a site. Sites on the path to a target are included.
 func (c *caseState) isAddressedTo(site identity.Site) bool {
-	// Contains(a, b) reports whether site b is a or lies below a.
 	if !c.tree.Contains(c.Site, site) {
 		return false
 	}
@@ -307,6 +316,7 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	for _, site := range sites {
 		add(site, Unit{}, time.Time{})
 	}
+	// With a delivered event, a site reports that the announcement has reached it and the units in e.Units.
 	for _, e := range c.all(delivered) {
 		if e.Attrs["event"] == announced.id() {
 			add(e.origin(), Unit{}, e.At)

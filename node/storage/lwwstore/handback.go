@@ -96,7 +96,7 @@ func (s *Store) ServeHandBack(ctx context.Context, conn io.ReadWriter, child ide
 			}
 		})
 		// A proof is the signature of an item's origin. chains holds the certificate chains needed to verify the page's
-		// proofs.
+		// proofs. sign creates no new signatures here, because another site's items keep their origin's proof.
 		var chains [][]byte
 		if err == nil {
 			chains, err = s.sign(ctx, page)
@@ -146,6 +146,8 @@ func (s *Store) FetchHandBack(ctx context.Context, conn io.ReadWriter, parent id
 		if err != nil {
 			return received, err
 		}
+		// With a cursor, the entries count as coming from a peer, so they keep their timestamps. The cursor's number
+		// stays 0 until the hand-back is complete.
 		if err := s.write(page, &peerCursor{peer: handBackCursor}); err != nil {
 			return received, err
 		}

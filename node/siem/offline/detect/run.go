@@ -62,7 +62,7 @@ func run(ctx context.Context, s *settings, stdout, stderr io.Writer) error {
 	// names numbers the flowbits and similar names that rules define. The job keeps it, so that the numbers stay valid
 	// when the rules are reloaded.
 	names := &signature.Names{}
-	set, refusals, err := loadNamed(s, names)
+	set, refusals, err := loadNamed(s, names) // refusals lists the rules that could not be loaded
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func (s *settings) pipeline() pipeline.Config {
 		IgnoreChecksums: !s.validateChecksums,
 		Midstream:       s.midstream,
 		AsyncOneside:    s.asyncOneSide,
-		Repairs:         s.repairs,
+		Repairs:         s.repairs, // the faults of mirror ports and offloading NICs to compensate for
 	}
 }
 

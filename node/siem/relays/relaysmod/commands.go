@@ -15,7 +15,8 @@ func commands() []command.Command {
 	return command.WithOrder(335, listCommand(), setCommand(), removeCommand())
 }
 
-// listRow is a declared or a suggested relay in the output of "relay list".
+// listRow is a declared or a suggested relay in the output of "relay list". A relay passes on the traffic of other
+// hosts, as a proxy or a load balancer does.
 type listRow struct {
 	relays.Declaration
 	State   string       `json:"state"` // declared or suggested
@@ -38,6 +39,7 @@ attacker can send forwarding headers too.
 				}
 				header := []string{"address", "kind", "state", "note…"} // "…" lets the column be shortened to fit
 				return command.PrintAll(f, listRows(list), header, func(r listRow) []any {
+					// command.Word marks a text for translation.
 					return []any{r.Address, command.Word(r.Kind), command.Word(r.State), describeRow(f, r)}
 				})
 			}

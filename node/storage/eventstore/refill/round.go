@@ -30,10 +30,12 @@ var (
 
 // storeCopy is a round's view of one copy of the store.
 type storeCopy struct {
-	index        int
-	store        *victorialogs.Store
-	pool         *cluster.Pool
-	suspectToken string // pool.SuspectToken at the start of the round; "" if the copy was not suspect
+	index int
+	store *victorialogs.Store
+	pool  *cluster.Pool // the copy's storage nodes for the round's class of events
+	// suspectToken is pool.SuspectToken at the start of the round, or "" if the copy was not suspect. The pool's token
+	// changes each time the copy is marked as suspect.
+	suspectToken string
 }
 
 // round is one check of one class of events. It counts the events in each copy, and refills suspect copies, that is, it
@@ -63,6 +65,7 @@ func (c *checker) newRound() *round {
 			continue
 		}
 		r.sources = append(r.sources, rep)
+		// The pump delivers the journal's events to the copies.
 		if c.Pump.Progress(i, c.class).Behind {
 			r.exclusionErr = errUnsettled
 			continue
@@ -133,9 +136,8 @@ func (r *round) run(ctx context.Context) error {
 // awaitSettled waits until events can be counted, and returns a mark. A mark holds the journal position up to which to
 // count (Next), and the number of earlier events that the store has acknowledged (Stored).
 //
-// All events before the mark are settled in every target. The pump, which delivers the journal to the store, will
-// therefore not send them again. The mark also lies after all events that a suspect copy has accepted and may have
-// lost.
+// All events before the mark are settled in every target. The pump will therefore not send them again. The mark also
+// lies after all events that a suspect copy has accepted and may have lost.
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	var acceptedBySuspects uint64
 	for _, target := range r.targets {
@@ -199,14 +201,15 @@ func (c counterFunc) Count(_ context.Context, _ string, first, next uint64) (map
 func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Record, error) {
 	record := r.state.Record
 	lastMark := record.Mark
+	// ExpiredBefore is the day before which the store has deliberately deleted events. Those do not count as lost.
 	for _, rep := range r.copies {
 		record.ExpiredBefore = max(record.ExpiredBefore, rep.pool.ExpiredBefore())
 	}
 	span := func(first, next uint64) victorialogs.Span {
 		return victorialogs.Span{Class: r.class, Node: r.Node, First: first, Next: next}
 	}
-	// Count the events between the two marks. reconcile refills a span in the suspect copies, and returns its event
-	// count for each hour.
+	// Advance counts the events between the two marks, and then stores the new mark in the record. reconcile refills a
+	// span in the suspect copies, and returns its event count for each hour.
 	err := record.Advance(ctx, counterFunc(func(first, next uint64) (map[string]uint64, error) {
 		var want expectation
 		// The expected total is known only for the exact span between the two marks.
@@ -236,6 +239,7 @@ func (r *round) commit(record counts.Record) error {
 		after := record.Days[hour]
 		missingBefore := before.Acknowledged - before.Found
 		missingNow := after.Acknowledged - after.Found
+		// Events that are missing from an hour at the end of its retention are not a loss.
 		if missingNow > missingBefore && !record.Expired(hour, record.Mark.At) {
 			// Subtract the events that were already missing, so that the gap shows only the new loss.
 			lost = append(lost, counts.Gap{

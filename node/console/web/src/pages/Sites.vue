@@ -68,6 +68,7 @@ const code = computed(() => String(route.params.code || (scope.site.value ?? tre
 const site = computed(() => siteOf(code.value) ?? null)
 const codes = computed(() => allSites(site.value).map((s) => s.site))
 const { data: stats } = useAlertStats(() => (site.value && site.value !== tree.root ? codes.value : undefined))
+/** The enrolment records of this site's children, including the requests that await approval. */
 const { data: registrations, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/sites', o)), { every: 5000 })
 watch(decision, reload) // closing the dialog shows the effect of the decision at once
 const isOwnSite = () => site.value?.link === 'self'
@@ -75,7 +76,10 @@ const { data: coverage } = useLoad(async (o) => (isOwnSite() ? unwrap(client.GET
   every: 3000,
   watch: isOwnSite,
 })
-/** The connections from the site's mirror ports to its capture sources. */
+/**
+ * The connections from the site's mirror ports to its capture sources. `coverage.probes` lists the captured interfaces
+ * and the probe sites, and is loaded only for this site.
+ */
 const cables = computed(() => (site.value ? cablesOf(site.value, coverage.value?.probes) : []))
 
 /** The parts of the site that the diagram shows: its child sites, or its network zones if it has no children. */

@@ -31,7 +31,7 @@ import { localizedWording } from '../words/wording'
  */
 const { t, locale } = useI18n()
 useDark()
-useSharedPolling()
+useSharedPolling() // keeps the tree of sites and other shared data current, which AppLayout does for the other pages
 /**
  * `limits` holds sentences on the gaps in the numbers. `land` is the map of the sites below: null if there is none, and
  * undefined until that is known. `pulses` lists the regions whose number of compromised hosts has just risen.
@@ -55,6 +55,7 @@ const dateAndTime = computed(() => {
   return `${new Date(now.value).toLocaleDateString(locale.value, format)} ${toBeijingTime(now.value).slice(11, 16)}`
 })
 
+/** The ranking compares the regions below, or else the site's units (the monitored organisations). */
 const ranked = computed(() => (situation.hasSitesBelow ? 'regions' : 'units'))
 /** At most five kinds of threat. The last stands for all that remain, so that they add up to the compromised hosts. */
 const kinds = computed(() => {
@@ -63,6 +64,7 @@ const kinds = computed(() => {
   if (!all || all.length <= 5) return all
   return [...all.slice(0, 4), { label: t('wall.other_kinds'), n: sum(all.slice(4).map((k) => k.n)), tone }]
 })
+/** The number of attackers by location, such as abroad or in another province. */
 const origins = computed(() => {
   if (!situation.attackers) return undefined
   return Object.entries(situation.attackers.origins)
@@ -118,6 +120,7 @@ if (isReadOnlyAccount) useLoad(({ signal }) => client.GET('/api/v1/status', { si
             <p v-else class="second">{{ t(origins ? 'top_attackers.none' : 'situation.loading') }}</p>
           </section>
         </div>
+        <!-- The map's places have no links (`to`). Without a map, the alert groups of the last 24 hours are shown. -->
         <div class="middle">
           <LandMap
             v-if="situation.land"

@@ -66,7 +66,8 @@ func (s *Server) checkLimits(c call) (status int, code string) {
 		return http.StatusBadRequest, "InvalidParameter"
 	case c.action == "DescribeEvents" && !slices.Contains(auditRegions, c.Header.Get("X-TC-Region")):
 		return http.StatusBadRequest, "UnsupportedRegion"
-	// Huawei's central region must be used with the central project, and only with it.
+	// Huawei stores the audit events ("traces") of its IAM service in one central region and project. That region must
+	// be used with that project, and only with it.
 	case c.action == "traces" &&
 		(c.Header.Get("Region") == CentralRegion) != (c.Header.Get("X-Project-Id") == CentralProject):
 		return http.StatusUnauthorized, "APIGW.0301"
