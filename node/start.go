@@ -44,6 +44,8 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	if opt.Logger == nil {
 		opt.Logger = slog.New(slog.DiscardHandler)
 	}
+	// assemble creates the modules, and Host holds the resources that they share. Engine is the command line that runs
+	// the event store's engine. opt.Process is nil if the node is embedded in another program.
 	n := assemble(opt)
 	n.Host = &module.Host{
 		Config:     cfg,
@@ -69,6 +71,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		// Check the format before locking, so that a directory of a newer release is left entirely untouched.
 		{"read the data's format", n.checkFormat},
 		{"lock the data directory", n.lockDataDirectory}, // a second start must not touch a file
+		// Inventory lists the data directory's files. Inspect checks them for damage before anything is opened.
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
 		// Check the clock before migrating, because the check may use the modification times of files, which a
 		// migration changes.
@@ -78,7 +81,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		{"fit the limits to the machine", n.initLimits},
 		{"watch the node", n.openMonitor},
 	}
-	// Every module is opened before any module's Ready function runs.
+	// specs has one description for each module. Every module is opened before any module's Ready function runs.
 	var readySteps []step
 	for _, s := range n.specs() {
 		if s.Open != nil {
@@ -88,6 +91,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 			readySteps = append(readySteps, step{"prepare the " + s.Name, s.Ready})
 		}
 	}
+	// A hook is a dependency that a later module must fill in. CheckHooks fails if one is still nil.
 	steps = append(steps, step{"connect the modules", func() error { return module.CheckHooks(n.specs()) }})
 	listeners := []step{{"open the console", n.openConsole}, {"open the local API", n.openAPI}}
 	for _, s := range slices.Concat(steps, readySteps, listeners) {
@@ -206,11 +210,11 @@ func (n *Node) Handler(log *slog.Logger) http.Handler {
 		Requests:        n.approvalService(),
 		Recorder:        n.Recorder,
 		OnOperatorReset: n.alertAccountReset,
-		Root:            n.CA.Root,
-		SM2:             n.CA,
+		Root:            n.CA.Root, // the root certificate for browsers
+		SM2:             n.CA,      // issues certificates for TLCP, the Chinese counterpart of TLS
 		Metrics:         n.Metrics.Handler(),
 		Reload:          n.reload,
-		Directories:     n.Config.Console.Directories,
+		Directories:     n.Config.Console.Directories, // network callers may name paths only in these
 	}
 	built := sync.OnceValue(func() http.Handler { return api.Handler(core, log, n.routes) })
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { built().ServeHTTP(w, r) })
@@ -226,8 +230,8 @@ func (n *Node) openAPI() error {
 		Socket:    n.Config.Socket(),
 		Handler:   n.Handler(log),
 		Logger:    log,
-		Owner:     os.Geteuid(),
-		WithActor: n.WithOperator,
+		Owner:     os.Geteuid(),   // may call the API, besides root
+		WithActor: n.WithOperator, // records the calling user as the actor of everything that the call does
 	})
 	if err == nil {
 		n.Lifecycle.Add(lifecycle.Service{

@@ -64,6 +64,7 @@ func optFileText(bufferName, prefix string, atEnd bool) func(*builder, rule.Opti
 // addFileCheck adds a condition that one of the files of a transaction must meet, on every protocol that carries files.
 func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File) bool) {
 	c := txCheck{name: name}
+	// A View is a transaction as seen from one direction.
 	anyFile := func(v *field.View) bool {
 		for _, f := range field.FilesOf(v) {
 			if test(f) {
@@ -80,6 +81,7 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 			c.tests = append(c.tests, appTest{app: app, dirs: in, mayMatchLater: true, test: anyFile})
 		}
 	})
+	// b.out is the compiled rule, and txChecks are its conditions on a transaction.
 	b.out.txChecks = append(b.out.txChecks, c)
 }
 
@@ -112,6 +114,7 @@ func optFileDigest(algorithm string, sum func([]byte) []byte) func(*builder, rul
 		if b.c.opt.ReadFile == nil {
 			return errorAt(0, "files named in rules cannot be read here")
 		}
+		// b.c.opt holds the compiler's options, and b.out.File names the rule file that refers to the list.
 		text, err := b.c.opt.ReadFile(b.out.File, strings.TrimSpace(rule.Unquote(name)))
 		if err != nil {
 			return fmt.Errorf("load %s: %w", name, err)
@@ -175,6 +178,7 @@ func optFileStore(b *builder, o rule.Option) error {
 		}
 	}
 	b.addFileCheck(o.Name, bothDirs, func(*file.File) bool { return true })
+	// txEffects are run on a transaction that the rule has matched.
 	b.out.txEffects = append(b.out.txEffects, func(v *field.View) {
 		view := *v
 		noDirectionGiven := dirs == 0

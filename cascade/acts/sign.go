@@ -11,7 +11,8 @@ import (
 )
 
 // This file signs and verifies acts. An act is an action that a person takes on a case. Acts are replicated between
-// sites, and each carries a proof: the signature of its origin, the site where it was made.
+// sites, and each carries a proof: the signature of its origin, the site where it was made. An act's body is encrypted
+// in storage, and must be decrypted before the act is signed or verified.
 
 // attestKind returns the kind of item as which the acts of this log are signed.
 func (l *Log) attestKind() attest.Kind {
@@ -48,6 +49,8 @@ func (l *Log) isOwn(s *wire.StoredAct) bool {
 // toPublicAct converts a decrypted stored act to the form that callers see.
 func (l *Log) toPublicAct(s *wire.StoredAct) Act {
 	a := actOf(s.GetAct(), s.GetId())
+	// Signatures is nil if this log neither signs nor verifies. This site's own acts are signed only when they are
+	// sent, so they do not count as unsigned.
 	a.Unsigned = l.Signatures != nil && len(s.GetAct().GetProof()) == 0 && !l.isOwn(s)
 	return a
 }
@@ -59,6 +62,8 @@ func (s *session) sign(ctx context.Context, list []*wire.StoredAct) ([][]byte, e
 		items[i] = itemOf(a.GetAct())
 		items[i].Own = s.isOwn(a)
 	}
+	// Send updates the proofs in items. It signs this site's own acts, and keeps the proofs of forwarded ones if their
+	// key is known.
 	chains, err := s.Signatures.Send(ctx, s.attestKind(), items)
 	for i, a := range list {
 		a.Act.Proof = items[i].Proof
@@ -79,12 +84,14 @@ func (s *session) verify(
 	if err != nil {
 		return nil, err
 	}
+	// An act with this site's mark is known to be genuine, so its signature is not checked.
 	var items []attest.Item
 	for _, a := range list {
 		if !s.hasOwnMark(a) {
 			items = append(items, itemOf(a))
 		}
 	}
+	// Receive records its results in items. It sets Refused, or else sets Proof to the proof to store, if any.
 	if err := s.Signatures.Receive(ctx, s.attestKind(), s.peer, chains, items); err != nil {
 		return nil, wire.Refuse(wire.CodeUnavailable, "the site cannot verify now: %w", err)
 	}
@@ -99,6 +106,7 @@ func (s *session) verify(
 			s.sessionErrors.CountRefused()
 			continue
 		}
+		// seal encrypts the body. An act with this site's mark is stored without a proof, like any act of this site.
 		stored := s.seal(a)
 		stored.Act.Proof = it.Proof
 		accepted = append(accepted, stored)

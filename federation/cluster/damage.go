@@ -21,7 +21,8 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// ErrLogDamaged means that the log or the stored votes are corrupt. Retrying does not help; see DropLog.
+// ErrLogDamaged means that the Raft log or the stored votes are corrupt. Retrying does not help. DropLog moves them to
+// a quarantine directory.
 var ErrLogDamaged = errors.New("the log is damaged")
 
 // openLog opens the log. It returns ErrLogDamaged only for errors that certainly mean corruption, because a full disk
@@ -29,6 +30,7 @@ var ErrLogDamaged = errors.New("the log is damaged")
 func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 	meta := &guardedMeta{}
 	if err = checkMeta(dir); err == nil {
+		// Guard turns a panic, or a fault in mapped memory, into boltfile.ErrPanic.
 		err = boltfile.Guard(func() (err error) {
 			w, err = wal.Open(dir, wal.WithLogger(log.hclog()), wal.WithSegmentSize(int(cfg.SegmentBytes)),
 				wal.WithMetaStore(meta),

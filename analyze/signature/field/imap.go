@@ -42,6 +42,7 @@ func imapHeader(name string, get func(f *mime.Field, scratch []byte) []byte) Buf
 		Grows: true,
 		Ended: alwaysEnded,
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
+			// valueAt counts i across all mails whose header is complete. k is the index within the mail m.
 			return carriedMails(imapMails).valueAt(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
 				if k >= len(m.Fields) {
 					return nil, false
@@ -87,7 +88,7 @@ func imap() Protocol {
 				},
 				Ended: func(v *View, i int) bool {
 					list := imapMails(v)
-					return i < len(list) && list[i].Over
+					return i < len(list) && list[i].Over // the mail has ended
 				},
 			},
 			imapHeader("imap.email.header", func(f *mime.Field, scratch []byte) []byte {
@@ -108,7 +109,7 @@ func imap() Protocol {
 			Get:  func(v *View, i int) (uint64, bool) { return uint64(v.Dir), i == 0 && len(imapMails(v)) > 0 },
 		}},
 		Frames: imapproto.Frames,
-		Files:  Both,
-		Events: imapproto.Anomalies,
+		Files:  Both,                // the directions in which transactions carry files
+		Events: imapproto.Anomalies, // the names that the keyword app-layer-event accepts
 	}
 }

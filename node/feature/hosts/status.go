@@ -129,7 +129,7 @@ func (svc *Service) processReport(
 	if needsSave {
 		s.SavedAt = now
 		svc.unsavedStatuses[host.ID] = s
-		svc.wake()
+		svc.wake() // Service.Run saves the statuses in the background
 	}
 	return s, nil
 }
@@ -137,6 +137,8 @@ func (svc *Service) processReport(
 // raiseAlerts raises alerts for conditions that have worsened since the previous check-in. After the host and its
 // status, svc.raise takes the rule's name, an optional subject, the severity, and the text in English and Chinese.
 func (svc *Service) raiseAlerts(hostPolicy *policy, host *Member, old, s *Status) {
+	// IsolationLost means that the host has answered an active isolation order but is not isolated. The order therefore
+	// has an outcome.
 	if stateOf(host, s) == IsolationLost && stateOf(host, old) != IsolationLost {
 		svc.raise(host.ID, s, "isolation-lost", "", severityIsolationLost,
 			"should be isolated and is not: "+

@@ -20,8 +20,8 @@ type Host struct {
 	// Host is the key of the record: the host's address, or its name if no address is known.
 	Host        string
 	Addr        netip.Addr // invalid if the host is known only by name
-	Zone        string
-	LastScanned time.Time // when the host was last scanned for vulnerabilities
+	Zone        string     // the network zone that the address is in
+	LastScanned time.Time  // when the host was last scanned for vulnerabilities
 
 	// hostname is the name that the record gives for the host, if any.
 	hostname string
@@ -31,7 +31,8 @@ type Host struct {
 // IsBlank reports whether the host has no vulnerabilities and has never been scanned.
 func (h *Host) IsBlank() bool { return len(h.items) == 0 && h.LastScanned.IsZero() }
 
-// item is one vulnerability of a host. Its definition is interned, because many hosts share it.
+// item is one vulnerability of a host, the in-memory form of a host record's entry. Its definition is interned, because
+// many hosts share it. The embedded tracking holds its state on this host, such as its ticket and when it was fixed.
 type item struct {
 	definition unique.Handle[Definition]
 	tracking
@@ -88,7 +89,7 @@ func (e *entry) isValid() bool {
 	textBytes := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) +
 		len(e.Tools) + len(e.Ticket)
 	const maxTextBytes = 1200
-	// An ID is a prefix followed by letters that encode the port.
+	// An ID is a hash of the site, host and vulnerability, followed by the port. Both are encoded as letters.
 	const idLength = idPrefixLetters + portLetters
 	return len(e.ID) == idLength && textBytes <= maxTextBytes && slices.Contains(kinds, e.Kind) &&
 		areValidTimes(e.FirstSeen, e.LastSeen, e.FixedAt, e.AcceptedUntil)

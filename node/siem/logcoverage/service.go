@@ -67,8 +67,8 @@ type Service struct {
 	store      *lwwstore.Collection[record]
 	traffic    *lwwstore.Collection[time.Time] // by node: when it last captured a packet
 
-	flushes atomic.Uint64
-	refused atomic.Uint64
+	flushes atomic.Uint64 // counts the flushes; after each, an Observer reports the same hosts and kinds again
+	refused atomic.Uint64 // arrivals from new hosts that found no room in pending
 
 	flushMu     sync.Mutex
 	lastPackets uint64
@@ -94,6 +94,8 @@ func newService(cfg Config, limit int) (*Service, error) {
 		traffic: lwwstore.NewCollection[time.Time](cfg.Observations,
 			lwwstore.Options{Name: "traffic-seen", TTL: retention}),
 	}
+	// Evict enables eviction, which starts at limit records. MaxKeysPerOrigin above is twice that, because a node that
+	// is catching up receives new records before it learns of the eviction of old ones.
 	s.store.Evict(limit, func(it lwwstore.Item[record]) lwwstore.Priority {
 		if it.Value.Established {
 			return lwwstore.Established
@@ -103,6 +105,7 @@ func newService(cfg Config, limit int) (*Service, error) {
 	return s, s.store.Watch(s.applyStored)
 }
 
+// applyStored keeps s.records and s.established in step with a change in the store.
 func (s *Service) applyStored(it lwwstore.Item[record]) {
 	if it.Origin != s.cfg.Site {
 		return

@@ -127,6 +127,9 @@ var errStopWalk = errors.New("enough")
 // each calls f for every record, with its batch and sequence number, until f returns errStopWalk or fails. Only batches
 // for which wanted returns true are decrypted. end reports whether all records were seen. When f is called, the walk's
 // cursor is already past the record.
+//
+// A sequence number differs from a position. It counts the records of the batch's stream, which comes from one origin
+// site, and e.First is that of the batch's first record. A position counts the records of all streams in the journal.
 func (w *walk) each(
 	ctx context.Context,
 	wanted func(*journal.Entry) bool,

@@ -48,6 +48,7 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 	site = cmp.Or(site, e.Log.Site)
 	r := registerOf(edition.Plan, id)
 	_, siteErr := identity.ParseSite(site.String())
+	// e.Log.Site is this site. Lineage.Contains(a, b) reports whether site b is a or below a.
 	switch {
 	case !who.Staff && (r == nil || !mayAccess(who, r) || site != e.Log.Site):
 		return nil, staffOnly()
@@ -153,6 +154,7 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	out := c.showRegister(who, site, id)
 	out.Records = c.showRecords(r, site, who, units)
 	out.Approval = r.Approval
+	// Each of r.Sums defines a summary, which groups the records by one field and counts each group.
 	if who.Staff {
 		for _, s := range r.Sums {
 			out.Sums = append(out.Sums, summarizeRecords(r, s, out.Records, units))
@@ -170,6 +172,7 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 		})
 		out.Unfiled = newest == nil || newest.Header.Plan != c.edition.Digest
 	}
+	// Columns describes the fields that the caller may fill in, with the values to choose from.
 	out.Columns, err = e.columnsOf(ctx, who, r, units)
 	return out, err
 }
@@ -251,6 +254,7 @@ func (e *Engine) admitRecord(ctx context.Context, c *caseState, who Caller, in E
 	if err != nil {
 		return nil, err
 	}
+	// A field that refers to another register must hold a value that occurs there.
 	return ev, e.checkReferences(ctx, r, ev)
 }
 
@@ -296,6 +300,7 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 			e.Header = old.Header
 		}
 	}
+	// applyRules converts the values to their stored form, and checks them against the register's rules.
 	return c.applyRules(r, e)
 }
 
@@ -402,6 +407,8 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	}
 	for _, e := range c.records(c.localSite) {
 		name := "（" + recordName(r, e) + "）"
+		// An approval is a new version of the record that has the attribute attrApproves. Only complete records are
+		// announced for approval. e.Unit is set if a unit's user made the record.
 		awaitsApproval := r.Approval && e.Attrs[attrApproves] == "" && len(missingFields(r, e.Fields)) == 0
 		if awaitsApproval {
 			list = append(list, job{
@@ -409,7 +416,7 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 				notice: &Notice{
 					Title:         Word{r.What.ZH + name + "：等待审批", r.What.EN + ": a record waits for approval"},
 					ToDutyOfficer: true,
-					Leader:        true,
+					Leader:        true, // also notify the person who is the leader on duty
 				},
 			})
 		} else if e.Unit != "" {

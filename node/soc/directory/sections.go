@@ -45,7 +45,7 @@ func loneCell(tableRow table.Row, hasUnits bool) string {
 }
 
 // applySections removes section headings, and gives each row that names no unit the unit of its section, sheet or
-// title.
+// title. E is the type of the imported directory entries, such as Person, and P is *E.
 func (im *importer[E, P]) applySections() {
 	// Test an empty entry to learn whether this type of entry belongs to a unit.
 	hasUnits := unitRef(P(new(E))) != nil
@@ -83,6 +83,7 @@ func (im *importer[E, P]) applySections() {
 		followsSection := hasUnits && sheetHasSections
 		if mayBeHeading && (followsSection || (isPerson && unitLike.MatchString(text))) {
 			currentUnit = sheetUnit
+			// A fault rejects the row. The arguments are the column (none), the value, an error code and the message.
 			row.fault = faultf("", row.loneText,
 				"unknown",
 				"%.64q stands alone like the heading of a section, but is not a unit of the directory: add the unit, or fill a second cell",

@@ -27,7 +27,7 @@ type Config struct {
 	Node     string
 	Ledger   *ledger.Handle // the journal's table in the Raft state
 	Archive  *archive.Archive
-	Sealer   journal.Sealer
+	Sealer   journal.Sealer // decrypts records; unrelated to sealing a run, which means writing its segment
 	Codec    *journal.Codec
 	IsLeader func() bool     // reports whether this node leads its site
 	Voters   func() []string // returns the site's voting nodes
@@ -67,7 +67,8 @@ type Manager struct {
 	firstUnsettled map[wire.Class]uint64
 	maintenance    maintenanceState                            // used only by Run
 	usageCache     map[archive.Digest]map[identity.Site]uint64 // bytes per child in each segment; used only by Run
-	// trims holds segments that were rewritten without one child's records. Only Run uses it.
+	// trims holds segments that were rewritten without one child's records, because the archive was full. Only Run uses
+	// it.
 	trims     map[journal.RunRef]trimResult
 	countedAt time.Time // when Stats.Waiting was last computed; used only by Run
 
@@ -182,6 +183,7 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 			}
 		}
 	}
+	// maintain runs the periodic tasks that are due, such as expiring old runs and repairing damaged segments.
 	return len(jobs) > 0, errors.Join(err, m.maintain(ctx))
 }
 

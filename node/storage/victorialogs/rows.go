@@ -46,8 +46,8 @@ const (
 type rowEncoder struct {
 	node      string
 	accountID uint32
-	encryptor ValueEncryptor // nil = no encryption
-	streams   *streamAssigner
+	encryptor ValueEncryptor  // nil = no encryption
+	streams   *streamAssigner // chooses the stream for a row with custom field names
 	words     logsql.Words
 	bytes     []byte
 	// lastRowWithField detects duplicate fields. It is indexed by event.Name, and holds the rowNumber of the last row
@@ -63,9 +63,10 @@ type rowEncoder struct {
 	scratch         []byte
 	times           timeFormatter
 	truncated       bool // part of this row was omitted
-	oldestAccepted  int64
-	newestAccepted  int64
-	now             int64
+	// A row may be stored under a time between oldestAccepted and newestAccepted. They and now are Unix nanoseconds.
+	oldestAccepted int64
+	newestAccepted int64
+	now            int64
 }
 
 // reset begins a request body. A row may be stored under a time up to one hour after now, and no earlier than one day
@@ -170,7 +171,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	}
 	// A stream takes only a limited number of distinct field names. Choose a value for the tag "part" whose stream can
 	// still take this row's names. Then overwrite partKnown, which has the same length, in both the stream tags and the
-	// first field.
+	// first field. Both begin with "part", whose value is at partOffset.
 	fields := r.bytes[countOffset+2:]
 	partTag := r.streams.part(e.Kind, e.Text(event.Sender), fields)
 	tags := r.bytes[streamStart+1:] // skips the byte that holds the number of tags

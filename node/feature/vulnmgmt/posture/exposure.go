@@ -142,6 +142,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	if err != nil || len(filter.numbers) == 0 {
 		return out, err
 	}
+	// The snapshot holds the scope's assets, with their vulnerabilities and the alerts of the last week (alertWindow).
 	snap, err := svc.getSnapshot(ctx, q.Scope)
 	if err != nil {
 		return out, err
@@ -151,6 +152,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	earliestAffected := snap.at.Add(-day)
 	affected := map[*assetState]bool{}
 	for h := range snap.ranking.HostsWith(func(def *vulnmgmt.EnrichedDefinition) bool {
+		// Alias is the number of the same vulnerability in a Chinese national database.
 		return containsAny(filter.numbers, def.Number, def.Alias)
 	}) {
 		affected[snap.find(h.Site, h.Host)] = true

@@ -46,6 +46,7 @@ func Terms(printer i18n.Printer, p api.Policy) string {
 	addTerm("", printer.T(p.Terms.Binding))
 	addTerm("from ", command.FormatTime(p.Terms.From))
 	addTerm("until ", command.FormatTime(p.Terms.Until))
+	// Needs lists the policies that a node must apply before this one.
 	addTerm("needs ", p.Terms.Needs...)
 	return terminal.Clean(strings.Join(parts, ", "))
 }
@@ -55,6 +56,7 @@ func Heading(w io.Writer, s api.PolicyStatus) {
 	p, printer := s.Policy, translator(w)
 	fmt.Fprint(w, printer.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version,
 		p.Issuer, command.FormatTime(p.Created)))
+	// Notice, if set, warns that nodes hold versions that this site does not know.
 	for _, line := range []string{Terms(printer, p), printer.Message(s.Notice)} {
 		if line != "" {
 			fmt.Fprintln(w, line)
@@ -63,6 +65,7 @@ func Heading(w io.Writer, s api.PolicyStatus) {
 	if len(s.Sites) == 0 {
 		fmt.Fprintln(w, printer.T("it is meant for no site here or below"))
 	}
+	// The gate is the health check that each group of sites must pass before the next group gets the version.
 	if r := p.Rollout; r != nil {
 		fmt.Fprint(w, printer.Sprintf("roll-out of version %d: %s\n", r.Version, printer.Message(describeStage(r))))
 		for _, failure := range gateFailures(printer, r) {

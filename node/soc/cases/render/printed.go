@@ -160,6 +160,7 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 			printed.Blocks = append(printed.Blocks, printdoc.Block{Text: parts[0]})
 		}
 	}
+	// An investigation report has an unsigned annex, with the attack path and the retests.
 	printed.Blocks = append(printed.Blocks, annex(doc)...)
 	return printed
 }
@@ -201,6 +202,7 @@ func describeApproval(doc *cases.Document, step cases.Step, trust assertion.Trus
 		return "待签", "待签"
 	}
 	if step.Signature == nil {
+		// DecidedBy is set if step.Who entered the approval on behalf of another person, whom it names.
 		who = cmp.Or(step.DecidedBy, step.Who.FullName, step.Who.Name) + "（待补签）"
 		return who, who
 	}

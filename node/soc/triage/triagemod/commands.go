@@ -94,6 +94,7 @@ level, count, outcome, title, rule, attacker, victim, asset, site and state.
 					command.FormatTime(list.Partial))
 			}
 			// A heading that ends in "…" marks a column that may be shortened to fit. A command.Word is translated.
+			// g.Roles holds the attacker, the victim and the outcome. The attacker need not be the traffic's source.
 			return command.PrintAll(f, list.Groups, []string{
 				"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…",
 			}, func(g triage.Group) []any {
@@ -170,6 +171,7 @@ func printAttack(f *command.Flags, a *triage.Attack) error {
 			"techniques", strings.Join(a.Techniques, " ")),
 		command.PrintAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "outcome", "alert…"},
 			func(g triage.Group) []any {
+				// Entity is the host or user that the alerts concern, when it is not identified by an address.
 				return []any{
 					command.FormatTime(g.First), command.Word(g.Stage), g.Source,
 					cmp.Or(g.Target, g.Entity), g.Count, command.Word(g.Outcome), groupTitle(f.Env, &g),
@@ -177,6 +179,8 @@ func printAttack(f *command.Flags, a *triage.Attack) error {
 			}))
 }
 
+// groupTitle returns a group's title in the user's language. If another security device reported the alerts, its name
+// follows in brackets.
 func groupTitle(e command.Env, g *triage.Group) string {
 	return command.WithDevice(cmp.Or(api.Wording{ZH: g.TitleZH}.In(e.Lang()), g.Msg), g.ReportedBy)
 }
@@ -248,6 +252,8 @@ func printGroup(e command.Env, g triage.Group, newest *api.PlacedAlert) error {
 	if relay := command.DescribeRelay(e, g.Roles); relay != "" {
 		pairs = append(pairs, "relay", relay)
 	}
+	// SourcePurpose is set if the attacker's address is declared as a scanner or a jump host, whose regular work looks
+	// like an attack.
 	if g.SourcePurpose != "" {
 		pairs = append(pairs, "declared as", command.Word(g.SourcePurpose))
 	}
@@ -276,6 +282,7 @@ func listReasons(e command.Env, a *api.PlacedAlert) []string {
 // describeAction formats an analyst's action (an Act) as one line. The action's Order, if set, is the block, isolation
 // or suppression that it caused.
 func describeAction(e command.Env, a *triage.Act) string {
+	// Undoes is empty, except for an undo, where it is the ID of the reverted action.
 	s := strings.TrimSpace(e.T(string(a.Verb)) + " " + a.Undoes)
 	switch {
 	case a.To != nil:
@@ -470,6 +477,7 @@ The audit logs of both sites record who asked, and why.
 			}
 			// Packets holds two counts: packets from the client, and packets from the server.
 			rows := []any{"packets", fmt.Sprint(evidence.Packets[0] + evidence.Packets[1])}
+			// A hit's Data is an excerpt that begins at Offset in the buffer, and the match begins at From in Data.
 			for _, h := range evidence.Hits {
 				rows = append(rows,
 					"matched", e.Sprintf("%s at byte %d of %s: %q", h.Option, h.Offset+h.From, h.Buffer, h.Data))

@@ -25,17 +25,17 @@ type rewriter struct {
 	copied           int    // bytes of src already written to out
 	edits            []edit // places where out differs from src
 	depth            int
-	requiredID       string // event.id requested outside brackets and negations
-	hasTopLevelOr    bool   // an "or" occurs outside brackets
-	splitTimes       bool   // move top-level time filters from out to timeFilters
-	timeFilters      string // the time filters removed by splitTimes
-	hasTimeFilter    bool   // the query has a time filter
-	selective        bool   // the query has a filter other than time and "*"
-	encryptedTerms   Sealed // finds the encrypted forms of search terms; nil if the store encrypts no values
-	fieldName        string // field of the current filter; "" for any field
-	fieldNames       []string
-	matchesSubstring bool // a filter matches part of a value, or compares order
-	hasBareWord      bool // a filter names no field
+	requiredID       string   // event.id requested outside brackets and negations
+	hasTopLevelOr    bool     // an "or" occurs outside brackets
+	splitTimes       bool     // move top-level time filters from out to timeFilters
+	timeFilters      string   // the time filters removed by splitTimes
+	hasTimeFilter    bool     // the query has a time filter
+	selective        bool     // the query has a filter other than time and "*"
+	encryptedTerms   Sealed   // finds the encrypted forms of search terms; nil if the store encrypts no values
+	fieldName        string   // field of the current filter; "" for any field
+	fieldNames       []string // every field that a filter has named so far
+	matchesSubstring bool     // a filter matches part of a value or compares order, which cannot work on encrypted values
+	hasBareWord      bool     // a filter names no field
 	syntaxErr        *Error
 }
 

@@ -51,7 +51,8 @@ func insertHandler(blocks *blockBuffer) http.HandlerFunc {
 		body.Grow(int(min(max(r.ContentLength, 0), requestMax)) + bytes.MinRead)
 		_, err := body.ReadFrom(http.MaxBytesReader(w, r.Body, requestMax))
 		if err == nil {
-			// With the parameter "ordered", a full block also flushes the rows of all other streams.
+			// With the parameter "ordered", a full block also flushes the rows of all other streams, so that it does
+			// not get ahead of older rows. Alerts are sent that way, so that a crash can lose only the newest ones.
 			err = blocks.add(body.Bytes(), r.URL.Query().Has("ordered"))
 		}
 		switch {

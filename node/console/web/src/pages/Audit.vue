@@ -50,7 +50,8 @@ const query = computed(() => ({
   topic: topic.value === 'all' ? undefined : topic.value,
   before: Number(before.value) || undefined,
 }))
-// The response always includes the English text, so a change of language needs no new request.
+// Always ask for the Chinese text. The response includes the English text anyway, so a change of language needs no new
+// request.
 const chineseHeader = { 'Accept-Language': 'zh' }
 const { data: entries, error } = useLoad(
   (o) =>

@@ -33,6 +33,7 @@ watch([name, site], () => (story.value = undefined))
  */
 const logsLink = computed(() => {
   const user = name.value.split('\\').at(-1)
+  // If this site has sites below it, limit the search to the account's site, without that site's subtree.
   const scope = tree.root?.children.length && site.value ? siteOnly(site.value) : undefined
   return { path: '/search', query: { scope, in: 'logs', span: '7d', q: `i(${JSON.stringify(user)})` } }
 })
@@ -41,6 +42,7 @@ const logsLink = computed(() => {
 <template>
   <PageLayout :side="t('compromised.column.victims')">
     <template #header>
+      <!-- `verbatim` keeps the browser from translating the account's name. -->
       <PageHeader
         :title="name"
         :crumbs="[{ text: t('compromised.tab.accounts'), to: '/compromised/accounts' }]"

@@ -8,16 +8,22 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { handlePendingApproval } from '../people/people'
 import { splitItems, minuteNs } from './hosts'
 
-/** The actions for one host. `intervalSeconds` is the time between its check-ins. */
+/**
+ * The actions for one host. `intervalSeconds` is the time between its check-ins. Revoking invalidates the host's key,
+ * so that it cannot check in. A revoked host can then be removed, which deletes its data.
+ */
 const props = defineProps<{ host: Schemas['FleetHost']; intervalSeconds: number }>()
 const emit = defineEmits<{ changed: []; removed: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
 const pendingAction = ref<'isolate' | 'revoke' | 'remove'>()
+/** `allow` lists the addresses and networks that the host may still reach while it is isolated. */
 const form = reactive({ reason: '', hours: 4, allow: '' })
+/** `agent.allows` lists the actions that the host's owner permits. */
 const mayIsolate = computed(() => props.host.agent.allows?.includes('isolate'))
 const params = { path: { host: props.host.name } }
 const isolation = () => ({ reason: form.reason, for_ns: form.hours * 60 * minuteNs, allow: splitItems(form.allow) })
+// If an isolation awaits a second person's approval, `handlePendingApproval` shows a notice instead of an error.
 const calls = {
   isolate: () =>
     unwrap(client.POST('/api/v1/hosts/{host}/isolation', { params, body: isolation() })).catch(handlePendingApproval),
