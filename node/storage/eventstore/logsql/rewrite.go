@@ -34,7 +34,7 @@ type rewriter struct {
 	encryptedTerms   Sealed   // finds the encrypted forms of search terms; nil if the store encrypts no values
 	fieldName        string   // field of the current filter; "" for any field
 	fieldNames       []string // every field that a filter has named so far
-	matchesSubstring bool     // a filter matches part of a value or compares order, which cannot work on encrypted values
+	matchesSubstring bool     // a filter matches part of a value or compares order, which encryption prevents
 	hasBareWord      bool     // a filter names no field
 	syntaxErr        *Error
 }
