@@ -45,7 +45,7 @@ type Evaluator struct {
 	lowercaseSpans []span // by field: the range of its value in lowercase
 	lowercase      []byte
 	textBuf        []byte // buffer for the text of a non-text value
-	costs          []Cost // by Rule.Number; nil: not measured
+	costs          []Cost // profiling data, by Rule.Number; nil if profiling is off
 
 	activities   []activity.Activity // of the current event
 	matchedRules []*Rule             // the rules that one of these activities has matched
@@ -85,6 +85,7 @@ func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
 	if m.isFallback {
 		ev.set.overflows.Add(1)
 	}
+	// wantedActivities is a bit set of the categories of activity for which this log source has rules.
 	if len(m.rules) == 0 && m.wantedActivities == 0 {
 		return
 	}
@@ -99,12 +100,14 @@ func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
 }
 
 func (ev *Evaluator) findMatcher(key sourceKey) *matcher {
+	// key.kind is empty for every event that is not network traffic.
 	if m := ev.trafficMatchers[key.kind]; m != nil {
 		return m
 	}
 	m, ok := ev.matchers[key]
 	if !ok {
 		m = ev.set.matcher(key.origin())
+		// The key's strings point into the event's memory, so the cache needs a copy.
 		if len(ev.matchers) < maxCachedSources {
 			ev.cacheMatcher(key.clone(), m)
 		}
@@ -149,6 +152,7 @@ func (ev *Evaluator) loadEvent(e *event.Event, slots *slotTable) {
 		for _, s := range slots.slotsOf(e, f) {
 			ev.addToSlot(s, int32(i))
 		}
+		// A keyword is a text that a rule searches for in the whole event, so keywordSlot lists all original fields.
 		if slots.hasKeywords && isOriginalField(e, f) {
 			ev.addToSlot(keywordSlot, int32(i))
 		}
@@ -214,6 +218,7 @@ func (ev *Evaluator) findAtomsCached(in *index, field int32) []int32 {
 	if isMeasuring || !in.isWorthCaching() {
 		return ev.findAtoms(in, field)
 	}
+	// e is the event that holds the field: the current event, or ev.derived for a field of an activity.
 	e, f := ev.field(field)
 	value := e.Raw(f) // empty for all types but text
 	if len(value) == 0 || len(value) > maxCachedValueBytes {
@@ -234,6 +239,8 @@ func (ev *Evaluator) findAtomsCached(in *index, field int32) []int32 {
 // findAtoms returns the atoms of an index that hold for a field of the event. They are valid until the next call.
 func (ev *Evaluator) findAtoms(in *index, field int32) []int32 {
 	ev.foundAtoms = ev.foundAtoms[:0]
+	// An index keys an atom by its whole text (equal), or by a part of it: a prefix, a suffix or four consecutive
+	// bytes. lookupParts passes its candidates to checkAtoms. Atoms without a key (unindexed) are tried on every value.
 	if in.equal.byText != nil {
 		ev.checkEqualAtoms(in.equal.find(ev, field), field)
 	}
@@ -285,6 +292,8 @@ func (ev *Evaluator) triggerRules(atomID int32) {
 	}
 }
 
+// eval reports whether a condition holds for the current event. rule.Is tests a single atom. The other operators
+// combine the operands in c.of.
 func (ev *Evaluator) eval(c *cond) bool {
 	switch c.op {
 	case rule.Is:
@@ -300,6 +309,7 @@ func (ev *Evaluator) eval(c *cond) bool {
 		}
 		return true
 	case rule.Or:
+		// If the operands compare one slot with a list of texts, c.values holds that list as a set, which is faster.
 		if c.values != nil {
 			return ev.hasValueIn(c.values)
 		}

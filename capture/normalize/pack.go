@@ -80,9 +80,9 @@ type branch struct {
 // compiler compiles one pack. It continues after an error, so that the author sees all errors at once.
 type compiler struct {
 	pack    *pack
-	keys    *keyIndex
-	tables  map[string]*table
-	targets map[string]int
+	keys    *keyIndex         // slot numbers, by slot name
+	tables  map[string]*table // lookup tables, by name
+	targets map[string]int    // numbers of the event fields that the pack writes, by field name
 	errs    []error
 }
 
@@ -179,7 +179,7 @@ func (c *compiler) target(n yamlNode, name string) int {
 func compilePack(n yamlNode, allPacks []yamlNode, shared map[string]*table) (*pack, error) {
 	c := &compiler{
 		pack: &pack{},
-		// keys maps slot names to slot numbers. Its byte map is applied to names before they are compared.
+		// The byte map is applied to slot names before they are compared.
 		keys:    newKeyIndex(&caseSensitiveMap),
 		tables:  map[string]*table{},
 		targets: map[string]int{},
@@ -293,6 +293,7 @@ func (c *compiler) compileSection(m yamlMember) {
 	case "cef", "leef":
 		addSteps(func(n yamlNode) step { return c.compileCEF(n, m.key) })
 	case "forwarded":
+		// This step finds the X-Forwarded-For value in a line of an access log.
 		addSteps(c.compileForwarded)
 	case "regex":
 		addSteps(c.compileRegex)

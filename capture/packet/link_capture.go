@@ -55,6 +55,7 @@ func (p *Packet) decodeAfterHeader(link LinkType, b []byte, headerLen uint32) Ev
 	}
 	p.shims++
 	if p.shims > shimsMax {
+		// "Unopened" describes a packet that may be well formed, but is not decoded any further.
 		return p.failUnopened(EventTunnelTooDeep, UnopenedTooDeep)
 	}
 	return p.decodeLink(link, b[headerLen:])

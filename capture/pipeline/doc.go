@@ -1,14 +1,17 @@
 // Package pipeline connects the stages of packet processing. A Pipeline is one worker, which takes a packet from frame
 // to verdict before it starts the next (run to completion, one owner, no locks).
 //
+// An Inspector evaluates the traffic, for example against rules. It has the callbacks Packet, Stream, Transaction and
+// FlowEnd, whose arguments are the packet p and its flow f. A Sink receives the events of flows and transactions.
+//
 // # Order for each packet
 //
 // Step 1: decoding. A packet that cannot be decoded is counted by reason and passed to the inspectors (Packet with f ==
 // nil).
 //
 // Step 2: fragments and tunnels. A fragment is passed to the inspectors without a flow, and to the defragmenter. The
-// reassembled packet then goes through all steps (p.Rebuilt). A tunnel's inner packet does the same after its outer
-// packet.
+// reassembled packet then goes through all steps, with p.Rebuilt set. A tunnel's inner packet also goes through all
+// steps, after its outer packet.
 //
 // Step 3: the flow is found or created, and the packet is counted. f.Established() is the state before this packet.
 //

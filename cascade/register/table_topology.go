@@ -63,7 +63,8 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 		updateMemberFromTopology(m, topo, thisSite)
 		if m.State != before {
 			m.DecidedAt = at.UnixNano()
-			m.DecidedBy = string(topo.Top)
+			m.DecidedBy = string(topo.Top) // the topmost site of the tree
+			// Link is the member's heartbeat session, as this site last saw it.
 			if m.GetLink().GetOnline() {
 				m.Link.Online = false
 				m.Link.Since = at.UnixNano()
@@ -103,11 +104,12 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, thisSite 
 		m.State = wire.EnrolMoved
 		m.Standby = false
 		m.Reason = "its parent is " + cmp.Or(string(entry.Parent), "another")
-	// The document retires the site, and names the member's current key or its previous one.
+	// Retired means that the entry's key must not be accepted. That key is the member's current or previous one.
 	case entry.Retired && (sameKey || bytes.Equal(m.Previous, entry.Key)):
 		m.State = wire.EnrolRevoked
 		m.Reason = "retired"
-		// The member is already a regular child, so this site's own record stands.
+	// The member is already a regular child, so this site's own record stands. Standby marks a member that may connect
+	// here although another site is its parent.
 	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
 		return
 	// The member enrolled here and the document no longer moves it, so it is a regular child again.
@@ -121,8 +123,8 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, thisSite 
 		m.Key = nil
 		m.Previous = nil
 		m.Reason = string(entry.Parent) + " does not vouch for it"
-	// Admit the member with the document's key. Standby means that it may connect here although another site is its
-	// parent.
+	// Admit the member with the document's key. If that is a new key, drop the previous key, and the certificate
+	// request and certificate chain of the replaced key.
 	default:
 		if !sameKey {
 			m.Key = entry.Key

@@ -58,7 +58,7 @@ type Stats struct {
 	Skipped   uint64 // unknown commands that were allowed to be skipped
 	Panics    uint64 // commands refused because a table panicked
 	Untold    uint64 // commands that were applied without their audit record
-	Undone    uint64 // transactions retried because a command had to be undone
+	Undone    uint64 // transactions retried because a command failed after it had written
 	Replayed  uint64 // entries that had been applied before
 	Snapshots uint64 // snapshots begun
 	Restores  uint64 // snapshots restored
@@ -100,7 +100,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	}
 	f.watch.init()
 	f.recordAside(asideReason)
-	f.countIgnoredCheckpoint(s)
+	f.countIgnoredCheckpoint(s) // a checkpoint is the redo file
 	return f, nil
 }
 
@@ -231,7 +231,8 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return responses
 }
 
-// errSplitBatch means that too many commands of a batch had to be undone, so its entries should be applied one by one.
+// errSplitBatch means that the entries of a batch should be applied one by one. Too many of its commands failed after
+// they had written, and each such failure repeats the whole transaction (see commit).
 var errSplitBatch = errors.New("apply these entries one by one")
 
 // applyBatch applies logs in one transaction, up to and including the first entry with a KindMark command. An error
@@ -262,6 +263,7 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 		return nil, f.stop(err)
 	}
 	f.publishBatch(out, logs[:len(out.responses)])
+	// out.at is the position of the last entry applied.
 	if out.endsWithMark {
 		f.publishMark(s, out.at.index)
 	}

@@ -125,7 +125,7 @@ func newConfirm(sa []byte) confirm {
 func (c confirm) value() []byte { return c[frameHeaderSize:] }
 
 // newRefusal builds the message that is sent instead of the next one to end the handshake. Its body is one byte, a
-// Hint.
+// Hint, which gives the reason.
 func newRefusal(h Hint) []byte {
 	m := append(newFrame(typeRefusal), byte(h))
 	m[7] = 1 // the low byte of the body length

@@ -1,6 +1,7 @@
 // Package prefilter finds which of many byte patterns occur in a buffer, ignoring ASCII case.
 //
-// It only selects the rules that could match. The caller verifies them.
+// Build compiles the patterns, which come from detection rules, into a Table. A scan with it only selects the rules
+// that could match. The caller verifies them.
 //
 // # Method
 //

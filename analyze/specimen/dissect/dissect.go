@@ -92,7 +92,15 @@ func Kinds() []string {
 }
 
 // Facts lists the facts that can be reported about a part. Each is the label of a suspicious property. Most are set
-// with addFactIf by the reader of the format concerned.
+// with addFactIf by the reader of the format concerned. The less obvious labels are these:
+//   - false-name, double-ending, runnable: the name is deceptive, or a double click runs the part (see checkName).
+//   - escapes: a member of an archive would be extracted outside the target directory.
+//   - odd-entry: a Windows program's entry point is not in an executable section.
+//   - old-macros: a spreadsheet has an Excel 4 macro sheet.
+//   - equation: a document has an Equation Editor object.
+//   - script, launches: a PDF has JavaScript, or a Launch action.
+//   - starts-itself: a PDF has an automatic action, or an RTF file loads an object as soon as it is opened.
+//   - hidden-names: a PDF disguises the name of such active content with escape sequences.
 func Facts() []string {
 	return strings.Fields(`false-name double-ending runnable escapes bomb encrypted carries-program
 		packed writable-code odd-entry no-sections macros old-macros remote-object dde equation script starts-itself launches hidden-names`)

@@ -16,7 +16,7 @@ const (
 // checkJNDI resolves lookups from the inside out, as Log4j does, and so detects obfuscations such as ${${lower:j}ndi:…}
 // and ${${::-j}ndi:…}.
 func (c *Checker) checkJNDI() Hit {
-	input := c.lower
+	input := c.lower // the text being checked, in lower case
 	firstLookup := strings.Index(input, "${")
 	if firstLookup < 0 {
 		return Hit{}
@@ -72,6 +72,7 @@ func (c *Checker) checkJNDI() Hit {
 
 // resolveLookup returns the value of a lookup, or "" if the value depends on the server.
 func resolveLookup(lookup string) string {
+	// The form ${name:-fallback} yields fallback if name is undefined, which is assumed here.
 	if _, fallback, has := strings.Cut(lookup, ":-"); has {
 		return substring(fallback, 0, resolvedBytesMax)
 	}

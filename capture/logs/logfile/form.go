@@ -52,7 +52,8 @@ var (
 // aligned.
 func LeadingNULs(b []byte) int { return (len(b) - len(bytes.TrimLeft(b, "\x00"))) &^ 1 }
 
-// Detect determines the Form of a file from its first HeadBytes bytes after any leading NUL bytes.
+// Detect determines the Form of a file from its first HeadBytes bytes. The caller must first skip any NUL bytes at the
+// start of the file (see LeadingNULs).
 func Detect(head []byte) (Form, error) {
 	if bytes.HasPrefix(head, []byte("ElfFile\x00")) {
 		return Form{}, errEVTX

@@ -10,6 +10,7 @@ import (
 // parseStatusLine parses a status line. line is retained.
 func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
 	side := &p.sides[flow.ToClient]
+	// t is the transaction of the oldest request that waits for a response.
 	t := p.begin(c, flow.ToClient)
 	r := &t.Response
 	*r = Response{Message: Message{Line: line, ContentLength: -1}} // replaces any earlier 100 Continue
@@ -37,6 +38,7 @@ func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
 	} else {
 		t.Anomaly("response_invalid_status")
 	}
+	// advance raises the transaction's progress and marks it for inspection. stage is the parser's own state.
 	t.advance(flow.ToClient, InHeaders)
 	side.stage = atHeaders
 	return proto.Continue

@@ -42,6 +42,7 @@ type Message struct {
 func (m *Message) parseStartLine(b []byte) bool {
 	m.Line = bytes.Clone(b)
 	b = m.Line
+	// A response begins with the version. HasFold tests for a prefix, ignoring case.
 	if line.HasFold(b, "SIP/") {
 		version, rest, ok := bytes.Cut(b, []byte{' '})
 		code, reason, _ := bytes.Cut(rest, []byte{' '})

@@ -14,7 +14,7 @@ import (
 // versions.
 const (
 	TopicLogin   = "login"
-	TopicRights  = "rights" // accounts, roles, groups, rules, approvals, and admitted users of higher sites
+	TopicRights  = "rights" // accounts, roles, groups, login rules, approvals, and access for users of higher sites
 	TopicPolicy  = "policy"
 	TopicData    = "data" // raw data read, masked values shown
 	TopicExport  = "export"
@@ -44,7 +44,7 @@ func (l Line) Topics() []string {
 // its Action. It returns "" if no topic applies.
 func (l Line) mainTopic() string {
 	switch l.Kind {
-	case user.KindSession, user.KindLock:
+	case user.KindSession, user.KindLock: // KindLock is a lockout or an unlock
 		return TopicLogin
 	case user.KindCredentials:
 		// Using a one-time code or a recovery code is part of a login. The other commands of this kind change
@@ -56,13 +56,14 @@ func (l Line) mainTopic() string {
 	case user.KindAccount, user.KindToken, user.KindRules, user.KindGroup, user.KindAdmission, user.KindDirectories,
 		approval.KindStep:
 		return TopicRights
-	case docstore.KindChange:
+	case docstore.KindChange: // a change to a stored document, which has a topic only if it defines a role
 		if strings.HasPrefix(l.Object, user.AuditRolePrefix) {
 			return TopicRights
 		}
 	case issue.KindCommit, issue.KindHold, issue.KindLabel:
+		// These commands store a policy, pin the site to one version of a policy, and name a set of sites.
 		return TopicPolicy
-	case KindDisclosure, KindSearch:
+	case KindDisclosure, KindSearch: // restricted data was shown to a person, or raw logs were searched
 		// Exports are recognized by their wording: "taken as FORMAT" for the result of a search, and "records with" or
 		// "records without" for records of the ledger.
 		if strings.HasPrefix(l.Action, "export") || strings.Contains(l.Action, "taken as ") ||
@@ -70,7 +71,7 @@ func (l Line) mainTopic() string {
 			return TopicExport
 		}
 		return TopicData
-	case KindEvent:
+	case KindEvent: // an event that changes nothing, such as a refused call
 		if strings.HasPrefix(l.Action, "call: export-") {
 			return TopicExport
 		}

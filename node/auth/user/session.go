@@ -25,7 +25,7 @@ const (
 )
 
 // Session is the login of a user, or of a program that acts for a user. From is the client's address. Factors names the
-// authentication factors that were used.
+// authentication factors that were used. For a program, it names the kind of credential: a token or a certificate.
 type Session struct {
 	ID        string // public identifier for lists; not the secret token
 	Account   Account
@@ -249,11 +249,12 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 	// Source names the account's external authenticator, and is empty for a local password. Only local passwords
 	// expire. account.Password is the time when the password was set.
 	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
-	// An expired password need not be changed while the ledger is read-only.
+	// An expired password need not be changed while the ledger is read-only. ReadOnly returns nil if it is writable.
 	if a.MustChangePassword || (expired && svc.cfg.ReadOnly() == nil) {
 		out.Todo = append(out.Todo, TodoPassword)
 	}
-	if len(a.Factors) == 0 && a.Source != SourceAbove { // a user from a site above has already used two factors there
+	// SourceAbove marks a user of a higher site in the tree of sites, who has already used two factors there.
+	if len(a.Factors) == 0 && a.Source != SourceAbove {
 		out.Todo = append(out.Todo, TodoFactor)
 	}
 	return out, nil
@@ -438,6 +439,7 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 	if slices.Contains(t.Rights, RightUsers) { // managing accounts requires listing them
 		t.Rights = union(t.Rights, []Right{RightListUsers})
 	}
+	// A token cannot have a right that its owner lacks. granted holds the rights from roles that the site has defined.
 	owner := Account{Roles: a.roles(), granted: svc.siteRoleRights(a.roles())}
 	for _, r := range t.Rights {
 		if !owner.HasRight(r) {

@@ -156,7 +156,8 @@ func (e *enrolledAgent) installLibrary(file string, order *protocol.Order) error
 	if order.Name == "" || strings.HasPrefix(order.Name, ".") || strings.Contains(order.Name, "/") {
 		return fmt.Errorf("%.80q is not a plain file name", order.Name)
 	}
-	// Library versions are ordered like Debian package versions.
+	// e.state.Libraries maps the name of each installed signature file to its version. These versions are ordered like
+	// Debian package versions.
 	if installed := e.state.Libraries[order.Name]; software.Deb.Compare(order.Version, installed) < 0 {
 		return fmt.Errorf("%s is installed at version %s, and libraries cannot be downgraded", order.Name, installed)
 	}

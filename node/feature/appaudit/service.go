@@ -32,12 +32,12 @@ const (
 
 // Config connects a Service to its node.
 type Config struct {
-	business.Site
-	Node         string
-	Observations *lwwstore.Store
-	File         string // path of the file with the learnt baselines
-	Sealer       *gmcrypto.Sealer
-	// installs the detector; called with nil to remove it when no system is described
+	business.Site // callbacks that give the detector local information, such as the working days
+	Node          string
+	Observations  *lwwstore.Store // the replicated key-value store that holds the usage statistics
+	File          string          // path of the file with the learnt baselines
+	Sealer        *gmcrypto.Sealer
+	// InstallDetector installs the detector. It is called with nil to remove it when no business system is defined.
 	InstallDetector func(engine.Detector)
 	Logger          *slog.Logger
 	OnDamaged       func() // optional; called if File cannot be read

@@ -93,7 +93,8 @@ func Clean(s string) string {
 	}, s)
 }
 
-// Style colours text, or leaves it alone. Write coloured text to the result of [Unwrap].
+// Style colours text, or leaves it alone. A [Stream], the writer that knows the user's language, escapes colour codes.
+// Therefore write coloured text to the writer underneath it, which [Unwrap] returns.
 type Style struct{ on bool }
 
 // NewStyle returns the style for w: coloured on a terminal, unless NO_COLOR is set (https://no-color.org) or TERM is
@@ -151,7 +152,8 @@ func NewTable(header ...string) *Table {
 	return t
 }
 
-// Row adds one row. Cells may be untrusted, because Row passes them through Clean.
+// Row adds one row. Cells may be untrusted, because Row passes them through Clean. A cell of type Word holds the
+// program's own wording, and is translated.
 func (t *Table) Row(cells ...any) {
 	row := make([]string, len(t.header))
 	for i := range row {
@@ -193,7 +195,7 @@ const gap = "  " // between columns
 func (t *Table) Print(w io.Writer) error {
 	if len(t.rows) == 0 {
 		if s, ok := w.(Stream); ok {
-			s.EmptyTable()
+			s.EmptyTable() // tells the stream that a table had no rows
 		}
 		return nil
 	}

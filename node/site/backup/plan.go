@@ -45,7 +45,7 @@ func (p Plan) active() bool { return p.Every > 0 && (p.Dir != "" || p.Parent != 
 
 // Manager makes the backups of one node, and verifies each with a trial restore.
 type Manager struct {
-	Site       Site
+	Site       Site   // access to the running site's credentials and data
 	Data       string // the node's data directory
 	ArchiveDir string // directory of the node's archive segments
 	// EnsureSegment fetches an archive segment to this node if it is missing here.

@@ -16,8 +16,9 @@ import (
 // HistoryStatus returns the state of the history. The history is the archive of old records of the ledger, which is the
 // site's replicated state. Records are archived in ranges called runs, each as one segment file.
 //
-// In the result, Waiting counts the closed runs that are still in the ledger, and Missing the segments that this node
-// has yet to fetch. Shed counts the records that were discarded for lack of space.
+// In the result, Waiting counts the closed (complete) runs that are still in the ledger, and Missing the segments that
+// this node has yet to fetch. Shed counts the records that were discarded for lack of space. Days is how many days of
+// records fit into the quota at the recent rate, or -1 if that is not known yet.
 //
 // Parts lists each site's usage. Share is the bytes that the site may use when the archive is full, and Waits means
 // that its uploads are paused.

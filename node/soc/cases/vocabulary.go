@@ -55,10 +55,10 @@ const (
 // Events that the program enters by itself.
 const (
 	opened    = "opened"
-	drafted   = "drafted"
+	drafted   = "drafted" // a person edited the fields of a form
 	fileAdded = "file added"
-	delivered = "delivered"
-	notified  = "notified"
+	delivered = "delivered" // an earlier event, such as a written report, reached this site or its units
+	notified  = "notified"  // the program sent an automatic notification
 )
 
 // These kinds of events are defined by the plan, but the program also acts on them.
@@ -66,20 +66,20 @@ const (
 	occurred              = "occurred"
 	discovered            = "discovered"
 	reported              = "reported"
-	verified              = "verified"
-	graded                = "graded"
+	verified              = "verified" // an incident was checked, and its severity level set
+	graded                = "graded"   // a severity level was assigned
 	regraded              = "regraded"
-	assessed              = "assessed"
-	reviewed              = "reviewed"
+	assessed              = "assessed" // a person's analysis; it also answers verificationRequested
+	reviewed              = "reviewed" // a proposal was examined before its approval
 	approved              = "approved"
-	informed              = "told"
-	filed                 = "filed"
-	extended              = "extended"
+	informed              = "told"     // a role was told of a decision, as a step of an approval chain
+	filed                 = "filed"    // a submission for the record, as opposed to a report
+	extended              = "extended" // a deadline was extended
 	responseStarted       = "response started"
-	disposed              = "disposal finished"
+	disposed              = "disposal finished" // the handling of the incident is complete
 	responseEnded         = "response ended"
-	reviewFinished        = "review finished"
-	noticeSent            = "notice sent"
+	reviewFinished        = "review finished" // the post-incident review is complete; unrelated to reviewed
+	noticeSent            = "notice sent"     // a ticket was sent to its unit
 	fixed                 = "fixed"
 	retestAsked           = "retest asked for"
 	retested              = "retested"
@@ -89,9 +89,9 @@ const (
 	warningRaised         = "warning raised"
 	warningLowered        = "warning lowered"
 	warningCleared        = "warning cleared"
-	confirmed             = "confirmed"
-	verificationRequested = "verification asked for"
-	released              = "information released"
+	confirmed             = "confirmed"              // a recipient acknowledged an announcement, such as a warning
+	verificationRequested = "verification asked for" // a ticket or warning must be assessed before it is sent
+	released              = "information released"   // information was published
 )
 
 // builtinEvents holds the Chinese names of the built-in events that users may enter.
@@ -239,6 +239,7 @@ func vocabulary(edition *activeplan.Edition) Vocabulary {
 	for i := range edition.Levels.Names {
 		v.Levels = append(v.Levels, levelOf(edition.Plan, plan.Level(i+1)))
 	}
+	// A colour, such as red or blue, is the severity of a warning.
 	for _, c := range edition.Warning.Colours {
 		v.Colours = append(v.Colours, Word(c.Word))
 	}

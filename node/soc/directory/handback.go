@@ -167,7 +167,7 @@ func (l *List[E, P]) replayRemovals(
 			continue
 		}
 		switch err := l.Remove(ctx, id); {
-		case errors.Is(err, docstore.ErrInvalid):
+		case errors.Is(err, docstore.ErrInvalid): // other entries still refer to it
 			out.Rejected++
 		case err != nil:
 			return err

@@ -46,15 +46,15 @@ type Service struct {
 	Assets  *Assets
 
 	cfg            Config
-	copies         *docstore.Collection[*entryCopy]
+	copies         *docstore.Collection[*entryCopy] // the entries that the sites below have filed
 	bookmarks      *docstore.Collection[*bookmark]
 	refusedFilings atomic.Uint64
 
 	mu                sync.Mutex
-	view              *View
-	viewChangeNumbers [3]uint64
-	viewsBelow        map[identity.Site]*View
-	belowChangeNumber uint64
+	view              *View                   // cached snapshot of this site's own entries
+	viewChangeNumbers [3]uint64               // change numbers (versions) of the units, persons and assets in view
+	viewsBelow        map[identity.Site]*View // cached snapshots of copies, one for each site
+	belowChangeNumber uint64                  // change number of copies when viewsBelow was built
 }
 
 // New returns a Service. Data is loaded on first use.

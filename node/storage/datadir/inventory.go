@@ -140,8 +140,9 @@ func (in *Inventory) load() error {
 		switch {
 		// A clean shutdown leaves the record's token in the lock file. A crash leaves the process ID there instead.
 		//
-		// The count of starts may exceed the recorded count by one. A higher count means that another release may have
-		// run since the crash, so the state then remains lastRunUnknown.
+		// rec.Starts is the directory's count of starts at the time when the recorded run began. If the count has grown
+		// by more than one since then, another release may have run after the crash, so the state remains
+		// lastRunUnknown.
 		case rec.ShutdownToken != "" && rec.ShutdownToken == in.lockContent:
 			in.stateAtStart = lastRunStopped
 		case rec.ShutdownToken == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
@@ -161,6 +162,7 @@ func (in *Inventory) load() error {
 	spares, _ := os.ReadDir(in.path(SpareDir)) // an unreadable folder counts as empty
 	// Decide whether both copies of the record should exist. A surviving copy says so itself. Without one, a shutdown
 	// token or any spare copy proves that a record was written, because both are written only after the record.
+	// IsScratch recognizes files that are not tracked, such as unfinished writes.
 	hadRecord := strings.HasPrefix(in.lockContent, tokenPrefix) ||
 		slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !IsScratch(e.Name()) })
 	copiesExpected := hadRecord
@@ -177,6 +179,7 @@ func (in *Inventory) load() error {
 			// The other copy survived, so the loss counts as repaired.
 			in.recordLoss(Loss{File: name, Kind: KindCopy, Problem: problems[i], Restored: time.Now()})
 		default:
+			// Neither copy is usable, so the record itself is lost.
 			in.recordLoss(Loss{File: name, Kind: KindInventory, Problem: problems[i]})
 		}
 	}

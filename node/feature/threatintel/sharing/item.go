@@ -52,7 +52,7 @@ type item struct {
 
 // kind describes one of the two kinds of items, indicators or lessons, with its quotas. A receiving site applies
 // perCounty to the items of a county and all sites below that county together. It applies perChild to the items of a
-// direct child site and that child's whole subtree.
+// direct child site and that child's whole subtree. Sites form a tree by administrative region: province, city, county.
 type kind struct {
 	idPrefix            string
 	class               wire.Class

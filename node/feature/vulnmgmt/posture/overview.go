@@ -75,6 +75,7 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 	for site, c := range snap.censuses {
 		o.Sites = append(o.Sites, Site{Site: site, Posture: c.Posture()})
 	}
+	// Score is nil only for a census without assets, and the snapshot has a census only for the sites that have some.
 	slices.SortFunc(o.Sites, func(a, b Site) int { return cmp.Or(*a.Score-*b.Score, cmp.Compare(a.Site, b.Site)) })
 
 	yesterday, known, err := svc.dailyCensuses.Get(svc.cfg.Site, dayOf(snap.at.Add(-day)))

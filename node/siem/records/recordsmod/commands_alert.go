@@ -130,7 +130,8 @@ func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last ap
 // and the alert's level instead of its severity (the rule's priority).
 func AlertRow(e command.Env, a api.Alert) []any {
 	a.Msg = alertTitle(e, a)
-	// A relay is a proxy or a similar host through which the traffic passed.
+	// a.Roles holds the alert's attacker, victim and outcome. A relay is a proxy or a similar host through which the
+	// traffic passed.
 	if relay := command.DescribeRelay(e, a.Roles); relay != "" {
 		a.Msg = "[" + relay + "] " + a.Msg // in front, because a long title is cut off
 	}
@@ -257,7 +258,7 @@ func showAlert(e command.Env, a api.Alert) error {
 	if len(a.Events) > 0 {
 		add("events", strings.Trim(fmt.Sprint(a.Events), "[]"))
 	}
-	add("line", a.Line)
+	add("line", a.Line) // the text of the last of those events
 	return command.PrintPairs(e.Stdout, rows...)
 }
 

@@ -12,13 +12,13 @@ import (
 // These kinds of events are built in. All others are defined by the emergency plan.
 const (
 	reported  = "reported"
-	notified  = "told"
+	notified  = "told" // a role was told of a decision, as a step of an approval chain
 	approved  = "approved"
-	extended  = "extended"
+	extended  = "extended" // a deadline was extended
 	corrected = "corrected"
-	filed     = "filed"
-	confirmed = "confirmed"
-	regraded  = "regraded"
+	filed     = "filed"     // a submission for the record, as opposed to a report
+	confirmed = "confirmed" // a recipient acknowledged an announcement, such as a warning
+	regraded  = "regraded"  // the incident's severity level was changed
 
 	warningProposed = "warning proposed"
 	warningIssued   = "warning issued"
@@ -47,7 +47,7 @@ type Span struct{ From, Until time.Time }
 // Case holds the facts and events of one incident, warning or ticket.
 type Case struct {
 	// Facts are the named properties of the case on which the plan's conditions depend, such as its class.
-	Facts  map[string]string // initial facts, by stored name
+	Facts  map[string]string // initial facts, by their English names
 	Units  []string          // the units (organizations) involved; each must meet its obligations separately
 	Modes  map[string]Span
 	Events []Event
