@@ -20,7 +20,8 @@ const LabelSystem = "business_system"
 // Check names one kind of detection. It is used as the rule of an alert.
 type Check string
 
-// Checks.
+// These are the checks. TooManyAlerts is raised once when another check exceeds its hourly quota of alerts. That
+// suggests a mistake in the system's description, the YAML file that describes one business system.
 const (
 	BulkViewing    Check = "bulk-viewing"
 	SensitivePage  Check = "sensitive-page"
@@ -48,7 +49,7 @@ const workShift = 12 * time.Hour
 var checks = map[Check]struct {
 	title, titleZH string
 	level          alert.Level
-	cooldown       time.Duration // time after an alert in which the same actor raises no other
+	cooldown       time.Duration // time after an alert in which the same person or program raises no other
 	concernsData   bool
 	stage          correlate.Stage
 	technique      string
@@ -119,8 +120,7 @@ var checks = map[Check]struct {
 	},
 }
 
-// Checks returns the checks that can be disabled in a system's description, the YAML file that describes one business
-// system.
+// Checks returns the checks that can be disabled in a system's description.
 func Checks() []Check {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(checks)), func(c Check) bool { return c == TooManyAlerts })
 }
@@ -142,7 +142,7 @@ func (f *finding) alert(s *System, at time.Time) *alert.Alert {
 		Class:    Name,
 		Rule:     string(f.check),
 		Msg:      s.Title + ": " + properties.title,
-		Grade:    properties.level,
+		Grade:    properties.level,                // from 1 (Critical) to 4 (Low); it takes precedence over Severity
 		Severity: max(int(properties.level)-1, 1), // Suricata's priority: Critical and High are 1, Medium 2, Low 3
 		// As in Suricata, "allowed" means that nothing was blocked.
 		Action: "allowed",

@@ -46,7 +46,8 @@ func (s *Store) writeFile(j *job, shouldSync bool) error {
 			j.incident = s.files[at].incident
 		}
 		// The index is updated before the rename, so that a crash leaves no file without an index record.
-		// It is synced only for High and Critical files. A lower level is more severe.
+		// It is synced only for High and Critical files. A lower level is more severe, and effective treats an unknown
+		// level as Medium.
 		syncIndex := shouldSync && j.level.effective() <= High
 		s.addToIndex(syncIndex, j.fileInfo)
 		err = os.Rename(f.Name(), s.filePath(name))

@@ -6,7 +6,8 @@ import (
 )
 
 // parseInlineTime parses a time at the start of an application's line. The time must be in brackets or quotes, or be
-// followed by a separator. It remains part of the message.
+// followed by a separator. It remains part of the message, and h.Inline records that. h.Zoned is set if the line names
+// its own time zone.
 func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	s := timeScanner{b: b}
 	// skipWord consumes the first of its arguments that matches, and returns -1 if none does.

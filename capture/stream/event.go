@@ -9,6 +9,7 @@ type Event uint8
 // Fin1 and Fin2 are the states FIN-WAIT-1 and FIN-WAIT-2, and TFO is TCP Fast Open.
 const (
 	EventAckWrongDir Event = iota
+	// EventAsyncWrongSeq is a wrong sequence number in a handshake of which only one direction was captured.
 	EventAsyncWrongSeq
 	EventRightSeqWrongAck
 	EventSynAckWrongDir
@@ -44,15 +45,15 @@ const (
 	EventClosingInvalidAck
 	EventLastAckInvalidAck
 	EventPacketInvalidAck
-	EventPacketBrokenAck
+	EventPacketBrokenAck // the acknowledgement number is not zero, although the ACK flag is clear
 	EventInvalidTimestamp
 	EventBadWindowUpdate
 	EventRetransmission
-	EventNoSegment
+	EventNoSegment // a segment was not stored, for lack of memory or because too many are out of order
 	EventGap
 	EventOverlapDifferent
 	EventDepthReached
-	EventUrgentDropped
+	EventUrgentDropped // an urgent pointer was ignored, because the limit of urgent bytes was reached
 	EventRSTInject
 	EventFinSyn
 	EventSynAckTFOIgnored

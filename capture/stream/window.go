@@ -23,7 +23,7 @@ type window struct {
 	frozenBelow        int64     // bytes below this offset have been handed out and never change
 	parserOffset       int64     // offset up to which the parser has consumed bytes
 	rawOffset          int64     // offset up to which bytes were handed to pattern matching
-	messageEnd         int64     // the look-back of pattern matching stops here
+	messageEnd         int64     // end of the previous protocol message, which the look-back does not enter
 	suspect            []span    // sorted spans of suspect contiguous bytes; a copy of lower rank replaces them
 	outOfOrderSegments []segment // sorted by off, not overlapping, all beyond end
 	outOfOrderBytes    int       // capacity of the buffers in outOfOrderSegments

@@ -10,6 +10,9 @@ import (
 
 // Importer loads records that already have sequence numbers and times into the journal of a stopped node. It is valid
 // for one write transaction.
+//
+// Records are stored in batches. Each batch belongs to a stream, the hash chain of the records of one class (a priority
+// category) from one origin site.
 type Importer struct{ s store }
 
 // NewImporter returns an Importer that writes to the journal's bucket.
@@ -27,6 +30,7 @@ func (i Importer) AddEpoch(epoch EpochInfo, at int64) error {
 	if epoch.Grant != nil {
 		return i.s.putEpoch(epoch.Grant, at)
 	}
+	// The key consists of the origin, the second in which the epoch began, and the epoch's ID.
 	return i.s.put(bucketEpochs, epochKey(epoch.Origin, epoch.Epoch, epoch.Life),
 		binary.BigEndian.AppendUint64(nil, uint64(at)))
 }
@@ -58,13 +62,15 @@ func (i Importer) Add(imported Imported, sealer Sealer) error {
 		First:   imported.First,
 		Before:  Genesis(imported.Origin, imported.Epoch, imported.Class, imported.Life),
 		Ingest:  imported.Ingest,
-		Outline: imported.Batch.Outline,
+		Outline: imported.Batch.Outline, // the batch's metadata, such as its hash, record count and time range
 	}
 	e.sealed = imported.Batch.Seal(sealer, imported.Class)
 	// The first batch of a stream chains to the genesis hash. Any other chains to the hash after the previous batch.
 	if len(stream.Ends) > 0 {
 		e.Before = stream.Ends[0].After
 	}
+	// appendToStream takes the hash of the ranges as the sender last saw them. An import has no sender, so pass the
+	// current hash.
 	if taken, err := i.s.appendToStream(stream, e, stream.Ends.Hash(), imported.Received); err != nil || !taken {
 		return errors.Join(fmt.Errorf("stream %s does not accept sequence %d", imported.Lane, imported.First), err)
 	}

@@ -17,7 +17,8 @@ import (
 // returned invite is nil unless the request is new and must be stored.
 //
 // A Member is the stored record of a node or child site that has asked to enrol. Its field Request is its certificate
-// request.
+// request, and its Purpose distinguishes a node from a child site. cmd.Key is the fingerprint of the key in that
+// request. cmd.ChannelKey is the fingerprint of the key with which the peer authenticated its connection.
 //
 // A repeated request with the same key gets the same answer, even if the invite has since expired. The exception is a
 // withdrawn invite, which no longer approves a pending request.

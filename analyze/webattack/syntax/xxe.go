@@ -2,6 +2,7 @@ package syntax
 
 import "strings"
 
+// Each Form describes one detected construct, in English and Chinese.
 var (
 	formEntity    = Form{"an external entity", "外部实体"}
 	formDTD       = Form{"a document type that is loaded from elsewhere", "从外部加载的 DTD"}
@@ -14,8 +15,8 @@ var (
 // checkXXE detects XML attacks: external entities and DTDs, XInclude, XSLT that reads files, UTF-7 markup and nested
 // entity expansion.
 func (c *Checker) checkXXE() Hit {
-	s := c.lower
-	nested := 0 // entities whose definitions refer to many other entities
+	s := c.lower // the inspected value in lower case
+	nested := 0  // entities whose definitions refer to many other entities
 	// In UTF-7, the encoded form of an ASCII character begins with "+A".
 	if strings.HasPrefix(s, "<?xml") && strings.Contains(substring(s, 0, 64), "utf-7") && strings.Contains(s, "+a") {
 		return Hit{Form: formUTF7}

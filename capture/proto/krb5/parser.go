@@ -25,7 +25,7 @@ var _ proto.Parser = (*Parser)(nil)
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
 // Recognise is the proto.Recogniser of Kerberos. The application tag, version and message type must be consistent. If
-// TCP data is too short to decide, Recognise waits for more only on port 88, the Kerberos port.
+// TCP data is too short to decide, Recognise waits for more only if either end uses port 88, the Kerberos port.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {

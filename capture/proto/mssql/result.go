@@ -53,6 +53,7 @@ type result struct {
 func (re *result) parseTokens(b []byte) {
 	r := wire.NewReader(b)
 	var columns []column
+	// Short reports whether any read so far has gone past the end of the data.
 	for r.Len() > 0 && !r.Short() {
 		switch tok := r.U8(); tok {
 		case tokDone, tokDoneProc, tokDoneInProc:

@@ -13,7 +13,8 @@ import (
 )
 
 // These are the kinds of the commands that store a root CA certificate in the ledger, the site's replicated database.
-// The numbers are part of the file format.
+// The roots sign the certificates that the site presents to browsers and log senders. The numbers are part of the file
+// format.
 const (
 	KindRoot    uint16 = 520 // the P-256 root
 	KindSM2Root uint16 = 521

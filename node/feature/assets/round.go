@@ -185,6 +185,8 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 // batchSize returns the number of addresses in a batch that probes the given number of ports on each. It is at least 1.
 func batchSize(ports int) int { return min(maxBatchAddresses, 1+maxBatchProbes/ports) }
 
+// permitFor returns the permit that authorises probing a at this time. A permit names its purposes, and Inventory is
+// the purpose of discovering machines and services.
 func (s *Scans) permitFor(a netip.Addr) (*scanpermit.Permit, error) {
 	return s.service.Permits.Allows(scanpermit.Inventory, a.String(), time.Now())
 }
@@ -258,6 +260,7 @@ func (s *Scans) probeAddresses(
 			KnownOpen: openPorts(m),
 		}
 		group.Go(func() error {
+			// Catch turns a panic into an error.
 			return task.Catch(func() (err error) {
 				sightings[i], err = prober.Probe(ctx, target)
 				return err

@@ -54,7 +54,7 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 	}
 	if len(local) > 0 {
 		tasks.Go(func() {
-			// Restart the honeypot process whenever it exits.
+			// Run the child process that emulates the services, and restart it whenever it exits.
 			for {
 				err := svc.runProcess(ctx, local)
 				if ctx.Err() != nil {
@@ -92,8 +92,8 @@ func (svc *Service) publishState(honeypot *storedHoneypot, state State) {
 // server is a honeypot process with its listeners and open connections. The honeypot process is a sandboxed child that
 // emulates the services. The node's own process accepts the connections and passes them to the child.
 //
-// The embedded recorder records each connection as a session, through its begin, add and end methods. clientAddrs has
-// one element for each open connection.
+// The embedded recorder records each connection as a session, through its begin, add and end methods. Its flush method
+// stores the pending sessions and raises their alerts. clientAddrs has one element for each open connection.
 type server struct {
 	*recorder
 	process *child.Process
@@ -107,7 +107,7 @@ type server struct {
 func (svc *Service) runProcess(ctx context.Context, honeypots []*storedHoneypot) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	process, err := child.Start(ctx, svc.cfg.Memory)
+	process, err := child.Start(ctx, svc.cfg.Memory) // Memory is the child's memory limit in bytes
 	if err != nil {
 		return err
 	}

@@ -43,7 +43,8 @@ func (svc *Service) refresh() error {
 		return err
 	}
 	old := svc.view.Load()
-	// A guard rejects values that must not be indicators. The guard for manual entries allows private addresses.
+	// A guard rejects values that must not be indicators. manualGuard checks manual entries, and allows private
+	// addresses. feedGuard checks all other entries.
 	v := &view{
 		versionKey:  fmt.Sprint(sourcesChange, manualChange, adoptedChange, versionKeyOf(catalogues)),
 		replaced:    make(chan struct{}),
@@ -75,10 +76,11 @@ func (svc *Service) refresh() error {
 	}
 	v.index = old.index
 	if !v.index.BuiltFrom(tables) {
-		v.index = index.New(svc.seed, tables)
+		v.index = index.New(svc.seed, tables) // seed is the hash seed, which the index shares with its tables
 	}
-	// WithTexts replaces the set of patterns. A pattern that was in the old set keeps its partial matches. The second
-	// result is the number of patterns that exceed the limit and are not evaluated.
+	// A pattern is a STIX expression, which may need several events of one host to match. WithTexts compiles the new
+	// set of patterns. A pattern that was also in the old set remembers the events that have matched a part of it. The
+	// second result is the number of patterns that are not evaluated, because they are invalid or exceed the limit.
 	v.patterns, v.skippedPatterns = old.patterns.WithTexts(v.patternsInForce())
 	if v.skippedPatterns > old.skippedPatterns {
 		svc.cfg.Logger.Warn("too many patterns: some are not evaluated", "left_out", v.skippedPatterns,
@@ -96,7 +98,9 @@ func (svc *Service) refresh() error {
 	return nil
 }
 
-// versionKeyOf returns a string that changes whenever the version or state of one of the catalogues does.
+// versionKeyOf returns a string that changes whenever the version or state of one of the catalogues does. Each
+// issue.Standing describes one catalogue: its newest version, the reason if that is not in force, and the versions
+// that may be.
 func versionKeyOf(documents []issue.Standing) (key string) {
 	for _, d := range documents {
 		key += fmt.Sprintln(d.Key, d.Newest.GetVersion(), d.State, d.Reason, len(d.Versions))

@@ -82,6 +82,7 @@ func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool)
 		found.lines = append(found.lines, "not counted", e.Message(reason))
 	}
 	settings := storeSettings(dir)
+	// URL names an external cluster, which has its own tools. Only the storage nodes in Nodes can be checked.
 	if settings.URL != "" {
 		skip(errExternalUnchecked.Error())
 	}
@@ -138,7 +139,7 @@ func (f *externalFindings) addClassCounts(e command.Env, dataDir string, check S
 	if err != nil {
 		return err
 	}
-	class := command.Word(check.Class)
+	class := command.Word(check.Class) // e.Sprintf translates an argument of type Word
 	if check.Error == "" {
 		var stored, acknowledged uint64
 		// record.Days is keyed by day for a local store. Events on storage nodes are counted by the hour, so here each

@@ -49,7 +49,9 @@ type Tree struct {
 	Up      UplinkState
 
 	Signatures *attest.Service
-	SignsEarly atomic.Bool // for tests: other sites may rely on this node's signatures at once, without signingDelay
+	// SignsEarly is for tests. It lets other sites require this node's signatures at once. Normally they wait until the
+	// node has run for signingDelay, so that it can still be downgraded to a release that does not sign.
+	SignsEarly atomic.Bool
 
 	Hooks Hooks
 
@@ -69,7 +71,7 @@ type Tree struct {
 // Hooks holds the dependencies that are provided by modules that open after this one.
 type Hooks struct {
 	// thirdpartymod sets this.
-	Platforms *thirdparty.Gateway
+	Platforms *thirdparty.Gateway // the gateway for third-party platforms
 
 	// searchmod sets these.
 	Searcher query.Searcher        // answers queries; triagemod and policymod wrap it
@@ -82,8 +84,8 @@ type Hooks struct {
 	ModuleBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
 
 	// doctormod sets these.
-	Role       func() string // returns the role that this node gossips to the others
-	Vitals     func() api.Vitals
+	Role       func() string                          // returns the gossiped role, which shows whether the node has input
+	Vitals     func() api.Vitals                      // returns this node's measurements for diagnosis
 	NodeHealth func(context.Context) *wire.SiteHealth // this node's part of the site's health
 }
 

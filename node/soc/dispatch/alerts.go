@@ -18,6 +18,9 @@ import (
 	"fengsui/node/soc/triage"
 )
 
+// These constants control the messages about alert groups, which combine similar alerts. A notice is the stored record
+// of a message to one addressee. The number of messages about single groups is capped, and the groups beyond the cap
+// are combined in a summary.
 const (
 	rateWindow           = 10 * time.Minute // period to which the message cap applies
 	staleGroupAge        = time.Hour        // a group without a new alert for this long is not notified
@@ -29,7 +32,7 @@ const (
 	// criticalLevel is the severity level of critical alerts. The levels run from "1" to "4" (low).
 	criticalLevel           = "1"
 	noticeLookBack          = 7 * 24 * time.Hour // older notices are ignored when deciding which groups to notify
-	maxAutoConfirmAge       = 24 * time.Hour     // confirmHandledCalls ignores older notices
+	maxAutoConfirmAge       = 24 * time.Hour     // older notices are not confirmed when their group is handled
 	criticalSummaryInterval = time.Minute        // minimum gap between summaries while the site has new critical groups
 )
 

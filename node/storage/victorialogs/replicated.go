@@ -18,8 +18,8 @@ const (
 	// mirrorPurpose is the Config.SenderSuffix of the second copy. It is appended to the node's name, hence the leading
 	// space, so that storage nodes can distinguish the senders of the two copies.
 	mirrorPurpose = " mirror"
-	// expiredBeforeFile holds the date before which all days have expired. It is stored among the engine's files, so
-	// that it is restored and lost with them.
+	// expiredBeforeFile holds the date before which all days have expired. It is stored among the files of the engine,
+	// the VictoriaLogs process, so that it is restored and lost with them.
 	expiredBeforeFile = "data/fengsui-expired-before"
 )
 
@@ -30,6 +30,8 @@ type Replicated struct {
 	// Copies has one Store for each copy, which queries that copy even if it lacks events. Do not call Run on them.
 	Copies []*Store
 
+	// routers has one entry for each class of events (traffic, logs or alerts). It chooses the copy that answers a
+	// search of that class.
 	routers [numClasses]*cluster.Copies
 }
 
@@ -51,6 +53,8 @@ func NewReplicated(cfg Config, mirror func() []string) (*Replicated, error) {
 			return nil, err
 		}
 		r.Copies = append(r.Copies, store)
+		// The combined Store takes over the copy's engine processes and pools. A pool is the set of storage nodes that
+		// holds one class.
 		r.procs = append(r.procs, store.procs...)
 		r.pools = append(r.pools, store.pools...)
 	}
@@ -92,8 +96,8 @@ func otherOutboxDir(cfg Config, class string) string {
 	return outboxDir(filepath.Join(cfg.Dir, mirrorDir), class)
 }
 
-// MarkMirrorSuspect records in the store directory dir that the second copy lacks events of the first. The node may be
-// running or stopped.
+// MarkMirrorSuspect records in the store directory dir that the second copy lacks events of the first. Search results
+// from that copy count as partial until the mark is cleared. The node may be running or stopped.
 func MarkMirrorSuspect(dir string) error {
 	for _, cls := range defaultClasses() {
 		if err := cluster.MarkSuspect(outboxDir(filepath.Join(dir, mirrorDir), cls.name)); err != nil {
@@ -114,7 +118,8 @@ func recordExpiry(dir string, dayEnd time.Time) error {
 	return durable.WriteFile(filepath.Join(dir, expiredBeforeFile), []byte(day), 0o600)
 }
 
-// readExpiry returns the value of cluster.Status.ExpiredBefore for the storage in dir.
+// readExpiry returns the date, as YYYYMMDD, before which all days of the storage in dir have expired. It returns "" if
+// none has been recorded. The date is reported as cluster.Status.ExpiredBefore.
 func readExpiry(dir string) (string, error) {
 	day, err := os.ReadFile(filepath.Join(dir, expiredBeforeFile))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -39,10 +39,11 @@ func (m *Module) openBusiness() {
 				// Answers returns the masking rules for search results.
 				return masking.MaskField(m.masking.Answers(), event.UserName, account)
 			},
+			// Table returns the data asset that a database table belongs to, and how sensitive that asset is.
 			Table: m.data.Catalog.Table,
 		},
 		Node:         m.Config.Node,
-		Observations: m.Observations,
+		Observations: m.Observations, // the store for observed data, which is written without a quorum
 		File:         filepath.Join(m.Config.Data, "business"),
 		Sealer:       m.Cred.Sealer,
 		Logger:       m.Log.With("part", "business"),
@@ -117,7 +118,8 @@ func (m *Module) unmaskedTrace(ctx context.Context, q trace.Query) (t *trace.Tra
 	if err != nil {
 		return nil, nil, err
 	}
-	// The audit log records the non-empty parts of the query, separated by spaces.
+	// The audit log records the non-empty parts of the query, separated by spaces. Clue is a value from a leaked
+	// record, such as an identity number.
 	terms := strings.Fields(fmt.Sprintln(q.Alert, q.System, q.Account, q.Address, q.Clue))
 	m.search.AuditSearch(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(terms, " ")})
 	if q.Alert == "" {
@@ -236,7 +238,8 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	files, err := t.Files(mask)
 	if sourceAlert != nil && err == nil {
 		// Remove the alert's fields that identify the person. The package then identifies the person only in the trace,
-		// to which the export masking rules have been applied.
+		// to which the export masking rules have been applied. Entity is the alert's subject, such as a user, and Line
+		// is the text of its last event. Roles names the attacker and the victim, so only its outcome is kept.
 		if !r.Unmasked {
 			sourceAlert.Entity = ""
 			sourceAlert.Line = ""

@@ -37,7 +37,7 @@ type Module struct {
 
 	Service *compromise.Service
 
-	checking sync.Mutex // held while an upload is checked
+	checking sync.Mutex // held while uploaded files are checked for signs of a compromise
 }
 
 // New returns the module, not yet open.
@@ -57,10 +57,10 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	svc, err := compromise.New(compromise.Config{
 		Site:         m.Site,
-		Tree:         &m.Lineage,
+		Tree:         &m.Lineage, // the current hierarchy of sites
 		Clock:        m.Clock,
 		Logger:       m.Log.With("part", "compromised hosts"),
-		Observations: m.Observations,
+		Observations: m.Observations,            // stores observed data, without a quorum
 		Log:          m.triage.Service.ActLog(), // replicates users' decisions between sites
 		Triage:       m.triage.Service.Service,
 		Hosts:        m.assets.Hosts,
@@ -69,7 +69,7 @@ func (m *Module) open(h *module.Host) error {
 		WaitApplied:  m.WaitApplied,
 		WatchLedger:  m.records.Reader.Watch,
 		NewFeed:      m.newFeed,
-		Directories:  m.dispatch.Service.Directory.Views,
+		Directories:  m.dispatch.Service.Directory.Views, // each site's register of organizations, people and assets
 		EachOpenCase: m.eachOpenCase,
 		Locate:       m.locate,
 	})

@@ -17,7 +17,8 @@ import (
 	"fengsui/node/soc/triage/feed"
 )
 
-// The last sixth of each limit is reserved for conclusive findings, so that a flood of others cannot hide them.
+// The last sixth of each limit is reserved for alerts that conclusively show a compromise, so that a flood of other
+// alerts cannot hide them.
 const (
 	maxRows   = 6000
 	maxGroups = 30_000
@@ -55,6 +56,7 @@ func newFindings(known alertcodec.Known) *findings {
 // add records an alert. e is the event that caused it, and may be nil.
 func (f *findings) add(a *alert.Alert, e *event.Event) {
 	labelled := f.known.Label(a)
+	// Some logs, such as an access log, do not name the host that wrote them. Attribute their alerts to a placeholder.
 	if e != nil && hostOf(e) == UnnamedHost {
 		labelled.SetLabel(alert.LabelHost, UnnamedHost)
 	}
@@ -98,6 +100,8 @@ func groupOf(a *alert.Alert) (*triage.Group, error) {
 	return g, nil
 }
 
+// hasSpace reports whether a table with used entries may take one more for g. A Proof has a separate strength for the
+// victim and for the attacker, and Strongest returns the highest.
 func hasSpace(used, limit int, g *triage.Group) bool {
 	if g.Proof.Strongest() == evidence.Conclusive {
 		return used < limit

@@ -84,6 +84,7 @@ func ReplayRoutes(
 		Summary:     "Run a capture file through the node's detection",
 	}, func(ctx context.Context, in *api.Body[api.ReplayRequest]) (api.Replay, error) {
 		r := in.Body
+		// The path must be absolute. A caller on the network may name only files inside the configured directories.
 		if err := router.CheckPath(ctx, r.Path); err != nil {
 			return api.Replay{}, err
 		}

@@ -139,6 +139,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 		})
 	api.Handle(router, tag, GetAlertGroup,
 		func(ctx context.Context, in *IDInput) (AlertGroup, error) {
+			// Open reads a group together with one of its alerts. The ID may be that of a group or of an alert.
 			found, err := MapError(adapter.Open(ctx, in.ID))
 			if err == nil {
 				found.Builtin = builtinOf(router, builtins, &found.Group)

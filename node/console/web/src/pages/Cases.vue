@@ -28,7 +28,11 @@ import { formatMinute } from '../words/time'
 
 /**
  * Lists the cases of one `kind`: incidents, warnings or key periods (times of heightened protection). Each row shows
- * the next obligation of its case, which is the open deadline that ends first (`urgent`).
+ * the next obligation of its case, which is the open deadline that ends first (`urgent`). `late` counts the deadlines
+ * that were met late or are overdue.
+ *
+ * A case's `class` and `stage` are terms that the emergency plan defines, and `formatTermHeading` gives their display
+ * names. Its `unit` is the monitored organisation concerned.
  */
 const { kind } = defineProps<{ kind: CaseKind }>()
 const { t } = useI18n()

@@ -23,6 +23,8 @@ import { encodeFiles, mayChangePolicy } from './policies/policy'
  *
  * `matched` counts the selected rules. Of these, `kept` are disabled but still run silently because other rules need
  * them, and `failed` are unchanged because the engine would refuse the result.
+ *
+ * Adding or importing overrides needs the right to issue policies, which is named `issue`.
  */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/rule-overrides', o)))

@@ -17,7 +17,12 @@ import { tree } from '../tree'
 import { toBeijingTime } from '../words/format'
 import { localizedWording } from '../words/wording'
 
-/** The periodic reports of this site or of the sites below, and a control that starts a new one. */
+/**
+ * The periodic reports of this site or of the sites below, and a control that starts a new one.
+ *
+ * In a report, `receivers` counts the sites and organisations that must read it, and `receipts` counts those that have
+ * confirmed reading it. `unread` means that the user's own site or organisation has yet to confirm.
+ */
 const { t } = useI18n()
 const router = useRouter()
 const issuerFilters = ['here', 'below'] as const
@@ -30,6 +35,7 @@ const { data: list, error } = useLoad(
   },
 )
 const { run, busy, error: actionError } = useAction()
+/** The period of a new report. It starts as the current month, such as 2026-02. */
 const period = ref(toBeijingTime(serverTime()).slice(0, 7))
 const open = (r: { id: string }) => router.push(`/reports/${r.id}`)
 const createReport = () =>

@@ -13,7 +13,10 @@ const { day, site } = defineProps<{ day: string; site: string }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const span = ref<'day' | 'month' | 'other'>('day')
-/** 'fsx' is a proof file, which can be verified offline. */
+/**
+ * 'fsx' is a proof file, which can be verified offline. It always runs to the newest entry, so the form asks for no
+ * last day.
+ */
 const format = ref<'csv' | 'fsx'>('csv')
 const spans = computed(() =>
   (['day', 'month', 'other'] as const).map((value) => ({ value, label: t(`audit.export_range.${value}`) })),

@@ -7,7 +7,7 @@ import { formatCount } from '../../words/format'
 
 /**
  * Shows the matches of a rule in a test capture. A hit is flagged `before` if the rule matched before the edit, and
- * `draft` if the edited rule matches.
+ * `draft` if the edited rule matches. `lead` and `trail` are the bytes before and after the `matched` ones.
  *
  * Without a match, `trial.miss` is the condition that failed where the rule came closest. `trial.cut` means that the
  * test reached a limit and is incomplete.

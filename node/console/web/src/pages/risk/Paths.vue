@@ -20,7 +20,10 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
  * Shows the paths by which an attacker could reach important assets, and where to begin fixing.
  *
  * In a step, `how` says how the attacker reaches the machine, `weakness` is the vulnerability used, and `paths` counts
- * the paths through the machine. `unsurveyed` counts the assets that were not scanned recently.
+ * the paths through the machine.
+ *
+ * In the response, `total` counts all paths, including those that are not listed. `important` counts all important
+ * assets, whether or not they are reachable. `unsurveyed` counts the assets that were not scanned recently.
  */
 const { t } = useI18n()
 const { scope } = useScope()
@@ -30,10 +33,11 @@ const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/risk/paths', { ...o, params: { query: query() } })),
   { every: 5000, watch: query },
 )
+/** The ID of the vulnerability that the side panel shows. Keyboard shortcuts move it through the listed IDs. */
 const chosen = useSelectedRow('weakness', () => [
   ...new Set(data.value?.paths.flat().flatMap((s) => s.weakness?.id ?? [])),
 ])
-/** The first step of the first path, which is the suggested place to begin. */
+/** The suggested place to begin. The server lists first the path whose first machine lies on the most paths. */
 const firstStep = computed(() => data.value?.paths[0]?.[0])
 </script>
 

@@ -11,8 +11,9 @@ import { translateServerText } from '../../words/node'
 /**
  * The last check of a monitored website from one probe site, which is a Fengsui site that runs the checks.
  *
- * `reach` indicates whether the website was reachable, and `sighting` holds the measurements. There, `names` are the DNS
- * answers of each resolver, and `unread` are the attachments that could not be read in full.
+ * `reach` indicates whether the website was reachable, and `sighting` holds the measurements. There, `names` are the
+ * DNS answers of each resolver. An answer is `wrong` if its addresses do not belong to the website. `browser` is the
+ * last check of the page in a browser, and `unread` are the attachments that could not be read in full.
  */
 defineProps<{ site: string; reach: Schemas['WebsiteVantage']['reach']; sighting?: Schemas['WebsiteSighting'] }>()
 const { t } = useI18n()
