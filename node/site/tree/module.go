@@ -84,7 +84,7 @@ type Hooks struct {
 	ModuleBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
 
 	// doctormod sets these.
-	Role       func() string                          // returns the gossiped role, which shows whether the node has input
+	Role       func() string                          // returns the gossiped role; idle without packets or logs
 	Vitals     func() api.Vitals                      // returns this node's measurements for diagnosis
 	NodeHealth func(context.Context) *wire.SiteHealth // this node's part of the site's health
 }
