@@ -25,9 +25,11 @@ func (t *Table) ObservePacket(p *packet.Packet, f *flow.Flow, dir flow.Direction
 		return
 	}
 	mayBeHTTP := f.App == flow.AppHTTP || f.App == flow.AppUnknown
+	// Tunnelled means that the server has accepted a CONNECT, and relays the rest of the flow.
 	if f.TCP == nil || !mayBeHTTP || f.Tunnelled || !f.Established() {
 		return
 	}
+	// Relays are declared by address prefix. network is the declared prefix that contains the server.
 	network, kind := declared.find(f.Server.Addr())
 	// GoesOn reports whether the payload begins an HTTP/1 request.
 	if kind != Proxy || !http.GoesOn(p.Payload) {

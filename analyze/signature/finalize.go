@@ -166,6 +166,7 @@ func (w *Worker) emitAlert(m *match, action Action) {
 	}
 	w.fillRoles(a, m)
 	w.emit(a)
+	// A rule's tag keywords cause the following packets of the flow or host to be reported too.
 	if len(s.tags) > 0 {
 		w.startTags(s)
 	}

@@ -108,6 +108,8 @@ const (
 	reasonBytesMax  = 200
 	sealOverheadMax = 512 // bytes that encryption may add
 	// outlineBytes is the size of an encoded Outline: Root, Records, Size, From, To, Level, Process, Low and High.
+	// Size is the batch's size before compression. From and To are its earliest and latest event time, and Level is its
+	// highest severity. A record ID consists of a process ID (Process) and a counter, which ranges from Low to High.
 	outlineBytes = 32 + 2 + 4 + 8 + 8 + 1 + ProcessBytes + 6 + 6
 )
 
@@ -164,7 +166,8 @@ func readGap(r *reader) (records int, g *Gap) {
 }
 
 // GapRecordsMax is the maximum number of records in one gap; a larger loss takes several gaps. The limit exists because
-// gaps are archived in segment files, whose blocks store their record counts in 32 bits.
+// gaps are archived in segment files, whose blocks store their record counts in 32 bits. It equals the record
+// limit of a run, which is the range of the journal that one segment holds.
 const GapRecordsMax = RunRecordsMax
 
 // appendStream appends the stream's origin and epoch. The class is not included.

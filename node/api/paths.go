@@ -27,21 +27,21 @@ const (
 	RouteAlertTail     = Prefix + "/alerts/tail"
 	RouteEvidence      = Prefix + "/evidence"
 	RouteQuery         = Prefix + "/query"
-	RouteUnmask        = Prefix + "/events/unmask"
+	RouteUnmask        = Prefix + "/events/unmask" // shows events unmasked to a caller who gives a reason
 	RouteEventExport   = Prefix + "/events/export"
 	RouteSavedSearches = Prefix + "/searches"
 	RouteSavedSearch   = Prefix + "/searches/{id}"
-	RouteReplays       = Prefix + "/replays"
+	RouteReplays       = Prefix + "/replays" // a replay runs a capture file through the node's detection
 	RouteReplay        = Prefix + "/replays/{id}"
-	RouteEnforcement   = Prefix + "/enforcement"
+	RouteEnforcement   = Prefix + "/enforcement" // the effect of the block lists on this node
 	// RouteBalance reconciles the records that were produced with those that were delivered, dropped or are pending.
 	RouteBalance  = Prefix + "/ledger/balance"
 	RouteBackups  = Prefix + "/backups"
-	RouteReceipts = Prefix + "/ledger/receipts"
+	RouteReceipts = Prefix + "/ledger/receipts" // signed confirmations that the sites above have received records
 	// RouteResume lets a disputed stream of records continue after an operator has reviewed it. A stream is disputed,
 	// and halts, when its hash here differs from the hash that the producing site has signed.
 	RouteResume          = Prefix + "/ledger/resume"
-	RouteExports         = Prefix + "/ledger/exports"
+	RouteExports         = Prefix + "/ledger/exports" // writes records and their proofs to a file on the node
 	RouteAudit           = Prefix + "/audit"
 	RouteAuditProof      = Prefix + "/audit/proof"
 	RouteUplinkBandwidth = Prefix + "/upward"
@@ -80,7 +80,7 @@ const (
 
 	RouteLoginCaptcha  = Prefix + "/login/picture"
 	RouteLogin         = Prefix + "/login"
-	RouteLoginCode     = Prefix + "/login/code"
+	RouteLoginCode     = Prefix + "/login/code" // the second factor of a login
 	RouteLoginLink     = Prefix + "/login/link"
 	RouteLogout        = Prefix + "/logout"
 	RouteMe            = Prefix + "/me"
@@ -111,8 +111,9 @@ const (
 	headerBytesMax   = 256 << 10 // request headers; large because a paging cursor grows with the number of sites
 	callsMax         = 128       // concurrent calls, including live alert streams
 	callTimeout      = 90 * time.Second
-	BodyTimeout      = 30 * time.Second // for a request body to arrive
-	// ioTimeout is the default time that a caller has to send a request, or to read each piece of the response.
+	BodyTimeout      = 30 * time.Second // for a route to read its whole request body
+	// ioTimeout is the default of the server's IOTimeout, the time that a caller has to send a request, or to read each
+	// piece of the response. A route that reads the whole body replaces that deadline with BodyTimeout.
 	ioTimeout           = 30 * time.Second
 	idleTimeout         = 60 * time.Second
 	shutdownTimeout     = 3 * time.Second

@@ -58,6 +58,7 @@ func writeComponent(o threat.Object) threat.Object {
 	for _, f := range sharedFields {
 		// A field has several accepted names, separated by "|", of which the first is written.
 		name, _, _ := strings.Cut(f.names, "|")
+		// The name of a property may depend on the object's type, as in malware_types.
 		property := propertyOf(o, f.property)
 		switch f.shape {
 		case text:

@@ -9,7 +9,8 @@ type firstSet struct {
 
 // link analyses the compiled code, and annotates it for the search. It computes the first set of each command. It marks
 // the joins, which are commands with several predecessors. It also marks the contextual commands, whose outcome depends
-// on captured groups or on a look-behind's position.
+// on captured groups or on a look-behind's position. The search memoizes failures at joins. At a contextual command, a
+// memoized failure is valid only for the same groups and look-behind position.
 //
 // In a command, op is the operation. x and y are the indexes of its successors, or noPos. For an atomic group or a
 // look-ahead, n is the index of the first command of its content, which runs as a sub-search. For a span (a repeat of
@@ -21,7 +22,7 @@ func (c *compiler) link() {
 		c.addEdge(cmd.x)
 		c.addEdge(cmd.y)
 		// A span or an atomic group can reach its successor from many positions in the subject. Count the edge twice,
-		// so that the successor becomes a join. The search memoizes failures at joins.
+		// so that the successor becomes a join.
 		if cmd.op == doSpan || cmd.op == doAtomic {
 			c.addEdge(cmd.x)
 		}
@@ -94,7 +95,7 @@ func (c *compiler) firstSetOf(firstSets []firstSet, cmd *command) (result firstS
 	case doAccept, doBehindEnd:
 		result.nullable = true
 	case doByte:
-		result.bytes.add(cmd.low)
+		result.bytes.add(cmd.low) // low holds the byte to match
 	case doSet:
 		result.bytes = *cmd.set
 	case doSpan:

@@ -88,7 +88,8 @@ var _ proto.Parser = (*Parser)(nil)
 // New returns a parser. The argument, which is set for datagram flows, is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the frames that the parser marks. A frame is a named part of the stream that rules can
+// match against. The list is read-only.
 var Frames = []string{"command_line", "response_line", "data"}
 
 // Data implements proto.Parser.
@@ -151,6 +152,7 @@ func (p *Parser) readCommandLine(b []byte) int {
 	// Ask for the raw stream to be matched against the rules up to the end of this line.
 	p.ctx.Flush[flow.ToServer] = true
 
+	// parseCommand also sets p.tx to the line's transaction, and begins one if necessary.
 	commandVerb := p.parseCommand(l.Text)
 	if l.Cut {
 		p.tx.Anomaly("truncated_line")

@@ -65,6 +65,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			if err := f.pass(ctx); err != nil && ctx.Err() == nil {
 				svc.cfg.Logger.Warn("the list of compromised hosts could not be updated", "error", err)
 				f = nil // the next follower reads the same alerts again
+				// Retry at the next idle tick, and not at every change of the ledger.
 				ledgerChanged = nil
 			}
 		}
@@ -90,7 +91,10 @@ func (svc *Service) keepStoriesReady(ctx context.Context) {
 	}
 }
 
-// follower holds the state of one term as leader.
+// follower follows the feed of alerts during one term as leader. It is not a follower in the sense of Raft.
+//
+// It writes to two collections of the Service. reported holds the records of this site's own hosts, which are sent to
+// the sites above. derived holds the records that this site builds for sites below that keep none themselves.
 type follower struct {
 	*Service
 	feed  AlertFeed
@@ -228,7 +232,6 @@ func (f *follower) update(ctx context.Context, edit func(*batch)) error {
 	}
 	changed := slices.Collect(maps.Keys(b.changes))
 	for ids := range slices.Chunk(changed, maxBatchSize) {
-		// The records of this site's own hosts are reported to the sites above. The others are derived for sites below.
 		reported := map[string]*record{}
 		derived := map[string]*record{}
 		for _, id := range ids {

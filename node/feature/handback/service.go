@@ -5,11 +5,11 @@
 // them, with a key that it still knows.
 //
 // The audit entries are then replayed in part. Accounts that were disabled after the backup are disabled again.
-// Revocations of sites, third-party platforms and hosts are repeated, as is the end of an admission that let another
-// site's users log in. The other changes are only listed, for an operator to review.
+// Revocations of sites, third-party platforms and host agents are repeated, as is the end of an admission that let
+// another site's users log in. The other changes are only listed, for an operator to review.
 //
-// The observation store holds data that the site has observed, such as discovered machines. Whenever its file is new,
-// the package also fetches the site's own observations.
+// The observation store holds data that the site has observed, such as discovered machines. Whenever the store starts
+// with a new file, the package also fetches the site's own observations.
 //
 // Alerts are not recovered, and remain available at the sites above. A ledger accepts no records of its own origin from
 // outside. If the alerts were added again under new sequence numbers, the parent would store them twice. Cases and
@@ -176,6 +176,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 			}
 		}
 	}
+	// The state of this site's own record streams shows how many alerts it still has, and so how many it has lost.
 	collected.localStreams, _, err = s.Ledger.Reader.StreamsOf(s.Site)
 	if err != nil {
 		return err

@@ -70,6 +70,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	if !complete {
 		err = errDamaged
 	}
+	// Search all three streams for embedded images, and return the first error.
 	return cmp.Or(err, e.readDrawings(ctx, s["data"], depth), e.readDrawings(ctx, document, depth),
 		e.readDrawings(ctx, metadata, depth))
 }
@@ -88,6 +89,7 @@ func addDOCPiece(text *textBuilder, data []byte, charBytes int, kindAt func(end 
 		text.add(decodeOfficeText(data[start:at], charBytes == 2))
 		start = at + charBytes
 		switch {
+		// text.pending is the unfinished paragraph or cell. The mark that ends a row has no text of its own.
 		case c == cellEnd && kindAt(start) == endsRow && strings.TrimSpace(text.pending.String()) == "":
 			text.endRow()
 		case c == cellEnd:

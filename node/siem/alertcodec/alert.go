@@ -23,16 +23,19 @@ var partyLabels = []string{
 	alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelForwardedFor,
 }
 
-// AlertRecord converts a detector's alert to a journal record, and returns the record's class. origin and node identify
-// where the alert was seen. detected is the time of detection according to this machine's clock.
+// AlertRecord converts a detector's alert to a journal record, and returns the record's class, which sets its priority
+// on the way to the parent site. origin and node identify where the alert was seen. detected is the time of detection
+// according to this machine's clock.
 //
-// The record has two parts: one describes the detection, and the other the parties involved. Each is an encoded
-// wire.Alert, so their concatenation decodes as the complete alert.
+// The record has two parts: one describes the detection, and the other the parties involved. A site that forwards the
+// record can thus leave out the parties. Each part is an encoded wire.Alert, so their concatenation decodes as the
+// complete alert.
 func AlertRecord(
 	a *alert.Alert, origin identity.Site, node string, detected time.Time,
 ) (wire.Class, journal.Record, error) {
 	src := a.Src.Addr().Unmap()
 	dst := a.Dst.Addr().Unmap()
+	// Events holds the sequence numbers of the stored events that caused the alert.
 	detection := &wire.Alert{
 		Id:          a.ID[:],
 		Timestamp:   timeToNanos(a.Time),
@@ -56,6 +59,7 @@ func AlertRecord(
 		Rule:        wireText(a.Rule),
 		Events:      a.Events[:min(len(a.Events), wire.AlertEventsMax)],
 	}
+	// Entity is the alert's subject if that is not an address, such as user:root. Line is the text of the last event.
 	parties := &wire.Alert{
 		FlowId:    a.FlowID,
 		SrcIp:     addrBytes(src),

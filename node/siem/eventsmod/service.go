@@ -70,7 +70,9 @@ func (m *Module) openEvents() (err error) {
 		m.Index.copiers = append(m.Index.copiers, copyIndex)
 	}
 	// The pump moves events from the journal into the store. The engine writes to disk with a delay, so the pump counts
-	// a batch as durable only when the time Hold has passed since its delivery.
+	// a batch as durable only when the time Hold has passed since its delivery. The Ordered wrapper tracks the sequence
+	// numbers in use, so that the loss of one storage node does not block new events. pumpToStorageNodes adds the
+	// second copy, if there is one.
 	pumpConfig := eventstore.Config{
 		Journal:   m.Journal,
 		Engine:    &victorialogs.Ordered{Store: copies[0]},
@@ -246,5 +248,6 @@ func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 			}
 		}
 	}
+	// Finally, check that the store still holds the events that it has acknowledged.
 	return m.checkCounts()
 }

@@ -27,7 +27,8 @@ import (
 type Mesh struct {
 	*module.Host
 
-	Tables func(identity.Site) []fsm.Spec // returns new tables of all modules at each call
+	// Tables returns the tables into which all modules divide the replicated state. Each call creates new instances.
+	Tables func(identity.Site) []fsm.Spec
 	Link   *link.Transport
 	State  *fsm.FSM
 	Gossip *gossip.Gossip
@@ -52,6 +53,8 @@ func New(tables func(identity.Site) []fsm.Spec, opt Options) *Mesh {
 func (m *Mesh) Spec() module.Spec {
 	return module.Spec{
 		Name: "mesh",
+		// The register table tracks enrolled sites and nodes, and the issue table holds signed policies. Kinds lists
+		// the kinds of Raft command that a table applies.
 		Tables: []module.Table{
 			{Name: schema.TableRegister, Kinds: register.Kinds(), Table: register.NewTable()},
 			{Name: schema.TableJournal, Kinds: journal.Kinds(), Table: journal.NewTable()},
@@ -69,7 +72,7 @@ func (m *Mesh) open(h *module.Host) error {
 	}
 	// Services start in ascending Order and stop in reverse, and Why gives the reason for each position. The service
 	// named "door" authorizes peers. It stops late, so that it can end the sessions of revoked peers during most of the
-	// shutdown. Budget is a service's timeout for stopping.
+	// shutdown. Budget is a service's timeout for stopping. Restart allows Run to be called again after a panic.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "link",
@@ -113,5 +116,5 @@ func (m *Mesh) open(h *module.Host) error {
 
 // preparatoryKinds lists the kinds of ledger commands that only prepare for the main command of an API call. When a
 // call is retried, idempotency.Proposer deduplicates the main command, but lets each attempt run its own preparatory
-// commands.
+// commands. KindStage stores a piece of a large policy in advance. KindStep creates or updates a request for approval.
 func preparatoryKinds() []uint16 { return append(audit.Kinds(), issue.KindStage, approval.KindStep) }

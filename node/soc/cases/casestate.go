@@ -28,7 +28,7 @@ import (
 //
 // Each event is stored as an entry (an act) in the log that sites replicate to each other. An event's What is its kind,
 // its By is the role that acted, and its origin is the site that entered it. Its home is the site under which the act
-// is filed.
+// is filed. That is normally the case's site, but a site that replies to a broadcast files the reply under itself.
 type caseState struct {
 	*caseHeader
 	number string
@@ -42,7 +42,7 @@ type caseState struct {
 	calendar         *plan.Calendar
 	directory        Directory
 	maskPersonalData func(string) string
-	verify           func(Document, *Signature) error
+	verify           func(Document, *Signature) error // checks a document's digital signature
 	messenger        Messenger
 	noticeRecipients func(key string) ([]Addressee, error)
 	siteName         func(identity.Site) string
@@ -58,7 +58,9 @@ type caseState struct {
 	// evaluated holds the level, deadlines and approval chains that the plan yields for evalCase.
 	evaluated *eval.View
 
-	deliveryPreview Delivery // set only when the case is shown
+	// deliveryPreview holds the people whom a ticket's notice would reach if it were sent now. It is set only when the
+	// case is shown.
+	deliveryPreview Delivery
 }
 
 // findOpening returns the case's opening, which is the event that defines the case by carrying its header in the field
@@ -240,6 +242,7 @@ func (c *caseState) isTrusted(e *event) bool {
 	// Only a site above may find that a report was false or withheld.
 	case e.What == ReportFaultFound:
 		return c.wasAbove(e.origin(), c.Site)
+	// An event that belongs to an approval chain must name a role that may enter it.
 	case !c.hasValidSigner(e):
 		return false
 	}
@@ -260,7 +263,9 @@ func (e *event) isSignatureAllowed() bool {
 // data has ever been allowed to pass through a.
 func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.EverCarried(a, b) }
 
-// isReplyToBroadcast reports whether the sites below may add this kind of event to a warning or period.
+// isReplyToBroadcast reports whether the sites below may add this kind of event to a warning or period. A delivered
+// event records that another event has reached a site or its units. A notified event records that an automatic notice
+// was sent.
 func isReplyToBroadcast(what string) bool {
 	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, RegisterEntryAdded,
 		ReceiptSigned,

@@ -20,7 +20,7 @@ const (
 //
 // An entry is a user's request to add an event to the history of a case. Cases follow the emergency response plan ("the
 // plan"), which defines roles, levels and deadlines. A clock is one deadline of a case. A unit is an organisation that
-// the site looks after.
+// the site looks after. Called records a phone call other than a report, and HopAdded a step of the attack path.
 var requiredAttrs = map[string][]string{
 	Noted:        {"text"},
 	Decided:      {"text"},
@@ -56,6 +56,7 @@ func (c *caseState) parseEntry(caller Caller, in Entry) (*event, error) {
 	if !c.supportsEvent(e.What) {
 		return nil, invalidf("%q is nothing that can happen in this %s", in.What, c.Kind)
 	}
+	// clockSlack is how far the system clocks of two sites, or of a browser and its node, may differ.
 	if !isPlausibleTime(e.At) || in.At.After(c.now.Add(clockSlack)) {
 		return nil, invalidf("it cannot have happened at %s", in.At.Format(time.RFC3339))
 	}
@@ -285,6 +286,8 @@ func (c *caseState) fillDefaults(caller Caller, e *event) {
 	case ReceiptSigned:
 		e.At = c.eventTime(time.Time{})
 	case assessed:
+		// An assessment records the result of a verification, unlike the event verified, which grades an incident.
+		//
 		// For a warning whose verification was requested, a missing result means "passed", because clients of earlier
 		// releases send no result.
 		if c.Kind == KindWarning && c.first(verificationRequested) != nil {

@@ -159,9 +159,10 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 	case "预警.起始":
 		add(c.formatMinute(earliest(c.first(warningIssued).time(), c.now)))
 	case "预警.发布机关":
+		// issuer returns the role that announces the warning's next colour.
 		add(c.officeName(cmp.Or(sentWith.By, c.issuer())).ZH)
 	case "任务.已完成", "任务.全部":
-		for _, t := range c.tasks("") {
+		for _, t := range c.tasks("") { // "" selects the site's own progress, not that of a unit
 			if source == "任务.全部" || !t.Done.IsZero() {
 				add(t.Description.ZH)
 			}

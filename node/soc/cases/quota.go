@@ -11,8 +11,10 @@ import (
 // Beyond a quota, the county's own site refuses further events, and other sites ignore them. Costly events are those
 // whose processing time is quadratic in their number.
 const (
-	costlyEventsMax = 500    // per category of costly events
-	eventsMax       = 30_000 // all other events; three times what the replicated log holds per case and topic
+	costlyEventsMax = 500 // per category of costly events
+	// eventsMax limits all other events. The replicated log holds 10,000 events of a site per case and topic. A case
+	// uses three topics: for events that stay at the site, that go up the tree, and that go down.
+	eventsMax = 30_000
 )
 
 // These quotas limit one unit, which is an organisation that the site looks after. They leave capacity for the site's

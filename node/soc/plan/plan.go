@@ -44,7 +44,7 @@ type Plan struct {
 	Linkage    []Act
 	Forms      []Form
 	Registers  []RecordList
-	Notify     Notify
+	Notify     Notify // the recipients and channels of notifications
 	Texts      []Text
 	Alarm      Span // time after which a duty that is due "at once" raises an alarm
 	SignWithin Span // time allowed for signing an approval given by telephone
@@ -222,8 +222,9 @@ type State struct {
 	Next  Word
 }
 
-// Chain is an approval chain. Its steps are signed in order. Event is the kind of event that the chain allows, if
-// Subject names one. Levels and If restrict the cases to which it applies.
+// Chain is an approval chain. Its steps are signed in order. If the action to approve (Subject) is itself a kind of
+// event, such as starting the response, Event is the stored name of that kind. Levels and If restrict the cases to
+// which the chain applies.
 type Chain struct {
 	Subject Word // the action to approve; "" for warnings
 	Event   string
@@ -243,9 +244,9 @@ type ApprovalStep struct {
 // Warning defines the warning colours, and the roles that issue each.
 type Warning struct {
 	Colours []Colour // most severe first
-	Tables  []Table
-	Chains  []Chain // their Levels refer to the levels of Colours
-	Remind  Span    // time after which a reminder is due if recipients have not confirmed a warning
+	Tables  []Table  // suggest a warning's level from the facts
+	Chains  []Chain  // their Levels refer to the levels of Colours
+	Remind  Span     // time after which a reminder is due if recipients have not confirmed a warning
 }
 
 // Colour is the colour of a warning, with its level.
@@ -298,7 +299,8 @@ type FormItem struct {
 
 // RecordList is a register: a list of records that a site must keep. It also defines the recurring deadline by which
 // the list must be updated. What, From and To are as in Clock, and During is as in Task. Fields names the fields of a
-// record.
+// record. The embedded RecordRules define the contents of each record, and the deadlines, approvals and summaries that
+// are derived from the records.
 type RecordList struct {
 	ID       string
 	What     Word

@@ -140,8 +140,9 @@ func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected 
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
 				// The law requires history (log) classes to be retained for at least LegalFloor.
 				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
-				// Dropped means that the records have left the ledger, and exist only in the segment. Held means that
-				// an operator has forbidden their deletion. Next is a pending replacement of the segment.
+				// Dropped means that the records have left the ledger, and exist only in the segment. Expired means
+				// that the segment may be deleted too. Held means that an operator has forbidden the deletion of the
+				// records. Next is a pending replacement of the segment.
 				onlyInArchive := r.Dropped && !r.Expired
 				evictable := onlyInArchive && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0
 				isDelivered := r.End() <= s.parentPosition[class]
@@ -233,7 +234,7 @@ func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (
 	return nil
 }
 
-// listChildUsage lists the usage of each child, the largest first.
+// listChildUsage lists the usage of each child, the largest first. The caller sets Throttled after freeSpace has run.
 func (m *Manager) listChildUsage(s *survey) (list []ChildUsage) {
 	limit := s.fairShare()
 	for site, bytes := range s.bytesByChild {

@@ -243,7 +243,7 @@ func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return nil
 	}
-	root, err := fastjson.ParseBytes(document.PlainText(data))
+	root, err := fastjson.ParseBytes(document.PlainText(data)) // PlainText converts other encodings to UTF-8
 	if err != nil {
 		return nil
 	}
@@ -274,13 +274,14 @@ func (p *player) playRecordList(path string, records []*fastjson.Value, emit fun
 		e.Class = event.ClassLog
 		e.Bytes(event.EventOriginal, v.MarshalTo(nil))
 		// Remember the field names of the first records, to check --column and to list the fields in error messages.
+		// Members iterates over the names and values in the record's JSON.
 		if i < lookaheadMax {
 			for name := range business.Members(&e) {
 				p.fieldNames = addName(p.fieldNames, name)
 			}
 		}
 		if err := p.emitRecord(&e, emit); err != nil {
-			skippedRows.add(table.Place("", i+1), err)
+			skippedRows.add(table.Place("", i+1), err) // "row N", without the name of a sheet
 		}
 	}
 	p.noteSkipped(path, skippedRows)

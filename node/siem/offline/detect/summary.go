@@ -205,7 +205,7 @@ func (s *Summary) printLosses(out io.Writer) {
 			s.hostStateEvicted)
 	}
 	// Times counts how often flows had to release memory, and Bytes is the total that they released. Most is the memory
-	// limit. Shifting by 20 converts bytes to megabytes.
+	// limit.
 	if s.memoryBudget.Times > 0 {
 		localize.Fprintf(out, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n",
 			s.memoryBudget.Most>>20, s.memoryBudget.Times, s.memoryBudget.Bytes>>20)

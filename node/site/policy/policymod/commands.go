@@ -91,6 +91,7 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 		if len(file.Content) > compressAboveBytes/len(files) && !rulefile.IsOOXMLOrODF(file.Content) {
 			file.Content = Gzip(file.Content)
 		}
+		// The API accepts file names of at most 255 characters.
 		r.Files = append(r.Files, api.PolicyFile{Name: fmt.Sprintf("%.255s", file.Name), Content: file.Content})
 	}
 	if len(r.Files) == 1 { // older nodes accept only Body, not Files
@@ -309,8 +310,11 @@ func policyListCommand() command.Command {
 	}
 }
 
-// stateText formats the number of nodes in each state, in a fixed order. A node is "ahead" if it has reported a newer
-// version of the policy than this site has.
+// stateText formats the number of nodes in each state, in a fixed order.
+//
+// "waiting" means that the version waits for its roll-out wave, its start time or another policy. "held" means that a
+// user has pinned the site to another version. "ended" means that the policy was withdrawn, has expired, or is
+// overridden by a nearer site. A node is "ahead" if it has reported a newer version of the policy than this site has.
 func stateText(e command.Env, states map[string]int) string {
 	var out []string
 	for _, s := range []string{"applied", "refused", "received", "waiting", "held", "ended", "ahead"} {

@@ -19,7 +19,7 @@ import (
 type Reader struct {
 	*Service
 	Site      identity.Site
-	Documents *ledger.Handle
+	Documents *ledger.Handle // the ledger's table of issued policies
 	Sealer    issue.Sealer
 	HasHolder func(role string) bool // reports whether a person in the directory holds the role
 }
@@ -37,6 +37,7 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	if err != nil {
 		return study, err
 	}
+	// These are the version numbers of the policy. An Edition's own Version is the number written in the plan's text.
 	requestedIndex := slices.IndexFunc(versions, func(v outline.Version) bool {
 		return v.Version == cmp.Or(q.Version, current.policyVersion)
 	})

@@ -31,6 +31,9 @@ import { localizedWording } from '../words/wording'
  *
  * The node's response (`plan`) contains:
  * - `outline`: the plan's text and tables.
+ * - `mistakes`: the errors in a plan that does not parse. `outline` then shows the plan in force.
+ * - `versions`: the issued versions of the policy that carries the plan, newest first. Their numbers are independent of
+ *   `outline.version`, which is written in the plan's text.
  * - `trial`: the result for the example incident.
  * - `issuer`: the site that issued the plan; absent for the plan from the node's configuration.
  * - `calendar`: the last day for which holidays are known.
@@ -209,6 +212,7 @@ async function issue() {
           <ExampleIncident v-model="example" :outline="plan.outline" :trial="plan.trial" />
           <SideSection :title="t('plan.versions')">
             <template #note>
+              <!-- The link leads to the policy's status at each site. -->
               <RouterLink
                 v-if="plan.issuer && hasRight('policies')"
                 :to="policyLink({ issuer: plan.issuer, kind: 'plan', name: plan.name! })"

@@ -48,7 +48,10 @@ const { site } = useScope()
 const receivers = computed(() => receiversAt(site.value, caseDetails.view))
 const unconfirmedNames = computed(() => receivers.value.filter((r) => !r.confirmed).map((r) => r.name))
 const confirmMsLeft = computed(() => Date.parse(caseDetails.view?.confirm_by ?? '') - now.value)
-/** The last document that was sent (a report, in the API). It holds the current content of the warning. */
+/**
+ * The last document that was sent (a report, in the API). It holds the current content of the warning, and is the one
+ * that PrintMenu prints.
+ */
 const sentDocument = computed(() => caseDetails.view?.reports?.at(-1))
 /** This site's draft of the document (a form, in the API). */
 const draft = computed(() => caseDetails.view?.forms?.[0])
@@ -184,6 +187,7 @@ const listCrumbOf = (v: CaseView) =>
           <AttackPath v-if="view.path?.length" :hops="view.path" :view />
         </ContentSection>
         <Files v-if="view.kind === 'period'" :view :title="t('cases.file.supporting_documents')" />
+        <!-- `indicators` is the name of the indicator list that belongs to the warning. -->
         <ContentSection v-if="view.indicators" :title="t('warnings.indicators')">
           <OptionalLink
             :to="hasRight('policies') ? `/policies/indicators/${encodeURIComponent(view.indicators)}` : undefined"
@@ -226,6 +230,7 @@ const listCrumbOf = (v: CaseView) =>
 .case-columns {
   grid-template-columns: 33fr 40fr 27fr;
 }
+/* This is the row of bars in SiteStatusBars. */
 :deep(.roll) {
   flex-wrap: wrap;
 }

@@ -18,7 +18,8 @@ import { localizedWording } from '../../words/wording'
 /**
  * A table of possibly compromised hosts, with their verdicts and next steps. It has a column for the site if the
  * selected scope covers several sites. `behind_relay` means that the address belongs to a relay, and that the verdict
- * is about a host behind that relay.
+ * is about a host behind that relay. A host is `registered` if it is in the asset directory, and `active` if it had a
+ * finding in the last 15 minutes.
  */
 const { hosts } = defineProps<{ hosts: Host[] }>()
 const { t } = useI18n()
@@ -32,6 +33,7 @@ const columns = computed(() => [
   t('compromised.column.threat'),
   { label: t('compromised.column.first'), class: 'first', width: '104px' },
   { label: t('compromised.column.last'), width: '104px' },
+  // `hidden` hides only the heading, which screen readers still announce.
   { label: t('compromised.next.title'), class: 'next', hidden: true },
 ])
 
