@@ -157,8 +157,8 @@ func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 		"off":      func(n form.Node) { t.Off = slices.Concat(t.Off, form.List(r.Reader, n, r.parseCheckName)) },
 		"limits": func(n form.Node) {
 			r.Members(n, form.Keys{
-				// An account raises an alert when its hourly views reach "peers" times the usual number among its
-				// peers, and also reach "views".
+				// A view is an operation that reads data. An account raises an alert when its hourly views reach
+				// "peers" times the usual number among its peers, and also reach "views".
 				"peers": readLimit(&l.Peers, 1000),
 				"views": readLimit(&l.Views, AmountMax),
 				// "repeats" counts the uses of one resource in a minute, and "calls" all calls in a minute.

@@ -98,7 +98,7 @@ func kindByFormat(n []byte) (k Kind, weak bool) {
 		return Passport, true
 	case IsIdentity(n) && hasProvinceCode(n):
 		return Identity, false
-		// The number ends in X, and none of the remaining formats does.
+	// The number ends in X, and none of the remaining formats does.
 	case !isDigit(n[len(n)-1]):
 		return "", false
 	case IsPhone(n) && !isExamplePhone(n):

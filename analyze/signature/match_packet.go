@@ -51,6 +51,7 @@ func (w *Worker) isFirstInDirection() bool {
 // w.packetCandidates.
 func (w *Worker) gatherCandidates(g *group) {
 	w.packetCandidates.Reset(len(w.set.sigs))
+	// The rules without a pattern for the prefilter are candidates on every packet.
 	w.gatherList(&g.patternless)
 	payload := w.payload()
 	if len(payload) > 0 {
@@ -71,7 +72,7 @@ func (w *Worker) gatherCandidates(g *group) {
 		}
 	}
 	if len(payload) > 0 || len(w.chunks) > 0 {
-		// These rules inspect payload or stream bytes, but have no pattern for the prefilter.
+		// These rules have no pattern either, but can match only if there are payload or stream bytes.
 		w.gatherList(&g.patternlessPayload)
 	}
 }
@@ -109,6 +110,7 @@ func (w *Worker) inStream() bool { return w.pkt.InStream }
 
 // passesQuickCheck checks the conditions that are cheap and fail most often.
 func (w *Worker) passesQuickCheck(s *sig) bool {
+	// s.apps is the bit set of the application protocols that the rule names, or 0 if any will do.
 	if s.apps != 0 && (w.flow == nil || s.apps&appBit(w.flow.App) == 0) {
 		return false
 	}
@@ -132,7 +134,8 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 	}
 	// A pseudo packet exists only to flush streams and transactions, so rules about the packet itself skip it.
 	if p.Pseudo {
-		// addressOnlyButNegated marks a rule that would be an address rule if it had no negated address.
+		// A rule's phase says whether it is an address, packet or transaction rule, and s.payload holds its payload
+		// keywords. addressOnlyButNegated marks a rule that would be an address rule if it had no negated address.
 		inspectsHeadersOnly := s.phase == phasePacket && s.payload == nil && !s.addressOnlyButNegated
 		if s.needsRealPacket || inspectsHeadersOnly {
 			return false
@@ -243,7 +246,7 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 	if !w.conditionsMatch(s) {
 		return
 	}
-	w.scratch.StartRule()
+	w.scratch.StartRule() // clears the variables and captures of the previous rule
 	// Match the keywords that inspect raw packet headers, such as tcp.hdr.
 	for i := range s.headers {
 		headerPart := &s.headers[i]
@@ -270,6 +273,9 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 
 // payloadMatches tries a rule's payload keywords on the stream chunks and then, if the rule inspects packets, on the
 // packet.
+//
+// A TCP rule may inspect the reassembled stream (wantsStream), single packets (wantsPacket), or both. A stream rule
+// also inspects packets whose bytes are not in the stream, unless onlyStream is set.
 func (w *Worker) payloadMatches(s *sig) bool {
 	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for _, c := range w.chunks {

@@ -45,8 +45,8 @@ func inUTF8AndGBK(texts ...string) (both []string) {
 
 var formPlainCommand = syntax.Form{EN: "a command for the operating system", ZH: "系统命令"}
 
-// isSurveyCommand reports whether a value begins with one of the commands whose output commandOutputs or shortOutputs
-// recognize.
+// isSurveyCommand reports whether a value begins with one of the reconnaissance commands whose output commandOutputs or
+// shortOutputs recognize.
 func isSurveyCommand(value string) bool {
 	const longestName = len("systeminfo")
 	if len(value) > maxPlainCommand {

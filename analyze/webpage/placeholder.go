@@ -44,6 +44,9 @@ var benignWords = sync.OnceValue(func() (o benignLists) {
 // DetectPlaceholder reports whether p is a placeholder that the owner or a server shows instead of the page, such as a
 // notice of maintenance, a move or a closed site. It returns the text of the notice. An attacker can write
 // "maintenance" too, so every clause must be typical of notices, and the page must have no new external references.
+//
+// The baseline b is the known-good state of the page, and home is the website's address. A clause is the text between
+// two punctuation marks or line breaks.
 func (b *Baseline) DetectPlaceholder(lexicon Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
 	const lettersMax = 500
 	// An outline holds a page's title and lines. If the baseline has one, p can be a placeholder only if it replaces

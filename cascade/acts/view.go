@@ -47,6 +47,7 @@ func (l *Log) Holds(c Case) (found bool, err error) {
 // filterMissing returns those acts in list that are not yet in the log. The acts must be decrypted. It modifies list.
 func (l *Log) filterMissing(list []*wire.Act) ([]*wire.Act, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
+		// The log's index has a key for each act, which consists of its case, its origin site and its ID.
 		list = slices.DeleteFunc(list, func(a *wire.Act) bool { return b.Get(append(originKey(a), idOf(a)...)) != nil })
 		return nil
 	})
@@ -65,7 +66,8 @@ func (l *Log) Changes(after uint64, each func(c Case, origin identity.Site)) (ui
 }
 
 // Follow is like [Log.Changes], but passes the acts themselves, decrypted, and only those of the wanted topics. It sets
-// each act's Place to the act's position in the log, and via to the site that it was received from.
+// each act's Place to the act's position in the log, and via to the site that it was received from. A topic is a kind
+// of case.
 func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act)) (uint64, error) {
 	var unsealErr error
 	err := l.walk(after, func(seq uint64, s *wire.StoredAct) bool {

@@ -92,6 +92,7 @@ func ShedBody(r RunRef, by identity.Site, reason string, stretches []Stretch) []
 func appendStretches(b []byte, stretches []Stretch) []byte {
 	b = binary.BigEndian.AppendUint32(b, uint32(len(stretches)))
 	for _, s := range stretches {
+		// Ends is a list of ranges of one stream, which are called branches. A stretch is encoded as a list of one.
 		b = appendBranches(appendStream(b, s.Lane), Ends{s.Link})
 	}
 	return b
@@ -138,7 +139,8 @@ func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 		if err := r.end(); err != nil {
 			return fmt.Errorf("sealed: %w", err)
 		}
-		// A different segment cannot replace one that a majority holds, or that is the only copy of the records.
+		// A different segment cannot replace one that a majority holds, or that is the only copy of the records because
+		// KindDrop has removed them from the state.
 		replacesSegment := run.Sealed && run.Segment != segment
 		majorityHasSegment := len(run.Holders) > voters/2
 		if replacesSegment && (run.Dropped || majorityHasSegment) {
@@ -246,9 +248,12 @@ func (s store) addGaps(stream Stream, missing Link, gap Gap, at int64) error {
 		g := gap
 		n := min(missing.Last-first+1, GapRecordsMax)
 		g.After = missing.After
-		if first+n <= missing.Last { // another gap follows, so synthesize the head as if for a batch with a zero root
+		// If another gap follows, synthesize the head. Next computes the chain's head after a batch of records. A zero
+		// hash stands in for the root hash of those records.
+		if first+n <= missing.Last {
 			g.After = Next(before, first, int(n), at, Hash{})
 		}
+		// Ingest is the time at which the entry was accepted. Outline summarizes the records, here only by their count.
 		e := &Entry{Lane: stream, First: first, Before: before, Ingest: at, Outline: Outline{Records: int(n)}, Gap: &g}
 		if err := s.addEntry(e, at); err != nil {
 			return err

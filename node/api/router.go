@@ -47,7 +47,7 @@ func Document(routes ...func(*Router)) ([]byte, error) {
 
 // newRouter creates a router with its own routes and those of the modules.
 func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
-	enableStrictCasing()
+	enableStrictCasing() // the field names in a request must have the same case as in the schema
 	router := &Router{
 		Huma:             humago.New(mux, humaConfig()),
 		Mux:              mux,
@@ -55,6 +55,8 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 		Log:              log,
 		idempotencyCache: attemptCache{byKey: map[string]*attempt{}},
 	}
+	// checkFields validates time ranges and names. recheckRights ends a running call if its caller loses the session or
+	// a required right.
 	router.Huma.UseMiddleware(router.auditCalls, router.authorize, router.requireRecentAuth, requireWellFormed,
 		router.checkFields,
 		router.recheckRights, etag, router.idempotent, router.limitDuration, router.requireApproval)
@@ -134,6 +136,7 @@ func humaConfig() huma.Config {
 	c.SchemasPath = ""
 	c.OpenAPIPath = ""
 	c.RejectUnknownQueryParameters = true
+	// The last two transformers let problems and audit entries be translated into the caller's language.
 	c.Transformers = []huma.Transformer{convertHumaError, passProblemsToWriter, translateAudit}
 	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
 	c.Components.SecuritySchemes = map[string]*huma.SecurityScheme{
@@ -153,11 +156,12 @@ type Operation struct {
 	OrNeed       user.Right // a right that is accepted instead of Need
 	Public       bool       // public: needs no login
 	Platform     bool       // only for third-party platforms
-	OwnAccount   bool       // concerns the caller's own account
+	OwnAccount   bool       // concerns the caller's own account; refused for API tokens and on the local socket
 	// NeedsSetupDone requires a fully set-up account (self-chosen password and second factor), even without Need.
 	NeedsSetupDone bool
 	AllowLocked    bool // allowed while the session is locked
-	// NeedsRecentAuth requires authentication within the last few minutes. An older session is locked first.
+	// NeedsRecentAuth requires authentication within the last few minutes. Otherwise the call is refused, and the
+	// session is locked until its user authenticates again.
 	NeedsRecentAuth bool
 	// Approval is the class of this action. The call waits for a second person's approval if the site's rules require
 	// one for that class.
@@ -278,7 +282,7 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 	reference := rand.Text()[:8]
 	ro.Log.ErrorContext(ctx, "an API call failed with an internal error", "call", call, "reference", reference,
 		"error", err)
-	if !CallerOf(ctx).Local() { // an unknown error may reveal internal details
+	if !CallerOf(ctx).Local() { // an unknown error may reveal internal details, so only the local socket gets it
 		return Problemf(CodeInternal, "the node's log says why, under "+reference, "internal error in the node")
 	}
 	return Problemf(CodeInternal, "", "%v", err)

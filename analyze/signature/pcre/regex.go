@@ -102,6 +102,7 @@ func (r *Regex) Match(s *Scratch, subject []byte) bool {
 	if s.checkExhausted() {
 		return false
 	}
+	// Try the DFA first. It can rule a match out, but proves one only if it is exact rather than an approximation.
 	switch result, exact := r.runAutomaton(s, subject, 0); {
 	case result == cannotMatch:
 		return false
@@ -128,6 +129,7 @@ func (r *Regex) find(s *Scratch, subject []byte, from int) (start, end int, ok b
 	if s.checkExhausted() {
 		return 0, 0, false
 	}
+	// The option Anchored (the flag A) requires the match to start exactly at from.
 	start, end, ok = s.search.find(r.code, subject, from, r.anchored || r.opt.Anchored)
 	if !ok {
 		s.checkExhausted()

@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 )
 
+// Each Form describes a detected construct in English and Chinese.
 var (
 	formChained      = Form{"a shell command behind a separator", "分隔符之后的系统命令"}
 	formSubstitution = Form{"a shell command substitution", "命令替换"}
@@ -75,6 +76,7 @@ var (
 // isArgumentByDesign reports whether the value is in a list that exists to hold a command. Nothing is injected there,
 // so only a hostile command is an attack.
 func (c *Checker) isArgumentByDesign() bool {
+	// For an element of a JSON array, c.Name is the name of the array. c.lower is the value in lower case.
 	if !c.InArray || !isNameIn(c.Name, argumentListNames) {
 		return false
 	}
@@ -95,7 +97,8 @@ type shellCall struct {
 //
 // c.lower is the value in lower case, c.Name is the parameter's name, c.Place is the part of the request that the value
 // comes from, and c.Marks holds the character classes in the value. A hit is Doubtful if harmless requests look the
-// same. substring(s, i, n) returns up to n bytes of s from index i.
+// same, and then counts only if the response shows that the attack succeeded. substring(s, i, n) returns up to n bytes
+// of s from index i.
 func (c *Checker) checkCommand() Hit {
 	s := c.lower
 	if c.Marks&Brace != 0 && strings.HasPrefix(s, "() {") && strings.Contains(s, "}") {
@@ -254,6 +257,7 @@ func (c *Checker) checkChainedCommand(call shellCall, separatorAt int, separator
 	}
 	switch {
 	case call.hasCommandArgs:
+		// Delay is how long a server that ran the command would wait.
 		if call.name == "sleep" {
 			h.Delay = parseSeconds(args[:skipWhile(args, 0, isDigit)])
 		}
@@ -390,7 +394,7 @@ scan:
 			strings.ContainsAny(substring(s, i, 8), "})"):
 			i = i + strings.IndexAny(s[i:], "})")
 			call.disguised = true
-			// The name ends here. In a brace expansion such as {cat,/etc/passwd}, a comma separates the words.
+		// The name ends here. In a brace expansion such as {cat,/etc/passwd}, a comma separates the words.
 		case isBlank(b), oneOf(b, "$<>;|&)`#"), b == ',' && braces:
 			break scan
 		// The name is too long, or has a character that no program's name has.

@@ -83,6 +83,8 @@ func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender)
 	if err := r.Object(e, line); err != nil {
 		return err
 	}
+	// Overwrite the values that the agent may not choose. from describes the authenticated agent: Kind is its input's
+	// transport, and Name is its host. Sequence and Ingest are the event's number and time of receipt at the node.
 	e.Kind = from.Kind
 	e.Class = event.ClassLog
 	e.Severity = event.SeverityNone

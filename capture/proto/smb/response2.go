@@ -19,6 +19,7 @@ func isSuccess(status uint32) bool { return status>>30 == 0 || status == statusB
 // and body is the part after the header. Field offsets are those of the response structures in [MS-SMB2] 2.2.
 func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, message []byte) {
 	// An interim response leaves its request in the pending list. The first argument of findPending is the SMB version.
+	// r.tx is the request's transaction, which holds the details of the request and its response. It may be nil.
 	if hdr.status == statusPending && hdr.flags&flag2Async != 0 {
 		if r := p.findPending(2, hdr.id, hdr.command, true /* keep */); r != nil && r.tx != nil && !r.tx.Answered {
 			r.tx.Status = hdr.status
@@ -61,6 +62,7 @@ func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, message []byte) 
 	case cmd2Read:
 		p.parseReadResponse2(c, r, hdr, message)
 	case cmd2Ioctl:
+		// r.handle is the open file that the request names. If it is a named pipe, rpc decodes its DCE/RPC traffic.
 		if r.handle != nil && r.handle.rpc != nil && isSuccess(hdr.status) && len(body) >= 40 {
 			// The mask keeps each value a small, non-negative int on every platform.
 			outputOffset := int(le.Uint32(body[32:]) & low24Bits)
@@ -196,7 +198,8 @@ func (p *Parser) parseCloseResponse2(r *request) {
 	}
 }
 
-// parseReadResponse2 parses a read response that is small or comes from a pipe.
+// parseReadResponse2 parses a read response whose message was buffered, because it is small or comes from a pipe.
+// Larger reads from files are streamed instead.
 func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, message []byte) {
 	body := message[header2Bytes:]
 	if !isSuccess(hdr.status) || len(body) < 16 || r.handle == nil {
@@ -222,7 +225,7 @@ func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, 
 		transfer.markLost(dataLength - len(data))
 		transfer.tx.Anomaly("negotiate_max_read_size_too_large")
 	}
-	transfer.finishPiece()
+	transfer.finishPiece() // a piece is the file content that one message carries
 }
 
 // unixTime turns a Windows time (100 ns since 1601) into seconds since 1970, 0 for none.

@@ -16,7 +16,7 @@ import (
 // applySession applies a session command and returns the number of the affected account. There are three cases:
 //
 // If c.Begin is set, it stores that new session. Otherwise, if c.User is not 0, it ends all of that user's sessions.
-// Otherwise it ends the one session with c.Digest.
+// Otherwise it ends the one session with c.Digest. A session is stored under the digest of its secret token.
 //
 // An account's epoch is a counter, and its sessions are valid only while they carry the current value. Incrementing the
 // epoch therefore ends them all.
@@ -147,7 +147,7 @@ func readAccount(b *bbolt.Bucket, n uint32) (*storedAccount, error) {
 }
 
 func writeAccount(b *bbolt.Bucket, a *storedAccount) error {
-	a.Revision++
+	a.Revision++ // for optimistic locking
 	v, err := json.Marshal(a)
 	if err != nil {
 		return fmt.Errorf("encoding account %d: %w", a.Number, err)

@@ -61,7 +61,8 @@ func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
 		sum.City += diff.city
 		sum.Province += diff.province
 		// diff.county is the number of alerts in the county's own ledger. It must equal the number raised, so a
-		// shortfall counts as lost and a surplus as duplicated.
+		// shortfall counts as lost and a surplus as duplicated. diff.unexpected counts the alerts that a site above
+		// holds although the county does not.
 		sum.Lost += diff.lost + max(0, raised-diff.county)
 		sum.Duplicated += diff.duplicated + diff.unexpected + max(0, diff.county-raised)
 	}

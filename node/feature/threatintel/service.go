@@ -26,11 +26,15 @@ import (
 )
 
 // Config configures a Service. Of its functions, only SetDetector is called before Run.
+//
+// A claim is one source's statement about one value, such as an address. A part is a file that holds some of a source's
+// claims. A manual entry is an indicator that a user has entered. A hunt searches past events for matches with newly
+// added claims.
 type Config struct {
 	Site identity.Site
 	Node string
 	Tree *topology.Lineage
-	Dir  string // directory of the parts (see Service); created on first use
+	Dir  string // directory of the parts; created on first use
 	// Docs stores the sources and the manual entries.
 	Docs *docstore.Store
 	// Observations stores data that nodes record, such as the progress of hunts.
@@ -48,8 +52,8 @@ type Config struct {
 	Issue func(context.Context, issue.Draft) (*wire.Document, error)
 	// Report sends this node's status for a document to the document's issuer.
 	Report      func(context.Context, ...issue.Report) error
-	Fetch       func(context.Context, blob.Ref) ([]byte, error)
-	SetDetector func(engine.Detector) // installs the detector; nil removes it
+	Fetch       func(context.Context, blob.Ref) ([]byte, error) // downloads a part
+	SetDetector func(engine.Detector)                           // installs the detector; nil removes it
 	Raise       func(*alert.Alert)
 	OwnHosts    func() []string // addresses and names that the site is known to have
 	HostsBelow  func() []string // addresses and names that the sites below claim as theirs; may be nil
@@ -58,13 +62,9 @@ type Config struct {
 	Notify    func(context.Context, ...notify.Message) error
 }
 
-// Service is the threat intelligence store of one node. It uses these terms:
+// Service is the threat intelligence store of one node.
 //
-// A claim is one source's statement about one value, such as an address. A part is a file that holds some of a source's
-// claims. A manual entry is an indicator that a user has entered.
-//
-// A view is an immutable snapshot of all claims, against which traffic is matched. A sighting records a match. A hunt
-// searches past events for matches with newly added claims.
+// A view is an immutable snapshot of all claims, against which traffic is matched. A sighting records a match.
 //
 // The catalogue is the signed list of sources and manual entries that is sent to the sites below.
 type Service struct {
@@ -75,8 +75,8 @@ type Service struct {
 	sightings       *sightings
 	hunts           *lwwstore.Collection[huntProgress]
 	blockListCache  blockCache
-	issuedListCache issuedListCache
-	seed            maphash.Seed
+	issuedListCache issuedListCache // the indicator lists that were issued as policies
+	seed            maphash.Seed    // for the hash tables that index the claims
 
 	view atomic.Pointer[view]
 	// census holds the counts of entries, such as how many are in force.
@@ -203,7 +203,7 @@ func (svc *Service) runTask(ctx context.Context, name string, work backgroundTas
 }
 
 // commit stores changes in the document store and rebuilds the view, so that they are in force on this node when it
-// returns.
+// returns. object and action describe the change in the audit trail.
 func (svc *Service) commit(ctx context.Context, object, action string, changes ...docstore.Change) error {
 	if err := svc.cfg.Docs.Commit(ctx, object, action, changes...); err != nil {
 		return err
@@ -225,5 +225,6 @@ func (svc *Service) Claims() uint64 { return uint64(svc.view.Load().claimCount) 
 // Unrecorded returns the number of sightings that could not be stored.
 func (svc *Service) Unrecorded() uint64 { return svc.sightings.dropped.Load() }
 
-// Skipped returns how often an expensive pattern was skipped for an event.
+// Skipped returns how often a STIX pattern was not evaluated for an event. That happens during overload, to a pattern
+// that has used more than its share of time.
 func (svc *Service) Skipped() uint64 { return svc.view.Load().patterns.Skipped() }

@@ -56,6 +56,7 @@ func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 		if err != nil {
 			result.Refusal = err.Error()
 		}
+		// splitSurvey needs the index of the known hosts to resolve host names.
 		if err := svc.loadIndex(); err != nil {
 			return Imported{}, err
 		}
@@ -74,11 +75,13 @@ func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 // survey converts a report to a survey, the findings of one tool about a set of hosts, and also returns the scanned
 // hosts. An error means that the report must not be stored. The other results are valid even then, for a dry run.
 func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, err error) {
+	// A survey can mark only findings of the same Source and Scope as fixed. All uploads have the same scope.
 	s = vuln.Survey{Source: cmp.Or(report.Tool, strings.ToLower(u.Tool)), Scope: "report", Findings: report.Findings}
 	hosts = report.Hosts
 	for i := range s.Findings {
 		s.At = later(s.At, s.Findings[i].Seen)
 	}
+	// A report is unusable if its columns were not understood, or if none of its entries could be read.
 	if err := report.Usable(); err != nil {
 		return s, hosts, err
 	}
@@ -102,6 +105,7 @@ func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, 
 	if u.Retest {
 		// Earlier findings on covered hosts count as fixed unless the survey repeats them.
 		s.Covered = hosts
+		// Complete fails unless the scan finished, and every entry was read and has a host.
 		err = report.Complete()
 	}
 	return s, hosts, err

@@ -70,6 +70,7 @@ func (m *Module) openCopies() (err error) {
 			}
 			return m.Store.ForNode(m.Site.String() + "/" + origin)
 		},
+		// IsRejected reports whether an error means that the store has permanently rejected a batch.
 		IsRejected: isRefusal,
 		// Stored counts the journal's logs and alerts that have been handed to the store or skipped. That is the number
 		// written to the journal minus the number that still wait there.
@@ -100,7 +101,8 @@ func (m *Module) openCopies() (err error) {
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "log copies",
 		// Services stop in descending Order. Why gives the reason for this position: the service stops after the
-		// inputs, so that their last logs are copied. Budget is the timeout for stopping it.
+		// inputs, so that their last logs are copied. Budget is the timeout for stopping it. Restart lets Run be
+		// called again after a panic.
 		Order:   175,
 		Budget:  3 * time.Second,
 		Run:     m.copies.Run,
@@ -152,10 +154,10 @@ func (m *Module) copyStatus() *api.LogCopyStatus {
 		return nil
 	}
 	return &api.LogCopyStatus{
-		Waiting:   s.Waiting,
-		Backlog:   s.Backlog,
-		Uncopied:  s.Uncopied,
-		Restoring: s.Restoring,
+		Waiting:   s.Waiting,   // logs accepted since this process started that have no copy yet
+		Backlog:   s.Backlog,   // bytes of logs from earlier processes that have no complete copy
+		Uncopied:  s.Uncopied,  // logs that left the journal before they could be copied
+		Restoring: s.Restoring, // files of logs that are being restored
 		Bytes:     s.Bytes,
 		Error:     s.Problem,
 	}

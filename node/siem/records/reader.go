@@ -57,8 +57,9 @@ func New(cfg Config) (*Reader, error) {
 
 // matcher selects records by a filter. It is not safe for concurrent use.
 //
-// skipThrough is set only if the client resumes from a position in the legacy format. Reading then starts at the
-// beginning of the journals, and the records that the client already has are skipped.
+// skipThrough is set only if the client resumes from a position in the legacy format, which lists the last record that
+// it has seen of each stream. Reading then starts at the beginning of the journals, and the records that the client
+// already has are skipped.
 type matcher struct {
 	filter       *logsql.Filter
 	fieldExpr    *fieldquery.Expr          // a field=value expression; if set, filter matches everything
@@ -159,7 +160,9 @@ func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record
 // apiAlert converts a decoded alert to the form of the local API. It leaves Position, the cursor for resuming, empty.
 func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api.Alert {
 	out := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
+	// The origin, the epoch and the class identify the record's stream. A new epoch begins when a stream starts over.
 	out.Epoch, out.Class, out.Seq = e.Epoch, e.Class.Word(), seq
+	// ReceivedTime is when this site accepted the batch, and IngestTime is when the origin site did.
 	out.Received = e.ReceivedTime().UTC()
 	if out.Detected.IsZero() {
 		out.Detected = e.IngestTime().UTC()

@@ -136,6 +136,7 @@ func (st *Store) receiveBackup(s session, dir string) error {
 		isSegmentOrChunk := segmentName.MatchString(offered.Name)
 		validName := isSegmentOrChunk || datedName.MatchString(offered.Name)
 		if offered.Bytes < 0 || !validName {
+			// An invalid file is refused with the same text as an unknown request: "is no part of a backup".
 			return fmt.Errorf("%.80q %s", offered.Name, unknownRequestSuffix)
 		}
 		if isSegmentOrChunk && offered.Chunk {

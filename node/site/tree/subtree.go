@@ -16,11 +16,13 @@ import (
 // are the addresses of this site's nodes, of its parent (as configured and as recorded at enrolment), and of every
 // other site above to which it may connect.
 func (t *Tree) Protected() []netip.Addr {
+	// Parent.Via lists the parent's addresses in the current configuration.
 	addrs := slices.Clone(t.Live.Load().Parent.Via)
 	addrs = append(addrs, nodeAddressesOf(t.Enrolment())...)
 	for _, target := range t.Lineage.Document().UplinkTargets(t.Site) {
 		addrs = append(addrs, t.locateAncestor(target.Site).Addrs...)
 	}
+	// The mesh adds the addresses of this site's nodes, and removes the ports.
 	return t.mesh.Protected(addrs)
 }
 

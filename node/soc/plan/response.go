@@ -29,8 +29,9 @@ const (
 	ConfirmLogs = "confirm"
 )
 
-// Act is a rule of the plan for a response action that devices carry out. The action is triggered by an alert, by a
-// completed procedure step, or manually. The embedded Source cites the rule's basis, such as a clause of a regulation.
+// Act is a rule of the emergency plan for a response action that devices carry out. The action is triggered by an
+// alert, by a completed procedure step, or manually. The embedded Source cites the rule's basis, such as a clause of a
+// regulation.
 type Act struct {
 	ID     string
 	Alert  *AlertSelector
@@ -78,6 +79,7 @@ func emptyOrContains(list []string, value string) bool {
 
 // readResponseRules reads the plan's standalone response actions, which the plan file calls linkage rules.
 func (r *reader) readResponseRules(n *node) {
+	// A rule with the key "rows" stands for one rule per row, and each row inherits the rule's other keys.
 	for _, rule := range expandRows(n) {
 		var a Act
 		// r.sourceHandlers returns the handlers for the keys that cite the rule's basis, such as a clause of a

@@ -89,7 +89,8 @@ func (s *Site) pickEpisode(allowSevere bool) (chosen episode) {
 	return chosen
 }
 
-// addEpisode adds an episode to t, along with a harmless page view and a failed SSH login.
+// addEpisode adds an episode to t, which collects a site's packets and log lines. It also adds a harmless page view and
+// a failed SSH login.
 func (s *Site) addEpisode(t *Traces, e episode) {
 	from := netip.MustParseAddr(e.from)
 	to := s.addr(hosts()[e.hosts[s.rng.IntN(len(e.hosts))]])

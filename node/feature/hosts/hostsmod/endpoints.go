@@ -154,8 +154,8 @@ type PushHostUpdateInput struct {
 	Body HostPush
 }
 
-// PushHostUpdate starts the roll-out of an update. The update goes to trial hosts first: those that the request names,
-// which the site brings up to two if there are fewer. All other hosts follow once the trial hosts have stayed healthy
+// PushHostUpdate starts the roll-out of an update. The update goes first to the trial hosts that the request names. If
+// it names fewer than two, the site chooses the rest. All other hosts follow once the trial hosts have stayed healthy
 // for the requested time.
 var PushHostUpdate = api.Endpoint[PushHostUpdateInput, struct{}]{
 	Method:   "POST",

@@ -42,13 +42,15 @@ func (d *Device) Check() error {
 		}
 	}
 	for name, defaultValue := range d.Profile.Settings {
-		// A setting is substituted into commands, so it has the same limits as a value extracted from a response.
+		// A setting is substituted into commands, as are the values that are extracted from the device's responses. It
+		// therefore has the same limits.
 		value := cmp.Or(d.Settings[name], defaultValue)
 		if !safeWord.MatchString(value) || len(value) > maxExtractedBytes {
 			return fmt.Errorf("the setting %s wants one word of letters, digits and _.:/+=@-", name)
 		}
 	}
 	switch d.Profile.Via {
+	// Both use SSH. ViaSSH runs one command per step, and ViaShell uses a terminal with a prompt.
 	case ViaSSH, ViaShell:
 		if _, _, err := net.SplitHostPort(d.Address); err != nil || d.User == "" || d.Secret == "" {
 			return errors.New("SSH wants an address such as 10.0.0.1:22, a user, and a password or private key")
@@ -117,7 +119,8 @@ func (d *Device) checkFingerprint(fingerprint string) error {
 	return nil
 }
 
-// transport sends steps to a device. After an error other than ErrRefused, the device's state is unknown.
+// transport sends steps to a device. ErrRefused means that the device was reached but did not carry out the step. After
+// any other error, the device's state is unknown.
 type transport interface {
 	send(context.Context, Step) (answer string, err error)
 	close()

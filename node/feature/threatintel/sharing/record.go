@@ -22,7 +22,8 @@ const (
 	bodyBytesMax                  = 48 << 10 // a new record is started before an item would exceed this
 )
 
-// statement is the content that an origin signs.
+// statement is the signed content of a record. Origin is the site that shares the items and signs them. An item is one
+// version of an indicator, or of a lesson from a closed incident.
 type statement struct {
 	Origin identity.Site     `json:"origin"`
 	At     time.Time         `json:"at"`

@@ -21,7 +21,8 @@ var ListShared = api.Endpoint[sharing.CandidateFilter, sharing.SharedPage]{
 	Summary: "Indicators that this site reports to the sites above",
 }
 
-// ShareIntel shares indicators with the sites above, or withdraws them.
+// ShareIntel shares indicators with the sites above, or withdraws them. Its response holds the indicator's key
+// (kind:value), or the source's name if the request covers all indicators of a source.
 var ShareIntel = api.Endpoint[api.Body[IntelShare], IntelKey]{
 	Method:   "POST",
 	Path:     RouteIntelShared,
@@ -31,7 +32,7 @@ var ShareIntel = api.Endpoint[api.Body[IntelShare], IntelKey]{
 	Summary:  "Share indicators with the sites above, or withdraw them",
 }
 
-// ListCandidates lists the indicators that sites below have reported.
+// ListCandidates lists the candidates, which are the indicators that sites below have reported.
 var ListCandidates = api.Endpoint[sharing.CandidateFilter, sharing.CandidatePage]{
 	Method:  "GET",
 	Path:    RouteIntelCandidates,

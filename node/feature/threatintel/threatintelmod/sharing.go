@@ -79,6 +79,7 @@ func (l sharingLedger) Read(
 
 // Append implements sharing.Ledger. It writes one record for each body, and waits until they are committed.
 func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]byte) error {
+	// Intake queues the records for the ledger, and job tracks whether they have been committed.
 	var job ingest.Job
 	for _, body := range bodies {
 		r := journal.Record{

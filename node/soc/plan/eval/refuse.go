@@ -13,13 +13,13 @@ type Reason string
 // define its own.
 const (
 	WrongRole      Reason = "wrong role"
-	WrongIssuer    Reason = "wrong issuer"
+	WrongIssuer    Reason = "wrong issuer" // the actor's role may not issue, change or clear the warning
 	WrongOrder     Reason = "wrong order"
 	FieldMissing   Reason = "field missing"
 	NotApproved    Reason = "not approved"
 	NoReason       Reason = "no reason given"
 	NotExtendable  Reason = "not extendable"
-	NotOpen        Reason = "not open at this level"
+	NotOpen        Reason = "not open at this level" // an optional report is not allowed at the case's severity
 	CriterionUnmet Reason = "criterion not met"
 )
 
@@ -93,9 +93,9 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 // refuseDisallowedReport refuses an optional report that the plan does not allow at the case's current level
 // (severity).
 //
-// The plan defines reports in its deadline rules (plan.Clock). A rule with an empty Done list is fulfilled by a report,
-// and May marks that report as optional. The report is allowed if no rule matches it, or if any matching rule is
-// mandatory or covers the current level.
+// The plan defines reports in its deadline rules (plan.Clock). A rule's Done lists the events that fulfil it. If that
+// list is empty, the rule is fulfilled by a report, and May marks that report as optional. The report is allowed if no
+// rule matches it, or if any matching rule is mandatory or covers the current level.
 func (ev *evaluator) refuseDisallowedReport(i int) *Refusal {
 	e := &ev.events[i]
 	if e.Kind != reported {
@@ -151,7 +151,8 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 		switch {
 		case rule.Extend == nil:
 			// This deadline cannot be extended. Remember it only if another rule for the same obligation (What) allows
-			// extensions. It causes a refusal after the loop, unless a later rule accepts e.
+			// extensions, for example at another level. It causes a refusal after the loop, unless a later rule
+			// accepts e.
 			extendsSameObligation := func(other plan.Clock) bool {
 				return other.Extend != nil && other.What.EN == rule.What.EN
 			}
@@ -160,7 +161,7 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 			}
 		case len(rule.Extend.By) > 0 && e.By != "" && !ev.hasAnyRole(e.By, rule.Extend.By):
 			return newRefusal(WrongRole, rule.Clause, rule.Extend.By[0])
-		case rule.Extend.Reason && e.Attrs["reason"] == "":
+		case rule.Extend.Reason && e.Attrs["reason"] == "": // Reason means that a reason must be given
 			return newRefusal(NoReason, rule.Clause, "")
 		default:
 			return nil

@@ -251,8 +251,8 @@ func (p *Pool) replaceOutboxLocked(m *member, newOutboxDir string) error {
 // admitLocked checks a newly listed storage node, and refuses it if searches would then find its events twice. That
 // happens in two cases.
 //
-// In the first case, the storage node is superseded, and some current member is not. That member may hold the events
-// that were sent again.
+// In the first case, the storage node is superseded: it was removed, and its events were then sent again. Any current
+// member that is not superseded itself may hold those events.
 //
 // In the second case, the storage node has served in the pool of the other copy, and some current member has not. The
 // two may then hold both copies of the same events.
@@ -266,7 +266,7 @@ func (p *Pool) admitLocked(id string) error {
 	}
 	superseded := slices.Contains(p.history.Superseded, id)
 	for _, other := range p.members {
-		if other.outbox == nil {
+		if other.outbox == nil { // this storage node has not responded yet, so its ID is unknown
 			continue
 		}
 		otherID := filepath.Base(other.outbox.dir)
@@ -310,8 +310,8 @@ func Refilling(ctx context.Context) context.Context {
 func (p *Pool) pickForRefillLocked() (*member, error) {
 	if len(p.history.Removed) > 0 {
 		err := p.changeHistoryLocked(func(h *history) {
-			// The events of the removed storage nodes are about to be stored on others, so those become superseded.
-			// This also clears RefillTo.
+			// The removed storage nodes become superseded, because their events are about to be stored on others. This
+			// also clears RefillTo, so that any storage node may receive the events.
 			*h = history{Superseded: append(h.Superseded, h.Removed...)}
 		})
 		if err != nil {

@@ -9,7 +9,7 @@ import { formatDeadline, formatMinute } from '../words/time'
 
 /**
  * Shows the time left until a deadline, in large digits above a progress bar. Without `due` there is no time limit: the
- * state is "counting", and the elapsed time is shown.
+ * state is "counting", and the time elapsed since `start` is shown. `done` is the time at which the task was finished.
  */
 const props = defineProps<
   DeadlineTimes & {
@@ -20,6 +20,8 @@ const props = defineProps<
   }
 >()
 const { t } = useI18n()
+// `ms` is the time that the digits show, and `part` is the fraction of the time limit that is used. `red` means that
+// the deadline is urgent or was missed.
 const status = computed(() => deadlineStatus(props, now.value))
 const timeText = computed(() => {
   const { state } = status.value

@@ -7,12 +7,15 @@ import { toBeijingTime } from '../../words/format'
 
 /** The print preview of a form. It is always Chinese, regardless of the console's language. */
 defineProps<{
+  /** The case that the form belongs to. Its `drill` is set for an exercise, which the title then points out. */
   view: CaseView
   /** The name of the form. */
   form: PlanTerm
   /** The recipients. */
   to: PlanTerm[]
+  /** The time whose date is printed on the form. */
   at: string
+  /** The text of each field, by the field's name. */
   values: Record<string, string>
   /**
    * The approval steps. `what` names a step, `who` is the user who recorded it, and `at` is unset until then. `stated`

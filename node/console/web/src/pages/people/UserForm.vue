@@ -13,6 +13,7 @@ import CheckboxGroup from './CheckboxGroup.vue'
  * waiting. Only changed fields are sent, because the audit log and the approver get the request exactly as it is.
  */
 const { user } = defineProps<{ user?: User; roles: string[]; groups: string[] }>()
+// `made` holds a newly created account and its first password.
 const emit = defineEmits<{ done: [made?: Schemas['FirstPassword']] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
@@ -23,6 +24,7 @@ const initial = {
   phone: user?.phone ?? '',
   roles: user?.own_roles ?? [], // without the roles that come from groups
   groups: user?.groups ?? [],
+  // The time at which the account expires, cut off after the minutes for the input field.
   until: user?.until ? toBeijingTime(user.until).slice(0, 16) : '',
 }
 const form = reactive({ ...initial })
