@@ -39,8 +39,8 @@ type Table struct {
 	holders map[netip.Addr][]*holder // the earliest first
 	byMark  holderSets
 	byName  holderSets
-	owners  map[string]nameOwner
-	version uint64
+	owners  map[string]nameOwner // for each name, the host to which it resolves
+	version uint64               // changes whenever Identify may give a subject another Key, Address or Name
 	// These have changed since the last call of join, which rebuilds the affected hosts before they are read.
 	staleHolders map[*holder]bool
 	staleMarks   map[string]bool
@@ -62,7 +62,8 @@ func NewTable(cfg Config) *Table {
 	}
 }
 
-// SubjectAt implements Resolver.
+// SubjectAt implements Resolver. A subject is a host as one alert identifies it, by address or by name. Its Since field
+// distinguishes successive holders of an address: it is the time of the takeover, or zero for the first holder.
 func (t *Table) SubjectAt(address netip.Addr, at time.Time) Subject {
 	subject := Subject{Address: address.Unmap()}
 	t.mu.Lock()
@@ -118,7 +119,7 @@ func (t *Table) Version() uint64 {
 }
 
 // Rivals returns the links that give the subject's name to other hosts. They explain why that name resolves to no host,
-// or to another one. A subject is a host as one alert identifies it, by address or by name.
+// or to another one.
 func (t *Table) Rivals(subject Subject) []HostLink {
 	key := t.Identify(subject).Key
 	t.mu.Lock()
@@ -141,7 +142,7 @@ func (t *Table) Set(link Link) {
 	t.setLink(link)
 }
 
-// Remove removes the link with a key, if there is one.
+// Remove removes the link with a key, if there is one. A key begins with the link's address and a space.
 func (t *Table) Remove(key string) {
 	text, _, _ := strings.Cut(key, " ")
 	address, _ := netip.ParseAddr(text) // an invalid address has no links

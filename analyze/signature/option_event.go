@@ -74,6 +74,7 @@ func optStreamEvent(b *builder, o rule.Option) error {
 	if !ok {
 		return errorAt(0, "stream event %q is not raised here", name)
 	}
+	// Without this flag, a rule that otherwise tests only addresses would not be evaluated on every packet of a flow.
 	b.needsPerPacketCheck = true
 	// StreamEvents is a bit set in 64-bit words, indexed by event.
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.pkt.StreamEvents[e>>6]&(1<<(e&63)) != 0 })
@@ -175,6 +176,8 @@ func optStreamSize(b *builder, o rule.Option) error {
 			test(w.streamSize(flow.ToServer), w.streamSize(flow.ToClient))
 	}
 	b.out.checks = append(b.out.checks, check)
+	// The rule's first stream_size check is also tried early, when the candidate rules for a packet are chosen. A rule
+	// about the start of a connection is then no candidate for later packets.
 	if b.out.streamSizeCheck == nil {
 		b.out.streamSizeCheck = check
 	}

@@ -145,6 +145,7 @@ func (c Config) raftConfig(logger *logAdapter) *raft.Config {
 	// Entries that are queued during a flush are flushed together.
 	rc.BatchApplyCh = true
 	rc.SnapshotThreshold = c.SnapshotEntries
+	// This is only the initial number of entries. It is adjusted to TrailingBytes once their average size is known.
 	rc.TrailingLogs = trailingMin
 	rc.NoLegacyTelemetry = true
 	// Open restores a snapshot if the state's applied index requires it; see start.go.

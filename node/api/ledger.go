@@ -60,7 +60,8 @@ type Balances struct {
 	Root    bool      `json:"root"` // this site has no parent
 	Streams []Balance `json:"lanes"`
 
-	Alerts AlertTotal `json:"alerts"` // the classes alert and alarm together
+	// Alerts adds up the streams of two classes: "alarm" holds the high and critical alerts, and "alert" the others.
+	Alerts AlertTotal `json:"alerts"`
 }
 
 // HistoryStatus describes the archived history, which is stored in files outside the ledger.
@@ -72,10 +73,10 @@ type HistoryStatus struct {
 	Days int `json:"days"`
 	// Waiting counts the ranges of records that are ready to be archived, but are still in the ledger.
 	Waiting uint64 `json:"waiting"`
-	Missing uint64 `json:"missing"` // segments that this node still has to fetch
-	Damaged int    `json:"damaged"` // segments under repair
-	Shed    uint64 `json:"shed"`    // records dropped for lack of space before their retention ended
-	Alarm   string `json:"alarm,omitempty"`
+	Missing uint64 `json:"missing"`         // segments that this node still has to fetch
+	Damaged int    `json:"damaged"`         // segments under repair
+	Shed    uint64 `json:"shed"`            // records dropped for lack of space before their retention ended
+	Alarm   string `json:"alarm,omitempty"` // warning that the archive is running out of space
 	Error   string `json:"error,omitempty"`
 
 	Parts []HistoryShare `json:"parts"` // usage by site, largest first

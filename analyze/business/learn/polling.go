@@ -39,7 +39,8 @@ var (
 )
 
 // Poll is a request that clients repeat on a timer. Polling is normally left out of the usage statistics, because it is
-// not the work of a user. Clients is the number of clients that poll regularly, and Acts the number of requests.
+// not the work of a user. Clients is the number of clients that poll regularly, and Acts the number of requests. An act
+// is one request, application action or database statement.
 type Poll struct {
 	Resource  string // a path or an action
 	Parameter string // such as op=unread, where the path serves other requests too
@@ -54,8 +55,7 @@ type Poll struct {
 // Pattern returns the request in the syntax of a description.
 func (p Poll) Pattern() string { return strings.TrimSuffix(p.Resource+"?"+p.Parameter, "?") }
 
-// covers reports whether the act a (one request, application action or database statement) is one of the poll's
-// requests, and can be left out of the statistics.
+// covers reports whether the act a is one of the poll's requests, and can be left out of the statistics.
 func (p Poll) covers(a *business.Act) bool {
 	return !p.Counted && !a.Database && a.Resource == p.Resource &&
 		(p.Parameter == "" || strings.Contains("&"+a.Query+"&", "&"+p.Parameter+"&"))
@@ -85,7 +85,7 @@ type client struct {
 	targetChanges, targetReversions int
 }
 
-// pollDetector finds polling among acts. An act is one request, application action or database statement.
+// pollDetector finds polling among acts.
 type pollDetector struct {
 	shapes      map[shapeKey]*shape
 	clientCount int
@@ -330,7 +330,8 @@ func (l *Learner) pollsOf(resourceName string, keys []shapeKey) (list []Poll) {
 		// resource.
 		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(resourceName)+" "+p.Parameter) ||
 			l.matchesOtherResource(resourceName)
-			// Merge polls that would be described in the same way.
+
+		// Merge polls that would be described in the same way.
 		i := slices.IndexFunc(list, func(poll Poll) bool {
 			return poll.Parameter == p.Parameter && poll.Counted == p.Counted
 		})

@@ -64,6 +64,7 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 		o.Set(key, *field)
 	}
 	o.Append("labels", c.Tags...)
+	// EffectiveTLP is the strictest of the claim's TLP level and any sharing restrictions among its tags.
 	o.Label(c.EffectiveTLP())
 	if c.Severity != 0 {
 		o.SetInt(threat.Severity, c.Severity)
@@ -95,6 +96,7 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 		case c.TLP(o) == Red:
 			losses.Add("indicator", "held back: TLP:RED must not be passed on", o.ID())
 		case len(all) >= threat.ObjectsMax: // one pattern can list a hundred thousand values
+			// Skip records the loss, and also counts it as a part of the file that could not be read.
 			c.Skip(losses,
 				"indicator", fmt.Sprintf("comes after %d values: take the file in parts", threat.ObjectsMax), o.ID())
 		default:

@@ -24,6 +24,7 @@ const (
 // The embedded Mark is the portion of that state that is saved. Mark.Offset is the end of the last record that was
 // emitted, and Mark.Lead is the number of leading NUL bytes. The first bytes after those are called the head, and
 // identify the file. Mark.Head is the digest of the head, and Mark.Length is the length of the head, not of the file.
+// The mark also has checksums of later content, such as the last tailBytes bytes before Offset.
 //
 // The fields memberName, memberIndex and unpacked are used only for a member of an archive. unpacked reads the member's
 // decompressed content.
@@ -82,6 +83,8 @@ func (f *follower) read(s *followedFile, part *filePart, lastRead bool) (more bo
 	idleTime := time.Duration(s.idlePolls) * f.rules.Every
 	rotatedAndIdle := s.Path != s.unrotatedPath && s.wasRotated && idleTime >= rotatedIdleTimeout
 	final := goneForGood || inCompleteArchive || rotatedAndIdle
+	// firstLine, if set, matches the first line of a multi-line record. Skip is set while the rest of a truncated
+	// record is being dropped.
 	splitter := logfile.Splitter{Form: part.encoding, First: f.firstLine, Skip: part.Skip}
 	startOffset := part.Offset
 	readOffset := max(part.Offset, part.Lead)
@@ -164,7 +167,7 @@ func (f *follower) emitRecords(
 ) (int64, error) {
 	recordEnd := part.Offset
 	for {
-		// Skip is set while the rest of a truncated record is being dropped.
+		// The dropped rest of a truncated record also advances the mark.
 		skipping := splitter.Skip
 		n, record, truncated := splitter.Split(w.b[at-w.start:], ended)
 		if n == 0 {
@@ -184,11 +187,12 @@ func (f *follower) emitRecords(
 		return at, nil
 	}
 	part.Skip = splitter.Skip
-	f.dirty = true
+	f.dirty = true // the marks must be saved again
 	return at, part.advance(w, recordEnd)
 }
 
 func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated bool) error {
+	// prepareToEmit first saves the read position if that is needed to avoid duplicates after a crash.
 	if err := f.prepareToEmit(); err != nil {
 		return err
 	}

@@ -201,7 +201,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	case len(line) < 2 || rest[0] != '$':
 		return proto.No
 	// A command from the supposed server, while the supposed client has the Redis port, means that the flow's direction
-	// was guessed wrongly.
+	// was guessed wrongly. Port reports whether either side has the given port.
 	case p.Dir == flow.ToClient && p.Port(6379) && p.ClientPort == 6379:
 		return proto.Reversed
 	case p.Dir == flow.ToClient:

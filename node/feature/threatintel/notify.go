@@ -45,6 +45,7 @@ func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Dura
 	for c, names := range assetNames {
 		slices.Sort(names)
 		assetList := fmt.Sprintf("%.500s", strings.Join(names, ", "))
+		// Notify ignores a message whose Key it has already accepted.
 		if err := svc.cfg.Notify(ctx, notify.Message{
 			Key:   "intel " + hashKey(c.unit+c.product+products[c.product].Format(time.DateOnly)),
 			Kind:  notify.KindDuty,

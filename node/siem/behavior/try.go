@@ -35,6 +35,7 @@ func Play(ctx context.Context, path string, sink pipeline.Sink, inspectors ...pi
 		}
 		return files.ReadLogs(path, sink.Event)
 	}
+	// Repairs compensate for faults that mirror ports and NIC offloading cause. A node enables all of them by default.
 	p := pipeline.New(pipeline.Config{IgnoreChecksums: true, Repairs: pipeline.AllRepairs()}, inspectors, sink)
 	defer p.Close()
 	return p.Run(ctx, source.PcapFile(path, source.FileOptions{}))
@@ -108,7 +109,8 @@ func (c *countingSink) Event(e *event.Event) {
 func Try(
 	ctx context.Context, list []*scenario.Scenario, homeNet string, paths []string,
 ) (found []Finding, events int, err error) {
-	// inside reports whether an address belongs to the home network. A trial run has no address variables.
+	// inside reports whether an address belongs to the home network. The nil argument means that homeNet cannot refer
+	// to rule variables.
 	inside, err := HomeNetMatcher(homeNet, nil)
 	if err != nil {
 		return nil, 0, err
@@ -122,6 +124,7 @@ func Try(
 			found = append(found, FindingOf(a))
 		}
 	}
+	// Memory holds the counters and baselines that scenarios accumulate. A trial run starts with none.
 	detector := scenario.NewDetector(list, scenario.Site{Inside: inside}, model, &scenario.Memory{})
 	// NewJudge returns an evaluator that receives the events, and calls collectFinding for each alert.
 	sink := countingSink{Sink: detector.NewJudge(collectFinding)}

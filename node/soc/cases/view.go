@@ -104,9 +104,10 @@ type View struct {
 	// DeliveryPreview shows whom an open ticket would reach if it were sent now.
 	DeliveryPreview Delivery `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"` //nolint:lll // a tag cannot be wrapped
 	// ConfirmBy is the time by which the receivers should confirm a warning.
-	ConfirmBy  time.Time `json:"confirm_by,omitzero"`
-	Indicators string    `json:"indicators,omitempty"`
-	Public     Public    `json:"public,omitzero"`
+	ConfirmBy time.Time `json:"confirm_by,omitzero"`
+	// Indicators is the name of the list of threat indicators that belongs to a warning.
+	Indicators string `json:"indicators,omitempty"`
+	Public     Public `json:"public,omitzero"`
 	// Offers lists the further entries that the plan allows now.
 	Offers       []Offer `json:"offers,omitempty" doc:"what else the plan lets happen now"`
 	SimilarCases []Row   `json:"like,omitempty" doc:"closed incidents of the same class"`
@@ -186,10 +187,10 @@ type Offer struct {
 // States of a clock.
 const (
 	Running = "running"
-	Paused  = "paused"
-	Overdue = "overdue"
+	Paused  = "paused"  // suspended by an event that the plan names
+	Overdue = "overdue" // the deadline has passed, and the obligation has not been met
 	OnTime  = "on time"
-	Late    = "late"
+	Late    = "late"    // the obligation was met after the deadline
 	Delayed = "delayed" // sent before the deadline but received after it
 	Unclear = "unclear" // too close to the deadline to decide, given the error of the system clocks
 )
@@ -408,6 +409,7 @@ type File struct {
 }
 
 // Receiver is a site or unit that a warning or period is addressed to. Unit is zero if the receiver is the site itself.
+// Delivered is when the announcement reached the receiver's site, and Confirmed is when the receiver acknowledged it.
 // Via is empty if the confirmation was made on the platform. Done lists the IDs of the completed tasks.
 //
 // A warning's colour shows its severity, and the receiver must confirm the warning again whenever the colour changes.
@@ -455,6 +457,7 @@ type RecordList struct {
 	Count   int      `json:"count"`
 	Clocks  []Clock  `json:"clocks,omitempty" doc:"the open ones"`
 	Records []Record `json:"records,omitempty" doc:"the newest first; only where one register was asked for"`
+	// RecordListDetails is derived from the register's rules. It is filled only if a single register is requested.
 	RecordListDetails
 }
 

@@ -72,9 +72,11 @@ func coverageNote(summary *stats.Summary) string {
 	const minute = "2006-01-02 15:04"
 	lastInstant := summary.Until.Add(-time.Nanosecond).In(stats.Beijing()) // Until is exclusive
 	note := "注：统计期 " + summary.Period.From.Format(minute) + " 至 " + lastInstant.Format(minute) + "，不含演练。"
+	// Missing lists the sites that did not answer in full.
 	if len(summary.Missing) > 0 {
 		note += strings.Join(summary.Missing, "、") + "没有完整应答，数据不全。"
 	}
+	// RetainedSince is a day before which the period's alerts may have expired.
 	if summary.RetainedSince != "" {
 		note += summary.RetainedSince + " 以前的告警已过保存期限，可能不全。"
 	}

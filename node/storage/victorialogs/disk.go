@@ -40,8 +40,8 @@ func (d *diskUsage) update(size, free int64) (changed bool) {
 
 // quota limits the disk space that a node's storages may use together.
 type quota struct {
-	maxBytes  int64 // 0 = limited only by the volume
-	usedBytes [numClasses]atomic.Int64
+	maxBytes  int64                    // 0 = limited only by the volume
+	usedBytes [numClasses]atomic.Int64 // by storage; each class of events (traffic, logs, alerts) has its own
 }
 
 func (q *quota) totalUsed() (n int64) {
@@ -90,6 +90,7 @@ func (p *process) watchDisk(ctx context.Context) {
 	defer tick.Stop()
 	for ticks := 0; ; ticks++ {
 		if p.quota.maxBytes > 0 && ticks%measureIntervalTicks == 0 {
+			// p.usedBytes points to this storage's element of quota.usedBytes.
 			p.usedBytes.Store(dirSize(p.dir))
 		}
 		var volume syscall.Statfs_t

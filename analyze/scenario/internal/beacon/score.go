@@ -68,6 +68,9 @@ func weighSigns(signs sign, isOutside bool) (points int) {
 //
 // census records which hosts use each server, and on how many days. After learnDays days of observation, it is assumed
 // to know the site's usual servers.
+//
+// m describes the series. m.signPoints is the result of weighSigns for it. m.isJittered means that its intervals,
+// though steady, vary as if a random delay had been added to each.
 func scoreSeries(call *Call, m measurement, census *Census, learnDays int) *Finding {
 	card := scorecard{points: m.signPoints, reasons: make([]Text, 0, 8)}
 	if !call.isOutside {
@@ -111,7 +114,7 @@ func countNeededCalls(call *Call, m measurement) int {
 	case !m.isJittered, isOdd && m.sizes.areAlike:
 		return minCalls
 	}
-	return minCallsAlone
+	return minCallsAlone // the jittered timing is the main evidence
 }
 
 func (s *scorecard) scoreBehaviour(m measurement) {

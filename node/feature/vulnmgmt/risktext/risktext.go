@@ -122,7 +122,7 @@ func (te Text) Vulnerability(d vulnmgmt.Detail) string {
 			fmt.Fprintf(&b, "%s  %s\n", terminal.Pad(terminal.Clean(name), 10), value)
 		}
 	}
-	line(te.T("what"), title(&d.Row), d.Alias)
+	line(te.T("what"), title(&d.Row), d.Alias) // Alias is the national ID that corresponds to a CVE ID
 	line(te.T("where"), d.Site.String(), hostPort(d.Host, d.Port), d.Asset.Name, d.Asset.Unit)
 	line(te.T("priority"), strconv.Itoa(d.Priority), "=", te.Reasons(d.Points.Reasons(d.Severity, d.EPSS)))
 	// The time is when the vulnerability was fixed or, for an accepted risk, when the acceptance ends.
@@ -256,7 +256,7 @@ func (te Text) Entries(list []posture.Rated) string {
 	for _, r := range list {
 		e := r.Entry
 		rated := formatMinute(r.Entry.Changed)
-		if r.Stale {
+		if r.Stale { // nobody has rated the risk for seven days
 			rated += te.T(", due again")
 		}
 		t.Row(e.ID, te.formatRisk(r.Rating.Risk), e.Asset, e.Vulnerability, command.Word(e.Treatment), e.Owner, rated)

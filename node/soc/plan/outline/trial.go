@@ -44,6 +44,7 @@ type Obligation struct {
 // because their deadlines are periodic.
 func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	var err error
+	// Answers validates the facts, and converts them to the form in which they are stored.
 	e.Facts, err = p.Answers(e.Facts)
 	if err != nil {
 		return &Trial{InvalidAnswer: err.Error()}

@@ -24,7 +24,7 @@ type Expansion struct {
 	NarrowNegations []string
 	Err             error // an *Error, whose column refers to the original input
 
-	valid bool // the input is valid LogsQL without changes
+	valid bool // the input is valid LogsQL as it was typed
 }
 
 // Expand rewrites a query so that it matches as users expect. It corrects punctuation and comparisons, and widens
@@ -107,6 +107,7 @@ type expander struct {
 
 	ipv6Texts int // number of IPv6 networks so far that are also matched inside text
 
+	// The remaining fields serve Indexed, which expands a query again so that the engine's bloom filters speed it up.
 	useIndex       bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
 	addedPrefilter bool // at least one such lookup was added
 	// mayMatchWordsField is set if a filter might accidentally match WordsField. That is the internal column of word
@@ -162,7 +163,7 @@ func (e *expander) expandTerm(field string, negated bool) {
 	case first.is("not", "!", "-"):
 		e.pos++
 		e.expandTerm(field, !negated)
-	case first.is("{"):
+	case first.is("{"): // a stream filter, which is left unchanged
 		e.skipBrackets()
 	case first.is("("):
 		e.pos++

@@ -40,7 +40,8 @@ import { formatTime, formatCount } from '../../words/format'
  * - `unread`: the number of assets that were not read completely.
  * - `missed`: the number of API calls that this node could not analyse.
  * - `partial`: older alerts are missing.
- * - `alerts[].who`: the subject of an alert, or else its source address.
+ * - `alerts[].who`: the entity that an alert is about, or else its source address. If the entity is a user of a
+ *   business system, `accountOf` extracts the account name.
  *
  * `span` is the time range for the links to the alert list. `viewLink` links to another view of the data security page.
  */
@@ -102,6 +103,7 @@ const tiles = computed(() => ({
     note: t('data.threats_note', { n: sum(posture.levels.slice(0, 2)) }), // critical and high
     to: {
       path: '/alerts',
+      // An analyst has claimed a 'taken' group. A 'handed' group was handed over, and has not been claimed yet.
       query: { scope: scope.value || undefined, span, kind: dataAlertCategory, state: ['open', 'taken', 'handed'] },
     },
   },
