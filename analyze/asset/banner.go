@@ -213,10 +213,9 @@ func identifyBinaryProtocol(b string) (protocol, banner string) {
 	// Telnet starts with option negotiation: IAC, then WILL, WONT, DO or DONT.
 	case len(b) >= 3 && b[0] == 0xff && b[1] >= 0xfb:
 		return "telnet", ""
-		// The reply is too short for the checks below.
-	case len(b) < 11:
+	case len(b) < 11: // too short for the checks below
 		return "", ""
-		// "SMB" follows the four bytes of the NetBIOS header and the first byte of the SMB magic number.
+	// "SMB" follows the four bytes of the NetBIOS header and the first byte of the SMB magic number.
 	case b[5:8] == "SMB":
 		return "smb", ""
 	case b[:2] == "\x03\x00" && b[5] == 0xd0: // X.224: connection confirmed

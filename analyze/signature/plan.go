@@ -14,6 +14,8 @@ func (b *builder) finish() (keyword string, err error) {
 	if b.out.SID == 0 {
 		return "sid", errors.New("rule has no sid")
 	}
+	// b.base64 is the rule's base64_decode keyword. The keywords after base64_data (b.base64Steps) become the program
+	// that it runs on the decoded bytes.
 	if b.base64 != nil && len(b.base64Steps) > 0 {
 		b.base64.Then = inspect.NewProgram(b.base64Steps)
 	} else if b.inBase64Data {
@@ -37,7 +39,8 @@ func (b *builder) finish() (keyword string, err error) {
 
 // addList compiles the keywords of one buffer and adds them to the rule. A list without a buffer applies to the
 // payload, a header buffer applies to a packet header, and any other buffer is part of an application-layer
-// transaction. l.absent means that the rule matches if the buffer does not exist.
+// transaction. l.absent means that the rule matches if the buffer does not exist. With l.orElse, it also matches if the
+// buffer exists and satisfies the keywords.
 func (b *builder) addList(l *stepList) error {
 	if len(l.steps) == 0 && !l.absent {
 		return nil
@@ -50,7 +53,8 @@ func (b *builder) addList(l *stepList) error {
 		b.out.usesAbsoluteOffsets = program.UsesAbsoluteOffsets()
 		b.out.matchesEmpty = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
 	case l.buffer.header != nil:
-		// The pseudo packet at the end of a flow has no headers, so the rule needs a real packet.
+		// At the end of a flow, the engine makes up a pseudo packet to flush the remaining data. That packet has no
+		// headers, so the rule needs a real one.
 		b.out.needsRealPacket = true
 		b.out.wantsPacket = true
 		b.out.headers = append(b.out.headers, bufferMatcher{
@@ -83,6 +87,8 @@ func (b *builder) schedule() (keyword string, err error) {
 	if compiled.inspectsRecords() {
 		return "frame", b.scheduleFrame()
 	}
+	// b.txApps holds the application protocols whose transactions the rule's header allows. In contrast, compiled.apps
+	// holds the protocols of the flows that the rule accepts. In both sets, 0 means any.
 	apps := b.txApps
 	if apps == 0 {
 		apps = ^appSet(0) // the header names no protocol, so begin with all of them
@@ -124,6 +130,7 @@ func (b *builder) schedule() (keyword string, err error) {
 		dirs |= compiled.schedules[i].dirs
 		flowApps |= appBit(compiled.schedules[i].app)
 	}
+	// A rule written with "=>" (bothSidesOfTx) inspects a request and its response, so its directions are not narrowed.
 	if !compiled.bothSidesOfTx {
 		compiled.dirs = dirs
 	}
@@ -244,6 +251,7 @@ func (b *builder) classify() (keyword string, err error) {
 // direction, as in Suricata.
 func (b *builder) isAddressOnly() bool {
 	compiled := b.out
+	// protoPkt marks the rule protocol pkthdr, which also covers packets without IP.
 	if compiled.apps != 0 || compiled.protos&protoPkt != 0 || compiled.dirs != bothDirs {
 		return false
 	}

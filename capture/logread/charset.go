@@ -150,6 +150,7 @@ func (r *Reader) undoAgentDecoding(text []byte) []byte {
 		// The chunks that storeRaw wrote are joined by commas.
 		raw, err = base64.StdEncoding.DecodeString(strings.ReplaceAll(encodedRaw, ",", ""))
 	} else {
+		// GB18030 is the only encoding from which a line is converted on a guess; see guessEncoding.
 		raw, err = simplifiedchinese.GB18030.NewEncoder().Bytes(text)
 	}
 	if err != nil {

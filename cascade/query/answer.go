@@ -18,6 +18,7 @@ type queryHandler func(ctx context.Context, q *wire.Query) (*partialResult, erro
 // stream or ctx ends, and then waits for those goroutines.
 func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) error {
 	ctx, cancel := context.WithCancel(ctx)
+	// The group calls Stop if one of its goroutines panics. Closing the connection ends the loop below.
 	wg := task.Group{Stop: func() { _ = conn.Close() }}
 	defer wg.Wait()
 	defer cancel()
@@ -70,9 +71,11 @@ func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure e
 	rows := result.rows
 	sites := result.sites
 	aggregates := result.aggregates
-	// result.complete is closed when the result's last page has arrived. If the result ended before that,
-	// result.missingCode and result.missingText give the reason. result.missingCompleteness is the completeness (by
-	// default, Offline) to report for a site that should have answered but is not listed.
+	// The result is filled page by page from its source, such as a child site. result.complete is closed with the last
+	// page. If the result ended before that, result.missingCode and result.missingText give the reason.
+	//
+	// A site's completeness is the outcome of asking it, such as answered, late or offline. result.missingCompleteness
+	// (by default, Offline) is reported for a site that should have answered but is not listed.
 	if failure == nil && !isClosed(result.complete) {
 		failure = &wire.Error{Code: result.missingCode, Text: result.missingText}
 	}
@@ -143,6 +146,7 @@ func truncateSites(sites []*wire.SiteAnswer) []*wire.SiteAnswer {
 	for _, s := range sites[:min(len(sites), wire.SummarySitesMax)] {
 		if len(s.GetText()) > truncatedTextBytes {
 			s = proto.CloneOf(s)
+			// The cut may split a character. Clip makes the text valid again.
 			s.Text = wire.Clip(s.Text[:truncatedTextBytes])
 		}
 		out = append(out, s)

@@ -14,9 +14,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// urgentBurst is the burst size of the rate limit on urgent commits. A child's routine reports are committed to the
-// ledger at most once per countsCommitInterval. A report is urgent if the problems in the child's subtree have changed,
-// and up to urgentBurst such reports in a row are committed sooner.
+// urgentBurst is the burst size of the rate limit on urgent commits. A child site's reports are committed to the
+// ledger, which is this site's replicated state. Routine reports, in which only counts have changed, are committed at
+// most once per countsCommitInterval. A report is urgent if the problems in the child's subtree have changed, and up to
+// urgentBurst such reports in a row are committed sooner.
 const urgentBurst = 3
 
 // EncodeHealth returns the wire encoding of h, or nil if h is nil.
@@ -119,6 +120,7 @@ func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
 	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Health: health}}}
+	// The report has the form of a heartbeat. Heartbeats are numbered, and this is the only one on the connection.
 	if err := c.Write(&wire.RegisterUp{
 		Body: &wire.RegisterUp_Heartbeat{
 			Heartbeat: &wire.Heartbeat{Version: wire.Version, Number: 1, Summary: summary},

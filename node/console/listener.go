@@ -76,6 +76,7 @@ func (l *listener) admit(raw net.Conn) *admittedConn {
 		refuse("address")
 		return nil
 	}
+	// For the limits, clientKey counts all addresses of an IPv6 /64 as one client.
 	release, ok := l.server.connections.acquire(clientKey(from), time.Now())
 	if !ok {
 		refuse("connections")

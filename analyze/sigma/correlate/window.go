@@ -27,7 +27,7 @@ type Hit struct {
 	Time  int64  // ns
 	Group string // the values of the group-by fields
 	Rule  int    // index among the correlation's rules
-	Value uint64 // value_count: a hash of the value
+	Value uint64 // a hash of the field's value, if the correlation counts distinct values
 	// Number is the field value for the correlation types that compute a sum, average, median or percentile.
 	Number   float64
 	Event    uint64 // distinguishes events
@@ -238,6 +238,7 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 
 // findOrderedSpan finds a chain of hits, one for each of the correlation's rules in order, that lies within the span.
 // Each rule is a step of the chain. For each step, it tracks the latest start of a chain that reached that step.
+// The rule's threshold is the number of steps that the chain needs.
 func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 	// For each step, startPlusOne holds the index of the chain's first hit plus 1, or 0 if no chain has reached the
 	// step. events holds the event that matched the step.

@@ -52,6 +52,7 @@ func sshStages() Stages {
 	encrypted := func(v *View) bool { return sshOf(v).Encrypted[v.Dir] }
 	return bothSides(
 		Stage{Name: "in_progress"},
+		// The parser has no progress value for a banner that awaits its line end, so both stages are reached together.
 		Stage{Name: "banner_wait_eol", Need: sshproto.BannerDone, Passed: sentBanner},
 		Stage{Name: "banner_done", Need: sshproto.BannerDone, Passed: sentBanner},
 		Stage{Name: "finished", Need: sshproto.Done, Passed: encrypted},

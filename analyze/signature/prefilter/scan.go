@@ -14,15 +14,18 @@ const (
 	blockOverread = 2
 )
 
-// scan makes one pass over data, and adds the patterns that it finds to h.
+// scan searches data for the patterns of p, and adds those that it finds to h. A pass is a set of patterns that are
+// found together in one traversal of the data.
 //
 // A needle is the text of a pattern with its offset bounds. Each needle is indexed by windows, which are runs of
 // p.windowSize (two to four) of its bytes. A window's key is its bytes as an integer, with their case folded by ORing
-// foldBits.
+// foldBits. p.mask selects the window's bytes from a four-byte load. A window may extend one byte beyond its needle,
+// and that byte is a wildcard. p.minBytes is the number of a window's bytes that must lie within data: all of them, or
+// one fewer if the last can be a wildcard.
 //
-// At every stride-th position, scan computes the key of the data and tests it against the bit table, which is a Bloom
-// filter. For each position that passes, it looks the key up in a hash table (p.slots), and compares the needles that
-// it finds there.
+// At every p.stride-th position, scan computes the key of the data and tests it against the bit table (p.bits), which
+// is a Bloom filter. For each position that passes, it looks the key up in a hash table (p.slots), and compares the
+// needles that it finds there.
 //
 // The bounds of needles count from the offset anchor. Matches that end within the first alreadyScanned bytes are
 // ignored.
@@ -124,15 +127,14 @@ func (p *pass) filterBlock(block *[blockSize]byte) (hits uint32) {
 }
 
 // bitPositions returns the word of a bit table and the two bits in it that represent a key. One load fetches both, and
-// two bits give far fewer false positives than one.
+// two bits give far fewer false positives than one. shift cuts the hash down to the size of the table.
 func bitPositions(key uint32, shift uint) (word, a, b uint32) {
 	h := key * hashFactor >> (shift & 31)
 	return h >> 10, h >> 5 & 31, h & 31
 }
 
-// verify compares the needles of the window at data[at], whose key is given. A window may extend one byte beyond its
-// needle, and that byte is then a wildcard, written as zero in the key. If the pass has such windows, verify also tries
-// the key with its first or last byte zeroed.
+// verify compares the needles of the window at data[at], whose key is given. A wildcard byte is written as zero in a
+// key. If the pass has windows with a wildcard, verify therefore also tries the key with its first or last byte zeroed.
 func (p *pass) verify(data []byte, at, anchor, alreadyScanned int, key uint32, h *Hits) {
 	p.lookUpKey(data, at, anchor, alreadyScanned, key, h)
 	if p.wildcardFirst {
@@ -163,7 +165,7 @@ func (p *pass) lookUpKey(data []byte, at, anchor, alreadyScanned int, key uint32
 	}
 	firstWindow := &p.windows[start-1]
 	// h.exhausted caches the slots whose patterns have all been found already, and identifies each slot by its first
-	// window. Skip such a slot. An entry is valid only for the round of matching in which it was made.
+	// window. Skip such a slot. Resetting h increments h.round, which invalidates all entries.
 	memo := &h.exhausted[start%uint32(len(h.exhausted))]
 	if memo.first == firstWindow && memo.round == h.round {
 		return

@@ -49,7 +49,7 @@ func parseCPE(text string) (cpe, bool) {
 	return c, ok && c.name != ""
 }
 
-// release returns the version and update together, as banners have them: 7.4p1.
+// release returns the version and update together, such as "7.4 p1". That compares equal to a banner's 7.4p1.
 func (c cpe) release() string { return strings.TrimRight(c.version+" "+c.update, " -") }
 
 // rule is a Range of affected versions, together with the parsed CPE of its product. id is the ID of the vulnerability.

@@ -55,12 +55,12 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	if r.err != nil {
 		return nil, r.err
 	}
+	// Losses lists the parts of the file that were not read. Gaps lists the reasons why the report may lack a finding:
+	// unread parts, unreadable entries, and signs that the file was cut off.
 	unreadParts := file.UnreadParts() // these are in the file's losses already
 	if !file.Complete() && len(unreadParts) == 0 {
 		r.addGap("file", "a part of it could not be read", "")
 	}
-	// Losses lists the parts of the file that were not read. Gaps lists the reasons why the report may lack a finding:
-	// unread parts, unreadable entries, and signs that the file was cut off.
 	file.Losses.Merge(r.Gaps)
 	r.Losses = file.Losses.List()
 	r.Gaps = slices.Concat(unreadParts, r.Gaps, r.truncationHints)
@@ -145,6 +145,7 @@ func (r *reader) readTree(file *document.File) {
 			r.addUnreadable("entry", "is not in the form of the others", "")
 		}
 	}
+	// Reading a node marks it, except with Peek. AddUnread lists the values that are still unmarked as losses.
 	file.Losses.AddUnread(file.Root)
 }
 

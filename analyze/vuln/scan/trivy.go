@@ -80,7 +80,7 @@ func trivyResult(r *reader, inherited vuln.Finding, result *node) {
 	for _, n := range result.All("Vulnerabilities") {
 		f := r.fill(inherited, n, trivyPackage)
 		if n.Peek("Status") == "not_affected" {
-			f.Status = vuln.Passed
+			f.Status = vuln.Passed // tested for and not found
 		}
 		r.add(f)
 	}

@@ -91,7 +91,8 @@ func parseHeader(b []byte) (op uint32, ok, needMore bool) {
 	return operation.Tag, true, false
 }
 
-// Frames lists the names of the frames that the parser marks. Read-only.
+// Frames lists the names of the frames that the parser marks. A frame is a range of a flow's bytes that rules can
+// inspect, and a "pdu" is one whole LDAP message. The list is read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.

@@ -16,6 +16,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
+// A claim is one observation that an address belongs to a name or to a mark. A mark is a machine's unique identifier,
+// such as a MAC address or an agent's ID. A link is the stored form of equal claims.
 const (
 	linksPerMachine    = 2                      // the limit on links, as a multiple of that on machines
 	claimFlushDelay    = 200 * time.Millisecond // how long claims are collected for one write
@@ -23,11 +25,10 @@ const (
 )
 
 // Hosts implements hostmap.Resolver for this site. It keeps the links between addresses and names in the observation
-// store, from which all nodes of the site get them. They are not sent to the sites above.
+// store (package lwwstore), which replicates them to all nodes of the site. They are not sent to the sites above.
 //
-// A claim is one observation that an address belongs to a name or to a machine's unique identifier, and a link is the
-// stored form of equal claims. People can add two kinds of decision: the name in an address's entry in the asset
-// directory, and a separation, which states that a name or a MAC address does not belong to an address.
+// People can correct the links with two kinds of decision: the name in an address's entry in the asset directory, and a
+// separation, which states that a name or a MAC address does not belong to an address.
 type Hosts struct {
 	service     *Service
 	table       *hostmap.Table
@@ -47,6 +48,8 @@ func newHosts(svc *Service) *Hosts {
 		table: hostmap.NewTable(hostmap.Config{
 			// The store evicts at the limit. The table refuses links only if that fails.
 			MaxLinks: 2 * limit,
+			// ServedSince reports whether the machine at an address has accepted a TCP connection after the given time.
+			// The table uses it to distrust a DHCP lease that would displace an active server.
 			ServedSince: func(a netip.Addr, since time.Time) bool {
 				svc.mu.RLock()
 				defer svc.mu.RUnlock()
@@ -69,7 +72,7 @@ func newHosts(svc *Service) *Hosts {
 }
 
 // linkPriority ranks a link for eviction. Links that a host's agent reported, or that were seen over more than a day,
-// rank higher, so that they outlast a flood of forged links.
+// get the higher priority Established, so that they outlast a flood of forged links.
 func linkPriority(it lwwstore.Item[hostmap.Link]) lwwstore.Priority {
 	if it.Value.Source == hostmap.SourceAgent {
 		return lwwstore.Established

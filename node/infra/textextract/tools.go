@@ -46,6 +46,7 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 	cmd.Stderr = &stderr
 	cmd.Env = append(cmd.Env, "OMP_THREAD_LIMIT=1", "LC_ALL=C.UTF-8")
 	stdout, err := cmd.StdoutPipe()
+	// StdoutPipe has set cmd.Stdout to the pipe's write end.
 	if pipe, ok := cmd.Stdout.(*os.File); ok {
 		err = pipe.Chmod(0o622) // the child runs as another user, and reopens the pipe as outputPath
 	}
@@ -53,6 +54,7 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 		err = cmd.Start()
 	}
 	if err != nil {
+		// The sandbox needs namespaces, which the systemd service may create only with the drop-in file named here.
 		return nil, cmp.Or(context.Cause(ctx),
 			fmt.Errorf("%w: %w (under systemd it requires the drop-in cells.conf)", ErrNoTool, err))
 	}

@@ -18,9 +18,10 @@ import (
 
 // Receipts returns the newest receipts from the sites above, for every stream.
 //
-// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. A site
-// begins a new epoch when it is restored, for example. A receipt is a parent's signed statement that it holds a stream
-// up to a sequence number. Head is the hash of the chain up to that number.
+// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. A class
+// is a category of records, such as alerts or incidents. A site begins a new epoch, and with it new chains, when it is
+// restored, for example. A receipt is a parent's signed statement that it holds a stream up to a sequence number. Head
+// is the hash of the chain up to that number.
 func (r *Reader) Receipts() ([]api.Receipt, error) {
 	out := []api.Receipt{}
 	streams, err := r.streams()
@@ -67,8 +68,8 @@ func (r *Reader) Export(ctx context.Context, request api.ExportRequest) (api.Exp
 	return out, nil
 }
 
-// export writes the wanted streams with their epoch records and signatures, and then their batches of records. It
-// leaves out batches that arrived after it signed the streams.
+// export writes the wanted streams with the IDs of their epochs and their signatures, and then their records. The
+// site's journal stores the records in batches. export leaves out batches that arrived after it signed the streams.
 //
 // In the journal's types, a field named Lane identifies a stream. A branch is an unbroken range of a stream's records
 // that this site holds, and Ends lists a stream's branches.
@@ -133,7 +134,8 @@ func (r *Reader) export(
 	if err != nil {
 		return err
 	}
-	// Only batches within the branches that were signed above are exported.
+	// Only batches within the branches that were signed above are exported. A batch's Link is its range of sequence
+	// numbers, and Spans reports whether one branch covers that range.
 	signedBranches := map[journal.Stream]journal.Ends{}
 	for _, stream := range all {
 		signedBranches[stream.Lane] = stream.Ends
@@ -215,7 +217,7 @@ func changedText(records int) string {
 	return fmt.Sprintf("it or one of the next %d was changed", records-1)
 }
 
-// streamInfo is the state of a stream, with its signed statements and epoch records.
+// streamInfo is the state of a stream, with its signed statements and the epochs of its origin.
 type streamInfo struct {
 	*journal.LaneState                   // the stream's state
 	signed             []*journal.Signed // signed chain hashes (heads) and receipts

@@ -109,6 +109,7 @@ func (c *caseState) deliveryStatus() Delivery {
 		response := c.lastMatching(func(e *event) bool {
 			// Unit is set on events that a user of a unit entered. What is the kind of the event.
 			isFromUnit := e.Unit != ""
+			// The attribute "answered" names the person who answered a call.
 			isAnsweredCall := e.What == Called && e.Attrs["answered"] != ""
 			return follows(e, sent) && (isFromUnit || isAnsweredCall)
 		})

@@ -157,6 +157,7 @@ func (svc *Service) List(ctx context.Context, me Person, f Filter) (Listing, err
 // that come from one network request share a row. With q.By, the page holds buckets instead of groups.
 func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, error) {
 	now := time.Now().UTC()
+	// The order corrects the times of alerts from sites whose clocks are off.
 	sortOrder, err := newOrder(&q, svc.clockOffsets())
 	if err != nil {
 		return Listing{}, err
@@ -173,7 +174,8 @@ func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, er
 	return out, nil
 }
 
-// row is a group with its status.
+// row is a group with its triage status, which includes the assignee and any blocks. state is only the triage state,
+// such as open or taken.
 type row struct {
 	group  *Group
 	status *Status

@@ -21,7 +21,7 @@ func (s *Store) isExpired(key itemKey, at int64) bool {
 // sweep removes expired items, items that were evicted because their collection reached its size limit, and the items
 // of sites that are no longer below this one.
 func (s *Store) sweep() error {
-	// Items that are still referenced must not expire, so refresh their timestamps first.
+	// Items to which a user's record refers must not expire, so refresh their timestamps first.
 	if err := s.renewReferenced(s.cfg.Clock.Now()); err != nil {
 		return err
 	}
@@ -59,7 +59,8 @@ func (s *Store) applyCutoffs(list []entry) (err error) {
 }
 
 // removeRows removes the rows under prefix for which shouldRemove returns true. The removal affects only this node's
-// file, and is not replicated. The key that shouldRemove receives is still encrypted.
+// file, and is not replicated. In the itemKey that shouldRemove receives, the collection and the origin are readable,
+// but the item's own key is still encrypted.
 func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row) bool) (err error) {
 	var page [][]byte
 	remove := func(t tables) (removed []entry, err error) {

@@ -27,7 +27,7 @@ type quotaCharge struct {
 }
 
 // chargedBytes returns the size of a row for quota purposes. That is the larger of its stored and decoded sizes, plus
-// twice the size of its key. The key counts twice because both the items bucket and the change log hold it.
+// twice the size of its key. The key counts twice because it is stored both with the item and in the log of changes.
 func chargedBytes(key itemKey, r row) int64 {
 	if r == nil {
 		return 0
@@ -91,9 +91,9 @@ func (s *Store) fitsQuotas(t tables, key itemKey, old, r row) bool {
 	})
 }
 
-// estimateMemory estimates how much memory a value takes once a watcher has decoded it. The estimate is usually the
-// length of the uncompressed JSON. A list of {} or null elements is short as text, but each element becomes a whole
-// struct, so the estimate is at least objectBytes for each object.
+// estimateMemory estimates how much memory a value takes once it is decoded for a caller of Collection.Watch. The
+// estimate is usually the length of the uncompressed JSON. A list of {} or null elements is short as text, but each
+// element becomes a whole struct, so the estimate is at least objectBytes for each object.
 func estimateMemory(compressed []byte) int {
 	text, _ := s2.Decode(nil, compressed) // empty for a tombstone or an undecodable value
 	// Count the objects and the null list elements outside strings. Outside a string, the letter n can only begin
@@ -112,7 +112,7 @@ func estimateMemory(compressed []byte) int {
 		}
 	}
 	// Use the length that the compressed value declares rather than len(text). The declared length is available even if
-	// the value is damaged, and a store that receives the value relies on it.
+	// the value is damaged, and a store that receives the value by replication checks that length against its limit.
 	length, _ := s2.DecodedLen(compressed)
 	return max(length, objects*objectBytes)
 }

@@ -243,6 +243,7 @@ func (c *calendar) readLines(text []byte) {
 	for number, line := range listfile.Lines(text) {
 		place := listfile.Line(number)
 		line = document.Fold(strings.ReplaceAll(line, "\t", ","))
+		// Stopped reports whether there are too many errors to go on.
 		if strings.HasPrefix(line, "#") || c.Stopped() {
 			continue
 		}
@@ -296,6 +297,7 @@ func (c *calendar) add(d day, datesText, weekday string, year int) {
 		c.AddError(d.place, "%v", err)
 		return
 	}
+	// The occasion must fit into one field of the output. Remark reduces it to one short line.
 	d.occasion = strings.ReplaceAll(listfile.Remark(d.occasion), ",", " ")
 	for _, date := range dates {
 		other, known := c.days[date]
@@ -305,7 +307,7 @@ func (c *calendar) add(d day, datesText, weekday string, year int) {
 				other.place)
 		case known:
 			c.Skip(d.place, "%s stands in %s already", date.Format(time.DateOnly), other.place)
-		case c.CountEntry() > maxRows:
+		case c.CountEntry() > maxRows: // CountEntry counts this day and returns the total
 			c.AddError(d.place, "a calendar has at most %d days", maxRows)
 		default:
 			c.days[date] = d

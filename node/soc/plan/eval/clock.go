@@ -12,11 +12,11 @@ import (
 // calls a deadline rule.
 type Clock struct {
 	ID           string
-	Obligation   plan.Word
-	From         string   // the responsible role or organization
-	To           []string // required recipients
-	AnyRecipient bool     // one of them is enough
-	Open         []string // recipients still outstanding
+	Obligation   plan.Word // its name in Chinese and English
+	From         string    // the responsible role or organization
+	To           []string  // required recipients
+	AnyRecipient bool      // one of them is enough
+	Open         []string  // recipients still outstanding
 	// Via is the required channel, such as "phone"; "" allows any.
 	Via      string
 	Start    time.Time
@@ -65,6 +65,8 @@ type clockRun struct {
 // clockRuns returns the runs of a deadline rule: one for each starting event and each responsible role. The runs of the
 // last starting event are current, and the earlier ones are history.
 func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
+	// A rule may belong to one of the plan's procedures. It then applies only if the case meets the conditions of that
+	// procedure.
 	if !ev.procedureApplies(rule.Procedure) {
 		return nil
 	}
@@ -85,8 +87,8 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 			end = starts[n+1] - 1
 		}
 		// The rule applies only if, at the end of the run, the case has one of the rule's severity levels and meets the
-		// rule's conditions. For a run that a warning has started, ruleLevel returns the warning's level instead of the
-		// case's.
+		// rule's conditions. Early warnings are graded by colour instead of by level. If the starting event concerns
+		// such a warning, ruleLevel returns the level that the plan assigns to its colour instead of the case's level.
 		if !levelMatches(ev.ruleLevel(start, end), rule.Levels) || !ev.conditionsHold(rule.If, end) {
 			continue
 		}
@@ -101,6 +103,7 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 // follow-up does not restart the deadline. An event is a follow-up only if the rule has a numeric time limit, and the
 // case's level has not changed between the two reports.
 func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
+	// rule.Within is the time limit. Its number of units, N, is 0 for a limit in words, such as "promptly".
 	if rule.Within.N == 0 || ev.events[start].Kind != reported || ev.events[i].Kind != reported {
 		return false
 	}

@@ -62,8 +62,8 @@ const { data: rules, reload: reloadRules } = useLoad((o) => unwrap(client.GET('/
 })
 /**
  * The selected candidate. `why` is the reason for holding it back. `rule` is the rule that adopted it automatically,
- * and `by` is the user who adopted or rejected it. In a sighting, `hits` counts the matches since the indicator became
- * known, and `stored` those in earlier events.
+ * and `by` is the user who adopted or rejected it. A sighting sums up the indicator's matches at one site: `hits`
+ * counts those since the indicator became known, and `stored` those in earlier events.
  *
  * `independent` counts how many of this site and its direct children have reported the indicator. `alert_only` means
  * that its alerts trigger no automatic response. A report's `basis` is how its site found the indicator.

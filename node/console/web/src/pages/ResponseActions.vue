@@ -44,7 +44,7 @@ const { data, error, reload } = useLoad(
 const orders = computed(() => data.value?.orders ?? [])
 /**
  * A `dry` device only shows the commands that it would get. A `leased` device ends its actions by itself when it loses
- * the connection.
+ * the connection. `profile` names the built-in description of how to drive that kind of device.
  */
 const devices = computed(() => data.value?.devices ?? [])
 const editedDevice = ref<Device>()

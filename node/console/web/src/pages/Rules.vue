@@ -68,7 +68,7 @@ const rule = computed(() => ruleRequest.data.value?.rules.find((r) => !r.off) ??
 /** The packet capture on which rules are tested. It is kept here so that it outlives the editor of one rule. */
 const capture = shallowRef<File>()
 
-/** A helper only marks a connection for other built-in rules, and has no title of its own. */
+/** A helper rule only marks a connection for other built-in rules, and has no title of its own. */
 const isHelper = (r: { builtin?: boolean; text: string }) => r.builtin && r.text.includes(' noalert;')
 
 const maxCountedRules = 1000

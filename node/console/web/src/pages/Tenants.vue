@@ -26,7 +26,10 @@ const { t } = useI18n()
 const { unitName, unitOptions } = useContacts()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/clouds/tenants', o)), { every: 3000 })
 const editing = ref<Partial<Tenant>>()
-/** The VPCs of the tenant that is being edited, each with its networks as one text. */
+/**
+ * The VPCs of the tenant that is being edited, each with its networks as one text. `management` marks the VPC from
+ * which the cloud is administered.
+ */
 const vpcs = ref<(Omit<Schemas['CloudVPC'], 'networks'> & { networks?: string })[]>([])
 
 function edit(tenant: Partial<Tenant>) {
@@ -41,6 +44,7 @@ const credentialFields = (draft: Tenant): Field[] => [
   { name: 'endpoint', example: 'https://{service}.cloud.example.gov.cn' },
   ...(draft.endpoint ? [{ name: 'roots', type: 'long' as const }] : []), // root certificates in PEM
 ]
+// `platform` is the cloud's name as free text. `provider` selects the vendor's API; without one, nothing is read.
 const fields = (draft: Tenant): Field[] => [
   ...(draft.version ? [] : [{ name: 'id', required: true, example: 'school' }]),
   { name: 'name', required: true },

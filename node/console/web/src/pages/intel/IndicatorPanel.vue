@@ -58,6 +58,7 @@ const { data: indicator, error: loadError, reload } = useLoad(loadIndicator, { e
 /** The address, domain or other value of the indicator. `id` is this value with a prefix that names its kind. */
 const value = indicatorValue(id)
 async function loadAlertGroups(o: CallOptions) {
+  // The API limits the length of the search text, so a long value is cut. The filter below compares the whole value.
   const { groups } = await unwrap(
     client.GET('/api/v1/triage/groups', {
       ...o,

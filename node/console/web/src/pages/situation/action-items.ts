@@ -134,10 +134,11 @@ export function useActionItems() {
 
   /**
    * Returns an item for each urgent clock (deadline) of the cases that this site handles. A case of a site below gets
-   * one item, for its first urgent clock. Tickets are left out, because their units must act on them.
+   * one item, for its first urgent clock. Tickets are left out, because the organisations (units) to which they are
+   * addressed must act on them.
    */
   function deadlineItems(): ActionItem[] {
-    // A code that is not in the tree belongs to a site above. This site has to handle the warnings from there.
+    // A code that is not in the tree belongs to a site above. This site must handle the early warnings from there.
     const isHandledHere = (code: string) => code === tree.root?.site || !siteOf(code)
     const deadlines = openClocks.value.filter(
       (deadline) => deadline.case.kind !== 'ticket' && isInScope(deadline.case.site) && isUrgent(deadline.clock),
@@ -185,6 +186,7 @@ export function useActionItems() {
     ]
   }
 
+  /** Returns an item for each of this site's reports that has been submitted but not yet issued. */
   const reportItems = () =>
     (reports.value ?? [])
       .filter((r) => r.site === tree.root?.site && (r.state === 'submitted' || r.state === 'reviewed'))
