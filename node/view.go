@@ -164,7 +164,7 @@ func existingSite(cfg *config.Config) (site enrol.ExistingSite, err error) {
 		parent, errParent := register.ParentOf(b)
 		topologyDoc, errTopology := register.TopologyOf(b)
 		site.HasTopologyDocument = topologyDoc != nil
-		// The site needs a new key if its stored keys have no certificate chain.
+		// The chain stays empty until the parent has certified the site's key. In that state the site needs a new key.
 		site.NeedsNewKey = keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {

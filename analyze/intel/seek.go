@@ -36,7 +36,8 @@ type Seeker struct {
 // text; it is often the value itself.
 //
 // tryValue reports whether the search is over, which is the case after a hit. The exception is an indicator marked
-// Weak. The search then continues with wider indicators, such as the domain of a URL.
+// Weak, which is listed in the intelligence store but is not active. The search then continues with wider indicators,
+// such as the domain of a URL.
 func (s *Seeker) tryValue(k Kind, value []byte, observedParts ...[]byte) bool {
 	indicator := s.In.Find(k, value)
 	if indicator != nil {

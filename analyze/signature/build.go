@@ -95,7 +95,8 @@ func (b *builder) build() (*sig, *Refusal) {
 		if r := b.option(o); r != nil {
 			return nil, r
 		}
-		// The Explainer sets this hook to learn which option produced which part of the signature.
+		// The Explainer, which traces how one rule is evaluated, sets this hook to learn which option produced which
+		// part of the signature.
 		if b.c.opt.watch != nil {
 			b.c.opt.watch(b, o)
 		}
@@ -190,6 +191,7 @@ func (c *compiler) directionalBuffer(bf *buffer, direction string) *buffer {
 	if cached := c.directionalBuffers[name]; cached != nil {
 		return cached
 	}
+	// grows means that the buffer gains bytes over time.
 	restricted := &buffer{name: name, multiValued: bf.multiValued, grows: bf.grows}
 	// A buffer has one definition per application protocol. Copy the definitions that cover the direction, and narrow
 	// each copy to it.

@@ -65,7 +65,7 @@ func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) Dat
 			_ = s.SetReadDeadline(time.Unix(1, 0))
 		}
 	})()
-	all := task.Group{Stop: cancel}
+	all := task.Group{Stop: cancel} // Stop is called if a goroutine panics
 	errs := make([]error, len(sockets))
 	for i, s := range sockets {
 		all.Go(func() {
@@ -94,6 +94,7 @@ func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
 		}
 		addr := peer.Addr().Unmap()
 		from := senders[addr]
+		// An evicted sender has been removed from the input's table of senders, so it must be looked up again.
 		if from == nil || from.IsEvicted() {
 			if len(senders) >= maxCachedSenders {
 				clear(senders)

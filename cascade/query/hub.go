@@ -20,6 +20,8 @@ type Hub struct {
 	mu       sync.Mutex
 	sessions map[identity.Site][]*session // the newest last
 
+	// stats counts the queries sent to this hub (asked), the children's sessions served, the sites that could not be
+	// reached (offline), and the sites that did not answer in time (late).
 	stats struct {
 		asked, sessions, offline, late atomic.Uint64
 	}
@@ -27,7 +29,7 @@ type Hub struct {
 	endings wire.Endings
 }
 
-// NewHub returns a Hub.
+// NewHub returns a Hub. cfg.Known lists the sites below this one, so that an answer can name those that do not respond.
 func NewHub(cfg HubConfig) (*Hub, error) {
 	if cfg.Site == "" || cfg.Searcher == nil || cfg.Known == nil || cfg.Logger == nil {
 		return nil, errors.New("query hub: site, searcher, known and logger are required")
@@ -51,6 +53,7 @@ func (h *Hub) Stats() Stats {
 func (h *Hub) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	// Close conn when ctx ends, or at the latest on return.
 	defer wire.Bind(ctx, conn)()
+	// Sessions are mostly idle, so use a connection that retains little memory between frames.
 	framed := wire.NewSmallConn(conn)
 	var err error
 	if peer.Site == h.cfg.Site {
@@ -128,6 +131,8 @@ func (h *Hub) Attached() []identity.Site {
 // handleForwarded answers a query forwarded by another node of this site. The query's Via field says where it goes. If
 // Via names a child, only that child is asked, over its session on this node. If Via names this site, only this node's
 // own events are searched. Via is cleared before the query is passed on.
+//
+// The result is partial in that it is only one source's contribution to the whole answer.
 func (h *Hub) handleForwarded(ctx context.Context, q *wire.Query) (*partialResult, error) {
 	via := identity.Site(q.GetVia())
 	if via == h.cfg.Site { // search only this node's data

@@ -116,6 +116,7 @@ func (sc *scanState) isHeadingRow(l *layout, r record, firstFilled int) bool {
 		key := text.Heading(cell)
 		isHeading := l.headingKeys[key]
 		if !isHeading && sc.IsHeader == nil {
+			// known maps the normalized names and aliases of the importer's fields to those fields.
 			isHeading = sc.vocab.known[key].field != ""
 		}
 		if isHeading {
@@ -135,6 +136,7 @@ func isFooter(r record, firstFilled int, afterFooter bool) bool {
 	if cell[0] < 0x80 && !afterFooter && !strings.ContainsAny(cell[:1], "gGsStTnN(") {
 		return false
 	}
+	// Fold converts full-width characters to ASCII, and FoldName removes the spaces that pad Chinese characters.
 	cell = text.FoldName(text.Fold(truncateCell(cell)))
 	if footer.MatchString(cell) {
 		return true

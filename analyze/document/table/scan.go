@@ -348,6 +348,7 @@ func (sc *scanState) rename(headings []string) []string {
 		if len(heading) > headingBytesMax {
 			continue
 		}
+		// Label removes the markers. Heading also lowers the case and removes separators, to give a key for comparison.
 		renamed[i] = text.Label(heading)
 		if field, ok := sc.vocab.userMapping[text.Heading(heading)]; ok && sc.IsHeader != nil {
 			renamed[i] = cmp.Or(field, LeftOut)
@@ -382,7 +383,7 @@ func (sc *scanState) noHeaderError(guess sheetStart) error {
 		}
 	}
 	for _, f := range sc.Fields[:min(len(sc.Fields), maxQuotedFields)] {
-		wanted = append(wanted, strings.TrimSpace(f.ZH+" "+f.Name))
+		wanted = append(wanted, strings.TrimSpace(f.ZH+" "+f.Name)) // ZH is the field's usual Chinese heading
 	}
 	return fmt.Errorf("%w: the file has %s, and none is like %s; begin with the template, or name the columns with --column HEADING=FIELD",
 		ErrNoHeader, strings.Join(found, ", "), strings.Join(wanted, ", "))

@@ -30,7 +30,8 @@ func krb5Name(get func(t *krb5proto.Transaction) [][]byte, names ...string) Buff
 	}
 }
 
-// krb5 returns the rule keywords of Kerberos.
+// krb5 returns the rule keywords of Kerberos. The Get function of a number is called with i = 0, 1, … until it returns
+// false, so a keyword with a single value rejects i > 0. Tests are the keywords that are neither buffers nor numbers.
 func krb5() Protocol {
 	return Protocol{
 		App: flow.AppKRB5,

@@ -59,6 +59,8 @@ func appendAttribute(scratch []byte, a *ldapproto.Attribute) []byte {
 	return append(append(append(scratch, a.Type...), '='), a.Value...)
 }
 
+// ldapBuffers returns the buffers of LDAP. In a request or response, Types lists attribute names alone, and Attributes
+// pairs the names with their values.
 func ldapBuffers() []Buffer {
 	return []Buffer{
 		{
@@ -118,7 +120,8 @@ func ldapBuffers() []Buffer {
 	}
 }
 
-// ldap returns the rule keywords of LDAP.
+// ldap returns the rule keywords of LDAP. Frames names the protocol records that the keyword frame can select. In a
+// numeric keyword, Words holds the names that a rule may write instead of numbers.
 func ldap() Protocol {
 	return Protocol{
 		App: flow.AppLDAP, Buffers: ldapBuffers(), Events: ldapproto.Anomalies, Frames: ldapproto.Frames,
@@ -158,6 +161,7 @@ func ldap() Protocol {
 					if !ok || i > 0 {
 						return 0, false
 					}
+					// Count includes every response, whereas t.Responses keeps only the first ones.
 					return t.Count, true
 				},
 			},

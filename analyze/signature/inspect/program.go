@@ -127,7 +127,7 @@ func isRelative(step Step) bool {
 		return t.Source.Relative
 	case *Base64:
 		return t.Relative
-	case *At:
+	case *At: // a keyword that applies its own test to the bytes from an offset
 		return t.Relative
 	}
 	return false

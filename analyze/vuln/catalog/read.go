@@ -94,6 +94,8 @@ func (c *Catalog) readFeed(file *document.File) error {
 	foundEntry := false
 	// The entries are the root itself, or lie under one of the keys that the various feeds use.
 	for _, n := range file.Root.All(".|data|cve_items|vulnerabilities|vulnerabilities/cve") {
+		// Peek, Text and document.Take each return the first value at a path. The last two also mark it as read, which
+		// lets package document list the values that an importer has ignored.
 		e := Entry{ID: strings.ToUpper(n.Peek("cveID|cve|id"))}
 		switch {
 		case !isCVE(e.ID):

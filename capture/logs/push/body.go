@@ -37,7 +37,7 @@ type body struct {
 	// reservation accounts for the request's memory in a shared limiter.
 	reservation *reservation
 	size        int64
-	contentHash maphash.Hash // hash of the decompressed bytes
+	contentHash maphash.Hash // hash of the decompressed bytes, by which a resent request is recognized
 	// stickyErr is the first read error, which every later read returns too. net/http reports a truncated body only
 	// once, and after that returns a clean EOF.
 	stickyErr error

@@ -22,6 +22,9 @@ const (
 // A seg is one TCP segment. Its offset counts from the first byte after the SYN, so the SYN itself is at -1. Without
 // flags, it is sent with ACK, so the empty seg is a bare ACK. Its ackDelta is added to the correct acknowledgement
 // number.
+//
+// segmentScript and requestScript supply a normal handshake, response and close. The former sends the request as the
+// given segments, and the latter calls the given function to send it.
 func teardownScripts() []script {
 	var list []script
 	// addBeforeAndMid adds two cases: one sends s before the request, and the other in the middle of it.

@@ -40,6 +40,7 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Bytes(event.SMBShare, t.treeShare)
 	}
 	e.Str(event.SMBShareType, t.ShareType)
+	// Service holds the service string of an SMB 1 tree connect, for each direction.
 	e.Bytes(event.SMBServiceRequest, t.Service[flow.ToServer])
 	e.Bytes(event.SMBServiceResponse, t.Service[flow.ToClient])
 	t.addFileFields(e)
@@ -166,6 +167,7 @@ func (t *Transaction) addFileFields(e *event.Event) {
 	// The handle is the ID of the open file. It has 16 bytes in SMB 2, and two in SMB 1.
 	if t.HasHandle {
 		if t.Version == 2 {
+			// canonicalGUID converts the bytes from their order on the wire to that of a GUID's text form.
 			e.Str(event.SMBFuid, guidText(canonicalGUID(t.Handle[:])))
 		} else {
 			e.Str(event.SMBFuid, strconv.FormatUint(uint64(le.Uint16(t.Handle[:])), 16))

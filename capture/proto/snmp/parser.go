@@ -174,7 +174,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		t.Anomaly("version_mismatch")
 	}
 	c.Begin(t)
-	t.Touch(dir)
+	t.Touch(dir) // marks this direction for inspection
 	return len(b), proto.Continue
 }
 

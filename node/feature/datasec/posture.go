@@ -206,6 +206,7 @@ func ThreatFilter(scope triage.Scope, days int) triage.Filter {
 
 // Posture summarizes the sites of a scope, with the alerts that ThreatFilter selected.
 func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, error) {
+	// threats.Partial is the time before which alert groups are missing from the listing, or zero if none are.
 	p := Posture{
 		Sources: []Summary{},
 		Alerts:  []Alert{},

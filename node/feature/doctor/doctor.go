@@ -41,7 +41,7 @@ type Node struct {
 	CryptoModule      string         // cryptographic module that holds the site's key; "" = software
 	LearningScenarios int            // number of active detection scenarios that learn a baseline of normal behaviour
 	Assets            int            // assets in the site's directory
-	IncompleteAssets  int            // assets that lack one of the six required attributes
+	IncompleteAssets  int            // assets that lack a type, business system, location or owner
 	AssetsError       error          // why the directory cannot be read
 
 	Areas        map[string][]string // areas that each probe (traffic sensor) watches

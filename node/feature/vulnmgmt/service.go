@@ -30,6 +30,7 @@ const (
 
 // Config configures a Service.
 type Config struct {
+	// Context identifies this site, and gives access to its assets and to those of the sites below.
 	*lookup.Context
 	// Observations stores the findings, and Docs stores the users' decisions about them.
 	Observations  *lwwstore.Store
@@ -59,7 +60,7 @@ type Service struct {
 	index                 index
 	loadIndex             func() error
 	catalog               atomic.Pointer[activeCatalog]
-	writtenWithoutCatalog atomic.Bool // a host record was written before the vulnerability catalogue was in force
+	writtenWithoutCatalog atomic.Bool // a host record predates the vulnerability catalogue, and must be rebuilt
 	dropped               atomic.Uint64
 	wake                  chan struct{}
 
@@ -86,6 +87,7 @@ func New(cfg Config) *Service {
 		}),
 		decisions: docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
 	}
+	// Let the store evict the reports of passive sources about machines that asset discovery has stopped listing.
 	svc.enableEviction()
 	svc.Traffic = traffic.New(cfg.IsSiteAddress, svc.wakeRun)
 	svc.catalog.Store(&activeCatalog{Catalog: catalog.New()})

@@ -85,6 +85,8 @@ func (m *Module) open(h *module.Host) (err error) {
 	rules, decisions := m.detection.Rules, sharing.OpenDecisions(m.Documents())
 	// The service uses three stores. Documents holds the signed policies that sites issue, Docs is this site's general
 	// document store, and Observations holds data that is replicated to the sites above.
+	//
+	// Issue signs a policy and issues it to the sites below. Report sends an issuer this node's status for a policy.
 	cfg := threatintel.Config{
 		Site:          m.Site,
 		Node:          m.Config.Node,
@@ -124,6 +126,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Gauge("fengsui_intel_claims", "Claims of the library that are in memory.", m.Service.Claims)
 	m.Gauge("fengsui_intel_bytes", "Memory that they take.", m.Service.Bytes)
 	m.Counter("fengsui_intel_sightings_lost_total", "Sightings of indicators that found no room.", m.Service.Unrecorded)
+	// During overload, a STIX pattern that has used more than its share of time is not evaluated for some events.
 	m.Counter("fengsui_intel_patterns_skipped_total", "Times that a costly pattern has sat an event out.",
 		m.Service.Skipped)
 	// Order is the service's position in the node's start order, and Budget is the time allowed for stopping it. Why

@@ -37,7 +37,8 @@ type KeyInput struct {
 	Fingerprint string `path:"fingerprint" maxLength:"200"`
 }
 
-// SetUpdateSource changes a source, or adds one.
+// SetUpdateSource changes a source, or adds one. The caller must have the right in Need. The call also waits for a
+// second person's approval if the site's rules require that for the class of action in Approval.
 var SetUpdateSource = api.Endpoint[SetSourceInput, struct{}]{
 	Method:   "POST",
 	Path:     RouteUpdateSource,
@@ -57,7 +58,7 @@ var RemoveUpdateSource = api.Endpoint[SourceInput, struct{}]{
 	Summary:  "Forget the settings of a source; what it has brought stays in force",
 }
 
-// PullUpdateSource updates a source now.
+// PullUpdateSource updates a source immediately. LongRunning lets the call run as long as the caller stays connected.
 var PullUpdateSource = api.Endpoint[PullSourceInput, updates.UpdateResult]{
 	Method:      "POST",
 	Path:        RouteUpdateSource + "/pull",
@@ -88,7 +89,8 @@ var DistrustUpdateKey = api.Endpoint[KeyInput, struct{}]{
 	Summary:  "Stop trusting a key",
 }
 
-// ImportUpdatePackage applies an offline package.
+// ImportUpdatePackage applies an offline package. Audited makes the router write an audit entry for the call. Without
+// it, a call is audited only if it commits a command to the site's replicated state.
 var ImportUpdatePackage = api.Endpoint[api.Body[updates.UpdatePackage], []updates.UpdateResult]{
 	Method:      "POST",
 	Path:        RouteUpdatePackage,

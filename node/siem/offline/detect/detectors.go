@@ -39,7 +39,7 @@ func (j *job) loadDetectors() error {
 		j.extraDetectors = append(j.extraDetectors, intel.NewDetector(set))
 	}
 	if j.opts.builtin {
-		j.extraDetectors = append(j.extraDetectors, webattack.New(nil)) // nil disables no detection
+		j.extraDetectors = append(j.extraDetectors, webattack.New(nil)) // nil leaves all its detections enabled
 	}
 	if len(j.opts.yara) > 0 {
 		set, err := readYARA(j.opts.yara)

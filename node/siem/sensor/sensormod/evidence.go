@@ -129,6 +129,7 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 	hasEvidenceName := a != nil && len(a.Metadata[api.LabelEvidence]) > 0
 	raisedHere := a != nil && a.Origin == m.Site.String() && a.Sensor == m.Config.Node
 	switch {
+	// Proto is the IP protocol, such as TCP. An alert without one was not raised on a packet.
 	case a != nil && a.Proto == "" && !hasEvidenceName:
 		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert",
 			"alert %s was not raised on a packet, so it has none", id)

@@ -23,11 +23,11 @@ import (
 // replicated state. Its older records are moved to files called segments.
 func (m *Module) segments() (list []archive.Digest, err error) {
 	runs, err := m.mesh.Runs()
-	// The difference is clamped to -1, 0 or 1, so that it fits an int.
+	// A run is a contiguous range of those records, and Newest is the time at which its last one was accepted. The
+	// difference is clamped to -1, 0 or 1, so that it fits an int.
 	slices.SortFunc(runs, func(a, b *journal.Run) int { return int(min(max(b.Newest-a.Newest, -1), 1)) })
 	for _, r := range runs {
-		// A run is a contiguous range of those records. It is sealed once it has been written to a segment, and expired
-		// once that segment may be deleted.
+		// A run is sealed once it has been written to a segment, and expired once that segment may be deleted.
 		if r.Sealed && !r.Expired {
 			list = append(list, r.Segment)
 		}
@@ -114,7 +114,7 @@ func (m *Module) openBackups() error {
 func (m *Module) HandleRequest(kind string, h backup.Handler) { m.store.Handlers[kind] = h }
 
 // contents adds to a backup the node's data outside the ledger: its configuration, observations and files, and the
-// backups of child sites.
+// backups of child sites. It returns metadata about that data, which the backup stores as JSON.
 func (m *Module) contents(w *backup.Writer) (any, error) {
 	return nodefiles.Node{
 		Config:       m.Live.Load(),

@@ -10,7 +10,8 @@ import { translateServerText } from '../../words/node'
  * An editor for the text of a rule. It is a plain textarea, so that input methods, undo and screen readers work
  * natively. Line numbers, the highlight of changed lines and the underline of an error are drawn behind it.
  *
- * `mistake` is a syntax error that the node found. Its `instead` is the keyword that was probably meant.
+ * `original` is the text before editing. `mistake` is a syntax error that the node found. Its `instead` is the keyword
+ * that was probably meant.
  */
 const { original, mistake } = defineProps<{ original: string; mistake?: Schemas['RuleMistake'] }>()
 const text = defineModel<string>({ required: true })

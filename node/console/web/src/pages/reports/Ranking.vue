@@ -18,7 +18,8 @@ const { overview } = defineProps<{ overview: Schemas['StatsOverview'] }>()
 const { t } = useI18n()
 /**
  * The columns. "wait" is the mean time to assign an alert group, and "late" counts overdue tickets. "level1" to
- * "level4" and "ungraded" count incidents.
+ * "level4" and "ungraded" count incidents. "remediation" is the share of vulnerabilities that are fixed, "score" rates
+ * the current security posture, and "coverage" is the share of sites that are monitoring.
  */
 const statistics = [
   'unassigned',
@@ -36,6 +37,7 @@ const statistics = [
 ] as const
 type Statistic = (typeof statistics)[number]
 const sortBy = useEnumParam('by', statistics)
+/** Reports whether a site runs a capture or a log input. `stale` marks the last report of a site that is offline. */
 const isMonitoring = (s: TreeSite) => !isUnreachable(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
 
 /** Returns a statistic of `row`, or of the total if there is no row. `overview.now` holds the current period. */
@@ -45,7 +47,7 @@ function cell(name: Statistic, row?: Row): { value?: number; text: string; to?: 
   const makeCell = (value: number | undefined, format: (n: number) => string, to: ReturnType<typeof drillDownLink>) =>
     value === undefined ? { text: '–' } : { value, text: format(value), to }
   switch (name) {
-    case 'wait':
+    case 'wait': // links to the alert groups that an analyst has taken
       return makeCell(meanClaimWaitMs(counts), formatDuration, drillDownLink(overview.now, 'taken', row))
     case 'remediation':
       return makeCell(
