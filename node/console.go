@@ -17,19 +17,20 @@ import (
 
 // openConsole opens the web console's listener, if one is configured.
 func (n *Node) openConsole() error {
+	// In the node's log, "people" labels the messages about the console and its users.
 	c, log := n.Config.Console, n.Log.With("part", "people")
 	if c.Listen == "" {
 		return nil
 	}
 	cfg := console.Config{
 		Listen:           c.Listen,
-		Rate:             c.Rate,
+		Rate:             c.Rate, // limits calls per account and new connections per address, per second
 		API:              n.Handler(log),
 		Users:            n.Users,
-		WithActor:        n.WithUser,
+		WithActor:        n.WithUser, // attributes a call's actions to its user in the audit trail
 		Console:          console.Pages(),
 		Logger:           log,
-		PlatformForToken: n.tree.Hooks.Platforms.Owner,
+		PlatformForToken: n.tree.Hooks.Platforms.Owner, // finds the third-party platform that owns a token
 	}
 	// Plain means HTTP without TLS, which is allowed only on loopback.
 	if !c.Plain {

@@ -114,7 +114,8 @@ func (t *Table) chooseHolder(claim Claim) (time.Time, error) {
 	if current == nil {
 		current = &holder{address: claim.Address}
 	}
-	// A claim may start a holder only after all known holders, because stored data refers to their periods.
+	// A claim may start a holder only after all known holders, because stored data refers to their periods. h.since is
+	// the start of the period. h.arrived is when the machine last came to the address, such as by its latest lease.
 	isLatest := !slices.ContainsFunc(holders, func(h *holder) bool {
 		return !h.since.Before(claim.At) || h.arrived.After(claim.At)
 	})
@@ -125,6 +126,7 @@ func (t *Table) chooseHolder(claim Claim) (time.Time, error) {
 		return current.since, nil
 	}
 	isKnownMachine := len(t.byMark[claim.Mark]) > 0
+	// Sources are ranked by trust, and DNS is the lowest. current.trust is the rank of the source of current.name.
 	hasOtherName := claim.Name != "" && current.name != "" && claim.Name != current.name &&
 		current.trust > SourceDNS.trust() // a name in DNS may be an alias
 	switch {
@@ -148,8 +150,9 @@ func isSuccessor(claim Claim, current *holder) bool {
 	if claim.Source == SourceDNS || claim.Source.trust() < current.trust {
 		return false
 	}
-	// lastSeenBy also counts the sources that are more trusted than its argument.
 	hasOtherName := current.name != "" && claim.Name != current.name
+	// lastSeenBy also counts the sources that are more trusted than its argument. NTLM ranks just above DNS, so this is
+	// the last observation from any source but DNS.
 	return hasOtherName && current.trust > SourceDNS.trust() &&
 		claim.At.Sub(current.lastSeenBy(SourceNTLM)) > absencePeriod
 }
@@ -170,6 +173,7 @@ func (t *Table) isArrivingAgent(claim Claim, current *holder) bool {
 // move an active server, or give the address of a host that is still logging to another known host.
 func (t *Table) isContested(lease Claim) bool {
 	activeSince := lease.At.Add(-activePeriod)
+	// ServedSince reports whether the machine at the address has accepted a TCP connection since then.
 	if t.cfg.ServedSince(lease.Address, activeSince) {
 		return true
 	}
@@ -186,6 +190,8 @@ func (t *Table) isContested(lease Claim) bool {
 	if isStillThere && t.cfg.ServedSince(former.address, activeSince) {
 		return true
 	}
+	// SourceSender means that a log came from the address. Agents, and logs that state their host's address, are more
+	// trusted and count too.
 	return slices.ContainsFunc(t.holders[lease.Address], func(h *holder) bool {
 		return h.leasedTo != lease.Mark && h.lastSeenBy(SourceSender).After(activeSince)
 	})

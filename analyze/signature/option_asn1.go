@@ -49,7 +49,7 @@ func optASN1(b *builder, o rule.Option) error {
 			if err != nil {
 				return err
 			}
-			spec.offset = int(n.Plain)
+			spec.offset = int(n.Plain) // Plain is the literal number, and 0 if the rule names a variable
 			spec.relative = name == "relative_offset"
 		default:
 			return errorAt(0,

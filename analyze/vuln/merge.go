@@ -124,7 +124,7 @@ func issueKeys(f Finding, host string) []issueKey {
 	hasCVE := slices.ContainsFunc(f.IDs, isCVE)
 	var keys []issueKey
 	for _, id := range f.IDs {
-		if isCVE(id) || !hasCVE { // a national ID next to a CVE is an alias of it
+		if isCVE(id) || !hasCVE { // a Chinese national ID (CNVD or CNNVD) next to a CVE is an alias of it
 			keys = append(keys, issueKey{host: host, id: id})
 		}
 	}

@@ -23,7 +23,8 @@ const (
 )
 
 // successProofs lists the strings in a response that show that an attack has succeeded. Each entry has the attack
-// classes to which it applies, the reason that the alert gives, and the strings.
+// classes to which it applies, the reason that the alert gives, and the strings. "cm9vdDp4OjA6MD" and "PD9waHA" are how
+// "root:x:0:0:" and "<?php" begin in Base64.
 var successProofs = [...]struct {
 	classes syntax.Set
 	reason  text

@@ -47,9 +47,9 @@ type parseState struct {
 	header         *logs.Header // the line's header, such as that of syslog; a relay may put its own before the device's
 	deviceHeader   logs.Header  // the device's header, found at the start of a relay's message
 	relayedHeader  logs.Header  // the device's header, found between a relay's header and the marker
-	headerWithHost logs.Header  // for a device's pack: a copy of the header that takes the body's first word as the host
-	hints          Hints
-	outcome        Fate
+	headerWithHost logs.Header  // a copy of a device's header, with the ambiguous word after its date taken as the host
+	hints          Hints        // information from outside the line, such as the sender's time zone
+	outcome        Fate         // whether the line was parsed, matched no pack, or is to be discarded
 
 	windows     windowsState
 	assumedZone *time.Location // the zone of the event's time, if the line stated none
@@ -59,9 +59,9 @@ type parseState struct {
 
 // extraMember is a parsed name and value, such as a JSON member, that may be written to the event under its own name.
 type extraMember struct {
-	passthrough *passthroughRule
-	slot        int
-	isLeftover  bool // written only if no field consumed it verbatim
+	passthrough *passthroughRule // the rule that keeps it; see addExtra
+	slot        int              // for a leftover, the slot of its key, if the key has one
+	isLeftover  bool             // a key-value pair that is written only if no field consumed it verbatim
 	name, value span
 }
 
@@ -89,7 +89,7 @@ func (ps *parseState) setSlot(slot int, s span) {
 }
 
 // addExtra records a member that a passthrough rule covers. Such a rule keeps all members under a path as event fields.
-// If the rule is nil, the member has no slot, and is recorded only while tracing.
+// The rule is nil for a member that the pack does not use at all. Such a member is recorded only while tracing.
 func (ps *parseState) addExtra(passthrough *passthroughRule, name []byte, s span) {
 	wanted := passthrough != nil || ps.explanation != nil
 	if !wanted || s.empty() || len(ps.extras) >= extrasMax {

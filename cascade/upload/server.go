@@ -20,26 +20,28 @@ import (
 // ServerConfig configures a Server. All fields except Tree, Away and Waits are required. The caller authorizes a peer
 // before it calls Serve.
 type ServerConfig struct {
-	Site   identity.Site // this site
-	Tree   *topology.Lineage
-	Ledger *ledger.Handle
-	Sealer journal.Sealer // encrypts incoming records with this site's key
+	Site   identity.Site     // this site
+	Tree   *topology.Lineage // the hierarchy of sites, which decides whose records a child may upload
+	Ledger *ledger.Handle    // the site's replicated state, to which records are committed
+	Sealer journal.Sealer    // encrypts incoming records with this site's key
 	Codec  *journal.Codec
 	Signer journal.Signer   // signs receipts for records, and grants (see Server)
 	Trust  journal.Verifier // verifies the signatures of sites below
 	Away   journal.Archive  // reads archived records; nil if nothing is ever archived
-	// Waits returns the reason why a child must hold back its records of a class, or "" if it may send them. A child
-	// must wait when this site has no space for more of its records. If Waits is nil, children never wait.
+	// Waits returns the reason why a child must hold back its records of a class, such as alerts, or "" if it may send
+	// them. A child must wait when this site has no space for more of its records. If Waits is nil, children never
+	// wait.
 	Waits  func(child identity.Site, class wire.Class) string
 	Logger *slog.Logger
 }
 
-// ServerStats holds a Server's counters since its creation.
+// ServerStats holds a Server's counters since its creation. A stream is a hash chain of records from one site, their
+// origin.
 type ServerStats struct {
 	Sessions  uint64 // served
 	Batches   uint64 // read
 	Records   uint64 // committed
-	Passed    uint64 // batches that changed nothing: duplicate, competing or out of order
+	Passed    uint64 // batches that changed nothing: duplicate, conflicting or out of order
 	Refused   uint64 // batches, streams or sessions refused
 	Malformed uint64 // frames or batches that failed validation
 	// Disputed counts the streams that were halted because their origin signed a head that conflicts with the one

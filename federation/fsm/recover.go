@@ -65,7 +65,8 @@ func openRecovered(path string, reg *registry) (s *store, asideReason, err error
 var errForeignCheckpoint = errors.New("the checkpoint belongs to another state")
 
 // rollBack restores the checkpoint's meta pages and returns the entries applied after the checkpoint. It changes
-// nothing if the redo file has no checkpoint, or one of a different state file.
+// nothing if the redo file has no checkpoint, or one of a different state file. The meta pages are bbolt's two root
+// pages, which commits write alternately.
 func rollBack(path string, redoData []byte) (logs []*raft.Log, err error) {
 	redo, err := decodeRedo(redoData)
 	// The redo file has no checkpoint, or cannot be decoded.
@@ -114,9 +115,9 @@ func lockState(file *os.File) error {
 	return errInUse
 }
 
-// belongsTo reports whether the checkpoint was taken from the state file that has these meta pages (bbolt's two root
-// pages, which commits write alternately). A damaged page could be one that we wrote, so only a page with a valid
-// checksum can prove that the file was replaced, or written by an earlier release.
+// belongsTo reports whether the checkpoint was taken from the state file that has these meta pages. A damaged page
+// could be one that we wrote, so only a page with a valid checksum can prove that the file was replaced, or written by
+// an earlier release.
 func (c *redoContent) belongsTo(metas *metaPages) bool {
 	var intact, recorded int
 	var newestTxID uint64

@@ -13,8 +13,9 @@ var askTheAdministrators = builtin.Text{
 }
 
 // administrationDescriptions describes the scenarios (correlation rules) that detect unusual remote administration, by
-// scenario name. Each proof rates neither host as compromised. It only records the remote execution, which becomes
-// evidence against the target if the source turns out to be compromised.
+// scenario name. The field proves holds the evidence of compromise that an alert provides. These scenarios rate neither
+// host as compromised. They only record the remote execution, which becomes evidence against the target if the source
+// turns out to be compromised.
 var administrationDescriptions = map[string]description{
 	"wmi-execution": {
 		category: "spreading", victim: alert.SideDestination, advice: askTheAdministrators,

@@ -146,7 +146,8 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 }
 
 // selectQuery returns the SQL statement that reads the next rows. If hasLowerBound is true, the statement takes the
-// lowest column value as a parameter.
+// lowest column value as a parameter. Consecutive queries overlap on purpose, because a row can become visible late.
+// The caller skips the rows that it has already read.
 func (c *Config) selectQuery(hasLowerBound bool) string {
 	openQuote := `"`
 	closeQuote := `"`

@@ -205,6 +205,7 @@ func (p *parser) readName(off int) ([]byte, int, bool) {
 			jumps++
 			if jumps > jumpsMax {
 				p.pointerLoop = true
+				// If the looping name has any labels, it also counts as having too many.
 				p.tooManyLabels = p.tooManyLabels || len(p.arena) > start
 				return p.arena[start:len(p.arena):len(p.arena)], endInMessage, true
 			}

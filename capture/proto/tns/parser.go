@@ -94,6 +94,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	if len(b) < minConnectBytes {
+		// Too few bytes have arrived to decide. Port reports whether either end uses 1521, Oracle's default port.
 		if p.Port(1521) && p.Dir == flow.ToServer {
 			return proto.Maybe
 		}
@@ -111,7 +112,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	if p.Dir == flow.ToClient {
-		return proto.Reversed
+		return proto.Reversed // only a client sends this packet, so the flow has client and server swapped
 	}
 	return proto.Yes
 }
@@ -120,6 +121,7 @@ func Recognise(p *proto.Probe) proto.Match {
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	done := 0
 	for {
+		// f.Bytes is the next packet, or nil if it is incomplete. f.Taken counts the bytes consumed in either case.
 		f, ok := p.frames.Next(dir, b[done:])
 		done += f.Taken
 		if !ok {

@@ -187,7 +187,7 @@ func alertOf(addr netip.Addr, assetChange asset.Change, registration *directory.
 		Indicator: assetChange.Port,
 		Msg:       describeChange(kind.title, ": ", assetChange),
 		Class:     "Asset change",
-		Grade:     kind.level,
+		Grade:     kind.level, // the alert's level, which would otherwise be derived from Severity
 		Severity:  int(kind.level),
 		Proto:     strings.ToUpper(transport),
 		Dst:       netip.AddrPortFrom(addr, port),

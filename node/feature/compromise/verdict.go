@@ -35,7 +35,8 @@ const (
 // IsClosed reports whether nothing remains to be done.
 func (s State) IsClosed() bool { return s == Cleaned || s == FalsePositive }
 
-// suspicionTTL is how long a suspicious finding counts after its last alert. It outlasts the longest public holiday.
+// suspicionTTL is how long a suspicious finding counts after its last alert. It outlasts the longest public holiday. A
+// finding summarises the alerts of one detection.
 const suspicionTTL = 14 * 24 * time.Hour
 
 // verdict is the conclusion about one host. Its certainty is empty if all suspicions have expired.
@@ -54,8 +55,8 @@ type verdict struct {
 	expires     time.Time // when the first of the grounds stops counting; zero for never
 }
 
-// ground is a finding that counts toward a verdict. A finding summarises the alerts of one detection, and belongs to an
-// entry, which is the record of one of the host's addresses or names.
+// ground is a finding that counts toward a verdict. A finding belongs to an entry, which is the record of one of the
+// host's addresses or names.
 type ground struct {
 	*finding
 	entry *entry
@@ -94,8 +95,9 @@ func compareTrueFirst(a, b bool) int {
 func (ix *index) evaluate(h *host, now time.Time) verdict {
 	var current, cleaned, dismissed []ground
 	var v verdict
-	wasConfirmed := false
+	wasConfirmed := false // the compromise had been confirmed when the host was marked as cleaned
 	for _, e := range h.entries {
+		// d holds the users' decisions on this entry. Marking it as cleaned covers its activity until d.cleanedUpTo.
 		d := ix.decisionsOn(e.id)
 		v.confirmed = v.confirmed || d.confirmedBy != ""
 		wasConfirmed = wasConfirmed || d.wasConfirmed
@@ -104,6 +106,7 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 			g.fromCompromised = g.isRemoteExecution() && ix.wasCompromised(g.PeerID, g.First)
 			switch {
 			case g.Strength == evidence.None && !g.fromCompromised: // no sign of compromise, so ignore it
+			// A user has marked the finding, or each of its listed alert groups, as a false positive.
 			case slices.Contains(d.falseFindings, g.Key), ix.areAllFalse(g.Groups):
 				dismissed = append(dismissed, g)
 			case !g.Last.After(d.cleanedUpTo):

@@ -14,9 +14,9 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// Row is the summary of a host in a list. The state "loose" means that the host should be isolated, but the isolation
-// failed or was ended on the host. A host's findings are the results of its agent's scan, and the baseline is the set
-// of configuration checks that the agent runs.
+// Row is the summary of a host in a list. The state "waiting" means that its agent has not reported yet. "loose" means
+// that the host should be isolated, but the isolation failed or was ended on the host. A host's findings are the
+// results of its agent's scan, and the baseline is the set of configuration checks that the agent runs.
 type Row struct {
 	Name  string `json:"name"`
 	Group string `json:"group,omitempty"`
@@ -41,6 +41,9 @@ type Row struct {
 
 // rowOf summarizes a host from its enrolment record m and its reported status s. In each of s.MissingUpdates,
 // Programs names running programs that still use the vulnerable code.
+//
+// s.RemoteAddress is the address from which the host connects. s.Address is the same, but is set only if the host
+// reports it as its own. s.ClaimedAddress is the first address that the host reports.
 func rowOf(m *Member, s *Status) Row {
 	r := Row{
 		Name:              m.ID,
@@ -130,7 +133,8 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 
 // Host holds all details of one host. From is the address from which the site sees the host connect. Revoked is the
 // reason if the host was revoked. Isolation is set while the host is ordered to be isolated. Libraries lists the files
-// of signatures that the site has sent to the host's agent.
+// of signatures that the site has sent to the host's agent. Key is the fingerprint of the host's key, which after
+// KeyUntil is valid only for its own renewal.
 type Host struct {
 	Row
 	From           string                   `json:"from,omitempty" doc:"the address that the site sees"`

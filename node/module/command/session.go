@@ -51,6 +51,7 @@ func (e Env) Begin(ctx context.Context, name string) Env {
 		shape: outputShape{list: verb == "list", stream: verb == "tail"},
 	}
 	e.session = s
+	// Tests set e.Terminal to have all three streams treated as a terminal.
 	onTerminal := e.Terminal || terminal.IsTerminal(e.Stdout)
 	if onTerminal {
 		s.stdout = &escapingWriter{out: e.Stdout}
@@ -156,8 +157,8 @@ func (e Env) Notef(format string, args ...any) {
 // Progress returns a progress indicator on standard error.
 func (e Env) Progress() *terminal.Progress { return terminal.NewProgress(e.Stderr) }
 
-// TranslatingWriter wraps w, typically a buffer. Tables and PrintPairs translate the output that they write to the
-// result, as they do for Stdout.
+// TranslatingWriter wraps w, typically a buffer. Tables and PrintPairs translate their output when they write to
+// the returned writer, as they do for Stdout.
 func (e Env) TranslatingWriter(w io.Writer) io.Writer {
 	if e.session == nil {
 		return w

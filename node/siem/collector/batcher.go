@@ -75,7 +75,7 @@ func (w *worker) processFields(from *logs.Sender, fill func(*event.Event) error)
 		w.raw = append(w.raw, e.Raw(f)...)
 	}
 	if w.c.cfg.Forward {
-		w.reader.Convert(from, e)
+		w.reader.Convert(from, e) // converts the original line to UTF-8, without parsing it
 		return w.countAndAdd(from, len(w.raw), now)
 	}
 	result := logread.Unparsed

@@ -33,7 +33,7 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 	if err != nil {
 		return api.OwnAlerts{}, err
 	}
-	upToDate := in.awaitUpdate(ctx)
+	upToDate := in.awaitUpdate(ctx) // false if the index has not caught up with the committed alerts in time
 	ownership, err := in.cfg.Ownership()
 	if err != nil {
 		return api.OwnAlerts{}, err
@@ -54,6 +54,7 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 	// The store keeps one list of alerts for each owner. If the directory has changed since the lists were built, a
 	// list may hold alerts that now belong to another owner.
 	outdated := !ownership.Equal(in.store.ownership)
+	// in.incomplete means that the last update of the index could not read everything.
 	page.Partial = !upToDate || outdated || in.incomplete
 
 	search := parseSearch(q.Search)

@@ -56,6 +56,7 @@ func (s *Store) Import(r io.Reader) (ownCounts map[string]int, err error) {
 			break
 		}
 		if updateErr := s.update(func(t tables) ([]entry, error) {
+			// Return no changed entries, because there are no watchers to notify.
 			return nil, s.importPage(t, page, ownCounts)
 		}); updateErr != nil {
 			return ownCounts, updateErr

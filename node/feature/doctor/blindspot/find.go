@@ -74,6 +74,7 @@ func Find(f Facts) []api.BlindSpot {
 	list = append(list, f.senderClockSpots()...)
 	for _, c := range f.Capture {
 		list = append(list, f.lossSpots(c)...)
+		// Recent lists the faults recently found in the traffic that is mirrored to this source.
 		list = append(list, mirrorSpots(c.Name, f.Health[c.Name].Recent)...)
 	}
 	return sortBySeverity(append(list, f.notificationSpots()...))
@@ -284,6 +285,7 @@ func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 	case in.State == "failed":
 		s.Detail = wordingf("输入未运行：%s", "the input does not run: %s", errors.New(in.Error))
 		s.Advice = wordingf("检查该输入的地址、端口或路径", "check this input's address, port or path")
+	// "standby" means that another node runs the input.
 	case in.State == "done" || in.State == "standby" || f.Now.Sub(f.Started) < firstPacketTimeout:
 		return s, false
 	case in.Lines == 0:

@@ -45,6 +45,7 @@ func handleIntel[I, O any, D api.Declaration[I, O]](
 	declared D,
 	f func(context.Context, *threatintel.Service, *I) (O, error),
 ) {
+	// HandleStored also converts the errors of the document store into API errors.
 	api.HandleStored(r, "intel", declared, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, svc, in)
 		if errors.Is(err, threatintel.ErrFeed) {

@@ -90,7 +90,8 @@ var AcceptWebsite = api.Endpoint[AcceptWebsiteInput, struct{}]{
 	Summary: "Call a change of a website harmless",
 }
 
-// EvaluateURL makes the node open a URL in its sandboxed browser, and returns the verdict.
+// EvaluateURL makes the node open a URL in its sandboxed browser, and returns the verdict. It is ReadOnly because it
+// changes nothing, although it is a POST.
 var EvaluateURL = api.Endpoint[api.Body[URLQuery], checks.Evaluation]{
 	Method:      "POST",
 	Path:        RouteEvaluateURL,

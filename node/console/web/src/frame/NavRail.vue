@@ -11,7 +11,8 @@ import { homePath } from '../router'
 
 /**
  * The navigation rail: the entries of the user's menu, with counts of waiting items. On a phone it is a bottom bar
- * that shows the first five entries until it is expanded.
+ * that shows the first five entries until it is expanded. Each entry holds one or more sections, and `route.meta.rail`
+ * names the section of the current page.
  */
 const { t } = useI18n()
 const route = useRoute()

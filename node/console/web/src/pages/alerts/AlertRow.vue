@@ -35,6 +35,7 @@ const { group: g, foldedGroups } = defineProps<{
   columns: string[]
   selected: boolean
 }>()
+// With `upTo` (a shift-click), the selection extends to this row.
 defineEmits<{ open: []; select: [upTo: boolean]; unfold: [] }>()
 const { t } = useI18n()
 /** The number of sites on the alert's path, for the delivery column ("road"). */

@@ -12,7 +12,8 @@ import { categoryLabel, translateValue } from '../../words/node'
 
 /**
  * The filters of the alert list: a text search, and the values of some fields with their counts. `narrowed` is true if
- * any filter other than the scope and the time range is set.
+ * any filter other than the scope and the time range is set. The event `leave` asks the page to move the focus from the
+ * search field to the list. The state 'taken' means claimed by a user, and 'handed' handed over but not yet claimed.
  */
 const { counts = {} } = defineProps<{ counts?: Schemas['TriageListing']['facets'] }>()
 const emit = defineEmits<{ leave: [] }>()

@@ -24,14 +24,16 @@ export const threatTypes = [
 
 export const submitDecision = (body: Schemas['IntelDecision']) => unwrap(client.POST('/api/v1/intel', { body }))
 export const indicatorLink = (key: string) => ({ path: '/intel', query: { key } })
-/** Returns an indicator's value: its key without the prefix that names its kind. */
+/** Returns an indicator's value: its key without the prefix that names its kind, such as "ip:" or "ip:port:". */
 export const indicatorValue = (key: string) => key.replace(/^\w+:(port:)?/, '')
 export const trimmed = (texts: string[] = []) => texts.map((text) => text.trim()).filter(Boolean)
 export const shareIndicator = (body: Schemas['IntelShare']) => unwrap(client.POST('/api/v1/intel/shared', { body }))
 
 /**
  * Returns the display name of an intelligence source of a site. Three names are reserved: "hand" for indicators entered
- * by hand, "@adopted" for those that the site has adopted, and "@unconfirmed" for those adopted for alerts only.
+ * by hand, and two for indicators that the site has accepted from the sites below it. Those in "@adopted" were accepted
+ * by an analyst or reported by independent sites. Those in "@unconfirmed" were reported by only one site, so they may
+ * raise alerts but must not trigger a block.
  */
 export function sourceName(site: string, name: string): string {
   if (name === '@adopted' || name === '@unconfirmed')

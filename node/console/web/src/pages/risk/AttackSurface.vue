@@ -52,7 +52,8 @@ const asset = computed(() => data.value?.rows.find((a) => assetKey(a) === select
 /** Returns the label of a value of the `only` filter. The value is an input of the posture score, or a mark. */
 const filterLabelOf = (only: string) =>
   t([`posture.factor.${only}`, `risk.mark.${only}`].find((key) => te(key)) ?? 'risk.all')
-// A link can set a filter that has no button of its own, so the current value is always included.
+// 'targeted' selects the assets that are both attacked and vulnerable. A link can set a filter that has no button of
+// its own, so the current value is always included.
 const options = computed(() =>
   [...new Set(['', 'important', 'exposed', 'targeted', 'unregistered', filter.only])].map((value) => ({
     value,
@@ -179,6 +180,7 @@ const worstLevelOf = (a: Asset) => a.levels.findIndex(Boolean) + 1
           <span v-if="s.exposed" class="note">{{ t('risk.mark.exposed') }}</span>
         </p>
       </ContentSection>
+      <!-- A machine with several addresses may have its vulnerabilities recorded under another than asset.host. -->
       <HostVulnerabilities :site="asset.site" :host="asset.worst?.host ?? asset.host" />
     </template>
   </SplitView>
