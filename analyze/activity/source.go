@@ -115,6 +115,8 @@ type deriver struct {
 // renaming does not change.
 type actor struct{ program, path, parent, original string }
 
+// wants reports whether an activity of one of the categories is wanted and the list has room for it. If d.wanted
+// includes the category Any, all activities are wanted.
 func (d *deriver) wants(categories Category) bool {
 	return d.wanted&(categories|Any) != 0 && len(d.list) < d.limit
 }

@@ -26,7 +26,8 @@ const (
 
 const (
 	// beaconKeyShares is the weight of a beacon step when the limit on tracked keys is divided among the steps of all
-	// scenarios. Other steps have the weight 1. A beacon step needs more keys, because most traffic creates one.
+	// scenarios. A step groups its events by a key, and keeps a gauge (an accumulator of events) for each key. Other
+	// steps have the weight 1. A beacon step needs more keys, because most traffic creates one.
 	beaconKeyShares = 4
 	// maxCommonDomains limits how many domains one scenario document may declare common. Calls to a common domain are
 	// ignored, unless the server's certificate is self-signed or for another name.
@@ -41,6 +42,7 @@ const (
 type beaconGauge struct{ series beacon.Series }
 
 func (g *beaconGauge) add(st *step, view *eventView) *reason {
+	// LearnDays is the number of days after which the census knows the site's usual servers.
 	finding := g.series.Add(&view.call, view.census, st.limits.LearnDays)
 	if finding == nil {
 		return nil
@@ -74,7 +76,9 @@ func labelCalls(points []beacon.Point) map[string]string {
 // readCall stores the event's call in view, if the step has a beacon gauge. It returns false if the step should ignore
 // the event. That includes calls to common servers, so that the step does not track a key for them.
 func (as *activeStep) readCall(view *eventView) bool {
+	// An empty Server means that no call has been read. calledServer then uses the event's own fields.
 	view.call.Server = ""
+	// as.calls turns events into calls. Only a step with a beacon gauge has it.
 	if as.calls == nil {
 		return true
 	}
@@ -93,6 +97,7 @@ func (as *activeStep) readCall(view *eventView) bool {
 
 // isParsedFlow reports whether the event is a flow of a known protocol that has no TLS handshake.
 func isParsedFlow(view *eventView) bool {
+	// A flow is recognized by its packet count.
 	if view.Find(event.SourcePackets) == nil {
 		return false
 	}

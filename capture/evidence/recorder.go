@@ -90,7 +90,9 @@ type Recorder struct {
 	openCuts     map[uint64][]*cut // by flow ID
 	openCount    int               // number of open cuts
 	nextDeadline time.Time         // earliest end or early write of an open cut
-	longQuota    quota             // limits the long cuts; drafts (see Draft) do not count
+	// longQuota limits the long cuts; drafts (see Draft) do not count. Above its limit, a quota has a reserve for rules
+	// and sources that have used little of it. More severe alerts may use more of that reserve.
+	longQuota quota
 
 	shortQuota       quota // limits the short cuts in the interval that ends at shortIntervalEnd
 	shortIntervalEnd time.Time
@@ -264,6 +266,7 @@ func (r *Recorder) joinOpenCut(req *Request) string {
 	o := req.origin()
 	for _, c := range r.openCuts[req.FlowID] {
 		sameRule := req.Rule != 0 && c.rule == req.Rule
+		// effective treats an unset level as Medium.
 		severeEnough := c.file.level.effective() <= o.level.effective()
 		if sameRule && !c.draft && c.file.group == o.group && severeEnough {
 			c.addComment(req.Comment)
@@ -282,7 +285,8 @@ func (r *Recorder) admit(req *Request) (isLong, ok bool) {
 	isLong = r.longQuota.admits(o, 1)
 	ok = isLong
 	if !isLong {
-		// Start a new interval of the short quota if the last one has ended, or if there has been none.
+		// Start a new interval of the short quota if the last one has ended, or if there has been none. In that case
+		// the quota is still the zero value, whose map is nil.
 		if !req.Time.Before(r.shortIntervalEnd) || r.shortQuota.usedByHolder == nil {
 			r.shortQuota = newQuota(int64(r.limits.Short))
 			r.shortIntervalEnd = req.Time.Add(r.limits.After)
@@ -294,6 +298,7 @@ func (r *Recorder) admit(req *Request) (isLong, ok bool) {
 			r.stats.refused.Add(1)
 		}
 	}
+	// The store notes that the file is pending, or that the alert gets none because there are too many cuts.
 	r.store.recordAdmission(req.ID, ok)
 	return isLong, ok
 }

@@ -55,6 +55,7 @@ func Complete(e *event.Event) {
 	if e.Find(event.ProcessParentPid) == nil {
 		if parent := eventData("ProcessId"); strings.HasPrefix(parent, "0x") || eventData("NewProcessId") != "" {
 			e.Remove(event.ProcessPid)
+			// ProcessPid was the only field that held ProcessId, so keep the value under its Windows name as well.
 			e.Str(e.Name(dataPrefix+"ProcessId"), parent)
 			addPID(e, event.ProcessParentPid, parent)
 			addPID(e, event.ProcessPid, eventData("NewProcessId"))

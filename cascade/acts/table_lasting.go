@@ -28,7 +28,8 @@ func LastingKinds() []uint16 {
 	return []uint16{KindAppendLasting, KindAcceptLasting, KindAcknowledged, KindRelease}
 }
 
-// Limits of a lasting log, the log that a [LastingTable] stores. Quotas are counted in units of quotaUnitBytes.
+// Limits of a lasting log, the log that a [LastingTable] stores. Quotas are counted in units of quotaUnitBytes. Each
+// act has a topic, and a Local topic is one that begins with the prefix Local.
 const (
 	lastingActsMax  = 10_000    // acts of this site per case
 	quotaUnitBytes  = 128 << 20 // this site's replicated acts have a quota of one unit
@@ -58,8 +59,8 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("acts: %w", err)
 	}
 	b := tx.Bucket()
-	// The body's Via names the site that the command came from. Its Reached is a log position: in this site's log for
-	// KindAcknowledged, and in the neighbour's log for KindAcceptLasting.
+	// The body's Via names the site that the command came from, which is this site for acts made here. Its Reached is a
+	// log position: in this site's log for KindAcknowledged, and in the neighbour's log for KindAcceptLasting.
 	madeHere := c.Kind == KindAppendLasting
 	var err error
 	switch {

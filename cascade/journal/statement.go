@@ -18,8 +18,8 @@ import (
 //
 // A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. The
 // type Lane, and its alias Stream, identify a stream. A class is a kind of record, such as alerts or incidents. An
-// epoch is a period of a site's history; a restore begins a new one. A head is the hash of a chain up to a sequence
-// number.
+// epoch is a numbered period of a site's history; a restore begins a new one. An epoch ID is a hash that distinguishes
+// two epochs with the same number. A head is the hash of a chain up to a sequence number.
 const (
 	StatementGrant   byte = 1 // a grant: the parent recognizes this epoch of a child; Head is the epoch ID
 	StatementHead    byte = 2 // a signed head: the origin had this head at this sequence number

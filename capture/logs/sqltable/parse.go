@@ -48,7 +48,8 @@ func (w *watermark) advance(next any) {
 }
 
 // lowerBound returns the value at which the next query starts. For times and numbers, it lies somewhat below the
-// watermark, so that consecutive queries overlap.
+// watermark, so that consecutive queries overlap. A row can become visible later than rows with higher values, and
+// would otherwise be missed.
 func (w *watermark) lowerBound() any {
 	switch {
 	case !w.Time.IsZero():

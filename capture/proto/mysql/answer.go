@@ -39,10 +39,10 @@ func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdic
 		return proto.Continue // no command is waiting, so the command's packet was not captured
 	}
 	t := p.unanswered[0]
-	t.Answering = true
+	t.Answering = true // the response has begun
 	// Cut reports whether the packet was too long to be kept whole.
 	finished := p.handleResponsePacket(c, t, body, f.Cut())
-	t.Touch(flow.ToClient)
+	t.Touch(flow.ToClient) // marks the response as changed, so that it is inspected again
 	if finished {
 		p.unanswered = append(p.unanswered[:0], p.unanswered[1:]...)
 		p.finish(t)

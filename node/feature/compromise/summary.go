@@ -23,6 +23,9 @@ const (
 
 // HostSummary counts the compromised and suspect hosts of a scope, which is a site with or without the sites below it.
 // It names no host and no person.
+//
+// A host's verdict has a certainty, which rises from Suspect through HighlySuspect to Compromised, and a state. An open
+// host has not been dealt with yet. A contained host is not closed: only cleaned hosts and false positives are.
 type HostSummary struct {
 	Counts    HostCounts     `json:"counts"`
 	Kinds     []ThreatCount  `json:"kinds" doc:"compromised hosts by the kind of their first threat, the most frequent first"`

@@ -49,7 +49,7 @@ func (r *Refusal) Unwrap() error { return r.Kind }
 // Config configures an Enforcer.
 type Config struct {
 	Mode       string // config.EnforceOff or config.EnforceNftables
-	Namespace  string // config.NamespaceHost or config.NamespacePrivate
+	Namespace  string // config.NamespaceHost, or config.NamespacePrivate for a new, empty network namespace
 	Site, Node string // name this node in error messages
 	Logger     *slog.Logger
 
@@ -111,7 +111,7 @@ var errNoTable = errors.New("table inet " + TableName + " is not there")
 // Enforcer applies block lists to the kernel, one list at a time.
 //
 // An outage is damage to the table that has not been repaired yet. inspectLocked reads the table back, and begins an
-// outage if the table is not as it was written.
+// outage if the table is not as it was written. An outage is reported as a gap only if the table held blocks.
 type Enforcer struct {
 	cfg  Config
 	open func(namespace string) (kernel, error)

@@ -70,7 +70,8 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	// the site.
 	entry := doc.Place(site)
 	// TopologyVersion is the version of the topology document that the site holds. MoveError is the reason why the site
-	// has not moved to the parent that the document assigns to it.
+	// has not moved to the parent that the document assigns to it. Key is the fingerprint of the site's key. Probe
+	// marks a site that only monitors, and TooOld a site whose release is too old to deliver records.
 	out := api.TopologySite{
 		Site:            s.GetSite(),
 		Name:            s.GetName(),
@@ -90,7 +91,8 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	}
 	if entry.Parent != "" {
 		out.Place = &entry
-		// Role is the role that the document gives to the site's present parent.
+		// Role is the capacity in which the document lets the present parent serve this site: for example, as its
+		// assigned parent, as the next parent to which it is moving, or as a backup.
 		out.Role = doc.RoleOf(identity.Site(s.GetParent()), site)
 	}
 	if s.GetSince() != 0 {

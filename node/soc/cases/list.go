@@ -198,6 +198,8 @@ func (e *Engine) walk(
 	if !f.To.IsZero() {
 		before = min(before, sortKeyAt(f.To))
 	}
+	// Registers, the lists of records that the emergency plan requires a site to keep, are stored as cases but are not
+	// listed here.
 	wanted := func(r *Row) bool {
 		return r != nil && r.Kind != KindRegister && e.canSee(who, r) && f.matches(r, e.Lineage)
 	}
@@ -351,7 +353,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 		if err != nil {
 			return nil, err
 		}
-		// clocksOf keeps only the clocks that the caller may see.
+		// clocksOf keeps only the clocks that the caller may see. An optional clock is for an action that is allowed
+		// but not required.
 		for _, clock := range c.clocksOf(who, c.allDeadlines()) {
 			if clock.isOpen() && !clock.Optional {
 				list = append(list, Due{Case: r.redactFor(who), Clock: clock.Clock})
@@ -366,8 +369,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 // no violation, because it was sent in time and only arrived late.
 func (s *ReportingStats) violations() int { return s.Late + s.Missing + s.False + s.Withheld }
 
-// ReportingStats summarizes how offices and units have reported the matching incidents, ordered by most violations
-// first.
+// ReportingStats summarizes how government bodies and units have reported the matching incidents, ordered by most
+// violations first.
 func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]ReportingStats, error) {
 	list := []ReportingStats{}
 	indexOf := map[receiverKey]int{}

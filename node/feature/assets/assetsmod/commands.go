@@ -29,6 +29,12 @@ func assetListCommand() command.Command {
 important, cii, overdue or unapproved.
 
     fengsui asset list 3389/tcp --only shadow`, func(f *command.Flags) command.Action {
+			// Some values of --only need explaining:
+			//   - "unclaimed" assets belong to no unit (organisation) or are not registered.
+			//   - "shadow" assets offer services but are not registered; "unseen" ones are registered but not found.
+			//   - "cii" is critical information infrastructure.
+			//   - "overdue" assets have an entry that has not been changed or reviewed for a month.
+			//   - "unapproved" assets have no valid record in the site's list of machines admitted to its network.
 			only := f.String("only", "", "which assets")
 			zone := f.String("zone", "", "of the network")
 			site := f.String("site", "", "a site below")

@@ -34,6 +34,7 @@ type Module struct {
 	*module.Host
 	tree *tree.Tree
 
+	// Reporter records the state of each policy on this node, such as applied or refused, for the policy's issuer.
 	Reporter *issue.Reporter
 
 	// These fields are set once all modules are open. Applier runs the builders. Reconciler keeps the site's policies
@@ -174,6 +175,7 @@ func (m *Module) Coverage() (*coverage.Index, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The runner of dry runs has the options with which signatures are compiled, including the current home network.
 	options := m.Hooks.Trials.CurrentOptions()
 	cfg.Site = m.Site.String()
 	cfg.HomeNet = options.HomeNet
@@ -249,6 +251,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 			return api.Policy{}, err
 		}
 	}
+	// Refuse a version that removes half or more of the policy's entries, unless the request confirms the removal.
 	if err := m.Editor.CheckShrink(r); err != nil {
 		return api.Policy{}, err
 	}
@@ -291,6 +294,8 @@ func (m *Module) PolicyStatus(ctx context.Context, issuer, kind, name string) (a
 func (m *Module) Rollouts() *rollout.Service { return m.rollouts }
 
 func (m *Module) newRolloutService() *rollout.Service {
+	// Departed identifies the nodes that have left the tree of sites. Committed is called after each write to the
+	// ledger. It waits until this node has applied the write, or converts the write's error for an API caller.
 	return &rollout.Service{
 		Site:          m.Site,
 		Tree:          &m.Lineage,

@@ -32,6 +32,8 @@ func directoryListCommand() command.Command {
 
     fengsui directory list assets 教育局 --only important`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "a site below")
+			// "cii" is critical information infrastructure. An "unclaimed" asset belongs to no unit, and an "overdue"
+			// one has not been checked for a month.
 			only := f.String("only", "", "which assets")
 			limit := f.Int("limit", 100, "how many assets")
 			return func(ctx context.Context, c *api.Client) error {
@@ -82,7 +84,7 @@ func directoryRolesCommand() command.Command {
 }
 
 // importEntries imports a table of the kind that the first argument names, and prints the result. It fails if any row
-// is invalid.
+// is invalid. request.Typed marks a single entry from the command line, as opposed to a file.
 func importEntries(ctx context.Context, f *command.Flags, c *api.Client, request TableImport) error {
 	result, err := ImportEntries(f.Args[0]).Call(ctx, c, api.BodyOf(request))
 	summarize := func(result directory.Imported) string {
@@ -477,6 +479,8 @@ func notifyListCommand() command.Command {
 		`"accepted" means that the gateway took the message; "confirmed" means that a person acknowledged it.
 
     fengsui notify list --only troubled`, func(f *command.Flags) command.Action {
+			// "calling" selects the notifications that wait for a confirmation. The second value of --only selects
+			// those that failed, went unanswered or had no recipient.
 			only := f.String("only", "", "which")
 			limit := f.Int("limit", 20, "how many")
 			f.Rows("notices")

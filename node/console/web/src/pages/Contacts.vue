@@ -23,7 +23,8 @@ import ImportExport from './dispatch/ImportExport.vue'
  * The directory of units (organisations) and persons. The side panel shows who holds each role of the emergency plan.
  *
  * Each unit registers a leader and a responder with the sites above. A person's `filed` says which of the two the
- * person is, and `data.unfiled` lists the units that lack one.
+ * person is, and `data.unfiled` lists the units that lack one. A unit with a `parent` is a department of that parent,
+ * and needs neither.
  */
 type Unit = Schemas['DirectoryUnit']
 type Person = Schemas['DirectoryPerson']
@@ -79,7 +80,7 @@ const fields = computed((): Record<typeof kind.value, Field[]> => {
       { name: 'parent', options: unitOptions.value },
       rolesField,
       { name: 'networks', type: 'list', example: '10.20.0.0/16' },
-      { name: 'group' },
+      { name: 'group' }, // a group of user accounts, whose members count as people of the unit
     ],
     persons: [
       nameField,
@@ -88,7 +89,7 @@ const fields = computed((): Record<typeof kind.value, Field[]> => {
       { name: 'filed', options: optionsOf('contacts.registered_as', ['leader', 'responder']) },
       { name: 'phone', type: 'tel' },
       { name: 'mail', type: 'email' },
-      { name: 'account' },
+      { name: 'account' }, // the name with which the person logs in to this platform
       { name: 'language', options: optionsOf('contacts.language', ['zh', 'en']) },
       rolesField,
       { name: 'logins', type: 'list', example: 'benefits:li.na' }, // in business systems, as system:account

@@ -55,9 +55,9 @@ const shortcuts = {
   close: 'Esc',
   filter: '/',
   hold: '.',
-  table: 'T',
+  table: 'T', // shows graphs as tables
   undo: 'Z',
-  sibling: '[ ]',
+  sibling: '[ ]', // goes to the previous or next site with the same parent
 }
 const exampleQueries = {
   word: 'actuator',
@@ -101,6 +101,7 @@ const exampleQueries = {
       <dd>{{ t('help.legend.site') }}</dd>
       <dt><PlaceMarker state="well" :critical="2" :size="9" /></dt>
       <dd>{{ t('help.legend.critical_ring') }}</dd>
+      <!-- This equation accounts for every record. Records are "shed" (dropped) when disk space runs low. -->
       <dt>
         {{ t('reconciliation.produced') }} = {{ t('reconciliation.delivered') }} + {{ t('reconciliation.shed') }} +
         {{ t('reconciliation.pending') }}

@@ -146,6 +146,7 @@ const downloadPolicy = () =>
           </button>
         </div>
       </div>
+      <!-- `status.notice` warns that nodes hold versions of the policy that this site does not know. -->
       <ErrorMessage :text="error || downloadError || status?.notice || ''" />
       <template v-if="policy">
         <p class="second">
@@ -182,6 +183,7 @@ const downloadPolicy = () =>
       </ContentSection>
       <template #side>
         <LaggingSites :sites="sites" />
+        <!-- The gate is the set of limits that each wave of sites must meet before the rollout continues. -->
         <RolloutGate v-if="policy.rollout" :policy="policy" :rollout="policy.rollout" />
         <ContentSection :title="t('policies.speed')">
           <dl>
@@ -208,6 +210,7 @@ const downloadPolicy = () =>
         </ContentSection>
       </template>
     </SplitView>
+    <!-- With `after`, the dialog issues the next version of that policy. -->
     <IssuePolicyDialog v-if="openDialog === 'issue'" :after="policy" @done="closeDialogAndReload" />
     <RollbackDialog
       v-if="openDialog === 'rollback' && policy && changes"

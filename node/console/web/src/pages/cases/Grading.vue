@@ -55,6 +55,7 @@ const yesOrNo = [
       </select>
     </label>
   </div>
+  <!-- A checklist helps to answer one fact: ticking any of its items sets that fact's answer. -->
   <Checklist v-for="list in checklistsFor(words.facts)" :key="list.name" v-model="answers[list.fact]" :list />
   <div v-if="advice?.level" class="advice case-item" role="status">
     <LevelFlag :level="advice.level.rank" />
