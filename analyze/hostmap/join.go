@@ -109,7 +109,7 @@ func (t *Table) buildHost(members []*holder) {
 	built := &host{Host: Host{Address: members[len(members)-1].address}}
 	for _, h := range members {
 		// The host's key is the smallest key of its holders. It thus does not depend on their order, which each renewal
-		// of a DHCP lease may change.
+		// of a DHCP lease may change. h.since is when the holder's period began, and a renewal does not move it.
 		key := addressKey(h.address, h.since)
 		if built.Key == "" || key < built.Key {
 			built.Key = key
@@ -162,6 +162,7 @@ func latestLinks(holders []*holder) []HostLink {
 func (t *Table) chooseOwner(name string) {
 	var owner nameOwner
 	for h := range t.byName[name] {
+		// trustIn returns the rank of the source that gave h this name.
 		switch trust := h.trustIn(name); {
 		case t.hasPassedOn(h, name): // h does not compete for the name
 		case trust > owner.trust:

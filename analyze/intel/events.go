@@ -45,7 +45,7 @@ func Places() []Place {
 }
 
 // At looks up the value that the event e has in the field p. It passes each indicator that matches to s.Found. The
-// methods Addr, Request, Name and Text do the lookup for an address, a URL, a host name and any other value.
+// methods Addr, seekHTTP, Name and Text do the lookup for an address, a URL, a host name and any other value.
 func (s *Seeker) At(p Place, e *event.Event) {
 	f := e.Find(p.Field)
 	if f == nil {

@@ -58,7 +58,8 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 	case rule.Exists:
 		return ev.isNonEmpty(i)
 	case rule.Regex:
-		// Searching for the literals is much faster than the expression, and rules out most values.
+		// Every matching value contains one of a.literals. Searching for them is much faster than running the
+		// expression, and rules out most values.
 		if a.literals != nil && !containsAny(ev.lowercaseValue(i), a.literals) {
 			return false
 		}
@@ -68,6 +69,7 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 		v := e.Address(f)
 		return v.IsValid() && t.Network.Contains(v.Unmap().WithZone(""))
 	case rule.Number:
+		// Holds compares float64 values. HoldsExactly also distinguishes integers that are too large for a float64.
 		n, ok := ev.number(i)
 		return ok && t.Order.HoldsExactly(n, t.Value)
 	case rule.TimePart:
@@ -154,6 +156,7 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 }
 
 // number reads field i as a number. A text field is parsed as decimal, or as hexadecimal if it begins with 0x.
+// rule.Signed and rule.Whole convert a signed and an unsigned integer without loss of precision.
 func (ev *Evaluator) number(i int32) (rule.Exact, bool) {
 	e, f := ev.field(i)
 	switch f.Type() {

@@ -161,6 +161,7 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 	explanation := f.explanation(request)
 	zh := []string{explanation.ZH}
 	en := []string{explanation.EN}
+	// Request smuggling lies in how the headers give the request's length, so it has no payload to quote.
 	if f.excerpt != "" && f.Class != syntax.Smuggling {
 		zh = append(zh, "攻击内容："+f.excerpt)
 		en = append(en, alert.PayloadPrefix+f.excerpt)

@@ -86,7 +86,8 @@ func (s *session) handlePage(page *wire.AnswerPage) {
 func (s *session) ask(ctx context.Context, q *wire.Query) *partialResult {
 	p := newPartialResult(q)
 	sentAt := time.Now()
-	// The circuit breaker skips a peer that left the latest queries unanswered.
+	// The circuit breaker skips a peer that left the latest queries unanswered. Its sites get the status wire.Late, as
+	// if they had missed this query's deadline too.
 	if !s.breaker.allow(sentAt) {
 		return p.end(wire.Late, wire.CodeBusy,
 			"not asked: it left the last questions unanswered, and is tried again every "+breakerCooldown.String())

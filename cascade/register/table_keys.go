@@ -19,12 +19,13 @@ const minKeyChangeInterval = 24 * time.Hour
 // applyKeys replaces the keys that the site's nodes share. It uses optimistic locking on Number, so the first of two
 // concurrent changes wins.
 func applyKeys(b *bbolt.Bucket, _ time.Time, k *wire.SiteKeys) (*wire.Outcome, error) {
+	// SiteKey is the fingerprint of the site authority's key, and Chain holds that key's certificates.
 	if len(k.GetSiteKey()) != wire.DigestBytes || len(k.Wrapped) == 0 || len(k.Wrapped) > wire.SiteNodesMax ||
 		len(k.Chain) > wire.ChainCertsMax {
 		return nil, fmt.Errorf("site keys: %d nodes, key of %d bytes, %d certificates", len(k.GetWrapped()),
 			len(k.GetSiteKey()), len(k.GetChain()))
 	}
-	// Wrapped has one element for each node: the shared secrets, encrypted for that node.
+	// Wrapped has one element for each node: the fingerprint of its key, and the shared secrets encrypted for it.
 	for _, w := range k.Wrapped {
 		if w.Node == "" || len(w.Key) != wire.DigestBytes || len(w.Secrets) == 0 ||
 			len(w.Secrets) > wire.SecretsBytesMax {
@@ -72,7 +73,7 @@ func applyRenew(b *bbolt.Bucket, at time.Time, cmd *wire.CommandRenew) (*wire.Ou
 	case keyChanges:
 		m.Previous = m.Key
 		m.Key = cmd.Next
-		m.Request = cmd.Request
+		m.Request = cmd.Request // the certificate request for the new key
 		m.Changed = at.UnixNano()
 		m.Reason = "" // may hold the refusal of an earlier attempt
 	}

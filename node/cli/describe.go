@@ -95,6 +95,7 @@ func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
 
 // fullHelp returns a command's --help output without the first line, which is its summary.
 func fullHelp(ctx context.Context, c command.Command, lang string) string {
+	// Begin prepares the Env for running the named command.
 	e := command.Env{
 		Stdin:   strings.NewReader(""),
 		Stdout:  io.Discard,
@@ -102,6 +103,7 @@ func fullHelp(ctx context.Context, c command.Command, lang string) string {
 		Environ: []string{config.EnvLanguage + "=" + lang},
 	}.Begin(ctx, c.Name)
 	_, text, _ := strings.Cut(commandHelp(e, c), "\n\n")
+	// A command answers --help with a HelpRequest error, whose More is extra text to print after the help.
 	var helpRequest command.HelpRequest
 	if errors.As(c.Run(ctx, e, []string{"--help"}), &helpRequest) && helpRequest.More != "" {
 		text += "\n" + helpRequest.More

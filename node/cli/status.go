@@ -29,7 +29,7 @@ func nodeStatusCommand() command.Command {
 func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	watch := f.Bool("watch", false, "go on until interrupted")
-	// With --watch, the command prints until it is interrupted.
+	// Declare that with --watch the command prints until it is interrupted. That affects the output formats it accepts.
 	f.Stream("watch")
 	c, err := f.ParseAndDial(args, 0 /* minArgs */, 0 /* maxArgs */, "" /* argsUsage */)
 	if err != nil {
@@ -70,7 +70,7 @@ func alertsLine(e command.Env, s api.Status) string {
 }
 
 // printStatus prints the status as pairs of a label and a text, followed by a table. e.T translates a fixed text into
-// the user's language, and e.Message translates a message from the node.
+// the user's language, and e.Message translates a message from the node. command.Word marks a value for translation.
 func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	leader := cmp.Or(s.Cluster.Leader, e.T("none"))
 	lines := []any{
@@ -79,6 +79,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		"address", e.Sprintf("%s (others use %s)", s.Listen, s.Advertise),
 		"site", e.Sprintf("leader %s, applied index %d in term %d", leader, s.Cluster.Index, s.Cluster.Term),
 		"parent", parentLine(e, s.Parent, s.Node),
+		// Blocked counts the entries of the block lists that are in force.
 		"detection", e.Sprintf("%d signatures, %d Sigma rules, %d indicators, %d blocked, %d scenarios",
 			s.Detection.Signatures, s.Detection.Sigma, s.Detection.Indicators, s.Detection.Blocked,
 			s.Detection.Scenarios),
@@ -137,7 +138,8 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	lines = append(lines, "history", historyLine(e, s.History))
 	lines = append(lines, eventLines(e, s.Events)...)
 	lines = append(lines, limitLines(e, s.Limits)...)
-	// Forwarding lists the external targets to which the node forwards data.
+	// Forwarding lists the external targets to which the node forwards data. "missed" counts the records that were
+	// deleted before the target could receive them.
 	for _, t := range s.Forwarding {
 		lines = append(lines,
 			"shared",
@@ -188,7 +190,7 @@ func parentLine(e command.Env, p *api.ParentStatus, node string) string {
 	return e.Sprintf("%s, not connected for %s: %s", p.Site, command.FormatAge(p.Since), e.Message(p.Error))
 }
 
-// inputNotes summarises an input's senders, losses and errors.
+// inputNotes summarises an input's senders, losses and errors. "cut" lines were truncated for being too long.
 func inputNotes(e command.Env, in api.InputStatus) string {
 	notes := []string{e.Sprintf("%d senders", in.SenderCount)}
 	for _, n := range []struct {
@@ -212,6 +214,7 @@ func historyLine(e command.Env, h api.HistoryStatus) string {
 	if h.Days >= 0 {
 		line += e.Sprintf(", %d days fit", h.Days)
 	}
+	// Missing counts the segments (files of the archive) that this node does not have yet.
 	if h.Missing > 0 {
 		line += e.Sprintf(", %d still to be fetched", h.Missing)
 	}

@@ -10,7 +10,7 @@ import (
 
 const (
 	burstWindow      = 4 * time.Second // a client may use this much time's allowance in one burst
-	lightClientSlots = 8               // slots that one ordinary browser holds at once
+	lightClientSlots = 8               // slots (units of concurrency) that one ordinary browser holds at once
 	clientsMax       = 1 << 16
 )
 

@@ -45,8 +45,8 @@ type Host struct {
 	Version string
 	Started time.Time
 	Clock   *clockguard.Guard // the time used for expiry; timestamps come from time.Now
-	// Engine is the command line that runs this program as the event store's engine. It is nil if the node stores no
-	// events.
+	// Engine is the command line that runs this program as a separate process, the database of the event store. It is
+	// nil if the node stores no events.
 	Engine     []string
 	Standalone bool // the node is the only one in its process
 	Cred       *enrol.Credentials
@@ -63,10 +63,10 @@ type Host struct {
 	Lineage topology.Lineage // the tree of sites; a site's code implies its parent, unless the site has been moved
 
 	// These fields are set by the storage module, which opens second.
-	Codec        *journal.Codec
-	History      *archiver.Manager
-	Intake       *ingest.Intake  // submits records to the ledger
-	Observations *lwwstore.Store // observed data, written without a quorum
+	Codec        *journal.Codec    // packs and unpacks compressed batches of records
+	History      *archiver.Manager // moves completed ranges of records from the ledger into files
+	Intake       *ingest.Intake    // submits records to the ledger
+	Observations *lwwstore.Store   // observed data, written without a quorum
 
 	// BackupFiles holds hooks that modules add in Open. Before a backup, each hook flushes its in-memory state and
 	// returns the files in the data directory that the backup must include.
@@ -78,7 +78,8 @@ type Host struct {
 	// Alerts is set by the sensor module. Modules that open earlier may use it once their services run.
 	Alerts AlertSink
 
-	// These fields are set by the accounts module, which opens after the site layer and the ledger's reader.
+	// These fields are set by the accounts module, which opens after the modules that manage the site (such as tree and
+	// policy) and after the records module.
 	Users    *user.Service
 	Recorder *audit.Recorder
 	CA       *ca.Authority // issues certificates for browsers and log senders

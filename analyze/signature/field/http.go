@@ -21,7 +21,8 @@ func httpOf(v *View) *httpproto.Transaction {
 // source of bytes that a rule can match, such as http.uri.
 //
 // need is the state that the parser must have reached for the value to be final. That is the state after the one that
-// reads the value: InHeaders for a part of the first line, and InBody for a header.
+// reads the value: InHeaders for a part of the first line, and InBody for a header. After(need) requires that same
+// state in both directions.
 //
 // Here and below, Get is called with the index i of a value. Most buffers have only one value, and so have nothing for
 // i > 0.
@@ -194,6 +195,10 @@ var httpLegacyNames = map[string]string{
 }
 
 // http returns the table of the rule keywords for HTTP.
+//
+// Events lists the anomalies that app-layer-event accepts, and Files gives the directions that can carry files. Frames
+// and Stages name the byte ranges and the points in a transaction's progress that a rule can refer to. Silent reports
+// whether a request got no response. A buffer with Multi set has several values.
 func http() Protocol {
 	p := Protocol{App: flow.AppHTTP, Events: httpproto.Anomalies, Files: Both, Buffers: []Buffer{
 		httpRequest("http.method", httpproto.InHeaders, func(r *httpproto.Request) []byte { return r.Method }),

@@ -41,11 +41,12 @@ type recorder struct {
 type traceState struct {
 	path []int // start offset of each keyword in the current attempt
 	best []int // the same, for the attempt that got furthest
-	// variables holds the rule's variables at the time when each keyword was first reached.
+	// variables holds the rule's variables, such as those of byte_extract, when each keyword was first reached.
 	variables [][VarsMax]uint64
 }
 
-// match implements Step. It records the offset at which the keyword starts, and then runs the keyword.
+// match implements Step. It records the offset at which the keyword starts, and then runs the keyword. That offset is
+// s.matchEnd, the end of the previous match, whereas at is the keyword's index in the program.
 func (r *recorder) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	t := r.state
 	t.path = append(t.path[:r.index], s.matchEnd)
@@ -131,7 +132,7 @@ func explainFailure(step Step, s *Scratch, b *Buffer) (string, Span) {
 		return explainNumber(&t.Source, s, b), none
 	case *Base64:
 		return explainBase64(t, s, b), none
-	case *Check:
+	case *Check: // a test of the whole buffer: bsize, dataset or entropy
 		return fmt.Sprintf("does not hold for these %d bytes", len(b.Data)), none
 	}
 	return "does not hold", none

@@ -43,6 +43,7 @@ var (
 	networkPattern = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
 )
 
+// isPlaceholder reports whether s stands for a missing value. Every placeholder is shorter than 8 bytes.
 func isPlaceholder(s string) bool {
 	return len(s) < 8 && slices.Contains(placeholders, strings.ToLower(s))
 }
@@ -166,6 +167,7 @@ func fillFromText(f *vuln.Finding, text string) bool {
 // parseTargets parses a list of hosts with remarks, ranges and full-width characters. It returns nil unless the whole
 // text is unambiguous.
 func parseTargets(text string) (all []target) {
+	// Fold converts full-width characters and dashes to ASCII, and removes invisible marks and outer spaces.
 	text = document.Fold(strings.NewReplacer("\n", ",", "。", ".").Replace(text))
 	// Slashes separate addresses, unless the text looks like an address with a netmask.
 	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") {

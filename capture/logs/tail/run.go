@@ -87,7 +87,7 @@ type followedFile struct {
 	idlePolls     int         // polls since the file changed
 	mayContinue   bool        // the file may reappear under a rotated name, where its last line can still be completed
 	draining      bool        // the file has disappeared, and is being read for the last time
-	wasRotated    bool        // the file was rotated, rather than just named after a date
+	wasRotated    bool        // the file is known to be rotated; a live log may also have a date suffix
 }
 
 func (f *followedFile) close() {
@@ -196,7 +196,8 @@ func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error
 	}
 }
 
-// followedFiles returns the followed files, oldest first.
+// followedFiles returns the followed files, oldest first. Files of equal age are in descending order of path, which
+// puts app.log.2 before app.log.1 and app.log.
 func (f *follower) followedFiles() []*followedFile {
 	return slices.SortedFunc(maps.Values(f.followed), func(a, b *followedFile) int {
 		return cmp.Or(a.Modified.Compare(b.Modified), cmp.Compare(b.Path, a.Path))
@@ -425,6 +426,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 				f.waiting[e.ID] = waitingFile{Entry: e, parked: true}
 				continue
 			}
+			// Archives do not count as open files, so the second limit bounds the total that includes them.
 			if openFiles >= filesMax || len(f.followed) >= filesMax+maxRetiredMarks {
 				f.report(otherFilesName, errTooMany)
 				return

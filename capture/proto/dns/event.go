@@ -141,7 +141,7 @@ func (t *Transaction) Event(e *event.Event) {
 	if !t.Response {
 		return
 	}
-	if t.queryRepeated {
+	if t.queryRepeated { // the response answers a query that was sent more than once with this ID
 		e.Bool(event.DNSQueryRepeated, true)
 	}
 	e.Str(event.DNSResponseCode, RCodeName(t.RCode))

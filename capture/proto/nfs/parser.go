@@ -77,7 +77,8 @@ var _ proto.Parser = (*Parser)(nil)
 // New returns a parser for one flow.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Recognise implements proto.Recogniser. It matches an RPC call to the NFS program, or an RPC reply on port 2049.
+// Recognise implements proto.Recogniser. It matches an RPC call to the NFS program, or an RPC reply on port 2049. It
+// returns proto.Reversed for a match that shows the flow's client and server to be swapped.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {

@@ -43,7 +43,8 @@ func (a *AlertIndex) Run(ctx context.Context) error {
 }
 
 // IsUpToDate reports whether every copy of the store has all alerts. If not, a search reads the ledger. A copy on
-// storage nodes does not qualify while Lacking returns a reason why it may be incomplete.
+// storage nodes does not qualify while Lacking returns a reason why it may be incomplete. The Router that knows this
+// chooses the copy for the searches of one class of events.
 func (a *AlertIndex) IsUpToDate(ctx context.Context) bool {
 	for copyIndex, copier := range a.copiers {
 		if a.storageNodes != nil && a.storageNodes.Router(event.ClassAlert).Lacking(copyIndex) != nil {
@@ -97,12 +98,13 @@ func (m *Module) forgetStorageNodeCounts() error {
 // storage nodes.
 func (m *Module) pumpToStorageNodes(cfg *eventstore.Config) {
 	// The storage nodes may have received events in another way, for example while they held the second copy. Shared
-	// makes the pump check its whole backlog against them.
+	// makes the pump ask them whether they already have an event of its backlog before it sends that event.
 	cfg.Shared = true
 	// The pump calls BeforeSkip before it lets one copy skip events that the other copy has. Mark the skipping copy as
-	// possibly incomplete.
+	// possibly incomplete. A Pool is the set of storage nodes that hold one copy of one class of events.
 	cfg.BeforeSkip = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).MarkSuspect() }
-	// cfg.Mirror is the second copy. The Ordered wrapper keeps the loss of one storage node from blocking new events.
+	// cfg.Mirror is the second copy. Asking whether it has an event normally needs all its storage nodes to be up. The
+	// Ordered wrapper can answer for new events without a query, so that the loss of one node does not block them.
 	if len(m.nodes.Copies) > 1 {
 		cfg.Mirror = &victorialogs.Ordered{Store: m.nodes.Copies[1]}
 	}
@@ -143,6 +145,7 @@ func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Ga
 	for _, g := range gaps[:min(len(gaps), maxAlertHours)] {
 		hours = append(hours, fmt.Sprintf("%s %d", beijing.Stamp(startOfHour(g)), g.Acknowledged-g.Found))
 	}
+	// raiseLoss needs only the class and the node's name, so no counts are filled in.
 	lost := &classCounts{class: class, name: storeClasses()[class], record: counts.Record{Node: node}}
 	m.raiseLoss(lost, "store-lost-events", sumMissing(gaps), hours...)
 }

@@ -224,6 +224,7 @@ func (t *Tree) ownState() *wire.SiteState {
 		}
 		s.Nodes = append(s.Nodes, node)
 	}
+	// t.selector chooses the site above to connect to, and t.Up gives the state of that connection, the uplink.
 	s.Parent = t.selector.Current().Site.String()
 	if s.Parent != "" {
 		uplink := t.Up.State()
@@ -234,6 +235,7 @@ func (t *Tree) ownState() *wire.SiteState {
 		// The report holds this site's clock minus the parent's, so the sign is reversed.
 		s.Offset = new(-offset.Nanoseconds())
 	}
+	// Add the counts of the records that were produced, delivered or discarded, or that still wait for the parent.
 	_ = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		const allClasses = 0
 		streams, err := journal.Streams(b, allClasses)

@@ -35,7 +35,7 @@ func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.
 
 // bySoonest orders clocks by urgency. Open clocks come first. Among those, required clocks precede optional ones,
 // running clocks precede paused ones, and clocks with a time limit precede those without. Clocks of equal rank are
-// ordered by their time limit.
+// ordered by their time limit. An obligation that is due "at once" has no Due time, so its Alarm time is the limit.
 func bySoonest(a, b *Clock) int {
 	timeLimit := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
 	rank := func(clock *Clock) int {
@@ -58,8 +58,8 @@ func bySoonest(a, b *Clock) int {
 // allDeadlines returns all deadlines that are open or have a verdict. A verdict is a final state, such as OnTime or
 // Late.
 //
-// The deadlines come from four sources: the duty to confirm an announcement, the records of a register, the evaluation
-// of the emergency plan, and approvals that lack a signature.
+// The deadlines come from four sources: the duty to confirm an announcement (such as a warning from a site above), the
+// records of a register, the evaluation of the emergency plan, and approvals that lack a signature.
 func (c *caseState) allDeadlines() []clock {
 	list := append(c.confirmationClocks("" /* unit */), c.recordClocks()...)
 	closing := c.closingEvent()
@@ -67,7 +67,7 @@ func (c *caseState) allDeadlines() []clock {
 	// or terminated (Past), and the deadlines for keeping registers (Registers).
 	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {
 		// A warning is sent down the tree of sites. Each site shows only the deadlines of the roles at its own depth in
-		// the tree.
+		// the tree. actingSite is this site if the case came from above, and otherwise the case's own site.
 		if c.Kind == KindWarning && c.depthOf(derived.From) != depth(c.actingSite()) {
 			continue
 		}
@@ -128,14 +128,15 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 		Due:         derived.Due.LastInstant(),
 		Optional:    derived.Optional,
 		Past:        derived.Done() && !derived.Ended.IsZero(),
-		Provisional: derived.Provisional(),
-		Clause:      derived.Clause,
+		Provisional: derived.Provisional(), // Due may change, because the holidays of its year are not known yet
+		Clause:      derived.Clause,        // cites the clause of the plan that imposes the obligation
 	}}
 	var lastReport time.Time
 	if derived.Rule != nil {
 		result.Within = localizeSpan(c.plan, derived.Rule.Within)
 		// Rule.Again is the interval between progress reports. The next one is due that long after the last report by
-		// the responsible role, or after the clock's start if that is later.
+		// the responsible role, or after the clock's start if that is later. Only a report that is passed to the plan's
+		// evaluator counts (isEvaluated), which excludes those of other sites in a warning.
 		if !derived.Rule.Again.IsZero() && derived.Ended.IsZero() && c.closingEvent() == nil {
 			lastReport = c.lastMatching(func(e *event) bool {
 				return e.What == reported && e.By == derived.From && c.isEvaluated(e)
@@ -281,6 +282,7 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 			periodKind := registerOf(c.plan, deadline.ID).Each // day, month or year
 			attrs[string(periodKind)] = deadline.Period
 		}
+		// evalCase is the evaluator's input. Each of its Units has to meet its obligations separately.
 		if oneOf(deadline.derived.From, c.evalCase.Units...) {
 			attrs["unit"] = deadline.derived.From
 		}
@@ -293,6 +295,7 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 			Attrs: map[string]string{"via": cmp.Or(deadline.derived.Via, byPhone)},
 		})
 	default:
+		// Offer an entry for the first of the events that would meet the clock.
 		entry := entryOf(rule.Done[0])
 		entry.To = deadline.derived.To
 		if entry.What != retested { // the party that made a fix does not retest it

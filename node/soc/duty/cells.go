@@ -20,7 +20,8 @@ var rangeSeparators = strings.NewReplacer(
 	"——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~",
 	"至", "~", "到", "~", " - ", "~", " to ", "~")
 
-// normalizeRange normalizes a cell to one lower-case line, with "~" between the ends of a range.
+// normalizeRange normalizes a cell to one lower-case line, with "~" between the ends of a range. document.Fold converts
+// full-width characters and dashes to ASCII, and removes invisible marks and outer spaces.
 func normalizeRange(cell string) string {
 	return rangeSeparators.Replace(strings.ToLower(document.Fold(strings.ReplaceAll(cell, "\n", " "))))
 }
@@ -159,6 +160,7 @@ func parseDay(text string, near time.Time, followsDate bool) (time.Time, error) 
 		if err == nil && d.In(Zone).Format("15:04") != "00:00" {
 			err = errors.New("put the time of day in the column of hours (时间)")
 		}
+		// Return the start of that day in Zone, the time zone of the rosters.
 		return timeAt(formatDate(d.Time), "00:00"), err
 	}
 	month := int(near.Month())
@@ -259,6 +261,7 @@ func parseHours(cell string) (h shiftHours, err error) {
 	if strings.ContainsAny(strings.Trim(text, ": "), ":~") {
 		err = errors.New("write one shift's hours like 08:00-20:00")
 	}
+	// FoldName normalizes a name for display, for example by removing the spaces between Chinese characters.
 	h.name = document.FoldName(strings.Trim(emptyParens.ReplaceAllString(text, ""), "(): "))
 	return h, err
 }

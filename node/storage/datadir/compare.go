@@ -82,7 +82,8 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, phase 
 	case k.Form == Database:
 		c.checkDatabase(ctx)
 	}
-	// The file was recorded as deleted, but exists again. Its owner has recreated it, so no restart is needed.
+	// The file was recorded as deleted, but exists again. Its owner has recreated it, so the recorded loss does not
+	// need a restart of the node to be repaired.
 	if c.recorded.Problem == Deleted && phase == nodeRunning {
 		in.clearRestart(name)
 	}
@@ -293,7 +294,8 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	case err != nil || !c.recorded.HasChecksum || db.Tx > c.recorded.Tx:
 		// This does not count as damage. Either the file cannot be compared, or another program has committed a newer
 		// transaction through bbolt.
-	case db.Tx < c.recorded.Tx: // only the last write is lost
+	// If its newest meta page is damaged, bbolt falls back to the previous transaction. Only the last write is lost.
+	case db.Tx < c.recorded.Tx:
 		c.markDamaged()
 		// The database is still usable, so it stays, unless its Kind has its own way of disposing of damaged files.
 		c.keepInPlace = c.kind.MoveAside == nil

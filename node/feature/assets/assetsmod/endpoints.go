@@ -33,7 +33,7 @@ var AddressProfile = api.Endpoint[AddressProfileInput, assets.Profile]{
 	Summary: "What is known of an address, inside or outside",
 }
 
-// Claim registers a discovered machine in the directory.
+// Claim registers a discovered machine in the directory, the site's record of its organisations, persons and assets.
 var Claim = api.Endpoint[api.Body[directory.Asset], *directory.Asset]{
 	Method:  "POST",
 	Path:    RouteInventory,
@@ -47,7 +47,8 @@ type ForgetMachineInput struct {
 	IP string `path:"ip" maxLength:"64"`
 }
 
-// ForgetMachine removes a machine until it is found again.
+// ForgetMachine removes a machine until it is found again. Audited makes the router write an audit entry. The other
+// changes need no such flag, because they are audited as commands of the ledger (the site's replicated state).
 var ForgetMachine = api.Endpoint[ForgetMachineInput, struct{}]{
 	Method:  "DELETE",
 	Path:    RouteAddress,
@@ -93,7 +94,7 @@ var Authorisations = api.Endpoint[api.NoInput, []*scanpermit.Permit]{
 	Summary: "Authorisations to probe that are on file",
 }
 
-// Authorise files an authorisation.
+// Authorise stores an authorisation to scan. It needs RightIssue, the right to issue policies.
 var Authorise = api.Endpoint[api.Body[scanpermit.Permit], *scanpermit.Permit]{
 	Method:  "POST",
 	Path:    RouteAuthorisations,

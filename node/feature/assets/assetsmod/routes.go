@@ -28,6 +28,7 @@ func handleInventory[I, O any, D api.Declaration[I, O]](
 	declared D,
 	f func(context.Context, *assets.Service, *I) (O, error),
 ) {
+	// HandleStored converts the document store's errors to API errors. "assets" is the operation's OpenAPI tag.
 	api.HandleStored(r, "assets", declared, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, assets, in)
 		if errors.Is(err, scanpermit.ErrRefused) {

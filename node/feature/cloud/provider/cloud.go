@@ -69,7 +69,8 @@ type Access struct {
 	Provider string `json:"provider,omitempty" enum:",alibaba,huawei,tencent" doc:"none: it is described by hand"`
 	Region   string `json:"region,omitempty" maxLength:"64"`
 	Project  string `json:"project,omitempty" maxLength:"64" doc:"Huawei's project ID"`
-	// Endpoint is the URL template of a dedicated cloud. It defaults to the public cloud.
+	// Endpoint is the URL template of a dedicated cloud, which is a private installation of the provider's cloud. It
+	// defaults to the public cloud.
 	Endpoint string `json:"endpoint,omitempty" maxLength:"256" doc:"of a dedicated cloud, such as https://{service}.{region}.cloud.example.gov.cn; none: the public one"`
 	// Roots holds the PEM root certificates that verify the endpoint. It defaults to the system's roots.
 	Roots string `json:"roots,omitempty" maxLength:"16384" doc:"PEM by which the endpoint is believed, instead of the system's"`

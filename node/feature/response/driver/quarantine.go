@@ -79,8 +79,8 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	return group.warning, nil
 }
 
-// queryJSON sends a read-only request (a step), and decodes its response. The exchange is recorded under the phase
-// "find".
+// queryJSON sends a read-only request (a step), and decodes its response. The session records the request and its
+// response, and labels them with the phase "find".
 func (s *Session) queryJSON(ctx context.Context, step Step, v Values, into any) error {
 	answer, err := s.send(ctx, "find", step, v)
 	if err != nil {

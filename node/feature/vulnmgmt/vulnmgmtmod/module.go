@@ -82,6 +82,8 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	// Assets are either discovered or registered in a directory. Views returns the directories of this site and of the
+	// sites below it.
 	assetLookup := &lookup.Context{
 		Site:        m.Site,
 		Tree:        &m.Lineage,
@@ -95,7 +97,7 @@ func (m *Module) open(h *module.Host) error {
 		Observations:  m.Observations,
 		Docs:          docs,
 		Cases:         m.cases.Engine,
-		Mask:          m.cases.Engine.Mask,
+		Mask:          m.cases.Engine.Mask, // masks personal data in text that is sent to the sites above
 		Rescan:        m.rescan,
 		IsLeader:      m.Cluster.IsLeader,
 		Logger:        log,
@@ -161,6 +163,8 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
+	// A port here is the set of services that some routes depend on. That of the cases module holds the case engine and
+	// a function that identifies the caller.
 	risk := RiskPort{Vulnerabilities: m.svc, Posture: m.posture}
 	vulnerabilityRoutes(r, m.cases.Port(), risk)
 	riskRoutes(r, m.cases.Port(), risk)

@@ -47,7 +47,7 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 	if err != nil {
 		return err
 	}
-	sources, opt, err := files.Read(nil)
+	sources, opt, err := files.Read(nil) // there is no earlier rule set whose flowbit numbers must be kept
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,8 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 	return nil
 }
 
-// ruleInspector is an inspector that also lists the protocol frames that its rules inspect.
+// ruleInspector is an inspector that also lists the protocol frames that its rules inspect. Such a frame is a named
+// range of a stream, such as a message header.
 type ruleInspector interface {
 	pipeline.Inspector
 	Frames(flow.App) []string
@@ -92,8 +93,8 @@ type ruleInspector interface {
 func (f *flags) run(ctx context.Context, insp ruleInspector) (pipeline.Stats, error) {
 	cfg := pipeline.Config{
 		IgnoreChecksums: !f.checksums,
-		Midstream:       f.midstream,
-		AsyncOneside:    f.async,
+		Midstream:       f.midstream, // follow TCP sessions whose handshake was not seen
+		AsyncOneside:    f.async,     // follow TCP sessions of which only one direction is seen
 		Frames:          insp.Frames,
 	}
 	w := pipeline.New(cfg, []pipeline.Inspector{insp}, nil)

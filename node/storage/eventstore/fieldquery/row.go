@@ -7,6 +7,9 @@ import (
 )
 
 // Row holds the fields of one alert that an expression can refer to.
+//
+// Class is the class of the record, which is always that of alerts, whereas Category classifies the alert itself. Time
+// is the time of the packet, and Detected is when the detector raised the alert.
 type Row struct {
 	Site, Sensor    string
 	Class           string

@@ -63,7 +63,7 @@ async function unlock(sendFactor: () => Promise<unknown>) {
       </p>
       <h1 id="locked-title" class="title">{{ t('lock.title') }}</h1>
       <p class="second">{{ t('lock.help') }}</p>
-      <!-- A user from a site above has no password here, and unlocks with a pass from that site. -->
+      <!-- A user from a site above has no password here, and unlocks with a pass: a token signed by that site. -->
       <label class="labelled">
         {{ t(session.me?.source === 'above' ? 'lock.pass_or_code' : 'lock.password_or_code') }}
         <input v-model="proof" type="password" autocomplete="off" required />

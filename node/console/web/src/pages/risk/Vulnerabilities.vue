@@ -51,6 +51,7 @@ const onlyValues = [
   'password',
 ] as const
 const views = ['list', 'asset', 'zone', 'system'] as const
+/** The empty state selects the unfixed vulnerabilities. */
 const state = useEnumParam('state', ['', ...states])
 const only = useEnumParam('only', ['', ...onlyValues])
 const groupBy = useEnumParam('by', views)
@@ -81,7 +82,7 @@ const importedFile = shallowRef<File>()
 
 /** Reports whether any filter other than the scope is set. */
 const isFiltered = () => Object.values({ ...filter(), scope: '' }).some(Boolean)
-/** The group "-" holds the hosts that have no zone or system. */
+/** The group "-" holds the hosts that have no zone or system. The group "" combines the groups that did not fit. */
 const groupLabel = (value: string) => (value === '-' ? t('vulnerabilities.unassigned') : value)
 /** Switches from the counts to the list of one group's vulnerabilities. */
 function openGroup(g: Schemas['WeaknessGroup']) {
@@ -196,6 +197,7 @@ const columns = computed(() => [
     <template v-else-if="data">
       <DataTable v-model="chosenId" v-slot="{ row: w }" class="list" :columns :rows="data.rows" row-key="id">
         <td class="page-title">{{ w.priority }}</td>
+        <!-- `w.number` is the CVE, CNVD or CNNVD identifier. -->
         <td>
           <button>{{ vulnerabilityTitle(w) }}</button>
           <p class="note">
@@ -218,6 +220,7 @@ const columns = computed(() => [
           <SeverityIcon :severity="vulnerabilityLevel(w)" show-label />
           <p v-if="w.exploited" class="note">{{ t('vulnerabilities.filter.exploited') }}</p>
         </td>
+        <!-- The time is when the vulnerability was fixed, or else when it was first found. -->
         <td class="number">
           {{ t(`vulnerabilities.state.${w.state}`) }}
           <p class="note">{{ formatMinute(w.mended ?? w.first) }}</p>

@@ -17,7 +17,7 @@ import { formatNames } from '../../words/format'
 
 /**
  * Shows, uploads and removes the geographic map of this site's region. `places` are the sites below it. A site appears
- * on the map if its code (`key`) is the code of one of the map's areas.
+ * on the map if its code (`key`) is the code of one of the map's areas. The preview has no flashing markers (`pulses`).
  */
 const { places } = defineProps<{ site: TreeSite; places: Place[] }>()
 const { t } = useI18n()
