@@ -15,15 +15,15 @@ const defaultMaxWindows = 1 << 16
 // foldKey holds the fields in which an alert and its repeats are equal.
 type foldKey struct {
 	detector         string
-	gid, sid         uint32
+	gid, sid         uint32 // the numeric IDs of a signature
 	indicator        string
-	rule             string
-	entity           string
+	rule             string // the ID of a rule that has no numeric IDs, such as a Sigma rule
+	entity           string // the alert's subject if that is not an address, such as user:root
 	src, dst         netip.Addr
 	dport            uint16
 	srcZone, dstZone string // distinguish the tenants of a cloud, which may have the same addresses
 	outcome          Outcome
-	refused          bool // keeps an accepted request from being counted among rejected ones
+	refused          bool // keeps a request that the HTTP server accepted from being counted among rejected ones
 }
 
 // openWindow holds the first alert of a window and its repeats so far. count excludes the first alert, and last is nil

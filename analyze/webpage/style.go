@@ -36,7 +36,7 @@ func (s style) parseDeclarations(declarations string) {
 	normalized := removeRunes(strings.ToLower(stripCSSComments(declarations)), unicode.IsSpace)
 	for d := range strings.SplitSeq(normalized, ";") {
 		if name, value, ok := strings.Cut(d, ":"); ok && len(s) < maxProperties {
-			s[name] = Clip(strings.TrimSuffix(value, "!important"))
+			s[name] = Clip(strings.TrimSuffix(value, "!important")) // Clip limits the length of untrusted text
 		}
 	}
 }

@@ -31,7 +31,7 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	if header.Program != nil && (header.Host != nil || bytes.Equal(header.Program, program)) {
 		return line
 	}
-	b := r.withHeader[:0]
+	b := r.withHeader[:0] // a reused buffer for the result
 	for _, hostField := range []event.Name{event.HostName, event.HostHostname, event.HostIP} {
 		if f := r.envelope.Find(hostField); f != nil {
 			b = r.envelope.AppendValue(b, f)
@@ -104,7 +104,7 @@ func (r *Reader) addEnvelope(e *event.Event) {
 		}
 	default:
 		e.Time = envelope.Time
-		r.assumedZone = r.envelopeZone
+		r.assumedZone = r.envelopeZone // the zone assumed for the envelope's time; nil if that time states its own
 	}
 }
 

@@ -16,7 +16,7 @@ const ceeCookie = "@cee:"
 type eveReader struct {
 	readEVE   func(line []byte, e *event.Event) error
 	eveParser fastjson.Parser
-	original  []byte
+	original  []byte // a copy of the whole line, which parseEVE puts back into the event after readEVE
 }
 
 // documentAfterTag returns the JSON object that follows a syslog header and its tag (the program's name), or nil. It
@@ -92,6 +92,7 @@ func (r *Reader) parseBareEVE(doc []byte, e *event.Event) bool {
 	if !r.parseEVE(doc, e) {
 		return false
 	}
+	// With Explain, the reader keeps a Trace, a record of how the line was read.
 	if r.Explain {
 		r.trace = Trace{Line: doc}
 	}

@@ -14,10 +14,10 @@ import (
 
 // readHighest returns the highest known version of a document.
 //
-// Like the other functions in this file, it reads the ledger in one transaction, on behalf of the sessions between
-// sites or of the publisher. A document is a policy that a site issues to the sites below. A state says how a node has
-// handled a document. Each site numbers the changes of its states in a change log, which it reports to its parent. A
-// position is the number of a change in that log.
+// Like the other functions in this file, it reads the ledger (the site's replicated database) in one transaction, on
+// behalf of the sessions between sites or of the publisher. A document is a policy that a site issues to the sites
+// below. A state says how a node has handled a document. Each site numbers the changes of its states in a change log,
+// which it reports to its parent. A position is the number of a change in that log.
 func readHighest(l *ledger.Handle, key Key) (version uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		// Highest covers both the versions stored here and those that sites below have reported.

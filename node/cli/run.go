@@ -65,7 +65,7 @@ func supervise(
 		return upgrade.ErrSwitch
 	}
 	// Prevent root from running the packaged service's node by hand, which would leave files that the service cannot
-	// open.
+	// open. The first argument is the root of the file system.
 	if err := checkNotPackaged("/", cfg.Data); err != nil {
 		return err
 	}

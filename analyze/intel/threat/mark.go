@@ -56,6 +56,7 @@ var (
 )
 
 // lowerLetters returns only the letters of a text, in lower case: "TLP：Red" and "tlp 2.0 RED" both give "tlpred".
+// document.Fold first converts full-width characters to ASCII, and removes invisible ones.
 func lowerLetters(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) {

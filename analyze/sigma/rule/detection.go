@@ -2,8 +2,9 @@ package rule
 
 import "strings"
 
-// detection parses the selections and the condition over them. The condition may also be a list of conditions, any of
-// which must hold. The Correlation is nil unless the condition ends in an aggregation, such as "| count() > 5".
+// detection parses the detection section of a Sigma rule: named tests on an event's fields (selections), and the
+// condition that combines them. The condition may also be a list of conditions, any of which must hold. The Correlation
+// is nil unless the condition ends in an aggregation, such as "| count() > 5".
 func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 	if d.kind != kindMap {
 		return nil, nil, d.errorf("detection has members: selections and a condition")
@@ -117,7 +118,8 @@ func (r *reader) values(m *modifiers, n *node) (*Expr, error) {
 			return nil, err
 		}
 		if m.groups&groupAll != 0 {
-			// With the "all" modifier every value must match, but any one of a value's expansions is enough.
+			// With the "all" modifier every value must match. A value may yield several comparisons, of which one is
+			// enough.
 			alternatives = []*Expr{join(Or, alternatives)}
 		}
 		all = append(all, alternatives...)

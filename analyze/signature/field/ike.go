@@ -105,6 +105,7 @@ func ike() Protocol {
 				},
 			},
 		},
+		// KeyBytes and NonceBytes are the full lengths, whereas Key and Nonce may have been truncated.
 		Numbers: []Number{
 			number("ike.exchtype", 255, func(t *ikeproto.Transaction) (int, bool) { return int(t.Exchange), true }),
 			number("ike.key_exchange_payload_length", math.MaxUint32, func(t *ikeproto.Transaction) (int, bool) {
@@ -114,6 +115,7 @@ func ike() Protocol {
 				return t.NonceBytes, t.Nonce != nil
 			}),
 		},
+		// A Test is a keyword that is neither a buffer nor a number.
 		Tests: []Test{
 			{
 				Names: []string{"ike.chosen_sa_attribute"},
@@ -123,6 +125,6 @@ func ike() Protocol {
 				Parse: parseIKEChosenAttribute,
 			},
 		},
-		Events: ikeproto.Anomalies,
+		Events: ikeproto.Anomalies, // the names that the keyword app-layer-event accepts
 	}
 }

@@ -28,7 +28,8 @@ func (r *reader) addGap(what, reason, example string) {
 }
 
 // addTruncationHint records a sign that the file was cut off. Nothing is known to be lost, so the hint matters only for
-// a retest. A retest is a repeated scan in which an absent finding counts as fixed.
+// a retest. A retest is a repeated scan in which an absent finding counts as fixed. The hints are appended to Gaps once
+// the file has been read, so that Complete rejects the report.
 func (r *reader) addTruncationHint(what, reason, example string) {
 	r.truncationHints = countLoss(r.truncationHints, what, reason, example)
 }

@@ -30,13 +30,13 @@ const (
 var errMalformed = errors.New("the request cannot be read")
 
 type server struct {
-	intake   logs.Intake
+	intake   logs.Intake // delivers the logs to the node
 	tokens   tokens
 	http     *http.Server
 	limiter  limiter
-	retries  retryFilter
-	requests logs.Requests
-	readers  sync.Pool // *event.Reader
+	retries  retryFilter   // prevents duplicate logs when a sender times out and retries
+	requests logs.Requests // the requests whose logs are being stored, for which a shutdown waits
+	readers  sync.Pool     // *event.Reader
 }
 
 func newServer(intake logs.Intake, t tokens) *server {

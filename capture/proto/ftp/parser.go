@@ -12,9 +12,9 @@ import (
 
 const (
 	lineBytesMax  = 4096
-	repliesMax    = 64
-	replyBytesMax = 64 << 10
-	waitingMax    = 512
+	repliesMax    = 64       // reply lines that are kept for one command
+	replyBytesMax = 64 << 10 // total size of those lines
+	waitingMax    = 512      // commands without a final reply
 	userNameMax   = 256
 	codeDigits    = 3
 )
@@ -85,6 +85,7 @@ func (p *Parser) parseCommand(c *proto.Context, l line.Line) {
 	}
 	p.applyCommand(c, t)
 	t.User = p.user
+	// Record that the command has been read, and flag the client's side as changed so that it is inspected.
 	t.progress[flow.ToServer] = Commanded
 	t.Touch(flow.ToServer)
 	if len(p.waiting) >= waitingMax {

@@ -72,6 +72,7 @@ func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) 
 // SuccessorRoots issues the successor of the current root, for the key next, and returns the list of roots that begins
 // with it.
 func (c *Credentials) SuccessorRoots(next *gmcrypto.PublicKey, now time.Time) ([]*identity.Certificate, error) {
+	// authority returns the site's CA key and its chain. At the top site, that chain begins with the current root.
 	key, chain := c.authority()
 	root, err := identity.Succeed(key, chain[0], next, now.Add(-backdating), RootValidity)
 	if err != nil {

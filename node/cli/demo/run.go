@@ -21,7 +21,7 @@ type Options struct {
 	Warning string // a message for Stderr, printed after the capture and the rules have been prepared
 
 	Once  bool // exit after the scenario, even on a terminal
-	Small bool // one node per site; skip the scenario and run interactively until ctx ends
+	Small bool // one node per site; run only a few steps of the scenario, then interactively until ctx ends
 	// in interactive mode, create only traffic and cases, and omit the other sample data and the account for each role
 	Bare    bool
 	Shape   Shape    // if not zero, run the scenario for a whole province with this many cities and counties

@@ -32,9 +32,10 @@ func (r *Report) advice() string {
 	return strings.Join(lines, "\n")
 }
 
-// ReportDocument lays out a report for printing. The Current report is marked as a draft.
+// ReportDocument lays out a report for printing. The report on the period in progress, whose ID is Current, is marked
+// as a draft.
 func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
-	from := r.From.In(duty.Zone)
+	from := r.From.In(duty.Zone) // Beijing time
 	lastDay := printdoc.Date(from.AddDate(0, 0, reportDays-1))
 	dailyConnections := &printdoc.Chart{Caption: "每日触碰次数"}
 	for i, n := range r.Days {

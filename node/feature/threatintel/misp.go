@@ -96,7 +96,8 @@ func (m mispEvents) updated(events []*mispEvent) mispEvents {
 // early, because enough has been fetched. A missing or broken event does not stop the others, and is retried at the
 // next poll.
 //
-// doc is the feed's stored state, which pollMISP updates. Its Cursor is the highest sortKey that has been tried.
+// d collects the content of this poll, and its losses list the items that could not be read. doc is the feed's stored
+// state, which pollMISP updates. Its Cursor is the highest sortKey that has been tried.
 func (d *delivery) pollMISP(
 	ctx context.Context, session *client.Client, doc *sourceDoc, handle func([]byte) (bool, error),
 ) error {

@@ -109,7 +109,9 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	case link.KindEnrol, link.KindAgent:
 		// These streams come from peers that are not in the register: new peers that enrol, and log agents.
 		return nil
-	case link.KindHost: // node/feature/hosts checks the keys
+	case link.KindHost:
+		// The agent on a monitored host checks in. It presents the certificate of an enrolling peer, and
+		// node/feature/hosts checks its key.
 		if p.Role == identity.RoleEnrolling {
 			return nil
 		}
@@ -126,6 +128,8 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 			return a.recordKeyRefusal(p, register.CheckChild(a.register, p))
 		}
 	case link.KindUpload, link.KindIssue, link.KindBackup, link.KindActs, link.KindCases, link.KindFormer:
+		// KindIssue carries policies, KindActs users' actions, and KindFormer the root certificates that sites had
+		// before they joined the tree.
 		if below {
 			return register.CheckChild(a.register, p)
 		}

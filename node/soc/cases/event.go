@@ -53,7 +53,7 @@ type caseHeader struct {
 	From       time.Time         `json:"from,omitzero"`        // first day of a period
 	Until      time.Time         `json:"until,omitzero"`       // last day of a period
 	Tasks      []string          `json:"tasks,omitempty"`      // work in addition to the plan's
-	// ID of the plan's logbook whose entries this case stores
+	// Register is set if the case stores a list of records that the plan requires. It is the ID of that list.
 	Register string `json:"register,omitempty"`
 	Drill    bool   `json:"drill,omitempty"`
 }

@@ -30,6 +30,7 @@ func (c *caseState) isDue(at time.Time) bool {
 		return false
 	}
 	var lastChanged time.Time
+	// Unlike c.events, allEvents includes the duplicate, untrusted and over-quota events.
 	for _, e := range c.allEvents {
 		lastChanged = latest(lastChanged, e.act.At)
 	}
@@ -52,7 +53,10 @@ func (c *caseState) dueJobs(deadlines []clock) (due []job, next time.Time) {
 		}
 	}
 	var all []job
+	// A site shows the cases that are addressed to it, and those of the sites whose data it relays or once relayed.
 	if c.isShownAt(c.localSite) {
+		// handoverJobs announce a change of responsibility for an incident. forwardJobs pass reports and warnings on to
+		// units, the monitored organisations. recordJobs announce and escalate the records that the site must keep.
 		all = slices.Concat(c.newsJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done),
 			c.deliveryCheckJobs(done), c.recordJobs(deadlines))
 		for _, deadline := range deadlines {
@@ -140,6 +144,7 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 	if responsibleHere && !deadline.NextReportDue.IsZero() {
 		add("again", deadline.NextReportDue, "：该续报了", "the next one is due", deadline.derived.From)
 		if c.Kind == KindIncident {
+			// c.after adds a span to a time, according to the working calendar.
 			secondReportDue := c.after(deadline.NextReportDue, deadline.derived.Rule.Again)
 			n := add("missed", secondReportDue, "：两次没有续报", "two in a row were missed")
 			n.Leader = true
@@ -225,7 +230,7 @@ func (c *caseState) newsJobs() (list []job) {
 		case isOwnCase && byOutsider &&
 			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded):
 			n = c.noticeFor(c.localize("event", e.What))
-		// A site below has graded a case.
+		// A site below has set or changed the severity level of a case.
 		case c.tree.Above(c.localSite, e.origin()) && oneOf(e.What, verified, graded, regraded):
 			n = c.noticeFor(c.localize("event", e.What))
 		}
@@ -310,6 +315,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	addNotice := func(key string, at time.Time, title Word, include func(Receiver) bool) *Notice {
 		n := &Notice{Title: title, Urgent: c.Kind == KindWarning && c.closingEvent() == nil}
 		if !done[key] && !at.After(c.now) {
+			// Given no sites, receivers lists only the sites and units that have a receipt or have answered.
 			for _, r := range c.receivers(nil) {
 				if r.Site != c.localSite || !r.Confirmed.IsZero() || !include(r) {
 					continue

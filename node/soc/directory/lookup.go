@@ -130,7 +130,7 @@ func (v *View) ByLogin(system, account string) *Person {
 	return nil
 }
 
-// ByAccount returns the person who has the named account, or nil.
+// ByAccount returns the person who logs in to this platform with the named account, or nil.
 func (v *View) ByAccount(name string) *Person { return v.accounts[name] }
 
 // AssetAt finds the asset with an address; nil when there is none.

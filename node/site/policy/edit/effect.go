@@ -185,7 +185,8 @@ func (e *Editor) markCoveredElsewhere(
 }
 
 // replacesDefault reports whether this site's list, own, replaces the other list. That is the case if the other list
-// has the same name, and a site above issued it as a default, which lower sites may override.
+// has the same name, and a site above issued it as a default, which lower sites may override. other holds that list's
+// key and the versions that may be enforced, newest first.
 func (e *Editor) replacesDefault(own issue.Key, other issue.Standing) bool {
 	return other.Name == own.Name && e.Rollouts.Tree.Above(other.Issuer, own.Issuer) &&
 		issue.TermsOf(other.Versions[0].GetHeader()).Default

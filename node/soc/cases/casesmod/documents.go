@@ -76,8 +76,8 @@ func (m *Module) Study(q outline.Query) (outline.Study, error) {
 	return (&activeplan.Reader{
 		Service:   m.Engine.Plans,
 		Site:      m.Site,
-		Documents: m.Table(schema.TableIssue),
+		Documents: m.Table(schema.TableIssue), // the issued policies, which include the plan's versions
 		Sealer:    m.Cred.Sealer,
-		HasHolder: m.Engine.Directory.HasHolder,
+		HasHolder: m.Engine.Directory.HasHolder, // reports whether anyone holds a role of the plan
 	}).Study(q)
 }

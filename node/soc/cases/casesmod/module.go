@@ -76,8 +76,8 @@ func (m *Module) open(h *module.Host) error {
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "cases",
 		// Services start in ascending Order and stop in reverse, and Budget limits the time for stopping. Why gives the
-		// reason for this Order: the engine proposes commands to the ledger and submits records to the intake, so it
-		// must stop before they do.
+		// reason for this Order: the engine proposes commands to the ledger (the site's replicated database) and
+		// submits records to the intake, so it must stop before they do. The Vault is the archive of cases.
 		Order:   180,
 		Budget:  3 * time.Second,
 		Run:     m.Engine.Run,

@@ -195,7 +195,8 @@ func Read(file string, r io.Reader) (*Scenario, error) {
 	return s, nil
 }
 
-// PlanID returns the id of the shipped plan that the scenario's short plan name refers to.
+// PlanID returns the id of the scenario's plan. A scenario may name a shipped plan by a short name: C for the default
+// plan, J1 and J2 for the two plans of the city of Jincheng, and L for that of human resources and social security.
 func (s *Scenario) PlanID() string {
 	if id := map[string]string{"C": "default", "J1": "j1", "J2": "j2", "L": "l"}[s.Plan]; id != "" {
 		return id
@@ -269,7 +270,7 @@ func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, er
 			for _, to := range stringList(v) {
 				e.To = append(e.To, roleName(p, to))
 			}
-		case "lacks":
+		case "lacks": // the fields of the event's form that were left empty
 			e.EmptyFields = stringList(v)
 		default:
 			// Any other key is an attribute. Answer checks the value against those that the plan allows, and returns

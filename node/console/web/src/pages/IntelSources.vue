@@ -34,6 +34,7 @@ import { translateServerText } from '../words/node'
  * - `silent` is true if it has not been updated for too long.
  * - `mine` is true if it belongs to this site.
  * - `private` is true if its indicators are neither sent to the sites below nor served by TAXII.
+ * - `shared` is true if its indicators are reported to the sites above.
  * - `parts` counts the files that store its claims.
  * - `own` lists the domains and networks of a source of the kind 'own'.
  */
@@ -142,6 +143,7 @@ const columns = computed(() => [
   <SplitView :side="t('intel.source')" :width="440">
     <Tabs>
       <ImportButtons v-if="hasRight('triage')" @done="reload" />
+      <!-- Managing sources needs "issue", the right to issue policies. -->
       <AddButton v-if="hasRight('issue')" @click="editing = { kind: 'taxii', trust: 90, hours: 6 }">
         {{ t('intel.add_source') }}
       </AddButton>

@@ -14,7 +14,7 @@ import { formatTime, formatCount, alertTitle } from '../../words/format'
 /**
  * The side panel of one monitored business system: its activity, its newest alerts, and the form that starts a trace. A
  * trace finds out who accessed which data. It can only be started at the system's own site. `system.acts` counts
- * operations, and `system.rows` counts the data rows that they read.
+ * operations, `system.rows` counts the data rows that they read, and `system.sensitive` the sensitive ones among those.
  */
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
 defineEmits<{ trace: [TraceQuery] }>()

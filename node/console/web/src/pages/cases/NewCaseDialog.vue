@@ -44,8 +44,8 @@ const { run, busy, error } = useAction()
 const { data: vocabulary } = useVocabulary()
 const goesToLowerSites = kind === 'warning' || kind === 'period'
 /**
- * The possible origins of the case. The API calls a vulnerability 'weakness', manual entry 'hand', and a higher site
- * 'above'.
+ * The possible origins of the case. The API calls a vulnerability 'weakness', an inspection 'check', manual entry
+ * 'hand', and a higher site 'above'.
  */
 const sources =
   kind === 'ticket' ? (['weakness', 'check'] as const) : (['hand', 'unit', 'public', 'department', 'above'] as const)
@@ -87,6 +87,7 @@ const unsent = keepUnsentInput(dialogKey, [toRef(newCase, 'title'), toRef(newCas
 /** The child sites that receive a warning or period. If it is empty, all of them do. */
 const targets = ref<string[]>([])
 
+// isStaff() is true for a user of the site's security centre, and false for one who works for a single unit.
 const { data: directory } = useLoad(
   async (call) =>
     goesToLowerSites || !isStaff()

@@ -58,6 +58,7 @@ async function toggle(kind: string, way: string) {
       <thead>
         <tr>
           <th>{{ t('deliveries.column.subject') }}</th>
+          <!-- The way "page" is the console's inbox, which receives every message. -->
           <th>{{ t('channels.type.page') }}</th>
           <th v-for="way in channelKinds" :key="way">
             {{ t(`channels.type.${way}`) }} {{ present.includes(way) ? '' : t('channels.not_configured') }}

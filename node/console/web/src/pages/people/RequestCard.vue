@@ -40,7 +40,8 @@ async function runAndNotifyParent(action: () => Promise<unknown>) {
   emit('changed', request.number)
 }
 function sendDecision(verb: 'agree' | 'decline' | 'explain' | 'withdraw') {
-  // Only declining and explaining have a dialog, which asks for a reason.
+  // With 'explain', the requester gives the reason for a waiting request. Only declining and explaining have a dialog,
+  // which asks for a reason.
   const text = openDialog.value ? reason.value : undefined
   return runAndNotifyParent(() => unwrap(client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text } })))
 }
@@ -68,7 +69,7 @@ function approvalStep(): Step {
     step: 'agree',
     mark: isWaiting ? 'now' : '',
     who: hasRight('roles') && !isOwnRequest.value ? t('requests.you') : '',
-    roles: formatRoles(['security']),
+    roles: formatRoles(['security']), // the role that has the right to approve
     when: isWaiting ? t('requests.waited', { time: formatAge(asked.at, now.value) }) : '',
   }
 }
