@@ -23,7 +23,8 @@ type nodeStatusAPI struct{ *Node }
 // Status returns the node's status.
 func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	cert := s.Cred.Certificate()
-	// The intake queues records and commits them to the ledger, the site's replicated store.
+	// The intake queues records and commits them to the ledger, the site's replicated store. Its spool holds
+	// waiting records on disk. Records are shed (dropped) when both its memory and its spool are full.
 	intake := s.Intake.Stats()
 	out := api.Status{
 		Version:   s.Version,
@@ -63,7 +64,7 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 		}
 	}
 	out.Load = s.sensor.LoadStatus()
-	out.Evidence = s.sensor.EvidenceStatus()
+	out.Evidence = s.sensor.EvidenceStatus() // the store of the packets behind alerts
 	out.History = s.storage.HistoryStatus()
 	out.Events = s.events.EventsStatus()
 	out.Forwarding = s.forward.ShareStatus()
@@ -83,8 +84,9 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	}
 	out.Restarts = s.restarts()
 	out.Limits = s.limitsStatus()
-	out.Damage = s.damage.Losses()
+	out.Damage = s.damage.Losses() // damaged or missing files in the data directory
 	out.KeyProblem = s.tree.Keys.LastError()
+	// A stream is the hash chain of one site's records of one class. It is halted while its content is disputed.
 	out.HaltedStreams = s.mesh.Halted()
 	// Revoked describes the last time that a site rejected this node as revoked, and By is that site. Report the
 	// rejection only if it came from this node's own site or from the parent site.

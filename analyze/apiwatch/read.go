@@ -130,6 +130,7 @@ func (fi *fields) addMultipart(body []byte, boundary string) {
 // it as text/html or as a form.
 func (m *message) fields(limit int) (list fields) {
 	kind, parameters, _ := mime.ParseMediaType(m.headers["content-type"])
+	// decodeBody converts the body to UTF-8.
 	switch body := bytes.TrimLeft(decodeBody(m.body), " \t\r\n\ufeff"); {
 	case len(body) == 0:
 		return nil
@@ -165,6 +166,7 @@ func (c *Call) route() (template string, parameters fields) {
 	for i, s := range segments {
 		if i > 0 && isVariable(s) {
 			segments[i] = wildcard
+			// The parameter is named after the preceding segment: /users/123.json gives users/{id} the value 123.
 			parameters.add(field{
 				name:  segments[i-1] + "/" + wildcard,
 				value: strings.TrimSuffix(s, path.Ext(s)),

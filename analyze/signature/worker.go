@@ -54,13 +54,16 @@ type Stats struct {
 	Overflow   uint64 // alerts beyond alertsPerPacketMax
 	Steps      uint64 // deterministic work count: patterns compared, keywords tried, regular expression steps
 	GivenUp    uint64 // regular expressions that exhausted their step budget
-	Exceeds    uint64 // searches that were aborted
+	Exceeds    uint64 // searches cut off at the work limit, which is separate from that step budget
 }
 
 // alertsPerPacketMax is how many alerts one packet may raise, as in Suricata.
 const alertsPerPacketMax = 15
 
 // Worker evaluates the flows of one goroutine. It implements capture's pipeline.Inspector.
+//
+// A prefilter first searches for the rules' fast patterns, to find the candidates that are then tried in full. There is
+// one prefilter table for each class of packets, which depends on the protocol and the ports. A classKey identifies it.
 type Worker struct {
 	set           *Set
 	shared        *Shared
@@ -116,6 +119,9 @@ type match struct {
 
 // flowState is the detector's state for a flow. flowbits lists the flow's bits that are set, and ints holds its flowint
 // counters. Both are identified by the numbers that the compiler has assigned to their names.
+//
+// A transaction rule inspects parsed protocol fields. It may also have payload keywords, which match the raw bytes of a
+// packet or stream. These may match on an earlier packet than the fields, so payloadMatched remembers their matches.
 type flowState struct {
 	flowbits       []uint32
 	ints           map[uint32]uint32
@@ -146,6 +152,7 @@ func (w *Worker) Swap(set *Set) {
 	if w.costs != nil {
 		w.costs = make([]Cost, len(set.sigs))
 	}
+	// Discard the old set's candidates. Keep Tried, the running count of pattern comparisons, because Stats reports it.
 	w.packetCandidates = prefilter.Hits{Tried: w.packetCandidates.Tried}
 	w.txCandidates = prefilter.Hits{Tried: w.txCandidates.Tried}
 	w.tables = map[classKey]*prefilter.Table{}
@@ -207,7 +214,7 @@ func (w *Worker) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction,
 	w.advancedTxs = append(w.advancedTxs, txView{View: field.View{Tx: tx, Dir: dir}})
 }
 
-// FlowEnd forgets the flow.
+// FlowEnd forgets the flow, including its flowState, which is stored in f.Ext.
 func (w *Worker) FlowEnd(f *flow.Flow) {
 	w.chunks = w.chunks[:0]
 	w.advancedTxs = w.advancedTxs[:0]

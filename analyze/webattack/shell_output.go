@@ -62,7 +62,7 @@ func isFramedOutput(body string) bool {
 			return true
 		}
 	}
-	// Warnings of the script engine may come first.
+	// Warnings of the script engine may come first, so try each line that begins within maxOutputOffset bytes.
 	offset := 0
 	for line := range strings.Lines(firstBytes(body, maxOutputOffset)) {
 		if isInTags(body[offset:]) {
@@ -91,6 +91,7 @@ var fileListing = regexp.MustCompile(`^(?:[\w.-]+\r?\n)+[\w.-]+$`)
 
 // isScriptListing reports whether a response is only the names in a directory that holds scripts.
 func isScriptListing(body string) bool {
+	// A shell that is disguised as an image prints a GIF signature before its output.
 	body = strings.TrimPrefix(body, "GIF89a")
 	body = strings.TrimSpace(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(body), "<pre>"), "</pre>"))
 	if len(body) > maxOutputOffset || !fileListing.MatchString(body) {

@@ -18,11 +18,11 @@ import (
 // record's number in that journal. A run is a range of positions that is archived as one file.
 //
 // The origin is the site that produced a record. An epoch is a period in which the origin numbers its records without
-// starting over. It is identified by its start time and a random ID.
+// starting over. It is identified by its start time and a random ID. A grant is the parent's signed recognition of it.
 //
 // A stream is the hash chain of one origin's records of one class in one epoch. A head is the hash of a stream up to
 // some sequence number. A branch is an unbroken range of a stream, and has the type Link. The type Ends is a list of
-// branches.
+// branches. A signed statement is a grant, a head or a receipt. A gap is an entry that stands in for missing records.
 var (
 	bucketStreams     = []byte("lanes")   // class, origin, epoch → branches and counts
 	bucketEpochs      = []byte("lives")   // origin, epoch, epoch ID → the parent's signed grant of the epoch

@@ -61,8 +61,8 @@ type ServerConfig struct {
 	// Release is the version of this program, which is sent to an applicant that is too old. Empty disables the check.
 	Release string
 
-	Tree  *topology.Lineage
-	Trust Trust // verifies topology documents
+	Tree  *topology.Lineage // holds the current topology document
+	Trust Trust             // verifies topology documents
 	// Above opens a certificate renewal stream to the parent. This site can certify only sites whose site code falls
 	// under its own. For any other site that was moved here, it forwards the request to the parent.
 	Above func(ctx context.Context) (net.Conn, error)
@@ -213,7 +213,7 @@ func isAccepted(c wire.Code) bool {
 // Invitation describes an invite that an operator creates. Valid is how long the invite can be used, and By names the
 // operator.
 type Invitation struct {
-	Purpose  wire.Purpose
+	Purpose  wire.Purpose  // whether a child site or a node is invited
 	Site     identity.Site // the site that may enrol; for a node, this site
 	Node     string        // for a node: its name; empty allows any name
 	Name     string        // for a site: its display name
@@ -283,7 +283,8 @@ func (s *Server) checkInvitable(site identity.Site) error {
 	case topo.Place(s.cfg.Site).Drained:
 		return wire.Refuse(wire.CodeForbidden, "%s is drained, and takes no children", s.cfg.Site)
 	}
-	// Refuse a code that is already in use by a connected site below another parent.
+	// Refuse a code that is already in use by a connected site below another parent. Each report is one child's view of
+	// the site with that code. Live means that every link on the way to that site is online.
 	reports, err := readReportsOn(s.cfg.Ledger, topo, s.cfg.Site, site)
 	for _, r := range reports {
 		if r.Parent != string(s.cfg.Site) && r.Live {

@@ -73,7 +73,7 @@ func readNewestStart(handle *ledger.Handle, class wire.Class, from, maxBacklogBy
 		const journalEnd = 0
 		page, err := journal.ReadBack(b, class, journalEnd, newestBytes)
 		if err == nil && len(page.Entries) > 0 {
-			start = page.Next
+			start = page.Next // ReadBack reads backwards, so Next is the position of the oldest entry that it read
 		}
 		return err
 	})
@@ -89,7 +89,8 @@ func readStreamStates(handle *ledger.Handle, class wire.Class) (list []*journal.
 	return list, err
 }
 
-// readFollowing returns the entry that follows point p in a stream, or nil if that entry is not in the ledger.
+// readFollowing returns the entry that follows point p in a stream, or nil if that entry is not in the ledger. An entry
+// is a batch of records, or a gap that stands in for missing ones.
 func readFollowing(handle *ledger.Handle, stream journal.Stream, p chainPoint) (e *journal.Entry, err error) {
 	err = readJournal(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
 		e, err = journal.Following(b, stream, p.seq, p.head)
@@ -141,8 +142,8 @@ func readChainPoints(
 				return err
 			}
 			archived = archived || inArchive
-			// position is the journal position of the batch that ends at the point, or 0 if the ledger has no such
-			// batch. A point at the end of a branch counts as held even then.
+			// position is the journal position of the batch of records that ends at the point, or 0 if the ledger has
+			// no such batch. A point at the end of a branch counts as held even then.
 			held = append(held, position > 0 || hasEndAt(branches, p))
 		}
 		return nil

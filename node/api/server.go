@@ -19,7 +19,7 @@ const socketPathMax = 107
 // Config configures a Server.
 type Config struct {
 	Socket  string       // path of the unix socket; its directory must exist and be 0700
-	Handler http.Handler // see Handler
+	Handler http.Handler // serves the API's routes; the function Handler builds it
 	Logger  *slog.Logger // nil = discard
 	Owner   int          // uid that may call besides root; the node's own
 	// WithActor records the caller in a call's context, as the actor of everything done in it. It may be nil.

@@ -52,10 +52,10 @@ type Call struct {
 	Interfaces []Interface // for a bind, those offered; for a request, the one called, if its bind was seen
 	// Endpoint is the secondary address of a bind's answer: a pipe or port.
 	Endpoint  []byte
-	NakReason uint16
+	NakReason uint16 // the reason code in a bind_nak, which rejects a whole bind
 	Status    uint32 // of a fault or rejection
-	Activity  UUID   // version 4
-	Sequence  uint32 // version 4
+	Activity  UUID   // identifies the call over UDP, together with Sequence
+	Sequence  uint32
 	// Owner is any state that the caller of this package attaches to the call.
 	Owner any
 

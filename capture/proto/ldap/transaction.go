@@ -93,9 +93,11 @@ func (t *Transaction) Event(e *event.Event) {
 	if t.StartTLS {
 		e.Bool(event.LDAPStartTLS, true)
 	}
-	t.loginAttempt().Report(e)
+	t.loginAttempt().Report(e) // for a bind, adds the result of the login to e
 }
 
+// addToEvent adds the fields of the request's operation to e. re.Types lists the names of the attributes that the
+// request mentions. re.Password records only whether a password was sent.
 func (re *Request) addToEvent(e *event.Event) {
 	switch re.Op {
 	case BindRequest:

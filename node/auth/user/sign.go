@@ -66,6 +66,7 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 		return nil, fmt.Errorf("unseal the signing key of account %d: %w", a.Number, err)
 	}
 	svc.cfg.Audit.RecordEvent(ctx, auditObject(a.Number), "signed "+statement.Document.String())
+	// The user's key signs the claim, and the site countersigns it with Signer.
 	return signature.Sign(signature.Claim{
 		Statement: statement,
 		Site:      svc.cfg.Site,

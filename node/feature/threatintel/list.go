@@ -54,8 +54,8 @@ func isExpiring(standing claim.Standing, now time.Time) bool {
 	return standing.InForce() && !standing.Expires.IsZero() && standing.Expires.Sub(now) < expiringWindow
 }
 
-// cachedCounts returns the counts of a snapshot of the store, which has the type view. For a large store it returns the
-// most recently computed counts, which may be those of an earlier snapshot.
+// cachedCounts returns the counts of a view, an immutable snapshot of the store. For a large store it returns the most
+// recently computed counts, which may be those of an earlier snapshot.
 func (svc *Service) cachedCounts(snapshot *view) *Census {
 	c := svc.census.Load()
 	if c == nil || snapshot.claimCount < largeStoreClaims {
@@ -89,8 +89,8 @@ func (v *view) computeCounts() *Census {
 	}
 	var weighted []claim.WeightedClaim
 	for locations := range v.index.All() {
-		// Each location holds one source's claim about the same value. A claim's freshness is 0 once it has expired or
-		// been revoked.
+		// A location identifies the table row that holds one source's claim. All of these locations concern the same
+		// value. A claim's freshness is 0 once it has expired or been revoked.
 		for _, location := range locations {
 			if stored := v.sources[location.Source].claimAt(location); stored.Freshness(counts.at) > 0 {
 				unexpired[location.Source]++
@@ -259,7 +259,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		if !f.matchesMetadata(weighted, now) {
 			continue
 		}
-		// All locations hold the same value, so read only the first. The Claim is built to compute the entry's key.
+		// All locations hold the same value, so read only the first. The Claim is built to compute the entry's key,
+		// which also needs the kind of the value from Profile.
 		c := claim.Claim{Value: valueReader.valueAt(locations[0]), Profile: weighted[0].Profile}
 		if f.matchesText(c.Value, weighted) && !handled[c.Key()] {
 			e := snapshot.buildEntry(c.Key(), locations, now)

@@ -56,6 +56,7 @@ type EnrichedDefinition struct {
 
 // points returns the terms whose sum is the priority. exposed and important describe the affected asset.
 func (d *EnrichedDefinition) points(exposed, important bool) vuln.Points {
+	// Exploit means only that a scanner knows of an exploit, whereas Exploited means that attacks have been observed.
 	v := vuln.Vulnerability{Severity: d.Severity, Exploit: d.Exploit}
 	// Potential means that the vulnerability was inferred from a product version, and not confirmed by a test.
 	if d.Potential {

@@ -17,7 +17,8 @@ type Inbox struct {
 	Awaited int    `json:"awaited" doc:"how many of the items wait for a confirmation"`
 }
 
-// Item is a notice as one recipient sees it, without the other recipients and the channels.
+// Item is a notice as one recipient sees it, without the other recipients and the channels. Awaited means that the
+// notice waits for a confirmation. Answer is the confirmation, once someone has given it.
 type Item struct {
 	Message
 	ID      string    `json:"id"`
@@ -53,6 +54,7 @@ func (n *Notifier) Inbox(account string) (Inbox, error) {
 
 // MarkRead records that an account has seen some of its notices. It does not confirm them.
 func (n *Notifier) MarkRead(ctx context.Context, account string, ids []string) error {
+	// The second argument of updateNotices is the text for the audit entry.
 	return n.updateNotices(ctx, "read", ids, func(notice *Notice) bool { return notice.markReadBy(account) })
 }
 

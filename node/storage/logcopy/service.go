@@ -46,9 +46,9 @@ type Store interface {
 type Config struct {
 	Dir        string
 	Node       string
-	Journal    *wal.Journal
+	Journal    *wal.Journal // buffers events on disk before they reach the event store
 	Clock      *clockguard.Guard
-	Sealer     wal.Sealer
+	Sealer     wal.Sealer      // encrypts the files of logs
 	Peers      func() []string // the site's other nodes, including those that are down
 	Dial       func(ctx context.Context, node string) (net.Conn, error)
 	Store      func(origin string) Store
@@ -85,12 +85,12 @@ type Service struct {
 	folders        map[string]*folder
 	owners         map[string]bool // other nodes whose files are stored here
 	peers          []*peer         // in the order in which they are asked to hold copies
-	lastReader     *wal.Reader
-	pending        []*pendingFile // this run's files that are still being written or lack a copy, oldest first
-	copiedLogCount uint64         // number of the journal's logs that have a copy
-	copyDeadline   time.Time      // when the copy of the first dueLogCount logs is overdue; zero once it exists
-	dueLogCount    uint64         // number of the journal's logs that must have a copy by copyDeadline
-	changed        chan struct{}  // closed and replaced when copiedLogCount or peers change
+	lastReader     *wal.Reader     // the latest reader of the journal, kept for its statistics
+	pending        []*pendingFile  // this run's files that are still being written or lack a copy, oldest first
+	copiedLogCount uint64          // number of the journal's logs that have a copy
+	copyDeadline   time.Time       // when the copy of the first dueLogCount logs is overdue; zero once it exists
+	dueLogCount    uint64          // number of the journal's logs that must have a copy by copyDeadline
+	changed        chan struct{}   // closed and replaced when copiedLogCount or peers change
 
 	// uncopiedBytes is the size of this node's files of which no peer has a complete copy. diskBytes is the size of all
 	// files on this disk. The repair loop updates both.

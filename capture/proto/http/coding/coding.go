@@ -77,6 +77,9 @@ const (
 )
 
 // Decoder decodes one content coding.
+//
+// DEFLATE data may have a gzip header, a zlib header or none. Raw DEFLATE, without a header, has no signature. Its
+// output is therefore withheld until enough input has been decoded without error.
 type Decoder struct {
 	kind                    Kind
 	inputBytes, outputBytes uint64

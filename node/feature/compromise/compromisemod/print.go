@@ -52,6 +52,7 @@ func (p printer) headline(h *compromise.Host) string {
 func (p printer) hostStory(s compromise.HostStory) string {
 	var b strings.Builder
 	b.WriteString(p.headline(&s.Host))
+	// Unit is the organization that owns the host.
 	fmt.Fprintf(&b, "%s\n%s\n", strings.TrimSpace(string(s.Host.ID)+" "+command.OneLine(s.Host.Unit)), p.text(s.Summary))
 	b.WriteString(p.Sprintf("\nEvidence\n"))
 	for _, reason := range s.Reasons {
@@ -108,6 +109,7 @@ func (p printer) timeline(t *compromise.Timeline) string {
 		details = append(details, step.Accounts...)
 		fmt.Fprintf(&b, "      %s\n", command.OneLine(strings.Join(details, " · ")))
 	}
+	// Partial is the time before which the timeline is incomplete.
 	if !t.Partial.IsZero() {
 		b.WriteString(p.Sprintf("  steps before %s may be missing\n", command.FormatTime(t.Partial)))
 	}
@@ -163,6 +165,8 @@ func (p printer) summary(s compromise.HostSummary) string {
 	if len(s.Campaigns) > 0 {
 		b.WriteString(p.Sprintf("\nCampaigns\n"))
 	}
+	// A campaign is the same malware or controller on hosts of several sites. Controllers lists the public addresses
+	// that those hosts contact.
 	for _, c := range s.Campaigns {
 		spread := p.Sprintf("%d hosts at %d sites", c.Hosts, len(c.Sites))
 		fmt.Fprintf(&b, "  %s\n", strings.TrimSpace(p.text(c.Threat)+"  "+spread+"  "+strings.Join(c.Controllers, " ")))

@@ -69,6 +69,8 @@ func (m *Module) Spec() module.Spec {
 	return module.Spec{Name: "response", Routes: m.routes, Commands: commands, Open: m.open}
 }
 
+// open creates the response service. In its configuration, Plan returns the site's emergency plan, which holds the
+// rules for responding to alerts. Inside reports whether an address belongs to the site.
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = response.New(response.Config{
@@ -110,7 +112,7 @@ func (m *Module) open(h *module.Host) error {
 		m.svc.HeldOrders.Load)
 	// Services start in ascending Order and stop in reverse. Why gives the reason for the position: this service
 	// depends on the ledger, to which it proposes commands, and on the incident cases, to which it writes. Budget is
-	// its shutdown timeout.
+	// its shutdown timeout. Restart allows Run to be called again after a panic.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "linkage",
 		Order:   240,
@@ -137,7 +139,9 @@ func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 }
 
 func (m *Module) routes(r *api.Router) {
+	// Port returns the case engine, and a function that identifies the caller and their roles in the emergency plan.
 	registerRoutes(r, m.cases.Port(), m.svc)
+	// Coverage returns an index of the addresses that belong to the site.
 	registerCoverageRoute(r, m.policy.Coverage)
 }
 

@@ -114,6 +114,8 @@ func printAttackMatrix(f *command.Flags, matrix *logcoverage.AttackMatrix) error
 	for _, tactic := range matrix.Tactics {
 		for _, t := range matrix.Techniques {
 			if slices.Contains(t.Tactics, tactic.ID) {
+				// Hosts counts the hosts for whose platform the technique has a detection. Covered counts those on
+				// which at least one of its detections works.
 				table.Row(tactic.Name.In(f.Env.Lang()), t.ID, fmt.Sprintf("%d/%d", t.Covered, t.Hosts), t.Unconfirmed,
 					command.YesNo(t.Traffic), t.Name.In(f.Env.Lang()))
 			}

@@ -39,6 +39,9 @@ func inputZone(s string) (*time.Location, error) {
 
 // openCollector creates the log collector. It connects the inputs to the mapping packs, which parse log lines into
 // fields, and to the event journal, which stores the events. It also accepts connections from agents.
+//
+// The collector passes each log to an observed evaluator, which records it for the log coverage report and then runs
+// detection on it.
 func (m *Module) openCollector() error {
 	cfg := collector.Config{
 		Clock:        m.Clock,
@@ -78,6 +81,7 @@ func (m *Module) openCollector() error {
 		}
 	})
 	m.svc = collector.New(cfg)
+	// Watch registers the function that reports how much of a limit is in use.
 	m.Limits.Watch(limits.InputSenders, m.svc.Senders)
 	m.Limits.Watch(limits.MultilineLogs, m.svc.Multiline)
 	return nil
@@ -146,6 +150,7 @@ func (m *Module) senderSilent(s collector.Silence) {
 		First:    since,
 		Last:     now,
 	}
+	// Encode the alert as a record, and queue it in the intake, which commits records to the ledger.
 	class, r, err := alertcodec.AlertRecord(a, m.Site, m.Config.Node, now)
 	if err != nil || !m.Intake.Offer(ingest.Record{Class: class, Record: r}) {
 		m.Log.Error("the silence of a sender could not be reported", "input", sender.Input, "error", err)

@@ -68,6 +68,7 @@ func (f *files) addFile(name string) error {
 	before := len(f.sources)
 	for _, file := range inner {
 		full := name + ":" + file.Name
+		// ConfKind recognizes a configuration file by its name. Class is the kind of a classification.config.
 		isClassification := override.ConfKind(file.Name) == override.Class
 		isDataFile := !strings.HasSuffix(full, ".rules") && !isClassification
 		if isDataFile {
@@ -85,7 +86,8 @@ func (f *files) addFile(name string) error {
 	return nil
 }
 
-// add records a classification.config as such, and any other file as rules.
+// add records a classification.config as such, after converting it to lines of a rule set. It records any other file as
+// rules, which RuleText converts to UTF-8.
 func (f *files) add(name string, content []byte) error {
 	isClassification := override.ConfKind(name) == override.Class && !strings.HasSuffix(name, ".rules")
 	if !isClassification {

@@ -108,7 +108,8 @@ func (m *Module) openSensor() error {
 			Frames:          func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
 		},
 		// Inspector creates the packet detector of one worker. Admit decides whether an aggregated alert is recorded.
-		// DescribeFaults turns the faults of a replayed capture into hints for the user.
+		// DescribeFaults turns the faults of a replayed capture into hints for the user. Home reports whether an
+		// address is in the home network. Relays lists the known proxies, load balancers and DNS forwarders.
 		Inspector:      m.detection.Rules.Worker,
 		Suppress:       m.detection.Suppressions.Gate,
 		NewEvaluator:   m.newEvaluator,
@@ -125,6 +126,8 @@ func (m *Module) openSensor() error {
 		Governor:       m.Governor,
 		Background:     tasks,
 	}
+	// The evidence store keeps the packets behind alerts. GroupOf returns the ID of an alert's group, which the store
+	// uses to protect the alert's packets from eviction.
 	if err := m.openEvidence(); err != nil {
 		return err
 	}
@@ -162,7 +165,11 @@ func (m *Module) trafficMemory() *budget.Budget {
 
 // mirrorRepairs converts the mirror settings to the pipeline's workarounds for the defects of mirrored traffic.
 func mirrorRepairs(mirror config.Mirror) pipeline.Repairs {
+	// Offload accepts a sender whose checksums are invalid from its first segment on, as with checksum offloading.
+	// ZeroLength uses the frame's length if the IP header of a TCP segment gives a length of 0.
 	r := pipeline.Repairs{Offload: mirror.ChecksumAuto, ZeroLength: mirror.ZeroLength}
+	// These accept a TCP session whose SYN/ACK is captured before its SYN, of which only one direction is captured, or
+	// whose handshake is missing.
 	r.SynAckFirst = mirror.SynAckFirst
 	r.OneSided = mirror.AsyncOneside
 	r.Midstream = mirror.Midstream
@@ -186,7 +193,7 @@ func SensorSource(c config.Capture) sensor.Source {
 // openFiles returns the configuration for files extracted from traffic, and the background tasks that it needs.
 func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	c := &m.Config.Files
-	out := &file.Config{Keep: int(c.KeepBytes)}
+	out := &file.Config{Keep: int(c.KeepBytes)} // the leading bytes of each file that are kept for inspection
 	for _, name := range c.Digests {
 		d := file.Digest{Name: name}
 		switch name {
@@ -230,6 +237,8 @@ const blockTimeout = 50 * time.Millisecond
 
 // openInterface returns a function that opens the capture rings of an interface. The number of rings is the source's
 // Workers setting if that is set, or else workers (the setting limits.workers), or else one per CPU.
+//
+// notice is called with an error when the interface goes down or disappears, and with nil when capture resumes.
 func openInterface(workers int) func(s sensor.Source, notice func(error)) ([]source.Source, error) {
 	return func(s sensor.Source, notice func(error)) ([]source.Source, error) {
 		if err := source.CheckInterface(s.Interface); err != nil {

@@ -15,6 +15,8 @@ func PolicyRoutes(r *api.Router, editor *edit.Editor, policies PolicyService, ro
 	rolloutRoutes(r, editor, rollouts)
 	overrideRoutes(r, editor)
 	const tag = "policies"
+	// Need is the right that the caller must have. Approval is the class of action for which the site's rules may
+	// require a second person's approval.
 	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     api.RoutePolicies,
@@ -73,7 +75,8 @@ const RouteOverrides = api.Prefix + "/rule-overrides"
 
 // preview builds the policy body of a request, and compares it with the version that it would replace. Uploaded files
 // that cannot be converted to a policy are not an error here. Instead, the result holds the reason in Refusal and
-// describes the files' columns in Table.
+// describes the files' columns in Table. Skipped describes the rules that were left out because the engine rejects
+// them.
 func preview(
 	ctx context.Context, router *api.Router, editor *edit.Editor, r *api.PolicyRequest,
 ) (api.PolicyChanges, error) {

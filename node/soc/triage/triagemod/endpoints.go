@@ -52,7 +52,7 @@ var GetAlertGroup = api.Endpoint[IDInput, AlertGroup]{
 }
 
 // OrderTriage records an order, which is a decision that also applies to future alerts: a block, an isolation or a
-// suppression.
+// suppression. Approval makes the call wait for a second person, if the site's rules require that for policy changes.
 var OrderTriage = api.Endpoint[api.Body[triage.Decision], triage.Outcome]{
 	Method:   "POST",
 	Path:     RouteOrders,

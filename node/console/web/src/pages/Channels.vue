@@ -20,6 +20,7 @@ import { describeDeliveryFailure, useContacts } from './dispatch/dispatch'
 type Channel = Schemas['NotifyChannel']
 const { t } = useI18n()
 const router = useRouter()
+// Each row holds a `channel`, its last `error` and its delivery counts. `accepted` means accepted by the gateway.
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)), { every: 5000 })
 const { personOptions } = useContacts()
 const editing = ref<Partial<Channel>>()
@@ -41,6 +42,7 @@ const columns = computed(() => [
 
 <template>
   <SplitView side="">
+    <!-- This page has no side column, so that column's label, `side`, is empty. -->
     <Tabs>
       <RouterLink to="/duty/notices">{{ t('deliveries.title') }}</RouterLink>
     </Tabs>
@@ -78,6 +80,7 @@ const columns = computed(() => [
         </td>
       </DataTable>
     </ContentSection>
+    <!-- `present` lists the delivery methods, such as SMS, that have an enabled channel. -->
     <NotifyRules v-if="data" :present="data.filter((s) => !s.channel.off).map((s) => s.channel.kind)" />
     <ChannelForm v-if="editing" :channel="editing" @done="reload" @close="editing = undefined" />
     <EditDialog

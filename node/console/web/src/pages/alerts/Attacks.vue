@@ -23,7 +23,9 @@ type Attack = Schemas['TriageAttack']
  *
  * In an attack, `open` counts the unclaimed groups, and `raised` means that the attack is more severe than any one of
  * its groups. `groups` counts all its groups, of which `steps` may hold only a part. The listing's `breaches` counts
- * the attacks with signs of a breach.
+ * the attacks with signs of a breach. A `level` is a severity, from 1 (critical) to 4 (low).
+ *
+ * The event `take` asks to assign groups to the user, and `incident` asks to create an incident from them.
  */
 defineEmits<{ open: [id: string]; take: [Group[]]; incident: [Group[]] }>()
 const { t } = useI18n()
@@ -89,6 +91,7 @@ function mergeSteps(a: Attack) {
     return {
       ...run[0]!,
       parties: joinWithArrow(from, to),
+      // A group's `origin` is the code of the site that raised its alerts.
       sites: listDistinct((g) => nameOf(g.origin), 2),
       count: run.reduce((n, g) => n + g.count, 0),
     }

@@ -54,6 +54,7 @@ const describe = (s: Separation) => ({ address: s.address, other: s.name ?? s.ma
 const separate = (separation: Separation) =>
   run(async () => {
     const { id } = await save(separation)
+    // The second argument of `toast` is its undo action.
     toast(t('compromised.identity.separated', describe(separation)), () => remove(id!))
   })
 const takeBack = (separation: Separation & { id?: string }) =>

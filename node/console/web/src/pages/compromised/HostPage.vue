@@ -54,11 +54,13 @@ watch(
   () => (data.value = undefined),
 )
 const story = computed(() => data.value?.story)
+/** The actions that block an attacker or isolate a host. `OrderDialog` shows their confirmation. */
 const orders = useOrders(reload)
 
 const relatedPages = computed((): Record<string, RouteLocationRaw> => {
   if (!story.value || !isStaff) return {}
   const { address, host_name: name, site } = story.value.host
+  // If there are sites below this one, limit the linked pages to the host's own site.
   const recent = { scope: tree.root?.children.length ? siteOnly(site) : undefined, span: '7d' }
   const search = (store: string, q: string) => ({ path: '/search', query: { ...recent, in: store, q } })
   // In the query language, i("…") matches a phrase regardless of case.
@@ -75,6 +77,7 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
 <template>
   <PageLayout :side="t('compromised.facts.title')">
     <template #header>
+      <!-- `verbatim` keeps the browser from translating the host's name. -->
       <PageHeader
         v-if="data && story"
         class="host-header"

@@ -29,7 +29,8 @@ function importOptions(): Request {
   if (!form.retest) return {}
   return { ...form, hosts: form.hosts.split(/[\s,，、;；]+/).filter(Boolean) }
 }
-// A trial request stores nothing.
+// A trial request stores nothing. `preview.columns` holds the user's corrections to the mapping from the file's column
+// headings to fields.
 const preview = usePreview(importOptions, (request) => send({ ...request, trial: true }))
 async function store(request: Request) {
   outcome.value = await send(request)
