@@ -95,7 +95,7 @@ func (d *Detector) Evaluate(e *event.Event) *alert.Alert {
 	}
 	minLevel := d.levels.Load().Of(firstLabel(a, alert.LabelDevice))
 	d.countReport(a)
-	// Grade is the alert's level. A higher number is less severe.
+	// Grade is the level that Convert has assigned, which a.Level returns too. A higher number is less severe.
 	if a.Grade > minLevel {
 		return nil
 	}
@@ -135,6 +135,7 @@ func (d *Detector) Admit(a *alert.Alert) bool {
 	if state.allowances[level] == nil {
 		state.allowances[level] = rate.NewLimiter(rate.Every(time.Minute/PerMinute), Burst)
 	}
+	// An aggregated alert stands for a.Count reports, but takes only one token.
 	if state.allowances[level].AllowN(now, 1) {
 		state.Raised += a.Count
 		return true

@@ -23,7 +23,7 @@ import (
 type ServerConfig struct {
 	Site   identity.Site // this site
 	Ledger *ledger.Handle
-	Sealer Sealer
+	Sealer Sealer            // encrypts and decrypts stored data
 	Tree   *topology.Lineage // nil: derive the hierarchy from site codes
 	Logger *slog.Logger
 }
@@ -38,8 +38,8 @@ type ServerStats struct {
 }
 
 // Server runs at a parent site. It sends each child site the documents (versioned policies) that concern the child. In
-// return it receives state reports, which indicate whether the documents were applied in the child's subtree. Any number of
-// sessions may run at once.
+// return it receives state reports, which indicate whether the documents were applied in the child's subtree. Any
+// number of sessions may run at once.
 type Server struct {
 	cfg   ServerConfig
 	stats struct{ sessions, documents, states atomic.Uint64 }
@@ -105,14 +105,14 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	s.stats.sessions.Add(1)
 	ss := &serverSession{
 		Server:        s,
-		conn:          wire.NewSmallConn(conn),
+		conn:          wire.NewSmallConn(conn), // has small buffers, because sessions are many and mostly idle
 		peer:          peer,
 		acks:          make(chan uint64, 1),
 		childVersions: map[Key]uint64{},
 	}
 	err := ss.handshake()
 	if err == nil {
-		wg := task.Group{Stop: cancel}
+		wg := task.Group{Stop: cancel} // Stop is called if the writer panics
 		var sendErr error
 		wg.Go(func() {
 			sendErr = ss.writeLoop(ctx)

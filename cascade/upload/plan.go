@@ -45,7 +45,7 @@ func (s *session) planFromCursor(
 	}
 	defer func() {
 		// Planning found records that the parent already holds. Store that progress, without counting the records as
-		// newly delivered. Lane is the stream's ID.
+		// newly delivered. stream.delivered lists the ranges of this site's branches that the parent holds.
 		for _, stream := range p.newlyHeld {
 			const newlyDeliveredRecords = 0
 			s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), newlyDeliveredRecords)
@@ -111,7 +111,8 @@ func (s *session) planEntry(
 		return false, nil
 	}
 	delivery := journal.Missing
-	// The parent can hold the entry only if one of its branches overlaps the entry's sequence numbers.
+	// The parent can hold the entry only if one of its branches overlaps the entry's sequence numbers. parentEnds lists
+	// the branches that the parent will have once all batches in flight are acknowledged.
 	if stream.parentEnds.Overlaps(chainRange) {
 		ends, cached := localEnds[e.Lane]
 		if !cached {
@@ -181,6 +182,7 @@ func (s *session) windowHasSpace(source batchSource) bool {
 func (s *session) planBatch(
 	p *sendPlan, stream *streamState, e *journal.Entry, chainRange journal.Link, source batchSource,
 ) error {
+	// Ingest is the time at which the origin site accepted the entry.
 	b := &wire.Batch{Origin: string(e.Origin), Epoch: e.Epoch, FirstSeq: e.First, Before: e.Before[:], Ingest: e.Ingest}
 	// A gap stands in for records that a site has dropped.
 	if e.Gap != nil {
@@ -201,7 +203,8 @@ func (s *session) planBatch(
 		b.Packed = packed
 	}
 	// markSent fails if the batch would open a new branch and the parent already holds as many branches as it accepts.
-	// firstUnsendable then records the lowest such position (0 means none), so that ackedPosition does not pass it.
+	// The last available branch is reserved for the backlog, so a batch of the newest records may not open it.
+	// firstUnsendable records the lowest position that failed (0 means none), so that ackedPosition does not pass it.
 	//
 	// A batch that does open a branch carries, in Seen, a hash of the branches that the parent must hold to accept it.
 	expectedEndsHash, sendable := stream.markSent(chainRange, source == sourceNewest)
@@ -229,6 +232,7 @@ func (s *session) planBatch(
 	}
 	s.inFlight = append(s.inFlight, sent)
 	s.inFlightBytes[source] += sent.bytes
+	// Count the bytes against the fair share of the child site that the stream belongs to.
 	s.chargeChild(stream.child, sent.bytes)
 	s.stats.batches.Add(1)
 	s.stats.records.Add(chainRange.Records())
@@ -244,6 +248,7 @@ func (s *session) suspendStream(stream *streamState, position uint64, reason str
 		s.cfg.Logger.Error("upload: a stream is waiting and will be retried in a minute", "lane", stream.Lane.String(),
 			"why", reason, "err", err)
 	}
+	// s.rejections keeps the parent's reason for refusing a stream, until the parent accepts the stream again.
 	if code := wire.CodeOf(err); code == wire.CodeBusy || code == wire.CodeConflict {
 		s.rejections.set(stream.Lane, err.Error())
 	}

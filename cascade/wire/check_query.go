@@ -29,6 +29,10 @@ func (h *QueryHello) Check() error { return checkPositive("version", uint64(h.Ge
 
 // Check implements Checker. Only restricts the query to the listed sites. Figure, if set, requests an aggregation of
 // the matching records.
+//
+// Asker is the site at which the user made the query. User and Why, the user's reason, go into the audit trail of the
+// answering site. BudgetBytes limits the size of the answer, and After is the last row of the previous page. Via is set
+// between the nodes of one site, and names the child site to which the query must be passed.
 func (q *Query) Check() error {
 	err := firstError(
 		checkLen("id", q.GetId(), IDBytes),

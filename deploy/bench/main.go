@@ -20,7 +20,8 @@ import (
 	"fengsui/deploy/workload"
 )
 
-// The systems that are compared.
+// The systems that are compared. The synced variant of JetStream syncs every write to disk. The tuned variant uses
+// mirrors, and acknowledges records before it writes them.
 const (
 	ours      = "Fengsui"
 	jetStream = "JetStream"

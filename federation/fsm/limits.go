@@ -39,20 +39,22 @@ const undosPerBatchMax = 8
 const topicsMax = 4096
 
 // Limits of the redo file. The file makes a small transaction durable with one sequential flush instead of bbolt's two.
-// It holds a checkpoint of the state, and the entries applied since then.
+// It describes a checkpoint, which is a version of the state that is known to be on disk, and holds the entries applied
+// since then. A read transaction stays open on that version, so that bbolt does not overwrite its pages.
 const (
 	redoBytes = 1 << 20 // file size; each transaction takes at least one page
 	// redoRecordBytesMax is the size above which a transaction bypasses the redo file. Writing more data twice would
 	// cost more than bbolt's own flushes.
 	redoRecordBytesMax = 128 << 10
-	// redoGrowthBytesMax is how much the state may grow before it is flushed and the checkpoint ends. bbolt cannot
-	// reuse the pages written since a checkpoint until that checkpoint ends.
+	// redoGrowthBytesMax is how much the state may grow before it is flushed and the checkpoint is released. Until
+	// then, bbolt cannot reuse the pages written since the checkpoint.
 	redoGrowthBytesMax = 128 << 10
 )
 
-// Limits of the snapshot stream.
+// Limits of the snapshot stream. The stream is split into frames, and ends with a digest that is computed over them one
+// at a time.
 const (
-	frameBytesMax    = 256 << 10 // one frame of the stream; the digest advances frame by frame
+	frameBytesMax    = 256 << 10 // content of one frame
 	keyBytesMax      = 32768     // bbolt's own limit (MaxKeySize)
 	valueBytesMax    = 256 << 20 // far above any body; a reader grows its buffer only as bytes arrive
 	bucketDepthMax   = 16        // nested buckets

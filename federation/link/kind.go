@@ -8,6 +8,8 @@ type Kind byte
 
 // These are the kinds in use. KindLink is reserved for the control stream and padding datagrams. Config.Admit is called
 // with KindLink to decide whether a peer may connect at all.
+//
+// Observations are data that a site could observe again, such as discovered assets and vulnerabilities.
 const (
 	KindLink         Kind = 0
 	KindRaft         Kind = 1  // Raft RPC between nodes of one site

@@ -26,7 +26,7 @@ func thisBuild() release.Build {
 // Main runs one command and returns its exit code. args excludes the program's name.
 func Main(args []string, e command.Env) int {
 	// This program also runs as its own sandboxed child processes. In such a process, one of these Enter functions
-	// takes over and never returns. Otherwise they do nothing.
+	// takes over and never returns. Otherwise they do nothing. node.Specs describes each module of the node.
 	sandbox.Enter()
 	for _, s := range node.Specs() {
 		if s.Enter != nil {
@@ -51,6 +51,7 @@ func ownCommands() []command.Command {
 			userDisableCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(),
 			groupListCommand(),
 			groupRemoveCommand(), roleSetCommand(), roleListCommand(), roleRemoveCommand(),
+			// The next three commands manage the temporary access of users from a site above.
 			visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(),
 			requestShowCommand(),
 			// The arguments are the command's verb, the API's name for the same decision, and the summary.

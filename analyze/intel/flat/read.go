@@ -51,6 +51,7 @@ func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses)
 // File reads a file as a table, and reports whether it has a header. A text file with a single column is not treated as
 // a table, because further headings may follow in it. The caller should pass such a file to ReadList.
 func (r *Reader) File(f *document.File) (bool, error) {
+	// f.Fields lists the fields to which a column can be mapped. f.Mapping holds the user's own mapping of headings.
 	f.Fields = Fields()
 	found, err := f.Table(func(h document.Header) bool {
 		isPlainList := len(h) == 1 && f.Encoding != "XLSX" && len(f.Mapping) == 0
@@ -224,6 +225,8 @@ func (r *Reader) rowValues(row *document.Node, p *columnSelection) (found []thre
 		return nil, nil
 	}
 	subject := r.sheetSubject(row.Name)
+	// A row is cleared if its verdict column says, for example, "false positive" or "withdrawn". r.omit reports data
+	// that is left out on purpose. r.skip reports data that could not be imported, and marks the import as incomplete.
 	if subject == harmless || r.isCleared(row) {
 		r.omit("row", "left out: it is listed as harmless or withdrawn", rowText(row))
 		return nil, nil
@@ -331,7 +334,9 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 	return l, text, true
 }
 
-// parseCell parses a cell into a phrase, which sorts the cell's values into indicators, malformed values and others.
+// parseCell parses a cell into a phrase, which sorts the cell's values into indicators, malformed values, the values
+// of bystanders, and unsure values, which nothing marks as hostile.
+//
 // Before parsing, it appends the range end or the network mask from another column of the row, if there is one.
 func (r *Reader) parseCell(row *document.Node, heading, text string, l label) phrase {
 	if matchesHeading(heading, startColumns) {
@@ -410,7 +415,11 @@ func timeIn(row *document.Node, names string, zone *time.Location) time.Time {
 	return t
 }
 
-// readMarks looks for sharing marks in every cell, because users also write them in the remarks.
+// readMarks looks for sharing marks in every cell, because users also write them in the remarks. It adds the TLP level
+// of each mark to o.
+//
+// ParseMark reads a text that is meant as a mark. MarkInText searches running text for a mark. MarkOfTag does that too,
+// but also recognizes a text that consists only of a word for a restriction.
 func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 	for _, n := range row.Children() {
 		text := n.Peek(".")
@@ -430,7 +439,7 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			tlp, _ := threat.ParseMark(text)
 			o.Mark(tlp, text, r.losses)
 		// Split the tags further, and look for Chinese sharing marks among the pieces. Skip the pieces that mention
-		// TLP, and those that already are labels of o.
+		// TLP, and those that already are labels of o. readRow has stored the tags as labels, where marks count too.
 		case document.NameMatches(n.Name, tagColumns):
 			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
 				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") &&

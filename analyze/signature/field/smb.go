@@ -10,7 +10,8 @@ import (
 	smbproto "fengsui/capture/proto/smb"
 )
 
-// smbText defines a sticky buffer for a field of requests.
+// smbText defines a sticky buffer for a field of requests. Need is the progress that a transaction must have reached
+// before the field is inspected.
 func smbText(get func(t *smbproto.Transaction) []byte, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: ToServer, Need: After(smbproto.Done),
@@ -27,6 +28,8 @@ func smbText(get func(t *smbproto.Transaction) []byte, names ...string) Buffer {
 
 // smb returns the rule keywords of SMB, including those of the DCE/RPC calls in its named pipes.
 func smb() Protocol {
+	// Files are carried in both directions. Events and Frames list the names that the keywords app-layer-event and
+	// frame accept.
 	p := Protocol{App: flow.AppSMB, Files: Both, Events: smbproto.Anomalies, Frames: smbproto.Frames}
 	p.Buffers = append(rpcBuffers(),
 		smbText(func(t *smbproto.Transaction) []byte {

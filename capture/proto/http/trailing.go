@@ -46,7 +46,7 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 		p.startBody(side.tx, side, dir)
 	}
 	side.body.write(c, b[:n])
-	side.tx.Touch(dir)
+	side.tx.Touch(dir) // marks the direction as changed, so that it is inspected again
 	// midLine keeps the rest of an incomplete line from being taken for the start of a request.
 	side.midLine = dir == flow.ToServer && !lineComplete
 	return n, proto.Continue

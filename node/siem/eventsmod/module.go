@@ -70,6 +70,9 @@ func (m *Module) open(h *module.Host) error {
 	// Load the event counts by which lost events are detected.
 	m.openCounts()
 	m.Health.Add("events", m.checkEvents)
+	// These services stop from last to first. The pump stops first, so that the store gets no new events while it
+	// writes those it has accepted. Stopping the index loses nothing, because the ledger keeps all alerts. Content that
+	// has not been signed yet is signed later.
 	if m.Store != nil {
 		m.Lifecycle.Add(
 			lifecycle.Service{
@@ -112,7 +115,9 @@ func commands() []command.Command {
 		// 390 is the position of these commands in help.
 		command.WithOrder(390, storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(),
 			storeMoveCommand()),
+		// The cluster consists of the store's remote storage nodes.
 		clusterCommands(),
+		// The node runs this hidden command to start an engine, a child process that stores and searches events.
 		[]command.Command{{Name: EngineSubcommand, Hidden: true, Run: runEngine}},
 	)
 }

@@ -37,7 +37,8 @@ type Module struct {
 
 	// The remaining fields need no lock, because only the run goroutine uses them once it has started.
 	reportedUnreadable uint64 // unreadable state files of the ledger that were already reported
-	// lastPeerChange numbers the newest change that other nodes had sent to the observation store at the last scan.
+	// lastPeerChange is the time, in nanoseconds, of the newest change that other nodes had sent to the observation
+	// store when it was last checked. That store replicates data such as discovered assets and vulnerabilities.
 	lastPeerChange     uint64
 	segmentRequestedAt map[string]time.Time // when each archive segment was last requested
 }

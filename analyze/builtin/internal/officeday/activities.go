@@ -149,6 +149,7 @@ func (v values) withProcess(command string) values {
 		program := strings.TrimSuffix(image, ".exe")
 		image = cmp.Or(v["folder-of-"+program], v["sys"]) + `\` + program + ".exe"
 	}
+	// <owner> is the account under which the process runs, and <original> is the program's bare file name.
 	return v.withFields("parent="+v["image"], "parentcommand="+v["command"], "parentaccount="+v["owner"],
 		"owner="+v["domain"]+`\`+v["account"], "image="+image, "command="+command,
 		"original="+image[strings.LastIndexAny(image, `\/`)+1:])
@@ -216,6 +217,8 @@ func (b *builder) addDefinedStep(s step, operands []string, v values) error {
 	return b.addSteps(s.children, v)
 }
 
+// addLine adds the template of one log line. The placeholders that remain in text are variables, which get their values
+// each time the line is written.
 func (b *builder) addLine(text string) error {
 	parts, err := splitAtVariables(text)
 	b.lines = append(b.lines, lineTemplate{delay: b.delay, parts: parts})

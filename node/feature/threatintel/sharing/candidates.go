@@ -150,7 +150,8 @@ func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 		c.State = d.state()
 		c.By = d.By
 		c.Rule = d.Rule
-		// RuleTrusted means that the candidate was adopted automatically because a trusted site reported it.
+		// RuleTrusted means that the candidate was adopted automatically because a trusted site reported it. Its alerts
+		// then trigger no automatic response (AlertOnly).
 		c.AlertOnly = d.Rule == RuleTrusted
 	}
 	if c.State != StateRejected {
@@ -271,7 +272,7 @@ func (s *Service) refusals() ([]RefusedReports, error) {
 }
 
 // AddCandidates adds to each finding the candidates for its value, and for the host, domains and networks that contain
-// it.
+// it. A finding is the result of looking up one value in the intelligence store.
 func (s *Service) AddCandidates(findings []threatintel.Finding) error {
 	snap, err := s.takeSnapshot()
 	if err != nil || len(snap.byID) == 0 {

@@ -261,6 +261,7 @@ func (c Checker) checkLinkedPage(
 	response := c.Client.Get(ctx, u, nil)
 	// A successful response that is not a page, or that could not be received in full, is treated as a file.
 	if response.Status/100 == 2 && (!isPage(response) || response.Err != nil) {
+		// The arguments are the attachment's URL and the URL of its page. Here the file counts as its own page.
 		known.findOrAddAttachment(u.String(), u.String())
 		return nil
 	}

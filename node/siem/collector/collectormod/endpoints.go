@@ -41,7 +41,7 @@ var KeepEvidence = api.Endpoint[api.Body[KeepEvidenceRequest], api.EvidenceSetti
 	Summary: "Say whether the packets behind alerts are kept",
 }
 
-// LastPackets returns the headers of some of a source's newest packets.
+// LastPackets returns the headers of some of a source's newest packets. Each call is recorded in the audit trail.
 var LastPackets = api.Endpoint[nameInput, []api.LastPacket]{
 	Method:  "GET",
 	Path:    RouteSources + "/{name}/packets",
@@ -60,7 +60,7 @@ var LastLines = api.Endpoint[nameInput, []LastLine]{
 	Summary: "The newest logs of an input, masked",
 }
 
-// MakeBundle returns the zip file that connects Windows hosts to an input.
+// MakeBundle returns the zip file that connects Windows hosts to an input. It changes nothing, although it is a POST.
 var MakeBundle = api.Endpoint[bundleInput, WindowsBundle]{
 	Method:   "POST",
 	Path:     RouteInputs + "/{name}/windows-bundle",

@@ -27,6 +27,9 @@ var DeviceAlerts = api.Endpoint[api.NoInput, devicealerts.DeviceAlerts]{
 
 // SetDeviceLevel sets the minimum level that a device's alert needs to become an alert of this site. The setting
 // applies to one device or to the whole site.
+//
+// The caller needs the right to issue policies. The call also waits for a second person's approval if the site requires
+// one for changes of policies.
 var SetDeviceLevel = api.Endpoint[api.Body[devicealerts.DeviceLevelChange], devicealerts.DeviceAlerts]{
 	Method:   "POST",
 	Path:     RouteDeviceAlerts,
@@ -40,6 +43,7 @@ var SetDeviceLevel = api.Endpoint[api.Body[devicealerts.DeviceLevelChange], devi
 // while those alerts are switched off, so that it can count them.
 func (m *Module) openDevices() {
 	m.DeviceDetector = device.NewDetector(m.enrich.BelongsToSite)
+	// A new site raises device alerts at once, without waiting until its initial setting has been stored.
 	m.Devices = devicealerts.New(m.Documents(), m.DeviceDetector, m.Builtin.IsNewSite())
 	m.Rules.Use(alert.Device, engine.EventFunc(m.DeviceDetector.Evaluate))
 	// The service follows changes of the minimum levels in the ledger, the site's replicated store. Order is its

@@ -56,6 +56,7 @@ func (ev *evaluator) refuseStepRole(i int) *Refusal {
 			continue
 		}
 		if s := p.Steps[n-1]; len(s.By) > 0 && !ev.hasAnyRole(e.By, s.By) {
+			// The refusal cites the plan's clause for the step, and names the step's first role as the one needed.
 			return newRefusal(WrongRole, plan.StepClause(p.Clause, n), s.By[0])
 		}
 	}
@@ -63,7 +64,7 @@ func (ev *evaluator) refuseStepRole(i int) *Refusal {
 }
 
 // refuseStepOrder returns a refusal if event i completes a step of a numbered procedure while an earlier mandatory step
-// is still open. Otherwise it returns nil.
+// is still open. Otherwise it returns nil. Only the steps of a numbered procedure must be taken in order.
 func (ev *evaluator) refuseStepOrder(i int) *Refusal {
 	n := stepOf(&ev.events[i])
 	if n == 0 {

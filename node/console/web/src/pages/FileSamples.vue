@@ -43,14 +43,15 @@ const query = () => ({
 })
 // `data.traffic` is true if this node analyses files from traffic and mail, and `data.missed` counts the files that it
 // could not analyse. In each file, `last` is the latest sighting and `why` is the main reason for the verdict.
-// A sighting's `from` is how the file arrived: in traffic, by mail, from a host or from a person.
+// A sighting's `from` is how the file arrived: in traffic, by mail, from a host or from a person. Its `where` is the
+// protocol that carried the file, or the name of the host.
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/specimens', { ...o, params: { query: query() } })),
   { every: 5000, watch: query },
 )
 const selectedSha256 = useSelectedRow('file', () => data.value?.files?.map((f) => f.sha256))
 // `sample.seen` counts the sightings, and `sample.akin` lists similar files. In a part, `unread` says why the part was
-// not read to its end, and `tlsh` is its similarity hash.
+// not read to its end, and `tlsh` is its similarity hash. `report.count` also counts the parts that are not listed.
 const { data: sample, error: sampleError } = useLoad(
   async (o) =>
     selectedSha256.value

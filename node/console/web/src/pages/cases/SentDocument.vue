@@ -23,7 +23,9 @@ import { formatDateTime } from '../../words/time'
 
 /**
  * Shows a document of a case (`report`) as it was sent, with its approvals and receipts. `report.form` is the type of
- * the document, and `report.offer` is the action with which the user can sign for it.
+ * the document, and `report.offer` is the action with which the user can sign for it. `report.who` is the person who
+ * sent it, and `report.by` is the role in which they did. `report.changed` lists the fields that differ from the
+ * previous version.
  */
 const { view, report } = defineProps<{ view: CaseView; report: Schemas['CaseReport'] }>()
 const { t } = useI18n()

@@ -25,12 +25,15 @@ import { formatMinute } from '../../words/time'
  *
  * An offer is an action that the node allows on the ticket. The `en` text of an event, stage or result also serves as
  * its ID. `view.reach` says who was notified of the ticket, and `view.reach_if_sent` who would be.
- * `view.seal` is the digest of a closed ticket's events.
+ * `view.seal` is the digest of a closed ticket's events. `view.outcome` is set only if the ticket was dismissed, for
+ * example as a false alarm.
  */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
-/** The ticket's deadline. It is `past` if it was restarted or the ticket has ended. */
+/**
+ * The ticket's deadline. It is `past` if it was restarted or the ticket has ended. `extend` is the offer to move it.
+ */
 const clock = computed(() => view.clocks?.[0])
 /** A past deadline is shown only if its obligation was fulfilled (`done`). */
 const showsClock = computed(() => clock.value?.done || !clock.value?.past)

@@ -9,7 +9,12 @@ import { hasRight } from '../../session'
 import { displayName, handlePendingApproval, formatList, exclusiveRoles, formatRoles, type User } from './people'
 import CheckboxGroup from './CheckboxGroup.vue'
 
-/** The user groups with their roles and members, and the dialogs that edit and remove them. */
+/**
+ * The user groups with their roles and members, and the dialogs that edit and remove them.
+ *
+ * Alerts about a group's `networks` count as its members' own alerts. A group cannot have the three administrative
+ * roles (`exclusiveRoles`), because those must be assigned to individuals.
+ */
 const { users } = defineProps<{ groups: Schemas['Group'][]; users: User[]; roles: string[] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
@@ -33,6 +38,7 @@ function close() {
   nameToRemove.value = error.value = ''
   emit('changed')
 }
+/** Saves the group. If the change awaits a second person's approval, a notice is shown and the form still closes. */
 function save() {
   const { name, roles, external, networks } = form.value!
   return run(() =>

@@ -40,11 +40,13 @@ const linkFacts = computed(() => {
     // A `foreign` site is a third-party platform. All other links use the Chinese SM ciphers.
     cipher: site.foreign ? 'HTTPS' : t('sites.link_details.cipher_value'),
     offset: site.offset_ns !== undefined && formatClockOffset(site.offset_ns / 1e6),
+    // The number of records that the site has yet to deliver to its parent.
     backlog: !site.foreign && formatCount(site.backlog ?? 0),
     // The backup parent, and whether the site may report directly to a higher tier.
     backup: [nameOf(site.place?.backup ?? ''), site.place?.direct && t('sites.direct')].filter(Boolean).join(' · '),
     key: site.key?.replace(/.{8}/g, '$& '), // the key's fingerprint, in groups of eight
-    // `trouble` says why the site has not moved to its new parent.
+    // `trouble` says why the site has not moved to its new parent. Otherwise show the error of this site's own link to
+    // its parent, while that link is down.
     error: site.trouble || (disconnectedSince.value && translateServerText(parent?.error)),
   }
   return Object.entries(facts).filter(([, text]) => text)
