@@ -35,7 +35,8 @@ const (
 // Each classifier is a list of rows: a bucket, followed by its signs joined by "|". A sign is one attribute of an
 // alert: a class, "by DETECTOR", "in STAGE", ":PORT", an ATT&CK technique or a word of a Sigma log source. STAGE is the
 // stage of an attack, such as "control" for command and control. The first row that has one of the alert's signs
-// decides. The last row is the default.
+// decides. The last row is the default. The detector "business" finds abuse of business applications and their
+// databases.
 var (
 	threats = newClassifier(
 		"data", "data-security|Website leaks personal data",
@@ -64,6 +65,7 @@ var (
 	)
 	devices = newClassifier(
 		"logs", "by collection",
+		// The two detectors in this row are those of the honeypots and of the response devices.
 		"security", "by decoy|by linkage|Intelligence source silent|firewall|antivirus|fortigate|paloalto",
 		"network", "cisco|huawei|juniper|h3c",
 		"database", "database|mysql|postgresql|:1433|:1521|:3306|:5236|:5432|:6379|:27017|:54321",

@@ -34,7 +34,8 @@ type holder struct {
 	host *host // set by Table.join
 }
 
-// deriveHolders returns the holders of an address, the earliest first.
+// deriveHolders returns the holders of an address, the earliest first. A link's Since is when its holder took over the
+// address, so links with the same Since belong to one holder. First and Last are when the link was observed.
 func deriveHolders(address netip.Addr, links []Link, decision Decision) []*holder {
 	var holders []*holder
 	links = slices.SortedFunc(slices.Values(links), func(a, b Link) int { return a.Since.Compare(b.Since) })
@@ -44,9 +45,11 @@ func deriveHolders(address netip.Addr, links []Link, decision Decision) []*holde
 		}
 		holders[len(holders)-1].addLink(link, decision)
 	}
+	// HostName gives the form in which names are compared: the first label, in lower case.
 	if decision.Name == "" || slices.Contains(decision.Separated, HostName(decision.Name)) {
 		return holders
 	}
+	// Registered is when the directory entry last changed. Its name belongs to the holder at that time.
 	registered := holderAt(holders, decision.Registered)
 	if registered == nil {
 		registered = &holder{address: address}
@@ -82,6 +85,8 @@ func (h *holder) addLink(link Link, decision Decision) {
 	if link.Mark != "" && arrived.After(h.arrived) {
 		h.arrived = arrived
 	}
+	// apply removes a separated name from the link. The link does not remain if its MAC address is separated, or if it
+	// loses its name and has no MAC address.
 	link, remains := decision.apply(link)
 	if !remains {
 		return

@@ -65,6 +65,7 @@ func (r *Rewriter) Describe(a *alert.Alert, e *event.Event) {
 		return // the alert is not about this event's client
 	}
 	a.Via = alert.Via{Relay: r.relay}
+	// If the source was not replaced, record the addresses for which it claims to act.
 	if !r.relay.IsValid() {
 		a.Via.ForwardedFor = forwardedIn(e)
 	}

@@ -209,6 +209,7 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 		case incident:
 			r.roles[i] = middleOfIncident
 			r.ranks[i] = rankIncident
+		// A file older than openGroupTTL ranks as closed even if nobody has closed its group.
 		case closed[f.group] || age >= openGroupTTL:
 			r.roles[i] = ofClosed
 			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankClosed

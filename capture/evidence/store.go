@@ -43,8 +43,8 @@ type Hooks struct {
 	// files of incidents are protected from eviction. So is the first file of each severity level in a group that is
 	// still open.
 	//
-	// Decisions is called before files are evicted; see Review. It is never called concurrently, nor by NewStore. If it
-	// is nil, all groups count as open.
+	// Decisions is called before files are evicted, for example by [Store.Review], which the store's owner runs
+	// periodically. It is never called concurrently, nor by NewStore. If it is nil, all groups count as open.
 	Decisions func() (Decisions, error)
 	Now       func() time.Time // defaults to time.Now
 	// ExpiryNow returns the time that is used to decide whether the protection of an open group's files has expired. If
@@ -404,7 +404,7 @@ func (s *Store) writeAndCount(j job, syncToDisk bool) {
 			s.budget.files++
 		}
 		s.files = slices.Insert(s.files, at, j.fileInfo)
-		s.countFile(&j.fileInfo)
+		s.countFile(&j.fileInfo) // updates s.bytes and Stats.Levels
 		s.stats.Written++
 	}
 }

@@ -78,11 +78,11 @@ type Counters struct {
 type Flow struct {
 	ID   uint64 // unique within a run
 	Key  Key
-	Kind packet.Kind // transport
+	Kind packet.Kind // the transport header that was decoded
 	// Client is the side that sent the first packet. For TCP, it is the sender of the SYN, or the presumed client if
 	// the SYN was not seen.
 	Client, Server netip.AddrPort
-	Proto          packet.Proto
+	Proto          packet.Proto // IP protocol number
 	// VLAN holds the VLAN tags of the first packet, and VLANs is their number.
 	VLAN  [3]uint16
 	VLANs int

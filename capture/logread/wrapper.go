@@ -88,6 +88,7 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 		r.isSubmittedDocument = false
 		r.innerLines[depth] = append(r.innerLines[depth][:0], inner...)
 		var complete bool
+		// join reassembles a line that the container runtime has split. more means that another part follows.
 		line, complete = r.join(r.innerLines[depth], more)
 		if !complete {
 			return Held
@@ -197,6 +198,7 @@ func (r *Reader) loadMembers(doc []byte) {
 	}
 	members.RemoveReservedFields()
 	// Object stores the members event.dataset and event.severity outside the fields, so add them back as fields.
+	// Kind holds event.dataset, which becomes the provider.
 	members.Str(event.EventProvider, members.Kind)
 	if members.Severity != event.SeverityNone {
 		members.Str(event.EventSeverityName, strconv.Itoa(int(members.Severity)))
@@ -331,6 +333,7 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 	}
 	if r.isWindowsEvent { // copy the fields that Winlogbeat adds to the event
 		fields := members.Fields()
+		// A list takes one field for each element. End returns the index after the whole value.
 		for i := 0; i < len(fields); i = members.End(i) {
 			if name := members.NameOf(&fields[i]); findField(e, name) == nil &&
 				!strings.HasPrefix(name, "winlog.event_data.") {

@@ -16,8 +16,9 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	pi.ctx = proto.NewContext(f, f.Last, &fs.live)
 	pi.ctx.Files = pi.cfg.Files
 	if f.TCP != nil {
-		// Feed the parser the rest of both TCP streams. Flush releases even the bytes that were never acknowledged.
-		pi.countSession(f)
+		pi.countSession(f) // updates the statistics on the quality of the traffic mirror, such as one-sided sessions
+		// Feed the parser the rest of both TCP streams. Flush releases even the bytes that were never acknowledged. No
+		// real packet is left, so a pseudo packet stands in for each direction.
 		pi.makePseudo(f, flow.ToServer)
 		pi.makePseudo(f, flow.ToClient)
 		f.TCP.Flush()
@@ -35,10 +36,9 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 				fs.parser.End(&pi.ctx, dir, rest)
 			}
 		}
-		pi.afterParserCall(fs)
+		pi.afterParserCall(fs) // collects the parser's requests from pi.ctx, such as to inspect the stream now
 	}
-	// Run a last inspection of each direction that needs one. No real packet is left, so a pseudo packet stands in. A
-	// direction needs an inspection in any of these cases:
+	// Run a last inspection of each direction that needs one. A direction needs one in any of these cases:
 	//   - A transaction has changed.
 	//   - A frame (a protocol record that the parser has marked) is waiting for inspection.
 	//   - The inspectors, such as the rule engine, have received stream data, but not the packet that must follow it.

@@ -10,8 +10,8 @@ import (
 )
 
 // Transaction is one exchange of an application protocol: an HTTP request with its response, a DNS query or answer, a
-// TLS handshake. The concrete types (http.Transaction, dns.Transaction, tls.Transaction) export all buffers; an
-// inspector switches on them.
+// TLS handshake. The concrete types (http.Transaction, dns.Transaction, tls.Transaction) export the data that
+// rules match. An inspector, such as the rule engine, reaches it with a type switch.
 type Transaction interface {
 	Protocol() string // the protocol's name in the rule language
 	ID() uint64       // counts from 0 within the flow

@@ -148,7 +148,7 @@ func (s *Session) MarkMessageEnd(dir Direction) {
 }
 
 // Trim releases the bytes that neither Ready nor Raw needs. The slices that they returned stay valid until the next
-// call to Packet.
+// call to [Assembler.Packet], which adds a packet to a session.
 func (a *Assembler) Trim(s *Session, dir Direction) {
 	sender := &s.side[dir]
 	sender.win.dropFrozenSuspectSpans()

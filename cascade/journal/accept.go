@@ -12,8 +12,9 @@ import (
 // Offer is a batch, or a gap (a placeholder for discarded records), that a child site sends to its parent.
 //
 // Every offer belongs to a stream: the hash chain of the records that one site, the origin, produced in one class and
-// one epoch. An epoch is a period of the origin's history, and a new one begins when the origin loses its ledger. The
-// type Lane, whose alias is Stream, identifies a stream, and so do the fields with that name.
+// one epoch. A class is a category of records, such as alerts. An epoch is a period of the origin's history, and a new
+// one begins when the origin loses its ledger (its Raft-replicated database). The type Lane, whose alias is Stream,
+// identifies a stream, and so do the fields with that name.
 //
 // A site may hold only parts of a stream. Each unbroken range of it is called a branch, and [Ends] lists the branches
 // that a site holds.
@@ -51,8 +52,8 @@ func NewGapOffer(stream Stream, first uint64, before Hash, ingest int64, records
 	}
 }
 
-// Bytes returns the approximate size of the offer in a command: the encrypted batch, plus 256 bytes for the other
-// fields.
+// Bytes returns the approximate size of the offer in the Raft command that writes it to the parent's ledger: the
+// encrypted batch, plus 256 bytes for the other fields.
 func (o *Offer) Bytes() int { return 256 + len(o.sealed) }
 
 // AcceptOffersMax is the maximum number of offers in one command.
@@ -127,8 +128,8 @@ func (s store) applyAccept(now int64, body []byte) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("accept: offer %d: %w", len(offers), err)
 		}
-		// A child may deliver its own records and those of lower tiers, but never this site's. The proposer has already
-		// checked that the origin really is below the child.
+		// A child may deliver its own records and those of lower tiers, but never this site's. The node that proposed
+		// the command has already checked that the origin really is below the child.
 		fromChildOrLower := child == e.Origin || topology.Outranks(child, e.Origin)
 		if !fromChildOrLower || e.Origin == own.origin {
 			return nil, fmt.Errorf("accept: offer %d: %s has no business with records of %s", len(offers), child,

@@ -7,7 +7,7 @@ import (
 )
 
 // comparisonsPerValueMax is the maximum number of comparisons that one value may turn into under the Sigma modifiers
-// windash, base64offset and expand.
+// windash, base64offset and expand. It allows for five option dashes, each of which windash spells in five ways.
 const comparisonsPerValueMax = 3125
 
 // value converts one value of a Sigma detection key, such as CommandLine|contains, to comparisons. The value matches if
@@ -46,7 +46,7 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	// hour.
 	case m.groups&(groupOrdering|groupTimePart) != 0:
 		text := v.text
-		if v.decimal != "" {
+		if v.decimal != "" { // set for a number that is not written in decimal form, such as 0x10
 			text = v.decimal
 		}
 		n, ok := ParseExact(text)
@@ -119,6 +119,7 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 		if err != nil {
 			return nil, n.errorf("regular expression: %v", err)
 		}
+		// The expression sees the value in its original case. Only its own flag i makes it ignore case.
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Regex, Regex: re, Cased: true})}, nil
 	case m.groups&groupNetwork != 0:
 		p, err := netip.ParsePrefix(text)

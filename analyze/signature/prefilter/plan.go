@@ -18,7 +18,7 @@ type step struct {
 func plan(patterns []pattern) []step {
 	var count [longMin + 1]int // number of patterns by length; count[longMin] includes all longer ones
 	for _, p := range patterns {
-		count[min(len(p.lower), longMin)]++
+		count[min(len(p.lower), longMin)]++ // p.lower is the pattern's text in lower case
 	}
 	allLong := count[longMin] == len(patterns)
 	// Count the keys that a single pass with window 4 and stride 2 would need. Each pattern has two windows, and a
@@ -36,7 +36,8 @@ func plan(patterns []pattern) []step {
 	case allLong:
 		return []step{{window: 4, stride: 4, patterns: patterns}}
 	}
-	// Otherwise use one pass for the short patterns, and another for the long ones, if there are any.
+	// Otherwise use one pass for the patterns that are too short or too common for a stride of 4, and another for the
+	// remaining long ones, if there are any.
 	steps := []step{{window: 3, stride: 2, patterns: filter(patterns, needsSmallStride)}}
 	if long := filter(patterns, func(p pattern) bool { return !needsSmallStride(p) }); len(long) > 0 {
 		longStep := step{window: 4, stride: 4, patterns: long}

@@ -41,8 +41,8 @@ func parseNetwork(text string) netip.Prefix {
 	return p.Masked()
 }
 
-// loadBlockLines returns the lines of all block lists, indexed by network. Of each list it reads Versions[0], the
-// preferred version among those that may be in force.
+// loadBlockLines returns the lines of all block lists, indexed by network. A list's Versions holds the versions that
+// this site may enforce, in the order in which a node tries them. Only the first is read.
 func (svc *Service) loadBlockLines() (blockLines, error) {
 	svc.blockListCache.mu.Lock()
 	defer svc.blockListCache.mu.Unlock()
@@ -52,8 +52,8 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 	}
 	lines := blockLines{}
 	for _, list := range lists {
-		// A list that targets only sites below has no version in force here. Read its stored versions instead, because
-		// most blocks apply to a single county.
+		// A list that targets only sites below has no version in force here. Read its stored versions instead.
+		// Most blocks apply to a single county, and the sites above it would otherwise not show them.
 		list, err = svc.includeVersionsForBelow(list)
 		if err != nil {
 			return nil, err

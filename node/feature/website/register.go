@@ -155,6 +155,8 @@ func (d document) marshal() (out []byte) {
 		text, _ := json.Marshal(v) // only strings and numbers, so it cannot fail
 		out = fmt.Appendf(out, "%s %s\n", prefix, text)
 	}
+	// Lexicon adds words and trusted domains for the analysis of pages. Each of Exposures is a vulnerability that is
+	// present if a path returns matching content.
 	line("lexicon:", d.Lexicon)
 	line("exposures:", d.Exposures)
 	out = append(out, "websites:\n"...)

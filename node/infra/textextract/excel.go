@@ -234,6 +234,7 @@ func (r *xlsRecord) readString(unicode bool) string {
 	size := u16(r.readBytes(2), 0)
 	if !unicode {
 		data := r.readBytes(size)
+		// personal.Encoding guesses the character encoding from the bytes.
 		data, _ = personal.Encoding(data).NewDecoder().Bytes(data) // the decoder replaces invalid bytes
 		return string(data)
 	}

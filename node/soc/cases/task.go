@@ -26,13 +26,15 @@ func (c *caseState) tasks(unit string) (list []task) {
 		entry := Entry{What: TaskDone, Attrs: map[string]string{"task": t.ID}}
 		list = append(list, task{Task: t, entry: entry, prerequisite: prerequisite})
 	}
-	// c.evaluated is the result of applying the plan to this case. The plan's texts are in Chinese (ZH) and English
-	// (EN). officeName gives a role of the plan the name that it has at the case's site.
+	// c.evaluated is the result of applying the plan to this case. Each text of the plan is a Word, which has a Chinese
+	// (ZH) and an English (EN) form. Clause cites the clause of a regulation on which a task rests. officeName gives a
+	// role of the plan the name that it has at the case's site.
 	if c.Kind == KindIncident && len(c.evaluated.Procedures) > 0 {
 		// Only the first procedure is shown, because steps are identified by their number alone.
 		p := c.evaluated.Procedures[0]
 		for i, s := range p.Steps {
 			n := strconv.Itoa(i + 1)
+			// s.By lists the roles that perform the step. The first is shown as the owner.
 			t := Task{
 				ID:          stepPrefix + n,
 				Description: Word(s.Do),
@@ -40,6 +42,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 				Clause:      p.Clause,
 			}
 			// A step may trigger a response action on the site's devices, such as blocking, but never in a drill.
+			// Act is the action's name, and ResponseAction is its full definition.
 			if s.Act != nil && !c.Drill {
 				t.Act = s.Act.Do
 				t.ResponseAction = s.Act
@@ -47,6 +50,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 			list = append(list, task{Task: t, entry: Entry{What: plan.StepDone, Attrs: map[string]string{"step": n}}})
 		}
 	}
+	// A duty is a sentence of the plan. Its owner is the role with which the Chinese sentence begins (leadingRole).
 	for _, d := range c.evaluated.Duties {
 		add(Task{
 			ID:          "duty." + d.EN,
@@ -75,6 +79,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 			completions[stepPrefix+e.Attrs["step"]] = e
 			continue
 		}
+		// actingSite is this site if the case comes from a site above, and otherwise the case's own site.
 		isOwnCompletion := e.origin() == c.actingSite() && e.Unit == unit
 		if !c.Kind.isBroadcast() || isOwnCompletion {
 			completions[e.Attrs["task"]] = e
@@ -104,6 +109,7 @@ func (c *caseState) refuseBlockedTask(t *task) *Refusal {
 	if t.prerequisite == "" || c.first(t.prerequisite) != nil {
 		return nil
 	}
+	// The refusal's Needs names the prerequisite as an event. For a task, it is replaced by the task's description.
 	r := c.refuseUntil(t.prerequisite)
 	if other := c.task(t.prerequisite); other != nil {
 		if !other.Done.IsZero() {

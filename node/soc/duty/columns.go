@@ -93,6 +93,7 @@ var (
 
 // cutPost removes the word for a post from text, and returns that post and the rest.
 func cutPost(text string) (post, rest string) {
+	// Fold converts full-width forms to ASCII, and FoldName removes the spaces that pad Chinese characters.
 	text = document.FoldName(document.Fold(strings.ReplaceAll(text, "\n", " ")))
 	m := postWord.FindStringSubmatch(text)
 	if m == nil {

@@ -128,8 +128,8 @@ func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	return now.Truncate(time.Minute).Add(untilEnd)
 }
 
-// uses reports whether the rules send m through c. A message of a kind that has no rule follows the rule for KindDuty.
-// A test message uses only the channel that it names, even a disabled one.
+// uses reports whether the rules send m through c. A message of a kind that has no rule follows the rule for KindDuty,
+// the messages about the duty roster. A test message uses only the channel that it names, even a disabled one.
 func (r *Rules) uses(m *Message, c *Channel) bool {
 	channelKinds, ok := r.ChannelKinds[m.Kind]
 	if !ok {
@@ -155,6 +155,7 @@ func (c Channel) redacted() Channel {
 	if c.Secret != "" {
 		c.Secret = redactionMark
 	}
+	// The address of a File gateway is a directory, not a URL.
 	if baseURL, _, ok := strings.Cut(c.Address, "?"); ok && c.Kind != gateway.File {
 		c.Address = baseURL + "?" + redactionMark
 	}

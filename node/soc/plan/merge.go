@@ -83,7 +83,9 @@ func mergeNodes(base, own *node, section string) *node {
 			return id != nil && slices.ContainsFunc(ownRules, hasSameID)
 		})
 		merged.list = slices.Concat(ownRules, inheritedRules)
-		if section == "flow" { // in this section the last match wins, so the own rules go last
+		// The section "flow" derives the state of a case from its events. There the last match wins, so the own rules
+		// go last.
+		if section == "flow" {
 			merged.list = slices.Concat(inheritedRules, ownRules)
 		}
 	}

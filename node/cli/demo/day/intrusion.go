@@ -17,7 +17,8 @@ const Intruder = "203.0.113.188"
 // portalName is the host name in the portal's logs.
 const portalName = "zwfw-web01"
 
-// Portal returns the address of the government services portal, whose Log4j has not been updated.
+// Portal returns the address of the government services portal, whose Log4j has not been updated. It is the first of
+// the machines that every simulated site has.
 func (s *Site) Portal() netip.Addr { return s.addr(hosts()[0]) }
 
 // Intrusion returns the traces of a break-in at the portal that has lasted for the half hour before now. The intruder

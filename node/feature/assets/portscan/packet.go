@@ -108,6 +108,7 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 		}
 		request = []gopacket.SerializableLayer{icmp, &layers.ICMPv6Echo{Identifier: id}}
 	}
+	// The payload identifies the scanner to anyone who captures the request.
 	if err := p.send(ctx, conn, to, append(request, gopacket.Payload(userAgent))...); err != nil {
 		return false, err
 	}

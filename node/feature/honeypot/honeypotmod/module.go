@@ -38,6 +38,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	// Docs stores the honeypots' settings. Observations stores their states and connections, and needs no quorum.
 	m.svc = honeypot.New(honeypot.Config{
 		Site:         m.Site,
 		Name:         m.SiteName(),
@@ -66,7 +67,7 @@ func (m *Module) open(h *module.Host) error {
 	// After a restore, Move reassigns the honeypots of the lost node to the restored node.
 	m.TakeOver = append(m.TakeOver, m.svc.Move)
 	// Services start in ascending Order and stop in reverse, and Why gives the reason for this Order. Budget is the
-	// time that Run has to return at shutdown.
+	// time that Run has to return at shutdown. Restart allows Run to be called again after a panic.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "decoys",
 		Order:   410,

@@ -28,6 +28,7 @@ const (
 
 // Store is an event store.
 type Store interface {
+	// Flush makes the most recently stored events visible to queries.
 	Flush(context.Context, event.Class) error
 	Query(context.Context, event.Class, victorialogs.Query, func(victorialogs.Row) error) error
 	Retention(event.Class) time.Duration

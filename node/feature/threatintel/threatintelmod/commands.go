@@ -71,8 +71,8 @@ func (f *intelFlags) importIntoNode(ctx context.Context, options threatintel.Imp
 		// Losses lists the entries that could not be imported. Include those lost here, while reading the folder.
 		update.Losses = append(folderReading.Losses, update.Losses...)
 		// Present returns err if it is set. Otherwise it prints the result as JSON, or as the text that the callback
-		// returns. update.Account counts the rows that were read. update.Refusal is set if a dry run shows that the
-		// import would be refused.
+		// returns. update.Account counts the rows that were read, and update.Table summarizes the file if it is a
+		// table. update.Refusal is set if a dry run shows that the import would be refused.
 		if err := command.Present(f.Flags, update, err, func(update threatintel.Update) string {
 			if update.Refusal != "" {
 				return rowSummaryLines(f.Env, update.Account, update.Table)
@@ -177,7 +177,7 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 			f.BoolVar(&d.Share, "share", false, "")
 			days := f.Int("days", 0, "")
 			duration := f.Duration("duration", 0, "")
-			f.Hide("days")
+			f.Hide("days") // an older alternative to --duration, which is left out of suggestions and completion
 			return intelDecisionAction(f, d, "added", func() []string {
 				if *duration != 0 {
 					d.Until = time.Now().Add(*duration)
@@ -334,7 +334,7 @@ func intelExportCommand() command.Command {
 				if err == nil {
 					err = os.WriteFile(f.Args[0], x.Content, 0o640)
 				}
-				x.Content = nil
+				x.Content = nil // keeps the file's content out of the --json output
 				return command.Present(f, x, err, func(exported threatintel.Exported) string {
 					return inteltext.For(f).Line("%d indicators written as %s", exported.Indicators, *to) +
 						LossLines(f.Env, exported.Losses)

@@ -20,6 +20,7 @@ func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
 // checkBlockLists reports a degraded state while a block list is refused. It ignores a harmless refusal: the firewall
 // itself cannot enforce, for example because enforcement is off, but no address needs to be blocked.
 func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
+	// Each verdict is the result of applying the newest version of one policy on this node.
 	for _, verdict := range m.policy.Applier.Summary().Verdicts {
 		// Wanted counts the entries to be blocked. The refusal comes from the firewall if its reason equals the
 		// enforcer's.
@@ -37,8 +38,10 @@ func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 // m.Watch is the service that runs the behaviour scenarios. m.Limits.Watch is unrelated: it registers the function that
 // reports the usage of a limit.
 func (m *Module) applyLimits() {
+	// A scenario's keys are the addresses, accounts and names for which it keeps counts.
 	m.Watch.SetMaxKeys(m.Limits.Value(limits.ScenarioKeys))
 	m.Limits.Watch(limits.ScenarioKeys, m.Watch.Keys)
+	// A Sigma correlation rule counts events in groups, and this limit applies to each such rule.
 	m.Rules.SigmaGroupsMax = m.Limits.Value(limits.SigmaGroups)
 	m.Limits.Watch(limits.SigmaGroups, m.Rules.SigmaGroups)
 	m.Rules.WebAttacksMax = m.Limits.Value(limits.PendingWebAttacks)

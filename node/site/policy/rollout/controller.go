@@ -21,6 +21,7 @@ const (
 // publishProgress stores p as the progress of a policy's roll-out. history holds the policy's stored versions.
 func (svc *Service) publishProgress(ctx context.Context, history *issue.DocumentInfo, p *wire.Progress) error {
 	p.Changed = time.Now().UnixNano()
+	// Publishing the draft fails if the progress has changed since history was read, as by a concurrent pause.
 	draft, err := history.Advance(p)
 	if err == nil {
 		_, err = svc.publish(ctx, draft)
@@ -98,6 +99,7 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	}
 	// The terms say where and when the version applies, and include the plan of its roll-out.
 	terms := issue.TermsOf(history.Newest())
+	// Current returns a copy of the newest version's progress. Passed holds the time at which each wave passed.
 	progress := history.Current()
 	log := c.Logger.With("document", key.String(), "version", history.Newest().Version, "wave", len(progress.Passed)+1)
 	if progress.Paused { // a failure is first stored as a pause, so that its reason survives a change of leader
@@ -181,6 +183,7 @@ func (svc *Service) readGate(
 			openSites = append(openSites, site.Site)
 		}
 	}
+	// AskVitals requests each node's rates under the current version, with its usual rates for comparison.
 	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{
 		Ask:  reconciler.AskVitals,
 		Kind: newest.Kind,

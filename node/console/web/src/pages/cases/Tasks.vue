@@ -14,8 +14,8 @@ import { formatMinute } from '../../words/time'
 type Task = Schemas['CaseTask']
 
 /**
- * Returns a task's text, which is in `do`. A trailing ID is removed: the node uses it to find the task's
- * vulnerability, but it means nothing to a reader.
+ * Returns a task's text. `do` holds it in Chinese and English, and `formatTermHeading` picks one and capitalizes it. A
+ * trailing ID is removed: the node uses it to find the task's vulnerability, but it means nothing to a user.
  */
 const textOf = (task: Task) => formatTermHeading(task.do).replace(/ \[[a-z]{16}\]$/, '')
 
@@ -48,12 +48,17 @@ const describeStatus = (task: Task) =>
 function completeTask({ offer, id, do: taskText }: Task) {
   if (!offer) return
   if (offer.entry.what === 'task done' && !offer.foreign) {
+    // An entry is an event in the case's history, with its kind in `what` and its attributes in `said`. `enter` records
+    // the first entry, and shows a toast from which the second can be recorded to undo it.
     const undoEntry = { what: 'task reopened', said: { task: id } }
     void run(() => caseDetails.enter(offer.entry, undoEntry))
   } else caseDetails.begin(offer, formatTermHeading(taskText))
 }
 
-/** Opens the dialog for a new task. The array names the dialog's fields, and "?" marks the optional ones. */
+/**
+ * Opens the dialog for a new task. The array names the dialog's fields, and "?" marks the optional ones. `until` is the
+ * due time, and `needs` is the event or task that must come first.
+ */
 function addTask() {
   caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])
 }

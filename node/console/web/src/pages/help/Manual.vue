@@ -37,8 +37,10 @@ function render(part: ManualPart): VNodeChild {
   if (typeof part === 'string') return part
   if ('picture' in part) return h('img', { src: pictures.get(part.picture), alt: part.alt })
   const inner = () => part.parts.map(render)
+  // All pages of the manual share one path, so the router would otherwise mark each such link as the current page.
   if ('page' in part) return h(RouterLink, { to: linkTo(part.page, part.anchor), 'aria-current': false }, inner)
   if ('href' in part) return h('a', { href: part.href, target: '_blank', rel: 'noreferrer' }, inner())
+  // A wide block scrolls sideways, and its tabindex lets the keyboard scroll it.
   if (part.tag === 'table') return h('div', { class: 'wide', tabindex: 0 }, h('table', inner()))
   if (part.tag === 'pre') return h('pre', { class: 'wide mono', tabindex: 0 }, inner())
   return h(part.tag, { id: part.anchor && idOf(part.anchor), start: part.start }, inner())

@@ -24,7 +24,10 @@ const asTable = ref(false)
 const sightings = computed(() => indicator.sightings ?? [])
 /** The sites in scope that have not searched their stored events. `hunted` lists those that have. */
 const unsearched = computed(() => codes.value.filter((code) => !indicator.hunted?.includes(code)).map(nameOf))
-/** The first four sightings, the latest match if it is over a minute later, and the first block of the indicator. */
+/**
+ * The first four sightings, the latest match if it is over a minute later, and the time at which a block list that
+ * covers the indicator was issued. `blocks` holds the lines of such lists, and only the first is shown.
+ */
 const timeline = computed(() => {
   const points = sightings.value
     .slice(0, 4)

@@ -30,6 +30,7 @@ const actionable = computed(() =>
     return r.state === 'agreed' && isOwnRequest(r)
   }),
 )
+/** The request named in the URL, or else the oldest actionable one. The node lists the requests newest first. */
 const shownRequest = computed(
   () => all.value.find((r) => String(r.number) === selectedNumber.value) ?? actionable.value.at(-1),
 )

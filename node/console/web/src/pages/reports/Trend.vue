@@ -22,6 +22,7 @@ const { data: months, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })),
   { watch: query },
 )
+/** Returns a month's mean duration. `cases` counts the cases that it covers, so a month without any has no mean. */
 const meanMs = (m: Schemas['StatsMean']) => (m.cases ? m.minutes * 60_000 : undefined)
 const lines = computed(() =>
   (['detect', 'respond', 'incidents'] as const).map((name) => {
