@@ -30,7 +30,7 @@ func newSIVKey(key []byte) (sivKey, error) {
 }
 
 // seal encrypts with the SIV construction: the MAC of the plaintext is both the IV for SM4-CTR and the authentication
-// tag. It appends the key's number, the MAC and the ciphertext to dst.
+// tag. It appends the key's number, the MAC and the ciphertext to dst. A Sealer numbers its keys from 1, oldest first.
 func (k sivKey) seal(dst []byte, number byte, plaintext []byte) []byte {
 	mac := k.mac.sum(plaintext)
 	at := len(dst) + DeterministicOverhead

@@ -90,7 +90,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	v.Anonymous = credentials == ""
 	hits := call.disclosedPersonalData()
 	tally := personal.Count(hits)
-	// A response with personal data counts as served, whatever its status.
+	// A response with personal data counts as served, whatever its status. failed also recognizes an error that is
+	// reported in the body of a 200 response.
 	served := len(hits) > 0 || (c.status < 300 && !call.failed())
 	v.IsAPI = served && len(call.members) > 0
 	v.Guarded = v.Anonymous && !served && c.status == 401
@@ -106,7 +107,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	// substantial response from a path whose name marks it as not public.
 	modifies := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
 	// call.vocabulary.Guarded, which is unrelated to v.Guarded, lists the words that mark a path as not public. A
-	// response with more than three members counts as substantial.
+	// response with more than three members counts as substantial. Login and captcha paths are exempt, because callers
+	// use them before they have credentials.
 	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.OccurIn(dataclass.NameOf(v.Path)) &&
 		!containsAny(strings.ToLower(v.Path), "login", "captcha")
 	disclosesData := len(hits) > 0 || disclosedGrade >= dataclass.Sensitive
@@ -130,7 +132,7 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 // disclosedPersonalData returns the personal identifiers in the response, except those that the caller sent. It returns
 // nil if they are only a few phone numbers in prose, such as the contacts in a public announcement.
 func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
-	text := personal.Plain(pc.response.body)
+	text := personal.Plain(pc.response.body) // decodes the character encoding and escapes, and simplifies markup
 	hits := slices.DeleteFunc(personal.Find(text), func(h personal.Hit) bool {
 		return slices.ContainsFunc(pc.parameters, func(f field) bool { return strings.EqualFold(f.value, h.Value) })
 	})
@@ -229,7 +231,7 @@ func (e *Evaluator) trackEnumeration(call *parsedCall, v *Verdict, credentials s
 		responseHash = hash(hits[0].Value, hits[len(hits)-1].Value)
 	}
 	for _, p := range call.parameters {
-		stem, number, ok := splitCounter(p.value)
+		stem, number, ok := splitCounter(p.value) // SB2024000117 has the stem "SB" and the number 2024000117
 		// Skip values that do not end in a number, unnamed parameters, paging parameters, and parameters beyond the
 		// limit. p.words is the parameter's name split into words.
 		if !ok || p.words == "" || call.vocabulary.Paging.OccurIn(p.words) || tracked == maxTrackedParameters {

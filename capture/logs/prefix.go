@@ -88,6 +88,7 @@ func (s *timeScanner) skipPunctuation() {
 		if s.skipAny(" \t[]()<>#|:,-") {
 			continue
 		}
+		// skipWord skips either bracket, and returns -1 if neither is next.
 		if s.peek() != cjkPunctuationLeadByte || s.skipWord("【", "】") < 0 {
 			return
 		}

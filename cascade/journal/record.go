@@ -77,8 +77,8 @@ func (r *Record) Payload() []byte {
 	return b
 }
 
-// Check returns an error if the record is not valid for a ledger. It is called before a batch is formed, so that only
-// the invalid record is refused.
+// Check returns an error if the record is malformed or exceeds a limit. It is called before records are combined into a
+// batch, so that only the invalid record is refused.
 func (r *Record) Check() error {
 	size := 0
 	for i := range r.Parts {

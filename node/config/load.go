@@ -117,6 +117,7 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 			"a configuration is a short text; is this the right file?")
 		return r.config, r.problems
 	}
+	// Convert UTF-16 or GB 18030 to UTF-8, and accept a byte order mark and any style of line end.
 	text = document.PlainText(text)
 	if slices.Contains(text, 0) {
 		r.addProblem(nil, "", "is not text", "is this the right file?")

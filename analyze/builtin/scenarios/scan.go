@@ -15,8 +15,9 @@ var checkTheGateway = builtin.Text{
 // scanDescriptions describes the alerts of the scenarios (correlation rules) that detect scans, by scenario name.
 //
 // victim is the victim's side in the event that completes the scenario. proves says which host an alert marks as
-// possibly compromised; an attacker is marked only if it is one of the site's own hosts. sourceOnly leaves the
-// destination's address out of the alert, because it is only one of many.
+// possibly compromised; an attacker is marked only if it is one of the site's own hosts. evidence.Attacking is the
+// reason for the mark: the host scans or attacks others. sourceOnly leaves the destination's address out of the alert,
+// because it is only one of many.
 var scanDescriptions = map[string]description{
 	"port-scan": {
 		category: "scan", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: checkTheScanner,
@@ -42,6 +43,7 @@ var scanDescriptions = map[string]description{
 			EN: "An inside machine pinged many inside addresses, as is done to find which are in use.",
 		},
 	},
+	// The scanning host is the victim here, because it is probably infected.
 	"outbound-scan": {
 		category: "spreading", victim: alert.SideSource, advice: isolateTheHost,
 		proves: victimIsSuspect(evidence.Attacking), sourceOnly: true,

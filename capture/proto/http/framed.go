@@ -68,7 +68,8 @@ func (t *Transaction) SetFields(dir flow.Direction, fields []Header, protocol st
 	} else {
 		t.fillResponseFromFields(protocol)
 	}
-	// Build the buffers that rules inspect.
+	// Build the buffers that rules inspect. Unlike in HTTP/1, m.Line ends with CRLF. That is appended afterwards,
+	// because buildRuleBuffers expects a line without it.
 	t.buildRuleBuffers(dir, m)
 	if m.Line != nil {
 		m.Line = append(m.Line, "\r\n"...)

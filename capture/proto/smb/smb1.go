@@ -154,7 +154,7 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 	// content, and side.tail bytes that it discards. Here the whole rest is the tail.
 	if buffered < size {
 		side.left -= buffered
-		side.atFirstMessage = false
+		side.atFirstMessage = false // the parser is past the start of the NetBIOS session packet
 		side.inBulk = true
 		side.pad = 0
 		side.data = 0
@@ -429,7 +429,7 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte
 			transfer.markLost(n - len(data))
 			transfer.tx.Anomaly("malformed_data")
 		}
-		transfer.finishPiece()
+		transfer.finishPiece() // a piece is the file content that one message carries
 	}
 	p.addPending(r)
 	if blk.command == cmd1WriteClose && r.handle.hasID {

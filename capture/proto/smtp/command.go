@@ -41,6 +41,7 @@ func (p *Parser) parseCommand(commandLine []byte) verb {
 		p.endMail()
 		return verbOther
 	case "AUTH":
+		// If an earlier AUTH was refused, end its transaction, so that each attempt has its own event.
 		p.endRefusedLogin()
 	}
 	t := p.ensureUnfinishedTx()

@@ -44,7 +44,7 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Str(event.TLSVersionProtocol, strings.ToLower(kind))
 		e.Str(event.TLSVersion, number)
 	}
-	c, s := &t.Client, &t.Server
+	c, s := &t.Client, &t.Server // the ClientHello and the ServerHello
 	e.Bytes(event.TLSClientServerName, c.SNI)
 	if c.Seen {
 		e.Str(event.TLSClientJA3, c.JA3Hash)
@@ -79,7 +79,7 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Str(event.TLSServerHashSHA1, leaf.Fingerprint)
 		e.At(event.TLSServerNotBefore, leaf.NotBefore)
 		e.At(event.TLSServerNotAfter, leaf.NotAfter)
-		e.Strs(event.TLSServerX509AlternativeNames, leaf.ListedNames())
+		e.Strs(event.TLSServerX509AlternativeNames, leaf.ListedNames()) // a long list is truncated
 	}
 	if chain := t.Chain[flow.ToServer]; len(chain) > 0 {
 		e.Str(event.TLSClientSubject, chain[0].Subject)

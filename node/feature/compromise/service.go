@@ -39,7 +39,8 @@ const (
 	maxSuspectRecords = maxRecords * 5 / 6
 )
 
-// Triage is the part of [triage.Service] that verdicts and timelines need.
+// Triage is the part of [triage.Service] that the verdicts and timelines of hosts need. A host's verdict is the
+// conclusion drawn from its findings, whereas a triage.Verdict is the analysts' assessment of a group of alerts.
 type Triage interface {
 	CatchUp(ctx context.Context) error
 	Recent(ctx context.Context, keep func(*triage.Group) bool) ([]triage.RecentGroup, time.Time, error)
@@ -65,13 +66,13 @@ type Config struct {
 	Tree         *topology.Lineage
 	Clock        *clockguard.Guard
 	Logger       *slog.Logger
-	Observations *lwwstore.Store
-	Log          *acts.Log
+	Observations *lwwstore.Store // the observation store, a replicated key-value store that holds the records
+	Log          *acts.Log       // the replicated log of users' decisions about hosts
 	Triage       Triage
 	Hosts        hostmap.Resolver
 	Notifier     Notifier
 	IsLeader     func() bool
-	// WaitApplied waits until this node has applied all commits.
+	// WaitApplied waits until this node has applied all commits to the ledger, which is the site's Raft state.
 	WaitApplied func(context.Context)
 	// WatchLedger returns a channel that is closed when the ledger next changes.
 	WatchLedger func() <-chan struct{}
@@ -104,6 +105,7 @@ type Service struct {
 // New returns a Service that holds the stored records. Call it before the observation store runs.
 func New(cfg Config) (*Service, error) {
 	svc := &Service{cfg: cfg, index: newIndex(cfg.Log, cfg.Triage)}
+	// The service enforces maxRecords itself, so the store's limit on keys is only a backstop.
 	svc.reported = lwwstore.NewCollection[*record](cfg.Observations,
 		lwwstore.Options{Name: "compromised-hosts", ReplicateUp: true, MaxKeysPerOrigin: 2 * maxRecords})
 	svc.derived = lwwstore.NewCollection[*record](cfg.Observations,
@@ -180,6 +182,7 @@ func (svc *Service) victimOf(g *triage.Group) (party, bool) {
 	// that host, which is handled below.
 	meansLoggingHost := address.IsLoopback() && (g.Host != "" || name != "")
 	if err == nil && g.VictimInside && !meansLoggingHost {
+		// g.BehindRelay is not a flag. It holds the address, if any, that belongs to a relay.
 		return party{svc.subjectIn(g, address), g.BehindRelay == g.Victim}, true
 	}
 	if logged, err := netip.ParseAddr(g.Host); err == nil {

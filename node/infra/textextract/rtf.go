@@ -84,7 +84,8 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 }
 
 // readRTFBinary reads an embedded picture or object from its hexadecimal digits. A picture in an unsupported format is
-// ignored if it is smaller than metafileMin, because it is then an icon rather than a table.
+// ignored if it is smaller than metafileMin, because it is then probably an icon. A larger one may hold text, such as
+// a table, so it is an error.
 func (e *extraction) readRTFBinary(ctx context.Context, kind string, digits []byte, depth int) error {
 	data, _ := hex.AppendDecode(nil, bytes.ReplaceAll(digits, []byte(" "), nil)) // truncated data fails below
 	// An object is read from the start of the OLE compound file inside it. Anything else must be a supported image.

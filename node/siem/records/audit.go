@@ -21,7 +21,8 @@ import (
 // auditContext is the additional authenticated data for the encrypted actor details of a command.
 const auditContext = "fengsui audit detail v1"
 
-// SealActor encrypts the details that the audit trail stores about an actor in addition to its number.
+// SealActor encrypts the name and address of an actor, who is the caller of an audited command. The audit trail stores
+// them beside the actor's number, which is an account number or an operator's Unix user ID.
 func (r *Reader) SealActor(name string) []byte {
 	return r.cfg.Sealer.Seal(nil, []byte(name), []byte(auditContext))
 }
@@ -107,8 +108,8 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	out.Kind = decoded.Kind
 	out.Object = decoded.Object
 	out.Action = decoded.Action
-	out.Refused = decoded.Text
-	out.Digest = decoded.Digest
+	out.Refused = decoded.Text  // the reason why the command was refused; empty on success
+	out.Digest = decoded.Digest // the hash of the command's body
 	out.Topics = decoded.Topics()
 	out.Roles = decoded.ActorRoles()
 	out.Actor = decoded.Actor.String()
@@ -140,6 +141,7 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 		written <- err
 		_ = pipeWriter.CloseWithError(err) // never fails
 	}()
+	// With nil, the signatures are checked against the export's own root certificate. report.Root is its fingerprint.
 	report, err := proof.Verify(pipeReader, nil)
 	_ = pipeReader.Close() // never fails; ends the writer if the reader gave up
 	// If the export failed on damaged data, report that as a mismatch. Any other export error is a failure of this
@@ -186,6 +188,8 @@ func (r *Reader) AuditChains(isTopSite bool) ([]api.AuditChain, error) {
 	var chains []api.AuditChain
 	for _, site := range slices.Sorted(maps.Keys(latest)) { // a site's code sorts before those below it
 		balance := latest[site]
+		// balance.Disputed is the sequence number at which the chain that the site signed differs from the one stored
+		// here, or 0 if they agree.
 		c := api.AuditChain{
 			Site:     site,
 			Name:     site,

@@ -27,6 +27,7 @@ const draftsMax = 50
 // plan specifies. It opens one ticket per address, and only if a unit (an organization that the site serves) owns the
 // address. A ticket is not sent to the unit until a person has verified it.
 func (e *Engine) draftTickets(ctx context.Context) (err error) {
+	// e.Groups is the optional function that searches alert groups.
 	if e.Groups == nil || len(e.Directory.Units(e.Log.Site)) == 0 {
 		return nil
 	}

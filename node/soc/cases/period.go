@@ -52,7 +52,7 @@ func (c *caseState) attackers() []netip.Prefix {
 // exercise as one of their cases. Alerts are added in groups of related alerts, and an exercise that already has the
 // maximum of hopsMax groups is skipped.
 func (e *Engine) linkExerciseAlerts(ctx context.Context) error {
-	if e.Groups == nil {
+	if e.Groups == nil { // the optional function that searches alert groups
 		return nil
 	}
 	var numbers []string
@@ -107,7 +107,8 @@ func (e *Engine) linkAlertsToExercise(ctx context.Context, number string) error 
 }
 
 // needsSummary reports whether the case is an exercise or special inspection that still lacks its summary. No summary
-// is required if the emergency plan has no tasks for the mode, as is the case with older plans.
+// is required if the emergency plan, the document that defines the duties and deadlines of cases, has no tasks for the
+// mode. That is true of older plans.
 func (c *caseState) needsSummary() bool {
 	return c.Kind == KindPeriod && oneOf(c.Mode, modeExercise, modeSpecialCheck) && c.first(Summarised) == nil &&
 		slices.ContainsFunc(c.plan.Tasks, func(t plan.Task) bool { return t.During == c.Mode })

@@ -15,6 +15,10 @@ const unitHeadings = "所属单位 单位名称 责任单位 主管单位 归属
 	"所属部门 责任部门 使用部门 管理部门 归属部门 所在部门 部门名称 部门 organisation organization org company department dept agency unit_name"
 
 // headings is keyed by the kind of directory entry, and then by column name.
+//
+// For a person, "filed" is the role that is officially registered with the sites above, and "logins" lists the accounts
+// in business systems. For an asset, "cii" marks critical information infrastructure, and "data" lists the kinds of
+// protected data that it holds.
 var headings = map[string]map[string]heading{
 	"unit": {
 		"name": {"示例单位", "单位名称 单位全称 单位 机构名称 机构全称 组织名称 部门名称 成员单位 成员单位名称 机构 部门 科室名称 " +

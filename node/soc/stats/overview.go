@@ -10,7 +10,8 @@ import (
 
 // Statistics returns the statistics of a period within a scope, with each region's current vulnerabilities. A scope is
 // a site code, which includes the sites below unless it is followed by "!". The empty scope is this site's whole
-// subtree.
+// subtree. The regions are the scope's top site alone, and each of its children with the sites below that child.
+// Counting stops at until, or at the end of the period if that is earlier.
 func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until time.Time) (*Summary, error) {
 	t, err := c.count(ctx, scope, p, until)
 	if err != nil {
@@ -59,8 +60,8 @@ func (t *tally) countVulnerabilities() error {
 // region how its alerts were handled and its security posture score.
 //
 // Now is the requested period. Its total and regions include the measures that countWorkload adds. Before covers the
-// same elapsed time of the previous period, and has no units or vulnerabilities. Score is the current posture score of
-// the whole scope, and is nil if the scope has no assets.
+// same elapsed time of the previous period, and has no vulnerabilities and no rows for units (member organizations).
+// Score is the current posture score of the whole scope, and is nil if the scope has no assets.
 type Overview struct {
 	Now    Summary `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
 	Before Summary `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`

@@ -202,6 +202,7 @@ func fileShowCommand() command.Command {
 				return command.PrintJSON(e.Stdout, file)
 			}
 			var lines []any
+			// Origin is how the file reached the site, such as by mail. Where adds details, such as the addresses.
 			for _, s := range file.Sightings {
 				lines = append(lines,
 					"seen", strings.Join([]string{command.FormatTime(s.At), e.T(s.Origin), s.Where, s.Name}, " "))

@@ -77,6 +77,7 @@ func hostCommands() []command.Command {
 				onID(UninviteHosts))),
 		hostCommand("score", "[--json]", "score the hosts of this site and of those below",
 			"100 is best; --json has the trend.\n\n    fengsui host score", scoreHosts),
+		// A host is "loose" if it should be isolated, but the isolation failed or was ended on the host.
 		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]",
 			"list hosts, the worst first",
 			"States are waiting, online, silent, isolating, isolated, releasing, loose and revoked.\n\n    fengsui host list --fails ssh-root",
@@ -103,6 +104,7 @@ func hostCommands() []command.Command {
 		hostCommand("baseline", "[--set FILE] [--yes] [--json]", "list or change the baseline checks for hosts",
 			"FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml",
 			hostBaseline),
+		// An update is either a patch for a package or a file of signatures, such as those of a virus scanner.
 		hostCommand("announce",
 			"patch|library NAME VERSION [--file FILE] [--severity high] [--fixes ID,…] [--system NAME] [--arch ARCH] [--note TEXT] [--json]",
 			"announce a patch or a library",

@@ -17,8 +17,11 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// These name the rules by which a candidate (see SharingRules) is adopted automatically: enough independent sites
-// report it, or a trusted site does.
+// A candidate is an indicator or a lesson (advice from a closed incident) that sites below have reported. Adopting it
+// puts it into force here and passes it to the sites below.
+//
+// These constants name the rules by which a candidate is adopted automatically: enough independent sites report it, or
+// a trusted site does.
 const (
 	RuleSites   = "sites"
 	RuleTrusted = "trusted"
@@ -36,9 +39,7 @@ func (k kind) adoptionLimits() (total, byRules, byOneChild int) {
 	return 5000, 4000, 1000
 }
 
-// SharingRules configures automatic sharing and adoption at a site. A candidate is an indicator or a lesson (advice
-// from a closed incident) that sites below have reported. Adopting it puts it into force here and passes it to the
-// sites below.
+// SharingRules configures automatic sharing and adoption at a site.
 type SharingRules struct {
 	// Sites is the number of independent sites that must report an indicator before it is adopted. Sites below the same
 	// direct child count as one. It must be at least 2, or 0 to turn this rule off.
@@ -161,7 +162,8 @@ func oldestFirst(a, b *decision) int {
 	return cmp.Or(a.Added.Compare(b.Added), cmp.Compare(a.ID, b.ID))
 }
 
-// mergeReports merges the reports about one indicator into one claim.
+// mergeReports merges the reports about one indicator into one claim, which is the indicator with attributes such as
+// its confidence and expiry. A snapshot holds the site's reports and decisions at one point in time.
 //
 // Reports are grouped by branch, which is a direct child with all sites below it. For each metric, such as the
 // confidence, mergeReports first takes the highest value within each branch. rank then selects among the branches: 1
@@ -318,19 +320,23 @@ func (q *quota) replace(k kind, old, d *decision) bool {
 	return true
 }
 
-// applyRules makes the adoptions that the rules call for, and ends those that no longer have reports.
+// applyRules makes the adoptions that the rules call for, and ends those that no longer have reports. It runs on the
+// site's Raft leader.
 func (l *leader) applyRules(ctx context.Context) error {
 	rules, err := l.Rules()
 	if err != nil {
 		return err
 	}
+	// This channel is replaced whenever the intelligence store changes. It is only compared, not waited on.
 	changed := l.cfg.Intel.Changed()
 	snap, err := l.takeSnapshot()
+	// byID holds the reports by the ID of their candidate.
 	if err != nil || len(snap.byID)+len(snap.decisions) == 0 {
 		return err
 	}
-	// The array holds a value for each input of the rules, and runIfChanged skips the function if none has changed. The
-	// last element changes at regular intervals, so that expired reports are noticed.
+	// The array holds a value for each input of the rules, and runIfChanged skips the function if none has changed.
+	// snap.changes counts the changes to the reports and to this site's own shared items, and snap.decisionsChange
+	// those to the decisions. The last element changes at regular intervals, so that expired reports are noticed.
 	return l.runIfChanged("rules", [...]any{
 		snap.changes, snap.decisionsChange, changed,
 		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), expiryCheckTick(),
@@ -350,7 +356,8 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 			rejected = append(rejected, old)
 			continue
 		}
-		// An adoption ends when it has no reports left or, if a rule made it, when no rule calls for it any more.
+		// An adoption ends when it has no active reports left or, if a rule made it, when no rule calls for it any
+		// more. A report is active while it is valid and its site is still in this site's subtree.
 		reports := s.activeReports(id)
 		madeByRule := old.Rule != ""
 		if reports == nil || (madeByRule && s.decideByRules(rules, reports) == nil) {

@@ -121,7 +121,7 @@ func (h settingsHandler) Setup() (api.Setup, error) {
 		return api.Setup{}, err
 	}
 	// The site has the required staff if each of these rights is held by some enabled account. Stopped holds the reason
-	// why an account is disabled, and is empty otherwise.
+	// why an account is disabled, and is empty otherwise. RightIssue is the right to issue policies, such as rule sets.
 	hasRequiredStaff := true
 	for _, right := range []user.Right{user.RightSystem, user.RightIssue, user.RightTriage} {
 		hasRequiredStaff = hasRequiredStaff &&

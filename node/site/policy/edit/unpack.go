@@ -168,6 +168,7 @@ func (e *Editor) skipSigma(ctx context.Context, key policy.Key, body []byte, ski
 	}
 	files := sigma.Unbundle(key.Name, body)
 	for removedAny := true; removedAny && ctx.Err() == nil; {
+		// e.Values holds the site's values for the placeholders in Sigma rules.
 		_, refused := sigma.Compile(slices.Concat(others, files), sigmarule.Options{Values: e.Values})
 		// reasons holds the first reason for refusal in each file, by file name.
 		reasons := map[string]string{}

@@ -100,7 +100,7 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 			// first; usually there is none, so the error is ignored.
 			_ = os.Rename(previousCopy, previousCopy+"-"+time.Now().UTC().Format("20060102T150405"))
 		}
-		found.QuarantinePath, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part})
+		found.QuarantinePath, err = Quarantine(ctx, r.dir, nil /* no running engine */, Damage{Day: day, Part: part})
 		if err != nil {
 			return err
 		}

@@ -38,7 +38,7 @@ type Config struct {
 	Class           string          // events, logs or alerts
 	Sender          string          // identifies this process to the storage nodes
 	Nodes           func() []string // host:port of each storage node; called every second
-	Dir             string          // holds one directory per storage node, named by Status.ID
+	Dir             string          // holds an outbox per storage node, named by the ID of the node's data directory
 	TLS             *tls.Config
 	RetentionDays   int               // a storage node must keep events this long
 	DurabilityDelay time.Duration     // time after which an engine has written acknowledged rows to disk
@@ -71,7 +71,9 @@ type Pool struct {
 	members []*member
 	orphans []string // outboxes of storage nodes that are no longer listed
 
-	suspectToken string  // non-empty while the pool may lack events, which makes search results partial
+	// suspectToken is non-empty while the pool may lack events, which makes search results partial. It changes with
+	// each MarkSuspect, so that ClearSuspect does not clear a newer suspicion than the one its caller has resolved.
+	suspectToken string
 	history      history // storage nodes that were removed or have lost data
 }
 
@@ -349,7 +351,7 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 func (p *Pool) connect(ctx context.Context, m *member) error {
 	m.writeMu.Lock()
 	defer m.writeMu.Unlock()
-	query := p.senderParams()
+	query := p.senderParams() // this node's lackingMask and time
 	query.Set("sender", p.cfg.Sender)
 	status, err := p.fetchStatus(ctx, session{address: m.address}, pathOpen+"?"+query.Encode())
 	if err != nil {
@@ -440,7 +442,7 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 func (p *Pool) adoptOrphans(ctx context.Context) error {
 	p.mu.Lock()
 	orphans := slices.Clone(p.orphans)
-	adopter := p.pickLocked()
+	adopter := p.pickLocked() // the least loaded storage node that is up and not full
 	anyUnidentified := slices.ContainsFunc(p.members, func(m *member) bool { return m.outbox == nil })
 	p.mu.Unlock()
 	if len(orphans) == 0 || adopter == nil || anyUnidentified {

@@ -57,7 +57,10 @@ const createPass = () =>
     const { pass } = await unwrap(client.POST('/api/v1/me/passes', { body: { site: passSiteCode.value } }))
     showSecret('me.pass_created', [pass])
   })
-/** A user who came from a higher site cannot create a pass. Others can if this site has children, or if they audit. */
+/**
+ * A user who came from a higher site cannot create a pass. Others can if this site has children. An auditor may not
+ * read the site tree, and so is always offered a pass.
+ */
 const offersPass = computed(() => session.me?.source !== 'above' && (!!tree.root?.children.length || hasRight('audit')))
 const sitesBelow = computed(() => allSites().slice(1)) // the first entry is this site
 async function removeFactor() {
@@ -124,6 +127,7 @@ const renewRecoveryCodes = () =>
       </table>
       <header class="head">
         <h2 class="region">{{ t('me.sessions') }}</h2>
+        <!-- `rules` supplies the idle time after which a session locks, and the time after which it expires. -->
         <span class="note clip">{{ t('me.sessions_help', session.me.rules) }}</span>
       </header>
       <DataTable v-slot="{ row: s }" :rows="sessions" row-key="id">
@@ -152,6 +156,7 @@ const renewRecoveryCodes = () =>
         <NewPassword v-if="openForm === 'password'" @set="finishForm" />
         <BindFactor v-else @bound="finishForm" />
       </section>
+      <!-- This shows one approval request above the two blocks inside it, and lists the recent ones below them. -->
       <ApprovalRequests>
         <section class="block">
           <h2 class="region">{{ t('me.rights') }}</h2>

@@ -35,7 +35,8 @@ const router = useRouter()
  * The query and its results. `text` is the submitted query, and `expr` is that query plus the facet filters. `missing`
  * lists the sites that did not answer. `hasPipes` is true if the query has processing stages after "|". `follow` repeats
  * the search when an offline site is back. `fields` are the facets; `chosen` and `choose` read and set their filters.
- * `rawError` is set if the search failed.
+ * `rawError` is set if the search failed. `store` selects events, logs or alerts. `span` is the length of the time
+ * range, such as '24h', and applies unless `from` is set.
  */
 const search = useSearch()
 const typedQuery = ref('')

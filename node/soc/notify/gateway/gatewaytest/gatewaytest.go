@@ -116,10 +116,11 @@ func (s *session) Mail(string, *smtp.MailOptions) error {
 }
 
 func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
+	// The greeting must give a name with a dot, or an address in brackets.
 	if !strings.ContainsAny(s.conn.Hostname(), ".[") {
 		return &smtp.SMTPError{Code: 504, Message: "need a fully qualified host name"}
 	}
-	s.to += to
+	s.to += to // several recipients all appear in Request.Target
 	if s.Refuse.Load() != 0 {
 		return &smtp.SMTPError{Code: int(s.Refuse.Load())}
 	}

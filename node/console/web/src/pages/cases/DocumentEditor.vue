@@ -35,7 +35,8 @@ import { formatMinute } from '../../words/time'
  * to the empty fields. It then starts each approval in turn, and finally sends the form.
  *
  * An offer is an action that the node allows on the case. Its `entry.what` names the event that it records, and
- * `entry.by` the acting role. A clock is a deadline by which the role `from` must send a form to the roles `to`.
+ * `entry.by` the acting role. A prompt is an offer with a title, shown as a dialog. A clock is a deadline by which the
+ * role `from` must send a form to the roles `to`.
  */
 const { view, form } = defineProps<{ view: CaseView; form: CaseForm }>()
 const { t } = useI18n()
@@ -81,6 +82,10 @@ onScopeDispose(() => {
 })
 onBeforeRouteLeave(async () => (await save()) || window.confirm(t('cases.document.confirm_leave')))
 
+/**
+ * The fields with their labels and sources. If a user edited a field, `who` and `at` give the user and the time.
+ * Otherwise `source` names the data from which the node filled it in.
+ */
 const fields = computed(() =>
   form.fields.map((f) => ({
     ...f,
@@ -94,7 +99,10 @@ const recipients = computed(() => clocks.value.flatMap((c) => c.to ?? []))
 /** The event for which the editor was opened, such as 'notice sent'. */
 const purpose = useParam('for')
 
-/** Returns the prompt for the next approval, if one is due. A warning can also need approvals outside its form. */
+/**
+ * Returns the prompt for the next approval, if one is due. An approval has no time `at` until it is given. A case of
+ * the kind 'warning' can also need approvals outside its form.
+ */
 function approvalPrompt(): EntryPrompt | undefined {
   const pendingApproval = form.approvals?.find((s) => !s.at)
   const step = pendingApproval ?? (view.kind === 'warning' ? nextStep(view) : undefined)
@@ -114,6 +122,7 @@ function sendingPrompt(): EntryPrompt {
   if (offer && offer.entry.what !== 'reported') return { ...offer, title: offerLabel(offer) }
   const matchingClock = clocks.value.find((c) => c.from?.en === offer?.entry.by)
   // If no deadline requires this report, there is no offer. The dialog then asks for the sender and the receiver.
+  // `said` holds the event's preset attributes, and `ask` names the values that the user must fill in.
   const voluntaryReport = {
     name: form.name,
     form: form.name.en,
@@ -175,6 +184,7 @@ async function proceed() {
             {{ saveStatus }}
           </span>
         </template>
+        <!-- `gaps` marks the required fields that are empty. -->
         <FormFields v-slot="{ field }" :model-value="values" :fields gaps @typed="draft.type" @leave="save">
           <p v-if="field.merged" class="note warn">{{ t('cases.document.edit_conflict') }}</p>
         </FormFields>

@@ -10,8 +10,9 @@ import OneTimeSecret from '../people/OneTimeSecret.vue'
 import UserForm from '../people/UserForm.vue'
 
 /**
- * The accounts step of the setup checklist. It lists the enabled accounts and lets the user add one. It warns if one
- * account has both the system and the security role, if none has the security role, or if none may triage alerts.
+ * The accounts step of the setup checklist. It lists up to eight enabled accounts and lets the user add one. It warns
+ * if one account has both the system and the security role, if none has the security role, or if none may triage
+ * alerts.
  */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
