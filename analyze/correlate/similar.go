@@ -15,7 +15,7 @@ const (
 	PayloadBytesMax = 128
 	// SimilarFrom is the minimum similarity, in percent, at which two payloads or two sets of rules count as similar.
 	SimilarFrom = 60
-	// trigramsMin excludes payloads that are too short to compare.
+	// trigramsMin is the number of distinct trigrams (runs of three bytes) that a payload needs to be compared.
 	trigramsMin = 6
 	// hashBits is the size of a trigram's hash. A Sketch has one bit for each possible hash.
 	hashBits = 12

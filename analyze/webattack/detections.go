@@ -187,11 +187,12 @@ var shellTraffic = detection{
 	},
 }
 
-// shellTrafficProof is stronger than the proof of an upload, because the web shell has answered.
+// shellTrafficProof states how strongly an alert of shellTraffic shows that a host is compromised. It is stronger than
+// the proof of an upload, because the web shell has answered.
 //
-// A proof states how strongly an alert shows that a host is compromised. Its text names the kind of threat, and then
-// gives a strength for each role. "victim:" applies to the attacked host unless the attack is known to have failed, and
-// "success:" applies to it only if the attack succeeded. "attacker:" applies to an attacker among the site's own hosts.
+// The text of a proof names the kind of threat, and then gives a strength for each role. "victim:" applies to the
+// attacked host unless the attack is known to have failed, and "success:" applies to it only if the attack succeeded.
+// "attacker:" applies to an attacker among the site's own hosts.
 var shellTrafficProof = evidence.MustParseProof("web_shell victim:suspicious success:conclusive attacker:suspicious")
 
 // proofByCategory holds the proof for each category of attack. Only code that has run on the server is conclusive: an

@@ -39,7 +39,8 @@ func FromNTLM(token []byte) (attempt Attempt, ok bool) {
 // their host name, and retry the same password many times. Libraries and tools mostly omit the version or the name.
 func IsDesktopClient(hasVersion bool, host []byte) bool { return hasVersion && len(host) > 0 }
 
-// readNTLMField returns the bytes to which a descriptor points, or nil if they lie outside the message.
+// readNTLMField returns the bytes to which a descriptor points, or nil if they lie outside the message. It returns at
+// most maxUserBytes of them.
 func readNTLMField(message []byte, descriptor int) []byte {
 	size := uint64(binary.LittleEndian.Uint16(message[descriptor:]))
 	offset := uint64(binary.LittleEndian.Uint32(message[descriptor+4:]))

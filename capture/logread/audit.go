@@ -24,10 +24,11 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	if !last && kind != "SYSCALL" && kind != "EXECVE" && kind != "CWD" && kind != "PATH" {
 		return
 	}
-	// The key of the pending entry identifies the log stream, the host and the audit event.
+	// The key of the pending entry identifies the log stream, the host and the audit event. keyPartTail keeps only the
+	// end of a long text, which bounds the size of the key.
 	key := r.stream()
 	key.subsource += "\x00" + keyPartTail(e.Text(event.HostName)) + "\x00" + auditEventID(line)
-	m := r.memory
+	m := r.memory // holds the pending entries
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
 	if last {
@@ -41,7 +42,7 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 		return
 	}
 	p := r.reservePending(key, len(line))
-	if p == nil {
+	if p == nil { // the pending entries have reached their limit, so this record is not merged
 		return
 	}
 	p.fields.Time = e.Time

@@ -52,8 +52,9 @@ func (s store) eachEpoch(
 	})
 }
 
-// checkEpoch checks a range of a stream that begins at sequence number first. hashBefore is the hash of the stream's
-// chain just before the range. known reports whether the stream's epoch is registered.
+// checkEpoch checks a range of a stream, which is the hash chain of one origin's records of one class in one epoch. The
+// range begins at sequence number first, and hashBefore is the hash of the chain just before it. known reports whether
+// the stream's epoch is registered.
 //
 // validStart reports whether the range begins correctly. A range at the start of the stream must follow the genesis
 // (initial) hash of the epoch. For any later range, validStart is true.
@@ -114,7 +115,7 @@ func (s store) checkChildBudget(parent identity.Site) error {
 	err := s.each(bucketEpochs, nil, func(k, value []byte) (bool, error) {
 		r := reader{b: k}
 		// The value is an 8-byte registration time, followed by the grant if there is one. Keys are sorted by origin,
-		// so each origin is counted once.
+		// so each origin is counted once. By is the site that signed the grant.
 		grantReader := reader{b: value, off: min(8, len(value))}
 		origin := r.str8("origin")
 		hasGrant := len(value) > 8
@@ -139,6 +140,7 @@ func (s store) beginEpoch(site ownSite, at time.Time, commandID [16]byte) (ownSi
 	unixSeconds := uint32(min(max(at.Unix(), 1), math.MaxUint32-1))
 	site.epoch = max(site.epoch+1, unixSeconds)
 	timestamp := binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))
+	// The first byte separates this hash from the package's other kinds of hashes.
 	site.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:], timestamp)
 	if err := s.put(bucketEpochs, epochKey(site.origin, site.epoch, site.epochID), timestamp); err != nil {
 		return site, err

@@ -49,7 +49,7 @@ func (c *Client) runSession(ctx context.Context) error {
 	}
 	// Close conn when ctx ends or the session is over.
 	defer wire.Bind(ctx, conn)()
-	framed := wire.NewSmallConn(conn)
+	framed := wire.NewSmallConn(conn) // uses small buffers, because the session is mostly idle
 	if err := framed.Write(&wire.QueryUp{
 		Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}},
 	}); err != nil {
@@ -59,6 +59,7 @@ func (c *Client) runSession(ctx context.Context) error {
 }
 
 // handleQuery answers q with the hub. If q cannot be answered at all, the result lists this site as having refused it.
+// The result is partial in that it is only this subtree's contribution to the parent's answer.
 func (c *Client) handleQuery(ctx context.Context, q *wire.Query) (*partialResult, error) {
 	p := newPartialResult(q)
 	a, err := c.askForParent(ctx, q)

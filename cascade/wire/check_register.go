@@ -49,6 +49,7 @@ func (o *ChartOffer) Check() error {
 	if o == nil {
 		return malformed("offer", "missing")
 	}
+	// sanitizeField replaces the control characters of a text in place, whereas checkText rejects them.
 	return firstError(
 		sanitizeField("refusal", &o.Refusal, TextBytesMax),
 		checkChain("chart.chain", o.GetChart().GetChain(), o.Chart != nil),

@@ -98,6 +98,7 @@ func (b *bench) runSoak(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// A pass is one replay of the whole capture. Each pass uses different addresses.
 	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length,
 		rate.packets, rate.mbits, runtime.NumCPU(), packetSender.pass)
 	table, growthErr := evaluateGrowth(samples, soakBounds, b.soak.growthFactor)

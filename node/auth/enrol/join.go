@@ -98,6 +98,8 @@ func joinAsChildSite(ctx context.Context, cfg *Config, files store, t *wire.Toke
 	if len(addrs) == 0 {
 		addrs = t.GetAddresses()
 	}
+	// Member records the site and node that this directory belongs to. First marks the node that bootstraps the site's
+	// cluster.
 	if err := files.writeMember(Member{
 		Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true, Invite: inviteID(t),
 		Parent: &ParentSite{Site: enrolled.Site, Addrs: addrs, RootFingerprint: root.Fingerprint().String()},
@@ -155,7 +157,7 @@ func joinAsNode(ctx context.Context, cfg *Config, files store, t *wire.Token) er
 		Name:     secrets.Name,
 		Node:     cfg.Node,
 		Peers:    addrs,
-		NodeKeys: secrets.NodeKeys,
+		NodeKeys: secrets.NodeKeys, // the names and keys of the site's nodes
 		Invite:   inviteID(t),
 	}); err != nil {
 		return err

@@ -72,6 +72,7 @@ func (s *sampleLoader) startAgent(ctx context.Context, token, name, permitRootLo
 	}
 	// "--hear off" disables the monitoring of host activity through audit or eBPF.
 	cmd := s.lab.command("agent", "run", "--data", data, "--system", system, "--hear", "off")
+	// The spawner uses a long-lived OS thread, because a child is killed when the thread that started it exits.
 	if err := s.lab.spawner.do(cmd.Start); err != nil {
 		return fmt.Errorf("start the agent of %s: %w", name, err)
 	}

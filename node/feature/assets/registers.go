@@ -21,7 +21,8 @@ import (
 // records. This package reads the register of admissions, which approves devices for the network, and writes the
 // register of changes to network zones.
 //
-// KeyedRecords returns the records of the register with the given ID, and Record adds a record to it.
+// KeyedRecords returns the records of the register with the given ID, or none if the register has no key (fields that
+// identify a record). Record adds a record to the register.
 type RecordStore interface {
 	KeyedRecords(ctx context.Context, id string) ([]cases.Record, error)
 	Record(ctx context.Context, who cases.Caller, id string, in cases.Entry) (cases.RecordList, error)

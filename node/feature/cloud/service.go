@@ -75,7 +75,7 @@ type Config struct {
 	Record        func(context.Context, *event.Batch) error // returns when the events are on disk
 	Raise         func(*alert.Alert)
 	// Alerts reads the next batch of alerts since the given time, and calls take for each. No alert is passed twice.
-	// The result whole is true once all alerts have been read.
+	// A Threat is the part of an alert that a tenant may see. The result whole is true once all alerts have been read.
 	Alerts func(
 		ctx context.Context, since time.Time, take func(t Threat, labels map[string][]string),
 	) (whole bool, err error)
@@ -88,7 +88,7 @@ type Service struct {
 	tenants      *docstore.Collection[*Tenant]
 	syncStatuses *lwwstore.Collection[Reading]
 	resources    *lwwstore.Collection[tenantResources]
-	cursors      *lwwstore.Collection[feedCursor]
+	cursors      *lwwstore.Collection[feedCursor] // how far each feed of a cloud has been read
 	summaries    *lwwstore.Collection[tenantSummary]
 	traffic      *lwwstore.Collection[hourlyTraffic]
 	trafficMeter meter

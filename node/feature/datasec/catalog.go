@@ -46,8 +46,9 @@ type Config struct {
 }
 
 // Catalog holds the data assets of a site: the tables, files and API endpoints that were found in its configured data
-// sources. Sources and users' corrections are documents in the ledger. Assets and scan results are kept in the
-// observation store, a replicated last-write-wins store for data that can be observed again.
+// sources. Sources and corrections, with which users override the classification of data, are documents in the ledger.
+// Assets and scan results are kept in the observation store, a replicated last-write-wins store for data that can be
+// observed again.
 type Catalog struct {
 	Judged, Missed atomic.Uint64 // API calls that were checked for sensitive data, and not checked in time
 	Unlisted       atomic.Uint64 // calls to endpoints that were not recorded because of EndpointsMax

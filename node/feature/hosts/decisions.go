@@ -72,7 +72,7 @@ func (svc *Service) currentPolicy() (*policy, error) {
 // end its isolation, or to install an update. m is the enrolled host, and s is the status that it last reported.
 func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 	switch isolation := m.Isolation; stateOf(m, s) {
-	case Isolating:
+	case Isolating: // the host has not answered the order to isolate itself yet
 		return &protocol.Order{
 			ID:       isolation.orderID(),
 			Action:   protocol.DoIsolate,
@@ -80,14 +80,15 @@ func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 			Duration: time.Until(isolation.Until),
 			Allow:    isolation.Allow,
 		}
-	case Releasing:
+	case Releasing: // the isolation has ended, but the host still reports that it is isolated
+		// HasPassed reports whether the deadline Until, set at the time Since, is over. It allows for clock jumps.
 		if !po.clock.HasPassed(isolation.Since, isolation.Until) {
 			// The isolation appears to have ended only because this node's clock jumped.
 			return nil
 		}
 		return &protocol.Order{ID: isolation.orderID(), Action: protocol.DoRelease, Decided: isolation.Since}
 	}
-	// Order the first missing update that has been released to this host and is still pending there.
+	// Order the first missing update that has been released for installation on this host and is still pending there.
 	for _, missing := range s.MissingUpdates {
 		if u := po.updates[missing.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
 			return &protocol.Order{

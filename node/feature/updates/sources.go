@@ -23,6 +23,7 @@ const (
 
 // KnownSource is a built-in source of updates, such as a public feed of rules or indicators.
 type KnownSource struct {
+	// Kind is the kind of policy that the content becomes. policy.KindCatalog is data about known vulnerabilities.
 	Name, Kind, Title, Licence, URL string
 	Hours                           int // default interval between two fetches
 }
@@ -149,7 +150,7 @@ type source struct {
 	// Updated is when the content now in force was fetched, and Entries is its number of entries.
 	Updated     time.Time `json:"updated,omitzero"`
 	Entries     int       `json:"entries,omitempty"`
-	Digest      string    `json:"digest,omitempty"` // digest of the policy last issued
+	Digest      string    `json:"digest,omitempty"` // digest of the policy last issued with the source's content
 	LastAlerted time.Time `json:"alerted,omitzero"` // when a failed update last raised an alert
 }
 
@@ -169,6 +170,7 @@ func (s *source) nextFetch() time.Time {
 		// The source has not been fetched yet, or the clock was set back.
 		return time.Now()
 	case s.LastResult != nil && (s.LastResult.State == stateFailed || s.LastResult.State == stateWaiting):
+		// The last update failed, or was postponed because the previous version was still being distributed.
 		interval = min(interval, retryAfter)
 	}
 	return s.LastFetched.Add(interval)
@@ -206,9 +208,9 @@ func (s *Service) List() (out Updates, err error) {
 			Kind:          src.Kind,
 			Title:         k.Title,
 			Licence:       k.Licence,
-			Custom:        k.Name == "",
+			Custom:        k.Name == "", // the site has added this source
 			URL:           cmp.Or(redacted.URL, k.URL),
-			OwnURL:        redacted.URL != "",
+			OwnURL:        redacted.URL != "", // the site has set the URL, which it may also do for a built-in source
 			Proxy:         redacted.Proxy,
 			Enabled:       src.Enabled,
 			IntervalHours: src.hours(),
@@ -299,7 +301,7 @@ func (s *source) apply(settings UpdateSettings) {
 		Roots:  cmp.Or(settings.Roots, kept.Roots),
 		Local:  settings.Local || kept.Local,
 		User:   cmp.Or(settings.User, kept.User),
-		Header: cmp.Or(settings.Header, kept.Header),
+		Header: cmp.Or(settings.Header, kept.Header), // the name of the HTTP header that carries the secret
 		Secret: cmp.Or(settings.Secret, kept.Secret),
 	}
 }

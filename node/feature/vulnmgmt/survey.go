@@ -18,7 +18,8 @@ import (
 )
 
 // sourceReport holds the findings of one source, such as a scanner, for one host. Its key is the host, the source and a
-// hash of the scan's scope, separated by newlines.
+// hash of the scan's scope, separated by newlines. All source reports of a host are merged into one host record, which
+// is rebuilt whenever one of them changes.
 type sourceReport struct {
 	Source       string         `json:"source"`
 	Name         string         `json:"name,omitempty"` // the host's name
@@ -345,7 +346,8 @@ func (svc *Service) Forget(host string) error {
 		return fmt.Errorf("%w: %.80q is not a host", docstore.ErrUnknown, host)
 	}
 	// No source has reported the host. Either the name is mistyped, or the reports were lost when this site was
-	// restored from a backup. Delete the host record anyway, so that the sites above drop their copies.
+	// restored from a backup. Delete the host record anyway, so that the sites above drop their copies. Unlike Delete,
+	// ForceDelete replicates the deletion of a key that this site does not have.
 	if len(reports) == 0 {
 		if err := svc.hostRecords.ForceDelete(host); err != nil {
 			return err

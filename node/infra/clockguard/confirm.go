@@ -47,7 +47,7 @@ func (s ClockStatus) Problem() string {
 func (g *Guard) Status() ClockStatus {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	now := g.observe()
+	now := g.observe() // reads the clocks, and records any jump
 	// Anchor is the last trusted time. Advancing it by the monotonic uptime gives the time that the clock should show.
 	status := ClockStatus{System: now.Time, Expected: g.state.Anchor.advanceTo(now.Uptime)}
 	if !g.parent.Time.IsZero() {
@@ -120,6 +120,7 @@ func (g *Guard) CompareWithParent(parentTime time.Time) {
 	}
 }
 
+// acceptJump trusts the system clock again if it has jumped. by names the party that confirmed the time, for the log.
 func (g *Guard) acceptJump(now reading, by string) {
 	if g.state.Jump == nil {
 		return

@@ -168,7 +168,8 @@ func markPagesWithImages(ctx context.Context, data []byte, needsOCR []bool) erro
 	return err
 }
 
-// unmappedFont matches a line of pdffonts for an embedded font that has no Unicode map.
+// unmappedFont matches a line of pdffonts for an embedded font that has no Unicode map. The line ends with the columns
+// type, encoding, emb (embedded), sub (subset), uni (Unicode map) and the two numbers of the object ID.
 var unmappedFont = regexp.MustCompile(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+ +no +\d+ +\d+$`)
 
 // markUnmappedFonts sets needsOCR for all pages if a font has no character map, because poppler then omits its

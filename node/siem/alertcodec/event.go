@@ -31,14 +31,17 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 	e.Str(event.EventID, hexString(id))
 	e.Str(event.Site, origin)
 	e.Str(event.ObserverName, a.Node)
-	e.Str(event.EventKind, class.Word())
+	e.Str(event.EventKind, class.Word()) // the name of the record's class
 	e.Str(event.RuleRuleset, a.Detector)
+	// A detector identifies its rule either by a number (SignatureId) or by a text (Rule). e.Str omits an empty string.
 	if a.SignatureId != 0 {
 		e.Uint(event.RuleID, a.SignatureId)
 		e.Uint(event.RuleVersion, uint64(a.Rev))
 	}
 	e.Str(event.RuleID, a.Rule)
 	e.Str(event.RuleCategory, a.Category)
+	// Entity is the subject of the alert if that is not an address, such as "user:root". Events holds the sequence
+	// numbers of the events that caused the alert, and Line is the text of the last of them.
 	e.Str(event.AlertEntity, a.Entity)
 	e.Str(event.EventOriginal, a.Line)
 	for i, n := range a.Events {

@@ -27,6 +27,8 @@ func Syslog(body Formatter) Formatter {
 			event.SeverityHigh:     3,
 			event.SeverityCritical: 2,
 		}[min(e.Severity, event.SeverityCritical)]
+		// The header is "<PRI>1 TIMESTAMP HOSTNAME APP-NAME PROCID MSGID STRUCTURED-DATA". An absent field is "-".
+		// RFC 5424 limits HOSTNAME to 255 characters and MSGID to 32.
 		dst = append(strconv.AppendInt(append(dst, '<'), int64(facility*8+severity), 10), ">1 "...)
 		dst = e.When().AppendFormat(dst, "2006-01-02T15:04:05.000000Z07:00")
 		dst = append(dst, ' ')
@@ -83,7 +85,8 @@ func cefKeys() []struct {
 	}
 }
 
-// CEF returns a Formatter for the Common Event Format, version 0, which many analysis platforms read.
+// CEF returns a Formatter for the Common Event Format, version 0, which many analysis platforms read. The argument is
+// the version of this program.
 func CEF(version string) Formatter {
 	keys := cefKeys()
 	return func(dst []byte, e *event.Event) []byte {

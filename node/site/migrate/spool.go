@@ -25,7 +25,9 @@ import (
 )
 
 const (
-	termFile   = "term" // in oldSpoolDir; holds the last Raft term before the migration
+	// termFile holds the last Raft term before the migration. It is in oldSpoolDir, the directory with the copy of the
+	// old spool that awaits delivery.
+	termFile   = "term"
 	spoolAAD   = "fengsui intake spool v1"
 	retryAfter = 500 * time.Millisecond
 
@@ -109,7 +111,7 @@ type Spool struct {
 	Site    identity.Site
 	Sealer  *gmcrypto.Sealer
 	Codec   *journal.Codec
-	Journal *ledger.Handle
+	Journal *ledger.Handle              // read to find the records that were committed before the migration
 	Applied func() (index, term uint64) // the last Raft entry applied on this node
 	Append  func(ctx context.Context, batches [][]byte) ([]journal.Answer, error)
 	Logger  *slog.Logger
@@ -245,7 +247,7 @@ func (d *delivery) add(ctx context.Context, encrypted []byte) error {
 			"kept", filepath.Join(d.Dir, oldFilesDir, spoolDir))
 		return nil
 	}
-	// Skip records that the ledger already has, and duplicates within the spool.
+	// Skip records that were already in the ledger when the site was migrated, and duplicates within the spool.
 	inLedger, err := wasMigrated(d.Journal, r.ID)
 	if err != nil {
 		return err
@@ -285,7 +287,7 @@ func (d *delivery) flush(ctx context.Context) error {
 		return nil
 	}
 	// Form encodes the records as one batch. journal.Formed adds the sender's Process and the batch's Number, by which
-	// the ledger deduplicates batches.
+	// the ledger deduplicates batches. Outline is the metadata that can be read without decrypting Sealed.
 	b, err := d.Codec.Form(d.batch)
 	if err != nil {
 		return err

@@ -6,21 +6,22 @@ import (
 	"strings"
 )
 
-// readGates reads the gates of an emergency plan. A gate is a precondition for recording an event in a case. Its keys
-// are:
+// readGates reads the gates of an emergency plan from the YAML value n. A gate is a precondition for recording an event
+// in a case.
 //
-// "for" names the events that the gate guards, and "after" and "levels" restrict when it applies. "needs" and
-// "needs_any" name the required events and facts. A required event no longer counts once an event in "since" has
-// followed it. "by" names the permitted roles, "reason" demands a reason, and "say" is the message with which an event
-// is refused.
+// The key "for" names the events that the gate guards. The gate applies only after an event in "after", and only to
+// cases of the severities in "levels". "needs" names the required events and facts, and "needs_any" holds several such
+// lists, of which one must be met. A required event stops counting once an event in "since" has followed it. "by" names
+// the permitted roles, "reason" demands a reason, and "say" is the message with which an event is refused.
 //
 // Here and below, r.readTerm reads a term in Chinese and English, and its first argument is the term's namespace.
 // r.patterns reads event patterns, r.conds reads conditions, and r.readTimeLimit reads a time limit.
 func (r *reader) readGates(n *node) {
+	// A rule with a "rows" key expands to one rule for each row, which inherits the rule's other keys.
 	for _, rule := range expandRows(n) {
 		var g Gate
-		// expandRows has turned each row of a table into a rule. r.sourceHandlers adds the handlers for the keys that
-		// cite the rule's basis. An "id" is accepted but not stored.
+		// r.sourceHandlers handles the keys that say where the rule comes from, such as a clause of a regulation. An
+		// "id" is accepted but not stored.
 		r.readMap(rule, "a gate", append(r.sourceHandlers(rule, &g.Source), []handler{
 			{"id", func(*node) {}},
 			{"for", func(n *node) { g.For = r.patterns(n) }},
@@ -67,7 +68,8 @@ func (r *reader) needs(n *node) []Need {
 	return all
 }
 
-// readFlow reads the states of the case workflow. Each state names the events that lead to it ("after").
+// readFlow reads the states of the case workflow. Each state names the events that lead to it ("after"), and the action
+// to take in that state ("next").
 func (r *reader) readFlow(n *node) {
 	for _, i := range n.items() {
 		var s State
@@ -110,6 +112,7 @@ func (r *reader) readChains(n *node) {
 		}...))
 		r.requireKeys(rule, "a chain", "subject", "steps")
 		// A subject such as 启动响应 (start the response) is also the name of the event that the chain allows.
+		// r.plan.words gives the English name of a Chinese term.
 		c.Event = r.plan.words[namespaceEvent][c.Subject.ZH]
 		r.plan.Chains = append(r.plan.Chains, c)
 	}
@@ -166,8 +169,8 @@ func (p *Plan) Colour(name string) (Colour, bool) {
 	return Colour{}, false
 }
 
-// readTasks reads the duties that become active after an event or during a mode, such as a period of heightened
-// protection.
+// readTasks reads the duties ("do") that are active from an event in "after" until one in "until", or during a mode,
+// such as a period of heightened protection.
 func (r *reader) readTasks(n *node) {
 	for _, rule := range expandRows(n) {
 		var t Task
@@ -188,6 +191,7 @@ func (r *reader) readTasks(n *node) {
 }
 
 // readProcedures reads the lists of steps for classes of incidents, with their deadlines, which the plan calls clocks.
+// With "order: numbered", the steps must be done in order.
 func (r *reader) readProcedures(n *node) {
 	for _, rule := range n.items() {
 		var p Procedure
@@ -298,12 +302,14 @@ func (r *reader) approvals(n *node) []ApprovalStep {
 // readRegisters reads the registers. A register is a list of records that a site must keep, with a recurring deadline
 // for updating it.
 //
-// "what" names the duty, and "done" lists the events that fulfil it. "every" is the time allowed since it was last
-// fulfilled. "each" makes it due once in each day (日), month (月) or year (年), and "before" gives the due day.
+// "what" names the duty, which the roles in "from" owe to the roles in "to". "done" lists the events that fulfil it,
+// and "every" is the time allowed since it was last fulfilled. "each" makes it due once in each day (日), month (月) or
+// year (年), and "before" gives the due day.
 //
 // A record can also have a deadline of its own. "expires" names the field that holds the record's expiry date, and
 // "lasts" is the validity of a record without such a date. "settled" names the field that ends the deadline once it is
-// filled in.
+// filled in. "rules" defines the contents of each record, and the deadlines, approvals and summaries that are derived
+// from the records.
 func (r *reader) readRegisters(n *node) {
 	for _, rule := range expandRows(n) {
 		var register RecordList

@@ -82,7 +82,7 @@ func (svc *Service) Act(ctx context.Context, who Caller, id string, req Request)
 	}
 	if req.Action == Submit {
 		// A site that was restored from a backup may already have issued a report under this ID, and receivers keep
-		// only the first. In that case the draft is submitted under a new ID (see restoreSuffix).
+		// only the first. In that case the draft is submitted under a new ID, which has restoreSuffix added.
 		newID, err := svc.submitID(&r.Workflow)
 		if err != nil {
 			return View{}, err
@@ -183,7 +183,8 @@ func (svc *Service) freeze(ctx context.Context, r *report) error {
 		if section.Incomplete != (cases.Word{}) {
 			return &cases.Refusal{Message: section.Incomplete}
 		}
-		// mask sensitive data before signing, so that the signed text is the one that leaves the site
+		// Mask sensitive data before signing, so that the signed text is the one that leaves the site. Body is a field
+		// of the embedded Text, so the masked form is stored.
 		section.Body = svc.Mask(section.Body)
 		r.Workflow.Texts[section.ID] = section.Text
 	}

@@ -9,8 +9,10 @@ import (
 	"fengsui/internal/chinatime"
 )
 
+// A census has one entry for each server and TLS client fingerprint, which lists the hosts that use it (its users). It
+// also has an entry for each host that calls internal servers regularly.
 const (
-	// MaxCensusEntries limits the servers, fingerprints and polling hosts of a census together.
+	// MaxCensusEntries limits the entries of all three kinds together.
 	MaxCensusEntries = 1 << 16
 	// A server is common if at least commonHosts hosts use it. An entry lists no more users than that.
 	commonHosts = 10

@@ -38,7 +38,7 @@ type Module struct {
 	cases     *casesmod.Module
 
 	Service *assets.Service
-	// Hosts says which host an address or a name means. Open sets it.
+	// Hosts resolves an address or a name to a host. It is set when the module is opened.
 	Hosts hostmap.Resolver
 
 	Hooks Hooks
@@ -69,7 +69,7 @@ func New(
 		triage:    triage,
 		cases:     cases,
 	}
-	// The policy module gets the registered assets and the networks of units from this module.
+	// The policy module gets the registered assets and the networks of organisational units from this module.
 	policy.Hooks.RegisteredAssets = m.registered
 	return m
 }
@@ -83,12 +83,12 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	var zones []zone.Zone
 	if m.enrich.Zones != nil {
-		zones = m.enrich.Zones.BaseZones()
+		zones = m.enrich.Zones.BaseZones() // the configured zones, without those added at run time
 	}
 	m.Service = assets.New(assets.Config{
 		Site:         m.Site,
 		Tree:         &m.Lineage,
-		Observations: m.Observations,
+		Observations: m.Observations, // the store that holds the machines
 		Directory:    m.dispatch.Service.Directory,
 		IsLeader:     m.Cluster.IsLeader,
 		Logger:       m.Log.With("part", "assets"),
@@ -105,7 +105,7 @@ func (m *Module) open(h *module.Host) error {
 		UDPOnlyMax:           m.Limits.Value(limits.UDPOnlyMachines),
 		Raise:                m.Alerts.Raise,
 		SystemAt:             m.Hooks.SystemAt,
-		// Record stores the events that the service produces.
+		// Record stores the events that the service produces. Offer drops a batch instead of blocking.
 		Record:          m.events.Journal.Offer,
 		SubmitSurvey:    m.Hooks.SubmitSurvey,
 		InKeyPeriod:     m.Hooks.InKeyPeriod,
@@ -147,7 +147,7 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) {
 	inventoryRoutes(r, m.Service)
-	linkRoutes(r, m.Service)
+	linkRoutes(r, m.Service) // the links between addresses and host names
 }
 
 // commands returns the module's CLI commands. The number is their position in the help text.

@@ -73,6 +73,7 @@ func writeReportFile(path string, result *filecheck.CheckResult, e command.Env) 
 // checkResult formats the result for a terminal. p.text and p.Sprintf produce text in the user's language.
 func (p printer) checkResult(r filecheck.CheckResult) string {
 	var b strings.Builder
+	// Basis states which input was read, and how far the result can be trusted.
 	fmt.Fprintf(&b, "%s\n%s\n", p.text(r.Summary), p.text(r.Basis))
 	for _, h := range r.Hosts {
 		b.WriteString(p.checkedHost(&h))

@@ -309,6 +309,7 @@ func (r *reader) parseLine(line []byte, emit func(*event.Event)) {
 		r.unknownLines++
 	}
 	if result.IsEvent() {
+		// The log source of a Windows event follows from its channel.
 		if r.source != (logSource{}) && e.Find(event.WinlogChannel) == nil {
 			r.setLogSource(e)
 		}
@@ -374,7 +375,8 @@ func (r *reader) parseObject(object []byte, emit func(*event.Event)) error {
 }
 
 // setLogSource applies --logsource to an event that is not a Windows event. Without that option, it classifies the
-// event as traffic if the event comes from the sensor and names no log source.
+// event as traffic if the event comes from the sensor and names no log source. The rules for traffic are selected by
+// the event's kind.
 func (r *reader) setLogSource(e *event.Event) {
 	if r.source != (logSource{}) { // --logsource overrides the event's own fields
 		for _, n := range []event.Name{event.LogsourceProduct, event.LogsourceCategory, event.LogsourceService} {

@@ -27,7 +27,7 @@ func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryReq
 	m.Recorder.RecordSearch(ctx, audit.Search{
 		Where: where,
 		What:  action,
-		Query: m.masking.QuoteForAudit(r.Expr),
+		Query: m.masking.QuoteForAudit(r.Expr), // encrypts the personal data in the query
 		Why:   r.Reason,
 	})
 }
@@ -67,7 +67,7 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	if len(found.Events) == 0 {
 		return out, nil
 	}
-	// AuditDisclosure writes the audit entry, before anything is shown.
+	// Unlike AuditSearch, AuditDisclosure fails if it cannot write the audit entry. Nothing is shown in that case.
 	if err := m.AuditDisclosure(ctx, strings.Join(r.Events, " "),
 		fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Reason); err != nil {
 		return out, err
@@ -141,6 +141,7 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 	if r.Excel && r.Format == "csv" {
 		out = eventexport.NewForExcel(w)
 	}
+	// Alerts need their own paging: a query over several sites has no next page, so each site is queried separately.
 	if r.Store == search.Alerts {
 		return m.writeAlerts(ctx, out, r, page)
 	}
@@ -149,6 +150,7 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 	if !api.CallerOf(ctx).HasRight(user.RightRaw) {
 		seals = seals.WithoutRaw()
 	}
+	// Parse the query to learn whether it has pipes. Expand first corrects its punctuation and widens its search terms.
 	parsed, err := logsql.Parse(logsql.Expand(r.Expr).Text, time.Now(), nil)
 	if err != nil {
 		return err

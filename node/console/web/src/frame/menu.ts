@@ -13,15 +13,15 @@ export interface Badge {
   titleKey: string
 }
 
-/** A section is a group of pages. A route names its section in `meta.rail`, and its title is the text `rail.NAME`. */
+/** A section is a group of pages. A route names its section in `meta.rail`. The title has the i18n key `rail.NAME`. */
 interface Section {
   name: string
-  /** The keyboard shortcut. Its label is the text `keys.NAME`. */
+  /** The keyboard shortcut. Its label has the i18n key `keys.NAME`. */
   key?: string
   badge?: Badge
 }
 
-/** An entry of the menu. Its title is the text `rail.NAME`. */
+/** An entry of the menu. Its title has the i18n key `rail.NAME`. */
 interface Entry {
   name: string
   icon: Component
@@ -70,7 +70,7 @@ const entries: Entry[] = [
     icon: Search,
     group: 'investigate',
     sections: [{ name: 'search', key: 'g f' }, ...plainSections('threats', 'files')],
-    usedWith: ['triage', 'issue'],
+    usedWith: ['triage', 'issue'], // "issue" is the right to issue and withdraw policies
   },
   {
     name: 'assets',

@@ -20,8 +20,11 @@ import { formatTime, formatCount, formatNames } from '../../words/format'
 
 /**
  * Asks for the inputs of a triage decision about alert groups: a reason, a note or an assignee. `verb` is the decision,
- * where "false" marks a false alarm and "hand" hands the groups over. `matches` is set if the decision applies to all
- * groups that match the filter. The dialog then shows their number.
+ * where "false" marks a false alarm and "hand" hands the groups over. `ids` holds the IDs of the groups.
+ *
+ * `matches` is set if the decision applies to all groups that match the filter. `groups` is then empty, and the dialog
+ * shows only their number. `matches.limit` is the most groups that the node allows. If `matches.partial` is set, the
+ * matches from before that time are missing.
  */
 const { verb, ids, groups, matches } = defineProps<DecisionPrompt & { error: string; progress: string }>()
 const emit = defineEmits<{ answer: [Omit<Decision, 'groups'>]; cancel: [] }>()
@@ -38,6 +41,7 @@ const origins = computed(() => [...new Set(ids.map(originOf))])
 const hasTextField = computed(() => verb === 'false' || verb === 'note' || verb === 'hand')
 /** Groups can be handed to a colleague, or to a site that is at or above the origins of all of them. */
 const possibleAssignees = computed(() => {
+  // The candidates are the sites from the first origin up to this site (`tree.root`), and this site's parent.
   const sitesUpToParent = [...sitesFromOrigin(origins.value[0]!), tree.root?.parent ?? '']
   const sites = sitesUpToParent.filter((site) => site && origins.value.every((origin) => siteContains(site, origin)))
   return [...(colleagues.data.value ?? []), ...sites.map((site) => ({ site }))].filter((p) => !isMe(p))

@@ -26,7 +26,7 @@ type Honeypot = Schemas['DecoyDecoy']
 
 /**
  * The connections to honeypots. The side panel shows the transcript of one connection, or else the honeypots and their
- * seven-day report.
+ * seven-day report. Editing a honeypot requires "issue", the right to issue policies.
  *
  * The API calls a honeypot `decoy` and a connection `touch`. A connection's `deed` is the most serious action in it,
  * and `gist` is the start of the first line with that action.

@@ -28,7 +28,7 @@ function fillFormFromFile(chosen: File) {
   const [, name, version, arch] = debName.exec(chosen.name) ?? rpmName.exec(chosen.name) ?? []
   // A Debian file name writes the colon of a version as %3a.
   if (version) Object.assign(form, { kind: 'patch', name, to: version.replace('%3a', ':'), arch })
-  else Object.assign(form, { kind: 'library', name: chosen.name })
+  else Object.assign(form, { kind: 'library', name: chosen.name }) // the kind of a file of signatures
 }
 
 const register = () =>
