@@ -9,7 +9,8 @@ import (
 )
 
 // effects lists the programs and PowerShell cmdlets whose calls create a service, a scheduled task or a registry value.
-// read adds the activities for one call. It runs only if one of the activity categories in categories is wanted.
+// read adds the activities for one call, whose arguments are in lower case and without quotes. It runs only if one of
+// the activity categories in categories is wanted.
 var effects = []struct {
 	name       string
 	categories Category
@@ -67,7 +68,7 @@ func (d *deriver) readRegCall(arguments []string) {
 		name = cmp.Or(name, defaultValueName)
 	}
 	if strings.HasSuffix(switchValue(arguments, "t"), "word") { // reg_dword or reg_qword
-		value = formatDecimal(value)
+		value = formatDecimal(value) // such as 0x10 to 16
 	}
 	if key, ok := normalizeKey(arguments[1] + `\` + name); ok {
 		d.addRegistryWrite(key, value)

@@ -30,13 +30,13 @@ type Kind struct {
 	// Requires is the ID of a frequent kind without which this one cannot arrive.
 	Requires string
 
-	channel        string   // the Windows event log channel; "" for other logs
-	eventIDs       []uint64 // anyID stands for every ID of the channel that is not listed
-	providers      []string
+	channel        string        // the Windows event log channel; "" for other logs
+	eventIDs       []uint64      // anyID stands for every ID of the channel that is not listed
+	providers      []string      // the values of Provider_Name by which rules may select the events
 	hasCommandLine bool          // event 4688 counts only if it includes the command line
 	sources        []rule.Source // the Sigma log sources, if this is not a Windows event log
 	category       string        // the value of event.category by which rules may select the events
-	fields         []string      // prefixes of the fields that are typical of the events
+	fields         []string      // prefixes of typical field names; a rule that tests one asks for this kind
 }
 
 const (
@@ -122,6 +122,8 @@ func (k Kind) rare() Kind {
 	return k
 }
 
+// withIDs lists event IDs in addition to anyID. A rule that tests for a listed ID is then known to ask for this kind,
+// whereas with anyID it only might.
 func (k Kind) withIDs(ids ...uint64) Kind {
 	k.eventIDs = append(k.eventIDs, ids...)
 	return k

@@ -12,6 +12,9 @@ import (
 )
 
 // compiler holds the state that the rules of one set share while they are built. A sig is one compiled rule.
+//
+// prefilter holds one pattern for each rule. All of these patterns are searched for at once, and a rule with a pattern
+// is tried only if that pattern is found.
 type compiler struct {
 	opt                 Options
 	addresses           addressCache
@@ -21,11 +24,12 @@ type compiler struct {
 	prefilter           map[*sig]prefilterPattern
 	keywords            map[string]keyword
 	directionalBuffers  map[string]*buffer // cache for directionalBuffer
-	recognisedProtocols appSet
+	recognisedProtocols appSet             // the application protocols that can be identified in traffic
 }
 
 // sortKey holds the values, besides the action, that determine the evaluation order of rules. Each bitUse indicates
-// whether the rule reads or changes that kind of state. position is the rule's number in load order, counted from 1.
+// whether the rule reads or changes that kind of state. variables covers the keywords flowvar and pktvar. position is
+// the rule's number in load order, counted from 1.
 type sortKey struct {
 	flowbits, flowint, variables, xbits, hostbits bitUse
 	position                                      int

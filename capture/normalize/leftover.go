@@ -36,6 +36,7 @@ func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, s span) {
 	}
 	ps.addExtra(rest, k.name, s)
 	if len(ps.extras) > before { // addExtra has accepted the pair
+		// A slot is a named piece of the line. Its number is needed later to check whether a field has taken the value.
 		ps.extras[before].slot = k.slot
 		ps.extras[before].isLeftover = true
 	}
@@ -58,8 +59,7 @@ func (ps *parseState) writeLeftover(extra *extraMember) {
 // shouldSkipLeftover reports whether a field already holds the pair's text, or the event has reached leftoverMax. It
 // counts the pair, and marks the event as truncated at the limit.
 func (ps *parseState) shouldSkipLeftover(extra *extraMember) bool {
-	// consumed is a bit set with one bit per slot (a named piece of the line). A bit is set if an event field holds
-	// that slot's text unchanged.
+	// consumed is a bit set with one bit per slot. A bit is set if an event field holds that slot's text unchanged.
 	if ps.consumed[extra.slot/64]>>(extra.slot%64)&1 != 0 {
 		return true
 	}

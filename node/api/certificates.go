@@ -78,6 +78,7 @@ func certificateRoutes(router *Router) {
 			return RecoveryCodes{}, noCertificateProblem()
 		}
 		codes, err := users.BindCertificate(ctx, caller.Session, in.Body.Name, caller.Certificate)
+		// There are new codes only if the account had none. The append makes an empty list encode as [], not null.
 		return RecoveryCodes{append([]string{}, codes...)}, accountProblem(err)
 	})
 }

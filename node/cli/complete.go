@@ -72,6 +72,7 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	// typed. Flags that precede the command name are split off.
 	globalFlags, typedWords := leadingFlags(args[1 : len(args)-1])
 	e.Terminal = true // the shell displays the output, so use the locale's language
+	// Begin sets up the language and output of a command. The command's name is empty, because none is run.
 	e = e.Begin(ctx, "")
 	// The common flags are parsed only so that --lang takes effect.
 	_, _ = command.CommonFlags(e, slices.Concat(globalFlags, typedWords), false /* streaming */)

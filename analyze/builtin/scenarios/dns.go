@@ -6,8 +6,10 @@ import (
 	"fengsui/analyze/evidence"
 )
 
-// dnsDescriptions describes the alerts of the DNS detection scenarios, by scenario name. The field proves gives the
-// threat that an alert shows, and on which host. The value nothing means that the alert shows no compromise of a host.
+// dnsDescriptions describes the alerts of the DNS detection scenarios, by scenario name.
+//
+// The field "proves" states which host an alert marks as possibly compromised, and with which kind of threat. For
+// example, victimIsSuspect(evidence.Beacon) marks the victim as suspected of beaconing. "nothing" marks no host.
 var dnsDescriptions = map[string]description{
 	"dns-generated": {
 		category: "command-and-control", victim: alert.SideSource, advice: isolateTheHost,

@@ -100,7 +100,7 @@ func (g *Guard) CheckLists() error {
 // events each time, so that the verdict on a pattern does not change between two downloads of a feed.
 func IsTooBroad(e pattern.Expr) bool {
 	switch e := e.(type) {
-	case pattern.Qualified:
+	case pattern.Qualified: // the expression e.Of with a condition on time or repetition
 		return IsTooBroad(e.Of)
 	case pattern.Join:
 		if e.Op == "OR" {

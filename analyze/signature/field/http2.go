@@ -50,6 +50,8 @@ func numberAt[T uint8 | uint32 | uint64](list []T, i int) (uint64, bool) {
 func http2() Protocol {
 	p := http()
 	p.App = flow.AppHTTP2
+	// Events and Frames list the names that the rule keywords app-layer-event and frame accept. With an empty
+	// EventPrefix, rules prefix an event with the name of p.App.
 	p.Events = http2proto.Anomalies
 	p.EventPrefix = ""
 	p.Frames = http2proto.FrameNames

@@ -150,6 +150,7 @@ func sip() Protocol {
 			sdpMedia(func(m *sipproto.Media) []byte { return m.Key }, "sdp.media.encryption_key",
 				"sdp.media_description.encryption_key"),
 		},
+		// These are the names that the rule keywords frame and app-layer-event accept.
 		Frames: sipproto.Frames,
 		Events: sipproto.Anomalies,
 	}

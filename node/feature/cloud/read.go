@@ -290,6 +290,7 @@ func fillAuditEvent(e *event.Event, a provider.AuditEvent) time.Time {
 
 // syncFindings stores the cloud's new security findings as logs, and raises alerts for up to findingAlertsMax of them.
 func (s *tenantSyncer) syncFindings(ctx context.Context) error {
+	// timeOf stays nil, because the timestamp by which a cloud filters its findings is unknown.
 	findings := feed[provider.Finding]{
 		name: "findings",
 		lag:  findingsLag,
@@ -307,6 +308,7 @@ func (s *tenantSyncer) syncFindings(ctx context.Context) error {
 		open := slices.DeleteFunc(all, func(f provider.Finding) bool { return f.Settled })
 		slices.SortStableFunc(open, func(a, b provider.Finding) int { return cmp.Compare(level(a), level(b)) })
 		for _, f := range open[:min(len(open), findingAlertsMax)] {
+			// Host is the address of the affected machine.
 			vpc, trafficKind := s.locate(f)
 			s.raise(&alert.Alert{
 				Time:      s.plausibleTime(f.At),
@@ -369,7 +371,7 @@ func (r *tenantResources) locate(f provider.Finding) (vpc string, trafficKind zo
 func (s *tenantSyncer) raise(a *alert.Alert, titleZH, vpc string, trafficKind zone.Kind) {
 	a.Detector = Detector
 	a.Entity = "cloud:" + s.tenant.ID
-	a.Severity = int(a.Grade)
+	a.Severity = int(a.Grade) // Grade is the alert's level; Severity is its counterpart on Suricata's scale
 	a.Metadata = map[string][]string{"title_zh": {titleZH}}
 	path := zone.Path{Dst: &zone.Zone{Name: s.tenant.ID + "/" + vpc}, Class: trafficKind}
 	if trafficKind == zone.InVPC {

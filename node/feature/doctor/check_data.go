@@ -96,6 +96,7 @@ func checkHashChains(f *facts) finding {
 	// A stream holds one site's records of one class, as one hash chain. It is halted while its chain is disputed.
 	// StreamBalances has the record counts of each stream.
 	disputed := count(f.StreamBalances.Streams, func(stream api.Balance) bool { return stream.Halted })
+	// History describes the records that are archived in files.
 	damaged := f.Status.History.Damaged
 	return newFinding("chains", "记录以哈希链保护", "Records are chained").
 		metIf(disputed+damaged == 0, "%d 条 SM3 链，%d 条有争议，%d 个文件损坏", "SM3 chains: %d; disputed: %d; damaged files: %d",
@@ -184,6 +185,7 @@ func checkAssetAttributes(f *facts) finding {
 func checkAlerts(f *facts) finding {
 	var alerts uint64
 	for _, stream := range f.StreamBalances.Streams {
+		// Alerts of the two highest severities have their own class, "alarm".
 		if stream.Class == "alert" || stream.Class == "alarm" {
 			alerts += stream.Produced
 		}
@@ -204,6 +206,7 @@ func checkLogCollection(f *facts) finding {
 }
 
 func checkPolicies(f *facts) finding {
+	// States counts the nodes of this site and the sites below by the state that the policy has on them.
 	refused := count(f.Policies, func(p api.Policy) bool { return p.States["refused"] > 0 })
 	return newFinding("policies", "策略集中下发", "Policies are issued centrally").
 		metIf(len(f.Policies) > 0 && refused == 0, "%d 份策略带 SM2 签名，%d 份被节点拒绝",

@@ -50,6 +50,7 @@ func (s *Service) runAsLeader(ctx context.Context) {
 	follower := &planFollower{Service: s, lastLimitAlert: map[string]time.Time{}}
 	group.Go(func() {
 		s.repeat(ctx, "follow the plan", func() error {
+			// prune deletes the oldest ended orders if there are too many.
 			return errors.Join(follower.followAlerts(ctx), follower.followIncidents(ctx), s.prune(ctx))
 		})
 	})

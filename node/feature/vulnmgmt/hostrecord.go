@@ -164,9 +164,12 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 	}
 	for _, vulnerability := range vuln.Merge(merged.findings) {
 		e := entryOf(vulnerability, merged.findings)
+		// Subject identifies a vulnerability that has no public ID.
 		e.ID = hashLetters(idPrefixLetters, svc.cfg.Site.String(), host, vulnerability.ID, vulnerability.Subject) +
 			portPart(vulnerability.Port, vulnerability.Protocol)
-		if e.Number == "" { // numbered vulnerabilities have public titles and need no masking
+		// Mask personal data, because the record is replicated to the sites above. Numbered vulnerabilities have public
+		// titles and need no masking.
+		if e.Number == "" {
 			e.Title = svc.cfg.Mask(e.Title)
 			e.TitleZH = svc.cfg.Mask(e.TitleZH)
 			e.Component = svc.cfg.Mask(e.Component)
@@ -196,6 +199,7 @@ func entryOf(vulnerability vuln.Vulnerability, findings []vuln.Finding) entry {
 		e.FixedIn = cmp.Or(e.FixedIn, truncate(f.FixedIn, 100))
 		e.Component = cmp.Or(e.Component, truncate(strings.TrimSpace(f.Component+" "+f.Version), 100))
 		e.Local = e.Local || givesNoFoothold(f.Vector)
+		// Use Seen if FirstSeen is unset or later than Seen.
 		first := clampTime(f.FirstSeen, f.Seen).UnixMilli()
 		e.FirstSeen = min(cmp.Or(e.FirstSeen, first), first)
 		e.LastSeen = max(e.LastSeen, f.Seen.UnixMilli())

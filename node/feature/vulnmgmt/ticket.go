@@ -107,6 +107,7 @@ func (svc *Service) draftTicket(list []Detail) cases.OpenRequest {
 		}
 		lines = append(lines, fmt.Sprintf("%s：%s，%s（%s）。", where, strings.TrimSpace(d.Component+" "+name),
 			severitiesZH[d.Severity], d.Tools))
+		// Advice gives one line of remediation advice. The fallback means "fix it as the vendor's advisory describes".
 		request.Tasks = append(request.Tasks,
 			fmt.Sprintf("%s：%s [%s]", name, cmp.Or(d.Advice(d.Solution), "按厂商公告修复"), d.ID))
 		request.Severity = min(request.Severity, Level(d.Severity))
@@ -280,7 +281,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 		if !slices.Contains(t.vulnIDs, vulnerability.ID) {
 			continue
 		}
-		def := vulnerability.definition.Value()
+		def := vulnerability.definition.Value() // definition is a unique.Handle, because many hosts share it
 		switch name := cmp.Or(def.Number, truncate(cmp.Or(def.TitleZH, def.Title), 90)); {
 		case vulnerability.Ticket == "":
 			// The vulnerabilities are not linked to the ticket yet. Link them, and leave the rest to the next call.

@@ -33,7 +33,9 @@ func (s *Site) searchEvents(
 	if s.Store == nil {
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "it keeps no events")
 	}
+	// masking holds the rules that alter or omit sensitive fields for another site. It is nil for this site's queries.
 	masking := s.maskingFor(q)
+	// Rewrite the user's expression into the basic query language. q.Store names the data to search.
 	expansion := Expand(q.GetStore(), q.GetExpr())
 	if expansion.Err != nil {
 		return 0, nil, expansion.Err
@@ -59,9 +61,8 @@ func (s *Site) searchEvents(
 		storeQuery.Query = indexedQuery
 		storeQuery.Indexed = true
 	}
-	// Hidden fields are those that the caller may not see, and the store normally leaves them out. masking is set only
-	// for a query from another site. In that case the hidden fields are read anyway, so that their values can be masked
-	// where they occur in other fields.
+	// Hidden fields are those that the caller may not see, and the store normally leaves them out. With masking they
+	// are read anyway, so that their values can be masked where they occur in other fields.
 	if masking == nil {
 		storeQuery.HiddenFields = columns(q.GetHidden())
 	}

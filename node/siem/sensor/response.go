@@ -22,7 +22,7 @@ const (
 )
 
 // forwardOrHold forwards an alert, or holds it until the server has responded. The HTTP status of the response
-// distinguishes a failed attack from one that may have worked.
+// distinguishes a failed attack from one that may have worked. an.raise forwards an alert, and an.waiting holds it.
 func (an *annotator) forwardOrHold(a raisedAlert) {
 	if an.flow != nil && len(an.waiting) < waitingMax && correlate.AwaitsResponse(a.Alert) {
 		// Start collecting the alert's evidence packets while it waits. They form a draft, which can still be discarded

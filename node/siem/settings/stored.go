@@ -25,7 +25,7 @@ type stored struct {
 	Sources      []entry  `json:"sources,omitempty"`
 	Inputs       []entry  `json:"inputs,omitempty"`
 	HomeNetworks []string `json:"home_networks,omitempty"`
-	Evidence     *bool    `json:"evidence,omitempty"` // nil = not set
+	Evidence     *bool    `json:"evidence,omitempty"` // whether to keep the packets behind alerts; nil = not set
 	Skipped      []string `json:"skipped,omitempty"`  // skipped setup steps
 }
 

@@ -28,7 +28,7 @@ func (svc *Service) clockOffsets() ClockOffsets {
 }
 
 // lastAlertTime returns the time of a group's newest alert by this site's clock, capped at the time when the alert was
-// received.
+// received. A group aggregates the similar alerts of one site (g.Origin) and one day.
 func (c ClockOffsets) lastAlertTime(g *Group) int64 {
 	at := g.Last.UnixNano() - int64(c[g.Origin])
 	if !g.Received.IsZero() {
@@ -99,7 +99,9 @@ var (
 	}
 	bucketSorts         = []string{"time", "level", "count", "outcome", "name", "name_zh", "groups", "open"}
 	descendingByDefault = []string{"time", "level", "count", "outcome", "urgency", "groups", "open"}
-	stateOrder          = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalsePositive}
+
+	// StateHanded means that a group was handed over to someone, and StateTaken that someone has taken it on.
+	stateOrder = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalsePositive}
 )
 
 // newOrder validates the sorting parameters of a query. q.Sort names the column, and q.Order the direction. q.By asks
@@ -259,6 +261,7 @@ func ruleKey(g *Group) sortKey {
 }
 
 func (o *order) bucketPosition(b *bucketTotals) position {
+	// A bucket's value, such as an address or a rule, is unique within its scope: a site, a detector, or "" for global.
 	p := position{lastAlertAt: b.newestAt, id: b.key.scope + ":" + b.key.value}
 	switch o.column {
 	case "time":

@@ -48,6 +48,8 @@ func businessRoutes(router *api.Router, m *Module) {
 		Type string `header:"Content-Type"`
 		Body []byte
 	}
+	// ReadOnly marks a POST that changes nothing. Need is the right that the caller must have. ApproveRaw is the
+	// approval class for access to raw data, such as packets and masked values.
 	op := api.Operation{
 		Method:           "POST",
 		Path:             RouteTraceEvidence,

@@ -117,7 +117,7 @@ func hasAddress(text string) bool {
 // convertTable adds the addresses of a table to the block list. It reports an error for each row that might block an
 // address by mistake.
 func (l *listBuilder) convertTable(t *table.Table) {
-	rows := l.ValidRows(t)
+	rows := l.ValidRows(t) // also records an error for each invalid row
 	victims := victimsOf(t)
 	if err := l.checkUnambiguous(t); err != nil {
 		l.AddError("", "%v", err)
@@ -150,6 +150,7 @@ func (l *listBuilder) convertTable(t *table.Table) {
 			l.handleLineWithoutAddress(place, listfile.Cell(row, field))
 		default:
 			l.addEntries(place, parsed, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"))
+			// Blank is true for an empty cell, and for a placeholder such as "-" or "n/a".
 			hasExpiry = hasExpiry || !listfile.Blank(listfile.Cell(row, "until"))
 		}
 	}

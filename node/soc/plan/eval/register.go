@@ -152,8 +152,9 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, party string, now time.Time)
 			run.metIndexes = []int{i}
 			run.MetAt = ev.events[i].At
 		} else if r.During == "" && run.Due.LastInstant().Before(ev.waivedBefore) {
-			// This period has no record, but its deadline is waived, so it gets no run. If it is the last period,
-			// extend the range to the next one, so that a new site sees when its first record is due.
+			// This period has no record, but its deadline is waived, because it precedes both the site's installation
+			// and the case's first event. It therefore gets no run. If it is the last period, extend the range to the
+			// next one, so that a new site sees when its first record is due.
 			if next := nextPeriod(r.Each, periodBegin); next.After(lastDay) {
 				lastDay = next
 			}

@@ -40,7 +40,10 @@ const isCorrection = offer.entry.what === 'corrected'
  * party, which the user cannot sign.
  */
 const needsSignature = offer.sign && !offer.foreign
-/** Whether the acting role depends on the answers: the user chooses it, or it follows from a warning's colour. */
+/**
+ * Whether the acting role depends on the answers. Either the user chooses it, or it follows from the colour of an early
+ * warning, which stands for the warning's severity.
+ */
 const roleUndecided = !offer.entry.by && (asksFor('colour') || asksFor('by'))
 /** Returns the roles whose telephone numbers are shown. */
 function findRolesToCall() {
@@ -51,6 +54,7 @@ function findRolesToCall() {
 const rolesToCall = findRolesToCall()
 const confirmLabel = computed(() => {
   if (needsSignature) return t('cases.sign')
+  // `offer.form` names an official form whose draft is submitted with the entry.
   const sendsForm = offer.form && !offer.sign
   return t(sendsForm ? 'cases.send' : 'cases.record')
 })
@@ -87,6 +91,7 @@ const choices = computed<Record<string, { value: string; label: string }[]>>(() 
   to: roles.value,
   result: optionsOf('passed', 'failed'),
   outcome: optionsOf('false alarm', 'handed over', 'withdrawn'),
+  // A higher site's verdict that a report was falsified or withheld.
   finding: optionsOf('false', 'withheld'),
 }))
 /** The plain fields of the form. 'facts', 'class' and 'text' are left out, because they have their own controls. */

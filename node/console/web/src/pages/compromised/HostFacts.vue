@@ -13,7 +13,15 @@ import { localizedWording } from '../../words/wording'
 import { addressLink } from '../assets/assets'
 import { formatList } from '../dispatch/dispatch'
 
-/** Shows a suspect host's addresses, owner, threats, accounts and case. The prop holds the host and its timeline. */
+/**
+ * Shows a suspect host's addresses, owner, threats, accounts and case. The prop holds the host and its timeline.
+ *
+ * `host.derived` means that the host's site reports no verdicts, so this site derived the verdict from the alerts.
+ * `host.behind_relay` means that the address is that of a relay, such as a proxy, and the suspect host is behind it.
+ *
+ * `HostLogs` shows whether the host sends logs, which only its own site knows. It needs the right 'look', which allows
+ * viewing the site and its statistics.
+ */
 const { story } = defineProps<{ story: HostStory }>()
 const { t } = useI18n()
 const host = computed(() => story.host)
@@ -24,7 +32,7 @@ const owner = computed(() =>
     !!tree.root?.children.length && placeOf(host.value.site),
     host.value.unit,
     host.value.important && t('compromised.facts.important'),
-    !host.value.registered && t('compromised.unregistered'),
+    !host.value.registered && t('compromised.unregistered'), // the host is not in the asset directory
   ),
 )
 /** Returns the link only if the user may open it. The site's staff have the right 'alerts'; a unit's users do not. */

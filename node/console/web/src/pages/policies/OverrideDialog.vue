@@ -47,6 +47,7 @@ function formatOverrideLine() {
 
 async function add() {
   const result = await changeOverrides({ add: [formatOverrideLine()] })
+  // `matched` counts the selected rules. Of these, `failed` stay unchanged, because the engine would reject the change.
   const [added] = result.added
   toast(
     added?.matched

@@ -22,7 +22,8 @@ interface Line {
 const { situation, site } = defineProps<{ situation: Situation; site: TreeSite }>()
 const { t } = useI18n()
 
-// Sources (feeds, in the API) are known one by one only for this node.
+// Sources (feeds, in the API) are known one by one only for this node. The response's `more` counts the senders that it
+// does not list, which are those that sent least.
 const listsSources = () => situation.own && !situation.hasSitesBelow
 const { data: sources, error } = useLoad(
   async (o) => (listsSources() ? unwrap(client.GET('/api/v1/feeds', o)) : undefined),
@@ -53,12 +54,14 @@ function countSites(): Line[] {
   const isOnline = (s: TreeSite) => s.link === 'online'
   return [
     {
+      // The label depends on the site's administrative tier, such as province or city.
       label: t(`monitored.online.${tierOf(site.site)}`),
       working: children.filter(isOnline).length,
       all: children.length,
     },
     {
       label: t('monitored.detecting'),
+      // At a 'blind' site, attacks go unnoticed.
       working: all.filter((s) => isOnline(s) && s.health.state !== 'blind').length,
       all: all.length,
     },
