@@ -163,5 +163,6 @@ func (n *normalizer) replaceAll(text, old, replacement string) (string, bool) {
 		return "", false
 	}
 	replaced := strings.ReplaceAll(text, old, replacement)
+	// Unlike spend, charge empties the budget if the size does not fit, because the work has already been done.
 	return replaced, n.charge(max(len(text), len(replaced)))
 }

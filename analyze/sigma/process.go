@@ -54,7 +54,7 @@ func missingFieldMask(e *event.Event) uint8 {
 }
 
 // derivedFrom maps each field that the engine computes for a process creation to the Sigma field that it is computed
-// from.
+// from. Command is the normalized command line, and Disguises lists the obfuscation techniques found in it.
 var derivedFrom = map[string]string{
 	"Program":       "Image",
 	"ProgramPath":   "Image",
@@ -66,7 +66,8 @@ var derivedFrom = map[string]string{
 // lacksField reports whether an event 4688 of this origin lacks the named field. It returns false for "", which is
 // passed for a test without a field or without a second field.
 func (o Origin) lacksField(field string) bool {
-	// o.activity is set for rules that see the computed fields. Such a field is missing if its source field is.
+	// o.activity is set for rules that match an action derived from the event, such as running a command. Only these
+	// rules see the computed fields. Such a field is missing if its source field is.
 	if o.activity != 0 {
 		field = cmp.Or(derivedFrom[field], field)
 	}

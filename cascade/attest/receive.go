@@ -78,12 +78,12 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		}
 		item.Proof = nil
 		if k != nil {
-			// The proof is valid, so keep it for the next site. Its flagAllNodesUpgraded is cleared unless this site is
-			// upgraded.
+			// The proof is valid, so keep it for the next site. Its flagAllNodesUpgraded shows that every node on its
+			// way forwards proofs, so the flag is cleared unless this site is upgraded too.
 			item.Proof = itemProof.encodeForwarded(thisSiteUpgraded)
 			usedKeys[k] = true
-			// flagAllNodesUpgraded shows that every node between the origin and this site forwards proofs, so later
-			// items of this origin must be signed too. The exception is a neighbour's own items, which need no proof.
+			// If the flag arrived set, no node between the origin and this site drops proofs, so later items of this
+			// origin must be signed too. The exception is a neighbour's own items, which need no proof.
 			if itemProof.flags&flagAllNodesUpgraded != 0 && item.Origin != via {
 				mustSign[item.Origin] = true
 			}
@@ -171,7 +171,7 @@ func (v *pageVerifier) checkUnsigned(ctx context.Context, item *Item) error {
 	if refusal != nil {
 		v.refuse(v.kind, v.via, item, refusal)
 	} else {
-		v.acceptUnsigned(item.Origin)
+		v.acceptUnsigned(item.Origin) // only counts the item and records the time
 	}
 	return nil
 }

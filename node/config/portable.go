@@ -32,7 +32,7 @@ type Portable struct {
 func (c *Config) Portable() Portable {
 	p := Portable{Lists: map[string][][]Setting{}}
 	defaults := Default()
-	defaults.Name = c.Site
+	defaults.Name = c.Site // the site's display name defaults to its code
 	for _, k := range keys() {
 		value := dumpValue(k.field(c))
 		if value == `""` {
@@ -53,6 +53,7 @@ func (c *Config) Portable() Portable {
 	for _, in := range c.Inputs {
 		p.Lists[inputsPath] = append(p.Lists[inputsPath], settingsOf(in.keys(), &in))
 	}
+	// Share lists the external systems to which alerts and events are forwarded.
 	for _, s := range c.Share {
 		p.Lists[sharePath] = append(p.Lists[sharePath], settingsOf(shareKeys(), &s))
 	}

@@ -47,7 +47,7 @@ func enipNumber(
 	}
 }
 
-// enipIdentity defines a number taken from the identity in a message.
+// enipIdentity defines a number taken from a device's description of itself in a ListIdentity response.
 func enipIdentity(name string, limit uint64, get func(identity *enipproto.Identity) uint64) Number {
 	return enipNumber(name, limit, nil, func(p *enipproto.PDU) (uint64, bool) {
 		if p.Identity == nil {
@@ -172,7 +172,7 @@ func enip() Protocol {
 				return uint64(p.Version), p.HasVersion
 			}),
 			enipNumber("enip.capabilities", math.MaxUint16, nil, func(p *enipproto.PDU) (uint64, bool) {
-				return uint64(p.Capabilities), p.HasService
+				return uint64(p.Capabilities), p.HasService // only the service item of ListServices has capabilities
 			}),
 			enipIdentity("enip.revision", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
 				return uint64(identity.Revision)
@@ -212,6 +212,7 @@ func enip() Protocol {
 				return list
 			}),
 		},
+		// Tests are the keywords that are neither buffers nor numbers.
 		Tests: []Test{
 			{
 				Names: []string{"cip_service", "enip.cip_service"},
@@ -221,6 +222,6 @@ func enip() Protocol {
 				Parse: parseCIPService,
 			},
 		},
-		Events: enipproto.Anomalies,
+		Events: enipproto.Anomalies, // the names that the keyword app-layer-event accepts
 	}
 }

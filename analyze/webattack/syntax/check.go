@@ -155,6 +155,7 @@ type Value struct {
 
 // Checker holds the buffers of the checks. The zero value is ready to use.
 type Checker struct {
+	// lowerBuf backs the string lower. masked is a copy of it in which code samples are replaced by spaces.
 	lowerBuf, scratch, masked []byte
 	hits                      []Hit
 
@@ -204,6 +205,7 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 			continue
 		}
 		h.Class = check.class
+		// Some JSON arrays are meant to hold a command line. A command there is doubtful unless it is hostile.
 		if h.Class == Command && c.isArgumentByDesign() {
 			h.Doubtful = true
 		}

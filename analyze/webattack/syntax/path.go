@@ -47,13 +47,15 @@ func (c *Checker) checkTraversal() Hit {
 		return Hit{}
 	}
 	trimmedStart := strings.Index(c.lower, s[:1])
-	isFreeText := isNameIn(c.Name, freeTextParams)
+	isFreeText := isNameIn(c.Name, freeTextParams) // the parameter holds typed text, such as a search term or a comment
 	// Marks holds the character classes in the value, and Place is the part of the request that it comes from.
 	if c.Marks&Colon != 0 && c.Place != Path {
 		// A data URL counts if it holds PHP code. "pd9" begins "<?" in base64, in lower case. A hit is Doubtful if
 		// harmless requests look the same; it then counts only if the response shows that the attack succeeded.
 		if hasAnyPrefix(s, wrapperSchemes...) ||
 			(strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9")) {
+			// Free text may merely mention a scheme. A working URL is recognized by the "resource=" of php://filter, or
+			// by the comma that precedes the content of a data URL.
 			return Hit{Form: formWrapper, At: trimmedStart, Doubtful: isFreeText && !containsAny(s, "resource=", ",")}
 		}
 		if c.isRemoteInclude(s) {
@@ -101,7 +103,8 @@ func (c *Checker) checkTraversal() Hit {
 			return Hit{}
 		}
 		// Outside a request path, that is enough. In a request path, one more condition must hold: the file's name
-		// comes first, or it begins with "." or "w" (as .git and web-inf do), or the path begins with "@".
+		// comes first, or it begins with "." or "w" (as .git and web-inf do), or the first segment begins with "@",
+		// as in /@fs/etc/passwd.
 		if c.Place != Path || systemFileAt == 0 || oneOf(clean[systemFileAt], ".w") || clean[0] == '@' {
 			return Hit{Form: formSystemFile, At: trimmedStart, Doubtful: isFreeText}
 		}
@@ -166,8 +169,8 @@ func (c *Checker) checkDirectPath(s string) Hit {
 		if i := strings.Index(s, "../"); i > 1 && isLetter(s[i-1]) && allOf(s[1:i], isWordByte) {
 			return Hit{Form: formTraversal, At: i}
 		}
-		// A query parameter names a file in a system directory. File managers legitimately send such paths, so
-		// parameters named like path or dir are exempt. "ath" matches both "path" and "Path".
+	// In the next case, a query parameter names a file in a system directory. File managers legitimately send such
+	// paths, so parameters named like path or dir are exempt. "ath" matches both "path" and "Path".
 	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 &&
 		!containsAny(c.Name, "ath", "dir", "Dir"):
 		return Hit{Form: formSystemFile, Doubtful: isNameIn(c.Name, freeTextParams)}

@@ -41,8 +41,8 @@ type seg struct {
 	ipID           uint16
 }
 
-// sessionBuilder writes the packets of one case to a capture. In its arrays, index 0 is the client and index 1 the
-// server.
+// sessionBuilder writes the packets of one case (one evasion technique) to a capture. In its arrays, index 0 is the
+// client and index 1 the server.
 type sessionBuilder struct {
 	capture       *packettest.Capture
 	number        int // gives each case its own addresses, so that all cases can share one capture

@@ -97,7 +97,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	// A packet header holds the type (byte 0), status (1), length (2-3), process ID (4-5), packet number (6) and an
 	// unused zero byte (7).
 	unknownType := len(b) > 0 && !isKnownType(p.Dir, b[0])
-	unknownStatus := len(b) > 1 && b[1] > 9
+	unknownStatus := len(b) > 1 && b[1] > 9 // 9 combines the bits for end of message (1) and connection reset (8)
 	if unknownType || unknownStatus {
 		return proto.No
 	}
@@ -172,7 +172,8 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) pr
 			p.current.Encrypted = true
 			p.current.Requested = true
 		}
-		// 0x17 is TLS application data, so the handshake is over.
+		// 0x17 is TLS application data, so the handshake is over. Only the sizes and directions of the records can
+		// still suggest whether the login was refused.
 		if p.staysEncrypted && b[0] == 0x17 {
 			return p.watchEncryptedLogin(dir, len(b))
 		}
@@ -221,6 +222,7 @@ func (p *Parser) begin(c *proto.Context) *Transaction {
 	t.User = p.user
 	t.Database = p.database
 	c.Begin(t)
+	// Touch marks a side of the transaction as changed, so that it is inspected again.
 	t.Touch(flow.ToServer)
 	p.current = t
 	return t
@@ -228,7 +230,7 @@ func (p *Parser) begin(c *proto.Context) *Transaction {
 
 func (p *Parser) finish() {
 	if t := p.current; t != nil {
-		// Over marks both sides as complete. Touch has the inspectors look at a side again.
+		// Over marks both sides as complete.
 		t.Over = true
 		p.current = nil
 		t.Touch(flow.ToServer)

@@ -37,6 +37,7 @@ func (p *Parser) addPending(rpc *call) {
 	if len(p.pendingCalls) >= pendingMax {
 		if t := p.pendingCalls[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
+			// end advances a direction to Done, unless it is there already.
 			t.end(flow.ToServer)
 			t.end(flow.ToClient)
 		}
@@ -67,6 +68,7 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 		return
 	}
 	const isReply = false
+	// r may hold only the beginning of a long message, so also pass remaining, the size of the current RPC fragment.
 	markNFSFrames(c, isReply, rpc.version, r, p.dirs[flow.ToServer].remaining)
 	p.addPending(rpc)
 	switch {
@@ -141,6 +143,7 @@ func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
 	case v3Write:
 		offset := r.u64()
 		r.skip(8) // count, stability
+		// locateData reads only the length of the file data. The data itself may extend beyond the bytes in r.
 		if dataStart, dataLen := r.locateData(); !r.failed {
 			xfer := p.transferFor(c, rpc, flow.ToServer, handle, v3Write)
 			p.writeFileData(flow.ToServer, xfer, r, offset, dataStart, dataLen)

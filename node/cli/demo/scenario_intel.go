@@ -53,6 +53,8 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	if _, err := threatintelmod.DecideIntel.Call(ctx, s.lab.Site(county)[0].Client(), api.BodyOf(finding)); err != nil {
 		return fmt.Errorf("share an indicator at %s: %w", county, err)
 	}
+	// A Finding is the result of looking up indicatorIP at a site. Its Candidates are the indicators that sites below
+	// have reported, and its Entries are those in the site's own intelligence store.
 	if err := top.awaitFinding(ctx, func(f threatintel.Finding) bool {
 		return len(f.Candidates) == 1 && f.Candidates[0].Reports[0].Origin == county
 	}); err != nil {

@@ -40,9 +40,9 @@ archives,档案馆,资产管理单位,
 finance,财政局,成员单位;资产管理单位,
 `
 
-// personsCSVFormat is a CSV table of staff. The column "filed" indicates whether a person is registered as the unit's leader
-// or as its responder (the contact for incidents). The two placeholders take the account names of the duty officer and
-// of the unit's responder. The phone numbers begin with 100, which no carrier assigns.
+// personsCSVFormat is a CSV table of staff. The column "filed" indicates whether a person is registered as the unit's
+// leader or as its responder (the contact for incidents). The two placeholders take the account names of the duty
+// officer and of the unit's responder. The phone numbers begin with 100, which no carrier assigns.
 const personsCSVFormat = `name,unit,title,phone,filed,deputy,account
 罗文斌,duty-room,副主任,10000000101,leader,许静,
 许静,duty-room,科长,10000000102,,罗文斌,
@@ -85,6 +85,7 @@ func (s *scenario) setUpStaff(ctx context.Context, n *Node) error {
 		return err
 	}
 	if n.Site == county || n.Site == siblingCounty {
+		// Package day simulates an ordinary day at a site. Only its hosts and their vulnerabilities are needed here.
 		scanReport := vulnmgmt.Upload{Content: day.New(n.Site, siteName(n.Site), 0 /* no traffic */).Scan()}
 		if _, err := vulnmgmtmod.ImportVulnerabilities.Call(ctx, c, api.BodyOf(scanReport)); err != nil {
 			return err

@@ -94,7 +94,7 @@ type enrolledAgent struct {
 	key            *gmcrypto.PrivateKey
 	spool          *spool.Spool
 	kernelSource   activity.Source // nil if kernel activity is not monitored
-	auditProbe     *activity.Probe
+	auditProbe     *activity.Probe // starts a test process to check that Linux audit reports process starts
 	taskErrors     map[string]string
 	nodeIndex      int // selects the node to contact; incremented after a failure
 	limiter        *rate.Limiter
@@ -119,7 +119,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		collector:  inventory.Collector{Root: opts.RootDir, Proc: "/proc"},
 	}
 	agent.isolation = newIsolationManager(opts)
-	agent.state.Libraries = map[string]string{}
+	agent.state.Libraries = map[string]string{} // the version of each installed signature file, by name
 	err := loadJSON(agent.path(stateFile), &agent.state)
 	hasNoNodes := err == nil && len(agent.state.Nodes) == 0
 	if errors.Is(err, os.ErrNotExist) || hasNoNodes {

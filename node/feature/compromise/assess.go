@@ -45,13 +45,14 @@ func Assess(groups []*triage.Group) []Assessment {
 	var ranks []rank
 	for _, h := range ix.hosts {
 		if h.verdict.certainty != "" { // the host is at least suspect
-			ranks = append(ranks, rankOf(h, nil))
+			ranks = append(ranks, rankOf(h, nil /* asset directories */))
 		}
 	}
 	slices.SortFunc(ranks, compareRanks)
 	var list []Assessment
 	for _, r := range ranks {
 		v := &r.host.verdict // its grounds are the findings that support it
+		// The host's entries are its records of findings, the earliest first.
 		list = append(list, Assessment{
 			Host:      nameOfSubject(r.host.entries[0].record().Subject),
 			Certainty: v.certainty,

@@ -59,7 +59,7 @@ func (f *facts) subjectApplies(id string) bool {
 	case "mirror":
 		return len(f.Status.Capture) > 0
 	case "notification", "duty":
-		return !f.config.Probe // a probe's parent sends the notifications
+		return !f.config.Probe // a probe node only monitors, and its parent sends the notifications
 	}
 	return true
 }

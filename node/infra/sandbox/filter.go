@@ -85,7 +85,8 @@ func denyListFilter() []unix.SockFilter {
 	)
 }
 
-// allowListFilter is the seccomp filter of Self. It denies every call that it does not list.
+// allowListFilter returns the seccomp filter with which Self confines the calling process, a child that runs this
+// program. It denies every call that it does not list.
 func allowListFilter() []unix.SockFilter {
 	code, allow, deny := filterPrologue()
 	for _, n := range []uint32{

@@ -113,7 +113,7 @@ func (f *feeder) mustSkip() bool {
 
 // skip jumps to the position that the other copy has settled, and adopts its counts.
 func (f *feeder) skip() error {
-	// Call BeforeSkip first, because the callback must learn of the skip before it happens.
+	// Call BeforeSkip first, so that the copy is marked as possibly incomplete before it misses any event.
 	if err := f.BeforeSkip(f.copyIndex, f.class); err != nil {
 		return err
 	}

@@ -26,11 +26,14 @@ export const isClosed = ({ state }: Pick<Host, 'state'>) => state === 'cleaned' 
 export const formatSource = (source: string) =>
   t(`compromised.source.${te(`compromised.source.${source}`) ? source : 'other'}`)
 
-/** Describes where an attacker is located. */
+/** Describes where an attacker is located: the class of its `origin`, such as abroad, and its `place` if known. */
 export const formatOrigin = ({ origin, place }: Schemas['CompromiseAttacker']) =>
   [t(`compromised.origin.${origin}`), place].filter(Boolean).join(' · ')
 
-/** Returns a host's name, or else its address. */
+/**
+ * Returns a host's name, or else its address. If `behind_relay` is set, these belong to a relay such as a proxy, and
+ * the verdict is about an unknown host behind it.
+ */
 export function formatHostName(host: Pick<Host, 'name' | 'address' | 'behind_relay'>): string {
   const name = host.name || host.address
   return host.behind_relay ? t('relays.host_behind', { address: name }) : name
@@ -64,7 +67,7 @@ export const accountLink = (name: string, site: string): RouteLocationRaw => ({
 /** The summary for this site and all sites below, whichever sites are selected. It is undefined until it has loaded. */
 export const hostSummary = shallowRef<HostSummary>()
 
-/** Keeps `hostSummary` current. */
+/** Keeps `hostSummary` current, if the user has 'look', the right to view the site and its statistics. */
 export function watchHostSummary() {
   hostSummary.value = undefined
   if (!hasRight('look')) return

@@ -70,14 +70,15 @@ func (m *Module) openTriage() error {
 		Sealer: m.Cred.Sealer,
 		Logger: m.Log.With("part", "triage"),
 	}
-	adapter.actLog.Signatures = m.tree.Signatures
+	adapter.actLog.Signatures = m.tree.Signatures // the service that signs and verifies acts
 	alerts := m.AlertFeed()
 	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
+	// Watch registers the function that reports the current usage of a limit.
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	adapter.Service = triage.New(triage.Config{
 		Log:         adapter.actLog,
 		Alerts:      alerts,
-		WaitApplied: m.WaitApplied,
+		WaitApplied: m.WaitApplied, // waits until this node has applied all committed ledger entries
 		Blockable:   adapter.checkBlockable,
 		Owner:       adapter.lookUpAsset,
 		IsRelay:     adapter.isRelay,
@@ -104,7 +105,7 @@ func (m *Module) AlertFeed() *feed.Feed {
 		Records: m.records.Reader,
 		Store:   m.events.Store,
 		Node:    m.Site.String() + "/" + m.Config.Node,
-		Unseal:  m.masking.Seals.OpenValue,
+		Unseal:  m.masking.Seals.OpenValue, // decrypts the sensitive values that the event store keeps encrypted
 	}
 }
 
@@ -164,6 +165,8 @@ func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 			}
 		}
 	}
+	// tree.Protected lists the addresses of this site's nodes and of the upper sites to which it may connect.
+	// mesh.Protected converts the nodes found above from host:port to IP addresses, and adds this site's nodes.
 	return policy.CheckBlockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
 }
 

@@ -20,6 +20,9 @@ import { policyLink, policyLabel, noticeOf, policyStates, describeTerms, type Po
 /**
  * Lists the policies (such as rule sets) that this site has issued or has received from the sites above. The link to
  * the built-in detections is highlighted while they are 'offered', that is, available but not yet switched on.
+ *
+ * In a row, `noticeOf` flags a policy that is held at one version, is withdrawn or has a rollout. A policy's `terms`
+ * are the conditions under which it is in force, such as site tiers, labels and dates.
  */
 const { t } = useI18n()
 const { data: policies, error } = useLoad((o) => unwrap(client.GET('/api/v1/policies', { ...o })), { every: 3000 })

@@ -81,7 +81,7 @@ function createCaseDetails(number: () => string) {
     toast(t('cases.recorded', caseParams.path), undo && (() => post(undo, caseParams)))
   }
 
-  /** Starts an offer. An offer that sends a document opens the editor of that document. */
+  /** Starts an offer. An offer that sends a document opens its editor, with the event in the URL's `for`. */
   function begin(offer: Offer, about?: string, title?: string) {
     if (sendsDocument(offer)) void router.push(formLink(view.value!, offer.form!, { for: offer.entry.what }))
     else prompt.value = { ...offer, about, title }
@@ -139,7 +139,10 @@ export function offerLabel(o: Offer): string {
   return te(labelKey) ? t(labelKey) : formatTermHeading(o.name)
 }
 
-/** Reports whether an offer is blocked by something that cannot be resolved on the page of its form. */
+/**
+ * Reports whether an offer is blocked by something that cannot be resolved on the page of its form. On that page, the
+ * user can fill in missing fields and record approvals. A report ('reported') with a form never counts as blocked.
+ */
 export function isBlocked(o?: Offer): boolean {
   if (!o?.refusal) return false
   const resolvableInForm = sendsDocument(o) && (o.refusal.missing || o.entry.what === 'reported')

@@ -25,6 +25,8 @@ const settingDefaultsOf = (edited: Draft) => (edited.profile ? profileOf(edited)
 
 function fields(edited: Draft): Field[] {
   const via = profileOf(edited)?.via
+  // A 'script' runs a program on the node, so such a device can be set up only at the node's command line. An 'agent'
+  // device acts through the agents on the site's own hosts, so it needs no address or credentials.
   const profileOptions = (profiles.value ?? [])
     .filter((p) => p.via !== 'script')
     .map((p) => ({ value: p.name, label: formatTermHeading(p.title) }))
