@@ -200,7 +200,7 @@ func (be *bench) makeTemplates() (err error) {
 		}
 	}
 	be.results.Templates = len(be.templates)
-	be.Rules = nil
+	be.Rules = nil // so that their memory can be freed before the measurements
 	if len(be.templates) == 0 {
 		return errors.New("the rules find nothing in the capture")
 	}
@@ -214,7 +214,7 @@ func (be *bench) makeTemplates() (err error) {
 type producer struct {
 	bench           *bench
 	random          *rand.Rand
-	process         journal.Process
+	process         journal.Process // identifies one execution of a node, within which records and batches are numbered
 	ids             *journal.IDs
 	lastBatchNumber map[wire.Class]uint64
 }
@@ -287,15 +287,15 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 		Class:   class,
 		Process: p.process,
 		Number:  p.lastBatchNumber[class],
-		Outline: b.Outline,
+		Outline: b.Outline, // the metadata that can be read without decrypting the batch
 		Sealed:  b.Seal(n.Cred.Sealer, class),
 	}
 	return f.Encode(), nil
 }
 
 const (
-	benchRecordsPerBatch    = 256 // records per batch
-	benchBatchesPerProposal = 4   // batches per proposal
+	benchRecordsPerBatch    = 256
+	benchBatchesPerProposal = 4 // a proposal is one request to the ledger to commit batches
 	benchWorkers            = 3
 )
 
@@ -373,6 +373,7 @@ func (be *bench) fillLedger() (err error) {
 // once it is full. Archiving moves it from the state database to a segment file.
 func (be *bench) waitForSegments() error {
 	return be.pollUntil(func() (bool, error) {
+		// Waiting is the archiver's count of closed runs, and ClosedRuns counts them in the state database itself.
 		s := be.node.History.Stats()
 		return s.Waiting == 0 && be.node.ClosedRuns() == 0, nil
 	})

@@ -72,6 +72,7 @@ func (d *deriver) addRegistryWrite(key, value string) {
 		}
 		return
 	}
+	// wants reports whether activities of a category are to be derived, and whether there is room for another.
 	if d.wants(Command) && slices.ContainsFunc(runKeys, func(run string) bool { return strings.Contains(key, run) }) {
 		d.addCommand("autorun", cmdline.Normalize(value))
 	}
@@ -99,6 +100,7 @@ func (d *deriver) readSysmonRegistry() {
 		number := strings.Trim(value[len("DWORD "):], "()")
 		value = formatDecimal(strings.Replace(number, "-0x", "", 1))
 	}
+	// Only an event that renames a key or a value has a NewName.
 	key, _ := normalizeKey(cmp.Or(d.eventData("NewName"), d.eventData("TargetObject")))
 	d.setActor(d.eventData("Image"))
 	d.addRegistryWrite(key, value)

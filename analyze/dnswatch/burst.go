@@ -30,8 +30,8 @@ func CarriesData(queryType string) bool {
 }
 
 // TunnelBurst finds a tunnel sooner than [Tunnel] does, from a few messages in quick succession that are each filled
-// with encoded data. The count is a leaky bucket. It includes names that cannot be registered, because a host can send
-// them straight to the tunnel's server.
+// with encoded data. The count is a leaky bucket. It includes names that cannot be registered, such as those under
+// .local, because a host can send them straight to the tunnel's server.
 type TunnelBurst struct {
 	seen            recentSet
 	lastLeak        time.Time
@@ -47,8 +47,10 @@ type pollRun struct {
 	bytes, count int
 }
 
-// add records an answer, and reports whether the run is long enough for a tunnel.
+// add records an answer, and reports whether the run is long enough for a tunnel. n is the queried name, split around
+// its registered label: www (Sub), example (Label), com.cn (Suffix). Sub is the part that can carry data.
 func (r *pollRun) add(at time.Time, n Name, answer string) bool {
+	// seen.add returns false for a text that was seen recently.
 	if !isToken(answer) || !r.seen.add(n.Sub) || !r.seen.add(answer) {
 		return false
 	}
@@ -70,8 +72,8 @@ func isToken(text string) bool {
 }
 
 // Add records a query or an answer that one host exchanges with one domain. It returns the bytes and messages of the
-// current burst, and whether they indicate a tunnel. n is the queried name, split around its registered label, so
-// n.Sub is the part that can carry data.
+// current burst, and whether they indicate a tunnel. m is a model of letter sequences, which distinguishes encoded data
+// from words.
 func (t *TunnelBurst) Add(m *Model, at time.Time, n Name, queryType, answer string) (bytes, messages int, found bool) {
 	// Reverse zones, service discovery and mail keys have long or random names by design.
 	isService := strings.HasPrefix(n.Label, "_") || strings.Contains(n.Sub, "._") || strings.HasSuffix(n.Suffix, "arpa")

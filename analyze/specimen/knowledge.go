@@ -34,14 +34,14 @@ type Knowledge struct {
 // Trait is a suspicious characteristic that a part may have. A part is a file, or an item nested in one (dissect.Part).
 type Trait struct {
 	ID        string     `yaml:"id"`
-	Weight    int        `yaml:"weight"` // 1 to 100; 0, without facts or words, removes the trait with this ID
-	EN        string     `yaml:"en"`
-	ZH        string     `yaml:"zh"`
-	Technique string     `yaml:"technique"`
-	In        []string   `yaml:"in"`     // kinds of parts that it applies to; empty: all
-	Facts     []string   `yaml:"facts"`  // structural properties (dissect.Facts) that the part must all have
-	Words     [][]string `yaml:"words"`  // one word of each list is required
-	Within    int        `yaml:"within"` // greatest distance of the other words from the first, in bytes; 0: any
+	Weight    int        `yaml:"weight"`    // 1 to 100; 0, without facts or words, removes the trait with this ID
+	EN        string     `yaml:"en"`        // the reason that is reported, in English
+	ZH        string     `yaml:"zh"`        // the same in Chinese
+	Technique string     `yaml:"technique"` // MITRE ATT&CK ID, such as T1036
+	In        []string   `yaml:"in"`        // kinds of parts that it applies to; empty: all
+	Facts     []string   `yaml:"facts"`     // structural properties (dissect.Facts) that the part must all have
+	Words     [][]string `yaml:"words"`     // one word of each list is required
+	Within    int        `yaml:"within"`    // greatest distance of the other words from the first, in bytes; 0: any
 
 	normalizedWords [][][]byte
 }

@@ -148,6 +148,7 @@ var authLogPrograms = map[string]bool{
 func (ps *parseState) deriveLogSource() {
 	e, program := ps.event, ps.header.Program
 	if len(program) == 0 {
+		// Hints come from outside the line. This one names the service that wrote the log file.
 		program = unsafeBytes(ps.hints.Program)
 	}
 	if !isUnixProgram(program) {

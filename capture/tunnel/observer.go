@@ -14,36 +14,40 @@ const (
 	maxReadPackets = 32
 	// maxHandshakePackets is how many packets of an SSH connection are searched for the key exchange.
 	maxHandshakePackets = 12
-	// maxSOCKSFindings is how often a flow reports SOCKSSizes. All other signs are reported once.
+	// maxSOCKSFindings is how often a flow reports the sign SOCKSSizes: encrypted messages with the sizes of a SOCKS
+	// handshake that the server began. All other signs are reported once.
 	maxSOCKSFindings = 3
 )
 
 // Observer looks for signs that a flow is a tunnel or a remote shell. Report must be set.
+//
+// The client is the side that opened the flow. The sign Reversed means that it nevertheless acts as the server of the
+// protocol that the flow carries. The sign Nested means that one protocol runs inside another.
 type Observer struct {
 	Report func(*flow.Flow, Finding)
 
-	decoded [maxEncodedBytes]byte
+	decoded [maxEncodedBytes]byte // reusable buffer for decoding text in web traffic
 }
 
 // State is what an Observer remembers of one flow. The zero value is that of a new flow.
 type State struct {
 	serverName string
-	echo       *echoState
-	turns      turnState // who sends when; turns.packets counts the current burst, the packets since the last pause
+	echo       *echoState // evidence of a tunnel in pings
+	turns      turnState  // who sends when; turns.packets counts the current burst, the packets since the last pause
 	// position is the number of TCP bytes, or of segments of KCP (a reliable transport over UDP), seen in each
 	// direction. It is used to ignore retransmissions.
 	position      [2]uint32
-	openings      openingState // the first request and reply of a protocol that the flow carries
-	mux           muxState
-	sizes         sizeHistory
-	sshRecords    sshRecordState
-	sshChannel    sshChannelState
-	commands      commandState
-	reported      uint16 // a bit for each Sign
-	packets       uint8  // packets with new data; stops at its maximum
+	openings      openingState    // the first request and reply of a protocol that the flow carries
+	mux           muxState        // recognises the stream multiplexers yamux and smux
+	sizes         sizeHistory     // recognises a SOCKS handshake by the sizes of its messages
+	sshRecords    sshRecordState  // recognises an SSH handshake inside encryption, also by sizes
+	sshChannel    sshChannelState // detects remote port forwarding in SSH
+	commands      commandState    // counts shell commands that one side sends and the other answers
+	reported      uint16          // a bit for each Sign
+	packets       uint8           // packets with new data; stops at its maximum
 	socksFindings uint8
 	hasSpoken     [2]bool
-	startsOpaque  [2]bool
+	startsOpaque  [2]bool // the side's first data looked random
 	isKCP         bool
 	knowsRoles    bool // the start of the flow was seen, so it is certain which side opened it
 	usesProxy     bool // the client began with an ordinary SOCKS handshake
@@ -61,6 +65,7 @@ func (o *Observer) Packet(s *State, p *packet.Packet, f *flow.Flow, dir flow.Dir
 		o.observeEcho(s, p, f)
 	case len(p.Payload) == 0:
 		if p.Kind == packet.KindTCP && p.TCP.Flags&packet.SYN != 0 {
+			// The pause before the first data is measured from the handshake.
 			s.turns.startWaiting(p.Time)
 		}
 	case p.Kind == packet.KindTCP:
@@ -72,6 +77,7 @@ func (o *Observer) Packet(s *State, p *packet.Packet, f *flow.Flow, dir flow.Dir
 
 // End evaluates the last exchange of a flow that ends.
 func (o *Observer) End(s *State, f *flow.Flow) {
+	// endBurst reports whether the server drives the flow: after pauses it sends requests, and gets larger replies.
 	if s.turns.endBurst() {
 		o.reportDriven(s, f)
 	}
@@ -87,6 +93,7 @@ func (o *Observer) observeSegment(s *State, p *packet.Packet, f *flow.Flow, dir 
 	// Without a handshake, a client's hello or request for a WebSocket still shows who opened the flow.
 	s.knowsRoles = s.knowsRoles || (f.TCPFlags[flow.ToServer]|f.TCPFlags[flow.ToClient])&packet.SYN != 0 ||
 		f.App == flow.AppWebSocket || s.packets == 0 && dir == flow.ToServer && isClientHello(p.Payload)
+	// Other known protocols are examined only after one side has sent a message that only the other side should send.
 	if isUnparsed(f) || isEncryptedOrFramed(f.App) || s.openings.hasReversedMessage() {
 		o.observeData(s, p, f, dir, p.Payload, newBytes)
 	}
@@ -113,6 +120,8 @@ func (o *Observer) readUnparsedDatagram(s *State, p *packet.Packet, f *flow.Flow
 			return
 		}
 		if matchSSH(p.Payload) != 0 {
+			// Each add method of the state's detectors records data, and reports whether that completes its pattern.
+			// Here the pattern is a pair of opening messages, one from each side.
 			if _, ok := s.openings.add(dir, p.Payload); ok {
 				o.report(s, f, Nested, protocolSSH.String())
 			}
@@ -224,6 +233,7 @@ func (o *Observer) readUnparsed(s *State, f *flow.Flow, dir flow.Direction, data
 		}
 	}
 	// A stream cipher leaves the exact sizes. SSH in the clear, as behind a proxy, is recognised by its content.
+	// Tunnelled is set once the server has accepted an HTTP CONNECT.
 	if !s.openings.hasSSH && !s.usesProxy && !f.Tunnelled {
 		o.readSSHSize(s, f, dir, len(data))
 	}
@@ -255,7 +265,8 @@ func (o *Observer) readOpening(s *State, f *flow.Flow, dir flow.Direction, data 
 	}
 }
 
-// readSOCKSSizes reports four turns that have the sizes of a SOCKS handshake. dir is the direction of the last one.
+// readSOCKSSizes reports four turns that have the sizes of a SOCKS handshake. A turn is a series of packets in one
+// direction, and dir is the direction of the last one.
 func (o *Observer) readSOCKSSizes(s *State, f *flow.Flow, dir flow.Direction) {
 	const maxEarlyPackets, maxEarlyRecords = 8, 14
 	// The overhead is the number of bytes by which each observed message exceeds the SOCKS message.
@@ -293,6 +304,8 @@ func (o *Observer) report(s *State, f *flow.Flow, sign Sign, inner string) {
 
 func (s *State) hasReported(sign Sign) bool { return s.reported&(1<<sign) != 0 }
 
+// newFinding describes a sign. inner is the protocol inside the tunnel, if known, and the finding's Carrier is the
+// outer one. isAboutServer makes the flow's server the suspect instead of its client.
 func (s *State) newFinding(f *flow.Flow, sign Sign, inner string) Finding {
 	found := Finding{Sign: sign, Time: f.Last, Inner: inner, ServerName: s.serverName}
 	switch sign {

@@ -12,10 +12,12 @@ import (
 // detection rule that correlates events.
 type description struct {
 	category        string
-	victim          alert.Side // the victim's side in the event that completes the scenario
-	outcome         alert.Outcome
+	victim          alert.Side    // the victim's side in the event that completes the scenario
+	outcome         alert.Outcome // how the attack ended, such as failed or likely succeeded
 	meaning, advice builtin.Text
-	proves          *evidence.Proof // the threat that an alert shows, and on which host; required
+	// proves is required. A proof states how strongly an alert indicates that its victim or its attacker is
+	// compromised, and by which kind of threat.
+	proves *evidence.Proof
 	// noAttack marks a scenario that reports a breach of policy or a weak setting. sourceOnly leaves the destination's
 	// address out of the alerts, because it is only one of many.
 	noAttack, sourceOnly bool
@@ -76,6 +78,7 @@ var (
 	}
 )
 
+// descriptions is keyed by the name of the scenario.
 var descriptions = joinDescriptions(
 	administrationDescriptions,
 	controlDescriptions,

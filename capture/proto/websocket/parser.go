@@ -58,7 +58,8 @@ var Frames = []string{"pdu", "header", "data"}
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if dir == flow.ToServer && !p.clientHasSent {
-		// The client is still speaking HTTP, so the upgrade did not take effect.
+		// The client is still speaking HTTP, so the upgrade did not take effect. Restart asks for the protocol to be
+		// detected again.
 		if http.GoesOn(b) {
 			return 0, proto.Restart
 		}

@@ -7,13 +7,16 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
+// sm2KeyContext is the additional authenticated data with which the stored key of the SM2 root is encrypted. That root
+// issues the site's certificates for TLCP, the Chinese counterpart of TLS (GB/T 38636-2020).
 const sm2KeyContext = "fengsui TLCP root v1"
 
 // tlcpKeyLifetime is how long a node uses its TLCP keys. TLCP has no forward secrecy, so the node limits the exposure
 // by keeping the keys only in memory, and only for one day.
 const tlcpKeyLifetime = 24 * time.Hour
 
-// Identity returns the two SM2 certificates that this node currently presents over TLCP.
+// Identity returns the two SM2 certificates that this node currently presents over TLCP: one for signing and one for
+// encryption.
 func (a *Authority) Identity() (*tlcp.Identity, error) { return a.identityAt(time.Now()) }
 
 func (a *Authority) identityAt(now time.Time) (*tlcp.Identity, error) {
@@ -60,6 +63,8 @@ func (a *Authority) IssueClient(
 	return root.IssueClient(*certTemplate(name, now, validity), key)
 }
 
+// sm2Root returns the site's SM2 root with its decrypted key. It generates a root if there is none, or if the stored
+// one expires soon.
 func (a *Authority) sm2Root(now time.Time) (*tlcp.Root, error) {
 	der, plain, err := a.ensureRoot(KindSM2Root, sm2KeyContext, now, a.generateSM2Root)
 	if err != nil {

@@ -152,7 +152,7 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 		File:    u.ID,
 		Content: body,
 		Replace: true,
-		Feed:    true,
+		Feed:    true, // if a third party's file is only partly readable, the import succeeds but removes nothing
 	})
 	u.result.State = stateUpdated
 	if imported.New+imported.Changed+imported.Removed == 0 {

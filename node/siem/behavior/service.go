@@ -33,17 +33,17 @@ const (
 type Service struct {
 	HomeNet         string              // the site's addresses, in rule syntax
 	Vars            map[string]string   // variables that HomeNet may refer to
-	Values          map[string][]string // values of placeholders
+	Values          map[string][]string // values of the placeholders in rules, such as administrators' names
 	Places          *place.Table        // maps addresses to geographic locations; may be nil
 	File            string              // stores the baselines, the normal behaviour that scenarios have learnt
 	Sealer          *gmcrypto.Sealer
 	InstallDetector func(engine.Detector) // installs the detector; called with nil when no scenario is on
 
-	memory scenario.Memory
+	memory scenario.Memory // the scenarios' counts and baselines, which are kept when the detector is rebuilt
 
 	mu sync.Mutex
-	// issued holds the scenarios from policy documents. It includes the disabled ones, because they too replace
-	// built-in scenarios of the same name.
+	// issued holds the scenarios from policy documents, which this site or a higher one in the tree of sites issues. It
+	// includes the disabled ones, because they too replace built-in scenarios of the same name.
 	issued  []*scenario.Scenario
 	builtin []*scenario.Scenario
 	model   *dnswatch.Model // nil means the built-in model
@@ -66,7 +66,8 @@ func (svc *Service) homeNet() string {
 	return svc.HomeNet
 }
 
-// HomeNetMatcher parses a home network, and returns a function that reports whether an address belongs to it.
+// HomeNetMatcher parses a home network, and returns a function that reports whether an address belongs to it. If vars
+// defines HOME_NET, that value is used instead of homeNet.
 func HomeNetMatcher(homeNet string, vars map[string]string) (func(netip.Addr) bool, error) {
 	set, err := address.Parse(cmp.Or(vars["HOME_NET"], homeNet), func(name string) (string, bool) {
 		value, ok := vars[name]

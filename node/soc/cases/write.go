@@ -35,6 +35,8 @@ func (ch *change) add(ev *event) {
 		afterKnown := min(known.Order, math.MaxUint32-1) + 1
 		ev.Order = max(ev.Order, afterKnown)
 	}
+	// The ID is provisional, because the log assigns the real one on commit. Home is the case's own site, or the local
+	// site if the case came from a site above.
 	ev.act = acts.Act{
 		ID:     strconv.Itoa(len(ch.added)),
 		Origin: ch.localSite,
@@ -51,8 +53,8 @@ func (ch *change) add(ev *event) {
 	if oneOf(ev.What, closed, Dismissed) && !ch.Kind.isBroadcast() {
 		ev.Seal = ch.computeSeal()
 	}
-	// A signed decision stores its basis, a snapshot of the case, so that later events cannot change the signed
-	// document.
+	// An approval is a decision that takes a signature, such as a review or the issue of a warning. It stores its
+	// basis, a snapshot of the case, so that later events cannot change the signed document.
 	if takesSignature(ev.What) {
 		ev.Basis = ch.currentBasis()
 	}
@@ -197,7 +199,7 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 			return err
 		}
 		// If the event comes with a form, also save the fields as the form's draft. The next version of the form starts
-		// from that draft.
+		// from that draft. The form is identified by its English name (EN).
 		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 {
 			ch.add(&event{
 				What:       drafted,

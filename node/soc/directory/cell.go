@@ -32,6 +32,7 @@ func (c column) isPlaceholder(cell string) bool {
 	//
 	// Third, the entry already stores exactly this text.
 	fillsRequiredColumn := c.required && c.name != "name" && !c.isFilled()
+	// Fold converts full-width characters to ASCII, and removes invisible marks and outer spaces.
 	meansNo := c.name == "cii" && synonyms[document.Fold(cell)] == no
 	alreadyStored := slices.Contains(c.values(), cell)
 	if fillsRequiredColumn || meansNo || alreadyStored {
@@ -55,7 +56,8 @@ func (c column) isFilled() bool {
 
 // normalizeText removes invisible characters and unusual spaces, and keeps the spaces between words.
 func normalizeText(text string) string {
-	// FoldName is applied to each word separately. A text without spaces is a single word.
+	// FoldName normalizes a name for display. It would remove the spaces between Chinese words, so it is applied to
+	// each word separately. A text without spaces is a single word.
 	if !strings.ContainsFunc(text, func(r rune) bool { return r == ' ' || r == '\u00a0' || r == '\u3000' }) {
 		return document.FoldName(text)
 	}
@@ -189,7 +191,8 @@ func normalizePhone(text string) string {
 }
 
 // synonyms maps common words to the stored enum values. The levels 1 to 5 are the security grades of China's classified
-// protection scheme (等级保护).
+// protection scheme (等级保护). FiledLeader and FiledResponder are the roles in which a person is registered with the
+// sites above.
 var synonyms = func() map[string]string {
 	all := map[string]string{}
 	for value, words := range map[string]string{

@@ -31,12 +31,15 @@ type Counter struct {
 	Sites         func() ([]Site, error) // this site and all below it
 	// Query runs a query across the tree of sites.
 	Query func(context.Context, *wire.Query) (*query.Answer, error)
+	// Cases calls the given function for each case that matches the filter, until that function returns false.
 	Cases func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 
-	Workload              func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
-	CountVulnerabilities  func(scope string) (open, fixed int, err error)
+	// Workload returns the triage statistics of each site, such as the number of unassigned alert groups.
+	Workload             func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
+	CountVulnerabilities func(scope string) (open, fixed int, err error)
+	// EachOpenVulnerability yields each vulnerability's severity as a level from 1 (critical) to 4 (low).
 	EachOpenVulnerability func(yield func(site identity.Site, unit string, level int)) error
-	// Score returns the score of a scope, or nil if the scope has no assets.
+	// Score returns the security posture score of a scope, or nil if the scope has no assets.
 	Score func(ctx context.Context, scope string) (*int, error)
 	// FindCompromised returns the compromised hosts of a period. If it is nil, reports say nothing about hosts.
 	FindCompromised func(ctx context.Context, from, to time.Time) (*CompromisedHosts, error)

@@ -78,10 +78,11 @@ func (s *Series) addSizes(sized sample) bool {
 }
 
 // insertSample adds a call in order of time, because flows arrive in the order in which they end. It returns false if
-// the call is part of a burst.
+// the call is part of a burst, or if the series is full and the call is older than all of its samples.
 func (s *Series) insertSample(added sample) bool {
 	sinceLast := time.Duration(added.start-s.last) * time.Millisecond
 	if len(s.samples) == 0 || sinceLast.Abs() > MaxInterval {
+		// The call starts a new series.
 		*s = Series{samples: s.samples[:0], first: added.start, last: added.start}
 	} else if sinceLast.Abs() < burstGap {
 		s.last = max(s.last, added.start)
@@ -89,6 +90,7 @@ func (s *Series) insertSample(added sample) bool {
 	}
 	s.first = min(s.first, added.start)
 	s.last = max(s.last, added.start)
+	// A call that arrives out of order may belong to the burst of an earlier sample.
 	index, _ := s.findSample(added.start - burstGap.Milliseconds())
 	if index < len(s.samples) && s.samples[index].start-added.start < burstGap.Milliseconds() {
 		return false

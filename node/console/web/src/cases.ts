@@ -31,7 +31,10 @@ const pollSchedules = [
 ] as const
 const dueByKind = shallowReactive(new Map<CaseKind, Schemas['CaseDue'][]>())
 
-/** Reports whether a ticket was sent but reached no recipient. */
+/**
+ * Reports whether a ticket was sent but reached no recipient. Either the unit has `nobody` who can be reached, or every
+ * notification channel has `failed`.
+ */
 export const isUndelivered = (c: CaseRow) => c.reach?.state === 'nobody' || c.reach?.state === 'failed'
 
 /** The open clocks (deadlines) of all cases that the user may see. Within each kind, the soonest is first. */
@@ -60,6 +63,7 @@ export function watchCases() {
     const { rows } = await unwrap(
       client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'warning', state: 'open' } } }),
     )
+    // An open warning is `active` only once it has been sent.
     warningsInForce.value = rows.filter((w) => w.active).sort((a, b) => (a.level?.rank ?? 0) - (b.level?.rank ?? 0))
   })
 }
@@ -77,7 +81,7 @@ export const maxCaseGroups = 50
 /** Formats a term of the plan for use within a sentence. */
 export const formatTerm = (w?: PlanTerm) => (w ? planWord(w) : '')
 export const formatTerms = (words: PlanTerm[] = []) => words.map(formatTerm).join(i18n.global.t('word.comma'))
-/** Formats the grading answers that determine a level. */
+/** Formats the facts about an incident that determine its suggested severity level, or that could raise it. */
 export const formatGradingReasons = (words: PlanTerm[] = []) =>
   words.map((w) => readablePlanText(w)).join(i18n.global.t('word.comma'))
 export const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1)

@@ -52,6 +52,7 @@ func handleRisk[I, O any, D api.Declaration[I, O]](
 		op.Need = user.RightTriage
 	}
 	op.Need = cmp.Or(op.Need, user.RightAlerts)
+	// "risk" is the tag under which the OpenAPI document lists the route.
 	api.HandleStored(r, "risk", op, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		return out, casesmod.CaseProblem(err)

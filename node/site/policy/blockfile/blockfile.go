@@ -128,7 +128,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 	pairs := pairDetector{looksTabular: isSheet}
 	glued := findGluedListNumbers(text)
 	for number, line := range listfile.Lines(text) {
-		if l.Stopped() || l.full {
+		if l.Stopped() || l.full { // reading stops after too many errors or entries
 			return
 		}
 		if isComment(line) && pairs.pairLines == 0 { // threat feeds put their column headings in comments
@@ -236,7 +236,7 @@ func (l *listBuilder) addEntries(place string, line parsedLine, remark string) {
 	}
 	for _, p := range line.prefixes {
 		text := entryText(p)
-		switch err := policy.CheckBlockable(text, nil); {
+		switch err := policy.CheckBlockable(text, nil /* protected addresses */); {
 		case err != nil:
 			l.AddError(place, "%v", err)
 		case l.seen[p]:

@@ -322,7 +322,7 @@ without it the command fails when anything is untrue or stray.
 					sites = append(sites, finding.Site)
 				}
 			}
-			sites = slices.Compact(sites)
+			sites = slices.Compact(sites) // the findings arrive sorted by site
 			if len(sites) == 0 {
 				return nil
 			}

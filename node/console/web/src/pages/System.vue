@@ -113,6 +113,7 @@ const queues = computed(() => {
     ...events.classes.map((c) => ({
       content: translateValue('system.events', c.class),
       destination: t('system.storage_kind.store'),
+      // The store rejected the `refused` events. The `missed` ones were lost through disk damage before they got there.
       counts: [c.waiting, c.stored, c.refused + c.missed],
     })),
   ]

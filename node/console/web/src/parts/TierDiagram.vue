@@ -24,7 +24,10 @@ const offlineSince = computed(() => {
   if (site.link === 'self') return disconnectedSince.value
   return isUnreachable(site) ? site.since : undefined
 })
-/** The state of the link to the parent: 'well', 'behind', 'offline', or 'none' if it is neither online nor offline. */
+/**
+ * The state of the link to the parent: 'well', 'behind' (many records are pending), 'offline', or 'none' if it is
+ * neither online nor offline.
+ */
 const state = computed(() => stateOf(site))
 const leader = computed(() => site.nodes.find((n) => n.leader)?.name)
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))

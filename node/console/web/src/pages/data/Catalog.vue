@@ -26,6 +26,7 @@ import { formatCount } from '../../words/format'
  */
 defineProps<{ classes: DataClass[] }>()
 const { t } = useI18n()
+// A selection is one kind of asset, or the assets that are vulnerable (`weak`), not read in full, or without a grade.
 const selections = ['all', 'table', 'file', 'endpoint', 'weak', 'unread', 'ungraded'] as const
 const filter = reactive({
   q: useParam('q'),

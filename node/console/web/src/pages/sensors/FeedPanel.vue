@@ -19,6 +19,8 @@ import { formatAge, formatTime, formatCount } from '../../words/format'
  *
  * Each packet or log line counts as `read`, `unread` (kept, but in an unknown format) or `lost`. For a probe, the panel
  * also lists the seven load levels. At each higher level, the node inspects less of the traffic.
+ *
+ * The feed `capture:replays` stands for all replays of capture files, and has no preview.
  */
 const { feed, seconds } = defineProps<{ feed: Schemas['Feed']; seconds: number }>()
 const emit = defineEmits<{ close: [] }>()
@@ -28,6 +30,7 @@ const tones = { read: 'low', unread: 'medium', lost: 'critical' } as const
 const isProbe = computed(() => feed.kind === 'capture')
 const kind = computed(() => (isProbe.value ? 'sources' : 'inputs'))
 const counters = computed(() => (isProbe.value ? (['read', 'lost'] as const) : (['read', 'unread', 'lost'] as const)))
+/** The log input that receives this sender's lines. Its `cut` counts the lines that were truncated for their length. */
 const input = computed(() => status.value?.inputs.find((i) => i.name === feed.input))
 
 /** There are always sixty bars. Those from before the node knew this feed are empty. */
