@@ -19,10 +19,12 @@ func (t *Table) Label(
 	delete(metadata, alert.LabelForwardedFor)
 	delete(metadata, alert.LabelBehindRelay)
 	delete(metadata, alert.LabelSourcePurpose)
+	// Via.Relay is set if the client end was a declared relay, and has been replaced with the real client's address.
 	if a.Via.Relay.IsValid() {
 		metadata[alert.LabelRelay] = []string{a.Via.Relay.String()}
 	}
-	// Record the nearest address for which the client end claims, unverified, to forward the traffic.
+	// The client end may claim to forward for other addresses, as in X-Forwarded-For. Record the nearest of these hops.
+	// The claim is not verified.
 	if claimed, _ := popHop(a.Via.ForwardedFor); claimed.IsValid() {
 		metadata[alert.LabelForwardedFor] = []string{claimed.String()}
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // stateKeywords returns the keywords that read or change state beyond a single packet. allowedInAddressOnly means that
-// a keyword is allowed in a rule that is evaluated only once per flow.
+// a rule with the keyword can still be address-only: it tests only the endpoints, and so is evaluated once per flow.
 func stateKeywords() map[string]keyword {
 	return map[string]keyword{
 		"flowbits": {value: valueNeeded, parse: optFlowbits, allowedInAddressOnly: true},

@@ -54,6 +54,7 @@ func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	}
 	newEntry := &layoutEntry{layout: l}
 	newEntry.lastUsed.Store(now.Unix())
+	// There is room at this point, so putBounded evicts nothing. It creates the map on first use.
 	putBounded(&m.layouts, layoutsMax, s, newEntry)
 	// While anyLayout is false, readers skip the lock and the look-up.
 	m.anyLayout.Store(true)

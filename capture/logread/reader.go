@@ -185,9 +185,11 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 		line = r.prependEnvelopeHeader(line)
 	}
 	line, count := r.expandRepeated(line)
+	// Flag the line if it is an event that Fengsui itself has sent out, and that has come back through a relay.
 	r.markForwardedText()
 	// A W3C log declares its own columns, and Suricata's EVE has its own parser, so they need no mapping pack.
 	result, isParsed := r.parseW3C(e)
+	// An EVE record is the JSON object after the syslog tag, which is the program's name.
 	if !isParsed && r.parseEVE(documentAfterTag(h), e) {
 		result, isParsed = Read, true
 	}
@@ -230,6 +232,7 @@ func (r *Reader) resetEvent(e *event.Event, line []byte) {
 func (r *Reader) applyPacks(line []byte, preferredPack string, e *event.Event) Result {
 	if r.Explain {
 		r.trace = Trace{Line: line, Header: r.header}
+		// Have the packs record in the trace how they parse the line.
 		r.packs.Listen(&r.trace.Packs)
 	}
 	result := r.packs.Line(line, &r.header, normalize.Hints{Pack: preferredPack, Zone: r.sender.Zone, Received: r.now},
@@ -273,8 +276,8 @@ func (r *Reader) expandRepeated(line []byte) ([]byte, uint64) {
 			*part = r.withoutRepeat[offset : offset+len(*part)]
 		}
 	}
-	// Line and Body are suffixes of the old line. Each keeps its starting offset in the new line. If it began after the
-	// header, it now begins at the end of the header.
+	// Line (the text after the priority) and Body (the text after the date and host) are suffixes of the old line. Each
+	// keeps its starting offset in the new line. If it began after the header, it begins at the end of the header.
 	h.Line = r.withoutRepeat[min(headerLen, len(line)-len(h.Line)):]
 	h.Body = r.withoutRepeat[min(headerLen, len(line)-len(h.Body)):]
 	h.Message = r.withoutRepeat[headerLen:]

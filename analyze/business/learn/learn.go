@@ -108,8 +108,8 @@ func New() *Learner {
 	}
 }
 
-// System returns the description that is used to read events. Fields that are set on it before the first event become
-// part of the proposal.
+// System returns the description of the business system, by which the Learner extracts acts from events. Fields that
+// are set on it before the first event become part of the proposal.
 func (l *Learner) System() *business.System { return l.system }
 
 // getOrAdd returns the value of key, adding it if needed. If the map is full, it counts a dropped value and returns a
@@ -138,6 +138,7 @@ func (l *Learner) Event(e *event.Event) {
 		return
 	}
 	l.actsBuffer = l.system.Acts(l.actsBuffer[:0], e)
+	// Count a server only if its TCP port was open, or a firewall allowed the connection.
 	if server.IsValid() && business.PortAnswered(e) {
 		getOrAdd(l, l.servers, server).add(day)
 		l.days[day] = true
@@ -149,6 +150,7 @@ func (l *Learner) Event(e *event.Event) {
 	}
 	for i := range l.actsBuffer {
 		a := &l.actsBuffer[i]
+		// An act that the business system refused does not count as normal use.
 		if a.Refused {
 			continue
 		}

@@ -22,8 +22,11 @@ type Report struct {
 	// Losses lists the parts of the file that were not read or not understood.
 	Losses []document.Loss `json:"losses"`
 	Failed bool            `json:"failed,omitempty"` // the scanner did not finish
-	Gaps   []document.Loss `json:"gaps,omitempty"`   // reasons why the report may lack findings; see Complete
-	Table  *table.Summary  `json:"table,omitempty"`
+	// Gaps lists the reasons why the report may lack findings. Unlike other Losses, any of them keeps the report from
+	// proving that a vulnerability is fixed (see Complete).
+	Gaps []document.Loss `json:"gaps,omitempty"`
+	// Table describes a file that is a table, so that the user can map its columns if they are not recognized.
+	Table *table.Summary `json:"table,omitempty"`
 
 	hasUnreadable bool  // an entry could not be read
 	tableErr      error // why the table's columns were not understood; see ReadWith

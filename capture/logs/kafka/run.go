@@ -70,6 +70,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	// With logs.Wait, writing a line blocks while the intake is full.
 	out := in.Open(logs.Wait)
 	for {
+		// Each poll blocks rebalancing of the consumer group until AllowRebalance is called.
 		poll, cancel := context.WithTimeout(ctx, pollTimeout)
 		fetches := client.PollRecords(poll, maxRecordsPerCommit)
 		cancel()
@@ -94,6 +95,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		}
 		for records := fetches.RecordIter(); !records.Done(); {
 			r := records.Next()
+			// The topic counts as the sender, and has no address.
 			from := in.Sender(r.Topic, netip.Addr{})
 			line := r.Value
 			if len(line) > logs.FrameMax {
@@ -108,6 +110,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 				return err
 			}
 		}
+		// Wait until the lines are on disk before committing their offsets to Kafka.
 		if err := out.Commit(ctx); err != nil {
 			return err
 		}

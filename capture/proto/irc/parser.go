@@ -158,8 +158,10 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line)
 		return proto.Continue
 	}
 	t.User = p.nick
+	// A DCC (Direct Client-to-Client) offer invites another client to connect directly, for example to fetch a file.
 	t.DCC = t.parseDCC()
 	c.Begin(t)
+	// Mark this direction as changed, so that it is inspected.
 	t.Touch(dir)
 	if dir == flow.ToClient && t.Command == "670" { // 670 accepts STARTTLS
 		// Have the plain text of both directions inspected, and hand the flow over to the TLS parser.
@@ -188,6 +190,7 @@ func isIgnored(command string, dir flow.Direction) bool {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
+	// Skip to the next line ending, because the start of the current line is missing.
 	p.lines[dir].Lose()
 	return proto.Continue
 }

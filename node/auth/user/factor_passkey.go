@@ -64,6 +64,7 @@ func (svc *Service) challenge(
 		Name:   account.Name,
 		Keys:   map[string][]byte{},
 	}
+	// For a passkey, Secret holds the registered credential with its public key.
 	for _, f := range keys {
 		owner.Keys[f.ID] = f.Secret
 	}

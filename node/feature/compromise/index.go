@@ -17,8 +17,8 @@ import (
 type entry struct {
 	id ID
 	// reported is the record as its own site wrote it. derived is the substitute that this site builds from the alerts
-	// of a site below whose release keeps no records. At least one of the two is set. Both are set for a while after
-	// that site has been upgraded.
+	// of a site below whose software is too old to keep records. At least one of the two is set. Both are set for a
+	// while after that site has been upgraded.
 	reported, derived *record
 	host              *host
 }
@@ -196,7 +196,7 @@ func (ix *index) readDecisions() error {
 		return err
 	}
 	for c := range changed {
-		lists, err := ix.log.Read(c)
+		lists, err := ix.log.Read(c) // one list of acts for each case passed
 		if err != nil {
 			return err
 		}

@@ -74,6 +74,7 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 		Nodes:     []NodeCount{},
 		Partial:   !allAnswered,
 	}
+	// This class counts files: the packet captures that each node keeps as evidence for alerts.
 	for _, n := range nodes {
 		packets.Nodes = append(packets.Nodes, NodeCount{n.Node, n.EvidenceFiles})
 		packets.Count = packets.Count + n.EvidenceFiles

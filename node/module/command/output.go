@@ -44,7 +44,8 @@ func PrintJSON(w io.Writer, v any) error {
 // PrintAll writes items as one JSON object a line, or as a table.
 func PrintAll[T any](f *Flags, items []T, header []string, row func(T) []any) error {
 	if *f.JSON {
-		// Each printed object is one row for the -o formats.
+		// The flag -o converts JSON output to other formats, such as CSV. Declare that the output is a list. The empty
+		// argument means that the printed objects are its rows, rather than containing them in a member.
 		f.Rows("")
 		for _, item := range items {
 			if err := PrintJSON(f.Env.Stdout, item); err != nil {

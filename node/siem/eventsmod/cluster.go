@@ -221,6 +221,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		cfg.Retention[i] = time.Duration(min(max(*n, 1), maxRetentionDays)) * 24 * time.Hour
 	}
 	executable, selfErr := os.Executable()
+	// key is a TLS configuration that trusts only peers with the same key file.
 	key, keyErr := cluster.LoadKey(*keyFile)
 	cfg.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text")
 	if err := errors.Join(err, selfErr, keyErr); err != nil {
@@ -266,6 +267,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	ctx, cancel := context.WithCancel(ctx)
 	watching := task.Group{Stop: cancel}
 	var dirErr error
+	// Stop if the stored files are deleted or replaced. The engines would otherwise keep serving from deleted files.
 	watching.Go(func() {
 		defer cancel()
 		dirErr = watchStorageDirectory(ctx, *dir)

@@ -16,6 +16,8 @@ type Vulnerability struct {
 	Text     string    `json:"text,omitempty" doc:"of the retest"`
 }
 
+// vulnerabilities builds the list from the events that add or retest a vulnerability. An event is one step in the
+// history of a case, and its field What is its kind.
 func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	for _, e := range c.all(VulnerabilityAdded, retested) {
 		// other sites may retest it and see only the masked name, so compare masked names
@@ -63,11 +65,13 @@ type Seal struct {
 
 func shortID(e *event) string { return fmt.Sprintf("%.*s", sealedIDLen, e.id()) }
 
-// sealDigest hashes events without their free texts, which differ between sites because the origin holds them unmasked.
-// The texts are covered by the IDs, which are digests of the events as replicated.
+// sealDigest hashes events without their free texts. These differ between sites, because an event's origin (the site
+// where it was entered) holds them without masking personal data. The texts are covered by the IDs, which are digests
+// of the events as replicated.
 func sealDigest(events []*event) string {
 	var text []byte
 	for _, e := range events {
+		// By is the role that acted, To lists the receivers, and Who is the user who entered the event.
 		text = fmt.Appendf(text, "%q %q %q %d %q %q %q\n", e.id(), e.origin(), e.What, e.At.UnixNano(), e.By, e.To,
 			e.Who.Name)
 	}
@@ -79,7 +83,7 @@ func sealDigest(events []*event) string {
 func (c *caseState) computeSeal() *storedSeal {
 	shared := slices.DeleteFunc(slices.Clone(c.allEvents), func(e *event) bool {
 		isCommitted := e.act.Place != 0 // e.act is the event's entry in the replicated log, and Place is its position
-		isReadable := e.What != ""
+		isReadable := e.What != ""      // an event that could not be decoded, or was voided, has no kind
 		isShared := e.act.Case.Topic == topicShared && e.act.Case.Home == c.Site
 		return !isCommitted || !isReadable || !isShared
 	})

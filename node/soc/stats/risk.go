@@ -11,7 +11,7 @@ import (
 )
 
 // Risk holds the counts of open vulnerabilities and the security posture scores. They describe the time of counting,
-// not the period that the other statistics cover, and do not depend on tickets.
+// not the period that the other statistics cover. A vulnerability counts whether or not it has a ticket to fix it.
 type Risk struct {
 	Total   RiskRow   `json:"total"`
 	Regions []RiskRow `json:"regions"`

@@ -17,7 +17,9 @@ type rankedName struct {
 	rank    uint32
 }
 
-// rankedNames holds the names in the event dictionary and the columns that every row has.
+// rankedNames holds the names in the event dictionary (the field names built into package event), and those of the
+// columns that the store adds to rows. The column part divides the rows into streams that each have few field names.
+// The column words holds hashes of a row's mixed-case words, which case-insensitive searches would otherwise miss.
 type rankedNames struct {
 	byName                                             []rankedName // by event.Name
 	part, words, dataset, sequence, severity, ingested rankedName
@@ -64,7 +66,7 @@ var knownColumns = func() *rankedNames {
 type fieldSpan struct {
 	rank              uint32
 	start, valueStart int
-	noWords           bool // the value is a number, an address or a time, so it contains no mixed-case word to index
+	noWords           bool // the value is a number, an address or a time, so it adds nothing to the column words
 }
 
 // fieldEnd returns the offset at which field i ends.

@@ -23,6 +23,8 @@ import (
 func (s *Store) Serve(ctx context.Context, listener net.Listener, tlsConfig *tls.Config) error {
 	mux := http.NewServeMux()
 	for _, c := range s.clients {
+		// On a storage node, rows do not wait for a block to fill. The engine can therefore flush less often, and still
+		// have them on disk in time.
 		c.proc.diskFlushInterval = storageNodeFlushInterval
 		prefix := "/" + c.class.name
 		handler := cluster.NewServer(&servedEngine{RoundTripper: c.http.Transport, process: c.proc})
@@ -66,11 +68,12 @@ func (e *servedEngine) Status() (cluster.Status, error) {
 	file := filepath.Join(p.dir, "data", "fengsui-id")
 	id, err := os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) {
-		id = []byte(rand.Text()[:26])
+		id = []byte(rand.Text()[:26]) // other nodes accept only IDs of 26 characters
 		err = durable.WriteFile(file, id, 0o600)
 	}
 	size, sizeErr := durable.VolumeSize(p.dir)
 	free, freeErr := durable.FreeSpace(p.dir)
+	// The events of the days before this date were deleted on purpose, and do not count as missing.
 	expiredBefore, expiryErr := readExpiry(p.dir)
 	status := cluster.Status{
 		ID:            string(id),

@@ -180,11 +180,14 @@ func toRuleOverride(key policy.Key, c override.Change) api.RuleOverride {
 		Action:   c.Action,
 		Selector: c.Selector,
 		Value:    c.Value,
-		With:     c.With,
+		With:     c.With, // the replacement, if Value is a pattern to replace in the rules
 		Note:     c.Note,
 	}
 }
 
+// setOutcome copies the effect of an override into its API form. Matched counts the selected rules. Of these, Kept
+// counts the disabled rules that keep running because others need them, and Failed those that stay unchanged because
+// the engine would reject the result. Reason explains the first failure.
 func setOutcome(into *api.RuleOverride, o override.Outcome) {
 	into.Matched = o.Matched
 	into.Kept = o.Kept
@@ -209,6 +212,7 @@ func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 		return list, nil
 	}
 	files, err := e.sigmaFiles(ctx, policy.Key{})
+	// Values holds the values of the placeholders in Sigma rules.
 	set, _ := sigma.Compile(files, sigmarule.Options{Values: e.Values}) // the nodes report refused rules
 	for i, o := range override.ApplySigma(set, l.changes) {
 		if l.changes[i].ForSigma() {

@@ -17,6 +17,7 @@ function closeOnChoice(e: Event) {
 }
 function closeOnEscape(e: Event) {
   if (!open.value) return
+  // Keep this key press from also triggering a shortcut of the page.
   e.preventDefault()
   close()
 }

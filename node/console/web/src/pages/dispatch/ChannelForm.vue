@@ -10,7 +10,7 @@ const { channel } = defineProps<{ channel: Partial<Channel> }>()
 const { t } = useI18n()
 
 const secret: Field = { name: 'secret', type: 'password' }
-/** The root certificates of the gateway, in PEM. */
+/** The root certificates of the gateway, in PEM. The type `long` is a text area. */
 const roots: Field = { name: 'roots', type: 'long' }
 const body: Field = {
   name: 'body',
@@ -34,7 +34,8 @@ const forms: Record<Channel['kind'], [example: string, ...Field[]]> = {
 }
 function smsFields(c: Channel): Field[] {
   const protocol: Field = { name: 'protocol', options: optionsOf('channels.protocol', ['mas']), wide: true }
-  // "mas" is China Mobile's cloud MAS gateway. Any other gateway gets the request template in `body`.
+  // "mas" is China Mobile's cloud MAS gateway, and `sign` is its code for the sender's signature in an SMS. Any other
+  // gateway gets the request template in `body`.
   if (c.protocol === 'mas')
     return [protocol, ...['company', 'sign', 'user'].map((name) => ({ name, required: true })), secret, roots]
   // `expect` is a text that only a successful response contains. It is required only for a new channel, so that a
