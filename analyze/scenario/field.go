@@ -27,7 +27,7 @@ type eventView struct {
 	at      time.Time
 	arrived time.Time // when a log arrived; zero for other events
 	newest  time.Time // time of the newest event with the same key, such as the same address or account
-	redated bool      // at is the time that the log claims, while the event is stored under its arrival time
+	redated bool      // the event is stored under its arrival time, but at is the earlier time written in the log
 	site    *Site
 	model   *dnswatch.Model // recognizes generated domain names
 	census  *beacon.Census  // records which hosts use each server and client fingerprint
@@ -89,8 +89,8 @@ func (f field) appendValue(dst []byte, view *eventView) []byte {
 //
 // "hour" is the hour of the day in Beijing. "place" is the source's location. "target" is the destination address, or
 // else the host or the sender of the log. "domain" is the registered domain. "file" is the last element of a file or
-// URL path. "resolved" is the network of the first address in a DNS answer. "server" is the domain that was
-// called, or else the destination address.
+// URL path. "resolved" is the network of the first address in a DNS answer. "server" is the registered domain that
+// the client contacted, or else the destination address.
 var derivedFields = map[string]func(*eventView) string{
 	"hour":  func(s *eventView) string { return strconv.Itoa(baseline.Hour(s.at)) },
 	"place": (*eventView).place,
@@ -101,6 +101,7 @@ var derivedFields = map[string]func(*eventView) string{
 	"server": (*eventView).calledServer,
 	"file": func(s *eventView) string {
 		path := s.firstText(event.FileName, event.FilePath, event.URLPath)
+		// Copy the name, so that it does not keep the whole path in memory.
 		return strings.Clone(path[strings.LastIndexAny(path, `/\`)+1:])
 	},
 	"resolved": func(s *eventView) string {

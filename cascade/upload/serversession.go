@@ -31,7 +31,7 @@ type serverSession struct {
 	*Server
 	conn             *wire.Conn
 	peer             identity.Peer
-	budget           *budget
+	budget           *budget // the child's limits on proposals and uncommitted bytes, shared by all its sessions
 	class            wire.Class
 	version          uint32
 	queue            chan incoming
@@ -139,7 +139,8 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		ss.stats.waits.Add(1)
 		return refuse(wire.CodeBusy, "%s", reason)
 	}
-	// before is the stream's head before the batch's first record.
+	// before is the stream's head before the batch's first record. The batch's Ingest, which is copied to the offer, is
+	// the time at which the origin's ledger accepted it.
 	before := hashFromWire(b.GetBefore())
 	// A batch that opens a new branch carries the hash of the ends that the child expects this site to have.
 	expectedEndsHash := hashFromWire(b.GetSeen())
@@ -157,6 +158,7 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 			expectedEndsHash)
 		return in
 	}
+	// Receive validates every record of the packed batch, and Seal encrypts the batch for storage.
 	received, err := ss.cfg.Codec.Receive(b.GetPacked())
 	if err != nil {
 		return refuse(wire.CodeMalformed, "%v", err)
@@ -231,7 +233,7 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 	answer := &wire.UploadEnds{Version: ss.version}
 	bytes := int64(0)
 	for _, in := range group {
-		answer.Handled = in.batchNumber
+		answer.Handled = in.batchNumber // the last batch that the reply covers, whether accepted or refused
 		bytes += in.bytes
 		if in.refusal != nil {
 			if in.refusal.GetCode() != wire.CodeBusy {
@@ -291,7 +293,7 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 }
 
 func (ss *serverSession) proposeOffers(ctx context.Context, offers []*journal.Offer) (*journal.Accepted, error) {
-	// The backlog limiter throttles proposals of new records.
+	// Delay the proposal while archiving falls behind, so that the ledger stays small.
 	ss.backlog.Wait(ctx, ss.class)
 	value, err := ss.proposeThrottled(ctx, ledger.Command{
 		Kind: journal.KindAccept,

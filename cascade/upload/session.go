@@ -14,12 +14,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// These constants control how a backlog is sent.
+// These constants control how a backlog is sent. The window is the limit on the bytes that are sent but not yet
+// acknowledged.
 const (
 	pageBytes          = 256 << 10 // read from the journal at once
 	newestFirstWindows = 8         // with a backlog of more than this many windows, the newest records go first
 	newestBytes        = 64 << 10  // how far before the journal's end the newest records start
-	yieldBytes         = 32 << 10  // max bytes in flight while a more urgent class has something to send
+	yieldBytes         = 32 << 10  // max bytes in flight while a more urgent class of records has some to send
 	retryAfter         = time.Minute
 )
 
@@ -41,7 +42,7 @@ const (
 // A hello is a message that announces streams. The parent answers it with its ends, which are the ranges (branches) of
 // each stream that it holds.
 //
-// The window is the limit on the bytes that are sent but not yet acknowledged.
+// A signed head is a chain point that the stream's origin has signed. It is sent once its records have been delivered.
 type session struct {
 	*Client
 	conn   *wire.Conn
@@ -222,7 +223,8 @@ func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 		s.retrySkippedRun(ctx)
 		return s.retryRefused()
 	case <-changed:
-		// The change may have brought a signed head that a stream was waiting for.
+		// A stream waits for a signed head until its origin has signed the last delivered record. The change may have
+		// brought that head.
 		s.resumeHeadChecks()
 		return nil
 	case <-s.wake:

@@ -34,8 +34,10 @@ type nodeStatus struct {
 	Detection struct{ Scenarios int }
 	Pipeline  struct{ Alerts, Shed uint64 }
 	Events    struct {
-		Taken   uint64
-		Shed    map[string]uint64
+		Taken uint64 // events accepted into the journal
+		Shed  map[string]uint64
+		// Refused counts the events that the store rejected, and Missed those lost through disk damage. Starts counts
+		// the starts of the store's engine.
 		Classes []struct{ Stored, Waiting, Refused, Missed, Starts uint64 }
 	}
 }

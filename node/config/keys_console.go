@@ -1,5 +1,7 @@
 package config
 
+// consoleKeys returns the settings for enforcing block lists and for the web console. In the doc texts, the unit is the
+// organisation that runs the node. A check applies only to a value that is given, and to each item of a list.
 func consoleKeys() []key[Config] {
 	return []key[Config]{
 		{
@@ -9,6 +11,8 @@ func consoleKeys() []key[Config] {
 			check: oneOf(EnforceOff, EnforceNftables),
 		},
 		{
+			// This selects the network namespace for the firewall rules: the one in which the process was started, or a
+			// new, empty one.
 			path:  "enforce.namespace",
 			doc:   "host or private",
 			field: func(c *Config) any { return &c.Enforce.Namespace },

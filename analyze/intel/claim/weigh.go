@@ -27,7 +27,7 @@ type WeightedClaim struct {
 const (
 	Active    = "active"    // a hit raises an alert
 	Watched   = "watched"   // a hit is only counted
-	Held      = "held"      // suppressed by a guard against false positives
+	Held      = "held"      // suppressed by a guard against false positives, which is applied after Weigh
 	Dismissed = "dismissed" // considered harmless
 	Expired   = "expired"
 )
@@ -58,6 +58,7 @@ func (s Standing) InForce() bool { return s.State == Active || s.State == Watche
 func Weigh(claims []WeightedClaim, now time.Time) (confidence int, standing Standing) {
 	for i := range claims {
 		current := &claims[i]
+		// Freshness falls with age from 1 to 0.5, and is 0 once the claim has expired or is revoked.
 		current.Weight = int(math.Round(float64(current.Confidence*current.Trust) * current.Freshness(now) / 100))
 	}
 	slices.SortStableFunc(claims, func(a, b WeightedClaim) int { return b.Weight - a.Weight })
@@ -119,7 +120,7 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, standing Stan
 func Join(claims []WeightedClaim) (p Profile) {
 	for i := range claims {
 		current := &claims[i]
-		p.Kind = current.Kind
+		p.Kind = current.Kind // the claims are about one value, so they share its kind
 		p.Name = cmp.Or(p.Name, current.Name)
 		p.Stage = cmp.Or(p.Stage, current.Stage)
 		p.Family = cmp.Or(p.Family, current.Family)
@@ -132,7 +133,7 @@ func Join(claims []WeightedClaim) (p Profile) {
 	}
 	slices.Sort(p.Tags)
 	p.Type = TypeOf(claims)
-	const defaultSeverity = 2
+	const defaultSeverity = 2 // on a scale from 1, the most severe, to 4
 	p.Severity = cmp.Or(p.Severity, defaultSeverity)
 	p.Tags = slices.Compact(p.Tags)
 	return p

@@ -111,7 +111,7 @@ func (r *Reader) addFault(reason, value string) (example string) {
 // reportPhrase records the parts of a phrase (a parsed line or cell) that were not accepted as values.
 func (r *Reader) reportPhrase(itemKind string, p phrase) {
 	// Malformed values could not be parsed. Unsure values are valid, but nothing marks them as hostile. Bystanders are
-	// the values of a victim or a contact.
+	// the values of a victim or a contact. Remarks are the words after the first value.
 	for _, text := range p.malformed {
 		r.skip(itemKind, reasonInvalidValue, text)
 	}
@@ -146,6 +146,7 @@ func marksBeside(text string, p phrase) []sharingMark {
 
 func (r *Reader) applyMarks(o threat.Object, marks []sharingMark) {
 	for _, m := range marks {
+		// Mark adds the STIX marking for the level. It records in losses if it takes other words to mean TLP:RED.
 		o.Mark(m.tlp, m.text, r.losses)
 	}
 }

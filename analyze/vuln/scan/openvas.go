@@ -10,7 +10,7 @@ import (
 )
 
 // openvasXMLLayout gives the path of each field of a finding in a result element. "/" descends, and "|" separates
-// alternatives.
+// alternatives. "threat" is read twice, because it holds either a severity or a status such as "False Positive".
 var openvasXMLLayout = layout{
 	host:       "host|host/hostname",
 	port:       "port",
@@ -30,6 +30,9 @@ var openvasXMLLayout = layout{
 }
 
 // openvasXML reads an XML export of OpenVAS. In the paths, "*" matches any child element.
+//
+// Text returns the first text at a path and marks it as read. Texts that stay unread are later reported as not
+// imported. Peek is like Text but marks nothing, and Prose reads all text at and below a path.
 func openvasXML(r *reader, top *node) {
 	reports := top.All("*|*/report|*/report/report")
 	if !slices.ContainsFunc(reports, func(n *node) bool { return n.Has("results|result|result_count") }) {
@@ -39,6 +42,7 @@ func openvasXML(r *reader, top *node) {
 		// A scan that ran to its end has the status "Done".
 		r.checkFinished(report.Text("scan_run_status"), "Done")
 		results := report.All("results/result|result")
+		// markFailed records that the scan is incomplete, so that the absence of a finding proves nothing.
 		if all, err := strconv.Atoi(report.Peek("result_count/filtered")); err == nil && all > len(results) {
 			r.markFailed(fmt.Sprintf("the report holds %d of %d results; export it with rows=-1", len(results), all))
 		}

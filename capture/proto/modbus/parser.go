@@ -25,7 +25,7 @@ type exchangeKey struct {
 
 // Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	frames       wire.Frames
+	frames       wire.Frames // splits both directions of the stream into messages
 	waiting      map[exchangeKey]*Transaction
 	requestQueue []*Transaction // oldest first; an answered request is removed when it reaches the front
 }
@@ -76,7 +76,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	case firstSize < 0:
 		return proto.No
 	case firstSize == 0 || firstSize > int64(len(b)):
-		// Wait for the rest of an incomplete message only on the Modbus port.
+		// Wait for the rest of an incomplete message only on the Modbus port. Port reports whether either end of the
+		// flow uses the given port.
 		if p.Port(wellKnownPort) {
 			return proto.Maybe
 		}

@@ -77,6 +77,7 @@ type Table struct{}
 // lock prevents two leaders from both adding to an answer.
 func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	var body command
+	// c.Version is the version of the command's format, not of the query.
 	if err := json.Unmarshal(c.Body, &body); err != nil || c.Version > 1 || len(body.ID) != wire.IDBytes {
 		return nil, errors.New("a deferred question that this node cannot read")
 	}

@@ -45,7 +45,8 @@ type catalogueSource struct {
 	// not know that rule. They do not read this field either, so they never see the claims.
 	UnconfirmedClaims []datedClaim `json:"alert_only,omitempty"`
 
-	// A private source is left out of the catalogue.
+	// A private source is left out of the catalogue. Cloud reputation services, which are queried for one value at a
+	// time, always count as private.
 	private bool
 }
 
@@ -161,6 +162,7 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	previousText := "[]"
 	if !draft.First {
 		draft.Replaces = issued.Newest().GetVersion()
+		// Versions[0] is the newest version. Newest returns only its header.
 		previousText, _ = svc.policyText(issued.Versions[0]) // an unreadable catalogue is replaced
 	}
 	// Read the sources only after the issued catalogue. In the opposite order, stale sources could replace a newer

@@ -48,6 +48,7 @@ func (s *Service) Run(ctx context.Context) error {
 	for s.IsNewSite() {
 		_, err := s.issueSwitches(ctx, NameSite, nil)
 		if err == nil {
+			// SetUpNewSite stores the site's other defaults, such as the alerts that it accepts from security devices.
 			err = s.cfg.SetUpNewSite(ctx)
 		}
 		if err == nil {
@@ -135,6 +136,7 @@ func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.
 		}
 	}
 	for _, addedSwitch := range added {
+		// With appends the switch. It needs the detections to find and drop earlier switches that are fully overridden.
 		switches = switches.With(addedSwitch, catalog.Detections())
 	}
 	if len(switches) > builtin.SwitchesMax {

@@ -25,6 +25,7 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 		return api.Invite{}, api.Problemf(api.CodeRefused, "invite at "+t.Parent().GetSite(),
 			"%s is a probe: one node, with nothing below it", t.Site)
 	}
+	// Approved means that the request to enrol is granted automatically, without an operator's decision.
 	inv := register.Invitation{
 		Purpose:  wire.PurposeNode,
 		Site:     t.Site,

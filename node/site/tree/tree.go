@@ -34,6 +34,7 @@ import (
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
 	sealer := t.Cred.Sealer
+	// The authority issues certificates, and gives a new node the secrets that the site's nodes share.
 	authority := enrol.Authority{Credentials: t.Cred, NodeKeys: t.mesh.NodeKeys, Clock: t.Clock}
 	var err error
 	t.Register, err = register.NewServer(register.ServerConfig{
@@ -49,7 +50,7 @@ func (t *Tree) openServers() error {
 		ClockTrusted: t.Clock.Trusted,
 		Root:         func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() },
 		Nodes:        t.mesh.Addrs,
-		// Leads reports whether this node is the leader.
+		// Leads reports whether this node is the leader, and Alive whether another node of the site is up.
 		Leads:   t.Cluster.IsLeader,
 		Alive:   t.mesh.Alive,
 		Logger:  log,
@@ -113,6 +114,7 @@ func (t *Tree) openServers() error {
 	if err != nil {
 		return err
 	}
+	// t.Up is the connection to the parent. Its openRenew opens a stream for renewing the site's certificate.
 	t.Keys = keyrotation.New(keyrotation.Config{
 		Credentials:   t.Cred,
 		Register:      t.Register,
@@ -144,7 +146,8 @@ func (t *Tree) openServers() error {
 	t.Serve(link.KindRenew, t.Register.ServeRenew)
 	t.Serve(link.KindUpload, t.upload.Serve)
 	t.Serve(link.KindIssue, func(ctx context.Context, c net.Conn, p identity.Peer) error {
-		ctx, cancel := t.Lineage.Bind(ctx) // a new topology may change which policies apply to the child
+		// Bind cancels the context when the topology is replaced, which may change the policies for the child.
+		ctx, cancel := t.Lineage.Bind(ctx)
 		defer cancel()
 		return t.issue.Serve(ctx, c, p)
 	})

@@ -27,7 +27,7 @@ const signatureProbe = math.MaxUint64
 // time that lies too far in the future with the time of arrival, and keeps the original in e.signedAt. The later of the
 // two times is therefore the one that the origin signed.
 func (e entry) digest() [32]byte {
-	key := e.bytes()
+	key := e.bytes() // only the item's key: its collection, origin and name
 	return gmcrypto.SM3(encodeUint64(uint64(len(key))), key, encodeUint64(uint64(max(e.at, e.signedAt))),
 		[]byte{boolByte(e.replicateUp)}, e.compressed)
 }
@@ -80,6 +80,7 @@ func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte,
 	var accepted []entry
 	for i, e := range list {
 		if !items[i].Refused {
+			// Receive has set Proof to the proof to store, which may be none. The signed time is stored with it.
 			e.proof = items[i].Proof
 			e.signedAt = max(e.at, e.signedAt)
 			accepted = append(accepted, e)

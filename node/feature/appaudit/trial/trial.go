@@ -35,7 +35,7 @@ func Try(
 	if err != nil {
 		return result, err
 	}
-	var memory business.Memory
+	var memory business.Memory // the detector's state about accounts and addresses, and its statistics
 	// NewJudge returns an evaluator, which examines events and passes each alert to the callback.
 	evaluator := business.NewDetector(systems, site, &memory).NewJudge(func(a *alert.Alert) {
 		if len(result.Findings) < findingsMax {
@@ -91,6 +91,8 @@ type Proposal struct {
 // Learn proposes a description from logs and captures.
 func Learn(ctx context.Context, name string, paths []string, columns Columns) (p Proposal, err error) {
 	learner := learn.New()
+	// System is the blank description with which the learner reads events. newPlayer adds the columns to it, so that
+	// they become part of the proposal.
 	replay, err := newPlayer([]*business.System{learner.System()}, columns)
 	if err == nil {
 		err = replay.play(ctx, paths, learner.Event)

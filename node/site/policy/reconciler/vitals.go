@@ -47,8 +47,8 @@ type versionStart struct {
 	baseline *wire.Usual // the rates before the latest roll-out
 }
 
-// recordVersionChange records the counters if the policy's version in force has changed. last is this node's previous
-// report on the policy.
+// recordVersionChange records the counters if the policy's version in force has changed. o is the result of applying
+// the policy on this node, and last is this node's previous report on the policy.
 //
 // If the version is part of a roll-out, a staged release to the sites, the result is the baseline: the rates from
 // before the roll-out. Otherwise it is nil. The baseline is stored with the report, so it survives a restart.

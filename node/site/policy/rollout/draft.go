@@ -142,6 +142,8 @@ func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 // buildTerms validates the requested terms and converts them to their signed form. labels maps each label to the sites
 // that have it.
 func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[string][]string) (*wire.Terms, error) {
+	// A site cannot stay on an older version of a mandatory policy. A default policy gives way to a policy of the same
+	// kind and name whose issuer is closer to the site.
 	t := &wire.Terms{Labels: terms.Labels, Mandatory: terms.Binding == "mandatory", Default: terms.Binding == "default"}
 	for _, name := range terms.Tiers {
 		if !slices.Contains(tiers(), name) {
@@ -246,7 +248,8 @@ func (svc *Service) planWaves(
 	if w := time.Duration(plan.Watch); w < time.Second || w > maxObservationPeriod {
 		return nil, badRequestf("a wave is watched for %s: want 1s to %s", w, maxObservationPeriod)
 	}
-	// The limits are thresholds for the measurements that are taken while a wave is observed.
+	// The limits are thresholds for the measurements that are taken while a wave is observed. "refused" counts the
+	// sites that refused the version, and "ailing" those with a node that has started failing.
 	for measure, limit := range r.Limits {
 		if _, known := plan.Limits[measure]; !known || limit < 0 {
 			return nil, badRequestf("limit %.20q=%v: want alerts, drops, cpu, refused or ailing, and 0 or more",

@@ -1,4 +1,5 @@
-// Package dispatchmod keeps the directory of units, persons and assets and the duty roster, and notifies people.
+// Package dispatchmod keeps the directory of units, persons and assets and the duty roster, and notifies people. A
+// unit is a monitored organisation.
 package dispatchmod
 
 import (
@@ -78,11 +79,14 @@ func (m *Module) open(h *module.Host) error {
 		Accounts:      func() ([]user.Account, error) { return m.Users.Accounts() },
 		GroupNetworks: func() (map[string][]netip.Prefix, error) { return m.Users.GroupNetworks() },
 		Alerts:        m.Hooks.Alerts,
-		// AlarmCount grows with every high or critical alert.
+		// AlarmCount grows with every high or critical alert. SetAddresses passes the addresses of the directory's
+		// assets on to the enrichment of events.
 		AlarmCount:   m.records.Reader.AlarmSequence,
 		SetAddresses: m.enrich.Assets.Set,
 		// Parent returns the code of the parent site, or "" at the top site.
 		Parent: func() string { return m.Parent().GetSite() },
+		// Answers returns the masking rules for query results. The name is masked as if it were the value of the event
+		// field DestinationOwner.
 		MaskOwnerName: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},

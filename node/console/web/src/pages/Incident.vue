@@ -79,6 +79,7 @@ const primaryAction = computed((): { offer: Schemas['CaseOffer']; about?: string
   return urgentDeadlineAction() ?? approvalAction() ?? closingAction()
 })
 
+/** `family` is the parent of the incident's `class`. Both are bilingual phrases (terms) of the emergency plan. */
 const crumbs = (v: CaseView) => [
   { text: t('class.incident'), to: '/incidents' },
   {
@@ -174,6 +175,7 @@ useKeys([
         <ApprovalChains :view />
         <WorkingGroup :view />
         <Vulnerabilities v-if="isStaff()" :view />
+        <!-- `seal` compares this site's copy of a closed case with that of the site that closed it. -->
         <SealStatus v-if="view.seal" :seal="view.seal" />
         <Files :view :title="t('cases.file.evidence')" />
         <ContentSection :title="t('cases.overview')">

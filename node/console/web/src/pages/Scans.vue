@@ -25,7 +25,7 @@ import { dayOf, formatList, optionsOf } from './dispatch/dispatch'
  * `Permit`.
  *
  * A round is one run of a scan. It has tried `passed` of `total` addresses. `answered` of them replied, and `new` were
- * unknown machines.
+ * unknown machines. `why` explains its state, for example with the error of a failed round.
  */
 type Scan = Schemas['InventoryScan']
 type Permit = Schemas['Permit']
@@ -56,6 +56,7 @@ const permitFields = (): Field[] => [
   { name: 'granted_by', required: true },
   { name: 'targets', type: 'list', required: true, wide: true, example: '10.106.0.0/16, *.example.gov.cn' },
   { name: 'exclude', type: 'list', wide: true },
+  // The purposes are discovering machines, checking for vulnerabilities, and inspecting databases and file shares.
   { name: 'purposes', type: 'several', options: optionsOf('permits.purpose', ['inventory', 'weaknesses', 'data']) },
   { name: 'until', type: 'date', required: true },
   { name: 'hours', example: '22:00-06:00' },

@@ -20,7 +20,8 @@ import { toBeijingTime, formatTime, formatCount } from '../../words/format'
  * `gaps` are the facts that could not be determined. `acts` counts operations, and `rows` counts the data rows read.
  * `program` marks a session of a program rather than a person. An `inferred` session or step is linked to the
  * trace only by its time and row count. Of a machine, `leased` is the time of its DHCP lease, and `agent` is its HTTP
- * user agent.
+ * user agent. Of a step, `table` means that its resource is a database table, and `store` names the event store that
+ * holds its event.
  */
 const { traceQuery, days } = defineProps<{ traceQuery: TraceQuery; days: number }>()
 defineEmits<{ close: [] }>()

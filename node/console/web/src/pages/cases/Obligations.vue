@@ -13,13 +13,18 @@ import { formatMinute } from '../../words/time'
  *
  * The API calls an obligation with its deadline a clock. Its terse fields:
  * - `offer`, `extend`: the actions that fulfil it and that extend it. An offer is an action that the node allows.
+ *   An offer may carry a refusal. `isBlocked` reports whether it has one that cannot be resolved in the action's form.
  * - `may`: it is a right, not a duty.
  * - `past`: it was restarted, or the case has ended.
+ * - `received`: when it arrived at the receiver's site.
  * - `unproven`: it was sent, but there is no receipt yet.
+ * - `receipts`: for a report to monitored organisations or outside parties, one entry for each receiver (`to`).
  * - `provisional`: the due day may still change, because the holidays of its year are not known yet.
  * - `again`: when the next progress report is due.
  * - `within`, `after`: the time limit, and the event from which it counts.
  * - `clause`: the clause of the emergency plan that imposes it.
+ *
+ * A term is a phrase of that plan in Chinese (`zh`) and English (`en`). `formatTerm` gives it in the user's language.
  */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()

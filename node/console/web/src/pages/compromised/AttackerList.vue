@@ -31,7 +31,10 @@ const { data, rawError, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/compromised/attackers', { ...o, params: { query: query() } })),
   { every: 15_000, watch: query },
 )
-/** The actions that block an attacker. `OrderDialog` asks the user to confirm them. */
+/**
+ * The actions that block an attacker. `OrderDialog` asks the user to confirm them. `blockEverywhere` blocks an address
+ * at each site in the selected scope that has seen it.
+ */
 const orders = useOrders(reload)
 /** The number of attackers for each kind of location, such as abroad or in this province. */
 const origins = computed(() =>
@@ -54,6 +57,7 @@ const columns = computed(() => [
     :text="t('compromised.attackers.answer', { n: formatCount(data.total), blocked: formatCount(data.blocked) })"
   >
     {{ joinParts(...origins) }}
+    <!-- `partial` is a time. Attackers from before it may be missing from the list. -->
     <span v-if="data.partial" class="warn">{{ t('alerts.partial', { at: formatTime(data.partial) }) }}</span>
     <OfflineNotice />
   </PageSummary>

@@ -88,6 +88,7 @@ const attach = (number: string) =>
 .incident {
   max-width: min(400px, 70vw);
 }
+/* This is the root element of `ErrorMessage`. It gets a line of its own. */
 .trouble {
   flex-basis: 100%;
 }
