@@ -190,6 +190,7 @@ func (ev *evaluator) matchByLog(e *event.Event) {
 // citizens' records and session keys.
 func (ev *evaluator) raise(a *alert.Alert, e *event.Event, source netip.Addr) {
 	a.Src, a.Dst = netip.AddrPortFrom(source, 0), ServerOf(e)
+	// Sequence is the number of the stored event on this node, or 0 if it has none yet.
 	if e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}
 	}

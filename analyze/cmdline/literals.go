@@ -226,6 +226,7 @@ func (p *parser) parseOperand() (value, bool) {
 	case p.accept("[string]"):
 		return p.parseOperand()
 	case p.accept("$env:"):
+		// defaultVariables holds the environment variables that have the same value on nearly every Windows host.
 		return p.parseVariable(defaultVariables)
 	case p.accept("$"):
 		return p.parseVariable(automaticVariables)

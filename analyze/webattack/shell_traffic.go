@@ -39,6 +39,7 @@ func (in *inspector) inspectForShell(p *packet.Packet, f *flow.Flow, t *http.Tra
 	if !isOpaque {
 		return
 	}
+	// via holds the evidence of proxies between client and server, such as X-Forwarded-For addresses.
 	via := relay.ViaOf(f, t)
 	x.at = p.Time
 	x.endpoint = tracker.pathKey(f.Server, requestPath(&t.Request)) + tracker.hash(unsafeString(t.Request.Host))
@@ -132,6 +133,7 @@ func beginsEncoded(body string) bool {
 	const sniffBytes = 48
 	start := firstBytes(body, sniffBytes)
 	if strings.HasPrefix(start, "<") {
+		// Markup counts only if its first element has a hexadecimal name, as in <5d41402a>.
 		return isInTagElement(start)
 	}
 	// The only punctuation allowed is that of Base64.
@@ -189,6 +191,7 @@ func (t *shellTracker) comesFromPage(f *flow.Flow, r *http.Request) bool {
 
 // newAlert builds the alert for a web shell. The caller adds where it was seen.
 func (r *shellReport) newAlert(at time.Time, request string) *alert.Alert {
+	// shellTraffic holds the rule ID, title and default level of this detection. "foothold" below is the attack stage.
 	level, outcome := shellTraffic.level, alert.OutcomeAttempt
 	if r.certainty == certainShell {
 		level, outcome = alert.Critical, alert.OutcomeSucceeded

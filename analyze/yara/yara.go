@@ -127,7 +127,7 @@ func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, scanned *fil
 		ID:           alert.NewID(p.Time),
 		Time:         p.Time,
 		Detector:     alert.YARA,
-		GID:          1,
+		GID:          1, // the default generator ID in Suricata's alert format
 		Msg:          msg,
 		Class:        "Malicious File",
 		Severity:     severity,

@@ -65,6 +65,7 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 		// is none.
 		b := session.Ready(dir)
 		if len(b) > fs.examinedBytes[dir] {
+			// The client's stream may begin with a PROXY protocol header. Remove it to detect the protocol after it.
 			if dir == flow.ToServer && session.Position(dir) == 0 && pi.consumeProxyHeader(f, b) {
 				fs.examinedBytes[dir] = 0
 				continue
@@ -136,7 +137,7 @@ func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []b
 		if !f.NoPayload {
 			// Stop inspecting the payload, but flush the buffered bytes so that they are still inspected once.
 			f.NoPayload = true
-			f.NoPayloadAt = pi.packetNumber
+			f.NoPayloadAt = pi.packetNumber // NoPayload applies only to the packets after this one
 			fs.inspectStreamNow = [2]bool{true, true}
 		}
 	}
@@ -208,6 +209,7 @@ func (pi *Pipeline) skipGaps(p *packet.Packet, f *flow.Flow, fs *flowState, dir 
 // need a packet that travels in the direction of those bytes. If p travels the other way, a pseudo packet (a synthetic
 // one with the flow's addresses) is used instead.
 func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+	// Pending counts the bytes that have not yet been delivered for inspection of the raw stream.
 	if len(pi.inspectors) == 0 || f.TCP.Pending(dir) == 0 {
 		return
 	}
@@ -297,6 +299,7 @@ func (pi *Pipeline) setDetectedProtocol(
 	f.AppDone[dir] = true
 	pi.recordDetectionAnomalies(f, fs, dir, protocol)
 	removeDepthLimit(f, protocol)
+	// If rules inspect this protocol's frames, give the flow a framer, which divides its bytes into frames.
 	pi.attachFramer(f, fs)
 	// Some protocols are only detected, and have no parser.
 	if protocol.New == nil {

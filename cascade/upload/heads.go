@@ -191,8 +191,8 @@ func (s *session) handleGrant(stream *streamState, statement *wire.Statement) er
 }
 
 // handleReceipt verifies the parent's receipt for a stream up to a head, and queues it for storage. It refuses a
-// receipt whose head is not in this site's copy of the chain. A head that could be looked up only in the archive is
-// accepted without that check.
+// receipt whose head is not in this site's copy of the chain. A head that could be looked up only in the archive, the
+// segment files that hold older records, is accepted without that check.
 func (s *session) handleReceipt(statement *wire.Statement) error {
 	receipt, err := s.verifyStatement(statement, journal.StatementReceipt)
 	if err != nil {

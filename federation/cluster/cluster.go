@@ -18,7 +18,7 @@ type Cluster struct {
 	cfg     Config
 	log     *logAdapter
 	storage *storage
-	streams *trackedLayer
+	streams *trackedLayer // raft's connections to other nodes, tracked so that stopping can abort them
 	// commitNotices informs followers of a commit at once, so that they need not wait for the next log entry to learn
 	// of it.
 	commitNotices commitNotifier
@@ -239,6 +239,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, netTransport *raft.NetworkTransport
 			}
 		}()
 		stateMachine := notifyingFSM{raftFSM: raftFSM{FSM: c.cfg.FSM, dir: c.cfg.Dir}, notices: &c.commitNotices}
+		// failFastTransport works around a deadlock in raft's replication pipeline after a failed response.
 		transport := failFastTransport{NetworkTransport: netTransport, notices: &c.commitNotices}
 		// raft reads and writes its log through s.cache, which wraps s.logs. s.logs is also its store for the term and
 		// the vote.

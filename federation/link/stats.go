@@ -13,11 +13,11 @@ type failReason int
 const (
 	reasonUnreachable failReason = iota
 	reasonTimeout
-	reasonUntrusted
-	reasonRefused
+	reasonUntrusted // this node does not trust the peer
+	reasonRefused   // the peer does not trust this node
 	reasonMalformed
 	reasonBusy
-	reasonSelf
+	reasonSelf      // this node has dialled itself
 	reasonAbandoned // the dialling side gave up, having found another connection
 	reasonCount
 )

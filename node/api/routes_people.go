@@ -104,6 +104,9 @@ func accountProblem(err error) error {
 
 // loginRoutes registers the routes for logging in and out. A login with a password that also needs a second factor
 // returns a ticket, with which the client continues the login.
+//
+// An operation with OwnAccount concerns the caller's own account, and is refused for API tokens and on the local
+// socket. AllowLocked admits a session that is locked, for example after inactivity.
 func loginRoutes(r *Router) {
 	passkeyRoutes(r)
 	certificateRoutes(r)
@@ -178,7 +181,7 @@ func loginRoutes(r *Router) {
 }
 
 // nextLoginStep tells the client how to continue. Next is "in" if the login is complete. It is "code" if a second
-// factor is needed, which the client must send together with Ticket.
+// factor is needed, which the client must send together with Ticket. Kinds lists the account's kinds of second factor.
 func nextLoginStep(result user.LoginResult) LoginStep {
 	if result.Token != "" {
 		return LoginStep{Next: "in", Name: result.FullName}
@@ -194,7 +197,7 @@ func nextLoginStep(result user.LoginResult) LoginStep {
 }
 
 // selfRoutes registers the routes with which users manage their own sessions, second factors and API tokens. To "wake"
-// a session is to unlock it.
+// a session is to unlock it. NeedsSetupDone requires an account with a self-chosen password and a second factor.
 func selfRoutes(r *Router) {
 	lockAndRecoveryRoutes(r)
 	const tag = "me"
@@ -303,6 +306,7 @@ func selfRoutes(r *Router) {
 		list, err := users.Tokens(CallerOf(ctx).Session.Account.Number)
 		out := []TokenInfo{}
 		for _, x := range list {
+			// A token is stored as a session. Its Factors field shows whether it is a client certificate.
 			out = append(out, TokenInfo{
 				ID:          x.ID,
 				Name:        x.TokenName,
@@ -350,7 +354,7 @@ func selfRoutes(r *Router) {
 //
 // In the account, Seen and From are the time and address of the last login, and Recovery counts the unused recovery
 // codes. Fresh means that the user must still choose a password. ByLink is set if such a user has logged in with a
-// single-use link.
+// single-use link. Source names the account's external authenticator, and is "" for a local password.
 func (ro *Router) me(session *user.Session) Me {
 	a, rules := &session.Account, ro.Core.Users.Rules()
 	out := Me{

@@ -98,6 +98,7 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 		}
 		for _, v := range resources.mergeVPCs(tenants[id]) {
 			z := zone.Zone{Name: id + "/" + v.ID, Kind: zone.InVPC, Anywhere: anywhere[v.ID]}
+			// Management marks the VPC from which the cloud is administered.
 			if v.Management {
 				z.Kind = zone.Management
 			}
@@ -145,6 +146,7 @@ func (svc *Service) updateZones() error {
 		slices.ContainsFunc(svc.cfg.Zones.BaseZones(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
 	switch {
 	case hasVPCs && !svc.countingTraffic:
+		// A Tap is a detector that only observes events and raises no alerts.
 		svc.cfg.SetDetector(engine.Tap(svc.trafficMeter.countFlow))
 	case !hasVPCs && svc.countingTraffic:
 		svc.cfg.SetDetector(nil)

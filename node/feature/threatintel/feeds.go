@@ -88,6 +88,7 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, doc sourceDoc, partsLo
 		return err
 	}
 	a := &alert.Alert{
+		// Collection marks an alert about a source of data rather than about an attack.
 		Detector: alert.Collection,
 		Rule:     "intel-source-silent",
 		Class:    "Intelligence source silent",

@@ -140,6 +140,7 @@ func (svc *Service) Import(ctx context.Context, request Import) (Update, error) 
 		return Update{}, docstore.Invalidf("%s is a source of the kind %s: choose another name", doc.Name, doc.Kind)
 	}
 	if request.Share {
+		// Sharing is refused if, among other reasons, the file has too many claims.
 		if err := doc.markShared(len(content.claims)); err != nil {
 			return Update{}, err
 		}
@@ -213,6 +214,7 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 		err = fmt.Errorf("%w: this node does not have all of %s (%s); wait, or replace it whole", docstore.ErrChanged,
 			doc.Name, w.old.loadError)
 	}
+	// Raise an alert if warning lists have held back most of the delivery.
 	w.alertIfSuppressed(doc.Name)
 	u := w.update
 	u.Losses = d.losses.List()
@@ -220,8 +222,10 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 		return u, err
 	}
 	if !sameParts(doc.Parts, w.newParts) {
+		// PreviousParts lets a user undo this update.
 		doc.Parts, doc.PreviousParts = w.newParts, doc.Parts
 	}
+	// The source keeps a shortened result, without the invalid rows (Faults) and the description of the table.
 	storedResult := u
 	storedResult.Faults = nil
 	storedResult.Table = nil
@@ -235,7 +239,8 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 }
 
 // writer writes the next parts of one source. Through the embedded reader, it has the current view (an in-memory
-// snapshot of all sources) and can read stored claims. newParts is the source's list of parts after the update.
+// snapshot of all sources) and can read stored claims. The reader sets w.err if it cannot read a part. newParts is the
+// source's list of parts after the update.
 type writer struct {
 	*valueReader
 	*delivery
@@ -263,6 +268,7 @@ func (w *writer) writeList(name string) error {
 	if err := g.Read(name, bytes.NewReader(w.warningList)); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
+	// Refuse a list that is too broad, or that covers more than half of any source's indicators.
 	if err := w.checkWarningList(&g); err != nil {
 		return err
 	}
@@ -361,6 +367,8 @@ func (w *writer) filterClaims() map[string]*claim.Claim {
 	accepted := make(map[string]*claim.Claim, len(w.claims))
 	for i := range w.claims {
 		c := &w.claims[i]
+		// feedGuard includes the warning lists. A revocation, or a claim that a value is harmless (Benign), always
+		// passes.
 		if reason := cmp.Or(guardReason(own, c),
 			guardReason(&w.feedGuard, c)); reason != "" && !c.Benign && !c.Revoked {
 			w.losses.Add(c.Kind, "held back: "+reason, c.Value)
@@ -378,6 +386,7 @@ func (w *writer) filterClaims() map[string]*claim.Claim {
 			accepted[c.Key()] = c
 		}
 	}
+	// Limit the address space that the source's networks cover together, and drop patterns that ordinary events match.
 	w.dropExcessNetworks(accepted)
 	w.dropBroadPatterns(accepted)
 	return accepted
@@ -469,6 +478,7 @@ func (w *writer) compact() error {
 	beforeFirstClaim := w.old.Parts[keptParts].Added.Add(-time.Microsecond)
 	err := w.eachClaimSince(w.sourceIndex, beforeFirstClaim,
 		func(stored datedClaim) bool {
+			// A partial merge keeps revoked and expired claims, because they may supersede claims in the kept parts.
 			if !rewriteAll || w.effectiveConfidence(stored.Claim) > 0 {
 				live = append(live, stored.Claim)
 			}
@@ -486,14 +496,14 @@ func (w *writer) compact() error {
 func (w *writer) writeParts(claims []claim.Claim) error {
 	for len(claims) > 0 {
 		body, taken := index.Pack(claims)
-		t, err := index.Load(w.svc.seed, body)
+		t, err := index.Load(w.svc.seed, body) // all hash tables of the index share this seed
 		if err != nil {
 			return err
 		}
 		w.freeBytes -= t.Bytes
 		if w.freeBytes < 0 || len(w.newParts) == partsMax {
 			if w.freeBytes < 0 {
-				w.svc.overLimit.Add(1)
+				w.svc.overLimit.Add(1) // counts the updates that exceeded the memory limit
 			}
 			return w.svc.storeFullError()
 		}

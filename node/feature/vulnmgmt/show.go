@@ -33,6 +33,7 @@ type Detail struct {
 func (svc *Service) find(id string) (Row, error) {
 	// The scope "CODE!" is this site alone, and "" is all sites.
 	for _, scope := range []string{svc.cfg.Site.String() + "!", ""} {
+		// A ranking is a snapshot of the hosts in a scope, with their vulnerabilities.
 		ranking, err := svc.Ranking(scope)
 		if err != nil {
 			return Row{}, err
@@ -139,7 +140,7 @@ func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 			row.Tools,
 			statesZH[row.State],
 			row.Ticket,
-			row.First.In(duty.Zone).Format(time.DateOnly),
+			row.First.In(duty.Zone).Format(time.DateOnly), // duty.Zone is Beijing time
 		})
 	}
 	return t, err

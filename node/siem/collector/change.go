@@ -77,6 +77,7 @@ func (c *Collector) setRunning(state *runState) {
 
 func (c *Collector) startLocked(in *input) {
 	state := c.running
+	// Housekeeping flushes batches that are not filling up, and checks for senders that have gone silent.
 	if !state.housekeepingStarted { // started lazily, so that a node without inputs does not wake ten times a second
 		state.housekeepingStarted = true
 		state.tasks.Go(func() { c.runHousekeeping(state.ctx) })
@@ -110,6 +111,7 @@ func (c *Collector) Add(ctx context.Context, config Input) error {
 		return nil
 	}
 	wait := failureGracePeriod
+	// in.Run is the implementation that receives or fetches the logs.
 	listensOnPort := slices.ContainsFunc(in.Run.Settings(), func(s logs.Setting) bool { return s.Name == "listen" })
 	if listensOnPort {
 		wait = openTimeout

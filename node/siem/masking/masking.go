@@ -129,8 +129,10 @@ func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rul
 // personal data through its alerts.
 func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	masker := privacy.NewMasker(s.Answers())
+	// Start collects the event's sensitive values, so that the masker can find them in the texts below.
 	masker.Start(e)
 	const noField = 0 // the text is not the value of an event field
+	// Line is the text of the last event behind the alert. Entity is the alert's subject, such as "user:root".
 	a.Line = string(masker.Text(nil, event.EventOriginal, []byte(a.Line)))
 	a.Entity = string(masker.Text(nil, noField, []byte(a.Entity)))
 	// These labels explain, in English and in Chinese, why the alert was raised, and may quote event data.
@@ -145,8 +147,9 @@ func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 // removeMaskedNames removes an alert's host and account labels if masking would change them. The labels are removed
 // instead of masked, because masked names would make different hosts or accounts look like one.
 //
-// A label is not spelled as in the event, so the masker would not recognize its text. The host and the account are
-// therefore derived again from a masked copy of the event, and compared with those of the original.
+// A label holds a normalized name, such as a host name in lower case without its domain, so the masker would not
+// recognize its text. The host and the account are therefore derived again from a masked copy of the event, and
+// compared with those of the original.
 func removeMaskedNames(a *alert.Alert, e *event.Event, masker *privacy.Masker) {
 	if a.Metadata[alert.LabelHost] == nil && a.Metadata[alert.LabelAccount] == nil {
 		return

@@ -12,7 +12,8 @@ import (
 )
 
 // hopsOfGroups returns one attack step (Hop) for each alert group, the earliest first. It also returns the site that
-// groups[0] came from. It fails if a group is outside the subtree of the site root.
+// groups[0] came from. It fails if a group is outside the subtree of the site root. An alert group combines the similar
+// alerts of one site and one day.
 func (e *Engine) hopsOfGroups(
 	ctx context.Context, root identity.Site, groups []string,
 ) (hops []Hop, firstSite identity.Site, err error) {
@@ -83,7 +84,7 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
 	err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
-			r := entry.row
+			r := entry.row // the case's row in lists; nil if this site does not show the case
 			isOwnOpenIncident := r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero()
 			if isOwnOpenIncident && len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
 				numbers = append(numbers, entry.number)

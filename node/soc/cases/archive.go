@@ -14,8 +14,8 @@ import (
 	"fengsui/node/soc/cases/archive"
 )
 
-// archiveAfter is how long a closed case stays in the ledger. During that time a neighbouring site that was restored
-// from a backup can still get the case back.
+// archiveAfter is how long a closed case stays in the ledger, the site's replicated state. During that time a
+// neighbouring site (the parent or a child) that was restored from a backup can still get the case back.
 const archiveAfter = 7 * 24 * time.Hour
 
 // archivedEvent is an event in the archive. While a case is in the ledger, each of its events is stored as an act, an
@@ -149,8 +149,8 @@ func (e *Engine) archiveCase(
 	return append(releasable, claimActs[0]...), err
 }
 
-// archiveItem encodes the case for the vault. If this site displays the case, the item also gets a list row and search
-// tags, so that it appears in lists.
+// archiveItem encodes the case for the vault. If this site shows the case, the item also gets a list row and search
+// tags, so that it appears in lists. A site shows its own cases, those that it has relayed and those addressed to it.
 func (c *caseState) archiveItem() (item archive.Item, err error) {
 	var stored []archivedEvent
 	for _, e := range c.allEvents {
@@ -171,6 +171,7 @@ func (c *caseState) archiveItem() (item archive.Item, err error) {
 	row := c.row(c.allDeadlines())
 	item.Order = row.sortKey()
 	item.Tags = row.tags()
+	// An archived case is closed, so its row shows no pending deadline.
 	row.NextDeadline = nil
 	item.Summary, err = json.Marshal(row)
 	return item, err

@@ -39,8 +39,8 @@ const (
 // file is the store's open database file. totals holds the estimated size of its rows, separately for this site and for
 // the sites below.
 type file struct {
-	db *guardedDB
-	id [16]byte // random; a peer's cursor is valid only for the same file ID
+	db *guardedDB // replaces the file with an empty one if it turns out to be damaged
+	id [16]byte   // random; a peer's cursor is valid only for the same file ID
 
 	totals totals
 }
@@ -275,7 +275,7 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			// The row must fit three limits: the child site's quota, the limits of the quota counters that the row is
 			// charged to, and the configured size of the store.
 			if !fitsChildQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
-				s.refuse(e.itemKey, "has no more room")
+				s.refuse(e.itemKey, "has no more room") // counts the refusal and keeps its reason
 				refused++
 				continue
 			}

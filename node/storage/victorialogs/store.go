@@ -52,7 +52,7 @@ type Config struct {
 	Nodes   func() []string
 	KeyFile string // TLS key for the storage nodes
 	// SenderSuffix is appended to Node, so that storage nodes can tell apart two stores of one node, such as the main
-	// store and its mirror.
+	// store and its mirror (a second full copy of the events).
 	SenderSuffix string
 	// MinFree is the free disk space in bytes below which the engine accepts no more rows; 0 = 1 GiB.
 	MinFree int64

@@ -53,6 +53,7 @@ func websiteRoutes(router *api.Router, watcher *website.Watcher) {
 		})
 	handleWithWatcher(router, watcher, Website,
 		func(_ context.Context, w *website.Watcher, in *WebsiteInput) (website.Row, error) {
+			// Owner is the site, in the tree of monitoring sites, that registered the website.
 			return w.Website(website.Key{Owner: identity.Site(in.Owner), ID: in.ID})
 		})
 	handleWithWatcher(router, watcher, WebsiteEvidence,

@@ -15,9 +15,9 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// These are the values of Query.Ask. AskVitals requests the node's rates under the current version of a policy, with
-// its usual rates for comparison. AskRunning requests the policies in force on the node. AskCheck asks whether the node
-// would accept a draft, which is a policy that has not been issued yet.
+// These are the values of Query.Ask. AskVitals requests the node's alert rate, packet loss and CPU use under the
+// current version of a policy, with the earlier values for comparison. AskRunning requests the policies in force on the
+// node. AskCheck asks whether the node would accept a draft, which is a policy that has not been issued yet.
 const (
 	AskVitals  = "vitals"
 	AskRunning = "runs"
@@ -98,6 +98,7 @@ func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r
 	case AskCheck:
 		r.Check, err = mgr.check(ctx, key, q)
 	case AskRepair:
+		// Mark all policies to be applied again even if they are unchanged, and wake the loops that apply them.
 		mgr.cfg.Applier.Invalidate()
 		mgr.repairRequests.signalAll()
 	default:

@@ -28,10 +28,12 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// archiveIndexFile is the index of archived cases. It can be rebuilt from the ledger and needs no backup.
+// archiveIndexFile is the index of archived cases. It needs no backup, because it can be rebuilt from the journal, the
+// site's log of records, in which those cases are stored.
 const archiveIndexFile = "cases.db"
 
-// openCases creates the case engine, and connects it to the ledger, the archive and the other modules.
+// openCases creates the case engine, and connects it to the ledger (the site's replicated state), the archive and the
+// other modules.
 func (m *Module) openCases() error {
 	// plans tracks the emergency plan and the calendar that are in force at this site.
 	plans, err := activeplan.Open(m.Config.Plan)
@@ -61,8 +63,9 @@ func (m *Module) openCases() error {
 		IsLeader:    m.Cluster.IsLeader,
 		WaitApplied: m.WaitApplied,
 		// Alerts looks up one alert group, and Groups searches for them.
-		Alerts:           m.hopOf,
-		Directory:        m.dispatch.Service,
+		Alerts:    m.hopOf,
+		Directory: m.dispatch.Service,
+		// Notify sends notices, and Messenger reports their delivery status.
 		Notify:           m.dispatch.Service.Notify,
 		Messenger:        m.dispatch.Service,
 		NoticeRecipients: m.dispatch.Service.Notified,
@@ -85,6 +88,7 @@ func (m *Module) openCases() error {
 			return offset
 		},
 	})
+	// Signatures signs and verifies the entries of the log.
 	m.Engine.Log.Signatures = m.tree.Signatures
 	m.Counter("fengsui_case_events_refused_total",
 		"Events and sessions of other sites that could not be read or were not theirs to say.",
@@ -163,6 +167,7 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 		f.Scope = triage.Scope(m.Site + "!")
 		f.States = []string{string(triage.StateOpen)}
 	}
+	// The empty Person means that the list is not made for any particular user.
 	found, err := m.triage.Service.List(ctx, triage.Person{}, f)
 	for _, g := range found.Groups {
 		// If q.UnclaimedFor is set, the group must be at least that old. The node must also have been running for that
@@ -180,7 +185,9 @@ var entityKinds = regexp.MustCompile(`(^|, )\w+:`)
 // asHop converts an alert group to one step of an attack. The hop's OwnAddress is the address of the site's own host
 // that is involved, if the alerts identify it.
 func asHop(g triage.Group) cases.Hop {
+	// Parties returns the attacker and the victim, or the source and the target if neither is known.
 	from, to := g.Parties()
+	// g.Asset names the site's own machine, which may be the attacker. A hop names the machine that is attacked.
 	if g.Victim != "" {
 		g.Asset = g.VictimAsset
 	}
@@ -198,7 +205,7 @@ func asHop(g triage.Group) cases.Hop {
 	}
 }
 
-// caseJournal stores archived cases in the journal, in a class that is retained for years.
+// caseJournal stores archived cases in the journal, in a class of records (ClassTicket) that is retained for years.
 type caseJournal struct{ m *Module }
 
 const archivedCase = "archived-case"

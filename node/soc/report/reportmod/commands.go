@@ -13,6 +13,8 @@ import (
 	"fengsui/node/soc/stats"
 )
 
+// periodHelp describes the argument PERIOD. A key period is a time of heightened protection. A first threat analysis
+// is a service provider's initial report, and an acceptance report is written at the end of a contract.
 const periodHelp = `PERIOD is 2026-12, 2026-W51, 2026-H2, 2026, the days of a key period as 2026-10-01_2026-10-07, or week, month, half or year for the present one.
 2026-12-26 is a daily report. _first or _accept after two days makes a first threat analysis or an acceptance report.`
 
@@ -20,7 +22,8 @@ const periodHelp = `PERIOD is 2026-12, 2026-W51, 2026-H2, 2026, the days of a ke
 // organisation that the site looks after).
 //
 // In each call of command.ForNode in this file, the two numbers are the minimum and the maximum number of positional
-// arguments. f.T translates a text into the user's language.
+// arguments. f.T translates a text into the user's language, and command.Word marks a value to be translated when it is
+// printed.
 func reportStatsCommand() command.Command {
 	return command.ForNode("report stats", "PERIOD [--units] [--json]", 1, 1,
 		"count a period's alerts, tickets and incidents, by region or unit", periodHelp+`

@@ -40,9 +40,9 @@ type NewReport struct {
 
 // TransformSchema implements huma.SchemaTransformer. It describes Period, which takes too many words for a doc tag.
 //
-// A period is a month, a week, a half-year, a year, a day or a range of days. The suffix _first requests a first threat
-// analysis instead of a periodic report, and _accept requests an acceptance report. The words week, month, half and
-// year stand for the current period of that length.
+// A period is a month, a week, a half-year, a year, a day or a range of days. The suffix _first requests a service
+// provider's first analysis of threats instead of a periodic report. The suffix _accept requests the acceptance report
+// at the end of a contract. The words week, month, half and year stand for the current period of that length.
 func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Schema {
 	schema.Properties["period"].Description = "2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the" +
 		" same with _first or _accept; week, month, half or year for the present " +
@@ -74,7 +74,7 @@ func reportProblem(err error) error {
 		return api.Problemf(api.CodeNotFound, "", "%v", err)
 	case errors.Is(err, stats.ErrPeriod):
 		return api.Problemf(api.CodeBadRequest, "", "%v", err)
-	case errors.Is(err, stats.ErrUncounted):
+	case errors.Is(err, stats.ErrUncounted): // this site could not run the queries that count its alerts
 		return api.Problemf(api.CodeUnavailable, "try again in a moment", "%v", err)
 	}
 	return err

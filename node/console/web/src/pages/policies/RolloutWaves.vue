@@ -26,6 +26,7 @@ function describeWave(wave: Rollout['waves'][number], reached: PolicySiteStatus[
   if (!wave.opened) return t('rollout.wave_pending')
   const opened = formatTime(wave.opened)
   if (wave.passed) return t('rollout.wave_passed', { opened, passed: formatTime(wave.passed) })
+  // A site in one of these states has yet to report its final result for the version.
   const pendingCount = sitesInStates(reached, 'issued', 'received', 'waiting').length
   return t(pendingCount ? 'rollout.wave_waiting' : 'rollout.wave_observing', {
     opened,
