@@ -13,7 +13,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Every pattern is evaluated on every event, so these limits are low.
+// Every pattern is evaluated on every event, so these limits are low. A STIX pattern may combine several events. A host
+// that has produced only some of them so far has a partial match.
 const (
 	PatternsMax        = 1000
 	patternBytesMax    = 1000 // the text is included in alerts

@@ -17,6 +17,7 @@ import (
 )
 
 // Each decoder appends to dst and copies input that it cannot decode unchanged, because servers are equally tolerant.
+// The Base64, hexadecimal and gzip decoders are exceptions: they do not copy such input.
 
 // unsafeString returns b as a string without copying. The string is valid only while b is unchanged.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
@@ -300,7 +301,8 @@ func isBinary(s string, n int) bool {
 	return false
 }
 
-// looksLikeText reports whether the first decoded bytes of a token are text. Most tokens are random and fail this test.
+// looksLikeText reports whether the first decoded bytes of a token, a value that may be Base64 or hexadecimal, are
+// text. Most tokens are random and fail this test.
 func looksLikeText(b []byte) bool {
 	for len(b) >= utf8.UTFMax { // the last bytes may be an incomplete character
 		r, n := utf8.DecodeRune(b)

@@ -32,7 +32,8 @@ type cut struct {
 	// full means that the cut accepts no more packets.
 	full bool
 
-	// draft is set while the alert may turn out not to need a file. A draft is not written (see Draft.Keep).
+	// draft is set while the alert is held back, for example until the server responds, and may turn out not to need a
+	// file. A draft is not written unless Draft.Keep is called.
 	draft               bool
 	waitsForPackets     bool      // still collecting, and so counted in the quota of open cuts
 	earlyWriteAt        time.Time // capture time of the early write; zero means that none is pending

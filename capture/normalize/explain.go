@@ -55,7 +55,8 @@ func (e *Explanation) recordStep(p *pack, s step, ok bool) {
 }
 
 // kindOfStep returns the name under which a step appears in the trace. "speech" extracts values from free text. "sides"
-// decides which of two endpoints is the client. "inside" splits the text of a slot further by patterns.
+// decides which of two endpoints is the client. "inside" splits the text of a slot further by patterns. "forwarded"
+// finds the X-Forwarded-For value in an access log line.
 func kindOfStep(s step) string {
 	switch s := s.(type) {
 	case *cefStep:

@@ -4,6 +4,8 @@ package packet
 type Event uint8
 
 // Decode events. Their order is internal; their names (String) are those of the rule language.
+//
+// FH, RH, HH, DH, AH and EH are the IPv6 fragment, routing, hop-by-hop, destination, authentication and ESP headers.
 const (
 	EventNone Event = iota
 	EventLinkUnsupported
@@ -74,8 +76,8 @@ const (
 	EventIPv6FragIgnored
 	EventTCPTooSmall
 	EventTCPHeaderTooSmall
-	EventTCPInvalidOptLen
-	EventTCPOptInvalidLen
+	EventTCPInvalidOptLen // the header, with its options, is longer than the segment
+	EventTCPOptInvalidLen // one option has an invalid length
 	EventTCPOptDuplicate
 	EventTCPWScaleOverMax
 	EventUDPTooSmall

@@ -11,7 +11,7 @@ import (
 )
 
 // TermsOf decodes a document's terms, which say where and when it is in force. It returns empty terms if the document
-// has none.
+// has none. A document is one signed version of a policy, which its issuer sends down the tree of sites.
 func TermsOf(d *wire.Document) *wire.Terms {
 	t := &wire.Terms{}
 	_ = proto.Unmarshal(d.GetTerms(), t) // Document.Check has already rejected terms that do not decode
@@ -22,8 +22,11 @@ func TermsOf(d *wire.Document) *wire.Terms {
 // level adds two digits to the code's prefix.
 func Tier(site identity.Site) uint32 { return uint32(min(len(site.Prefix())/2, 3)) }
 
-// AppliesTo reports whether site is to apply the document, immediately or in a later wave. The site must be in the
-// subtree of the issuer and of one of the targets, if there are any, and the terms must select it.
+// AppliesTo reports whether site is to apply the document, immediately or later in a roll-out. A roll-out delivers a
+// document to one group of sites (a wave) after another.
+//
+// The site must be in the subtree of the issuer and of one of the targets, if there are any, and the terms must select
+// it. tree gives each site's parent. If it is nil, the parents follow from the site codes.
 func AppliesTo(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
 	if !isTargeted(tree, d, site) {
 		return false
@@ -35,7 +38,8 @@ func AppliesTo(tree *topology.Lineage, d *wire.Document, site identity.Site) boo
 	return len(t.Sites) == 0 || slices.Contains(t.Sites, site.String())
 }
 
-// Concerns is like AppliesTo, but derives the hierarchy from site codes alone, as if no site had moved.
+// Concerns is like AppliesTo, but derives the hierarchy from site codes alone, as if no site had been assigned another
+// parent.
 func Concerns(d *wire.Document, site identity.Site) bool { return AppliesTo(nil, d, site) }
 
 // isTargeted reports whether site is in the subtree of the document's issuer and, if the document has targets, in the
@@ -48,6 +52,7 @@ func isTargeted(tree *topology.Lineage, d *wire.Document, site identity.Site) bo
 
 // shouldForward reports whether a child needs the document, either for itself or for a site reached through it.
 func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site) bool {
+	// Carries reports whether a site's data may pass through child. Unlike Contains, it follows routes, not authority.
 	reachedThroughChild := func(s string) bool { return tree.Carries(child, toSite(s)) }
 	if selectedSites := TermsOf(d).Sites; len(selectedSites) > 0 &&
 		!slices.ContainsFunc(selectedSites, reachedThroughChild) {
@@ -65,8 +70,7 @@ func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site
 // ProgressPrefix is prepended to a document's kind to form the kind of the document that records its roll-out progress.
 const ProgressPrefix = "rollout:"
 
-// WaveOf returns the zero-based index of the site's wave, the group of sites with which the roll-out reaches it. An
-// unlisted site is in the last wave.
+// WaveOf returns the zero-based index of the site's wave. An unlisted site is in the last wave.
 func WaveOf(r *wire.Rollout, site identity.Site) int {
 	for i, w := range r.GetWaves() {
 		if slices.Contains(w.GetSites(), site.String()) {
@@ -92,16 +96,16 @@ func (d *DocumentInfo) Current() *wire.Progress {
 	return proto.CloneOf(d.Progress)
 }
 
-// Advance returns a draft that records p as the roll-out's progress. Issuing it fails if other progress has been issued
-// since d was read, so that starting a wave cannot overwrite a concurrent pause.
+// Advance returns a draft (a document yet to be issued) that records p as the roll-out's progress. Issuing it fails if
+// other progress has been issued since d was read, so that starting a wave cannot overwrite a concurrent pause.
 func (d *DocumentInfo) Advance(p *wire.Progress) (Draft, error) {
 	body, err := proto.Marshal(p)
 	return Draft{
 		Kind:     ProgressPrefix + d.Newest().GetKind(),
 		Name:     d.Newest().GetName(),
 		Body:     body,
-		Replaces: d.ProgressVersion,
-		First:    d.ProgressVersion == 0,
+		Replaces: d.ProgressVersion,      // must still be the newest version of the progress document
+		First:    d.ProgressVersion == 0, // if set, no version may exist yet
 	}, err
 }
 

@@ -16,7 +16,7 @@ import (
 // dialCall is a dial in progress, shared by all callers with the same target.
 type dialCall struct {
 	target   Target
-	key      dialKey
+	key      dialKey // dials with the same key are shared: the named node, or else the address and site
 	peer     peerKey // the peer being dialled, if known; guarded by registry.mu
 	replaces *conn   // the connection that this dial replaces because the peer has gone silent on it
 
@@ -205,7 +205,7 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	if err != nil {
 		reason, sentinel := t.failOutgoing(q, err)
 		if errors.Is(sentinel, ErrRevoked) {
-			t.noteRevoked(target.Site)
+			t.noteRevoked(target.Site) // remember that the site has revoked this node
 		}
 		return fail(reason, sentinel, err)
 	}
@@ -342,6 +342,7 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	if err != nil {
 		return nil, hello{}, classifyHandshakeError(err, verifyErr)
 	}
+	// Ask Config.Admit whether this peer is allowed. KindLink stands for the connection as a whole.
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
 		return nil, hello{}, admissionError(err)
 	}
@@ -358,6 +359,7 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	}
 	// Dials are numbered, so that both sides prefer the later of two connections.
 	c.serial = t.dialSerial.Add(1)
+	// instance is random for each run of this node, and advertise is the address at which it listens.
 	mine := hello{instance: t.instance, advertise: t.advertise, serial: c.serial}
 	if call.replaces != nil {
 		mine.flags |= helloReplaces
@@ -380,7 +382,8 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 // awaitPeerConn waits up to yieldTimeout for the connection dialled by the peer, which the peer said takes priority
 // over c. It stops waiting early if c is closed, or if the peer sends a promote message to ask for c after all.
 func (t *Transport) awaitPeerConn(c *conn) {
-	// watchPrimary creates a registry entry for the peer, which must not stay behind without connections.
+	// watchPrimary looks for a connection other than c that is the peer's primary, the one used for new streams. It
+	// creates a registry entry for the peer, which must not stay behind without connections.
 	defer t.registry.removeIfEmpty(c.key)
 	timer := time.NewTimer(yieldTimeout)
 	defer timer.Stop()

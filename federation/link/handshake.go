@@ -32,6 +32,7 @@ func protocolError(err error) *handshakeError {
 // QUIC connection. want is the peer that is expected. A verification error is stored in verifyErr, because it
 // determines how the failure is reported.
 func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (channel.Config, error) {
+	// The binding is a TLS exporter value, which ties the channel to this QUIC connection.
 	binding, err := channelBinding(q)
 	if err != nil {
 		return channel.Config{}, err
@@ -159,8 +160,9 @@ func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) 
 }
 
 // authenticateIncoming runs the channel handshake on the first stream, reads the peer's hello on the second, and
-// replies. A third stream before the reply is a protocol violation. isSpare reports whether the connection is only held
-// in reserve, because our own dial to the peer takes priority.
+// replies. A hello is the message with which a side introduces its running process. A third stream before the reply is
+// a protocol violation. isSpare reports whether the connection is only held in reserve, because our own dial to the
+// peer takes priority.
 func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *conn, isSpare bool, err error) {
 	select {
 	case <-q.HandshakeComplete():
@@ -192,7 +194,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	if err != nil {
 		return nil, false, classifyHandshakeError(err, verifyErr)
 	}
-	// Ask Config.Admit whether this peer may connect.
+	// Ask Config.Admit whether this peer may connect. KindLink stands for the connection as a whole.
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
 		return nil, false, admissionError(err)
 	}

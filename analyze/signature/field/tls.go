@@ -10,6 +10,7 @@ import (
 	tlsproto "fengsui/capture/proto/tls"
 )
 
+// tlsOf returns the TLS transaction of v. A view is a transaction seen from one side, the one that sends in v.Dir.
 func tlsOf(v *View) *tlsproto.Transaction { return v.Tx.(*tlsproto.Transaction) }
 
 // tlsBuffer defines a buffer that can be inspected once the handshake has progressed as far as need, such as HelloDone.
@@ -117,9 +118,9 @@ func tlsAltNames() Buffer {
 func tls() Protocol {
 	return Protocol{
 		App: flow.AppTLS, Events: tlsproto.Anomalies,
-		Frames: tlsproto.Frames,
-		Stages: tlsStages(),
-		Silent: tlsSilent, // reports whether a side has sent nothing
+		Frames: tlsproto.Frames, // the names of the records that the frame keyword can select
+		Stages: tlsStages(),     // the named points of the handshake that a rule can refer to
+		Silent: tlsSilent,       // reports whether a side has sent nothing
 		Buffers: []Buffer{
 			withAliases(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone,
 				func(t *tlsproto.Transaction, _ flow.Direction, i int) ([]byte, bool) {

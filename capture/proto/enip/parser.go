@@ -62,8 +62,8 @@ var CommandNames = map[uint16]string{
 	CommandCancel:            "cancel",
 }
 
-// StatusNames maps encapsulation status codes (volume 2, table 2-3.3) to their names in the rule language. It is
-// read-only.
+// StatusNames maps encapsulation status codes (CIP specification, volume 2, table 2-3.3) to their names in the rule
+// language. It is read-only.
 var StatusNames = map[uint32]string{
 	0:    "success",
 	1:    "invalid_cmd",
@@ -158,6 +158,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	if len(b) < headerBytes {
+		// Port reports whether either end of the flow uses the port.
 		if p.Port(port) && !p.Datagram && len(b) > 0 {
 			return proto.Maybe
 		}
@@ -250,6 +251,7 @@ func (p *Parser) raiseInvalidPDU(c *proto.Context, dir flow.Direction, pdu *PDU)
 	t.Only = dir
 	t.Anomaly("invalid_pdu")
 	c.Begin(t)
+	// Touch records that a side has advanced, so that it is inspected again.
 	t.Touch(dir)
 }
 
@@ -285,7 +287,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	p.unanswered = append(p.unanswered, t)
 }
 
-// finish marks both sides of t as complete. Touch records that a side has advanced, so that it is inspected again.
+// finish marks both sides of t as complete.
 func (p *Parser) finish(t *Transaction) {
 	t.finished = true
 	t.Touch(flow.ToServer)

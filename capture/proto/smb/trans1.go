@@ -11,14 +11,15 @@ const (
 	pipeTransact            = 0x26
 	trans2SetPath           = 0x06
 	trans2SetFile           = 0x08
-	levelDispose            = 0x0102
+	levelDispose            = 0x0102                  // sets a file's disposition, which can mark it for deletion
 	levelDisposePassthrough = 1000 + classDisposition // a pass-through level is an information class plus 1000
 	levelRename             = 1000 + classRename
 	transFixed              = 28 // size in bytes of a request's parameter words, up to its setup words
 	transRespFixed          = 20 // the same size for a response
 )
 
-// parsePipeRequest1 parses an SMB 1 transaction request on a pipe.
+// parsePipeRequest1 parses an SMB 1 transaction request on a pipe. blk holds the command's parameter words, and msg is
+// the whole message, to which the offsets in those words refer. r is recorded as awaiting its response.
 func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, blk block, msg []byte) {
 	p.addPending(r)
 	words := blk.words
@@ -34,7 +35,8 @@ func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, blk block, msg 
 	dataLength := int(le.Uint16(words[22:]))
 	dataOffset := int(le.Uint16(words[24:]))
 	data := clampedSlice(msg, dataOffset, dataLength)
-	// If the data is DCE/RPC, the request takes the transaction of the last call in that data.
+	// If the data is DCE/RPC, t describes the last call in it. t is a transaction in the parser's sense, the unit that
+	// rules inspect, and is unrelated to the SMB command of that name.
 	if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
 		r.handle.isPipe = true
 		r.tx = t

@@ -126,6 +126,7 @@ func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, 
 	}
 	a, reason := svc.syncDirectoryUser(ctx, SourceOIDC, person)
 	if reason == "" {
+		// The account may still be barred, for example because it is locked or dormant.
 		reason = svc.checkBarred(a, time.Now())
 	}
 	if reason != "" {
@@ -166,7 +167,7 @@ func (svc *Service) syncExternalAccount(
 ) (*storedAccount, failure) {
 	// Store only a keyed hash of the subject, which is enough to compare it.
 	command.Subject = svc.cfg.Sealer.BlindIndex("user subject", []byte(command.Source+" "+subject))
-	command.Constraints = defaultConstraints()
+	command.Constraints = defaultConstraints() // which roles exclude each other, and which can manage users
 	a, err := svc.loadAccountByName(p.Name)
 	switch {
 	// There is no account of that name yet, so the command creates one. NameIndex is a keyed hash of the name, by which

@@ -72,8 +72,8 @@ func (svc *Service) NumbersUsed() (n uint64) {
 }
 
 // loadCredential returns the session or token with the given digest, and its account. prefix is the key prefix of
-// sessions or of tokens. If uncommitted is not nil, it is a record that exists only in memory, and is used instead of
-// the stored one. accountNumberOf returns the account number of a record.
+// sessions or of tokens. If uncommitted is not nil, it is used instead of the stored record. Such a record exists only
+// in memory, because the ledger had no quorum to store it. accountNumberOf returns the account number of a record.
 func loadCredential[T any](
 	svc *Service, prefix byte, digest [32]byte, uncommitted *T, accountNumberOf func(*T) uint32,
 ) (r T, a *storedAccount, err error) {

@@ -94,7 +94,7 @@ type Service struct {
 func New(store *docstore.Store, detector *device.Detector, isNewSite bool) *Service {
 	return &Service{
 		store:     store,
-		documents: docstore.Open[*settings](store, "device alert settings", 1),
+		documents: docstore.Open[*settings](store, "device alert settings", 1), // holds at most one document
 		detector:  detector,
 		isNewSite: isNewSite,
 	}
@@ -154,7 +154,7 @@ func (s *Service) Run(ctx context.Context) error {
 // SaveFirstChoice stores the choice with which a new site begins, unless one is stored already.
 func (s *Service) SaveFirstChoice(ctx context.Context) error {
 	chosen, err := s.read()
-	if err != nil || chosen.Version != 0 {
+	if err != nil || chosen.Version != 0 { // only a stored document has a version
 		return err
 	}
 	return s.store.Commit(ctx, auditObject, "set "+chosen.MinLevel, s.documents.Put(&chosen))
@@ -200,6 +200,7 @@ func (s *Service) checkChange(change DeviceLevelChange) error {
 		return nil
 	}
 	isNamed := func(d ReportingDevice) bool { return d.Name == change.Device }
+	// Others is not a device, but the name under which the devices beyond DevicesMax are counted.
 	if change.Device == device.Others || !slices.ContainsFunc(s.List().Devices, isNamed) {
 		return api.Problemf(api.CodeNotFound, "see: fengsui device list",
 			"no device named %.80q has reported an alert to this node", change.Device)

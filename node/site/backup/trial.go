@@ -70,8 +70,8 @@ func (s *Site) verifySegmentSample(ctx context.Context, dir string) error {
 	if err := segments.Files(func(f archive.File) error { all = append(all, f.Digest); return nil }); err != nil {
 		return err
 	}
-	// Chunks, which hold data outside the ledger, may be stored among the segments. They have another format, and
-	// verifyContents checks them.
+	// A backup splits the data that is not in the ledger into chunks, which may be stored among the segments. They have
+	// another format, and verifyContents checks them.
 	all = slices.DeleteFunc(all, func(d archive.Digest) bool { return isChunk(segmentPath(dir, d.String())) })
 	for _, i := range rand.Perm(len(all))[:min(len(all), sampleMax)] {
 		// The 0 means that Check does not pause between blocks.

@@ -27,7 +27,8 @@ import (
 // The ledger is the site's replicated database, and the spool holds alerts that wait to enter it. The journal holds
 // events that wait for the event store, and a manifest is the signature that proves events unchanged. A position
 // records how far a log input or a forwarder has read. Observations are discovered assets, vulnerabilities, and the
-// states of hosts and websites. Evidence is the packets kept for an alert.
+// states of hosts and websites. Evidence is the packets kept for an alert. The archive holds old ledger records, and a
+// baseline is the normal behaviour that detection has learnt.
 const (
 	kindKeys          = "keys"
 	kindSettings      = "settings"
@@ -127,6 +128,7 @@ func kinds(cfg *config.Config) []datadir.Kind {
 			DetectsDamage: true,
 		},
 		{Name: kindSettings, Patterns: globs("settings.d/*"), Form: copied, Valid: isText},
+		// This marker exists from `node init` until the site's own detection policy is in the ledger.
 		{Name: kindSettings, Patterns: globs("new-site"), KeepInPlace: true},
 
 		{
@@ -162,10 +164,11 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{Name: kindIntel, Patterns: globs("intel/*"), Form: immutable, CheckedRarely: true},
 		{
 			Name:      kindBaseline,
-			Patterns:  globs("addresses"),
+			Patterns:  globs("addresses"), // the time at which each address was first seen
 			Permanent: true,
 			Valid:     func(b []byte) bool { _, err := asset.DecodeSeen(b); return err == nil },
 		},
+		// The file "business" belongs to the audit of business applications.
 		{Name: kindBaseline, Patterns: globs("baselines", "business"), Permanent: true},
 	}, eventKinds(cfg), cacheKinds())
 }
@@ -223,7 +226,7 @@ func eventKinds(cfg *config.Config) []datadir.Kind {
 			Name:          kindEvidence,
 			Patterns:      globs("evidence/*.pcapng", "evidence/*.sealed"),
 			Form:          datadir.Immutable,
-			MaxFiles:      10000,
+			MaxFiles:      10000, // only this many files are watched, the last by name
 			CheckedRarely: true,
 			KeepInPlace:   true,
 		},
@@ -260,9 +263,11 @@ func cacheKinds() []datadir.Kind {
 		// These are compressed copies of the logs of the site's nodes. The nodes compare these files with each other,
 		// so they need no check here.
 		{Name: kindCache, Patterns: globs("copies/*/*"), CheckedRarely: true, Harmless: true, KeepInPlace: true},
+		// This file lists the addresses from which nodes connected recently.
 		{Name: kindCache, Patterns: globs("known-addresses"), Harmless: true, Valid: isText},
 		{Name: kindCache, Patterns: globs("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
 		{Name: kindCache, Patterns: globs("store/*/counts/*.json"), Harmless: true, Valid: json.Valid},
+		// This file counts the records that are only in memory, because the disk is too full to spool them.
 		{Name: kindCache, Patterns: globs("spool/exposed"), Harmless: true},
 	}
 }

@@ -19,7 +19,7 @@ import (
 // two-byte length followed by JSON.
 const (
 	frameBytesMax = 8 << 10
-	helloTimeout  = 5 * time.Second
+	helloTimeout  = 5 * time.Second // how long the answering node waits for the request
 	replyTimeout  = 20 * time.Second
 )
 

@@ -24,15 +24,15 @@ import (
 // recordsPerTx is the number of records written in one transaction, which bounds the memory of a conversion.
 const recordsPerTx = 4096
 
-// ownIDsBucket is a bucket nested in the journal's bucket. It holds the IDs of this site's records from format 1, the
-// old format of the data directory.
+// ownIDsBucket is nested in the bucket of the journal, the table that holds records such as alerts. It holds the IDs of
+// this site's records from format 1, the old format of the data directory.
 //
 // A node that was offline may return at any later time with an old spool, which is its queue of records for the ledger.
 // These IDs show which of those records the ledger already has.
 var ownIDsBucket = []byte("format1")
 
 // copiedTables lists the tables whose rows are copied to the new format. The rows are unchanged, except as convertRow
-// describes.
+// describes. The register table lists the enrolled nodes and child sites, and the issue table holds signed policies.
 var copiedTables = []string{schema.TableRegister, schema.TableIssue}
 
 // convertLedger converts the ledger, which consists of the replicated state and the Raft log. It works on copies of the
@@ -102,9 +102,9 @@ func (m *migration) raftConfig(cred *enrol.Credentials, dir string, f *fsm.FSM) 
 
 // converter builds the new state from the old one.
 //
-// The state's journal holds records, such as alerts. A stream is the numbered sequence of the records of one origin
-// site, epoch and class. An epoch is a generation of a site's journal. In the types of package journal, the field Lane
-// identifies a stream, and the field Life is the ID of its epoch.
+// In the state's journal, a stream is the numbered sequence of the records of one origin site, epoch and class. An
+// epoch is a generation of a site's journal, and a class is a category of records. In the types of package journal, the
+// field Lane identifies a stream, and the field Life is the ID of its epoch.
 type converter struct {
 	oldState *bbolt.Tx
 	cred     *enrol.Credentials
@@ -255,8 +255,8 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 			Lane:      next.stream.Lane,
 			Life:      epochID(next.stream.Lane),
 			First:     next.seq,
-			Ingest:    next.ingest,
-			Received:  next.received,
+			Ingest:    next.ingest,   // when the origin site accepted the record
+			Received:  next.received, // when this site accepted it
 			Batch:     batch,
 			Delivered: next.seq <= next.stream.lastAcked,
 		}, c.cred.Sealer)

@@ -11,14 +11,15 @@ import (
 	"fengsui/node/infra/bilingual"
 )
 
-// Kind is the kind of a case.
+// Kind is the kind of a case. A case is a matter that a site handles under its emergency plan, which defines the roles,
+// deadlines and forms.
 type Kind string
 
 // Kinds of cases. Cases of the kinds KindWarning and KindPeriod are broadcast to the sites below. A case of any other
 // kind is known at its own site and at the sites above.
 const (
 	KindIncident Kind = "incident"
-	KindTicket   Kind = "ticket"
+	KindTicket   Kind = "ticket" // a request to a unit (an organisation) to fix something
 	KindWarning  Kind = "warning"
 	KindPeriod   Kind = "period" // a key period (重保), which is a time of heightened protection, or an exercise
 	// A register is a list of records that the emergency plan requires a site to keep.

@@ -109,7 +109,7 @@ func flatten(all pathValues, path string, n *node) pathValues {
 }
 
 // omitsDataKindCondition reports whether the value at path is missing from ownValues, and may be missing although the
-// parent has fixed it.
+// parent site's plan lists its chapter under "fixed", which otherwise forbids changes.
 //
 // A level table assigns an incident its severity level. Each of its rows lists the conditions for one level under "if".
 // A row may omit the condition on the kind of data (受害数据) if it keeps the condition on the threat (数据威胁). Such a row is

@@ -16,6 +16,7 @@ import (
 )
 
 // FatalError means that an Essential file, without which the node cannot start, is lost together with its spare copy.
+// The spare copy of a file has the same path under SpareDir.
 type FatalError struct{ Path, Problem string }
 
 // Error names the file.
@@ -143,7 +144,7 @@ func (in *Inventory) syncSpare(name string, k *Kind, sinceSave runState) error {
 	// remove its copy.
 	case contentErr != nil && (neverExisted || mayHaveBeenRemoved):
 		if fileKnown {
-			in.markDirty(k)
+			in.markDirty(k) // the inventory needs saving; the kind decides how soon
 		}
 		delete(in.rec.Files, name)
 		delete(in.rec.Files, spareName)
@@ -232,7 +233,8 @@ func (in *Inventory) Revert() (done bool) {
 	return in.restoreFromSpare(names[0], in.kindOf(names[0]), Changed, content) == nil
 }
 
-// earlyLossesFile holds the losses that were found before the directory was locked.
+// earlyLossesFile holds the losses that were found before the node locked its data directory. No Inventory exists at
+// that time, so importEarlyLosses reports them later.
 const earlyLossesFile = asideDir + "/.notes"
 
 // Restore replaces a damaged UserEdited file with its spare copy. It is for use before the directory can be locked.

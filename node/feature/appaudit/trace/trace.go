@@ -132,7 +132,8 @@ func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
 }
 
 // Files returns the files of an evidence package, by name. It applies mask to each event, and then shortens every
-// session ID in the event to a prefix. If mask is nil, the events are written unchanged.
+// session ID in the event to a prefix, which is enough to find the session but not to hijack it. If mask is nil, the
+// events are written unchanged.
 func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 	var replacements []string
 	for sessionID := range t.sessionIDs {

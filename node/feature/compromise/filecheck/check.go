@@ -53,8 +53,8 @@ type checker struct {
 	cfg       Config
 	rules     *sigma.Set
 	scenarios *scenario.Detector
-	memory    scenario.Memory
-	web       engine.EventDetector
+	memory    scenario.Memory      // the state that the scenarios accumulate
+	web       engine.EventDetector // detects web attacks
 	// packetEngine compiles the signatures when the first capture needs them.
 	packetEngine func() *engine.Engine
 
@@ -136,6 +136,7 @@ func (c *checker) compileRules(builtin catalog.Set) error {
 }
 
 func (c *checker) compileScenarios(builtin catalog.Set, site scenario.Site) error {
+	// The embedded model recognizes machine-generated domain names.
 	model, err := dnswatch.Shipped()
 	if err != nil {
 		return err

@@ -35,7 +35,7 @@ type Tester struct {
 	Site        identity.Site
 	Node        string
 	Pipeline    pipeline.Config
-	Intake      *ingest.Intake
+	Intake      *ingest.Intake // commits records to the ledger
 	Notifier    *notify.Notifier
 	Status      func(context.Context) (api.Status, error)
 	Balance     func(context.Context) (api.Balances, error) // counts delivered and pending records, by stream
@@ -102,6 +102,7 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 		both.Go(func() { runStage(parentStage, func() outcome { return t.forward(ctx, status.Parent) }) })
 		both.Wait()
 	}
+	// BlindSpots lists the reasons why this node may miss attacks. They do not fail the test.
 	out := api.SelfTest{ID: id.String(), Passed: true, Stages: stages, BlindSpots: status.BlindSpots}
 	for _, s := range stages {
 		out.Passed = out.Passed && s.State != api.StageFailed

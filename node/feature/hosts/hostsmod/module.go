@@ -66,8 +66,8 @@ func (m *Module) open(h *module.Host) (err error) {
 		Site:         m.Site,
 		Docs:         m.Documents(),
 		Observations: m.Observations,
-		Blobs:        m.tree.Blobs,
-		Authority:    m.Cred,
+		Blobs:        m.tree.Blobs, // stores the files of updates for hosts, such as patches
+		Authority:    m.Cred,       // provides the site's signing key and certificates
 		IsLeader:     m.Cluster.IsLeader,
 		Raise:        m.Alerts.Raise,
 		// A survey is the result of examining a host for vulnerabilities. A sighting is an observation of a machine,
@@ -75,6 +75,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		AddSurvey:    m.vulns.Survey,
 		AddSightings: m.assets.Service.AddSightings,
 		Logger:       log,
+		// Nodes returns the addresses at which hosts reach the site.
 		Nodes: func() (list []string) {
 			for _, agentInput := range m.mesh.Addrs() {
 				list = append(list, agentInput.GetAddress())
@@ -104,6 +105,8 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.mesh.Link.Handle(link.KindHost, func(ctx context.Context, s *link.Stream) {
 		// The stream's remote address is the source address of the agent's packets.
 		from, _ := netip.ParseAddrPort(s.RemoteAddr().String())
+		// Serve calls MarkAuthenticated once the agent is authenticated. That extends the connection's time limit,
+		// which is otherwise a few seconds.
 		if err := m.Service.Serve(ctx, s, hosts.Client{
 			Key:               s.Peer().Key.Fingerprint(),
 			From:              from.Addr().Unmap(),

@@ -96,6 +96,7 @@ func (r *run) report(took time.Duration) error {
 			}
 			continue
 		}
+		// In returns "" unless the language is Chinese and the rule has a Chinese title.
 		title := cmp.Or(api.Wording{ZH: m.titleZH}.In(r.Lang), m.Title)
 		table.Row(terminal.Word(cmp.Or(m.Level, "-")), m.Events, len(m.Files), cmp.Or(m.ID, "-"), title)
 	}

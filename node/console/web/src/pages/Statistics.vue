@@ -22,6 +22,7 @@ import { formatDuration } from '../words/time'
 const { t } = useI18n()
 // The default period is the current month, as YYYY-MM.
 const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
+// The scope is the part of the tree of sites that is selected in the URL. Without one, the whole tree is covered.
 const { scope } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
 const {
@@ -50,6 +51,7 @@ const meanTimeKinds = ['detect', 'respond', 'close'] as const
         <BarChart axis :height="96" :title="t('periodic.daily')" v-bind="buildDailyChart(stats)" />
         <Trend :period :scope />
         <Indicators v-if="stats.period.kind === 'year' && coversWholeTree" :period />
+        <!-- `linked` makes the numbers links. `live` means that the counts are current, not from a stored report. -->
         <CountsTable :stats of="regions" :limit="25" linked live />
         <p class="note">{{ t('periodic.findings_note') }}</p>
         <CountsTable :stats of="units" :limit="25" linked />

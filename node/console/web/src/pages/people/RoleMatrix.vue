@@ -6,7 +6,12 @@ import type { Schemas } from '../../api/client'
 import { translateValue } from '../../words/node'
 import { exclusiveRoles } from './people'
 
-/** The rights of each built-in role, as the node defines them. A right to read shares its row with the right to change. */
+/**
+ * The rights of each built-in role, as the node defines them. A right to read shares its row with the right to change.
+ *
+ * `holders` returns the number of users with a role. The tinted columns are `exclusiveRoles`, the administrative roles
+ * of which one person may hold at most one.
+ */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const { t } = useI18n()
 /** Maps each right to change something to the right to read it. */

@@ -77,6 +77,7 @@ function tryOnCapture(file: File) {
   void runTrial(async () => {
     capture.value = file
     trial.value = undefined
+    // `before` is the rule's text before the edit, which the node tests alongside the draft.
     const body = { text: text.value, before: rule?.text, capture: await encodeBase64(file) }
     trial.value = { ...(await unwrap(client.POST('/api/v1/rules/trial', { body }))), text: body.text }
   })
@@ -239,6 +240,7 @@ const ruleIdentity = computed(() => {
       </ContentSection>
       <ContentSection :title="t('rules.cost')" :note="t('rules.on_capture')">
         <template v-if="trial">
+          <!-- `checks` counts how often the prefilter selected the rule for evaluation. -->
           <div v-for="k in ['packets', 'checks', 'matches'] as const" :key="k" class="cost">
             <p class="spread">
               {{ t(`rules.${k}`) }}

@@ -27,6 +27,7 @@ const { t } = useI18n()
 const route = useRoute()
 const slowSeconds = 24 * 3600
 
+/** The row of the viewed site covers that site alone, so its link uses `siteOnly` to leave out the sites below. */
 function labelRegion(region: Schemas['CompromiseRegionHosts']) {
   const isOwn = region.site === situation.site?.site
   const name = isOwn ? t('ranking.own', { site: nameOf(region.site) }) : nameOf(region.site)
