@@ -6,7 +6,8 @@ import (
 	"fengsui/analyze/cmdline"
 )
 
-// addScript normalizes PowerShell code. It adds the result as a command activity, and also adds the command's effects.
+// addScript normalizes PowerShell code. It adds the result as a command activity, and also adds the command's effects:
+// the services, tasks and registry values that it creates.
 func (d *deriver) addScript(text string) {
 	if text == "" {
 		return
@@ -18,7 +19,7 @@ func (d *deriver) addScript(text string) {
 
 // addHostApplication adds the command line of the process in which PowerShell runs.
 func (d *deriver) addHostApplication(line string) {
-	program, arguments := cmdline.CutProgram(line, "")
+	program, arguments := cmdline.CutProgram(line, "" /* the program's file name is unknown */)
 	d.addScript(strings.TrimSpace(programName(program) + " " + arguments))
 }
 

@@ -55,10 +55,12 @@ type systemState struct {
 	peerBaselines lruCache[peerGroup, peerBaseline]
 	// ports holds the server ports that were seen but are missing from the system's description, with the time of their
 	// last alert.
-	ports             lruCache[netip.AddrPort, time.Time]
-	quotas            map[Check]*quota
-	lastLoggedRequest time.Time // time of the last request seen in a log
-	// days holds the system's daily statistics.
+	ports  lruCache[netip.AddrPort, time.Time]
+	quotas map[Check]*quota
+	// lastLoggedRequest is the time of the last request seen in a log. Within an hour of it, requests seen in traffic
+	// are skipped as copies of logged ones.
+	lastLoggedRequest time.Time
+	// days holds the system's daily statistics, by date in Beijing time.
 	days map[string]*Day
 }
 
@@ -90,7 +92,8 @@ type actor struct {
 	Networks baseline.Habit      `json:"networks,omitzero"`
 	Told     map[Check]time.Time `json:"told,omitempty"`
 
-	// These sum up recent activity: calls over the last minute, and the others over the last hour.
+	// These sum up recent activity: calls over the last minute, and the others over the last hour. calls counts
+	// requests other than SQL statements. refusals counts the refused attempts to open a page meant for other roles.
 	views, calls, exportedRows, exportedBytes, changedRows, refusals slidingSum
 
 	// resources counts the last minute's requests for each resource. addresses holds the last use of each address.

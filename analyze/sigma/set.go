@@ -135,8 +135,10 @@ func (s *Set) matcher(o Origin) *matcher {
 		m = s.matchers[o]
 	}
 	if m == nil {
+		// Besides the rules on the event itself, compile those on its activities. An activity is the meaning of an
+		// event, such as "a command was run", whichever log has recorded it.
 		m = buildWithActivities(s.rules, o)
-		// The fallback is the shared matcher for the origins beyond the limit.
+		// The fallback is the shared matcher for the origins beyond the limit. Its events count in SourceOverflows.
 		m.isFallback = len(s.matchers) >= originsMax
 		s.matchers[o] = m
 	}

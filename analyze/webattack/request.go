@@ -89,6 +89,7 @@ func (s *scanner) scanHeaderName(name, value string) {
 	}
 	s.part = partHeader
 	s.name = ""
+	// While inSecret is set, findings do not quote the scanned text, because it may hold a password or a token.
 	s.inSecret = isSecretName(name)
 	s.scanValue(name + ":" + value)
 	s.inSecret = false
@@ -214,6 +215,7 @@ func (s *scanner) scanHeader(name, value string) {
 	}
 	s.part = partHeader
 	s.name = name
+	// scanUnlessKnownClean skips a value if a cache shows that an earlier scan of it found nothing.
 	switch {
 	case strings.EqualFold(name, "cookie"):
 		s.scanUnlessKnownClean(value, (*scanner).scanCookies)

@@ -20,8 +20,8 @@ const (
 // Review fetches the triage decisions about alert groups: which are closed, and which are incidents. It marks the files
 // of incidents so that they stay protected, and enforces the store's limits.
 //
-// A file is protected if it belongs to an incident, or is the first file of an open alert group at its severity level.
-// Protected files are evicted last.
+// Each file holds the captured packets for an alert. A file is protected if it belongs to an incident, or is the first
+// file of an open alert group at its severity level. Protected files are evicted last.
 //
 // If Hooks.Decisions is set, call Review at startup and periodically. If it returns an error, the limits were still
 // enforced, using the last known decisions.
@@ -110,6 +110,7 @@ func (s *Store) trim() {
 			if failures > 0 || withinLimits {
 				break
 			}
+			// The budget charges a file its size, but at least BytesMax/FilesMax, so that it enforces both limits.
 			s.budget.reserveOverrun -= ranked.cost(i)
 		} else if filesToFree <= 0 && bytesToFree <= 0 {
 			break

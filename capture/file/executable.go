@@ -8,7 +8,8 @@ import (
 
 // identifyMZ identifies DOS, Windows and OS/2 programs, which begin with MZ.
 //
-// Here and below, a window reads integers at byte offsets of the file. Bytes beyond the end read as zero.
+// Here and below, descriptions are worded like those of file(1). A window reads integers at byte offsets of the file.
+// Bytes beyond the end read as zero.
 func identifyMZ(b []byte) (Type, bool) {
 	if !hasPrefix(b, "MZ") && !hasPrefix(b, "ZM") {
 		return Type{}, false

@@ -8,13 +8,14 @@
 // and timestamps, as the receiving host would, and stores its payload. Bytes become visible only once the other side
 // has acknowledged them, or when the session ends, so a segment that never arrived or that a middlebox dropped cannot
 // mislead the parser. The caller pulls the data: Session.Ready and Assembler.Consume serve the protocol parser, and
-// Assembler.Raw serves pattern matching, with a look-back into the previous chunk.
+// Assembler.Raw serves pattern matching. Each raw chunk repeats the end of the previous one (the look-back), so that
+// patterns match across chunks.
 //
 // # Choices
 //
-//   - Overlaps: contiguous bytes have been delivered and never change, on any host. After a hole, the bytes that came
-//     first win, unless a newer segment starts before the stored one (Novak's "BSD" policy, used by BSD and Windows
-//     hosts). Overlaps with different bytes set EventOverlapDifferent.
+//   - Overlaps: bytes with no hole before them never change, because any receiving host has already delivered them.
+//     After a hole, the bytes that came first win, unless a newer segment starts before the stored one (Novak's "BSD"
+//     policy, used by BSD and Windows hosts). Overlaps with different bytes set EventOverlapDifferent.
 //   - Insertion attacks: a segment that the receiver has probably dropped (TTL too low for the path, broken IP header,
 //     unexpected TCP signature, acknowledgement of bytes never sent) is stored, but any other copy of its bytes replaces
 //     them, and its FIN, timestamp and urgent pointer are ignored. See lost.go.
@@ -35,9 +36,9 @@
 //
 // # Limits
 //
-// Config limits the depth per direction (1 MiB), the bytes stored per direction (1 MiB), the out-of-order segments per
-// direction (512), the total bytes (256 MiB) and the look-back (512). Data that does not fit is dropped and counted,
-// and becomes a gap.
+// For each direction, Config limits the bytes reassembled in all (the depth, 1 MiB), the bytes stored at a time (1 MiB)
+// and the out-of-order segments (512). It also limits the bytes stored for all sessions (256 MiB) and the look-back
+// (512 bytes). Data that does not fit is dropped and counted, and becomes a gap.
 //
 // # Memory estimate
 //

@@ -6,7 +6,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Check implements Message.
+// Check implements Message. IssueDown messages carry documents to a child site, and IssueUp messages carry its replies.
+// A document is a signed policy that a site issues to the sites below it.
 func (u *IssueUp) Check() error {
 	switch b := u.GetBody().(type) {
 	case *IssueUp_Hello:
@@ -36,8 +37,7 @@ func (d *IssueDown) Check() error {
 	return malformed("body", "missing or unknown")
 }
 
-// checkDocumentKey checks the three fields that identify a document. A document is a signed policy that a site issues
-// to the sites below it. IssueDown messages carry documents to a child site, and IssueUp messages carry its replies.
+// checkDocumentKey checks the three fields that identify a document.
 func checkDocumentKey(issuer, kind, name string) error {
 	return firstError(checkSite("issuer", issuer), checkName("kind", kind), checkName("name", name))
 }
@@ -99,7 +99,7 @@ func (h *IssueHello) Check() error {
 		// Have lists the versions of the documents that the child already holds.
 		checkMax("have", len(h.GetHave()), HelloVersionsMax),
 		checkEach("have", h.GetHave()),
-		// Log is the ID of the sender's log of document states.
+		// Log is the ID of the sender's log of document states. A state records how a node or site handled a document.
 		checkLen("log", h.GetLog(), IDBytes),
 	)
 }

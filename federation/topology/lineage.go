@@ -8,11 +8,11 @@ import (
 )
 
 // Lineage holds a node's current topology document, which assigns each site its parent. It is safe for concurrent use,
-// also during a ledger read. Without a document, as for the zero value or a nil Lineage, the hierarchy follows from the
-// site codes alone.
+// also during a read of the ledger, the site's replicated state machine. Without a document, as for the zero value or a
+// nil Lineage, the hierarchy follows from the site codes alone.
 //
-// The ledger is the site's replicated state machine. The Apply method of a ledger table must not use a Lineage.
-// Replicas learn of a new document at different times, so their results would differ.
+// The Apply method of a ledger table must not use a Lineage. Replicas learn of a new document at different times, so
+// their results would differ.
 type Lineage struct {
 	mu        sync.Mutex
 	doc       *Document
@@ -75,7 +75,8 @@ func (l *Lineage) Contains(a, b identity.Site) bool { return l.Document().Contai
 // Above reports whether a contains b and is a different site.
 func (l *Lineage) Above(a, b identity.Site) bool { return a != b && l.Contains(a, b) }
 
-// Carries reports whether b's data may pass through a.
+// Carries reports whether b's data may pass through a. Whereas Contains follows only each site's parent, Carries also
+// follows its backup parent and, while the site is being moved, its next and its former parent.
 func (l *Lineage) Carries(a, b identity.Site) bool { return l.Document().Carries(a, b) }
 
 // EverCarried reports whether b's data may pass through a, or was once allowed to.

@@ -91,7 +91,8 @@ func readZip(p *Part) error {
 			p.openMember(f.Name, f.Open)
 			continue
 		}
-		// Only the name of an encrypted member is known. Readable members give this fact when they are analysed.
+		// Only the name of an encrypted member is known, so its extension decides the fact "carries-program". For a
+		// readable member, addChild sets that fact after analysing the member.
 		p.markUnread(Encrypted)
 		p.addFactIf("carries-program", hasExtension(f.Name, runnableExtensions))
 	}
@@ -129,6 +130,7 @@ func (p *Part) readSequential(r io.Reader, next func() (string, error)) error {
 }
 
 func readRAR(p *Part) error {
+	// BytesMax is the size limit of one part. Capping the dictionary limits the memory that an archive can demand.
 	r, err := rardecode.NewReader(bytes.NewReader(p.Data), rardecode.MaxDictionarySize(2*BytesMax))
 	if err != nil {
 		p.markUnread(unreadReason(err))

@@ -65,8 +65,8 @@ func (a *Access) Succeed() {
 	}
 }
 
-// LoginResult returns the outcome as that of a login. Only the protocol's parser knows which errors mean a wrong
-// password.
+// LoginResult returns the outcome as that of a login. Every failure becomes login.OtherFailure, because only the
+// protocol's parser knows which errors mean a wrong password.
 func (a *Access) LoginResult() login.Result {
 	switch a.Outcome {
 	case Success:

@@ -82,7 +82,7 @@ func (e *Enforcer) repairLocked() (needsReapply bool) {
 		if err := e.writeLocked(*e.retryList); err == nil {
 			e.retryList = nil
 			e.lastApplyErr = nil
-			e.stateSince = e.cfg.Now()
+			e.stateSince = e.cfg.Now() // the status reports this as the time of the enforcer's last change of state
 			return true
 		}
 	}
@@ -232,9 +232,11 @@ func (e *Enforcer) replaceLocked(blocks []policy.Block, rebuild bool) error {
 	if err := e.kernel.replace(w.ranges, e.layout, rebuild); err != nil {
 		return err
 	}
+	// This is a monotonic time, from which a later check computes how far the kernel's timeouts must have run down.
 	w.ended = time.Now()
 	e.lastWrite, e.lastIntact = w, e.cfg.Now()
 	if rebuild {
+		// The new table's counters of dropped traffic start at zero, so forget the last readings of the old ones.
 		e.lastReadPackets = 0
 		e.lastReadBytes = 0
 	}

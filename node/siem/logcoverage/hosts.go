@@ -16,7 +16,7 @@ import (
 
 // The states of a kind of log on a host. A kind is a group of events that one logging setting switches on. Missing
 // means that the kind is expected but has never arrived. NotSeen means that it is a rare kind, whose absence may only
-// show that nothing has happened.
+// show that nothing has happened. Stopped means that it has arrived before, but not within logWindow (ten days).
 const (
 	Arriving = "arriving"
 	Stopped  = "stopped"

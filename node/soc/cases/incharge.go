@@ -17,6 +17,8 @@ type InCharge struct {
 	Since     time.Time `json:"since,omitzero"`
 }
 
+// isResponding reports whether an emergency response has started and not ended since. A case is a log of events, and
+// c.last returns its latest event of the given kinds, or nil.
 func (c *caseState) isResponding() bool {
 	return follows(c.last(responseStarted), c.last(responseEnded))
 }
@@ -31,7 +33,7 @@ func (c *caseState) inCharge() InCharge {
 	}
 	return InCharge{
 		Emergency: c.isResponding(),
-		Roles:     c.officeNames(roles),
+		Roles:     c.officeNames(roles), // the names are adapted to the site's tier of government
 		Since:     c.last(responseStarted, responseEnded).time(),
 	}
 }
@@ -39,6 +41,9 @@ func (c *caseState) inCharge() InCharge {
 // handoverJobs returns the notices for a change of responsibility in an open incident of this site. Both bodies are
 // notified when one takes over from the other. When the incident is graded (assigned a severity level), the roles that
 // gain duties are notified too.
+//
+// A job is an automatic action of the site, here the sending of a notice. It counts as done once the case has an event
+// with the job's key, so each notice is sent only once.
 func (c *caseState) handoverJobs() (list []job) {
 	if c.Kind != KindIncident || c.localSite != c.Site || c.closingEvent() != nil {
 		return nil
@@ -57,6 +62,7 @@ func (c *caseState) handoverJobs() (list []job) {
 	// the start of the duty's Chinese text, where leadingRole finds it. renameLeadingOffice replaces the role there
 	// with the local name of the organisation that fills it.
 	grading := c.lastLevelDecision()
+	// Duties lists the tasks of the plan that have become active for this case.
 	for _, d := range c.evaluated.Duties {
 		if role := c.leadingRole(d.ZH); role != "" && grading != nil && d.Since.Equal(grading.At) {
 			n := c.noticeFor(c.renameLeadingOffice(Word{d.ZH, d.EN}), role)
@@ -85,7 +91,7 @@ func (e *Engine) fillMemberFromRegister(ctx context.Context, who Caller, in Entr
 	attrs := maps.Clone(in.Attrs)
 	delete(attrs, "record")
 	// The record's first field is the name. The Chinese field names mean speciality (专长), contact (联系人), storage place
-	// (存放地点) and telephone (电话).
+	// (存放地点) and telephone (电话). r.What.ZH is the register's Chinese name.
 	firstField := cmp.Or(r.Fields...)
 	attrs["name"] = fields[firstField]
 	attrs["duty"] = cmp.Or(attrs["duty"], fields["专长"], r.What.ZH)

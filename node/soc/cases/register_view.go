@@ -92,7 +92,7 @@ const versionsShown = 20
 
 // showRecord builds the API form of a record of the register r. Each version or approval of a record is an event, and
 // latest is the newest one. In the result, Who is the user who wrote the record, and By is the unit or role for which
-// they acted.
+// they acted, as a Word: a name in Chinese and English.
 func (c *caseState) showRecord(r *plan.RecordList, latest *event, units []Unit) Record {
 	unit, _ := findUnit(units, latest.Attrs["unit"])
 	out := Record{
@@ -104,7 +104,8 @@ func (c *caseState) showRecord(r *plan.RecordList, latest *event, units []Unit) 
 		Fields: latest.Fields,
 	}
 	// Whether a record was late is evaluated for the original record, so a correction uses the result of the record
-	// that it replaces.
+	// that it replaces. Verdicts holds, by event ID, whether each event met the plan's deadline for it. missedDeadline
+	// checks the register's own deadlines, against the completion times that the record's fields state.
 	evaluatedID := cmp.Or(latest.Attrs["replaces"], latest.id())
 	out.Late = c.evaluated.Verdicts[evaluatedID].Late || c.missedDeadline(r, latest)
 	out.Unit = latest.Attrs["unit"]
@@ -283,7 +284,7 @@ func (e *Engine) Attachments(ctx context.Context, report string, from time.Time)
 		} else if err != nil {
 			return nil, err
 		}
-		a := Attachment{Name: Word(r.What), Columns: r.Fields}
+		a := Attachment{Name: Word(r.What), Columns: r.Fields} // What is the register's name
 		for _, record := range c.showRecords(r, c.localSite, staff, nil) {
 			settledEarlier := record.Fields[r.Settled] != "" && record.At.Before(from)
 			selectsRecord := func(rule plan.Attachment) bool { return rule.If.Holds(record.Fields) }

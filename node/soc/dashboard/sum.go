@@ -42,6 +42,7 @@ func (s timeSeries) add(at time.Time, levels api.Levels) bool {
 // sumHours fills in the alert counts by hour, by day and by site. It counts only the alerts of sites for which
 // includeSite returns true.
 func (s *Service) sumHours(out *api.Situation, w window, includeSite func(string) bool) {
+	// dayStart and monthStart begin the last 24 hours and the last historyDays days, including the current ones.
 	hourly := newTimeSeries(w.dayStart, time.Hour, 24)
 	daily := newTimeSeries(w.monthStart, 24*time.Hour, historyDays)
 	out.Hours = hourly.list

@@ -44,6 +44,7 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 		}
 		mergeSupplementaryColumns(row.cells, in, supplementary)
 		// A bare digit under a heading about classified protection (等保) is a protection level, so append 级 ("level").
+		// Fold converts full-width characters to ASCII, and removes invisible marks and outer spaces.
 		level := document.Fold(row.cells["importance"])
 		isBareDigit := len(level) == 1 && level >= "1" && level <= "5"
 		if isBareDigit && strings.Contains(in.Heading("importance"), "保") {
@@ -85,6 +86,7 @@ func isExample(in table.Row) bool {
 func supplementaryColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) map[string]string {
 	supplementary := map[string]string{} // fields by heading
 	for _, heading := range s.Ignored() {
+		// Headings are compared in this normalized form: in lower case, without spaces and separators.
 		key := document.Heading(heading)
 		for _, f := range fields {
 			isSecondPhone := f.Name == "phone" && slices.Contains(f.Aliases, key)
@@ -176,12 +178,13 @@ func readManualEntry[P Entry](content []byte, fields []table.Field) ([]*row[P], 
 		key := document.Heading(heading)
 		matchesHeading := func(name string) bool { return document.Heading(name) == key }
 		for _, f := range fields {
-			names := append([]string{f.Name, f.ZH}, f.Aliases...)
+			names := append([]string{f.Name, f.ZH}, f.Aliases...) // ZH is the field's Chinese name
 			if slices.ContainsFunc(names, matchesHeading) {
 				if _, twice := typed.cells[f.Name]; twice {
 					return nil, nil, fmt.Errorf("%s is given twice", f.Name)
 				}
 				column.Field = f.Name
+				// Remove the apostrophe that keeps a spreadsheet from running a CSV cell as a formula.
 				typed.cells[f.Name] = document.UnescapeFormula(lines[1][i])
 			}
 		}
@@ -280,6 +283,7 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 	return len(rowNumbers) > realIDs && !slices.ContainsFunc(im.rows, refersToRowNumber)
 }
 
+// dropRowNumbers discards the ID column, and counts its values for the report on the import.
 func (im *importer[E, P]) dropRowNumbers() {
 	for _, row := range im.rows {
 		if row.cells["id"] != "" {

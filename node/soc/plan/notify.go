@@ -52,6 +52,7 @@ const (
 	postParent = "parent duty" // the site above calls its own duty room
 )
 
+// Each Word pairs a Chinese term, which is displayed, with the English name that is stored.
 var (
 	notifyKinds = []Word{
 		{"告警", ForAlert}, {"时限", ForDeadline}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"},
@@ -89,6 +90,7 @@ func (r *reader) notify(n *node) {
 	chapterReader.readMap(n, "notify", []handler{
 		{"channels", func(n *node) { out.Channels = chapterReader.choices(n, notifyChannels) }},
 		{"rules", func(n *node) {
+			// A rule with the key "rows" stands for one rule for each row, which inherits the rule's other keys.
 			for _, rule := range expandRows(n) {
 				out.Rules = append(out.Rules, chapterReader.notifyRule(rule))
 			}

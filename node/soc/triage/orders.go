@@ -112,8 +112,8 @@ func (o *Orders) publish(ctx context.Context) error {
 	}
 	for id, list := range o.active {
 		for _, a := range list {
-			// asCase converts the ID of the alert group to its key in the log. Home is the site that raised the alerts,
-			// where the order is enforced.
+			// Acts are logged by case, and each alert group is one case, which asCase returns. Home is the site that
+			// raised the alerts, where the order is enforced.
 			d, line := lineOf(id.asCase().Home, &a)
 			// A comment on the line names the alert group. For a block it also holds the end time, at which nodes lift
 			// the block.
@@ -150,7 +150,8 @@ func (o *Orders) refreshActive() (err error) {
 	}
 	o.lastExpiryCheck = now.Unix()
 	o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {
-		// Ignore acts from sites of a lower tier, which can neither give nor undo this site's orders.
+		// Only the cases of the triage topic are alert groups. Ignore acts from sites of a lower tier, which can
+		// neither give nor undo this site's orders.
 		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) {
 			o.staleGroups[idOf(c)] = true
 		}

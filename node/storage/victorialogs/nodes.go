@@ -41,6 +41,8 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	for _, flagPart := range []string{"CA", "Cert", "Key"} {
 		localEngine.flags = append(localEngine.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(keyPath))
 	}
+	// The host in the URL is never dialled, because the transport is replaced below. The account is the tenant ID in
+	// VictoriaLogs.
 	c := newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, localEngine, cfg.NewEncryptor)
 	// The pool sends events to the storage nodes, and queues them in an outbox directory until then. A site may keep
 	// two full copies of its events, and the second is called the mirror. cfg.SenderSuffix distinguishes this node's

@@ -72,6 +72,7 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 
 func printReadErrors(e command.Env, notes []error) {
 	for _, note := range notes {
+		// Message translates an English message into the user's language.
 		e.Notef("%s\n", terminal.Clean(e.Message(note.Error())))
 	}
 }
@@ -123,6 +124,8 @@ func businessCheckCommand() command.Command {
 			if len(result.Findings) == 0 {
 				return nil
 			}
+			// A column whose heading ends in "…" may be cut in a narrow terminal. command.Word marks a fixed text,
+			// which the table translates.
 			return command.PrintAll(f, result.Findings, []string{"time", "check", "source", "about", "why…"},
 				func(finding behavior.Finding) []any {
 					return []any{
@@ -249,7 +252,7 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, t)
 			}
-			_, err = io.WriteString(e.Stdout, t.Report(e.T))
+			_, err = io.WriteString(e.Stdout, t.Report(e.T)) // e.T translates the report's fixed texts
 			return err
 		},
 	}
@@ -295,6 +298,7 @@ root, so pass --root the fingerprint that the top site printed when it was creat
 			if err := f.ParseArgs(args, 1, 1, "a file to check"); err != nil {
 				return err
 			}
+			// A bag is an evidence package: a ZIP archive that a site has signed.
 			archive, err := command.ReadInput(e, f.Args[0], bag.BytesMax)
 			if err != nil {
 				return err

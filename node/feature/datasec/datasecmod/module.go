@@ -54,15 +54,16 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
 	m.Catalog, err = datasec.New(datasec.Config{
 		Docs:         m.Documents(),
-		Observations: m.Observations,
-		Tree:         &m.Lineage,
+		Observations: m.Observations, // the replicated store for the data assets found and the scan results
+		Tree:         &m.Lineage,     // the hierarchy of sites
 		// Local folders may be scanned only below these directories.
-		Mounts:         []string{"/mnt", "/media"},
-		IsLeader:       m.Cluster.IsLeader,
-		Logger:         m.Log.With("part", "data"),
+		Mounts:   []string{"/mnt", "/media"},
+		IsLeader: m.Cluster.IsLeader,
+		Logger:   m.Log.With("part", "data"),
+		// The catalogue observes API traffic through a detector, which is installed under the name datasec.Detector.
 		SetDetector:    func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) },
 		Raise:          m.Alerts.Raise,
-		SubmitFindings: m.vulns.Survey,
+		SubmitFindings: m.vulns.Survey, // stores the findings in vulnerability management
 		EndpointsMax:   m.Limits.Value(limits.APIEndpoints),
 	})
 	if err != nil {

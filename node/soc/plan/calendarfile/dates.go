@@ -18,7 +18,9 @@ const (
 
 var (
 	// yearInTitle matches a year such as 2027, unless it is the start of a full date such as 2027-05-08 or 2027年5月8日.
-	yearInTitle    = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
+	yearInTitle = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
+	// rangeSeparator matches the mark between the ends of a range. A single hyphen counts only between spaces or as
+	// the whole text, because hyphens also join the parts of a date.
 	rangeSeparator = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
 	// dateAnnotation matches the remarks that holiday notices write next to dates: text in brackets, a number of days,
 	// the words for a day off or a working day, a full stop, and the time 00:00.

@@ -27,7 +27,10 @@ import { formatMinute } from '../../words/time'
  * alert's group.
  *
  * `evidence.waiting` means that the packets of a new alert are not stored yet. The user's `evidence.reason` covers one
- * alert group if it has a `group`, and otherwise all alerts during the user's duty shift.
+ * alert group if it has a `group`, and otherwise all alerts during the user's duty shift. `evidence.withdraw` takes
+ * that reason back and discards the fetched evidence.
+ *
+ * Fetching needs the right "raw", the right to see packets. `wide` is set when the viewer has a page of its own.
  */
 const { alert, evidence } = defineProps<{
   alert: PlacedAlert

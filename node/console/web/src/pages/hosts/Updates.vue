@@ -19,7 +19,8 @@ import { translateServerText } from '../../words/node'
  *
  * A pushed update goes to a few `first` hosts (the state "trial"), and then to all hosts ("general"). `to` is the
  * version that it installs, and `why` is the reason if it was halted. `declines` counts the hosts whose owners install
- * updates themselves.
+ * updates themselves. `first` is keyed by host. An update without a `file` is only an announcement, and cannot be
+ * pushed. Registering, pushing, halting and withdrawing need the right "issue", the right to issue policies.
  */
 type Update = Schemas['FleetProgress']
 const { t } = useI18n()
@@ -80,6 +81,7 @@ async function performAction(action: keyof typeof calls, update: Update) {
           <p v-else-if="!u.file" class="note">{{ t('hosts.no_file') }}</p>
         </td>
         <td>
+          <!-- The link lists the hosts that lack this update. -->
           <RouterLink :to="{ query: { lacks: u.id } }">{{ t('hosts.progress', { ...u }) }}</RouterLink>
           <Meter :fraction="u.done / (u.done + u.pending + u.declines + u.failed)" tone="accent" />
           <p v-for="f in u.failures" :key="f.host" class="note bad">{{ f.host }}: {{ translateServerText(f.error) }}</p>
