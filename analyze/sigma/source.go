@@ -159,6 +159,7 @@ func windowsOrigin(channel string, id uint64) Origin {
 	case o.Service == "powershell-classic" && id == 800:
 		o.Category = "ps_classic_script"
 	}
+	// The first assignment takes effect only for Sysmon on Linux. A Windows log is looked up by service and event ID.
 	o.activitySource = activitySourceOf(o)
 	if o.Product == "windows" {
 		o.activitySource = activity.LookupWindowsSource(o.Service, id)
@@ -340,6 +341,7 @@ func (o Origin) hasAllFields(expr *rule.Expr) bool {
 		if strings.HasPrefix(field, "winlog.event_data.") {
 			continue
 		}
+		// fieldNames lists the event fields to which the rule's field may refer. At least one of them must exist.
 		if field != "" && !slices.ContainsFunc(fieldNames(field, o), inSchema) {
 			return false
 		}

@@ -109,7 +109,8 @@ func classifyPorts(sets []*address.Ports) portClasses {
 	return c
 }
 
-// add registers a rule's pattern.
+// add registers a rule's pattern. The pattern must occur within the byte range [pattern.from, pattern.to) of the data,
+// and is left out if it cannot fit there.
 func (s *slot) add(compiled *sig, pattern prefilterPattern) {
 	if p, ok := prefilter.Prepare(pattern.pattern, compiled.num, pattern.from, pattern.to); ok {
 		s.entries = append(s.entries, slotEntry{pattern: p, sig: compiled})
@@ -134,7 +135,7 @@ func (s *slot) finish() {
 }
 
 // build makes a table of the entries whose rules satisfy include. count is the number of such entries. It returns nil
-// if there are none.
+// if there are none. cache lets tables share the lookup structures that they have in common, and may be nil.
 func (s *slot) build(cache *prefilter.Cache, count int, include func(s *sig) bool) *prefilter.Table {
 	var b prefilter.Builder
 	b.Grow(count)
@@ -229,7 +230,7 @@ type recentTable struct {
 }
 
 const (
-	recentBits          = 8
+	recentBits          = 8 // the cache has 1<<recentBits entries
 	recentUsed classKey = 1 << 49
 )
 
@@ -319,7 +320,8 @@ func (w *Worker) gatherList(l *ruleList) {
 func (w *Worker) addCandidates(nums []uint32) {
 	for _, num := range nums {
 		s := w.set.sigs[num]
-		// A rule about the start of a connection would otherwise be a candidate for every later packet.
+		// Test the rule's stream_size keyword early. A rule about the start of a connection would otherwise be a
+		// candidate for every later packet.
 		if s.streamSizeCheck != nil && s.phase == phasePacket && !s.streamSizeCheck(w) {
 			continue
 		}

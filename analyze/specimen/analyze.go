@@ -1,10 +1,10 @@
 // Package specimen statically analyzes a file sample, and returns a verdict, the reasons, and the malware family that
 // it resembles.
 //
-// Package dissect splits the file into parts, and finds their facts (notable properties) and words. Knowledge, which is
-// loaded as data, defines traits: suspicious combinations of facts and words, each with a weight. Weights add up along
-// the path from the file to each nested part, counting each trait once. The heaviest path is the file's score. So a
-// thousand members with one oddity each do not make an archive malicious.
+// Package dissect splits the file into parts, and finds their facts (notable properties) and their text. Knowledge,
+// which is loaded as data, defines traits: suspicious combinations of facts and of words in that text, each with a
+// weight. Weights add up along the path from the file to each nested part, counting each trait once. The heaviest path
+// is the file's score. So a thousand members with one oddity each do not make an archive malicious.
 //
 // It is not a virus scanner. "Clean" means that the whole file was read and nothing known was found. Like dissect, it
 // parses hostile input, so it must run in a process that may be killed.

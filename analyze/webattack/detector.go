@@ -14,7 +14,8 @@
 // Only the part of a request that the HTTP parser keeps is scanned: by default 100 KiB of the body and of each uploaded
 // file. Decoding stops at 6 layers of encoding, 128 KiB of decompressed data, and 2 MiB of text for all layers
 // together; a request that needs more is counted. An alert waits 15 s for its response, and each worker has up to 4096
-// requests waiting at once. The search for web shells reads 8 KiB of each body, and remembers 4096 paths and 8192 pages.
+// requests waiting at once. The search for web shells reads 8 KiB of each body, and remembers 4096 paths. It also
+// remembers 8192 ordinary pages that servers have delivered, in order to recognize a made-up Referer header.
 package webattack
 
 import (

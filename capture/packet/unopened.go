@@ -61,8 +61,8 @@ func (p *Packet) markUnknownType(reason Unopened, number uint16) {
 	p.UnopenedType = number
 }
 
-// failUnopened ends the decoding with the event e, as fail does, and also records the reason. It is for a packet that
-// may be well formed but cannot be decoded further.
+// failUnopened marks the rest of the packet as unreadable because of the event e, and also records the reason. It is
+// for a packet that may be well formed but cannot be decoded further.
 func (p *Packet) failUnopened(e Event, reason Unopened) Event {
 	p.Unopened = reason
 	return p.fail(e)
@@ -109,7 +109,7 @@ func carriesNoIP(t uint16) bool {
 		0x8870, 0xfefe: // LLC in jumbo frames, OSI
 		return true
 	}
-	// Small values are 802.3 lengths, as in STP, or GRE keepalives.
+	// Values up to the Ethernet MTU of 1500 are 802.3 lengths, as in STP, or GRE keepalives.
 	return t <= mtu
 }
 

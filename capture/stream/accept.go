@@ -8,7 +8,7 @@ import "fengsui/capture/packet"
 //
 // Offsets count from a side's first byte after the SYN. For each side, next is the offset after the highest byte that
 // it has sent, acked is the offset up to which its bytes are acknowledged, and limit is the end of the window in which
-// it may send. fin is the offset of its FIN, or -1.
+// it may send. fin is the offset of its FIN, or -1. s.Async means that only one direction is captured.
 //
 // A segment that the receiver may have dropped is still stored, but with a rank that lets a better copy of the same
 // bytes replace it. rankLikelyDropped means probably dropped. rankMaybeDropped means that only some hosts would accept
@@ -19,8 +19,7 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 	if t.Flags&packet.ACK == 0 {
 		return false
 	}
-	// A side that has not been seen yet takes its initial sequence number from this packet. Here and below, s.Async
-	// means that only one direction is captured.
+	// A side that has not been seen yet takes its initial sequence number from this packet.
 	if !sender.hasISN {
 		sender.setMidstreamISN(t.Seq - 1)
 	}
@@ -110,7 +109,8 @@ func (s *side) recordFIN(offset int64) {
 }
 
 // isTimestampOld reports whether a segment's timestamp is older than last, so that PAWS rejects it (RFC 7323 5). It
-// applies only if both sides negotiated timestamps. Hosts tolerate one tick back.
+// applies only if both sides negotiated timestamps. Hosts tolerate one tick back. A recorded timestamp expires after
+// tsIdleMax.
 func (s *Session) isTimestampOld(last uint32, sender *side, p *packet.Packet, dir Direction) bool {
 	o := &p.TCP.Options
 	return s.timestamps && o.HasTimestamp && sender.hasTS && int32(o.TSVal-last) < -1 &&
@@ -227,6 +227,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	sender.next = max(sender.next, end)
 	buffer := &sender.win
 	// Neither a protocol parser nor pattern matching on the raw stream needs more bytes, so they are not stored.
+	// InStream is set anyway, so that stream rules do not inspect the packet's payload by itself instead.
 	if buffer.parserStopped && buffer.rawStopped {
 		p.InStream = true
 		return

@@ -36,7 +36,8 @@ const (
 	// nodes.
 	helloReplaces = 1 << 0
 	// helloWait is set by the acceptor. It means that the acceptor is dialling too, or has just dialled, and that its
-	// connection takes priority. The dialler should use this connection only if the other one does not arrive.
+	// connection takes priority. This connection is then an idle spare. The dialler should use it only if the other one
+	// does not arrive. A side that starts to use a spare sends a promote message.
 	helloWait = 1 << 1
 )
 

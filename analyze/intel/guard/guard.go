@@ -155,6 +155,7 @@ func (g *Guard) CheckPattern(e pattern.Expr) (reason string) {
 			reason = cmp.Or(reason, termReason)
 		}
 	case pattern.Comparison:
+		// Alternatives returns the values of which any one is enough to satisfy the comparison.
 		values, _ := threat.Alternatives(e)
 		for _, x := range values {
 			reason = cmp.Or(reason, g.Check(x))

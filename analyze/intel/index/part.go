@@ -24,7 +24,8 @@ const (
 
 // formatVersion is the first byte of a part. The rest is compressed with S2, and holds these items for each claim:
 // the number of its profile (a set of attributes that many claims share), the profile as JSON if that number is new,
-// the value, and the times Seen and Until in Unix seconds. Numbers are varints, and strings are length-prefixed.
+// the value, and two times in Unix seconds: when the source last asserted the claim (Seen), and its expiry (Until).
+// Numbers are varints, and strings are length-prefixed.
 const formatVersion = 1
 
 // ErrDamaged is the error for bytes that are not a valid part.

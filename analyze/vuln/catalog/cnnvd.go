@@ -26,7 +26,8 @@ func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 		opening = "<cnnvd_items>"
 	}
 	for entry := range strings.SplitSeq(text, opening) {
-		// drop the PAV element, whose inner tags could be mistaken for the entry's
+		// Drop the PAV element, which is not imported. Its inner tags, such as <name>, could be mistaken for the
+		// entry's own. losses collects the parts of the file that were left out.
 		if before, rest, ok := strings.Cut(entry, "<PAV>"); ok {
 			after := ""
 			if end := strings.LastIndex(rest, "</PAV>"); end >= 0 {

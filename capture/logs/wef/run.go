@@ -152,6 +152,7 @@ func (c *collector) handleMessage(r *http.Request, host *peer, sender *logs.Send
 	case actionEnumerate: // the host asks which events it should send
 		// The bookmark tells the host where to resume sending. storeEvents has saved it as the host's read position.
 		bookmark, err := c.intake.Position(host.name)
+		// host.issuer is the CA of the host's certificate, or nil with Kerberos.
 		body := enumerateResponse(r.Host, host.issuer, c.channels, string(bookmark))
 		return reply(e, actionEnumerate+"Response", body), err
 	case actionEvents:

@@ -24,7 +24,8 @@ var methods = []string{
 // sharedMethods lists the methods that SIP or RTSP have as well. It is read-only.
 var sharedMethods = []string{"OPTIONS", "SUBSCRIBE", "NOTIFY", "UPDATE", "INVALID"}
 
-// Recognise is the proto.Recogniser of HTTP/1.
+// Recognise is the proto.Recogniser of HTTP/1. It returns Reversed for HTTP that travels in the wrong direction, which
+// means that the flow was picked up midstream with client and server swapped.
 func Recognise(p *proto.Probe) proto.Match {
 	if p.Datagram {
 		return proto.No

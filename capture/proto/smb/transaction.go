@@ -35,8 +35,8 @@ type Transaction struct {
 	Dialects            []string // as offered by the client
 	ClientGUID          [16]byte
 	ServerGUID          [16]byte
-	HasClient           bool
-	HasServer           bool
+	HasClient           bool // ClientGUID is set
+	HasServer           bool // ServerGUID is set
 	MaxRead, MaxWrite   uint32
 	NTLM                *NTLM
 	Kerberos            *Kerberos

@@ -100,6 +100,7 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 // createIntrusionIncident creates an incident from the alerts in the compromised host's timeline. The incident has just
 // been verified, so its deadlines are running while the user explores the console.
 func createIntrusionIncident(ctx context.Context, c *api.Client, timeline *compromise.HostStory) error {
+	// Take the most significant alert group of each step, the newest step first.
 	var groups []string
 	for _, step := range slices.Backward(timeline.Steps) {
 		groups = append(groups, string(step.Groups[0]))
@@ -130,7 +131,7 @@ func createIntrusionIncident(ctx context.Context, c *api.Client, timeline *compr
 }
 
 // createTickets creates three tickets: one closed, one awaiting a retest, and one that failed its retest. A ticket's
-// severity ranges from 1 (critical) to 4 (low).
+// severity ranges from 1 (critical) to 4 (low). The source "check" means that an inspection found the problem.
 func createTickets(ctx context.Context, c *api.Client) error {
 	ticket := func(address string, severity int, title, description, impact string, tasks ...string) cases.OpenRequest {
 		return cases.OpenRequest{

@@ -81,7 +81,8 @@ func (e *Entry) indicator() *match.Indicator {
 		// The claims are sorted by weight, so this is the source that counts most.
 		Source:     e.WeightedClaims[0].Source,
 		Confidence: strconv.Itoa(e.Confidence),
-		// After a weak match, the search continues for a wider indicator, such as the domain of a URL.
+		// The match of an entry that is merely watched is weak. After a weak match, the search continues for a wider
+		// indicator, such as the domain of a URL.
 		Weak: e.State != claim.Active,
 	}
 }

@@ -37,7 +37,7 @@ type Evaluator interface {
 type Config struct {
 	Inputs       []Input
 	Journal      Journal
-	History      History                     // if nil, a crash can duplicate the last lines of files
+	History      History                     // reads the journal back; if nil, a crash can duplicate lines of files
 	Packs        *normalize.Packs            // mapping packs that parse lines into fields
 	NewEvaluator func() Evaluator            // called once for each worker; nil disables detection
 	Address      func(e *event.Event)        // enriches an event with information about its IP addresses; may be nil
@@ -145,6 +145,7 @@ func (c *Collector) Run(ctx context.Context) error {
 	defer stop()
 	c.ctx = drainCtx
 	tasks := task.Group{Stop: cancel}
+	// setRunning starts the inputs. The first input to start also starts runHousekeeping.
 	c.setRunning(&runState{ctx: ctx, tasks: &tasks})
 	if c.positionsExpire() {
 		tasks.Go(func() { c.agePositions(ctx) })
@@ -190,7 +191,8 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 			c.saveLayouts()
 			c.saveOwners()
 		case <-decayTicker.C:
-			// Halve each sender's longest recorded pause, so that one long gap does not count forever.
+			// The pause after which a sender counts as silent grows with its longest recorded pause. Halve that record,
+			// so that one long gap does not count forever.
 			c.eachSender(func(s *logs.Sender) { s.DecayLongestGap() })
 		}
 	}

@@ -41,7 +41,7 @@ type page struct {
 // that the worker never waits for a disk.
 type observer struct {
 	store      Events
-	evaluator  Evaluator // sees stored events, on the writer's goroutine; may be nil
+	evaluator  Evaluator // sees events after Offer, on the writer's goroutine; may be nil
 	sourceName string    // name of the packet source
 	blocking   bool      // wait for a free page; set for files, since live traffic cannot wait
 	// arrivalTime is when the open page was acquired, in Unix nanoseconds. It is 0 for live traffic, which needs none.

@@ -45,8 +45,8 @@ func (m *Mesh) openComponents() error {
 	if err != nil {
 		return err
 	}
-	// The replica wraps the Raft cluster and reopens it after a failure. Open opens the cluster, and Fetch fetches the
-	// state from another node.
+	// The replica wraps the Raft cluster and reopens it after a failure. Open opens the cluster, and repairs damaged
+	// files if this node can do so alone. Fetch fetches the state from another node.
 	m.Cluster = replica.New(replica.Config{
 		State: m.State, Open: m.openRepaired, Fetch: m.refetchState,
 		// Final is the error after which the cluster is not reopened.
@@ -54,11 +54,14 @@ func (m *Mesh) openComponents() error {
 	})
 	// The ledger is the site's replicated database. Its commands pass through two wrappers. The first marks each
 	// command that is proposed while this node's clock is not trusted. The second makes retried changes idempotent.
+	// It exempts the commands that only prepare for a change, such as storing one piece of a large policy in advance.
 	m.Ledger = ledger.New(m.State, clockCheckingProposer{
 		next:  idempotency.Proposer{Next: m.Cluster, PreparatoryKinds: preparatoryKinds()},
 		clock: m.Clock,
 	})
 	m.backlog = backlog.NewLimiter(m.Ledger.Table(schema.TableJournal))
+	// If the file with the count of starts was lost or damaged, raise the count to the one in the ledger. Otherwise the
+	// node would mistake its disk for an old copy.
 	if err := m.repairStartCount(); err != nil {
 		return err
 	}
@@ -67,6 +70,7 @@ func (m *Mesh) openComponents() error {
 		return err
 	}
 	m.Auth = peerauth.New(m.Site, m.Ledger.Table(schema.TableRegister), &m.Lineage, m.Cred.Member.NodeKeys)
+	// While the replicated state is empty, admit the site's nodes by the keys that were saved in a local file.
 	m.restoreNodeKeys()
 	// withFormerRootFallback extends the checks to agents that enrolled under a former root certificate of the site.
 	m.Link, err = link.Open(m.withFormerRootFallback(link.Config{
@@ -317,10 +321,12 @@ type Options struct {
 }
 
 // AppendOwn proposes batches of this site's own records to its ledger, in order. All batches must hold the same class
-// of records. It may first wait for that class's backlog to shrink; see backlog.Limiter. If a batch fails after others
-// have succeeded, it returns the answers for those, without an error.
+// of records. It may first wait for that class's backlog to shrink; see backlog.Limiter. It returns the ledger's answer
+// to each batch, such as that the batch is a duplicate. If a batch fails after others have succeeded, it returns the
+// answers for those, without an error.
 func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answer, error) {
-	// Decode the first batch only to learn the class of the records.
+	// Each batch is an encoded journal.Formed, which holds encrypted records and readable metadata. Decode the first
+	// one only to learn the class of the records.
 	if len(batches) > 0 {
 		if first, err := journal.DecodeFormed(batches[0]); err == nil { // on error the ledger refuses the batch
 			m.backlog.Wait(ctx, first.Class)

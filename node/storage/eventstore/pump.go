@@ -62,7 +62,8 @@ type Config struct {
 	Shared bool
 }
 
-// Pump delivers events from the journal, the write-ahead log, to the storage engine of the event store.
+// Pump delivers events from the journal, the write-ahead log, to the storage engine of the event store. Each class of
+// events (traffic, logs and alerts) has its own feeder for each engine.
 type Pump struct {
 	cfg     Config
 	primary []*feeder // feeders of Config.Engine, by class
@@ -123,7 +124,8 @@ func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feed
 	if p.cfg.Shared {
 		f.uncertainBefore = max(f.uncertainBefore, p.cfg.Journal.Next())
 	}
-	// Start the count at the number of events of this class that are already settled.
+	// Start the count at the number of events of this class that are already settled, which means durable in the
+	// engine. TotalsBefore counts, by class, the events before a position in the journal.
 	f.delivered.Store(r.SettledAt().TotalsBefore[c])
 	f.catchUpTo.Store(catchUpUnset)
 	p.all = append(p.all, f)
@@ -240,7 +242,7 @@ func (f *feeder) run(ctx context.Context) {
 		}
 		f.setError(nil)
 		f.trackUnsettled(at, stored, refused)
-		f.noteDelivery(at)
+		f.noteDelivery(at) // updates delivered and catchUpTo
 	}
 }
 

@@ -82,6 +82,7 @@ func printSelfTest(e command.Env, test api.SelfTest, lang string) {
 		out := e.Stdout
 		if s.State == api.StageFailed {
 			state = terminal.NewStyle(out, e.Getenv).Bad(state)
+			// e.Stdout would escape the colour codes, so write this line to the writer underneath it.
 			out = terminal.Unwrap(out)
 		}
 		fmt.Fprintln(out, state, terminal.Pad(s.Title.In(lang), 13), terminal.Clean(s.Detail.In(lang)))
@@ -89,6 +90,7 @@ func printSelfTest(e command.Env, test api.SelfTest, lang string) {
 			fmt.Fprintln(e.Stdout, terminal.Pad("", 25), "→", terminal.Clean(advice))
 		}
 	}
+	// List the gaps in the node's monitoring. Leave out mere notes, because they mean that no attack is missed.
 	command.PrintBlindSpots(e.Stdout,
 		slices.DeleteFunc(test.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityNote }), lang)
 }

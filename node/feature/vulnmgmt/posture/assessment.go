@@ -207,9 +207,10 @@ func (a *Asset) riskTreatment() (description, treatment, measure string) {
 	case worst == nil:
 		return "位于攻击路径上", "reduce", "修复路径入口的漏洞，收紧访问控制"
 	}
+	// Number is the vulnerability's CVE, CNVD or CNNVD number.
 	description = cmp.Or(worst.Number, worst.TitleZH, worst.Title)
-	// Without a solution text, Advice recommends upgrading to the fixed version, if that is known. The fallback is
-	// "fix, then retest".
+	// The argument of Advice is a solution text. Given none, Advice recommends upgrading to the fixed version, if that
+	// is known. The fallback is "fix, then retest".
 	measure = cmp.Or(worst.Advice(""), "修复后复测")
 	if worst.State == vulnmgmt.Accepted {
 		return description, "accept", "接受至 " + printdoc.Date(worst.Until)

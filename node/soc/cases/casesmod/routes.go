@@ -76,6 +76,8 @@ func CaseProblem(err error) error {
 		return api.Problemf(api.CodeBadRequest, "", "%v", err)
 	case errors.Is(err, cases.ErrUnknown):
 		return api.Problemf(api.CodeNotFound, "", "%v", err)
+	// Package acts records the actions that people take on cases. These errors mean that someone else has acted in the
+	// meantime, or that a limit is reached.
 	case errors.Is(err, acts.ErrChanged), errors.Is(err, acts.ErrFull), errors.Is(err, acts.ErrQuotaExceeded):
 		return api.Problemf(api.CodeConflict, "", "%v", err)
 	}

@@ -30,6 +30,7 @@ function stateOf(s: Schemas['PolicySite']): LinkState {
   if (s.state === 'applied') return 'well'
   return isUnreachable(siteOf(s.site)) ? 'offline' : 'none'
 }
+/** The state of each site to which the entry applies. `block.site` is set if it applies at that site only. */
 const siteStates = computed(
   () =>
     data.value?.sites
