@@ -28,8 +28,8 @@ type Day struct {
 }
 
 // Link is a pair of an account, with its role, and a resource that the account used. Table is true if the resource is
-// in a database. All unnamed accounts share the empty Account, and all unnamed resources the empty Resource. The zero
-// Link also collects the uses beyond usesMax.
+// in a database. Account or Resource is empty if its name is unknown or was removed by Day.ByRole, and such uses are
+// counted together. The zero Link also collects the uses beyond usesMax.
 type Link struct {
 	Account  string `json:"account"`
 	Role     string `json:"role"`
@@ -138,6 +138,7 @@ func (d *Day) count(a *Act, alerts int) {
 	case a.Reads():
 		u.Reads = 1
 		u.Rows = a.RowsOrOne()
+	// Change modifies data, and Alter modifies the schema or privileges.
 	case !a.Refused && (a.Verb == Change || a.Verb == Alter):
 		u.Changes = 1
 	// The act neither read nor changed data, and raised no alert, so it counts only in Hours.

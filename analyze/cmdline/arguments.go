@@ -12,6 +12,7 @@ const maxArguments = 32
 // anywhere in the command, even inside a quoted argument of another call.
 func (c Command) Calls(name string) iter.Seq[[]string] {
 	return func(yield func([]string) bool) {
+		// Quoted is the command in lower case, with the quotes and line breaks that delimit arguments and statements.
 		text := c.Quoted
 		for at := 0; ; {
 			offset := strings.Index(text[at:], name)

@@ -23,7 +23,9 @@ type labelWord struct {
 	kind Kind
 }
 
-// wordsByEnd returns the words that occur in labels, indexed by their last byte.
+// wordsByEnd returns the words that occur in labels, indexed by their last byte. Besides Chinese and English words,
+// they include two sorts of database column name. One is pinyin initials, such as sfz for 身份证. The other is the field
+// codes of Chinese social insurance systems, such as aac002.
 var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
 	var table [256][]labelWord
 	for _, list := range []struct {

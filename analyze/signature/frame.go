@@ -56,7 +56,7 @@ func optFrame(b *builder, o rule.Option) error {
 		// DNS over HTTP/2 has the frames of HTTP/2, so these frames occur in flows of both protocols.
 		if app == flow.AppDoH2 || app == flow.AppHTTP2 {
 			app = flow.AppHTTP2
-			flows = withCarrierFlows(flows)
+			flows = withCarrierFlows(flows) // adds DNS over HTTP/2 to HTTP/2
 		}
 		bf := fieldCatalog.frames[frameKind{app, short}]
 		if bf == nil {
@@ -82,7 +82,7 @@ func optFrame(b *builder, o rule.Option) error {
 func (b *builder) scheduleFrame() error {
 	s := b.out
 	// A bufferMatcher holds the rule's keywords for one buffer. All matchers must inspect the same frame, and none may
-	// test for its absence.
+	// test for its absence. bothSidesOfTx marks a "=>" rule, which inspects a request together with its response.
 	isOutsideFrame := func(p bufferMatcher) bool { return p.buffer != s.txBuffers[0].buffer || p.absent }
 	needsTxOrPayload := len(s.txChecks) > 0 || s.payload != nil || s.bothSidesOfTx
 	if needsTxOrPayload || slices.ContainsFunc(s.txBuffers, isOutsideFrame) {

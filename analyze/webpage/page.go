@@ -99,6 +99,7 @@ func parse(pageURL *url.URL, source string, rendered bool, limits budget) (*Page
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	meter := newMeteredReader(strings.NewReader(source), limits)
+	// With scripting disabled, the content of <noscript> is parsed as elements instead of raw text.
 	root, err := html.ParseWithOptions(meter, html.ParseOptionEnableScripting(false))
 	if err != nil {
 		return nil, fmt.Errorf("read the page: %w", err)
@@ -265,7 +266,8 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 }
 
 // recordHiddenBlock records a hidden element after its children were walked, so that markCollapsed can later decide
-// whether a user can expand it. The element's references are Refs[firstRef:].
+// whether a user can expand it. The element's references are Refs[firstRef:]. A widget is an element that is shown on
+// demand, such as a dialog.
 func (e *extractor) recordHiddenBlock(n *html.Node, firstRef int) {
 	if firstRef < len(e.Refs) {
 		e.hiddenBlocks = append(e.hiddenBlocks, hiddenBlock{
@@ -294,7 +296,7 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 		case address == "" || err != nil:
 			return
 		case to.Scheme == "javascript", to.Scheme == "data" && (use == Script || use == Frame):
-			// The address itself holds code.
+			// The address itself holds code. The analysis of scripts takes "src=" to mean that the URL is loaded.
 			e.Code = append(e.Code, "src="+address)
 		case to.Host != "":
 			// The resolved URL may hold a copy of the base URL.

@@ -94,7 +94,8 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 }
 
 // insertPart inserts a part in sorted order, after any parts with the same start. It updates how far the packet is
-// contiguous, both for all fragments and for the deliverable ones, which will reach the host.
+// contiguous, both for all fragments and for the deliverable ones, which will reach the host. t.deliverableEnd is the
+// highest end of a deliverable part, even if there are gaps before it.
 func (t *fragTracker) insertPart(part fragPart) {
 	at := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > part.start })
 	t.longestPart = max(t.longestPart, part.end-part.start)

@@ -261,7 +261,8 @@ func (a *Assembler) Release(s *Session) {
 	if len(a.free) >= maxFreeSessions {
 		return
 	}
-	// Reset the session for reuse, but keep the capacity of its slices.
+	// Reset the session for reuse, but keep the capacity of its slices. suspect lists the byte ranges that the receiver
+	// may not have accepted.
 	var emptyWindows [2]window
 	var urgent [2][]int64
 	for i := range emptyWindows {

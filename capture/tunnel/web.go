@@ -39,6 +39,7 @@ func (o *Observer) Transaction(s *State, f *flow.Flow, tx proto.Transaction, e *
 	case *websocket.Transaction:
 		o.readWebSocketMessage(s, f, tx)
 	default:
+		// Protocols such as TLS and QUIC hide their content, but the handshake may name the server.
 		if s.serverName == "" && isEncryptedOrFramed(f.App) {
 			s.setServerName(e.Text(event.TLSClientServerName))
 		}
@@ -101,6 +102,7 @@ func (o *Observer) readRequestBody(s *State, f *flow.Flow, request *http.Request
 		}
 		inner = found.String()
 	}
+	// s.reported has one bit for each sign that was reported for this flow.
 	s.reported |= 1 << Nested
 	path, _, _ := bytes.Cut(request.URI, []byte("?"))
 	o.Report(f, Finding{
@@ -114,6 +116,7 @@ func findClientOpening(data []byte) protocol {
 	found, offset := findOpening(data)
 	isBinary := func(b byte) bool { return b < '\t' }
 	switch {
+	// found.role has a bit for each side that may send the message, and is 0 if no message was found.
 	case found.role&fromClient == 0, offset > 0 && !slices.ContainsFunc(data[:offset], isBinary):
 		return protocolNone
 	// Accept only messages with enough structure to count without a reply. That includes a complete SOCKS5 request,

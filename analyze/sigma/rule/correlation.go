@@ -17,7 +17,7 @@ var correlationKeys = []string{
 }
 
 // correlation parses a Sigma correlation. n is the "correlation" member of the YAML document doc. The key "generate"
-// may be in either of them.
+// may be in either of them. If it is true, the correlated rules also raise their own alerts.
 func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 	if n.kind != kindMap {
 		return nil, n.errorf("correlation has members: type, rules, timespan, condition")

@@ -67,7 +67,8 @@ func quicServer(get func(h *tlsproto.ServerHello) string) func(t *quicproto.Tran
 }
 
 // quic defines the rule keywords for QUIC. CYU is a fingerprint of Google QUIC's client hello. Its buffers are declared
-// as multi-valued, although a packet has at most one value.
+// as multi-valued, although a packet has at most one value. If a rule repeats such a buffer's keyword, each occurrence
+// is matched separately instead of continuing the first.
 func quic() Protocol {
 	return Protocol{
 		App: flow.AppQUIC, Events: quicproto.Anomalies,

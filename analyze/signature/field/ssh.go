@@ -51,6 +51,8 @@ func sshSoftware(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { return string(sshOf(v).Ident[v.Dir].Software) == value }, nil
 }
 
+// ssh defines the rule keywords for SSH. t.Ident holds each side's banner, and t.Offer the algorithms that it offers in
+// the key exchange (Kex). HASSH is a fingerprint of those algorithms, and HASSHString is the text that it hashes.
 func ssh() Protocol {
 	type tx = *sshproto.Transaction
 	return Protocol{

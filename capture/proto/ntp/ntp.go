@@ -52,7 +52,7 @@ type Transaction struct {
 	KeyID       uint32 // 0: none
 	Response    bool   // control and private messages only
 	OpCode      uint8  // control messages only
-	Request     uint8  // private messages only
+	Request     uint8  // the request code; private messages only
 	Data        []byte // control messages only
 }
 
@@ -158,7 +158,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !p.Datagram || !isPlausible(b) {
 		return proto.No
 	}
-	if p.Port(123) {
+	if p.Port(123) { // either end uses the NTP port
 		return proto.Yes
 	}
 	// On other ports, require a client or server message of version 3 or later, with a realistic stratum, poll interval
@@ -194,6 +194,7 @@ func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.V
 		t.Anomaly("malformed_data")
 	}
 	c.Begin(t)
+	// Mark this side as having new data, so that rules inspect it.
 	t.Touch(dir)
 	return len(b), proto.Continue
 }

@@ -260,7 +260,7 @@ func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	switch {
 	case t.Result == ResultOK:
 		p.next[flow.ToClient] = stepInit
-		// ResultTooMany (too many attempts) is the highest defined result. An unknown result ends the parsing.
+	// ResultTooMany (too many attempts) is the highest defined result. An unknown result ends the parsing.
 	case t.Result > ResultTooMany:
 		t.Anomaly("unknown_security_result")
 		p.finishSide(flow.ToClient)

@@ -43,8 +43,8 @@ const (
 	callLogoff   = 0x09
 	callCommit   = 0x0e
 	callRollback = 0x0f
-	callAuth     = 0x73
-	callSession  = 0x76
+	callAuth     = 0x73 // the second call of a login, which carries the password
+	callSession  = 0x76 // the first call of a login
 )
 
 // verbs are the prefixes by which SQL statements are recognised. It is read-only.
@@ -218,7 +218,7 @@ func authAttribute(b []byte, name string) string {
 // and then searches backwards for a length byte that matches the printable text after it.
 func loginUser(b []byte) string {
 	at := bytes.Index(b, []byte("AUTH_"))
-	// The name must be preceded by up to five bytes of length fields, and by at least one byte of the user's name.
+	// Before "AUTH_" there must be room for five bytes of length fields, and for one byte of the user's name.
 	if at < 6 {
 		return ""
 	}

@@ -41,6 +41,7 @@ type vpcSummary struct {
 
 func (s *tenantSyncer) summarizeTenant() tenantSummary {
 	summary := tenantSummary{Name: s.tenant.Name, Platform: s.tenant.Platform, SyncFailed: s.status.Failures > 0}
+	// mergeVPCs combines the VPCs that users entered with those that the cloud reported.
 	for _, v := range s.mergeVPCs(s.tenant) {
 		vpc := vpcSummary{VPC: v}
 		for _, instance := range s.Instances {
@@ -124,7 +125,7 @@ type Posture struct {
 	// Sources and Targets are the addresses with the most alerts. If there are very many, the counts are lower bounds.
 	Sources   []directory.Group   `json:"sources" doc:"of most alerts; among very many, the counts are lower bounds"`
 	Targets   []directory.Group   `json:"targets"`
-	Latest    []Threat            `json:"latest"`
+	Latest    []Threat            `json:"latest"` // the newest alerts, reduced to the fields that a tenant may see
 	Instances []provider.Instance `json:"instances" doc:"the first 200 of this site's own tenants"`
 	// Sensors has one Probe for each node that saw the traffic. It is empty in the posture shown to a tenant.
 	Sensors []*Probe `json:"probes" doc:"not for tenants"`
@@ -403,6 +404,7 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		// lastOverflow is when an alert was last dropped because the buckets were full.
 		b.Incomplete = b.Incomplete || !complete || threats.lastOverflow.After(b.since)
 	}
 	sources := map[string]int{}

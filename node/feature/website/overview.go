@@ -39,8 +39,8 @@ type ProbeSite struct {
 }
 
 // Row is the state of a website, combined from all its probe sites. Entry is the website's configuration, and Owner is
-// the site that registered the website. Rounds counts the runs of the basic check in the last 30 days, and Failed
-// counts those that failed. Hours holds the same two counts per hour.
+// the site that registered the website. Rounds counts the runs of the basic HTTP and DNS check in the last 30 days, and
+// Failed counts those that failed. Hours holds the same two counts per hour.
 type Row struct {
 	Entry
 	Owner identity.Site `json:"owner" doc:"the site that has entered it"`
@@ -59,7 +59,7 @@ type Row struct {
 	ProbeSites        []ProbeSite   `json:"vantages"`
 }
 
-// AcceptableFindings returns the IDs of the findings about the website's content, which a user can accept.
+// AcceptableFindings returns the IDs of the findings about the website's content, which a user can accept as harmless.
 func (r Row) AcceptableFindings() (ids []string) {
 	for _, probe := range r.ProbeSites {
 		for _, f := range cmp.Or(probe.Sighting, &Sighting{}).Findings {
@@ -71,7 +71,7 @@ func (r Row) AcceptableFindings() (ids []string) {
 	return ids
 }
 
-// Filter selects rows. Scope is a site code, and selects the websites that this site has registered or that are probed
+// Filter selects rows. Scope is a site's code, and selects the websites that the site has registered or that are probed
 // from its subtree. Text is searched for in a website's ID, name, responsible unit and URL. Only restricts the rows to
 // websites that are "unreachable" (wholly or partly) or "unsafe" (with problems).
 type Filter struct {
@@ -344,6 +344,8 @@ func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Evaluati
 		return checks.Evaluation{}, fmt.Errorf("wait for the URLs of other sites: %w", ctx.Err())
 	}
 	client := fetch.Client{Network: &w.Network, Website: target}
+	// Listed reports whether threat intelligence lists a URL. Lexicon holds the phrases and script patterns that
+	// indicate a compromise. Parsers limits how many pages are parsed at once.
 	return checks.Checker{
 		Client:  client,
 		Listed:  w.IsListed,

@@ -309,6 +309,7 @@ func (r *Rules) sigmaGroupsLocked() (int64, uint64) {
 func CheckSigma(name string, body []byte) error {
 	var reasons []string
 	for _, f := range sigma.Unbundle(name, body) {
+		// With Check, a placeholder may lack a value, because each site supplies its own.
 		_, refused := rule.Read(f.Name, f.Text, rule.Options{Check: true})
 		for _, e := range refused {
 			reasons = append(reasons, e.Error())
@@ -378,6 +379,7 @@ func JoinReasons(reasons map[policy.Key][]string) map[policy.Key]string {
 
 // BuiltinRules returns the built-in signatures and Sigma rules that are switched on.
 func (r *Rules) BuiltinRules() ([]signature.Source, []sigma.File) {
+	// Layers returns the built-in rules and the overrides.
 	sources, _ := r.SignatureSet.Layers()
 	files, _ := r.SigmaSet.Layers()
 	return sources, files

@@ -29,6 +29,8 @@ type netfilter struct {
 	socket *netlink.Conn // the socket underlying conn
 }
 
+// openKernel connects to nftables. With config.NamespacePrivate it does so in a new, empty network namespace, where the
+// rules affect no real traffic.
 func openKernel(namespace string) (kernel, error) {
 	k := &netfilter{}
 	open := k.open
@@ -139,7 +141,7 @@ func (n *netfilter) remove() error {
 }
 
 // sets returns the nftables sets of blocked IPv4 and IPv6 ranges, in that order. A layout holds the settings that
-// determine the table's sets and chains.
+// determine the table's sets and chains. l.timeouts is set if the kernel itself expires timed blocks.
 func (l layout) sets() []*nftables.Set {
 	t := inetTable(TableName)
 	return []*nftables.Set{
@@ -262,6 +264,7 @@ func (l layout) chains(sets []*nftables.Set) []chain {
 	}
 }
 
+// fingerprint returns a hash of the layout's chains. An unaltered table has the same hash when it is read back.
 func (l layout) fingerprint() string { return fingerprint(l.chains(l.sets())) }
 
 // acceptMesh returns the rules that accept the packets of the mesh socket (l.mesh), or nil if there is no such socket.
@@ -309,6 +312,7 @@ func (n *netfilter) read() (tableState, error) {
 	if err != nil || out.fingerprint == "" {
 		return out, err // an empty fingerprint means that the chains were altered, so the sets may be missing
 	}
+	// The names of the sets are the same in every layout.
 	for _, s := range (layout{}).sets() {
 		name := s.Name
 		elements, err := n.conn.GetSetElements(s)

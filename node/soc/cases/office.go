@@ -15,7 +15,8 @@ func (c *caseState) officeName(role string) Word {
 		return w
 	}
 	// Replace the plan's tier with the actual one. The tier may occur again in the rest of the name: after an opening
-	// parenthesis, and in the title of a deputy head such as 副县长.
+	// parenthesis, and in the title of a deputy head such as 副县长. depthOf returns the depth, in the tree of sites, of
+	// the site that holds the role.
 	switch actualTier := c.tierName(c.depthOf(role)); actualTier {
 	case "", planTier:
 	// The plan's name is already correct.
@@ -102,8 +103,8 @@ func (c *caseState) leadingRole(sentence string) string {
 	return longest.EN
 }
 
-// storedRoleName returns the stored name of a role. It tries the plan's own names first, and then the names that the
-// case displays.
+// storedRoleName returns the English name under which a role is stored. It tries the plan's own names first, and then
+// the adapted Chinese names that the case displays.
 func (c *caseState) storedRoleName(name string) string {
 	if _, ok := c.plan.Role(name); !ok && name != "" {
 		for _, r := range c.plan.Roles {

@@ -41,7 +41,8 @@ type Decision struct {
 	// for Isolate.
 	Address string `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
 	// Confirm lists the relays and the site's own addresses that the user agrees to block or isolate. A request for
-	// another such address is refused with the code "confirm".
+	// another such address is refused with the code "confirm". A relay is a proxy, load balancer or DNS forwarder, so
+	// blocking it cuts off every host behind it.
 	//nolint:lll // a tag cannot be wrapped
 	Confirm []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the relays and the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
@@ -187,7 +188,8 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group
 		if refusal != nil {
 			return nil, refusal
 		}
-		// The block or isolation is already in force, and no new duration was requested.
+		// Do nothing if the block or isolation is already in force, and no new duration was requested. The status does
+		// not record which address is isolated, so an isolation that names an address never counts as a repeat.
 		alreadyBlocked := decision.Verb == Block && status.BlockedAddress == address
 		alreadyIsolated := decision.Verb == Isolate && !status.IsolatedUntil.IsZero() && decision.Address == ""
 		if decision.Hours == 0 && (alreadyBlocked || alreadyIsolated) {
@@ -218,7 +220,8 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group
 
 // suppressionKey returns the key of the alerts that a suppression silences. keep is the value of Decision.Suppress:
 // "source" clears the key's target and entity, and "target" clears its source. It returns false if the remaining fields
-// would also match unrelated alerts, or are truncated.
+// would also match unrelated alerts, or are truncated. The entity is the host or user that the alerts concern, when no
+// address identifies it.
 func (k GroupKey) suppressionKey(keep string) (GroupKey, bool) {
 	switch keep {
 	case "source":
@@ -275,6 +278,7 @@ func (svc *Service) commitActions(
 		if err != nil && !errors.Is(err, acts.ErrChanged) {
 			return Outcome{}, err
 		}
+		// Wait until this node has applied the commit, or the conflicting one, so that the next read includes it.
 		svc.cfg.WaitApplied(ctx)
 		if err != nil {
 			continue

@@ -56,6 +56,7 @@ func New(
 		assets:    assets,
 		data:      data,
 	}
+	// SystemAt names the business system at an address. The closure is needed because m.svc is nil until open has run.
 	m.assets.Hooks.SystemAt = func(a netip.Addr) string { return m.svc.SystemAt(a) }
 	return m
 }
@@ -68,6 +69,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.openBusiness()
+	// openBusiness has created m.svc, which receives the policies that describe business systems.
 	m.policy.Handle(policy.KindBusiness, m.svc)
 	// Order is the service's position in the start sequence, Why is the reason for that position, and Budget is the
 	// service's shutdown timeout.

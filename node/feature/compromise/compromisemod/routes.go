@@ -14,6 +14,8 @@ import (
 // tag is the group of these operations in the OpenAPI document.
 const tag = "compromised"
 
+// routes registers the operations. Those that end in Story return the details and timeline of one host, attacker or
+// account.
 func (m *Module) routes(r *api.Router) {
 	api.Handle(r, tag, Hosts, func(ctx context.Context, in *compromise.HostFilter) (compromise.HostList, error) {
 		return mapError(m.Service.List(ctx, *in, nil /* owns: all hosts */))
@@ -55,7 +57,7 @@ func (m *Module) routes(r *api.Router) {
 func (m *Module) summarize(ctx context.Context, in *ScopeInput) (compromise.HostSummary, error) {
 	summary, err := m.Service.Summarize(in.Scope)
 	// A caller who may not read alerts gets neither the addresses that a campaign's hosts call (Controllers) nor the
-	// query that lists those hosts.
+	// query that lists those hosts. A campaign is the same malware or controller on hosts of several sites.
 	if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
 		for i := range summary.Campaigns {
 			summary.Campaigns[i].Controllers = nil

@@ -147,6 +147,8 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 		})
 }
 
+// outgoingOf returns the outbox item for a marked indicator. m.Seen is when its source last asserted it, and m.Since is
+// when a manual entry was marked.
 func outgoingOf(m threatintel.Marked) outgoing {
 	evidence := threatintel.Evidence{Basis: BasisImport, Source: m.Source, First: m.Seen, Last: m.Seen}
 	if m.Source == claim.ManualSource {
@@ -157,7 +159,7 @@ func outgoingOf(m threatintel.Marked) outgoing {
 
 // withdrawUnmarked withdraws the indicators that are no longer marked for sharing. A manual or imported indicator is
 // withdrawn for that reason alone. An indicator with any other basis is withdrawn only if it has also become private,
-// or if sharing its value is forbidden.
+// or if sharing its value is forbidden. A value is private if it is TLP:RED here, or is listed by a private source.
 func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSources []string) {
 	markedKeys := map[string]bool{}
 	for _, m := range marked {

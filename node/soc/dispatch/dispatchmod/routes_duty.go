@@ -29,7 +29,8 @@ const (
 	RouteInbox         = api.Prefix + "/me/inbox"
 )
 
-// DutyLine is a new entry of the duty log.
+// DutyLine is a new entry of the duty log. A "handover" entry is shown to every shift until it is marked as done. A
+// "takeover" entry records that a person has read those entries and taken over the shift.
 type DutyLine struct {
 	Kind string `json:"kind" enum:"log,handover,takeover"`
 	Text string `json:"text,omitempty" maxLength:"1000"`
@@ -51,7 +52,8 @@ type remarkInput struct {
 	Body DutyRemark
 }
 
-// callerName returns the caller's name as it appears in the duty log.
+// callerName returns the caller's name as it appears in the duty log. The operator on the node's local socket has no
+// session.
 func callerName(ctx context.Context) string {
 	if s := api.CallerOf(ctx).Session; s != nil {
 		return cmp.Or(s.Account.FullName, s.Account.Name)
@@ -63,6 +65,7 @@ func dutyRoutes(r *api.Router, service *dispatch.Service) {
 	const tag = "duty"
 	HandleWithService(r, service, tag, Duty,
 		func(ctx context.Context, svc *dispatch.Service, in *DutyInput) (dispatch.Overview, error) {
+			// in.Within is any time in the requested week.
 			overview, err := svc.DutyOverview(in.Within)
 			// Only users with the right to read alerts may see the duty log.
 			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {

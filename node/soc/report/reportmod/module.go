@@ -116,7 +116,7 @@ func (m *Module) newService() *report.Service {
 	return &report.Service{
 		Counter: &stats.Counter{
 			Site:                  m.Site,
-			Tree:                  &m.Lineage,
+			Tree:                  &m.Lineage, // the tree of sites
 			RetentionDays:         min(m.Config.History.Days, m.Config.Store.AlertDays),
 			Sites:                 m.cases.Sites,
 			Cases:                 m.cases.Engine.Each,
@@ -138,6 +138,8 @@ func (m *Module) newService() *report.Service {
 		Sealer:      m.Cred.Sealer,
 		WaitApplied: m.WaitApplied,
 		// ActLog is the log of users' actions that sites exchange. Mask hides sensitive data in a text.
+		// Trust verifies the certificate chains of signed reports, and Sign signs with the caller's key. Registers
+		// gives access to the logbooks that the site's emergency plan requires.
 		ActLog:    m.cases.Engine.Log,
 		Trust:     m.Cred.Trust,
 		Mask:      m.cases.Engine.Mask,

@@ -49,6 +49,7 @@ async function check(file: File) {
 }
 
 const saveReport = () => download(`${fileName.value}.html`, new Blob([answer.value!.report], { type: 'text/html' }))
+/** The node reports 'unnamed-host' for logs that do not name their host, such as an access log. */
 const formatHost = (host: string) => (!host || host === 'unnamed-host' ? t('compromised.check.unnamed') : host)
 /** Logs may be years old, so the date is always shown. */
 const formatMoment = (at?: string) =>
@@ -80,6 +81,7 @@ const fileColumns = computed(() => [
   </ContentSection>
   <template v-if="result">
     <PageSummary :text="localizedWording(result.summary)">
+      <!-- The basis says which data was read, and how far the result can be trusted. -->
       <span :class="{ warn: !result.complete }">{{ localizedWording(result.basis) }}</span>
       <span v-for="(problem, i) in result.problems" :key="i" class="warn">{{ localizedWording(problem) }}</span>
     </PageSummary>
