@@ -14,8 +14,8 @@ import (
 // tag is the group of these operations in the OpenAPI document.
 const tag = "compromised"
 
-// routes registers the operations. Those that end in Story return the details and timeline of one host, attacker or
-// account.
+// routes registers the operations. Hosts, attackers and accounts each have an operation that lists them, followed by
+// one that returns the details and timeline of a single one.
 func (m *Module) routes(r *api.Router) {
 	api.Handle(r, tag, Hosts, func(ctx context.Context, in *compromise.HostFilter) (compromise.HostList, error) {
 		return mapError(m.Service.List(ctx, *in, nil /* owns: all hosts */))
