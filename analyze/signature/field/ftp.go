@@ -89,7 +89,8 @@ func parseFTPReplyReceived(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-// ftp defines the rule keywords of FTP.
+// ftp defines the rule keywords of FTP. Tests are the keywords that are neither buffers nor numbers. Frames and Events
+// list the names that the keywords frame and app-layer-event accept.
 func ftp() Protocol {
 	bothSidesDone := After(ftpproto.Done)
 	return Protocol{
@@ -122,6 +123,7 @@ func ftp() Protocol {
 				Need:  Need{ftpproto.Commanded, 0},
 				Value: ValueNone,
 				Parse: func(string) (func(v *View) bool, error) {
+					// Bounce is set if PORT or EPRT names an address that is not the client's.
 					return func(v *View) bool { return ftpOf(v).Bounce }, nil
 				},
 			},

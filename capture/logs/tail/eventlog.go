@@ -16,6 +16,8 @@ import (
 )
 
 const (
+	// maxEventLogMarks limits the stored read positions (marks). It allows for the files that are followed, and for
+	// retired files, which have disappeared.
 	maxEventLogMarks = filesMax + maxRetiredMarks
 	maxChunksPerPoll = maxBytesPerPoll / (64 << 10) // an EVTX file stores its records in chunks of 64 KiB
 	// incompleteTimeout is how long an event log that lacks chunks must stay unchanged before it is read. Until then it
@@ -30,7 +32,7 @@ type eventLogMark struct {
 	Number uint64 `json:"number"` // of the last record that was read
 	Last   uint64 `json:"last"`   // digest of that record
 	First  uint64 `json:"first"`  // digest of the file's oldest record, by which an earlier copy is recognized
-	ID     string `json:"id"`     // Entry.ID of the file
+	ID     string `json:"id"`     // ID of the file in the directory listing, which survives a rename where possible
 	// Size and Modified are set once the file has been read to its end. While they match, it is not opened again.
 	Size     int64 `json:"size,omitempty"`
 	Modified int64 `json:"modified,omitempty"`
@@ -61,8 +63,8 @@ type eventLogPass struct {
 	origin    filePart // names the sender of the records
 }
 
-// eventLogs is a follower's state for EVTX files. They are read one at a time, so that a copy finds the mark of its
-// original.
+// eventLogs is the state for EVTX files of a follower, which polls the log files of one place, such as the local disk
+// or a remote server. The files are read one at a time, so that a copy finds the mark of its original.
 type eventLogs struct {
 	files   map[string]*eventLog // by ID
 	marks   []eventLogMark       // the least recently updated first
@@ -70,6 +72,8 @@ type eventLogs struct {
 	decoder *evtx.Decoder
 }
 
+// addEventLog starts following a listed file, and removes it from the files that wait to be followed. Its existing
+// records are skipped if no read position is stored yet (firstRun) and the input is configured to start at the end.
 func (f *follower) addEventLog(e Entry) error {
 	state := &f.eventLogs
 	if len(state.files) >= filesMax {
@@ -184,6 +188,7 @@ func (f *follower) beginPass(log *eventLog, file File) (*eventLogPass, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The file lacks chunks, so it may still be being copied. f.rules.Every is the interval between polls.
 	if unreadable > 0 && time.Duration(log.idlePolls)*f.rules.Every < incompleteTimeout {
 		return nil, nil
 	}
@@ -290,6 +295,8 @@ func (f *follower) finishPass(pass *eventLogPass) {
 	pass.mark.Size = pass.entry.Size
 	pass.mark.Modified = pass.entry.Modified.UnixNano()
 	f.storeEventLogMark(pass)
+	// Let the file's earlier problems expire. reportContent records a problem that stays listed until the file is read
+	// again. Its arguments are the file's path and the name under which the problem is listed.
 	f.resetProblems(pass.log.Path)
 	if pass.damaged > 0 {
 		f.reportContent(pass.log.Path, pass.log.Path, fmt.Errorf("%d damaged records are left out", pass.damaged))

@@ -91,6 +91,7 @@ func (p *Parser) transferFor(
 	t.Operations = []uint32{operation}
 	t.Name = p.nameOf(handle)
 	t.Handle = bytes.Clone(handle)
+	// p.pool counts the queued bytes of all files of the flow. The assembler's F is the file that it writes to.
 	created := &transfer{tx: t, assembler: pieces.New(c.NewFile(dir, t.Name), &p.pool), dir: dir, handle: t.Handle}
 	t.files[dir] = append(t.files[dir], created.assembler.F)
 	p.transfers = append(p.transfers, created)

@@ -174,7 +174,7 @@ func (p *Parser) streamWrite(c *proto.Context, side *sideState, hdr *header2, b 
 		return 0
 	}
 	// A write to a named pipe is buffered if the pipe is known to carry DCE/RPC. It is also buffered if it is small
-	// enough to be the pipe's first DCE/RPC message.
+	// enough to be the pipe's first DCE/RPC message. The size limit for security tokens serves as the limit here too.
 	if file.isPipe && (file.rpc != nil || int(dataLen) <= maxTokenBytes) {
 		return 0
 	}
@@ -245,7 +245,8 @@ func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *
 		transfer.tx.Anomaly("read_response_too_large")
 	}
 	if transfer.file.IsEmpty() {
-		// all reads share one transaction, whose first request completes this side
+		// This is the first read of the file. All its reads share one transaction, and the client's side of that
+		// transaction is complete after the first request.
 		transfer.tx.progress[flow.ToServer] = Done
 	}
 	transfer.beginPiece(r.offset, n)
@@ -257,7 +258,7 @@ func (p *Parser) newRequest2(hdr *header2) *request {
 	r := &request{
 		version:   2,
 		command:   hdr.command,
-		matchID:   hdr.id,
+		matchID:   hdr.id, // pairs the response with the request; differs from messageID only in SMB 1
 		messageID: hdr.id,
 		session:   hdr.session,
 		tree:      hdr.tree,

@@ -65,6 +65,7 @@ func update(write bool) error {
 	for _, route := range []string{api.RouteMetrics, api.RouteOpenAPI, api.RouteTAXII} {
 		routes.add("route GET", route)
 	}
+	// code is the type-checked source of the packages that define commands and metrics.
 	code, err := loadSource()
 	if err != nil {
 		return err
@@ -90,6 +91,7 @@ func update(write bool) error {
 	}
 	errs := []error{
 		syncFile(documentFile, write, func(string) (string, error) { return indented.String(), nil }),
+		// pinNames lists each schema name with its Go type, and fails if a pair that was listed before is missing.
 		syncFile(namesFile, write, func(old string) (string, error) { return pinNames(old, schemas) }),
 	}
 	// Merge the current facts into each list. extend fails on an incompatible change, such as a removed line.

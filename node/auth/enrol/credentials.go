@@ -35,8 +35,9 @@ type Credentials struct {
 
 	store store
 
-	mu       sync.Mutex // guards the fields below, which change when a node leaves the site or the root is replaced
-	dataKeys [][]byte   // the keys with which Sealer encrypts stored data, oldest first
+	// mu guards the fields below. The site's keys are rotated when a node leaves it, and the root can be replaced.
+	mu       sync.Mutex
+	dataKeys [][]byte // the keys with which Sealer encrypts stored data, oldest first
 	siteKey  *gmcrypto.PrivateKey
 	chain    []*identity.Certificate // the node's certificate and its issuers, without the root
 	root     *identity.Certificate   // the root that chain leads to

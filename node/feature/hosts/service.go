@@ -34,9 +34,9 @@ type Authority interface {
 // Config configures a Service.
 type Config struct {
 	Site         identity.Site
-	Docs         *docstore.Store
-	Observations *lwwstore.Store
-	Blobs        *blob.Store
+	Docs         *docstore.Store // holds enrolments and users' decisions, in the site's Raft state
+	Observations *lwwstore.Store // holds the data that hosts report; the last write wins
+	Blobs        *blob.Store     // holds the files of updates
 	Authority    Authority
 	Nodes        func() []string // addresses at which hosts reach the site
 	IsLeader     func() bool
@@ -72,8 +72,8 @@ type Service struct {
 	cfg Config
 
 	members     *docstore.Collection[*Member]
-	invitations *docstore.Collection[*Invitation]
-	updates     *docstore.Collection[*Update]
+	invitations *docstore.Collection[*Invitation] // the tokens with which hosts may enrol
+	updates     *docstore.Collection[*Update]     // announced patches and signature updates
 	// ownChecks holds the site's changes to the configuration checks that hosts run.
 	ownChecks   *docstore.Collection[*OwnChecks]
 	statuses    *lwwstore.Collection[*Status]
@@ -81,7 +81,7 @@ type Service struct {
 	fileChanges *lwwstore.Collection[[]integrity.Change]
 	stats       *lwwstore.Collection[SiteStats]
 
-	checkInSlots      slotPool
+	checkInSlots      slotPool // limits the number of concurrent check-ins
 	downloadSlots     chan struct{}
 	wakeup            chan struct{}
 	enrolMu           sync.Mutex // avoids repeated write conflicts between hosts that share a token
@@ -90,7 +90,7 @@ type Service struct {
 	mu                 sync.Mutex
 	statusCache        map[string]*Status // values are immutable, and are replaced on change
 	unsavedStatuses    map[string]*Status
-	limiters           map[string]*hostLimiter
+	limiters           map[string]*hostLimiter // limit the rate and concurrency of each host's check-ins
 	compiledChecks     []baseline.Check
 	compiledChecksText string // the YAML text from which compiledChecks was compiled
 }
@@ -104,6 +104,7 @@ func Open(cfg Config) (*Service, error) {
 		invitations: docstore.Open[*Invitation](cfg.Docs, "host-invitations", 1000),
 		updates:     docstore.Open[*Update](cfg.Docs, "host-updates", 200),
 		ownChecks:   docstore.Open[*OwnChecks](cfg.Docs, "host-baselines", 1),
+		// The origin of an item in these collections is the site that wrote it.
 		statuses: lwwstore.NewCollection[*Status](cfg.Observations, lwwstore.Options{
 			Name:             "hosts",
 			MaxKeysPerOrigin: hostsMax,

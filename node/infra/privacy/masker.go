@@ -15,10 +15,12 @@ type Transform func(dst, value []byte) []byte
 
 // Transforms holds the Transform for each kind of sensitive data, such as credentials, and for individual fields. A nil
 // Transform leaves a value unchanged. active is false if there is no Transform at all.
+//
+// A Transform can also encrypt values for the event store, which then holds the ciphertexts in their place.
 type Transforms struct {
 	kinds              [numKinds]Transform
 	fields             map[event.Name]Transform // take precedence over kinds
-	drop               map[event.Name]bool      // fields that are omitted
+	drop               map[event.Name]bool      // whether a field is omitted; takes precedence over dropKinds
 	dropKinds          [numKinds]bool           // kinds whose fields are omitted
 	active             bool
 	imitationTransform Transform // encrypts input that only looks like one of the store's ciphertexts

@@ -177,7 +177,7 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 			// Unit is the organization that the sender belongs to. Pack names the mapping pack that parses its lines.
 			Unit:     in.Unit,
 			Pack:     in.Pack,
-			Zone:     in.Zone,
+			Zone:     in.Zone, // the time zone for lines that state none
 			Encoding: in.Encoding,
 		}
 		in.senders[name] = s
@@ -187,6 +187,7 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 			s.MarkFinite()
 		}
 	}
+	// Until the sender delivers a line, its silence is measured from this time.
 	s.RecordLookup(time.Now())
 	return s
 }
@@ -321,7 +322,8 @@ func (c *Collector) Status() []Status {
 			Err:         in.err,
 			Unreadable:  in.unreadable,
 		}
-		// The totals of the forgotten senders are listed as one sender named Gone.
+		// The totals of the forgotten senders are listed as one sender named Gone. Its Faults are the kinds of
+		// malformed input that they delivered.
 		if in.forgotten.Lines > 0 || len(in.forgotten.Faults) > 0 {
 			status := in.forgotten
 			status.Input = in.Name

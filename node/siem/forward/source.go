@@ -32,10 +32,12 @@ func (s *journalSource) Next(ctx context.Context, b *event.Batch) (err error) {
 	return err
 }
 
+// Ack saves the position after the last batch, with the numbers of its events that the receiver accepted and rejected.
 func (s *journalSource) Ack(delivered, refused uint64) error {
 	return s.from.Acknowledge(s.at, delivered, refused)
 }
 
+// Missed returns the number of events that were deleted from the journal before they could be read.
 func (s *journalSource) Missed() uint64 {
 	_, outcomes := s.from.Reconcile()
 	return outcomes.Missed

@@ -118,7 +118,7 @@ type Sensor struct {
 	sources   []*supervisedSource // replaced, never modified
 	running   *runState           // nil while no source may start
 
-	recentTraffic recent.Sample
+	recentTraffic recent.Sample // recent frames, on which rules can be tested
 	started       chan struct{} // closed by Run
 	health        healthTracker
 
@@ -330,7 +330,8 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 		}
 	}
 	sink := newAlertSink(ctx, s, job)
-	// A file that is read at full speed keeps its own packet times, and its alerts are sent in batches.
+	// A file that is read at full speed keeps its own packet times, and its alerts are sent in batches. Setting
+	// replayName labels them as replayed, and stores them under the time of their detection.
 	if supervised.Path != "" && supervised.Speed <= 0 {
 		sink.replayName = supervised.Name
 		sink.batching = true
@@ -378,7 +379,7 @@ func (s *Sensor) processFrames(ctx context.Context, reader source.Source, w *wor
 			err = fmt.Errorf("internal error while processing a packet: %v", r)
 			s.cfg.Logger.Error("detection failed on a packet: this is a bug, please report it", "panic", fmt.Sprint(r))
 		}
-		s.retire(w)
+		s.retire(w) // unregisters the worker and keeps its counters
 	}()
 	err = reader.Run(ctx, func(f *source.Frame) error {
 		w.frame(f)

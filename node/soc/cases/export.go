@@ -20,11 +20,12 @@ type Export struct {
 	Site     identity.Site   `json:"site"`
 	At       time.Time       `json:"at"`
 	Events   []archivedEvent `json:"events"`
-	Calendar string          `json:"calendar"`
-	Plan     []byte          `json:"plan"` // the emergency plan, packed; the case's first event has its digest
+	Calendar string          `json:"calendar"` // the calendar of working days, as text
+	Plan     []byte          `json:"plan"`     // the emergency plan, packed; the case's first event has its digest
 }
 
-// Export returns a case in the form that may leave the site: masked, and without drafts.
+// Export returns a case in the form that may leave the site: masked, and without drafts. Only the site's own staff may
+// export it.
 func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export, error) {
 	if !who.Staff {
 		return nil, staffOnly()
@@ -33,12 +34,13 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	if err != nil {
 		return nil, err
 	}
+	// c.edition is the case's emergency plan, together with the texts of the plans that it is based on.
 	x := &Export{Number: number, Site: c.localSite, At: c.now, Calendar: c.calendar.Text(), Plan: c.edition.Pack()}
 	for _, ev := range c.allEvents {
 		// Each event is stored as an act, a replicated record whose Case.Home names the site that it is filed under. An
 		// event filed under another site than the case's own is exported only if the replay of the case accepted it,
 		// which c.byID shows. The reason is that any site below can write under this case number, and one forged
-		// receipt would invalidate the whole file.
+		// receipt (an event that acknowledges another one) would invalidate the whole file.
 		a := ev.act
 		isAcceptable := a.Case.Home == c.Site || c.byID[a.ID] != nil
 		// topicLocal holds drafts and the notices that this site has sent, which never leave the site.
@@ -47,7 +49,7 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 				ID:      a.ID,
 				Topic:   a.Case.Topic,
 				Home:    a.Case.Home,
-				Origin:  a.Origin,
+				Origin:  a.Origin, // the site that recorded the event
 				Entered: a.At,
 				Event:   *ev,
 			}
@@ -96,7 +98,7 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 		localSite:        e.Site,
 		now:              e.At.In(edition.Zone),
 		edition:          edition,
-		plan:             opening.Header.planOf(edition),
+		plan:             opening.Header.planOf(edition), // the parts of the plan that concern this case
 		calendar:         calendar,
 		directory:        noDirectory{},
 		maskPersonalData: func(text string) string { return text },
@@ -111,6 +113,8 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 	return c.row(clocks), list, nil
 }
 
+// noDirectory is an empty Directory, because an export is evaluated without the site's organisations, assets and
+// holders of roles.
 type noDirectory struct{}
 
 func (noDirectory) Units(identity.Site, ...string) []Unit { return nil }

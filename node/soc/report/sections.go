@@ -31,6 +31,7 @@ func sectionDefinitions() []sectionDefinition {
 				return []printdoc.Table{countsTable("地区", summary.Regions, summary.Total)}
 			},
 		},
+		// A unit is an organisation that owns assets.
 		{
 			id: "units", zh: "分单位情况", en: "By unit", suggest: suggestUnits,
 			tables: func(summary *stats.Summary) []printdoc.Table {
@@ -172,7 +173,7 @@ func scoreText(score *int) string {
 // durationText formats a mean duration in minutes or, from two hours on, in hours.
 func durationText(m stats.Mean) string {
 	switch {
-	case m.Cases == 0:
+	case m.Cases == 0: // there are no durations to average
 		return noValue
 	case m.Minutes < 120:
 		return fmt.Sprintf("%.0f 分钟", math.Ceil(m.Minutes))

@@ -26,7 +26,7 @@ type Text struct{ command.Env }
 // For returns the Text of a command.
 func For(f *command.Flags) Text { return Text{f.Env} }
 
-// Table formats items in columns.
+// Table formats items in columns. A header that ends in "…" marks a column that may be cut on a narrow terminal.
 func Table[T any](text Text, items []T, header []string, row func(T) []any) string {
 	if len(items) == 0 {
 		return text.T("none\n")
@@ -195,7 +195,8 @@ func (te Text) Scans(list []assets.Progress) string {
 	return Table(te, list, []string{
 		"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…",
 	}, func(p assets.Progress) []any {
-		// Round is the latest run of the scan. Its Reason explains its state, such as why it is waiting.
+		// Round is the latest run of the scan. Its Reason explains its state, such as why it is waiting. Answered
+		// counts the addresses that replied to a probe, and New the machines that were not known before.
 		r := p.Round
 		return []any{
 			p.Scan.ID,
@@ -212,7 +213,8 @@ func (te Text) Scans(list []assets.Progress) string {
 	})
 }
 
-// Authorisations lists the authorisations to scan.
+// Authorisations lists the authorisations to scan. Each has the hours of the day in which probing is allowed, and a
+// maximum rate in probes per second.
 func (te Text) Authorisations(list []*scanpermit.Permit) string {
 	return Table(te, list, []string{
 		"id", "reference", "by", "for", "until", "hours", "rate", "targets", "excluded…",

@@ -70,7 +70,7 @@ func (a *Assignments) Set(ctx context.Context, current ProbeCoverage, in ProbeAr
 		before, err := a.probes.Get(id)
 		switch {
 		case err == nil:
-			next.Head = before.Head
+			next.Head = before.Head // a write must carry the stored version; Retry repeats it after a conflict
 		case !errors.Is(err, docstore.ErrUnknown):
 			return err
 		// The probe has no assignment, so there is nothing to remove.

@@ -18,6 +18,8 @@ import (
 // deferredQueries returns the service that stores deferred queries in the site's replicated ledger. A deferred query
 // stays open, so that the sites that were offline can answer it when they are back online.
 func (m *Module) deferredQueries() *deferred.Service {
+	// Hub runs a query at this site and at all sites below it. Online reports which sites below are online. Age
+	// measures how old a stored query is, so that old ones can be deleted.
 	return &deferred.Service{
 		Ledger:      m.Table(schema.TableDeferred),
 		Sealer:      m.Cred.Sealer,
@@ -30,7 +32,8 @@ func (m *Module) deferredQueries() *deferred.Service {
 	}
 }
 
-// Defer queries the tree, and keeps the query open for the sites that are offline.
+// Defer queries this site and the sites below it, and keeps the query open for those that are offline. It refuses a
+// strict query, which is one that must fail unless every site answers in full.
 func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, error) {
 	if r.Strict {
 		return DeferredQuery{}, api.Problemf(api.CodeBadRequest,
@@ -48,6 +51,7 @@ func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, erro
 		}); err != nil {
 		return DeferredQuery{}, err
 	}
+	// Wait until this node's copy of the ledger has the query, so that the caller can read it back at once.
 	m.WaitApplied(ctx)
 	out := toDeferredQuery(stored)
 	out.Result.Warnings = m.warnings(ctx, &r.QueryRequest, &out.Result)
@@ -55,7 +59,7 @@ func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, erro
 }
 
 // callerDeferred lists the caller's deferred queries whose ids begin with id. A non-empty id must match exactly one.
-// The command line sees those of all users.
+// A caller without a login session, such as the operator on the command line, sees those of all users.
 func (m *Module) callerDeferred(ctx context.Context, id string) ([]deferred.Query, error) {
 	caller := api.CallerOf(ctx)
 	list, err := m.deferredQueries().List(func(h deferred.Head) bool {
@@ -102,6 +106,7 @@ func (m *Module) Cancel(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
+	// FinishProposal converts a ledger error to an API error, or else waits until this node has applied the change.
 	return m.FinishProposal(ctx, m.deferredQueries().Forget(ctx, list[0].ID))
 }
 

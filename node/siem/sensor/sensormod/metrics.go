@@ -17,8 +17,8 @@ func (m *Module) LoadStatus() api.LoadStatus {
 		Memory:            usage.Memory,
 		MemoryLimit:       usage.MemLimit,
 		UploadedBytes:     usage.UploadedBytes,
-		UploadWaitSeconds: usage.Waited,
-		ShedPayloadBytes:  shed.CutBytes,
+		UploadWaitSeconds: usage.Waited,  // time spent waiting for the upload rate limit
+		ShedPayloadBytes:  shed.CutBytes, // payload that was not matched against the rules
 		ShedFlows:         shed.Flows,
 		ShedFlowBytes:     shed.FlowBytes,
 		// shed.Budget has the statistics of the memory for buffered traffic. Total is the memory in use, and Most is
@@ -62,7 +62,8 @@ func (m *Module) registerLoadMetrics() {
 		func(l api.LoadStatus) float64 { return float64(l.TrafficMemory) })
 	addMetric(telemetry.Gauge, "fengsui_traffic_memory_limit_bytes",
 		"Bytes that may be held for it (limits.traffic_memory).", func(api.LoadStatus) float64 {
-			return float64(m.Service.Pipeline().Budget.Total()) // the configured limit for all workers together
+			// This is the budget itself, not its statistics, so Total is the configured limit for all workers together.
+			return float64(m.Service.Pipeline().Budget.Total())
 		})
 	addMetric(telemetry.Counter, "fengsui_traffic_memory_given_way_total",
 		"Times a flow had to let go of what it held because that memory was full.", func(l api.LoadStatus) float64 {

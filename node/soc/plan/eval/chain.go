@@ -21,6 +21,7 @@ func isPrerequisite(event string) bool { return event != notified && event != fi
 func (ev *evaluator) subjectOf(i int) string {
 	e := &ev.events[i]
 	for _, c := range ev.Chains {
+		// c.Event is set only if the subject is itself a kind of event, such as starting the response.
 		if c.Event == e.Kind && c.Event != "" {
 			return c.Subject.EN
 		}
@@ -116,7 +117,7 @@ func (ev *evaluator) isStepTaken(c *plan.Chain, subject string, stepIndex, i int
 
 // checkChain checks event i against its approval chain. roleRefusal is set if the actor lacks the role for the step.
 // orderRefusal is set if an earlier step has not been taken. The two are separate results, because the caller, Refuse,
-// gives them different priorities.
+// gives them different priorities. A refusal cites the clause of the emergency plan that defines the chain.
 func (ev *evaluator) checkChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	e := &ev.events[i]
 	subject := ev.subjectOf(i)

@@ -81,6 +81,7 @@ function towersOf({ sites, origin, detected }: Schemas['Glimpse']): Tower[] {
     const childWidth = below.length > 1 ? availableWidth / 2 : availableWidth * 0.75
     return [tower, ...below.flatMap((c, i) => layOutTowers(c, tier + 1, left + i * childWidth, childWidth, tower))]
   }
+  // The first site is the one that serves this console, and the top of the tree that is drawn.
   return layOutTowers(sites[0]!, 0, 0, width - 40)
 }
 const towers = computed(() =>

@@ -98,7 +98,10 @@ function isCorrectable(event: CaseLine) {
   const sentDocument = !!event.said?.['form'] // a document is corrected by sending a new version instead
   return isStaff() && !view.closed && isOfThisSite && timedEvents.includes(event.what.en) && !sentDocument
 }
-/** Opens the dialog that corrects the time of an event and asks for a reason. */
+/**
+ * Opens the dialog that corrects the time of an event and asks for a reason. `beginOwn` starts a built-in action, which
+ * every response plan has. It takes the action, the values to ask for, the preset values and the dialog's subject.
+ */
 const beginCorrection = (event: CaseLine) =>
   caseDetails.beginOwn('corrected', ['reason'], { at: event.at, said: { event: event.id } }, describeEvent(event))
 </script>
