@@ -25,6 +25,9 @@ const firstBodyScanBytes = 4096
 //
 // A rule may also have payload keywords, which match the raw bytes of a packet or stream and not a buffer. Their
 // matches are remembered for each flow in payloadMatched.
+//
+// Most rules inspect one side. A rule with the direction "=>" (bothSidesOfTx) inspects the request and the response
+// together.
 type txView struct {
 	field.View
 	app flow.App
@@ -152,7 +155,9 @@ func (w *Worker) evaluateTx(t *txView) {
 	complete := t.Tx.Complete(t.Dir) || w.pkt.Pseudo
 	progress := t.Tx.Progress(t.Dir)
 	growingDue := w.collectCandidates(group, t, side, progress, complete)
-	// A rule whose payload keywords have already matched in this direction is also a candidate.
+	// A rule whose payload keywords have already matched in this direction is also a candidate, if it has a schedule
+	// for this protocol. A schedule gives the directions and the progress at which the rule can be evaluated. A rule
+	// has none for a protocol that it does not inspect.
 	if w.flowState != nil && w.flowState.set == w.set {
 		for _, ruleNum := range w.flowState.payloadMatched[t.Dir] {
 			if w.set.sigs[ruleNum].scheduleFor(t.app) != nil {
@@ -161,6 +166,7 @@ func (w *Worker) evaluateTx(t *txView) {
 		}
 	}
 	if len(side.candidates) > 0 {
+		// The rules' protocol conditions and xbits keywords read these two fields during the evaluation.
 		w.currentTxApp = txApp
 		w.currentTxState = state
 		w.tryCandidates(t, state, progress, complete, growingDue)
@@ -182,6 +188,7 @@ func (w *Worker) releaseTxState(t *txView, state *txState) {
 	if !t.Tx.Complete(flow.ToServer) || !t.Tx.Complete(flow.ToClient) {
 		return
 	}
+	// OneSide marks a transaction with only one direction, such as a DNS message. It has no other side to wait for.
 	if !base.OneSide {
 		bothDone := state.isSideDone(flow.ToServer, t) && state.isSideDone(flow.ToClient, t)
 		if !bothDone {
@@ -360,9 +367,11 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 				})
 			}
 			w.clearPayloadMatch(s)
+			// Apply the rule's side effects on the transaction, such as storing its files.
 			for _, applyEffect := range s.txEffects {
 				applyEffect(&t.View)
 			}
+			// After a match on a transaction, the rule's action applies to the whole flow, not just to this packet.
 			w.recordMatch(s, t.Tx, true /* wholeFlow */)
 			continue
 		}
@@ -391,9 +400,8 @@ func (w *Worker) clearPayloadMatch(s *sig) {
 	}
 }
 
-// txMatches reports whether the whole rule holds for one side of a transaction. A rule with the direction "=>"
-// (bothSidesOfTx) inspects both sides, and must hold for both. If profiling is on (w.costs), txMatches also records the
-// time taken.
+// txMatches reports whether the whole rule holds for one side of a transaction. A rule with the direction "=>" must
+// hold for both sides. If profiling is on (w.costs), txMatches also records the time taken.
 func (w *Worker) txMatches(s *sig, schedule *txSchedule, t *txView) bool {
 	if w.costs == nil {
 		return w.evaluateTxRule(s, schedule, t)
@@ -411,6 +419,7 @@ func (w *Worker) evaluateTxRule(s *sig, schedule *txSchedule, t *txView) bool {
 	if !s.bothSidesOfTx && !schedule.dirs.has(t.Dir) {
 		return false
 	}
+	// Test the rule's header, flow options and other conditions on the current packet.
 	if !w.conditionsMatch(s) {
 		return false
 	}
@@ -474,6 +483,7 @@ func (w *Worker) partMatches(p *bufferMatcher, f *field.Buffer, v *field.View) b
 		data = w.transform(p.transforms, data)
 		// With the keyword absent, a value that is present can match only if the rule adds or_else.
 		valueMayMatch := !p.absent || p.orElse
+		// w.buffer stores its argument in the worker and returns a pointer to it, which avoids an allocation.
 		if valueMayMatch && p.program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
 			return true
 		}

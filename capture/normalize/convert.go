@@ -23,11 +23,11 @@ const (
 	asFloat
 	asBool
 	asTime
-	asUTC
+	asUTC // a time that is in UTC, not in the sender's zone, unless it names a zone
 	asIP
 	asMAC
 	asPort
-	asBytes
+	asBytes // a size with an optional unit, such as "12 KB"
 	asDuration
 	asCVE
 	asHash
@@ -210,6 +210,8 @@ func parsePort(v []byte) (uint64, bool) {
 // parseTime parses a timestamp with m.timeLayout or, without a layout, in any known device format. zoned reports
 // whether the text includes a time zone.
 func (m *fieldMapping) parseTime(ps *parseState, v []byte) (at time.Time, zoned, ok bool) {
+	// The hints supply the parts that a timestamp may omit: the sender's time zone, and the time of receipt, which
+	// gives the year.
 	zone := ps.hints.zone()
 	if m.kind == asUTC {
 		zone = time.UTC

@@ -35,7 +35,8 @@ type EventAccount struct {
 	Error    string `json:"error,omitempty"` // why events are waiting
 }
 
-// FileLoss is a damaged file of a node's data directory.
+// FileLoss is a damaged file of a node's data directory. Kind is the category of its content, such as keys or settings.
+// Lost and Remedy are texts in Chinese and English.
 type FileLoss struct {
 	File    string    `json:"file" doc:"below the data directory"`
 	Kind    string    `json:"kind"`

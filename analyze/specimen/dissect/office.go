@@ -61,6 +61,7 @@ func readOLE(p *Part) error {
 			if at := bytes.LastIndex(data, []byte("\x00Attribut\x00e ")); at >= 3 {
 				const maxCompressedBytes = 256 << 10
 				source := oleparse.DecompressStream(clampedSlice(data, uint64(at-3), maxCompressedBytes))
+				// unpack counts the source against the limits on unpacked bytes, and cuts it off if it exceeds them.
 				macros = append(macros, p.unpack(bytes.NewReader(source))...)
 			}
 			// In Word, the byte 0x13 begins a field. A DDEAUTO field can run a program.

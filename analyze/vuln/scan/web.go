@@ -33,7 +33,8 @@ func readNuclei(r *reader, result *node) {
 	// fill returns a copy of a finding, completed with the fields that the layout locates in the node.
 	f := r.fill(vuln.Finding{}, result, nucleiResult)
 	var matched vuln.Finding // a nuclei template may test another port than the one it was given
-	// Peek is like Text, but does not mark the value as read.
+	// Text returns the text at a path and marks it as read, so that unread values can be reported as not imported. Peek
+	// returns the text without marking it.
 	fillFromTarget(&matched, result.Peek(nucleiResult.url))
 	setIfNonZero(&f.Port, matched.Port)
 	if matcher := result.Text("matcher-name|extractor-name"); matcher != "" {
@@ -46,6 +47,8 @@ func readNuclei(r *reader, result *node) {
 	r.add(f)
 }
 
+// niktoItem locates the fields of a Nikto finding. Its ids may point to prose, because the text there is searched for
+// CVE, CNVD and CNNVD IDs.
 var niktoItem = layout{
 	url:        "namelink",
 	path:       "uri|url",
@@ -198,6 +201,7 @@ func readWPScan(r *reader, top *node) {
 	}
 	for _, list := range wpscanLists {
 		for _, n := range top.All(list.path) {
+			// withLocation copies only the host, port, protocol, service and time from siteDefaults.
 			r.add(withLocation(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name},
 				siteDefaults))
 		}

@@ -75,7 +75,8 @@ func (s *scenario) setUpSite(ctx context.Context, n *Node) error {
 // setUpCollection completes the steps of the setup checklist that concern traffic and logs.
 func setUpCollection(ctx context.Context, n *Node) error {
 	c := n.Client()
-	// The county got its inputs and built-in detection earlier in the demo, for the simulated intrusion.
+	// county is the site code of the demo's main county. That site got its inputs and built-in detection earlier in the
+	// demo, for the simulated intrusion.
 	if n.Site != county {
 		if err := errors.Join(enableBuiltin(ctx, n), addSyslogInput(ctx, n)); err != nil {
 			return err
@@ -122,16 +123,20 @@ func (s *scenario) awaitHealthReports(ctx context.Context) {
 }
 
 // lacksSetup reports whether site, or any site below it, has a problem that its setup should have solved. Problems of
-// the level SiteDegraded, other than BlockLists, are ignored, because the machine causes them, as with a filling disk.
+// the level SiteDegraded are ignored, because the machine causes them, as with a filling disk. The exception is
+// BlockLists, which means that a node has refused a block list; narrowBlockList solves that.
 func lacksSetup(site api.TopologySite) bool {
 	isOfSetup := func(p api.SiteProblem) bool { return p.Level != api.SiteDegraded || p.ID == sitehealth.BlockLists }
 	return slices.ContainsFunc(site.Health.Problems, isOfSetup) || slices.ContainsFunc(site.Children, lacksSetup)
 }
 
 // narrowBlockList issues the block list again with the demo's main county as its only target. That withdraws it from
-// the other counties, which have refused it.
+// the other counties, which have refused it because their nodes lack the privileges to enforce it.
 func (s *scenario) narrowBlockList(ctx context.Context) error {
+	// Shrink confirms that the new version is meant to apply to fewer sites.
 	request := api.PolicyRequest{Kind: kindBlock, Name: policyName, Targets: []string{county}, Shrink: true}
+	// s.blocked holds the entries that the main county's kernel enforces. If there are none, that county has refused
+	// the list too, so issue a version without entries.
 	if len(s.blocked) > 0 {
 		request.Body = sampledata.BlockList()
 	} else {

@@ -117,6 +117,7 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 		doc.Shared = false
 		if shared {
 			action = "shared"
+			// svc.view holds the current, immutable snapshot of the intelligence store.
 			counts := svc.cachedCounts(svc.view.Load())
 			claimCount := counts.bySource[svc.cfg.Site.String()+"/"+name]
 			err = doc.markShared(claimCount)
@@ -176,7 +177,7 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 		// The zero time selects all claims of the source.
 		readErr := svc.newValueReader(snapshot).eachClaimSince(sourceIndex, time.Time{}, func(d datedClaim) bool {
 			// The entry combines the claims of all sources about this value. Skip the claim, and continue with the
-			// next, if the entry is not in force or is private.
+			// next, if the entry is private, or is not in force (not matched against traffic and logs).
 			if e := snapshot.entryByKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(snapshot, e) {
 				return true
 			}
@@ -200,7 +201,7 @@ func (svc *Service) IsPrivate(key string) bool {
 	return svc.isPrivateEntry(snapshot, snapshot.entryByKey(key, svc.cfg.Docs.Clock.Now()))
 }
 
-// isPrivateEntry reports whether e is private itself, or has a claim from a private source of this site.
+// isPrivateEntry reports whether e is TLP:RED, or has a claim from a private source of this site.
 func (svc *Service) isPrivateEntry(snapshot *view, e *Entry) bool {
 	if e == nil {
 		return false

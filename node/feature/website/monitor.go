@@ -49,8 +49,8 @@ type baselines struct {
 // The embedded Sighting holds the results. Its At is the time of the last round. Its SurroundingsPass and BrowserPass
 // each describe the last run of an expensive check: its time, and the page's digest at that time.
 //
-// A check yields signs, each of which is one indication of a problem. A sign that raises an alarm becomes a finding,
-// which stays open for as long as the sign is seen.
+// A check yields a view, which holds the page as it was received and the signs found in it. Each sign is one indication
+// of a problem. A sign that raises an alarm becomes a finding, which stays open for as long as the sign is seen.
 type monitor struct {
 	Sighting
 	watcher   *Watcher
@@ -118,6 +118,9 @@ func (mo *monitor) markExpensiveChecksUrgent() {
 	mo.urgent[checkBrowser] = true
 }
 
+// checker returns a Checker for the website. Inside allows the website to have a private address. Lexicon holds the
+// phrases and script patterns that indicate a compromise, and the trusted domains. Listed looks up a URL in threat
+// intelligence, and Parsers limits how many pages are parsed at once.
 func (mo *monitor) checker() checks.Checker {
 	websiteURL, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
 	return checks.Checker{
@@ -236,8 +239,10 @@ func (mo *monitor) runRound(ctx context.Context) error {
 		signs = append(signs,
 			webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", mo.Entry.Expect))
 	}
-	// checks.ReachabilitySigns adds the signs about the response's connection, status, speed and certificate.
+	// checks.ReachabilitySigns adds the signs about the response's connection, status, speed and certificate. A round
+	// files its findings under two check types: checkReach for reachability, and checkPage for the page's content.
 	mo.updateFindings(checkReach, append(signs, checks.ReachabilitySigns(response, mo.At)...), saveEvidence)
+	// Add the round to the sighting's hourly and daily counts, as a failed one if the website is down.
 	mo.countRound(mo.has(checks.Down))
 	mo.watcher.Rounds.Add(1)
 	if mo.has(checks.Down) {
@@ -447,9 +452,12 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, permit.Until.Sub(now)))
 	defer cancel()
-	// The pause between requests keeps the scan within the authorised rate.
+	// The pause between requests keeps the scan within the authorised rate. It is at least half a second, a quarter of
+	// the wait before a failed check is repeated.
 	minPause := mo.watcher.retryDelay / 4
 	pause := max(minPause, time.Second/time.Duration(max(permit.Rate, 1)))
+	// exposures are the tests that the policies add to the built-in ones. survey holds the same findings as result, in
+	// the form that vulnerability management imports.
 	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures, pause)
 	result.Permit = permit.Reference
 	// Keep this scan and the previous one.

@@ -71,7 +71,8 @@ func (s *Server) Close() error {
 	return nil
 }
 
-// serve responds with 200 if the node is ok or degraded, and with 503 if a component is failing.
+// serve responds with 200 if the node is ok or degraded, and with 503 if a component is failing. The body also lists
+// the blind spots, which are reasons why the node may miss attacks. They do not affect the status.
 func (h *Health) serve(w http.ResponseWriter, req *http.Request) {
 	type finding struct {
 		Name   string `json:"name"`

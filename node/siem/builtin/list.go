@@ -29,6 +29,8 @@ func parseSelectors(on bool, selectors []string) (list builtin.Switches, err err
 }
 
 func (s *Service) list(selection builtin.Switches) api.Builtin {
+	// Each policy in force is a list of switches. state sums them up: some detection is on, all are off, or no decision
+	// has been made yet.
 	policies, _ := s.inForce()
 	out := api.Builtin{
 		State:      state(policies),

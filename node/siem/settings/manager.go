@@ -164,6 +164,7 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusiveLabel string)
 func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stored) (label string, err error)) error {
 	m.changeMu.Lock()
 	defer m.changeMu.Unlock()
+	// Whatever the outcome, delete the uploaded tokens and certificates that no stored input refers to.
 	defer func() { m.current.Load().stored.removeUnusedFiles(m.dir) }()
 	ctx = context.WithoutCancel(ctx) // a change is always completed or rolled back; each wait has its own timeout
 	original := m.current.Load()

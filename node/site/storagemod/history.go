@@ -31,9 +31,10 @@ const (
 )
 
 // openHistory opens the archive, serves it to the site's other nodes, and creates the archiver. The archiver moves
-// finished runs from the database of the ledger, the site's replicated state, into archive segments.
+// finished runs from the database of the ledger, the site's replicated state, into archive segments. The records are
+// those of the journal, the ledger's log of alerts and other records. A run is finished once it takes no more of them.
 func (m *Module) openHistory() (err error) {
-	m.Codec, err = journal.NewCodec()
+	m.Codec, err = journal.NewCodec() // compresses and decompresses batches of records
 	if err != nil {
 		return err
 	}
@@ -46,8 +47,8 @@ func (m *Module) openHistory() (err error) {
 	})
 	m.Archive, err = archive.Open(archive.Config{
 		Dir:    filepath.Join(m.Config.Data, format.ArchiveDir),
-		Sealer: m.Cred.Sealer,
-		Source: client,
+		Sealer: m.Cred.Sealer, // encrypts and decrypts the segments
+		Source: client,        // fetches locally missing data from the site's other nodes
 		Rest:   m.blockPause,
 	})
 	if err != nil {
@@ -67,6 +68,9 @@ func (m *Module) openHistory() (err error) {
 		}
 		quota = size / 100 * defaultQuotaPercent
 	}
+	// Voters lists the site's voting Raft nodes. A majority of them must hold a segment before its records leave the
+	// ledger. Child maps the site that produced a record to the direct child whose quota the record counts against.
+	// ReadBarrier waits until this node has applied all earlier commits.
 	m.History = archiver.New(archiver.Config{
 		Site:        m.Site,
 		Node:        m.Config.Node,

@@ -9,6 +9,9 @@ import (
 // eventKeys are the built-in attributes of an event that a condition may test. A condition may also test the incident's
 // "class" and "code", and the emergency plan's facts. Facts are the properties of an incident that the plan defines and
 // a user fills in for each case.
+//
+// An event is an entry in the timeline of a case, such as a report. "by" is the role that acts, "to" lists the
+// receiving roles, and "via" is the channel, such as a telephone. "colour" is the level of a warning.
 var eventKeys = []string{
 	"by", "to", "via", "subject", "level", "result", "outcome", "change", "step", "form", "colour", "reason",
 }

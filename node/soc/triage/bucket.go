@@ -128,7 +128,8 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 	for _, b := range buckets {
 		page.offer(o.bucketPosition(b), b)
 	}
-	groupsShown := func(*bucketTotals) int { return 1 } // a bucket shows only its newest group
+	// finish ends a page early if its items hold too many groups. A bucket shows only its newest group.
+	groupsShown := func(*bucketTotals) int { return 1 }
 	shown, next := page.finish(groupsShown)
 	l.Groups = []Group{}
 	l.Next = next

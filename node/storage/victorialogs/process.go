@@ -50,9 +50,9 @@ type process struct {
 	starts            uint64
 	lastExitReason    string
 	pid               int  // valid while up
-	lowPriority       bool // the engine runs at lowPriorityNice
+	lowPriority       bool // the engine's CPU priority is lowered, because packet capture is under load
 	disk              diskUsage
-	quota             *quota
+	quota             *quota        // limits the disk space of all the node's storages together
 	usedBytes         *atomic.Int64 // this storage's use of the quota
 	upChanged         chan struct{} // closed and replaced when up changes
 	socket            string        // path by which the node dials the engine
@@ -62,7 +62,7 @@ type process struct {
 
 	// volumeFree is the free space of the volume in bytes, regardless of the quota. It is 0 until it is first measured.
 	volumeFree  int64
-	droppedRows atomic.Uint64
+	droppedRows atomic.Uint64 // rows that the engine has dropped, according to the warnings in its log
 }
 
 func newProcess(cfg Config, cls classConfig, dir string) *process {
@@ -186,7 +186,7 @@ func (p *process) runOnce(ctx context.Context) error {
 		"-memory.allowedBytes="+strconv.FormatInt(p.class.memory, 10),
 		"-inmemoryDataFlushInterval="+p.diskFlushInterval.String(),
 		"-storage.minFreeDiskSpaceBytes="+strconv.FormatInt(p.cfg.MinFree, 10),
-		"-defaultMsgValue=-",
+		"-defaultMsgValue=-", // the text that the engine stores as the message of a row that has none
 		"-search.maxQueryLen=1MB",
 		"-loggerFormat=json",
 	)

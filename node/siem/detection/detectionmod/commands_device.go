@@ -20,8 +20,9 @@ An alert is held back when its device exceeds the rate limit; it stays in log se
     fengsui device list` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// Declare that the member "devices" of the JSON output holds the rows.
 			f.Rows("devices")
-			c, err := f.ParseAndDial(args, 0, 0, "")
+			c, err := f.ParseAndDial(args, 0 /* minArgs */, 0 /* maxArgs */, "" /* argsUsage */)
 			if err != nil {
 				return err
 			}

@@ -76,7 +76,7 @@ func (fi *finder) FlowEnd(f *flow.Flow) {
 		communityID: f.CommunityID(0 /* seed */),
 		counters:    f.Count,
 		tcpFlags:    f.TCPFlags,
-		encrypted:   f.NoPayload,
+		encrypted:   f.NoPayload, // set when the parser finds the payload encrypted, which ends its inspection
 		matchScore:  1,
 	}
 	for _, alertEndpoint := range [...]netip.AddrPort{fi.alert.Source, fi.alert.Destination} {
@@ -152,6 +152,7 @@ func (r *reader) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 			row.Flags = flagNames(p.TCP.Flags)
 		}
 	}
+	// The kind is compared too, because an ICMP error belongs to the flow of the packet that it quotes.
 	if f == nil || f.ID != r.session.id || p.Kind != r.session.kind {
 		return
 	}

@@ -2,8 +2,8 @@
 // responses, the stream by direction, and a list of packets, with the rule's match marked.
 //
 // It uses the sensor's own reassembly and parsers, so it shows the data as the rules saw it. It needs only the capture
-// and the alert, so it runs at the requesting site, regardless of the origin's release. Texts are valid UTF-8 but
-// otherwise as captured, so the code that displays them must escape control characters.
+// and the alert. It therefore runs at the requesting site, whichever software version the site that raised the alert
+// has. Texts are valid UTF-8 but otherwise as captured, so the code that displays them must escape control characters.
 package transcript
 
 import (
@@ -128,7 +128,8 @@ type Packet struct {
 // NoteCode is the kind of a Note. The codes that end in "_limit" name a limit that was reached. "no_start" and "no_end"
 // mean that the capture lacks the opening or the closing of the TCP connection, and "one_sided" that it has only one
 // direction. "snapped" means that frames were truncated when they were captured. "not_unpacked" means that a body could
-// not be decompressed.
+// not be decompressed, and "not_reassembled" that the stream is shown as raw TCP segments. "gap" means that bytes of an
+// HTTP message were lost, and "incomplete" that its end is missing.
 type NoteCode = enum.String[noteCodes]
 
 type noteCodes struct{}
@@ -195,7 +196,8 @@ type inspector interface {
 	decompressedBytes() uint64
 }
 
-// replay runs a capture through a pipeline with the most tolerant settings that a sensor may have.
+// replay runs a capture through a pipeline with the most tolerant settings that a sensor may have. Repairs compensates
+// for the capture faults that mirror ports and NIC offloading cause.
 func replay(ctx context.Context, capture []byte, in inspector) error {
 	p := pipeline.New(pipeline.Config{
 		IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Files: &file.Config{Keep: bodyMax},

@@ -99,7 +99,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 	}
 	zone = beijing.Zone()
 	if *f.zone != "" {
-		f.Env.MarkCustomZone()
+		f.Env.MarkCustomZone() // keeps the output's times from being labelled as Beijing time
 		zone, err = time.LoadLocation(*f.zone)
 		if err != nil {
 			return r, nil, command.Usagef("--zone: %v", err)
@@ -323,7 +323,8 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 // unmaskBatchSize is how many events are requested at once.
 const unmaskBatchSize = 100
 
-// unmask replaces this site's events in the result with their decrypted form.
+// unmask replaces the events in the result that have encrypted values with their decrypted form. The node decrypts only
+// the events of its own site, and refuses a request that names any other.
 func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, result *api.QueryResult) error {
 	idOf := func(e api.Event) string { return e["fengsui.node"] + "/" + e["event.sequence"] }
 	indexByID := map[string]int{}

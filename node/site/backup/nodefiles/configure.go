@@ -92,7 +92,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 			return cfg, nil
 		}
 	}
-	r.Settings += len(fromBackup)
+	r.Settings += len(fromBackup) // the number of restored settings
 	// Keep a copy of a hand-written file, because it may have comments.
 	if len(previousText) > 0 && !bytes.HasPrefix(previousText, []byte("# Written by `fengsui node ")) {
 		if err := durable.WriteFile(filepath.Join(r.dir, replacedConfigFile), previousText, 0o600); err != nil {
@@ -152,6 +152,7 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key),
 			settingIndex(existing.Keys, s.Key) >= 0:
 			continue
+		// r.listen is the listen address of the new node.
 		case s.Key == "advertise" && r.listen != settingText(r.Config.Keys, "listen"):
 			r.Changed = append(r.Changed, Note{
 				Topic: s.Key,

@@ -36,7 +36,9 @@ func For(w io.Writer) Printer {
 
 func (p Printer) render(t *terminal.Table) string {
 	if t.Len() == 0 {
-		_ = t.Print(p.out) // prints nothing, but notifies the output stream that the table is empty
+		// This prints nothing, but notifies the output stream that the table is empty. The command can then tell the
+		// user that there are no results.
+		_ = t.Print(p.out)
 		return ""
 	}
 	var b strings.Builder
@@ -77,6 +79,7 @@ func (p Printer) Units(c dispatch.Contacts) string {
 		if slices.Contains(c.UnitsMissingContacts, u.ID) {
 			filing = "incomplete"
 		}
+		// A cell of the type terminal.Word is translated.
 		t.Row(u.ID, u.Version, u.Name, name("unit", u.Parent), terminal.Word(filing), strings.Join(u.Networks, ", "),
 			name("role", u.Roles...))
 	}

@@ -90,7 +90,7 @@ func New(cfg Config) (*Service, error) {
 			next, stored := cfg.Pump.Settled(c.class)
 			record = counts.Record{
 				Node:   cfg.Node,
-				Hourly: true,
+				Hourly: true, // keep the counts by hour instead of by day
 				Mark:   counts.Mark{Next: next, Stored: stored, At: cfg.Clock.Now()},
 			}
 		}

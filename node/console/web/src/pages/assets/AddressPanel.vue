@@ -28,6 +28,8 @@ import { formatDateTime } from '../../words/time'
 /**
  * The details of an IP address. For an internal address it shows the asset, services, alerts, vulnerabilities, logins
  * and connections. For an external address it shows the threat, verdict, logins and when it was first seen.
+ *
+ * `scope` selects the sites whose data is searched. `done` is emitted after the user has changed the inventory.
  */
 const { ip, scope } = defineProps<{ ip: string; scope: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
@@ -47,6 +49,7 @@ const { data: profile, error: loadError, reload } = useLoad(loadProfile, { every
  */
 const row = computed(() => profile.value?.row)
 const registeredAsset = computed(() => row.value?.asset)
+/** Only a row of this console's own site, `tree.root`, can be edited. */
 const canEdit = computed(() => row.value && row.value.site === tree.root?.site && hasRight('triage'))
 const { data: contacts } = useContacts(() => row.value?.site ?? '')
 /** The unit is the organisation that owns the asset. */

@@ -10,7 +10,10 @@ import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toBeijingTime } from '../../words/format'
 
-/** The site's availability by month, and its maintenance windows. */
+/**
+ * The site's availability by month, and its maintenance windows. Downtime is planned if it lies in such a window, and
+ * unplanned otherwise. Both kinds lower the percentage.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/availability', { ...o })), { every: 60_000 })
 const rows = computed(() =>
