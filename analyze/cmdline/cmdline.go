@@ -106,7 +106,7 @@ func (n *normalizer) revealLayer(text string, layer int) string {
 	text = replaceTypography(truncate(text))
 	text = n.removeEscapes(text)
 	text = n.expandVariables(text)
-	text = replaceSeparators(text)
+	text = replaceSeparators(text) // cmd reads some commas and semicolons as spaces
 	text = n.evaluateLiterals(text)
 	if layer == maxLayers {
 		return text

@@ -52,6 +52,7 @@ func Convert(e *event.Event, isOwn func(netip.Addr) bool) *alert.Alert {
 	}
 	r.Detector = alert.Device
 	r.First, r.Last = r.Time, r.Time
+	// partBytesMax is the length limit for the parts of a device's name, and serves for other short names too.
 	r.Proto = strings.ToUpper(cleanText(e.Text(event.NetworkTransport), partBytesMax))
 	r.AppProto = cleanText(e.Text(event.NetworkProtocol), partBytesMax)
 	r.Msg = cleanText(e.Text(event.RuleName), titleBytesMax)
@@ -226,7 +227,7 @@ func (r *report) isAboutFile(texts []string) bool {
 }
 
 // placeFile sets the victim of a malicious file, and returns the attack stage. The stage is Foothold only if an
-// antivirus product found the file on a host and did not remove it.
+// antivirus product found the file on a host and did not remove it. Otherwise it is Access, an attempt to get in.
 func (r *report) placeFile() correlate.Stage {
 	if r.Target == alert.SideUnknown {
 		r.Target = alert.SideDestination

@@ -123,7 +123,7 @@ func splitOutsideBrackets(text string) []string {
 }
 
 // parseConfigLine parses a command followed by comma-separated options, such as "suppress gen_id 1, sig_id 2, track
-// by_src, ip 10.0.0.1".
+// by_src, ip 10.0.0.1". Errors are reported for the whole line, so the offset passed to errorAt is always 0.
 func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	var line configLine
 	command, rest, _ := strings.Cut(text, " ")

@@ -50,7 +50,7 @@ type Logger struct {
 	buf        []byte
 	lines      uint64
 	timestamps timeFormatter
-	headers    [headerCacheSize]flowHeader
+	headers    [headerCacheSize]flowHeader // caches the JSON text of flows' endpoints
 	alerts     []Alert
 	queuedTxs  []completedTx // transactions to write with the current packet
 	// skipAtFlowEnd holds transactions that have been written already, but that the pipeline may still list when the
@@ -59,7 +59,7 @@ type Logger struct {
 	alertedFlows  map[uint64]struct{} // IDs of flows that raised an alert
 	// writtenEarly holds the transactions that queueCompleted has queued before their inspection finished.
 	writtenEarly map[proto.Transaction]struct{}
-	nester       nester
+	nester       nester // converts an event's flat fields into nested JSON objects
 
 	// These flags cache the selected event types.
 	logAlerts, logFlows, logFiles, logAnomalies, logPacketAnomalies bool

@@ -116,12 +116,14 @@ func (a *Assembler) Open(s *Session, o Opening) {
 // handleFirstPacket handles the first packet of a session. A SYN starts the handshake. Other packets start a session
 // only if the configuration allows it: Midstream picks up sessions whose handshake was missed, AsyncOneway allows
 // sessions of which only one direction is captured, and Repairs enables guesses for particular capture problems.
+// Repairs.Midstream and Repairs.OneSided cover the same two situations, but mark the session as tentative.
 func (a *Assembler) handleFirstPacket(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	switch {
 	case a.StartsMidstream(s, p):
-		// Mark the session as guessed, and pick it up below the switch.
+		// Repairs.Midstream applies to this data packet. Mark the session as guessed, and pick it up below the switch.
+		// Async means that only one direction is captured, and seenDir is that direction.
 		s.tentative = true
 		s.seenDir = dir
 		s.Async = a.cfg.Repairs.OneSided
@@ -142,7 +144,7 @@ func (a *Assembler) handleFirstPacket(s *Session, p *packet.Packet, dir Directio
 			}
 			s.tentative = true
 			s.synAckFirst = true
-			s.scaleOffered = t.Options.HasWScale
+			s.scaleOffered = t.Options.HasWScale // needed to settle window scaling if the SYN is captured later
 		}
 		s.State = StateSynRecv
 		s.Midstream = true
@@ -232,6 +234,8 @@ func (a *Assembler) dropSynPayload(s *Session) {
 	if s.synData == 0 {
 		return
 	}
+	// Empty the reassembly buffer. head is the index of its first byte in data, and suspect lists the ranges that came
+	// from segments which the receiver has probably dropped.
 	w := &client.win
 	a.pool.put(w.data)
 	w.data = nil
@@ -313,6 +317,7 @@ func (a *Assembler) resumeAfterReset(s *Session, p *packet.Packet, dir Direction
 func (a *Assembler) handleLateAck(s *Session, p *packet.Packet, dir Direction) bool {
 	receiver := &s.side[dir.Other()]
 	if p.TCP.Flags&packet.ACK != 0 && receiver.hasISN {
+		// The ACK may be one beyond the data, because a FIN takes a sequence number.
 		if ack := receiver.offset(p.TCP.Ack); ack > receiver.acked && ack <= receiver.next+1 {
 			receiver.acked = ack
 		}

@@ -182,6 +182,7 @@ func (c *Checker) classifyQuoted(p *sqlParser, quoteAt int) Hit {
 	// p.unclosed means that the last string is left for the application to close.
 	endsInShortConstant := p.lastWasConstant && len(afterQuote) <= 9
 	endsInShortString := p.unclosed && len(afterQuote) <= 4
+	// extendsList means that the value has a comma, which continues a list that the application began.
 	extendsList := features.hasAny(featureExtendsList)
 	h := Hit{Form: conclusiveForm(features), At: quoteAt, Delay: p.delay}
 	if h.found() {
@@ -194,7 +195,7 @@ func (c *Checker) classifyQuoted(p *sqlParser, quoteAt int) Hit {
 	case c.lower[quoteAt] == '`':
 		return h
 	// A logical operator counts together with a comparison, a call, server information, a truncating comment or a short
-	// constant.
+	// constant. featureLogic stands for AND, OR and XOR, and featureSymbolicLogic for && and ||.
 	case features.hasAny(featureLogic|featureSymbolicLogic) &&
 		(features.hasAny(featureCompare|featureCall|featureServerInfo) || truncated || endsInShortConstant):
 		h.Form = formCondition
@@ -289,7 +290,8 @@ func (c *Checker) checkSQLFingerprint() Hit {
 }
 
 // expectedMD5 returns the middle 16 hex digits of the digest that md5(constant) in a payload would produce. Scanners
-// look for that digest in the response to see whether their code has run.
+// look for that digest in the response to see whether their code has run. The middle digits match both the full digest
+// and its common 16-digit form.
 func expectedMD5(text, lower string) string {
 	i := strings.Index(lower, "md5(")
 	if i < 0 {

@@ -35,6 +35,7 @@ func (p *Parser) trackLogin(t *Transaction, dir flow.Direction) {
 	}
 	isRegistration := bytes.HasSuffix(t.Get("cseq"), []byte("REGISTER"))
 	attempt, hasCredentials := p.takeLogin(t)
+	// If no case matches, the login is recorded without a result.
 	switch code := string(t.Code); {
 	case code == "404" && isRegistration:
 		attempt = login.Attempt{Result: login.UnknownUser, User: userOfAddress(t.Get("to"))}

@@ -164,7 +164,7 @@ func (d *Decoder) decodeChunk(onRecord func(Record) error) (unreadable uint64, e
 	if !bytes.HasPrefix(d.chunk, chunkMagic) {
 		return 1, nil
 	}
-	d.forgetTemplates()
+	d.forgetTemplates() // Each chunk defines its own XML templates, which its records fill with values.
 	// The free space may hold records from an earlier use of the chunk, which are not part of the log.
 	end := d.u32(freeSpaceOffset)
 	if end < chunkHeaderSize || end > chunkSize {

@@ -71,7 +71,7 @@ func (svc *Service) ClaimOrRequest(
 	c.Bytes = len(c.Body)
 	c.Digest = fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
 	// Calls are stored encrypted. The blind index, a keyed hash, allows the same call to be recognized without
-	// decrypting it.
+	// decrypting it. A stored request holds this index in its Digest field.
 	callIndex := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
 	all, err := svc.loadRequests()
 	if err != nil {
@@ -81,7 +81,7 @@ func (svc *Service) ClaimOrRequest(
 		if r.Requester != requester || !bytes.Equal(r.Digest, callIndex) {
 			continue
 		}
-		switch r.stateAt(time.Now()) {
+		switch r.stateAt(time.Now()) { // an expired request matches neither case
 		case Waiting:
 			return r.Number, false, nil
 		case Agreed:

@@ -73,7 +73,7 @@ type certExpiry struct {
 // ownExpiries returns the expiry times of the organisation's certificates that are in use, and an error for files that
 // cannot be read.
 func (a *Authority) ownExpiries() (expiries []certExpiry, errs error) {
-	own := a.cfg.Own
+	own := a.cfg.Own // the files that the operator supplies: one certificate for TLS, and a pair for TLCP
 	if own.Certificate != "" {
 		c, err := a.ownTLS.reload()
 		errs = err

@@ -74,9 +74,9 @@ type Config struct {
 // the sightings from traffic.
 type Service struct {
 	Listener *asset.Listener
-	Permits  *scanpermit.Service
+	Permits  *scanpermit.Service // authorizations to scan networks
 	Scans    *Scans
-	Hosts    *Hosts
+	Hosts    *Hosts // keeps the links between addresses and host names
 
 	cfg Config
 	// ownMachines holds this site's machines in full. replicated holds anonymized copies of them, which are sent to the
@@ -199,7 +199,8 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if err := svc.load(); err != nil {
 		return err
 	}
-	// A claim is an observation that an address belongs to a host name or a machine ID. Hosts stores it as a link.
+	// A claim is an observation that an address belongs to a host name or a machine ID. agentClaims takes the claims
+	// from the sightings that host agents report, and Hosts updates its links from them.
 	linkErr := svc.Hosts.addClaims(agentClaims(sightings))
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()

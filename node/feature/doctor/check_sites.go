@@ -7,6 +7,9 @@ import (
 
 // childSiteFindings evaluates the health reports of the sites below. It returns nil if there are no such sites. Each
 // text is given in Chinese and then in English.
+//
+// A site is stuck if its alerts do not reach its ledger or are not accepted by its parent. It is blind if attacks go
+// unnoticed there.
 func (f *facts) childSiteFindings() []api.Finding {
 	below := sitehealth.SummarizeSubtree(f.Tree)
 	if below.Count == 0 {
@@ -14,7 +17,7 @@ func (f *facts) childSiteFindings() []api.Finding {
 	}
 	// checkSites returns a check that yields result unchanged if no site is affected. Otherwise the finding gets the
 	// given state and new evidence. The evidence begins with the label zh or en, and lists the affected sites with the
-	// problems that includeProblem selects.
+	// problems that includeProblem selects. If includeProblem is nil, it lists only the sites.
 	checkSites := func(
 		result finding, affected []api.TopologySite, includeProblem func(api.SiteProblem) bool, state, zh, en string,
 	) check {

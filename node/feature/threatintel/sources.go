@@ -36,6 +36,7 @@ const (
 // such as addresses and names.
 type Source struct {
 	Name string `json:"name" maxLength:"48"`
+	// Kind is one of the constants above, or a cloud service. The source of manual entries has the kind "hand".
 	Kind string `json:"kind,omitempty" enum:",file,url,taxii,misp-feed,warninglist,own,threatbook,virustotal,hand"`
 	// Trust is the source's reliability in percent. It defaults to 90.
 	Trust int `json:"trust,omitempty" minimum:"0" maximum:"100" doc:"how often it is right, of 100; none: 90"`
@@ -60,7 +61,7 @@ type sourceDoc struct {
 	CreatedAt    time.Time `json:"since"` // when the source was created
 	LastUpdate   time.Time `json:"heard,omitzero"`
 	LastAttempt  time.Time `json:"tried,omitzero"`
-	LastAlert    time.Time `json:"alarmed,omitzero"`
+	LastAlert    time.Time `json:"alarmed,omitzero"` // last alert that the source is silent or has lost parts
 	Error        string    `json:"error,omitempty"`
 	Cursor       string    `json:"cursor,omitempty"` // how far the feed was read
 	HasMorePages bool      `json:"more,omitempty"`   // the feed has more after Cursor
@@ -69,7 +70,7 @@ type sourceDoc struct {
 	Parts         []part     `json:"parts,omitempty"`
 	PreviousParts []part     `json:"before,omitempty"` // Parts before the last update that changed anything
 	LastResult    *Update    `json:"last,omitempty"`
-	Shared        bool       `json:"shared,omitempty"` // shared with the sites above
+	Shared        bool       `json:"shared,omitempty"` // shared with the sites above, unless Private is set
 }
 
 // sourceName matches a valid name of a source. It is compiled lazily, because the compiled pattern takes a megabyte.
@@ -195,6 +196,7 @@ type SourceState struct {
 // Sources lists the sources of this site, followed by those of the sites above.
 func (svc *Service) Sources() ([]SourceState, error) {
 	docs, err := svc.sources.All()
+	// The view is an immutable snapshot of the intelligence store.
 	view, list := svc.view.Load(), []SourceState{}
 	for _, s := range view.sources {
 		// Only this site's own sources have a stored document. Build a substitute for the others. Its CreatedAt is now,

@@ -19,7 +19,7 @@ type Updates struct {
 	Package time.Time `json:"package,omitzero" doc:"when the last package that was applied was made"`
 }
 
-// UpdateSource is one source, without its secrets.
+// UpdateSource is one source, without its secrets. The kind "catalog" is data about known vulnerabilities.
 type UpdateSource struct {
 	// Name is also the name of the policy or threat intelligence source that receives the content.
 	Name    string `json:"name" doc:"also that of the policy, or of the source of intelligence, which it fills"`

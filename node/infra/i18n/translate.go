@@ -8,8 +8,9 @@ import (
 
 const maxSplitPoints = 8 // per message
 
-// translate translates a message, together with the messages that it wraps or is joined to. It looks for an exact
-// catalogue entry first, and then for a template, which is an entry with format verbs. depth is the recursion depth.
+// translate translates a message into Chinese, together with the messages that it wraps or is joined to. It looks for
+// an exact catalogue entry first, and then for a template, which is an entry with format verbs. depth is the recursion
+// depth.
 func (in *index) translate(text string, depth int) string {
 	if translated, ok := in.exact[key{id: text}]; ok {
 		return translated
@@ -38,6 +39,7 @@ func (in *index) translate(text string, depth int) string {
 	if t == nil {
 		return text
 	}
+	// fill passes each parameter of a %v or %w to the callback, with the verb's letter. It may be a message itself.
 	return t.fill(params, func(_ byte, param string) string { return in.translate(param, depth+1) })
 }
 

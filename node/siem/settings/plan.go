@@ -25,9 +25,9 @@ const (
 	kindInput  = "input"
 )
 
-// item is a source, which captures packets, or an input, which receives logs. origin indicates whether it was defined in the
-// configuration file or through the API. values holds its settings as keys and values. Their parsed form is in source
-// or in input, depending on kind.
+// item is a source, which captures packets, or an input, which receives logs. origin shows whether it was defined in
+// the configuration file or through the API. values holds its settings as keys and values. Their parsed form is in
+// source or in input, depending on kind.
 type item struct {
 	kind, name, origin string
 	values             config.Values

@@ -45,6 +45,10 @@ type Site interface {
 // Follower carries out upgrade orders on one node. It fetches the order's bundle, which is the signed file with the new
 // program. It runs that program on trial, and keeps it only if it stays healthy. It reports its progress as a stage:
 // Fetching, Ready, Trying, and finally Done or Failed.
+//
+// Version is the version of this process. It may differ from that of the installed program, which stays on the machine
+// after an upgrade and starts the new program as its supervisor. Coverage returns the sources that the node monitors
+// and the rules that it applies.
 type Follower struct {
 	Node, Version string
 	Dir           upgrade.Dir
@@ -57,7 +61,7 @@ type Follower struct {
 	Started    time.Time // start time of this process
 	FirstStart bool      // the node was just created or restored
 
-	installation *upgrade.Installation // nil until it is loaded
+	installation *upgrade.Installation // records when the installed program was installed; nil until it is loaded
 
 	unpacked        upgrade.Release
 	unpackedOrderID int64 // ID of the order that unpacked belongs to
@@ -143,7 +147,8 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Ready, "tries again after: "+err.Error())
 	}
-	// coverage.Builtin counts the built-in rules that the trial may lose. Only a downgrade is allowed to lose them.
+	// The rules counted in coverage.Builtin are not expected of the new program, because an older release may lack
+	// them. Only a downgrade gets this allowance, so clear the counts for any other order.
 	if !o.AllowOlder {
 		coverage.Builtin = nil
 	}

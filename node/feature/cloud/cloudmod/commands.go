@@ -98,6 +98,8 @@ func cloudPostureCommand() command.Command {
 
 // tenantsText formats a list of cloud tenants. text translates the output into the user's language, including values of
 // the type command.Word. A heading that ends in "…" marks the column that may be shortened to fit.
+//
+// A tenant's Platform is the name of its cloud, and its Provider is the vendor whose API is read.
 func tenantsText(text assettext.Text, list []cloud.TenantStatus) string {
 	return assettext.Table(text, list, []string{
 		"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…",
@@ -134,6 +136,7 @@ func postureText(text assettext.Text, p cloud.Posture) string {
 			if row.SyncFailed {
 				key += text.T(" (unread)")
 			}
+			// Instances counts the machines, and Public those with a public address.
 			return []any{
 				key, row.Instances, row.Public, row.Flows,
 				row.Bytes, row.Alerts[0], row.Alerts[1], row.Alerts[2], row.Alerts[3],

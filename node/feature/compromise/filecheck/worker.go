@@ -32,8 +32,8 @@ type worker struct {
 	// These sort the collected events in a temporary file, from which they are later replayed in time order.
 	forCorrelations, forScenarios sorter
 
-	hosts   hostTable
-	undated uint64 // events for a correlation or scenario that were left out because they have no time
+	hosts   hostTable // records which logs each host has supplied
+	undated uint64    // events for a correlation or scenario that were left out because they have no time
 
 	current  *event.Event
 	job      *job
@@ -45,6 +45,7 @@ func (c *checker) newWorker() (*worker, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A sorter writes its events to c.runs, the temporary file, in sorted runs of about maxRunBytes each.
 	w := &worker{
 		checker:         c,
 		reader:          reader,
@@ -87,7 +88,8 @@ func (w *worker) evaluateEvent(e *event.Event) {
 		if r.FeedsCorrelation() {
 			isForCorrelation = true
 		}
-		// Window is nil unless the rule counts or correlates several events.
+		// Window is nil unless the rule counts or correlates several events. isReported excludes silent and
+		// informational rules, which only feed correlations.
 		if r.Window == nil && isReported(r) {
 			finding := sigma.Finding{Rule: r, Event: e}
 			w.checker.findings.add(finding.Alert(), e)

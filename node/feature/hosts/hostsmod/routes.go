@@ -82,7 +82,8 @@ type idInput struct {
 	ID string `path:"id" maxLength:"64"`
 }
 
-// handleNoResult registers a route whose handler returns only an error.
+// handleNoResult registers a route whose handler returns only an error. api.HandleStored converts errors of the
+// document store into API problems, and "hosts" is the route's tag in the API description.
 func handleNoResult[I any, D api.Declaration[I, struct{}]](
 	router *api.Router, declared D, f func(context.Context, *I) error,
 ) {
@@ -119,6 +120,7 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 		func(ctx context.Context, in *hostBodyInput[HostAccept]) error {
 			return svc.AcceptChanges(ctx, in.Host, in.Body.TotalChanges)
 		})
+	// Revoking denies a host further access, but keeps its reports. Removing deletes a revoked host and frees its name.
 	handleNoResult(router, RevokeHost,
 		func(ctx context.Context, in *hostBodyInput[HostRevoke]) error {
 			return svc.Revoke(ctx, in.Host, in.Body.Reason)
@@ -135,6 +137,7 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 	handleNoResult(router, UninviteHosts,
 		func(ctx context.Context, in *idInput) error { return svc.RevokeInvitation(ctx, in.ID) })
 
+	// The baseline is the set of configuration checks that hosts run. OwnChecks holds this site's changes to it.
 	api.HandleStored(router, "hosts", HostBaseline,
 		func(context.Context, *api.NoInput) (*hosts.Baseline, error) { return svc.Baseline() })
 	handleNoResult(router, SetHostBaseline,
@@ -154,6 +157,7 @@ func hostUpdateRoutes(r *api.Router, svc *hosts.Service) {
 		func(ctx context.Context, in *PushHostUpdateInput) error {
 			return svc.Push(ctx, in.ID, in.Body.TrialHosts, in.Body.Soak)
 		})
+	// Halting stops the roll-out until the next push. Withdrawing removes the update, but does not uninstall it.
 	handleNoResult(r, HaltHostUpdate,
 		func(ctx context.Context, in *idInput) error { return svc.Halt(ctx, in.ID) })
 	handleNoResult(r, WithdrawHostUpdate,
@@ -171,6 +175,7 @@ func announce(
 	case a.Path == "":
 		return svc.Announce(ctx, a.Notice, nil)
 	}
+	// A caller from the network may name only paths inside the directories that the operator has allowed.
 	if err := router.CheckPath(ctx, a.Path); err != nil {
 		return nil, err
 	}

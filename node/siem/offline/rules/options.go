@@ -19,7 +19,7 @@ const (
 	exitUsage  = 2
 )
 
-// flags holds the flags common to the three commands.
+// flags holds the flags common to the commands check, explain and profile.
 type flags struct {
 	*flag.FlagSet
 	rules                detect.List
@@ -29,8 +29,8 @@ type flags struct {
 	varsFile             string
 	home, external       string
 	thresholds           string
-	categories           string
-	reputation           detect.List
+	categories           string      // path of the IP reputation categories
+	reputation           detect.List // paths of lists that score addresses in those categories
 	checksums, midstream bool
 	async                bool
 	args                 []string

@@ -30,7 +30,10 @@ func (m *Module) openReaders() (err error) {
 }
 
 // Balance returns the reconciliation counts of all streams: how many records each origin has signed, how many this site
-// holds, and how many the parent has. A stream is the sequence of one class of records from one origin site.
+// holds, and how many the parent has. A stream is the sequence of one class of records from one origin site in one
+// epoch. A new epoch begins when the origin's hash chain starts over.
+//
+// The top site has no parent, so none of its records count as waiting for delivery.
 func (m *Module) Balance(context.Context) (api.Balances, error) {
 	isTopSite := m.Parent() == nil
 	return m.Reader.Balance(isTopSite)

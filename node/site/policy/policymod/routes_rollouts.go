@@ -21,6 +21,8 @@ const (
 
 func rolloutRoutes(r *api.Router, editor *edit.Editor, rollouts *rollout.Service) {
 	const tag = "policies"
+	// "pause" stops a roll-out from starting further waves, and "resume" continues it. "withdraw" revokes the policy at
+	// all sites. "hold" pins this site to one version, and "release" unpins it.
 	for _, verb := range []string{"pause", "resume", "withdraw", "hold", "release"} {
 		api.Handle(r, tag, actionEndpoint(verb), func(ctx context.Context, in *ActionInput) (api.Policy, error) {
 			return rollouts.Act(ctx, verb, in.Kind, in.Name, in.Body)
@@ -44,6 +46,7 @@ func rolloutRoutes(r *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		})
 	api.Handle(r, tag, CheckPolicy,
 		func(ctx context.Context, in *api.Body[api.PolicyCheckRequest]) (api.PolicyCheck, error) {
+			// preview compares the draft with the version that it would replace.
 			changes, err := preview(ctx, r, editor, &in.Body.PolicyRequest)
 			if err != nil {
 				return api.PolicyCheck{}, err
@@ -60,7 +63,7 @@ func rolloutRoutes(r *api.Router, editor *edit.Editor, rollouts *rollout.Service
 				out, err = rollouts.Check(ctx, in.Body)
 			}
 			out.Changes = changes
-			out.Table = changes.Table
+			out.Table = changes.Table // summarizes a draft that was uploaded as a table
 			return out, err
 		})
 	api.Handle(r, tag, PolicyDrift,

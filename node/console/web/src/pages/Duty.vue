@@ -23,7 +23,8 @@ import RosterImport from './dispatch/RosterImport.vue'
 import WeekRoster from './dispatch/WeekRoster.vue'
 
 /**
- * The duty roster for now and this week, the handover log, and the escalation calls in progress.
+ * The duty roster for now and this week, the handover log, and the escalation calls in progress. ActivePeriods lists
+ * the current periods of heightened readiness, exercises and drills.
  *
  * `overview.now` is the current shift, and its field `shift` is the shift's name. A seat is one post of a shift with
  * the person who holds it. A seat's `instead` means that the person is a substitute.

@@ -23,7 +23,7 @@ import { formatDateTime, formatDuration } from '../words/time'
 /**
  * A printable view for leaders: a period compared with the one before, and a ranking of the regions. `data.now` holds
  * the statistics of the selected period, and `data.before` those of the one before. In each, `kept` is set if some of
- * the period's alerts may have expired.
+ * the period's alerts may have expired. `data.partial` is set if some alert groups could not be counted.
  */
 const { t } = useI18n()
 const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7)) // by default the current month, as YYYY-MM
@@ -33,7 +33,7 @@ const { data, error, busy } = useLoad(
   (o) => unwrap(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })),
   { watch: query },
 )
-const print = useLightPrint()
+const print = useLightPrint() // prints in the light theme, whichever theme is chosen
 
 const scopeName = computed(() => {
   const name = nameOf(site.value?.site ?? '')

@@ -83,7 +83,8 @@ function accountStatusOf(u: User): { text: string; rank: number; tone?: string }
   return u.sessions ? { text: t('users.on'), rank: 2 } : { text: t('users.off'), rank: 3 }
 }
 /**
- * Lists an account's second factors. The `source` "above" means that the user logs in with a pass from a site above.
+ * Lists an account's second factors. The `source` "above" means that the user logs in with a pass, which is a signed
+ * credential that a site above issues to one of its own users.
  */
 const factorsOf = (u: User) =>
   formatList([...new Set(u.factors.map((f) => translateValue('factor', f.kind)))]) ||

@@ -17,6 +17,7 @@ const retryMs = 5000
  */
 const matchBothEnds = (field: string, values: unknown[]) =>
   ['source', 'destination'].map((end) => buildOneOfCondition(`${end}.${field}`, values.map(String))).join(' ')
+/** Returns a condition on the alert's two addresses. A PlacedAlert is an alert that is stored in the site's ledger. */
 const addressFilter = (a: PlacedAlert) => matchBothEnds('ip', [a.src_ip, a.dest_ip])
 
 /**
@@ -116,6 +117,7 @@ export function useSessionEvents(alert: () => PlacedAlert | undefined) {
     // Events take a few seconds to reach the store, so search again while the alert is under a minute old (isFresh).
     // Searches are audited, so stop once the result is settled. An HTTP session is settled only if the alert's request
     // was found and is the only one: among several requests, the right one may not have been stored yet.
+    // backgroundHeaders keep the repeated search from counting as activity of the user.
     const settled = a.app_proto === 'http' ? request.value?.among === 1 : rows.value.length > 0
     if (!settled && isFresh(a)) timer = window.setTimeout(() => load(a, backgroundHeaders), retryMs)
   }

@@ -11,7 +11,8 @@ import { formatAge } from '../../words/format'
 /**
  * Lists the five most urgent items that need a person, and counts the rest. Each item begins with its deadline
  * (`clock`), its amount, or how long it has waited. In a deadline's status, `ms` is the time left or overdue, or the
- * time elapsed if there is no due time. `part` is the fraction of the allowed time that has passed.
+ * time elapsed if there is no due time. `part` is the fraction of the allowed time that has passed. `formatAge`
+ * formats the interval between two times, so `formatAge(0, ms)` formats a duration.
  */
 const { items } = defineProps<{ items: ActionItem[]; isLoaded: boolean }>()
 const { t } = useI18n()
