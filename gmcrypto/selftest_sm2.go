@@ -84,6 +84,7 @@ func selfTestExchange() error {
 	var keys [4]*ecdh.PrivateKey
 	for i, s := range scalars {
 		var err error
+		// In gmsm, P256 is the SM2 curve, and not NIST P-256.
 		keys[i], err = ecdh.P256().NewPrivateKey(decodeHex(s))
 		if err != nil {
 			return err

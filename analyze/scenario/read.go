@@ -70,12 +70,13 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, rej
 // reader parses one scenario and keeps its first error.
 type reader struct {
 	*form.Reader
-	selections *rule.Selections
+	selections *rule.Selections // parses a step's "match", which is written as a Sigma selection
 }
 
 // scenario reads one scenario. "by" names the event fields that form its key. "within" is the time allowed from one
 // step to the next, and "quiet" is how long a key raises no further alert. "off" gives the reason why the scenario is
 // disabled. "common" lists widely used domains that beacon detection ignores. A document with that list needs no steps.
+// "stage" is the stage of an attack that the scenario indicates, such as reconnaissance.
 func (r *reader) scenario(doc ast.Node) *Scenario {
 	s := &Scenario{Level: alert.Medium, maxStepInterval: 10 * time.Minute, suppressFor: time.Hour}
 	levels := []string{"critical", "high", "medium", "low"}
@@ -121,7 +122,8 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 // one gauge, which is the measurement that decides when the step is complete. Without a gauge, a single matching event
 // completes the step.
 //
-// The gauge "dns" looks for the named kind of DNS abuse.
+// The gauge "dns" looks for the named kind of DNS abuse: algorithmically generated names ("generated"), tunnelling
+// ("tunnel"), domains whose addresses keep changing ("flux"), or conflicting answers to one query ("forgery").
 //
 // The gauge "rhythm" detects the given number of events at regular intervals.
 //
@@ -133,8 +135,8 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 // The gauge "bucket" is a leaky bucket. It triggers when it contains "holds" events, and drains one event in every
 // "leak" interval. With "distinct", it counts the distinct values of that field instead of events.
 //
-// The gauge "volume" triggers when an hour's sum exceeds two thresholds. One is "floor". The other is the busiest hour
-// of a usual day, multiplied by the factor "times".
+// The gauge "volume" sums the field "of", or counts events if no field is given. It triggers when an hour's sum exceeds
+// two thresholds. One is "floor". The other is the busiest hour of a usual day, multiplied by the factor "times".
 func (r *reader) step(mapping ast.Node) *step {
 	s := &step{count: 1, limits: baseline.Limits{LearnDays: 7, Times: 5}}
 	setGauge := func(gauge string) {

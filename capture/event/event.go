@@ -285,8 +285,9 @@ func (e *Event) Remove(name Name) {
 	e.fields = kept
 }
 
-// RemoveReservedFields removes the reserved fields (see [IsReserved]) from an event that an untrusted sender wrote. It
-// keeps TimeClaimed, the field that preserves an event's own timestamp when the event is stored under another time.
+// RemoveReservedFields removes the fields whose names begin with "fengsui." (see [IsReserved]) from an event that an
+// untrusted sender wrote. It keeps TimeClaimed, the field that preserves an event's own timestamp when the event is
+// stored under another time.
 func (e *Event) RemoveReservedFields() {
 	kept := e.fields[:0]
 	for i := range e.fields {

@@ -93,6 +93,7 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	// Close conn when ctx ends, so that blocked reads and writes return.
 	closeConn := wire.Bind(ctx, conn)
 	defer closeConn()
+	// NewSmallConn keeps only small buffers, because a session is idle most of the time.
 	s := l.session(wire.NewSmallConn(conn), peer)
 	sender := task.Group{Stop: func() { cancel(nil) }}
 	defer sender.Wait()
@@ -165,6 +166,7 @@ func unexpectedFrameError(f *wire.ActsFrame) error {
 // send streams the log to the peer. Acts that the peer sent in earlier sessions are sent back to it, because the peer
 // may have been restored from a backup since then.
 func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
+	// Continue after the peer's position, or from the start if this log has no such position.
 	after, err := s.resumePosition(s.peer, peerPosition)
 	if err != nil {
 		return err
@@ -189,6 +191,7 @@ func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 		size, sawPeerActs := 0, false
 		reached := &wire.LogPlace{Seq: after}
 		if err := s.walkForPeer(keys, after, func(seq uint64, a *wire.StoredAct) bool {
+			// Via is the neighbouring site from which the act was received.
 			fromPeer := a.GetVia() == s.peer.String()
 			receivedInThisSession := fromPeer && seq > lastSeqBeforeSession
 			if s.shouldSend(a.GetAct()) && !receivedInThisSession {
@@ -228,6 +231,7 @@ func (s *session) writePage(ctx context.Context, list []*wire.StoredAct, reached
 		}
 		page.Acts = append(page.Acts, a.GetAct())
 	}
+	// sign attaches signatures to the acts, and returns the certificate chains that the peer needs to verify them.
 	page.Chains, err = s.sign(ctx, list)
 	if err != nil {
 		return err

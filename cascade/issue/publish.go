@@ -34,7 +34,7 @@ type PublisherConfig struct {
 	Tree   *topology.Lineage // nil: derive the hierarchy from site codes
 }
 
-// Draft is a document to be issued.
+// Draft is a document to be issued. A document is a signed, versioned policy that a site issues to its subtree.
 type Draft struct {
 	Kind, Name string
 	Targets    []identity.Site // each includes its subtree; empty: this site's subtree
@@ -104,6 +104,8 @@ func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) 
 // sign builds and signs the header of the next version of the draft's document.
 func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 	key := Key{Issuer: p.cfg.Site, Kind: d.Kind, Name: d.Name}
+	// The highest version also covers versions that sites below have reported. It may therefore exceed the newest
+	// version, which is the latest one stored at this site.
 	highest, err := readHighest(p.cfg.Ledger, key)
 	if err != nil {
 		return nil, err
@@ -151,9 +153,10 @@ func propose(ctx context.Context, l *ledger.Handle, kind uint16, m proto.Message
 	return value, commitError(err)
 }
 
-// commitError converts a ledger failure to an error with a wire code, which can be reported to a peer. A table's
-// refusal and an encoding error are returned unchanged. An invalid command becomes CodeTooLarge. Any other failure
-// becomes CodeUnavailable, which says only that the site cannot commit now.
+// commitError converts a ledger failure to an error with a wire code, which can be reported to a peer. A refusal by
+// the ledger table that applies the command is returned unchanged, and so is an encoding error. An invalid command,
+// such as one over the ledger's size limit, becomes CodeTooLarge. Any other failure becomes CodeUnavailable, which says
+// only that the site cannot commit now.
 func commitError(err error) error {
 	var refusal *ledger.Refusal
 	switch {

@@ -107,7 +107,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 type Formed struct {
 	Origin  identity.Site
 	Class   wire.Class
-	Process Process // the process that numbered the batch; the record IDs may come from other processes
+	Process Process // the process that numbered the batch; other processes may have created its records
 	Number  uint64  // 1, 2, 3 … for each class
 	Outline
 	Lost   uint32 // number of lost records, if the batch has no records; see EncodeEmptyBatch
@@ -250,7 +250,8 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	return Answer{Verdict: Taken, Epoch: own.epoch, First: e.First}.encode(), nil
 }
 
-// lostReason is the reason that reconciliation reports for records that a node could neither propose nor spool.
+// lostReason is the reason given for records that a node could neither propose nor spool. It appears in the
+// reconciliation, the report of how many records each site has produced, delivered and discarded.
 const lostReason = "lost on the node that had them: neither the ledger nor its disk took them in time"
 
 // appendLost appends gaps in place of records that a node lost.
@@ -315,6 +316,7 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 		err := s.each(bucketLastBatches, classPrefix, func(k, v []byte) (bool, error) {
 			// The value holds the mark and then the time of its last update, 8 bytes each.
 			updatedAt := int64(binary.BigEndian.Uint64(v[8:]))
+			// ExpiryTime is c.At, unless the proposer distrusts its clock. It is then so early that nothing expires.
 			if c.ExpiryTime().UnixNano()-updatedAt > int64(markRetention) {
 				expired = append(expired, append([]byte(nil), k...))
 			}
@@ -342,6 +344,7 @@ func (s store) appendToStream(stream *StreamState, e *Entry, senderRangesHash Ha
 	if e.First > math.MaxInt64 {
 		return false, nil
 	}
+	// Link is the part of the chain that e covers. Take returns the stream's ranges with that part added.
 	ends, taken := stream.Ends.Take(e.Link(), senderRangesHash)
 	if !taken {
 		return false, nil
@@ -351,6 +354,7 @@ func (s store) appendToStream(stream *StreamState, e *Entry, senderRangesHash Ha
 	}
 	stream.Ends = ends
 	stream.At = at
+	// An entry holds its records either encrypted (sealed) or unencrypted (plain).
 	stream.Bytes += uint64(len(e.sealed) + len(e.plain))
 	if e.Gap != nil {
 		// Shed counts the stream's discarded records.
@@ -396,6 +400,7 @@ func AboveBody(class wire.Class, before uint64, streams map[Stream]Ends) []byte 
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
 	for streamID, delivered := range streams {
+		// The encoding calls each range of a stream a branch.
 		b = appendBranches(appendStream(b, streamID), delivered[:min(len(delivered), PiecesMax)])
 	}
 	return b
@@ -413,6 +418,7 @@ func (s store) applyParentProgress(body []byte) error {
 	if err != nil {
 		return err
 	}
+	// Next is the position of the next record in this site's journal, so the parent cannot be beyond it.
 	class.Above = min(r.u64("position"), class.Next)
 	var updated []*StreamState
 	// The body continues with a count of streams, and the ID and delivered ranges of each. Streams of which this site

@@ -16,7 +16,7 @@ type TopologySite struct {
 	// Link is the state of the site's uplink: "online", "offline", or "never" if it has never connected. It is
 	// "unknown" if a site on the way to it is not online, and "self" for the answering site.
 	Link       string            `json:"link" doc:"online, offline, never; unknown behind a site that is not online; self for the answering site"`
-	Since      time.Time         `json:"since"`
+	Since      time.Time         `json:"since"` // when the uplink last changed its state
 	Nodes      []TopologyNode    `json:"nodes"`
 	Counts     map[string]uint64 `json:"counts,omitempty"` // records by class, as last reported by the site
 	Children   []TopologySite    `json:"children"`
@@ -44,7 +44,8 @@ type TopologySite struct {
 	// Place is the site's entry in the topology document.
 	Place *topology.Place `json:"place,omitempty" doc:"what was ordered about it"`
 	// Role says in which capacity the site named by Parent serves as this site's uplink: as its assigned parent, as the
-	// next parent to which it is moving, as a backup, or as a direct target. Role is set only if Place is.
+	// next parent to which it is moving, as a backup, or as the top site, which takes urgent data directly if no parent
+	// answers. Role is set only if Place is.
 	Role topology.Role `json:"role,omitempty" doc:"with a place, what the site at which it holds its line is to it: parent, next, backup or direct"`
 	// MoveError is the reason why the site has not moved to its newly assigned parent.
 	MoveError string `json:"trouble,omitempty" doc:"why it has not gone to its next parent"`
@@ -73,8 +74,8 @@ type SiteHealth struct {
 	Inputs      int           `json:"inputs" doc:"log inputs that run"`
 	Rules       int           `json:"rules" doc:"signatures, Sigma rules and scenarios in force"`
 	Indicators  int           `json:"indicators"`
-	Blocked     int           `json:"blocked"`
-	Enforcement string        `json:"enforcement" enum:"on,off,failing,unknown"`
+	Blocked     int           `json:"blocked"`                                   // entries of the block lists in force
+	Enforcement string        `json:"enforcement" enum:"on,off,failing,unknown"` // of those block lists
 	Problems    []SiteProblem `json:"problems" doc:"the worst first"`
 }
 
@@ -128,7 +129,8 @@ type SignedTopology struct {
 	PEM string `json:"pem" maxLength:"900000"`
 }
 
-// Normalize fills in the defaults and rejects inconsistent fields.
+// Normalize fills in the defaults and rejects inconsistent fields. An invite enrols either a child site or a further
+// node of this site. Approve admits an invited site without waiting for an operator's approval.
 func (r *InviteRequest) Normalize() error {
 	switch {
 	case r.Purpose == "site" && r.Site == "":

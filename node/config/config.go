@@ -56,12 +56,12 @@ type Config struct {
 	Store           Store    // where events are kept, and how long
 
 	Backup      Backup   // the node's scheduled backups, and those stored for children
-	UpgradeKeys []string // upgrade.keys: fingerprints of the keys whose bundles this node runs
+	UpgradeKeys []string // upgrade.keys: fingerprints of the keys whose signed upgrade bundles this node runs
 
 	Packs        string   // packs: directory of more mapping packs, which define how log formats are parsed; "" = none
 	Inputs       []Input  // inputs: where logs come from
 	Share        []Share  // share: external systems that receive alerts and events
-	History      History  // retention and disk quota of records
+	History      History  // retention and disk quota of the ledger's records, such as alerts
 	Enforce      Enforce  // enforcement of block lists
 	Console      Console  // the web console
 	Metrics      Metrics  // Prometheus and health over HTTP
@@ -175,7 +175,8 @@ type Enforce struct {
 // HistoryDaysMin is the legally required minimum retention of logs and history, in days.
 const HistoryDaysMin = 184
 
-// History configures the retention and disk quota of records.
+// History configures the retention and disk quota of the records in the ledger and its archive. Events are kept
+// separately; see Store.
 type History struct {
 	Days       int   // history.days: for most classes; warnings, incidents and tickets are kept three years
 	QuotaBytes int64 // history.quota: disk for all archived records; 0 = 70 % of the volume
@@ -239,8 +240,8 @@ type Limits struct {
 	Workers    int   // goroutines that inspect packets
 	AlertQueue int   // alerts waiting to be committed
 	SpoolBytes int64 // limits.spool: disk for alerts that wait for a quorum
-	// limits.free_disk: with less free disk than this, the ledger accepts only commands that free space. Half of this
-	// amount is held in reserve.
+	// limits.free_disk: with less free disk than this, the ledger accepts only commands that free space. A reserve file
+	// of half this size is released for those commands when the disk is nearly full.
 	FreeBytes  int64
 	EventBytes int64 // limits.events: disk for events on their way to the store
 
@@ -268,13 +269,13 @@ func Default() *Config {
 		AcceptUnsigned:     []string{},
 		ChecksumValidation: true,
 		Mirror: Mirror{
-			ChecksumAuto: true,
-			VLANTracking: true,
-			VLANAuto:     true,
-			ZeroLength:   true,
-			SynAckFirst:  true,
-			AsyncOneside: true,
-			Midstream:    true,
+			ChecksumAuto: true, // checksum_validation is "auto"
+			VLANTracking: true, // VLAN tags distinguish flows
+			VLANAuto:     true, // a flow's first reply may carry other VLAN tags
+			ZeroLength:   true, // use the frame's length where an IP header says 0
+			SynAckFirst:  true, // follow TCP sessions whose SYN/ACK precedes the SYN
+			AsyncOneside: true, // follow TCP sessions seen in one direction only
+			Midstream:    true, // follow TCP sessions whose handshake was missed
 		},
 		FoldWindow: time.Minute,
 		Store: Store{

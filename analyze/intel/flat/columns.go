@@ -59,7 +59,8 @@ func matchesHeading(heading, names string) bool {
 	if document.NameMatches(heading, names) {
 		return true
 	}
-	// A Chinese heading is tried again in its normalized form.
+	// A Chinese heading is tried again in its normalized form, which has no separators and no marks such as "*" or
+	// （必填） ("required").
 	return !isASCII(heading) && document.NameMatches(document.Heading(heading), names)
 }
 
@@ -178,7 +179,7 @@ func (s *columnSelection) selectByKind() {
 	header := s.header
 	hasRange := hasHeading(header, startColumns) && hasHeading(header, endColumns+"|"+maskColumns)
 	hasAttacker := hasRange || slices.ContainsFunc(header, namesAttackerHost)
-	// either may be the victim
+	// If a table has both a source and a destination address, either may be the victim's.
 	hasSourceAndDestination := hasHeading(header, "src_ip|ip-src") && hasHeading(header, "dst_ip|ip-dst")
 	var mailColumns []valueColumn
 	for _, heading := range header {

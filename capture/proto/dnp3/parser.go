@@ -184,7 +184,7 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, des
 	body := f.Data[2:]
 	lacksIndications := false
 	if dir == flow.ToClient {
-		// A response has two bytes of internal indications before its objects.
+		// A response has two bytes of internal indications (the outstation's status flags) before its objects.
 		lacksIndications = len(body) < 2
 		if !lacksIndications {
 			f.Indications = binary.LittleEndian.Uint16(body)

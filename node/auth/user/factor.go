@@ -10,6 +10,7 @@ import (
 	"time"
 )
 
+// factorContext is the additional authenticated data with which the secrets of factors are encrypted.
 const factorContext = "fengsui user factor v1"
 
 // recoveryFactor is the factor kind reported for a login with a recovery code.
@@ -46,8 +47,8 @@ func (svc *Service) factors(a *storedAccount, kinds ...string) ([]storedFactor, 
 // recovery code, a passkey's signature counter, or a login pass that a site above has signed for one of its users. Like
 // a factorCheck, consumeProof returns kind, or "" if the proof had been used before.
 func (svc *Service) consumeProof(ctx context.Context, kind string, c credentialCommand) (string, error) {
-	// The first field is a key that identifies the proof, so that a second use is detected even before the command is
-	// committed.
+	// If the ledger does not answer, the command is queued and retried later. Its first field is a key that identifies
+	// the proof, so that a second use is detected even before the command is committed.
 	_, err := svc.proposeOrQueue(ctx, pendingCommand{
 		fmt.Sprintf("proof %d %s %d %x", c.Number, c.UsedFactorID, c.Step, c.UsedRecoveryCode), KindCredentials, c,
 	})
@@ -62,7 +63,8 @@ func (svc *Service) consumeProof(ctx context.Context, kind string, c credentialC
 func (svc *Service) bindFactor(
 	ctx context.Context, s *Session, kind, name string, secret []byte, lastStep int64,
 ) (codes []string, err error) {
-	// Number identifies the account. Keep identifies the session that adds the factor, which stays valid.
+	// Number identifies the account. Adding an account's first factor ends all its sessions except Keep, the session
+	// that adds the factor.
 	c := credentialCommand{Number: s.Account.Number, Keep: s.digest[:], Add: &storedFactor{
 		ID:       randomText(12),
 		Kind:     kind,

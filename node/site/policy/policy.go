@@ -19,23 +19,23 @@ import (
 // block list. The feature that uses a kind supplies its Builder.
 const (
 	KindRuleset    = "ruleset"
-	KindOverrides  = "overrides"
+	KindOverrides  = "overrides" // local changes to signatures and Sigma rules
 	KindSigma      = "sigma"
-	KindBusiness   = "business"
-	KindScenario   = "scenario"
-	KindModel      = "model"
-	KindTraits     = "traits"
+	KindBusiness   = "business" // descriptions of the business systems that are audited
+	KindScenario   = "scenario" // rules about behaviour over time
+	KindModel      = "model"    // models that score domain names
+	KindTraits     = "traits"   // suspicious characteristics of files
 	KindWebsites   = "websites"
-	KindPacks      = "packs"
+	KindPacks      = "packs" // definitions of how log formats are parsed
 	KindIndicators = "indicators"
 	KindBlocklist  = "blocklist"
 	KindMasking    = "masking"
 	KindClasses    = "dataclasses"
 	KindSuppress   = "suppress"
-	KindPlan       = "plan"
-	KindCalendar   = "calendar"
-	KindCatalog    = "catalog"
-	KindBuiltin    = "builtin"
+	KindPlan       = "plan"     // the emergency plan
+	KindCalendar   = "calendar" // working days and holidays
+	KindCatalog    = "catalog"  // the catalogue of vulnerabilities
+	KindBuiltin    = "builtin"  // switches for the built-in detections
 )
 
 const (

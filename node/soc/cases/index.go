@@ -23,7 +23,7 @@ type indexEntry struct {
 	nextChange    time.Time // when the case next changes without a new event
 	heapIndex     int       // index in the dueHeap; -1 if not in it
 	retryAt       time.Time // its jobs are not retried before this time
-	ignoredEvents int
+	ignoredEvents int       // unreadable or unauthorized events that have already been warned about
 }
 
 // index holds the cases in the ledger. It follows the act log, the replicated log that stores each event of a case as
@@ -78,14 +78,15 @@ func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
 // withFreshIndex is like withIndex, and also brings all rows up to date.
 func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 	return e.withIndex(ctx, func(i *index) {
+		// The calendar defines the working days. Deadlines depend on it, so a new calendar makes all rows stale.
 		if calendar := e.Plans.Calendar(); calendar != i.calendar {
 			i.calendar = calendar
 			for _, entry := range i.entries {
 				i.stale[entry] = true
 			}
 		}
-		// Recompute all rows when the system clock becomes trusted or untrusted, and periodically while it is
-		// untrusted.
+		// The system clock is untrusted after a jump, until it is corrected or an operator confirms it. Deadlines are
+		// held back during that time. Recompute all rows when that time begins or ends, and periodically within it.
 		if i.systemClock.needsRefresh(e.Clock) {
 			for _, entry := range i.entries {
 				entry.retryAt = time.Time{}

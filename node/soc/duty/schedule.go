@@ -217,6 +217,7 @@ func (s *schedule) shiftsOn(d time.Time, posts []string) (list []Shift) {
 		switch {
 		case sl != nil:
 			running, dayOffset = sl, 0
+			// Only a dated table may name the shift differently on each day. A weekly roster has one set of shifts.
 			if !s.weekly {
 				name = cmp.Or(sl.name, name)
 			}

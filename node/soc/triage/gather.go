@@ -106,6 +106,7 @@ func (r *recentGroups) readNew(ctx context.Context, afterAlert func()) (time.Tim
 	// The extra hour covers a browser that computes "the last 7 days" with a slower clock.
 	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) {
 		r.since = since
+		// Last is the time of a group's newest alert, and Received is when this site committed that alert.
 		maps.DeleteFunc(r.groups, func(_ ID, g *Group) bool { return g.Last.Before(since) && g.Received.Before(since) })
 		r.rebuildFreeList()
 	} else if since.Before(r.since) { // The clock was set back, so start over.
@@ -114,6 +115,7 @@ func (r *recentGroups) readNew(ctx context.Context, afterAlert func()) (time.Tim
 		clear(r.groups)
 		r.rebuildFreeList()
 	}
+	// If there are too many new alerts, ReadNew skips the oldest. missed is the time up to which it skipped them.
 	missed, err := r.alerts.ReadNew(ctx, r.since, func(part *Group) {
 		// Put the merged group in its old slot, or else in a free slot, or else at the end. Group.listIndex is the
 		// 1-based index of the slot.
@@ -168,6 +170,7 @@ func County(s identity.Site) identity.Site {
 // evict removes a tenth of the groups. Each county keeps its most severe and newest groups, and the counties with the
 // most groups lose first, so that one county's flood cannot hide another's alerts.
 func (r *recentGroups) evict() {
+	// A lower Level is more severe.
 	all := slices.SortedFunc(maps.Values(r.groups), func(a, b *Group) int {
 		return cmp.Or(cmp.Compare(a.Level, b.Level), b.Last.Compare(a.Last))
 	})
@@ -237,8 +240,8 @@ type cachedResult struct {
 	partCount int
 }
 
-// load returns the groups of the days that the period covers. The result is incomplete if the query has reached
-// storedPartsMax.
+// load returns the groups of the sites that scope selects, for the days that the period covers. The result is
+// incomplete if the query has reached storedPartsMax.
 func (c *storeCache) load(
 	ctx context.Context, scope Scope, from, to time.Time,
 ) (groups map[ID]*Group, complete bool, err error) {

@@ -12,8 +12,8 @@ import (
 )
 
 // matcher applies a filter to groups of alerts, and counts facets as it goes. A facet is a field, such as the level,
-// for whose values the list shows counts. Three conditions of the filter are left to the caller: the scope, the time
-// range and the restriction to one correlated attack.
+// for whose values the list shows counts. Three conditions of the filter are left to the caller: the scope (the
+// selected sites), the time range and the restriction to one correlated attack.
 type matcher struct {
 	user   Person
 	filter *Filter
@@ -165,6 +165,9 @@ func (f *facet) add(value string) {
 	}
 }
 
+// newFacets returns the facets with the filter's selections. Four of them classify a group: by the kind of threat, by
+// its cause, by the kind of device concerned, and by the kind of monitoring that raised the alert ("watch"). The facet
+// "outcome" is the result of the attack, such as failed or likely succeeded.
 func newFacets(f *Filter) *facets {
 	all := &facets{
 		{name: "level", selected: f.Levels},

@@ -63,7 +63,8 @@ func rowsRead(actions []action) (rows int64) {
 	return rows
 }
 
-// sessionRank ranks a session by the rows that it read. Programs and anonymous sessions rank last.
+// sessionRank ranks a session by the rows that it read. Anonymous sessions rank last, and so do those of accounts that
+// belong to a program rather than a person.
 func sessionRank(actions []action) int64 {
 	if actions[0].isProgram() || actions[0].Account == "" {
 		return -1
@@ -99,6 +100,7 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 	var export *action // the largest export
 	for i, act := range actions {
 		s.Role = cmp.Or(s.Role, act.Role)
+		// act.row holds the fields of the action's stored event. It is unrelated to act.Rows, the count of data rows.
 		s.Person = cmp.Or(s.Person, act.row["user.full_name"])
 		// The session's own actions are not inferred.
 		t.addStep(s, act, false)
@@ -195,6 +197,7 @@ func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine
 		Host:      act.row["fengsui.db.client_host"],
 		UserAgent: cmp.Or(act.row["user_agent.original"], act.row["fengsui.db.client"]),
 	}
+	// Look up the name and the location of the registered asset that has this address.
 	m.Asset, m.Place = t.Machine(act.Address)
 	leaseFilter := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)",
 		act.Address)

@@ -30,7 +30,7 @@ const (
 // Finding is an alert from a honeypot or from file analysis, represented as a group of one alert.
 type Finding struct {
 	triage.Group
-	Family string
+	Family string // malware family, if known
 }
 
 // BasisOf returns the basis of a detector's findings, or "" if its findings are not shared. The basis tells other sites
@@ -42,6 +42,7 @@ func BasisOf(detector string) string {
 
 // indicator returns the malicious value that a group identifies: a file's digest, or the attacker's address.
 func (f *Finding) indicator() (claim.Claim, error) {
+	// Parties returns the attacker and the victim, or the source and the target if those roles are unknown.
 	address, _ := f.Parties()
 	switch {
 	case BasisOf(f.Detector) == BasisFile:
@@ -73,6 +74,7 @@ func (s *Service) outgoingFromFinding(
 	c.Family = f.Family
 	c.Severity = min(max(f.Level, 2), 4) // from high (2) to low (4); never critical (1)
 	c.Seen = f.Last
+	// BasisAlert is the basis of an alert that a user has confirmed, explicitly or by blocking its attacker.
 	confidenceByBasis := map[string]int{BasisHoneypot: 80, BasisFile: 85, BasisAlert: 90}
 	c.Confidence = confidenceByBasis[basis]
 	if c.Kind == threat.IP {
@@ -232,6 +234,7 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 				refuted := v.FalsePositive && !v.At.Before(o.Since)
 				blockLifted := v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.ByUser
 				if refuted || blockLifted {
+					// A withdrawal by a user keeps later automatic findings from sharing the indicator again.
 					byUser := v.FalsePositive
 					e.withdraw(o.ID, byUser)
 					continue

@@ -63,11 +63,12 @@ func New(
 ) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, settings: settings, enrich: enrich}
 	m.policy.Hooks.EnforcementProblem = m.enforcementProblem
+	// NewRunner creates the runner that tries one kind of policy without affecting live traffic.
 	m.policy.Hooks.NewRunner = m.dryRunnerFor
 	return m
 }
 
-// Spec implements module.Module.
+// Spec implements module.Module. Ready is called when all modules are open, before any service starts.
 func (m *Module) Spec() module.Spec {
 	return module.Spec{Name: "detection", Routes: m.routes, Commands: commands, Open: m.open, Ready: m.loadDevices}
 }
@@ -109,7 +110,7 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Hooks.BuiltinRules = m.Rules.BuiltinRules
 	m.policy.Hooks.SigmaValues = m.Rules.Values
 	// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the time
-	// allowed for stopping.
+	// allowed for stopping. Restart allows Run to be called again after a panic.
 	//
 	// The firewall starts early because policies write to it. Built-in detection follows, and issues the initial policy
 	// of a new site. The baselines start late, so that learning stops early in a shutdown.

@@ -68,6 +68,7 @@ type ruleHits struct {
 
 // Run evaluates the rules over the logs and prints the matches.
 func Run(ctx context.Context, c Config) error {
+	// Translate the output in the translation context (msgctxt) "sigma".
 	c.Stdout = localize.WithContext(c.Stdout, "sigma")
 	c.Stderr = localize.WithContext(c.Stderr, "sigma")
 	r := &run{Config: c}
@@ -206,6 +207,7 @@ func (r *run) correlateBuffered() {
 		times[i] = e.Time
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(times[a], times[b]) })
+	// Find evaluates the rules on each event a second time. A separate evaluator keeps that out of the profile.
 	evaluator := r.set.NewEvaluator()
 	currentFile := r.file
 	for _, i := range order {

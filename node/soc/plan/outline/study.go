@@ -22,7 +22,7 @@ type Query struct {
 type Study struct {
 	// Outline shows the selected plan, or the plan in force if the draft has mistakes.
 	Outline *Outline `json:"outline" doc:"where a draft has mistakes, of the plan in force"`
-	InForce bool     `json:"in_force"`
+	InForce bool     `json:"in_force"` // the plan that Outline shows is the one in force
 	// Issuer and Name identify the issued document that holds the plan in force. Issuer is empty if the plan comes from
 	// the configuration.
 	Issuer   string    `json:"issuer,omitempty" doc:"of the plan in force; absent: it is the configured one"`
@@ -86,6 +86,7 @@ func Changes(old, p *plan.Plan) (list []Change) {
 			if strings.Contains(d.Where, "clocks/"+c.ID+"/") {
 				const separatorZH, separatorEN = "", ": "
 				responsibleRoles := localize(p, "role", c.From...)
+				// What is the required action, such as a report, and Via is the required channel, such as telephone.
 				duty := dutyText(p, c.What, c.Via)
 				change.About = join(separatorZH, separatorEN, responsibleRoles, duty)
 			}

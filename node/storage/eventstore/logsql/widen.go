@@ -26,6 +26,7 @@ func isASCIIWordByte(b byte) bool { return b < 0x80 && isWordRune(rune(b)) }
 
 // holdsText reports whether a field may hold free text. The name "" means any field.
 func holdsText(name string) bool {
+	// These fields hold only identifiers, numbers and fixed labels. The _stream fields belong to the storage engine.
 	if name == "event.id" || name == "event.severity" || name == "event.dataset" || name == "event.sequence" ||
 		strings.HasPrefix(name, "_stream") {
 		return false
@@ -162,6 +163,7 @@ func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 		return "=" + strconv.Quote(stored)
 	}
 	p, ok := networkOf(text)
+	// An event ID is never an address, and a filter on it is rewritten separately (see rewriteEventID).
 	if !ok || name == "event.id" {
 		return ""
 	}

@@ -20,7 +20,7 @@ import ScoreTrend from './ScoreTrend.vue'
 /**
  * The side panel of one host that runs an agent: its state, its actions, and every input of its security score. `fleet`
  * holds the settings of all agents: `pace_ns` is their reporting interval, and `events` is true if this node accepts
- * their events.
+ * their events. The actions are shown only to a user with the right "issue", which is the right to issue policies.
  */
 const props = defineProps<{ name: string; fleet: Schemas['FleetOverview'] }>()
 const emit = defineEmits<{ close: [] }>()
@@ -31,12 +31,15 @@ const params = { path: { host: props.name } }
  * - `revoked`, `trouble`: why the host was revoked, or why it could not be isolated.
  * - `costs`: the points that the score lost, by cause.
  * - `missing`: the updates that it lacks, each from version `has` to version `to`. With `restart`, the update is
- * installed but the old code still runs.
+ * installed but the old code still runs. `fixes` lists the IDs of the vulnerabilities that it fixes.
  * - `checks`: the results of the baseline checks. `mend` is the line or command that fixes a failure.
  * The state "absent" means that the check does not apply.
  * - `changes`: the changes to watched files, newest first. `changed` counts those that await acceptance.
  * - `agent.hears`: how the agent observes processes and connections.
  * - `agent.allows`: the actions that the host's owner permits.
+ * - `agent.dropped`: the number of events that did not fit into the agent's buffer.
+ * - `from`: the address that the site sees. Behind NAT, it differs from the host's own `address`.
+ * - `key_until`: when the agent's key expires. The key is renewed automatically.
  */
 const {
   data: host,

@@ -14,7 +14,10 @@ import { formatTime } from '../../words/format'
  *
  * `site` is the site that made the check. `visited` is when its browser last loaded the page; the evidence is reloaded
  * when that changes, because the second screenshot arrives later than the rest. `past` means that the problem has
- * ended; the reasons for the verdict (`signs`) are shown only then.
+ * ended. The reasons for the verdict (`signs`) are shown only then, because the website's panel lists ongoing ones.
+ *
+ * In the loaded data, `change` gives the percentages by which the page's structure, text and appearance have changed.
+ * `source` is the start of the page's source text, and `sm3` is the digest of the whole source.
  */
 const { site, id, visited } = defineProps<{ site: string; id: string; visited?: string; past: boolean }>()
 const { t } = useI18n()

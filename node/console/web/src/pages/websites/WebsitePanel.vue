@@ -23,7 +23,8 @@ import { translateServerText } from '../../words/node'
 
 /**
  * Shows one monitored website: its problems, the evidence, and the result from each probe site. A probe site is a site
- * of this platform that checks the website. `websiteKey` has the form owner/id, where the owner is a site code.
+ * of this platform that checks the website. `websiteKey` has the form owner/id, where the owner is a site code. The
+ * website can be changed here only if its owner is this console's own site, which is `tree.root`.
  */
 const { websiteKey } = defineProps<{ websiteKey: string }>()
 const emit = defineEmits<{ edit: [Website]; close: [] }>()
@@ -38,6 +39,7 @@ const { data: website, error: loadError } = useLoad(
   },
 )
 
+/** Equal findings from several probe sites are merged into one, whose `ids` lists the IDs of them all. */
 const findings = computed(() => (website.value ? findingsOf(website.value) : []))
 /**
  * The findings that a user can accept as normal. `lens` is the kind of check that produced a finding. Findings of
@@ -77,6 +79,7 @@ const evidence = computed(() => {
   }
 })
 
+/** `unit` is the organisation that is responsible for the website. */
 const subtitle = computed(() => {
   if (!website.value) return ''
   const addedBy = t('websites.added_by', { site: nameOf(website.value.owner) })
