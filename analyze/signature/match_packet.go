@@ -134,7 +134,7 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 	}
 	// A pseudo packet exists only to flush streams and transactions, so rules about the packet itself skip it.
 	if p.Pseudo {
-		// A rule's phase says whether it is an address, packet or transaction rule, and s.payload holds its payload
+		// A rule's phase marks it as an address, packet or transaction rule, and s.payload holds its payload
 		// keywords. addressOnlyButNegated marks a rule that would be an address rule if it had no negated address.
 		inspectsHeadersOnly := s.phase == phasePacket && s.payload == nil && !s.addressOnlyButNegated
 		if s.needsRealPacket || inspectsHeadersOnly {

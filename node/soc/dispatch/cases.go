@@ -186,7 +186,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		m.Urgent = true
 	}
 	// Add the recipients and delivery methods of the plan's matching rules. The argument 0 is the severity, which only
-	// alerts have. TimeLeft says whether half or none of the time until a deadline remains.
+	// alerts have. TimeLeft states that half or none of the time until a deadline remains.
 	svc.applyPlanRules(&m, notifyPlan.MatchingRules(m.Kind, 0, n.TimeLeft))
 	return m
 }
