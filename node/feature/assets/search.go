@@ -64,8 +64,9 @@ type Row struct {
 	Overdue bool `json:"overdue,omitempty"`
 	// Unapproved means that this site keeps a list of the machines that are admitted to its network, and that the
 	// machine has no valid record in that list.
-	Unapproved bool             `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"` //nolint:lll // a tag cannot be wrapped
-	Asset      *directory.Asset `json:"asset,omitempty"`
+	Unapproved bool `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"` //nolint:lll // a tag cannot be wrapped
+
+	Asset *directory.Asset `json:"asset,omitempty"`
 	// OtherEntries holds any further directory entries that refer to the same machine.
 	OtherEntries    []*directory.Asset   `json:"twins,omitempty" doc:"further entries that are this machine"`
 	Machine         *asset.Machine       `json:"machine,omitempty"`
