@@ -69,7 +69,8 @@ func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (result bann
 		return result, err
 	}
 	err = p.withConn(ctx, to, func(conn net.Conn) {
-		secure := tls.Client(conn, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS10}) //nolint:gosec // the server is only identified, and is sent no secrets
+		//nolint:gosec // the server is only identified, and is sent no secrets
+		secure := tls.Client(conn, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS10})
 		if secure.HandshakeContext(ctx) != nil {
 			return
 		}
