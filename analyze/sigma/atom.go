@@ -60,9 +60,9 @@ func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, atomKey) {
 		key.operand = joinPieces(a.pieces)
 	case rule.Regex:
 		key.operand = t.Regex.Text
-		// Every match contains at least one of Regex.Literals. In contrast, Regex.Literal is a single text that every
+		// Every match contains at least one of Regex.Literals(). In contrast, Regex.Literal is a single text that every
 		// match contains.
-		for _, literal := range t.Regex.Literals {
+		for _, literal := range t.Regex.Literals() {
 			a.literals = append(a.literals, foldText(literal))
 		}
 	case rule.Network:

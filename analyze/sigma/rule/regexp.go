@@ -14,13 +14,24 @@ import (
 // nearly all values, are matched by the engine of the packet rules (package pcre), which reads each byte once. That
 // engine also handles expressions that Go's cannot (look-around, back references), within its step budget.
 type Regexp struct {
-	Text     string   // with its flags
-	Literal  string   // text that every match contains; "" if none is certain
-	Literals []string // texts of which every match contains at least one; nil if there are no such texts
-	// goRegexp compiles the expression when it is first needed, which for most is never. It is nil if only package pcre
-	// supports the expression.
-	goRegexp   func() *regexp.Regexp
+	Text       string      // with its flags
+	Literal    string      // text that every match contains; "" if none is certain
+	goRegexp   *goRegexp   // nil if only package pcre supports the expression
 	pcreRegexp *pcre.Regex // nil if only package regexp supports the expression
+}
+
+// goRegexp is an expression that package regexp supports.
+type goRegexp struct {
+	compile  func() *regexp.Regexp // compiles the expression when it is first needed, which for most is never
+	literals []string
+}
+
+// Literals returns texts of which every match contains at least one, or nil if there are no such texts.
+func (r *Regexp) Literals() []string {
+	if r.goRegexp == nil {
+		return nil
+	}
+	return r.goRegexp.literals
 }
 
 // Scratch is the working memory for regular expressions, one for each goroutine.
@@ -43,9 +54,9 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 	switch {
 	case err == nil:
 		// MustCompile cannot panic, because package regexp accepts every expression that its parser has accepted.
-		r.goRegexp = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(r.Text) })
+		compile := sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(r.Text) })
+		r.goRegexp = &goRegexp{compile: compile, literals: requiredLiterals(parsed)}
 		r.Literal = requiredLiteral(parsed)
-		r.Literals = requiredLiterals(parsed)
 	case perlErr != nil:
 		return nil, perlErr
 	}
@@ -55,7 +66,7 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 // Match reports whether there is a match anywhere in v.
 func (r *Regexp) Match(s *Scratch, v []byte) bool {
 	if r.goRegexp != nil && (r.pcreRegexp == nil || !isASCII(v)) {
-		return r.goRegexp().Match(v)
+		return r.goRegexp.compile().Match(v)
 	}
 	s.Reset(len(v)) // sets the step budget, which grows with the length of the value
 	return r.pcreRegexp.Match(s, v)
