@@ -231,14 +231,7 @@ func TestAgreement(t *testing.T) {
 		if only != "" && !strings.Contains(name, only) {
 			continue
 		}
-		var want reference
-		b, err := os.ReadFile(ref)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := json.Unmarshal(b, &want); err != nil {
-			t.Fatalf("%s: %v", ref, err)
-		}
+		want := readReference(t, ref)
 		files, _ := filepath.Glob(filepath.Join(dir, name+".pcap*"))
 		if len(files) != 1 {
 			t.Fatalf("%s: capture not found", name)
@@ -370,4 +363,17 @@ func TestEveryCapture(t *testing.T) {
 		}
 	}
 	t.Logf("%d captures", len(files))
+}
+
+func readReference(t *testing.T, path string) reference {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var parsed reference
+	if err := json.Unmarshal(data, &parsed); err != nil {
+		t.Fatalf("%s: %v", path, err)
+	}
+	return parsed
 }

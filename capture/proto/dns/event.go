@@ -6,79 +6,49 @@ import (
 	"fengsui/capture/event"
 )
 
+// typeNames is indexed by record type. It is read-only.
+var typeNames = [...]string{
+	TypeA:     "A",
+	TypeNS:    "NS",
+	TypeCNAME: "CNAME",
+	TypeSOA:   "SOA",
+	TypeNULL:  "NULL",
+	TypePTR:   "PTR",
+	13:        "HINFO",
+	TypeMX:    "MX",
+	TypeTXT:   "TXT",
+	24:        "SIG",
+	25:        "KEY",
+	TypeAAAA:  "AAAA",
+	TypeSRV:   "SRV",
+	35:        "NAPTR",
+	TypeDNAME: "DNAME",
+	TypeOPT:   "OPT",
+	43:        "DS",
+	44:        "SSHFP",
+	46:        "RRSIG",
+	47:        "NSEC",
+	48:        "DNSKEY",
+	50:        "NSEC3",
+	51:        "NSEC3PARAM",
+	52:        "TLSA",
+	59:        "CDS",
+	TypeSVCB:  "SVCB",
+	TypeHTTPS: "HTTPS",
+	99:        "SPF",
+	249:       "TKEY",
+	250:       "TSIG",
+	251:       "IXFR",
+	252:       "AXFR",
+	TypeANY:   "ANY",
+	256:       "URI",
+	257:       "CAA",
+}
+
 // TypeName returns the name of a record type, "TYPE123" (RFC 3597) when it has none here.
 func TypeName(t uint16) string {
-	switch t {
-	case TypeA:
-		return "A"
-	case TypeNS:
-		return "NS"
-	case TypeCNAME:
-		return "CNAME"
-	case TypeSOA:
-		return "SOA"
-	case TypeNULL:
-		return "NULL"
-	case TypePTR:
-		return "PTR"
-	case 13:
-		return "HINFO"
-	case TypeMX:
-		return "MX"
-	case TypeTXT:
-		return "TXT"
-	case 24:
-		return "SIG"
-	case 25:
-		return "KEY"
-	case TypeAAAA:
-		return "AAAA"
-	case TypeSRV:
-		return "SRV"
-	case 35:
-		return "NAPTR"
-	case TypeDNAME:
-		return "DNAME"
-	case TypeOPT:
-		return "OPT"
-	case 43:
-		return "DS"
-	case 44:
-		return "SSHFP"
-	case 46:
-		return "RRSIG"
-	case 47:
-		return "NSEC"
-	case 48:
-		return "DNSKEY"
-	case 50:
-		return "NSEC3"
-	case 51:
-		return "NSEC3PARAM"
-	case 52:
-		return "TLSA"
-	case 59:
-		return "CDS"
-	case TypeSVCB:
-		return "SVCB"
-	case TypeHTTPS:
-		return "HTTPS"
-	case 99:
-		return "SPF"
-	case 249:
-		return "TKEY"
-	case 250:
-		return "TSIG"
-	case 251:
-		return "IXFR"
-	case 252:
-		return "AXFR"
-	case TypeANY:
-		return "ANY"
-	case 256:
-		return "URI"
-	case 257:
-		return "CAA"
+	if int(t) < len(typeNames) && typeNames[t] != "" {
+		return typeNames[t]
 	}
 	return "TYPE" + strconv.Itoa(int(t))
 }

@@ -19,7 +19,7 @@ func CommandName(version uint8, command uint16) string {
 		}
 		return strconv.Itoa(int(command))
 	}
-	if n := commandName1(command); n != "" {
+	if n := commandNames1[command]; n != "" {
 		return "SMB1_COMMAND_" + n
 	}
 	return strconv.Itoa(int(command))
@@ -32,103 +32,54 @@ var commandNames2 = [...]string{
 	"WRITE", "LOCK", "IOCTL", "CANCEL", "KEEPALIVE", "FIND", "CHANGE_NOTIFY", "GET_INFO", "SET_INFO", "OPLOCK_BREAK",
 }
 
-// commandName1 returns the name of an SMB 1 command, or "".
-func commandName1(command uint16) string {
-	switch command {
-	case 0x00:
-		return "CREATE_DIRECTORY"
-	case 0x01:
-		return "DELETE_DIRECTORY"
-	case cmd1Open:
-		return "OPEN"
-	case cmd1Create:
-		return "CREATE"
-	case cmd1Close:
-		return "CLOSE"
-	case 0x05:
-		return "FLUSH"
-	case cmd1Delete:
-		return "DELETE"
-	case cmd1Rename:
-		return "RENAME"
-	case 0x08:
-		return "QUERY_INFORMATION"
-	case 0x09:
-		return "SET_INFORMATION"
-	case cmd1Read:
-		return "READ"
-	case cmd1Write:
-		return "WRITE"
-	case 0x0c:
-		return "LOCK_BYTE_RANGE"
-	case 0x0d:
-		return "UNLOCK_BYTE_RANGE"
-	case 0x0e:
-		return "CREATE_TEMPORARY"
-	case cmd1CreateNew:
-		return "CREATE_NEW"
-	case 0x10:
-		return "CHECK_DIRECTORY"
-	case 0x11:
-		return "PROCESS_EXIT"
-	case 0x12:
-		return "SEEK"
-	case 0x22:
-		return "SET_INFORMATION2"
-	case 0x23:
-		return "QUERY_INFORMATION2"
-	case cmd1LockingAndX:
-		return "LOCKING_ANDX"
-	case cmd1Transaction:
-		return "TRANS"
-	case cmd1TransactionSecondary:
-		return "TRANS_SECONDARY"
-	case 0x27:
-		return "IOCTL"
-	case cmd1Echo:
-		return "ECHO"
-	case cmd1WriteClose:
-		return "WRITE_AND_CLOSE"
-	case cmd1OpenAndX:
-		return "OPEN_ANDX"
-	case cmd1ReadAndX:
-		return "READ_ANDX"
-	case cmd1WriteAndX:
-		return "WRITE_ANDX"
-	case cmd1Trans2:
-		return "TRANS2"
-	case cmd1Trans2Secondary:
-		return "TRANS2_SECONDARY"
-	case 0x34:
-		return "FIND_CLOSE2"
-	case cmd1TreeConnect:
-		return "TREE_CONNECT"
-	case cmd1TreeDisconnect:
-		return "TREE_DISCONNECT"
-	case cmd1Negotiate:
-		return "NEGOTIATE_PROTOCOL"
-	case cmd1SessionSetup:
-		return "SESSION_SETUP_ANDX"
-	case cmd1Logoff:
-		return "LOGOFF_ANDX"
-	case cmd1TreeAndX:
-		return "TREE_CONNECT_ANDX"
-	case 0x80:
-		return "QUERY_INFO_DISK"
-	case 0x81:
-		return "SEARCH"
-	case cmd1NTTransact:
-		return "NT_TRANS"
-	case cmd1NTTransactSecondary:
-		return "NT_TRANS_SECONDARY"
-	case cmd1NTCreate:
-		return "NT_CREATE_ANDX"
-	case cmd1NTCancel:
-		return "NT_CANCEL"
-	case cmd1NTRename:
-		return "NT_RENAME"
-	}
-	return ""
+// commandNames1 holds the names of the SMB 1 commands. It is read-only.
+var commandNames1 = map[uint16]string{
+	0x00:                     "CREATE_DIRECTORY",
+	0x01:                     "DELETE_DIRECTORY",
+	cmd1Open:                 "OPEN",
+	cmd1Create:               "CREATE",
+	cmd1Close:                "CLOSE",
+	0x05:                     "FLUSH",
+	cmd1Delete:               "DELETE",
+	cmd1Rename:               "RENAME",
+	0x08:                     "QUERY_INFORMATION",
+	0x09:                     "SET_INFORMATION",
+	cmd1Read:                 "READ",
+	cmd1Write:                "WRITE",
+	0x0c:                     "LOCK_BYTE_RANGE",
+	0x0d:                     "UNLOCK_BYTE_RANGE",
+	0x0e:                     "CREATE_TEMPORARY",
+	cmd1CreateNew:            "CREATE_NEW",
+	0x10:                     "CHECK_DIRECTORY",
+	0x11:                     "PROCESS_EXIT",
+	0x12:                     "SEEK",
+	0x22:                     "SET_INFORMATION2",
+	0x23:                     "QUERY_INFORMATION2",
+	cmd1LockingAndX:          "LOCKING_ANDX",
+	cmd1Transaction:          "TRANS",
+	cmd1TransactionSecondary: "TRANS_SECONDARY",
+	0x27:                     "IOCTL",
+	cmd1Echo:                 "ECHO",
+	cmd1WriteClose:           "WRITE_AND_CLOSE",
+	cmd1OpenAndX:             "OPEN_ANDX",
+	cmd1ReadAndX:             "READ_ANDX",
+	cmd1WriteAndX:            "WRITE_ANDX",
+	cmd1Trans2:               "TRANS2",
+	cmd1Trans2Secondary:      "TRANS2_SECONDARY",
+	0x34:                     "FIND_CLOSE2",
+	cmd1TreeConnect:          "TREE_CONNECT",
+	cmd1TreeDisconnect:       "TREE_DISCONNECT",
+	cmd1Negotiate:            "NEGOTIATE_PROTOCOL",
+	cmd1SessionSetup:         "SESSION_SETUP_ANDX",
+	cmd1Logoff:               "LOGOFF_ANDX",
+	cmd1TreeAndX:             "TREE_CONNECT_ANDX",
+	0x80:                     "QUERY_INFO_DISK",
+	0x81:                     "SEARCH",
+	cmd1NTTransact:           "NT_TRANS",
+	cmd1NTTransactSecondary:  "NT_TRANS_SECONDARY",
+	cmd1NTCreate:             "NT_CREATE_ANDX",
+	cmd1NTCancel:             "NT_CANCEL",
+	cmd1NTRename:             "NT_RENAME",
 }
 
 // StatusName returns the name of an NT status ([MS-ERREF] 2.3.1), or its number in hexadecimal if it is uncommon.
@@ -190,82 +141,50 @@ func StatusName(n uint32) string {
 	return rareStatusName(n)
 }
 
+// rareStatusNames holds the names of the less common status codes. It is read-only.
+var rareStatusNames = map[uint32]string{
+	0xc0000054: "STATUS_FILE_LOCK_CONFLICT",
+	0xc0000055: "STATUS_LOCK_NOT_GRANTED",
+	0xc0000056: "STATUS_DELETE_PENDING",
+	0xc0000061: "STATUS_PRIVILEGE_NOT_HELD",
+	0xc0000064: "STATUS_NO_SUCH_USER",
+	0xc000006a: "STATUS_WRONG_PASSWORD",
+	0xc000006d: "STATUS_LOGON_FAILURE",
+	0xc000006e: "STATUS_ACCOUNT_RESTRICTION",
+	0xc000006f: "STATUS_INVALID_LOGON_HOURS",
+	0xc0000070: "STATUS_INVALID_WORKSTATION",
+	0xc0000071: "STATUS_PASSWORD_EXPIRED",
+	0xc0000072: "STATUS_ACCOUNT_DISABLED",
+	0xc000007f: "STATUS_DISK_FULL",
+	0xc000009a: "STATUS_INSUFFICIENT_RESOURCES",
+	0xc00000ac: "STATUS_PIPE_NOT_AVAILABLE",
+	0xc00000ad: "STATUS_INVALID_PIPE_STATE",
+	0xc00000ae: "STATUS_PIPE_BUSY",
+	0xc00000b0: "STATUS_PIPE_DISCONNECTED",
+	0xc00000ba: "STATUS_FILE_IS_A_DIRECTORY",
+	0xc00000bb: "STATUS_NOT_SUPPORTED",
+	0xc00000c9: "STATUS_NETWORK_NAME_DELETED",
+	0xc00000cc: "STATUS_BAD_NETWORK_NAME",
+	0xc0000101: "STATUS_DIRECTORY_NOT_EMPTY",
+	0xc0000103: "STATUS_NOT_A_DIRECTORY",
+	0xc0000120: "STATUS_CANCELLED",
+	0xc0000121: "STATUS_CANNOT_DELETE",
+	0xc0000128: "STATUS_FILE_CLOSED",
+	0xc000015b: "STATUS_LOGON_TYPE_NOT_GRANTED",
+	0xc0000184: "STATUS_INVALID_DEVICE_STATE",
+	0xc000019c: "STATUS_FS_DRIVER_REQUIRED",
+	0xc0000203: "STATUS_USER_SESSION_DELETED",
+	0xc0000205: "STATUS_INSUFF_SERVER_RESOURCES",
+	0xc0000224: "STATUS_PASSWORD_MUST_CHANGE",
+	0xc0000225: "STATUS_NOT_FOUND",
+	0xc0000234: "STATUS_ACCOUNT_LOCKED_OUT",
+	0xc0000257: "STATUS_PATH_NOT_COVERED",
+	0xc000035c: "STATUS_NETWORK_SESSION_EXPIRED",
+}
+
 func rareStatusName(n uint32) string {
-	switch n {
-	case 0xc0000054:
-		return "STATUS_FILE_LOCK_CONFLICT"
-	case 0xc0000055:
-		return "STATUS_LOCK_NOT_GRANTED"
-	case 0xc0000056:
-		return "STATUS_DELETE_PENDING"
-	case 0xc0000061:
-		return "STATUS_PRIVILEGE_NOT_HELD"
-	case 0xc0000064:
-		return "STATUS_NO_SUCH_USER"
-	case 0xc000006a:
-		return "STATUS_WRONG_PASSWORD"
-	case 0xc000006d:
-		return "STATUS_LOGON_FAILURE"
-	case 0xc000006e:
-		return "STATUS_ACCOUNT_RESTRICTION"
-	case 0xc000006f:
-		return "STATUS_INVALID_LOGON_HOURS"
-	case 0xc0000070:
-		return "STATUS_INVALID_WORKSTATION"
-	case 0xc0000071:
-		return "STATUS_PASSWORD_EXPIRED"
-	case 0xc0000072:
-		return "STATUS_ACCOUNT_DISABLED"
-	case 0xc000007f:
-		return "STATUS_DISK_FULL"
-	case 0xc000009a:
-		return "STATUS_INSUFFICIENT_RESOURCES"
-	case 0xc00000ac:
-		return "STATUS_PIPE_NOT_AVAILABLE"
-	case 0xc00000ad:
-		return "STATUS_INVALID_PIPE_STATE"
-	case 0xc00000ae:
-		return "STATUS_PIPE_BUSY"
-	case 0xc00000b0:
-		return "STATUS_PIPE_DISCONNECTED"
-	case 0xc00000ba:
-		return "STATUS_FILE_IS_A_DIRECTORY"
-	case 0xc00000bb:
-		return "STATUS_NOT_SUPPORTED"
-	case 0xc00000c9:
-		return "STATUS_NETWORK_NAME_DELETED"
-	case 0xc00000cc:
-		return "STATUS_BAD_NETWORK_NAME"
-	case 0xc0000101:
-		return "STATUS_DIRECTORY_NOT_EMPTY"
-	case 0xc0000103:
-		return "STATUS_NOT_A_DIRECTORY"
-	case 0xc0000120:
-		return "STATUS_CANCELLED"
-	case 0xc0000121:
-		return "STATUS_CANNOT_DELETE"
-	case 0xc0000128:
-		return "STATUS_FILE_CLOSED"
-	case 0xc000015b:
-		return "STATUS_LOGON_TYPE_NOT_GRANTED"
-	case 0xc0000184:
-		return "STATUS_INVALID_DEVICE_STATE"
-	case 0xc000019c:
-		return "STATUS_FS_DRIVER_REQUIRED"
-	case 0xc0000203:
-		return "STATUS_USER_SESSION_DELETED"
-	case 0xc0000205:
-		return "STATUS_INSUFF_SERVER_RESOURCES"
-	case 0xc0000224:
-		return "STATUS_PASSWORD_MUST_CHANGE"
-	case 0xc0000225:
-		return "STATUS_NOT_FOUND"
-	case 0xc0000234:
-		return "STATUS_ACCOUNT_LOCKED_OUT"
-	case 0xc0000257:
-		return "STATUS_PATH_NOT_COVERED"
-	case 0xc000035c:
-		return "STATUS_NETWORK_SESSION_EXPIRED"
+	if name, ok := rareStatusNames[n]; ok {
+		return name
 	}
 	return "0x" + strconv.FormatUint(uint64(n), 16)
 }
