@@ -71,9 +71,9 @@ func (s *Set) newScanner() scanner { return &libScanner{rules: s.rules} }
 
 type libScanner struct{ rules *libyara.Rules }
 
-func (x *libScanner) scan(data []byte) ([]Match, error) {
+func (l *libScanner) scan(data []byte) ([]Match, error) {
 	var found libyara.MatchRules
-	if err := x.rules.ScanMem(data, 0, ScanTimeout, &found); err != nil {
+	if err := l.rules.ScanMem(data, 0, ScanTimeout, &found); err != nil {
 		return nil, fmt.Errorf("scan %d bytes: %w", len(data), err)
 	}
 	matches := make([]Match, len(found))

@@ -14,7 +14,7 @@ import (
 // fixed is a load that stays.
 type fixed int
 
-func (l fixed) Level() int { return int(l) }
+func (f fixed) Level() int { return int(f) }
 
 // shown counts what an inspector is shown.
 type shown struct {

@@ -16,20 +16,20 @@ type counted struct {
 	skip int
 }
 
-func (p *counted) Data(c *Context, _ flow.Direction, b []byte) (int, Verdict) {
+func (co *counted) Data(c *Context, _ flow.Direction, b []byte) (int, Verdict) {
 	done := 0
 	for done < len(b) {
-		if p.skip == 0 {
+		if co.skip == 0 {
 			size := 1 + int(b[done])
 			c.Frames.Record("pdu", "hdr", "data", b[done:], 1, size)
 			c.Frames.Mark("data", bytes.Clone(b[done:done+1]), 0, 1) // a copy has no place in the stream
 			if size < 8 && size > len(b)-done {
 				break
 			}
-			p.skip = size
+			co.skip = size
 		}
-		n := min(p.skip, len(b)-done)
-		p.skip, done = p.skip-n, done+n
+		n := min(co.skip, len(b)-done)
+		co.skip, done = co.skip-n, done+n
 	}
 	return done, Continue
 }

@@ -30,19 +30,19 @@ func Libpcap(iface string, opts LiveOptions) Source {
 }
 
 // Counters implements Source.
-func (s *libpcap) Counters() Counters { return s.counts.load() }
+func (l *libpcap) Counters() Counters { return l.counts.load() }
 
-func (s *libpcap) open() (*pcap.Handle, error) {
-	in, err := pcap.NewInactiveHandle(s.iface)
+func (l *libpcap) open() (*pcap.Handle, error) {
+	in, err := pcap.NewInactiveHandle(l.iface)
 	if err != nil {
 		return nil, err
 	}
 	defer in.CleanUp()
 	for _, err := range []error{
-		in.SetSnapLen(s.opts.SnapLen),
-		in.SetPromisc(!s.opts.NoPromisc),
+		in.SetSnapLen(l.opts.SnapLen),
+		in.SetPromisc(!l.opts.NoPromisc),
 		in.SetTimeout(pollEveryPcap),
-		in.SetBufferSize(s.opts.RingBytes),
+		in.SetBufferSize(l.opts.RingBytes),
 	} {
 		if err != nil {
 			return nil, err
@@ -52,8 +52,8 @@ func (s *libpcap) open() (*pcap.Handle, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.opts.Filter != "" {
-		if err := h.SetBPFFilter(s.opts.Filter); err != nil {
+	if l.opts.Filter != "" {
+		if err := h.SetBPFFilter(l.opts.Filter); err != nil {
 			h.Close()
 			return nil, fmt.Errorf("filter: %w", err)
 		}
@@ -64,17 +64,17 @@ func (s *libpcap) open() (*pcap.Handle, error) {
 const pollEveryPcap = 100 * time.Millisecond
 
 // Run implements Source.
-func (s *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
-	h, err := s.open()
+func (l *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
+	h, err := l.open()
 	if err != nil {
-		return fmt.Errorf("capturing %s: %w", s.iface, err)
+		return fmt.Errorf("capturing %s: %w", l.iface, err)
 	}
 	defer h.Close()
 	// Frames are counted locally. publish makes the counts visible to Counters, which other goroutines call.
-	defer s.counts.publish()
-	f := Frame{Link: packet.LinkType(h.LinkType()), Iface: s.iface}
+	defer l.counts.publish()
+	f := Frame{Link: packet.LinkType(h.LinkType()), Iface: l.iface}
 	if !f.Link.Supported() {
-		return fmt.Errorf("capturing %s: %w: %s", s.iface, ErrLinkType, f.Link)
+		return fmt.Errorf("capturing %s: %w: %s", l.iface, ErrLinkType, f.Link)
 	}
 	lastEmitted := time.Now()
 	for ctx.Err() == nil {
@@ -82,8 +82,8 @@ func (s *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
 		switch {
 		case errors.Is(err, pcap.NextErrorTimeoutExpired):
 			now := time.Now()
-			s.drops(h)
-			s.counts.publish()
+			l.drops(h)
+			l.counts.publish()
 			if now.Sub(lastEmitted) < time.Second {
 				continue
 			}
@@ -91,23 +91,23 @@ func (s *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
 			// After an idle second, emit an empty frame, so that the receiver's packet clock keeps advancing.
 			f.Time, f.Data, f.OrigLen = now.UTC(), nil, 0
 		case err != nil:
-			return fmt.Errorf("capturing %s: %w", s.iface, err)
+			return fmt.Errorf("capturing %s: %w", l.iface, err)
 		default:
 			f.Time, f.Data, f.OrigLen = info.Timestamp.UTC(), data, max(info.Length, len(data))
 			lastEmitted = f.Time
-			f.Number = s.counts.delivered(len(data)) // counts the frame, and returns its sequence number
+			f.Number = l.counts.delivered(len(data)) // counts the frame, and returns its sequence number
 		}
 		if err := emit(&f); err != nil {
 			return err
 		}
 	}
-	s.drops(h)
+	l.drops(h)
 	return nil
 }
 
 // drops updates the counter of packets that the kernel or the interface has dropped.
-func (s *libpcap) drops(h *pcap.Handle) {
+func (l *libpcap) drops(h *pcap.Handle) {
 	if st, err := h.Stats(); err == nil {
-		s.counts.drops.Store(uint64(st.PacketsDropped) + uint64(st.PacketsIfDropped))
+		l.counts.drops.Store(uint64(st.PacketsDropped) + uint64(st.PacketsIfDropped))
 	}
 }

@@ -49,27 +49,27 @@ type Finding struct {
 }
 
 // Event resets e and fills it with the finding.
-func (found *Finding) Event(f *flow.Flow, e *event.Event) {
-	e.Reset(EventKind, found.Time)
+func (fi *Finding) Event(f *flow.Flow, e *event.Event) {
+	e.Reset(EventKind, fi.Time)
 	f.Header(e)
 	// Header made the flow's client the source. Swap the addresses if the server is the suspect. Also swap them if the
 	// flow's first captured packet was an echo reply, so that the source is the host that pings.
-	if found.isAboutServer || isEchoReply(f.Kind, f.ICMPType) {
+	if fi.isAboutServer || isEchoReply(f.Kind, f.ICMPType) {
 		e.Remove(event.SourceIP)
 		e.Remove(event.DestinationIP)
 		e.Addr(event.SourceIP, f.Server.Addr())
 		e.Addr(event.DestinationIP, f.Client.Addr())
 	}
-	if found.isAboutServer {
+	if fi.isAboutServer {
 		e.Remove(event.SourcePort)
 		e.Remove(event.DestinationPort)
 		e.Uint(event.SourcePort, uint64(f.Server.Port()))
 		e.Uint(event.DestinationPort, uint64(f.Client.Port()))
 	}
 	e.Str(event.EventCategory, "network")
-	e.Str(event.TunnelSign, found.Sign.String())
-	e.Str(event.TunnelCarrier, found.Carrier)
-	e.Str(event.TunnelInner, found.Inner)
-	e.Str(event.DestinationDomain, found.ServerName)
-	e.Str(event.URLPath, found.Path)
+	e.Str(event.TunnelSign, fi.Sign.String())
+	e.Str(event.TunnelCarrier, fi.Carrier)
+	e.Str(event.TunnelInner, fi.Inner)
+	e.Str(event.DestinationDomain, fi.ServerName)
+	e.Str(event.URLPath, fi.Path)
 }

@@ -29,22 +29,22 @@ type shelf struct {
 var errBroken = errors.New("the segment cannot be read")
 
 // leave closes the run that is open and lets it leave the state, once the shelf has it.
-func (a *shelf) leave(s *tier, class wire.Class) {
-	a.t.Helper()
+func (sh *shelf) leave(s *tier, class wire.Class) {
+	sh.t.Helper()
 	var run *journal.Run
 	if err := s.ledger.View(func(b *bbolt.Bucket) error {
 		runs, err := journal.Runs(b, class, 1)
 		run = runs[len(runs)-1]
 		return err
 	}); err != nil {
-		a.t.Fatal(err)
+		sh.t.Fatal(err)
 	}
 	ref := journal.RunRef{Class: class, Number: run.Number}
-	if _, err := s.ledger.Propose(a.t.Context(), ledger.Command{
+	if _, err := s.ledger.Propose(sh.t.Context(), ledger.Command{
 		Kind: journal.KindClose,
 		Body: journal.CloseBody(ref),
 	}); err != nil {
-		a.t.Fatal(err)
+		sh.t.Fatal(err)
 	}
 	var entries []*journal.Entry
 	if err := s.ledger.View(func(b *bbolt.Bucket) error {
@@ -72,44 +72,44 @@ func (a *shelf) leave(s *tier, class wire.Class) {
 		}
 		return err
 	}); err != nil {
-		a.t.Fatal(err)
+		sh.t.Fatal(err)
 	}
-	a.mu.Lock()
-	a.entries[run.Number] = entries
-	a.mu.Unlock()
+	sh.mu.Lock()
+	sh.entries[run.Number] = entries
+	sh.mu.Unlock()
 	for _, c := range []ledger.Command{
 		{Kind: journal.KindSealed, Body: journal.SealedBody(ref, journal.Hash{byte(run.Number)}, 1, 1)},
 		{Kind: journal.KindHeld, Body: journal.HeldBody("n1", true, ref)},
 		{Kind: journal.KindDrop, Body: journal.DropBody(ref, 1)},
 	} {
-		if _, err := s.ledger.Propose(a.t.Context(), c); err != nil {
-			a.t.Fatal(err)
+		if _, err := s.ledger.Propose(sh.t.Context(), c); err != nil {
+			sh.t.Fatal(err)
 		}
 	}
 }
 
-func (a *shelf) Around(_ context.Context, run *journal.Run, position uint64) ([]*journal.Entry, error) {
-	a.reads.Add(1)
-	if a.broken.Load() {
+func (sh *shelf) Around(_ context.Context, run *journal.Run, position uint64) ([]*journal.Entry, error) {
+	sh.reads.Add(1)
+	if sh.broken.Load() {
 		return nil, errBroken
 	}
-	a.mu.RLock()
-	defer a.mu.RUnlock()
-	for i, e := range a.entries[run.Number] {
+	sh.mu.RLock()
+	defer sh.mu.RUnlock()
+	for i, e := range sh.entries[run.Number] {
 		if e.Position <= position && position < e.Position+uint64(e.Records) {
-			return slices.Clone(a.entries[run.Number][i:min(i+3, len(a.entries[run.Number]))]), nil
+			return slices.Clone(sh.entries[run.Number][i:min(i+3, len(sh.entries[run.Number]))]), nil
 		}
 	}
 	return nil, fmt.Errorf("run %d does not hold position %d", run.Number, position)
 }
 
-func (a *shelf) Holds(_ context.Context, l journal.Stream, seq uint64, head journal.Hash) (bool, error) {
-	if a.broken.Load() {
+func (sh *shelf) Holds(_ context.Context, l journal.Stream, seq uint64, head journal.Hash) (bool, error) {
+	if sh.broken.Load() {
 		return false, errBroken
 	}
-	a.mu.RLock()
-	defer a.mu.RUnlock()
-	for _, list := range a.entries {
+	sh.mu.RLock()
+	defer sh.mu.RUnlock()
+	for _, list := range sh.entries {
 		for _, e := range list {
 			if e.Lane == l && e.Link().Last == seq && e.After() == head {
 				return true, nil

@@ -31,37 +31,37 @@ func (n *narrow) Write(p []byte) (total int, err error) {
 }
 
 // bulk appends batches of records that nobody can compress.
-func (s *tier) bulk(class wire.Class, batches, bytes int) (lane journal.Stream) {
-	s.t.Helper()
+func (ti *tier) bulk(class wire.Class, batches, bytes int) (lane journal.Stream) {
+	ti.t.Helper()
 	for range batches {
-		s.formed[class]++
+		ti.formed[class]++
 		data := make([]byte, bytes)
 		for i := 0; i+8 <= len(data); i += 8 {
 			binary.BigEndian.PutUint64(data[i:], rand.Uint64())
 		}
-		r := record(s.site, class, int(s.formed[class])<<20, 0)
+		r := record(ti.site, class, int(ti.formed[class])<<20, 0)
 		r.Parts[0].Data = data
 		b, err := shared().codec.Form([]journal.Record{r})
 		if err != nil {
-			s.t.Fatal(err)
+			ti.t.Fatal(err)
 		}
 		f := journal.Formed{
-			Origin:  s.site,
+			Origin:  ti.site,
 			Class:   class,
-			Process: s.process,
-			Number:  s.formed[class],
+			Process: ti.process,
+			Number:  ti.formed[class],
 			Outline: b.Outline,
-			Sealed:  b.Seal(s.sealer, class),
+			Sealed:  b.Seal(ti.sealer, class),
 		}
-		value, err := s.ledger.Propose(context.Background(), commandOf(&f))
+		value, err := ti.ledger.Propose(context.Background(), commandOf(&f))
 		if err != nil {
-			s.t.Fatal(err)
+			ti.t.Fatal(err)
 		}
 		a, err := journal.DecodeAnswer(value)
 		if err != nil {
-			s.t.Fatal(err)
+			ti.t.Fatal(err)
 		}
-		lane = journal.Stream{Origin: s.site, Epoch: a.Epoch, Class: class}
+		lane = journal.Stream{Origin: ti.site, Epoch: a.Epoch, Class: class}
 	}
 	return lane
 }

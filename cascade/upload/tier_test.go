@@ -126,82 +126,82 @@ func newTier(t testing.TB, site identity.Site) *tier {
 	return s
 }
 
-func (s *tier) newServer() *Server {
-	s.t.Helper()
+func (ti *tier) newServer() *Server {
+	ti.t.Helper()
 	w := shared()
 	v, err := NewServer(ServerConfig{
-		Site:   s.site,
-		Ledger: s.ledger.Handle,
-		Sealer: s.sealer,
+		Site:   ti.site,
+		Ledger: ti.ledger.Handle,
+		Sealer: ti.sealer,
 		Codec:  w.codec,
-		Signer: w.sites[s.site],
+		Signer: w.sites[ti.site],
 		Trust:  w.trust,
-		Away:   s.away,
+		Away:   ti.away,
 		Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
-		s.t.Fatal(err)
+		ti.t.Fatal(err)
 	}
 	return v
 }
 
-func (s *tier) peer() identity.Peer {
-	return identity.Peer{Site: s.site, Node: "n1", Role: identity.RoleNode}
+func (ti *tier) peer() identity.Peer {
+	return identity.Peer{Site: ti.site, Node: "n1", Role: identity.RoleNode}
 }
 
 // under connects s to its parent; nothing moves before start.
-func (s *tier) under(parent *tier) *tier {
-	s.t.Helper()
-	s.link = cascadetest.NewLink(func(ctx context.Context, conn net.Conn) error {
-		return parent.server.Serve(ctx, conn, s.peer())
+func (ti *tier) under(parent *tier) *tier {
+	ti.t.Helper()
+	ti.link = cascadetest.NewLink(func(ctx context.Context, conn net.Conn) error {
+		return parent.server.Serve(ctx, conn, ti.peer())
 	})
-	s.client = s.newClient()
-	s.t.Cleanup(func() { s.stop(); s.link.Close() })
-	return s
+	ti.client = ti.newClient()
+	ti.t.Cleanup(func() { ti.stop(); ti.link.Close() })
+	return ti
 }
 
 // moved leads the line to another parent.
-func (s *tier) moved(parent *tier) {
-	s.link.SetServe(func(ctx context.Context, conn net.Conn) error { return parent.server.Serve(ctx, conn, s.peer()) })
-	s.link.Drop()
+func (ti *tier) moved(parent *tier) {
+	ti.link.SetServe(func(ctx context.Context, conn net.Conn) error { return parent.server.Serve(ctx, conn, ti.peer()) })
+	ti.link.Drop()
 }
 
-func (s *tier) newClient() *Client {
-	s.t.Helper()
+func (ti *tier) newClient() *Client {
+	ti.t.Helper()
 	w := shared()
 	c, err := NewClient(ClientConfig{
-		Origin: s.site,
-		Ledger: s.ledger.Handle,
-		Sealer: s.sealer,
+		Origin: ti.site,
+		Ledger: ti.ledger.Handle,
+		Sealer: ti.sealer,
 		Codec:  w.codec,
-		Signer: w.sites[s.site],
+		Signer: w.sites[ti.site],
 		Trust:  w.trust,
-		Away:   s.away,
-		Open:   s.link.Open,
+		Away:   ti.away,
+		Open:   ti.link.Open,
 		Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
-		s.t.Fatal(err)
+		ti.t.Fatal(err)
 	}
 	return c
 }
 
-func (s *tier) start() {
+func (ti *tier) start() {
 	ctx, cancel := context.WithCancel(context.Background())
-	s.cancel = cancel
-	client := s.client
-	s.wg.Go(func() {
+	ti.cancel = cancel
+	client := ti.client
+	ti.wg.Go(func() {
 		if err := client.Run(ctx); err != nil {
-			s.t.Errorf("client of %s: %v", s.site, err)
+			ti.t.Errorf("client of %s: %v", ti.site, err)
 		}
 	})
 }
 
-func (s *tier) stop() {
-	if s.cancel != nil {
-		s.cancel()
-		s.wg.Wait()
-		s.cancel = nil
+func (ti *tier) stop() {
+	if ti.cancel != nil {
+		ti.cancel()
+		ti.wg.Wait()
+		ti.cancel = nil
 	}
 }
 
@@ -221,24 +221,24 @@ func record(site identity.Site, class wire.Class, i, size int) journal.Record {
 }
 
 // formed makes a batch as a node offers it to its site.
-func (s *tier) form(class wire.Class, from, n, size int) ledger.Command {
-	s.t.Helper()
+func (ti *tier) form(class wire.Class, from, n, size int) ledger.Command {
+	ti.t.Helper()
 	list := make([]journal.Record, 0, n)
 	for i := range n {
-		list = append(list, record(s.site, class, from+i, size))
+		list = append(list, record(ti.site, class, from+i, size))
 	}
 	b, err := shared().codec.Form(list)
 	if err != nil {
-		s.t.Fatal(err)
+		ti.t.Fatal(err)
 	}
-	s.formed[class]++
+	ti.formed[class]++
 	f := journal.Formed{
-		Origin:  s.site,
+		Origin:  ti.site,
 		Class:   class,
-		Process: s.process,
-		Number:  s.formed[class],
+		Process: ti.process,
+		Number:  ti.formed[class],
 		Outline: b.Outline,
-		Sealed:  b.Seal(s.sealer, class),
+		Sealed:  b.Seal(ti.sealer, class),
 	}
 	return commandOf(&f)
 }
@@ -248,36 +248,36 @@ func commandOf(f *journal.Formed) ledger.Command {
 }
 
 // produce appends n records of a class from the i-th on, as one batch, and returns their lane.
-func (s *tier) produce(class wire.Class, from, n, size int) journal.Stream {
-	s.t.Helper()
-	return s.append(class, s.form(class, from, n, size))
+func (ti *tier) produce(class wire.Class, from, n, size int) journal.Stream {
+	ti.t.Helper()
+	return ti.append(class, ti.form(class, from, n, size))
 }
 
-func (s *tier) append(class wire.Class, c ledger.Command) journal.Stream {
-	s.t.Helper()
-	value, err := s.ledger.Propose(context.Background(), c)
+func (ti *tier) append(class wire.Class, c ledger.Command) journal.Stream {
+	ti.t.Helper()
+	value, err := ti.ledger.Propose(context.Background(), c)
 	if err != nil {
-		s.t.Fatal(err)
+		ti.t.Fatal(err)
 	}
 	a, err := journal.DecodeAnswer(value)
 	if err != nil || a.Verdict != journal.Taken {
-		s.t.Fatalf("%+v, %v", a, err)
+		ti.t.Fatalf("%+v, %v", a, err)
 	}
-	return journal.Stream{Origin: s.site, Epoch: a.Epoch, Class: class}
+	return journal.Stream{Origin: ti.site, Epoch: a.Epoch, Class: class}
 }
 
 // held opens everything a tier holds of an origin's class, and returns which records that are, and how many were given
 // up.
-func (s *tier) held(origin identity.Site, class wire.Class) (list []string, gaps int) {
-	s.t.Helper()
+func (ti *tier) held(origin identity.Site, class wire.Class) (list []string, gaps int) {
+	ti.t.Helper()
 	var entries []*journal.Entry
-	err := s.ledger.View(func(b *bbolt.Bucket) error {
+	err := ti.ledger.View(func(b *bbolt.Bucket) error {
 		page, err := journal.Read(b, class, 1, 1<<40)
 		entries = page.Entries
 		return err
 	})
 	if err != nil {
-		s.t.Fatal(err)
+		ti.t.Fatal(err)
 	}
 	for _, e := range entries {
 		if e.Origin != origin {
@@ -287,13 +287,13 @@ func (s *tier) held(origin identity.Site, class wire.Class) (list []string, gaps
 			gaps += e.Records
 			continue
 		}
-		packed, err := e.Packed(s.sealer)
+		packed, err := e.Packed(ti.sealer)
 		if err != nil {
-			s.t.Fatalf("at %s: %v", s.site, err)
+			ti.t.Fatalf("at %s: %v", ti.site, err)
 		}
 		records, err := shared().codec.Unpack(packed)
 		if err != nil {
-			s.t.Fatalf("at %s: %v", s.site, err)
+			ti.t.Fatalf("at %s: %v", ti.site, err)
 		}
 		for _, r := range records {
 			list = append(list, string(r.ID[:]))
@@ -303,9 +303,9 @@ func (s *tier) held(origin identity.Site, class wire.Class) (list []string, gaps
 }
 
 // check wants exactly the records 0..n-1 of a site's class at s, each once.
-func (s *tier) check(origin identity.Site, class wire.Class, n int) {
-	s.t.Helper()
-	got, _ := s.held(origin, class)
+func (ti *tier) check(origin identity.Site, class wire.Class, n int) {
+	ti.t.Helper()
+	got, _ := ti.held(origin, class)
 	want := make([]string, 0, n)
 	for i := range n {
 		r := record(origin, class, i, 0)
@@ -314,31 +314,31 @@ func (s *tier) check(origin identity.Site, class wire.Class, n int) {
 	slices.Sort(got)
 	slices.Sort(want)
 	if !slices.Equal(got, want) {
-		s.t.Errorf("%s holds %d records of %s, %s (%d different ones), want %d", s.site, len(got), origin,
+		ti.t.Errorf("%s holds %d records of %s, %s (%d different ones), want %d", ti.site, len(got), origin,
 			class.Word(), len(slices.Compact(slices.Clone(got))), n)
 	}
 }
 
-func (s *tier) lane(k journal.Stream) (l *journal.StreamState) {
-	s.t.Helper()
-	err := s.ledger.View(func(b *bbolt.Bucket) (err error) {
+func (ti *tier) lane(k journal.Stream) (l *journal.StreamState) {
+	ti.t.Helper()
+	err := ti.ledger.View(func(b *bbolt.Bucket) (err error) {
 		l, err = journal.StreamOf(b, k)
 		return err
 	})
 	if err != nil {
-		s.t.Fatal(err)
+		ti.t.Fatal(err)
 	}
 	return l
 }
 
-func (s *tier) lanes(origin identity.Site) (list []*journal.StreamState) {
-	s.t.Helper()
-	err := s.ledger.View(func(b *bbolt.Bucket) (err error) {
+func (ti *tier) lanes(origin identity.Site) (list []*journal.StreamState) {
+	ti.t.Helper()
+	err := ti.ledger.View(func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Streams(b, 0)
 		return err
 	})
 	if err != nil {
-		s.t.Fatal(err)
+		ti.t.Fatal(err)
 	}
 	list = slices.DeleteFunc(list, func(l *journal.StreamState) bool { return l.Origin != origin })
 	slices.SortFunc(list, func(a, b *journal.StreamState) int { return cmp.Compare(a.Epoch, b.Epoch) })
@@ -346,30 +346,30 @@ func (s *tier) lanes(origin identity.Site) (list []*journal.StreamState) {
 }
 
 // until blocks until the tier's journal is as f wants it.
-func (s *tier) until(f func() bool) {
-	s.t.Helper()
+func (ti *tier) until(f func() bool) {
+	ti.t.Helper()
 	// sessions that try again for ever keep a bubble from noticing that nothing moves
 	for late := time.After(time.Hour); ; {
-		changed := s.ledger.Watch()
+		changed := ti.ledger.Watch()
 		if f() {
 			return
 		}
 		select {
 		case <-changed:
 		case <-late:
-			s.t.Fatalf("the journal of %s did not get there in an hour", s.site)
+			ti.t.Fatalf("the journal of %s did not get there in an hour", ti.site)
 		}
 	}
 }
 
 // await blocks until a tier holds so many records of a lane.
-func (s *tier) await(k journal.Stream, n uint64) {
-	s.t.Helper()
-	s.until(func() bool { return s.lane(k).Produced() >= n })
+func (ti *tier) await(k journal.Stream, n uint64) {
+	ti.t.Helper()
+	ti.until(func() bool { return ti.lane(k).Produced() >= n })
 }
 
 // awaitDelivered blocks until a tier's ledger has been told that the parent holds so many records of a lane.
-func (s *tier) awaitDelivered(k journal.Stream, n uint64) {
-	s.t.Helper()
-	s.until(func() bool { return s.lane(k).Delivered() >= n })
+func (ti *tier) awaitDelivered(k journal.Stream, n uint64) {
+	ti.t.Helper()
+	ti.until(func() bool { return ti.lane(k).Delivered() >= n })
 }

@@ -36,11 +36,11 @@ type chain struct {
 	Body string   `json:",omitempty"` // of another kind
 }
 
-func (x chain) command() ledger.Command {
-	if x.Kind != 0 {
-		return command(x.Kind, x.Body)
+func (c chain) command() ledger.Command {
+	if c.Kind != 0 {
+		return command(c.Kind, c.Body)
 	}
-	b, err := json.Marshal(x)
+	b, err := json.Marshal(c)
 	if err != nil {
 		panic(err)
 	}

@@ -20,9 +20,9 @@ type socket interface {
 	SetWriteBuffer(int) error
 }
 
-func (c withoutResets) ReadFrom(p []byte) (int, net.Addr, error) {
+func (w withoutResets) ReadFrom(p []byte) (int, net.Addr, error) {
 	for {
-		n, from, err := c.socket.ReadFrom(p)
+		n, from, err := w.socket.ReadFrom(p)
 		if err != nil || n == 0 || p[0]&0x80 != 0 || bytes.HasPrefix(p[1:n], []byte(idMark)) {
 			return n, from, err
 		}

@@ -61,14 +61,14 @@ type traced struct {
 	work []int
 }
 
-func (h *traced) Write(p []byte) (int, error) {
-	h.work = append(h.work, len(p))
-	return h.Hash.Write(p)
+func (tr *traced) Write(p []byte) (int, error) {
+	tr.work = append(tr.work, len(p))
+	return tr.Hash.Write(p)
 }
 
-func (h *traced) Sum(b []byte) []byte {
-	h.work = append(h.work, -1)
-	return h.Hash.Sum(b)
+func (tr *traced) Sum(b []byte) []byte {
+	tr.work = append(tr.work, -1)
+	return tr.Hash.Sum(b)
 }
 
 func TestCBCIsNoPaddingOracle(t *testing.T) {

@@ -201,9 +201,9 @@ type interrupting struct {
 	cancel context.CancelFunc
 }
 
-func (w *interrupting) Write(p []byte) (int, error) {
-	w.text += string(p)
-	w.cancel()
+func (i *interrupting) Write(p []byte) (int, error) {
+	i.text += string(p)
+	i.cancel()
 	return len(p), nil
 }
 

@@ -24,34 +24,34 @@ func message(id, flags uint16, qd, an, ns, ar int) *builder {
 	return w
 }
 
-func (w *builder) u16(v ...uint16) *builder {
+func (bu *builder) u16(v ...uint16) *builder {
 	for _, n := range v {
-		w.b = binary.BigEndian.AppendUint16(w.b, n)
+		bu.b = binary.BigEndian.AppendUint16(bu.b, n)
 	}
-	return w
+	return bu
 }
 
-func (w *builder) name(s string) *builder {
+func (bu *builder) name(s string) *builder {
 	for _, l := range strings.Split(s, ".") {
 		if l != "" {
-			w.b = append(append(w.b, byte(len(l))), l...)
+			bu.b = append(append(bu.b, byte(len(l))), l...)
 		}
 	}
-	w.b = append(w.b, 0)
-	return w
+	bu.b = append(bu.b, 0)
+	return bu
 }
 
-func (w *builder) raw(b ...byte) *builder {
-	w.b = append(w.b, b...)
-	return w
+func (bu *builder) raw(b ...byte) *builder {
+	bu.b = append(bu.b, b...)
+	return bu
 }
 
-func (w *builder) question(name string, kind uint16) *builder { return w.name(name).u16(kind, 1) }
+func (bu *builder) question(name string, kind uint16) *builder { return bu.name(name).u16(kind, 1) }
 
 // record writes a record whose name points at the first question.
-func (w *builder) record(kind uint16, ttl uint32, data ...byte) *builder {
-	w.raw(0xc0, 12).u16(kind, 1, uint16(ttl>>16), uint16(ttl), uint16(len(data)))
-	return w.raw(data...)
+func (bu *builder) record(kind uint16, ttl uint32, data ...byte) *builder {
+	bu.raw(0xc0, 12).u16(kind, 1, uint16(ttl>>16), uint16(ttl), uint16(len(data)))
+	return bu.raw(data...)
 }
 
 func labels(s string) []byte { return (&builder{}).name(s).b }

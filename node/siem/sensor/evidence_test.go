@@ -22,11 +22,11 @@ type accuser struct {
 	next alert.Alert
 }
 
-func (j *accuser) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
-	a := j.next
+func (ac *accuser) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
+	a := ac.next
 	a.Time, a.Detector, a.FlowID, a.Src, a.Dst = p.Time, alert.Signature, f.ID, netip.AddrPortFrom(p.Src, p.SrcPort),
 		netip.AddrPortFrom(p.Dst, p.DstPort)
-	j.emit(&a)
+	ac.emit(&a)
 }
 
 // folding is a worker with a real fold, whose records are collected.

@@ -32,25 +32,25 @@ type tape struct {
 	count atomic.Uint64
 }
 
-func (f *tape) Run(ctx context.Context, emit func(*source.Frame) error) error {
-	for i := range f.n {
+func (ta *tape) Run(ctx context.Context, emit func(*source.Frame) error) error {
+	for i := range ta.n {
 		if ctx.Err() != nil {
 			return nil
 		}
-		f.count.Add(1)
+		ta.count.Add(1)
 		if err := emit(&source.Frame{Time: time.Unix(int64(i), 0), Data: []byte{1}, OrigLen: 1}); err != nil {
 			return err
 		}
 	}
-	if f.hold {
+	if ta.hold {
 		if err := emit(&source.Frame{Time: time.Unix(1<<20, 0)}); err != nil { // nothing arrived: the clock moves
 			return err
 		}
 		<-ctx.Done()
 	}
-	return f.fail
+	return ta.fail
 }
-func (f *tape) Counters() source.Counters { return source.Counters{Frames: f.count.Load()} }
+func (ta *tape) Counters() source.Counters { return source.Counters{Frames: ta.count.Load()} }
 
 // every raises one alert a packet.
 type every struct{ emit func(*alert.Alert) }

@@ -30,11 +30,11 @@ type seer struct {
 	streamed int
 }
 
-func (j *seer) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
-	j.packets++
-	j.payload[p.SrcPort] += len(p.Payload)
+func (s *seer) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
+	s.packets++
+	s.payload[p.SrcPort] += len(p.Payload)
 	if strings.HasPrefix(string(p.Payload), "attack") {
-		j.emit(&alert.Alert{
+		s.emit(&alert.Alert{
 			ID:       alert.NewID(p.Time),
 			Time:     p.Time,
 			Detector: alert.Signature,
@@ -51,8 +51,8 @@ func (j *seer) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	}
 }
 
-func (j *seer) Stream(_ *packet.Packet, _ *flow.Flow, _ flow.Direction, c *stream.Chunk) {
-	j.streamed += len(c.Data)
+func (s *seer) Stream(_ *packet.Packet, _ *flow.Flow, _ flow.Direction, c *stream.Chunk) {
+	s.streamed += len(c.Data)
 }
 func (*seer) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
 func (*seer) FlowEnd(*flow.Flow)                                                        {}

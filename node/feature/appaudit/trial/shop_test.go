@@ -161,20 +161,20 @@ type tapped struct {
 	talk *packettest.Conversation
 }
 
-func (c tapped) note(dir packet.Direction, b []byte) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.talk.Send(dir, b)
+func (ta tapped) note(dir packet.Direction, b []byte) {
+	ta.mu.Lock()
+	defer ta.mu.Unlock()
+	ta.talk.Send(dir, b)
 }
 
-func (c tapped) Write(b []byte) (int, error) {
-	c.note(packet.ToServer, b)
-	return c.Conn.Write(b)
+func (ta tapped) Write(b []byte) (int, error) {
+	ta.note(packet.ToServer, b)
+	return ta.Conn.Write(b)
 }
 
-func (c tapped) Read(b []byte) (int, error) {
-	n, err := c.Conn.Read(b)
-	c.note(packet.ToClient, b[:n])
+func (ta tapped) Read(b []byte) (int, error) {
+	n, err := ta.Conn.Read(b)
+	ta.note(packet.ToClient, b[:n])
 	return n, err
 }
 

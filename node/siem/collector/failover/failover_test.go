@@ -55,13 +55,13 @@ type source struct {
 
 func (source) Check() string { return "" }
 
-func (in source) Run(ctx context.Context, to logs.Intake) error {
-	s := in.s
+func (so source) Run(ctx context.Context, to logs.Intake) error {
+	s := so.s
 	s.mu.Lock()
 	if s.running++; s.running > 1 {
-		s.t.Errorf("%s reads beside %v", in.node, s.readers)
+		s.t.Errorf("%s reads beside %v", so.node, s.readers)
 	}
-	s.readers = append(s.readers, in.node)
+	s.readers = append(s.readers, so.node)
 	s.mu.Unlock()
 	defer func() {
 		s.mu.Lock()
