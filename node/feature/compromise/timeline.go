@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	maxStoryGroups = 2000 // alert groups in one timeline
-	maxSteps       = 100
-	maxStepItems   = 16 // victims, titles or accounts in one step
-	maxStepGroups  = 50
+	maxTimelineGroups = 2000 // alert groups in one timeline
+	maxSteps          = 100
+	maxStepItems      = 16 // victims, titles or accounts in one step
+	maxStepGroups     = 50
 	// sameActGap is the longest pause between two alerts of one act, which is one action of an attacker. It allows for
 	// devices whose clocks are a little off.
 	sameActGap = 5 * time.Minute
@@ -119,7 +119,7 @@ type act struct {
 func (svc *Service) buildTimeline(groups []storyGroup, owns Owns) (Timeline, error) {
 	total := len(groups)
 	slices.SortFunc(groups, compareTelling)
-	groups = groups[:min(total, maxStoryGroups)]
+	groups = groups[:min(total, maxTimelineGroups)]
 	slices.SortStableFunc(groups, func(a, b storyGroup) int { return a.First.Compare(b.First) })
 	var all []*act
 	for _, g := range groups {
