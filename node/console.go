@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/gmcrypto/tlcp"
 	"fengsui/node/console"
 	"fengsui/node/infra/lifecycle"
@@ -41,7 +41,7 @@ func (n *Node) openConsole() error {
 	if c.ClientAuthorities != "" {
 		text, err := os.ReadFile(c.ClientAuthorities)
 		if err == nil {
-			cfg.ClientAuthorities, err = tlcp.ParsePEM(document.PlainText(text))
+			cfg.ClientAuthorities, err = tlcp.ParsePEM(usertext.PlainText(text))
 		}
 		if err == nil {
 			err = tlcp.CheckAuthorities(cfg.ClientAuthorities)

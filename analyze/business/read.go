@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/capture/yamltext"
 	"fengsui/capture/yamltext/form"
 )
@@ -37,7 +37,7 @@ func Read(file string, text []byte) (list []*System, err error) {
 	if len(text) > FileMax || !utf8.Valid(text) {
 		return nil, fmt.Errorf("%s:1:1: descriptions are UTF-8, at most 1 MiB a file", file)
 	}
-	parsed, parseErr := yamltext.Parse(document.PlainText(text))
+	parsed, parseErr := yamltext.Parse(usertext.PlainText(text))
 	for i := 0; parseErr == nil && i < len(parsed.Docs); i++ {
 		if body := parsed.Docs[i].Body; body != nil {
 			r := reader{Reader: &form.Reader{ListMax: ListMax}, s: NewSystem()}

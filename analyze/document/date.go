@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
 )
 
@@ -51,7 +52,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	}
 	// Normalize the text. Fold converts full-width characters to ASCII. The day of the week is then dropped, FoldName
 	// removes surplus spaces, and Chinese numerals are converted.
-	folded := FoldName(weekdayPattern.ReplaceAllString(Fold(s), " "))
+	folded := usertext.FoldName(weekdayPattern.ReplaceAllString(usertext.Fold(s), " "))
 	folded = chineseNumeralsPattern.ReplaceAllStringFunc(folded, toArabicNumerals)
 	if serialPattern.MatchString(folded) {
 		n, _ := strconv.ParseFloat(folded, 64) // the pattern has checked it

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/analyze/document/table/tabletest"
+	"fengsui/analyze/document/usertext"
 )
 
 func TestDatesAsPeopleWriteThem(t *testing.T) {
@@ -57,12 +58,12 @@ func FuzzParseDate(f *testing.F) {
 
 func TestFolding(t *testing.T) {
 	for got, want := range map[string]string{
-		Fold("\u202d１０．０．０．１\u00a0"): "10.0.0.1",
-		Fold("020—8313"):             "020-8313",
-		FoldName("李　四\u200b"):        "李四",
-		FoldName(" ＯＡ  系统（一期） "):     "OA 系统（一期）",
-		Heading("* IP 地址（必填）："):      "ip地址",
-		Heading("Asset_Name"):        "assetname",
+		usertext.Fold("\u202d１０．０．０．１\u00a0"): "10.0.0.1",
+		usertext.Fold("020—8313"):             "020-8313",
+		usertext.FoldName("李　四\u200b"):        "李四",
+		usertext.FoldName(" ＯＡ  系统（一期） "):     "OA 系统（一期）",
+		usertext.Heading("* IP 地址（必填）："):      "ip地址",
+		usertext.Heading("Asset_Name"):        "assetname",
 	} {
 		if got != want {
 			t.Errorf("%q, want %q", got, want)
@@ -74,8 +75,8 @@ func TestEveryFormOfATextIsDecoded(t *testing.T) {
 	const clean = "# 封禁名单\n45.33.10.7\n45.33.11.0/24"
 	for seed := range uint64(300) {
 		file, form := tabletest.Text(seed, clean+"\n")
-		if got, _, err := Decode(file); err != nil || strings.TrimRight(string(got), "\n") != clean ||
-			string(PlainText(file)) != string(got) {
+		if got, _, err := usertext.Decode(file); err != nil || strings.TrimRight(string(got), "\n") != clean ||
+			string(usertext.PlainText(file)) != string(got) {
 			t.Fatalf("seed %d (%s): %q, %v", seed, form, got, err)
 		}
 	}

@@ -6,6 +6,6 @@
 // Text may be UTF-8, UTF-16 or GB 18030, and compressed with gzip. XML entities are never expanded and nothing is
 // fetched. Interpreting the values is left to the callers.
 //
-// All importers share this package's text decoding, value normalization and date parsing, and CSV writers share its
-// escaping of formulas. Importers that know their columns use package table directly.
+// All importers share this package's date parsing, and the decoding and normalization of package usertext. Importers
+// that know their columns use package table directly.
 package document

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"fengsui/analyze/document/table/outline"
 )
 
 const (
@@ -15,12 +17,7 @@ const (
 const NotRead = "not read"
 
 // Loss describes one kind of data that was not imported.
-type Loss struct {
-	What    string `json:"what"`
-	Why     string `json:"why"`
-	Count   int    `json:"count"`
-	Example string `json:"example,omitempty"`
-}
+type Loss = outline.Loss
 
 // Losses counts losses by kind. Kinds beyond the first thousand are counted as one. The zero value is ready to use.
 type Losses struct {

@@ -11,8 +11,8 @@ import (
 	"io/fs"
 	"regexp"
 
-	"fengsui/analyze/document/internal/text"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 )
 
 // Limits are the size limits for one file. Values limits the number of values that are parsed from it.
@@ -167,11 +167,11 @@ func (f *File) decode(raw []byte) (err error) {
 		f.Encoding, f.Text = "XLSX", f.workbook.Text()
 		return nil
 	}
-	if err := text.CheckIsText(raw); err != nil {
+	if err := usertext.CheckIsText(raw); err != nil {
 		return err
 	}
 	var invalidChars int
-	f.Text, f.Encoding, invalidChars = text.Convert(raw)
+	f.Text, f.Encoding, invalidChars = usertext.Convert(raw)
 	if invalidChars > 0 {
 		f.incomplete = true
 		loss := Loss{What: "characters", Why: "not valid " + f.Encoding, Count: invalidChars}
@@ -180,7 +180,7 @@ func (f *File) decode(raw []byte) (err error) {
 	}
 	// Line ends are normalized only in plain text, not in JSON or XML.
 	if start := bytes.TrimSpace(f.Text); !opensJSON.Match(start) && !bytes.HasPrefix(start, []byte("<")) {
-		f.Text = text.NormalizeLineEnds(f.Text)
+		f.Text = usertext.NormalizeLineEnds(f.Text)
 	}
 	return nil
 }

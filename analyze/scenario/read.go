@@ -12,7 +12,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/ml/baseline"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/yamltext"
@@ -38,7 +38,7 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, rej
 			&rule.Error{File: file, Line: 1, Column: 1, Reason: "scenarios are UTF-8, at most 1 MiB a file"},
 		}
 	}
-	parsed, problem := yamltext.Parse(document.PlainText(text))
+	parsed, problem := yamltext.Parse(usertext.PlainText(text))
 	if problem != nil {
 		return nil, []error{&rule.Error{File: file, Line: problem.Line, Column: problem.Column, Reason: problem.Reason}}
 	}

@@ -21,6 +21,19 @@ type Input interface {
 	Run(ctx context.Context, in Intake) error
 }
 
+// Puller is an Input that fetches logs from a remote source, and would fetch them twice if two nodes ran it.
+type Puller interface {
+	Input
+	// Pulls does nothing. It marks the type.
+	Pulls()
+}
+
+// Transport is one type of Input.
+type Transport struct {
+	Name string
+	New  func() Input // returns an input with default settings
+}
+
 // Setting is one key of an input in the configuration file.
 type Setting struct {
 	Name  string

@@ -64,12 +64,22 @@ type Event struct {
 	Member Member
 }
 
+// membership is the part of *memberlist.Memberlist that Gossip uses. As an interface, it spares every importer the
+// compilation of that type's generic B-tree.
+type membership interface {
+	Join(addresses []string) (int, error)
+	UpdateNode(timeout time.Duration) error
+	Leave(timeout time.Duration) error
+	Shutdown() error
+	GetHealthScore() int
+}
+
 // Gossip is this node's view of its site.
 type Gossip struct {
 	node      string
 	selfAddr  string // our own address
 	log       *slog.Logger
-	list      *memberlist.Memberlist
+	list      membership
 	transport *link.GossipTransport
 	meta      atomic.Pointer[[]byte]
 	events    chan Event

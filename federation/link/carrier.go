@@ -108,7 +108,7 @@ func deriveKey(key *gmcrypto.PrivateKey, label string) (out [32]byte, err error)
 }
 
 // channelBinding returns the TLS exporter value that binds the inner channel to a QUIC connection.
-func channelBinding(q *quic.Conn) ([]byte, error) {
+func channelBinding(q carrierConn) ([]byte, error) {
 	state := q.ConnectionState().TLS
 	binding, err := state.ExportKeyingMaterial(exporterLabel, nil, exporterBytes)
 	if err != nil {

@@ -24,7 +24,7 @@ import (
 // streams on it. Once its open streams have ended it is drained, and closes.
 type conn struct {
 	transport      *Transport
-	quicConn       *quic.Conn
+	quicConn       carrierConn
 	sess           *channel.Session // the keys from the handshake of package channel, which encrypts the traffic
 	datagramCipher *channel.Datagrams
 

@@ -261,7 +261,7 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 // dialUDP establishes the QUIC connection under the encrypted channel over UDP. An unanswered attempt is abandoned
 // after quicHandshakeIdleTimeout and restarted until ctx ends. A new attempt retransmits at short intervals, so a
 // recovered network path is found quickly.
-func (t *Transport) dialUDP(ctx context.Context, hostPort string) (*quic.Conn, error) {
+func (t *Transport) dialUDP(ctx context.Context, hostPort string) (carrierConn, error) {
 	addr, err := t.resolve(ctx, hostPort)
 	if err != nil {
 		return nil, err
@@ -271,7 +271,7 @@ func (t *Transport) dialUDP(ctx context.Context, hostPort string) (*quic.Conn, e
 	// handshake limits, so there is nothing to release.
 	ctx = context.WithValue(ctx, slotKey{}, &slot{start: time.Now(), release: func() {}})
 	for {
-		q, err := t.quic.Dial(ctx, addr, t.clientTLS, t.quicConf)
+		q, err := t.quic.Dial(ctx, addr, t.clientTLS)
 		if err == nil || ctx.Err() != nil || !isTimeout(err) {
 			return q, err
 		}
@@ -295,7 +295,7 @@ func classifyCarrierError(err error) (failReason, error) {
 
 // failOutgoing closes a connection whose handshake failed, and returns the failure reason and a sentinel error. Unless
 // the reason is known locally, it waits briefly for the peer's close code.
-func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
+func (t *Transport) failOutgoing(q carrierConn, err error) (failReason, error) {
 	if he, ok := errors.AsType[*handshakeError](err); ok {
 		knownLocally := map[failReason]error{
 			reasonSelf: ErrSelf, reasonBusy: ErrBusy, reasonUntrusted: ErrUntrusted, reasonRefused: ErrRefused,
@@ -349,7 +349,7 @@ func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
 }
 
 // authenticateOutgoing runs the channel handshake on the first stream, and exchanges hellos on the second.
-func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call *dialCall) (*conn, hello, error) {
+func (t *Transport) authenticateOutgoing(ctx context.Context, q carrierConn, call *dialCall) (*conn, hello, error) {
 	handshakeStream, err := q.OpenStreamSync(ctx)
 	if err != nil {
 		return nil, hello{}, fmt.Errorf("open first stream: %w", err)

@@ -26,7 +26,7 @@ type carrierRace struct {
 }
 
 type raceResult struct {
-	conn *quic.Conn
+	conn carrierConn
 	err  error
 }
 
@@ -39,7 +39,7 @@ func (t *Transport) dialTimeout() time.Duration {
 }
 
 // establishCarrier returns a QUIC connection to the target of a dial, over UDP if possible.
-func (t *Transport) establishCarrier(ctx context.Context, call *dialCall) (*quic.Conn, error) {
+func (t *Transport) establishCarrier(ctx context.Context, call *dialCall) (carrierConn, error) {
 	addr := call.target.Addr
 	if t.tcp == nil || call.leaves != nil {
 		return t.dialUDP(ctx, addr)
@@ -58,7 +58,7 @@ func (t *Transport) establishCarrier(ctx context.Context, call *dialCall) (*quic
 
 // runRace starts each carrier when the one before it has failed, or has had its head start. The first QUIC handshake
 // to finish wins.
-func (t *Transport) runRace(ctx context.Context, race *carrierRace, order []Carrier) (*quic.Conn, error) {
+func (t *Transport) runRace(ctx context.Context, race *carrierRace, order []Carrier) (carrierConn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	results := make(chan raceResult, len(order))
 	running := 0

@@ -31,7 +31,7 @@ func protocolError(err error) *handshakeError {
 // channelConfig returns the configuration for one channel handshake, which authenticates the peer over a stream of the
 // QUIC connection. want is the peer that is expected. A verification error is stored in verifyErr, because it
 // determines how the failure is reported.
-func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (channel.Config, error) {
+func (t *Transport) channelConfig(q carrierConn, want Target, verifyErr *error) (channel.Config, error) {
 	// The binding is a TLS exporter value, which ties the channel to this QUIC connection.
 	binding, err := channelBinding(q)
 	if err != nil {
@@ -77,7 +77,7 @@ func classifyHandshakeError(err, verifyErr error) *handshakeError {
 
 // serveIncoming authenticates a connection that the peer dialled. If that succeeds within authTimeout of the first
 // packet, it serves the connection until it ends.
-func (t *Transport) serveIncoming(q *quic.Conn) {
+func (t *Transport) serveIncoming(q carrierConn) {
 	// The slot is this connection's place among the limited number of pending handshakes. The limiter may abort the
 	// handshake to free the slot.
 	handshakeSlot := slotOf(q)
@@ -135,7 +135,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 
 // closeOnContextDone arranges for q to be closed when ctx ends. The returned function cancels that, waits for a close
 // in progress, and reports whether q was closed.
-func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) {
+func closeOnContextDone(ctx context.Context, q carrierConn) func() (closed bool) {
 	done := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
 		defer close(done)
@@ -163,7 +163,7 @@ func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) 
 // replies. A hello is the message with which a side introduces its running process. A third stream before the reply is
 // a protocol violation. isSpare reports whether the connection is only held in reserve, because our own dial to the
 // peer takes priority.
-func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *conn, isSpare bool, err error) {
+func (t *Transport) authenticateIncoming(ctx context.Context, q carrierConn) (c *conn, isSpare bool, err error) {
 	select {
 	case <-q.HandshakeComplete():
 	case <-q.Context().Done():
@@ -249,7 +249,7 @@ type earlyStreams struct {
 
 // acceptEarly starts a goroutine that accepts the streams that a peer may open before it is authenticated. If the peer
 // opens more than preAuthStreamsMax, it closes the connection. The stop method ends the goroutine.
-func (t *Transport) acceptEarly(ctx context.Context, q *quic.Conn) *earlyStreams {
+func (t *Transport) acceptEarly(ctx context.Context, q carrierConn) *earlyStreams {
 	ctx, cancel := context.WithCancel(ctx)
 	e := &earlyStreams{streams: make(chan *quic.Stream, preAuthStreamsMax), cancel: cancel, done: make(chan struct{})}
 	go func() {
@@ -292,7 +292,7 @@ func (e *earlyStreams) stop() bool {
 }
 
 // newConn creates the conn for a successful handshake, with its control stream already open.
-func (t *Transport) newConn(q *quic.Conn, sess *channel.Session, control *quic.Stream, dialed bool) *conn {
+func (t *Transport) newConn(q carrierConn, sess *channel.Session, control *quic.Stream, dialed bool) *conn {
 	peer := sess.Peer()
 	now := time.Now()
 	from := addrPortOf(q.RemoteAddr())

@@ -57,7 +57,7 @@ type slotKey struct{}
 
 // slotOf returns the slot of a connection. Every connection of a Transport has one. For any other connection, slotOf
 // returns a placeholder that is not counted.
-func slotOf(q *quic.Conn) *slot {
+func slotOf(q carrierConn) *slot {
 	if s, ok := q.Context().Value(slotKey{}).(*slot); ok {
 		return s
 	}

@@ -19,7 +19,7 @@ import (
 // net.Conn for gmcrypto/channel, and converts QUIC's errors to those of this package.
 type carrierStream struct {
 	*quic.Stream
-	q *quic.Conn
+	q carrierConn
 }
 
 func (s *carrierStream) Read(p []byte) (int, error) {

@@ -54,8 +54,7 @@ type TCPStatus struct {
 // batched reads and writes. That endpoint has no key for stateless resets: TCP itself reveals a restart.
 type tcpCarrier struct {
 	socket     *tunnelSocket
-	quic       *quic.Transport
-	quicConf   *quic.Config
+	quic       carrierEndpoint
 	history    *History
 	retryUDP   time.Duration
 	shortLived bool
@@ -75,7 +74,7 @@ func (t *Transport) openTCP() {
 		return
 	}
 	c := &tcpCarrier{
-		socket: newTunnelSocket(t.socket.LocalAddr()), quicConf: carrierConfig(),
+		socket:  newTunnelSocket(t.socket.LocalAddr()),
 		history: cfg.History, retryUDP: cfg.RetryUDP, shortLived: cfg.ShortLived,
 	}
 	if c.history == nil {
@@ -84,9 +83,11 @@ func (t *Transport) openTCP() {
 	if c.retryUDP <= 0 {
 		c.retryUDP = defaultRetryUDP
 	}
-	c.quicConf.InitialPacketSize = tunnelPacketBytes
-	c.quicConf.DisablePathMTUDiscovery = true
-	c.quic = &quic.Transport{Conn: c.socket, ConnectionIDLength: 8, ConnContext: tunnelConnContext}
+	config := carrierConfig()
+	config.InitialPacketSize = tunnelPacketBytes
+	config.DisablePathMTUDiscovery = true
+	endpoint := &quic.Transport{Conn: c.socket, ConnectionIDLength: 8, ConnContext: tunnelConnContext}
+	c.quic = quicEndpoint{endpoint, config}
 	t.tcp = c
 	if err := t.SetTCP(cfg.Listen, cfg.Proxy); err != nil {
 		t.log.Error("peers can reach this node over UDP only", "err", err)
@@ -259,7 +260,7 @@ func (t *Transport) countUnusedTunnel(u *tunnel) {
 func (t *Transport) runTunnel(u *tunnel) {
 	defer context.AfterFunc(t.ctx, func() {
 		if q := u.quicConn.Load(); q != nil {
-			_ = q.CloseWithError(codeShutdown, "")
+			_ = (*q).CloseWithError(codeShutdown, "")
 		}
 		u.finish()
 	})()
@@ -287,7 +288,7 @@ func (t *Transport) CarrierTo(target Target) Carrier {
 }
 
 // carrierOf returns the carrier of a QUIC connection.
-func carrierOf(q *quic.Conn) Carrier {
+func carrierOf(q carrierConn) Carrier {
 	if u, ok := q.RemoteAddr().(*tunnel); ok {
 		return u.carrier
 	}
@@ -313,7 +314,7 @@ func (t *Transport) dialTCP(ctx context.Context, addr string, carrier Carrier) (
 }
 
 // dialTunnel opens a tunnel to addr, through the proxy unless that is nil, and runs the QUIC handshake in it.
-func (t *Transport) dialTunnel(ctx context.Context, addr string, proxy *Proxy) (*quic.Conn, error) {
+func (t *Transport) dialTunnel(ctx context.Context, addr string, proxy *Proxy) (carrierConn, error) {
 	carrier, firstHop := CarrierTCP, addr
 	if proxy != nil {
 		carrier, firstHop = CarrierProxy, proxy.Addr()
@@ -337,7 +338,7 @@ func (t *Transport) dialTunnel(ctx context.Context, addr string, proxy *Proxy) (
 	ctx, cancel := context.WithCancel(context.WithValue(ctx, slotKey{}, u.slot))
 	defer cancel()
 	defer context.AfterFunc(u.ctx, cancel)()
-	q, err := t.tcp.quic.Dial(ctx, u, t.clientTLS, t.tcp.quicConf)
+	q, err := t.tcp.quic.Dial(ctx, u, t.clientTLS)
 	if err != nil {
 		if errors.Is(err, context.Canceled) && u.ctx.Err() != nil {
 			err = context.Cause(u.ctx)
@@ -345,7 +346,7 @@ func (t *Transport) dialTunnel(ctx context.Context, addr string, proxy *Proxy) (
 		u.abort(err)
 		return nil, err
 	}
-	u.quicConn.Store(q)
+	u.quicConn.Store(&q)
 	context.AfterFunc(q.Context(), u.finish)
 	return q, nil
 }

@@ -27,8 +27,7 @@ type Transport struct {
 	instance        [instanceBytes]byte // random ID, by which peers recognize that this node has restarted
 
 	socket     net.PacketConn // closed by Close, unless it is cfg.PacketConn
-	quic       *quic.Transport
-	quicConf   *quic.Config
+	quic       carrierEndpoint
 	tcp        *tcpCarrier // nil if the transport uses UDP only
 	serverTLS  *tls.Config
 	clientTLS  *tls.Config
@@ -70,11 +69,9 @@ func Open(cfg Config) (*Transport, error) {
 		log:             cfg.Logger,
 		selfFingerprint: cfg.Key.Public().Fingerprint(),
 		socket:          cfg.PacketConn,
-		// The carrier is the QUIC connection underneath a link. Peers are authenticated by a handshake inside it.
-		quicConf:  carrierConfig(),
-		limiter:   newHandshakeLimiter(),
-		handlers:  make(map[Kind]handler),
-		datagrams: make(map[Kind]datagramHandler),
+		limiter:         newHandshakeLimiter(),
+		handlers:        make(map[Kind]handler),
+		datagrams:       make(map[Kind]datagramHandler),
 	}
 	if _, err := rand.Read(t.instance[:]); err != nil {
 		return nil, fmt.Errorf("link instance: %w", err)
@@ -115,7 +112,7 @@ func Open(cfg Config) (*Transport, error) {
 	}
 	resetKey := quic.StatelessResetKey(resetSecret)
 	tokenKey := quic.TokenGeneratorKey(tokenSecret)
-	t.quic = &quic.Transport{
+	endpoint := &quic.Transport{
 		Conn:                t.socket,
 		StatelessResetKey:   &resetKey,
 		TokenGeneratorKey:   &tokenKey,
@@ -123,6 +120,7 @@ func Open(cfg Config) (*Transport, error) {
 		VerifySourceAddress: t.verifySourceAddress,
 		ConnContext:         t.connContext,
 	}
+	t.quic = quicEndpoint{endpoint, carrierConfig()}
 	t.registry.init(t.selfFingerprint)
 	t.ctx, t.cancel = context.WithCancelCause(context.Background())
 	t.openTCP()
@@ -217,25 +215,25 @@ func (t *Transport) Run(ctx context.Context) error {
 }
 
 // listenQUIC starts a QUIC listener for each carrier.
-func (t *Transport) listenQUIC() ([]*quic.EarlyListener, error) {
-	udp, err := t.quic.ListenEarly(t.serverTLS, t.quicConf)
+func (t *Transport) listenQUIC() ([]carrierListener, error) {
+	udp, err := t.quic.Listen(t.serverTLS)
 	if err != nil {
 		return nil, err
 	}
 	if t.tcp == nil {
-		return []*quic.EarlyListener{udp}, nil
+		return []carrierListener{udp}, nil
 	}
-	tcp, err := t.tcp.quic.ListenEarly(t.serverTLS, t.tcp.quicConf)
+	tcp, err := t.tcp.quic.Listen(t.serverTLS)
 	if err != nil {
 		return nil, errors.Join(err, udp.Close())
 	}
-	return []*quic.EarlyListener{udp, tcp}, nil
+	return []carrierListener{udp, tcp}, nil
 }
 
 // acceptConnections starts a goroutine for each incoming connection. Accept returns a connection once the first message
 // of its QUIC handshake is complete, which is also the earliest time at which it can be closed. t.limiter bounds the
 // number of unauthenticated connections.
-func (t *Transport) acceptConnections(ctx context.Context, l *quic.EarlyListener) error {
+func (t *Transport) acceptConnections(ctx context.Context, l carrierListener) error {
 	for {
 		q, err := l.Accept(ctx)
 		if ctx.Err() != nil || t.ctx.Err() != nil {
@@ -248,7 +246,7 @@ func (t *Transport) acceptConnections(ctx context.Context, l *quic.EarlyListener
 			return fmt.Errorf("link accept: %w", err)
 		}
 		if u, ok := q.RemoteAddr().(*tunnel); ok {
-			u.quicConn.Store(q)
+			u.quicConn.Store(&q)
 		}
 		if !t.start(func() { t.serveIncoming(q) }) {
 			_ = q.CloseWithError(codeShutdown, "")

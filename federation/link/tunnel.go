@@ -11,8 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/quic-go/quic-go"
 )
 
 // tunnelPreamble begins each direction of a tunnel. It is followed by QUIC packets, each after its length in two bytes.
@@ -37,7 +35,7 @@ type tunnel struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 
-	quicConn atomic.Pointer[quic.Conn]
+	quicConn atomic.Pointer[carrierConn]
 	wake     chan struct{} // tells writeLoop that there is work
 
 	mu        sync.Mutex
@@ -124,9 +122,9 @@ func (u *tunnel) run(ctx context.Context, deliver func(*tunnelPacket)) {
 		timer := time.NewTimer(closeCodeTimeout)
 		defer timer.Stop()
 		select {
-		case <-q.Context().Done():
+		case <-(*q).Context().Done():
 		case <-timer.C:
-			_ = q.CloseWithError(codeTunnelLost, "")
+			_ = (*q).CloseWithError(codeTunnelLost, "")
 		}
 	}
 	u.mu.Lock()

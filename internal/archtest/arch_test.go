@@ -34,7 +34,7 @@ var rooms = []room{
 	{"internal/doctest", nil, "it reads the manual as text"},
 	{
 		"internal/cmd",
-		[]string{"internal/testenv", "node"},
+		[]string{"internal/testenv", "node", "capture/logs/transports"},
 		"the tools of the Makefile look at the program, and are no part of it",
 	},
 	{"gmcrypto", nil, "gmcrypto is the leaf: every room may use it, so it may use none"},

@@ -3,7 +3,7 @@ package api
 import (
 	"time"
 
-	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/table/outline"
 	"fengsui/node/api/parties"
 )
 
@@ -285,7 +285,7 @@ type PolicyRequest struct {
 
 	// Columns applies if a block list, calendar or list of websites is given as a table. It maps each column heading to
 	// a field. A column that maps to "" is ignored.
-	Columns table.Mapping `json:"columns,omitempty" doc:"of a block list, calendar or list of websites that is a table: heading to field; an empty field leaves the column out"`
+	Columns outline.Mapping `json:"columns,omitempty" doc:"of a block list, calendar or list of websites that is a table: heading to field; an empty field leaves the column out"`
 }
 
 // Policy is one policy as stored in the answering site's ledger.
@@ -315,7 +315,7 @@ type Policy struct {
 	Skipped *SkippedRules `json:"skipped,omitempty" doc:"only in the answer to issuing"`
 	// ImportReport reports how the files were imported.
 	ImportReport *PolicyImportReport `json:"account,omitempty" doc:"only in the answer to issuing, if the files were converted"`
-	Table        *table.Summary      `json:"table,omitempty" doc:"only in the answer to issuing a table"`
+	Table        *outline.Summary    `json:"table,omitempty" doc:"only in the answer to issuing a table"`
 }
 
 // PolicyState is one node's state for the newest policy version that it has seen. A "waiting" version waits for its

@@ -356,20 +356,25 @@ func Post[T any](ctx context.Context, c *Client, path string, in any) (T, error)
 }
 
 // Call is like Get and Post, for any HTTP method.
-func Call[T any](ctx context.Context, c *Client, method, path string, v url.Values, in any) (T, error) {
-	var out T
+func Call[T any](ctx context.Context, c *Client, method, path string, v url.Values, in any) (out T, err error) {
+	err = c.call(ctx, method, path, v, in, &out)
+	return out, err
+}
+
+// call makes one call, and decodes the answer into out, which is a pointer.
+func (c *Client) call(ctx context.Context, method, path string, v url.Values, in, out any) error {
 	res, err := c.Send(ctx, method, path, v, in)
 	if err != nil {
-		return out, err
+		return err
 	}
 	defer res.Body.Close()
-	if err := json.NewDecoder(io.LimitReader(res.Body, responseBytesMax)).Decode(&out); err != nil {
+	if err := json.NewDecoder(io.LimitReader(res.Body, responseBytesMax)).Decode(out); err != nil {
 		if ctx.Err() != nil {
-			return out, ctx.Err()
+			return ctx.Err()
 		}
-		return out, Problemf(CodeUnreadable, "is the node of the same version?", "read the answer of %s: %v", path, err)
+		return Problemf(CodeUnreadable, "is the node of the same version?", "read the answer of %s: %v", path, err)
 	}
-	return out, nil
+	return nil
 }
 
 // Send makes one call and converts every unsuccessful response into an error. The caller closes the body.

@@ -3,7 +3,7 @@ package api
 import (
 	"time"
 
-	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/table/outline"
 )
 
 // CodeShrinks is the error code for a new policy version that would lose half or more of the policy's entries, or any
@@ -64,7 +64,7 @@ type PolicyChanges struct {
 	// ImportReport reports how a draft's files were imported, if they had to be converted.
 	ImportReport *PolicyImportReport `json:"account,omitempty" doc:"of a draft whose files were converted"`
 	// Table summarizes the imported table, if the draft was given as one.
-	Table *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
+	Table *outline.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
 }
 
 // PolicyChange is one line that was added (New), removed (Old) or changed (both).

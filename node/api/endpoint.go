@@ -28,15 +28,20 @@ func BodyOf[T any](value T) Body[T] {
 }
 
 // Call performs the operation on the node and returns its result.
-func (e Endpoint[I, O]) Call(ctx context.Context, c *Client, in I) (O, error) {
-	request := encodeRequest(e.Path, in)
-	return Call[O](ctx, c, e.Method, request.path, request.query, request.body)
+func (e Endpoint[I, O]) Call(ctx context.Context, c *Client, in I) (out O, err error) {
+	err = c.callEndpoint(ctx, e.Method, e.Path, in, &out)
+	return out, err
 }
 
 // Do performs the operation on the node and discards its result.
 func (e Endpoint[I, O]) Do(ctx context.Context, c *Client, in I) error {
-	_, err := e.Call(ctx, c, in)
-	return err
+	return c.callEndpoint(ctx, e.Method, e.Path, in, new(O))
+}
+
+// callEndpoint sends in, the input of an [Endpoint], and decodes the answer into out, which is a pointer.
+func (c *Client) callEndpoint(ctx context.Context, method, route string, in, out any) error {
+	request := encodeRequest(route, in)
+	return c.call(ctx, method, request.path, request.query, request.body, out)
 }
 
 // QueryOf returns the URL parameters for the `query` fields of an input struct. It is for downloads, which have no

@@ -11,7 +11,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 	"github.com/valyala/fastjson"
 
-	textformat "fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // timeRanges are the names under which routes take the start and the end of a time range.
@@ -137,7 +137,7 @@ func (c bodyChecker) checkObject(schema *huma.Schema, object *fastjson.Value) *P
 // checkSingleLine refuses text that contains control characters. It tolerates white space around the text, which is
 // common in pasted values.
 func checkSingleLine(field, text string) *Problem {
-	if !strings.ContainsFunc(strings.TrimSpace(text), textformat.IsControl) {
+	if !strings.ContainsFunc(strings.TrimSpace(text), usertext.IsControl) {
 		return nil
 	}
 	return Problemf(CodeBadRequest, "remove line breaks, tabs and other control characters",

@@ -3,7 +3,7 @@ package api
 import (
 	"time"
 
-	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/table/outline"
 )
 
 // PolicyTerms define where and when a policy is in force, and which other policies it needs. The policy applies to a
@@ -82,7 +82,7 @@ type PolicyCheck struct {
 	CostMax uint64        `json:"cost_max"`
 	Sites   []SiteCheck   `json:"sites"`
 	// Table summarizes the draft policy, if it was submitted as a table.
-	Table *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
+	Table *outline.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
 }
 
 // SiteCheck is the predicted effect of a policy at one site.

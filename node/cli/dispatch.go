@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/node/module/command"
 )
 
@@ -137,6 +138,7 @@ func isHelpFlag(arg string) bool { return arg == "-h" || arg == "-help" || arg =
 // run runs the command that args name, and returns the exit code. Env.Begin prepares a command's output, and Env.End
 // completes it. report prints any error and converts it to the exit code.
 func run(ctx context.Context, args []string, e command.Env) int {
+	e.Transports = transports.All()
 	t := newCommandTree()
 	if len(args) > 0 && (args[0] == cobra.ShellCompRequestCmd || args[0] == cobra.ShellCompNoDescRequestCmd) {
 		return t.complete(ctx, e, args)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/soc/duty"
 )
 
@@ -54,7 +54,7 @@ func csvCells(ts *testscript.TestScript, file string) (cells []string) {
 		if strings.IndexAny(cell, "=+-@") == 0 {
 			ts.Fatalf("%q would run as a formula", cell)
 		}
-		cells = append(cells, document.UnescapeFormula(cell))
+		cells = append(cells, usertext.UnescapeFormula(cell))
 	}
 	return cells
 }

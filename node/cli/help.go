@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/node/cli/helpzh"
 	"fengsui/node/config"
 	"fengsui/node/infra/terminal"
@@ -196,7 +197,7 @@ func printConfigHelp(e command.Env) error {
 		text = helpzh.Example() + "\n# 环境变量\n#\n"
 		t = terminal.NewTable("# 变量", "对应的配置项")
 	}
-	for _, k := range config.Keys() {
+	for _, k := range config.Keys(transports.All()) {
 		// List only the keys that an environment variable overrides.
 		if k.Env == "" {
 			continue

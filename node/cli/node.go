@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/cascade/register"
 	"fengsui/cascade/wire"
 	"fengsui/federation/durable"
@@ -181,12 +182,12 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 		return nil, fmt.Errorf("look for a configuration: %w", err)
 	}
 	overrides := config.Overrides{Environ: command.ConfigEnviron(e)}
-	fromFile, err := config.Load(path, overrides)
+	fromFile, err := config.Load(path, overrides, transports.All())
 	if err != nil {
 		return nil, err
 	}
 	overrides.Flags = values
-	withFlags, err := config.Load(path, overrides)
+	withFlags, err := config.Load(path, overrides, transports.All())
 	if err != nil {
 		return nil, err
 	}
@@ -239,7 +240,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 	}
 	// Write the values as YAML, in the order of config.Keys. A key such as a.b goes under the heading of its section a.
 	section := ""
-	for _, k := range config.Keys() {
+	for _, k := range config.Keys(transports.All()) {
 		v, ok := unwritten[k.Path]
 		if !ok {
 			continue
@@ -273,7 +274,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 		return fmt.Errorf("find %s: %w", dir, err)
 	}
 	// Validate the text before writing it. "settings" stands in for the file name in error messages.
-	if _, err := config.Parse("settings", abs, []byte(b.String())); err != nil {
+	if _, err := config.Parse("settings", abs, []byte(b.String()), transports.All()); err != nil {
 		var problems config.Problems
 		if errors.As(err, &problems) {
 			for i := range problems { // the file does not exist yet, so positions in it would mean nothing

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/deploy/systemd"
 	"fengsui/deploy/upgrade"
 	"fengsui/node"
@@ -52,7 +53,7 @@ func supervise(
 		return err
 	}
 	readConfig := func() *config.Config {
-		return config.Peek(path, config.Overrides{Environ: command.ConfigEnviron(e), Flags: configFlags.Values})
+		return config.Peek(path, config.Overrides{Environ: command.ConfigEnviron(e), Flags: configFlags.Values}, transports.All())
 	}
 	cfg := readConfig()
 	// A supervisor sets EnvRelease for the program that it starts.

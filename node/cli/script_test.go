@@ -17,6 +17,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/internal/testenv/shiftclock"
 	"fengsui/node/config"
 	"fengsui/node/console"
@@ -173,7 +174,7 @@ func TestConfigHelpIsAConfiguration(t *testing.T) {
 	}); code != command.ExitDone {
 		t.Fatalf("exit %d %s", code, errs.String())
 	}
-	if _, err := config.Parse("help", "/", out.Bytes()); err != nil {
+	if _, err := config.Parse("help", "/", out.Bytes(), transports.All()); err != nil {
 		t.Error(err)
 	}
 }

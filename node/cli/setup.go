@@ -21,6 +21,7 @@ import (
 	"golang.org/x/term"
 	"golang.org/x/text/width"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/deploy/systemd"
 	"fengsui/node/api"
 	"fengsui/node/auth/enrol"
@@ -332,7 +333,7 @@ func (s *setup) configValidator(key, errorText string) func(string) error {
 		}
 		text, err := json.Marshal(values)
 		if err == nil {
-			_, err = config.Parse("answer", s.dataDir, text)
+			_, err = config.Parse("answer", s.dataDir, text, transports.All())
 		}
 		if err != nil {
 			return errors.New(errorText)
@@ -387,10 +388,11 @@ func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
 	joiningMarkerPath := filepath.Join(s.dataDir, joiningName)
 	e := command.Env{
-		Stdin:   strings.NewReader(s.invitationToken),
-		Stdout:  &out,
-		Stderr:  io.Discard,
-		Environ: s.env.Environ,
+		Stdin:      strings.NewReader(s.invitationToken),
+		Stdout:     &out,
+		Stderr:     io.Discard,
+		Environ:    s.env.Environ,
+		Transports: s.env.Transports,
 	}
 	args := []string{
 		"--json",
@@ -559,7 +561,7 @@ func (s *setup) printConsoleAccess(st api.Status) {
 	}
 	switch {
 	// A probe is a node that only monitors. It has no console, because its users work at the parent site.
-	case r.Console == "" && config.Peek(filepath.Join(s.dataDir, config.FileName), config.Overrides{}).Probe:
+	case r.Console == "" && config.Peek(filepath.Join(s.dataDir, config.FileName), config.Overrides{}, transports.All()).Probe:
 		s.printLine("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s",
 			"\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", dataFlag)
 		return

@@ -18,6 +18,7 @@ import (
 	"syscall"
 	"time"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/deploy/systemd"
 	"fengsui/node/api"
 	"fengsui/node/config"
@@ -112,7 +113,7 @@ func (s *setup) consoleURL(st api.Status) string {
 	}
 	host := ownAddress().String()
 	if names := config.Peek(filepath.Join(s.dataDir, config.FileName),
-		config.Overrides{}).Console.Names; len(names) > 0 {
+		config.Overrides{}, transports.All()).Console.Names; len(names) > 0 {
 		host = names[0]
 	}
 	u.Host = net.JoinHostPort(host, u.Port())
@@ -122,7 +123,7 @@ func (s *setup) consoleURL(st api.Status) string {
 // addConsole adds a console to the configuration of a node that `node init` created without one.
 func (s *setup) addConsole() error {
 	path := filepath.Join(s.dataDir, config.FileName)
-	cfg, err := config.Load(path, config.Overrides{Environ: command.ConfigEnviron(s.env)})
+	cfg, err := config.Load(path, config.Overrides{Environ: command.ConfigEnviron(s.env)}, transports.All())
 	if err != nil || cfg.Probe || cfg.IsSet("console.listen") {
 		return err
 	}
@@ -138,7 +139,7 @@ func (s *setup) addConsole() error {
 		return err
 	}
 	consoleSection := fmt.Sprintf("\nconsole:\n  listen: %q\n", address)
-	if _, err := config.Parse(path, s.dataDir, append(old, consoleSection...)); err != nil {
+	if _, err := config.Parse(path, s.dataDir, append(old, consoleSection...), transports.All()); err != nil {
 		return fmt.Errorf("%s has no console, and one cannot be added to it: write `listen: %s` under console, and run this again",
 			path, address)
 	}

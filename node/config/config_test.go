@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/capture/zone"
 )
 
@@ -21,7 +22,7 @@ func TestExampleLoadsAndShowsEveryKey(t *testing.T) {
 	if err := os.WriteFile(path, []byte(Example()), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c, err := Load(path, Overrides{})
+	c, err := Load(path, Overrides{}, transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +72,7 @@ func TestExampleLoadsAndShowsEveryKey(t *testing.T) {
 	if !reflect.DeepEqual(c, want) {
 		t.Errorf("got  %+v\nwant %+v", c, want)
 	}
-	for _, k := range Keys() {
+	for _, k := range Keys(transports.All()) {
 		name := k.Path[strings.LastIndexByte(k.Path, '.')+1:]
 		if !strings.Contains(Example(), name+":") {
 			t.Errorf("the example does not show %s", k.Path)
@@ -87,18 +88,18 @@ func TestExampleWithManyZonesLoads(t *testing.T) {
 	for i := range 1000 {
 		fmt.Fprintf(&zones, "  - name: unit-%d\n    kind: in-vpc\n    members: [10.%d.%d.0/24]\n", i, 100+i/256, i%256)
 	}
-	c, err := Parse("f.yaml", "/", []byte(strings.Replace(Example(), "\nzones:\n", "\nzones:\n"+zones.String(), 1)))
+	c, err := Parse("f.yaml", "/", []byte(strings.Replace(Example(), "\nzones:\n", "\nzones:\n"+zones.String(), 1)), transports.All())
 	if err != nil || len(c.Zones) != 1003 {
 		t.Fatalf("%v", err)
 	}
 }
 
 func TestDefaultsInTheExampleAreTheDefaults(t *testing.T) {
-	c, err := Parse("x", "/", []byte(minimal))
+	c, err := Parse("x", "/", []byte(minimal), transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := Parse("example", "/", []byte(Example()))
+	e, err := Parse("example", "/", []byte(Example()), transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,7 +125,7 @@ func TestDefaultsInTheExampleAreTheDefaults(t *testing.T) {
 func TestProblemsOfOneKey(t *testing.T) {
 	f := func(text, want string) {
 		t.Helper()
-		_, err := Parse("f.yaml", "/dir", []byte(text))
+		_, err := Parse("f.yaml", "/dir", []byte(text), transports.All())
 		if err == nil {
 			t.Errorf("%q: no error, want %s", text, want)
 			return
@@ -226,7 +227,7 @@ func TestProblemsOfOneKey(t *testing.T) {
 
 func TestNotYAMLTellsTheLine(t *testing.T) {
 	for _, text := range []string{"site: [\n", "site: 'x\n", "a: b: c\n", "\t- x\n", "site: 1\n bad\n"} {
-		_, err := Parse("f.yaml", "/", []byte(text))
+		_, err := Parse("f.yaml", "/", []byte(text), transports.All())
 		var ps Problems
 		if !errors.As(err, &ps) || len(ps) == 0 || ps[0].Line < 1 || ps[0].Column < 1 {
 			t.Errorf("%q: %v", text, err)
@@ -241,7 +242,7 @@ func TestRelativeNamesAreRelativeToTheFile(t *testing.T) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c, err := Load(path, Overrides{})
+	c, err := Load(path, Overrides{}, transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -251,7 +252,7 @@ func TestRelativeNamesAreRelativeToTheFile(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 	if _, err := Load(filepath.Join(dir, "absent.yaml"),
-		Overrides{}); !errors.Is(err, os.ErrNotExist) || !strings.Contains(err.Error(), "fengsui node init") {
+		Overrides{}, transports.All()); !errors.Is(err, os.ErrNotExist) || !strings.Contains(err.Error(), "fengsui node init") {
 		t.Errorf("absent file: %v", err)
 	}
 }
@@ -272,7 +273,7 @@ func TestOverridesWinInOrder(t *testing.T) {
 			"FENGSUI_CAPTURE_CHECKSUM_VALIDATION=false",
 		},
 		Flags: map[string]string{"node": "n3", "capture.fold_window": "2s"},
-	})
+	}, transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -284,7 +285,7 @@ func TestOverridesWinInOrder(t *testing.T) {
 	_, err = Load(path, Overrides{
 		Environ: []string{"FENGSUI_LOG_LEVLE=x", "FENGSUI_LISTEN=y", "FENGSUI_CAPTURE_VARS=z"},
 		Flags:   map[string]string{"colour": "red", "log.level": "loud"},
-	})
+	}, transports.All())
 	want := `environment: FENGSUI_LOG_LEVLE: unknown variable; did you mean FENGSUI_LOG_LEVEL?
 environment: FENGSUI_LISTEN: "y" is not an address to listen at; write IP:port, such as 0.0.0.0:7400 or [::]:7400
 environment: FENGSUI_CAPTURE_VARS: "z" can only be set in the file
@@ -331,7 +332,7 @@ func TestPassphraseComesFromAFileOnlyItsOwnerReads(t *testing.T) {
 }
 
 func TestDumpIsAConfigurationAndShowsNoSecret(t *testing.T) {
-	c, err := Parse("x", "/", []byte(Example()))
+	c, err := Parse("x", "/", []byte(Example()), transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -342,7 +343,7 @@ func TestDumpIsAConfigurationAndShowsNoSecret(t *testing.T) {
 	if strings.Contains(b.String(), "/etc/fengsui/passphrase") || !strings.Contains(b.String(), masked) {
 		t.Errorf("passphrase file shown:\n%s", b.String())
 	}
-	again, err := Parse("dump", "/", []byte(b.String()))
+	again, err := Parse("dump", "/", []byte(b.String()), transports.All())
 	if err != nil {
 		t.Fatalf("%v\n%s", err, b.String())
 	}
@@ -358,7 +359,7 @@ func FuzzParse(f *testing.F) {
 	f.Add([]byte("capture: {sources: [{pcap: a, speed: 1e309}, {interface: ''}], vars: {A: [b, [c]]}}"))
 	f.Add([]byte("a: &x [*x]\n<<: *x\n!!tag b: |\n  c\n---\n? {d: e}\n: - f\n"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		c, err := Parse("fuzz", "/", text)
+		c, err := Parse("fuzz", "/", text, transports.All())
 		if err != nil {
 			var ps Problems
 			if !errors.As(err, &ps) || len(ps) == 0 {
@@ -378,7 +379,7 @@ func FuzzParse(f *testing.F) {
 		if c.PassphraseFile != "" {
 			return // masked in the dump
 		}
-		if _, err := Parse("dump", "/", []byte(b.String())); err != nil {
+		if _, err := Parse("dump", "/", []byte(b.String()), transports.All()); err != nil {
 			t.Fatalf("the dump of a good configuration is not good: %v\n%s", err, b.String())
 		}
 	})

@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"fengsui/capture/logs/transports"
 )
 
 // A site that switches evidence on at run time names no directory, and is told to raise evidence.bytes.
@@ -12,7 +14,7 @@ func TestEvidenceLimitsNeedNoDirectory(t *testing.T) {
 	if err := os.WriteFile(path, []byte(minimal+"evidence: {bytes: 8GiB}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if c, err := Load(path, Overrides{}); err != nil || c.Evidence != (Evidence{Bytes: 8 << 30}) {
+	if c, err := Load(path, Overrides{}, transports.All()); err != nil || c.Evidence != (Evidence{Bytes: 8 << 30}) {
 		t.Errorf("%+v, %v", c, err)
 	}
 }

@@ -3,11 +3,12 @@ package config
 import (
 	"testing"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/capture/normalize"
 )
 
 func TestExampleNamesOnlyShippedPacks(t *testing.T) {
-	c, err := Parse("example", "/", []byte(Example()))
+	c, err := Parse("example", "/", []byte(Example()), transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,20 +9,6 @@ import (
 	"github.com/goccy/go-yaml/ast"
 
 	"fengsui/capture/logs"
-	"fengsui/capture/logs/agent"
-	"fengsui/capture/logs/journald"
-	"fengsui/capture/logs/kafka"
-	"fengsui/capture/logs/netflow"
-	"fengsui/capture/logs/push"
-	"fengsui/capture/logs/sftp"
-	"fengsui/capture/logs/smb"
-	"fengsui/capture/logs/snmp"
-	"fengsui/capture/logs/sqltable"
-	"fengsui/capture/logs/suricata"
-	"fengsui/capture/logs/syslog"
-	"fengsui/capture/logs/tail"
-	"fengsui/capture/logs/wef"
-	"fengsui/capture/logs/zeek"
 )
 
 // Input is one configured source of logs.
@@ -38,46 +24,19 @@ type Input struct {
 	Failover bool   // only one of the nodes that have an input of this name runs it
 }
 
-// transport is one type of input.
-type transport struct {
-	name     string
-	newInput func() logs.Input // returns an input with default settings
-}
-
-// transports returns all input types, in the order of the example file.
-func transports() []transport {
-	return []transport{
-		{"syslog", func() logs.Input { return syslog.New() }},
-		{"http", func() logs.Input { return push.New() }},
-		{"file", func() logs.Input { return tail.New() }},
-		{"journald", func() logs.Input { return journald.New() }},
-		{"suricata", func() logs.Input { return suricata.New() }},
-		{"zeek", func() logs.Input { return zeek.New() }},
-		{"netflow", func() logs.Input { return netflow.New() }},
-		{"snmptrap", func() logs.Input { return snmp.NewTraps() }},
-		{"snmp", func() logs.Input { return snmp.NewPoll() }},
-		{"kafka", func() logs.Input { return kafka.New() }},
-		{"sql", func() logs.Input { return sqltable.New() }},
-		{"sftp", func() logs.Input { return sftp.New() }},
-		{"smb", func() logs.Input { return smb.New() }},
-		{"wef", func() logs.Input { return wef.New() }},
-		{"agent", func() logs.Input { return agent.New() }},
-	}
-}
-
 // inputsPath is the key of the list of inputs.
 const inputsPath = "inputs"
 
 // inputKeys returns the keys common to all inputs. Each transport adds its own. A key is one setting in the
 // configuration file. Its doc is the help text, and its field function returns a pointer to the field of Input that it
 // sets (see Input for the meanings).
-func inputKeys() []key[Input] {
+func inputKeys(transports []logs.Transport) []key[Input] {
 	return []key[Input]{
 		{
 			path:  "type",
-			doc:   "how logs arrive: " + strings.Join(transportNames(), ", "),
+			doc:   "how logs arrive: " + strings.Join(transportNames(transports), ", "),
 			field: func(i *Input) any { return &i.Type },
-			check: oneOf(transportNames()...),
+			check: oneOf(transportNames(transports)...),
 		},
 		{path: "name", doc: "what the input is called", field: func(i *Input) any { return &i.Name }, check: checkName},
 		{
@@ -107,14 +66,15 @@ func inputKeys() []key[Input] {
 	}
 }
 
-// keys returns all keys that are valid for this input.
-func (in *Input) keys() []key[Input] {
-	keys := inputKeys()
+// keys returns all keys that are valid for this input. transports gives the valid types, and may be nil if the keys are
+// only read.
+func (in *Input) keys(transports []logs.Transport) []key[Input] {
+	keys := inputKeys(transports)
 	// Run is the transport's implementation. It is nil until the input's type is known.
 	switch in.Run.(type) {
 	case nil:
 		return keys
-	case *sftp.Config, *smb.Config, *sqltable.Config, *snmp.Poll:
+	case logs.Puller:
 		// Inputs that pull from a remote source support failover. Kafka needs none, because its consumer groups already
 		// share topics among nodes.
 		keys = append(keys, failoverKey())
@@ -132,9 +92,9 @@ func failoverKey() key[Input] {
 	}
 }
 
-func transportNames() (out []string) {
-	for _, t := range transports() {
-		out = append(out, t.name)
+func transportNames(transports []logs.Transport) (out []string) {
+	for _, t := range transports {
+		out = append(out, t.Name)
 	}
 	return out
 }
@@ -189,16 +149,16 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 		return in, false
 	}
 	problemsBefore := len(r.problems)
-	for _, t := range transports() { // find the type first, because it determines the valid keys
+	for _, t := range r.transports { // find the type first, because it determines the valid keys
 		for _, v := range values {
 			if k, isText := v.Key.(*ast.StringNode); isText && k.Value == "type" {
-				if text, _ := scalar(v.Value); text == t.name {
-					in.Run = t.newInput()
+				if text, _ := scalar(v.Value); text == t.Name {
+					in.Run = t.New()
 				}
 			}
 		}
 	}
-	keys := in.keys()
+	keys := in.keys(r.transports)
 	for _, v := range values {
 		name, ok := r.keyName(v, path+".")
 		if !ok {
@@ -217,7 +177,7 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 		return in, false
 	}
 	if in.Run == nil {
-		r.addProblem(item, path, "type is not given", "add one of "+strings.Join(transportNames(), ", "))
+		r.addProblem(item, path, "type is not given", "add one of "+strings.Join(transportNames(r.transports), ", "))
 		return in, false
 	}
 	if reason := in.Run.Check(); reason != "" {
@@ -239,7 +199,7 @@ func (c *Config) dumpInputs(b *strings.Builder) {
 	b.WriteString("inputs: # given\n")
 	for _, in := range c.Inputs {
 		linePrefix := "  - "
-		for _, k := range in.keys() {
+		for _, k := range in.keys(nil) {
 			if value := dumpValue(k.field(&in)); value != `""` {
 				fmt.Fprintf(b, "%s%s: %s\n", linePrefix, k.path, value)
 				linePrefix = "    "

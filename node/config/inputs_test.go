@@ -5,27 +5,29 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"fengsui/capture/logs/transports"
 )
 
 func TestExampleShowsEveryInput(t *testing.T) {
-	c, err := Parse("example", "/", []byte(Example()))
+	c, err := Parse("example", "/", []byte(Example()), transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, tr := range transports() {
-		for _, s := range tr.newInput().Settings() {
-			if s.Name == "password_file" && tr.name == "sftp" {
+	for _, tr := range transports.All() {
+		for _, s := range tr.New().Settings() {
+			if s.Name == "password_file" && tr.Name == "sftp" {
 				continue // it excludes key_file, and stands there as a comment
 			}
 			if !slices.ContainsFunc(c.Inputs, func(in Input) bool {
-				return in.Type == tr.name &&
+				return in.Type == tr.Name &&
 					slices.Contains(c.explicitKeys,
 						inputsPath+
 							"["+
 							strconv.Itoa(slices.IndexFunc(c.Inputs, func(o Input) bool { return o.Name == in.Name }))+
 							"]."+s.Name)
 			}) {
-				t.Errorf("the example does not show %s of %s", s.Name, tr.name)
+				t.Errorf("the example does not show %s of %s", s.Name, tr.Name)
 			}
 		}
 	}
@@ -34,14 +36,14 @@ func TestExampleShowsEveryInput(t *testing.T) {
 func TestProblemsOfInputs(t *testing.T) {
 	f := func(text, want string) {
 		t.Helper()
-		if _, err := Parse("f.yaml", "/dir", []byte(minimal+text)); err == nil || err.Error() != want {
+		if _, err := Parse("f.yaml", "/dir", []byte(minimal+text), transports.All()); err == nil || err.Error() != want {
 			t.Errorf("%q:\ngot  %v\nwant %s", text, err, want)
 		}
 	}
 	f("inputs: [{type: syslog, listn: '1.1.1.1:1'}]\n",
 		`f.yaml:5:25: inputs[0].listn: unknown key; did you mean listen?`)
 	f("inputs: [{listen: '1.1.1.1:1'}]\n",
-		`f.yaml:5:10: inputs[0]: type is not given; add one of `+strings.Join(transportNames(), ", "))
+		`f.yaml:5:10: inputs[0]: type is not given; add one of `+strings.Join(transportNames(transports.All()), ", "))
 	f("inputs: [{type: sql, password: x}]\n",
 		`f.yaml:5:22: inputs[0].password: secrets are not written into this file; put it into a file of mode 0600 and use password_file`)
 	f("inputs: [{type: syslog, protocol: udp, tls: true}]\n", `f.yaml:5:10: inputs[0]: tls needs protocol tcp or relp`)
@@ -64,15 +66,15 @@ func TestOnlyPullingInputsHaveFailover(t *testing.T) {
 		"password_file": "p",
 		"paths":         []any{"*.log"},
 	}
-	in, err := ParseInput(share, "/etc")
+	in, err := ParseInput(share, "/etc", transports.All())
 	if _, has := in.Values()["failover"]; err != nil || has {
 		t.Errorf("without failover: %v, %v", in.Values(), err)
 	}
 	share["failover"] = true
-	if in, err := ParseInput(share, "/etc"); err != nil || !in.Failover || in.Values()["failover"] != true {
+	if in, err := ParseInput(share, "/etc", transports.All()); err != nil || !in.Failover || in.Values()["failover"] != true {
 		t.Errorf("with failover: %+v, %v", in, err)
 	}
-	if _, err := ParseInput(Values{"type": "syslog", "failover": true}, "/etc"); err == nil {
+	if _, err := ParseInput(Values{"type": "syslog", "failover": true}, "/etc", transports.All()); err == nil {
 		t.Error("a listening input has failover")
 	}
 }

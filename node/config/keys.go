@@ -3,6 +3,8 @@ package config
 import (
 	"slices"
 	"time"
+
+	"fengsui/capture/logs"
 )
 
 // key describes one setting: its path in the file, its documentation, its destination field and its validation. field
@@ -259,7 +261,7 @@ func IsList(path string) bool {
 
 // Keys lists every key that a configuration file may hold, in the order of the example configuration. In a path, "[]"
 // stands for any entry of a list, and "[name]" for an input of the named transport.
-func Keys() []Key {
+func Keys(transports []logs.Transport) []Key {
 	var out []Key
 	for _, k := range keys() {
 		out = append(out, Key{k.path, envName(k.path), k.doc})
@@ -270,16 +272,16 @@ func Keys() []Key {
 	for _, k := range zoneKeys() {
 		out = append(out, Key{zonesPath + "[]." + k.path, "", k.doc})
 	}
-	for _, k := range append(inputKeys(), failoverKey()) {
+	for _, k := range append(inputKeys(transports), failoverKey()) {
 		out = append(out, Key{inputsPath + "[]." + k.path, "", k.doc})
 	}
 	// A share is an external system to which alerts and events are forwarded.
 	for _, k := range shareKeys() {
 		out = append(out, Key{sharePath + "[]." + k.path, "", k.doc})
 	}
-	for _, t := range transports() {
-		for _, s := range t.newInput().Settings() {
-			out = append(out, Key{inputsPath + "[" + t.name + "]." + s.Name, "", s.Doc})
+	for _, t := range transports {
+		for _, s := range t.New().Settings() {
+			out = append(out, Key{inputsPath + "[" + t.Name + "]." + s.Name, "", s.Doc})
 		}
 	}
 	return out

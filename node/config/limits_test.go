@@ -5,27 +5,28 @@ import (
 	"strings"
 	"testing"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/node/infra/limits"
 )
 
 func TestEveryLimitHasItsRow(t *testing.T) {
 	settable := limits.Settable()
 	rows := slices.Concat(settable[:], limits.Others())
-	for _, k := range Keys() {
+	for _, k := range Keys(transports.All()) {
 		if strings.HasPrefix(k.Path, "limits.") &&
 			!slices.ContainsFunc(rows, func(l limits.Limit) bool { return l.Key == k.Path }) {
 			t.Errorf("%s has no row in node/infra/limits", k.Path)
 		}
 	}
 	for _, l := range rows {
-		if l.Key != "" && !slices.ContainsFunc(Keys(), func(k Key) bool { return k.Path == l.Key }) {
+		if l.Key != "" && !slices.ContainsFunc(Keys(transports.All()), func(k Key) bool { return k.Path == l.Key }) {
 			t.Errorf("node/infra/limits names %s, which is no key", l.Key)
 		}
 	}
 }
 
 func TestSettableLimits(t *testing.T) {
-	c, err := Parse("f", "/", []byte(minimal+"limits: {observations: 64MiB, machines: 2_000, first_seen: 0}\n"))
+	c, err := Parse("f", "/", []byte(minimal+"limits: {observations: 64MiB, machines: 2_000, first_seen: 0}\n"), transports.All())
 	if want := (limits.Values{
 		limits.Observations: 64 << 20,
 		limits.Machines:     2000,
@@ -47,7 +48,7 @@ func TestSettableLimits(t *testing.T) {
 		"machines: true":     "want a number",
 	} {
 		if _, err := Parse("f",
-			"/", []byte(minimal+"limits: {"+text+"}\n")); err == nil || !strings.Contains(err.Error(), want) {
+			"/", []byte(minimal+"limits: {"+text+"}\n"), transports.All()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"fengsui/capture/logs/transports"
 )
 
 func TestLinkSettingsAreCheckedWithoutShowingAPassword(t *testing.T) {
@@ -17,7 +19,7 @@ func TestLinkSettingsAreCheckedWithoutShowingAPassword(t *testing.T) {
 		"link_proxy: socks5://10.0.0.8:1080":             "is not the address of an HTTP proxy",
 		"link_proxy_credentials_file: proxy":             "is given without link_proxy",
 	} {
-		_, err := Parse("f.yaml", "/", []byte(minimal+text+"\n"))
+		_, err := Parse("f.yaml", "/", []byte(minimal+text+"\n"), transports.All())
 		if got := fmt.Sprint(err); !strings.Contains(got, want) || strings.Contains(got, "s3cret") {
 			t.Errorf("%s: error %q, want %q and no password", text, got, want)
 		}
@@ -45,7 +47,7 @@ func TestTheOperatorOverridesTheNodesDefaultForTCP(t *testing.T) {
 		{"listen_tcp: false\n", true, false},
 		{"listen_tcp: true\n", false, true},
 	} {
-		c, err := Parse("f.yaml", "/", []byte(minimal+tc.text))
+		c, err := Parse("f.yaml", "/", []byte(minimal+tc.text), transports.All())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -61,12 +63,12 @@ func TestTCPIsOffUntilAReloadSwitchesItOn(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "proxy"), []byte("county:s3cret\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	before, err := Parse("f.yaml", dir, []byte(minimal))
+	before, err := Parse("f.yaml", dir, []byte(minimal), transports.All())
 	if err != nil || before.ListenTCP {
 		t.Fatalf("an earlier configuration: %+v, %v", before, err)
 	}
 	const added = "listen_tcp: true\nlink_proxy: http://10.0.0.8:3128\nlink_proxy_credentials_file: proxy\n"
-	after, err := Parse("f.yaml", dir, []byte(minimal+added))
+	after, err := Parse("f.yaml", dir, []byte(minimal+added), transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}

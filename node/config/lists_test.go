@@ -3,6 +3,8 @@ package config
 import (
 	"slices"
 	"testing"
+
+	"fengsui/capture/logs/transports"
 )
 
 // The readers of lists call the key's check for each item.
@@ -22,7 +24,7 @@ func checkLists[T any](t *testing.T, keys []key[T]) {
 }
 
 func TestStoreAdoptIsRead(t *testing.T) {
-	cfg, err := Parse("f.yaml", "/", []byte(minimal+"store: {adopt: [n2]}\n"))
+	cfg, err := Parse("f.yaml", "/", []byte(minimal+"store: {adopt: [n2]}\n"), transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}

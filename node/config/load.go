@@ -12,7 +12,8 @@ import (
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
+	"fengsui/capture/logs"
 	"fengsui/capture/yamltext"
 )
 
@@ -27,9 +28,9 @@ type Overrides struct {
 }
 
 // Load reads the file at path, applies the overrides and validates the result. The error is a Problems that lists every
-// problem, unless the file cannot be read at all.
-func Load(path string, o Overrides) (*Config, error) {
-	c, err := load(path, o)
+// problem, unless the file cannot be read at all. transports lists the valid types of inputs.
+func Load(path string, o Overrides, transports []logs.Transport) (*Config, error) {
+	c, err := load(path, o, transports)
 	if err != nil {
 		return nil, err
 	}
@@ -37,15 +38,15 @@ func Load(path string, o Overrides) (*Config, error) {
 }
 
 // Peek returns the valid settings and ignores any problems, because the file may be meant for a newer release.
-func Peek(path string, o Overrides) *Config {
-	if c, _ := load(path, o); c != nil {
+func Peek(path string, o Overrides, transports []logs.Transport) *Config {
+	if c, _ := load(path, o, transports); c != nil {
 		return c
 	}
 	return Default()
 }
 
 // load is like Load, but also returns the partly valid Config when the error is a Problems.
-func load(path string, o Overrides) (*Config, error) {
+func load(path string, o Overrides, transports []logs.Transport) (*Config, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("read configuration: %w; write one with `fengsui node init`", err)
@@ -59,7 +60,7 @@ func load(path string, o Overrides) (*Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find configuration %s: %w", path, err)
 	}
-	c, problems := parse(path, filepath.Dir(abs), text)
+	c, problems := parse(path, filepath.Dir(abs), text, transports)
 	c.Path = abs
 	problems = append(problems, applyOverrides(c, o)...)
 	if len(problems) == 0 {
@@ -78,8 +79,8 @@ func load(path string, o Overrides) (*Config, error) {
 
 // Parse reads a configuration from text, without overrides. Relative file names are resolved against dir. Problems use
 // name as the file name.
-func Parse(name, dir string, text []byte) (*Config, error) {
-	c, problems := parse(name, dir, text)
+func Parse(name, dir string, text []byte, transports []logs.Transport) (*Config, error) {
+	c, problems := parse(name, dir, text, transports)
 	if len(problems) == 0 {
 		problems = append(problems, crossCheck(c, name)...)
 	} else {
@@ -101,24 +102,25 @@ func fillDerived(c *Config) {
 
 // reader walks a parsed file and gathers problems.
 type reader struct {
-	fileName string
-	dir      string
-	config   *Config
-	problems []Problem
-	seen     map[string]int // key path to the line it was first given on
+	fileName   string
+	dir        string
+	transports []logs.Transport
+	config     *Config
+	problems   []Problem
+	seen       map[string]int // key path to the line it was first given on
 }
 
 // parse reads the YAML text into a Config that starts with the defaults, and returns the problems in file order. It
 // applies no overrides and does not check settings against each other.
-func parse(name, dir string, text []byte) (*Config, []Problem) {
-	r := &reader{fileName: name, dir: dir, config: Default(), seen: map[string]int{}}
+func parse(name, dir string, text []byte, transports []logs.Transport) (*Config, []Problem) {
+	r := &reader{fileName: name, dir: dir, transports: transports, config: Default(), seen: map[string]int{}}
 	if len(text) > fileBytesMax {
 		r.addProblem(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10),
 			"a configuration is a short text; is this the right file?")
 		return r.config, r.problems
 	}
 	// Convert UTF-16 or GB 18030 to UTF-8, and accept a byte order mark and any style of line end.
-	text = document.PlainText(text)
+	text = usertext.PlainText(text)
 	if slices.Contains(text, 0) {
 		r.addProblem(nil, "", "is not text", "is this the right file?")
 		return r.config, r.problems

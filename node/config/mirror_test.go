@@ -3,6 +3,8 @@ package config
 import (
 	"strings"
 	"testing"
+
+	"fengsui/capture/logs/transports"
 )
 
 func TestTrueFalseOrAuto(t *testing.T) {
@@ -17,7 +19,7 @@ func TestTrueFalseOrAuto(t *testing.T) {
 		if text != "" {
 			file += "capture: {checksum_validation: " + text + "}\n"
 		}
-		c, err := Parse("f.yaml", "/", []byte(file))
+		c, err := Parse("f.yaml", "/", []byte(file), transports.All())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -28,7 +30,7 @@ func TestTrueFalseOrAuto(t *testing.T) {
 	if _, err := Parse("f.yaml",
 		"/",
 		[]byte(minimal+
-			"capture: {vlan_tracking: maybe}\n")); err == nil ||
+			"capture: {vlan_tracking: maybe}\n"), transports.All()); err == nil ||
 		!strings.Contains(err.Error(), "is not true, false or auto") {
 		t.Errorf("a wrong word: %v", err)
 	}
@@ -40,7 +42,7 @@ func TestNewSiteDefaultsGiveWayToACaptureSection(t *testing.T) {
 		"": "!$HOME_NET", NewSiteDefaultsYAML: "any", NewSiteDefaultsYAML + "capture:\n  fold_window: 5s\n": "any",
 		NewSiteDefaultsYAML + own: "10.0.0.0/8", own + NewSiteDefaultsYAML: "10.0.0.0/8",
 	} {
-		c, err := Parse("f.yaml", "/", []byte(minimal+text))
+		c, err := Parse("f.yaml", "/", []byte(minimal+text), transports.All())
 		if err != nil {
 			t.Fatal(err)
 		}

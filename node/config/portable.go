@@ -51,7 +51,7 @@ func (c *Config) Portable() Portable {
 		p.Lists[sourcesPath] = append(p.Lists[sourcesPath], entry)
 	}
 	for _, in := range c.Inputs {
-		p.Lists[inputsPath] = append(p.Lists[inputsPath], settingsOf(in.keys(), &in))
+		p.Lists[inputsPath] = append(p.Lists[inputsPath], settingsOf(in.keys(nil), &in))
 	}
 	// Share lists the external systems to which alerts and events are forwarded.
 	for _, s := range c.Share {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // fullWidthMarks are the characters that a Chinese input method or a word processor substitutes for YAML's punctuation.
@@ -38,9 +38,9 @@ func fullWidthMessage(from []byte) string {
 	if mark == '\u3000' || mark == '\u00a0' {
 		return fmt.Sprintf("this line has a full-width or no-break space (%U): type an ordinary space", mark)
 	}
-	// document.Fold converts full-width forms to ASCII. The replacer covers the remaining marks.
+	// usertext.Fold converts full-width forms to ASCII. The replacer covers the remaining marks.
 	quotesAndBrackets := strings.NewReplacer("“", `"`, "”", `"`, "‘", "'", "’", "'", "【", "[", "】", "]")
-	ascii := quotesAndBrackets.Replace(document.Fold(string(mark)))
+	ascii := quotesAndBrackets.Replace(usertext.Fold(string(mark)))
 	return fmt.Sprintf("this line has the full-width %c: type %s instead", mark, ascii)
 }
 
@@ -50,7 +50,7 @@ func addEncodingHints(name string, text []byte, problems []Problem) []Problem {
 	if len(problems) == 0 {
 		return nil
 	}
-	if _, _, err := document.Decode(text); err != nil {
+	if _, _, err := usertext.Decode(text); err != nil {
 		return slices.Insert(problems, 0, Problem{File: name, Text: err.Error()})
 	}
 	lines := bytes.Split(text, []byte("\n"))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"fengsui/analyze/document/table/tabletest"
+	"fengsui/capture/logs/transports"
 )
 
 const smallest = "site: \"440106\"\nnode: n1\ndata: /d\nlisten: 127.0.0.1:7400\n"
@@ -12,7 +13,7 @@ const smallest = "site: \"440106\"\nnode: n1\ndata: /d\nlisten: 127.0.0.1:7400\n
 func TestEncodingsOfEditors(t *testing.T) {
 	for seed := range uint64(60) {
 		file, form := tabletest.Text(seed, smallest+"name: 天河区，一号 # 名称：区\n")
-		if c, err := Parse("f.yaml", "/", file); err != nil || c.Name != "天河区，一号" {
+		if c, err := Parse("f.yaml", "/", file, transports.All()); err != nil || c.Name != "天河区，一号" {
 			t.Errorf("%s: %v", form, err)
 		}
 	}
@@ -27,7 +28,7 @@ func TestFullWidthPunctuationIsNamedWithItsLine(t *testing.T) {
 		strings.Replace(smallest, ":7400", "：7400", 1):        {"f.yaml:4:", "full-width ："},
 		smallest + "n\xff\xffme: a\n":                         {"line 5", "UTF-8"},
 	} {
-		_, err := Parse("f.yaml", "/", []byte(text))
+		_, err := Parse("f.yaml", "/", []byte(text), transports.All())
 		if err == nil {
 			t.Errorf("%q is taken", text)
 		} else if first, _, _ := strings.Cut(err.Error(),

@@ -1,6 +1,10 @@
 package config
 
-import "testing"
+import (
+	"testing"
+
+	"fengsui/capture/logs/transports"
+)
 
 func TestProblemsOfSharing(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
@@ -20,7 +24,7 @@ func TestProblemsOfSharing(t *testing.T) {
 			`f.yaml:5:36: share[1]: another target is called "syslog" too; give each a name`,
 		},
 	} {
-		if _, err := Parse("f.yaml", "/dir", []byte(minimal+c.text)); err == nil || err.Error() != c.want {
+		if _, err := Parse("f.yaml", "/dir", []byte(minimal+c.text), transports.All()); err == nil || err.Error() != c.want {
 			t.Errorf("%q:\ngot  %v\nwant %s", c.text, err, c.want)
 		}
 	}

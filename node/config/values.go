@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"fengsui/capture/logs"
 )
 
 // Values holds the settings of one packet capture source or log input as JSON values: strings, numbers, booleans or
@@ -43,16 +45,17 @@ func ParseInterface(v Values) (Capture, error) {
 }
 
 // ParseInput reads an entry of the configuration's list of log inputs. Relative file names are relative to dir.
-func ParseInput(v Values, dir string) (Input, error) {
+func ParseInput(v Values, dir string, transports []logs.Transport) (Input, error) {
 	var in Input
-	i := slices.Index(transportNames(), v.Text("type"))
+	names := transportNames(transports)
+	i := slices.Index(names, v.Text("type"))
 	if i < 0 {
-		return in, fmt.Errorf("type: %s is not one of %s", quote(v.Text("type")), strings.Join(transportNames(), ", "))
+		return in, fmt.Errorf("type: %s is not one of %s", quote(v.Text("type")), strings.Join(names, ", "))
 	}
 	// The type names a transport, which is a way of receiving logs. The field Run holds the transport's implementation
 	// and its settings.
-	in.Run = transports()[i].newInput()
-	if err := setValues(in.keys(), &in, dir, v); err != nil {
+	in.Run = transports[i].New()
+	if err := setValues(in.keys(transports), &in, dir, v); err != nil {
 		return in, err
 	}
 	if problem := in.Run.Check(); problem != "" {
@@ -64,7 +67,7 @@ func ParseInput(v Values, dir string) (Input, error) {
 
 // Values returns the input's settings, including defaults. Empty strings and empty lists are omitted.
 func (in Input) Values() Values {
-	values := valuesOf(in.keys(), &in)
+	values := valuesOf(in.keys(nil), &in)
 	if !in.Failover {
 		delete(values, "failover") // omitted when false, because earlier releases reject this key as unknown
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"fengsui/analyze/document/internal/text"
+	"fengsui/analyze/document/usertext"
 )
 
 var (
@@ -60,8 +60,8 @@ func (sc *scanState) newLayout(headings []string) *layout {
 	for i, heading := range headings {
 		l.summaryColumns[i] = -1
 		if heading != "" {
-			l.headingKeys[text.Heading(heading)] = true
-			l.summaryColumns[i] = sc.summary.addColumn(truncateCell(heading), l.fields[i])
+			l.headingKeys[usertext.Heading(heading)] = true
+			l.summaryColumns[i] = sc.addColumn(truncateCell(heading), l.fields[i])
 		}
 	}
 	return l
@@ -71,7 +71,7 @@ func (sc *scanState) newLayout(headings []string) *layout {
 func (sc *scanState) readBody(sheet string, s sheetStart) error {
 	for _, title := range s.titles {
 		if !title.comment {
-			sc.summary.recordSkip(sheet, title, SkipTitle)
+			sc.recordSkip(sheet, title, SkipTitle)
 		}
 	}
 	l := sc.newLayout(s.headings)
@@ -82,7 +82,7 @@ func (sc *scanState) readBody(sheet string, s sheetStart) error {
 		case firstFilled < 0, r.comment:
 			// Skip empty rows and comments.
 		case sc.isHeadingRow(l, r, firstFilled):
-			sc.summary.recordSkip(sheet, r, SkipHeading)
+			sc.recordSkip(sheet, r, SkipHeading)
 			l = sc.newLayout(r.cells)
 			if s.csv != nil {
 				s.csv.columnCount = len(r.cells)
@@ -91,7 +91,7 @@ func (sc *scanState) readBody(sheet string, s sheetStart) error {
 			// Skip this row. It is a pre-numbered row of a form that was never filled in.
 		case isFooter(r, firstFilled, afterFooter):
 			afterFooter = true
-			sc.summary.recordSkip(sheet, r, SkipFooter)
+			sc.recordSkip(sheet, r, SkipFooter)
 		default:
 			if err := sc.addRow(sheet, l, r, s.csv != nil); err != nil {
 				return err
@@ -113,7 +113,7 @@ func (sc *scanState) isHeadingRow(l *layout, r record, firstFilled int) bool {
 		if cell == "" || len(cell) > headingBytesMax {
 			continue
 		}
-		key := text.Heading(cell)
+		key := usertext.Heading(cell)
 		isHeading := l.headingKeys[key]
 		if !isHeading && sc.IsHeader == nil {
 			// known maps the normalized names and aliases of the importer's fields to those fields.
@@ -137,7 +137,7 @@ func isFooter(r record, firstFilled int, afterFooter bool) bool {
 		return false
 	}
 	// Fold converts full-width characters to ASCII, and FoldName removes the spaces that pad Chinese characters.
-	cell = text.FoldName(text.Fold(truncateCell(cell)))
+	cell = usertext.FoldName(usertext.Fold(truncateCell(cell)))
 	if footer.MatchString(cell) {
 		return true
 	}
@@ -170,11 +170,11 @@ func (sc *scanState) addRow(sheet string, l *layout, r record, isCSV bool) error
 			row.Fault = cmp.Or(row.Fault, fmt.Sprintf(
 				"it has more cells than the %d headings: a cell with a separator in it needs quotes", len(l.raw)))
 		case i >= len(l.raw):
-			sc.addExample(sc.summary.addColumn("("+columnName(i)+")", ""), cell)
+			sc.addExample(sc.addColumn("("+columnName(i)+")", ""), cell)
 		default:
 			// A column without a heading enters the summary only when it first has a value.
 			if l.summaryColumns[i] < 0 {
-				l.summaryColumns[i] = sc.summary.addColumn(truncateCell(l.raw[i]), l.fields[i])
+				l.summaryColumns[i] = sc.addColumn(truncateCell(l.raw[i]), l.fields[i])
 			}
 			sc.addExample(l.summaryColumns[i], cell)
 			// A spreadsheet error value spoils the row only in a column that the caller reads.
@@ -200,7 +200,7 @@ func (l *layout) hasOnlyRunningNumber(r record) bool {
 		return false
 	}
 	isNumber := strings.Trim(r.cells[0], "0123456789") == ""
-	return isNumber && runningNumber.MatchString(text.Heading(l.raw[0]))
+	return isNumber && runningNumber.MatchString(usertext.Heading(l.raw[0]))
 }
 
 func tooManyRows(limit int) error {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"fengsui/analyze/document/internal/text"
+	"fengsui/analyze/document/usertext"
 )
 
 const headingBytesMax = 200
@@ -19,7 +19,7 @@ type match struct {
 
 // vocabulary finds fields by their headings.
 type vocabulary struct {
-	// Both maps are keyed by headings that text.Heading has normalized. known holds the names and aliases of the
+	// Both maps are keyed by headings that usertext.Heading has normalized. known holds the names and aliases of the
 	// fields. userMapping holds the field that the user chose for a heading; an empty field leaves the column out.
 	known       map[string]match
 	userMapping map[string]string
@@ -31,7 +31,7 @@ func newVocabulary(o Options) (*vocabulary, error) {
 	for _, f := range o.Fields {
 		fieldNames = append(fieldNames, f.Name)
 		for i, heading := range slices.Concat([]string{f.Name, f.ZH}, f.Aliases) {
-			key := text.Heading(heading)
+			key := usertext.Heading(heading)
 			// The name (i = 0) and the Chinese heading (i = 1) both get penalty 1. Each alias gets a higher penalty
 			// than the one before. Penalty 0 is reserved for the user's mapping.
 			penalty := max(i, 1)
@@ -49,13 +49,13 @@ func newVocabulary(o Options) (*vocabulary, error) {
 		field := o.Mapping[heading]
 		// The user may name the field by any of its headings. An unknown field is an error, unless it is empty or the
 		// options define no fields at all.
-		if m, ok := v.known[text.Heading(field)]; ok {
+		if m, ok := v.known[usertext.Heading(field)]; ok {
 			field = m.field
 		} else if field != "" && fieldNames != nil {
 			return nil, fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", heading, field,
 				strings.Join(fieldNames, ", "))
 		}
-		v.userMapping[text.Heading(heading)] = field
+		v.userMapping[usertext.Heading(heading)] = field
 	}
 	return v, nil
 }
@@ -66,7 +66,7 @@ func (v *vocabulary) find(heading string) match {
 	if len(heading) > headingBytesMax {
 		return match{}
 	}
-	key := text.Heading(heading)
+	key := usertext.Heading(heading)
 	if field, ok := v.userMapping[key]; ok {
 		return match{field: field}
 	}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"fengsui/analyze/document/internal/text"
+	"fengsui/analyze/document/usertext"
 )
 
 // maxTitleRows is the maximum number of title rows, the rows above the headings.
@@ -59,7 +59,7 @@ func Open(data []byte, rowsMax int) (*Source, error) {
 		sheets, err := readWorkbook(data, rowsMax)
 		return &Source{sheets: sheets}, err
 	}
-	decoded, encoding, err := text.Decode(data)
+	decoded, encoding, err := usertext.Decode(data)
 	return OpenText(decoded, encoding), err
 }
 
@@ -207,9 +207,9 @@ func (sc *scanState) readSheets(sheets []sheet) error {
 	for i, sh := range sheets {
 		switch name := sh.name; {
 		case sh.hidden:
-			sc.summary.recordSkip(name, record{}, SkipHidden)
+			sc.recordSkip(name, record{}, SkipHidden)
 		case starts[i].score == 0 || !sc.isSameTable(starts[i], best):
-			sc.summary.recordSkip(name, record{cells: sh.records[0].cells}, SkipSheet)
+			sc.recordSkip(name, record{cells: sh.records[0].cells}, SkipSheet)
 		default:
 			// Rows are labelled with their sheet's name only if the workbook has several sheets.
 			if len(sheets) == 1 {
@@ -349,8 +349,8 @@ func (sc *scanState) rename(headings []string) []string {
 			continue
 		}
 		// Label removes the markers. Heading also lowers the case and removes separators, to give a key for comparison.
-		renamed[i] = text.Label(heading)
-		if field, ok := sc.vocab.userMapping[text.Heading(heading)]; ok && sc.IsHeader != nil {
+		renamed[i] = usertext.Label(heading)
+		if field, ok := sc.vocab.userMapping[usertext.Heading(heading)]; ok && sc.IsHeader != nil {
 			renamed[i] = cmp.Or(field, LeftOut)
 		}
 	}
@@ -376,7 +376,7 @@ func (sc *scanState) noHeaderError(guess sheetStart) error {
 		if heading == "" {
 			continue
 		}
-		column := sc.summary.addColumn(truncateCell(heading), "")
+		column := sc.addColumn(truncateCell(heading), "")
 		// addColumn returns -1 if the Summary's list of columns is full.
 		if column >= 0 && len(found) < maxQuotedHeadings {
 			found = append(found, fmt.Sprintf("%.30q", heading))
@@ -393,9 +393,9 @@ func (sc *scanState) noHeaderError(guess sheetStart) error {
 func (sc *scanState) checkMapping() error {
 	var errs []error
 	for heading := range sc.Mapping {
-		key := text.Heading(heading)
+		key := usertext.Heading(heading)
 		if !slices.ContainsFunc(sc.summary.Columns, func(column Column) bool {
-			return text.Heading(column.Heading) == key
+			return usertext.Heading(column.Heading) == key
 		}) {
 			errs = append(errs, fmt.Errorf("the mapping names the column %.60q, which the file does not have", heading))
 		}

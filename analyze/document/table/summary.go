@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"fengsui/analyze/document/table/outline"
 )
 
 const (
@@ -11,80 +13,31 @@ const (
 	examplesMax = 3
 )
 
-// Values of Skip.Code.
-const (
-	SkipTitle   = "title"   // above the headings
-	SkipHeading = "heading" // repeated headings
-	SkipFooter  = "footer"  // a total, a note or a signature
-	SkipSheet   = "sheet"   // a sheet with rows but without known headings
-	SkipHidden  = "hidden"  // a hidden sheet with rows
-	SkipMore    = "more"    // further titles, headings and footers, which are not listed
+// These types describe a table's columns, and how a file was read.
+type (
+	Field   = outline.Field
+	Mapping = outline.Mapping
+	Summary = outline.Summary
+	Column  = outline.Column
+	Skip    = outline.Skip
 )
 
-// Summary describes how a file was read.
-type Summary struct {
-	Format   string   `json:"format" enum:"csv,xlsx"`
-	Encoding string   `json:"encoding,omitempty"`
-	Rows     int      `json:"rows" doc:"below the headings, without blank and skipped ones"`
-	Fields   []Field  `json:"fields" doc:"what a column can be mapped to"`
-	Columns  []Column `json:"columns" doc:"of the file"`
-	Skipped  []Skip   `json:"skipped,omitempty"`
-}
+// Values of Skip.Code.
+const (
+	SkipTitle   = outline.SkipTitle
+	SkipHeading = outline.SkipHeading
+	SkipFooter  = outline.SkipFooter
+	SkipSheet   = outline.SkipSheet
+	SkipHidden  = outline.SkipHidden
+	SkipMore    = outline.SkipMore
+)
 
-// Column is a column of the file.
-type Column struct {
-	Heading  string   `json:"heading" doc:"a column without one is named by its letter, as (F)"`
-	Field    string   `json:"field,omitempty" doc:"what it was taken for; absent if it was left out"`
-	Examples []string `json:"examples,omitempty"`
-}
-
-// Skip is a row or a sheet that was left out.
-type Skip struct {
-	Sheet string `json:"sheet,omitempty"`
-	Row   int    `json:"row,omitempty"`
-	Code  string `json:"code" enum:"title,heading,footer,sheet,hidden,more"`
-	Text  string `json:"text,omitempty" doc:"how it begins"`
-}
-
-// Whole reports whether no sheet with rows was left out.
-func (s Summary) Whole() bool {
-	return !slices.ContainsFunc(s.Skipped, func(k Skip) bool { return k.Code == SkipSheet || k.Code == SkipHidden })
-}
-
-// Ignored lists the columns that map to no field.
-func (s Summary) Ignored() (headings []string) {
-	for _, c := range s.Columns {
-		if c.Field == "" {
-			headings = append(headings, c.Heading)
-		}
-	}
-	return headings
-}
-
-// Notes returns one line for each row or sheet that was left out.
-func (s Summary) Notes() (lines []string) {
-	for _, k := range s.Skipped {
-		switch k.Code {
-		case SkipSheet:
-			lines = append(lines, fmt.Sprintf("sheet %q was left out: it has no row of known headings", k.Sheet))
-		case SkipHidden:
-			lines = append(lines, fmt.Sprintf("sheet %q was left out: it is hidden", k.Sheet))
-		case SkipMore:
-			lines = append(lines, "further titles, headings and notes were skipped")
-		default:
-			reason := map[string]string{
-				SkipTitle:   "it stands above the headings",
-				SkipHeading: "it has headings",
-				SkipFooter:  "it is a total or a note",
-			}[k.Code]
-			lines = append(lines, fmt.Sprintf("%s was skipped: %s (%q)", Place(k.Sheet, k.Row), reason, k.Text))
-		}
-	}
-	return lines
-}
+// Place describes a row's location for a message.
+func Place(sheet string, row int) string { return outline.Place(sheet, row) }
 
 // recordSkip lists every skipped sheet, but only the first skipped rows.
-func (s *Summary) recordSkip(sheet string, r record, code string) {
+func (sc *scanState) recordSkip(sheet string, r record, code string) {
+	s := &sc.summary
 	switch {
 	case code == SkipSheet || code == SkipHidden || len(s.Skipped) < skipsMax:
 		cells := slices.DeleteFunc(slices.Clone(r.cells[:min(len(r.cells), ColumnsMax)]), func(c string) bool {
@@ -102,7 +55,8 @@ func (s *Summary) recordSkip(sheet string, r record, code string) {
 }
 
 // addColumn adds a column unless it is already listed, and returns its index. It returns -1 if the list is full.
-func (s *Summary) addColumn(heading, field string) int {
+func (sc *scanState) addColumn(heading, field string) int {
+	s := &sc.summary
 	c := Column{Heading: heading, Field: field}
 	at := slices.IndexFunc(s.Columns, func(column Column) bool {
 		return column.Heading == c.Heading && column.Field == c.Field

@@ -11,9 +11,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
-	"fengsui/analyze/document/internal/text"
+	"fengsui/analyze/document/usertext"
 )
 
 // Limits of Read, and of every workbook.
@@ -29,35 +28,6 @@ var (
 	ErrNoHeader = errors.New("no row of headings was found")
 	ErrTooLarge = errors.New("too large")
 )
-
-// Field is a column that an importer knows.
-type Field struct {
-	Name string `json:"name"`
-	ZH   string `json:"zh" doc:"its usual Chinese heading"`
-	// other headings, most certain first; if two columns match one field, the more certain wins
-	Aliases  []string `json:"-"`
-	Required bool     `json:"required,omitempty"`
-	Example  string   `json:"example,omitempty"`
-}
-
-// Mapping maps headings of the file to fields. An empty field leaves the column out.
-type Mapping map[string]string
-
-// String implements flag.Value.
-func (m *Mapping) String() string { return "" }
-
-// Set implements flag.Value for a repeatable HEADING=FIELD.
-func (m *Mapping) Set(s string) error {
-	at := strings.LastIndexByte(s, '=')
-	if at < 1 {
-		return errors.New("want HEADING=FIELD, or HEADING= to leave the column out")
-	}
-	if *m == nil {
-		*m = Mapping{}
-	}
-	(*m)[s[:at]] = s[at+1:]
-	return nil
-}
 
 // Options configure Read.
 type Options struct {
@@ -103,14 +73,6 @@ func (r Row) Heading(field string) string {
 // Place describes the row's location for a message.
 func (r Row) Place() string { return Place(r.Sheet, r.Number) }
 
-// Place describes a row's location for a message.
-func Place(sheet string, row int) string {
-	if sheet == "" {
-		return fmt.Sprintf("row %d", row)
-	}
-	return fmt.Sprintf("sheet %s, row %d", sheet, row)
-}
-
 // Read reads a table, and matches its columns to o.Fields. It does not check that the Required fields have a column.
 // That is left to the caller, so that a preview can show the columns for the user to map.
 //
@@ -136,7 +98,7 @@ func Read(data []byte, o Options) (*Table, error) {
 			}
 			// The file is CSV, not a workbook. Undo the escaping that keeps exported cells from being run as formulas.
 			if source.sheets == nil {
-				r.Cells[i] = text.UnescapeFormula(cell)
+				r.Cells[i] = usertext.UnescapeFormula(cell)
 			}
 		}
 		t.Rows = append(t.Rows, r)

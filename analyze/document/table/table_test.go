@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/table/tabletest"
+	"fengsui/analyze/document/usertext"
 )
 
 func fields() []table.Field {
@@ -229,8 +230,8 @@ func TestEveryFormGivesTheSameRows(t *testing.T) {
 			cell := func(field string) string { text, _ := r.Cell(field); return text }
 			day, _ := document.ParseDate(cell("since"), time.UTC)
 			got = append(got, []string{
-				cell("name") + r.Fault, document.Fold(cell("address")),
-				cell("unit"), document.Fold(cell("phone")), day.Format(time.DateOnly),
+				cell("name") + r.Fault, usertext.Fold(cell("address")),
+				cell("unit"), usertext.Fold(cell("phone")), day.Format(time.DateOnly),
 			})
 		}
 		if fmt.Sprintf("%q", got) != fmt.Sprintf("%q", sample()[1:]) {

@@ -7,6 +7,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel/threat"
 )
 
@@ -61,7 +62,7 @@ func matchesHeading(heading, names string) bool {
 	}
 	// A Chinese heading is tried again in its normalized form, which has no separators and no marks such as "*" or
 	// （必填） ("required").
-	return !isASCII(heading) && document.NameMatches(document.Heading(heading), names)
+	return !isASCII(heading) && document.NameMatches(usertext.Heading(heading), names)
 }
 
 func hasHeading(header document.Header, names string) bool {
@@ -87,7 +88,7 @@ func headingLabel(heading string) label {
 	if threat.IsKind(heading) {
 		return label{role: neutral, kind: heading}
 	}
-	heading = document.Heading(heading)
+	heading = usertext.Heading(heading)
 	if len(heading) > headingBytesMax || titleSuffix.MatchString(heading) {
 		return label{}
 	}
@@ -236,21 +237,21 @@ var (
 )
 
 func isSharingMarkColumn(heading string) bool {
-	return matchesHeading(heading, sharingMarkColumns) || sharingMarkHeading.MatchString(document.Heading(heading))
+	return matchesHeading(heading, sharingMarkColumns) || sharingMarkHeading.MatchString(usertext.Heading(heading))
 }
 
 // fieldOf returns the name of the field that a column is read as, or "" for none. A column that the user has listed in
 // mapping keeps the field that was assigned to it.
 func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
-	heading := document.Heading(column.Heading)
+	heading := usertext.Heading(column.Heading)
 	for mapped := range mapping {
-		if document.Heading(mapped) == heading {
+		if usertext.Heading(mapped) == heading {
 			return column.Field
 		}
 	}
 	// r.plans holds one columnSelection for each distinct header in the file.
 	for _, p := range r.plans {
-		at := slices.IndexFunc(p.values, func(v valueColumn) bool { return document.Heading(v.heading) == heading })
+		at := slices.IndexFunc(p.values, func(v valueColumn) bool { return usertext.Heading(v.heading) == heading })
 		// A column with a generic heading may turn out to hold the types instead of the values.
 		if at >= 0 && p.hasGenericValues && len(column.Examples) > 0 && r.isTypeWord(column.Examples[0]) {
 			return "type"

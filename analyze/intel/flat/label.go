@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel/threat"
 )
 
@@ -58,7 +58,7 @@ func labelOf(text string) label {
 	}
 	tail := text[max(0, len(text)-tailBytesMax):]
 	// Fold converts full-width characters to ASCII.
-	text = strings.ToLower(strings.ReplaceAll(document.Fold(tail), " ", ""))
+	text = strings.ToLower(strings.ReplaceAll(usertext.Fold(tail), " ", ""))
 	if hostileNounAtEnd.MatchString(text) && !bystanderWords.MatchString(text) {
 		return label{role: hostile}
 	}

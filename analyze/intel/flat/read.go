@@ -13,6 +13,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel"
 	"fengsui/analyze/intel/threat"
 )
@@ -80,7 +81,7 @@ func (r *Reader) addHeader(h document.Header) {
 	}
 	for _, heading := range h {
 		r.markColumns[heading] = isSharingMarkColumn(heading)
-		r.verdictColumns[heading] = verdictHeading.MatchString(document.Heading(heading))
+		r.verdictColumns[heading] = verdictHeading.MatchString(usertext.Heading(heading))
 	}
 }
 
@@ -211,7 +212,7 @@ func (r *Reader) readTable(root *document.Node) {
 // cellText returns the text of the cell under one of the "|"-separated headings in names, without the apostrophe that
 // escapes a spreadsheet formula.
 func cellText(row *document.Node, names string) string {
-	return document.UnescapeFormula(row.Text(names))
+	return usertext.UnescapeFormula(row.Text(names))
 }
 
 // rowValues returns the values of a row, and the sharing marks next to them in their cells.
@@ -393,7 +394,7 @@ func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 		o.SetInt(threat.Severity, n)
 	}
 	for _, tags := range row.Texts(tagColumns) {
-		for tag := range strings.FieldsFuncSeq(document.UnescapeFormula(tags), func(r rune) bool {
+		for tag := range strings.FieldsFuncSeq(usertext.UnescapeFormula(tags), func(r rune) bool {
 			return strings.ContainsRune(",;，；、\n", r)
 		}) {
 			o.Label(strings.TrimSpace(tag))
@@ -407,7 +408,7 @@ func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 }
 
 func withFoldedInput(parse func(string) (int, bool)) func(string) (int, bool) {
-	return func(s string) (int, bool) { return parse(document.Fold(s)) }
+	return func(s string) (int, bool) { return parse(usertext.Fold(s)) }
 }
 
 func timeIn(row *document.Node, names string, zone *time.Location) time.Time {
@@ -442,7 +443,7 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 		// TLP, and those that already are labels of o. readRow has stored the tags as labels, where marks count too.
 		case document.NameMatches(n.Name, tagColumns):
 			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
-				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") &&
+				if !isASCII(tag) && !strings.Contains(strings.ToLower(usertext.Fold(tag)), "tlp") &&
 					!slices.Contains(o.Texts("labels"), tag) {
 					o.Mark(threat.MarkOfTag(tag), tag, r.losses)
 				}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // subject says what a sheet of a threat report lists, according to the sheet's name or title: threats, victims or
@@ -30,7 +31,7 @@ var (
 )
 
 func subjectFromTitle(title string) subject {
-	title = strings.ToLower(document.Fold(title))
+	title = strings.ToLower(usertext.Fold(title))
 	switch {
 	// A word for threats takes precedence over the others. This case falls out of the switch and returns threats.
 	case threatWords.MatchString(title):
@@ -61,7 +62,7 @@ func (r *Reader) isCleared(row *document.Node) bool {
 		// allowlisted, harmless, unblocked, expired or withdrawn. Under the heading 是否误报 ("false positive?"), the
 		// answer yes clears the row. Under 是否恶意 ("malicious?"), the answer no does.
 		words := "误报|确认误报|白名单|已加白|非恶意|无害|良性|正常业务|业务正常|已解封|已失效|已过期|已撤销|benign|false positive|whitelisted"
-		switch heading := document.Heading(n.Name); {
+		switch heading := usertext.Heading(n.Name); {
 		case heading == "是否误报":
 			words = "是|误报"
 		case heading == "是否恶意":
@@ -72,7 +73,7 @@ func (r *Reader) isCleared(row *document.Node) bool {
 			words += "|正常|安全"
 		}
 		// Peek(".") returns the cell's own text, and Fold converts its full-width characters to ASCII.
-		if document.NameMatches(document.Fold(n.Peek(".")), words) {
+		if document.NameMatches(usertext.Fold(n.Peek(".")), words) {
 			return true
 		}
 	}

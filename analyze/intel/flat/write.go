@@ -13,6 +13,7 @@ import (
 	"unicode"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel"
 	"fengsui/analyze/intel/guard"
 	"fengsui/analyze/intel/threat"
@@ -51,7 +52,7 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 		for _, value := range values {
 			row := append([]string{value.Kind, value.Value}, sharedCells...)
 			for i, text := range row {
-				row[i] = document.EscapeCell(text)
+				row[i] = usertext.EscapeCell(text)
 			}
 			if err := w.Write(row); err != nil {
 				return err

@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // Red is the TLP (Traffic Light Protocol) label of data that must not be shared.
@@ -56,14 +56,14 @@ var (
 )
 
 // lowerLetters returns only the letters of a text, in lower case: "TLP：Red" and "tlp 2.0 RED" both give "tlpred".
-// document.Fold first converts full-width characters to ASCII, and removes invisible ones.
+// usertext.Fold first converts full-width characters to ASCII, and removes invisible ones.
 func lowerLetters(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) {
 			return unicode.ToLower(r)
 		}
 		return -1
-	}, document.Fold(text))
+	}, usertext.Fold(text))
 }
 
 // ParseMark parses a field that holds only a sharing mark, such as a TLP column, and returns its TLP label, or "" if
@@ -74,7 +74,7 @@ func ParseMark(text string) (tlp string, understood bool) {
 	switch {
 	case tlp != "":
 		return tlp, true
-	case strings.Trim(document.Fold(text), " -/—") == "", slices.Contains(unrestrictedTagList, letters):
+	case strings.Trim(usertext.Fold(text), " -/—") == "", slices.Contains(unrestrictedTagList, letters):
 		return "", true
 	}
 	// Any other text gives Red, but it counts as understood only if it is a known way of forbidding sharing.
@@ -106,7 +106,7 @@ func MarkOfTag(tag string) string {
 
 // tlpStartsLongerWord reports whether the "tlp" at the start of tag is part of a longer word, such as "TLPLoader".
 func tlpStartsLongerWord(tag string) bool {
-	tag = strings.ToLower(document.Fold(tag))
+	tag = strings.ToLower(usertext.Fold(tag))
 	return len(tag) > 3 && strings.HasPrefix(tag, "tlp") && tag[3] >= 'a' && tag[3] <= 'z'
 }
 
@@ -115,7 +115,7 @@ func tlpStartsLongerWord(tag string) bool {
 func MarkInText(text string) (tlp string) {
 	// The phrases that forbid sharing are Chinese, so text that is pure ASCII need not be searched for them.
 	if strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
-		text = document.Fold(text)
+		text = usertext.Fold(text)
 		if noSharingPattern.MatchString(text) {
 			return Red
 		}

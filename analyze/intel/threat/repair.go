@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
 )
 
@@ -98,7 +99,7 @@ func foldValue(value string) string {
 		value = value[:pathStart]
 	}
 	// Fold converts full-width characters to ASCII and removes invisible ones, but it leaves "。" alone.
-	return strings.ReplaceAll(document.Fold(value), "。", ".") + path
+	return strings.ReplaceAll(usertext.Fold(value), "。", ".") + path
 }
 
 // isPunctuation reports whether r is a non-ASCII character that cannot occur in a domain name.

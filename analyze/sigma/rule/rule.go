@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // Rule is one YAML document: a detection, a correlation of other rules, or a filter for other rules.
@@ -111,7 +111,7 @@ type Options struct {
 // Read parses the documents of one file. It returns an *Error for each rejected document and still parses the others.
 // YAML that has none of a rule's keys is skipped.
 func Read(file string, text []byte, options Options) ([]*Rule, []*Error) {
-	docs, err := parseDocuments(document.PlainText(text))
+	docs, err := parseDocuments(usertext.PlainText(text))
 	if err != nil {
 		return nil, []*Error{fileError(file, err)}
 	}

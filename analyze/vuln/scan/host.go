@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/vuln"
 )
 
@@ -168,7 +168,7 @@ func fillFromText(f *vuln.Finding, text string) bool {
 // text is unambiguous.
 func parseTargets(text string) (all []target) {
 	// Fold converts full-width characters and dashes to ASCII, and removes invisible marks and outer spaces.
-	text = document.Fold(strings.NewReplacer("\n", ",", "。", ".").Replace(text))
+	text = usertext.Fold(strings.NewReplacer("\n", ",", "。", ".").Replace(text))
 	// Slashes separate addresses, unless the text looks like an address with a netmask.
 	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") {
 		text = strings.ReplaceAll(text, "/", ",")

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/vuln"
 	"fengsui/internal/chinatime"
 )
@@ -168,10 +169,10 @@ func missingColumn(t *table.Table, userMapping table.Mapping) string {
 	return ""
 }
 
-// cell returns a field's text, or "" if it is a placeholder for an empty cell. document.Fold, here and below,
+// cell returns a field's text, or "" if it is a placeholder for an empty cell. usertext.Fold, here and below,
 // normalizes spacing and full-width characters.
 func cell(row table.Row, field string) string {
-	if text, _ := row.Cell(field); !isPlaceholder(document.Fold(text)) {
+	if text, _ := row.Cell(field); !isPlaceholder(usertext.Fold(text)) {
 		return text
 	}
 	return ""
@@ -181,7 +182,7 @@ func cell(row table.Row, field string) string {
 func rowIDs(row table.Row) (ids []string) {
 	for _, field := range []string{"cve", "cnvd", "cnnvd", "id"} {
 		// A bare number such as 2026-0001 may be a serial number, so it counts as a CVE only in the CVE column.
-		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) {
+		if text := usertext.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) {
 			ids = append(ids, parsePublicIDs(text)...)
 		}
 	}
@@ -196,7 +197,7 @@ func hasSeverity(row table.Row) bool {
 // plainSeverity parses a severity, ignoring brackets, a remark in parentheses and the suffix 漏洞 (vulnerability).
 func plainSeverity(s string) (vuln.Severity, bool) {
 	// FoldName also removes the spaces between Chinese characters.
-	s = document.FoldName(document.Fold(s))
+	s = usertext.FoldName(usertext.Fold(s))
 	s = strings.Trim(s, "[]【】")
 	s, _, _ = strings.Cut(s, "(")
 	s = strings.TrimSuffix(s, "漏洞")
@@ -216,7 +217,7 @@ var statusWordsZH = map[vuln.Status]string{
 
 func plainStatus(s string) (vuln.Status, bool) {
 	for status, words := range statusWordsZH {
-		if document.NameMatches(document.FoldName(s), words) {
+		if document.NameMatches(usertext.FoldName(s), words) {
 			return status, true
 		}
 	}
@@ -225,9 +226,9 @@ func plainStatus(s string) (vuln.Status, bool) {
 
 // rowStatus parses a row's status, including a yes or no under a heading such as 是否修复.
 func (r *reader) rowStatus(row table.Row) vuln.Status {
-	// document.Heading normalizes the column's heading for comparison.
-	if document.NameMatches(document.Heading(row.Heading("status")), isFixedHeadings) {
-		switch document.Fold(cell(row, "status")) {
+	// usertext.Heading normalizes the column's heading for comparison.
+	if document.NameMatches(usertext.Heading(row.Heading("status")), isFixedHeadings) {
+		switch usertext.Fold(cell(row, "status")) {
 		case "是":
 			return vuln.Fixed
 		case "否":
@@ -244,7 +245,7 @@ var spaceAtHan = regexp.MustCompile(`(\p{Han}) +| +(\p{Han})`)
 // normalizeTitle normalizes the spacing and width of a title. A finding without an ID is matched with the findings of
 // later scans only by its title, so "SQL 注入" must equal "SQL注入".
 func normalizeTitle(s string) string {
-	return spaceAtHan.ReplaceAllString(document.Fold(s), "$1$2")
+	return spaceAtHan.ReplaceAllString(usertext.Fold(s), "$1$2")
 }
 
 func plainTime(s string) (time.Time, bool) {
@@ -254,7 +255,7 @@ func plainTime(s string) (time.Time, bool) {
 
 // parseCell parses an optional cell. If the cell is invalid, parseCell adds it to r.losses and returns the zero value.
 func parseCell[T any](r *reader, row table.Row, field string, parse func(string) (T, bool)) (value T) {
-	if text := document.Fold(cell(row, field)); text != "" {
+	if text := usertext.Fold(cell(row, field)); text != "" {
 		if parsed, ok := parse(text); ok {
 			return parsed
 		}
@@ -288,7 +289,7 @@ func (r *reader) addPlainRow(row table.Row) {
 		FirstSeen:   parseCell(r, row, "first_seen", plainTime),
 		Seen:        parseCell(r, row, "seen", plainTime),
 	}
-	protocol := strings.ToLower(document.Fold(cell(row, "protocol")))
+	protocol := strings.ToLower(usertext.Fold(cell(row, "protocol")))
 	if protocol == "tcp" || protocol == "udp" || protocol == "sctp" {
 		f.Protocol = protocol
 	} else {
@@ -299,7 +300,7 @@ func (r *reader) addPlainRow(row table.Row) {
 	fillFromText(&f, cell(row, "hostname"))
 	// The URL column holds a path or a full URL. If the finding has no host yet, a full URL supplies it. Otherwise the
 	// URL supplies only the port, and only if the row gives no port elsewhere.
-	if link := document.Fold(cell(row, "url")); strings.HasPrefix(link, "/") {
+	if link := usertext.Fold(cell(row, "url")); strings.HasPrefix(link, "/") {
 		f.Path = link
 	} else {
 		f.URLs = strings.Fields(link)
@@ -311,7 +312,7 @@ func (r *reader) addPlainRow(row table.Row) {
 	}
 	f.Website = rowWebsite(row, &f)
 	// A title such as "no vulnerabilities found" means that the host was scanned and is clean.
-	if title, _ := row.Cell("title"); f.IDs == nil && noFindingsTitle.MatchString(document.Fold(title)) {
+	if title, _ := row.Cell("title"); f.IDs == nil && noFindingsTitle.MatchString(usertext.Fold(title)) {
 		r.addSite(f)
 		return
 	}
@@ -364,7 +365,7 @@ type portSpec struct {
 
 // plainPorts parses port lists such as 443, 53/udp, TCP/80 and 80、443（https）.
 func plainPorts(text string) (ports []portSpec, ok bool) {
-	text = bracketedRemark.ReplaceAllString(document.Fold(strings.ReplaceAll(text, "\n", ",")), "")
+	text = bracketedRemark.ReplaceAllString(usertext.Fold(strings.ReplaceAll(text, "\n", ",")), "")
 	// A slash between two digits, as in 80/443, separates ports.
 	for _, item := range portSeparator.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {
 		if item == "" {

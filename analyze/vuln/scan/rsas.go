@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/vuln"
 )
 
@@ -134,7 +135,7 @@ func (r *reader) addRSASRows(location vuln.Finding, rows []table.Row) {
 		}
 		f := location
 		f.Title = cellUnder(row, "漏洞名称")
-		if score, ok := parseScore(document.Fold(cellUnder(row, rsasScoreHeading))); ok {
+		if score, ok := parseScore(usertext.Fold(cellUnder(row, rsasScoreHeading))); ok {
 			f.Score = score
 		}
 		// RSAS has no level above high, so the score rates a finding as it does in the XML report.
@@ -162,7 +163,7 @@ func (r *reader) withRSASPort(location vuln.Finding, row table.Row) vuln.Finding
 	} else if !isPlaceholder(text) {
 		r.addUnreadable("port", "not understood", text)
 	}
-	if document.NameMatches(document.Fold(cellUnder(row, "协议")), "udp") {
+	if document.NameMatches(usertext.Fold(cellUnder(row, "协议")), "udp") {
 		location.Protocol = "udp"
 	}
 	return location

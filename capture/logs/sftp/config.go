@@ -119,3 +119,6 @@ func (c *Config) clientConfig() (*ssh.ClientConfig, error) {
 		Timeout:         dialTimeout,
 	}, nil
 }
+
+// Pulls implements logs.Puller.
+func (*Config) Pulls() {}

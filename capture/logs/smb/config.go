@@ -79,3 +79,6 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 	return err
 }
+
+// Pulls implements logs.Puller.
+func (*Config) Pulls() {}

@@ -201,3 +201,6 @@ func securityFlags(u *gosnmp.UsmSecurityParameters) gosnmp.SnmpV3MsgFlags {
 	}
 	return gosnmp.NoAuthNoPriv
 }
+
+// Pulls implements logs.Puller.
+func (*Poll) Pulls() {}

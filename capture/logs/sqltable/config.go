@@ -176,3 +176,6 @@ func (c *Config) selectQuery(hasLowerBound bool) string {
 	}
 	return "SELECT * FROM " + quoted(c.Table) + where + " ORDER BY " + column + " LIMIT " + limit
 }
+
+// Pulls implements logs.Puller.
+func (*Config) Pulls() {}

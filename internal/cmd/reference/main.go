@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/node/cli"
 	"fengsui/node/cli/helpzh"
 	"fengsui/node/config"
@@ -126,7 +127,7 @@ func configurationPage(l language) string {
 		// List the environment variables of the section's keys. pendingHeader is written before the first of them and
 		// is then emptied, so a section without variables gets no table.
 		pendingHeader := "\n" + l.variablesHeader + "\n|---|---|\n"
-		for _, k := range config.Keys() {
+		for _, k := range config.Keys(transports.All()) {
 			if k.Env != "" && strings.HasPrefix(k.Path+".", key+".") {
 				fmt.Fprintf(&b, "%s| `%s` | `%s` |\n", pendingHeader, k.Path, k.Env)
 				pendingHeader = ""

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/node/cli"
 	"fengsui/node/cli/helpzh"
 	"fengsui/node/config"
@@ -28,7 +29,7 @@ func TestEveryCommandAndVariableIsListed(t *testing.T) {
 			t.Errorf("%s: the options that only `detect --help` lists are missing", l.code)
 		}
 		page = configurationPage(l)
-		for _, k := range config.Keys() {
+		for _, k := range config.Keys(transports.All()) {
 			if k.Env != "" && !strings.Contains(page, "`"+k.Env+"`") {
 				t.Errorf("%s: %s is missing", l.code, k.Env)
 			}

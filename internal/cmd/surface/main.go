@@ -18,6 +18,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/node"
 	"fengsui/node/api"
 	"fengsui/node/cli"
@@ -83,7 +84,7 @@ func update(write bool) error {
 		return err
 	}
 	keys := facts{}
-	for _, k := range config.Keys() {
+	for _, k := range config.Keys(transports.All()) {
 		keys.add("key", k.Path)
 		if k.Env != "" {
 			keys.add("variable", k.Env, k.Path)

@@ -14,45 +14,45 @@ const (
 	writeTimeout      = 3 * time.Second // for one entry, so that a site without a quorum can still search
 )
 
-// repeatable is the content of an audit entry that can carry a repeat count.
-type repeatable[T any] interface {
-	comparable
-	withRepeats(times uint64) T
+// repeatable is the content of an audit entry that can carry a repeat count. Its values must be comparable.
+type repeatable interface {
+	Encode() ([]byte, error)
+	withRepeats(times uint64) repeatable
 }
 
 // aggregator writes one audit entry for each distinct action of an actor, and one more for all its repeats. A page that
 // refreshes every few seconds counts as one search, and a thousand wrong passwords make two entries.
-type aggregator[T repeatable[T]] struct {
-	write func(ctx context.Context, action T) error // writes an entry in the name of ctx's actor
+type aggregator struct {
+	write func(ctx context.Context, action repeatable) error // writes an entry in the name of ctx's actor
 
 	mu      sync.Mutex
-	actions map[actionKey[T]]*trackedAction[T]
+	actions map[actionKey]*trackedAction
 }
 
-type actionKey[T comparable] struct {
+type actionKey struct {
 	actor  string
-	action T
+	action repeatable
 }
 
-type trackedAction[T any] struct {
+type trackedAction struct {
 	ctx            context.Context // carries the actor
-	action         T
+	action         repeatable
 	repeats        uint64
 	began          time.Time
 	firstUnwritten bool // the first entry has not been written yet
 }
 
 // isFullFor reports whether the action is not tracked yet and limit actions already are.
-func (a *aggregator[T]) isFullFor(actor string, action T, limit int) bool {
+func (a *aggregator) isFullFor(actor string, action repeatable, limit int) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return len(a.actions) >= limit && a.actions[actionKey[T]{actor, action}] == nil
+	return len(a.actions) >= limit && a.actions[actionKey{actor, action}] == nil
 }
 
 // record notes an action. The entry for a new action is written before record returns, or later if that write fails. A
 // repeat is only counted.
-func (a *aggregator[T]) record(ctx context.Context, actor string, action T) {
-	key := actionKey[T]{actor, action}
+func (a *aggregator) record(ctx context.Context, actor string, action repeatable) {
+	key := actionKey{actor, action}
 	a.mu.Lock()
 	if current := a.actions[key]; current != nil && time.Since(current.began) < aggregationWindow {
 		current.repeats++
@@ -63,16 +63,16 @@ func (a *aggregator[T]) record(ctx context.Context, actor string, action T) {
 	// below.
 	expired := a.actions[key]
 	if a.actions == nil {
-		a.actions = map[actionKey[T]]*trackedAction[T]{}
+		a.actions = map[actionKey]*trackedAction{}
 	}
-	r := &trackedAction[T]{ctx: context.WithoutCancel(ctx), action: action, began: time.Now(), firstUnwritten: true}
+	r := &trackedAction{ctx: context.WithoutCancel(ctx), action: action, began: time.Now(), firstUnwritten: true}
 	a.actions[key] = r
-	var evicted *trackedAction[T]
+	var evicted *trackedAction
 	if len(a.actions) > maxTrackedActions {
 		evicted = a.removeOldestLocked()
 	}
 	a.mu.Unlock()
-	for _, finished := range []*trackedAction[T]{expired, evicted} {
+	for _, finished := range []*trackedAction{expired, evicted} {
 		if finished != nil {
 			a.flush(finished)
 		}
@@ -81,8 +81,8 @@ func (a *aggregator[T]) record(ctx context.Context, actor string, action T) {
 }
 
 // removeOldestLocked removes and returns the action that began first.
-func (a *aggregator[T]) removeOldestLocked() *trackedAction[T] {
-	var oldestKey actionKey[T]
+func (a *aggregator) removeOldestLocked() *trackedAction {
+	var oldestKey actionKey
 	for k, candidate := range a.actions {
 		// The first condition holds until a first candidate has been chosen.
 		if a.actions[oldestKey] == nil || candidate.began.Before(a.actions[oldestKey].began) {
@@ -95,7 +95,7 @@ func (a *aggregator[T]) removeOldestLocked() *trackedAction[T] {
 }
 
 // flush writes the unwritten first entry or repeat count of an action. It returns false if the write fails.
-func (a *aggregator[T]) flush(tracked *trackedAction[T]) bool {
+func (a *aggregator) flush(tracked *trackedAction) bool {
 	a.mu.Lock()
 	repeats := tracked.repeats
 	firstUnwritten := tracked.firstUnwritten
@@ -119,7 +119,7 @@ func (a *aggregator[T]) flush(tracked *trackedAction[T]) bool {
 }
 
 // run flushes repeat counts periodically until ctx ends, and then flushes all that remain.
-func (a *aggregator[T]) run(ctx context.Context) {
+func (a *aggregator) run(ctx context.Context) {
 	tick := time.NewTicker(sweepInterval)
 	defer tick.Stop()
 	for {
@@ -135,9 +135,9 @@ func (a *aggregator[T]) run(ctx context.Context) {
 
 // sweep flushes and forgets the actions that began at least age ago, and retries unwritten first entries. It stops at
 // the first failed write.
-func (a *aggregator[T]) sweep(age time.Duration) {
+func (a *aggregator) sweep(age time.Duration) {
 	a.mu.Lock()
-	due := map[actionKey[T]]*trackedAction[T]{}
+	due := map[actionKey]*trackedAction{}
 	for key, tracked := range a.actions {
 		if tracked.firstUnwritten || time.Since(tracked.began) >= age {
 			due[key] = tracked

@@ -16,13 +16,14 @@ func TestRepeatedSearchesAreOneLine(t *testing.T) {
 		var mu sync.Mutex
 		var lines []string
 		down := false
-		b := &aggregator[Search]{write: func(_ context.Context, s Search) error {
+		b := &aggregator{write: func(_ context.Context, s repeatable) error {
 			mu.Lock()
 			defer mu.Unlock()
 			if down {
 				return errors.New("no majority")
 			}
-			lines = append(lines, s.describe())
+			search := s.(Search)
+			lines = append(lines, search.describe())
 			return nil
 		}}
 		ctx, cancel := context.WithCancel(t.Context())

@@ -39,23 +39,23 @@ type Config struct {
 // aggregationWindow, and writes that repeat count as one further entry.
 type Recorder struct {
 	cfg          Config
-	searches     aggregator[Search]
-	events       aggregator[Event]
-	failedLogins aggregator[Event]
+	searches     aggregator
+	events       aggregator
+	failedLogins aggregator
 }
 
 // NewRecorder returns a Recorder. Repeat counts are written only while Run is running.
 func NewRecorder(cfg Config) *Recorder {
 	r := &Recorder{cfg: cfg}
 	const waitForLedger, spoolOnly = true, false
-	r.searches.write = func(ctx context.Context, s Search) error {
+	r.searches.write = func(ctx context.Context, s repeatable) error {
 		return r.write(ctx, KindSearch, s.Encode, waitForLedger)
 	}
-	r.events.write = func(ctx context.Context, e Event) error {
+	r.events.write = func(ctx context.Context, e repeatable) error {
 		return r.write(ctx, KindEvent, e.Encode, waitForLedger)
 	}
 	// These writes do not wait for the ledger: the duration of a refusal must not reveal whether its entry was new.
-	r.failedLogins.write = func(ctx context.Context, e Event) error {
+	r.failedLogins.write = func(ctx context.Context, e repeatable) error {
 		return r.write(ctx, KindEvent, e.Encode, spoolOnly)
 	}
 	return r

@@ -70,8 +70,8 @@ type Search struct {
 const queryBytesMax = 2000
 
 // Encode returns the body of a KindSearch command.
-func (s *Search) Encode() ([]byte, error) {
-	short := *s
+func (s Search) Encode() ([]byte, error) {
+	short := s
 	short.Query = clip(s.Query, queryBytesMax)
 	short.Why = clip(s.Why, reasonBytesMax)
 	b, err := json.Marshal(short)
@@ -111,7 +111,7 @@ func (s *Search) describe() string {
 }
 
 // withRepeats returns the search with the number of times that it was repeated.
-func (s Search) withRepeats(times uint64) Search {
+func (s Search) withRepeats(times uint64) repeatable {
 	s.Repeats = times
 	return s
 }
@@ -127,7 +127,7 @@ type Event struct {
 func (e Event) Encode() ([]byte, error) { return json.Marshal(e) }
 
 // withRepeats returns the event with the number of its repeats appended to its text.
-func (e Event) withRepeats(times uint64) Event {
+func (e Event) withRepeats(times uint64) repeatable {
 	if times > 0 {
 		e.Action += fmt.Sprintf(" (%d times more)", times)
 	}

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel/feed"
 	"fengsui/analyze/intel/threat"
 	"fengsui/analyze/signature/rule"
@@ -112,7 +112,7 @@ func joinIndicatorFiles(files []rulefile.File) (body []byte, err error) {
 		return files[0].Content, nil
 	}
 	for _, f := range files {
-		text, _, err := document.Decode(f.Content)
+		text, _, err := usertext.Decode(f.Content)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.Name, err)
 		}

@@ -21,7 +21,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/compress/zstd"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/capture/event"
 	"fengsui/capture/jsontext"
 	"fengsui/node/infra/spreadsheet"
@@ -70,7 +70,7 @@ func (l *jsonLinesWriter) Write(page []map[string]string) error {
 			l.line = append(l.line, ':')
 			l.line = jsontext.Text(l.line, e[name])
 		}
-		if _, err := l.w.WriteString(document.EscapeControls(string(l.line)) + "}\n"); err != nil {
+		if _, err := l.w.WriteString(usertext.EscapeControls(string(l.line)) + "}\n"); err != nil {
 			return fmt.Errorf("write events: %w", err)
 		}
 	}
@@ -160,7 +160,7 @@ func (c *csvRows) row(cells []string) error { return c.w.Write(EscapeCells(cells
 func EscapeCells(cells []string) []string {
 	for i, s := range cells {
 		if s != timestampField {
-			cells[i] = document.EscapeCell(s)
+			cells[i] = usertext.EscapeCell(s)
 		}
 	}
 	return cells

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 )
 
 func hostile() Table {
@@ -36,7 +36,7 @@ func TestWhatIsWrittenIsRead(t *testing.T) {
 	fromCSV, errCSV := in.ReadAll()
 	for _, row := range fromCSV {
 		for i := range row {
-			row[i] = document.UnescapeFormula(row[i])
+			row[i] = usertext.UnescapeFormula(row[i])
 		}
 	}
 	fromXLSX, errXLSX := rowsOf(written(t, XLSX, hostile()))

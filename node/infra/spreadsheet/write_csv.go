@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
 )
 
@@ -32,7 +32,7 @@ func NewCSVWriter(w io.Writer) (*CSVWriter, error) {
 func (w *CSVWriter) Write(row []string) error {
 	w.cells = w.cells[:0]
 	for _, cell := range row {
-		w.cells = append(w.cells, document.EscapeCell(cell))
+		w.cells = append(w.cells, usertext.EscapeCell(cell))
 	}
 	return w.out.Write(w.cells)
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/cascade/proof"
 	"fengsui/node"
 	"fengsui/node/api"
@@ -24,7 +25,7 @@ import (
 // earlier loads the configuration of a fixture, with addresses that belong to this test.
 func earlier(t *testing.T, dir string) *config.Config {
 	t.Helper()
-	cfg, err := config.Load(filepath.Join(dir, config.FileName), config.Overrides{})
+	cfg, err := config.Load(filepath.Join(dir, config.FileName), config.Overrides{}, transports.All())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/capture/logs"
 	"fengsui/node/api"
 )
 
@@ -42,6 +43,8 @@ type Env struct {
 	Stderr  io.Writer // everything else
 	Version string    // of the program
 	Environ []string  // NAME=value
+
+	Transports []logs.Transport // the types of inputs that a configuration file may name
 
 	Terminal bool // for tests: treat all three streams as a terminal
 

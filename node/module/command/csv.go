@@ -8,7 +8,7 @@ import (
 	"io"
 	"strings"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/infra/terminal"
 )
 
@@ -26,7 +26,7 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 		if onTerminal {
 			return terminal.Clean(cell)
 		}
-		return document.EscapeControls(cell)
+		return usertext.EscapeControls(cell)
 	}
 	for i, row := range rows {
 		err := flatten("", row, func(name, cell string) {
@@ -35,7 +35,7 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 				column = len(header)
 				columns[name] = column
 				// EscapeFormula puts an apostrophe before a cell that a spreadsheet might run as a formula.
-				header = append(header, document.EscapeFormula(escape(name)))
+				header = append(header, usertext.EscapeFormula(escape(name)))
 			}
 			lines[i] = padCells(lines[i], column+1)
 			lines[i][column] = escape(cell)
@@ -101,9 +101,9 @@ func cellOf(v json.RawMessage) string {
 	var texts []string
 	switch {
 	case json.Unmarshal(v, &text) == nil:
-		return document.EscapeFormula(text)
+		return usertext.EscapeFormula(text)
 	case json.Unmarshal(v, &texts) == nil && !bytes.Contains(v, []byte(";")):
-		return document.EscapeFormula(strings.Join(texts, ";"))
+		return usertext.EscapeFormula(strings.Join(texts, ";"))
 	}
 	return string(v)
 }

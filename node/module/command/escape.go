@@ -5,7 +5,7 @@ import (
 	"sync"
 	"unicode/utf8"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // escapingWriter escapes control characters, so that no text can drive the terminal, whichever command prints it.
@@ -23,7 +23,7 @@ func (w *escapingWriter) Write(p []byte) (int, error) {
 	text := string(w.pending) + string(p)
 	end := completePrefixLength(text)
 	w.pending = append(w.pending[:0], text[end:]...)
-	if _, err := io.WriteString(w.out, document.EscapeControls(text[:end])); err != nil {
+	if _, err := io.WriteString(w.out, usertext.EscapeControls(text[:end])); err != nil {
 		return 0, err
 	}
 	return len(p), nil
@@ -39,7 +39,7 @@ func (w *escapingWriter) flush() error {
 	if len(w.pending) == 0 {
 		return nil
 	}
-	_, err := io.WriteString(w.out, document.EscapeControls(string(w.pending)))
+	_, err := io.WriteString(w.out, usertext.EscapeControls(string(w.pending)))
 	w.pending = nil
 	return err
 }

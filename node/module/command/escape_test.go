@@ -8,13 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 const textWithControls = "门户\x1b[31m\u009b2J\u202e\x7f\r网站"
 
 func hasRawControl(text string) bool {
-	return strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && document.IsControl(r) })
+	return strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && usertext.IsControl(r) })
 }
 
 func TestNoFormatPrintsControlCharacters(t *testing.T) {
@@ -51,7 +51,7 @@ func TestAFileIsEscapedOnATerminalAndUnchangedInAPipe(t *testing.T) {
 			t.Errorf("%q in a pipe: %q, %v", line, piped, err)
 		}
 		shown, _, err := execute(t.Context(), Env{Terminal: true}, "x export", line, nil, printing(file))
-		if err != nil || shown != document.EscapeControls(file) {
+		if err != nil || shown != usertext.EscapeControls(file) {
 			t.Errorf("%q on a terminal: %q, %v", line, shown, err)
 		}
 	}
@@ -67,7 +67,7 @@ func FuzzEscapingInPieces(f *testing.F) {
 		for piece := range slices.Chunk([]byte(text), int(size)+1) {
 			fmt.Fprintf(w, "%s", piece)
 		}
-		if err := w.flush(); err != nil || out.String() != document.EscapeControls(text) {
+		if err := w.flush(); err != nil || out.String() != usertext.EscapeControls(text) {
 			t.Fatalf("%q in pieces of %d becomes %q: %v", text, int(size)+1, &out, err)
 		}
 	})

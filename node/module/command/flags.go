@@ -115,17 +115,17 @@ func (f *Flags) DataDir() (string, error) {
 	case *f.dataDir != "":
 		return *f.dataDir, nil
 	case *f.Config != "":
-		return dataDirFromConfig(*f.Config)
+		return f.dataDirFromConfig(*f.Config)
 	case f.Env.Getenv("FENGSUI_DATA") != "":
 		return f.Env.Getenv("FENGSUI_DATA"), nil
 	case f.Env.Getenv(config.EnvConfig) != "":
-		return dataDirFromConfig(f.Env.Getenv(config.EnvConfig))
+		return f.dataDirFromConfig(f.Env.Getenv(config.EnvConfig))
 	}
 	return DefaultDataDir, nil
 }
 
-func dataDirFromConfig(path string) (string, error) {
-	c, err := config.Load(path, config.Overrides{})
+func (f *Flags) dataDirFromConfig(path string) (string, error) {
+	c, err := config.Load(path, config.Overrides{}, f.Env.Transports)
 	if err != nil {
 		return "", err
 	}

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/gmcrypto/tlcp"
 	"fengsui/node/api"
 	"fengsui/node/config"
@@ -104,12 +104,12 @@ func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 		return nil, err
 	}
 	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: flags.Values}
-	cfg, err := config.Load(path, overrides)
+	cfg, err := config.Load(path, overrides, f.Env.Transports)
 	// Loading may have failed because a newer release wrote the file, with keys that this release does not know.
 	// format.Check then rejects the data directory as too new, which is the more useful error. Peek finds that
 	// directory even if the file is invalid.
 	if err != nil {
-		if dir := config.Peek(path, overrides).Data; dir != "" {
+		if dir := config.Peek(path, overrides, f.Env.Transports).Data; dir != "" {
 			return nil, cmp.Or(format.Check(dir), err)
 		}
 	}
@@ -162,13 +162,13 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 			return nil, fmt.Errorf("read FENGSUI_CLIENT_ROOT: %w", err)
 		}
 		// PlainText converts a file that was saved in another text encoding to UTF-8.
-		r.Roots = document.PlainText(r.Roots)
+		r.Roots = usertext.PlainText(r.Roots)
 	}
 	token, err := ReadSecretFile(e, "FENGSUI_CLIENT_TOKEN_FILE")
 	if err != nil {
 		return nil, err
 	}
-	r.Token = cmp.Or(strings.TrimSpace(string(document.PlainText(token))), e.Getenv("FENGSUI_CLIENT_TOKEN"))
+	r.Token = cmp.Or(strings.TrimSpace(string(usertext.PlainText(token))), e.Getenv("FENGSUI_CLIENT_TOKEN"))
 	certificate := e.Getenv("FENGSUI_CLIENT_CERTIFICATE")
 	key := e.Getenv("FENGSUI_CLIENT_KEY")
 	switch {

@@ -11,7 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/table/outline"
+	"fengsui/analyze/document/usertext"
 	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/api/parties"
@@ -26,7 +27,7 @@ func Present[T any](f *Flags, answer T, err error, format func(T) string) error 
 	case *f.JSON:
 		err = PrintJSON(f.Env.Stdout, answer)
 	default:
-		_, err = fmt.Fprint(f.Env.Stdout, document.EscapeControls(format(answer)))
+		_, err = fmt.Fprint(f.Env.Stdout, usertext.EscapeControls(format(answer)))
 	}
 	return err
 }
@@ -138,7 +139,7 @@ var AlertHeader = []string{
 }
 
 // LossLines formats the items that an import skipped, one line for each kind of loss.
-func LossLines(losses []document.Loss) string {
+func LossLines(losses []outline.Loss) string {
 	var b strings.Builder
 	for _, l := range losses {
 		line := fmt.Sprintf("%7d  %s: %s", l.Count, l.What, l.Why)

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/config"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/i18n"
@@ -143,7 +143,7 @@ func (e Env) Sprintf(format string, args ...any) string {
 
 // Printf writes the result of Sprintf to standard output. A failed write makes End return an error.
 func (e Env) Printf(format string, args ...any) {
-	text := document.EscapeControls(e.Sprintf(format, args...))
+	text := usertext.EscapeControls(e.Sprintf(format, args...))
 	if _, err := io.WriteString(e.Stdout, text); err != nil && e.session != nil {
 		e.session.writeErr = fmt.Errorf("write result: %w", err)
 	}

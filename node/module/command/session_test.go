@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/infra/terminal"
 )
 
@@ -154,7 +154,7 @@ func TestRowsSurviveEveryFormat(t *testing.T) {
 		}
 		for i, row := range rows {
 			for name, value := range row {
-				if cell := lines[i+1][slices.Index(lines[0], name)]; cell != document.EscapeFormula(value) {
+				if cell := lines[i+1][slices.Index(lines[0], name)]; cell != usertext.EscapeFormula(value) {
 					t.Fatalf("%q became %q", value, cell)
 				}
 			}

@@ -8,7 +8,7 @@ import (
 	"io"
 	"sync"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // These are the output formats that -o accepts.
@@ -165,7 +165,7 @@ func (c *formatConverter) addRow(v json.RawMessage) error {
 		return err
 	}
 	c.rowCount++
-	compact := []byte(document.EscapeControls(line.String()))
+	compact := []byte(usertext.EscapeControls(line.String()))
 	if c.format == FormatJSONL || c.shape.stream {
 		_, err := c.out.Write(append(compact, '\n'))
 		return err

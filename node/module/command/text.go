@@ -12,7 +12,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // ReadText is like ReadInput, for a hand-edited file. It returns UTF-8 with LF line endings, however the editor saved
@@ -22,7 +22,7 @@ func ReadText(e Env, name string, bytesMax int64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, _, err := document.Decode(raw)
+	text, _, err := usertext.Decode(raw)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
@@ -46,7 +46,7 @@ const documentBytesMax = 1 << 20
 // DecodeJSON decodes a hand-edited JSON file into v. Fields that the file omits keep their values. An error names the
 // line, the column and the cause.
 func DecodeJSON(raw []byte, v any) error {
-	text, _, err := document.Decode(raw)
+	text, _, err := usertext.Decode(raw)
 	if err != nil {
 		return err
 	}
@@ -135,7 +135,7 @@ func syntaxError(text []byte, offset int, cause string) error {
 	r, _ := utf8.DecodeRune(text[offset:])
 	before := bytes.TrimRight(text[:offset], jsonSpace)
 	// Fold drops invisible characters and maps full-width ones to ASCII.
-	folded := document.Fold(string(r))
+	folded := usertext.Fold(string(r))
 	startsValue := strings.ContainsRune(`"{[`, r)
 	switch {
 	case offset == len(text):

@@ -13,7 +13,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/capture/place"
 )
 
@@ -30,7 +30,7 @@ func readAsUTF8(r io.Reader) ([]byte, error) {
 	if len(raw) > decodedBytesMax {
 		return nil, fmt.Errorf("larger than %d MiB", decodedBytesMax>>20)
 	}
-	text, _, err := document.Decode(raw)
+	text, _, err := usertext.Decode(raw)
 	return text, err
 }
 
@@ -59,7 +59,7 @@ func readLines(path string, normalize func(string) string) (string, error) {
 
 // addressToASCII converts full-width characters to ASCII, including the Chinese full stop that an input method types
 // for a dot.
-func addressToASCII(s string) string { return strings.ReplaceAll(document.Fold(s), "。", ".") }
+func addressToASCII(s string) string { return strings.ReplaceAll(usertext.Fold(s), "。", ".") }
 
 // firstWord splits a line after its first word, at any Unicode space. It skips leading spaces and invisible format
 // characters (category Cf), such as a byte order mark.

@@ -69,7 +69,7 @@ func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *e
 	if err := format.Check(dir); err != nil {
 		return dir, nil, nil, err
 	}
-	cfg, err = config.Load(filepath.Join(dir, config.FileName), config.Overrides{})
+	cfg, err = config.Load(filepath.Join(dir, config.FileName), config.Overrides{}, f.Env.Transports)
 	if err != nil {
 		return dir, nil, nil, err
 	}

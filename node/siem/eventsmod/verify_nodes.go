@@ -63,7 +63,7 @@ func (m *Module) storageCheckRoutes(r *api.Router) {
 // storeSettings reads the store settings of the node in dir. It does not require a valid configuration, so that a
 // damaged node can be verified.
 func storeSettings(dir string) config.Store {
-	return config.Peek(filepath.Join(dir, config.FileName), config.Overrides{}).Store
+	return config.Peek(filepath.Join(dir, config.FileName), config.Overrides{}, nil).Store
 }
 
 // externalFindings holds the results of `store verify` for events stored on other machines.

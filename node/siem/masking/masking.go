@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 
 	"fengsui/analyze/alert"
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/scenario"
 	"fengsui/capture/event"
@@ -73,7 +73,7 @@ func ReadMasking(file string) (privacy.Rules, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read masking_file: %w", err)
 	}
-	return privacy.Parse(file, string(document.PlainText(text)))
+	return privacy.Parse(file, string(usertext.PlainText(text)))
 }
 
 // Build implements policy.Builder. It combines the masking rules in three layers, each of which overrides the previous

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/node/api"
 	"fengsui/node/config"
 )
@@ -64,7 +65,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 		// filesDir, the directory for uploaded files, serves as a placeholder for its path.
 		values[key] = filesDir
 	}
-	in, err := config.ParseInput(values, m.dir)
+	in, err := config.ParseInput(values, m.dir, transports.All())
 	if err != nil {
 		return api.CollectorItem{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}

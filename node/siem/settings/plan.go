@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/node/api"
 	"fengsui/node/config"
 )
@@ -112,7 +113,7 @@ func (m *Manager) buildState(file *config.Config, s stored) *state {
 // storedInput builds the item for an input that was set through the API. The item is disabled if it is invalid or
 // conflicts with an item in earlier.
 func (m *Manager) storedInput(file *config.Config, e entry, earlier []item) item {
-	in, err := config.ParseInput(e.Settings, m.dir)
+	in, err := config.ParseInput(e.Settings, m.dir, transports.All())
 	if err != nil {
 		return item{kind: kindInput, name: e.Name, origin: api.OriginAPI, values: e.Settings, disabledErr: err}
 	}

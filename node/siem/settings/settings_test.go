@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/node/api"
 	"fengsui/node/config"
 )
@@ -57,7 +58,7 @@ func newBench(t *testing.T, dir, yaml string) *bench {
 
 func (b *bench) file(yaml string) *config.Config {
 	b.t.Helper()
-	c, err := config.Parse("f.yaml", b.dir, []byte("site: 440106\nnode: n1\ndata: .\nlisten: 127.0.0.1:7400\n"+yaml))
+	c, err := config.Parse("f.yaml", b.dir, []byte("site: 440106\nnode: n1\ndata: .\nlisten: 127.0.0.1:7400\n"+yaml), transports.All())
 	if err != nil {
 		b.t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"unicode"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/plan"
 )
@@ -171,7 +172,7 @@ func (c *caseState) storeColumn(column plan.Column, record *event) error {
 	switch column.Kind {
 	case plan.ColumnNumber:
 		// Fold converts full-width characters to ASCII, and removes invisible ones.
-		v = document.Fold(v)
+		v = usertext.Fold(v)
 		if _, ok := parseNumber(v); !ok {
 			return invalidf("%s takes a number, not %.60q", name, v)
 		}
@@ -185,7 +186,7 @@ func (c *caseState) storeColumn(column plan.Column, record *event) error {
 			return invalidf("%s takes one of [%s], not %.60q", name, strings.Join(column.Values, ", "), v)
 		}
 	case plan.ColumnAddress:
-		network, ok := ParseNetwork(strings.ReplaceAll(document.Fold(v), "。", "."))
+		network, ok := ParseNetwork(strings.ReplaceAll(usertext.Fold(v), "。", "."))
 		if !ok {
 			return invalidf("%s takes an address or a network, not %.60q", name, v)
 		}
@@ -339,7 +340,7 @@ const AttrTickets = "tickets"
 
 // checkTickets refuses a record that names anything but tickets, and stores their numbers with spaces between.
 func (e *Engine) checkTickets(ctx context.Context, record *event) error {
-	numbers := strings.FieldsFunc(document.Fold(record.Attrs[AttrTickets]), func(r rune) bool {
+	numbers := strings.FieldsFunc(usertext.Fold(record.Attrs[AttrTickets]), func(r rune) bool {
 		return unicode.IsSpace(r) || strings.ContainsRune(",;、", r)
 	})
 	numbers = slices.Compact(slices.Sorted(slices.Values(numbers)))

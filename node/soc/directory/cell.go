@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // The functions in this file normalize hand-written table cells where the meaning is unambiguous. Other text is left
@@ -33,12 +33,12 @@ func (c column) isPlaceholder(cell string) bool {
 	// Third, the entry already stores exactly this text.
 	fillsRequiredColumn := c.required && c.name != "name" && !c.isFilled()
 	// Fold converts full-width characters to ASCII, and removes invisible marks and outer spaces.
-	meansNo := c.name == "cii" && synonyms[document.Fold(cell)] == no
+	meansNo := c.name == "cii" && synonyms[usertext.Fold(cell)] == no
 	alreadyStored := slices.Contains(c.values(), cell)
 	if fillsRequiredColumn || meansNo || alreadyStored {
 		return false
 	}
-	return slices.Contains(placeholders, strings.ToLower(document.Fold(cell)))
+	return slices.Contains(placeholders, strings.ToLower(usertext.Fold(cell)))
 }
 
 // isFilled reports whether the entry's value in this column differs from the default. The default is General for the
@@ -59,11 +59,11 @@ func normalizeText(text string) string {
 	// FoldName normalizes a name for display. It would remove the spaces between Chinese words, so it is applied to
 	// each word separately. A text without spaces is a single word.
 	if !strings.ContainsFunc(text, func(r rune) bool { return r == ' ' || r == '\u00a0' || r == '\u3000' }) {
-		return document.FoldName(text)
+		return usertext.FoldName(text)
 	}
 	var words []string
 	for word := range strings.FieldsSeq(text) {
-		word = document.FoldName(word)
+		word = usertext.FoldName(word)
 		if word != "" {
 			words = append(words, word)
 		}
@@ -75,7 +75,7 @@ var punctuationReplacer = strings.NewReplacer("。", ".", "｡", ".", "．", "."
 
 // normalizeASCII normalizes text that should be ASCII, such as an address or a number. It converts full-width
 // characters and Chinese punctuation.
-func normalizeASCII(text string) string { return punctuationReplacer.Replace(document.Fold(text)) }
+func normalizeASCII(text string) string { return punctuationReplacer.Replace(usertext.Fold(text)) }
 
 func normalizeMail(text string) string { return strings.TrimPrefix(normalizeASCII(text), "mailto:") }
 

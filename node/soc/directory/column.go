@@ -11,7 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/api/enum"
 	"fengsui/node/soc/plan"
 	"fengsui/node/storage/docstore"
@@ -244,7 +244,7 @@ var (
 	freeText = format{}
 	required = format{required: true}
 	// fullName removes spaces, because people pad Chinese names of two characters to the width of three.
-	fullName = format{required: true, normalize: document.FoldName}
+	fullName = format{required: true, normalize: usertext.FoldName}
 
 	phone = format{
 		expected:  "one number that can be called, like 13800138000 or 020-83123456-801",
@@ -259,7 +259,7 @@ var (
 
 	login = format{
 		expected:  "a business system and an account, such as benefits:li.na",
-		normalize: document.Fold,
+		normalize: usertext.Fold,
 		parse: func(_ *references, text string) string {
 			if system, account, _ := strings.Cut(text, ":"); system == "" || account == "" {
 				return ""
@@ -305,7 +305,7 @@ var (
 	accountName = format{
 		isReference: true,
 		expected:    "an account of this site",
-		normalize:   document.Fold,
+		normalize:   usertext.Fold,
 		parse: func(refs *references, text string) string {
 			if slices.Contains(refs.accounts, text) {
 				return text
@@ -343,7 +343,7 @@ var (
 		isReference: true, expected: "one person of the directory (of namesakes, give the id)",
 		parse: func(refs *references, text string) string {
 			// Person looks up an ID or a name. Try the text as given, and then without spaces.
-			if p := cmp.Or(refs.Person(text), refs.Person(document.FoldName(text))); p != nil {
+			if p := cmp.Or(refs.Person(text), refs.Person(usertext.FoldName(text))); p != nil {
 				return p.ID
 			}
 			return ""

@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"reflect"
 	"slices"
 	"time"
 
@@ -187,4 +188,12 @@ func unitRef(e Entry) *string {
 		return &e.Unit
 	}
 	return nil
+}
+
+// cloneEntry returns a shallow copy of e.
+func cloneEntry(e Entry) Entry {
+	original := reflect.ValueOf(e).Elem()
+	clone := reflect.New(original.Type())
+	clone.Elem().Set(original)
+	return clone.Interface().(Entry)
 }

@@ -8,9 +8,7 @@ func tableColumns(e Entry) []column {
 	return append(e.columns(), column{"id", "编号", &e.Heading().ID, freeText})
 }
 
-// Export returns the list's entries as a table that Import can read. site is this site or one of its descendants. The
-// first row holds the headings.
-func (l *List[E, P]) Export(site identity.Site, inChinese bool) ([][]string, error) {
+func (l *entryList) export(site identity.Site, inChinese bool) ([][]string, error) {
 	refs, err := l.service.loadReferences()
 	if err == nil {
 		// Below returns the directory of the given site, which may be this site.
@@ -21,7 +19,7 @@ func (l *List[E, P]) Export(site identity.Site, inChinese bool) ([][]string, err
 	}
 	rows := [][]string{nil}
 	// An empty entry supplies the headings.
-	for _, c := range tableColumns(P(new(E))) {
+	for _, c := range tableColumns(l.newEntry()) {
 		rows[0] = append(rows[0], c.name)
 		if inChinese {
 			rows[0][len(rows[0])-1] = c.zh

@@ -76,8 +76,8 @@ var headings = map[string]map[string]heading{
 var ambiguousAliases = strings.Fields("机房 管理员 业务 设备 资产 联络员 联络人 联系人 负责人 app application device administrator contact")
 
 // fields lists the columns that an import recognizes.
-func (l *List[E, P]) fields() (fields []table.Field) {
-	for _, c := range tableColumns(P(new(E))) {
+func (l *entryList) fields() (fields []table.Field) {
+	for _, c := range tableColumns(l.newEntry()) {
 		h := headings[l.kind][c.name]
 		f := table.Field{
 			Name:     c.name,
@@ -91,8 +91,6 @@ func (l *List[E, P]) fields() (fields []table.Field) {
 	return fields
 }
 
-// Template returns a row of headings and an example row. An import skips the example row. The template has no ID
-// column, because people would fill it with row numbers.
-func (l *List[E, P]) Template(zh bool) [][]string {
+func (l *entryList) template(zh bool) [][]string {
 	return table.Template(slices.DeleteFunc(l.fields(), func(f table.Field) bool { return f.Name == "id" }), zh)
 }

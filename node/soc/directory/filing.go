@@ -99,9 +99,9 @@ func (s *Service) File(
 		progress.Round = docstore.NewID()
 		progress.Began = time.Now()
 	}
-	units, errUnits := s.Units.collection.Since(previousChanges[0])
-	persons, errPersons := s.Persons.collection.Since(previousChanges[1])
-	assets, errAssets := s.Assets.collection.Since(previousChanges[2])
+	units, errUnits := s.Units.entries.collection.Since(previousChanges[0])
+	persons, errPersons := s.Persons.entries.collection.Since(previousChanges[1])
+	assets, errAssets := s.Assets.entries.collection.Since(previousChanges[2])
 	progress.Changes = [3]uint64{units.Change, persons.Change, assets.Change}
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return err
@@ -136,12 +136,12 @@ func (s *Service) File(
 
 // buildFilings converts changes to filings. It omits data that is private to the site: login accounts and account
 // groups, and persons without a FiledRole, the role in which a person is reported to the sites above.
-func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(string) string) (list []filing) {
+func buildFilings(kind string, d docstore.Difference, mask func(string) string) (list []filing) {
 	for _, id := range d.Removed {
 		list = append(list, filing{Removed: kind + "/" + id})
 	}
 	for _, e := range d.Put {
-		switch e := Entry(e).(type) {
+		switch e := e.(type) {
 		case *Unit:
 			e.Group = ""
 			list = append(list, filing{Unit: e})

@@ -31,23 +31,23 @@ func (s *Service) RecoverFilings(
 	ctx context.Context, records [][]byte, restoredAt time.Time, mask func(string) string,
 ) (out RecoveryResult, err error) {
 	// Collect the last filing of each entry. A nil value stands for a removal.
-	units := map[string]*Unit{}
-	persons := map[string]*Person{}
-	assets := map[string]*Asset{}
+	units := map[string]Entry{}
+	persons := map[string]Entry{}
+	assets := map[string]Entry{}
 	for _, record := range records {
 		f, entryKey, err := readFiling(record)
 		switch kind, id, _ := strings.Cut(entryKey, "/"); {
 		case err != nil:
 			out.Rejected++
 		case kind == "unit":
-			units[id] = f.Unit
+			units[id] = entryOrNil(f.Unit)
 		case kind == "person":
-			persons[id] = f.Person
+			persons[id] = entryOrNil(f.Person)
 		case kind == "asset":
-			assets[id] = f.Asset
+			assets[id] = entryOrNil(f.Asset)
 		}
 	}
-	storedPersons, err := s.Persons.collection.All()
+	storedPersons, err := s.Persons.entries.collection.All()
 	if err != nil {
 		return out, err
 	}
@@ -55,40 +55,57 @@ func (s *Service) RecoverFilings(
 		// A removal may only mean that the person is no longer reported to the parent. So keep the person, and clear
 		// FiledRole, the role in which they are reported.
 		if old := storedPersons[id]; p == nil && old != nil {
-			persons[id] = new(*old)
-			persons[id].FiledRole = ""
+			kept := *old.(*Person)
+			kept.FiledRole = ""
+			persons[id] = &kept
 		}
 	}
 	// The order follows the references between entries. Units are stored first, because persons and assets belong to
 	// them. Units are removed last, because an entry cannot be removed while another refers to it.
-	err = errors.Join(
-		s.Units.recoverEntries(ctx, units, restoredAt, &out, func(e, old *Unit) { e.Group = old.Group }),
-		s.Persons.recoverEntries(ctx, persons, restoredAt, &out, func(e, old *Person) {
-			e.Account = old.Account
-			e.Logins = old.Logins
-		}),
-		s.Assets.recoverEntries(ctx, assets, restoredAt, &out, func(e, old *Asset) {
+	copyOmittedFields := func(filed, stored Entry) {
+		switch e := filed.(type) {
+		case *Unit:
+			e.Group = stored.(*Unit).Group
+		case *Person:
+			e.Account = stored.(*Person).Account
+			e.Logins = stored.(*Person).Logins
+		case *Asset:
 			// A filing has only the masked name of the owner, or "***" if masking left nothing. Keep the stored full
 			// name if it is consistent with the masked one.
-			if old.Owner != "" && (e.Owner == mask(old.Owner) || e.Owner == "***") {
-				e.Owner = old.Owner
+			owner := stored.(*Asset).Owner
+			if owner != "" && (e.Owner == mask(owner) || e.Owner == "***") {
+				e.Owner = owner
 			} else if strings.Contains(e.Owner, "*") {
 				out.Masked++
 			}
-		}),
-		s.Assets.replayRemovals(ctx, assets, restoredAt, &out), s.Units.replayRemovals(ctx, units, restoredAt, &out),
+		}
+	}
+	err = errors.Join(
+		s.Units.entries.recoverEntries(ctx, units, restoredAt, &out, copyOmittedFields),
+		s.Persons.entries.recoverEntries(ctx, persons, restoredAt, &out, copyOmittedFields),
+		s.Assets.entries.recoverEntries(ctx, assets, restoredAt, &out, copyOmittedFields),
+		s.Assets.entries.replayRemovals(ctx, assets, restoredAt, &out),
+		s.Units.entries.replayRemovals(ctx, units, restoredAt, &out),
 	)
 	return out, err
 }
 
+// entryOrNil converts e to an Entry that is nil if e is.
+func entryOrNil[E any, P Pointer[E]](e P) Entry {
+	if e == nil {
+		return nil
+	}
+	return e
+}
+
 // recoverEntries stores the entries in filed, which maps IDs to their last filing. It skips removals (nil).
 // copyOmittedFields copies the fields that a filing omits from the stored entry old to the filed entry e.
-func (l *List[E, P]) recoverEntries(
+func (l *entryList) recoverEntries(
 	ctx context.Context,
-	filed map[string]P,
+	filed map[string]Entry,
 	restoredAt time.Time,
 	out *RecoveryResult,
-	copyOmittedFields func(e, old P),
+	copyOmittedFields func(e, old Entry),
 ) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -96,11 +113,11 @@ func (l *List[E, P]) recoverEntries(
 	if err != nil {
 		return err
 	}
-	var waiting []P
+	var waiting []Entry
 	for _, id := range slices.Sorted(maps.Keys(filed)) {
 		e, old := filed[id], stored[id]
 		if old == nil {
-			old = P(new(E))
+			old = l.newEntry()
 			old.Heading().ID = id
 		}
 		if e == nil || old.Heading().Changed.After(restoredAt) {
@@ -122,12 +139,12 @@ func (l *List[E, P]) recoverEntries(
 			return err
 		}
 		// The unique keys of entries that are about to be removed do not count as taken.
-		willBeRemoved := func(e P) bool {
+		willBeRemoved := func(e Entry) bool {
 			filing, isFiled := filed[e.Heading().ID]
 			return isFiled && filing == nil
 		}
-		taken := newKeyIndex(slices.DeleteFunc(slices.Clone(l.entriesOf(refs.View)), willBeRemoved))
-		var valid, invalid []P
+		taken := newKeyIndex(slices.DeleteFunc(l.entriesOf(refs.View), willBeRemoved))
+		var valid, invalid []Entry
 		for _, e := range waiting {
 			if refs.check(e, taken) != nil {
 				invalid = append(invalid, e)
@@ -153,8 +170,8 @@ func (l *List[E, P]) recoverEntries(
 
 // replayRemovals removes the entries whose last filing is a removal (nil in filed), unless they have changed since the
 // restore.
-func (l *List[E, P]) replayRemovals(
-	ctx context.Context, filed map[string]P, restoredAt time.Time, out *RecoveryResult,
+func (l *entryList) replayRemovals(
+	ctx context.Context, filed map[string]Entry, restoredAt time.Time, out *RecoveryResult,
 ) error {
 	stored, err := l.collection.All()
 	if err != nil {
@@ -166,7 +183,7 @@ func (l *List[E, P]) replayRemovals(
 		if !isRemoval || old == nil || old.Heading().Changed.After(restoredAt) {
 			continue
 		}
-		switch err := l.Remove(ctx, id); {
+		switch err := l.remove(ctx, id); {
 		case errors.Is(err, docstore.ErrInvalid): // other entries still refer to it
 			out.Rejected++
 		case err != nil:

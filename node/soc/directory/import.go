@@ -93,12 +93,9 @@ func notesOf(counts map[string]int) (notes []Note) {
 	return notes
 }
 
-// Import stores the valid rows of a table and reports the invalid ones; a dry run only reports. A row updates the entry
-// with its ID, or else with its address or name, and keeps the fields for which it has no value. A table can therefore
-// be corrected and imported again. An entry is a unit (an organisation), a person or an asset.
-func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Imported, error) {
+func (l *entryList) importTable(ctx context.Context, u Upload, dryRun bool) (Imported, error) {
 	out := Imported{Faults: []*Fault{}}
-	rows, summary, err := readRows[P](u, l.fields())
+	rows, summary, err := readRows(u, l.fields())
 	// If the headings were not recognized, a dry run still returns the columns, so that the user can map them.
 	if dryRun && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 {
 		return emptyImportResult(summary, err.Error()), nil
@@ -146,7 +143,7 @@ func emptyImportResult(summary *table.Summary, reason string) Imported {
 }
 
 // tally counts the rows by outcome, and returns the entries that must be stored.
-func (im *importer[E, P]) tally(out *Imported) (toStore []P) {
+func (im *importer) tally(out *Imported) (toStore []Entry) {
 	for _, row := range im.rows {
 		if row.fault != nil {
 			out.Bad++
@@ -192,7 +189,7 @@ func (im *importer[E, P]) tally(out *Imported) (toStore []P) {
 }
 
 // listReplacedValues returns a Change for each column in which the row differs from the stored entry old.
-func (im *importer[E, P]) listReplacedValues(row *row[P], old P) (list []Change) {
+func (im *importer) listReplacedValues(row *row, old Entry) (list []Change) {
 	const inChinese = false
 	before := old.columns()
 	for i, c := range row.entry.columns() {
@@ -212,18 +209,19 @@ func (im *importer[E, P]) listReplacedValues(row *row[P], old P) (list []Change)
 
 // importer holds the state of one import. refs is the view of the directory against which entries are validated. stored
 // holds the existing entries by ID, and notes holds a count for each Note.Code.
-type importer[E any, P Pointer[E]] struct {
+type importer struct {
 	Upload
+	list    *entryList
 	refs    *references
-	stored  map[string]P
+	stored  map[string]Entry
 	summary *table.Summary
-	rows    []*row[P]
+	rows    []*row
 	notes   map[string]int
 }
 
 // row is one row of an imported table. entry is the entry built from the row, and fault is the reason why the row was
 // rejected, if it was. keptCells counts the empty cells that left a stored value unchanged.
-type row[P Entry] struct {
+type row struct {
 	Sheet     string
 	Number    int
 	cells     map[string]string // by column; "" for an empty cell
@@ -233,15 +231,15 @@ type row[P Entry] struct {
 	id        string            // of the entry that the row describes
 	byID      bool              // the row gives the ID itself
 	hasUnit   bool              // the row has a unit, from a cell or from sheetUnit
-	entry     P
+	entry     Entry
 	keptCells int
 	fault     *Fault
 }
 
-func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summary) (im *importer[E, P], err error) {
+func (l *entryList) newImporter(u Upload, rows []*row, summary *table.Summary) (im *importer, err error) {
 	u.Overwrite = u.Overwrite || u.Manual
 	u.ClearEmpty = u.ClearEmpty || u.Manual
-	im = &importer[E, P]{Upload: u, summary: summary, notes: map[string]int{}}
+	im = &importer{Upload: u, list: l, summary: summary, notes: map[string]int{}}
 	im.refs, err = l.service.loadReferences()
 	if err != nil {
 		return nil, err
@@ -256,7 +254,7 @@ func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summar
 
 // fill copies a row's values into e, which holds the stored values if the entry already exists. It returns the first
 // fault.
-func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
+func (im *importer) fill(e Entry, row *row) (first *Fault) {
 	row.keptCells = 0
 	for _, c := range e.columns() {
 		cell, hasColumn := row.cells[c.name]
@@ -283,11 +281,11 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 
 // buildEntries converts the rows to entries and validates them. All rows get their IDs first, because rows may refer to
 // each other in any order, as two mutual deputies must.
-func (im *importer[E, P]) buildEntries() {
+func (im *importer) buildEntries() {
 	im.assignIDs()
 	// taken maps each unique key, such as a name or an address, to the ID of the entry that has it.
 	taken := newKeyIndex(mapValues(im.stored))
-	acceptedRows := map[string]*row[P]{}
+	acceptedRows := map[string]*row{}
 	for _, row := range im.rows {
 		if row.fault != nil {
 			continue
@@ -349,13 +347,13 @@ func (im *importer[E, P]) buildEntries() {
 	}
 }
 
-func (im *importer[E, P]) duplicateFault(column, value string, earlierRow *row[P]) *Fault {
+func (im *importer) duplicateFault(column, value string, earlierRow *row) *Fault {
 	return faultf(column, value, "twice", "%q stands in %s already", value,
 		table.Place(earlierRow.Sheet, earlierRow.Number))
 }
 
 // displayValue returns the named column of an entry in its human-readable form.
-func (im *importer[E, P]) displayValue(e P, name string) string {
+func (im *importer) displayValue(e Entry, name string) string {
 	for _, c := range e.columns() {
 		if c.name == name {
 			return c.formatCell(im.refs, false /* inChinese */)

@@ -8,18 +8,17 @@ import (
 	"slices"
 	"strings"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/storage/docstore"
 )
 
 // normalizeName returns a form of name in which different spellings compare equal.
 func normalizeName(name string) string {
-	return strings.ToLower(document.Fold(document.FoldName(name)))
+	return strings.ToLower(usertext.Fold(usertext.FoldName(name)))
 }
 
-// assignIDs finds the stored entry that each row of an imported table describes, or generates a new ID for the row. An
-// entry is a unit (an organization), a person or an asset. E is the type of the entries, and P is *E.
-func (im *importer[E, P]) assignIDs() {
+// assignIDs finds the stored entry that each row of an imported table describes, or generates a new ID for the row.
+func (im *importer) assignIDs() {
 	// Index the stored entries. An entry's primary key is the name of a unit, the name and unit of a person, or the
 	// address of an asset. The exact key is the primary key as written, and the similar key ignores spelling. namesakes
 	// groups the persons by name.
@@ -28,7 +27,7 @@ func (im *importer[E, P]) assignIDs() {
 	namesakes := map[string][]*Person{}
 	for _, id := range slices.Sorted(maps.Keys(im.stored)) {
 		idBySimilarKey[similarKey(im.stored[id])] = id
-		if p, ok := Entry(im.stored[id]).(*Person); ok {
+		if p, ok := im.stored[id].(*Person); ok {
 			namesakes[normalizeName(p.Name)] = append(namesakes[normalizeName(p.Name)], p)
 		}
 	}
@@ -36,12 +35,12 @@ func (im *importer[E, P]) assignIDs() {
 	// name alone, and gives new IDs to the rest.
 	claimedIDs := map[string]bool{}
 	for _, row := range im.rows {
-		row.entry = P(new(E))
+		row.entry = im.list.newEntry()
 		_ = im.fill(row.entry, row) // the error is ignored here, because buildEntries reports it later
 		if unit := unitRef(row.entry); unit != nil {
 			row.hasUnit = *unit != ""
 		}
-		row.id = document.Fold(row.cells["id"])
+		row.id = usertext.Fold(row.cells["id"])
 		row.byID = row.id != ""
 		primaryKey := row.entry.keys()[0]
 		row.id = cmp.Or(row.id, idByExactKey[primaryKey], idBySimilarKey[similarKey(row.entry)])
@@ -51,7 +50,7 @@ func (im *importer[E, P]) assignIDs() {
 		e := row.entry
 		// Manual means that a user has typed in a single entry, which is taken literally and never matched by name
 		// alone.
-		if p, ok := Entry(e).(*Person); ok && row.id == "" && row.fault == nil && !im.Manual {
+		if p, ok := e.(*Person); ok && row.id == "" && row.fault == nil && !im.Manual {
 			row.id, row.fault = matchNamesake(p, namesakes[normalizeName(p.Name)], claimedIDs)
 		}
 		row.id = cmp.Or(row.id, idBySimilarKey[similarKey(e)], docstore.NewID())
@@ -62,11 +61,11 @@ func (im *importer[E, P]) assignIDs() {
 		// Heading returns the fields that all entries have, including the ID. If the row matches a stored entry, its
 		// entry is then reset to a copy of the stored one.
 		e.Heading().ID = row.id
-		if im.stored[row.id] != nil {
-			*e = *im.stored[row.id]
+		if stored := im.stored[row.id]; stored != nil {
+			row.entry = cloneEntry(stored)
 		}
 		// Register a copy, so that other rows can refer to this entry while it is still being filled in.
-		im.refs.addEntry(P(new(*e)))
+		im.refs.addEntry(cloneEntry(row.entry))
 	}
 }
 
@@ -117,21 +116,21 @@ var generatedIDPattern = regexp.MustCompile(`^[a-z2-7]{12}$`)
 
 // conflict returns a fault if the row has been matched to the stored entry old, but seems to describe a different unit,
 // person or asset. Otherwise it returns nil.
-func (im *importer[E, P]) conflict(row *row[P], old P) *Fault {
+func (im *importer) conflict(row *row, old Entry) *Fault {
 	column := ""
-	switch e := Entry(row.entry).(type) {
+	switch e := row.entry.(type) {
 	case *Unit:
-		column = unitConflict(Entry(old).(*Unit), e, row.byID)
+		column = unitConflict(old.(*Unit), e, row.byID)
 	case *Person:
-		column = personConflict(Entry(old).(*Person), e, row.byID || row.hasUnit)
+		column = personConflict(old.(*Person), e, row.byID || row.hasUnit)
 	case *Asset:
-		column = assetConflict(Entry(old).(*Asset), e, row.byID)
+		column = assetConflict(old.(*Asset), e, row.byID)
 	}
 	if column == "" {
 		return nil
 	}
 	advice := "if both exist, give them different names"
-	switch _, isAsset := Entry(old).(*Asset); {
+	switch _, isAsset := old.(*Asset); {
 	case row.byID:
 		advice = fmt.Sprintf(
 			"its 编号 (id) %s names that entry, so leave the column out if it is the table's own numbering", row.id)
@@ -205,7 +204,7 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 }
 
 // describe returns an entry's name with the attributes that distinguish it from others.
-func (im *importer[E, P]) describe(e P) string {
+func (im *importer) describe(e Entry) string {
 	var traits []string
 	for _, c := range e.columns() {
 		distinguishes := slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name)

@@ -9,17 +9,17 @@ import (
 	"slices"
 	"strings"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 )
 
 const manualEntryBytesMax = 32 << 10
 
 // readRows returns the rows of a file and a summary of how it was read. The summary is also returned with
 // table.ErrNoHeader.
-func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary *table.Summary, err error) {
+func readRows(u Upload, fields []table.Field) (rows []*row, summary *table.Summary, err error) {
 	if u.Manual {
-		return readManualEntry[P](u.Content, fields)
+		return readManualEntry(u.Content, fields)
 	}
 	t, err := readTable(u, fields)
 	if t == nil {
@@ -30,7 +30,7 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	supplementary := supplementaryColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
 		// loneText is the text of a row that fills only one cell, and so may be a section heading.
-		row := &row[P]{
+		row := &row{
 			Sheet:    in.Sheet,
 			Number:   in.Number,
 			cells:    map[string]string{},
@@ -45,7 +45,7 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 		mergeSupplementaryColumns(row.cells, in, supplementary)
 		// A bare digit under a heading about classified protection (等保) is a protection level, so append 级 ("level").
 		// Fold converts full-width characters to ASCII, and removes invisible marks and outer spaces.
-		level := document.Fold(row.cells["importance"])
+		level := usertext.Fold(row.cells["importance"])
 		isBareDigit := len(level) == 1 && level >= "1" && level <= "5"
 		if isBareDigit && strings.Contains(in.Heading("importance"), "保") {
 			row.cells["importance"] = level + "级"
@@ -87,7 +87,7 @@ func supplementaryColumns(s *table.Summary, chosen table.Mapping, fields []table
 	supplementary := map[string]string{} // fields by heading
 	for _, heading := range s.Ignored() {
 		// Headings are compared in this normalized form: in lower case, without spaces and separators.
-		key := document.Heading(heading)
+		key := usertext.Heading(heading)
 		for _, f := range fields {
 			isSecondPhone := f.Name == "phone" && slices.Contains(f.Aliases, key)
 			isMask := f.Name == "networks" && slices.Contains(maskHeadings, key)
@@ -98,7 +98,7 @@ func supplementaryColumns(s *table.Summary, chosen table.Mapping, fields []table
 	}
 	// A column that the user has mapped explicitly is never supplementary.
 	for heading := range chosen {
-		delete(supplementary, document.Heading(heading))
+		delete(supplementary, usertext.Heading(heading))
 	}
 	return supplementary
 }
@@ -112,10 +112,10 @@ func mergeSupplementaryColumns(cells map[string]string, in table.Row, supplement
 		return
 	}
 	for i, heading := range in.Headings[:min(len(in.Headings), len(in.Cells))] {
-		field, extra := supplementary[document.Heading(heading)], document.Fold(in.Cells[i])
+		field, extra := supplementary[usertext.Heading(heading)], usertext.Fold(in.Cells[i])
 		cell, has := cells[field]
 		// placeholders lists the texts that people write in a cell that has no value.
-		hasNoValue := cell == "" || slices.Contains(placeholders, document.Fold(cell))
+		hasNoValue := cell == "" || slices.Contains(placeholders, usertext.Fold(cell))
 		// Skip the column if the table lacks the field, or if the supplementary cell has no value.
 		if !has || extra == "" || slices.Contains(placeholders, extra) {
 			continue
@@ -123,7 +123,7 @@ func mergeSupplementaryColumns(cells map[string]string, in table.Row, supplement
 		switch {
 		case field == "phone" && hasNoValue && normalizePhone(extra) != "":
 			cells[field] = extra
-		case field == "networks" && cell != "" && !strings.ContainsAny(document.Fold(cell), "/-~*"):
+		case field == "networks" && cell != "" && !strings.ContainsAny(usertext.Fold(cell), "/-~*"):
 			// The cell is a plain address: it has no mask ("/"), range ("-" or "~") or wildcard ("*").
 			cells[field] = cell + "/" + strings.TrimPrefix(extra, "/")
 		}
@@ -147,7 +147,7 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	needsReread := false
 	for _, heading := range t.Summary.Ignored() {
 		for i, f := range fields {
-			alias := document.Heading(heading)
+			alias := usertext.Heading(heading)
 			wasWithheld := slices.Contains(f.Aliases, alias) && !slices.Contains(o.Fields[i].Aliases, alias)
 			if wasWithheld {
 				o.Fields[i].Aliases = append(o.Fields[i].Aliases, alias)
@@ -163,7 +163,7 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 
 // readManualEntry reads a single entry that a user has typed in. It takes the headings and the one row literally,
 // because a typed name may look like a heading or a total.
-func readManualEntry[P Entry](content []byte, fields []table.Field) ([]*row[P], *table.Summary, error) {
+func readManualEntry(content []byte, fields []table.Field) ([]*row, *table.Summary, error) {
 	if len(content) > manualEntryBytesMax {
 		return nil, nil, fmt.Errorf("a manual entry may have at most %d KiB", manualEntryBytesMax>>10)
 	}
@@ -171,12 +171,12 @@ func readManualEntry[P Entry](content []byte, fields []table.Field) ([]*row[P], 
 	if err != nil || len(lines) != 2 {
 		return nil, nil, errors.New("a manual entry must be CSV in UTF-8, with one row of headings and one of values")
 	}
-	typed := &row[P]{Number: 2, cells: map[string]string{}}
+	typed := &row{Number: 2, cells: map[string]string{}}
 	summary := &table.Summary{}
 	for i, heading := range lines[0] {
 		column := table.Column{Heading: fmt.Sprintf("%.64s", heading)}
-		key := document.Heading(heading)
-		matchesHeading := func(name string) bool { return document.Heading(name) == key }
+		key := usertext.Heading(heading)
+		matchesHeading := func(name string) bool { return usertext.Heading(name) == key }
 		for _, f := range fields {
 			names := append([]string{f.Name, f.ZH}, f.Aliases...) // ZH is the field's Chinese name
 			if slices.ContainsFunc(names, matchesHeading) {
@@ -185,7 +185,7 @@ func readManualEntry[P Entry](content []byte, fields []table.Field) ([]*row[P], 
 				}
 				column.Field = f.Name
 				// Remove the apostrophe that keeps a spreadsheet from running a CSV cell as a formula.
-				typed.cells[f.Name] = document.UnescapeFormula(lines[1][i])
+				typed.cells[f.Name] = usertext.UnescapeFormula(lines[1][i])
 			}
 		}
 		summary.Columns = append(summary.Columns, column)
@@ -193,17 +193,17 @@ func readManualEntry[P Entry](content []byte, fields []table.Field) ([]*row[P], 
 	if len(typed.cells) == 0 {
 		return nil, nil, fmt.Errorf("no column matches %s or %s", fields[0].ZH, fields[0].Name)
 	}
-	return []*row[P]{typed}, summary, nil
+	return []*row{typed}, summary, nil
 }
 
 // addRows adds rows to the import. It replaces ditto marks (同上, 〃) with the value from the row above, and skips example
 // rows. Manual entries are added unchanged.
-func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
+func (im *importer) addRows(rows []*row, fields []table.Field) {
 	if im.Manual {
 		im.rows = rows
 		return
 	}
-	var above *row[P]
+	var above *row
 	for _, row := range rows {
 		// A row is the example from this program's own template if every cell equals its field's example value. In
 		// contrast, row.example marks the sample row of an office's own form.
@@ -214,7 +214,7 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 				isTemplateExample = isTemplateExample && !f.Required
 				continue
 			}
-			switch folded := document.Fold(cell); {
+			switch folded := usertext.Fold(cell); {
 			case folded == "":
 				cell = ""
 			case (folded == "同上" || folded == "〃") && above != nil && above.Sheet == row.Sheet:
@@ -241,7 +241,7 @@ var rowNumberPattern = regexp.MustCompile(`^[0-9]{1,11}$`)
 
 // hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers. These cannot
 // serve as IDs, because every office's table starts at 1.
-func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
+func (im *importer) hasRowNumbersAsIDs(fieldCount int) bool {
 	// The IDs are real if the user mapped the column to id, or if its heading is exactly "id".
 	for _, field := range im.Columns {
 		if field == "id" {
@@ -254,11 +254,11 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 		return false
 	}
 	// The first key of the entry type is the column by which rows without an ID are matched to stored entries.
-	keyColumn := P(new(E)).keys()[0].column
+	keyColumn := im.list.newEntry().keys()[0].column
 	realIDs := 0
 	rowNumbers := map[string]bool{}
 	for _, row := range im.rows {
-		id := document.Fold(row.cells["id"])
+		id := usertext.Fold(row.cells["id"])
 		if id == "" {
 			continue
 		}
@@ -277,14 +277,14 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 		}
 	}
 	// Numbers that other rows refer to are real IDs.
-	refersToRowNumber := func(row *row[P]) bool {
+	refersToRowNumber := func(row *row) bool {
 		return rowNumbers[row.cells["parent"]] || rowNumbers[row.cells["deputy"]]
 	}
 	return len(rowNumbers) > realIDs && !slices.ContainsFunc(im.rows, refersToRowNumber)
 }
 
 // dropRowNumbers discards the ID column, and counts its values for the report on the import.
-func (im *importer[E, P]) dropRowNumbers() {
+func (im *importer) dropRowNumbers() {
 	for _, row := range im.rows {
 		if row.cells["id"] != "" {
 			im.notes[noteNumbering]++

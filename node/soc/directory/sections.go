@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 )
 
 // This file finds the unit (the organisation) to which the rows of an imported table belong. Tables often name a unit
@@ -34,8 +34,8 @@ var (
 // section number may be in a cell of its own.
 func loneCell(tableRow table.Row, hasUnits bool) string {
 	cells := filterSlice(tableRow.Cells, func(cell string) bool { return cell != "" })
-	if hasUnits && len(cells) == 2 && sectionNumber.MatchString(document.Fold(cells[0])) {
-		cells = []string{strings.Trim(document.Fold(cells[0]), "()、.") + "、" + cells[1]}
+	if hasUnits && len(cells) == 2 && sectionNumber.MatchString(usertext.Fold(cells[0])) {
+		cells = []string{strings.Trim(usertext.Fold(cells[0]), "()、.") + "、" + cells[1]}
 	}
 	unit, _ := tableRow.Cell("unit") // a row that fills the unit column is not a section heading
 	if len(cells) != 1 || len(tableRow.Headings) < 2 || unit != "" {
@@ -45,11 +45,11 @@ func loneCell(tableRow table.Row, hasUnits bool) string {
 }
 
 // applySections removes section headings, and gives each row that names no unit the unit of its section, sheet or
-// title. E is the type of the imported directory entries, such as Person, and P is *E.
-func (im *importer[E, P]) applySections() {
+// title.
+func (im *importer) applySections() {
 	// Test an empty entry to learn whether this type of entry belongs to a unit.
-	hasUnits := unitRef(P(new(E))) != nil
-	var rows []*row[P]
+	hasUnits := unitRef(im.list.newEntry()) != nil
+	var rows []*row
 	sheet := ""
 	sheetUnit := ""
 	currentUnit := ""
@@ -69,7 +69,7 @@ func (im *importer[E, P]) applySections() {
 		if hasUnits {
 			namedUnit = cmp.Or(im.refs.unitNames[text], im.refs.unitNames[strings.Trim(bareText, "0123456789.、: ")])
 		}
-		_, isPerson := Entry(P(new(E))).(*Person)
+		_, isPerson := im.list.newEntry().(*Person)
 		mayBeHeading := text != "" && row.fault == nil
 		// A section heading names a unit, or has a section number or count. It is not kept as a row.
 		if mayBeHeading && (namedUnit != "" || bareText != text) {
@@ -100,7 +100,7 @@ func (im *importer[E, P]) applySections() {
 
 // skipHeading updates the summary, so that a section heading counts as skipped instead of as a data row. After skipsMax
 // skipped rows, one SkipMore item stands for all further ones.
-func (im *importer[E, P]) skipHeading(row *row[P]) {
+func (im *importer) skipHeading(row *row) {
 	s := im.summary
 	s.Rows--
 	if len(s.Skipped) < skipsMax {
@@ -116,7 +116,7 @@ func (im *importer[E, P]) skipHeading(row *row[P]) {
 }
 
 // unitOfSheet returns the ID of the unit that a sheet is named after, or else that its title names.
-func (im *importer[E, P]) unitOfSheet(sheet string) string {
+func (im *importer) unitOfSheet(sheet string) string {
 	name := normalizeName(sheet) // not by ID: a sheet called 1 does not name a unit
 	withoutNumber := strings.TrimLeft(name, "0123456789.、-_ ")
 	bareName := sheetSuffix.ReplaceAllString(withoutNumber, "")
@@ -126,7 +126,7 @@ func (im *importer[E, P]) unitOfSheet(sheet string) string {
 	// The table reader has listed the sheet's title among the skipped rows.
 	for _, skip := range im.summary.Skipped {
 		if skip.Sheet == sheet && skip.Code == table.SkipTitle {
-			if m := titleUnit.FindStringSubmatch(document.Fold(skip.Text)); m != nil {
+			if m := titleUnit.FindStringSubmatch(usertext.Fold(skip.Text)); m != nil {
 				return im.refs.unitNames[normalizeName(m[1])]
 			}
 		}

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"unicode"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/plan"
@@ -67,36 +67,37 @@ func New(cfg Config) *Service {
 		copies:    docstore.Open[*entryCopy](cfg.Docs, "filed entries", copiesMax),
 		bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks", 2),
 	}
-	svc.Units = newList(svc, "unit", unitsMax, func(v *View) []*Unit { return v.Units })
-	svc.Persons = newList(svc, "person", personsMax, func(v *View) []*Person { return v.Persons })
-	svc.Assets = newList(svc, "asset", assetsMax, func(v *View) []*Asset { return v.Assets })
+	svc.Units = &Units{newEntryList(svc, "unit", unitsMax, func() Entry { return &Unit{} })}
+	svc.Persons = &Persons{newEntryList(svc, "person", personsMax, func() Entry { return &Person{} })}
+	svc.Assets = &Assets{newEntryList(svc, "asset", assetsMax, func() Entry { return &Asset{} })}
 	return svc
 }
 
 // AssetCount returns the number of assets that this site has registered.
-func (s *Service) AssetCount() uint64 { return s.Assets.collection.Len() }
+func (s *Service) AssetCount() uint64 { return s.Assets.entries.collection.Len() }
 
 func mapValues[T any](m map[string]T) []T {
 	return slices.AppendSeq(make([]T, 0, len(m)), maps.Values(m))
 }
 
 // WatchAssets returns a channel that is closed at the next change of the site's assets.
-func (s *Service) WatchAssets() <-chan struct{} { return s.Assets.collection.Watch() }
+func (s *Service) WatchAssets() <-chan struct{} { return s.Assets.entries.collection.Watch() }
 
 // View returns a snapshot of the site's own directory. The snapshot is cached until the change number of one of the
 // three collections advances.
 func (s *Service) View() (*View, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	units, unitChange, errUnits := s.Units.collection.Read()
-	persons, personChange, errPersons := s.Persons.collection.Read()
-	assets, assetChange, errAssets := s.Assets.collection.Read()
+	units, unitChange, errUnits := s.Units.entries.collection.Read()
+	persons, personChange, errPersons := s.Persons.entries.collection.Read()
+	assets, assetChange, errAssets := s.Assets.entries.collection.Read()
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return nil, err
 	}
 	changeNumbers := [3]uint64{unitChange, personChange, assetChange}
 	if s.view == nil || changeNumbers != s.viewChangeNumbers {
-		s.view = (&View{Units: mapValues(units), Persons: mapValues(persons), Assets: mapValues(assets)}).index()
+		view := &View{Units: valuesAs[*Unit](units), Persons: valuesAs[*Person](persons), Assets: valuesAs[*Asset](assets)}
+		s.view = view.index()
 		s.viewChangeNumbers = changeNumbers
 	}
 	return s.view, nil
@@ -121,46 +122,60 @@ func (s *Service) loadReferences() (*references, error) {
 	return refs, err
 }
 
-// Pointer constrains a type to be a pointer to E that implements Entry.
-type Pointer[E any] interface {
-	*E
-	Entry
-}
-
-// List saves and removes the entries of one kind: units, persons or assets. importUndo stores the values that imports
-// have replaced, so that an import can be undone.
-type List[E any, P Pointer[E]] struct {
+// entryList implements [List]. importUndo stores the values that imports have replaced, so that an import can be undone.
+type entryList struct {
 	service    *Service
 	kind       string
+	newEntry   func() Entry // returns an empty entry of this kind
 	maxEntries int
-	collection *docstore.Collection[P]
+	collection *docstore.Collection[Entry]
 	importUndo *docstore.Collection[*undoPart]
-	entriesOf  func(*View) []P
 	mu         sync.Mutex // held from validating an entry until it is committed
 }
 
-// The three lists.
-type (
-	Units   = List[Unit, *Unit]
-	Persons = List[Person, *Person]
-	Assets  = List[Asset, *Asset]
-)
-
-func newList[E any, P Pointer[E]](svc *Service, kind string, maxEntries int, entriesOf func(*View) []P) *List[E, P] {
-	return &List[E, P]{
+func newEntryList(svc *Service, kind string, maxEntries int, newEntry func() Entry) *entryList {
+	return &entryList{
 		service:    svc,
 		kind:       kind,
+		newEntry:   newEntry,
 		maxEntries: maxEntries,
-		entriesOf:  entriesOf,
-		collection: docstore.Open[P](svc.cfg.Docs, kind+"s", maxEntries),
+		collection: docstore.OpenFunc(svc.cfg.Docs, kind+"s", maxEntries, newEntry),
 		importUndo: docstore.Open[*undoPart](svc.cfg.Docs, kind+" imports", undoPartsMax),
 	}
+}
+
+// entriesOf returns the entries of the list's kind in v, as a new slice.
+func (l *entryList) entriesOf(v *View) []Entry {
+	switch l.newEntry().(type) {
+	case *Unit:
+		return asEntries(v.Units)
+	case *Person:
+		return asEntries(v.Persons)
+	}
+	return asEntries(v.Assets)
+}
+
+func asEntries[P Entry](list []P) []Entry {
+	entries := make([]Entry, len(list))
+	for i, e := range list {
+		entries[i] = e
+	}
+	return entries
+}
+
+// valuesAs returns the values of entries, which must all have the type P.
+func valuesAs[P Entry](entries map[string]Entry) []P {
+	list := make([]P, 0, len(entries))
+	for _, e := range entries {
+		list = append(list, e.(P))
+	}
+	return list
 }
 
 // keyIndex maps each unique key to the ID of the entry that has it.
 type keyIndex map[uniqueKey]string
 
-func newKeyIndex[P Entry](list []P) keyIndex {
+func newKeyIndex(list []Entry) keyIndex {
 	index := keyIndex{}
 	for _, e := range list {
 		index.add(e)
@@ -234,20 +249,18 @@ func checkMissing(e Entry) *Fault {
 	return faultf(names[0], "", "missing", "it must not be empty, nor must %s", strings.Join(names[1:], ", "))
 }
 
-// Save creates or updates an entry, and returns it as stored. Units, persons and roles in it may be given by name.
-func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
+func (l *entryList) save(ctx context.Context, e Entry) (Entry, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	refs, err := l.service.loadReferences()
 	if err != nil {
 		return nil, err
 	}
-	e := P(&entry)
 	head := e.Heading()
 	head.ID = cmp.Or(head.ID, docstore.NewID())
 	// Normalize a person's name. A name with control characters is passed to the check unchanged.
-	if p, ok := Entry(e).(*Person); ok && !strings.ContainsFunc(p.Name, unicode.IsControl) {
-		p.Name = document.FoldName(p.Name)
+	if p, ok := e.(*Person); ok && !strings.ContainsFunc(p.Name, unicode.IsControl) {
+		p.Name = usertext.FoldName(p.Name)
 	}
 	if f := refs.check(e, newKeyIndex(l.entriesOf(refs.View))); f != nil {
 		return nil, f
@@ -258,13 +271,13 @@ func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	return l.collection.Get(head.ID)
 }
 
-func (l *List[E, P]) put(ctx context.Context, entries ...P) error {
+func (l *entryList) put(ctx context.Context, entries ...Entry) error {
 	object, action, changes := l.putChanges(entries)
 	return l.service.cfg.Docs.Commit(ctx, object, action, changes...)
 }
 
 // putChanges returns the changes that store entries, with the object and action for the audit record.
-func (l *List[E, P]) putChanges(entries []P) (object, action string, changes []docstore.Change) {
+func (l *entryList) putChanges(entries []Entry) (object, action string, changes []docstore.Change) {
 	for _, e := range entries {
 		changes = append(changes, l.collection.Put(e))
 	}
@@ -286,8 +299,7 @@ func describePrivileges(e Entry) (text string) {
 	return text
 }
 
-// Remove removes an entry to which no other refers.
-func (l *List[E, P]) Remove(ctx context.Context, id string) error {
+func (l *entryList) remove(ctx context.Context, id string) error {
 	e, err := l.collection.Get(id)
 	if err != nil {
 		return err

@@ -50,8 +50,8 @@ func (p *undoPart) bytes() (n int) {
 // encodeContent encodes an entry without its ID and version. Undo compares these encodings to detect whether an entry
 // has changed since an import. It cannot compare versions, because undoing a later import brings back the entry's
 // content under a new version.
-func encodeContent[E any, P Pointer[E]](e P) ([]byte, error) {
-	bare := P(new(*e))
+func encodeContent(e Entry) ([]byte, error) {
+	bare := cloneEntry(e)
 	*bare.Heading() = docstore.Head{}
 	return json.Marshal(bare)
 }
@@ -63,15 +63,15 @@ func fingerprint(content []byte) uint64 {
 }
 
 // batch is one commit of an import.
-type batch[P Entry] struct {
-	entries []P
+type batch struct {
+	entries []Entry
 	part    undoPart
 	bytes   int
 }
 
 // batchesOf splits the changed entries of an import into commits, each with the data needed to undo it. present holds
 // the entries as they are before the import, by ID.
-func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches []*batch[P], err error) {
+func batchesOf(changes []Entry, present map[string]Entry) (batches []*batch, err error) {
 	total := 0
 	for _, e := range changes {
 		after, err := encodeContent(e)
@@ -90,7 +90,7 @@ func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches 
 		}
 		if n := len(batches); n == 0 || len(batches[n-1].entries) == batchMax ||
 			batches[n-1].bytes+size > partBytesMax {
-			batches = append(batches, &batch[P]{})
+			batches = append(batches, &batch{})
 		}
 		b := batches[len(batches)-1]
 		b.entries = append(b.entries, e)
@@ -101,7 +101,7 @@ func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches 
 }
 
 // imports returns the parts of each import that can be undone, the newest import first.
-func (l *List[E, P]) imports() ([][]*undoPart, error) {
+func (l *entryList) imports() ([][]*undoPart, error) {
 	all, err := l.importUndo.All()
 	byImport := map[string][]*undoPart{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
@@ -114,7 +114,7 @@ func (l *List[E, P]) imports() ([][]*undoPart, error) {
 
 // commitImport stores the batches of an import, and evicts the oldest imports that exceed the limits of the undo
 // history.
-func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*batch[P]) error {
+func (l *entryList) commitImport(ctx context.Context, id string, batches []*batch) error {
 	history, err := l.imports()
 	if err != nil {
 		return err
@@ -159,7 +159,7 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 	return nil
 }
 
-func (l *List[E, P]) removeUndoParts(parts []*undoPart) (changes []docstore.Change) {
+func (l *entryList) removeUndoParts(parts []*undoPart) (changes []docstore.Change) {
 	for _, p := range parts {
 		changes = append(changes, l.importUndo.Remove(p))
 	}
@@ -191,12 +191,15 @@ type Refusal struct {
 	Text string `json:"text"`
 }
 
-// Undo removes the entries that an import added and restores those that it changed. An empty id means the latest
-// import. Entries that have changed since, or that others refer to, are left as they are.
-func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
+func (l *entryList) undo(ctx context.Context, id string) (Undone, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	u := &undoState[E, P]{restore: map[string]P{}, remove: map[string]bool{}, result: Undone{Refusals: []Refusal{}}}
+	u := &undoState{
+		list:    l,
+		restore: map[string]Entry{},
+		remove:  map[string]bool{},
+		result:  Undone{Refusals: []Refusal{}},
+	}
 	history, err := l.imports()
 	if err != nil {
 		return u.result, err
@@ -251,15 +254,16 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 }
 
 // undoState holds the state of one undo.
-type undoState[E any, P Pointer[E]] struct {
-	present map[string]P    // all current entries, by ID
-	restore map[string]P    // the earlier content of the entries to restore, by ID
-	remove  map[string]bool // IDs of the entries to remove
+type undoState struct {
+	list    *entryList
+	present map[string]Entry // all current entries, by ID
+	restore map[string]Entry // the earlier content of the entries to restore, by ID
+	remove  map[string]bool  // IDs of the entries to remove
 	result  Undone
 }
 
 // refuse cancels any planned restore or removal of e, and records the reason.
-func (u *undoState[E, P]) refuse(e P, code, text string) {
+func (u *undoState) refuse(e Entry, code, text string) {
 	id := e.Heading().ID
 	delete(u.restore, id)
 	delete(u.remove, id)
@@ -270,11 +274,11 @@ func (u *undoState[E, P]) refuse(e P, code, text string) {
 }
 
 // plan decides for each entry of an import whether to restore it, remove it, or leave it.
-func (u *undoState[E, P]) plan(parts []*undoPart) error {
+func (u *undoState) plan(parts []*undoPart) error {
 	for _, part := range parts {
 		for _, record := range part.Entries {
 			current := u.present[record.ID]
-			before := P(new(E))
+			before := u.list.newEntry()
 			if record.Before != nil {
 				if err := json.Unmarshal(record.Before, before); err != nil {
 					return fmt.Errorf("read what import %s replaced: %w", part.Import, err)
@@ -308,7 +312,7 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 
 // refuseInvalidRestores cancels the restore of each entry whose earlier content is no longer valid. That is so if the
 // content has another entry's address or name, or refers to a deleted entry.
-func (u *undoState[E, P]) refuseInvalidRestores(refs *references) {
+func (u *undoState) refuseInvalidRestores(refs *references) {
 	// Let entries refer to the content that will be restored, and collect the unique keys of the entries that stay
 	// unchanged.
 	usedKeys := keyIndex{}
@@ -321,7 +325,7 @@ func (u *undoState[E, P]) refuseInvalidRestores(refs *references) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
 		// check normalizes the values of its argument, so it gets a copy.
-		if f := refs.check(P(new(*u.restore[id])), usedKeys); f != nil {
+		if f := refs.check(cloneEntry(u.restore[id]), usedKeys); f != nil {
 			u.refuse(u.present[id], "unfit", "it cannot be as it was: "+f.Error())
 			usedKeys.add(u.present[id])
 		}
@@ -329,7 +333,7 @@ func (u *undoState[E, P]) refuseInvalidRestores(refs *references) {
 }
 
 // refuseReferencedRemovals cancels the removal of each imported entry to which a remaining entry refers.
-func (u *undoState[E, P]) refuseReferencedRemovals(v *View) {
+func (u *undoState) refuseReferencedRemovals(v *View) {
 	// cancelRemoval keeps the entry id. referrer is the name of the entry that refers to it. The kept entry may itself
 	// refer to another entry of its kind (sameKindRef: a unit's parent or a person's deputy), so cancelRemoval follows
 	// that chain.
@@ -346,8 +350,7 @@ func (u *undoState[E, P]) refuseReferencedRemovals(v *View) {
 		}
 	}
 	// If the entries are units (organisations), persons and assets may refer to them too.
-	var zeroEntry Entry = P(new(E))
-	if _, undoesUnits := zeroEntry.(*Unit); undoesUnits {
+	if _, undoesUnits := u.list.newEntry().(*Unit); undoesUnits {
 		for _, p := range v.Persons {
 			cancelRemoval(p.Unit, p.Name)
 		}

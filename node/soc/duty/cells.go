@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/soc/directory"
 )
 
@@ -20,10 +21,10 @@ var rangeSeparators = strings.NewReplacer(
 	"——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~",
 	"至", "~", "到", "~", " - ", "~", " to ", "~")
 
-// normalizeRange normalizes a cell to one lower-case line, with "~" between the ends of a range. document.Fold converts
+// normalizeRange normalizes a cell to one lower-case line, with "~" between the ends of a range. usertext.Fold converts
 // full-width characters and dashes to ASCII, and removes invisible marks and outer spaces.
 func normalizeRange(cell string) string {
-	return rangeSeparators.Replace(strings.ToLower(document.Fold(strings.ReplaceAll(cell, "\n", " "))))
+	return rangeSeparators.Replace(strings.ToLower(usertext.Fold(strings.ReplaceAll(cell, "\n", " "))))
 }
 
 func isListSeparator(r rune) bool { return strings.ContainsRune("、,;\n", r) }
@@ -262,7 +263,7 @@ func parseHours(cell string) (h shiftHours, err error) {
 		err = errors.New("write one shift's hours like 08:00-20:00")
 	}
 	// FoldName normalizes a name for display, for example by removing the spaces between Chinese characters.
-	h.name = document.FoldName(strings.Trim(emptyParens.ReplaceAllString(text, ""), "(): "))
+	h.name = usertext.FoldName(strings.Trim(emptyParens.ReplaceAllString(text, ""), "(): "))
 	return h, err
 }
 
@@ -273,7 +274,7 @@ type personFinder struct {
 }
 
 func nameKey(name string) string {
-	return strings.ToLower(strings.Join(strings.Fields(document.Fold(name)), ""))
+	return strings.ToLower(strings.Join(strings.Fields(usertext.Fold(name)), ""))
 }
 
 func newPersonFinder(v *directory.View) personFinder {
@@ -295,7 +296,7 @@ const maxNameWords = 4
 // find returns the IDs of the persons in a cell. Names may be padded with spaces, and may be followed by a telephone
 // number, or by the person's unit (organisation) or title.
 func (p personFinder) find(cell string) (ids []string, err error) {
-	cell = document.Fold(strings.ReplaceAll(cell, "\n", "、"))
+	cell = usertext.Fold(strings.ReplaceAll(cell, "\n", "、"))
 	if slices.Contains(emptyCellValues, cell) {
 		return nil, nil
 	}
@@ -351,5 +352,5 @@ func (p personFinder) takeName(words []string) (id string, rest []string, err er
 			return found[0].ID, rest, nil
 		}
 	}
-	return "", nil, fmt.Errorf("%.64q is not a person of the directory", document.FoldName(strings.Join(words, " ")))
+	return "", nil, fmt.Errorf("%.64q is not a person of the directory", usertext.FoldName(strings.Join(words, " ")))
 }

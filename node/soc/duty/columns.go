@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 )
 
 // Limits of a roster table.
@@ -94,7 +94,7 @@ var (
 // cutPost removes the word for a post from text, and returns that post and the rest.
 func cutPost(text string) (post, rest string) {
 	// Fold converts full-width forms to ASCII, and FoldName removes the spaces that pad Chinese characters.
-	text = document.FoldName(document.Fold(strings.ReplaceAll(text, "\n", " ")))
+	text = usertext.FoldName(usertext.Fold(strings.ReplaceAll(text, "\n", " ")))
 	m := postWord.FindStringSubmatch(text)
 	if m == nil {
 		return "", text
@@ -180,7 +180,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		// Skip derived fields. They appear in mapping only because a client sends back the result of a preview.
 		if !strings.HasPrefix(userField, headingFieldPrefix) {
 			options.Mapping[heading] = userField
-			userFields[document.Heading(heading)] = userField
+			userFields[usertext.Heading(heading)] = userField
 		}
 	}
 	// Scan the headings first, give each column of names a field of its own, and then read the table with those fields.
@@ -197,7 +197,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	// summaryFields holds the field that the summary shows to the user for each column of names, by normalized heading.
 	summaryFields := map[string]string{}
 	for _, column := range scannedColumns {
-		headingKey := document.Heading(column.Heading)
+		headingKey := usertext.Heading(column.Heading)
 		userField, userMapped := userFields[headingKey]
 		parsed, ok := classifyColumn(column.Heading, cmp.Or(column.Field, userField), userMapped)
 		if !ok {
@@ -205,7 +205,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		}
 		// Remove any mapping of this heading, in whatever spelling. It is replaced below.
 		maps.DeleteFunc(options.Mapping, func(heading, _ string) bool {
-			return document.Heading(heading) == headingKey
+			return usertext.Heading(heading) == headingKey
 		})
 		// Two columns with exactly the same heading would share a derived field, but the table reader maps only one
 		// column to a field.
@@ -247,7 +247,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	// Rewrite the summary with the field names that the user knows.
 	t.Summary.Fields = Fields()
 	for i, column := range t.Summary.Columns {
-		userField := cmp.Or(summaryFields[document.Heading(column.Heading)], column.Field)
+		userField := cmp.Or(summaryFields[usertext.Heading(column.Heading)], column.Field)
 		t.Summary.Columns[i].Field = userField
 		if strings.HasPrefix(userField, headingFieldPrefix) {
 			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: userField, ZH: column.Heading})

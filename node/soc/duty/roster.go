@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
 	"fengsui/node/soc/directory"
 	"fengsui/node/storage/docstore"
@@ -221,7 +221,7 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 // resolvePersonID replaces a person's name with the ID. It looks up the name as given, and then in normalized form. An
 // empty name stands for a vacancy, and is left unchanged.
 func resolvePersonID(v *directory.View, person *string) error {
-	if p := cmp.Or(v.Person(*person), v.Person(document.FoldName(*person))); p != nil {
+	if p := cmp.Or(v.Person(*person), v.Person(usertext.FoldName(*person))); p != nil {
 		*person = p.ID
 	} else if *person != "" {
 		return docstore.Invalidf("%.64q is not one person of the directory", *person)

@@ -10,6 +10,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 )
 
 // Fault is an error in a row of a roster table.
@@ -101,7 +102,7 @@ func (r *rowReader) loadCells(row table.Row) {
 	setCell := func(field, heading, cell string) {
 		r.headings[field] = heading
 		r.cells[field] = cell
-		if document.FoldName(cell) == "同上" && r.previousCells[field] != "" {
+		if usertext.FoldName(cell) == "同上" && r.previousCells[field] != "" {
 			r.cells[field] = r.previousCells[field]
 		}
 	}
@@ -110,7 +111,7 @@ func (r *rowReader) loadCells(row table.Row) {
 		setCell(field, row.Heading(field), cell)
 	}
 	for i, heading := range row.Headings {
-		if c, ok := r.columns[document.Heading(heading)]; ok {
+		if c, ok := r.columns[usertext.Heading(heading)]; ok {
 			field, cell := fmt.Sprint(i), ""
 			if i < len(row.Cells) {
 				cell = row.Cells[i]
@@ -151,15 +152,15 @@ func (r *rowReader) readRow(row table.Row) {
 	// Check whether this row is a second row of headings, such as 姓名 (name), 职务 (title) and 电话 (telephone) below a
 	// post. Such a row gives no entries. It only determines which columns hold names.
 	if slices.ContainsFunc(r.nameColumns, func(c rowNamesColumn) bool {
-		return document.Heading(r.cells[c.field]) == nameHeading
+		return usertext.Heading(r.cells[c.field]) == nameHeading
 	}) {
 		r.nonNameColumns = map[string]bool{}
 		for _, c := range r.nameColumns {
-			secondHeading := document.Heading(r.cells[c.field])
+			secondHeading := usertext.Heading(r.cells[c.field])
 			// A column holds no names if its second heading is something other than 姓名, empty, or a repetition of the
 			// first.
 			r.nonNameColumns[c.field] = secondHeading != nameHeading && secondHeading != "" &&
-				secondHeading != document.Heading(r.headings[c.field])
+				secondHeading != usertext.Heading(r.headings[c.field])
 		}
 		// The next row must not repeat these headings as "same as above".
 		r.cells = nil

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 )
 
 var (
@@ -40,7 +40,7 @@ func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 		}
 	}
 	// Fold converts full-width digits and punctuation to ASCII.
-	for _, m := range monthInTitle.FindAllStringSubmatch(monthsToDigits.Replace(document.Fold(text)), -1) {
+	for _, m := range monthInTitle.FindAllStringSubmatch(monthsToDigits.Replace(usertext.Fold(text)), -1) {
 		year := atoiOrZero(m[1])
 		month := atoiOrZero(m[2])
 		switch {

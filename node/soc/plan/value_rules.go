@@ -13,6 +13,7 @@ import (
 	"unicode"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // ValueRules refuse the impossible values of a record. They also apply to fields of free text, where they check the
@@ -97,11 +98,11 @@ func (r *rulesReader) readOnlyIf(n *node) {
 }
 
 // IsBlank reports whether a text has only spaces and invisible characters.
-func IsBlank(text string) bool { return strings.TrimSpace(document.Fold(text)) == "" }
+func IsBlank(text string) bool { return strings.TrimSpace(usertext.Fold(text)) == "" }
 
 // HasContent reports whether a text has a letter or a digit. A dash or a full stop says nothing.
 func HasContent(text string) bool {
-	return strings.ContainsFunc(document.Fold(text), func(r rune) bool {
+	return strings.ContainsFunc(usertext.Fold(text), func(r rune) bool {
 		return unicode.IsLetter(r) || unicode.IsDigit(r)
 	})
 }
@@ -159,7 +160,7 @@ func convertSingleNumeral(text string) string {
 }
 
 func (l Limit) check(value string) error {
-	text := strings.ReplaceAll(strings.TrimSpace(document.Fold(value)), "−", "-")
+	text := strings.ReplaceAll(strings.TrimSpace(usertext.Fold(value)), "−", "-")
 	text = convertSingleNumeral(text)
 	match := amountPattern.FindStringSubmatch(text)
 	if match == nil {
@@ -183,7 +184,7 @@ func (l Limit) check(value string) error {
 var ipv4Pattern = regexp.MustCompile(`\d+(?:\.\d+){3}(?:/\d+(?:\.\d+)*)?`)
 
 func checkNetworks(field, text string) error {
-	for _, found := range ipv4Pattern.FindAllString(document.Fold(text), -1) {
+	for _, found := range ipv4Pattern.FindAllString(usertext.Fold(text), -1) {
 		address, suffix, hasSuffix := strings.Cut(found, "/")
 		_, err := netip.ParseAddr(address)
 		// A suffix with dots is a netmask.
@@ -210,7 +211,7 @@ type statedTime struct{ first, last time.Time }
 
 // readStatedTime reads the date at the start of a field's text. It fails if there is no such day or time.
 func readStatedTime(field, value string, zone *time.Location) (statedTime, error) {
-	text := strings.TrimSpace(document.Fold(value))
+	text := strings.TrimSpace(usertext.Fold(value))
 	if at, err := time.Parse(time.RFC3339, text); err == nil {
 		return statedTime{at, at}, nil
 	}
@@ -251,7 +252,7 @@ func checkPast(field, value string, now time.Time) error {
 func (r *ValueRules) checkDates(fields map[string]string, now time.Time) error {
 	for _, name := range r.Past {
 		value := fields[name]
-		if value != "" && !hasNumeral(document.Fold(value)) {
+		if value != "" && !hasNumeral(usertext.Fold(value)) {
 			return describeBadTime(name, value)
 		}
 		if err := checkPast(name, value, now); err != nil {

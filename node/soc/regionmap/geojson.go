@@ -12,7 +12,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/storage/docstore"
 )
 
@@ -73,7 +73,7 @@ func parseGeoJSON(file []byte) (Map, error) {
 		return Map{}, docstore.Invalidf("the map's file is larger than %d MiB: simplify its outlines", MaxFileBytes>>20)
 	}
 	// Convert to plain UTF-8, because GIS programs on Windows write GBK or a byte order mark.
-	text, _, err := document.Decode(file)
+	text, _, err := usertext.Decode(file)
 	var collection featureCollection
 	if err == nil {
 		err = json.Unmarshal(text, &collection)

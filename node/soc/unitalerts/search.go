@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/cascade/journal"
 )
 
@@ -36,7 +36,7 @@ func parseSearch(text string) *search {
 func parseTerm(word string) term {
 	t := term{text: word}
 	// A Chinese input method may type the digits and dots of an address in full width, so convert them to ASCII.
-	word = strings.ReplaceAll(document.Fold(word), "。", ".")
+	word = strings.ReplaceAll(usertext.Fold(word), "。", ".")
 	if addr, err := netip.ParseAddr(word); err == nil {
 		addr = addr.Unmap()
 		t.network = netip.PrefixFrom(addr, addr.BitLen())

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"time"
 
 	"fengsui/federation/ledger"
@@ -54,45 +53,10 @@ type Store struct {
 	Clock *clockguard.Guard
 }
 
-// Collection holds the documents of one type. docs caches them by ID, and lastChange is the number of the latest change
-// that the cache includes. mu guards both.
-type Collection[T Document] struct {
-	store   *Store
-	name    string
-	maxDocs int
-
-	mu         sync.Mutex
-	docs       map[string]T
-	lastChange uint64
-}
-
-// Open returns the named collection, which holds at most maxDocs documents. The name is part of the storage format, and
-// appears as a plural noun in errors.
-func Open[T Document](s *Store, name string, maxDocs int) *Collection[T] {
-	return &Collection[T]{store: s, name: name, maxDocs: maxDocs}
-}
-
-// Watch returns a channel that is closed at the collection's next change.
-func (co *Collection[T]) Watch() <-chan struct{} { return co.store.Ledger.WatchTopic(co.name) }
-
 // Change is a pending write, to be passed to Commit.
 type Change struct {
 	write
 	doc Document // nil for a removal
-}
-
-// Put returns a change that stores doc. The change succeeds only if the stored version is still the one in doc's Head.
-func (co *Collection[T]) Put(doc T) Change {
-	// A write differs from a removal only in that it carries the document.
-	c := co.Remove(doc)
-	c.doc = doc
-	return c
-}
-
-// Remove returns a change that deletes doc at the version in its Head.
-func (co *Collection[T]) Remove(doc T) Change {
-	h := doc.Heading()
-	return Change{write: write{Collection: co.name, MaxDocs: uint64(co.maxDocs), ID: h.ID, FromVersion: h.Version}}
 }
 
 // sealContext returns the additional authenticated data that binds an encrypted document to its collection and ID.

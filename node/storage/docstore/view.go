@@ -5,23 +5,40 @@ import (
 	"encoding/json"
 	"fmt"
 	"iter"
-	"maps"
+	"sync"
 	"time"
 
 	"go.etcd.io/bbolt"
 )
 
-// Difference lists the changes to a collection after a given change number. Every write to a collection gets the next
-// change number.
-type Difference[T Document] struct {
-	Full    bool     // Put holds the whole collection; discard all other documents
-	Removed []string // apply before Put, because a document may have been created again
-	Put     []T
-	Change  uint64 // number of the latest change
+// untypedCollection implements [Collection].
+type untypedCollection struct {
+	store   *Store
+	name    string
+	maxDocs int
+	newDoc  func() Document
+	merge   func(cached any, diff Difference) any // [mergeDifference] for the collection's type
+
+	mu         sync.Mutex
+	docs       any    // caches the documents by ID, as a map of the collection's type
+	lastChange uint64 // number of the latest change that docs includes
 }
 
-// Since returns the changes after the given change number.
-func (co *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
+func (co *untypedCollection) watch() <-chan struct{} { return co.store.Ledger.WatchTopic(co.name) }
+
+func (co *untypedCollection) put(doc Document) Change {
+	// A write differs from a removal only in that it carries the document.
+	c := co.remove(doc)
+	c.doc = doc
+	return c
+}
+
+func (co *untypedCollection) remove(doc Document) Change {
+	h := doc.Heading()
+	return Change{write: write{Collection: co.name, MaxDocs: uint64(co.maxDocs), ID: h.ID, FromVersion: h.Version}}
+}
+
+func (co *untypedCollection) since(change uint64) (diff Difference, err error) {
 	type stored struct{ id, value []byte }
 	var found []stored
 	err = co.store.Ledger.View(func(b *bbolt.Bucket) error {
@@ -63,44 +80,32 @@ func idsAfter(b *bbolt.Bucket, prefix string, change uint64) iter.Seq[[]byte] {
 	}
 }
 
-func (co *Collection[T]) decrypt(id string, value []byte) (doc T, err error) {
+func (co *untypedCollection) decrypt(id string, value []byte) (Document, error) {
 	meta, sealed := decode[docMeta](value)
 	plain, err := co.store.Sealer.Open(nil, sealed, sealContext(co.name, id))
-	if err == nil {
-		err = json.Unmarshal(plain, &doc)
+	if err != nil {
+		return nil, err
 	}
-	if err == nil {
-		*doc.Heading() = Head{ID: id, Version: meta.Version, Changed: time.Unix(0, meta.At).UTC()}
+	doc := co.newDoc()
+	if err := json.Unmarshal(plain, doc); err != nil {
+		return nil, err
 	}
-	return doc, err
+	*doc.Heading() = Head{ID: id, Version: meta.Version, Changed: time.Unix(0, meta.At).UTC()}
+	return doc, nil
 }
 
-// Read returns all documents by ID, and the number of the latest change. It decrypts only the documents that changed
-// since the last call. The returned map is never modified afterwards.
-func (co *Collection[T]) Read() (map[string]T, uint64, error) {
+func (co *untypedCollection) read() (docs any, change uint64, err error) {
 	co.mu.Lock()
 	defer co.mu.Unlock()
-	diff, err := co.Since(co.lastChange)
-	if err != nil || diff.Change == co.lastChange {
-		return co.docs, co.lastChange, err
+	diff, err := co.since(co.lastChange)
+	if err == nil && diff.Change != co.lastChange {
+		co.docs = co.merge(co.docs, diff)
+		co.lastChange = diff.Change
 	}
-	docs := map[string]T{}
-	if !diff.Full && co.docs != nil {
-		docs = maps.Clone(co.docs)
-	}
-	for _, id := range diff.Removed {
-		delete(docs, id)
-	}
-	for _, doc := range diff.Put {
-		docs[doc.Heading().ID] = doc
-	}
-	co.docs = docs
-	co.lastChange = diff.Change
-	return docs, co.lastChange, nil
+	return co.docs, co.lastChange, err
 }
 
-// Len returns the number of documents without decrypting any. It returns 0 while the ledger cannot be read.
-func (co *Collection[T]) Len() (n uint64) {
+func (co *untypedCollection) count() (n uint64) {
 	_ = co.store.Ledger.View(func(b *bbolt.Bucket) error { // reading the documents reports the error
 		counts, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
 		n = counts.Docs
@@ -109,18 +114,6 @@ func (co *Collection[T]) Len() (n uint64) {
 	return n
 }
 
-// All is like Read, without the change number.
-func (co *Collection[T]) All() (map[string]T, error) {
-	docs, _, err := co.Read()
-	return docs, err
-}
-
-// Get returns one document, or ErrUnknown.
-func (co *Collection[T]) Get(id string) (T, error) {
-	docs, err := co.All()
-	doc, ok := docs[id]
-	if err == nil && !ok {
-		err = fmt.Errorf("%w: %.80q among the %s", ErrUnknown, id, co.name)
-	}
-	return doc, err
+func (co *untypedCollection) unknownError(id string) error {
+	return fmt.Errorf("%w: %.80q among the %s", ErrUnknown, id, co.name)
 }

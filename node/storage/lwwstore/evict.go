@@ -46,36 +46,6 @@ type evictor struct {
 	usageAtLastFailure Usage // usage when an attempt last evicted nothing; zero otherwise
 }
 
-// Evict enables eviction for the collection. Eviction starts when this site has limit items in the collection, or when
-// those items fill their share of the store. It drops the oldest quarter, on all nodes and at the sites above. priority
-// is called during writes, outside the store's lock. Call Evict before the store runs.
-//
-// Options.MaxKeysPerOrigin should be twice the limit, because a peer that is catching up receives new items before the
-// cutoff that evicts the old ones.
-func (c *Collection[T]) Evict(limit int, priority func(Item[T]) Priority) {
-	c.store.evictors.Store(c.opts.Name, &evictor{opts: c.opts, limit: int64(limit), priority: func(e entry) Priority {
-		if it := c.decodeItem(e); !it.Deleted {
-			return priority(it)
-		}
-		return Transient
-	}})
-}
-
-// Evicted counts the items that this node has chosen to evict.
-func (c *Collection[T]) Evicted() uint64 {
-	if ev := c.store.evictor(c.opts.Name); ev != nil {
-		return ev.evicted.Load()
-	}
-	return 0
-}
-
-// evictor returns the collection's evictor, or nil if the collection does not evict.
-func (s *Store) evictor(collection string) *evictor {
-	ev, _ := s.evictors.Load(collection)
-	found, _ := ev.(*evictor)
-	return found
-}
-
 // cutoff returns the time up to which the items of key's collection and origin are evicted; 0 if none are.
 func (s *Store) cutoff(t tables, key itemKey) int64 {
 	cutoffKey := itemKey{collection: cutoffCollection, origin: key.origin, key: key.collection}
@@ -269,10 +239,9 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 // renewReferenced keeps referenced items from expiring. An item in the last quarter of its TTL gets a newer timestamp,
 // after which it has half of the TTL left.
 func (s *Store) renewReferenced(now time.Time) (err error) {
-	s.evictors.Range(func(_, value any) bool {
-		ev := value.(*evictor)
+	for _, ev := range s.registry.evictors() {
 		if ev.opts.TTL == 0 {
-			return true
+			continue
 		}
 		list, listErr := s.oldestFirst(ev.opts.Name)
 		renewUpTo := now.Add(-ev.opts.TTL / 4 * 3).UnixNano()
@@ -280,7 +249,6 @@ func (s *Store) renewReferenced(now time.Time) (err error) {
 			return c.at > renewUpTo || s.priorityOf(ev, &c) < Referenced
 		})
 		err = errors.Join(err, listErr, s.retimestamp(list, now.Add(-ev.opts.TTL/2).UnixNano(), now))
-		return true
-	})
+	}
 	return err
 }

@@ -10,12 +10,11 @@ import (
 // time of the write is the same on all nodes, however late they received the item. isExpired returns false for items of
 // lower sites. Their clocks may be wrong, so sweep counts the age of their items from arrival instead.
 func (s *Store) isExpired(key itemKey, at int64) bool {
-	opts, known := s.optionsByName.Load(key.collection)
+	opts, known := s.registry.options(key.collection)
 	if !known || key.origin != s.cfg.Site {
 		return false
 	}
-	ttl := opts.(Options).TTL
-	return ttl > 0 && s.cfg.Clock.Age(time.Unix(0, at)) > ttl
+	return opts.TTL > 0 && s.cfg.Clock.Age(time.Unix(0, at)) > opts.TTL
 }
 
 // sweep removes expired items, items that were evicted because their collection reached its size limit, and the items

@@ -332,7 +332,7 @@ func (s *Store) changesItem(e entry, diskKey []byte, old row, from *peerCursor) 
 // items.
 func (s *Store) assignTimestamp(t tables, key itemKey, old row, now time.Time) int64 {
 	at := max(now.UnixNano(), s.cutoff(t, key)+1)
-	if s.evictor(key.collection) != nil {
+	if s.registry.evictor(key.collection) != nil {
 		// If the clock has not passed the last assigned timestamp, continue from that timestamp. If the clock is behind
 		// by a second or more, however, it was set back, and its time is used as it is.
 		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) {

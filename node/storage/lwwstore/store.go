@@ -51,11 +51,10 @@ type Store struct {
 	// done. Set it before the store runs.
 	Signatures *attest.Service
 
-	quotaShift    uint // for tests: the quota of a child site is halved this many times
-	cfg           Config
-	optionsByName sync.Map             // collection name → Options
-	evictors      sync.Map             // collection name → *evictor
-	file          atomic.Pointer[file] // nil until something is written
+	quotaShift uint // for tests: the quota of a child site is halved this many times
+	cfg        Config
+	registry   *registry
+	file       atomic.Pointer[file] // nil until something is written
 
 	// defaultGroupTag returns the group tag of the keys that contain neither "/" nor a newline. Keys that are equal up
 	// to the first such separator form a group. On disk, they are preceded by the group's tag, a keyed hash.
@@ -110,10 +109,10 @@ func (e entry) isTombstone() bool { return len(e.compressed) == 0 }
 // Open opens the store's file, if there is one.
 func Open(cfg Config) (*Store, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	s := &Store{cfg: cfg, watchers: map[string][]func(entry){}}
+	s := &Store{cfg: cfg, registry: newRegistry(), watchers: map[string][]func(entry){}}
 	// Evictions are replicated through a built-in collection. Each of its items is a cutoff: the time up to which the
 	// items of another collection are evicted.
-	s.optionsByName.Store(cutoffCollection, Options{Name: cutoffCollection, ReplicateUp: true})
+	s.registry.setOptions(Options{Name: cutoffCollection, ReplicateUp: true})
 	s.changed.Store(new(make(chan struct{})))
 	s.defaultGroupTag = sync.OnceValue(func() []byte { return s.groupTag("") })
 	return s, s.openIfExists()
@@ -122,8 +121,8 @@ func Open(cfg Config) (*Store, error) {
 // optionsOf returns the options of the named collection. A collection that this version does not know is replicated
 // upward and kept for fallbackTTL.
 func (s *Store) optionsOf(name string) Options {
-	if opts, ok := s.optionsByName.Load(name); ok {
-		return opts.(Options)
+	if opts, ok := s.registry.options(name); ok {
+		return opts
 	}
 	return Options{Name: name, ReplicateUp: true, TTL: fallbackTTL}
 }

@@ -132,15 +132,11 @@ func (s *Store) collectionUsage(collection string) (u Usage) {
 	return u
 }
 
-// Len is the number of this site's items.
-func (c *Collection[T]) Len() int64 { return c.store.collectionUsage(c.opts.Name).Items }
-
 // Collections returns the usage of this site's part of each collection, by name.
 func (s *Store) Collections() map[string]Usage {
 	all := map[string]Usage{}
-	s.optionsByName.Range(func(name, _ any) bool {
-		all[name.(string)] = s.collectionUsage(name.(string))
-		return true
-	})
+	for _, name := range s.registry.names() {
+		all[name] = s.collectionUsage(name)
+	}
 	return all
 }

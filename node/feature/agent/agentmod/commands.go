@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/capture/logs/journald"
 	"fengsui/capture/logs/tail"
 	"fengsui/gmcrypto"
@@ -85,7 +85,7 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 		return fmt.Errorf("read the agent's token: %w", err)
 	}
 	cfg.Site = identity.Site(*site)
-	cfg.Token = strings.TrimSpace(string(document.PlainText(text)))
+	cfg.Token = strings.TrimSpace(string(usertext.PlainText(text)))
 	cfg.Rate = uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
 	cfg.Inputs, err = agentInputs(*files, *journal)
 	if err != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/valyala/fastjson"
 
 	"fengsui/analyze/business"
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/capture/event"
 	"fengsui/capture/logs/logfile"
 )
@@ -207,7 +207,7 @@ func (p *player) playTable(
 				// Fold converts full-width characters to ASCII. UnescapeFormula removes the apostrophe that exporters
 				// put before a cell that looks like a formula. An empty cell becomes "-", because Str would omit an
 				// empty field.
-				value := document.UnescapeFormula(document.Fold(r.Cells[i]))
+				value := usertext.UnescapeFormula(usertext.Fold(r.Cells[i]))
 				e.Str(e.Name(heading), cmp.Or(value, "-"))
 			}
 		}
@@ -243,7 +243,7 @@ func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return nil
 	}
-	root, err := fastjson.ParseBytes(document.PlainText(data)) // PlainText converts other encodings to UTF-8
+	root, err := fastjson.ParseBytes(usertext.PlainText(data)) // PlainText converts other encodings to UTF-8
 	if err != nil {
 		return nil
 	}

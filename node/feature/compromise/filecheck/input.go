@@ -15,7 +15,7 @@ import (
 	"unicode/utf8"
 
 	"fengsui/analyze/alert"
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/capture/event"
 	"fengsui/capture/logs/logfile"
 	"fengsui/capture/packet"
@@ -80,7 +80,7 @@ func decodeName(path string) string {
 	parts := strings.Split(path, "/")
 	for i, part := range parts {
 		if !utf8.ValidString(part) {
-			parts[i] = string(document.PlainText([]byte(part)))
+			parts[i] = string(usertext.PlainText([]byte(part)))
 		}
 	}
 	return strings.Join(parts, "/")

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"fengsui/analyze/builtin/catalog"
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 //go:embed report.html
@@ -22,7 +22,7 @@ func (r *CheckResult) WriteReport(w io.Writer, lang, version string) error {
 		return en
 	}
 	// Control characters are made visible, because some of them reorder the text around them.
-	show := func(t Text) string { return document.EscapeControls(choose(t.ZH, t.EN)) }
+	show := func(t Text) string { return usertext.EscapeControls(choose(t.ZH, t.EN)) }
 	advice := map[string]Text{}
 	for _, d := range catalog.Detections() {
 		advice[d.ID] = Text{ZH: d.Meaning.ZH + d.Advice.ZH, EN: d.Meaning.EN + " " + d.Advice.EN}
@@ -30,7 +30,7 @@ func (r *CheckResult) WriteReport(w io.Writer, lang, version string) error {
 	page, err := template.New("report").Funcs(template.FuncMap{
 		"choose": choose,
 		"text":   show,
-		"plain":  document.EscapeControls,
+		"plain":  usertext.EscapeControls,
 		"host":   func(name string) string { return show(HostLabel(name)) },
 		"advice": func(rule string) string { return show(advice[rule]) },
 		"time":   FormatTime,

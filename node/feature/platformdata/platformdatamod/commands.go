@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/api"
 	"fengsui/node/feature/platformdata"
 	"fengsui/node/module/command"
@@ -89,14 +89,14 @@ func printRecord(f *command.Flags, r *platformdata.ReceivedRecord) error {
 	}
 	// The prefixes keep a platform's names from being translated, or taken for this program's.
 	for _, name := range slices.Sorted(maps.Keys(r.Numbers)) {
-		addPair("numbers."+document.EscapeControls(name), strconv.FormatFloat(r.Numbers[name], 'f', -1, 64))
+		addPair("numbers."+usertext.EscapeControls(name), strconv.FormatFloat(r.Numbers[name], 'f', -1, 64))
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Fields)) {
-		addPair("fields."+document.EscapeControls(name), r.Fields[name])
+		addPair("fields."+usertext.EscapeControls(name), r.Fields[name])
 	}
 	if err := command.PrintPairs(f.Env.Stdout, pairs...); err != nil || r.Text == "" {
 		return err
 	}
-	_, err := fmt.Fprintf(f.Env.Stdout, "\n%s\n", document.EscapeControls(r.Text))
+	_, err := fmt.Fprintf(f.Env.Stdout, "\n%s\n", usertext.EscapeControls(r.Text))
 	return err
 }

@@ -227,7 +227,8 @@ func (l *leader) send(ctx context.Context) error {
 	}
 	for _, k := range []kind{indicatorKind, lessonKind} {
 		var withdrawn, live []item // withdrawals go first, because they free quota at the sites above
-		for _, o := range diff.Put {
+		for _, doc := range diff.Put {
+			o := doc.(*outgoing)
 			if k.ownsID(o.ID) && o.Item.Withdrawn {
 				withdrawn = append(withdrawn, o.Item)
 			} else if k.ownsID(o.ID) {

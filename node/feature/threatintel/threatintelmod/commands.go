@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel/claim"
 	"fengsui/analyze/intel/feed"
 	"fengsui/analyze/intel/threat"
@@ -296,7 +297,7 @@ What sites below have reported is listed as a candidate, with its origin.
 					if err != nil {
 						return err
 					}
-					f.Args = append(f.Args, strings.Fields(string(document.PlainText(content)))...)
+					f.Args = append(f.Args, strings.Fields(string(usertext.PlainText(content)))...)
 				}
 				if len(f.Args) == 0 {
 					return command.Usagef("want a VALUE, or --file")

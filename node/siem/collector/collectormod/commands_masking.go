@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
@@ -53,7 +53,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		if err != nil {
 			return fmt.Errorf("read rules: %w", err)
 		}
-		fileRules, err := privacy.Parse(f.Args[0], string(document.PlainText(content)))
+		fileRules, err := privacy.Parse(f.Args[0], string(usertext.PlainText(content)))
 		if err != nil {
 			return command.Usagef("%v", err)
 		}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/capture/event"
 	"fengsui/federation/task"
 	"fengsui/node/api"
@@ -101,7 +101,7 @@ func ruleLines(names []string, suffix string) (list []string) {
 // that mistakes are found at startup.
 func transportFactory(c *config.Share) (func() forward.Transport, error) {
 	tlsConfig := &tls.Config{MinVersion: tls.VersionTLS12}
-	// Authorities is a PEM file of trusted CA certificates. document.PlainText converts a file's text encoding to
+	// Authorities is a PEM file of trusted CA certificates. usertext.PlainText converts a file's text encoding to
 	// UTF-8.
 	if c.Authorities != "" {
 		text, err := os.ReadFile(c.Authorities)
@@ -109,7 +109,7 @@ func transportFactory(c *config.Share) (func() forward.Transport, error) {
 			return nil, err
 		}
 		tlsConfig.RootCAs = x509.NewCertPool()
-		if !tlsConfig.RootCAs.AppendCertsFromPEM(document.PlainText(text)) {
+		if !tlsConfig.RootCAs.AppendCertsFromPEM(usertext.PlainText(text)) {
 			return nil, fmt.Errorf("%s holds no certificate", c.Authorities)
 		}
 	}
@@ -120,7 +120,7 @@ func transportFactory(c *config.Share) (func() forward.Transport, error) {
 			if err != nil {
 				return nil, err
 			}
-			token = strings.TrimSpace(string(document.PlainText(text)))
+			token = strings.TrimSpace(string(usertext.PlainText(text)))
 		}
 		return func() forward.Transport { return forward.Webhook(c.To, token, c.Expect, tlsConfig) }, nil
 	}

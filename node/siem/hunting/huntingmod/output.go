@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/hunting"
@@ -38,7 +38,7 @@ func printHunt(e command.Env, r *hunting.HuntResult) error {
 
 func printDashboard(e command.Env, d *hunting.DashboardResult) error {
 	for i, panel := range d.Dashboard.Panels {
-		title := document.EscapeControls(localName(e, panel.Title, panel.TitleEN))
+		title := usertext.EscapeControls(localName(e, panel.Title, panel.TitleEN))
 		if _, err := fmt.Fprintf(e.Stdout, "\n%s\n", title); err != nil {
 			return err
 		}
@@ -82,7 +82,7 @@ func buildTable(e command.Env, r *hunting.Result) *terminal.Table {
 		if column.Label != nil {
 			name = column.Label.In(e.Lang())
 		}
-		header = append(header, document.EscapeControls(name))
+		header = append(header, usertext.EscapeControls(name))
 	}
 	table := terminal.NewTable(header...)
 	for _, row := range r.Rows {

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/override"
 	"fengsui/analyze/signature"
 	"fengsui/node/site/policy/rulefile"
@@ -130,7 +130,7 @@ func (f *files) readDataFile(ruleFile, name string) ([]byte, error) {
 		// ruleFile has the form archive:path.
 		full := archive + ":" + path.Join(path.Dir(ruleFile[len(archive)+1:]), name)
 		if text, ok := f.archivedData[full]; ok {
-			return document.PlainText(text), nil
+			return usertext.PlainText(text), nil
 		}
 		return nil, fmt.Errorf("%s is not in the archive", name)
 	}
@@ -143,7 +143,7 @@ func (f *files) readDataFile(ruleFile, name string) ([]byte, error) {
 // readText reads a list or settings file, and converts it from the encoding in which it was saved.
 func readText(name string) ([]byte, error) {
 	raw, err := readLimited(name, dataFileBytesMax)
-	return document.PlainText(raw), err
+	return usertext.PlainText(raw), err
 }
 
 func readLimited(name string, limit int64) ([]byte, error) {

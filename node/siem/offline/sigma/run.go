@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
@@ -247,7 +247,7 @@ func ReadValues(path string) (map[string][]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read values of Sigma rules: %w", err)
 	}
-	all, err := sigma.ParseValues(path, string(document.PlainText(text)))
+	all, err := sigma.ParseValues(path, string(usertext.PlainText(text)))
 	if err != nil {
 		return nil, fmt.Errorf("read values of Sigma rules: %w", err)
 	}

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"fengsui/capture/logs/transports"
 	"fengsui/federation/durable"
 	"fengsui/node/config"
 )
@@ -43,7 +44,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	if err == nil {
 		// cfg includes settings from environment variables, which must not end up in the file. So read the existing
 		// file again, without overrides. Peek does that, and ignores invalid settings.
-		existing = config.Peek(configPath, config.Overrides{}).Portable()
+		existing = config.Peek(configPath, config.Overrides{}, transports.All()).Portable()
 	}
 	// Ignore capture.external_net if the file has it only as the default for new sites. It is then not a user's choice,
 	// so it must not override the backup.
@@ -82,7 +83,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 				Lists: lists,
 				Zones: cmp.Or(existing.Zones, r.Config.Zones),
 			}.YAML()
-		_, err := config.Parse(configPath, filepath.Dir(configPath), []byte(text))
+		_, err := config.Parse(configPath, filepath.Dir(configPath), []byte(text), transports.All())
 		if err == nil {
 			break
 		}
@@ -105,7 +106,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	// Return the caller's configuration, and not that of the new file. Only the passphrase file is taken from the new
 	// file, if cfg names none.
 	merged := *cfg
-	merged.PassphraseFile = cmp.Or(cfg.PassphraseFile, config.Peek(configPath, config.Overrides{}).PassphraseFile)
+	merged.PassphraseFile = cmp.Or(cfg.PassphraseFile, config.Peek(configPath, config.Overrides{}, transports.All()).PassphraseFile)
 	return &merged, nil
 }
 

@@ -11,7 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 )
 
 // separators are the characters between the addresses of a line or cell.
@@ -63,7 +63,7 @@ func normalizeLine(line string) string {
 		}
 		return r
 	}, line)
-	line = refang.Replace(document.Fold(line))
+	line = refang.Replace(usertext.Fold(line))
 	if strings.Contains(line, "。") {
 		line = chineseDots.ReplaceAllStringFunc(line, func(s string) string { return strings.ReplaceAll(s, "。", ".") })
 	}

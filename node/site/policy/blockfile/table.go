@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
 	"fengsui/node/site/policy/listfile"
 )
@@ -243,10 +244,10 @@ func checkRole(row table.Row, field string) error {
 func (l *listBuilder) unknownColumns(t *table.Table) map[string]bool {
 	unknown := map[string]bool{}
 	for _, heading := range t.Summary.Ignored() {
-		unknown[document.Heading(heading)] = true
+		unknown[usertext.Heading(heading)] = true
 	}
 	for heading := range l.Columns {
-		delete(unknown, document.Heading(heading))
+		delete(unknown, usertext.Heading(heading))
 	}
 	return unknown
 }
@@ -266,7 +267,7 @@ func checkNotRetracted(row table.Row, field string, unknownHeadings map[string]b
 		// A longer text is prose, which may mention these words without withdrawing the block.
 		const retractionBytesMax = 2 * roleCellBytesMax
 		retractsBlock := len(text) <= retractionBytesMax && retractionWords.MatchString(text)
-		if retractsBlock && unknownHeadings[document.Heading(heading)] {
+		if retractsBlock && unknownHeadings[usertext.Heading(heading)] {
 			return fmt.Errorf(
 				"%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=",
 				listfile.Cell(row, field), cell, heading)

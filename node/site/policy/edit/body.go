@@ -7,8 +7,8 @@ import (
 	"errors"
 	"slices"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/api"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/listfile"
@@ -85,7 +85,7 @@ func decodeBody(kind string, body []byte) ([]byte, error) {
 	case kind == policy.KindIndicators:
 		text, err = rulefile.Indicators(file)
 	default:
-		text, _, err = document.Decode(file.Content)
+		text, _, err = usertext.Decode(file.Content)
 	}
 	if err != nil || bytes.Equal(text, file.Content) {
 		return body, err

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"unicode"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/api"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/rulefile"
@@ -76,7 +76,7 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 	for _, file := range files {
 		s := Source{Name: file.Name, Content: file.Content}
 		if !rulefile.IsOOXMLOrODF(file.Content) {
-			text, _, err := document.Decode(file.Content)
+			text, _, err := usertext.Decode(file.Content)
 			if err != nil {
 				return Result{}, fmt.Errorf("%s: %w", file.Name, err)
 			}
@@ -209,7 +209,7 @@ func Line(number int) string { return fmt.Sprintf("line %d", number) }
 // Cell returns the normalized text of a field, or "" if the table has no such column.
 func Cell(row table.Row, field string) string {
 	text, _ := row.Cell(field)
-	return document.Fold(text)
+	return usertext.Fold(text)
 }
 
 // Blank reports whether a normalized cell is empty or holds a placeholder such as "-" or "n/a".

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/override"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/vuln/catalog"
@@ -152,7 +152,7 @@ func endLine(body []byte) []byte {
 }
 
 func decode(content []byte) (string, error) {
-	text, _, err := document.Decode(content)
+	text, _, err := usertext.Decode(content)
 	return string(text), err
 }
 
@@ -173,7 +173,7 @@ var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url
 func Indicators(f File) ([]byte, error) {
 	errTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`",
 		f.Name)
-	text, _, err := document.Decode(f.Content)
+	text, _, err := usertext.Decode(f.Content)
 	if err != nil && IsOOXMLOrODF(f.Content) {
 		return nil, errTable
 	} else if err != nil {

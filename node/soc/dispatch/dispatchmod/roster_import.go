@@ -9,8 +9,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/beijing"
@@ -41,7 +41,7 @@ type RosterImport struct {
 func rosterJSON(content []byte) (*duty.Roster, error) {
 	// The file is JSON if its text begins with a brace or a bracket. Fold converts full-width characters to ASCII, so
 	// that a full-width brace counts too.
-	start := document.Fold(fmt.Sprintf("%.64s", document.PlainText(content)))
+	start := usertext.Fold(fmt.Sprintf("%.64s", usertext.PlainText(content)))
 	if !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
 		return nil, nil
 	}

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
+	"fengsui/analyze/document/usertext"
 	"fengsui/federation/durable"
 	"fengsui/node/infra/egress"
 )
@@ -158,9 +158,9 @@ func (g *Gateway) checkOptions() error {
 func (g *Gateway) Send(ctx context.Context, msg Message) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	msg.Title = document.EscapeControls(msg.Title)
+	msg.Title = usertext.EscapeControls(msg.Title)
 	// Convert a lone CR to LF. The first pair replaces CRLF with itself, so that the second pair does not match its CR.
-	msg.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(msg.Text))
+	msg.Text = usertext.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(msg.Text))
 	switch g.Kind {
 	case Mail:
 		return g.sendMail(ctx, msg)

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/node/site/policy/listfile"
 	"fengsui/node/soc/plan"
 )
@@ -102,7 +102,7 @@ func convert(r *listfile.Reading) []byte {
 		// Text whose first row begins with a date has no header, even if that row contains a heading word such as 节假日
 		// (holiday). Other files are read as a table. If r.Table finds no known heading, it returns the file's text
 		// instead.
-		start := document.Fold(string(file.Text[:min(len(file.Text), 64)]))
+		start := usertext.Fold(string(file.Text[:min(len(file.Text), 64)]))
 		if beginsWithDate.MatchString(start) {
 			c.readLines(file.Text)
 		} else if t, text := r.Table(file); t != nil {
@@ -122,7 +122,7 @@ func convert(r *listfile.Reading) []byte {
 // entry.
 func (c *calendar) readTable(t *table.Table) {
 	for _, skip := range t.Summary.Skipped {
-		words := strings.Fields(document.Fold(skip.Text))
+		words := strings.Fields(usertext.Fold(skip.Text))
 		startsWithDate := len(words) > 1 && beginsWithDate.MatchString(words[0])
 		saysOffOrWork := slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" })
 		if startsWithDate && saysOffOrWork {
@@ -177,7 +177,7 @@ func (c *calendar) readTable(t *table.Table) {
 // is the table's creation date, and is ignored.
 func titleYear(t *table.Table, sheet string) (year int) {
 	for _, skip := range t.Summary.Skipped {
-		if y := yearIn(document.Fold(skip.Text)); y != 0 && skip.Sheet == sheet {
+		if y := yearIn(usertext.Fold(skip.Text)); y != 0 && skip.Sheet == sheet {
 			if year != 0 && y != year {
 				return 0
 			}
@@ -242,7 +242,7 @@ var (
 func (c *calendar) readLines(text []byte) {
 	for number, line := range listfile.Lines(text) {
 		place := listfile.Line(number)
-		line = document.Fold(strings.ReplaceAll(line, "\t", ","))
+		line = usertext.Fold(strings.ReplaceAll(line, "\t", ","))
 		// Stopped reports whether there are too many errors to go on.
 		if strings.HasPrefix(line, "#") || c.Stopped() {
 			continue

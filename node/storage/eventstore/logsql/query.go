@@ -135,10 +135,17 @@ func (r *rewriter) locateError(text string, err error) error {
 // Filter evaluates a query against events in memory.
 type Filter struct {
 	source     string
-	filter     *logstorage.Filter
-	timeFilter *logstorage.Filter // the condition on time; nil if there is none, or it is part of filter
-	hasTime    bool               // the query has a condition on time
+	filter     rowMatcher
+	timeFilter rowMatcher // the condition on time; nil if there is none, or it is part of filter
+	hasTime    bool       // the query has a condition on time
 	id         string
+}
+
+// rowMatcher is a *logstorage.Filter. As an interface, it spares every importer the compilation of the generic types in
+// the storage engine.
+type rowMatcher interface {
+	MatchRow(row []logstorage.Field) bool
+	String() string
 }
 
 // errPiped reports a pipe in a filter, where none is allowed.

@@ -1,8 +1,6 @@
-package document
+package usertext
 
 import (
-	"errors"
-	"strings"
 	"testing"
 )
 
@@ -20,12 +18,5 @@ func TestPlainText(t *testing.T) {
 		if got := string(PlainText([]byte(raw))); got != want {
 			t.Errorf("%q: %q, want %q", raw, got, want)
 		}
-	}
-}
-
-func TestAFileOfKnownSizeIsRefusedBeforeItIsRead(t *testing.T) {
-	file := strings.NewReader(strings.Repeat("45.33.10.7\n", 10_000))
-	if _, err := ReadText(file, Limits{Bytes: 100_000}); !errors.Is(err, ErrTooLarge) || file.Len() < 100_000 {
-		t.Errorf("%v, with %d bytes unread", err, file.Len())
 	}
 }

@@ -1,4 +1,4 @@
-package text
+package usertext
 
 import (
 	"regexp"
@@ -28,7 +28,7 @@ func normalizeInvisible(r rune) rune {
 const fullWidthOffset = '！' - '!'
 
 // Fold normalizes a value for matching: it converts full-width forms and dashes to ASCII, and removes invisible marks
-// and outer spaces.
+// and outer spaces. It leaves "。" and "、" alone.
 func Fold(s string) string {
 	if isASCII(s) {
 		return strings.TrimSpace(s)

@@ -1,6 +1,6 @@
-// Package text decodes and normalizes the text of user-supplied files. Packages document and table share it, and
-// document exports it.
-package text
+// Package usertext decodes, normalizes and escapes the text that users supply. It is apart from package document so
+// that its many importers do not link the reader of workbooks.
+package usertext
 
 import (
 	"bytes"
@@ -21,8 +21,11 @@ const (
 	sampleBytes   = 4 << 10
 )
 
-// Decode converts a text file to UTF-8 with LF line ends, and also returns the name of its original encoding. The
-// conversion does not change line numbers.
+// Decode converts a text file to UTF-8 with LF line ends, and also returns the name of its original encoding. It
+// accepts the forms in which an editor may save a file: with a byte order mark, as UTF-16 or GB 18030, and with CRLF or
+// CR line ends. Lines keep their numbers.
+//
+// The error either says that the file has another format, or gives the line of a byte that cannot be decoded.
 func Decode(raw []byte) (text []byte, name string, err error) {
 	if err := CheckIsText(raw); err != nil {
 		return nil, "", err
@@ -198,4 +201,14 @@ func NormalizeLineEnds(text []byte) []byte {
 		return bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	}
 	return text
+}
+
+// PlainText is like Decode, for parsers that report the position of an invalid byte themselves. Input that is valid in
+// none of the encodings keeps its bytes.
+func PlainText(raw []byte) []byte {
+	decoded, _, invalidChars := Convert(raw)
+	if invalidChars > 0 {
+		decoded = bytes.TrimPrefix(raw, []byte("\ufeff"))
+	}
+	return NormalizeLineEnds(decoded)
 }

@@ -1,0 +1,55 @@
+package archtest
+
+import (
+	"strings"
+	"testing"
+)
+
+var (
+	databaseDrivers = []string{
+		"modernc.org/sqlite", "github.com/jackc/pgx", "github.com/go-sql-driver/mysql", "github.com/microsoft/go-mssqldb",
+	}
+	logClients     = []string{"github.com/twmb/franz-go", "github.com/cloudsoda/go-smb2", "github.com/pkg/sftp"}
+	workbookReader = []string{"github.com/xuri/excelize"}
+)
+
+// A library that these packages reach is linked into the agent, or into the tests of some hundred packages.
+func TestWidelyImportedPackagesStayLight(t *testing.T) {
+	imports := map[string][]string{}
+	for _, p := range packages(t) {
+		imports[p.ImportPath] = p.Imports
+	}
+	for _, folder := range []string{
+		"node/cli/fengsui-agent", "node/api", "node/config", "node/module", "node/module/command",
+		"analyze/document/usertext", "analyze/sigma", "analyze/scenario",
+	} {
+		start := module + "/" + folder
+		if imports[start] == nil {
+			t.Errorf("package %s does not exist", folder)
+		}
+		for _, libraries := range [][]string{databaseDrivers, logClients, workbookReader} {
+			for _, library := range libraries {
+				if chain := findImportChain(imports, start, library, map[string]bool{}); chain != nil {
+					t.Errorf("%s links %s: %s", folder, library, strings.Join(chain, " → "))
+				}
+			}
+		}
+	}
+}
+
+// findImportChain returns the imports that lead from a package to a library, or nil if none do.
+func findImportChain(imports map[string][]string, from, library string, seen map[string]bool) []string {
+	if within(from, library) {
+		return []string{from}
+	}
+	if seen[from] {
+		return nil
+	}
+	seen[from] = true
+	for _, next := range imports[from] {
+		if chain := findImportChain(imports, next, library, seen); chain != nil {
+			return append([]string{from}, chain...)
+		}
+	}
+	return nil
+}
