@@ -9,11 +9,7 @@ VERSION ?= $(word 1,$(BUILD))
 COMMIT := $(word 2,$(BUILD))
 TOOLS := $(CURDIR)/.cache/tools
 export PATH := $(TOOLS):$(PATH)
-# Compiling dominates a first build, and none of these flags changes the machine code. The program is linked without
-# debugging information, so none is made. On two cores a parallel compiler only adds overhead. The compiler and the
-# linker collect garbage only when they reach 1 GiB.
-COMPILER_FLAGS := -dwarf=false$(if $(filter 1 2,$(shell nproc)), -c=1)
-export GOFLAGS ?= -buildvcs=false '-gcflags=all=$(COMPILER_FLAGS)' '-toolexec=env GOGC=off GOMEMLIMIT=1GiB'
+include deploy/compiler.mk
 
 # Exact versions, outside the product's go.mod: a linter must not choose our dependencies.
 GOLANGCI_VERSION := v2.15.0
@@ -27,6 +23,7 @@ DEBIAN := chromium tcpdump tshark tcpreplay nmap rpm gpg gpg-agent nftables smbc
 WEB := node/console/web
 PAGES := node/console/dist/index.html
 API_TYPES := $(WEB)/src/api/schema.d.ts
+CONSOLE_SOURCES := $(shell find $(WEB)/src $(WEB)/public $(WEB)/*.* -type f -not -name schema.d.ts -not -name openapi.json 2>/dev/null)
 NODE_MODULES := $(WEB)/node_modules/.package-lock.json
 
 .PHONY: bench-cases help run build test test-short test-tags test-arm64 check lint fmt generate generated cross bench bench-packets bench-burst e2e-logs e2e-logs-short conformance agreement protocols fuzz simulate soak console test-console e2e-console e2e-console-short debian clean
@@ -42,12 +39,14 @@ run: build ## build, then tell the whole story: three tiers on this machine
 
 build: ## bin/fengsui, one static binary with the console in it
 	@$(MAKE) --question console || $(MAKE) --no-print-directory --jobs 2 console modules
-	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X fengsui/node/cli.version=$(VERSION) -X fengsui/node/cli.commit=$(COMMIT)" -o bin/fengsui .
+	@echo "Building bin/fengsui $(VERSION)"
+	@$(call RELEASE_BUILD,$(VERSION),bin/fengsui)
 
 # The console is built on one core. Meanwhile the others compile the packages that do not embed it.
 .PHONY: modules
 modules:
-	@CGO_ENABLED=0 go build -trimpath $$(go list -e -f '{{join .Imports "\n"}}' ./node | grep -v '^fengsui/node/console')
+	@echo "Compiling the Go packages. A first build takes about three minutes on two cores."
+	@CGO_ENABLED=0 go build -trimpath $$(CGO_ENABLED=0 go list -e -deps -f '{{.ImportPath}} {{.Deps}}' . | grep -v fengsui/node/console | cut -d' ' -f1)
 
 PREFIX ?= /usr/local
 install: ## copy the program that make build made, its man pages and its completion to PREFIX (/usr/local); sets up no service
@@ -237,12 +236,13 @@ FUZZJOBS ?= 1
 fuzz: ## every fuzz target (of PACKAGES) for FUZZTIME (20s), FUZZJOBS (1) at once; a stopped run continues, and AGAIN=1 starts anew
 	@$(GO_RUN) ./internal/cmd/fuzzrun -time $(FUZZTIME) -jobs $(FUZZJOBS) $(if $(AGAIN),-again) $(PACKAGES)
 
-# The console's client is made from the committed OpenAPI document, so the program is compiled once. After a change to the API: make surface.
 console: $(PAGES) ## the console's pages, which the binary embeds
 # The help carries the manual: .manual lists the files that the last build read for it.
 $(PAGES): $(wildcard $(shell cat node/console/dist/.manual 2>/dev/null))
-$(PAGES): $(API_TYPES) $(shell find $(WEB)/src $(WEB)/public $(WEB)/*.* -type f -not -name schema.d.ts -not -name openapi.json 2>/dev/null)
-	cd $(WEB) && rm -rf ../dist/assets && npm run --silent build
+$(PAGES): $(NODE_MODULES) $(CONSOLE_SOURCES)
+	@echo "Building the console"
+	@cd $(WEB) && rm -rf ../dist/assets && npm run --silent build -- --logLevel warn
+# Only the type checker needs these. After a change to the API: make surface.
 $(API_TYPES): $(NODE_MODULES) docs/openapi.json
 	cp docs/openapi.json $(WEB)/openapi.json
 	cd $(WEB) && npm run --silent types
@@ -261,7 +261,8 @@ e2e-console-short: build ## the most important of that in a minute, without pict
 test-console: $(NODE_MODULES)
 	cd $(WEB) && npm test --silent
 $(NODE_MODULES): $(WEB)/package-lock.json
-	cd $(WEB) && npm ci --no-audit --no-fund --loglevel=error
+	@echo "Installing the console's packages"
+	@cd $(WEB) && npm ci --prefer-offline --no-audit --no-fund --loglevel=error
 	@touch $@
 
 include deploy/deploy.mk

@@ -12,6 +12,7 @@ PREVIOUS_BINARY ?= $(CURDIR)/.cache/previous-$(PREVIOUS)
 agent: ## bin/fengsui-agent, the host agent as a program of its own
 	$(call AGENT_BUILD,bin/fengsui-agent)
 
+dist: INLINE = all
 dist: build packers ## dist/: Debian packages and RPMs of node and agent, image and bundle for ARCHES (all four), signed by RELEASE_KEY
 	@[ -f "$(RELEASE_KEY)" ] || { echo "name the key that signs bundles: make dist RELEASE_KEY=FILE (bin/fengsui bundle key FILE makes one)"; exit 1; }
 	rm -rf dist
