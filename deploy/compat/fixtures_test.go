@@ -28,6 +28,9 @@ func TestWriteFixtures(t *testing.T) {
 	t.Run("0.3.0", func(t *testing.T) { // killed, so that its log has to be replayed
 		writeFormat2(t, program(t, "COMPAT_THIRD"), syscall.SIGKILL, filepath.Join(to, "0.3.0.tar.zst"))
 	})
+	t.Run("0.4.0", func(t *testing.T) {
+		writeFormat2(t, program(t, "COMPAT_FOURTH"), syscall.SIGKILL, filepath.Join(to, "0.4.0.tar.zst"))
+	})
 }
 
 func writeFormat1(t *testing.T, to string) {

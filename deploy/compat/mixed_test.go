@@ -9,7 +9,8 @@ import (
 // side by side.
 func runWithFormat2Releases(t *testing.T, test func(t *testing.T, earlier, current string)) {
 	current := program(t, "COMPAT_CURRENT")
-	for number, variable := range map[string]string{"0.2.0": "COMPAT_SECOND", "0.3.0": "COMPAT_THIRD"} {
+	variables := map[string]string{"0.2.0": "COMPAT_SECOND", "0.3.0": "COMPAT_THIRD", "0.4.0": "COMPAT_FOURTH"}
+	for number, variable := range variables {
 		t.Run(number, func(t *testing.T) {
 			t.Parallel()
 			test(t, program(t, variable), current)
@@ -22,6 +23,7 @@ func TestEarlierReleasesWorkBesideThisOne(t *testing.T) {
 }
 
 func testMixedTree(t *testing.T, earlier, current string) {
+	earlierHasVerdicts := earlier == program(t, "COMPAT_FOURTH")
 	for name, programs := range map[string][2]string{
 		"old province": {earlier, current},
 		"new province": {current, earlier},
@@ -36,9 +38,12 @@ func testMixedTree(t *testing.T, earlier, current string) {
 			// A site's leader makes its verdicts, so the city's second node joins afterwards.
 			city.infectHost(cityHost)
 			county.infectHost(countyHost)
-			if a == current {
+			switch {
+			case earlierHasVerdicts:
+				checkVerdictsAtEverySite(province, city, county)
+			case a == current:
 				checkVerdictsAcrossOldCity(province, city, county)
-			} else {
+			default:
 				checkVerdictsAtNewCity(province, city, county)
 			}
 
@@ -64,7 +69,7 @@ func testMixedTree(t *testing.T, earlier, current string) {
 
 			// An upgraded node shows the verdicts and decisions that it has stored without knowing them. The upgraded
 			// county's own verdict replaces the derived one.
-			if a == current {
+			if a == current || earlierHasVerdicts {
 				city.awaitHosts("440106", countyHost+" contained")
 			} else {
 				province.awaitHosts("440100", cityHost+" contained")

@@ -10,14 +10,18 @@ import (
 
 // bundleSet holds the programs of the releases that can run bundles, and a signed bundle of each.
 type bundleSet struct {
-	third, current                           string
+	third, fourth, current                   string
 	secondBundle, thirdBundle, currentBundle string
 	currentVersion                           string
 	trustKey                                 string // the setting that lets a node run the bundles
 }
 
 func makeBundles(t *testing.T) bundleSet {
-	set := bundleSet{third: program(t, "COMPAT_THIRD"), current: program(t, "COMPAT_CURRENT")}
+	set := bundleSet{
+		third:   program(t, "COMPAT_THIRD"),
+		fourth:  program(t, "COMPAT_FOURTH"),
+		current: program(t, "COMPAT_CURRENT"),
+	}
 	signer := newTree(t).node(set.current, "signer")
 	set.currentVersion = strings.Fields(signer.run("version"))[1]
 	set.trustKey = "upgrade.keys=" + strings.TrimSpace(signer.run("bundle", "key", "release.key"))
@@ -87,6 +91,7 @@ func TestUpgradesByBundle(t *testing.T) {
 	for name, test := range map[string]func(*testing.T){
 		"downgrade":     bundles.testDowngrade,
 		"older package": bundles.testTrialsUnderOlderPackage,
+		"last release":  bundles.testUpgradeFromLastRelease,
 		"old order":     bundles.testOldOrder,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -125,6 +130,11 @@ func (b bundleSet) testTrialsUnderOlderPackage(t *testing.T) {
 	n := b.startMonitoringSite(t, b.third)
 	n.wantText(n.orderUpgrade(b.currentBundle), "done   runs "+b.currentVersion)
 	b.checkDowngradeIsStopped(n)
+}
+
+func (b bundleSet) testUpgradeFromLastRelease(t *testing.T) {
+	n := b.startMonitoringSite(t, b.fourth)
+	n.wantText(n.orderUpgrade(b.currentBundle), "done   runs "+b.currentVersion)
 }
 
 func (b bundleSet) testOldOrder(t *testing.T) {

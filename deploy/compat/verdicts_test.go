@@ -73,6 +73,20 @@ func checkVerdictsAcrossOldCity(province, city, county *node) {
 	city.checkNothingRefused()
 }
 
+// checkVerdictsAtEverySite passes verdicts and decisions through a tree whose releases all know them.
+func checkVerdictsAtEverySite(province, city, county *node) {
+	province.awaitHosts("440100", cityHost+" open")
+	province.awaitHosts("440106", countyHost+" open")
+	province.run("compromised", "act", "clean", countyHost)
+	county.awaitHosts("440106", countyHost+" cleaned")
+	county.run("compromised", "act", "reopen", countyHost)
+	county.run("compromised", "act", "contain", countyHost)
+	for _, n := range []*node{province, city, county} {
+		n.awaitHosts("440106", countyHost+" contained")
+		n.checkNothingRefused()
+	}
+}
+
 // checkVerdictsAtNewCity has a city decide on its own host and on a derived one, between sites of an earlier release.
 func checkVerdictsAtNewCity(province, city, county *node) {
 	city.awaitHosts("440100", cityHost+" open")

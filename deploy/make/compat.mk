@@ -2,23 +2,24 @@
 COMPAT_FIRST_COMMIT  := 7c67176
 COMPAT_SECOND_COMMIT := e345e9c0
 COMPAT_THIRD_COMMIT  := 251b8763
-COMPAT_DIR           := $(CURDIR)/.cache/compat
-COMPAT_PROGRAMS      := $(patsubst %,$(COMPAT_DIR)/%/fengsui,$(COMPAT_FIRST_COMMIT) $(COMPAT_SECOND_COMMIT) $(COMPAT_THIRD_COMMIT))
+COMPAT_FOURTH_COMMIT := 93304c847
+COMPAT_COMMITS       := $(COMPAT_FIRST_COMMIT) $(COMPAT_SECOND_COMMIT) $(COMPAT_THIRD_COMMIT) $(COMPAT_FOURTH_COMMIT)
+# A release never changes, so every checkout on the machine shares its program.
+RELEASES_DIR         ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/fengsui/releases
+COMPAT_PROGRAMS      := $(patsubst %,$(RELEASES_DIR)/%/fengsui,$(COMPAT_COMMITS))
 COMPAT_ENV           := COMPAT_FIRST=$(word 1,$(COMPAT_PROGRAMS)) COMPAT_SECOND=$(word 2,$(COMPAT_PROGRAMS)) \
-	COMPAT_THIRD=$(word 3,$(COMPAT_PROGRAMS)) COMPAT_CURRENT=$(COMPAT_DIR)/fengsui
+	COMPAT_THIRD=$(word 3,$(COMPAT_PROGRAMS)) COMPAT_FOURTH=$(word 4,$(COMPAT_PROGRAMS)) COMPAT_CURRENT=$(CURDIR)/bin/fengsui
 
 .PHONY: compat compat-fixtures
 
-$(COMPAT_DIR)/%/fengsui:
+$(RELEASES_DIR)/%/fengsui:
 	@git cat-file -e '$*^{commit}' || { echo "this clone lacks the release $*: git fetch --unshallow" >&2; exit 1; }
-	rm -rf $(@D) && mkdir -p $(@D)/source
-	git archive $* | tar -x -C $(@D)/source
-	cd $(@D)/source && CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w -X fengsui/node/cli.version=$*' -o $@ .
-	rm -rf $(@D)/source
+	@echo "Building the release $*"
+	@source=$$(mktemp -d); trap 'rm -rf $$source' EXIT; git archive $* | tar -x -C $$source; cd $$source; \
+		CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w -X fengsui/node/cli.version=$*' -o $@.$$$$ . && mv $@.$$$$ $@
 
-compat: $(COMPAT_PROGRAMS) ## build the earlier releases from git, upgrade their trees and run mixed ones
-	CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w' -o $(COMPAT_DIR)/fengsui .
+compat: build $(COMPAT_PROGRAMS) ## build the earlier releases from git, upgrade their trees and run mixed ones
 	$(COMPAT_ENV) $(AS_SHIPPED) -count=1 -timeout 30m -parallel 3 -v -skip TestWriteFixtures ./deploy/compat
 
-compat-fixtures: $(COMPAT_PROGRAMS) ## have the earlier releases write the test fixtures again
-	$(COMPAT_ENV) COMPAT_FIXTURES=$(CURDIR)/node/site/migrate/migratetest $(AS_SHIPPED) -count=1 -timeout 30m -v -run TestWriteFixtures ./deploy/compat
+compat-fixtures: $(COMPAT_PROGRAMS) ## have the earlier releases write the test fixtures again; RELEASE=0.4.0 picks one
+	$(COMPAT_ENV) COMPAT_FIXTURES=$(CURDIR)/node/site/migrate/migratetest $(AS_SHIPPED) -count=1 -timeout 30m -v -run TestWriteFixtures/$(RELEASE) ./deploy/compat

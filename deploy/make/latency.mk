@@ -6,9 +6,9 @@ bench-two-hops: ## the two-hop rows of bench-peers against JetStream, default an
 	@go version; grep -m1 'model name' /proc/cpuinfo || true
 	cd deploy/bench && CGO_ENABLED=0 go run -trimpath . -nodes $(CURDIR)/.cache/node.test -two-hops -rounds $(ROUNDS)
 
-bench-demo: build $(COMPAT_DIR)/$(COMPAT_FIRST_COMMIT)/fengsui ## an alert from county to province in the demo, beside the first release; ROUNDS (5)
+bench-demo: build $(RELEASES_DIR)/$(COMPAT_FIRST_COMMIT)/fengsui ## an alert from county to province in the demo, beside the first release; ROUNDS (5)
 	@grep -m1 'model name' /proc/cpuinfo || true
-	deploy/bench-demo bin/fengsui $(COMPAT_DIR)/$(COMPAT_FIRST_COMMIT)/fengsui $(ROUNDS)
+	deploy/bench-demo bin/fengsui $(RELEASES_DIR)/$(COMPAT_FIRST_COMMIT)/fengsui $(ROUNDS)
 
 .PHONY: bench-short
 bench-short: build ## one or two rounds of bench-node, bench-demo and bench-two-hops: their ratios in three minutes

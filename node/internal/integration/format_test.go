@@ -81,7 +81,9 @@ func keepsAlerts(t *testing.T, n *Node, listed string) {
 }
 
 func TestDataOfEarlierReleasesOpens(t *testing.T) {
-	for _, fixture := range []string{"0.1.0 province", "0.1.0 city1", "0.1.0 city3", "0.2.0 site", "0.3.0 site"} {
+	t.Parallel()
+	fixtures := []string{"0.1.0 province", "0.1.0 city1", "0.1.0 city3", "0.2.0 site", "0.3.0 site", "0.4.0 site"}
+	for _, fixture := range fixtures {
 		t.Run(fixture, func(t *testing.T) {
 			release, name, _ := strings.Cut(fixture, " ")
 			dir := filepath.Join(migratetest.Unpack(t, release, name), name)
@@ -123,6 +125,7 @@ func TestDataOfEarlierReleasesOpens(t *testing.T) {
 }
 
 func TestSpoolOfTheFirstReleaseReachesTheLedger(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(migratetest.Unpack(t, "0.1.0", "county1"), "county1")
 	cfg := earlier(t, dir)
 	if _, err := node.RecoverQuorum(*cfg, slog.New(slog.DiscardHandler), true); err != nil {
@@ -150,7 +153,7 @@ func TestSpoolOfTheFirstReleaseReachesTheLedger(t *testing.T) {
 }
 
 func TestBackupsAndExportsOfEarlierReleases(t *testing.T) {
-	for _, release := range []string{"0.2.0", "0.3.0"} {
+	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0"} {
 		t.Run(release, func(t *testing.T) { testBackupAndExport(t, release) })
 	}
 }

@@ -21,7 +21,8 @@
 // 0.2.0.tar.zst, from commit e345e9c0, has the data directory "site" (site 440100, one burst), the directory "backup"
 // with recovery.txt, and the file ledger.export.
 //
-// 0.3.0.tar.zst, from commit 251b8763, has the same contents. Its node was killed.
+// 0.3.0.tar.zst, from commit 251b8763, and 0.4.0.tar.zst, from commit 93304c847, have the same contents. Their nodes
+// were killed.
 //
 // For a node NAME, NAME.alerts.json is the output of `alert list --json` before the node was stopped.
 package migratetest
