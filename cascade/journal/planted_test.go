@@ -56,6 +56,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the package once for each mistake")
 	}
+	testenv.DependOn(t, "../upload")
 	for _, bug := range planted {
 		t.Run(bug.name, func(t *testing.T) {
 			out, err := withBug(t, bug.file, bug.right, bug.wrong, bug.test)
@@ -96,7 +97,7 @@ func withBug(t *testing.T, file, right, wrong, run string) (string, error) {
 	if err := os.WriteFile(list, overlay, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"-vet=off", "-count=1", "-timeout=2m", "-overlay", list, "-run", run, filepath.Dir(path)}
+	args := []string{"-vet=off", "-count=1", "-failfast", "-timeout=2m", "-overlay", list, "-run", run, filepath.Dir(path)}
 	if filepath.Dir(path) == dir {
 		args = append(args, "-seeds=2000")
 	}

@@ -7,6 +7,7 @@ package testenv
 import (
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 )
 
@@ -47,4 +48,23 @@ func Go(t testing.TB, verb string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), "go", append([]string{verb, "-trimpath"}, args...)...)
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	return cmd
+}
+
+// DependOn makes the test's cached result depend on the source of the packages and of all that they import from this
+// module. A test needs it if another process, such as the go command, reads source that the test does not import.
+func DependOn(t testing.TB, packages ...string) {
+	t.Helper()
+	const format = `{{if and .Module .Module.Main}}{{.Dir}}{{"\n"}}{{.Module.GoMod}}{{end}}`
+	out, err := Go(t, "list", append([]string{"-deps", "-test", "-f", format}, packages...)...).Output()
+	if err != nil {
+		t.Fatalf("list the imports of %v: %v", packages, err)
+	}
+	// The go command records what a test opens. For a directory, that includes the sizes and times of its files.
+	for path := range strings.Lines(string(out)) {
+		f, err := os.Open(strings.TrimSuffix(path, "\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		f.Close()
+	}
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"maps"
 	"os"
 	"os/signal"
 	"slices"
@@ -71,7 +72,15 @@ func allCommands() []command.Command {
 			all = append(all, s.Commands()...)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b command.Command) int { return cmp.Compare(a.Order, b.Order) })
+	// Every start of the program comes here, and sorting the large structs themselves takes milliseconds.
+	byOrder := map[int][]command.Command{}
+	for _, c := range all {
+		byOrder[c.Order] = append(byOrder[c.Order], c)
+	}
+	all = all[:0]
+	for _, order := range slices.Sorted(maps.Keys(byOrder)) {
+		all = append(all, byOrder[order]...)
+	}
 	return all
 }
 

@@ -19,6 +19,7 @@ import (
 
 	"fengsui/capture/logs/transports"
 	"fengsui/internal/testenv/shiftclock"
+	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/console"
 	"fengsui/node/module/command"
@@ -50,6 +51,7 @@ func TestScripts(t *testing.T) {
 			if err != nil {
 				return err
 			}
+			env.Setenv("GOGC", os.Getenv("GOGC"))
 			env.Setenv("ADDR", c.LocalAddr().String())
 			captures, err := filepath.Abs(capturesDir)
 			if err != nil {
@@ -115,12 +117,10 @@ func waitFor(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
+	client := api.NewClient(filepath.Join(ts.MkAbs(args[0]), config.SocketName))
 	for range 1500 {
-		var out bytes.Buffer
-		e := command.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out}
-		if run(context.Background(), []string{"node", "status", "--json", "--data", ts.MkAbs(args[0])},
-			e) == command.ExitDone &&
-			strings.Contains(out.String(), `"state":"running"`) && strings.Contains(out.String(), `"leader":"n`) {
+		status, err := client.Status(context.Background())
+		if err == nil && status.State == "running" && status.Cluster.Leader != "" {
 			return
 		}
 		<-tick.C

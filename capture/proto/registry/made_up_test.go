@@ -72,6 +72,7 @@ func TestAMadeUpProtocol(t *testing.T) {
 	if err := os.WriteFile(file, list, 0o600); err != nil {
 		t.Fatal(err)
 	}
+	testenv.DependOn(t, "fengsui/analyze/signature", "fengsui/capture/eve", "fengsui/capture/pipeline")
 	cmd := testenv.Go(t, "run", "-overlay", file, "./capture/proto/echo/try")
 	cmd.Dir = root
 	out, err := cmd.CombinedOutput()

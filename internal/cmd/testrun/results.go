@@ -25,15 +25,21 @@ type outcome struct {
 	seconds float64
 }
 
-// results collects the output of go test -json. It prints a line for each package, and the output of failed tests.
+// results collects the output of go test -json. It prints the progress, and the output of failed tests.
 type results struct {
 	out           io.Writer
 	outcomes      map[testID]*outcome
 	pendingOutput map[testID][]string // output of the tests and packages that have not finished
+	progress      progress
 }
 
 func newResults(out io.Writer) *results {
-	return &results{out: out, outcomes: map[testID]*outcome{}, pendingOutput: map[testID][]string{}}
+	return &results{
+		out:           out,
+		outcomes:      map[testID]*outcome{},
+		pendingOutput: map[testID][]string{},
+		progress:      newProgress(),
+	}
 }
 
 func (r *results) runAndCollect(cmd *exec.Cmd) error {
@@ -79,6 +85,7 @@ func (r *results) read(events io.Reader) error {
 		case "pass", "fail", "skip":
 			r.recordOutcome(t, e.Action, e.Elapsed)
 		}
+		r.progress.printIfDue(r.out)
 	}
 }
 
@@ -89,6 +96,7 @@ var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
 func (r *results) recordOutcome(t testID, action string, seconds float64) {
 	// After a panic or a timeout, the running tests never report a result. They fail together with their package.
 	if t.name == "" {
+		r.progress.done++
 		for unfinished := range r.pendingOutput {
 			if unfinished.pkg == t.pkg && unfinished.name != "" && action == "fail" {
 				r.recordOutcome(unfinished, "fail", 0)
@@ -102,7 +110,9 @@ func (r *results) recordOutcome(t testID, action string, seconds float64) {
 	case action == "fail":
 		fmt.Fprint(r.out, strings.Join(output, ""))
 	case t.name == "":
-		fmt.Fprintf(r.out, "ok  \t%s\t%.3fs\n", t.pkg, seconds)
+		if len(output) > 0 && strings.Contains(output[len(output)-1], "(cached)") {
+			r.progress.cached++
+		}
 	case action == "skip":
 		for _, line := range output {
 			if m := logLine.FindStringSubmatch(line); m != nil {
@@ -142,47 +152,21 @@ func (r *results) withAction(action string) []testID {
 // report prints the summary and reports whether the run succeeded. If strict is set, a skip that is not allowed counts
 // as a failure.
 func (r *results) report(allowed allowedSkips, strict bool) bool {
-	r.printSlowest("packages", func(t testID) bool { return t.name == "" })
-	r.printSlowest("tests", func(t testID) bool { return t.name != "" && !strings.Contains(t.name, "/") })
 	var failures []string
 	for _, t := range r.withAction("fail") {
 		failures = append(failures, t.String())
 	}
-	skipsByReason := map[string][]testID{}
 	skipped := 0
 	for _, t := range r.withAction("skip") {
-		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
-		allowance := allowed.find(t)
-		// An allowance is an entry in allowedSkipsFile that permits a test to skip. Its runBy says how the test is run
-		// instead.
-		//
-		// An allowance with runBy withoutRace is for a test that skips under the race detector. Such a test should have
-		// been run again without the detector. If its outcome is still a skip, that counts as a failure.
-		if strict && (allowance == nil || allowance.runBy == withoutRace) {
+		// A test that may skip only under the race detector should have been run again without it.
+		if allowance := allowed.find(t); strict && (allowance == nil || allowance.runBy == withoutRace) {
 			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)",
-				t, reason, allowedSkipsFile))
+				t, r.skipReason(t), allowedSkipsFile))
 			continue
 		}
-		if allowance != nil {
-			reason = allowance.reason + " (" + allowance.runBy + ")"
-		}
-		skipsByReason[reason] = append(skipsByReason[reason], t)
 		skipped++
 	}
-	if skipped > 0 {
-		fmt.Fprintln(r.out, "\nSkipped, by reason:")
-	}
-	for _, reason := range slices.Sorted(maps.Keys(skipsByReason)) {
-		more := ""
-		if len(skipsByReason[reason]) > 1 {
-			more = ", ..."
-		}
-		fmt.Fprintf(r.out, "%5d  %.160s: %s%s\n", len(skipsByReason[reason]), reason, skipsByReason[reason][0], more)
-	}
-	if skipped > 0 && !strict {
-		fmt.Fprintf(r.out, "make test-system runs these, except those that %s lists.\n", allowedSkipsFile)
-	}
-	fmt.Fprintln(r.out)
+	r.progress.print(r.out)
 	for _, f := range failures {
 		fmt.Fprintln(r.out, "FAILED", f)
 	}
@@ -190,17 +174,43 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 	return len(failures) == 0
 }
 
-// printSlowest lists up to eight of the slowest entries that keep accepts, leaving out those that took less than a
+func (r *results) skipReason(t testID) string { return cmp.Or(r.outcomes[t].reason, "no reason given") }
+
+// formatDetails lists the skipped tests by reason, and the slowest packages and tests.
+func (r *results) formatDetails(allowed allowedSkips) string {
+	skipsByReason := map[string][]testID{}
+	for _, t := range r.withAction("skip") {
+		reason := r.skipReason(t)
+		if allowance := allowed.find(t); allowance != nil {
+			reason = allowance.reason + " (" + allowance.runBy + ")"
+		}
+		skipsByReason[reason] = append(skipsByReason[reason], t)
+	}
+	var details strings.Builder
+	fmt.Fprintf(&details, "Skipped, by reason. make test-system runs those that %s does not list.\n", allowedSkipsFile)
+	for _, reason := range slices.Sorted(maps.Keys(skipsByReason)) {
+		more := ""
+		if len(skipsByReason[reason]) > 1 {
+			more = ", ..."
+		}
+		fmt.Fprintf(&details, "%5d  %.160s: %s%s\n", len(skipsByReason[reason]), reason, skipsByReason[reason][0], more)
+	}
+	r.printSlowest(&details, "packages", func(t testID) bool { return t.name == "" })
+	r.printSlowest(&details, "tests", func(t testID) bool { return t.name != "" && !strings.Contains(t.name, "/") })
+	return details.String()
+}
+
+// printSlowest lists up to twenty of the slowest entries that keep accepts, leaving out those that took less than a
 // second.
-func (r *results) printSlowest(title string, keep func(testID) bool) {
+func (r *results) printSlowest(out io.Writer, title string, keep func(testID) bool) {
 	list := slices.DeleteFunc(slices.Collect(maps.Keys(r.outcomes)), func(t testID) bool {
 		return !keep(t) || r.outcomes[t].seconds < 1
 	})
 	slices.SortFunc(list, func(a, b testID) int { return cmp.Compare(r.outcomes[b].seconds, r.outcomes[a].seconds) })
 	if len(list) > 0 {
-		fmt.Fprintf(r.out, "\nSlowest %s:\n", title)
+		fmt.Fprintf(out, "\nSlowest %s:\n", title)
 	}
-	for _, t := range list[:min(len(list), 8)] {
-		fmt.Fprintf(r.out, "%5.0fs %s\n", r.outcomes[t].seconds, t)
+	for _, t := range list[:min(len(list), 20)] {
+		fmt.Fprintf(out, "%5.0fs %s\n", r.outcomes[t].seconds, t)
 	}
 }

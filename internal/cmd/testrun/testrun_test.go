@@ -26,6 +26,7 @@ func summary(t *testing.T, events string, strict bool) (string, bool) {
 	if err := res.read(strings.NewReader(events)); err != nil {
 		t.Fatal(err)
 	}
+	out.WriteString(res.formatDetails(excused))
 	ok := res.report(excused, strict)
 	return out.String(), ok
 }
@@ -40,6 +41,28 @@ func TestSkipsAreCountedOrFail(t *testing.T) {
 	if ok || !strings.Contains(out, "FAILED fengsui/a TestRoot skipped: needs root") ||
 		!strings.HasSuffix(out, "\n1 passed, 1 failed, 1 skipped\n") {
 		t.Errorf("strict: %v\n%s", ok, out)
+	}
+}
+
+func TestCachedPackagesAreCounted(t *testing.T) {
+	const cached = `{"Action":"output","Package":"fengsui/b","Output":"ok  \tfengsui/b\t(cached)\n"}
+{"Action":"pass","Package":"fengsui/b"}
+`
+	out, _ := summary(t, events+cached, false)
+	if want := "2 of 0 packages are done after"; !strings.Contains(out, want) ||
+		!strings.Contains(out, "1 of them from the cache") {
+		t.Errorf("got:\n%s\nwant two packages done, and one of them from the cache", out)
+	}
+}
+
+func TestOnlyPlainRunsUseCachedResults(t *testing.T) {
+	for want, runners := range map[bool][]runner{true: {{}}, false: {{count: 20}, {system: true}}} {
+		for _, r := range runners {
+			flags := strings.Join(r.command(false, nil).Args, " ")
+			if got := !strings.Contains(flags, "-count") && !strings.Contains(flags, "-shuffle"); got != want {
+				t.Errorf("%+v: got the flags %s, want cacheable = %v", r, flags, want)
+			}
+		}
 	}
 }
 

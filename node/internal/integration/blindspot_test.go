@@ -58,6 +58,7 @@ func (n *testNode) local(method, path string, body io.Reader, answer any) int {
 }
 
 func TestABlindNodeSaysSoAndTheSelfTestSaysWhereItStops(t *testing.T) {
+	t.Parallel()
 	w, ctx := newWorld(t), t.Context()
 	city := w.add("440100", "n1", "").start()
 	county := w.add("440106",
@@ -130,6 +131,7 @@ func TestABlindNodeSaysSoAndTheSelfTestSaysWhereItStops(t *testing.T) {
 }
 
 func TestAnUploadedCaptureIsShownUnderOneTime(t *testing.T) {
+	t.Parallel()
 	w, ctx := newWorld(t), t.Context()
 	w.engine = []string{sure(os.Executable()), engineWord}
 	n := w.add("440106", "n1", "").start()

@@ -50,6 +50,7 @@ func (n *testNode) switchBuiltin(r api.BuiltinSwitch) (b api.Builtin) {
 }
 
 func TestANewSiteDetectsWithoutAnyPolicyIssued(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	n, log := w.fresh("440106", "")
 	n.start()
@@ -94,6 +95,7 @@ func TestANewSiteDetectsWithoutAnyPolicyIssued(t *testing.T) {
 }
 
 func TestAnUpgradedSiteIsOfferedBuiltinDetectionAndItsParentHasAVeto(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	city, _ := w.fresh("440100", "")
 	city.start().applied(policy.KindBuiltin, "site", 1, "applied", "440100/n1")
@@ -133,6 +135,7 @@ func TestAnUpgradedSiteIsOfferedBuiltinDetectionAndItsParentHasAVeto(t *testing.
 }
 
 func TestIssuedRulesRunBesideBuiltinOnes(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	n, _ := w.fresh("440106", "")
 	before := n.start().detection()

@@ -183,6 +183,7 @@ func (s *infestedSite) checkAnswers() {
 }
 
 func TestEveryInfestedHostIsListed(t *testing.T) {
+	t.Parallel()
 	newInfestedSite(t, 250).checkAnswers()
 }
 

@@ -138,6 +138,7 @@ func (p *portal) enter(c *http.Client, name string, roles ...user.Role) *http.Cl
 }
 
 func TestAGMClientAndAnOrdinaryOneShareAPort(t *testing.T) {
+	t.Parallel()
 	p := newPortal(newWorld(t))
 	page, err := fs.ReadFile(console.Pages(), "index.html")
 	if err != nil {
@@ -175,6 +176,7 @@ func TestAGMClientAndAnOrdinaryOneShareAPort(t *testing.T) {
 }
 
 func TestAGMBrowserLogsInWithItsCertificate(t *testing.T) {
+	t.Parallel()
 	p := planPortal(newWorld(t))
 	n, err := run(p.cfg)
 	p.check(err)

@@ -18,6 +18,7 @@ import (
 
 // The settings reach the handshake, as a client with none of our code sees it.
 func TestTLCPAsksForCertificatesAsConfigured(t *testing.T) {
+	t.Parallel()
 	authority := sure(tlcp.NewRoot(x509.Certificate{Subject: pkix.Name{CommonName: "广东省电子政务 CA"}})).Certificate
 	file := filepath.Join(t.TempDir(), "authorities.pem")
 	sure(0, os.WriteFile(file, authority.PEM(), 0o600))

@@ -76,6 +76,7 @@ func (n *testNode) setDeviceLevel(device, level string) {
 }
 
 func TestANewSiteRaisesTheAlertsOfDevices(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	n, log := w.fresh("440106", "")
 	n.start().reportAttack(log, "a scan", 1)
@@ -107,6 +108,7 @@ func TestANewSiteRaisesTheAlertsOfDevices(t *testing.T) {
 }
 
 func TestAnUpgradedSiteIsOfferedTheAlertsOfDevices(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	n, log := w.plan("440106", "n1"), filepath.Join(w.dir, "device.log")
 	input := tail.New()

@@ -17,6 +17,7 @@ import (
 )
 
 func TestFilesOfTrafficAndMailAreJudged(t *testing.T) {
+	t.Parallel()
 	c := packettest.NewCapture()
 	talk := func(client, server string, turns ...string) {
 		v := c.TCP(netip.MustParseAddrPort(client), netip.MustParseAddrPort(server)).Handshake()

@@ -25,6 +25,7 @@ import (
 // L-4.2-e: through the real link, a host's log meets the site's rules, and its changed file becomes an alert in the
 // ledger.
 func TestAnEnrolledHostIsWatched(t *testing.T) {
+	t.Parallel()
 	w, root, data := newWorld(t), t.TempDir(), t.TempDir()
 	n := w.add("440106", "n1", "")
 	n.cfg.Inputs = []config.Input{{Name: "agent", Type: "agent", Run: logs.New()}}

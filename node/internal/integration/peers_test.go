@@ -22,6 +22,7 @@ import (
 // TestHeat is Fengsui's part in `make bench-peers`: whole nodes as they are shipped, without event stores. Without a
 // heat it runs a very short one.
 func TestHeat(t *testing.T) {
+	t.Parallel()
 	heat := workload.RunConfig{Hops: 1, Cut: true, Time: 20 * time.Millisecond}
 	if text := os.Getenv(workload.ConfigEnv); text != "" {
 		if err := json.Unmarshal([]byte(text), &heat); err != nil {

@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
@@ -8,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -148,6 +148,9 @@ func (n *testNode) storeListens() error {
 // patientLeaders do not step down because a loaded machine has held them up for half a second.
 func patientLeaders(c *cluster.Config) {
 	c.Timing = cluster.Timing{Heartbeat: time.Second, Election: time.Second, Lease: time.Second}
+	// The usual reserve and log files are allocated in advance, which takes longer than most of these tests.
+	c.FreeBytesMin = 2 << 20
+	c.SegmentBytes = 1 << 20
 }
 
 // stop ends the node in order; a second call does nothing.
@@ -340,7 +343,7 @@ func (w *world) nothingInClear(secrets ...string) {
 			return err
 		}
 		for _, s := range secrets {
-			if strings.Contains(string(b), s) {
+			if bytes.Contains(b, []byte(s)) {
 				w.t.Errorf("%s shows %q in clear", path, s)
 			}
 		}

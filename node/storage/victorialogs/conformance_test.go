@@ -67,6 +67,7 @@ func cluster(t *testing.T) *victorialogs.Store {
 	}
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "victoria-logs")
+	testenv.DependOn(t, ".") // go.mod holds the version
 	if out, err := testenv.Go(t, "build", "-ldflags", "-s -w", "-o", binary,
 		"github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs").CombinedOutput(); err != nil {
 		t.Fatalf("build VictoriaLogs: %v: %s", err, out)
