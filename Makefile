@@ -31,16 +31,26 @@ NODE_MODULES := $(WEB)/node_modules/.package-lock.json
 .PHONY: accuracy bench-intel accuracy-short model
 .PHONY: lab lab-short bench-county bench-peers
 
-help: ## what can be made
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-20s %s\n", $$1, $$2}'
+DAILY_TARGETS := run build install test test-short fmt lint generate check-all clean
+MAKEFILE_HELP = grep -hE '^[a-z0-9-]+:.*\#\# ' $(MAKEFILE_LIST) | awk -F ':.*\#\# ' '{printf "  make %-22s %s\n", $$1, $$2}'
+help: ## the ten targets for daily use, then the names of the others
+	@for target in $(DAILY_TARGETS); do $(MAKEFILE_HELP) | grep "^  make $$target "; done
+	@echo; echo "make help-all describes these too:"
+	@$(MAKEFILE_HELP) | awk '{print $$2}' | grep -vxF $(addprefix -e ,$(DAILY_TARGETS)) | sort | xargs | fold -sw 116 | sed 's/^/  /'
+
+.PHONY: help-all
+help-all: ## every target, with what it does
+	@$(MAKEFILE_HELP)
 
 run: build ## build, then tell the whole story: three tiers on this machine
 	bin/fengsui demo
 
 build: ## bin/fengsui, one static binary with the console in it
-	@$(MAKE) --question console || $(MAKE) --no-print-directory --jobs 2 console modules
+ifndef BUILT
+	@$(MAKE) --no-print-directory --question console || $(MAKE) --no-print-directory --jobs 2 console modules
 	@echo "Building bin/fengsui $(VERSION)"
 	@$(call RELEASE_BUILD,$(VERSION),bin/fengsui)
+endif
 
 # The console is built on one core. Meanwhile the others compile the packages that do not embed it.
 .PHONY: modules
@@ -59,17 +69,38 @@ install: ## copy the program that make build made, its man pages and its complet
 	install -Dm644 -t "$(DESTDIR)$(PREFIX)/share/doc/fengsui" LICENSE NOTICE
 
 PACKAGES ?= ./...
-TESTRUN = $(GO_RUN) ./internal/cmd/testrun $(if $(filter-out 0,$(RACE)),-race)
-test: test-console ## every test that needs only Go and Node (PACKAGES; RACE=1 adds the race detector); says what it skipped
+RACE_PACKAGES = $(if $(filter-out 0,$(RACE)),$(PACKAGES))
+TESTRUN = $(GO_RUN) ./internal/cmd/testrun -race '$(RACE_PACKAGES)'
+test: ## every test that needs only Go and Node, unless its result is cached (PACKAGES; RACE=1 adds the race detector)
+	@$(MAKE) --no-print-directory --jobs 2 test-console test-go
+
+.PHONY: test-go test-skipped
+test-go:
 	@$(TESTRUN) $(PACKAGES)
 
-test-system: debian test ## make test, then what it skipped: tests that need other programs, root, namespaces or ../shared
+test-system: test ## make test, then what it skipped: tests that need other programs, root, namespaces or ../shared
+	@$(MAKE) --no-print-directory test-skipped
+test-skipped: debian-tools
 	deploy/unpack openssh frr postgresql mariadb samba slapd krb5
-	@$(TESTRUN) -system
+	@$(TESTRUN) -system $(PACKAGES)
+
+# The checks of .ci/checks.txt. AFFECTED lists the packages that the change can affect.
+.PHONY: check-all check-change test-with-race test-system-with-race debian-tools
+CHECKRUN = CGO_ENABLED=0 go build -trimpath -o $(TOOLS)/checkrun ./internal/cmd/checkrun && CI=true exec checkrun $(if $(LIST),-list)
+check-all: ## every check, also the long ones (root, about 90 minutes); a stopped run continues, and AGAIN=1 starts anew
+	@$(CHECKRUN) -all $(if $(AGAIN),-again)
+check-change: ## what .ci/run runs: the checks that the change since CI_BASE can affect; LIST=1 only names them
+	@$(CHECKRUN) -base '$(CI_BASE)'
+test-with-race:
+	@$(MAKE) --no-print-directory test RACE_PACKAGES='$(AFFECTED)'
+test-system-with-race:
+	@$(MAKE) --no-print-directory test-skipped PACKAGES='$(AFFECTED)' RACE=1
+debian-tools:
+	@$(MAKE) --no-print-directory debian
 
 COUNT ?= 20
 CONCURRENT = $(shell git grep -lE '^\s*go [a-z]|\.Go\b' -- '*.go' ':!*_test.go' ':!deploy/bench' ':!*/testdata/*' | xargs dirname | sort -u | sed 's,^,./,')
-test-stress: ## the packages that start goroutines (or PACKAGES), COUNT (20) times each
+test-stress: ## the packages that start goroutines (or PACKAGES), COUNT (20) times each, in shuffled order
 	@$(TESTRUN) -count $(COUNT) $(if $(filter ./...,$(PACKAGES)),$(CONCURRENT),$(PACKAGES))
 
 test-short: ## make test without its slowest tests and without the console's
@@ -95,7 +126,7 @@ test-arm64: ## what is written in assembly for arm64, run by Debian's qemu-user-
 check: surface-check generated lint cross ## nothing public is removed, generated files are current, linters, builds for every architecture
 
 GOLANGCI = CGO_ENABLED=0 GOFLAGS="$(GOFLAGS) -trimpath" golangci-lint run
-lint: $(API_TYPES) $(TOOLS)/golangci-lint-$(GOLANGCI_VERSION) $(TOOLS)/gofumpt-$(GOFUMPT_VERSION)
+lint: $(API_TYPES) $(TOOLS)/golangci-lint-$(GOLANGCI_VERSION) $(TOOLS)/gofumpt-$(GOFUMPT_VERSION) ## the linters and type checkers of Go, the console and Python
 	@out=$$(gofumpt -l $$(git ls-files '*.go' | grep -v '\.pb\.go$$')); [ -z "$$out" ] || { echo "not gofumpt-ed (make fmt):"; echo "$$out"; exit 1; }
 	$(GOLANGCI)
 	$(GOLANGCI) --config .golangci-new.yml
@@ -246,10 +277,13 @@ $(PAGES): $(NODE_MODULES) $(CONSOLE_SOURCES)
 $(API_TYPES): $(NODE_MODULES) docs/openapi.json
 	cp docs/openapi.json $(WEB)/openapi.json
 	cd $(WEB) && npm run --silent types
-e2e-console: build ## what people do with the console, in Debian's Chromium against the demo; renews docs/screens
-	@$(MAKE) --no-print-directory debian DEBIAN="chromium nftables iproute2 fonts-noto-cjk pngquant"
+.PHONY: e2e-console-whole
+e2e-console-whole: build ## what people do with the console, in Debian's Chromium against the demo
+	@$(MAKE) --no-print-directory debian DEBIAN="chromium nftables iproute2 fonts-noto-cjk"
 	deploy/unpack openssh postgresql
 	node $(WEB)/e2e/run.mjs --screens .cache/screens
+e2e-console: e2e-console-whole ## the same, and then renews docs/screens
+	@$(MAKE) --no-print-directory debian DEBIAN=pngquant
 	node $(WEB)/e2e/officer-day.mjs bin/fengsui .cache/screens
 	for picture in docs/screens/*.png; do \
 		new=.cache/screens/$${picture##*/}; \
@@ -258,8 +292,12 @@ e2e-console: build ## what people do with the console, in Debian's Chromium agai
 e2e-console-short: build ## the most important of that in a minute, without pictures
 	@$(MAKE) --no-print-directory debian DEBIAN="chromium fonts-noto-cjk"
 	node $(WEB)/e2e/run.mjs --short
-test-console: $(NODE_MODULES)
-	cd $(WEB) && npm test --silent
+# The file records that the console's tests have passed. They also read the manual.
+test-console: .cache/console-tests-passed
+	@true
+.cache/console-tests-passed: $(NODE_MODULES) $(CONSOLE_SOURCES) $(shell find $(WEB)/src $(WEB)/e2e $(WEB)/maps docs *.md -not -name schema.d.ts)
+	@mkdir -p .cache && cd $(WEB) && NO_COLOR=1 npm test --silent -- --reporter dot >$(CURDIR)/$@.new 2>&1 || { cat $(CURDIR)/$@.new; exit 1; }
+	@mv $@.new $@ && grep -E '^ *Tests ' $@ | sed 's/^ *Tests */The console: /'
 $(NODE_MODULES): $(WEB)/package-lock.json
 	@echo "Installing the console's packages"
 	@cd $(WEB) && npm ci --prefer-offline --no-audit --no-fund --loglevel=error

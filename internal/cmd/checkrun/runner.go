@@ -1,0 +1,179 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// spareLane holds checks that keep no time. They run at a low priority, on the processor time that the others leave.
+const spareLane = "spare"
+
+// maxFailureLines limits how much of a failed check's output is printed.
+const maxFailureLines = 300
+
+// runner runs checks and prints their results.
+type runner struct {
+	logDir  string
+	runMake func(ctx context.Context, c check, args []string, log io.Writer) error
+
+	mu      sync.Mutex
+	out     io.Writer
+	passed  *progress
+	results map[string]bool // by target: whether the check has passed in this run
+}
+
+func (r *runner) listChecks(checks []check) {
+	for _, c := range checks {
+		fmt.Fprintln(r.out, c.target)
+	}
+}
+
+// runChecks runs the checks stage by stage, and prints the totals. A failed check does not stop the others, unless it
+// is a preparation.
+func (r *runner) runChecks(ctx context.Context, checks []check, ch change) error {
+	if err := os.MkdirAll(r.logDir, 0o755); err != nil {
+		return err
+	}
+	started := time.Now()
+	r.results = map[string]bool{}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var errs []error
+	for _, lanes := range groupByStageAndLane(checks) {
+		laneErrs := make([]error, len(lanes))
+		var running sync.WaitGroup
+		for i, lane := range lanes {
+			running.Go(func() { laneErrs[i] = r.runLane(ctx, cancel, lane, ch) })
+		}
+		running.Wait()
+		errs = append(errs, laneErrs...)
+	}
+	return errors.Join(errors.Join(errs...), r.printTotals(checks, time.Since(started)))
+}
+
+func groupByStageAndLane(checks []check) (stages [][][]check) {
+	for i, c := range checks {
+		if i == 0 || c.stage != checks[i-1].stage {
+			stages = append(stages, nil)
+		}
+		lanes := &stages[len(stages)-1]
+		at := slices.IndexFunc(*lanes, func(lane []check) bool { return lane[0].lane == c.lane })
+		if at < 0 {
+			at = len(*lanes)
+			*lanes = append(*lanes, nil)
+		}
+		(*lanes)[at] = append((*lanes)[at], c)
+	}
+	return stages
+}
+
+func (r *runner) runLane(ctx context.Context, endRun func(), lane []check, ch change) error {
+	for _, c := range lane {
+		if ctx.Err() != nil {
+			return nil
+		}
+		passed, err := r.runCheck(ctx, c, ch)
+		if err != nil {
+			return err
+		}
+		if !passed && c.when == prepare {
+			endRun()
+		}
+	}
+	return nil
+}
+
+// runCheck runs one check. The error is about its log or the progress file, and not about the check.
+func (r *runner) runCheck(ctx context.Context, c check, ch change) (passed bool, err error) {
+	logFile := filepath.Join(r.logDir, c.target+".log")
+	log, err := os.Create(logFile)
+	if err != nil {
+		return false, err
+	}
+	defer log.Close()
+	started := time.Now()
+	passed = r.runMake(ctx, c, makeArgs(c, ch), log) == nil
+	if ctx.Err() != nil {
+		return false, nil // an interrupted check has no result
+	}
+	output, err := os.ReadFile(logFile)
+	if err != nil {
+		return false, err
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.results[c.target] = passed
+	r.printResult(c, passed, time.Since(started), string(output))
+	return passed, r.passed.record(c.target, passed && ch.isWholeTree)
+}
+
+func makeArgs(c check, ch change) []string {
+	args := []string{"--no-print-directory", c.target, "AFFECTED=" + ch.patterns()}
+	if c.when != prepare {
+		// Built again, the program's files would vanish under the checks that run beside this one.
+		args = append(args, "BUILT=1")
+	}
+	return args
+}
+
+// testTotals matches the last line of make test, if it has run any.
+var testTotals = regexp.MustCompile(`(?m)^[1-9]\d* passed, \d+ failed.*$`)
+
+func (r *runner) printResult(c check, passed bool, took time.Duration, output string) {
+	if passed {
+		fmt.Fprintf(r.out, "ok    %s: %s\n", c.target, took.Round(time.Second))
+		if totals := testTotals.FindString(output); totals != "" {
+			fmt.Fprintln(r.out, totals)
+		}
+		return
+	}
+	lines := slices.Collect(strings.Lines(output))
+	fmt.Fprintf(r.out, "FAIL  %s: %s\n%s\n", c.target, took.Round(time.Second),
+		strings.Join(lines[max(0, len(lines)-maxFailureLines):], ""))
+}
+
+func (r *runner) printTotals(checks []check, took time.Duration) error {
+	var passed, failed int
+	for _, c := range checks {
+		switch hasPassed, hasRun := r.results[c.target]; {
+		case hasPassed:
+			passed++
+		case hasRun:
+			failed++
+			fmt.Fprintf(r.out, "failed: make %s (its output is in %s)\n", c.target, r.logDir)
+		}
+	}
+	fmt.Fprintf(r.out, "%d of %d checks passed in %s, %d failed, %d are left\n", passed, len(checks),
+		took.Round(time.Second), failed, len(checks)-passed-failed)
+	if passed < len(checks) {
+		return errIncomplete
+	}
+	return nil
+}
+
+// runMake runs make in a process group of its own, so that an interruption ends all that it has started.
+func runMake(ctx context.Context, c check, args []string, log io.Writer) error {
+	niceness := "0"
+	if c.lane == spareLane {
+		niceness = "15"
+	}
+	cmd := exec.CommandContext(ctx, "nice", append([]string{"-n", niceness, "make"}, args...)...)
+	cmd.Stdout = log
+	cmd.Stderr = log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
+	cmd.WaitDelay = 30 * time.Second
+	return cmd.Run()
+}
