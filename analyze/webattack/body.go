@@ -56,10 +56,14 @@ func trimBOMAndSpace(text string) string {
 // scanDocument scans the values of a JSON or XML document, and reports whether text is such a document.
 func (s *scanner) scanDocument(text string) bool {
 	text = trimBOMAndSpace(text)
-	if len(text) < 4 || len(s.layers) >= decodingDepthMax {
+	if len(text) < 4 {
 		return false
 	}
 	switch text[0] {
+	case '/':
+		start := skipJSONFiller(text)
+		return (strings.HasPrefix(start, "{") || strings.HasPrefix(start, "[")) &&
+			s.scanContainer(layerJSON, text, (*scanner).scanJSON)
 	case '{', '[':
 		return s.scanContainer(layerJSON, text, (*scanner).scanJSON)
 	case '<':
@@ -87,6 +91,10 @@ func (s *scanner) scanXMLBody(body string) bool {
 // containerLayer is added to s.layers, the stack of encodings and containers that enclose the current value. If the
 // document is the value of a secret parameter, such as a password, all values inside it are secret too.
 func (s *scanner) scanContainer(containerLayer layer, text string, walk func(*scanner, string) bool) bool {
+	if len(s.layers) >= decodingDepthMax {
+		s.isTooDeep = true
+		return false
+	}
 	name, secret := s.name, s.inSecret
 	s.layers = append(s.layers, containerLayer)
 	if !secret && s.part != partFile {
@@ -116,12 +124,7 @@ func (s *scanner) scanJSON(text string) bool {
 		case c == '"' || c == '\'':
 			end := stringEnd(text, i)
 			value := text[i+1 : end]
-			next := trimBOMAndSpace(text[min(end+1, len(text)):])
-			// Skip a short comment after the string.
-			if comment, isComment := strings.CutPrefix(next, "/*"); isComment {
-				_, after, _ := strings.Cut(comment[:min(len(comment), 256)], "*/")
-				next = trimBOMAndSpace(after)
-			}
+			next := skipJSONFiller(text[min(end+1, len(text)):])
 			// If anything but JSON punctuation follows the string, this is not JSON.
 			if next != "" && strings.IndexByte(":,]}/{[", next[0]) < 0 {
 				return false
@@ -161,12 +164,14 @@ func (s *scanner) scanJSON(text string) bool {
 			if c != ',' {
 				s.inJSONArray = c == '['
 			}
-		case strings.HasPrefix(text[i:], "/*"):
-			n := strings.Index(text[i+2:], "*/")
-			if n < 0 {
+		case c == '/':
+			comment, after, isComment := cutJSONComment(text[i:])
+			if !isComment {
 				return false
 			}
-			i += n + 3 // the last byte of the comment
+			// An application that logs the document, or does not take it for JSON, sees the comment too.
+			s.scanValue(comment)
+			i = len(text) - len(after) - 1
 		// Outside strings, only the characters of numbers, literals and bare keys may occur. MarksOf returns the
 		// classes of special characters in a text.
 		case c > ' ' && syntax.MarksOf(text[i:i+1])&^(syntax.Dot|syntax.Plus) != 0:
@@ -174,6 +179,32 @@ func (s *scanner) scanJSON(text string) bool {
 		}
 	}
 	return true
+}
+
+// cutJSONComment splits text after the comment with which it begins. A block comment must be closed.
+func cutJSONComment(text string) (comment, after string, isComment bool) {
+	switch {
+	case strings.HasPrefix(text, "/*"):
+		return strings.Cut(text[len("/*"):], "*/")
+	case strings.HasPrefix(text, "//"):
+		comment, after, _ = strings.Cut(text[len("//"):], "\n")
+		return comment, after, true
+	}
+	return "", "", false
+}
+
+// skipJSONFiller returns text without its leading comments, white space and control characters.
+func skipJSONFiller(text string) string {
+	for {
+		for text != "" && text[0] <= ' ' {
+			text = text[1:]
+		}
+		_, after, isComment := cutJSONComment(text)
+		if !isComment {
+			return text
+		}
+		text = after
+	}
 }
 
 // stringEnd returns the index of the unescaped quote that closes the string opened at text[open], or len(text) if there
@@ -200,7 +231,7 @@ func isTypeKey(key string) bool {
 // isJacksonWrapper reports whether ["class", …] continues like Jackson's wrapper array: with the object, or with a URL
 // for its constructor.
 func isJacksonWrapper(rest, class string) bool {
-	rest = trimBOMAndSpace(rest)
+	rest = skipJSONFiller(rest)
 	if strings.HasPrefix(rest, "{") {
 		return true
 	}

@@ -82,6 +82,7 @@ type scanner struct {
 	hits                     int        // includes hits that were not kept
 	classesWithoutCertainHit syntax.Set // enabled attack classes that have no certain finding yet
 	budgetLeft               int
+	isTooDeep                bool // a value had more layers than decodingDepthMax
 
 	part        part
 	name        string
@@ -105,10 +106,14 @@ func (s *scanner) begin() {
 	s.findings = nil
 	s.classesWithoutCertainHit = s.detector.enabled
 	s.budgetLeft = scanBudget
+	s.isTooDeep = false
 }
 
+// hasReachedLimit reports whether a part of the request has been left unscanned.
+func (s *scanner) hasReachedLimit() bool { return s.budgetLeft < 0 || s.isTooDeep }
+
 func (s *scanner) end() []finding {
-	if s.budgetLeft < 0 {
+	if s.hasReachedLimit() {
 		s.detector.partlyScanned.Add(1)
 	}
 	s.name = ""
@@ -172,20 +177,24 @@ func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, cla
 func (s *scanner) decodeLayer(
 	l layer, decode func([]byte, string) []byte, text string, scanDecoded func(*scanner, string),
 ) bool {
-	if len(s.layers) >= decodingDepthMax {
+	isAtLimit := len(s.layers) >= decodingDepthMax
+	if isAtLimit && s.isTooDeep {
 		return false
 	}
 	arenaLen := len(s.arena)
 	s.arena = decode(s.arena, text)
 	decoded := unsafeString(s.arena[arenaLen:])
 	changed := decoded != "" && decoded != text
-	if changed {
+	if isAtLimit {
+		// The text was decoded only to learn whether the limit hides anything.
+		s.isTooDeep = changed
+	} else if changed {
 		s.layers = append(s.layers, l)
 		scanDecoded(s, decoded)
 		s.layers = s.layers[:len(s.layers)-1]
 	}
 	s.arena = s.arena[:arenaLen]
-	return changed
+	return changed && !isAtLimit
 }
 
 // spendBudget charges text to the request's scan budget, and reports whether the budget covers it.
@@ -306,8 +315,8 @@ func (s *scanner) scanUnlessKnownClean(text string, scan func(*scanner, string))
 	}
 	hits := s.hits
 	scan(s, text)
-	// Cache the value only if it had no hit and the budget allowed it to be scanned completely.
-	if s.hits == hits && s.budgetLeft >= 0 {
+	// Cache the value only if it had no hit and was scanned completely.
+	if s.hits == hits && !s.hasReachedLimit() {
 		*slot = key
 	}
 }

@@ -5,6 +5,8 @@ import "strings"
 var (
 	formJNDI   = Form{"a JNDI lookup", "JNDI 查找表达式"}
 	formLookup = Form{"a Log4j lookup that reveals the server's Java", "探测服务器 Java 环境的 Log4j 查找表达式"}
+
+	formDeepLookup = Form{"Log4j lookups that are nested too deeply to resolve", "嵌套过深、无法解析的 Log4j 查找表达式"}
 )
 
 const (
@@ -32,8 +34,9 @@ func (c *Checker) checkJNDI() Hit {
 		case input[i] == '$' && byteAt(input, i+1) == '{', // a literal "${"
 			// as in ${lower:$}{
 			input[i] == '{' && input[i-1] == '}' && byteAt(unsafeString(resolved), len(resolved)-1) == '$':
-			if depth == len(open) { // the stack is full, so drop the outermost lookup
-				depth = copy(open[:], open[1:])
+			// Nothing but an attempt to hide a lookup nests this deeply.
+			if depth == len(open) {
+				return Hit{Form: formDeepLookup, At: open[0].at}
 			}
 			open[depth].resolved, open[depth].at = len(resolved), i
 			depth++

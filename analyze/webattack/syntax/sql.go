@@ -21,6 +21,7 @@ var (
 		"a whole SQL statement about the database server or its passwords", "查询数据库服务器信息或口令的完整 SQL 语句",
 	}
 	formLoneQuote = Form{"an unmatched quote", "未闭合的引号"}
+	formDeepSQL   = Form{"SQL that is nested too deeply to parse", "嵌套过深、无法解析的 SQL"}
 )
 
 // checkSQL looks for SQL injection. It parses the value in each context where an application may have inserted it:
@@ -163,7 +164,7 @@ func (c *Checker) checkQuotedSQL(quoteAt int) Hit {
 	if p.accept(".") || p.kind == '(' || sqlAbusableFuncs[p.text] {
 		p.parseOperand()
 		if p.features&(featureAbusableCall|featureSubquery) == 0 {
-			return Hit{}
+			return c.checkSQLDepth(&p, quoteAt)
 		}
 		return Hit{Form: cmp.Or(conclusiveForm(p.features), formSubquery), At: quoteAt, Delay: p.delay}
 	}
@@ -251,11 +252,11 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 		if truncated && p.features.hasAny(featureLogic) && c.Marks&Quote != 0 && oneOf(c.lower[from], `'"`) {
 			return Hit{Form: formCondition, At: from}
 		}
-		return Hit{}
+		return c.checkSQLDepth(p, from)
 	}
 	// A UNION or an abusable function is enough by itself. Other conclusive features must be confirmed by libinjection.
 	if isSQLi, _ := libinjection.IsSQLi(c.Text); !isSQLi && p.features&(featureUnion|featureAbusableCall) == 0 {
-		return Hit{}
+		return c.checkSQLDepth(p, from)
 	}
 	return Hit{
 		Form:     form,
@@ -263,6 +264,17 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 		Delay:    p.delay,
 		Doubtful: from == 0 && isNameIn(c.Name, freeTextParams) && isLetter(c.lower[0]),
 	}
+}
+
+// checkSQLDepth returns a hit if nesting has kept the parser from the rest of the value, which began at offset from.
+func (c *Checker) checkSQLDepth(p *sqlParser, from int) Hit {
+	// Parentheses that never close are no SQL.
+	if !p.isTooDeep || !containsAny(substring(c.lower, p.pos, len(c.lower)), ")", "}", "end") {
+		return Hit{}
+	}
+	// Programs that build a filter from a long list nest it like this: (((a or b) or c) or d).
+	mayBeGenerated := from == 0 && c.lower[0] == '('
+	return Hit{Form: formDeepSQL, At: from, Doubtful: mayBeGenerated}
 }
 
 // checkSQLFingerprint uses libinjection, which knows more dialect quirks. It mistakes much ordinary text for SQL, so

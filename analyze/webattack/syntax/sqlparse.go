@@ -58,6 +58,7 @@ type sqlParser struct {
 	sqlLexer
 	features        sqlFeatures
 	depth           int
+	isTooDeep       bool // parsing has stopped at sqlDepthMax
 	lastWasConstant bool // the last operand was a constant
 	inCondition     bool // parsing an operand of a logical operator or of a conditional
 	delay           time.Duration
@@ -126,6 +127,7 @@ func (p *sqlParser) parseOperators() bool {
 func (p *sqlParser) parseOperand() bool {
 	p.depth++
 	if p.depth > sqlDepthMax {
+		p.isTooDeep = true
 		return false
 	}
 	// Skip unary operators.
@@ -334,6 +336,7 @@ func (p *sqlParser) parseSelect() bool {
 func (p *sqlParser) parseClauses() bool {
 	p.depth++
 	if p.depth > sqlDepthMax {
+		p.isTooDeep = true
 		return false
 	}
 	ok := true

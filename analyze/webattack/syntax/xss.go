@@ -132,6 +132,11 @@ func (c *Checker) checkXSSInProse(original Hit) Hit {
 
 // checkElements parses the tags of a value as a browser does, and returns the first dangerous one.
 func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
+	const scriptBytesMax = 1000 // how much of a script is examined
+	lastScriptEnd := -1
+	if len(s) > scriptBytesMax {
+		lastScriptEnd = strings.LastIndex(s, "</script")
+	}
 	for i := 0; i < len(s); i++ {
 		n := strings.IndexByte(s[i:], '<')
 		if n < 0 {
@@ -153,8 +158,11 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		case hasDangerousAttribute:
 			// Keep the form that checkAttributes returned.
 		case name == "script":
-			body, _, _ := strings.Cut(substring(s, tagEnd, 1000), "</script")
-			if !isInertScript(s[:i], s[nameEnd:tagEnd], body) && threshold.isMetBy(body) {
+			attributes := s[nameEnd:tagEnd]
+			body, _, isWhole := strings.Cut(substring(s, tagEnd, scriptBytesMax), "</script")
+			// Padding can push the code of a script beyond the part that is examined.
+			mayRun := (!isWhole && lastScriptEnd > tagEnd) || !isEmptyScript(s[:i], attributes, body)
+			if mayRun && !hasDataType(attributes) && threshold.isMetBy(body) {
 				form = formScript
 			}
 		// The element is one that loads other content. If the element may be legitimate, it counts only if the value
@@ -187,11 +195,26 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 	return Hit{}
 }
 
-// isInertScript reports whether a script element holds data, or nothing that would run. before is the text before it.
-func isInertScript(before, attributes, body string) bool {
-	if containsAny(attributes, "json", "template") {
-		return true
+// hasDataType reports whether the attributes of a script element give it the type of JSON or of a template, which
+// browsers do not run.
+func hasDataType(attributes string) bool {
+	// Browsers disagree on whether these characters separate attributes, so the type would be uncertain.
+	isAmbiguous := func(r rune) bool { return r == '`' || (r < ' ' && !oneOf(byte(r), "\t\n\f\r")) }
+	if strings.ContainsFunc(attributes, isAmbiguous) {
+		return false
 	}
+	for a, end := readAttribute(attributes, 0); a.name != ""; a, end = readAttribute(attributes, end) {
+		// Only the first type counts, even if it has no value.
+		if a.name == "type" {
+			mediaType, _, _ := strings.Cut(a.value, ";")
+			return containsAny(mediaType, "json", "template")
+		}
+	}
+	return false
+}
+
+// isEmptyScript reports whether a script element has nothing that would run. before is the text before it.
+func isEmptyScript(before, attributes, body string) bool {
 	hasSource := strings.Contains(attributes, "src") || strings.Contains(attributes, "href")
 	return !hasSource && !containsAny(body, "(", "=", "`") && !closesEnclosingTag(before)
 }
@@ -222,23 +245,41 @@ func closesEnclosingTag(prefix string) bool {
 // the zero Form if there is none. It also returns the end of the tag and the number of attributes with values.
 func (c *Checker) checkAttributes(s string, i int, threshold scriptThreshold) (form Form, end, count int) {
 	for {
-		i = skipWhile(s, i, func(c byte) bool { return isBlank(c) || c == '/' })
-		if i >= len(s) || s[i] == '>' {
-			return form, min(i+1, len(s)), count
+		var a attribute
+		a, i = readAttribute(s, i)
+		if a.name == "" {
+			return form, i, count
 		}
-		nameEnd := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '=' && c != '>' && c != '/' })
-		name := s[i:nameEnd]
-		i = skipWhile(s, nameEnd, isBlank)
-		if byteAt(s, i) != '=' {
+		if !a.hasValue {
 			continue
 		}
-		var value string
-		value, i = attributeValue(s, i+1)
 		count++
 		if form.EN == "" {
-			form = c.checkAttribute(name, value, threshold)
+			form = c.checkAttribute(a.name, a.value, threshold)
 		}
 	}
+}
+
+// attribute is an attribute of a tag.
+type attribute struct {
+	name, value string
+	hasValue    bool
+}
+
+// readAttribute reads the next attribute from offset i on. At the end of the tag, it returns one without a name.
+func readAttribute(s string, i int) (a attribute, end int) {
+	i = skipWhile(s, i, func(c byte) bool { return isBlank(c) || c == '/' })
+	if i >= len(s) || s[i] == '>' {
+		return a, min(i+1, len(s))
+	}
+	nameEnd := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '=' && c != '>' && c != '/' })
+	a.name = s[i:nameEnd]
+	end = skipWhile(s, nameEnd, isBlank)
+	a.hasValue = byteAt(s, end) == '='
+	if a.hasValue {
+		a.value, end = attributeValue(s, end+1)
+	}
+	return a, end
 }
 
 func attributeValue(s string, i int) (value string, end int) {
@@ -345,8 +386,9 @@ func (c *Checker) checkTagBreakout() Hit {
 	}
 	// Search only the text before the first "<". checkElements handles the value's own tags.
 	s = s[:skipWhile(s, 0, func(c byte) bool { return c != '<' })]
-	const triesMax, handlerNameBytesMin = 16, 5
-	for i, tries := 1, 0; i < len(s) && tries < triesMax; i++ {
+	const wholeValuesMax, shortValueBytes, handlerNameBytesMin = 16, 256, 5
+	firstQuote := strings.IndexAny(s, `"'`)
+	for i, tries := 1, 0; i < len(s); i++ {
 		// Look for an attribute whose name begins with "on", after white space, a quote or a slash.
 		if s[i] != 'o' || byteAt(s, i+1) != 'n' {
 			continue
@@ -360,11 +402,16 @@ func (c *Checker) checkTagBreakout() Hit {
 			continue
 		}
 		tries++
-		value, _ := attributeValue(c.lower, equals+1)
+		text := c.lower
+		if tries > wholeValuesMax {
+			// Values may overlap, so reading all of them whole would take quadratic time.
+			text = substring(text, 0, equals+shortValueBytes)
+		}
+		value, _ := attributeValue(text, equals+1)
 		if !containsAny(value, "(", "`", "=") {
 			continue // the handler runs nothing
 		}
-		followsQuote := strings.ContainsAny(s[:i], `"'`)
+		followsQuote := firstQuote >= 0 && firstQuote < i
 		// libinjection confirms that the name is a real event handler.
 		if (followsQuote || hostileScript.isMetBy(value)) && libinjection.IsXSS("<a "+s[i:end]+"=x>") {
 			return Hit{Form: formHandler, At: i, Expect: strings.Clone(substring(c.Text, max(0, i-2), 60))}
