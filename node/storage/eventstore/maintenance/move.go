@@ -64,13 +64,19 @@ func (m *Move) Run(
 	}
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		className := classNames[class]
+		// A checkpoint shows that an earlier run has worked on this class. That run may have been interrupted inside
+		// the next chunk, so that chunk must be deduplicated.
+		_, dedupe := checkpoint.Done[className]
+		if !dedupe {
+			// The first chunk can be interrupted too, so it needs a checkpoint before it.
+			if err := m.saveCheckpoint(&checkpoint, className, time.Time{}); err != nil {
+				return rows, fmt.Errorf("save the event migration progress: %w", err)
+			}
+		}
 		storedDays, err := days(className)
 		if err != nil {
 			return rows, err
 		}
-		// A checkpoint shows that an earlier run has worked on this class. That run may have been interrupted inside
-		// the next chunk, so that chunk must be deduplicated.
-		_, dedupe := checkpoint.Done[className]
 		for _, day := range storedDays {
 			dayStart, err := time.Parse(dayLayout, day)
 			if err != nil {
@@ -155,8 +161,11 @@ func (m *Move) moveChunk(
 		return n
 	}
 	if dedupe {
-		// Collect the sequence numbers of this node's events that the cluster has. Flush makes recent inserts visible
-		// to the query.
+		// Collect the sequence numbers of this node's events that the cluster has. The query sees neither what
+		// the interrupted run has left in its outboxes, nor recent inserts, until they are drained and flushed.
+		if err := m.To.Drain(ctx); err != nil {
+			return 0, err
+		}
 		if err := m.To.Flush(ctx, class); err != nil {
 			return 0, err
 		}

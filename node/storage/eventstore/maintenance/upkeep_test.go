@@ -372,3 +372,46 @@ func TestEventsMoveOnceHoweverOftenThatIsInterrupted(t *testing.T) {
 		}
 	}
 }
+
+func TestEventsMoveOnceIfTheFirstChunkIsInterrupted(t *testing.T) {
+	root, _ := filled(t)
+	from, _ := open(t, root)
+	to, _ := open(t, t.TempDir())
+	classes := map[event.Class]string{event.ClassTraffic: "events", event.ClassLog: "logs", event.ClassAlert: "alerts"}
+	m := &Move{Dir: t.TempDir(), Node: node, From: from, To: to}
+	path := filepath.Join(m.Dir, checkpointFile)
+	errKilled := errors.New("killed")
+
+	// The first run moves one day, which is one chunk. The checkpoint is then put back to what it was before that
+	// chunk, as if the process had been killed before it could save another.
+	beforeFirstChunk := []byte(`{"done":{}}`)
+	_, err := m.Run(t.Context(), classes, func(class string) ([]string, error) {
+		switch class {
+		case "events":
+			return nil, nil
+		case "alerts":
+			return nil, errKilled
+		}
+		if saved, err := os.ReadFile(path); err == nil {
+			beforeFirstChunk = saved
+		}
+		days, err := Days(filepath.Join(root, class))
+		return days[:min(len(days), 1)], err
+	})
+	if !errors.Is(err, errKilled) {
+		t.Fatalf("got %v, want the interruption", err)
+	}
+	if err := os.WriteFile(path, beforeFirstChunk, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	rows, err := m.Run(t.Context(), classes, func(class string) ([]string, error) {
+		return Days(filepath.Join(root, class))
+	})
+	if err := errors.Join(err, to.Flush(t.Context(), event.ClassLog)); err != nil {
+		t.Fatal(err)
+	}
+	if got := count(t, to); got != lines || rows >= lines {
+		t.Errorf("got %d lines, %d of them from the second run, want %d from both runs", got, rows, lines)
+	}
+}
