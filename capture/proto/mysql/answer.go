@@ -5,6 +5,7 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/capture/proto/database"
 	"fengsui/capture/proto/wire"
 )
 
@@ -255,8 +256,8 @@ func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []
 		t.Anomaly("malformed_response")
 		return true
 	}
-	if len(p.prepared) < maxPreparedStatements {
-		p.prepared[id] = t.Text
+	if p.prepared.Put(id, t.Text) {
+		t.Anomaly(database.TooManyStatements)
 	}
 	// The parameter definitions follow, and then the column definitions. An empty list has no EOF packet.
 	for _, n := range [...]uint64{params, columns} {

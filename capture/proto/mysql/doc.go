@@ -7,8 +7,9 @@
 // COM_CHANGE_USER changes the user of later commands.
 //
 // Limits: the first 64 KiB of a packet are parsed. Statements are limited as in package database (rules see 64 KiB). A
-// connection keeps 256 prepared statements and 64 commands that await a response. Rules see 64 KiB of text rows; binary
-// rows are only counted. After a gap, the parser waits for a packet that begins a command or a response.
+// connection keeps 64 commands that await a response, and the 256 prepared statements that it has used last. An
+// eviction is the anomaly too_many_statements. Rules see 64 KiB of text rows; binary rows are only counted.
+// After a gap, the parser waits for a packet that begins a command or a response.
 //
 // Binary log streams and the content of LOAD DATA are not parsed. A parser is used only by the worker that owns its
 // flow.

@@ -2,11 +2,14 @@ package mysql
 
 import (
 	"encoding/binary"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/capture/proto/database"
 	"fengsui/capture/proto/prototest"
 )
 
@@ -133,7 +136,7 @@ func TestCommands(t *testing.T) {
 	has(t, got[5], `"1064"`, `You have an error`)
 	has(t, got[6], `STMT_CLOSE`)
 	has(t, got[7], `QUIT`)
-	if len(d.Parser.(*Parser).prepared) != 0 {
+	if d.Parser.(*Parser).prepared.Len() != 0 {
 		t.Error("statement kept")
 	}
 }
@@ -201,9 +204,29 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if p := d.Parser.(*Parser); len(p.unanswered) > maxUnanswered || len(p.prepared) > maxPreparedStatements {
+		if p := d.Parser.(*Parser); len(p.unanswered) > maxUnanswered || p.prepared.Len() > database.PreparedMax {
 			t.Fatal("not bounded")
 		}
 		statementText(b, true)
 	})
+}
+
+func TestStatementsBeyondTheLimitHaveTheirText(t *testing.T) {
+	d := session(baseCaps)
+	exchange := func(command, response string) *Transaction {
+		d.Feed(ts, []byte(pkt(0, command)))
+		d.Feed(tc, []byte(pkt(1, response)))
+		return d.Live.List[len(d.Live.List)-1].(*Transaction)
+	}
+	for id := range uint32(database.PreparedMax + 40) {
+		text := fmt.Sprint("delete from t", id)
+		prepare := exchange("\x16"+text, "\x00"+le(id)+strings.Repeat("\x00", 7))
+		wantAnomaly := id >= database.PreparedMax
+		if got := slices.Contains(prepare.Anomalies, database.TooManyStatements); got != wantAnomaly {
+			t.Fatalf("statement %d: got the anomalies %q, want an eviction: %t", id, prepare.Anomalies, wantAnomaly)
+		}
+		if tx := exchange("\x17"+le(id)+"\x00"+le(1), okPacket); string(tx.Text) != text {
+			t.Fatalf("statement %d: got the text %q, want %q", id, tx.Text, text)
+		}
+	}
 }

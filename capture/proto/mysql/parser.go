@@ -5,13 +5,13 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/capture/proto/database"
 	"fengsui/capture/proto/wire"
 )
 
 const (
-	maxPreparedStatements = 256
-	maxUnanswered         = 64
-	maxNameBytes          = 512 // longer names, such as those of users, databases and tables, are truncated
+	maxUnanswered = 64
+	maxNameBytes  = 512 // longer names, such as those of users, databases and tables, are truncated
 )
 
 // phase is the protocol phase of a connection.
@@ -32,16 +32,16 @@ type Parser struct {
 	user       string
 	database   string
 	login      *Transaction
-	unanswered []*Transaction    // commands whose response is not complete, oldest first
-	prepared   map[uint32][]byte // text of the prepared statements, by statement ID
-	continued  [2]bool           // by direction: the previous packet continues in the next one
+	unanswered []*Transaction            // commands whose response is not complete, oldest first
+	prepared   database.Prepared[uint32] // text of the prepared statements, by statement ID
+	continued  [2]bool                   // by direction: the previous packet continues in the next one
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
 // New returns a parser for one flow. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser {
-	p := &Parser{prepared: map[uint32][]byte{}}
+	p := &Parser{}
 	// frames splits the byte stream into packets. It calls Sync to find the start of a packet after bytes were lost.
 	// It keeps at most packetMax bytes of a packet, which is less than the protocol allows.
 	p.frames = wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
@@ -244,12 +244,12 @@ func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
 		t.Operation = "PREPARE"
 	case comStmtExecute, comStmtFetch:
 		if len(rest) >= 4 {
-			t.Text = p.prepared[binary.LittleEndian.Uint32(rest)]
+			t.Text = p.prepared.Get(binary.LittleEndian.Uint32(rest))
 			t.SetStatement(t.Text)
 		}
 	case comStmtClose:
 		if len(rest) >= 4 {
-			delete(p.prepared, binary.LittleEndian.Uint32(rest))
+			p.prepared.Delete(binary.LittleEndian.Uint32(rest))
 		}
 	case comInitDB:
 		t.Text, _ = wire.Keep(rest, maxNameBytes)

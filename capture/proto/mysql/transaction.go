@@ -32,7 +32,7 @@ type Transaction struct {
 var _ proto.Transaction = (*Transaction)(nil)
 
 // Anomalies lists the app-layer events that the parser raises. It must not be modified.
-var Anomalies = []string{"malformed_request", "malformed_response", "too_many_transactions"}
+var Anomalies = []string{"malformed_request", "malformed_response", "too_many_transactions", database.TooManyStatements}
 
 // Protocol implements proto.Transaction.
 func (t *Transaction) Protocol() string { return "mysql" }

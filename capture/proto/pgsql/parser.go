@@ -13,7 +13,6 @@ const (
 	messageMax         = 64 << 10 // bytes that are kept of one message; the rest is skipped
 	protocolMessageMax = 1 << 30  // PostgreSQL's own limit on the length of a message
 	startupBytesMax    = 10000
-	preparedMax        = 256
 	pendingMax         = 128
 	nameMax            = 256
 
@@ -34,7 +33,7 @@ type pendingRequest struct {
 // Parser reads one flow. It implements proto.Parser.
 //
 // prepared maps the name of each prepared statement to its SQL text. portals does the same for portals, which are
-// prepared statements with bound parameters. Each map has at most preparedMax entries.
+// prepared statements with bound parameters.
 type Parser struct {
 	frames         wire.Frames
 	user           string
@@ -42,8 +41,9 @@ type Parser struct {
 	encryption     *Transaction // encryption request that awaits its one-byte response
 	login          *Transaction
 	pending        []pendingRequest
-	prepared       map[string][]byte
-	portals        map[string][]byte
+	prepared       database.Prepared[string]
+	portals        database.Prepared[string]
+	hasEvicted     bool   // a statement or portal was evicted since the last transaction began
 	unexecutedText []byte // SQL text of the last Parse since the previous Sync, until an Execute follows
 	hasUnexecuted  bool
 }
@@ -52,7 +52,7 @@ var _ proto.Parser = (*Parser)(nil)
 
 // New returns a parser for one flow. It ignores its argument, which is true for a datagram flow.
 func New(bool) proto.Parser {
-	p := &Parser{prepared: map[string][]byte{}, portals: map[string][]byte{}}
+	p := &Parser{}
 	// The Sync callback, which is unrelated to the Sync message, finds a message at which to resume after missing
 	// bytes. It accepts a Query or Parse from the client, and a RowDescription, CommandComplete, ParseComplete or
 	// ReadyForQuery from the server.
@@ -182,6 +182,10 @@ func (p *Parser) begin(c *proto.Context, kind Kind, operation string) *Transacti
 	t.User = p.user
 	t.Database = p.database
 	t.Operation = operation
+	if p.hasEvicted {
+		t.Anomaly(database.TooManyStatements)
+		p.hasEvicted = false
+	}
 	c.Begin(t)
 	t.Touch(flow.ToServer)
 	return t
@@ -237,8 +241,8 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 		if r.Short() && !f.Cut() {
 			return p.reportMalformed(c, flow.ToServer)
 		}
-		if _, have := p.prepared[name]; have || len(p.prepared) < preparedMax {
-			p.prepared[name] = text
+		if p.prepared.Put(name, text) {
+			p.hasEvicted = true
 		}
 		p.unexecutedText = text
 		p.hasUnexecuted = true
@@ -248,12 +252,12 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 		if r.Short() && !f.Cut() {
 			return p.reportMalformed(c, flow.ToServer)
 		}
-		if _, have := p.portals[portal]; have || len(p.portals) < preparedMax {
-			p.portals[portal] = p.prepared[name]
+		if p.portals.Put(portal, p.prepared.Get(name)) {
+			p.hasEvicted = true
 		}
 	case 'E':
 		t := p.begin(c, Execution, "")
-		t.Text = p.portals[boundedString(r.Text())]
+		t.Text = p.portals.Get(boundedString(r.Text()))
 		t.SetStatement(t.Text)
 		p.unexecutedText = nil
 		p.hasUnexecuted = false
@@ -261,9 +265,9 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 	case 'C':
 		// Close applies to a prepared statement ('S') or to a portal.
 		if kind := r.U8(); kind == 'S' {
-			delete(p.prepared, boundedString(r.Text()))
+			p.prepared.Delete(boundedString(r.Text()))
 		} else {
-			delete(p.portals, boundedString(r.Text()))
+			p.portals.Delete(boundedString(r.Text()))
 		}
 	case 'S':
 		p.handleSync(c)

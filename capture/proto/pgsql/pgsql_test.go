@@ -2,11 +2,14 @@ package pgsql
 
 import (
 	"encoding/binary"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/capture/proto/database"
 	"fengsui/capture/proto/prototest"
 )
 
@@ -99,7 +102,7 @@ func TestExtended(t *testing.T) {
 	has(t, got[1], `"PREPARE"`, `insert into t`, `success`)
 	has(t, got[2], `"INSERT"`, `db.rows":1`, `["t"]`, `success`)
 	p := d.Parser.(*Parser)
-	if len(p.prepared) != 0 || len(p.pending) != 0 {
+	if p.prepared.Len() != 0 || len(p.pending) != 0 {
 		t.Errorf("%+v", p)
 	}
 	d = session()
@@ -177,9 +180,35 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if p := d.Parser.(*Parser); len(p.pending) > 2*pendingMax || len(p.prepared) > preparedMax ||
-			len(p.portals) > preparedMax {
+		if p := d.Parser.(*Parser); len(p.pending) > 2*pendingMax || p.prepared.Len() > database.PreparedMax ||
+			p.portals.Len() > database.PreparedMax {
 			t.Fatal("not bounded")
 		}
 	})
+}
+
+func TestStatementsBeyondTheLimitHaveTheirText(t *testing.T) {
+	d := session()
+	execute := func(parse, portal, name string) *Transaction {
+		d.Feed(ts, []byte(parse+msg('B', portal+"\x00"+name+"\x00")+msg('E', portal+"\x00"+be(0))+msg('S', "")))
+		d.Feed(tc, []byte(msg('C', "SELECT 1\x00")+msg('Z', "I")))
+		return d.Live.List[len(d.Live.List)-1].(*Transaction)
+	}
+	for i := range database.PreparedMax + 40 {
+		name, text := fmt.Sprint("s", i), fmt.Sprint("select * from t", i)
+		tx := execute(msg('P', name+"\x00"+text+"\x00\x00\x00"), fmt.Sprint("p", i), name)
+		if string(tx.Text) != text {
+			t.Fatalf("statement %d: got the text %q, want %q", i, tx.Text, text)
+		}
+		wantAnomaly := i >= database.PreparedMax
+		if got := slices.Contains(tx.Anomalies, database.TooManyStatements); got != wantAnomaly {
+			t.Fatalf("statement %d: got the anomalies %q, want an eviction: %t", i, tx.Anomalies, wantAnomaly)
+		}
+		if tx := execute("", "p0", "s0"); string(tx.Text) != "select * from t0" {
+			t.Fatalf("after statement %d: got the text %q, want that of the statement in constant use", i, tx.Text)
+		}
+	}
+	if tx := execute("", "p0", "s1"); len(tx.Text) != 0 {
+		t.Errorf("got the text %q, want none for the statement that was used least recently", tx.Text)
+	}
 }

@@ -43,7 +43,9 @@ type Transaction struct {
 var _ proto.Transaction = (*Transaction)(nil)
 
 // Anomalies lists the app-layer events that the parser raises. It must not be modified.
-var Anomalies = []string{"too_many_transactions", "malformed_request", "malformed_response", "invalid_length"}
+var Anomalies = []string{
+	"too_many_transactions", "malformed_request", "malformed_response", "invalid_length", database.TooManyStatements,
+}
 
 // Protocol implements proto.Transaction.
 func (t *Transaction) Protocol() string { return "pgsql" }
