@@ -1,6 +1,7 @@
 package mssql
 
 import (
+	"slices"
 	"unicode/utf16"
 
 	"fengsui/capture/proto/wire"
@@ -159,11 +160,10 @@ func (c column) readValue(r *wire.Reader, isParameter bool) []byte {
 		}
 		piece := r.Bytes(int(int32(n)))
 		if all == nil {
-			all = piece
+			// The first chunk aliases the input. Without spare capacity, append copies it and leaves the input alone.
+			all = slices.Clip(piece)
 		} else {
-			// The first chunk aliases the input. Limiting the capacity makes append copy it instead of overwriting the
-			// input.
-			all = append(all[:len(all):len(all)], piece...)
+			all = append(all, piece...)
 		}
 	}
 	return all
