@@ -289,7 +289,7 @@ func (r *reader) skipOpResult(op uint32) bool {
 	const changeInfoBytes = 20
 	switch op {
 	case opPutFH, opPutRoot, opPutPublic, opLookup, opLookupParent, opRestoreFH, opSaveFH, opDelegReturn, opRenew,
-		opVerify, opNotVerify,
+		opVerify, opNotVerify, opFreeState, opLockTest,
 		opOpenAttr, opReleaseOwner, opDestroySess, opDestroyID, opReclaimDone, opConfirmID:
 		// These results consist only of the status.
 	case opAccess, opCommit:
@@ -313,8 +313,6 @@ func (r *reader) skipOpResult(op uint32) bool {
 		r.skip(stateIDBytes) // count, stability and verifier, which together have the size of a state ID
 	case opSequence:
 		r.skip(stateIDBytes + 20) // session ID, sequence number, three slot IDs, flags
-	case opFreeState:
-		r.skip(4)
 	case opOpen:
 		r.skip(stateIDBytes + changeInfoBytes + 4) // the last field holds the result flags
 		r.skipBitmap()

@@ -238,3 +238,21 @@ func FuzzParser(f *testing.F) {
 		Recognise(&proto.Probe{Data: b, Datagram: udp, ServerPort: 2049})
 	})
 }
+
+func TestAReadIsFoundAfterAResultThatHasOnlyAStatus(t *testing.T) {
+	state := strings.Repeat("s", stateIDBytes)
+	for op, args := range map[uint32]string{
+		opFreeState:   state,
+		opDelegReturn: state,
+		opLockTest:    u32(1, 0, 0, 0, 9, 0, 7) + opaque("owner"),
+	} {
+		d := prototest.New(New(false))
+		ops := u32(opPutFH) + handle("file") + u32(op) + args + u32(opRead) + state + u32(0, 0, 100)
+		results := u32(opPutFH, 0, op, 0, opRead, 0, 1) + opaque("content")
+		feed(d, callOf(1, 4, 1, opaque("")+u32(1, 3)+ops), "<"+replyOf(1, u32(0)+compoundReply(3, results)))
+		d.End()
+		if list := files(d); len(list) != 1 || string(list[0].Data) != "content" {
+			t.Errorf("after operation %d: got %s, want one file with its content", op, d.JSON())
+		}
+	}
+}
