@@ -49,7 +49,10 @@ func optASN1(b *builder, o rule.Option) error {
 			if err != nil {
 				return err
 			}
-			spec.offset = int(n.Plain) // Plain is the literal number, and 0 if the rule names a variable
+			if n.Var != inspect.NoVar {
+				return errorAt(0, "%s takes a number, not a variable", name)
+			}
+			spec.offset = int(n.Plain)
 			spec.relative = name == "relative_offset"
 		default:
 			return errorAt(0,

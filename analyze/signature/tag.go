@@ -1,7 +1,9 @@
 package signature
 
 import (
+	"maps"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -38,6 +40,9 @@ const (
 	hostsTaggedMax = 1 << 16
 )
 
+// tagIdleTime is how long a tag that counts packets or bytes keeps its place in a full table while its host is silent.
+const tagIdleTime = 10 * time.Minute
+
 // tagSpec is a tag keyword.
 type tagSpec struct {
 	onHost   bool
@@ -51,7 +56,7 @@ type activeTag struct {
 	gid, sid    uint32
 	metric      tagMetric
 	remaining   uint64    // packets or bytes
-	until       time.Time // for the metric seconds
+	until       time.Time // its end for the metric seconds; otherwise tagIdleTime after its last packet
 	startPacket uint64    // number of the packet that began it
 }
 
@@ -61,10 +66,11 @@ func (t *activeTag) consume(p *packet.Packet) (applies, exhausted bool) {
 	if p.Number == t.startPacket || p.Pseudo {
 		return false, false
 	}
-	switch t.metric {
-	case tagSeconds:
+	if t.metric == tagSeconds {
 		return !p.Time.After(t.until), p.Time.After(t.until)
-	case tagBytes:
+	}
+	t.until = p.Time.Add(tagIdleTime)
+	if t.metric == tagBytes {
 		n := uint64(len(p.Data))
 		if n >= t.remaining {
 			return true, true
@@ -79,9 +85,11 @@ func (t *activeTag) consume(p *packet.Packet) (applies, exhausted bool) {
 
 // hostTags are the tags of hosts, shared by the workers of an engine.
 type hostTags struct {
-	hostCount atomic.Int64 // len(hosts), so that packets can skip the lock
+	hostCount atomic.Int64  // len(hosts), so that packets can skip the lock
+	refused   atomic.Uint64 // tags for which the table had no room
 	mu        sync.Mutex
 	hosts     map[netip.Addr][]activeTag
+	sweptAt   time.Time // packet time of the last search for expired tags
 }
 
 // startTags activates the tags of a rule that has alerted.
@@ -91,6 +99,7 @@ func (w *Worker) startTags(s *sig) {
 	}
 	for _, spec := range s.tags {
 		t := activeTag{gid: s.GID, sid: s.SID, metric: spec.metric, remaining: spec.count, startPacket: w.pkt.Number}
+		t.until = w.pkt.Time.Add(tagIdleTime)
 		if spec.metric == tagSeconds {
 			t.until = w.pkt.Time.Add(time.Duration(spec.count) * time.Second)
 		}
@@ -100,7 +109,7 @@ func (w *Worker) startTags(s *sig) {
 			if spec.onSource {
 				addr = w.pkt.Src
 			}
-			w.shared.tags.add(addr, t)
+			w.shared.tags.add(addr, t, w.pkt.Time)
 		case !spec.onHost && w.flow != nil:
 			// rare returns the part of the flow's state that is allocated only when needed.
 			rareState := w.rare()
@@ -123,17 +132,31 @@ func addTag(tags []activeTag, t activeTag) []activeTag {
 	return append(tags, t)
 }
 
-func (h *hostTags) add(addr netip.Addr, t activeTag) {
+func (h *hostTags) add(addr netip.Addr, t activeTag, now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.hosts == nil {
 		h.hosts = map[netip.Addr][]activeTag{}
 	}
 	if h.hosts[addr] == nil && len(h.hosts) >= hostsTaggedMax {
-		return
+		h.removeExpired(now)
+		if len(h.hosts) >= hostsTaggedMax {
+			h.refused.Add(1)
+			return
+		}
 	}
 	h.hosts[addr] = addTag(h.hosts[addr], t)
 	h.hostCount.Store(int64(len(h.hosts)))
+}
+
+// removeExpired removes the hosts whose tags have all expired. It walks the table at most once a second.
+func (h *hostTags) removeExpired(now time.Time) {
+	if now.Sub(h.sweptAt).Abs() < time.Second {
+		return
+	}
+	h.sweptAt = now
+	isInForce := func(t activeTag) bool { return !now.After(t.until) }
+	maps.DeleteFunc(h.hosts, func(_ netip.Addr, tags []activeTag) bool { return !slices.ContainsFunc(tags, isInForce) })
 }
 
 // reportTagged reports the packet once for each tag that applies to it.

@@ -76,3 +76,31 @@ alert udp any any -> any any (content:"later"; sid:2;)`)
 		t.Errorf("alerts %v: what follows a bypass is not judged", got)
 	}
 }
+
+func TestSilentHostsLeaveAFullTableOfTags(t *testing.T) {
+	for tag, lifetime := range map[string]time.Duration{"30,seconds": 30 * time.Second, "5,packets": tagIdleTime} {
+		r := newRig(t, `alert udp any any -> any any (content:"evil"; tag:host,`+tag+`,src; sid:1;)`)
+		tagged := 0
+		r.OnTagged(func(*packet.Packet, *flow.Flow, uint32, uint32) { tagged++ })
+		p := makePacket(packet.KindUDP, "")
+		send := func(payload string) {
+			p.Number++
+			p.Payload = []byte(payload)
+			r.Packet(p, &flow.Flow{ID: 1, Kind: packet.KindUDP}, flow.ToServer)
+		}
+		for range hostsTaggedMax + 1 {
+			p.Src = p.Src.Next()
+			send("evil")
+		}
+		send("plain")
+		if refused := r.shared.Evicted(); tagged != 0 || refused != 1 {
+			t.Errorf("%s, table full: got %d tagged packets and %d refusals, want 0 and 1", tag, tagged, refused)
+		}
+		p.Time = p.Time.Add(lifetime + time.Second)
+		send("evil")
+		send("plain")
+		if tagged != 1 {
+			t.Errorf("%s, tags expired: got %d tagged packets, want 1", tag, tagged)
+		}
+	}
+}

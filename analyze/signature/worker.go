@@ -31,8 +31,10 @@ type Shared struct {
 // matching.
 func (s *Shared) Cut() uint64 { return s.aborted.Load() }
 
-// Evicted returns how many counts and bits of hosts were evicted early because there were too many.
-func (s *Shared) Evicted() uint64 { return s.thresholds.Lost() + s.rates.Lost() + s.bits.Lost() }
+// Evicted returns how many counts, bits and tags of hosts were lost because there were too many.
+func (s *Shared) Evicted() uint64 {
+	return s.thresholds.Lost() + s.rates.Lost() + s.bits.Lost() + s.tags.refused.Load()
+}
 
 // SetLimit sets the capacity of each of the tables of thresholds, rate filters and bits. Call it before the first
 // worker runs.
@@ -324,7 +326,7 @@ func (w *Worker) setFlowint(intID, value uint32) {
 	if fs.ints == nil {
 		fs.ints = map[uint32]uint32{}
 	}
-	if len(fs.ints) < flowbitsMax {
+	if _, isSet := fs.ints[intID]; isSet || len(fs.ints) < flowbitsMax {
 		fs.ints[intID] = value
 	}
 }
