@@ -107,10 +107,28 @@ type valueMatcher struct {
 	ifEmpty   int // the number for the empty value; 0 means that fallback applies
 }
 
-// wildcard is a lower-case pattern of the form prefix*suffix or prefix*infix*suffix. Any of the parts may be empty.
+// wildcard is a lower-case pattern, split at each "*". Any of the parts may be empty.
 type wildcard struct {
-	prefix, infix, suffix string
-	value                 int
+	prefix, suffix string
+	infixes        []string
+	value          int
+}
+
+// matches reports whether value has the pattern's parts in their order, without overlap.
+func (w *wildcard) matches(value []byte) bool {
+	prefixEnd, suffixStart := len(w.prefix), len(value)-len(w.suffix)
+	if suffixStart < prefixEnd || !equalFold(value[:prefixEnd], w.prefix) || !equalFold(value[suffixStart:], w.suffix) {
+		return false
+	}
+	rest := value[prefixEnd:suffixStart]
+	for _, infix := range w.infixes {
+		at := indexFold(rest, infix)
+		if at < 0 {
+			return false
+		}
+		rest = rest[at+len(infix):]
+	}
+	return true
 }
 
 func newValueMatcher() *valueMatcher { return &valueMatcher{exact: newKeyIndex(&caseFoldMap)} }
@@ -131,10 +149,7 @@ func (m *valueMatcher) add(keys string, value int) {
 			parts := strings.Split(strings.ToLower(key), "*")
 			w.prefix = parts[0]
 			w.suffix = parts[len(parts)-1]
-			// Only one infix is supported. Any further ones are ignored.
-			if len(parts) > 2 {
-				w.infix = parts[1]
-			}
+			w.infixes = parts[1 : len(parts)-1]
 			m.wildcards = append(m.wildcards, w)
 		}
 	}
@@ -152,14 +167,8 @@ func (m *valueMatcher) match(value []byte) int {
 		return n
 	}
 	for i := range m.wildcards {
-		w := &m.wildcards[i]
-		if len(value) < len(w.prefix)+len(w.infix)+len(w.suffix) {
-			continue
-		}
-		prefixEnd, suffixStart := len(w.prefix), len(value)-len(w.suffix)
-		endsMatch := equalFold(value[:prefixEnd], w.prefix) && equalFold(value[suffixStart:], w.suffix)
-		if endsMatch && (w.infix == "" || containsFold(value[prefixEnd:suffixStart], w.infix)) {
-			return w.value
+		if m.wildcards[i].matches(value) {
+			return m.wildcards[i].value
 		}
 	}
 	return m.fallback
@@ -178,13 +187,16 @@ func equalFold(a []byte, lower string) bool {
 	return true
 }
 
-func containsFold(text []byte, lower string) bool {
+func containsFold(text []byte, lower string) bool { return indexFold(text, lower) >= 0 }
+
+// indexFold returns the offset of lower in text, ignoring the ASCII case of text, or -1.
+func indexFold(text []byte, lower string) int {
 	for i := 0; i+len(lower) <= len(text); i++ {
 		if equalFold(text[i:i+len(lower)], lower) {
-			return true
+			return i
 		}
 	}
-	return false
+	return -1
 }
 
 // table is a lookup table that maps values to strings.
