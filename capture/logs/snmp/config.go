@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -97,21 +98,21 @@ func (p *Poll) Check() string {
 	return ""
 }
 
-// secrets holds the communities and SNMPv3 users that authenticate traps and polls.
+// secrets holds the communities and SNMPv3 users that authenticate traps and polls, in the order of their file.
 type secrets struct {
-	communities map[string]bool
+	communities []string
 	users       []*gosnmp.UsmSecurityParameters
 }
 
 // acceptsCommunity reports whether a version 1 or 2c trap may use the community. If neither communities nor users are
 // listed, every community is accepted.
 func (s *secrets) acceptsCommunity(community string) bool {
-	return s.communities[community] || len(s.communities)+len(s.users) == 0
+	return slices.Contains(s.communities, community) || len(s.communities)+len(s.users) == 0
 }
 
 // readSecrets reads lines "community TEXT" and "user NAME [AUTHENTICATION PASSPHRASE [PRIVACY PASSPHRASE]]".
 func readSecrets(path string) (*secrets, error) {
-	s := &secrets{communities: map[string]bool{}}
+	s := &secrets{}
 	if path == "" {
 		return s, nil
 	}
@@ -127,7 +128,7 @@ func readSecrets(path string) (*secrets, error) {
 		case len(words) == 0 || words[0][0] == '#':
 			continue // an empty line or a comment
 		case len(words) == 2 && words[0] == "community":
-			s.communities[words[1]] = true
+			s.communities = append(s.communities, words[1])
 		case words[0] == "user" && (len(words) == 2 || len(words) == 4 || len(words) == 6):
 			u, err := newUser(words[1:])
 			if err != nil {

@@ -1,6 +1,7 @@
 package snmp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -120,10 +121,11 @@ func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target 
 	from := in.Sender(target, addr)
 	// With logs.Wait, writes block while the event store is backlogged.
 	out := in.Open(logs.Wait)
+	d := &device{host: host, port: uint16(portNumber), timeout: responseTimeout, secrets: s}
 	tick := time.NewTicker(p.Every)
 	defer tick.Stop()
 	for {
-		if err := p.pollOnce(ctx, s, host, uint16(portNumber), from, out); err != nil && ctx.Err() == nil {
+		if err := p.pollOnce(ctx, d, from, out); err != nil && ctx.Err() == nil {
 			// Malformed counts a failure of the given kind for this device, and keeps the error text as a sample.
 			from.Malformed("no answer", []byte(err.Error()), time.Now())
 			in.Log().Warn("a device did not answer", "target", target, "error", err)
@@ -136,54 +138,93 @@ func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target 
 	}
 }
 
-// pollOnce reads all configured objects once. Each table row becomes an event.
-func (p *Poll) pollOnce(
-	ctx context.Context, s *secrets, host string, port uint16, from *logs.Sender, out logs.Out,
-) error {
+// device is a device that is polled.
+type device struct {
+	host     string
+	port     uint16
+	timeout  time.Duration
+	secrets  *secrets
+	accepted int // index of the user or community with which the device last gave values
+}
+
+// readValues reads the given subtrees. It tries the users in turn, beginning with the one that worked last.
+// Communities are tried in the same way, but only if there is no user: otherwise a device that stays silent would make
+// the node send them in clear.
+func (d *device) readValues(ctx context.Context, objects []string) (values []gosnmp.SnmpPDU, err error) {
+	count := cmp.Or(len(d.secrets.users), len(d.secrets.communities))
+	var firstErr error
+	for tried := 0; tried < count && ctx.Err() == nil; tried++ {
+		index := (d.accepted + tried) % count
+		values, err = walkObjects(d.newClient(ctx, index), objects)
+		if len(values) > 0 {
+			d.accepted = index
+			return values, err
+		}
+		firstErr = cmp.Or(firstErr, err)
+	}
+	return nil, firstErr
+}
+
+// newClient returns a client that asks with the user, or else the community, of the given index.
+func (d *device) newClient(ctx context.Context, index int) *gosnmp.GoSNMP {
 	client := &gosnmp.GoSNMP{
-		Target:    host,
-		Port:      port,
+		Target:    d.host,
+		Port:      d.port,
 		Transport: "udp",
-		Timeout:   responseTimeout,
+		Timeout:   d.timeout,
 		Retries:   1,
 		MaxOids:   gosnmp.MaxOids,
 		Context:   ctx,
-		Version:   gosnmp.Version2c,
 	}
-	if len(s.users) > 0 {
-		client.Version = gosnmp.Version3
-		client.SecurityModel = gosnmp.UserSecurityModel
-		client.SecurityParameters = s.users[0].Copy()
-		client.MsgFlags = securityFlags(s.users[0])
+	if len(d.secrets.users) == 0 {
+		client.Version = gosnmp.Version2c
+		client.Community = d.secrets.communities[index]
+		return client
 	}
-	// If the secrets hold several communities, an arbitrary one of them is used.
-	for name := range s.communities {
-		client.Community = name
-	}
+	user := d.secrets.users[index]
+	client.Version = gosnmp.Version3
+	client.SecurityModel = gosnmp.UserSecurityModel
+	client.SecurityParameters = user.Copy()
+	client.MsgFlags = securityFlags(user)
+	return client
+}
+
+// walkObjects reads the given subtrees. With an error, it returns the values that came before it.
+func walkObjects(client *gosnmp.GoSNMP, objects []string) (values []gosnmp.SnmpPDU, _ error) {
 	if err := client.Connect(); err != nil {
-		return fmt.Errorf("reach %s: %w", host, err)
+		return nil, fmt.Errorf("reach %s: %w", client.Target, err)
 	}
 	defer client.Conn.Close()
-	rows := map[string][]gosnmp.SnmpPDU{}
-	rowOrder := []string(nil)
-	valueCount := 0
-	for _, object := range p.Objects {
+	for _, object := range objects {
 		err := client.BulkWalk("."+strings.Trim(object, "."), func(v gosnmp.SnmpPDU) error {
-			valueCount++
-			if valueCount > valuesMax {
+			if len(values) == valuesMax {
 				return errors.New("it has more than 100000 values: ask for smaller subtrees")
 			}
-			// row is the index at the end of the OID. The values of one table row have the same index.
-			_, row := splitOID(v.Name)
-			if _, seen := rows[row]; !seen {
-				rowOrder = append(rowOrder, row)
-			}
-			rows[row] = append(rows[row], v)
+			values = append(values, v)
 			return nil
 		})
 		if err != nil {
-			return fmt.Errorf("ask %s for %s: %w", host, object, err)
+			return values, fmt.Errorf("ask %s for %s: %w", client.Target, object, err)
 		}
+	}
+	return values, nil
+}
+
+// pollOnce reads all configured objects once. Each table row becomes an event.
+func (p *Poll) pollOnce(ctx context.Context, d *device, from *logs.Sender, out logs.Out) error {
+	values, err := d.readValues(ctx, p.Objects)
+	if err != nil {
+		return err
+	}
+	rows := map[string][]gosnmp.SnmpPDU{}
+	var rowOrder []string
+	for _, v := range values {
+		// row is the index at the end of the OID. The values of one table row have the same index.
+		_, row := splitOID(v.Name)
+		if _, seen := rows[row]; !seen {
+			rowOrder = append(rowOrder, row)
+		}
+		rows[row] = append(rows[row], v)
 	}
 	for _, row := range rowOrder {
 		if err := out.Event(from, func(e *event.Event) error {
