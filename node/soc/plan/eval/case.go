@@ -79,9 +79,7 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 		modes:        kase.Modes,
 		events:       applyCorrections(kase.Events),
 	}
-	slices.SortStableFunc(ev.events, func(a, b Event) int {
-		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Number, b.Number))
-	})
+	slices.SortStableFunc(ev.events, compareEvents)
 	currentFacts := kase.Facts
 	for _, e := range ev.events {
 		// Events share one map of facts, which is copied when an event sets a fact.
@@ -106,14 +104,23 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 	return ev
 }
 
-// applyCorrections returns a copy of events in which each correction is applied to the event that it names. The
-// correction stays in the list too. The stored timeline is not modified.
+// compareEvents orders events in the same way at every site, whatever the order in which they have arrived.
+func compareEvents(a, b Event) int {
+	return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Number, b.Number))
+}
+
+// applyCorrections returns a copy of events in which each correction is applied to the event that it names. The latest
+// one wins. Corrections stay in the list too. The stored timeline is not modified.
 func applyCorrections(events []Event) []Event {
 	result := slices.Clone(events)
-	for _, correction := range events {
-		if correction.Kind != corrected {
-			continue
+	var corrections []Event
+	for _, e := range events {
+		if e.Kind == corrected {
+			corrections = append(corrections, e)
 		}
+	}
+	slices.SortStableFunc(corrections, compareEvents)
+	for _, correction := range corrections {
 		i := slices.IndexFunc(result, func(e Event) bool { return e.ID != "" && e.ID == correction.Attrs["event"] })
 		if i < 0 {
 			continue
