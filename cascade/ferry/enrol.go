@@ -127,7 +127,7 @@ func (a *Applicant) writeRequest(request []byte) error {
 func (a *Applicant) findAnswer() ([]byte, error) {
 	found, err := scanInbox(a.Inbox, scanDepthMax)
 	for _, f := range found {
-		l, err := peekLabel(f.path)
+		l, err := checkLabel(f)
 		if errors.Is(err, errStray) || (err == nil && (l.kind != kindAnswer || l.to != a.Site)) {
 			continue
 		}

@@ -22,6 +22,8 @@ const (
 	// FileBytesMax limits a file, and its content after decompression. It fits two policies of the largest size,
 	// because a version travels with its base version.
 	FileBytesMax = 160 << 20
+	// signatureBytesMax limits the signature that follows those bytes, with its length.
+	signatureBytesMax = 1 + math.MaxUint8
 	// labelBytesMax is enough of a file's beginning to read its label.
 	labelBytesMax = 128
 )
@@ -34,10 +36,11 @@ const (
 )
 
 var (
-	errStray   = errors.New("it is not a file of a link")
-	errCutOff  = errors.New("it is cut off")
-	errAltered = errors.New("it was altered or damaged on the way")
-	errNewer   = errors.New("a newer release wrote it, or it is damaged: upgrade this site")
+	errStray    = errors.New("it is not a file of a link")
+	errCutOff   = errors.New("it is cut off")
+	errAltered  = errors.New("it was altered or damaged on the way")
+	errTooLarge = errors.New("it is too large: a file of a link has at most 160 MiB")
+	errNewer    = errors.New("a newer release wrote it, or it is damaged: upgrade this site")
 )
 
 // label is the readable beginning of a file. Nothing in it can be trusted until the signature has been checked.
@@ -108,7 +111,7 @@ func (e *envelope) seal(signer Signer, key, content []byte) ([]byte, error) {
 	if size > FileBytesMax || len(content) > FileBytesMax {
 		return nil, fmt.Errorf("a file cannot hold more than %d bytes", FileBytesMax)
 	}
-	file := cryptobyte.NewBuilder(make([]byte, 0, size+1+math.MaxUint8))
+	file := cryptobyte.NewBuilder(make([]byte, 0, size+signatureBytesMax))
 	file.AddBytes(append([]byte(magic), formatVersion, e.kind))
 	file.AddUint32(uint32(size)) //nolint:gosec // The size is limited above.
 	file.AddBytes(header)

@@ -181,13 +181,23 @@ func peekLabel(path string) (label, error) {
 	return l, err
 }
 
+// checkLabel reads the label of a file. It refuses a file that claims to belong to a link but is too large for that.
+func checkLabel(f foundFile) (label, error) {
+	l, err := peekLabel(f.path)
+	claimsToBeOurs := err == nil || errors.Is(err, errAltered) || errors.Is(err, errCutOff)
+	if claimsToBeOurs && f.size > FileBytesMax+signatureBytesMax {
+		return l, errTooLarge
+	}
+	return l, err
+}
+
 // readEnvelope reads and parses a file whose label is l.
 func readEnvelope(f foundFile, l label) (*envelope, error) {
 	if f.size <= int64(l.signedBytes) {
 		return nil, errCutOff
 	}
 	// The limit includes the longest signature and one byte more, to notice anything that was appended.
-	data, err := readStart(f.path, int64(l.signedBytes)+257)
+	data, err := readStart(f.path, int64(l.signedBytes)+signatureBytesMax+1)
 	if err != nil {
 		return nil, err
 	}

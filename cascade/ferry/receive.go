@@ -21,6 +21,8 @@ import (
 const (
 	// filesReadPerRoundMax lets a large delivery take several rounds, so that this site keeps writing meanwhile.
 	filesReadPerRoundMax = 2000
+	// refusalsLoggedMax is how many refused files of a round get a line in the log. The others are only counted.
+	refusalsLoggedMax = 10
 	// clockLeadMax limits how long a sender's clock that was ahead can make its later files look old.
 	clockLeadMax = time.Hour
 )
@@ -57,14 +59,22 @@ func (r *runner) readInboxes(ctx context.Context) error {
 	slices.SortFunc(due, func(a, b *inboxFile) int {
 		return cmp.Or(cmp.Compare(a.label.written, b.label.written), strings.Compare(a.path, b.path))
 	})
+	refusedCount := 0
 	for _, f := range due[:min(len(due), filesReadPerRoundMax)] {
 		err := task.Catch(func() error { return r.takeFile(ctx, f) })
 		if ctx.Err() != nil {
 			return nil
 		}
-		if outcome := r.settle(f, err); outcome == Taken || outcome == Repeated {
+		switch r.settle(f, err) {
+		case Taken, Repeated:
 			done = append(done, f)
+		case Refused:
+			refusedCount++
+			r.refuseFile(f, err, refusedCount <= refusalsLoggedMax)
 		}
+	}
+	if refusedCount > refusalsLoggedMax {
+		r.Logger.Warn("more files were refused", "files", refusedCount-refusalsLoggedMax)
 	}
 	r.listWaiting()
 	if len(done) == 0 {
@@ -99,7 +109,7 @@ func (r *runner) scanInboxes() (errs error) {
 				f = &inboxFile{foundFile: found, unchangedSince: time.Now()}
 			}
 			if !f.isSettled && f.label.kind == 0 {
-				f.label, f.labelErr = peekLabel(f.path)
+				f.label, f.labelErr = checkLabel(f.foundFile)
 			}
 			present[f.path] = f
 		}
@@ -130,7 +140,7 @@ func (r *runner) outcomeOf(f *inboxFile, err error) Outcome {
 	return Refused
 }
 
-// settle records the outcome of a file, and sets a refused one aside.
+// settle records the outcome of a file.
 func (r *runner) settle(f *inboxFile, err error) Outcome {
 	outcome := r.outcomeOf(f, err)
 	f.reason = ""
@@ -147,18 +157,24 @@ func (r *runner) settle(f *inboxFile, err error) Outcome {
 	}
 	f.isSettled = true
 	r.tally.add(f.notice(outcome, time.Now()))
-	switch outcome {
-	case Refused:
-		r.Logger.Warn("a file was refused", "file", f.path, "error", err)
-		if err := setAside(f.foundFile); err != nil {
-			r.Logger.Warn("a refused file cannot be set aside", "file", f.path, "error", err)
-			break
-		}
-		delete(r.files, f.path)
-	case Repeated, Ignored:
+	if outcome == Repeated || outcome == Ignored {
 		r.Logger.Debug("a file was ignored", "file", f.path, "reason", err)
 	}
 	return outcome
+}
+
+// refuseFile sets a refused file aside. Unless warn is set, it logs only for debugging.
+func (r *runner) refuseFile(f *inboxFile, reason error, warn bool) {
+	log := r.Logger.Debug
+	if warn {
+		log = r.Logger.Warn
+	}
+	log("a file was refused", "file", f.path, "error", reason)
+	if err := setAside(f.foundFile); err != nil {
+		log("a refused file cannot be set aside", "file", f.path, "error", err)
+		return
+	}
+	delete(r.files, f.path)
 }
 
 func (f *inboxFile) notice(outcome Outcome, at time.Time) Notice {
