@@ -106,7 +106,9 @@ func TestAPortWhoseCheckDidNotRunIsNotRetested(t *testing.T) {
 	}
 	var covered []string
 	for _, c := range r.Coverage {
-		covered = append(covered, fmt.Sprint(c.Host, ":", c.Ports[0].First))
+		if c.Includes(&vuln.Finding{Port: c.Ports[0].First}) {
+			covered = append(covered, fmt.Sprint(c.Host, ":", c.Ports[0].First))
+		}
 	}
 	if want := []string{"192.0.2.1:22", "192.0.2.2:3306"}; !slices.Equal(covered, want) {
 		t.Errorf("covered %v, want %v", covered, want)

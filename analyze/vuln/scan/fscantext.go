@@ -1,9 +1,9 @@
 package scan
 
 import (
+	"cmp"
 	"encoding/csv"
 	"regexp"
-	"slices"
 	"strings"
 
 	"fengsui/analyze/vuln"
@@ -51,6 +51,7 @@ var (
 	fscanURL        = regexp.MustCompile(`https?://\S+`)
 	fscanLocation   = regexp.MustCompile(fscanEndpoint + `|(?:\d{1,3}\.){3}\d{1,3}`)
 	fscanCredential = regexp.MustCompile(`^(?:(\w+) )?[^\s/]*/\S*$`)
+	fscanAccount    = regexp.MustCompile(` [^\s:/]*[:/].*|^[^\s:/]*/.*`)
 	fscanProofStart = regexp.MustCompile(`^(?:\[发现漏洞\] )?(?:目标|Target): ?(\S+)`)
 	fscanFailure    = regexp.MustCompile(`(?i)错误|失败|超时|error|failed|timeout`)
 	fscanProofName  = regexp.MustCompile(`(?:漏洞类型|Vulnerability Type): ?(\S+)`)
@@ -67,8 +68,6 @@ type fscanText struct {
 	continues bool
 	// isRunning means that the screen output has shown the start of a scan, and not yet its end.
 	isRunning bool
-	// unanswered holds the hosts and ports on which a check failed for lack of an answer.
-	unanswered map[hostPort]bool
 }
 
 type hostPort struct {
@@ -135,30 +134,18 @@ func (t *fscanText) trackProgress(line, body string) {
 	case fscanEnd.MatchString(body):
 		t.isRunning = false
 	case fscanNetworkError.MatchString(line):
-		f, ok := findingAt(fscanLocation.FindString(body))
-		if !ok {
-			return
+		if f, ok := findingAt(cmp.Or(fscanURL.FindString(body), fscanLocation.FindString(body))); ok {
+			t.keepOpen(f, anyFinding)
 		}
-		if t.unanswered == nil {
-			t.unanswered = map[hostPort]bool{}
-		}
-		t.unanswered[hostPort{f.Host.String(), f.Port}] = true
 	}
 }
 
-// finish keeps a retest from trusting the checks that did not complete.
+// finish keeps a retest from trusting a scan that did not complete.
 func (t *fscanText) finish() {
 	t.reportUnnamedProof()
 	if t.isRunning {
 		t.markTruncated()
 	}
-	if len(t.unanswered) == 0 {
-		return
-	}
-	t.Coverage = slices.DeleteFunc(t.Coverage, func(c vuln.Coverage) bool {
-		onPort := len(c.Ports) == 1 && t.unanswered[hostPort{c.Host.String(), c.Ports[0].First}]
-		return onPort || t.unanswered[hostPort{host: c.Host.String()}]
-	})
 }
 
 func (t *fscanText) reportUnnamedProof() {
@@ -214,7 +201,11 @@ func (t *fscanText) readSuccess(body string) {
 	words := strings.Fields(strings.TrimPrefix(body, "PocScan"))
 	if len(words) > 1 && webURL.MatchString(words[0]) {
 		f, _ := findingAt(words[0])
-		t.add(withProof(f, words[1]))
+		if words[1] == fscanVulnerable {
+			t.addFscanUnnamed(f)
+		} else {
+			t.add(withProof(f, words[1]))
+		}
 		return
 	}
 	span := fscanLocation.FindStringIndex(body)
@@ -251,10 +242,17 @@ func (t *fscanText) readSectionLine(line string) {
 	case !ok || isVulnerability && rest == "":
 		t.addUnreadable("line", "not understood", "")
 	case isVulnerability:
-		t.addFscanProse(f, rest)
+		t.addFscanResult(fscanResult{
+			kind: "VULN", target: target, status: strings.TrimSpace(rest), detail: detailsFrom(nil), deduplicated: true,
+		})
 	case f.Port == 0:
 		t.addHost(f.Host)
 	default:
+		service, _, _ := strings.Cut(rest, " ")
+		// The line of a website continues with its title.
+		if f.URLs == nil {
+			t.recordService(f, service)
+		}
 		t.addPort(f, "open")
 	}
 }
@@ -268,10 +266,12 @@ func (t *fscanText) readSectionRow(line string) {
 	case cells[0] == "Target":
 	case t.section == "Vulns":
 		details := detailsFrom(map[string]any{"type": cells[1]})
-		t.addFscanResult(fscanResult{kind: "VULN", target: cells[0], status: cells[2], detail: details})
+		t.addFscanResult(fscanResult{kind: "VULN", target: cells[0], status: cells[2], detail: details, deduplicated: true})
 	case t.section == "Ports":
 		details := detailsFrom(map[string]any{"port": cells[1]})
 		t.addFscanResult(fscanResult{kind: "PORT", target: cells[0], detail: details})
+	case t.section == "Services" && len(cells) > 1:
+		t.readSectionLine(cells[0] + " " + cells[1])
 	default:
 		t.readSectionLine(cells[0])
 	}
@@ -279,19 +279,28 @@ func (t *fscanText) readSectionRow(line string) {
 
 // addFscanProse adds a vulnerability that fscan 2.1 describes in a few words, such as "mysql root/123456".
 func (r *reader) addFscanProse(f vuln.Finding, text string) {
-	service := loginServiceIn(text)
 	credential := fscanCredential.FindStringSubmatch(text)
 	firstWord, _, _ := strings.Cut(text, " ")
+	// An account or a password may be the name of a service, so only the words before them count.
+	service := loginServiceIn(fscanAccount.ReplaceAllString(text, ""))
+	isLoginService := service != "" || f.URLs == nil
+	named, isNamed := withNamedExploit(f, text)
 	switch {
+	case text == "" || text == fscanVulnerable:
+		r.addFscanUnnamed(f)
 	case strings.HasPrefix(text, "poc-"):
 		r.add(withProof(f, firstWord))
-	case service != "" && noPasswordWords.MatchString(text):
-		r.add(withLogin(f, service, true /* withoutPassword */))
+	case isNamed:
+		r.add(named)
+	case isLoginService && noPasswordWords.MatchString(text):
+		r.addFscanLogin(f, service, true /* withoutPassword */)
 	case credential != nil:
-		r.add(withLogin(f, credential[1], false /* withoutPassword */))
+		r.addFscanLogin(f, credential[1], false /* withoutPassword */)
 	case weakPasswordWords.MatchString(text), service != "" && f.URLs == nil && strings.ContainsAny(text, ":/"):
-		r.add(withLogin(f, service, false /* withoutPassword */))
+		r.addFscanLogin(f, service, false /* withoutPassword */)
 	default:
+		// Each release words these results in its own way, so this may be an earlier finding under another title.
 		r.add(withProof(f, text))
+		r.keepOpen(f, anyFinding)
 	}
 }

@@ -2,6 +2,7 @@ package scan
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -37,6 +38,9 @@ func openvasXML(r *reader, top *node) {
 	for _, report := range reports {
 		// A scan that ran to its end has the status "Done".
 		r.checkFinished(report.Text("scan_run_status"), "Done")
+		if m := openvasLevels.FindStringSubmatch(report.Peek("filters/term")); m != nil {
+			r.coverage.omits = openvasOmissions(m[1])
+		}
 		results := report.All("results/result|result")
 		// markFailed records that the scan is incomplete, so that the absence of a finding proves nothing.
 		if all, err := strconv.Atoi(report.Peek("result_count/filtered")); err == nil && all > len(results) {
@@ -72,6 +76,15 @@ func openvasXML(r *reader, top *node) {
 		// markFailed does nothing if the report lists no errors.
 		r.markFailed(report.Prose("errors/error/description"))
 	}
+}
+
+// openvasLevels captures the initials of the severities to which the filter of an export limits it.
+var openvasLevels = regexp.MustCompile(`\blevels=([a-z]+)`)
+
+// openvasOmissions returns a test for the findings whose severity an export leaves out.
+func openvasOmissions(levels string) func(*vuln.Finding) bool {
+	initials := map[vuln.Severity]string{vuln.Critical: "c", vuln.High: "h", vuln.Medium: "m", vuln.Low: "l"}
+	return func(f *vuln.Finding) bool { return !strings.Contains(levels, initials[f.Severity]) }
 }
 
 // openvasCSVLayout gives the column of each field of a finding in a CSV export.

@@ -2,6 +2,7 @@ package scan
 
 import (
 	"cmp"
+	"regexp"
 	"strings"
 
 	"fengsui/analyze/vuln"
@@ -116,12 +117,18 @@ func nmapScript(r *reader, base vuln.Finding, script *node) {
 	addScriptOutput(r, base, script.Text("output"))
 }
 
+// nmapScriptFailure matches the output of a script that could not complete its test.
+var nmapScriptFailure = regexp.MustCompile(`(?m)^\s*(ERROR\b|Could not |TIMEOUT|NT_STATUS_|State: UNKNOWN)`)
+
 // addScriptOutput adds a finding whose evidence is a script's text output. The finding is informational, unless the
 // script lists vulnerabilities or its output reports one. It then becomes a potential vulnerability, with the IDs (such
 // as CVEs) that the text mentions.
 func addScriptOutput(r *reader, finding vuln.Finding, output string) {
 	finding.Evidence = output
 	finding.Severity = vuln.Info
+	if nmapScriptFailure.MatchString(output) {
+		r.keepOpen(finding, withCheck(finding.Check))
+	}
 	if finding.Check == "vulners" || finding.Check == "vulscan" ||
 		strings.Contains(finding.Evidence, "State: VULNERABLE") {
 		finding.IDs = parsePublicIDs(finding.Evidence)

@@ -56,6 +56,9 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	if r.err != nil {
 		return nil, r.err
 	}
+	for i, c := range r.Coverage {
+		r.Coverage[i] = r.Restrict(c)
+	}
 	r.lacksTool = r.Tool == "" && o.Tool == "" && r.tableErr == nil
 	// Losses lists the parts of the file that were not read. Gaps lists the reasons why the report may lack a finding:
 	// unread parts, unreadable entries, and signs that the file was cut off.

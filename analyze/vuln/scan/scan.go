@@ -33,6 +33,8 @@ type Report struct {
 	lacksTool     bool  // the report is empty, and Options.Tool is not set
 	hasUnreadable bool  // an entry could not be read
 	tableErr      error // why the table's columns were not understood; see ReadWith
+
+	inconclusive map[string]inconclusivePorts // by website, or else by host; see keepOpen
 }
 
 // ToolTrivy is the one tool whose hosts are images and repositories, with names of any form.
@@ -64,6 +66,8 @@ type reader struct {
 
 	coverage     coverageBuilder
 	isPlainTable bool // Tool is then a name that the user chose
+
+	services map[hostPort]string // the services that fscan has identified so far
 }
 
 // maxExpanded bounds the extra entries that the lists of hosts and ports in one report expand to.
@@ -179,6 +183,10 @@ func (r *reader) add(f vuln.Finding) {
 		}
 		finding.Website = r.websiteOf(&finding)
 		r.coverFinding(&finding)
+		// The tools stop at the first login that works, so they have not tried any password.
+		if finding.Check == checkNoPassword {
+			r.keepOpen(finding, withCheck(checkWeakPassword))
+		}
 		r.Findings = append(r.Findings, finding)
 	}
 }

@@ -206,7 +206,11 @@ func sslyzeXML(r *reader, top *node) {
 // evidence.
 func sslyzeServer(r *reader, location vuln.Finding, commands *node) {
 	r.addSite(location)
+	// tested holds the titles of the checks that have run. SSLyze runs only the commands that it is given.
+	tested := map[string]bool{}
+	r.keepOpen(location, func(f *vuln.Finding) bool { return !tested[f.Title] })
 	add := func(title, id string, severity vuln.Severity, evidence []string) {
+		tested[title] = true
 		if len(evidence) > 0 {
 			r.add(withLocation(vuln.Finding{
 				Title:    title,
@@ -219,10 +223,19 @@ func sslyzeServer(r *reader, location vuln.Finding, commands *node) {
 	// Depending on the version of SSLyze, the values are directly under a command or nested within it.
 	for _, result := range commands.All(
 		"*|*/result|*/certificate_deployments|*/result/certificate_deployments|*/certificateValidation") {
+		hasCertificate := result.Has("path_validation_results|path_validation_result_list|pathValidation")
 		for _, c := range sslyzeChecks {
-			if value := result.Text(c.path); document.NameMatches(value, c.bad) {
+			value := result.Text(c.path)
+			// Some checks pass with the value null, and newer releases leave out some checks of a certificate.
+			if value != "" || result.Has(c.path) || hasCertificate && strings.Contains(c.title, "ertificate") {
+				tested[c.title] = true
+			}
+			if document.NameMatches(value, c.bad) {
 				add(c.title, c.id, c.severity, []string{result.First(c.path).Name + ": " + value})
 			}
+		}
+		if !hasCertificate {
+			continue
 		}
 		verdicts := result.Texts("path_validation_results/openssl_error_string|path_validation_results/validation_error|" +
 			"path_validation_result_list/verify_string|pathValidation/validationResult")
@@ -230,7 +243,11 @@ func sslyzeServer(r *reader, location vuln.Finding, commands *node) {
 			slices.DeleteFunc(verdicts, func(s string) bool { return s == "ok" }))
 	}
 	for _, p := range sslyzeProtocols {
-		suites := commands.First(p.command).First("result|.").
+		command := commands.First(p.command)
+		if command == nil || command.Peek("status") == "NOT_SCHEDULED" {
+			continue
+		}
+		suites := command.First("result|.").
 			Texts("accepted_cipher_suites/cipher_suite/name|accepted_cipher_list/openssl_name")
 		add(p.name+" is offered", "", p.severity, suites)
 		for _, weak := range sslyzeSuites {

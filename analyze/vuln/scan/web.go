@@ -1,6 +1,8 @@
 package scan
 
 import (
+	"slices"
+	"strconv"
 	"strings"
 
 	"fengsui/analyze/vuln"
@@ -42,6 +44,13 @@ func readNuclei(r *reader, result *node) {
 	}
 	// The template ran but did not match, so the target passed the check.
 	if result.Text("matcher-status") == "false" {
+		// A request that failed has tested nothing.
+		if failure := result.Text("error"); failure != "" {
+			r.addHost(f.Host)
+			r.keepOpen(vuln.Finding{Host: f.Host}, withCheck(f.Check))
+			r.losses.Add("check", "did not answer", f.Check)
+			return
+		}
 		f.Status = vuln.Passed
 	}
 	r.add(f)
@@ -121,8 +130,24 @@ func readZAP(r *reader, top *node) {
 				f.Status = vuln.Dismissed
 			}
 			r.add(f)
+			if f.Status != vuln.Dismissed {
+				keepZAPPagesOpen(r, f, alert, len(evidence))
+			}
 		}
 	}
+}
+
+// keepZAPPagesOpen keeps the earlier findings of an alert open if their page is still affected, or may be. A finding is
+// identified by its first page, but the pages of an alert change between scans, and ZAP may list only some of them.
+func keepZAPPagesOpen(r *reader, f vuln.Finding, alert *node, listed int) {
+	count, err := strconv.Atoi(alert.Peek("count"))
+	isCapped := err == nil && count > listed || alert.Peek("systemic") == "true"
+	check := f.Check
+	pages := f.URLs
+	r.keepOpen(f, func(earlier *vuln.Finding) bool {
+		isListed := len(earlier.URLs) > 0 && slices.Contains(pages, earlier.URLs[0])
+		return earlier.Check == check && (isCapped || isListed)
+	})
 }
 
 // readZAPAPI reads the response of ZAP's API call core/view/alerts, which has a separate alert for each page.

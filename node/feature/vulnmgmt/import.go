@@ -102,8 +102,8 @@ func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, 
 		if named == nil {
 			return s, hosts, fmt.Errorf("the scanned host %.80q is not an address, a name or a list of these", text)
 		}
-		coverage = append(coverage, named...)
 		for _, c := range named {
+			coverage = append(coverage, report.Restrict(c))
 			hosts = append(hosts, c.Host)
 		}
 		if len(hosts) > len(report.Hosts)+namedHostsMax {

@@ -316,6 +316,8 @@ func (st *sourceReport) mergeFindings(update *reportUpdate, out *Outcome) {
 	var current []storedFinding
 	inUpdate := map[findingKey]bool{}
 	onAnyWebsite := map[string]bool{}
+	wordings := map[wording]bool{}
+	st.adoptStoredWording(update.Findings)
 	for _, f := range update.Findings {
 		if st.isStale(&f.Finding, update.At) {
 			out.Stale++
@@ -325,6 +327,9 @@ func (st *sourceReport) mergeFindings(update *reportUpdate, out *Outcome) {
 		key := f.key()
 		inUpdate[key] = true
 		onAnyWebsite[key.rest] = true
+		if f.Status.NeedsFix() {
+			wordings[wording{sightingOf(&f.Finding), f.hasTitle()}] = true
+		}
 	}
 	st.recordRetest(update)
 	storedIsNewer := map[findingKey]bool{}
@@ -335,7 +340,9 @@ func (st *sourceReport) mergeFindings(update *reportUpdate, out *Outcome) {
 			return false
 		}
 		repeated := inUpdate[key] || f.WebsiteUnknown && onAnyWebsite[key.rest]
-		if repeated || update.covers(&f) {
+		// If only one of two findings of a check has a title, they may be the same.
+		mayBeRepeated := update.isRetest && wordings[wording{sightingOf(&f.Finding), !f.hasTitle()}]
+		if repeated || update.covers(&f) && !mayBeRepeated {
 			return true
 		}
 		if update.isRetest && !update.onlyIfStored {
