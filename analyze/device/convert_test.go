@@ -64,6 +64,11 @@ func huaweiLine(title, ends, action string) string {
 		`, Protocol=TCP, SignName="` + title + `", SignId=77, Severity=high, Action=` + action + `)`
 }
 
+func sipLine(title, emergency, state string) string {
+	return `<14>2026-12-07 16:18:00|!alarm|!10.1.1.2|!{"attack_ip": "203.0.113.5", "suffer_ip": "10.2.0.8", ` +
+		`"sub_attack_type_name": "` + title + `", "emergency": "` + emergency + `", "attack_state": ` + state + `}`
+}
+
 func edrLine(state string) string {
 	return `<165>Dec  7 16:49:01 edr EDR.[1]: virus : [{"virus_name":"Trojan.Win32.Beacon.a","state":"` + state +
 		`","host_name":"PC-7(10.2.0.7)","file_path":"c:\\a.exe"}]`
@@ -119,6 +124,9 @@ func TestReportsGetRolesStageAndOutcome(t *testing.T) {
 				`"emergency": "important", "sub_attack_name": "挖矿", "hostName": "pc-7", "result": "主机已失陷"}`,
 			"high allowed likely_succeeded >10.2.0.7 host:pc-7 impact T1496",
 		},
+		{sipLine("SQL注入", "important", "0"), "high allowed attempt 203.0.113.5>10.2.0.8 access T1190"},
+		{sipLine("SQL注入", "important", "1"), "high allowed failed 203.0.113.5>10.2.0.8 access T1190"},
+		{sipLine("木马远控", "info", "0"), "low allowed attempt 203.0.113.5>10.2.0.8 control T1071"},
 		{"<13>Dec  7 10:00:00 ids suricata[5]: " + eveCheckIn, "critical allowed attempt 203.0.113.5>10.2.0.8 control Example"},
 	} {
 		a := convertLine(t, c.line)

@@ -4,9 +4,9 @@ marker: ["|!secevent|!", "|!alarm|!", "|!weakpwd|!", "|!vul|!", "|!plaintext|!",
 read: ["|!{kind}|!{device:ip}|!{body}"]
 json: {from: body}
 tables:
-  emergency: {emergent|critical|urgent: 危急, important|high: 高危, medium|general|normal|common: 中危, low|slight|ignore: 低危}
+  emergency: {emergent|critical|urgent: 危急, important|high: 高危, medium|general|normal|common: 中危, low|slight|ignore|info: 低危}
   level: {"1": 低危, "2": 中危, "3": 高危, "4": 危急}
-  state: {"0": attempt, "2|3": likely_succeeded}
+  state: {"0": attempt, "1": failed, "2|3": likely_succeeded}
 by:
   kind:
     alarm: {event.category: =intrusion_detection, rule.name: sub_attack_type_name|event_desc|attack_type_name|brief|event_name, rule.id: rule_id, rule.category: attack_type_name}
