@@ -116,7 +116,7 @@ func TestKerberosWithMIT(t *testing.T) {
 		"127.0.0.1: Kerberos 2", "127.0.0.1: keytab 1", "127.0.0.1: replay 2",
 		"pc1$@example.org: computer 2", "pc1$@example.org: envelope 4", "pc1$@example.org: replay 2",
 	}
-	if faults := slices.Sorted(slices.Values(in.Faults())); !slices.Equal(faults, want) || len(in.Lines(2)) != 2 {
+	if faults := slices.Sorted(slices.Values(in.Faults())); !slices.Equal(faults, want) || len(in.Lines(4)) != 4 {
 		t.Errorf("stored %q, counted %q", in.Lines(0), faults)
 	}
 }

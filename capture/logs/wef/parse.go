@@ -21,10 +21,9 @@ const (
 
 // envelope holds the parts of a host's SOAP message that the collector uses.
 type envelope struct {
-	Action    string `xml:"Header>Action"`
-	Message   string `xml:"Header>MessageID"`
-	Operation string `xml:"Header>OperationID"`
-	Bookmark  struct {
+	Action   string `xml:"Header>Action"`
+	Message  string `xml:"Header>MessageID"`
+	Bookmark struct {
 		XML string `xml:",innerxml"`
 	} `xml:"Header>Bookmark"`
 	Events []string `xml:"Body>Events>Event"`
@@ -74,7 +73,7 @@ func isFromHost(event, host string) bool {
 		}
 	}
 	short := func(name string) string { return strings.SplitN(name, ".", 2)[0] }
-	// Reject an event with several Computer elements, because it could also name another host.
+	// An event with several Computer elements could also name another host.
 	return strings.Count(system, "<Computer") == 1 &&
 		(computer == host || computer == short(host) || short(computer) == host)
 }

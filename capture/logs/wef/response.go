@@ -43,14 +43,10 @@ func message(body string, headers ...string) string {
 		element("s:Body", body))
 }
 
-// reply returns the SOAP message that answers a request. to.Message and to.Operation are the request's IDs.
+// reply returns the SOAP message that answers a request. It does not repeat the request's OperationID, which would
+// announce that responses are cached for retransmission (MS-WSMV 3.1.4.1.39).
 func reply(to envelope, action, body string) string {
-	headers := []string{element("a:Action", action), element("a:RelatesTo", html.EscapeString(to.Message))}
-	if to.Operation != "" {
-		headers = append(headers, element(`p:OperationID s:mustUnderstand="false"`, html.EscapeString(to.Operation)),
-			element("p:SequenceId", "1"))
-	}
-	return message(body, headers...)
+	return message(body, element("a:Action", action), element("a:RelatesTo", html.EscapeString(to.Message)))
 }
 
 // authenticationPolicy tells a host to deliver events with a certificate from issuer, or with Kerberos if that is nil.

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/capture/event"
 	"fengsui/capture/logs"
 	"fengsui/capture/logs/wef/internal/kerberos"
 )
@@ -182,10 +183,7 @@ func (c *collector) storeEvents(ctx context.Context, host string, sender *logs.S
 	defer cancel()
 	out := c.intake.Open(logs.Wait)
 	for _, text := range e.Events {
-		// Reject an event that names another computer than the authenticated host.
-		if !isFromHost(text, host) {
-			sender.Malformed("computer", []byte(text), time.Now())
-		} else if err := out.Line(sender, []byte(strings.TrimSpace(text))); err != nil {
+		if err := storeEvent(out, host, sender, strings.TrimSpace(text)); err != nil {
 			return err
 		}
 	}
@@ -197,4 +195,21 @@ func (c *collector) storeEvents(ctx context.Context, host string, sender *logs.S
 	}
 	// Save the bookmark as the host's read position.
 	return c.intake.Keep(host, []byte(e.Bookmark.XML))
+}
+
+// tagOtherComputer marks an event that names another computer than the authenticated host that sent it.
+const tagOtherComputer = "wef-other-computer"
+
+// storeEvent writes one event. An event of another computer is counted and tagged, but kept, because the host will not
+// send it again. It may come from an intermediate collector, or from a host that was renamed.
+func storeEvent(out logs.Out, host string, sender *logs.Sender, text string) error {
+	if isFromHost(text, host) {
+		return out.Line(sender, []byte(text))
+	}
+	sender.Malformed("computer", []byte(text), time.Now())
+	return out.Event(sender, func(e *event.Event) error {
+		e.Str(event.EventOriginal, text)
+		e.Str(event.Tags, tagOtherComputer)
+		return nil
+	})
 }

@@ -34,7 +34,7 @@ const bookmark = `<BookmarkList><Bookmark Channel="Security" RecordId="42" IsCur
 // sent is a host's message, with an event of each computer.
 func sent(action string, computers ...string) []byte {
 	text := `<s:Envelope ` + namespaces + `><s:Header><a:Action s:mustUnderstand="true">` + action +
-		`</a:Action><a:MessageID>uuid:1</a:MessageID>` +
+		`</a:Action><a:MessageID>uuid:1</a:MessageID><p:OperationID>uuid:2</p:OperationID>` +
 		`<w:Bookmark>` + bookmark + `</w:Bookmark><w:AckRequested/></s:Header><s:Body><w:Events>`
 	for _, c := range computers {
 		text += "<w:Event><![CDATA[<Event><System><EventID>4625</EventID><Computer>" + c +
@@ -89,15 +89,27 @@ func TestAHostSubscribesAndDelivers(t *testing.T) {
 	in.SetFull(false)
 	post(sent(actionEvents, "PC1.example.org", "dc.example.org", "pc1.other.org"), 200, actionAck,
 		"<a:RelatesTo>uuid:1<")
-	in.Committed(1)
+	in.Committed(3)
 	post(sent(actionHeartbeat), 200, actionAck)
 	post(sent(actionEnumerate), 200, bookmark)
 	post([]byte("<broken"), 400)
 	proof = nil
 	post(sent(actionEvents, "PC1"), 0)
-	if lines := in.Lines(1); len(lines) != 1 || !strings.Contains(lines[0], "张") ||
+	if lines := in.Lines(3); len(lines) != 3 || !strings.Contains(lines[0], "张") ||
 		!slices.Equal(in.Faults(), []string{"pc1.example.org: computer 2", "pc1.example.org: envelope 1"}) {
 		t.Errorf("%q, %q", lines, in.Faults())
+	}
+	for i, line := range in.Lines(3) {
+		if got, want := strings.Contains(line, tagOtherComputer), i > 0; got != want {
+			t.Errorf("%s: got tagged %t, want %t", line, got, want)
+		}
+	}
+}
+
+func TestAReplyDoesNotAnnounceRobustConnections(t *testing.T) {
+	got := reply(must(parse(sent(actionHeartbeat))), actionAck, "")
+	if strings.Contains(got, "OperationID") || strings.Contains(got, "SequenceId") {
+		t.Errorf("got %s, want no OperationID and no SequenceId", got)
 	}
 }
 
