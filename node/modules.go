@@ -130,7 +130,8 @@ func assemble(opt Options) *Node {
 		dataSecurity))
 	addModule(n, agentmod.New())
 	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, fileScan))
-	devices := addModule(n, responsemod.New(n.tree, n.policy, n.records, n.detection, dispatch, triage, cases, hosts))
+	devices := addModule(n, responsemod.New(n.tree, n.policy, n.records, n.detection, dispatch, triage, cases, hosts,
+		assets))
 	reports.Hooks.BlocksOnDevices = devices.BlocksOnDevices
 	addModule(n, honeypotmod.New(n.mesh, dispatch, cases))
 	platformData := addModule(n, platformdatamod.New(masking, cases, reports, intel, vulns))

@@ -15,6 +15,7 @@ var (
 	secondApprover = cases.Word{ZH: "另一名工作人员（双人复核）", EN: "another staff member (two-person approval)"}
 	logConfirmer   = cases.Word{ZH: "工作人员（告警来自日志）", EN: "a staff member (the alert came from logs)"}
 	relayConfirmer = cases.Word{ZH: "工作人员（目标是中转设备）", EN: "a staff member (the target is a relay)"}
+	nameConfirmer  = cases.Word{ZH: "工作人员（地址由主机名推断）", EN: "a staff member (the address was inferred from a name)"}
 )
 
 // operator is the account name of calls over the node's local socket. Such calls never need two-person approval.
@@ -79,6 +80,10 @@ func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, 
 		if c.group != nil && c.group.BehindRelay == c.Target && len(trigger.Approve) == 0 {
 			o.requireApproval(relayConfirmer)
 		}
+		// A name may lead to the wrong address, such as that of a relay that has forwarded the host's logs.
+		if c.isTargetInferred && len(o.Approvals) == 0 {
+			o.requireApproval(nameConfirmer)
+		}
 		// The remaining restrictions apply only to steps. c.Case names the incident of a step, and is empty for an
 		// alert.
 		if c.Case == "" {
@@ -105,11 +110,11 @@ func (f *planFollower) needsConfirmation(ctx context.Context, rule plan.Act, c c
 	return confirmIfFromLogs && f.cfg.FromLogs(ctx, c.group)
 }
 
-// isUnconfirmed reports whether an order still waits for a person to confirm its alert from logs, and has not been
-// lifted (cancelled).
+// isUnconfirmed reports whether an order still waits for a person to confirm its alert from logs or its inferred
+// address, and has not been lifted (cancelled).
 func (o *Order) isUnconfirmed() bool {
 	next := o.nextApproval()
-	return next != nil && next.Role == logConfirmer && o.Lifted == nil
+	return next != nil && (next.Role == logConfirmer || next.Role == nameConfirmer) && o.Lifted == nil
 }
 
 // hasCoveringOrder reports whether one of the existing orders makes a new order for the cause unnecessary.
@@ -121,14 +126,14 @@ func (f *planFollower) hasCoveringOrder(ctx context.Context, rule plan.Act, c ca
 		return true
 	}
 	// Only unconfirmed orders can still cover the cause. They suffice only if a new order would need confirmation too.
-	return slices.ContainsFunc(existing, c.isCoveredBy) && f.needsConfirmation(ctx, rule, c)
+	return slices.ContainsFunc(existing, c.isCoveredBy) && (c.isTargetInferred || f.needsConfirmation(ctx, rule, c))
 }
 
 // countExtraApprovals adds to the counter s.HeldOrders the new orders that wait for one of the built-in roles.
 func (s *Service) countExtraApprovals(orders []*Order) {
 	for _, o := range orders {
 		next := o.nextApproval()
-		if next != nil && slices.Contains([]cases.Word{logConfirmer, relayConfirmer, secondApprover}, next.Role) {
+		if next != nil && slices.Contains([]cases.Word{logConfirmer, relayConfirmer, nameConfirmer, secondApprover}, next.Role) {
 			s.HeldOrders.Add(1)
 		}
 	}

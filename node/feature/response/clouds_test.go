@@ -20,7 +20,8 @@ func TestACloudIsolatesAHostUnattended(t *testing.T) {
 		s.alert("intel", 1, server, attacker)
 		id := s.reaches("", Active).ID
 		c.expect(t, "sg-q")
-		s.wasTold(0, "alarm")
+		s.wasTold(1, "alarm not-isolated") // of the host that is not in this cloud
+		s.wasTold(1, "alarm")
 
 		s.stop()
 		s.start(s.cfg)

@@ -32,6 +32,11 @@ type planFollower struct {
 	nextListAt      time.Time            // alerts are not listed again before this time
 	incidentChanged map[string]time.Time // for each open incident, the time of its last change that has been processed
 	lastLimitAlert  map[string]time.Time // time of the last limit alert, by rule
+
+	// retryAt is when the alerts are listed again even if none is new. It is zero unless a host's address is awaited.
+	retryAt time.Time
+	// notIsolated holds, by rule and host, the time of the alert that the host cannot be isolated.
+	notIsolated map[string]map[string]time.Time
 }
 
 // systemCaller returns the identity with which the program itself accesses cases, such as incidents. Staff lets it see
@@ -44,6 +49,8 @@ type cause struct {
 	Order
 	at    time.Time
 	group *triage.Group // nil for a step
+	// isTargetInferred means that the alert has only the name of the host, from which its address was looked up.
+	isTargetInferred bool
 }
 
 // followAlerts applies the plan's alert rules to this site's recent alert groups. The scope suffix "!" excludes the
@@ -56,11 +63,13 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 		return rule.Alert == nil
 	})
 	latestAlert, err := f.cfg.LastAlert()
+	isRetryDue := !f.retryAt.IsZero() && !time.Now().Before(f.retryAt)
 	// There is nothing to do without rules, without a new alert, or too soon after the last listing.
-	if err != nil || len(rules) == 0 || latestAlert == f.lastAlert || time.Now().Before(f.nextListAt) {
+	if err != nil || len(rules) == 0 || latestAlert == f.lastAlert && !isRetryDue || time.Now().Before(f.nextListAt) {
 		return err
 	}
 	f.nextListAt = time.Now().Add(pollInterval)
+	f.retryAt = time.Time{}
 	// The Person is the user for whom the list is made, and there is none here.
 	list, err := f.cfg.Alerts.List(ctx, triage.Person{}, triage.Filter{
 		Scope: triage.Scope(f.cfg.Site + "!"),
@@ -70,17 +79,13 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 	for _, rule := range rules {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
-			address := addressForGroup(rule, &g)
-			if address == "" || g.State == triage.StateFalsePositive || g.State == triage.StateDone {
-				continue
+			if c, ok := f.findCause(rule, &g); ok {
+				causes = append(causes, c)
 			}
-			if rule.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.mayActOn(rule, address) {
-				causes = append(causes, cause{
-					Order: Order{Target: address, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
-					at:    cmp.Or(g.Received, g.Last),
-					group: &g,
-				})
-			}
+		}
+		if len(list.Groups) >= groupsMax {
+			f.alertLimitReached(rule, fmt.Errorf("%w: the rule sees only %d of the recent groups of alerts",
+				docstore.ErrFull, groupsMax))
 		}
 		err = errors.Join(err, f.issueOrders(ctx, rule, causes))
 	}
@@ -88,6 +93,30 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 		f.lastAlert = latestAlert
 	}
 	return err
+}
+
+// findCause returns the cause with which an alert group triggers a rule, and reports whether it does.
+func (f *planFollower) findCause(rule plan.Act, g *triage.Group) (cause, bool) {
+	isClosed := g.State == triage.StateFalsePositive || g.State == triage.StateDone
+	if isClosed || isMatchInMail(g) || !rule.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) {
+		return cause{}, false
+	}
+	c := cause{
+		Order: Order{Target: addressForGroup(rule, g), Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
+		at:    cmp.Or(g.Received, g.Last),
+		group: g,
+	}
+	if f.isolatesLoggingHost(rule, g, c.Target) {
+		ok := f.aimAtLoggingHost(rule, &c)
+		return c, ok
+	}
+	return c, c.Target != "" && f.mayActOn(rule, c.Target)
+}
+
+// isMatchInMail reports whether a group is a match of intelligence in a mail. Anyone can send a mail, and could thereby
+// have a mail provider blocked or the site's mail server isolated.
+func isMatchInMail(g *triage.Group) bool {
+	return g.Detector == alert.Intel && g.Stage == correlate.Access
 }
 
 // addressForGroup returns the address that a rule acts on for an alert group, or "" if there is none.
@@ -99,9 +128,7 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 func addressForGroup(rule plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
-	// A match of intelligence has this stage if it was in a mail. Anyone can send a mail, and could thereby have a mail
-	// provider blocked or the site's mail server isolated.
-	case g.Detector == alert.Intel && g.Stage == correlate.Access:
+	case isMatchInMail(g):
 		return ""
 	case rule.Do == plan.Isolate && rule.Whom == plan.Target:
 		return victim
@@ -239,6 +266,9 @@ func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []
 		orders, err := f.draftOrders(ctx, rule, c.Order, c.at)
 		switch {
 		case errors.Is(err, docstore.ErrInvalid): // the address is exempt, or no device applies
+			if rule.Do == plan.Isolate && c.group != nil {
+				f.alertNotIsolated(rule, address, err.Error())
+			}
 			continue
 		case err == nil && len(addressesThisHour) >= rule.Most && !addressesThisHour[address]:
 			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, rule.Most)

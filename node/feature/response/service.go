@@ -70,6 +70,8 @@ type Config struct {
 	HasHolder func(role string) bool
 	Inside    func(netip.Addr) bool  // reports whether the address belongs to a network that the site protects
 	Blockable func(netip.Addr) error // returns an error for an address that the site depends on
+	// AddressOf returns the latest address of the site's host with a name, or the zero value if none is known.
+	AddressOf func(name string) netip.Addr
 
 	// Records returns the records of a register, which is a list that the emergency plan requires the site to keep.
 	Records func(ctx context.Context, register string) ([]cases.Record, error)

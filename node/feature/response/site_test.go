@@ -78,6 +78,7 @@ type site struct {
 	entries       map[string]time.Time
 	list          blocking.DeviceList
 	listIsUnknown bool
+	addresses     map[string]netip.Addr // by host name
 	fault         func(command string) (skip bool, err error)
 }
 
@@ -137,6 +138,7 @@ func newSite(t testing.TB) *site {
 		Inside:    netip.Addr.IsPrivate,
 		Plan:      func() *plan.Plan { return library().InForce().Plan },
 		LastAlert: func() (string, error) { defer s.locked()(); return fmt.Sprint(len(s.groups)), nil },
+		AddressOf: func(name string) netip.Addr { defer s.locked()(); return s.addresses[name] },
 		Blockable: func(a netip.Addr) error {
 			return map[string]error{parent: errors.New("it is the parent")}[a.String()]
 		},

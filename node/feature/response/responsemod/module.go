@@ -11,12 +11,14 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/business"
+	"fengsui/analyze/hostmap"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/webattack"
 	"fengsui/federation/ledger"
 	"fengsui/node/api"
 	"fengsui/node/auth/audit"
 	"fengsui/node/auth/user"
+	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/hosts/hostsmod"
 	"fengsui/node/feature/response"
 	"fengsui/node/infra/lifecycle"
@@ -46,6 +48,7 @@ type Module struct {
 	triage    *triagemod.Module
 	cases     *casesmod.Module
 	hosts     *hostsmod.Module
+	assets    *assetsmod.Module
 
 	svc *response.Service
 }
@@ -54,6 +57,7 @@ type Module struct {
 func New(
 	tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, detection *detectionmod.Module,
 	dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module, hosts *hostsmod.Module,
+	assets *assetsmod.Module,
 ) *Module {
 	m := &Module{
 		tree:      tree,
@@ -64,6 +68,7 @@ func New(
 		triage:    triage,
 		cases:     cases,
 		hosts:     hosts,
+		assets:    assets,
 	}
 	detection.Hooks.ResponseDevices = blockers{m}
 	return m
@@ -90,6 +95,9 @@ func (m *Module) open(h *module.Host) error {
 		// End returns the position after the newest alert, so it changes with every alert.
 		LastAlert: m.records.Reader.End,
 		Inside:    func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
+		AddressOf: func(name string) netip.Addr {
+			return m.assets.Hosts.Identify(hostmap.Subject{Name: name}).Address
+		},
 		// Protected lists the addresses whose blocking would disconnect this site, such as those of its nodes and its
 		// parent.
 		Blockable:       func(a netip.Addr) error { return policy.CheckBlockable(a.String(), m.tree.Protected()) },
