@@ -55,6 +55,9 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 			return fmt.Errorf("write the report: %w", err)
 		}
 	}
+	if result.HasOnlyEmptyFiles() {
+		return errors.New("the files hold no events, so there is no verdict")
+	}
 	if !result.Complete {
 		return errors.New("some input was not read or not understood; the result is incomplete")
 	}
@@ -92,14 +95,34 @@ func (p printer) checkResult(r filecheck.CheckResult) string {
 		fmt.Fprintf(&b, "  %s  %s\n      %s\n", filecheck.FormatTime(d.First), strings.Join(facts, " · "), p.text(d.Excerpt))
 	}
 	b.WriteString(p.Sprintf("\nFiles\n"))
-	for _, file := range r.Files {
+	b.WriteString(p.checkedFiles(r.Files))
+	for _, problem := range r.Problems {
+		fmt.Fprintf(&b, "  ! %s\n", p.text(problem))
+	}
+	return b.String()
+}
+
+// maxUnfoldedFiles is the number of files up to which the terminal lists those without problems too.
+const maxUnfoldedFiles = 20
+
+// checkedFiles lists the files. If there are many, one line stands for those that were read without trouble.
+func (p printer) checkedFiles(files []filecheck.CheckedFile) string {
+	var b strings.Builder
+	var foldedFiles, foldedEvents uint64
+	for _, file := range files {
+		if len(files) > maxUnfoldedFiles && len(file.Problems) == 0 {
+			foldedFiles++
+			foldedEvents += file.Events
+			continue
+		}
 		fmt.Fprintf(&b, "  %s · %s · %s\n", file.Name, p.text(file.KindName()), p.Sprintf("events: %d", file.Events))
 		for _, problem := range file.Problems {
 			fmt.Fprintf(&b, "      ! %s\n", p.text(problem))
 		}
 	}
-	for _, problem := range r.Problems {
-		fmt.Fprintf(&b, "  ! %s\n", p.text(problem))
+	if foldedFiles > 0 {
+		b.WriteString(p.Sprintf("  files read without trouble: %d · events: %d · --report and --json list them\n",
+			foldedFiles, foldedEvents))
 	}
 	return b.String()
 }

@@ -100,6 +100,7 @@ func (c *checker) buildResult() CheckResult {
 	}
 	// Empty files are the usual trace of a failed export.
 	result.Complete = result.Complete && result.Events > 0
+	result.markEmptyFiles()
 	result.Summary = result.summarize()
 	result.Basis = result.describeBasis()
 	return result
@@ -241,7 +242,7 @@ func (r *CheckResult) describeBasis() Text {
 		ZH: fmt.Sprintf("共 %d 个文件，%d 条事件。", len(r.Files), r.Events),
 		EN: fmt.Sprintf("Files: %d. Events: %d.", len(r.Files), r.Events),
 	}
-	if !r.Complete {
+	if !r.Complete && !r.HasOnlyEmptyFiles() {
 		basis.ZH += "部分内容未能读取或识别，结果不完整。"
 		basis.EN += " The result is incomplete, because some input was not read or not understood."
 	}

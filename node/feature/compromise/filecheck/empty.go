@@ -1,0 +1,27 @@
+package filecheck
+
+import (
+	"errors"
+	"slices"
+)
+
+var errNoEvents = errors.New("it holds no events; export or copy the log again")
+
+// markEmptyFiles gives the reason beside each empty file, if the check has read no event at all. Otherwise an empty
+// file is no problem, because many logs of Windows are never written.
+func (r *CheckResult) markEmptyFiles() {
+	if r.Events > 0 {
+		return
+	}
+	for i := range r.Files {
+		if file := &r.Files[i]; len(file.Problems) == 0 {
+			file.Problems = translateErrors([]error{errNoEvents})
+		}
+	}
+}
+
+// HasOnlyEmptyFiles reports whether every file was read without trouble, but none holds an event.
+func (r *CheckResult) HasOnlyEmptyFiles() bool {
+	isNotEmpty := func(f CheckedFile) bool { return len(f.Problems) != 1 || f.Problems[0].EN != errNoEvents.Error() }
+	return len(r.Problems) == 0 && len(r.Files) > 0 && !slices.ContainsFunc(r.Files, isNotEmpty)
+}
