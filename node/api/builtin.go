@@ -47,7 +47,7 @@ type BuiltinDetection struct {
 	// Proves is the most that one alert of the detection can prove.
 	Proves evidence.Strength `json:"proves,omitempty" enum:"suspicious,conclusive" doc:"how strongly a match can show a compromise"`
 	On     bool              `json:"on"`
-	OffBy  string            `json:"off_by,omitempty" doc:"the policy that switches it off: ISSUER/builtin/NAME"`
+	OffBy  string            `json:"off_by,omitempty" doc:"the policy that switches it off: ISSUER/builtin/NAME, or ISSUER/overrides/NAME"`
 }
 
 // BuiltinFilter selects the built-in detections that Builtin.Detections lists.

@@ -84,7 +84,13 @@ func (ro *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
 	// of its title. Other routes opt out with AnyNames, for example to accept the name of a malware sample.
 	anyNames := o.Public || o.Platform || o.AnyNames
 	checker := bodyChecker{schemas: ro.Huma.OpenAPI().Components.Schemas, checkNames: !anyNames}
-	return checker.checkValue(declared.Content[jsonType].Schema, value)
+	if problem := checker.checkValue(declared.Content[jsonType].Schema, value); problem != nil || o.Validator == nil {
+		return problem
+	}
+	if err := o.Validator.Validate(body.content); err != nil {
+		return ro.Problem(ctx.Context(), o.ID, err)
+	}
+	return nil
 }
 
 // bodyChecker checks the time ranges and names in a JSON body. It follows the body's schema, so that it skips free-form

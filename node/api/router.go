@@ -166,6 +166,8 @@ type Operation struct {
 	// Approval is the class of this action. The call waits for a second person's approval if the site's rules require
 	// one for that class.
 	Approval user.ApprovalClass
+	// Validator, if set, checks the JSON body before the call waits for an approval.
+	Validator BodyValidator
 	// RequesterRepeats makes the requester repeat the call once it is approved, because only that person may see the
 	// response.
 	RequesterRepeats bool
@@ -185,6 +187,10 @@ type Operation struct {
 	BodyMax     int64 // maximum body size in bytes; 0 = 1 MiB
 	Status      int   // HTTP status on success; 0 = 200
 }
+
+// BodyValidator checks the JSON body of a call, and changes nothing. It is no function, so that operations stay
+// comparable.
+type BodyValidator interface{ Validate(body []byte) error }
 
 // MetaOperation is the key of the *Operation in a huma operation's metadata.
 const MetaOperation = "operation"

@@ -38,8 +38,9 @@ func (s *Service) list(selection builtin.Switches) api.Builtin {
 		Digest:     catalog.Digest(),
 		Detections: []api.BuiltinDetection{},
 	}
+	disabled := s.disabledByOverrides()
 	for _, d := range catalog.Detections() {
-		described := describe(policies, &d)
+		described := describe(policies, disabled, &d)
 		if _, selected := selection.Lookup(&d); selected {
 			out.Detections = append(out.Detections, described)
 		}
@@ -67,11 +68,12 @@ func (s *Service) Detection(id string) (api.BuiltinDetection, error) {
 			"no built-in detection has the id %.60q", id)
 	}
 	policies, _ := s.inForce()
-	return describe(policies, &d), nil
+	return describe(policies, s.disabledByOverrides(), &d), nil
 }
 
-// describe converts a detection to its API form, with its state under the policies in force.
-func describe(policies []activePolicy, d *builtin.Detection) api.BuiltinDetection {
+// describe converts a detection to its API form, with its state under the policies in force. disabled is the result
+// of disabledByOverrides.
+func describe(policies []activePolicy, disabled map[string]string, d *builtin.Detection) api.BuiltinDetection {
 	out := api.BuiltinDetection{
 		ID: d.ID, Part: string(d.Part), Category: d.Category, Level: int(d.Level), Techniques: d.Techniques,
 		Title: api.BuiltinText(d.Title), Meaning: api.BuiltinText(d.Meaning), Advice: api.BuiltinText(d.Advice),
@@ -79,5 +81,9 @@ func describe(policies []activePolicy, d *builtin.Detection) api.BuiltinDetectio
 	}
 	// OffBy names the policy that switches the detection off, if any.
 	out.On, out.OffBy = decide(policies, d)
+	if list := disabled[d.ID]; out.On && list != "" {
+		out.On = false
+		out.OffBy = list
+	}
 	return out
 }

@@ -49,6 +49,8 @@ type Service struct {
 	isNew           bool // the site is new, and its own policy is not in the ledger yet
 	policies        []activePolicy
 	policiesChanged chan struct{} // closed and replaced each time that policies is set
+
+	findDisabled func() map[string]string // see disabledByOverrides; nil until SetOverrides is called
 }
 
 // activePolicy is a parsed policy document that is in force.

@@ -2,6 +2,7 @@ package builtin
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -66,6 +67,22 @@ func (s *Service) Run(ctx context.Context) error {
 	}
 	<-ctx.Done()
 	return nil
+}
+
+// SwitchValidator checks requests for Service.Switch, so that nobody is asked to approve one that must fail.
+type SwitchValidator struct{}
+
+// Validate implements api.BodyValidator.
+func (SwitchValidator) Validate(body []byte) error {
+	var req api.BuiltinSwitch
+	if err := json.Unmarshal(body, &req); err != nil {
+		return badRequest(err)
+	}
+	if len(req.Select) == 0 {
+		return badRequest(errors.New("select at least one detection"))
+	}
+	_, err := parseSelectors(req.On, req.Select)
+	return err
 }
 
 // Switch turns the selected built-in detections on or off. It appends switches (lines of the form "on SELECTOR" or "off

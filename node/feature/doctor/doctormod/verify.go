@@ -10,6 +10,7 @@ import (
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/doctor/verify"
 	"fengsui/node/feature/threatintel"
+	"fengsui/node/siem/builtin"
 )
 
 // RouteVerifyDetection runs attack samples against the rules in force.
@@ -70,7 +71,8 @@ func (m *Module) verifyDetection(ctx context.Context) (verify.Verification, erro
 
 func (m *Module) isBuiltinOn(id string) bool {
 	d, err := m.detection.Builtin.Detection(id)
-	return err == nil && d.On
+	// The sample of a detection that an override disables is still tried, to show what the override costs.
+	return err == nil && (d.On || builtin.OverrideListIn(d.OffBy) != "")
 }
 
 // activeIndicators returns some of the indicators that raise alerts, from the intelligence store and from the lists.

@@ -12,6 +12,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
+	builtinsvc "fengsui/node/siem/builtin"
 )
 
 // selectorHelp describes selectors, the arguments that choose built-in detections. The detections are divided into four
@@ -102,7 +103,9 @@ func builtinShowCommand() command.Command {
 				return command.PrintJSON(e.Stdout, d)
 			}
 			state := e.T(onOff(d.On))
-			if d.OffBy != "" {
+			if list := builtinsvc.OverrideListIn(d.OffBy); list != "" {
+				state += e.Sprintf(", by the override %s", list)
+			} else if d.OffBy != "" {
 				state += e.Sprintf(", by the policy %s", d.OffBy)
 			}
 			// The Chinese title, meaning and advice are always shown. English output adds their translations.

@@ -3,6 +3,7 @@ package detectionmod
 import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
+	"fengsui/node/siem/builtin"
 )
 
 // Builtin lists built-in detections.
@@ -31,10 +32,11 @@ var BuiltinDetection = api.Endpoint[BuiltinDetectionInput, api.BuiltinDetection]
 // SwitchBuiltin turns built-in detections on or off, and returns their new state. It needs the right to issue policies,
 // and a second person's approval if the site requires one for policies.
 var SwitchBuiltin = api.Endpoint[api.Body[api.BuiltinSwitch], api.Builtin]{
-	Method:   "POST",
-	Path:     RouteBuiltin,
-	ID:       "switch-builtin",
-	Approval: user.ApprovePolicies,
-	Need:     user.RightIssue,
-	Summary:  "Switch built-in detections on or off",
+	Method:    "POST",
+	Path:      RouteBuiltin,
+	ID:        "switch-builtin",
+	Approval:  user.ApprovePolicies,
+	Need:      user.RightIssue,
+	Summary:   "Switch built-in detections on or off",
+	Validator: builtin.SwitchValidator{},
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"fengsui/analyze/override"
+	"fengsui/node/siem/builtin"
 	"fengsui/node/siem/detection"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
@@ -23,12 +24,14 @@ func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (
 	edit.SortOverrides(docs, b.m.PolicyStore(), &b.m.Lineage)
 	reasons := map[policy.Key][]string{}
 	var forSignatures, forSigma, forAlerts []override.Change
+	var all []builtin.Override
 	for _, d := range docs {
 		changes, problems := override.Parse(string(d.Body))
 		for _, p := range problems {
 			reasons[d.Key] = append(reasons[d.Key], p.Error())
 		}
 		for _, c := range changes {
+			all = append(all, builtin.Override{Change: c, List: d.Key})
 			switch {
 			case c.ForSigma():
 				forSigma = append(forSigma, c)
@@ -43,6 +46,7 @@ func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (
 		b.m.Rules.SignatureSet.SetOverrides(forSignatures)
 		b.m.Rules.SigmaSet.SetOverrides(forSigma)
 		b.m.Suppressions.SetOverrides(forAlerts)
+		b.m.Builtin.SetOverrides(all)
 		return len(forSignatures) + len(forSigma) + len(forAlerts), nil
 	}, detection.JoinReasons(reasons)
 }

@@ -57,9 +57,15 @@ const shown = computed(() => {
 })
 const id = useSelectedRow('id', () => shown.value.map((d) => d.id))
 const chosen = computed(() => all.value.find((d) => d.id === id.value))
-/** `off_by` is the policy that switches a detection off, written ISSUER/builtin/NAME. The issuer is a site code. */
-const describeDisabled = (d: Detection) =>
-  d.off_by ? t('builtin.disabled_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off')
+/** `off_by` is the policy that switches a detection off, written ISSUER/KIND/NAME. The issuer is a site code. */
+function describeDisabled(d: Detection) {
+  if (!d.off_by) return t('builtin.state.off')
+  const [issuer, kind, name] = d.off_by.split('/')
+  return t(kind === 'overrides' ? 'builtin.disabled_by_override' : 'builtin.disabled_by', {
+    site: nameOf(issuer!),
+    name,
+  })
+}
 
 /**
  * Identifies the shown detections for the API. The results of a text search are listed by ID. Otherwise the name of the

@@ -24,6 +24,7 @@ export default {
     },
     state: { on: ['已启用', 'Enabled'], off: ['未启用', 'Disabled'] },
     disabled_by: ['已由{site}停用', 'Disabled by {site}'],
+    disabled_by_override: ['已由{site}的规则调整 {name} 停用', 'Disabled by the override {name} of {site}'],
     action: { on: ['启用', 'Enable'], off: ['停用', 'Disable'] },
     bulk_action: { on: ['启用这 {n} 项', 'Enable these {n}'], off: ['停用这 {n} 项', 'Disable these {n}'] },
     confirm_text: {
