@@ -43,7 +43,7 @@ outcome:
 attack_result:
   "*未成功*|*不成功*|*失败*|*unsuccess*|*not success*|*fail*": failed
   "*未失陷*|*企图*|*尝试*|*attempt*": attempt
-  "*成功*|*失陷*|*沦陷*|*已被*控制*|*success*|*succeed*|*compromised*": likely_succeeded
+  "*成功*|*失陷*|*沦陷*|*已被*控制*|*已被*入侵*|*已被*攻陷*|*success*|*succeed*|*compromised*": likely_succeeded
 
 # What an antivirus product did about a threat, for event.type. A removal that failed leaves the threat in place.
 cleanup:
