@@ -119,6 +119,17 @@ func export(t testing.TB, withhold bool) []byte {
 			},
 		},
 		{
+			county,
+			journal.Statement{
+				Kind: journal.StatementHead,
+				By:   "440106",
+				Lane: lane,
+				Seq:  entries[2].First - 1,
+				Head: entries[2].Before,
+				At:   now,
+			},
+		},
+		{
 			province,
 			journal.Statement{
 				Kind: journal.StatementReceipt,
@@ -151,7 +162,7 @@ func export(t testing.TB, withhold bool) []byte {
 			t.Fatal(err)
 		}
 	}
-	if err := w.Close(); err != nil {
+	if err := w.Seal(province); err != nil {
 		t.Fatal(err)
 	}
 	return out.Bytes()

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"math"
 	"slices"
 	"time"
 
@@ -32,6 +33,12 @@ type Report struct {
 	Root    gmcrypto.Fingerprint
 	Entries uint64 // batches of records, and gaps that stand for missing records
 	Records uint64
+	// Proved counts the records that a signature covers. Vouched counts those among them that only Site has signed, as
+	// a site above their origin.
+	Proved, Vouched uint64
+	// Sealed means that Site has signed the file as a whole. Otherwise Site, At and the gaps are not proved, and
+	// records may have been taken out. Releases up to 0.3.0 write no seal.
+	Sealed bool
 	// Lanes has one report for each stream in the file.
 	Lanes []*StreamReport
 }
@@ -49,11 +56,19 @@ type StreamReport struct {
 	Records      uint64
 	Withheld     uint64 // parts of records that were left out, and are present only as hashes
 	GivenUp      uint64 // records that are missing, and are represented by gaps
-	Signed       uint64 // the origin's signature covers all records up to this sequence number
-	Whole        bool   // the file has the stream unbroken from its first record
-	Receipts     []Receipt
-	epochIDs     []journal.Hash // normally one, but distinct epochs of the origin can have the same number
-	branchEnds   []branchEnd
+	Signed       uint64 // the origin's signature covers all of the file's records up to this sequence number
+	Whole        bool   // the file has the stream unbroken from its first record, and every record is proved
+	// A record is proved if an unbroken run of batches leads from it to a signed head, or to a receipt of the site that
+	// wrote the file.
+	Proved, Unproved []Range
+	Receipts         []Receipt
+	epochIDs         []journal.Hash // normally one, but distinct epochs of the origin can have the same number
+	// A branch is an unbroken range of batches and gaps. A file can hold several branches of one stream, for example
+	// if records between them are absent. branchHeads has the heads in which they end, by sequence number.
+	branches    int
+	branchHeads map[uint64][]journal.Hash
+	runs        []*run
+	runByEnd    map[chainPoint]*run
 }
 
 // Receipt is a site's signed statement that it held a stream up to a sequence number.
@@ -63,9 +78,8 @@ type Receipt struct {
 	At  time.Time
 }
 
-// branchEnd is the last sequence number of a branch, with the head at that number. A branch is an unbroken range of a
-// stream. A file can hold several branches of one stream, for example if records between them are absent.
-type branchEnd struct {
+// chainPoint is a sequence number of a stream, with the head at that number.
+type chainPoint struct {
 	seq  uint64
 	head journal.Hash
 }
@@ -131,14 +145,21 @@ type verifier struct {
 	Report
 	trust journal.Verifier
 	// signed heads and receipts that have not yet been matched to a batch or a gap
-	unmatched map[journal.Stream][]*journal.Signed
+	unmatched map[journal.Stream]map[chainPoint][]*journal.Signed
 	grants    map[journal.Hash]*journal.Signed
 	digest    hash.Hash
 	ended     bool
+
+	needsSeal       bool // a statement was signed for a sealed file
+	hasSignature    bool
+	runsAndBranches int
 }
 
 // Verify reads and verifies a whole export file. All signatures must lead to root. If root is nil, the file's own root
 // is used and named in the report. An error that concerns a particular record or stream is a *Fault.
+//
+// If the file is intact but holds records that no signature covers, the error is an *UnprovedError. Only then is a
+// report returned with the error, and it names the proved and the unproved ranges.
 func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 	in := bufio.NewReaderSize(r, 256<<10)
 	if start, err := in.ReadSlice('\n'); err != nil || string(start) != magic {
@@ -150,7 +171,7 @@ func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 		return nil, errors.New("not a ledger export, or from a different version")
 	}
 	v := &verifier{
-		unmatched: map[journal.Stream][]*journal.Signed{},
+		unmatched: map[journal.Stream]map[chainPoint][]*journal.Signed{},
 		grants:    map[journal.Hash]*journal.Signed{},
 		digest:    gmcrypto.NewSM3(),
 	}
@@ -187,6 +208,10 @@ func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 
 func (v *verifier) verifyFrame(kind byte, b []byte) error {
 	f := frameReader{b: b}
+	// The exporter's receipts count as proof, so it must be known from the start and cannot change.
+	if (kind == frameExporter) != (v.Site == "") {
+		return fmt.Errorf("the export is damaged: a frame of kind %d", kind)
+	}
 	var err error
 	switch kind {
 	// This frame says which site wrote the file, and when.
@@ -195,6 +220,9 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 	case frameStream:
 		stream := &StreamReport{
 			Lane: journal.Stream{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())},
+
+			branchHeads: map[uint64][]journal.Hash{},
+			runByEnd:    map[chainPoint]*run{},
 		}
 		for n := f.u8(); n > 0 && !f.truncated; n-- {
 			stream.epochIDs = append(stream.epochIDs, f.hash())
@@ -220,6 +248,9 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 		if have := v.digest.Sum(nil); !f.truncated && journal.Hash(have) != sum {
 			return errors.New("the export was changed outside its records")
 		}
+		if !f.truncated {
+			err = v.verifySeal(f.b, sum)
+		}
 		v.ended = true
 	default:
 		return fmt.Errorf("the export is damaged: a frame of kind %d", kind)
@@ -237,27 +268,41 @@ func (v *verifier) verifyStatement(b []byte) error {
 	if err != nil {
 		return fmt.Errorf("the export is damaged: %w", err)
 	}
-	// The caller gave no root, so trust the topmost certificate of the first statement.
-	if v.trust == nil {
-		if len(s.Chain) == 0 {
-			return &Fault{Lane: s.Lane, What: "a statement without certificates"}
-		}
-		top, err := identity.ParseDER(s.Chain[len(s.Chain)-1])
-		if err != nil {
-			return &Fault{Lane: s.Lane, What: fmt.Sprintf("the topmost certificate of %s: %v", s.By, err)}
-		}
-		v.Root = top.Fingerprint()
-		v.trust = identity.NewPinned(v.Root)
-	}
-	if err := s.Verify(v.trust); err != nil {
-		return &Fault{Lane: s.Lane, What: "what " + s.By.String() + " signed: " + err.Error()}
+	if err := v.verifySignature(s); err != nil {
+		return &Fault{Lane: s.Lane, What: err.Error()}
 	}
 	if s.Kind == journal.StatementGrant {
 		// A grant is the parent's recognition of an epoch, and its Head holds the epoch ID.
 		v.grants[s.Head] = s
 		return nil
 	}
-	v.unmatched[s.Lane] = append(v.unmatched[s.Lane], s)
+	v.needsSeal = v.needsSeal || demandsSeal(s)
+	if v.unmatched[s.Lane] == nil {
+		v.unmatched[s.Lane] = map[chainPoint][]*journal.Signed{}
+	}
+	point := chainPoint{s.Seq, s.Head}
+	v.unmatched[s.Lane][point] = append(v.unmatched[s.Lane][point], s)
+	return nil
+}
+
+// verifySignature checks that the site named in a statement has signed it, under the root of trust.
+func (v *verifier) verifySignature(s *journal.Signed) error {
+	// The caller gave no root, so trust the topmost certificate of the first statement.
+	if v.trust == nil {
+		if len(s.Chain) == 0 {
+			return errors.New("a statement without certificates")
+		}
+		top, err := identity.ParseDER(s.Chain[len(s.Chain)-1])
+		if err != nil {
+			return fmt.Errorf("the topmost certificate of %s: %w", s.By, err)
+		}
+		v.Root = top.Fingerprint()
+		v.trust = identity.NewPinned(v.Root)
+	}
+	if err := s.Verify(v.trust); err != nil {
+		return fmt.Errorf("what %s signed: %w", s.By, err)
+	}
+	v.hasSignature = true
 	return nil
 }
 
@@ -318,12 +363,8 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 	headAfter := journal.Next(headBefore, first, len(recordHashes), acceptedAt, journal.RootOf(recordHashes))
 	stream.Records += uint64(len(recordHashes))
 	v.Records += uint64(len(recordHashes))
-	return v.addLink(stream, journal.Link{
-		First:  first,
-		Before: headBefore,
-		Last:   first + uint64(len(recordHashes)) - 1,
-		After:  headAfter,
-	})
+	link := journal.Link{First: first, Before: headBefore, Last: first + uint64(len(recordHashes)) - 1, After: headAfter}
+	return v.addLink(stream, link, v.extendRun(stream, link))
 }
 
 // verifyGap adds a gap to the stream's chain. The records of a gap are missing, so the head after it cannot be computed
@@ -341,87 +382,116 @@ func (v *verifier) verifyGap(f *frameReader) error {
 		return errShort
 	}
 	stream.GivenUp += uint64(records)
-	return v.addLink(stream, journal.Link{
-		First:  first,
-		Before: headBefore,
-		Last:   first + uint64(records) - 1,
-		After:  headAfter,
-	})
+	link := journal.Link{First: first, Before: headBefore, Last: first + uint64(records) - 1, After: headAfter}
+	return v.addLink(stream, link, nil)
 }
 
-// addLink adds a batch or a gap to the stream's chain, and matches it against the signed statements.
-func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
+// addLink adds a batch or a gap to the stream's chain, and matches it against the signed statements. r is the run that
+// ends in the batch, or nil for a gap.
+func (v *verifier) addLink(stream *StreamReport, link journal.Link, r *run) error {
 	v.Entries++
-	branchIndex := slices.IndexFunc(stream.branchEnds, func(e branchEnd) bool {
-		return e.seq+1 == link.First && e.head == link.Before
-	})
-	switch {
-	// The link continues an existing branch.
-	case branchIndex >= 0:
-		stream.branchEnds[branchIndex] = branchEnd{link.Last, link.After}
-	// The link begins the stream, so it must follow the initial hash of one of the listed epochs.
-	case link.First == 1:
-		if !slices.ContainsFunc(stream.epochIDs, func(epochID journal.Hash) bool {
-			return journal.Genesis(stream.Origin, stream.Epoch, stream.Class, epochID) == link.Before
-		}) {
-			return &Fault{Lane: stream.Lane, Seq: 1, What: "the lane does not begin with a life of its origin"}
-		}
-		stream.branchEnds = append(stream.branchEnds, branchEnd{link.Last, link.After})
-	default:
-		// The link may start a new branch, unless its sequence number continues an existing branch with a different
-		// head.
-		if slices.ContainsFunc(stream.branchEnds, func(e branchEnd) bool { return e.seq+1 == link.First }) {
-			return &Fault{
-				Lane: stream.Lane,
-				Seq:  link.First,
-				What: "the batch that begins here does not follow from the one before: one of the two was changed",
-			}
-		}
-		stream.branchEnds = append(stream.branchEnds, branchEnd{link.Last, link.After})
+	if link.First == 0 || link.Last < link.First || link.Last == math.MaxUint64 {
+		return &Fault{Lane: stream.Lane, What: "a sequence number is out of range"}
+	}
+	if err := v.extendBranch(stream, link); err != nil {
+		return err
+	}
+	if v.runsAndBranches > runsMax {
+		return fmt.Errorf("the export has more than %d separate ranges of records", runsMax)
 	}
 	if stream.First == 0 || link.First < stream.First {
 		stream.First = link.First
 	}
 	stream.Last = max(stream.Last, link.Last)
-	// Move the signed heads and receipts that match the end of this link from unmatched into the report.
-	v.unmatched[stream.Lane] = slices.DeleteFunc(v.unmatched[stream.Lane], func(s *journal.Signed) bool {
-		if s.Seq != link.Last || s.Head != link.After {
-			return false
-		}
-		if s.Kind == journal.StatementHead {
-			stream.Signed = max(stream.Signed, s.Seq)
-		} else {
+	end := chainPoint{link.Last, link.After}
+	for _, s := range v.unmatched[stream.Lane][end] {
+		if s.Kind == journal.StatementReceipt {
 			stream.Receipts = append(stream.Receipts, Receipt{s.By, s.Seq, time.Unix(0, s.At).UTC()})
 		}
-		return true
-	})
+		switch {
+		case r == nil: // a signature at the end of a gap covers no record
+		case s.Kind == journal.StatementHead:
+			r.signedTo = s.Seq
+		case s.By == v.Site:
+			r.vouchedTo = s.Seq
+		}
+	}
+	delete(v.unmatched[stream.Lane], end)
 	return nil
+}
+
+// extendBranch adds a batch or a gap to the branch that it continues, or begins a new one.
+func (v *verifier) extendBranch(stream *StreamReport, link journal.Link) error {
+	heads := stream.branchHeads[link.First-1]
+	beginsEpoch := func(epochID journal.Hash) bool {
+		return journal.Genesis(stream.Origin, stream.Epoch, stream.Class, epochID) == link.Before
+	}
+	i := slices.Index(heads, link.Before)
+	switch {
+	case i >= 0 && len(heads) == 1:
+		delete(stream.branchHeads, link.First-1)
+	case i >= 0:
+		stream.branchHeads[link.First-1] = slices.Delete(heads, i, i+1)
+	case link.First == 1 && !slices.ContainsFunc(stream.epochIDs, beginsEpoch):
+		return &Fault{Lane: stream.Lane, Seq: 1, What: "the lane does not begin with a life of its origin"}
+	case len(heads) > 0:
+		return &Fault{
+			Lane: stream.Lane,
+			Seq:  link.First,
+			What: "the batch that begins here does not follow from the one before: one of the two was changed",
+		}
+	default:
+		stream.branches++
+		v.runsAndBranches++
+	}
+	stream.branchHeads[link.Last] = append(stream.branchHeads[link.Last], link.After)
+	return nil
+}
+
+// checkUnmatched fails if a statement within the file's range matched no entry, which means that the chain was changed.
+// The exception is a stream with several branches, because each branch has its own signed heads.
+func (v *verifier) checkUnmatched(stream *StreamReport) error {
+	var first *journal.Signed
+	for point, statements := range v.unmatched[stream.Lane] {
+		isInRange := point.seq >= stream.First && point.seq <= stream.Last
+		if isInRange && (first == nil || point.seq < first.Seq) {
+			first = statements[0]
+		}
+	}
+	if first == nil || stream.branches > 1 {
+		return nil
+	}
+	return &Fault{
+		Lane: stream.Lane,
+		Seq:  first.Seq,
+		What: fmt.Sprintf("%s signed another history up to here: something at or before it was changed", first.By),
+	}
 }
 
 // finish checks the signed statements that matched no entry, and completes the report.
 func (v *verifier) finish() (*Report, error) {
 	for _, stream := range v.Lanes {
-		for _, s := range v.unmatched[stream.Lane] {
-			// An unmatched statement within the file's range means that the chain was changed. The exception is a
-			// stream with several branches, because each branch has its own signed heads.
-			if s.Seq >= stream.First && s.Seq <= stream.Last && len(stream.branchEnds) < 2 {
-				return nil, &Fault{
-					Lane: stream.Lane,
-					Seq:  s.Seq,
-					What: fmt.Sprintf("%s signed another history up to here: something at or before it was changed",
-						s.By),
-				}
-			}
+		if err := v.checkUnmatched(stream); err != nil {
+			return nil, err
 		}
 		for _, epochID := range stream.epochIDs {
 			if g := v.grants[epochID]; g != nil && (g.Origin != stream.Origin || g.Epoch != stream.Epoch) {
 				return nil, &Fault{Lane: stream.Lane, What: "its grant is for another life"}
 			}
 		}
-		stream.Whole = stream.First == 1 && len(stream.branchEnds) == 1
+		stream.listRanges(&v.Report)
+		stream.Whole = stream.First == 1 && stream.branches == 1 && len(stream.Unproved) == 0
 		slices.SortFunc(stream.Receipts, func(a, b Receipt) int {
 			return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Seq, b.Seq))
 		})
+	}
+	for _, stream := range v.Lanes {
+		if len(stream.Unproved) > 0 {
+			return &v.Report, &UnprovedError{Records: v.Records - v.Proved, Stream: stream.Lane, Range: stream.Unproved[0]}
+		}
+	}
+	if !v.hasSignature {
+		return nil, errors.New("the export has no signature, and proves nothing")
 	}
 	return &v.Report, nil
 }

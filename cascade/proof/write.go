@@ -43,6 +43,7 @@ type Stream struct {
 // that stands for discarded records.
 type Writer struct {
 	out         *bufio.Writer
+	site        identity.Site
 	digest      hash.Hash // digest of all frames before the end frame
 	streamIndex map[journal.Stream]uint32
 	entries     uint64
@@ -53,6 +54,7 @@ type Writer struct {
 func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) (*Writer, error) {
 	writer := &Writer{
 		out:         bufio.NewWriterSize(w, 256<<10),
+		site:        site,
 		digest:      gmcrypto.NewSM3(),
 		streamIndex: map[journal.Stream]uint32{},
 	}
@@ -151,11 +153,24 @@ func (w *Writer) Gap(e *journal.Entry) error {
 	return w.writeFrame(frameGap, b)
 }
 
-// Close writes the end frame and flushes the file. Without that frame, Verify rejects the file as truncated.
-func (w *Writer) Close() error {
+// Seal ends the file like Close, and signs it as a whole with the key of the writer's site.
+func (w *Writer) Seal(signer journal.Signer) error {
+	seal, err := sealStatement(w.site, journal.Hash(w.digest.Sum(nil)), time.Now().UnixNano()).Sign(signer)
+	if err != nil {
+		return err
+	}
+	return w.writeEnd(seal.Encode())
+}
+
+// Close writes the end frame without a seal, and flushes the file. Without that frame, Verify rejects the file as
+// truncated.
+func (w *Writer) Close() error { return w.writeEnd(nil) }
+
+func (w *Writer) writeEnd(seal []byte) error {
 	b := binary.BigEndian.AppendUint64(nil, w.entries)
 	b = binary.BigEndian.AppendUint64(b, w.records)
 	b = w.digest.Sum(b) // appends the digest of all earlier frames
+	b = append(b, seal...)
 	if err := w.writeFrame(frameEnd, b); err != nil {
 		return err
 	}

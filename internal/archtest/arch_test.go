@@ -29,6 +29,7 @@ var rooms = []room{
 	{"federation/task", nil, "every room has goroutines that somebody waits for"},
 	{"internal/testenv", nil, "tests of every level say with it what they need of the machine"},
 	{"internal/evtxtest", nil, "tests of every level write Windows event logs with it"},
+	{"internal/tampertest", nil, "tests of every level edit signed data with it"},
 	{"internal/chinatime", nil, "every level reads and writes times in China's zone"},
 	{"internal/archtest", nil, "it reads the source as text"},
 	{"internal/doctest", nil, "it reads the manual as text"},

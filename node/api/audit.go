@@ -110,10 +110,20 @@ type AuditChain struct {
 type AuditProof struct {
 	Valid    bool   `json:"holds"`
 	Mismatch string `json:"fault,omitempty"` // the first inconsistency found
-	Lines    uint64 `json:"lines"`
+	Lines    uint64 `json:"lines"`           // the entries that are proved
 	// InGaps counts the entries that are missing because the trail has only a gap record in their place.
 	InGaps uint64 `json:"given_up"`
 	Root   string `json:"root,omitempty"` // fingerprint of the root of trust
+	// Proved lists the entries that a signature covers, and Unproved the others.
+	Proved   []AuditRange `json:"proved,omitempty"`
+	Unproved []AuditRange `json:"unproved,omitempty"`
+}
+
+// AuditRange is a range of the audit entries of one epoch, by sequence number.
+type AuditRange struct {
+	Epoch uint32 `json:"epoch"`
+	First uint64 `json:"first"`
+	Last  uint64 `json:"last"`
 }
 
 // RecorderPort connects the API to the audit trail.

@@ -129,7 +129,8 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 }
 
 // VerifyAudit checks this site's audit trail as a third party would check an export of it: every entry against its
-// hash, the hashes against the chain, and the chain against the site's signatures.
+// hash, the hashes against the chain, and the chain against the site's signatures. An entry that no signature covers
+// fails the check.
 func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	pipeReader, pipeWriter := io.Pipe()
 	written := make(chan error, 1)
@@ -153,16 +154,30 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	} else if writeErr != nil && !errors.Is(writeErr, io.ErrClosedPipe) {
 		return api.AuditProof{}, writeErr
 	}
+	p := api.AuditProof{Valid: err == nil}
 	if err != nil {
-		return api.AuditProof{Mismatch: err.Error()}, nil
+		p.Mismatch = err.Error()
 	}
-	p := api.AuditProof{Valid: true, Lines: report.Records, Root: report.Root.String()}
+	if report == nil {
+		return p, nil
+	}
+	p.Lines = report.Proved
+	p.Root = report.Root.String()
 	// report.Lanes has one element for each stream of records. GivenUp counts the stream's records that were discarded
 	// and left a gap.
 	for _, stream := range report.Lanes {
 		p.InGaps += stream.GivenUp
+		p.Proved = appendAuditRanges(p.Proved, stream.Epoch, stream.Proved)
+		p.Unproved = appendAuditRanges(p.Unproved, stream.Epoch, stream.Unproved)
 	}
 	return p, nil
+}
+
+func appendAuditRanges(list []api.AuditRange, epoch uint32, ranges []proof.Range) []api.AuditRange {
+	for _, r := range ranges {
+		list = append(list, api.AuditRange{Epoch: epoch, First: r.First, Last: r.Last})
+	}
+	return list
 }
 
 // ProveAudit writes the audit entries from the time since on, with their proofs.

@@ -84,12 +84,9 @@ func (r *Reader) export(
 	if err != nil {
 		return err
 	}
+	wanted := slices.DeleteFunc(all, func(stream streamInfo) bool { return !want(stream.Lane) })
 	var streams []proof.Stream
-	var classes []wire.Class
-	for _, stream := range all {
-		if !want(stream.Lane) {
-			continue
-		}
+	for _, stream := range wanted {
 		exported := proof.Stream{Lane: stream.Lane, Signed: stream.signed}
 		for _, epoch := range stream.epochs {
 			// Life is the epoch's ID, which the export lists in Lives. Grant is the parent's signed recognition of the
@@ -104,31 +101,10 @@ func (r *Reader) export(
 		exported.Signed = slices.DeleteFunc(exported.Signed, func(s *journal.Signed) bool {
 			return r.cfg.Trust != nil && errors.Is(s.Verify(r.cfg.Trust), identity.ErrUntrusted)
 		})
-		// The origin may not have signed the newest records yet, so this site signs the end of each branch itself. The
-		// statement is a StatementHead for this site's own records, and a receipt for those of other sites. A branch's
-		// After is the hash of the chain after its last record.
-		for _, branch := range stream.Ends {
-			s := journal.Statement{
-				Kind: journal.StatementReceipt,
-				By:   r.cfg.Site,
-				Lane: stream.Lane,
-				Seq:  branch.Last,
-				Head: branch.After,
-				At:   time.Now().UnixNano(),
-			}
-			if stream.Origin == r.cfg.Site {
-				s.Kind = journal.StatementHead
-			}
-			signed, err := s.Sign(r.cfg.Signer)
-			if err != nil {
-				return err
-			}
-			exported.Signed = append(exported.Signed, signed)
-		}
 		streams = append(streams, exported)
-		if !slices.Contains(classes, stream.Class) {
-			classes = append(classes, stream.Class)
-		}
+	}
+	if err := r.signEnds(ctx, wanted, request.Since, streams); err != nil {
+		return err
 	}
 	w, err := proof.NewWriter(dst, r.cfg.Site, time.Now(), streams)
 	if err != nil {
@@ -137,19 +113,19 @@ func (r *Reader) export(
 	// Only batches within the branches that were signed above are exported. A batch's Link is its range of sequence
 	// numbers, and Spans reports whether one branch covers that range.
 	signedBranches := map[journal.Stream]journal.Ends{}
-	for _, stream := range all {
+	for _, stream := range wanted {
 		signedBranches[stream.Lane] = stream.Ends
 	}
 	wantBatch := func(batch *journal.Entry) bool {
 		return want(batch.Lane) && signedBranches[batch.Lane].Spans(batch.Link())
 	}
-	for _, class := range classes {
+	for _, class := range listClasses(wanted) {
 		if err := r.exportClass(ctx, w, class, wantBatch, request, out); err != nil {
 			return err
 		}
 	}
 	out.Streams = len(streams)
-	return w.Close()
+	return w.Seal(r.cfg.Signer)
 }
 
 // exportClass writes the wanted batches and gaps (placeholders for discarded records) of one class, oldest first. It
@@ -162,50 +138,31 @@ func (r *Reader) exportClass(
 	request api.ExportRequest,
 	out *api.Export,
 ) error {
-	position := uint64(1) // the first position of a journal
-	reachedEnd := false
-	for !reachedEnd {
-		if err := ctx.Err(); err != nil {
-			return err
+	return r.eachEntry(ctx, class, func(e *journal.Entry) error {
+		if e.ReceivedTime().Before(request.Since) || !want(e) {
+			return nil
 		}
-		var entries []*journal.Entry
-		var err error
-		entries, position, reachedEnd, err = r.readPage(ctx, class, position, false /* back */)
+		if e.Gap != nil {
+			return w.Gap(e)
+		}
+		records, err := r.cfg.Codec.Records(e, r.cfg.Sealer)
 		if err != nil {
-			return err
+			return &proof.Fault{Lane: e.Lane, Seq: e.First, What: "it cannot be read: " + err.Error()}
 		}
-		for _, e := range entries {
-			if e.ReceivedTime().Before(request.Since) || !want(e) {
-				continue
-			}
-			if e.Gap != nil {
-				if err := w.Gap(e); err != nil {
-					return err
-				}
-				continue
-			}
-			records, err := r.cfg.Codec.Records(e, r.cfg.Sealer)
-			if err != nil {
-				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: "it cannot be read: " + err.Error()}
-			}
-			// Check the batch against its stored hash now. Otherwise a verifier of the exported file would notice a
-			// changed record only at the following batch.
-			if journal.RootOf(journal.Leaves(records)) != e.Root {
-				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
-			}
-			// Withholding a part replaces it with its hash, so the proofs remain valid.
-			if request.Withhold {
-				for i := range records {
-					records[i].Withhold(journal.TagParties) // omits the part that names the parties involved
-				}
-			}
-			if err := w.Batch(e, records); err != nil {
-				return err
-			}
-			out.Records += uint64(len(records))
+		// Check the batch against its stored hash now. Otherwise a verifier of the exported file would notice a
+		// changed record only at the following batch.
+		if journal.RootOf(journal.Leaves(records)) != e.Root {
+			return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
 		}
-	}
-	return nil
+		// Withholding a part replaces it with its hash, so the proofs remain valid.
+		if request.Withhold {
+			for i := range records {
+				records[i].Withhold(journal.TagParties) // omits the part that names the parties involved
+			}
+		}
+		out.Records += uint64(len(records))
+		return w.Batch(e, records)
+	})
 }
 
 // changedText returns the error text for a batch whose hash does not match. records is the size of the batch. In the

@@ -119,8 +119,8 @@ func auditVerifyCommand() command.Command {
 		Name:    "audit verify",
 		Args:    "[--json]",
 		Summary: "check that no entry of this site's audit log was changed or removed",
-		Help: `Checks every entry against its hash, every hash against the chain, and the chain against the site's signatures. To have it checked by others,
-export it: fengsui audit export --format fsx --reason TEXT.
+		Help: `Checks every entry against its hash, every hash against the chain, and the chain against the site's signatures. It names the proved entries,
+and fails if an entry is not proved. To have it checked by others, export it: fengsui audit export --format fsx --reason TEXT.
 
     fengsui audit verify` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -142,11 +142,23 @@ export it: fengsui audit export --format fsx --reason TEXT.
 				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", result.Lines, result.InGaps,
 					result.Root)
 			}
+			if !*f.JSON {
+				printAuditRanges(e, result)
+			}
 			if !result.Valid {
 				err = errors.Join(err, fmt.Errorf("audit verification failed: %s", result.Mismatch))
 			}
 			return err
 		},
+	}
+}
+
+func printAuditRanges(e command.Env, result api.AuditProof) {
+	for _, r := range result.Proved {
+		e.Printf("proved: lines %d to %d (%s)\n", r.First, r.Last, formatEpoch(e, r.Epoch))
+	}
+	for _, r := range result.Unproved {
+		e.Printf("not proved: lines %d to %d (%s)\n", r.First, r.Last, formatEpoch(e, r.Epoch))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"fengsui/cascade/proof"
@@ -219,16 +220,20 @@ audit log records who exported what, and why.
 func ledgerVerifyCommand() command.Command {
 	return command.Command{
 		Name:    "ledger verify",
-		Args:    "FILE [--root FINGERPRINT] [--json]",
+		Args:    "FILE [--root FINGERPRINT] [--strict] [--json]",
 		Summary: "check an export, without a node and without a network",
 		Help: `Checks every record against its hash, every hash against the chain of its stream, the chain against the signatures of its origin and the sites above,
 and their certificates against the root of trust. The first record that fails is named. Compare the root's fingerprint with the one that the top site
 printed when it was created, or give it with --root.
+A record is proved if an unbroken run of batches leads from it to a signature of its origin, or of the site that wrote the file. The proved and the
+unproved ranges are listed, and the exit code is 1 if a record is not proved. With --strict, every record needs its origin's signature, and the file
+needs a seal: a signature over all of it, which releases up to 0.3.0 do not write.
 
     fengsui ledger verify january.fsx`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
 			root := f.String("root", "", "fingerprint of the root of trust")
+			strict := f.Bool("strict", false, "also fail without a seal, or if an origin has not signed a record")
 			if err := f.ParseArgs(args, 1, 1, "a file to check"); err != nil {
 				return err
 			}
@@ -244,30 +249,77 @@ printed when it was created, or give it with --root.
 			if err != nil {
 				return err
 			}
-			r, err := proof.Verify(in, pinned)
+			report, err := proof.Verify(in, pinned)
+			if err == nil && *strict {
+				err = checkStrictly(report)
+			}
 			if err = errors.Join(err, in.Close()); err != nil {
-				return fmt.Errorf("%s failed verification: %w", terminal.Clean(f.Args[0]), err)
+				err = fmt.Errorf("%s failed verification: %w", terminal.Clean(f.Args[0]), err)
 			}
-			if *f.JSON {
-				return command.PrintJSON(e.Stdout, r)
-			}
-			// Lanes has one report for each stream. The column "life" is the epoch. "given up" counts the discarded
-			// records, and "signed to" is the last record that the origin's signature covers.
-			if err := command.PrintAll(f, r.Lanes, []string{
-				"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts",
-			}, func(stream *proof.StreamReport) []any {
-				return []any{
-					stream.Origin, command.Word(stream.Class.Word()), formatEpoch(e, stream.Epoch), stream.First,
-					stream.Last, stream.Records, stream.GivenUp, stream.Signed, formatLastReceipt(e, stream),
-				}
-			}); err != nil {
+			if report == nil {
 				return err
 			}
-			e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Records, r.Site,
-				command.FormatTime(r.At), r.Root)
-			return nil
+			return errors.Join(err, printExportReport(e, f, report))
 		},
 	}
+}
+
+// checkStrictly fails unless the file is sealed and every record is signed by its origin.
+func checkStrictly(report *proof.Report) error {
+	if !report.Sealed {
+		return errors.New("the file has no seal")
+	}
+	if report.Vouched > 0 {
+		return fmt.Errorf("%d records are not signed by their origin", report.Vouched)
+	}
+	return nil
+}
+
+func printExportReport(e command.Env, f *command.Flags, r *proof.Report) error {
+	if *f.JSON {
+		return command.PrintJSON(e.Stdout, r)
+	}
+	// The column "life" is the epoch, and "given up" counts the discarded records.
+	if err := command.PrintAll(f, r.Lanes, []string{
+		"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts", "proved",
+		"not proved",
+	}, func(stream *proof.StreamReport) []any {
+		return []any{
+			stream.Origin, command.Word(stream.Class.Word()), formatEpoch(e, stream.Epoch), stream.First,
+			stream.Last, stream.Records, stream.GivenUp, stream.Signed, formatLastReceipt(e, stream),
+			formatRanges(e, stream, stream.Proved), formatRanges(e, stream, stream.Unproved),
+		}
+	}); err != nil {
+		return err
+	}
+	// If no record is proved, there may be no signature at all, and so no root of trust to name.
+	if r.Proved == 0 && r.Records > 0 {
+		return nil
+	}
+	e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Proved, terminal.Clean(r.Site.String()),
+		command.FormatTime(r.At), r.Root)
+	if r.Vouched > 0 {
+		e.Printf("%d of them are signed only by %s, which received them, and not by their origin\n", r.Vouched, r.Site)
+	}
+	if !r.Sealed {
+		e.Printf("the file has no seal, so it is not proved who wrote it, when, or that nothing was taken out\n")
+	}
+	return nil
+}
+
+// formatRanges lists ranges of a stream's records, each with its signer unless that is the origin.
+func formatRanges(e command.Env, stream *proof.StreamReport, ranges []proof.Range) string {
+	if len(ranges) == 0 {
+		return "-"
+	}
+	texts := make([]string, len(ranges))
+	for i, r := range ranges {
+		texts[i] = fmt.Sprintf("%d-%d", r.First, r.Last)
+		if r.By != "" && r.By != stream.Origin {
+			texts[i] = e.Sprintf("%s (by %s)", texts[i], r.By)
+		}
+	}
+	return strings.Join(texts, ", ")
 }
 
 func formatLastReceipt(e command.Env, stream *proof.StreamReport) string {
