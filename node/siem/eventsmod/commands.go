@@ -115,7 +115,7 @@ func appendEvent(dst []byte, e *event.Event) []byte {
 func storeVerifyCommand() command.Command {
 	return command.Command{
 		Name:    "store verify",
-		Args:    "[--mend] [--local] [--yes] [--json]",
+		Args:    "[--mend] [--local] [--strict] [--yes] [--json]",
 		Summary: "check this node's stored events for damage",
 		Help: `Verifies the checksum of every batch in the journal, and each finished file of journal and store against the SM3 that the node signed (in the store,
 when the day is over). The node may be running. Exit code 1 when something is damaged or was changed. --mend sets damaged parts of the store aside, so
@@ -123,6 +123,7 @@ that the rest of their day can be searched; fengsui store restore restores a who
 It also compares the stored events of each day with those acknowledged. Missing ones give exit code 1, until they are restored or --mend accepts the loss.
 On storage nodes the running node counts its events by the hour, and first sends missing ones again. Exit code 1 also when they cannot be counted, and
 always with store.url. --local checks only this node's own files.
+It names the proved files and days, and those that are not signed yet and so not proved. With --strict, a finished day or file among those gives exit code 1.
 
     fengsui store verify` + command.NodeFlagsHelp,
 		Run: runStoreVerify,
@@ -135,6 +136,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	repair := f.Bool("mend", false, "set damaged parts of the store aside")
 	local := f.Bool("local", false, "leave out storage nodes and store.url")
+	strict := f.Bool("strict", false, "also fail if a finished day or file is not signed yet")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -204,6 +206,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 				journalFindings.Events,
 				journalFindings.Batches, journalFindings.Files, journalFindings.Bytes>>20, journalFindings.Signed),
 		}
+		lines = append(lines, describeJournalProof(e, journalFindings)...)
 		for _, d := range journalFindings.Damaged {
 			lines = append(lines, "damaged", e.Sprintf("%s at byte %d: %d events are lost", d.File, d.Offset, d.Events))
 		}
@@ -215,6 +218,9 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	problems := len(journalFindings.Damaged) + len(journalFindings.Changed) + len(missing) + len(external.unchecked)
 	for _, s := range storeFindings {
 		problems += len(s.Damaged) + len(s.BadManifests)
+	}
+	if *strict && hasUnsignedFinished(journalFindings, storeFindings) {
+		problems++
 	}
 	if err == nil && problems > 0 {
 		return command.Exit(command.ExitFailed)

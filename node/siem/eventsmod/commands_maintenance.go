@@ -101,7 +101,7 @@ func verifyStore(
 		lines = append(lines, s.class,
 			e.Sprintf("%d days, %d MB; %d parts are as they were signed, %d are not signed yet", found.Days,
 				found.Bytes>>20, found.Parts, found.Unsigned))
-		// The manifests of these days fail the signature check.
+		lines = append(lines, describeStoreProof(e, found)...)
 		for _, day := range found.BadManifests {
 			lines = append(lines, "changed", e.Sprintf("what was signed of %s is not the node's", day))
 		}

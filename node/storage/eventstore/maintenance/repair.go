@@ -197,10 +197,10 @@ func (r *repair) inspectFiles(day, part string) error {
 	}
 	r.readBudget -= size
 	// The error is ignored: without a valid manifest, the part just has no digest.
-	if digests, _ := readManifest(r.dir, day, r.verify); digests[part] != "" {
+	if signed, _ := readManifest(r.dir, day, r.verify); signed.digests[part] != "" {
 		// Findings.check compares the part with its digest. Only its error is needed, so the counts that it collects
 		// are discarded.
-		return new(Findings).check(path, part, digests[part])
+		return new(Findings).check(path, part, signed.digests[part])
 	}
 	// A file counts as zeroed if it has 512 zero bytes in a row. A shorter file counts as zeroed if it has at least 8
 	// bytes and all of them are zero.

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto/sealfile"
@@ -37,8 +38,12 @@ func Restore(
 		// its name is day.timestamp.
 		day, _, _ := strings.Cut(e.Name(), ".")
 		index, err := readDayIndex(filepath.Join(backupDir, e.Name()), storageName, day, vault)
-		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
-			continue // an interrupted backup, or not a day
+		isIndexMissing := errors.Is(err, fs.ErrNotExist)
+		if _, parseErr := time.Parse(dayLayout, day); !e.IsDir() || (isIndexMissing && parseErr != nil) {
+			continue // not a day
+		}
+		if isIndexMissing {
+			err = errors.New("its list of parts is missing, or the backup was interrupted")
 		}
 		// A backup in the format of a newer release is not damaged, but this release cannot restore it.
 		if _, newer := errors.AsType[*format.NewerError](err); newer {

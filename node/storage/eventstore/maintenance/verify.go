@@ -29,37 +29,92 @@ type (
 	VerifyFunc func(text, signature []byte) error
 )
 
-var errManifest = errors.New("its manifest is not as the node signed it")
+var (
+	errManifest = errors.New("its manifest is not as the node signed it")
+	errRemoved  = errors.New("it was removed after it was signed")
+)
 
-// readManifest verifies the manifest of a day, and returns the digests of its parts by name. It returns a nil map and
-// no error if the day has no manifest yet.
-func readManifest(dir, day string, verify VerifyFunc) (map[string]string, error) {
+// manifest is what the node has signed of a day.
+type manifest struct {
+	digests map[string]string // by part; nil if the day has no manifest yet
+	// previous is the signed day before this one, or "". It reveals that the manifest of that day was removed.
+	previous string
+}
+
+// readManifest verifies and returns the manifest of a day. It is empty if the day has none yet.
+func readManifest(dir, day string, verify VerifyFunc) (manifest, error) {
 	b, err := os.ReadFile(filepath.Join(dir, "manifests", day))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		return manifest{}, nil
 	}
 	if err != nil {
-		return nil, err
+		return manifest{}, err
 	}
-	// A manifest has a line with the day, a line "sm3 DIGEST PART" for each part, and then "signature BASE64".
+	// A manifest has a line with the day, a line "sm3 DIGEST PART" for each part, perhaps "previous DAY", and then
+	// "signature BASE64".
 	text, rest, ok := bytes.Cut(b, []byte("signature "))
 	signature, err := base64.StdEncoding.DecodeString(string(bytes.TrimSpace(rest)))
 	if !ok || err != nil || verify(text, signature) != nil || !bytes.HasPrefix(text, []byte(day+"\n")) {
-		return nil, errManifest
+		return manifest{}, errManifest
 	}
-	out := map[string]string{}
+	out := manifest{digests: map[string]string{}}
 	for line := range strings.Lines(string(text[len(day)+1:])) {
-		if words := strings.Fields(line); len(words) == 3 && words[0] == "sm3" {
-			out[words[2]] = words[1]
+		switch words := strings.Fields(line); {
+		case len(words) == 3 && words[0] == "sm3":
+			out.digests[words[2]] = words[1]
+		case len(words) == 2 && words[0] == "previous":
+			out.previous = words[1]
 		}
 	}
 	return out, nil
+}
+
+// manifestOrError is the result of reading the manifest of one day.
+type manifestOrError struct {
+	manifest
+	err error
+}
+
+// readManifests reads the manifests of the days. One that is missing although a later one names it has errManifest.
+func readManifests(dir string, days []string, verify VerifyFunc) map[string]manifestOrError {
+	all := map[string]manifestOrError{}
+	wasSigned := map[string]bool{}
+	// The newest comes first, so that a manifest that is written meanwhile cannot look removed.
+	for _, day := range slices.Backward(days) {
+		signed, err := readManifest(dir, day, verify)
+		if err == nil && signed.digests == nil && wasSigned[day] {
+			err = errManifest
+		}
+		wasSigned[signed.previous] = true
+		all[day] = manifestOrError{signed, err}
+	}
+	return all
+}
+
+// listRemovedParts returns the signed parts of a day that are gone for no known reason. A merge leaves a new part
+// beside where they were, and a repair leaves them in quarantine.
+func listRemovedParts(dir, day string, signed manifest, parts []string) (removed []string) {
+	isQuarantined := func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, "quarantine", name))
+		return err == nil
+	}
+	for _, part := range slices.Sorted(maps.Keys(signed.digests)) {
+		mayHoldIt := func(other string) bool {
+			return other == part || (signed.digests[other] == "" && holdsEvents(other) == holdsEvents(part))
+		}
+		if !slices.ContainsFunc(parts, mayHoldIt) && !isQuarantined(day) && !isQuarantined(day+"-"+filepath.Base(part)) {
+			removed = append(removed, part)
+		}
+	}
+	return removed
 }
 
 // SignDays writes a signed manifest for every finished day. A digest that is already in a manifest is kept instead of
 // being computed again. Otherwise a part that was damaged after its signing would be signed as intact.
 func SignDays(ctx context.Context, dir string, now time.Time, sign SignFunc, verify VerifyFunc) error {
 	days, err := Days(dir)
+	manifests := readManifests(dir, days, verify)
+	previous := ""
 	var errs []error
 	for _, day := range days {
 		if ctx.Err() != nil {
@@ -68,8 +123,17 @@ func SignDays(ctx context.Context, dir string, now time.Time, sign SignFunc, ver
 		if isStillWritten(day, now) {
 			continue
 		}
-		if err := signDay(dir, day, sign, verify); err != nil {
-			errs = append(errs, fmt.Errorf("sign the events of %s: %w", day, err))
+		old := manifests[day]
+		dayErr := old.err
+		if dayErr == nil {
+			dayErr = signDay(dir, day, previous, old.manifest, sign)
+		}
+		if dayErr != nil {
+			errs = append(errs, fmt.Errorf("sign the events of %s: %w", day, dayErr))
+		}
+		// A day whose manifest was removed stays named, so that the removal stays known.
+		if _, statErr := os.Stat(filepath.Join(dir, "manifests", day)); statErr == nil || errors.Is(dayErr, errManifest) {
+			previous = day
 		}
 	}
 	return errors.Join(append(errs, err)...)
@@ -81,18 +145,15 @@ func isStillWritten(day string, now time.Time) bool {
 	return day >= now.UTC().Add(-time.Hour).Format(dayLayout)
 }
 
-func signDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
-	signedDigests, err := readManifest(dir, day, verify)
-	if err != nil {
-		return err
-	}
+func signDay(dir, day, previous string, old manifest, sign SignFunc) error {
 	parts, err := listParts(dayPath(dir, day))
 	if err != nil {
 		return err
 	}
 	digests := map[string]string{}
-	for _, part := range parts {
-		if signed := signedDigests[part]; signed != "" {
+	// A removed part stays listed, or the new signature would hide its removal.
+	for _, part := range slices.Concat(parts, listRemovedParts(dir, day, old, parts)) {
+		if signed := old.digests[part]; signed != "" {
 			digests[part] = signed
 			continue
 		}
@@ -108,12 +169,15 @@ func signDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
 			return err
 		}
 	}
-	if signedDigests != nil && maps.Equal(signedDigests, digests) {
+	if old.digests != nil && maps.Equal(old.digests, digests) && old.previous == previous {
 		return nil
 	}
 	text := []byte(day + "\n")
 	for _, part := range slices.Sorted(maps.Keys(digests)) {
 		text = fmt.Appendf(text, "sm3 %s  %s\n", digests[part], part)
+	}
+	if previous != "" {
+		text = fmt.Appendf(text, "previous %s\n", previous)
 	}
 	signature, err := sign(text)
 	if err != nil {
@@ -143,7 +207,18 @@ type Findings struct {
 	Unsigned     int      `json:"unsigned"` // parts not yet signed, or merged since; only their size is checked
 	Bytes        int64    `json:"bytes"`
 	Damaged      []Damage `json:"damaged,omitempty"`
-	BadManifests []string `json:"changed,omitempty"` // days whose manifest fails the signature check
+	BadManifests []string `json:"changed,omitempty"` // days whose manifest was changed or removed
+	// Proved lists the days of which every part matches its signed digest.
+	Proved  []string     `json:"proved,omitempty"`
+	Pending []PendingDay `json:"pending,omitempty"`
+}
+
+// PendingDay is a day with parts that the node has not signed yet, and that are therefore not proved.
+type PendingDay struct {
+	Day   string `json:"day"`
+	Parts int    `json:"parts"`
+	// Finished means that the day is over. It has just ended, or has had late events, a merge or a restore.
+	Finished bool `json:"finished"`
 }
 
 // Verify compares every part with the node's signed manifests. It changes nothing, and may run while the engine does.
@@ -152,9 +227,10 @@ func Verify(ctx context.Context, dir string, verify VerifyFunc) (out Findings, e
 	if err != nil {
 		return out, err
 	}
+	manifests := readManifests(dir, days, verify)
 	for _, day := range days {
 		out.Days++
-		signedDigests, err := readManifest(dir, day, verify)
+		signed, err := manifests[day].manifest, manifests[day].err
 		if errors.Is(err, errManifest) {
 			out.BadManifests = append(out.BadManifests, day)
 			continue
@@ -166,17 +242,29 @@ func Verify(ctx context.Context, dir string, verify VerifyFunc) (out Findings, e
 		if err != nil {
 			return out, err
 		}
+		unsignedBefore, damagedBefore := out.Unsigned, len(out.Damaged)
+		// A day that retention is removing has no parts either.
+		if _, err := os.Stat(dayPath(dir, day)); err == nil {
+			for _, part := range listRemovedParts(dir, day, signed, parts) {
+				out.Damaged = append(out.Damaged, Damage{Day: day, Part: part, Why: errRemoved.Error()})
+			}
+		}
 		for _, part := range parts {
 			if ctx.Err() != nil {
 				return out, ctx.Err()
 			}
 			path := filepath.Join(dayPath(dir, day), part)
-			if err := out.check(path, part, signedDigests[part]); err != nil {
+			if err := out.check(path, part, signed.digests[part]); err != nil {
 				// A part that is no longer listed was merged in the meantime, and is not damaged.
 				if currentParts, _ := listParts(dayPath(dir, day)); slices.Contains(currentParts, part) {
 					out.Damaged = append(out.Damaged, newDamage(day, part, path, err))
 				}
 			}
+		}
+		if unsigned := out.Unsigned - unsignedBefore; unsigned > 0 {
+			out.Pending = append(out.Pending, PendingDay{day, unsigned, !isStillWritten(day, time.Now())})
+		} else if signed.digests != nil && len(out.Damaged) == damagedBefore {
+			out.Proved = append(out.Proved, day)
 		}
 	}
 	return out, nil
@@ -255,7 +343,8 @@ func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (moved
 	}
 	if err == nil {
 		movedTo = filepath.Join(quarantineDir, d.Day+"-"+name)
-		err = durable.Move(filepath.Join(day, d.Part), movedTo)
+		// An empty directory stands for a part that is gone, and records that its loss is known.
+		err = errors.Join(os.MkdirAll(filepath.Join(day, d.Part), 0o700), durable.Move(filepath.Join(day, d.Part), movedTo))
 	}
 	if engine != nil {
 		err = errors.Join(err, engine.Attach(context.WithoutCancel(ctx), d.Day))

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // Damage is a position in a segment at which events are missing or unreadable.
@@ -25,7 +26,14 @@ type Findings struct {
 	Damaged []Damage `json:"damaged,omitempty"`
 	Signed  uint64   `json:"signed"`            // files that match their manifests
 	Changed []string `json:"changed,omitempty"` // files that do not, each with the reason
+	// Proved names the files that match their manifests. Pending names the newest files, if they have no manifest yet.
+	Proved  []string `json:"proved,omitempty"`
+	Pending []string `json:"pending,omitempty"`
 }
+
+// pendingFilesMax is how many of the newest segments may lack a manifest: the one that is being written, and the one
+// that is being signed.
+const pendingFilesMax = 2
 
 // Verify checks the checksum of every batch in dir. Unless verifySignature is nil, it also checks every finished
 // segment against its signed manifest. It changes nothing, and may run while a node is writing to dir.
@@ -35,6 +43,12 @@ func Verify(
 	list, err := listSegments(dir)
 	if err != nil {
 		return out, fmt.Errorf("verify the event journal: %w", err)
+	}
+	if verifySignature != nil {
+		out.Changed, err = listRemovedSegments(dir, list)
+		if err != nil {
+			return out, fmt.Errorf("verify the event journal: %w", err)
+		}
 	}
 	var acceptedSoFar uint64 // events that the journal had accepted up to the read position
 	for i, s := range list {
@@ -48,14 +62,55 @@ func Verify(
 		if verifySignature == nil {
 			continue
 		}
+		name := filepath.Base(s.path)
 		switch err := checkManifest(ctx, s.path, verifySignature); {
 		case err == nil:
 			out.Signed++
-		case !errors.Is(err, os.ErrNotExist): // the newest segment has no manifest yet
-			out.Changed = append(out.Changed, filepath.Base(s.path)+": "+err.Error())
+			out.Proved = append(out.Proved, name)
+		case !errors.Is(err, os.ErrNotExist):
+			out.Changed = append(out.Changed, name+": "+err.Error())
+		case isRemoved(s.path): // meanwhile, to free space
+		case i >= len(list)-pendingFilesMax && !isNextSigned(list, i):
+			out.Pending = append(out.Pending, name)
+		default:
+			out.Changed = append(out.Changed, name+": "+errNoManifest.Error())
 		}
 	}
 	return out, nil
+}
+
+var (
+	errNoManifest = errors.New("its manifest was removed, or could not be written")
+	errRemoved    = errors.New("the file was removed after it was signed")
+)
+
+func isRemoved(path string) bool {
+	_, err := os.Stat(path)
+	return errors.Is(err, os.ErrNotExist)
+}
+
+// isNextSigned reports whether the segment after list[i] has a manifest although list[i] has none. Segments are signed
+// oldest first, and the second look at list[i] allows for both having been signed just now.
+func isNextSigned(list []*segment, i int) bool {
+	return i+1 < len(list) && !isRemoved(manifestPath(list[i+1].path)) && isRemoved(manifestPath(list[i].path))
+}
+
+// listRemovedSegments names the segments of which only the manifest is left although an older segment exists. The
+// journal itself always removes the oldest.
+func listRemovedSegments(dir string, list []*segment) (removed []string, err error) {
+	if len(list) == 0 {
+		return nil, nil
+	}
+	entries, err := os.ReadDir(dir)
+	oldest := list[0].path
+	for _, entry := range entries {
+		stem, isManifest := strings.CutSuffix(entry.Name(), manifestSuffix)
+		name := stem + segmentSuffix
+		if isManifest && name > filepath.Base(oldest) && isRemoved(filepath.Join(dir, name)) && !isRemoved(oldest) {
+			removed = append(removed, name+": "+errRemoved.Error())
+		}
+	}
+	return removed, err
 }
 
 // verifyFile verifies one segment. Each batch's header counts all earlier events, and missing events are detected only
