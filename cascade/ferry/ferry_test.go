@@ -3,6 +3,7 @@ package ferry
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -20,6 +21,7 @@ import (
 	"fengsui/cascade/ferry/ferrytest"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/tampertest"
 )
 
 func must[T any](v T, err error) T {
@@ -426,6 +428,36 @@ func TestEveryChangeToAFileIsNoticed(t *testing.T) {
 		if _, err := parseEnvelope(changed); err == nil {
 			t.Fatalf("a change of byte %d is not noticed", i)
 		}
+	}
+}
+
+// A file has no digest without a key, so the most that can be recomputed is its length, or a signature by a stranger.
+func TestNoEditedFileIsTaken(t *testing.T) {
+	file, _ := sampleFile()
+	original := must(parseEnvelope(file))
+	signed, signature := file[:original.signedBytes], file[original.signedBytes:]
+	_, stranger := newSigner("440106", nil, Signer{})
+	random := rand.New(rand.NewPCG(5, 6))
+	for round := range 300 {
+		edited := tampertest.EditBytes(random, signed)
+		if lengthAt := len(magic) + 2; len(edited) >= lengthAt+4 {
+			binary.BigEndian.PutUint32(edited[lengthAt:], uint32(len(edited)))
+		}
+		digest := gmcrypto.SM3(edited)
+		forged := must(stranger.Key.Sign(signatureLabel, digest[:]))
+		for _, end := range [][]byte{
+			signature, nil, {0}, tampertest.EditBytes(random, signature), append([]byte{byte(len(forged))}, forged...),
+		} {
+			candidate := append(bytes.Clone(edited), end...)
+			if _, err := parseEnvelope(candidate); err == nil && !bytes.Equal(candidate, file) {
+				t.Fatalf("round %d: got no error for %x, want one", round, candidate)
+			}
+		}
+	}
+	// Another node, even an admitted one, cannot present the content as its own.
+	original.chain = stranger.Chain
+	if _, err := original.open(make([]byte, 16)); !errors.Is(err, errAltered) {
+		t.Errorf("content under another signer: got %v, want %v", err, errAltered)
 	}
 }
 

@@ -3,12 +3,16 @@ package bag
 import (
 	"archive/zip"
 	"bytes"
+	"maps"
+	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/tampertest"
 )
 
 func must[T any](v T, err error) T {
@@ -66,6 +70,32 @@ func TestEveryChangeShows(t *testing.T) {
 	other, _ := sealed("440106")
 	if _, err := Verify(other, nil); err == nil {
 		t.Error("a site has signed in another's name")
+	}
+}
+
+func TestNoEditedBagVerifies(t *testing.T) {
+	archive, root := sealed("440000")
+	original := tampertest.Files(must(unpack(archive)))
+	random := rand.New(rand.NewPCG(1, 2))
+	for range 300 {
+		files, edit := original.Edit(random)
+		if random.IntN(4) == 0 {
+			files["added.txt"] = []byte("wu")
+		}
+		if random.IntN(2) == 0 {
+			files[sumsFile] = nil
+			for _, name := range slices.Sorted(maps.Keys(files)) {
+				if name != sumsFile && name != signatureFile && name != chainFile {
+					files[sumsFile] = append(files[sumsFile], sumLine(name, files[name])...)
+				}
+			}
+		}
+		_, err := Verify(must(pack(files, time.Time{})), &root)
+		// The certificates are signed, and not the text around them.
+		files[chainFile] = original[chainFile]
+		if err == nil && !files.Equal(original) {
+			t.Errorf("%s: got no error, want one", edit)
+		}
 	}
 }
 

@@ -9,5 +9,8 @@
 //
 // A bag proves that the site signed exactly these files. It does not prove that their content is true.
 //
+// Without the site's key, one can change only what is not content: the order, times and comments of the ZIP archive,
+// and text around the certificates. Anybody can sign a bag under a root of their own, so the root must be compared.
+//
 // Concurrency: the package has no state.
 package bag

@@ -18,5 +18,16 @@
 // A restored site numbers its records in a new sequence, called an epoch. Package node chooses that epoch; this package
 // does not.
 //
+// # Who can change what unnoticed
+//
+// The site signs the manifest, which has the digests of the state and of the list of chunks. The state has the digests
+// of the segments. So without the site's key nobody can change any of them, and a missing or damaged segment costs only
+// its own records. Whoever can write the directory can remove the newest backups, so that an older one is restored.
+//
+// The key that verifies a manifest is among the secrets in it. Whoever knows the public half of the recovery key can
+// therefore replace the whole backup by one of a site of their own making, with the same code. It has none of the real
+// records, and the other sites do not accept its key. For a site without a parent or children, only a comparison of the
+// root's fingerprint reveals it.
+//
 // Only one call of [Take] at a time may write into a directory.
 package backup

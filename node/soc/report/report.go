@@ -13,6 +13,14 @@
 // and down the tree of sites (distribute.go). They are carried by package acts, which replicates users' actions between
 // sites.
 //
+// # Who can change what unnoticed
+//
+// The personal signatures cover the frozen document, which is what is printed, and the report's ID. A receiver shows no
+// report whose document or signatures were changed. The list columns, statistics, section texts and steps beside the
+// document are covered only by the issuing site's signature on the acts that carry them, so that site can change them,
+// and no site on the way can. The issuing site also attests its people's keys, and can therefore sign in their names. A
+// site on the way can withhold a report, and its receipt is then missing. A printed file has no signature of its own.
+//
 // A Service is safe for concurrent use, at any node of the site.
 package report
 
