@@ -53,7 +53,7 @@ func sealStatement(site identity.Site, digest journal.Hash, at int64) journal.St
 func (v *verifier) verifySeal(encoded []byte, digest journal.Hash) error {
 	if len(encoded) == 0 {
 		if v.needsSeal {
-			return errors.New("the export was changed: its seal was removed")
+			return errors.New("the export was changed: its file signature was removed")
 		}
 		return nil
 	}
@@ -62,10 +62,10 @@ func (v *verifier) verifySeal(encoded []byte, digest journal.Hash) error {
 		return fmt.Errorf("the export is damaged: %w", err)
 	}
 	if seal.Statement != sealStatement(v.Site, digest, seal.At) {
-		return errors.New("the export was changed after it was sealed")
+		return errors.New("the export was changed after it was signed")
 	}
 	if err := v.verifySignature(seal); err != nil {
-		return fmt.Errorf("the seal of the export: %w", err)
+		return fmt.Errorf("the file signature of the export: %w", err)
 	}
 	v.Sealed = true
 	return nil

@@ -487,7 +487,8 @@ func (v *verifier) finish() (*Report, error) {
 	}
 	for _, stream := range v.Lanes {
 		if len(stream.Unproved) > 0 {
-			return &v.Report, &UnprovedError{Records: v.Records - v.Proved, Stream: stream.Lane, Range: stream.Unproved[0]}
+			unproved := v.Records - v.Proved
+			return &v.Report, &UnprovedError{Records: unproved, Stream: stream.Lane, Range: stream.Unproved[0]}
 		}
 	}
 	if !v.hasSignature {

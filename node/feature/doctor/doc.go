@@ -8,4 +8,7 @@
 // implement is missing; nothing counts as met by omission.
 //
 // The doctor changes nothing, and contacts nothing outside the site. Findings hold counts, never the names of people.
+//
+// An exported report is signed as a whole by its site, so only a holder of the site's key can change its text. Anybody
+// can sign another text under a root of their own: [Verify] returns the root, which the reader must compare.
 package doctor

@@ -1,6 +1,3 @@
-//
-// An exported report is signed as a whole by its site, so only a holder of the site's key can change its text. Anybody
-// can sign another text under a root of their own: [Verify] returns the root, which the reader must compare.
 package doctor
 
 import (

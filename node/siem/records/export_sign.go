@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"go.etcd.io/bbolt"
-
 	"fengsui/cascade/journal"
 	"fengsui/cascade/proof"
 	"fengsui/cascade/wire"
@@ -113,22 +111,6 @@ func (r *Reader) findBreaks(
 		}
 	}
 	return breaks, err
-}
-
-// findRetainedEnd returns the position of the newest expired run that follows a run that has not expired, or 0.
-func (r *Reader) findRetainedEnd(class wire.Class) (position uint64, err error) {
-	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
-		runs, err := journal.Runs(b, class, 0)
-		followsRetained := false
-		for _, run := range runs {
-			if run.Expired && followsRetained {
-				position = run.First
-			}
-			followsRetained = followsRetained || !run.Expired
-		}
-		return err
-	})
-	return position, err
 }
 
 // eachEntry calls visit for the batches and gaps of a class, oldest first.

@@ -62,11 +62,13 @@ func (s *site) addAudit(t *testing.T, isLost bool) {
 	t.Helper()
 	s.number++
 	if isLost {
-		s.propose(t, journal.KindAppend, journal.EncodeEmptyBatch("440106", wire.ClassAudit, journal.Process{1}, s.number, 1))
+		gap := journal.EncodeEmptyBatch("440106", wire.ClassAudit, journal.Process{1}, s.number, 1)
+		s.propose(t, journal.KindAppend, gap)
 		return
 	}
 	part := journal.Part{Tag: journal.TagEvent, Data: []byte("logs in clear")}
-	b, err := s.codec.Form([]journal.Record{{ID: journal.ID{15: byte(s.number)}, Type: "audit", Parts: []journal.Part{part}}})
+	record := journal.Record{ID: journal.ID{15: byte(s.number)}, Type: "audit", Parts: []journal.Part{part}}
+	b, err := s.codec.Form([]journal.Record{record})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -218,3 +218,19 @@ func (r *Reader) alertStreams() (epoch uint32, all []*journal.StreamState, err e
 	})
 	return epoch, all, err
 }
+
+// findRetainedEnd returns the position of the newest expired run that follows a run that has not expired, or 0.
+func (r *Reader) findRetainedEnd(class wire.Class) (position uint64, err error) {
+	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
+		runs, err := journal.Runs(b, class, 0)
+		followsRetained := false
+		for _, run := range runs {
+			if run.Expired && followsRetained {
+				position = run.First
+			}
+			followsRetained = followsRetained || !run.Expired
+		}
+		return err
+	})
+	return position, err
+}

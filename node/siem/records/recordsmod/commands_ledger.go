@@ -227,13 +227,13 @@ and their certificates against the root of trust. The first record that fails is
 printed when it was created, or give it with --root.
 A record is proved if an unbroken run of batches leads from it to a signature of its origin, or of the site that wrote the file. The proved and the
 unproved ranges are listed, and the exit code is 1 if a record is not proved. With --strict, every record needs its origin's signature, and the file
-needs a seal: a signature over all of it, which releases up to 0.3.0 do not write.
+needs a signature over all of it, which releases up to 0.3.0 do not write.
 
     fengsui ledger verify january.fsx`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
 			root := f.String("root", "", "fingerprint of the root of trust")
-			strict := f.Bool("strict", false, "also fail without a seal, or if an origin has not signed a record")
+			strict := f.Bool("strict", false, "also fail if the file is not signed as a whole, or a record not by its origin")
 			if err := f.ParseArgs(args, 1, 1, "a file to check"); err != nil {
 				return err
 			}
@@ -267,7 +267,7 @@ needs a seal: a signature over all of it, which releases up to 0.3.0 do not writ
 // checkStrictly fails unless the file is sealed and every record is signed by its origin.
 func checkStrictly(report *proof.Report) error {
 	if !report.Sealed {
-		return errors.New("the file has no seal")
+		return errors.New("the file is not signed as a whole")
 	}
 	if report.Vouched > 0 {
 		return fmt.Errorf("%d records are not signed by their origin", report.Vouched)
@@ -302,7 +302,7 @@ func printExportReport(e command.Env, f *command.Flags, r *proof.Report) error {
 		e.Printf("%d of them are signed only by %s, which received them, and not by their origin\n", r.Vouched, r.Site)
 	}
 	if !r.Sealed {
-		e.Printf("the file has no seal, so it is not proved who wrote it, when, or that nothing was taken out\n")
+		e.Printf("the file is not signed as a whole, so it is not proved who wrote it, when, or that nothing was taken out\n")
 	}
 	return nil
 }

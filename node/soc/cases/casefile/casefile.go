@@ -2,6 +2,10 @@
 // it reflects the site's ledger. Each receipt in the file is also signed by the site that issued the receipt. The file
 // does not state whether deadlines were met, because any reader can compute that from the [cases.Export].
 //
+// Without the exporting site's key, one can add members beside "case", which [Open] ignores, and change nothing else.
+// The exporting site can change or omit everything but the content of other sites' receipts. Anybody can sign a file
+// under a root of their own.
+//
 // Concurrency: the package has no state.
 package casefile
 

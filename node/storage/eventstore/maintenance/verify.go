@@ -132,7 +132,8 @@ func SignDays(ctx context.Context, dir string, now time.Time, sign SignFunc, ver
 			errs = append(errs, fmt.Errorf("sign the events of %s: %w", day, dayErr))
 		}
 		// A day whose manifest was removed stays named, so that the removal stays known.
-		if _, statErr := os.Stat(filepath.Join(dir, "manifests", day)); statErr == nil || errors.Is(dayErr, errManifest) {
+		_, statErr := os.Stat(filepath.Join(dir, "manifests", day))
+		if statErr == nil || errors.Is(dayErr, errManifest) {
 			previous = day
 		}
 	}
@@ -344,7 +345,8 @@ func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (moved
 	if err == nil {
 		movedTo = filepath.Join(quarantineDir, d.Day+"-"+name)
 		// An empty directory stands for a part that is gone, and records that its loss is known.
-		err = errors.Join(os.MkdirAll(filepath.Join(day, d.Part), 0o700), durable.Move(filepath.Join(day, d.Part), movedTo))
+		partPath := filepath.Join(day, d.Part)
+		err = errors.Join(os.MkdirAll(partPath, 0o700), durable.Move(partPath, movedTo))
 	}
 	if engine != nil {
 		err = errors.Join(err, engine.Attach(context.WithoutCancel(ctx), d.Day))
