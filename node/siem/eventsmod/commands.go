@@ -123,7 +123,8 @@ that the rest of their day can be searched; fengsui store restore restores a who
 It also compares the stored events of each day with those acknowledged. Missing ones give exit code 1, until they are restored or --mend accepts the loss.
 On storage nodes the running node counts its events by the hour, and first sends missing ones again. Exit code 1 also when they cannot be counted, and
 always with store.url. --local checks only this node's own files.
-It names the proved files and days, and those that are not signed yet and so not proved. With --strict, a finished day or file among those gives exit code 1.
+It names the proved files and days, and those that are not signed yet and so not proved.
+With --strict, a finished day or file among those gives exit code 1.
 
     fengsui store verify` + command.NodeFlagsHelp,
 		Run: runStoreVerify,

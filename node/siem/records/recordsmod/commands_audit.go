@@ -119,8 +119,9 @@ func auditVerifyCommand() command.Command {
 		Name:    "audit verify",
 		Args:    "[--json]",
 		Summary: "check that no entry of this site's audit log was changed or removed",
-		Help: `Checks every entry against its hash, every hash against the chain, and the chain against the site's signatures. It names the proved entries,
-and fails if an entry is not proved. To have it checked by others, export it: fengsui audit export --format fsx --reason TEXT.
+		Help: `Checks every entry against its hash, every hash against the chain, and the chain against the site's signatures.
+It names the proved entries, and fails if an entry is not proved.
+To have it checked by others, export it: fengsui audit export --format fsx --reason TEXT.
 
     fengsui audit verify` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

@@ -225,9 +225,10 @@ func ledgerVerifyCommand() command.Command {
 		Help: `Checks every record against its hash, every hash against the chain of its stream, the chain against the signatures of its origin and the sites above,
 and their certificates against the root of trust. The first record that fails is named. Compare the root's fingerprint with the one that the top site
 printed when it was created, or give it with --root.
-A record is proved if an unbroken run of batches leads from it to a signature of its origin, or of the site that wrote the file. The proved and the
-unproved ranges are listed, and the exit code is 1 if a record is not proved. With --strict, every record needs its origin's signature, and the file
-needs a signature over all of it, which releases up to 0.3.0 do not write.
+A record is proved if an unbroken run of batches leads from it to a signature of its origin, or of the site that wrote
+the file. The proved and the unproved ranges are listed, and the exit code is 1 if a record is not proved.
+With --strict, every record needs its origin's signature, and the file needs a signature over all of it, which releases
+up to 0.3.0 do not write.
 
     fengsui ledger verify january.fsx`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
