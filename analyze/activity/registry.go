@@ -114,7 +114,7 @@ func (d *deriver) readRegistryAudit() {
 		return
 	}
 	value := d.eventData("NewValue")
-	if valueType := d.eventData("NewValueType"); valueType == typeDWORD || valueType == "REG_DWORD" {
+	if d.eventData("NewValueType") == typeDWORD {
 		value = formatDecimal(value)
 	}
 	key, _ := normalizeKey(d.eventData("ObjectName") + `\` + cmp.Or(d.eventData("ObjectValueName"), defaultValueName))

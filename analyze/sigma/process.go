@@ -74,14 +74,14 @@ func (o Origin) lacksField(field string) bool {
 	switch field {
 	case "CommandLine", "process.command_line":
 		return o.hasCategory(noCommandLine)
-	case "ParentImage", "ParentProcessName", "process.parent.executable":
+	case "ParentImage", "ParentProcessName", "process.parent.executable", "process.parent.name":
 		return o.hasCategory(noParent)
 	case "IntegrityLevel", "MandatoryLabel":
 		return o.hasCategory(noIntegrity)
 	case "", "Image", "User", "ParentUser", "LogonId", "ProcessId", "ParentProcessId", "NewProcessName",
 		"NewProcessId", "TokenElevationType",
 		"EventID", "Channel", "Computer", "ComputerName", "Hostname", "Provider_Name", "process.executable",
-		"process.pid", "process.parent.pid", "user.name", "host.name":
+		"process.name", "process.pid", "process.parent.pid", "user.name", "host.name":
 		return false
 	}
 	// Event 4688 also has the time fields and the fields of the subject and target accounts. It lacks all others.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"fengsui/capture/event"
+	"fengsui/capture/normalize"
 )
 
 const kindAudit = "auditd"
@@ -122,4 +123,5 @@ func (p *pending) fillProcessStart(e *event.Event) {
 	e.Str(event.ProcessCommandLine, strings.Join(p.args, " "))
 	e.Strs(event.ProcessArgs, p.args)
 	e.Str(event.LogsourceCategory, "process_creation")
+	normalize.DeriveNames(e)
 }

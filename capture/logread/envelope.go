@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"net/netip"
 	"strconv"
+	"strings"
 	"time"
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/capture/normalize"
 )
 
 // kindAgent is the kind of a sender that is an agent on a host. Reader.sender describes the sender of the
@@ -79,7 +81,12 @@ func (r *Reader) addEnvelope(e *event.Event) {
 	if name := rawField(envelope, event.HostHostname); envelope.Find(event.HostName) == nil {
 		envelope.Bytes(event.HostName, name)
 	}
-	lineNamesHost := r.isWindowsEvent || header.Priority >= 0 || header.Program != nil
+	// Winlogbeat's members become the envelope of its XML if the whole document is too long for a field.
+	repeatsEvent := envelope.Find(event.WinlogEventID) != nil && e.Find(event.WinlogEventID) != nil
+	if repeatsEvent && envelope.Find(event.EventTruncated) == nil {
+		removeWindowsValues(envelope, e)
+	}
+	lineNamesHost := r.isWindowsEvent || repeatsEvent || header.Priority >= 0 || header.Program != nil
 	// Drop the envelope's host name if the line names its own host, or if it only repeats the name of the observer (the
 	// device that reported the event). An agent's host name always stays, because it is authenticated.
 	if !isAgent {
@@ -89,6 +96,7 @@ func (r *Reader) addEnvelope(e *event.Event) {
 		}
 	}
 	overlay(e, envelope, 0 /* start */, 0 /* except */)
+	normalize.DeriveNames(e)
 	// An agent's time is only the time of reading, unless it came from syslog or from a wrapper (an outer format around
 	// the line).
 	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.hasWrapperTime
@@ -105,6 +113,20 @@ func (r *Reader) addEnvelope(e *event.Event) {
 	default:
 		e.Time = envelope.Time
 		r.assumedZone = r.envelopeZone // the zone assumed for the envelope's time; nil if that time states its own
+	}
+}
+
+// removeWindowsValues removes from an envelope the parts of a Windows event that e has in their original form.
+func removeWindowsValues(envelope, e *event.Event) {
+	for i := 0; i < len(envelope.Fields()); {
+		f := &envelope.Fields()[i]
+		name := envelope.NameOf(f)
+		isRepeated := strings.HasPrefix(name, "winlog.") && findField(e, name) != nil
+		if isRepeated || strings.HasPrefix(name, "winlog.event_data.") {
+			envelope.Remove(f.Name())
+		} else {
+			i++
+		}
 	}
 }
 

@@ -98,15 +98,15 @@ func (r *Reader) Line(from *logs.Sender, raw []byte, now time.Time, e *event.Eve
 // line, and the other fields are its envelope.
 //
 // If the event's kind differs from its sender's, or its class is not log, its input has already parsed it. Fields then
-// only converts its text to UTF-8.
+// only converts its text to UTF-8, and fills the fields that are parts of a path.
 func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result {
 	r.begin(from, now)
 	f := e.Find(event.EventOriginal)
-	if f == nil {
-		return Read
-	}
-	if e.Kind != from.Kind || e.Class != event.ClassLog {
-		r.convertOriginal(e)
+	if f == nil || e.Kind != from.Kind || e.Class != event.ClassLog {
+		if f != nil {
+			r.convertOriginal(e)
+		}
+		normalize.DeriveNames(e)
 		return Read
 	}
 	r.wrapped = true

@@ -184,7 +184,7 @@ var windowsEvents = map[string]windowsEvent{
 		},
 		"A new process has been created. <Event><System><EventID>1</EventID></System></Event>",
 		map[string]string{
-			"process.executable": `C:\Windows\cmd.exe`, "process.pid": "16",
+			"process.executable": `C:\Windows\cmd.exe`, "process.name": "cmd.exe", "process.pid": "16",
 			"process.command_line": `x "\\a\b\" [&] <y>`,
 		},
 	},

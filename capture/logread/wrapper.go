@@ -10,6 +10,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/capture/normalize"
 	"fengsui/capture/windows"
 )
 
@@ -343,6 +344,7 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 	} else if !r.packs.MatchedSpecificPack() {
 		// No pack knows the product, so keep all of the document's members as fields, except event.original.
 		overlay(e, members, 0, event.EventOriginal)
+		normalize.DeriveNames(e)
 	}
 	r.addEnvelope(e)
 	return result

@@ -85,8 +85,8 @@ func (ps *parseState) splitRequestLine(url []byte) []byte {
 	if methodEnd >= versionAt || len(bytes.TrimLeft(url[:methodEnd], "ABCDEFGHIJKLMNOPQRSTUVWXYZ")) > 0 {
 		return url
 	}
-	ps.setIfMissing(event.HTTPRequestMethod, url[:methodEnd])
-	ps.setIfMissing(event.HTTPVersion, url[versionAt+len(" HTTP/"):])
+	addIfMissing(ps.event, event.HTTPRequestMethod, url[:methodEnd])
+	addIfMissing(ps.event, event.HTTPVersion, url[versionAt+len(" HTTP/"):])
 	url = url[methodEnd+1 : versionAt]
 	ps.event.Remove(event.URLOriginal)
 	ps.event.Bytes(event.URLOriginal, url)
@@ -102,7 +102,7 @@ func (ps *parseState) deriveURLParts(url []byte) {
 	}
 	queryAt := bytes.IndexByte(url, '?')
 	if queryAt >= 0 {
-		ps.setIfMissing(event.URLQuery, url[queryAt+1:])
+		addIfMissing(ps.event, event.URLQuery, url[queryAt+1:])
 		url = url[:queryAt]
 	}
 	if schemeEnd := bytes.Index(url, []byte("://")); schemeEnd > 0 {
@@ -114,11 +114,11 @@ func (ps *parseState) deriveURLParts(url []byte) {
 	if pathAt < 0 {
 		pathAt = len(url)
 	}
-	ps.setIfMissing(event.URLPath, url[pathAt:])
+	addIfMissing(ps.event, event.URLPath, url[pathAt:])
 	if name := url[pathAt:]; len(name) > 0 {
 		name = name[bytes.LastIndexByte(name, '/')+1:]
 		if dot := bytes.LastIndexByte(name, '.'); dot >= 0 {
-			ps.setIfMissing(event.URLExtension, name[dot+1:])
+			addIfMissing(ps.event, event.URLExtension, name[dot+1:])
 		}
 	}
 	// The host lies between any "user@" and the path. A colon inside the brackets of an IPv6 address starts no port.
@@ -126,13 +126,7 @@ func (ps *parseState) deriveURLParts(url []byte) {
 	if portAt := bytes.LastIndexByte(host, ':'); portAt >= 0 && bytes.IndexByte(host[portAt:], ']') < 0 {
 		host = host[:portAt]
 	}
-	ps.setIfMissing(event.URLDomain, host)
-}
-
-func (ps *parseState) setIfMissing(name event.Name, v []byte) {
-	if ps.event.Find(name) == nil {
-		ps.event.Bytes(name, v)
-	}
+	addIfMissing(ps.event, event.URLDomain, host)
 }
 
 // authLogPrograms are the programs whose lines Linux writes to the authentication log. Read-only.

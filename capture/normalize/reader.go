@@ -471,6 +471,11 @@ func (ps *parseState) writeFields(p *pack) {
 			ps.writeExtra(extra)
 		}
 	}
+	// A program that the event itself names goes before the one that sent the line.
+	DeriveNames(ps.event)
+	if ps.windows.filled {
+		deriveWindowsProcessName(ps.event)
+	}
 	// Finally, fill in the host and the process that sent the line, unless the pack has set those fields.
 	for i := range p.senderMappings {
 		if ps.event.Find(p.senderMappings[i].name) == nil {

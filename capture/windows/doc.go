@@ -6,4 +6,6 @@
 // shapes are supported: {"Event":{"System":…,"EventData":…}} as written by evtx_dump and wevtutil's converters, the
 // same without "Event", flat objects with EventID and Channel (NXLog, Azure, WEF exports), and winlogbeat's
 // "winlog.event_data".
+//
+// [Complete] puts back the message codes, such as %%1842, that a sender has replaced with text (codes.go).
 package windows

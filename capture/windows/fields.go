@@ -1,6 +1,7 @@
 package windows
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,7 +27,7 @@ func System(e *event.Event, path, value string) {
 	case "Hostname", "ComputerName":
 		path = "Computer"
 	case "Keywords":
-		value = trimHex(value)
+		value = cmp.Or(keywordBits[value], trimHex(value))
 	}
 	// The dictionary of standard event fields lists the Windows names as aliases. The first value of a field wins.
 	if name, ok := event.LookupAlias(path); ok {

@@ -81,11 +81,18 @@ ShareLocalPath: Share Path|共享路径
 RelativeTargetName: Relative Target Name|相对目标名称
 PrivilegeList: Privileges|特权
 SubcategoryGuid: Subcategory GUID|子类别 GUID
+AuditPolicyChanges: Changes|更改
+OperationType: Operation Type|操作类型
+ElevatedToken: Elevated Token|提升的令牌
+OldUacValue: Old UAC Value|旧 UAC 值|旧的 UAC 值
+NewUacValue: New UAC Value|新 UAC 值|新的 UAC 值
 -: Logon Information|Failure Information|Process Information|Network Information|Detailed Authentication Information|Additional Information|Attributes
 -: Changed Attributes|Service Information|Task Information|Target Server|Object|Share Information|Access Request Information|Application Information
--: Filter Information|Certificate Information|Transited Services|Impersonation Level|Restricted Admin Mode|Virtual Account|Elevated Token|Accesses|Exit Status
+-: Filter Information|Certificate Information|Transited Services|Impersonation Level
+-: Restricted Admin Mode|Virtual Account|Accesses|Exit Status
 -: 登录信息|失败信息|进程信息|网络信息|详细身份验证信息|详细的身份验证信息|附加信息|其他信息|属性|已更改的属性|更改的属性|服务信息|任务信息|目标服务器|对象
--: 共享信息|访问请求信息|应用程序信息|筛选器信息|证书信息|传递服务|传递的服务|模拟级别|受限制的管理员模式|虚拟帐户|提升的令牌|访问|退出状态
+-: 共享信息|访问请求信息|应用程序信息|筛选器信息|证书信息|传递服务|传递的服务|模拟级别|受限制的管理员模式|虚拟帐户|访问|退出状态
+-: User Account Control|用户帐户控制
 `
 
 // sysmonList lists Sysmon's labels. Sysmon does not translate them, so each label is also the name of its value.

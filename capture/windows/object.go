@@ -177,6 +177,13 @@ func readDataElement(e *event.Event, v *fastjson.Value) {
 
 // readWinlogbeat reads the form that winlogbeat and the Elastic Agent send.
 func readWinlogbeat(e *event.Event, v *fastjson.Value) {
+	// With include_xml, the document has the event as Windows wrote it. The members then only fill its gaps, because
+	// Winlogbeat may have translated them.
+	xml := bytes.TrimSpace(v.GetStringBytes("event", "original"))
+	hasXML := hasAllValues(xml)
+	if hasXML {
+		new(XMLParser).parseElements(e, xml, 0, partNone)
+	}
 	for _, part := range []struct{ to, from string }{
 		{"EventID", "event_id"},
 		{"Channel", "channel"},
@@ -193,13 +200,12 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 		}
 	}
 	System(e, "TimeCreated", firstText(v.Get("@timestamp")))
-	for _, part := range []string{"event_data", "user_data"} {
-		if m := v.Get("winlog", part); m != nil {
-			addMembers(e, m, 0)
-		}
+	if !hasXML {
+		addWinlogbeatValues(e, v)
 	}
-	addNumberedValues(e, v.GetObject("winlog", "event_data"))
-	e.Str(event.Message, firstText(v.Get("message")))
+	if e.Find(event.Message) == nil {
+		e.Str(event.Message, firstText(v.Get("message")))
+	}
 	// a Winlogbeat module may have moved values to fields of the Elastic Common Schema
 	v.GetObject().Visit(func(key []byte, m *fastjson.Value) {
 		name := string(key)
@@ -208,6 +214,44 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 			addByPath(e, name, m, 1)
 		}
 	})
+}
+
+// hasAllValues reports whether text is an event in XML that is not cut before the end of its values.
+func hasAllValues(text []byte) bool {
+	return bytes.HasPrefix(text, []byte("<Event")) && (bytes.HasSuffix(text, []byte("</Event>")) ||
+		bytes.Contains(text, []byte("</EventData>")) || bytes.Contains(text, []byte("</UserData>")))
+}
+
+// addWinlogbeatValues adds the keywords and the values of a document that has no XML.
+func addWinlogbeatValues(e *event.Event, v *fastjson.Value) {
+	System(e, "Keywords", findAuditKeywords(v))
+	for _, part := range []string{"event_data", "user_data"} {
+		if m := v.Get("winlog", part); m != nil {
+			addMembers(e, m, 0)
+		}
+	}
+	addNumberedValues(e, v.GetObject("winlog", "event_data"))
+}
+
+// findAuditKeywords returns the keywords of an audit event as its XML has them, or "" for another event. Winlogbeat
+// sends their names, and repeats them without a language in event.outcome.
+func findAuditKeywords(v *fastjson.Value) string {
+	names := v.GetArray("winlog", "keywords")
+	for _, name := range names {
+		if keywords := keywordBits[string(name.GetStringBytes())]; keywords != "" {
+			return keywords
+		}
+	}
+	if len(names) == 0 || string(v.GetStringBytes("winlog", "provider_name")) != auditProvider {
+		return ""
+	}
+	switch string(v.GetStringBytes("event", "outcome")) {
+	case "success":
+		return auditSuccess
+	case "failure":
+		return auditFailure
+	}
+	return ""
 }
 
 // addNumberedValues adds the values that Winlogbeat calls param1, param2 and so on as the list Data. They have no names

@@ -26,23 +26,15 @@ var serviceAccounts = map[string]string{
 	"S-1-5-20": `NT AUTHORITY\NETWORK SERVICE`,
 }
 
-// Complete is called once all of an event has been read. For Security event 4688 (process creation), it adds the fields
-// that Sysmon has for a new process, which rules expect.
+// Complete is called once all of an event has been read. It restores the message codes that the sender has translated.
+// For Security event 4688 (process creation), it adds the fields that Sysmon has for a new process, which rules expect.
 func Complete(e *event.Event) {
+	restoreCodes(e)
 	if f := e.Find(event.WinlogEventID); f == nil || f.Type() == event.TypeText || f.Number() != idProcessCreation {
 		return
 	}
 	// eventData returns a value of the event's own data. Windows writes "-" for an absent value.
-	eventData := func(key string) string {
-		f := findData(e, key)
-		switch {
-		case f == nil:
-			return ""
-		case f.Type() == event.TypeText:
-			return strings.TrimPrefix(unsafeString(e.Raw(f)), "-")
-		}
-		return string(e.AppendValue(nil, f))
-	}
+	eventData := func(key string) string { return strings.TrimPrefix(readText(e, key), "-") }
 	if eventData("NewProcessName") != "" && e.Find(event.ProcessExecutable) == nil {
 		e.Str(event.ProcessExecutable, eventData("NewProcessName"))
 	}

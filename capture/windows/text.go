@@ -183,7 +183,8 @@ func trimValue(name, text string) string {
 	text, _, _ = strings.Cut(text, "  ")
 	// These values are single words.
 	switch name {
-	case "LogonType", "Status", "SubStatus", "IpAddress", "IpPort", "SourcePort", "KeyLength", "+LogonId":
+	case "LogonType", "Status", "SubStatus", "IpAddress", "IpPort", "SourcePort", "KeyLength", "+LogonId",
+		"OldUacValue", "NewUacValue":
 		text, _, _ = strings.Cut(text, " ")
 	}
 	// A text that ends in a colon is an unknown label, so the value itself is empty.

@@ -34,7 +34,6 @@ type XMLParser struct {
 // Parse adds the fields of an Event element to e. It reports whether the element has an event ID.
 func (p *XMLParser) Parse(e *event.Event, text []byte) bool {
 	p.parseElements(e, text, 0, partNone)
-	// Complete adds the Sysmon fields that rules expect to an event that records the creation of a process.
 	Complete(e)
 	return e.Find(event.WinlogEventID) != nil
 }

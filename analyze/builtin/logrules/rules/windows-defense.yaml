@@ -60,7 +60,7 @@ detection:
     - '(remove-etwtraceprovider|set-etwtraceprovider|stop-etwtracesession) .{0,120}eventlog-'
   policy:
     EventID: 4719
-    AuditPolicyChanges|contains: ['%%8448', '%%8450', removed]
+    AuditPolicyChanges|contains: ['%%8448', '%%8450']
     # The system's state, logons, process starts, the policy itself, accounts, groups, the directory and Kerberos.
     SubcategoryGuid|contains: [0cce9210-, 0cce9211-, 0cce9215-, 0cce921b-, 0cce922b-, 0cce922f-, 0cce9235-, 0cce9236-, 0cce9237-, 0cce923b-, 0cce923c-,
       0cce923f-, 0cce9240-, 0cce9242-]

@@ -450,7 +450,7 @@ title: The directory refuses a user access to an object
 level: informational
 logsource: {product: windows, service: security}
 detection:
-  refused: {EventID: 4662, ObjectServer: DS, Keywords: ['0x8010000000000000', Audit Failure, 审核失败]}
+  refused: {EventID: 4662, ObjectServer: DS, Keywords: '0x8010000000000000'}
   machine: {SubjectUserName|endswith: $}
   condition: refused and not machine
 ---

@@ -172,7 +172,7 @@ detection:
   opened:
     EventID: 4656
     ObjectName|endswith: &programs [\System32\sethc.exe, \System32\utilman.exe, \System32\osk.exe, \System32\magnify.exe, \System32\narrator.exe]
-    AccessList|contains: ['%%4417', WriteData]
+    AccessList|contains: '%%4417'
     ProcessName|endswith: [\cmd.exe, \powershell.exe, \pwsh.exe, \xcopy.exe, \robocopy.exe, \explorer.exe, \dllhost.exe]
   shimmed: {EventID: [500, 505], ExePath|endswith: *programs, FixName: [CorrectFilePaths, RedirectEXE, InjectDll]}
   condition: opened or shimmed
