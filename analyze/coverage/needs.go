@@ -2,11 +2,13 @@ package coverage
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
 	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
+	"fengsui/capture/windows"
 )
 
 // Need describes the data that a detection requires in order to raise an alert. A Kind is a group of log events that
@@ -16,6 +18,9 @@ type Need struct {
 	// Steps has one Set for each event that the detection waits for. Any one kind in the Set can supply that event.
 	// Steps is empty if the detection cannot work from logs.
 	Steps []Set
+	// Codes are the values of Windows events in which the detection looks for a message code, such as %%14674. It
+	// misses the events whose sender has translated them.
+	Codes windows.CodeSet
 }
 
 // IsMetBy reports whether the detection can raise an alert from logs of these kinds.
@@ -53,6 +58,7 @@ var builtinNeeds = sync.OnceValue(func() map[string]Need {
 			// captured traffic, and canMatch reports whether the rule can match such an event.
 			need.Traffic = need.Traffic && trafficSample.canMatch(step)
 			need.Steps = append(need.Steps, findSuppliers(step))
+			need.Codes |= findCodes(step.Condition, true)
 		}
 		if slices.Contains(need.Steps, 0) { // no kind of log can supply one of the steps
 			need.Steps = nil
@@ -70,7 +76,7 @@ func deriveRuleNeeds(set *sigma.Set) map[string]Need {
 	}
 	needs := map[string]Need{}
 	for name, r := range byName {
-		needs[name] = Need{Steps: deriveSteps(r, byName)}
+		needs[name] = Need{Steps: deriveSteps(r, byName), Codes: deriveCodes(r, byName)}
 	}
 	return needs
 }
@@ -90,6 +96,40 @@ func deriveSteps(r *sigma.Rule, byName map[string]*sigma.Rule) []Set {
 	}
 	// Any other correlation aggregates the hits of its input rules, so one of those rules is enough.
 	return []Set{inputs.Kinds()}
+}
+
+// deriveCodes returns Need.Codes for a Sigma rule.
+func deriveCodes(r *sigma.Rule, byName map[string]*sigma.Rule) (codes windows.CodeSet) {
+	if !r.Correlates {
+		return findCodes(r.Condition, true)
+	}
+	for _, name := range r.Window.Rules {
+		codes |= deriveCodes(byName[name], byName)
+	}
+	return codes
+}
+
+// findCodes returns the values in which a condition looks for a message code. positive is false under an odd number of
+// NOTs. A code there only excludes events, so the rule misses none without it.
+func findCodes(expr *rule.Expr, positive bool) (codes windows.CodeSet) {
+	if expr.Op == rule.Is && positive {
+		return windows.FindCodeSet(expr.Test.Field, strings.Join(expr.Test.Pattern, "*"))
+	}
+	if expr.Op == rule.Not {
+		positive = !positive
+	}
+	for _, part := range expr.Of {
+		codes |= findCodes(part, positive)
+	}
+	return codes
+}
+
+// KindsWithCodes returns the kinds whose events have one of the values.
+func KindsWithCodes(codes windows.CodeSet) (s Set) {
+	for _, id := range codes.EventIDs() {
+		s |= KindsOf(sigma.WindowsType("Security", id))
+	}
+	return s
 }
 
 // findSuppliers returns the kinds that have events which r can match.

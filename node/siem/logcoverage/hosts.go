@@ -10,6 +10,7 @@ import (
 
 	"fengsui/analyze/coverage"
 	"fengsui/analyze/hostmap"
+	"fengsui/capture/windows"
 	"fengsui/node/api"
 	"fengsui/node/infra/paging"
 )
@@ -58,7 +59,7 @@ type LogHost struct {
 	Silent      bool      `json:"silent" doc:"nothing has arrived for 10 days"`
 	Working     int       `json:"working" doc:"detections for which a log arrives"`
 	Unconfirmed int       `json:"unconfirmed" doc:"detections that need a rare kind of log, which has not been seen"`
-	Blind       int       `json:"blind" doc:"detections for which no log arrives"`
+	Blind       int       `json:"blind" doc:"detections for which no log arrives, or only with translated values"`
 }
 
 // LogHostDetail says which logs a host sends, and what the others would add.
@@ -77,6 +78,8 @@ type HostLog struct {
 	Last  time.Time   `json:"last,omitzero"`
 	Fix   api.Wording `json:"fix" doc:"how to make it arrive"`
 	Adds  int         `json:"adds" doc:"blind and unconfirmed detections that it would make work"`
+	// Translated is set only if a detection is blind for that reason.
+	Translated bool `json:"translated,omitempty" doc:"its sender replaces message codes with text that is not known"`
 }
 
 // DetectionCoverage names a built-in detection and the logs that serve it.
@@ -109,6 +112,8 @@ type supply struct {
 	relevant coverage.Set // those of its platform, and of the applications that it is known to run
 	arriving coverage.Set
 	notSeen  coverage.Set
+	// translated holds the values that last arrived as a translation that could not be undone.
+	translated windows.CodeSet
 }
 
 func (s supply) countDetections(detections []detection) (working, unconfirmed, blind int) {
@@ -128,6 +133,8 @@ func (s supply) countDetections(detections []detection) (working, unconfirmed, b
 // stateOf returns the state of the logs that a detection needs, or "" if it is not meant for such a host.
 func (s supply) stateOf(need coverage.Need) string {
 	switch {
+	case need.Codes&s.translated != 0 && need.IsMetBy(s.relevant):
+		return Missing
 	case need.IsMetBy(s.arriving):
 		return Arriving
 	case need.IsMetBy(s.arriving | s.notSeen):
@@ -136,6 +143,14 @@ func (s supply) stateOf(need coverage.Need) string {
 		return Missing
 	}
 	return ""
+}
+
+// selectLacking returns the kinds whose absence or translation makes a detection blind.
+func (s supply) selectLacking(need coverage.Need) coverage.Set {
+	if lost := need.Codes & s.translated; lost != 0 {
+		return coverage.KindsWithCodes(lost)
+	}
+	return s.relevant
 }
 
 // host is the merged record of a host.
@@ -152,12 +167,19 @@ func (s *Service) mergeHosts(isWanted func(name string) bool) []host {
 	records := slices.Collect(maps.Values(s.records))
 	s.mu.Unlock()
 	seenByHost := map[string]map[string]time.Time{}
+	valuesByHost := map[string]map[string]valueArrival{}
 	for _, r := range records {
 		if !isWanted(r.Host) {
 			continue
 		}
 		if seenByHost[r.Host] == nil {
 			seenByHost[r.Host] = map[string]time.Time{}
+			valuesByHost[r.Host] = map[string]valueArrival{}
+		}
+		for id, value := range r.Values {
+			if value.At.After(valuesByHost[r.Host][id].At) {
+				valuesByHost[r.Host][id] = value
+			}
 		}
 		for kind, at := range r.Seen {
 			if at.After(seenByHost[r.Host][kind]) {
@@ -169,10 +191,20 @@ func (s *Service) mergeHosts(isWanted func(name string) bool) []host {
 	var hosts []host
 	for name, seen := range seenByHost {
 		if h := newHost(name, seen, now); now.Sub(h.Last) < retention {
+			h.supply.translated = selectTranslated(valuesByHost[name])
 			hosts = append(hosts, h)
 		}
 	}
 	return hosts
+}
+
+func selectTranslated(values map[string]valueArrival) (translated windows.CodeSet) {
+	for id, value := range values {
+		if value.Translated {
+			translated |= windows.LookupCodeSet(id)
+		}
+	}
+	return translated
 }
 
 func anyHost(string) bool { return true }
@@ -260,7 +292,7 @@ func (s *Service) Host(name string) (LogHostDetail, error) {
 	for _, d := range detections {
 		switch h.supply.stateOf(d.need) {
 		case Missing:
-			detail.Blind = append(detail.Blind, d.describe(h.supply.relevant))
+			detail.Blind = append(detail.Blind, d.describe(h.supply.selectLacking(d.need)))
 		case NotSeen:
 			detail.Unconfirmed = append(detail.Unconfirmed, d.describe(h.supply.relevant))
 		}
@@ -300,8 +332,20 @@ func (h *host) describeLog(index int, detections []detection) HostLog {
 	}
 	for i := range detections {
 		need := detections[i].need
-		if !need.IsMetBy(h.supply.arriving) && need.IsMetBy(h.supply.arriving|1<<index) {
+		switch lost := need.Codes & h.supply.translated; {
+		case lost != 0 && coverage.KindsWithCodes(lost).Has(index):
+			out.Translated = true
 			out.Adds++
+		case lost == 0 && !need.IsMetBy(h.supply.arriving) && need.IsMetBy(h.supply.arriving|1<<index):
+			out.Adds++
+		}
+	}
+	if out.Translated {
+		out.Name = api.Wording{ZH: k.Name.ZH + "（取值被翻译）", EN: k.Name.EN + " (values translated)"}
+		out.Fix = api.Wording{
+			ZH: "发送端把消息代码换成了无法识别的文本。请在 Winlogbeat 中为安全日志设置 include_xml: true，或改用事件转发。",
+			EN: "The sender replaces message codes with text that is not known. " +
+				"Set include_xml: true for the Security log in Winlogbeat, or use event forwarding.",
 		}
 	}
 	return out

@@ -7,6 +7,7 @@ import (
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/sigma"
 	"fengsui/capture/event"
+	"fengsui/capture/windows"
 )
 
 // maxCached limits each cache of an Observer. A full cache is emptied.
@@ -21,13 +22,13 @@ type Observer struct {
 	service     *Service
 	kindsByType map[sigma.EventType]coverage.Set
 	hash        maphash.Hash
-	reported    map[uint64]coverage.Set // kinds reported since the last flush, by hashHost
-	flushes     uint64                  // the service's number of flushes when reported was last emptied
+	reported    map[uint64]arrival // what was reported since the last flush, by hashHost
+	flushes     uint64             // the service's number of flushes when reported was last emptied
 }
 
 // NewObserver returns an observer that reports to s.
 func (s *Service) NewObserver() *Observer {
-	return &Observer{service: s, kindsByType: map[sigma.EventType]coverage.Set{}, reported: map[uint64]coverage.Set{}}
+	return &Observer{service: s, kindsByType: map[sigma.EventType]coverage.Set{}, reported: map[uint64]arrival{}}
 }
 
 // Event reports the host and the kinds of one log, unless they have already been reported.
@@ -41,12 +42,15 @@ func (o *Observer) Event(e *event.Event) {
 		clear(o.reported)
 	}
 	key := o.hashHost(e)
-	if o.reported[key]&kinds == kinds {
+	a := arrival{kinds: kinds}
+	a.readable, a.translated = windows.InspectCodes(e)
+	reported := o.reported[key]
+	if reported.merge(a) == reported {
 		return
 	}
 	if host := hostmap.HostOf(e); host != "" {
-		o.reported[key] |= kinds
-		o.service.addArrival(host, kinds)
+		o.reported[key] = reported.merge(a)
+		o.service.addArrival(host, a)
 	}
 }
 

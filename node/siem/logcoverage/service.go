@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"fengsui/analyze/coverage"
+	"fengsui/capture/windows"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/infra/clockguard"
@@ -57,6 +58,33 @@ type record struct {
 	First       time.Time            `json:"first"`
 	Established bool                 `json:"established,omitempty"`
 	Seen        map[string]time.Time `json:"seen"` // the last arrival of each kind of log, by the kind's ID
+	// Values has the last arrival of each value that should hold message codes, by its ID in a [windows.CodeSet].
+	Values map[string]valueArrival `json:"values,omitempty"`
+}
+
+// valueArrival says when a value last arrived, and whether it was a translation that could not be undone.
+type valueArrival struct {
+	At         time.Time `json:"at"`
+	Translated bool      `json:"translated,omitempty"`
+}
+
+// arrival sums up the logs that have come from a host since the last flush.
+type arrival struct {
+	kinds                coverage.Set
+	readable, translated windows.CodeSet // the results of [windows.InspectCodes]
+}
+
+func (a arrival) merge(b arrival) arrival {
+	return arrival{a.kinds | b.kinds, a.readable | b.readable, a.translated | b.translated}
+}
+
+// listValues reports for the ID of each value that has arrived whether it was translated at least once.
+func (a arrival) listValues() map[string]bool {
+	isTranslated := map[string]bool{}
+	for _, id := range (a.readable | a.translated).IDs() {
+		isTranslated[id] = a.translated&windows.LookupCodeSet(id) != 0
+	}
+	return isTranslated
 }
 
 // Service is safe for concurrent use.
@@ -74,9 +102,9 @@ type Service struct {
 	lastPackets uint64
 
 	mu          sync.Mutex
-	pending     map[string]coverage.Set // by host: the kinds that have arrived since the last flush
-	records     map[string]record       // a copy of the store
-	established int                     // the number of records that are Established
+	pending     map[string]arrival // by host
+	records     map[string]record  // a copy of the store
+	established int                // the number of records that are Established
 }
 
 // New returns a service with the stored records.
@@ -87,7 +115,7 @@ func newService(cfg Config, limit int) (*Service, error) {
 		cfg:        cfg,
 		now:        cfg.Clock.Now,
 		maxRecords: limit,
-		pending:    map[string]coverage.Set{},
+		pending:    map[string]arrival{},
 		records:    map[string]record{},
 		store: lwwstore.NewCollection[record](cfg.Observations,
 			lwwstore.Options{Name: "log-hosts", MaxKeysPerOrigin: 2 * limit, TTL: retention}),
@@ -130,16 +158,16 @@ func (s *Service) Dropped() uint64 { return s.refused.Load() + s.store.Evicted()
 
 func (s *Service) keyOf(host string) string { return s.cfg.Node + "/" + host }
 
-// addArrival notes that logs of these kinds have come from a host.
-func (s *Service) addArrival(host string, kinds coverage.Set) {
+// addArrival notes that logs have come from a host.
+func (s *Service) addArrival(host string, a arrival) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// Once pending holds a quarter of maxRecords, refuse hosts that are neither pending nor stored.
-	if s.pending[host] == 0 && len(s.pending) >= s.maxRecords/4 && s.records[s.keyOf(host)].Host == "" {
+	if s.pending[host].kinds == 0 && len(s.pending) >= s.maxRecords/4 && s.records[s.keyOf(host)].Host == "" {
 		s.refused.Add(1)
 		return
 	}
-	s.pending[host] |= kinds
+	s.pending[host] = s.pending[host].merge(a)
 }
 
 // Run periodically stores the pending arrivals, until ctx ends.
@@ -175,10 +203,10 @@ func (s *Service) takeChanges(now time.Time) map[string]record {
 	defer s.mu.Unlock()
 	changed := map[string]record{}
 	established := s.established
-	for host, kinds := range s.pending {
+	for host, a := range s.pending {
 		key := s.keyOf(host)
 		r, isKnown := s.records[key]
-		if !r.isOutdated(kinds, now) {
+		if !r.isOutdated(a, now) {
 			continue
 		}
 		if !isKnown {
@@ -188,32 +216,43 @@ func (s *Service) takeChanges(now time.Time) map[string]record {
 			r.Established = true
 			established++
 		}
-		changed[key] = r.withArrival(kinds, now)
+		changed[key] = r.withArrival(a, now)
 	}
 	clear(s.pending)
 	s.flushes.Add(1)
 	return changed
 }
 
-func (r record) isOutdated(kinds coverage.Set, now time.Time) bool {
+func (r record) isOutdated(a arrival, now time.Time) bool {
 	for i, k := range coverage.Kinds() {
-		if kinds.Has(i) && now.Sub(r.Seen[k.ID]) >= resolution {
+		if a.kinds.Has(i) && now.Sub(r.Seen[k.ID]) >= resolution {
+			return true
+		}
+	}
+	for id, isTranslated := range a.listValues() {
+		if stored := r.Values[id]; stored.Translated != isTranslated || now.Sub(stored.At) >= resolution {
 			return true
 		}
 	}
 	return false
 }
 
-func (r record) withArrival(kinds coverage.Set, now time.Time) record {
+func (r record) withArrival(a arrival, now time.Time) record {
 	seen := map[string]time.Time{}
 	maps.Copy(seen, r.Seen)
 	for i, k := range coverage.Kinds() {
 		// A clock that was set back must not make a log look older.
-		if kinds.Has(i) && now.After(seen[k.ID]) {
+		if a.kinds.Has(i) && now.After(seen[k.ID]) {
 			seen[k.ID] = now.UTC().Truncate(time.Second)
 		}
 	}
 	r.Seen = seen
+	values := map[string]valueArrival{}
+	maps.Copy(values, r.Values)
+	for id, isTranslated := range a.listValues() {
+		values[id] = valueArrival{At: now.UTC(), Translated: isTranslated}
+	}
+	r.Values = values
 	return r
 }
 
