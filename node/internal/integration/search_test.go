@@ -91,6 +91,13 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 		}
 		return nil
 	})
+	w.until("the warning of a standard field that no line has", func() error {
+		r, err := province.Query(t.Context(), request("host.name:oa process.parent.name:cmd.exe"))
+		if err != nil || len(r.Warnings) != 1 || r.Warnings[0].Term != "process.parent.name" {
+			return fmt.Errorf("%+v, %w", r, err)
+		}
+		return nil
+	})
 	// an unknown field is named only if the sites answer within a second
 	w.until("both warnings of an export", func() error {
 		var warnings []string

@@ -2,6 +2,8 @@ package searchmod
 
 import (
 	"context"
+	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -11,7 +13,10 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-const fieldProbeTimeout = time.Second // to find out whether the fields of a query exist
+const (
+	fieldProbeTimeout = time.Second // to find out whether the fields of a query exist
+	maxAbsentFields   = 5           // the most warnings about fields that the time range lacks
+)
 
 // expandedExpr returns the query text that is sent to all sites. search.Expand rewrites the typed query here, so that
 // sites with older releases find the same rows. A query that has an error, or would grow too long, is sent as typed,
@@ -28,11 +33,11 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 	until := time.Now().Add(fieldProbeTimeout)
 	// A field is lacking if no returned event has it, and a further query finds it nowhere in the scope.
 	lacks := func(name string) bool {
-		if r.Store == search.All && name == search.StoreField {
+		if showsField(r, result, name) {
 			return false
 		}
-		return !slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" }) &&
-			m.lacksField(ctx, r, name, time.Until(until))
+		n, ok := m.countMatches(ctx, api.QueryRequest{Store: r.Store, Scope: r.Scope}, logsql.HasField(name), until)
+		return ok && n == 0
 	}
 	var list []api.QueryWarning
 	expanded := search.Expand(r.Store, r.Expr)
@@ -45,26 +50,92 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 	for _, w := range expanded.Warnings(lacks) {
 		list = append(list, api.QueryWarning(w))
 	}
+	names := slices.DeleteFunc(listUnprovenFields(r, result, expanded), func(name string) bool {
+		return slices.ContainsFunc(list, func(w api.QueryWarning) bool { return w.Term == name })
+	})
+	if len(names) == 0 {
+		return list
+	}
+	inRange := api.QueryRequest{Store: r.Store, Scope: r.Scope}
+	inRange.Since, inRange.Until = findTimeRange(r, expanded.Text)
+	count := func(expr string) (uint64, bool) { return m.countMatches(ctx, inRange, expr, until) }
+	return append(list, warnOfAbsentFields(names, count)...)
+}
+
+// showsField reports whether the result itself shows that a field exists.
+func showsField(r *api.QueryRequest, result *api.QueryResult, name string) bool {
+	return r.Store == search.All && name == search.StoreField ||
+		slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" })
+}
+
+// listUnprovenFields returns the fields that a request names, unless its result shows them in its time range.
+// Each costs a query, so later pages and pages of alerts, which are polled, are not checked.
+func listUnprovenFields(r *api.QueryRequest, result *api.QueryResult, expanded logsql.Expansion) (names []string) {
+	if r.After != "" || len(result.Rows) > 0 {
+		return nil
+	}
+	if result.Matched == 0 || expanded.MayMatchWithoutFields {
+		names = slices.Clone(expanded.Fields)
+	}
+	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(names, r.Top) {
+		names = append(names, search.Expand(r.Store, logsql.HasField(r.Top)).Fields...)
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return showsField(r, result, name) })
+}
+
+// findTimeRange returns the time range of a request, narrowed by the _time filters of its expression.
+func findTimeRange(r *api.QueryRequest, expr string) (since, until time.Time) {
+	since, until = r.Since, r.Until
+	parsed, err := logsql.Parse(expr, time.Now(), nil)
+	if err != nil { // alerts have a second language
+		return since, until
+	}
+	if from := time.Unix(0, parsed.From); parsed.From > 0 && from.After(since) {
+		since = from
+	}
+	if to := time.Unix(0, parsed.To).Add(1); parsed.To < math.MaxInt64 && (until.IsZero() || to.Before(until)) {
+		until = to
+	}
+	return since, until
+}
+
+// warnOfAbsentFields returns a warning for each of the fields that no record in a time range has. count counts the
+// records in that range which match an expression, and reports whether it is sure.
+func warnOfAbsentFields(names []string, count func(expr string) (uint64, bool)) (list []api.QueryWarning) {
+	for _, name := range names {
+		if n, ok := count(logsql.HasField(name)); ok && n == 0 {
+			text := fmt.Sprintf("no record in this time range has the field %q", name)
+			list = append(list, api.QueryWarning{Code: "unknown_field", Term: name, Text: text})
+		}
+		if len(list) == maxAbsentFields {
+			break
+		}
+	}
+	if len(list) == 0 {
+		return nil
+	}
+	// An empty range lacks every field, which says nothing about the query.
+	if n, _ := count("*"); n == 0 {
+		return nil
+	}
 	return list
 }
 
-// lacksField reports whether no site in the scope has the field, at any time. It queries with the caller's rights, and
-// returns false if unsure.
-func (m *Module) lacksField(ctx context.Context, r *api.QueryRequest, name string, within time.Duration) bool {
-	if within < time.Millisecond {
-		return false
-	}
-	probe := api.QueryRequest{
-		Expr:     logsql.HasField(name),
-		Store:    r.Store,
-		Scope:    r.Scope,
-		Count:    true,
-		Deadline: within,
+// countMatches counts the records in the store, scope and time range of probe that match expr, or stops at one.
+// It queries with the caller's rights, and reports whether every site has answered in full before the deadline.
+func (m *Module) countMatches(
+	ctx context.Context, probe api.QueryRequest, expr string, deadline time.Time,
+) (n uint64, ok bool) {
+	probe.Expr = expr
+	probe.Count = true
+	probe.Deadline = time.Until(deadline)
+	if probe.Deadline < time.Millisecond {
+		return 0, false
 	}
 	// When only this site's events or logs are searched, stop at the first match.
-	if (r.Scope == "" || r.Scope == "site") && (r.Store == search.Events || r.Store == search.Logs) {
+	if (probe.Scope == "" || probe.Scope == "site") && (probe.Store == search.Events || probe.Store == search.Logs) {
 		probe.Expr += " | limit 1"
 	}
 	found, err := m.runQuery(ctx, probe)
-	return err == nil && found.Complete && found.Matched == 0
+	return found.Matched, err == nil && found.Complete
 }

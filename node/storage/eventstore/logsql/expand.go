@@ -19,6 +19,9 @@ type Expansion struct {
 	Text          string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
 	Normalized    string   // the input with full-width punctuation replaced by ASCII
 	UnknownFields []string // non-standard fields that the query names
+	Fields        []string // all fields that the filters name, without wildcards and those that every record has
+	// MayMatchWithoutFields is set if a result does not prove that a record has all of Fields, as with "or" and "not".
+	MayMatchWithoutFields bool
 	// NarrowNegations lists the negated Chinese words and networks. They are not widened (see Expand), so they exclude
 	// whole words only.
 	NarrowNegations []string
@@ -54,6 +57,10 @@ func Expand(text string) Expansion {
 	const widen = true
 	e := expand(x.Normalized, validAsTyped, widen)
 	x.UnknownFields = e.unknownFields
+	x.Fields = e.fields
+	x.MayMatchWithoutFields = slices.ContainsFunc(e.tokens, func(t token) bool {
+		return t.is("or", "not", "!", "-", "!=", "!~", "|", `""`, "''")
+	})
 	x.NarrowNegations = e.narrowNegations
 	x.valid = validAsTyped
 	if plain := e.out.String(); plain != text {
@@ -102,6 +109,7 @@ type expander struct {
 	rewriter
 	validSource     bool // the source is already valid LogsQL, so its meaning must be kept
 	widen           bool // if false, only invalid syntax is corrected
+	fields          []string
 	unknownFields   []string
 	narrowNegations []string
 
@@ -245,7 +253,7 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 		return false
 	case operator.is(":"):
 		e.pos++
-		e.recordUnknownField(name)
+		e.recordField(name)
 		e.mayMatchWordsField = e.mayMatchWordsField || strings.HasSuffix(name, "*")
 		if name == "_time" {
 			e.skipTimeRange()
@@ -283,7 +291,7 @@ func (e *expander) atComparison(name string, nameIndex int, negated bool) bool {
 
 // expandComparison rewrites field=value, field!=value and field>value as LogsQL. start is the offset of the field name.
 func (e *expander) expandComparison(name string, start int) {
-	e.recordUnknownField(name)
+	e.recordField(name)
 	fieldAsTyped, operator := e.src[start:e.peek(-1).end], e.current().text
 	e.pos++
 	if e.current().is("=") && !e.current().spaceBefore {
@@ -414,11 +422,14 @@ func (e *expander) recordNarrowNegation(text string) {
 	}
 }
 
-// recordUnknownField records name for Expansion.UnknownFields if stored events may not have that field.
-func (e *expander) recordUnknownField(name string) {
+// recordField records name for Expansion.Fields, and for Expansion.UnknownFields if stored events may not have it.
+func (e *expander) recordField(name string) {
 	// Most logs have no message field, only their original line.
 	mayBeAbsent := !isStandardField(name) || name == "message"
 	isWildcard := strings.HasSuffix(name, "*")
+	if !isWildcard && !slices.Contains(builtinFields, name) && !slices.Contains(e.fields, name) {
+		e.fields = append(e.fields, name)
+	}
 	if mayBeAbsent && !isWildcard && !slices.Contains(e.unknownFields, name) {
 		e.unknownFields = append(e.unknownFields, name)
 	}
@@ -427,11 +438,11 @@ func (e *expander) recordUnknownField(name string) {
 // isStandardField reports whether name is in the standard field list or is built into the engine.
 func isStandardField(name string) bool {
 	_, known := event.Lookup(name)
-	return known ||
-		slices.Contains([]string{
-			"_time", "_msg", "_stream", "_stream_id", "event.id", "event.dataset", "event.sequence", "event.severity",
-		}, name)
+	return known || name == "event.severity" || slices.Contains(builtinFields, name)
 }
+
+// builtinFields are part of every record. The list is read-only.
+var builtinFields = []string{"_time", "_msg", "_stream", "_stream_id", "event.id", "event.dataset", "event.sequence"}
 
 func joinOr(filter, alternative string) string {
 	if alternative == "" {

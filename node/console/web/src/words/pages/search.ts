@@ -6,7 +6,7 @@ export default {
     query: ['查询条件', 'Query'],
     example: ['输入关键词或条件，如 source.ip:=198.51.100.88', 'a word, or source.ip:=198.51.100.88'],
     warning: {
-      unknown_field: ['所查范围内没有字段 {term}。', 'No stored record has the field {term}.'],
+      unknown_field: ['所查范围内没有字段 {term}。', 'No searched record has the field {term}.'],
       narrow_negation: ['排除 {term} 时只按完整的词匹配。', 'When negated, {term} matches whole words only.'],
       suggestion: ['可改为：{text}', 'Try: {text}'],
     },
