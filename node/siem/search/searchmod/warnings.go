@@ -16,6 +16,7 @@ import (
 const (
 	fieldProbeTimeout = time.Second // to find out whether the fields of a query exist
 	maxAbsentFields   = 5           // the most warnings about fields that the time range lacks
+	everyRecord       = "*"
 )
 
 // expandedExpr returns the query text that is sent to all sites. search.Expand rewrites the typed query here, so that
@@ -115,7 +116,7 @@ func warnOfAbsentFields(names []string, count func(expr string) (uint64, bool)) 
 		return nil
 	}
 	// An empty range lacks every field, which says nothing about the query.
-	if n, _ := count("*"); n == 0 {
+	if n, _ := count(everyRecord); n == 0 {
 		return nil
 	}
 	return list
@@ -126,16 +127,22 @@ func warnOfAbsentFields(names []string, count func(expr string) (uint64, bool)) 
 func (m *Module) countMatches(
 	ctx context.Context, probe api.QueryRequest, expr string, deadline time.Time,
 ) (n uint64, ok bool) {
-	probe.Expr = expr
+	probe.Expr = limitProbe(&probe, expr)
 	probe.Count = true
 	probe.Deadline = time.Until(deadline)
 	if probe.Deadline < time.Millisecond {
 		return 0, false
 	}
-	// When only this site's events or logs are searched, stop at the first match.
-	if (probe.Scope == "" || probe.Scope == "site") && (probe.Store == search.Events || probe.Store == search.Logs) {
-		probe.Expr += " | limit 1"
-	}
 	found, err := m.runQuery(ctx, probe)
 	return found.Matched, err == nil && found.Complete
+}
+
+// limitProbe makes a search of only this site's events or logs stop at the first match. All records are simply counted:
+// that is cheap, and [search.Limits] refuses a pipe without a filter over a long range.
+func limitProbe(probe *api.QueryRequest, expr string) string {
+	isLocal := probe.Scope == "" || probe.Scope == "site"
+	if isLocal && (probe.Store == search.Events || probe.Store == search.Logs) && expr != everyRecord {
+		return expr + " | limit 1"
+	}
+	return expr
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/cascade/wire"
 	"fengsui/node/api"
 	"fengsui/node/siem/search"
 	"fengsui/node/storage/eventstore/logsql"
@@ -64,6 +65,15 @@ func TestTimeFiltersNarrowTheCheckedRange(t *testing.T) {
 	} {
 		if since, until := findTimeRange(&r, expr); !since.Equal(want[0]) || !until.Equal(want[1]) {
 			t.Errorf("%s: got %v to %v, want %v", expr, since, until, want)
+		}
+	}
+}
+
+func TestProbesAreWithinTheLimitsOfACaller(t *testing.T) {
+	for _, expr := range []string{everyRecord, logsql.HasField("process.name")} {
+		q := &wire.Query{Store: search.Logs, Expr: limitProbe(&api.QueryRequest{Store: search.Logs}, expr)}
+		if err := search.ProgramLimits().Check(q, time.Now()); err != nil {
+			t.Errorf("%s: got %v, want no error", q.Expr, err)
 		}
 	}
 }
