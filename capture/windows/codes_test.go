@@ -43,6 +43,7 @@ func TestTranslatedTextsBecomeCodes(t *testing.T) {
 	}{
 		{5136, "OperationType", "Value Added\r\n", "%%14674"},
 		{5136, "OperationType", "值已删除", "%%14675"},
+		{5136, "OperationType", "新增了值", "%%14674"},
 		{5136, "OperationType", "Value Added With Expiration Time", "%%14680"},
 		{5136, "OperationType", "Wert hinzugefügt", "Wert hinzugefügt"},
 		{5136, "AttributeValue", "Value Added", "Value Added"},

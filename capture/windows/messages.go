@@ -72,7 +72,7 @@ var (
 		14677 Active Directory Lightweight Directory Services|Directory*轻型`)
 	directoryOperations = parseVocabulary(`14688 Value Auto Deleted With Expiration Time|自动删除*;
 		14680 Value Added With Expiration Time|添加*期|期*添加; 14681 Value Deleted With Expiration Time|删除*期|期*删除;
-		14674 Value Added|添加*|增加*; 14675 Value Deleted|删除*`)
+		14674 Value Added|添加*|增加*|新增*; 14675 Value Deleted|删除*`)
 	auditChanges = parseVocabulary(`8448 Success removed|成功*除|除*成功; 8449 Success added|成功*添加|添加*成功;
 		8450 Failure removed|失败*除|除*失败; 8451 Failure added|失败*添加|添加*失败`)
 	accessRights = parseVocabulary(`1537 DELETE; 1538 READ_CONTROL; 1539 WRITE_DAC; 1540 WRITE_OWNER; 1541 SYNCHRONIZE;
