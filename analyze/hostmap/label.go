@@ -24,7 +24,7 @@ func HostOf(e *event.Event) string {
 	// In a forwarded Windows event, host.name may be the collector. HostName reduces a name to its first label in lower
 	// case, and returns "" for an address or "localhost".
 	if computer := e.Text(event.WinlogComputerName); computer != "" {
-		return HostName(computer)
+		return cmp.Or(HostName(computer), hostAddress(computer))
 	}
 	name := HostName(cmp.Or(e.Text(event.HostName), e.Text(event.HostHostname)))
 	if name == "" {
@@ -43,12 +43,21 @@ func addressOfNamelessHost(e *event.Event) string {
 	if isFromDevice || isWrittenByObserver(e, "") {
 		return ""
 	}
-	for _, field := range []event.Name{event.HostIP, event.HostName, event.Sender} {
-		if address, err := netip.ParseAddr(e.Text(field)); err == nil && address.IsGlobalUnicast() {
-			return address.Unmap().String()
+	for _, field := range []event.Name{event.HostIP, event.HostName, event.HostHostname, event.Sender} {
+		if address := hostAddress(e.Text(field)); address != "" {
+			return address
 		}
 	}
 	return ""
+}
+
+// hostAddress returns text in canonical form if it is an address that can identify a host, and otherwise "".
+func hostAddress(text string) string {
+	address, err := netip.ParseAddr(strings.TrimPrefix(strings.TrimSpace(text), `\\`))
+	if err != nil || !address.Unmap().IsGlobalUnicast() {
+		return ""
+	}
+	return address.Unmap().WithZone("").String()
 }
 
 // isWrittenByObserver reports whether the host called name has only observed the event, as a sensor, firewall, proxy or

@@ -220,3 +220,22 @@ func TestRunsOnDiskAreMergedInOrder(t *testing.T) {
 		t.Errorf("%d events from %d bytes on disk, sorted: %t, error: %v", len(seconds), store.size, slices.IsSorted(seconds), err)
 	}
 }
+
+func TestWindowsHostsNamedByAddressStayApart(t *testing.T) {
+	const line = `{"Hostname":%q,"EventID":1,"Channel":"Microsoft-Windows-Sysmon/Operational",` +
+		`"SourceName":"Microsoft-Windows-Sysmon","EventTime":"2026-03-01 10:00:00","Image":"C:\\t\\mimikatz.exe",` +
+		`"CommandLine":"mimikatz.exe sekurlsa::logonpasswords"}` + "\n"
+	want := []string{"10.101.8.5", "10.101.8.6"}
+	log := fmt.Sprintf(line, want[0]) + fmt.Sprintf(line, want[1])
+	var got []string
+	for _, h := range checkPaths(t, writeFiles(t, map[string][]byte{"sysmon.json": []byte(log)})).Hosts {
+		if h.Certainty != compromise.Compromised {
+			t.Errorf("%s: got the certainty %q, want compromised", h.Host, h.Certainty)
+		}
+		got = append(got, h.Host)
+	}
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
+		t.Errorf("got the hosts %q, want %q", got, want)
+	}
+}
