@@ -93,6 +93,9 @@ func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
 			return err
 		}
 		addr := peer.Addr().Unmap()
+		if !admit(in, addr) {
+			continue
+		}
 		from := senders[addr]
 		// An evicted sender has been removed from the input's table of senders, so it must be looked up again.
 		if from == nil || from.IsEvicted() {

@@ -13,8 +13,21 @@ const (
 	maxConnectionsPerAddr = 256  // allows for a relay with many connections, or many hosts behind NAT
 )
 
+// Gate is implemented by an Intake that takes logs only from some addresses.
+type Gate interface {
+	// Admit reports whether a connection or datagram from addr is accepted, and counts it if it is not.
+	Admit(addr netip.Addr) bool
+}
+
+// admit reports whether in accepts a connection or datagram from addr.
+func admit(in Intake, addr netip.Addr) bool {
+	gate, ok := in.(Gate)
+	return !ok || gate.Admit(addr)
+}
+
 // LimitConnections returns a listener that accepts no more than 2048 connections at once, and 256 from one address. It
-// closes any further connection, and counts it as malformed input in the statistics of the sending address.
+// closes any further connection, and counts it as malformed input in the statistics of the sending address. It also
+// closes, unread, the connections that the [Gate] of in refuses.
 func LimitConnections(in Intake, l net.Listener) net.Listener {
 	return &limitListener{Listener: l, in: in, open: map[netip.Addr]int{}}
 }
@@ -36,6 +49,10 @@ func (l *limitListener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		addr := Peer(conn.RemoteAddr())
+		if !admit(l.in, addr) {
+			_ = conn.Close()
+			continue
+		}
 		if l.acquire(addr) {
 			return &limitedConn{Conn: conn, release: sync.OnceFunc(func() { l.release(addr) })}, nil
 		}

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"slices"
 
 	"fengsui/capture/event"
 )
@@ -26,6 +27,11 @@ type Puller interface {
 	Input
 	// Pulls does nothing. It marks the type.
 	Pulls()
+}
+
+// Listens reports whether an input has a port of its own, to which senders push their logs.
+func Listens(in Input) bool {
+	return slices.ContainsFunc(in.Settings(), func(s Setting) bool { return s.Name == "listen" })
 }
 
 // Transport is one type of Input.

@@ -67,6 +67,11 @@ type InputStatus struct {
 	SenderCount int            `json:"senders_count"`
 	Senders     []SenderStatus `json:"senders"` // the busiest senders, at most 100
 
+	// Refused counts the connections and datagrams from outside the input's allowed networks. LastRefused is the address
+	// of the latest.
+	Refused     uint64 `json:"refused,omitempty"`
+	LastRefused string `json:"last_refused,omitempty"`
+
 	Silent []SenderStatus `json:"silent,omitempty"` // senders that have been silent far longer than usual
 
 	// ClockOffsets lists at most 100 senders whose times are off by whole hours.

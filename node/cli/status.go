@@ -203,6 +203,9 @@ func inputNotes(e command.Env, in api.InputStatus) string {
 			notes = append(notes, e.Sprintf("%d %s", n.count, command.Word(n.what)))
 		}
 	}
+	if in.Refused > 0 {
+		notes = append(notes, e.Sprintf("%d refused by allow (last: %s)", in.Refused, in.LastRefused))
+	}
 	if in.Error != "" {
 		notes = append(notes, e.Message(in.Error))
 	}

@@ -158,6 +158,8 @@ inputs:
     time_zone: +08:00
     encoding: gb18030
     listen: 0.0.0.0:6514
+    # The addresses and networks that may send. Every input with `listen` takes this key. Left out: everybody who reaches the port.
+    allow: [10.101.0.0/16, 10.20.0.5]
     # udp, tcp (newline or length framing, detected automatically) or relp (nothing is lost when this node stops).
     protocol: tcp
     # Senders must use TLS. The site presents the certificate under tls.

@@ -2,6 +2,7 @@ package config
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -22,6 +23,25 @@ type Input struct {
 
 	Encoding string // character encoding of its lines; "" = detected
 	Failover bool   // only one of the nodes that have an input of this name runs it
+
+	Allow []string // addresses and networks from which a listening input takes logs; empty = all
+}
+
+// AllowedNetworks returns Allow as networks, in the form in which the addresses of senders are compared.
+func (in Input) AllowedNetworks() (networks []netip.Prefix) {
+	for _, text := range in.Allow {
+		// An invalid network contains no address, so a text that has escaped validation admits nobody.
+		network, _ := netip.ParsePrefix(text)
+		if addr, err := netip.ParseAddr(text); err == nil {
+			network = netip.PrefixFrom(addr, addr.BitLen())
+		}
+		const mappedPrefixBits = 96 // of ::ffff:0:0/96, in which IPv6 embeds the addresses of IPv4
+		if network.Addr().Is4In6() && network.Bits() >= mappedPrefixBits {
+			network = netip.PrefixFrom(network.Addr().Unmap(), network.Bits()-mappedPrefixBits)
+		}
+		networks = append(networks, network.Masked())
+	}
+	return networks
 }
 
 // inputsPath is the key of the list of inputs.
@@ -79,7 +99,21 @@ func (in *Input) keys(transports []logs.Transport) []key[Input] {
 		// share topics among nodes.
 		keys = append(keys, failoverKey())
 	}
-	return append(keys, settingKeys(in.Run.Settings())...)
+	keys = append(keys, settingKeys(in.Run.Settings())...)
+	if logs.Listens(in.Run) {
+		keys = append(keys, allowKey())
+	}
+	return keys
+}
+
+// allowKey returns the key for Input.Allow.
+func allowKey() key[Input] {
+	return key[Input]{
+		path:  "allow",
+		doc:   "addresses and networks that may send to an input that listens; left out: all",
+		field: func(i *Input) any { return &i.Allow },
+		check: checkNetwork,
+	}
 }
 
 // failoverKey returns the key for Input.Failover. With failover, only one of the site's nodes that have the input runs
@@ -200,6 +234,9 @@ func (c *Config) dumpInputs(b *strings.Builder) {
 	for _, in := range c.Inputs {
 		linePrefix := "  - "
 		for _, k := range in.keys(nil) {
+			if k.path == "allow" && len(in.Allow) == 0 {
+				continue // earlier releases reject this key as unknown
+			}
 			if value := dumpValue(k.field(&in)); value != `""` {
 				fmt.Fprintf(b, "%s%s: %s\n", linePrefix, k.path, value)
 				linePrefix = "    "

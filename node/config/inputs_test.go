@@ -1,6 +1,7 @@
 package config
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -76,5 +77,36 @@ func TestOnlyPullingInputsHaveFailover(t *testing.T) {
 	}
 	if _, err := ParseInput(Values{"type": "syslog", "failover": true}, "/etc", transports.All()); err == nil {
 		t.Error("a listening input has failover")
+	}
+}
+
+func TestListeningInputsTakeAllowedNetworks(t *testing.T) {
+	for _, tr := range transports.All() {
+		in := Input{Run: tr.New()}
+		got := slices.Contains(keyPaths(in.keys(nil)), "allow")
+		if want := slices.Contains([]string{"syslog", "http", "netflow", "snmptrap", "wef"}, tr.Name); got != want {
+			t.Errorf("%s has the key allow: got %v, want %v", tr.Name, got, want)
+		}
+	}
+	values := Values{"type": "syslog", "allow": "10.1.2.3/16, 10.2.0.5,::ffff:10.3.0.0/112,::ffff:10.4.0.1,fe80::1%eth0"}
+	in, err := ParseInput(values, "/etc", transports.All())
+	const want = "[10.1.0.0/16 10.2.0.5/32 10.3.0.0/16 10.4.0.1/32 fe80::1/128]"
+	if got := fmt.Sprint(in.AllowedNetworks()); err != nil || got != want {
+		t.Errorf("got %s and the error %v, want %s", got, err, want)
+	}
+	if _, err := ParseInput(Values{"type": "syslog", "allow": "10.1.0.0/33"}, "/etc", transports.All()); err == nil {
+		t.Error("got no error for a malformed network, want one")
+	}
+}
+
+func TestEmptyAllowIsNotWritten(t *testing.T) {
+	in, err := ParseInput(Values{"type": "syslog", "allow": []any{}}, "/etc", transports.All())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var dump strings.Builder
+	(&Config{Inputs: []Input{in}}).dumpInputs(&dump)
+	if _, has := in.Values()["allow"]; has || strings.Contains(dump.String(), "allow") {
+		t.Errorf("got %v and %q, want neither to have allow", in.Values(), dump.String())
 	}
 }

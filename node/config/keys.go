@@ -272,7 +272,7 @@ func Keys(transports []logs.Transport) []Key {
 	for _, k := range zoneKeys() {
 		out = append(out, Key{zonesPath + "[]." + k.path, "", k.doc})
 	}
-	for _, k := range append(inputKeys(transports), failoverKey()) {
+	for _, k := range append(inputKeys(transports), failoverKey(), allowKey()) {
 		out = append(out, Key{inputsPath + "[]." + k.path, "", k.doc})
 	}
 	// A share is an external system to which alerts and events are forwarded.

@@ -112,8 +112,7 @@ func (c *Collector) Add(ctx context.Context, config Input) error {
 	}
 	wait := failureGracePeriod
 	// in.Run is the implementation that receives or fetches the logs.
-	listensOnPort := slices.ContainsFunc(in.Run.Settings(), func(s logs.Setting) bool { return s.Name == "listen" })
-	if listensOnPort {
+	if logs.Listens(in.Run) {
 		wait = openTimeout
 	}
 	select {

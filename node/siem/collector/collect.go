@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"log/slog"
+	"net/netip"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -79,6 +80,8 @@ type Input struct {
 	Run logs.Input
 
 	Encoding string // as logs.ParseEncoding returns it
+
+	Allow []netip.Prefix // the networks from which a listening input takes logs; empty = all
 }
 
 // Collector runs inputs.

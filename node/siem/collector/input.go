@@ -37,6 +37,10 @@ type input struct {
 	firstOpen   chan error    // tells Collector.Add whether the input's first start succeeded
 	recentLines lastLines
 
+	// These describe the connections and datagrams from outside the networks in Allow.
+	refused     atomic.Uint64
+	lastRefused atomic.Pointer[netip.Addr]
+
 	cancel context.CancelFunc // cancel and ended are guarded by the collector's lock; nil before the start
 	ended  chan struct{}
 
@@ -307,6 +311,9 @@ type Status struct {
 	Unreadable        []logs.UnreadableFile // files that are currently unreadable, by path
 	Senders           []logs.SenderStatus   // the busiest first
 	Silent            []logs.SenderStatus   // senders that have gone silent; their totals are in Senders under Gone
+
+	Refused     uint64     // connections and datagrams from outside the allowed networks
+	LastRefused netip.Addr // where the latest of them came from
 }
 
 // Status lists the inputs in the order of the configuration.
@@ -321,6 +328,10 @@ func (c *Collector) Status() []Status {
 			ListenAddrs: slices.Clone(in.listenAddrs),
 			Err:         in.err,
 			Unreadable:  in.unreadable,
+			Refused:     in.refused.Load(),
+		}
+		if last := in.lastRefused.Load(); last != nil {
+			s.LastRefused = *last
 		}
 		// The totals of the forgotten senders are listed as one sender named Gone. Its Faults are the kinds of
 		// malformed input that they delivered.

@@ -117,6 +117,7 @@ func (m *Module) addInput(ctx context.Context, in config.Input) error {
 		Zone:     zone,
 		Encoding: encoding,
 		Run:      in.Run,
+		Allow:    in.AllowedNetworks(),
 	})
 }
 
@@ -168,6 +169,10 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			Listens:     in.ListenAddrs,
 			SenderCount: len(in.Senders),
 			Senders:     []api.SenderStatus{},
+			Refused:     in.Refused,
+		}
+		if in.LastRefused.IsValid() {
+			s.LastRefused = in.LastRefused.String()
 		}
 		if in.Err != nil {
 			s.Error = in.Err.Error()
@@ -245,6 +250,11 @@ func (m *Module) registerInputMetrics() {
 			"fengsui_log_malformed_total",
 			"What came to an input and was no log.",
 			func(s api.InputStatus) uint64 { return s.Malformed },
+		},
+		{
+			"fengsui_log_refused_total",
+			"Connections and datagrams from outside an input's allowed networks.",
+			func(s api.InputStatus) uint64 { return s.Refused },
 		},
 		{
 			"fengsui_log_unread_total",
