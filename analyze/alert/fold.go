@@ -22,6 +22,7 @@ type foldKey struct {
 	src, dst         netip.Addr
 	dport            uint16
 	srcZone, dstZone string // distinguish the tenants of a cloud, which may have the same addresses
+	sender           string // keeps a forged log from absorbing a true one
 	outcome          Outcome
 	refused          bool // keeps a request that the HTTP server accepted from being counted among rejected ones
 }
@@ -36,8 +37,8 @@ type openWindow struct {
 }
 
 // Fold aggregates repeated alerts. An alert repeats another if they agree in detector, rule, indicator, entity, zones,
-// addresses, destination port and outcome. The first such alert is emitted at once, and opens a window of time. The
-// repeats within that window are emitted as one summary alert with a count when the window closes.
+// addresses, destination port, outcome and the sender of their logs. The first such alert is emitted at once, and opens
+// a window of time. The repeats within that window are emitted as one summary alert with a count when it closes.
 type Fold struct {
 	// Passed counts the alerts emitted without aggregation because the limit on open windows was reached.
 	Passed uint64
@@ -110,6 +111,7 @@ func keyOf(a *Alert) foldKey {
 		dport:     a.Dst.Port(),
 		srcZone:   label(zone.LabelSource),
 		dstZone:   label(zone.LabelDestination),
+		sender:    label(LabelSender),
 		outcome:   a.Outcome,
 		refused:   a.Refused(),
 	}

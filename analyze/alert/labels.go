@@ -20,6 +20,14 @@ const (
 	// LabelSourcePurpose holds [PurposeScanner] or [PurposeJumpHost] if the attacker's address is declared as one.
 	LabelSourcePurpose = "fengsui_source_purpose"
 
+	// LabelSender names who delivered the log behind the alert: an address, an authenticated name, a file or a topic.
+	// Unlike the host that the log names, the sender cannot choose it by what it writes.
+	LabelSender = "fengsui_sender"
+	// LabelInput holds the name of the input that took that log.
+	LabelInput = "fengsui_input"
+	// LabelSenderTrust holds [TrustRelay] or [TrustFetched] if the sender may report about other hosts.
+	LabelSenderTrust = "fengsui_sender_trust"
+
 	// LabelDevice holds the name of the security device that reported the alert.
 	LabelDevice = "fengsui_device"
 	// LabelDeviceKind holds the kind of that device: firewall, ips, waf, antivirus or platform.
@@ -28,6 +36,12 @@ const (
 
 // Device is the detector of the alerts that other security devices report in their logs.
 const Device = "device"
+
+// Reasons for which a sender of logs may report about other hosts.
+const (
+	TrustRelay   = "relay"   // the site has declared its address as a relay
+	TrustFetched = "fetched" // the node reads it as configured, as it does a file or a table
+)
 
 // Purposes of hosts whose regular work looks like an attack.
 const (

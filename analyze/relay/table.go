@@ -20,13 +20,14 @@ const (
 	DNSForwarder Kind = "dns_forwarder"
 	NAT          Kind = "nat"
 	MailGateway  Kind = "mail_gateway"
+	LogRelay     Kind = "log_relay" // a log server or security device whose logs are about other hosts
 	Scanner      Kind = alert.PurposeScanner
 	JumpHost     Kind = alert.PurposeJumpHost
 )
 
 // Kinds lists all kinds.
 func Kinds() []Kind {
-	return []Kind{Proxy, LoadBalancer, CDN, DNSForwarder, NAT, MailGateway, Scanner, JumpHost}
+	return []Kind{Proxy, LoadBalancer, CDN, DNSForwarder, NAT, MailGateway, LogRelay, Scanner, JumpHost}
 }
 
 // IsRelay reports whether an address of this kind carries the traffic of other hosts.

@@ -36,6 +36,10 @@ type Roles struct {
 	// SourcePurpose is set if the attacker's address is declared as a host whose regular work looks like an attack.
 	SourcePurpose string `json:"source_purpose,omitempty" enum:"scanner,jump_host"`
 
+	Sender      string `json:"sender,omitempty" doc:"who delivered the log: an address, an authenticated name, a file or a topic"`
+	Input       string `json:"input,omitempty" doc:"the input that took the log"`
+	SenderTrust string `json:"sender_trust,omitempty" enum:"relay,fetched" doc:"why the sender may report about other hosts"`
+
 	ReportedBy   string `json:"reported_by,omitempty" doc:"the security device that reported it"`
 	ReporterKind string `json:"reporter_kind,omitempty" doc:"firewall, ips, waf, antivirus or platform"`
 

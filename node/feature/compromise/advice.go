@@ -106,7 +106,8 @@ func summarize(s *HostStory) Text {
 		zh += "目前仍在活动。"
 		en += " It is still active."
 	}
-	return Text{ZH: zh, EN: en}
+	warning := h.warnOfForgery()
+	return Text{ZH: zh + warning.ZH, EN: en + warning.EN}
 }
 
 // planNextActs lists what to do about a host. groups are the alert groups in its timeline.
@@ -124,8 +125,14 @@ func planNextActs(s *HostStory, groups []storyGroup) []NextAct {
 		}})
 		return append(list, planBlocks(groups)...)
 	}
+	switch {
+	case h.Unverified:
+		list = append(list, NextAct{Action: "verify", Text: Text{
+			ZH: "先在主机上核对这些日志是否属实，并查明发送方是谁",
+			EN: "First check on the host that it has written these logs, and find out who the sender is",
+		}})
 	// Certainty rises from Suspect through HighlySuspect to Compromised.
-	if h.Certainty != Compromised {
+	case h.Certainty != Compromised:
 		list = append(list, NextAct{Action: "verify", Text: Text{
 			ZH: "向使用人核实，并在主机上查明产生这些行为的进程",
 			EN: "Ask its user, and find the process on the host that causes this",

@@ -120,6 +120,10 @@ func hostMessage(key string, h *Host) notify.Message {
 	if h.Unit != "" {
 		body = Text{ZH: h.Unit + " · " + body.ZH, EN: h.Unit + " · " + body.EN}
 	}
+	if h.Unverified {
+		warning := h.warnOfForgery()
+		body = Text{ZH: body.ZH + "。" + warning.ZH, EN: body.EN + "." + warning.EN}
+	}
 	return notify.Message{
 		Key:    key,
 		Kind:   notify.KindAlert,

@@ -57,7 +57,7 @@ func Assess(groups []*triage.Group) []Assessment {
 			Host:      nameOfSubject(r.host.entries[0].record().Subject),
 			Certainty: v.certainty,
 			Threats:   threatsOf(v.grounds),
-			Reasons:   describeGrounds(v.grounds),
+			Reasons:   describeGrounds(v.grounds, r.host.addresses()),
 		})
 	}
 	return list

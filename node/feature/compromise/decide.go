@@ -56,23 +56,36 @@ func (svc *Service) Decide(
 		return HostDecisionResult{}, err
 	}
 	result := HostDecisionResult{Host: snap.Host, Unsettled: shared}
-	for chunk := range slices.Chunk(groups, maxSettledAtOnce) {
-		outcome, err := svc.cfg.Triage.Decide(ctx, by, groupDecision(request, chunk))
-		if err != nil {
-			return result, fmt.Errorf("the decision is recorded, but the host's alert groups are not settled: %w", err)
-		}
-		result.Settled += len(outcome.Done)
-		for _, refusal := range outcome.Refused {
-			if refusal.Holder != nil { // the group is assigned to somebody else
-				result.Unsettled++
-			}
-		}
+	settled, held, err := svc.settleGroups(ctx, by, request, groups)
+	result.Settled = settled
+	result.Unsettled += held
+	if err != nil {
+		return result, fmt.Errorf("the decision is recorded, but the host's alert groups are not settled: %w", err)
 	}
 	// The lookup fails if a reopened host has only expired findings. The result then keeps the host's earlier state.
 	if after, err := svc.findHost(string(snap.ID), nil /* any host */); err == nil {
 		result.Host = after.Host
 	}
 	return result, nil
+}
+
+// settleGroups applies a decision to alert groups. held counts those that are assigned to somebody else.
+func (svc *Service) settleGroups(
+	ctx context.Context, by triage.Person, request HostDecisionRequest, groups []triage.ID,
+) (settled, held int, err error) {
+	for chunk := range slices.Chunk(groups, maxSettledAtOnce) {
+		outcome, err := svc.cfg.Triage.Decide(ctx, by, groupDecision(request, chunk))
+		if err != nil {
+			return settled, held, err
+		}
+		settled += len(outcome.Done)
+		for _, refusal := range outcome.Refused {
+			if refusal.Holder != nil {
+				held++
+			}
+		}
+	}
+	return settled, held, nil
 }
 
 // lastDecision returns the newest decision about the host. Its verb is empty if there is none.

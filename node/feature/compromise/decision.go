@@ -35,7 +35,7 @@ type action struct {
 	Verb Verb          `json:"verb"`
 	By   triage.Person `json:"by"`
 	Text string        `json:"text,omitempty"`
-	// UpTo is the time up to which Clean covers the host's activity.
+	// UpTo is the time up to which Clean covers the host's activity, or MarkFalse the logs of a sender.
 	UpTo time.Time `json:"up_to,omitzero"`
 	// Findings holds the keys of the findings that MarkFalse covers, with their future repeats.
 	Findings []string `json:"findings,omitempty"`
@@ -63,6 +63,11 @@ type decisions struct {
 	cleanedUpTo   time.Time
 	falseFindings []string
 	wasConfirmed  bool // the host was confirmed when it was cleaned
+	reopenedAt    time.Time
+
+	// These are set only in the decisions about a sender. Its logs are taken back up to retractedUpTo, and were first
+	// taken back at retractedSince.
+	retractedUpTo, retractedSince time.Time
 }
 
 // asCase returns the key under which the log stores the acts on the record with this ID.
@@ -113,11 +118,15 @@ func (d *decisions) apply(a *action, at time.Time) {
 		d.close(at)
 	case MarkFalse:
 		d.falseFindings = slices.Concat(d.falseFindings, a.Findings)
+		if !a.UpTo.IsZero() {
+			d.retractedUpTo = later(d.retractedUpTo, a.UpTo)
+			d.retractedSince = earlier(d.retractedSince, at)
+		}
 		d.close(at)
 	case Confirm:
 		d.confirmedBy = a.By.Site
 	case Reopen:
-		*d = decisions{history: d.history}
+		*d = decisions{history: d.history, reopenedAt: at}
 	case Undo: // deriveDecisions has already removed the decision that is undone
 	}
 }

@@ -16,5 +16,8 @@
 // machine are joined only by carrying the same host key. A wrong join is thus undone by changing a key, and a decision
 // about a host never applies to a record that was joined to the host later.
 //
+// Anybody who reaches an input can write any log. A finding therefore keeps apart what each sender has contributed, so
+// that a verdict can say on whom it rests, and so that one decision can take back a sender's share.
+//
 // A Service is safe for concurrent use.
 package compromise

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
@@ -116,6 +117,8 @@ type follower struct {
 	hostsVersion   uint64
 	prunedAt       time.Time
 	announcer      announcer
+	// floods holds the senders about whose new hosts an alert has been raised.
+	floods map[senderDay]bool
 }
 
 type heldExecution struct {
@@ -192,6 +195,8 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 		id    triage.ID
 		host  string // hosts that all call themselves "localhost" share their groups
 		proof evidence.Proof
+
+		sender, input, trust string
 	}
 	repeats := map[repeatKey]*triage.Group{}
 	missed, err := f.feed.ReadNew(ctx, f.since, func(g *triage.Group) {
@@ -203,14 +208,16 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 			f.keepsRecords[g.Origin] = time.Now()
 			return
 		}
+		f.noteFloodAlert(g)
 		if g.Proof.Kind == "" {
 			return
 		}
 		g.ID = g.ComputeID()
-		key := repeatKey{g.ID, g.Host, g.Proof}
+		key := repeatKey{g.ID, g.Host, g.Proof, g.Sender, g.Input, g.SenderTrust}
 		if first := repeats[key]; first != nil {
 			first.First = earlier(first.First, g.First)
 			first.Last = later(first.Last, g.Last)
+			first.Received = later(first.Received, g.Received)
 			return
 		}
 		repeats[key] = g
@@ -229,6 +236,9 @@ type batch struct {
 	ix      *index
 	changes map[ID]*record // nil for a record to delete
 	added   int            // records that are new
+
+	listed map[senderDay]int // see countListed
+	alerts []*alert.Alert    // to be raised once the index is unlocked
 }
 
 // update lets edit change records, stores them, and notifies the duty officer of the consequences.
@@ -237,7 +247,11 @@ func (f *follower) update(ctx context.Context, edit func(*batch)) error {
 		return err
 	}
 	b := &batch{follower: f, changes: map[ID]*record{}}
-	if err := f.read(func(ix *index) { b.ix = ix; edit(b) }); err != nil || len(b.changes) == 0 {
+	err := f.read(func(ix *index) { b.ix = ix; edit(b) })
+	for _, a := range b.alerts {
+		f.cfg.Raise(a)
+	}
+	if err != nil || len(b.changes) == 0 {
 		return err
 	}
 	changed := slices.Collect(maps.Keys(b.changes))
@@ -343,14 +357,17 @@ func (b *batch) addHeldExecutions() {
 
 func (b *batch) addFinding(g *triage.Group, p party, f finding) {
 	id := p.id(g.Origin)
+	if g.Sender != "" {
+		f.Senders = []contribution{b.contributionOf(g, p, &f)}
+	}
 	r := b.writable(id)
 	if r == nil {
-		if !b.hasSpace(g.Origin, f.Strength) {
+		r = &record{Subject: p.subject, BehindRelay: p.behindRelay, Name: p.subject.Name}
+		if !b.hasSpace(g.Origin, f.Strength) || !b.chargeSender(g, &f, r) {
 			b.refused.Add(1)
 			return
 		}
 		b.added++
-		r = &record{Subject: p.subject, BehindRelay: p.behindRelay, Name: p.subject.Name}
 		r.HostKey, r.Address = b.identify(g.Origin, p)
 	}
 	// A finding whose time advances by less than resolution is not written again. After an analyst has cleaned or

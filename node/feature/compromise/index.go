@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -62,6 +63,8 @@ type index struct {
 	hosts       map[hostKey]*host
 	decisions   map[ID]*decisions
 	falseGroups map[triage.ID]bool // alert groups that are marked as false positives
+	// hasRetractions is set once decisions holds one about a sender.
+	hasRetractions bool
 	// dependents are the hosts with findings of remote execution, whose verdicts depend on those of other hosts.
 	dependents map[*host]bool
 	stale      map[*host]bool // hosts whose verdicts must be computed again
@@ -184,7 +187,8 @@ func (r *record) firstSeen() (first time.Time) {
 }
 
 // readDecisions reloads the decisions on the records that have new acts. The log groups acts by acts.Case. Each case
-// under this package's topic stands for one record: Home is the record's site, and Key is the rest of its ID.
+// under this package's topic stands for one record: Home is the record's site, and Key is the rest of its ID. A case
+// may also stand for a sender of logs; see senderID.
 func (ix *index) readDecisions() error {
 	changed := map[acts.Case]bool{}
 	position, err := ix.log.Changes(ix.decisionPosition, func(c acts.Case, _ identity.Site) {
@@ -195,7 +199,9 @@ func (ix *index) readDecisions() error {
 	if err != nil {
 		return err
 	}
+	hasNewRetraction := false
 	for c := range changed {
+		hasNewRetraction = hasNewRetraction || strings.HasPrefix(c.Key, senderKeyPrefix)
 		lists, err := ix.log.Read(c) // one list of acts for each case passed
 		if err != nil {
 			return err
@@ -204,6 +210,12 @@ func (ix *index) readDecisions() error {
 		ix.decisions[id] = deriveDecisions(lists[0])
 		if e := ix.entries[id]; e != nil {
 			ix.stale[e.host] = true
+		}
+	}
+	if hasNewRetraction {
+		ix.hasRetractions = true
+		for _, h := range ix.hosts {
+			ix.stale[h] = true
 		}
 	}
 	ix.decisionPosition = position

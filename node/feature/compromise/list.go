@@ -43,6 +43,9 @@ type Host struct {
 	Evidence Text         `json:"evidence" doc:"the most telling finding, in words"`
 	Group    triage.ID    `json:"group" doc:"the newest alert group of that finding"`
 
+	Senders    []EvidenceSender `json:"senders,omitempty" doc:"who delivered the logs among its evidence; at most 16"`
+	Unverified bool             `json:"unverified,omitempty" doc:"its certainty rests only on unverified senders"`
+
 	First     time.Time `json:"first"`
 	Last      time.Time `json:"last"`
 	Active    bool      `json:"active,omitempty" doc:"it had a finding in the last 15 minutes"`
@@ -93,7 +96,7 @@ type HostFilter struct {
 	Certainties []string     `query:"certainty,explode" maxItems:"3" enum:"compromised,highly_suspect,suspect"`
 	States      []string     `query:"state,explode" maxItems:"4" enum:"open,contained,cleaned,false" doc:"default: open and contained"`
 	Kind        string       `query:"kind" maxLength:"32" doc:"a kind of threat"`
-	Text        string       `query:"q" maxLength:"256" doc:"words that must all occur in its address, names, unit, threats or peers"`
+	Text        string       `query:"q" maxLength:"256" doc:"words that must all occur in its address, names, unit, threats, peers or senders"`
 	From        time.Time    `query:"from" doc:"only hosts that were not closed before this time"`
 	To          time.Time    `query:"to" doc:"only hosts that were first found before this time"`
 	Offset      int          `query:"offset" minimum:"0"`
@@ -322,6 +325,8 @@ func (svc *Service) describe(h *host, views directories) Host {
 		Threats:     threatsOf(v.grounds),
 		Evidence:    strongest.describe(),
 		Group:       strongest.Groups[len(strongest.Groups)-1].ID,
+		Senders:     listSenders(v.grounds, h.addresses()),
+		Unverified:  v.unverified,
 		First:       v.first,
 		Last:        v.last,
 		Active:      !v.state.IsClosed() && time.Since(v.last) < activeWindow && v.last.After(v.contained),

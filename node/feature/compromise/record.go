@@ -66,6 +66,9 @@ type record struct {
 	Name     string     `json:"name,omitempty"`   // as the host's logs give it
 	Asset    string     `json:"asset,omitempty"`
 	Findings []finding  `json:"findings"`
+	// ListedBy is the sender of logs against whose daily limit the record was counted, at the time ListedAt.
+	ListedBy string    `json:"listed_by,omitempty"`
+	ListedAt time.Time `json:"listed_at,omitzero"`
 }
 
 // finding summarises all alerts of one detection about one subject. It holds no count, so that processing an alert
@@ -88,6 +91,8 @@ type finding struct {
 	Last    time.Time `json:"last"`
 	// Groups holds the first alert group and the newest ones.
 	Groups []groupSpan `json:"groups"`
+	// Senders is empty if no alert has named the sender of a log.
+	Senders []contribution `json:"senders,omitempty"`
 }
 
 // groupSpan is the ID and time span of an alert group, which is a set of similar alerts that are triaged together.
@@ -223,7 +228,7 @@ func (f *finding) covers(other *finding, resolution time.Duration) bool {
 	isStronger := other.Strength.Exceeds(f.Strength)
 	isLater := other.Last.Sub(f.Last) > resolution
 	needsGroup := len(f.Groups) < maxGroups && !f.hasGroup(other.Groups[0].ID)
-	return !isStronger && !isLater && !needsGroup
+	return !isStronger && !isLater && !needsGroup && f.coversSender(other, resolution)
 }
 
 // compareWorth orders findings from the least to the most valuable: by the strength of their evidence, then by recency.
@@ -252,6 +257,7 @@ func mergeFindings(stored, added finding) finding {
 	merged.Level = min(stored.Level, added.Level)
 	merged.First = earlier(stored.First, added.First)
 	merged.Last = later(stored.Last, added.Last)
+	merged.Senders = mergeSenders(&stored, &added)
 	merged.Groups = slices.Clone(stored.Groups)
 	group := added.Groups[0]
 	if i := slices.IndexFunc(merged.Groups, func(g groupSpan) bool { return g.ID == group.ID }); i >= 0 {
@@ -287,7 +293,7 @@ func (r *record) isValid(id ID) bool {
 	if r == nil || makeID(site, r.Subject, r.BehindRelay) != id || len(r.Findings) > maxFindings {
 		return false
 	}
-	if !areShort(r.Subject.Name, r.HostKey, r.Name, r.Asset) {
+	if !areShort(r.Subject.Name, r.HostKey, r.Name, r.Asset, r.ListedBy) {
 		return false
 	}
 	return !slices.ContainsFunc(r.Findings, func(f finding) bool { return !f.isValid(site) })
@@ -295,6 +301,9 @@ func (r *record) isValid(id ID) bool {
 
 func (f *finding) isValid(site identity.Site) bool {
 	if len(f.Groups) == 0 || len(f.Groups) > maxGroups || f.Level < int(alert.Critical) || f.Level > int(alert.Low) {
+		return false
+	}
+	if len(f.Senders) > maxSenderEntries || slices.ContainsFunc(f.Senders, func(c contribution) bool { return !c.isValid() }) {
 		return false
 	}
 	for _, g := range f.Groups {

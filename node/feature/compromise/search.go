@@ -72,6 +72,9 @@ func (svc *Service) containsWords(h *host, views directories, search *wordSearch
 	for _, g := range h.verdict.grounds {
 		search.findInThreat(g.Threat)
 		search.findInTexts(g.Peer, g.Account)
+		for i := range g.Senders {
+			search.findInTexts(g.Senders[i].Sender)
+		}
 	}
 	// Search the labels last, because they require look-ups in the directory.
 	if len(search.missing) > 0 {

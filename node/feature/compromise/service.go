@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/analyze/hostmap"
 	"fengsui/capture/place"
 	"fengsui/cascade/acts"
@@ -29,6 +30,8 @@ var (
 	ErrUnknown    = errors.New("no host with findings has this ID, address or name")
 	ErrNoActivity = errors.New("no alert of the last seven days names it")
 	ErrInvalid    = errors.New("that cannot be done")
+
+	ErrUnknownSender = errors.New("no finding and no recent alert names this sender")
 )
 
 // A record holds the findings (evidence of compromise) about one address or host name. A site keeps at most maxRecords
@@ -72,6 +75,7 @@ type Config struct {
 	Hosts        hostmap.Resolver
 	Notifier     Notifier
 	IsLeader     func() bool
+	Raise        func(*alert.Alert)
 	// WaitApplied waits until this node has applied all commits to the ledger, which is the site's Raft state.
 	WaitApplied func(context.Context)
 	// WatchLedger returns a channel that is closed when the ledger next changes.

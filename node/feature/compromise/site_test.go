@@ -48,6 +48,7 @@ type testSite struct {
 	alerts   []triage.Group
 	hosts    fakeHosts
 	messages []notify.Message
+	raised   []*alert.Alert
 }
 
 func must[T any](v T, err error) T {
@@ -76,6 +77,7 @@ func newTestSite(t *testing.T, site identity.Site) *testSite {
 		Triage:       s.triage,
 		Hosts:        &s.hosts,
 		Notifier:     s,
+		Raise:        func(a *alert.Alert) { s.raised = append(s.raised, a) },
 		WaitApplied:  func(context.Context) {},
 		NewFeed:      func(func(identity.Site) bool) AlertFeed { return &fakeFeed{site: s} },
 		Directories:  func() (directories, error) { return nil, nil },

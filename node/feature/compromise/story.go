@@ -35,6 +35,7 @@ type Reason struct {
 	Strength evidence.Strength `json:"strength" enum:"suspicious,conclusive"`
 	Text     Text              `json:"text"`
 	Group    triage.ID         `json:"group,omitempty" doc:"its newest alert group"`
+	Senders  []EvidenceSender  `json:"senders,omitempty" doc:"who delivered its logs"`
 }
 
 // snapshot is a copy of everything that the in-memory index holds about one host. A host has one record for each of its
@@ -358,12 +359,18 @@ func (s *snapshot) reasons() (list []Reason) {
 			Text:     Text{ZH: "经人工核实确认", EN: "A person has confirmed it"},
 		})
 	}
-	return append(list, describeGrounds(s.grounds)...)
+	return append(list, describeGrounds(s.grounds, s.addresses())...)
 }
 
-func describeGrounds(grounds []ground) (list []Reason) {
+// describeGrounds returns the reasons for the verdict on the host that has these addresses.
+func describeGrounds(grounds []ground, addresses []string) (list []Reason) {
 	for _, g := range grounds {
-		list = append(list, Reason{Strength: g.strength(), Text: g.describe(), Group: g.Groups[len(g.Groups)-1].ID})
+		list = append(list, Reason{
+			Strength: g.strength(),
+			Text:     g.describe(),
+			Group:    g.Groups[len(g.Groups)-1].ID,
+			Senders:  listSenders([]ground{g}, addresses),
+		})
 	}
 	switch stages, sources := countStagesAndSources(grounds); {
 	case sources > 1:

@@ -48,6 +48,8 @@ type verdict struct {
 	level     int  // the most severe alert level of the grounds; a lower number is more severe
 	confirmed bool // a person has confirmed the compromise
 	reopened  bool // activity has resumed after the host was cleaned
+	// unverified is set if the certainty depends on senders that are neither the host nor a declared relay.
+	unverified bool
 
 	first, last time.Time
 	contained   time.Time
@@ -62,6 +64,7 @@ type ground struct {
 	entry *entry
 	// fromCompromised is set for remote execution whose source is a compromised host.
 	fromCompromised bool
+	retracted       bool // all of the finding's senders have been retracted
 }
 
 // strength returns the finding's strength, raised to at least Suspicious. This matters for a finding that has no
@@ -96,18 +99,16 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 	var current, cleaned, dismissed []ground
 	var v verdict
 	wasConfirmed := false // the compromise had been confirmed when the host was marked as cleaned
+	v.confirmed = slices.ContainsFunc(h.entries, func(e *entry) bool { return ix.decisionsOn(e.id).confirmedBy != "" })
 	for _, e := range h.entries {
 		// d holds the users' decisions on this entry. Marking it as cleaned covers its activity until d.cleanedUpTo.
 		d := ix.decisionsOn(e.id)
-		v.confirmed = v.confirmed || d.confirmedBy != ""
 		wasConfirmed = wasConfirmed || d.wasConfirmed
 		for i := range e.record().Findings {
-			g := ground{finding: &e.record().Findings[i], entry: e}
-			g.fromCompromised = g.isRemoteExecution() && ix.wasCompromised(g.PeerID, g.First)
+			g, isFalse := ix.weigh(e, &e.record().Findings[i], v.confirmed)
 			switch {
 			case g.Strength == evidence.None && !g.fromCompromised: // no sign of compromise, so ignore it
-			// A user has marked the finding, or each of its listed alert groups, as a false positive.
-			case slices.Contains(d.falseFindings, g.Key), ix.areAllFalse(g.Groups):
+			case isFalse:
 				dismissed = append(dismissed, g)
 			case !g.Last.After(d.cleanedUpTo):
 				cleaned = append(cleaned, g)
@@ -140,8 +141,24 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 	}
 	slices.SortFunc(v.grounds, compareGrounds)
 	v.certainty = certaintyOf(v.grounds, v.confirmed)
+	v.unverified = ix.restsOnUnverified(h, &v)
 	ix.setTimes(&v)
 	return v
+}
+
+// weigh returns a finding of the entry e as a ground, without what its retracted senders have added. isFalse reports
+// whether users have dismissed the finding. A retraction does not apply to a host that a person has confirmed.
+func (ix *index) weigh(e *entry, f *finding, isConfirmed bool) (g ground, isFalse bool) {
+	remaining := f
+	if !isConfirmed {
+		remaining = ix.withoutRetracted(e, f)
+	}
+	g = ground{finding: cmp.Or(remaining, f), entry: e, retracted: remaining == nil}
+	g.fromCompromised = g.isRemoteExecution() && ix.wasCompromised(g.PeerID, g.First)
+	// A retraction marks alert groups as false, and a true alert may join such a group later. So the marks do not
+	// dismiss what remains of a finding with a retracted sender.
+	hasFalseGroups := remaining == f && ix.areAllFalse(f.Groups)
+	return g, g.retracted || hasFalseGroups || slices.Contains(ix.decisionsOn(e.id).falseFindings, f.Key)
 }
 
 func isConclusive(g ground) bool { return g.Strength == evidence.Conclusive }

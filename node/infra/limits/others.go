@@ -255,6 +255,15 @@ func replicated() []Limit {
 			"拒绝新增并计数。最后六分之一只留给确证。",
 		},
 	}, {
+		Value:       100,
+		Source:      "node/feature/compromise.maxNewHostsPerSender",
+		Metric:      "fengsui_compromise_refused_total",
+		Description: Text{"new compromised or suspect hosts a day from one sender of logs", "单个日志发送方每天新增的失陷或可疑主机"},
+		WhenReached: Text{
+			"Further ones are not listed, and one alert says so. A declared relay or a file has 2,000.",
+			"其余不再列入，并产生一条告警。已登记的中转设备或文件为 2,000 台。",
+		},
+	}, {
 		Default:     Text{"twice `limits.machines`", "`limits.machines` 的两倍"},
 		Metric:      "fengsui_host_links_refused_total",
 		Description: Text{"links between the addresses and names of hosts", "主机地址与名称之间的关联"},

@@ -154,6 +154,8 @@ func (m *Masker) transformFor(n event.Name, name string) Transform {
 		return m.transforms.forField(event.HostName)
 	case "rule.metadata." + alert.LabelAccount:
 		return m.transforms.forField(event.UserName)
+	case "rule.metadata." + alert.LabelSender:
+		return m.transforms.forField(event.Sender)
 	}
 	if !n.Known() && isSecretField(name) {
 		return m.transforms.kinds[Credential]

@@ -20,7 +20,7 @@ const textBytesMax = 4096
 // partyLabels are the metadata keys whose values identify a party to the alert.
 var partyLabels = []string{
 	labelAsset, labelUnit, labelZone, labelAttackerAsset,
-	alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelForwardedFor,
+	alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelForwardedFor, alert.LabelSender,
 }
 
 // AlertRecord converts a detector's alert to a journal record, and returns the record's class, which sets its priority

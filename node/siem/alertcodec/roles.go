@@ -40,7 +40,7 @@ func RoleLabels() []string {
 	return []string{labelVictim, labelAttacker, labelInside, labelStatus, LabelOutcome, labelAttackerAsset, labelProof}
 }
 
-// DetailLabels lists the keys that name an alert's host, account, relay and reporting device.
+// DetailLabels lists the keys that name an alert's host, account, relay, reporting device and sender.
 //
 // A relay is an intermediary such as a proxy. LabelBehindRelay names the side whose address is a relay's, with an
 // unknown host behind it. LabelSourcePurpose marks an attacker's address that is declared as a scanner or a jump host.
@@ -48,6 +48,7 @@ func DetailLabels() []string {
 	return []string{
 		alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelBehindRelay, alert.LabelForwardedFor,
 		alert.LabelSourcePurpose, alert.LabelDevice, alert.LabelDeviceKind,
+		alert.LabelSender, alert.LabelInput, alert.LabelSenderTrust,
 	}
 }
 
@@ -187,6 +188,9 @@ func SetRoles(out *api.Alert) {
 	out.BehindRelay = addrBySide[alert.ParseSide(firstOf(out.Metadata, alert.LabelBehindRelay))]
 	out.ForwardedFor = firstOf(out.Metadata, alert.LabelForwardedFor)
 	out.SourcePurpose = firstOf(out.Metadata, alert.LabelSourcePurpose)
+	out.Sender = firstOf(out.Metadata, alert.LabelSender)
+	out.Input = firstOf(out.Metadata, alert.LabelInput)
+	out.SenderTrust = firstOf(out.Metadata, alert.LabelSenderTrust)
 	out.ReportedBy = firstOf(out.Metadata, alert.LabelDevice)
 	out.ReporterKind = firstOf(out.Metadata, alert.LabelDeviceKind)
 }

@@ -129,6 +129,8 @@ func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rul
 // personal data through its alerts.
 func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	masker := privacy.NewMasker(s.Answers())
+	// This comes before Start, or a sender could hide its address by writing it into a log as a password.
+	maskSender(a, e, masker)
 	// Start collects the event's sensitive values, so that the masker can find them in the texts below.
 	masker.Start(e)
 	const noField = 0 // the text is not the value of an event field
@@ -142,6 +144,17 @@ func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 		}
 	}
 	removeMaskedNames(a, e, masker)
+}
+
+// maskSender masks an alert's sender by the rule for the field from which it was taken.
+func maskSender(a *alert.Alert, e *event.Event, masker *privacy.Masker) {
+	for i, sender := range a.Metadata[alert.LabelSender] {
+		field := event.Sender
+		if sender != e.Text(event.Sender) { // an agent is named after its host
+			field = event.HostName
+		}
+		a.Metadata[alert.LabelSender][i] = string(masker.Text(nil, field, []byte(sender)))
+	}
 }
 
 // removeMaskedNames removes an alert's host and account labels if masking would change them. The labels are removed

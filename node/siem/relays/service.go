@@ -29,7 +29,7 @@ const (
 // Declaration states that an address or a network is a relay of a certain kind.
 type Declaration struct {
 	Address string     `json:"address" maxLength:"64" doc:"an address or a network, such as 10.0.0.8 or 203.0.113.0/24"`
-	Kind    relay.Kind `json:"kind" enum:"proxy,load_balancer,cdn,dns_forwarder,nat,mail_gateway,scanner,jump_host"`
+	Kind    relay.Kind `json:"kind" enum:"proxy,load_balancer,cdn,dns_forwarder,nat,mail_gateway,log_relay,scanner,jump_host"`
 	Note    string     `json:"note,omitempty" maxLength:"200"`
 }
 

@@ -90,6 +90,7 @@ func categoryNames() map[string]string {
 		"Intelligence source silent":                                  "情报来源停更",
 		"Host security":                                               "主机安全",
 		"Intelligence source suppressed":                              "情报来源被抑制",
+		"Log sender names too many hosts":                             "日志发送方指认主机过多",
 		"Log source silent":                                           "日志源中断",
 		"Malicious File":                                              "恶意文件",
 		"Rule update failed":                                          "规则更新失败",

@@ -77,6 +77,8 @@ type Group struct {
 	// Buckets holds the group's category in each of the classifications that standards prescribe.
 	category.Buckets
 
+	OtherSenders bool `json:"other_senders,omitempty" doc:"not all of its alerts came from sender"`
+
 	LowConfidence bool `json:"low_confidence,omitempty" doc:"its rule says that it often matches harmless traffic"`
 
 	Payload string `json:"-"` // of the newest alert that quotes one; "" for groups from the event store
@@ -121,6 +123,7 @@ func mergeGroups(a, b *Group) *Group {
 	if !b.Known() {
 		merged.Roles = a.Roles
 	}
+	merged.OtherSenders = a.OtherSenders || b.OtherSenders || a.Sender != b.Sender
 	// Proof is the evidence that a host is compromised, and Proves is its strength. Keep the stronger evidence, even if
 	// it is the older one.
 	if a.Proves.Exceeds(b.Proves) {

@@ -109,6 +109,7 @@ func (m *matcher) matchesText(g *Group) bool {
 	m.text = m.text[:0]
 	for _, s := range [...]string{
 		g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset, g.ReportedBy,
+		g.Sender,
 	} {
 		m.text = append(appendLower(m.text, s), ' ')
 	}

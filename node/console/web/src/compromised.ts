@@ -26,6 +26,20 @@ export const isClosed = ({ state }: Pick<Host, 'state'>) => state === 'cleaned' 
 export const formatSource = (source: string) =>
   t(`compromised.source.${te(`compromised.source.${source}`) ? source : 'other'}`)
 
+type Sender = NonNullable<Host['senders']>[number]
+
+/** Names who delivered logs and to which input. It adds why the sender is believed, or that it is not. */
+export function describeSender({ name, input, trust, retracted }: Pick<Sender, 'name' | 'input'> & Partial<Sender>) {
+  const remark = retracted ? 'retracted' : trust
+  return [
+    t('compromised.sender.name', { name }),
+    input && t('compromised.sender.input', { input }),
+    remark && t(`compromised.sender.remark.${remark}`),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+}
+
 /** Describes where an attacker is located: the class of its `origin`, such as abroad, and its `place` if known. */
 export const formatOrigin = ({ origin, place }: Schemas['CompromiseAttacker']) =>
   [t(`compromised.origin.${origin}`), place].filter(Boolean).join(' · ')

@@ -16,15 +16,15 @@ import (
 
 func commands() []command.Command {
 	// 225 is the position of these commands in the help text.
-	return command.WithOrder(225, listCommand(), showCommand(), actCommand(), summaryCommand(), attackersCommand(),
-		accountsCommand(), checkCommand(), checkChildCommand())
+	return command.WithOrder(225, listCommand(), showCommand(), actCommand(), retractCommand(), summaryCommand(),
+		attackersCommand(), accountsCommand(), checkCommand(), checkChildCommand())
 }
 
 func listCommand() command.Command {
 	const usage = "[WORD…] [--subtree] [--site SITE] [--certainty CERTAINTY,…] [--state STATE,…] [--limit N] [--offset N] [--json]"
 	const help = `Lists the hosts of this site that are open or contained, the most urgent first. --subtree adds the sites below.
 Certainties are compromised, highly_suspect and suspect. States are open, contained, cleaned and false.
-WORDs must occur in a host's address, name, unit, threats or peers.
+WORDs must occur in a host's address, name, unit, threats, peers or senders.
 
     fengsui compromised list --subtree --certainty compromised,highly_suspect`
 	// Here and below, the two numbers are the minimum and maximum count of positional arguments. -1 means no limit.
@@ -64,9 +64,18 @@ WORDs must occur in a host's address, name, unit, threats or peers.
 		})
 }
 
-// noteListEnd prints how many hosts were listed, and how many more the sites below have.
+// noteListEnd prints how many hosts were listed, how many of them may be forged, and how many more the sites below have.
 func noteListEnd(f *command.Flags, list *compromise.HostList) {
 	f.Notef("%d of %d hosts\n", len(list.Hosts), list.Total)
+	unverified := 0
+	for i := range list.Hosts {
+		if list.Hosts[i].Unverified {
+			unverified++
+		}
+	}
+	if unverified > 0 {
+		f.Notef("verdicts that rest only on a sender that is neither the host nor a declared relay: %d\n", unverified)
+	}
 	if list.Below > 0 {
 		f.Notef("the sites below have %d more: add --subtree\n", list.Below)
 	}
@@ -108,6 +117,31 @@ In place of ID you may give an address or a name.
 					Body: compromise.HostDecisionRequest{Verb: verb, Text: *text},
 				})
 				return command.Present(f, result, err, newPrinter(f).decision)
+			}
+		})
+}
+
+func retractCommand() command.Command {
+	const help = `Takes back the findings that SENDER's logs have caused so far, and marks its alert groups as false positives.
+Evidence from other senders or from traffic stays, and so does a confirmed host. SENDER is as "compromised show" names it.
+Its later logs count again: keep it out with the key allow of its input. --undo reverses the retraction.
+
+    fengsui compromised retract 10.101.3.66 --text "forged logs"`
+	return command.ForNode("compromised retract", "SENDER [--text TEXT] [--undo] [--site SITE] [--json]", 1, 1,
+		"take back all evidence from one sender of logs", help, func(f *command.Flags) command.Action {
+			text := f.String("text", "", "the reason, or what was done")
+			f.Alias("text", "reason")
+			undo := f.Bool("undo", false, "let the sender's evidence count again")
+			site := f.String("site", "", "a site below")
+			return func(ctx context.Context, c *api.Client) error {
+				if strings.TrimSpace(*text) == "" && !*undo {
+					return command.Usagef("say why with --text: it is kept with the alert groups")
+				}
+				retraction := compromise.Retraction{Site: identity.Site(*site), Sender: f.Args[0], Text: *text, Undo: *undo}
+				result, err := Retract.Call(ctx, c, RetractionInput{Body: retraction})
+				return command.Present(f, result, err, func(r compromise.RetractionResult) string {
+					return newPrinter(f).retraction(r, *undo)
+				})
 			}
 		})
 }

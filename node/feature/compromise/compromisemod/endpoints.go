@@ -25,6 +25,11 @@ type DecisionInput struct {
 	Body compromise.HostDecisionRequest
 }
 
+// RetractionInput is a decision about a sender of logs.
+type RetractionInput struct {
+	Body compromise.Retraction
+}
+
 // ScopeInput selects sites.
 type ScopeInput struct {
 	Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! after the code, that site alone"`
@@ -67,6 +72,15 @@ var Decide = api.Endpoint[DecisionInput, compromise.HostDecisionResult]{
 	ID:      "decide-compromised-host",
 	Need:    user.RightTriage,
 	Summary: "Mark a host as contained, cleaned, a false positive or confirmed, or reopen it",
+}
+
+// Retract takes back the evidence from one sender of logs.
+var Retract = api.Endpoint[RetractionInput, compromise.RetractionResult]{
+	Method:  "POST",
+	Path:    routeCompromised + "/retractions",
+	ID:      "retract-sender",
+	Need:    user.RightTriage,
+	Summary: "Take back all findings and alert groups that one sender's logs have caused, or undo that",
 }
 
 // Summary counts hosts.

@@ -70,6 +70,7 @@ func (m *Module) open(h *module.Host) error {
 		Hosts:        m.assets.Hosts,
 		Notifier:     m.dispatch.Service.Notifier,
 		IsLeader:     m.Cluster.IsLeader,
+		Raise:        m.Alerts.Raise,
 		WaitApplied:  m.WaitApplied,
 		WatchLedger:  m.records.Reader.Watch,
 		NewFeed:      m.newFeed,
@@ -84,7 +85,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Gauge("fengsui_compromise_records", "Addresses and names of this site that have findings.",
 		func() uint64 { return uint64(svc.RecordCount()) })
 	m.Counter("fengsui_compromise_refused_total",
-		"Findings about hosts for which there was no space, and invalid records from sites below.", svc.Refused)
+		"Findings about hosts beyond the site's or their sender's limit, and invalid records from sites below.", svc.Refused)
 	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
 	// time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{

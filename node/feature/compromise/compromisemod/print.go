@@ -61,6 +61,9 @@ func (p printer) hostStory(s compromise.HostStory) string {
 			mark = compromise.Text{ZH: "确证", EN: "conclusive"}
 		}
 		fmt.Fprintf(&b, "  %s  %s\n", p.text(mark), p.text(reason.Text))
+		for _, sender := range reason.Senders {
+			fmt.Fprintf(&b, "      %s\n", p.text(sender.Describe()))
+		}
 	}
 	b.WriteString(p.timeline(&s.Timeline))
 	if len(s.Next) > 0 {
@@ -142,6 +145,21 @@ func (p printer) decision(result compromise.HostDecisionResult) string {
 	if result.Unsettled > 0 {
 		text += p.Sprintf("alert groups left open, because somebody else has them or they concern another open host: %d\n",
 			result.Unsettled)
+	}
+	return text
+}
+
+func (p printer) retraction(r compromise.RetractionResult, isUndo bool) string {
+	if isUndo {
+		return p.Sprintf("hosts reopened: %d; alert groups reopened: %d\n", r.Hosts, r.Settled)
+	}
+	text := p.Sprintf("hosts taken back: %d; alert groups marked as false positives: %d\n", r.Hosts, r.Settled)
+	if r.Open > 0 {
+		text += p.Sprintf("hosts that stay listed, because they have other evidence or are confirmed: %d\n", r.Open)
+	}
+	if r.Unsettled > 0 {
+		text += p.Sprintf("alert groups left alone, because they have other senders, a confirmed host or a holder: %d\n",
+			r.Unsettled)
 	}
 	return text
 }

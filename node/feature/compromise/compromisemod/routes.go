@@ -26,6 +26,9 @@ func (m *Module) routes(r *api.Router) {
 	api.Handle(r, tag, Decide, func(ctx context.Context, in *DecisionInput) (compromise.HostDecisionResult, error) {
 		return mapError(m.Service.Decide(ctx, m.triage.Service.Caller(ctx), in.ID, in.Body))
 	})
+	api.Handle(r, tag, Retract, func(ctx context.Context, in *RetractionInput) (compromise.RetractionResult, error) {
+		return mapError(m.Service.Retract(ctx, m.triage.Service.Caller(ctx), in.Body))
+	})
 	api.Handle(r, tag, Check, m.checkUpload)
 	api.Handle(r, tag, Summary, m.summarize)
 	api.Handle(r, tag, Attackers, m.listAttackers)
@@ -97,7 +100,8 @@ func mapError[T any](v T, err error) (T, error) {
 	switch {
 	case errors.Is(err, compromise.ErrInvalid):
 		return v, api.Problemf(api.CodeBadRequest, "", "%v", err)
-	case errors.Is(err, compromise.ErrUnknown), errors.Is(err, compromise.ErrNoActivity):
+	case errors.Is(err, compromise.ErrUnknown), errors.Is(err, compromise.ErrNoActivity),
+		errors.Is(err, compromise.ErrUnknownSender):
 		return v, api.Problemf(api.CodeNotFound, "", "%v", err)
 	}
 	return triagemod.MapError(v, err)

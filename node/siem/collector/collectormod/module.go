@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/analyze/alert"
+	"fengsui/capture/event"
 	"fengsui/node/api"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
@@ -56,7 +58,7 @@ func New(
 	mesh *mesh.Mesh, policy *policymod.Module, masking *maskingmod.Module, settings *settingsmod.Module,
 	enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, sensor *sensormod.Module,
 ) *Module {
-	return &Module{
+	m := &Module{
 		mesh:      mesh,
 		policy:    policy,
 		masking:   masking,
@@ -66,6 +68,8 @@ func New(
 		detection: detection,
 		sensor:    sensor,
 	}
+	sensor.Hooks.LabelSender = func(a *alert.Alert, e *event.Event) { m.svc.LabelSender(a, e, enrich.Relays) }
+	return m
 }
 
 // Spec implements module.Module.

@@ -79,7 +79,8 @@ func setCommand() command.Command {
 		"declare addresses or networks as relays",
 		`Alerts then name the client behind the relay, and blocking the relay needs confirmation. KIND is proxy (a forward
 proxy), load_balancer, cdn, dns_forwarder, nat or mail_gateway. The kinds scanner and jump_host mark your own hosts whose
-work looks like an attack. An earlier declaration of the same address is replaced.
+work looks like an attack. log_relay marks a log server or security device whose logs are about other hosts.
+An earlier declaration of the same address is replaced.
 
     fengsui relay set 10.0.0.8 --kind proxy
     fengsui relay set 203.0.113.0/24 198.51.100.0/24 --kind cdn`, func(f *command.Flags) command.Action {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/analyze/alert"
+	"fengsui/capture/event"
 	"fengsui/capture/evidence"
 	"fengsui/capture/file"
 	"fengsui/capture/pipeline"
@@ -52,6 +54,9 @@ type Hooks struct {
 	// doctormod sets these two. A blind spot is a reason why attacks may go unseen.
 	ReplayBlindSpots  func([]pipeline.Fault) []api.BlindSpot // explains why a replay may have missed attacks
 	CaptureBlindSpots func() []api.BlindSpot                 // explains why the configured sources miss packets
+
+	// collectormod sets this.
+	LabelSender func(*alert.Alert, *event.Event) // records in an alert who delivered the log that raised it
 
 	// filescanmod sets this.
 	ScanFiles func(*file.Config, *file.StoreConfig) // subscribes the file scanner to the files that are stored

@@ -143,11 +143,13 @@ func (m *Module) openSensor() error {
 func (m *Module) newEvaluator(emit func(*alert.Alert)) sensor.Evaluator {
 	evaluator := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
 	// A relay forwards the traffic of its clients. Rewrite attributes an event to the client instead of the relay. The
-	// Cover hook runs on each alert before it is emitted. It records the relay in the alert, and masks the quoted data.
+	// Cover hook runs on each alert before it is emitted. It records the relay and the sender of a log in the alert, and
+	// masks the quoted data.
 	relays := &relay.Rewriter{Table: m.enrich.Relays, Enrich: m.enrich.TagTraffic}
 	evaluator.Rewrite = relays.Rewrite
 	evaluator.Cover = func(a *alert.Alert, e *event.Event) {
 		relays.Describe(a, e)
+		m.Hooks.LabelSender(a, e)
 		m.masking.MaskAlert(a, e)
 	}
 	return evaluator

@@ -245,6 +245,12 @@ func printGroup(e command.Env, g triage.Group, newest *api.PlacedAlert) error {
 	if g.Account != "" {
 		pairs = append(pairs, "account", g.Account)
 	}
+	if g.Sender != "" {
+		pairs = append(pairs, "sender", describeSender(e, &g))
+	}
+	if g.Input != "" {
+		pairs = append(pairs, "input", g.Input)
+	}
 	if relay := command.DescribeRelay(e, g.Roles); relay != "" {
 		pairs = append(pairs, "relay", relay)
 	}
@@ -261,6 +267,18 @@ func printGroup(e command.Env, g triage.Group, newest *api.PlacedAlert) error {
 		pairs = append(pairs, "why", reason)
 	}
 	return command.PrintPairs(e.Stdout, pairs...)
+}
+
+// describeSender names who delivered the logs behind a group.
+func describeSender(e command.Env, g *triage.Group) string {
+	text := g.Sender
+	if g.SenderTrust == alert.TrustRelay {
+		text = e.Sprintf("%s (a declared relay)", text)
+	}
+	if g.OtherSenders {
+		text = e.Sprintf("%s, among other senders", text)
+	}
+	return text
 }
 
 // listReasons returns the reasons that the detector gave for an alert, in the user's language. a may be nil.

@@ -21,7 +21,17 @@ import { optionsOf } from './dispatch/dispatch'
  * suggests addresses that behave like relays. Editing needs the right 'issue', which is the right to issue policies.
  */
 type Relay = Schemas['Relay']
-const kinds = ['proxy', 'load_balancer', 'cdn', 'dns_forwarder', 'nat', 'mail_gateway', 'scanner', 'jump_host']
+const kinds = [
+  'proxy',
+  'load_balancer',
+  'cdn',
+  'dns_forwarder',
+  'nat',
+  'mail_gateway',
+  'log_relay',
+  'scanner',
+  'jump_host',
+]
 
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/relays', o)), { every: 10_000 })

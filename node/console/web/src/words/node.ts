@@ -69,6 +69,7 @@ const categoryLabels: Record<string, [zh: string, en: string]> = {
   'Intelligence source silent': ['情报来源停更', 'Intel source silent'],
   'Host security': ['主机安全', 'Host security'],
   'Intelligence source suppressed': ['情报来源被抑制', 'Intel source suppressed'],
+  'Log sender names too many hosts': ['日志发送方指认主机过多', 'Log sender names too many hosts'],
   'Log source silent': ['日志源中断', 'Log source silent'],
   'Malicious File': ['恶意文件', 'Malicious file'],
   'Rule update failed': ['规则更新失败', 'Rule update failed'],

@@ -2,6 +2,7 @@
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { HostStory } from './story'
+import { describeSender } from '../../compromised'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import SideSection from '../../parts/SideSection.vue'
 import { hasRight } from '../../session'
@@ -21,9 +22,19 @@ const limit = ref(4)
     <ul>
       <li v-for="(reason, i) in story.reasons.slice(0, limit)" :key="i">
         <span class="tag">{{ t(`compromised.strength.${reason.strength}`) }}</span>
-        <OptionalLink class="plain" :to="reason.group && hasRight('alerts') ? `/alerts/${reason.group}` : undefined">
-          {{ localizedWording(reason.text) }}
-        </OptionalLink>
+        <div>
+          <OptionalLink class="plain" :to="reason.group && hasRight('alerts') ? `/alerts/${reason.group}` : undefined">
+            {{ localizedWording(reason.text) }}
+          </OptionalLink>
+          <p
+            v-for="(sender, n) in reason.senders"
+            :key="n"
+            class="note"
+            :class="{ warn: sender.trust === 'unverified' }"
+          >
+            {{ describeSender(sender) }}
+          </p>
+        </div>
       </li>
     </ul>
     <button v-if="story.reasons.length > limit" class="link" @click="limit = Infinity">
@@ -38,5 +49,9 @@ li {
   align-items: baseline;
   gap: 10px;
   padding-block: 4px;
+}
+li > div {
+  min-width: 0;
+  overflow-wrap: anywhere;
 }
 </style>

@@ -186,6 +186,19 @@ export default {
       suspect: ['为什么判定为低可疑', 'Why it is suspect'],
       all: ['查看全部 {n} 条', 'Show all {n}'],
     },
+    sender: {
+      name: ['发送方 {name}', 'Sent by {name}'],
+      input: ['接入 {input}', 'input {input}'],
+      others: ['另有其他发送方', 'and by other senders'],
+      // Keyed by the API's values of a sender's trust, and by 'retracted'.
+      remark: {
+        host: ['该主机自身', 'the host itself'],
+        relay: ['已登记的中转设备', 'a declared relay'],
+        fetched: ['由节点读取', 'read by the node'],
+        unverified: ['既非该主机，也非已登记的中转设备', 'neither the host nor a declared relay'],
+        retracted: ['已撤回', 'retracted'],
+      },
+    },
     strength: {
       conclusive: ['确证', 'Proof'],
       suspicious: ['佐证', 'Sign'],

@@ -21,6 +21,7 @@ export default {
       dns_forwarder: ['DNS 转发器', 'DNS forwarder'],
       nat: ['NAT 网关', 'NAT gateway'],
       mail_gateway: ['邮件网关', 'Mail gateway'],
+      log_relay: ['日志转发或安全设备', 'Log relay or security device'],
       scanner: ['扫描器', 'Scanner'],
       jump_host: ['堡垒机', 'Jump host'],
     },
