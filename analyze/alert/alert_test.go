@@ -129,16 +129,18 @@ func FuzzParseEVE(f *testing.F) {
 	})
 }
 
-func TestAlertsOfDifferentSendersAreNotAggregated(t *testing.T) {
-	emitted := 0
-	fold := NewFold(time.Minute, func() [16]byte { return [16]byte{} }, func(*Alert) { emitted++ })
-	now := time.Now()
-	for _, sender := range []string{"10.0.0.66", "10.0.0.5", "10.0.0.66"} {
-		a := &Alert{Time: now, Detector: Sigma, Rule: "shell", Entity: "host:pc1", Count: 1}
-		a.SetLabel(LabelSender, sender)
-		fold.Add(a)
-	}
-	if emitted != 2 {
-		t.Errorf("got %d alerts at once, want one for each of the 2 senders", emitted)
+func TestAlertsOfDifferentSendersOrHostsAreNotAggregated(t *testing.T) {
+	for _, label := range []string{LabelSender, LabelHost} {
+		emitted := 0
+		fold := NewFold(time.Minute, func() [16]byte { return [16]byte{} }, func(*Alert) { emitted++ })
+		now := time.Now()
+		for _, address := range []string{"10.0.0.66", "10.0.0.5", "10.0.0.66"} {
+			a := &Alert{Time: now, Detector: Sigma, Rule: "shell", Entity: "user:bob", Count: 1}
+			a.SetLabel(label, address)
+			fold.Add(a)
+		}
+		if emitted != 2 {
+			t.Errorf("%s: got %d alerts at once, want one for each of the 2 values", label, emitted)
+		}
 	}
 }

@@ -23,6 +23,7 @@ type foldKey struct {
 	dport            uint16
 	srcZone, dstZone string // distinguish the tenants of a cloud, which may have the same addresses
 	sender           string // keeps a forged log from absorbing a true one
+	host             string // distinguishes the hosts that logs name only by an address
 	outcome          Outcome
 	refused          bool // keeps a request that the HTTP server accepted from being counted among rejected ones
 }
@@ -37,8 +38,8 @@ type openWindow struct {
 }
 
 // Fold aggregates repeated alerts. An alert repeats another if they agree in detector, rule, indicator, entity, zones,
-// addresses, destination port, outcome and the sender of their logs. The first such alert is emitted at once, and opens
-// a window of time. The repeats within that window are emitted as one summary alert with a count when it closes.
+// addresses, destination port, outcome, and the host and sender of their logs. The first such alert is emitted at once,
+// and opens a window of time. The repeats within it are emitted as one summary alert with a count when it closes.
 type Fold struct {
 	// Passed counts the alerts emitted without aggregation because the limit on open windows was reached.
 	Passed uint64
@@ -112,6 +113,7 @@ func keyOf(a *Alert) foldKey {
 		srcZone:   label(zone.LabelSource),
 		dstZone:   label(zone.LabelDestination),
 		sender:    label(LabelSender),
+		host:      label(LabelHost),
 		outcome:   a.Outcome,
 		refused:   a.Refused(),
 	}

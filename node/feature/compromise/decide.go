@@ -56,7 +56,7 @@ func (svc *Service) Decide(
 		return HostDecisionResult{}, err
 	}
 	result := HostDecisionResult{Host: snap.Host, Unsettled: shared}
-	settled, held, err := svc.settleGroups(ctx, by, request, groups)
+	settled, held, err := svc.settleGroups(ctx, by, groupDecision(request, groups))
 	result.Settled = settled
 	result.Unsettled += held
 	if err != nil {
@@ -69,12 +69,13 @@ func (svc *Service) Decide(
 	return result, nil
 }
 
-// settleGroups applies a decision to alert groups. held counts those that are assigned to somebody else.
+// settleGroups applies a decision to any number of alert groups. held counts those that are assigned to somebody else.
 func (svc *Service) settleGroups(
-	ctx context.Context, by triage.Person, request HostDecisionRequest, groups []triage.ID,
+	ctx context.Context, by triage.Person, d triage.Decision,
 ) (settled, held int, err error) {
-	for chunk := range slices.Chunk(groups, maxSettledAtOnce) {
-		outcome, err := svc.cfg.Triage.Decide(ctx, by, groupDecision(request, chunk))
+	for chunk := range slices.Chunk(d.Groups, maxSettledAtOnce) {
+		d.Groups = chunk
+		outcome, err := svc.cfg.Triage.Decide(ctx, by, d)
 		if err != nil {
 			return settled, held, err
 		}

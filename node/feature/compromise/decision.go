@@ -65,9 +65,8 @@ type decisions struct {
 	wasConfirmed  bool // the host was confirmed when it was cleaned
 	reopenedAt    time.Time
 
-	// These are set only in the decisions about a sender. Its logs are taken back up to retractedUpTo, and were first
-	// taken back at retractedSince.
-	retractedUpTo, retractedSince time.Time
+	// retractedUpTo is set only in the decisions about a sender, whose logs are taken back up to that time.
+	retractedUpTo time.Time
 }
 
 // asCase returns the key under which the log stores the acts on the record with this ID.
@@ -118,10 +117,7 @@ func (d *decisions) apply(a *action, at time.Time) {
 		d.close(at)
 	case MarkFalse:
 		d.falseFindings = slices.Concat(d.falseFindings, a.Findings)
-		if !a.UpTo.IsZero() {
-			d.retractedUpTo = later(d.retractedUpTo, a.UpTo)
-			d.retractedSince = earlier(d.retractedSince, at)
-		}
+		d.retractedUpTo = later(d.retractedUpTo, a.UpTo)
 		d.close(at)
 	case Confirm:
 		d.confirmedBy = a.By.Site

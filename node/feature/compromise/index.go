@@ -63,6 +63,8 @@ type index struct {
 	hosts       map[hostKey]*host
 	decisions   map[ID]*decisions
 	falseGroups map[triage.ID]bool // alert groups that are marked as false positives
+	// markedSenders holds, for the falseGroups that a retraction has marked, the sender to which the mark is limited.
+	markedSenders map[triage.ID]string
 	// hasRetractions is set once decisions holds one about a sender.
 	hasRetractions bool
 	// dependents are the hosts with findings of remote execution, whose verdicts depend on those of other hosts.
@@ -75,15 +77,16 @@ type index struct {
 
 func newIndex(log *acts.Log, alerts Triage) *index {
 	return &index{
-		log:         log,
-		alerts:      alerts,
-		pending:     map[change]*record{},
-		entries:     map[ID]*entry{},
-		hosts:       map[hostKey]*host{},
-		decisions:   map[ID]*decisions{},
-		falseGroups: map[triage.ID]bool{},
-		dependents:  map[*host]bool{},
-		stale:       map[*host]bool{},
+		log:           log,
+		alerts:        alerts,
+		pending:       map[change]*record{},
+		entries:       map[ID]*entry{},
+		hosts:         map[hostKey]*host{},
+		decisions:     map[ID]*decisions{},
+		falseGroups:   map[triage.ID]bool{},
+		markedSenders: map[triage.ID]string{},
+		dependents:    map[*host]bool{},
+		stale:         map[*host]bool{},
 	}
 }
 
@@ -230,10 +233,14 @@ func (ix *index) readFalseGroups() error {
 	ix.triagePosition = position
 	changed := map[triage.ID]bool{}
 	for _, v := range verdicts {
-		if v.FalsePositive == ix.falseGroups[v.Group] {
+		if v.FalsePositive == ix.falseGroups[v.Group] && v.Sender == ix.markedSenders[v.Group] {
 			continue
 		}
 		changed[v.Group] = true
+		delete(ix.markedSenders, v.Group)
+		if v.Sender != "" {
+			ix.markedSenders[v.Group] = v.Sender
+		}
 		if v.FalsePositive {
 			ix.falseGroups[v.Group] = true
 		} else {

@@ -96,7 +96,7 @@ type HostFilter struct {
 	Certainties []string     `query:"certainty,explode" maxItems:"3" enum:"compromised,highly_suspect,suspect"`
 	States      []string     `query:"state,explode" maxItems:"4" enum:"open,contained,cleaned,false" doc:"default: open and contained"`
 	Kind        string       `query:"kind" maxLength:"32" doc:"a kind of threat"`
-	Text        string       `query:"q" maxLength:"256" doc:"words that must all occur in its address, names, unit, threats, peers or senders"`
+	Text        string       `query:"q" maxLength:"256" doc:"words, all in its address, names, unit, threats, peers or senders"`
 	From        time.Time    `query:"from" doc:"only hosts that were not closed before this time"`
 	To          time.Time    `query:"to" doc:"only hosts that were first found before this time"`
 	Offset      int          `query:"offset" minimum:"0"`

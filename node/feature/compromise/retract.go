@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -48,8 +47,11 @@ func (ix *index) withoutRetracted(e *entry, f *finding) *finding {
 	}
 	return f.restrict(func(c *contribution) bool {
 		d := ix.decisionsOn(senderID(e.host.site, c.Sender))
-		isCovered := !d.retractedUpTo.IsZero() && !c.Received.After(d.retractedUpTo)
-		return !isCovered || ix.decisionsOn(e.id).reopenedAt.After(d.closedAt)
+		if d.retractedUpTo.IsZero() || ix.decisionsOn(e.id).reopenedAt.After(d.closedAt) {
+			return true
+		}
+		// Aggregated repeats of a retracted alert are committed later, but belong to the groups that were marked.
+		return c.Received.After(d.retractedUpTo) && !ix.areAllFalse(f.Groups, c.Sender)
 	})
 }
 
@@ -58,7 +60,7 @@ type senderEvidence struct {
 	hosts, openHosts int
 	received         time.Time          // of its newest contribution
 	groups           map[triage.ID]bool // the findings' alert groups; true for those of a confirmed host
-	retractedSince   time.Time          // when the first retraction in force was made; zero if there is none
+	isRetracted      bool
 }
 
 func (svc *Service) surveySender(site identity.Site, sender string) (senderEvidence, error) {
@@ -82,7 +84,7 @@ func (svc *Service) surveySender(site identity.Site, sender string) (senderEvide
 	if err != nil {
 		return found, err
 	}
-	found.retractedSince = deriveDecisions(lists[0]).retractedSince
+	found.isRetracted = !deriveDecisions(lists[0]).retractedUpTo.IsZero()
 	return found, nil
 }
 
@@ -131,10 +133,10 @@ func (svc *Service) Retract(ctx context.Context, by triage.Person, r Retraction)
 	}
 	var groups []triage.ID
 	switch {
-	case r.Undo && before.retractedSince.IsZero():
+	case r.Undo && !before.isRetracted:
 		return result, fmt.Errorf("%w: nothing from this sender is retracted", ErrInvalid)
 	case r.Undo:
-		groups, err = svc.groupsToRestore(recent, &before)
+		groups, err = svc.groupsToRestore(&r)
 	case before.hosts == 0 && len(recent) == 0:
 		return result, ErrUnknownSender
 	default:
@@ -152,7 +154,9 @@ func (svc *Service) Retract(ctx context.Context, by triage.Person, r Retraction)
 	if err := svc.appendSenderAct(ctx, &r, a); err != nil {
 		return result, err
 	}
-	settled, held, err := svc.settleGroups(ctx, by, request, groups)
+	decision := groupDecision(request, groups)
+	decision.Sender = r.Sender
+	settled, held, err := svc.settleGroups(ctx, by, decision)
 	result.Settled = settled
 	result.Unsettled += held
 	if err != nil {
@@ -193,15 +197,11 @@ func groupsToRetract(recent []triage.RecentGroup, found *senderEvidence) (groups
 	return groups, kept
 }
 
-// groupsToRestore returns the sender's groups that have been marked as false positives since it was retracted.
-func (svc *Service) groupsToRestore(recent []triage.RecentGroup, found *senderEvidence) (groups []triage.ID, err error) {
-	candidates := maps.Clone(found.groups)
-	for _, g := range recent {
-		candidates[g.Group.ID] = true
-	}
+// groupsToRestore returns the groups that retractions of the sender have marked as false positives.
+func (svc *Service) groupsToRestore(r *Retraction) (groups []triage.ID, err error) {
 	verdicts, _, err := svc.cfg.Triage.Verdicts(0)
 	for _, v := range verdicts {
-		if _, isCandidate := candidates[v.Group]; isCandidate && v.FalsePositive && !v.At.Before(found.retractedSince) {
+		if v.Sender == r.Sender && strings.HasPrefix(string(v.Group), r.Site.String()+"-") {
 			groups = append(groups, v.Group)
 		}
 	}

@@ -220,3 +220,18 @@ func TestBadRetractionIsRefused(t *testing.T) {
 		s.expectHosts(server + " compromised open")
 	})
 }
+
+func TestRetractedFloodHidesNoTrueAlert(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		s.raise(append(shellsOn(maxNewHostsPerSender, "a", forger), shellOn(server, forger))...)
+		s.retract(forger, false)
+		advance(2 * activityResolution)
+		s.raise(shellOn("a1", forger), shellOn(server, server))
+		if got := s.story(server).Host.State; got != Open {
+			t.Errorf("the host's own alert in a retracted group: got %s, want open", got)
+		}
+		if got := s.story("a1").Host.State; got != FalsePositive {
+			t.Errorf("a late repeat of a retracted alert: got %s, want false", got)
+		}
+	})
+}

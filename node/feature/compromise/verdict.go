@@ -155,9 +155,7 @@ func (ix *index) weigh(e *entry, f *finding, isConfirmed bool) (g ground, isFals
 	}
 	g = ground{finding: cmp.Or(remaining, f), entry: e, retracted: remaining == nil}
 	g.fromCompromised = g.isRemoteExecution() && ix.wasCompromised(g.PeerID, g.First)
-	// A retraction marks alert groups as false, and a true alert may join such a group later. So the marks do not
-	// dismiss what remains of a finding with a retracted sender.
-	hasFalseGroups := remaining == f && ix.areAllFalse(f.Groups)
+	hasFalseGroups := ix.areAllFalse(f.Groups, "" /* sender */)
 	return g, g.retracted || hasFalseGroups || slices.Contains(ix.decisionsOn(e.id).falseFindings, f.Key)
 }
 
@@ -233,9 +231,13 @@ func (f *finding) firstAfter(t time.Time) time.Time {
 	return first
 }
 
-// areAllFalse reports whether all the alert groups are marked as false positives.
-func (ix *index) areAllFalse(groups []groupSpan) bool {
-	return !slices.ContainsFunc(groups, func(g groupSpan) bool { return !ix.falseGroups[g.ID] })
+// areAllFalse reports whether all the alert groups are marked as false positives. A mark that a retraction has made
+// counts only for its own sender, because a true alert may join such a group later.
+func (ix *index) areAllFalse(groups []groupSpan, sender string) bool {
+	return !slices.ContainsFunc(groups, func(g groupSpan) bool {
+		limitedTo := ix.markedSenders[g.ID]
+		return !ix.falseGroups[g.ID] || limitedTo != "" && limitedTo != sender
+	})
 }
 
 func (ix *index) areAllContained(grounds []ground) bool {

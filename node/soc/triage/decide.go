@@ -45,6 +45,8 @@ type Decision struct {
 	// blocking it cuts off every host behind it.
 	//nolint:lll // a tag cannot be wrapped
 	Confirm []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the relays and the site's own addresses that may be dropped; any other is refused with the code confirm"`
+	// Sender is set if MarkFalsePositive retracts a sender of logs. The mark then says nothing about other senders.
+	Sender string `json:"-"`
 }
 
 // CreatesOrder reports whether the decision results in an order: a block or a suppression, which is issued as a policy.
@@ -154,7 +156,7 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 // evaluateDecision returns the action that a decision results in for one group, or a refusal. Both are nil if the group
 // is already in the requested state.
 func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group, status Status) (*Action, *Refusal) {
-	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To}
+	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To, Sender: decision.Sender}
 	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations.
 	// Holder is the assignee. covers reports whether the assignee is the acting user, or that user's whole site.
 	if status.Holder != nil && !status.Holder.covers(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {

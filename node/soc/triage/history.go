@@ -82,6 +82,7 @@ type Action struct {
 	Override bool    `json:"over,omitempty" doc:"done in the knowledge that somebody else had the group"`
 	Isolate  bool    `json:"isolate,omitempty" doc:"a block that cuts a host of the site off"`
 	Undoes   string  `json:"undoes,omitempty"`
+	Sender   string  `json:"sender,omitempty" doc:"false: the mark was made by retracting this sender of logs"`
 	// UpTo and Count are the time of the newest alert and the number of matches when the group was closed. A later
 	// alert or a higher count reopens the group.
 	UpTo  time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`

@@ -13,6 +13,7 @@ type Verdict struct {
 	Group         ID
 	At            time.Time // time of its last act
 	FalsePositive bool
+	Sender        string // the retracted sender of logs for whose alerts alone FalsePositive holds; "" = for all
 	Blocked       string // the address that this site blocked for the group, unless that was undone
 }
 
@@ -42,6 +43,9 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 		v := Verdict{Group: idOf(c), FalsePositive: hist.status != nil && hist.status.State == StateFalsePositive}
 		for _, a := range hist.acts {
 			v.At = later(v.At, a.At)
+			if v.FalsePositive && a.Verb == MarkFalsePositive && !a.Undone {
+				v.Sender = a.Sender
+			}
 			// a.Order is the instruction that is enforced for the act. Its Source is the address to block.
 			blocksAddress := a.Verb == Block && !a.Isolate && !a.Undone && a.Order != nil
 			if blocksAddress && a.By.Site == svc.cfg.Log.Site {
