@@ -3,8 +3,9 @@
 //
 // Each sensitive value has a Kind. Some kinds are whole fields, marked in the event dictionary: passwords, names, and
 // excerpts of transferred content. Others are found in any text by pattern: phone numbers, identity card numbers, bank
-// card numbers, mail addresses, and the value after "password=". The value of a sensitive field is also replaced in
-// every other text of the event, because the raw log line would otherwise reveal it.
+// card numbers, mail addresses, and passwords in URLs, connection strings, command lines and configurations. The value
+// of a sensitive field is also replaced in every other text of the event, because the raw log line would otherwise
+// reveal it.
 //
 // Rules specify the action for each kind at each destination outside the site. The destinations are answers (to queries
 // from sites above), sharing (with other systems) and exports. A rule is one line with a kind or field, an action and,

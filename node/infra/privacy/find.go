@@ -6,7 +6,6 @@ import (
 	"math/bits"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"fengsui/analyze/personal"
 )
@@ -39,8 +38,11 @@ const phoneDigits = 11
 
 const minNumberDigits = 11 // length of the shortest number that is checked
 
-// findMatches appends, in order, the sensitive values that it finds in text by pattern.
-func findMatches(list []match, text []byte) []match {
+// findMatches returns, in order, the sensitive values that it finds in text by pattern. A secret may overlap values of
+// other kinds. The result is valid until the next call.
+func (f *finder) findMatches(text []byte) []match {
+	list := f.matches[:0]
+	mayHoldSecret := false
 	for i := nextCandidate(text, 0); i < len(text); i = nextCandidate(text, i) {
 		switch byteClasses[text[i]] {
 		case '0':
@@ -51,12 +53,13 @@ func findMatches(list []match, text []byte) []match {
 			}
 			list = matchNumber(list, text, from, i)
 		case '@':
-			list = matchAtSign(list, text, i)
+			list = matchMailAddress(list, text, i)
+			mayHoldSecret = mayHoldSecret || !isShipperField(text[i:])
 			i++
 		case '=':
-			var end int
-			list, end = matchAssignment(list, text, i)
-			i = max(i+1, end)
+			from, to := findSecretName(text, i)
+			mayHoldSecret = mayHoldSecret || from < to || isAuditCommand(text, i)
+			i++
 		case '<':
 			// The input imitates the prefix of a sealed (encrypted) value. Report it as a match, so that it is sealed
 			// too. Decryption then restores the original text instead of mistaking it for ciphertext.
@@ -66,7 +69,21 @@ func findMatches(list []match, text []byte) []match {
 			i++
 		}
 	}
-	return list
+	f.matches = list
+	f.values = f.values[:0]
+	f.valueEnds = f.valueEnds[:0]
+	if mayHoldSecret || hasKeyword(text) {
+		f.findSecrets(text)
+		secrets := joinSecrets(f.matches[len(list):])
+		f.matches = f.matches[:len(list)+len(secrets)]
+		slices.SortStableFunc(f.matches, compareMatches)
+	}
+	return f.matches
+}
+
+// isShipperField reports whether text begins with the name of a field that log shippers add to every line.
+func isShipperField(text []byte) bool {
+	return hasPrefix(text, `@timestamp"`) || hasPrefix(text, `@version"`) || hasPrefix(text, `@metadata"`)
 }
 
 // nextCandidate returns the index of the next marker character or run of minNumberDigits digits, or len(text). It may
@@ -182,23 +199,11 @@ func matchNumber(list []match, text []byte, from, to int) []match {
 
 const maxLocalPartBytes = 64 // the part of a mail address before the @
 
-// matchAtSign checks both sides of an @ for a mail address or for a password in a URL.
-func matchAtSign(list []match, text []byte, at int) []match {
+// matchMailAddress checks both sides of an @ for a mail address.
+func matchMailAddress(list []match, text []byte, at int) []match {
 	from := at
 	for from > 0 && at-from < maxLocalPartBytes && isLocalPartByte(text[from-1]) {
 		from--
-	}
-	// Check for scheme://user:password@host.
-	if from > 0 && text[from-1] == ':' {
-		const schemeEnd = "://"
-		before := text[max(0, from-maxLocalPartBytes):from]
-		slashes := bytes.LastIndex(before, []byte(schemeEnd))
-		if slashes >= 0 && !bytes.ContainsAny(before[slashes+len(schemeEnd):], " /") {
-			if from == at {
-				return list // the password is empty
-			}
-			return append(list, match{Credential, from, at})
-		}
 	}
 	// Scan the domain. dot is the position of its last dot.
 	to, dot := at+1, 0
@@ -231,9 +236,6 @@ func isLocalPartByte(c byte) bool {
 	return isLetter(c) || isDigit(c) || strings.IndexByte("._%+-", c) >= 0
 }
 
-// isKeyByte reports whether c may appear in the name before an equals sign or a colon.
-func isKeyByte(c byte) bool { return isLetter(c) || c == '_' || c == '-' || c >= utf8.RuneSelf }
-
 // isSystemdUnitSuffix reports whether name@instance.suffix is a systemd unit. Such names are common in logs and look
 // like mail addresses.
 func isSystemdUnitSuffix(suffix string) bool {
@@ -242,125 +244,4 @@ func isSystemdUnitSuffix(suffix string) bool {
 		return true
 	}
 	return false
-}
-
-const (
-	keyMax    = 24  // bytes of a name before =
-	secretMax = 512 // maximum length of a value treated as a password
-)
-
-// matchAssignment looks for a secret after its name, as in password=… or "token": "…". It also returns the end of the
-// match, or 0.
-func matchAssignment(list []match, text []byte, signAt int) ([]match, int) {
-	signLen := 1
-	if text[signAt] == wideColon[0] {
-		signLen = len(wideColon)
-		if !bytes.HasPrefix(text[signAt:], []byte(wideColon)) {
-			return list, 0
-		}
-	}
-	// Scan backwards for the name, skipping up to three quotes, spaces or backslashes before the sign.
-	keyEnd := signAt
-	for keyEnd > 0 && signAt-keyEnd < 3 && canFollowKey(text[keyEnd-1]) {
-		keyEnd--
-	}
-	if keyEnd == 0 || !canEndSecretKey(text[keyEnd-1]) {
-		return list, 0
-	}
-	from := keyEnd
-	for from > 0 && keyEnd-from < keyMax && isKeyByte(text[from-1]) {
-		from--
-	}
-	key := strings.ToLower(string(text[from:keyEnd]))
-	// The name must denote a secret or end in "authorization". If the name is quoted, it may be a field of a structured
-	// log, so the names that isSecretField accepts count too.
-	quoted := keyEnd < signAt && text[keyEnd] != ' '
-	signIsColon := text[signAt] != '='
-	namesSecret := isSecretKey(key, signIsColon) || strings.HasSuffix(key, "authorization")
-	if !namesSecret && quoted {
-		namesSecret = isSecretField(key)
-	}
-	if !namesSecret {
-		return list, 0
-	}
-	valueStart := signAt + signLen
-	if valueStart < len(text) && text[valueStart] == ' ' {
-		valueStart++
-	}
-	return appendSecretValue(list, text, valueStart, key)
-}
-
-// appendSecretValue appends the value of key that starts at from, if it may be a secret. It returns the end of the
-// value, or 0.
-func appendSecretValue(list []match, text []byte, from int, key string) ([]match, int) {
-	terminators := " \t\r\n&;,\"'<>)]}|"
-	switch {
-	case bytes.HasPrefix(text[from:], []byte(`\"`)): // JSON within JSON
-		terminators = `\`
-		from += 2
-	case from < len(text) && (text[from] == '"' || text[from] == '\''):
-		terminators = string(text[from : from+1])
-		from++
-	}
-	if strings.HasSuffix(key, "authorization") { // match only HTTP schemes; "authorization: denied" is not a secret
-		scheme, _, hasScheme := bytes.Cut(text[from:min(len(text), from+keyMax)], []byte(" "))
-		if !hasScheme ||
-			!slices.Contains([]string{"basic", "bearer", "negotiate", "ntlm"}, strings.ToLower(string(scheme))) {
-			return list, 0
-		}
-		from += len(scheme) + 1
-	}
-	to := from
-	for to < len(text) && to-from < secretMax && strings.IndexByte(terminators, text[to]) < 0 {
-		to++
-	}
-	if !mayBeSecret(text[from:to]) {
-		return list, 0
-	}
-	return append(list, match{Credential, from, to}), to
-}
-
-// mayBeSecret reports whether v could be a secret. It excludes empty and already masked values, paths (PWD=/root), and
-// true, false and null.
-func mayBeSecret(v []byte) bool {
-	return len(v) > 0 && v[0] != '*' && v[0] != '/' && string(v) != "true" && string(v) != "false" &&
-		string(v) != "null"
-}
-
-// isSecretField reports whether a field of a structured log is named like a password. Windows' ElevatedToken does not
-// count.
-func isSecretField(name string) bool {
-	if name == "" || !canEndSecretKey(name[len(name)-1]) {
-		return false
-	}
-	key := strings.ToLower(name[strings.LastIndexByte(name, '.')+1:])
-	const signIsColon = true // selects the stricter list of names
-	return key == "token" || key == "pwd" || strings.HasSuffix(key, "_token") || isSecretKey(key, signIsColon)
-}
-
-// canFollowKey reports whether c can stand between a name and its sign.
-func canFollowKey(c byte) bool { return c == '"' || c == '\'' || c == ' ' || c == '\\' }
-
-// canEndSecretKey reports whether c can be the last byte of a name that isSecretKey accepts: "password", "secret",
-// "token", "api_key", "passphrase", a Chinese word and so on. It rejects most names cheaply.
-func canEndSecretKey(c byte) bool {
-	switch c | 0x20 { // converts a letter to lower case
-	case 'd', 't', 'n', 'y', 'e':
-		return true
-	}
-	return c >= utf8.RuneSelf
-}
-
-// isSecretKey reports whether a lower-case name denotes a secret. signIsColon is true if the name is followed by a
-// colon rather than an equals sign.
-func isSecretKey(key string, signIsColon bool) bool {
-	for _, word := range []string{"password", "passwd", "passphrase", "secret", "密码", "口令"} {
-		if strings.HasSuffix(key, word) {
-			return true
-		}
-	}
-	if signIsColon { // stricter, to skip text such as "invalid token: unexpected end"
-		return key == "access_token" || key == "refresh_token" || key == "api_key" || key == "apikey"
-	}
-	return key == "pwd" || strings.HasSuffix(key, "token") || strings.HasSuffix(key, "api_key") || key == "apikey"
 }

@@ -106,7 +106,8 @@ type Masker struct {
 	known             []knownValue // positions in knownBytes, longest value first
 	overflowTransform Transform    // set once a value has exceeded knownMax; replaces long texts
 	scratch           []byte
-	matches           []match
+	finder            finder
+	copies            secretCopies
 	spans             []span
 }
 
@@ -125,6 +126,7 @@ func (m *Masker) reset() {
 	m.knownBytes = m.knownBytes[:0]
 	m.known = m.known[:0]
 	m.overflowTransform = nil
+	m.copies.reset()
 }
 
 // Start begins an event by collecting the values of its sensitive fields. Call it before passing the event's values to
@@ -140,9 +142,13 @@ func (m *Masker) Start(e *event.Event) {
 		}
 		if transform != nil {
 			m.scratch = e.AppendValue(m.scratch[:0], f)
-			m.addField(f.Name(), m.scratch, transform)
+			m.addField(f.Name(), e.NameOf(f), m.scratch, transform)
+		}
+		if isSourceOfCopies(f.Name()) {
+			m.collectSecrets(f.Name(), e.Raw(f))
 		}
 	}
+	m.collectArguments()
 }
 
 // transformFor returns the transform for a field's value. A custom field is one that is not in the event dictionary, so
@@ -164,19 +170,17 @@ func (m *Masker) transformFor(n event.Name, name string) Transform {
 }
 
 // addField records a sensitive field's value. All fields must be added before the first call of Text.
-func (m *Masker) addField(n event.Name, value []byte, transform Transform) {
+func (m *Masker) addField(n event.Name, name string, value []byte, transform Transform) {
 	if len(value) == 0 {
 		return
 	}
 	// A custom field is sensitive only because of its name, so skip values that cannot be secrets.
-	if !n.Known() && !mayBeSecret(value) {
+	if !n.Known() && (!mayBeSecret(value) || isWorkingDirectory(name, value)) {
 		return
 	}
 	m.addKnownValue(value, transform)
-	if bytes.ContainsAny(value, "\"\\") { // also the escaped form, as it appears in a raw JSON line
-		escaped := bytes.ReplaceAll(value, []byte(`\`), []byte(`\\`))
-		escaped = bytes.ReplaceAll(escaped, []byte(`"`), []byte(`\"`))
-		m.addKnownValue(escaped, transform)
+	if bytes.ContainsAny(value, "\"\\") {
+		m.addKnownValue(escapeForJSON(value), transform)
 	}
 }
 
@@ -203,7 +207,7 @@ func (m *Masker) addKnownValue(value []byte, transform Transform) {
 // MayChange reports whether Text might replace any part of a text. It is faster than Text for the many that have
 // nothing to replace.
 func (m *Masker) MayChange(n event.Name, text []byte) bool {
-	if m.overflowTransform != nil || m.transforms.forField(n) != nil {
+	if m.overflowTransform != nil || m.transforms.forField(n) != nil || len(m.copies.values) > 0 {
 		return true
 	}
 	for _, k := range m.known {
@@ -211,8 +215,7 @@ func (m *Masker) MayChange(n event.Name, text []byte) bool {
 			return true
 		}
 	}
-	m.matches = findMatches(m.matches[:0], text)
-	return len(m.matches) > 0
+	return !m.copies.isClean(text) && len(m.finder.findMatches(text)) > 0
 }
 
 // Text appends to dst the text of field n, with its sensitive parts replaced. A sensitive field is transformed as a
@@ -233,18 +236,22 @@ func (m *Masker) Text(dst []byte, n event.Name, text []byte) []byte {
 			m.findValue(text, m.knownBytes[k.from:k.to], m.knownBytes[k.to:k.end])
 		}
 	}
-	m.matches = findMatches(m.matches[:0], text)
-	for _, found := range m.matches {
+	for _, found := range m.finder.findMatches(text) {
 		transform := m.transforms.kinds[found.kind]
 		// A match without a kind is input that looks like one of the store's ciphertexts. It is encrypted too, so that
 		// decryption restores it instead of mistaking it for ciphertext.
 		if found.kind == None {
 			transform = m.transforms.imitationTransform
 		}
-		if transform != nil {
+		switch {
+		case transform == nil:
+		case found.kind == Credential:
+			m.coverSecret(found.from, found.to)
+		default:
 			m.addSpan(span{from: found.from, to: found.to, transform: transform})
 		}
 	}
+	m.coverCopies(n, text)
 	at := 0
 	for _, s := range m.spans {
 		dst = append(dst, text[at:s.from]...)

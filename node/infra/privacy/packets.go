@@ -21,7 +21,7 @@ func (t *Transforms) Overwrite(payload []byte) {
 			b[i] = '*'
 		}
 	}
-	for _, f := range findMatches(nil, payload) {
+	for _, f := range new(finder).findMatches(payload) {
 		if t.kinds[f.kind] != nil {
 			blank(payload[f.from:f.to])
 		}

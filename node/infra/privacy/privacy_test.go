@@ -66,7 +66,7 @@ func TestWhatIsFoundByItsForm(t *testing.T) {
 			expected = append(expected, kind+" "+value)
 		}
 		var got []string
-		for _, f := range findMatches(nil, []byte(text.String())) {
+		for _, f := range new(finder).findMatches([]byte(text.String())) {
 			got = append(got, f.kind.String()+" "+text.String()[f.from:f.to])
 		}
 		if !slices.Equal(got, expected) {

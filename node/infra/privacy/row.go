@@ -19,23 +19,29 @@ func (m *Masker) MaskRow(row Row) func(i int) (text string, ok bool) {
 		n, _ := event.Lookup(row.Name(i))
 		transform := m.transformFor(n, row.Name(i))
 		names[i] = n
-		if transform == nil {
+		if transform == nil && !isSourceOfCopies(n) {
 			continue
 		}
-		if list, isList := parseList(row.Text(i)); isList {
-			for _, s := range list {
-				m.addField(n, []byte(s), transform)
+		values, isList := parseColumn(n, row.Text(i))
+		if !isList {
+			values = []string{row.Text(i)}
+		}
+		for _, value := range values {
+			if transform != nil {
+				m.addField(n, row.Name(i), []byte(value), transform)
 			}
-		} else {
-			m.addField(n, []byte(row.Text(i)), transform)
+			if isSourceOfCopies(n) {
+				m.collectSecrets(n, []byte(value))
+			}
 		}
 	}
+	m.collectArguments()
 	mask := func(name event.Name, value string) string { return string(m.Text(nil, name, []byte(value))) }
 	return func(i int) (string, bool) {
 		if m.transforms.Drops(names[i]) {
 			return "", false
 		}
-		if list, isList := parseList(row.Text(i)); isList {
+		if list, isList := parseColumn(names[i], row.Text(i)); isList {
 			for j, s := range list {
 				list[j] = mask(names[i], s)
 			}
@@ -43,6 +49,14 @@ func (m *Masker) MaskRow(row Row) func(i int) (text string, ok bool) {
 		}
 		return mask(names[i], row.Text(i)), true
 	}
+}
+
+// parseColumn is parseList for a column of field n. A log line is one text, even if it looks like a list.
+func parseColumn(n event.Name, text string) (list []string, ok bool) {
+	if n == event.EventOriginal || n == event.Message {
+		return nil, false
+	}
+	return parseList(text)
 }
 
 // MaskMap returns a masked copy of an event that is given as a map from field names to values.

@@ -16,9 +16,11 @@ const (
 	sealedSuffix = ">"
 )
 
+const base32Alphabet = "abcdefghijklmnopqrstuvwxyz234567"
+
 // lowerBase32 returns the base32 encoding of RFC 4648 in lower case, so that case-insensitive searches also match it.
 func lowerBase32() *base32.Encoding {
-	return base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
+	return base32.NewEncoding(base32Alphabet).WithPadding(base32.NoPadding)
 }
 
 // Seals encrypts and decrypts sensitive values for the event store. Encryption is deterministic, so that equal values
