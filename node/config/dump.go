@@ -11,8 +11,8 @@ import (
 // masked replaces a value that Dump hides.
 const masked = "(set, not shown)"
 
-// Dump writes the effective settings as YAML, each marked as given or default. The name of the node's passphrase file
-// is masked, so that a dump can be sent to support.
+// Dump writes the effective settings as YAML, each marked as given or default. Secrets within values and the name of the
+// node's passphrase file are masked, so that a dump can be sent to support.
 func (c *Config) Dump(w io.Writer) error {
 	var b strings.Builder
 	section := ""
@@ -50,7 +50,7 @@ func (c *Config) Dump(w io.Writer) error {
 	c.dumpInputs(&b)
 	c.dumpShares(&b)
 	c.dumpZones(&b)
-	_, err := io.WriteString(w, b.String())
+	_, err := io.WriteString(w, replaceQuoted(b.String(), hideSecrets))
 	return err
 }
 

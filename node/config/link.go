@@ -60,15 +60,6 @@ func checkLinkProxy(s string) string {
 	return ""
 }
 
-// hideURLPassword masks the password in text of the form USER:PASSWORD@HOST, with or without a scheme.
-func hideURLPassword(s string) string {
-	at := strings.LastIndex(s, "@")
-	if at < 0 || !strings.Contains(s[:at], ":") {
-		return s
-	}
-	return "…" + s[at:]
-}
-
 func (c *Config) crossCheckLink(add func(key, text, hint string)) {
 	if c.LinkProxy.URL == "" && c.LinkProxy.CredentialsFile != "" {
 		add("link_proxy_credentials_file", "is given without link_proxy", "add link_proxy, or remove this key")

@@ -187,7 +187,7 @@ func (r *reader) addSyntaxError(err *yamltext.Error) {
 		File:   r.fileName,
 		Line:   max(err.Line, 1),
 		Column: max(err.Column, 1),
-		Text:   "not YAML: " + oneLine(err.Reason),
+		Text:   "not YAML: " + oneLine(hideExcerpts(err.Reason)),
 		Hint:   "check indentation, colons and quotes there",
 	}
 	r.problems = append(r.problems, p)
@@ -303,6 +303,7 @@ func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
 			"put it into a file of mode 0600 and use "+instead)
 		return
 	}
+	path = hideSecrets(hideLogin(path)) // a line with a missing or misplaced colon makes a key of its value
 	hint := "remove it; keys here are " + strings.Join(known, ", ")
 	if near := Nearest(keyName, known); near != "" {
 		hint = "did you mean " + near + "?"

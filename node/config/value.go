@@ -310,10 +310,10 @@ func formatSize(n int64) string {
 	return "0B"
 }
 
-// quote quotes and truncates an untrusted value for an error message. It hides a password in a URL.
+// quote quotes and truncates an untrusted value for an error message. It hides secrets.
 func quote(s string) string {
 	const longest = 60
-	s = hideURLPassword(s)
+	s = hideSecrets(hideLogin(s))
 	if len(s) > longest {
 		s = strings.ToValidUTF8(s[:longest], "") + "…"
 	}
