@@ -50,7 +50,7 @@ var programs = func() map[string]*program {
 		"xtrabackup mydumper beeline evil-winrm crackmapexec netexec", program{options: list("-p")})
 	add("docker podman nerdctl helm", program{options: list("-p"), subcommand: "login"})
 	add("sqlcmd osql isql bcp ipmitool zip unzip mosquitto_pub mosquitto_sub", program{options: list("-P")})
-	add("redis-cli valkey-cli", program{options: list("-a")})
+	add("redis-cli valkey-cli", program{options: list("-a AUTH auth")})
 	add("gsql", program{options: list("-W")})
 	add("plink pscp psftp putty", program{options: list("-pw")})
 	add("ldapsearch ldapadd ldapmodify ldapdelete ldapwhoami", program{options: list("-w")})

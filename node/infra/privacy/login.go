@@ -68,6 +68,9 @@ func (f *finder) matchURL(text []byte, schemeEnd int) int {
 	if byteAt(text, colon) != ':' || hasSuffixFold(text[:schemeEnd], "file") {
 		return user
 	}
+	if bytes.IndexByte(text[colon:], '@') < 0 {
+		return user
+	}
 	at := findUserInfoEnd(text, colon+1)
 	if at == 0 || hasPrefix(text[at:], "@sha256:") || isPortOfURL(text[:at], schemeEnd, colon) {
 		return user
@@ -138,13 +141,15 @@ func (f *finder) matchLogin(text []byte, at int) {
 		equalsAnyFold(text[at+1:end], "orcl", "xe", "orclpdb", "orclpdb1", "xepdb1")
 	hasPath := form >= dottedHost && byteAt(text, end) == '/' || byteAt(tail, 0) == '/' && isLetter(byteAt(tail, 1))
 	isSure := isGo || isOracle
-	if !isSure && form < numericHost && !hasPath {
+	if !isSure && form < dottedHost && !hasPath {
 		return
 	}
 	user, sign := findLoginUser(text, at, isSure)
 	switch name := text[user:sign]; {
 	case sign == 0 || hasPrefix(text[sign:], "://") || equalsAnyFold(name, "mailto", "sip", "sips", "jdbc"):
 		return
+	case !isSure && form == dottedHost && !hasPath && !bytes.ContainsAny(text[sign:at], "!#$^*"):
+		return // a label before a mail address
 	case text[sign] == '/' && !isOracle && form != hostWithPort:
 		return
 	case !isSure && form != hostWithPort &&

@@ -86,6 +86,8 @@ User(name=bob, password=«a)b») identified by its key
 pam_unix(passwd:chauthtok): password changed; cat: /etc/passwd: Permission denied
 CREATE LOGIN bob WITH PASSWORD = N'«a b»'; SET PASSWORD = PASSWORD('«a b»');
 curl -H 'Authorization: Bearer «e30.x»' http://web/
+redis-cli -p 6379 AUTH «R#d1s»
+Connect: sa:«Ab!1»@db.example.cn for owner:li@example.cn RCPT:<li@example.cn>
 password=<sealed_abc>`
 
 func marshalText(t *testing.T, value any) string {
