@@ -342,7 +342,8 @@ func selectNetPassword(text []byte, words []match) []match {
 // isNetSwitch reports whether word is a switch of net, rather than a password that begins with a slash.
 func isNetSwitch(word []byte) bool {
 	name, _, _ := bytes.Cut(word, []byte(":"))
-	return equalsAnyFold(name, "/user", "/u", "/add", "/ad", "/delete", "/del", "/d", "/domain", "/dom", "/do", "/y", "/yes",
+	return equalsAnyFold(name, "/user", "/u", "/add", "/ad", "/delete", "/del", "/d", "/domain", "/dom", "/do",
+		"/y", "/yes",
 		"/persistent", "/p", "/savecred", "/smartcard", "/home", "/active", "/comment", "/expires", "/fullname",
 		"/homedir", "/passwordchg", "/passwordreq", "/logonpasswordchg", "/profilepath", "/scriptpath", "/times",
 		"/usercomment", "/workstations", "/countrycode", "/random")

@@ -2,6 +2,7 @@ package privacy
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 
 	"fengsui/capture/event"
@@ -87,6 +88,7 @@ func (m *Masker) keepFoundSecrets() {
 		value := m.finder.values[start:end]
 		m.copies.add(value)
 		m.copies.add(escapeForJSON(value))
+		m.copies.add(fmt.Appendf(nil, "%X", value)) // auditd's fields proctitle, cmd and a1 hold it so
 		start = end
 	}
 }

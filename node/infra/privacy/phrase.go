@@ -115,7 +115,8 @@ func (f *finder) matchStatement(text []byte, from, to int) int {
 	}
 	before := lineBefore(text, from)
 	next := text[start:findBlank(text, start)]
-	isStatement := isStorageWord(next) || hasAnySuffixFold(before, "enable ", "set ") && !equalsAnyFold(next, "for", "to") ||
+	isStatement := isStorageWord(next) ||
+		hasAnySuffixFold(before, "enable ", "set ") && !equalsAnyFold(next, "for", "to") ||
 		containsAnyFold(before, "mysqladmin") || isUserStatement(before) ||
 		len(bytes.TrimSpace(before)) == 0 && len(next) == 1 && isDigit(next[0])
 	if !isStatement || hasSuffixFold(before, "reset ") || hasSuffixFold(before, "unset ") {

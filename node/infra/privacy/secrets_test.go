@@ -151,9 +151,11 @@ func TestCopiesOfASecretAreHidden(t *testing.T) {
 			e.Str(event.ProcessCommandLine, line)
 			e.Strs(event.ProcessArgs, args)
 			e.Str(e.Name("copy"), password)
+			e.Str(e.Name("proctitle"), fmt.Sprintf("%X", strings.Join(args, "\x00")))
 			row := map[string]string{"process.command_line": line, "process.args": formatList(args), "copy": password}
 			shown := fmt.Sprint(sealed(sealing, &e), exports.MaskMap(row))
-			frame := strings.Replace(line, password, "", 1) + " map[copy: event.original:proctitle= process.args:[\"\",\"\"]]"
+			frame := strings.Replace(line, password, "", 1) +
+				" map[copy: event.original:proctitle= proctitle: process.args:[\"\",\"\"]]"
 			part := privacytest.Sample{Password: password}.FindPart(shown, frame)
 			if part != "" || strings.Contains(shown, strings.ToUpper(hex.EncodeToString([]byte(password[2:6])))) {
 				t.Fatalf("%q\n got %s\nwant no %q and no password in hexadecimal", args, shown, part)

@@ -40,7 +40,8 @@ func Forms() (forms []Form) {
 		"Server=db;User Id=sa;Password=PASSWORD;Database=shop")
 	add(nil, "redis://:PASSWORD@cache", "jdbc:mysql://db:3306/shop?user=root&password=PASSWORD&useSSL=false",
 		"host=db password=PASSWORD dbname=shop", "open root:PASSWORD@tcp(db:3306)/shop", "sqlplus scott/PASSWORD@prod",
-		"jdbc:oracle:thin:scott/PASSWORD@db:1521:prod", "login scott/PASSWORD@db:1521/prod", "proxy bob:PASSWORD@10.0.0.8:3128",
+		"jdbc:oracle:thin:scott/PASSWORD@db:1521:prod", "login scott/PASSWORD@db:1521/prod",
+		"proxy bob:PASSWORD@10.0.0.8:3128",
 		"db.password: PASSWORD", "password = PASSWORD", "requirepass PASSWORD", "local-user bob password cipher PASSWORD")
 	add(quoteWith("{", "}", "}", "}}"), "UID=sa;PWD=PASSWORD;Database=shop")
 	add(quoteWith(`"`, `"`, `"`, `""`), "User Id=sa;Password=PASSWORD;Database=shop")
