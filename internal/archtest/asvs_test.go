@@ -76,7 +76,8 @@ func TestNothingTurnsTextIntoCode(t *testing.T) {
 		"deploy/faultnet",
 		"deploy/oldkernel", // a tool for tests, not part of the program
 		"deploy/upgrade",
-		"internal/cmd/fuzzrun", // starts go test, and is not part of the program
+		"internal/cmd/checkrun", // starts make and git, and is not part of the program
+		"internal/cmd/fuzzrun",  // starts go test, and is not part of the program
 		"internal/cmd/notice",
 		"internal/cmd/surface",
 		"internal/cmd/testrun",

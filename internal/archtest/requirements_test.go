@@ -118,7 +118,7 @@ func TestEveryShownRequirementNamesATestThatCIRuns(t *testing.T) {
 	page := readRequirements(t)
 	runs, names := testsOfCI(t), regexp.MustCompile("`(Test\\w+|[\\w-]+\\.test\\.ts)`")
 	if !runs["TestSyslogSenders"] || runs["TestBenchPackets"] {
-		t.Fatal(".ci/run or .ci/skips.txt is misread")
+		t.Fatal(".ci/checks.txt or .ci/skips.txt is misread")
 	}
 	for _, row := range slices.Concat(page.shown, page.mocked) {
 		if !slices.ContainsFunc(names.FindAllStringSubmatch(row[testsCell], -1), func(m []string) bool {
@@ -132,9 +132,9 @@ func TestEveryShownRequirementNamesATestThatCIRuns(t *testing.T) {
 // testsOfCI returns the names of the Go tests, and of the console's test files, that .ci/run runs.
 func testsOfCI(t *testing.T) map[string]bool {
 	t.Helper()
-	script, errScript := os.ReadFile(".ci/run")
+	checks, errChecks := os.ReadFile(".ci/checks.txt")
 	skips, errSkips := os.ReadFile(".ci/skips.txt")
-	if err := errors.Join(errScript, errSkips); err != nil {
+	if err := errors.Join(errChecks, errSkips); err != nil {
 		t.Fatal(err)
 	}
 	entries := regexp.MustCompile(`(?m)^([^#\s]\S*) +(Test\S*) +(\S+)`).FindAllStringSubmatch(string(skips), -1)
@@ -142,8 +142,8 @@ func testsOfCI(t *testing.T) map[string]bool {
 		for _, e := range entries {
 			if matches, _ := path.Match(e[2], test); matches && e[1] == folder {
 				target, isMake := strings.CutPrefix(e[3], "make:")
-				called := regexp.MustCompile(`(?m)^[^#\n]*\bmake (\S+ )*` + regexp.QuoteMeta(target) + `( |$)`)
-				return strings.HasPrefix(e[3], "env:") || isMake && !called.Match(script)
+				called := regexp.MustCompile(`(?m)^\d+ +\S+ +` + regexp.QuoteMeta(target) + ` +(always|affected)\b`)
+				return strings.HasPrefix(e[3], "env:") || isMake && !called.Match(checks)
 			}
 		}
 		return false

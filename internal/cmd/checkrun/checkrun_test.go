@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-const exampleChecks = `# stage lane target when subjects
+const exampleChecks = `# stage queue target when subjects
 1 main build   prepare
 2 main test    always
 2 side logs    affected node/collector

@@ -17,11 +17,11 @@ const (
 	allOnly  when = "all"      // only in make check-all
 )
 
-// check is one line of checksFile. Stages run in order. Within a stage the lanes run side by side, and the checks of
-// one lane in order.
+// check is one line of checksFile. Stages run in order. Within a stage the queues run side by side, and the checks of
+// one queue in order.
 type check struct {
 	stage    int
-	lane     string
+	queue    string
 	target   string // of make
 	when     when
 	subjects []string // folders or files, each with everything below it
@@ -51,13 +51,13 @@ func parseChecks(text string) ([]check, error) {
 
 func parseCheck(fields []string) (check, error) {
 	if len(fields) < 4 {
-		return check{}, fmt.Errorf("got %d columns, want a stage, a lane, a target and when it runs", len(fields))
+		return check{}, fmt.Errorf("got %d columns, want a stage, a queue, a target and when it runs", len(fields))
 	}
 	stage, err := strconv.Atoi(fields[0])
 	if err != nil {
 		return check{}, fmt.Errorf("the stage %q is not a number", fields[0])
 	}
-	c := check{stage: stage, lane: fields[1], target: fields[2], when: when(fields[3]), subjects: fields[4:]}
+	c := check{stage: stage, queue: fields[1], target: fields[2], when: when(fields[3]), subjects: fields[4:]}
 	if !slices.Contains([]when{prepare, always, affected, allOnly}, c.when) {
 		return check{}, fmt.Errorf("got %q, want prepare, always, affected or all", c.when)
 	}

@@ -16,8 +16,8 @@ import (
 	"time"
 )
 
-// spareLane holds checks that keep no time. They run at a low priority, on the processor time that the others leave.
-const spareLane = "spare"
+// spareQueue holds checks that keep no time. They run at a low priority, on the processor time that the others leave.
+const spareQueue = "spare"
 
 // maxFailureLines limits how much of a failed check's output is printed.
 const maxFailureLines = 300
@@ -50,36 +50,36 @@ func (r *runner) runChecks(ctx context.Context, checks []check, ch change) error
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var errs []error
-	for _, lanes := range groupByStageAndLane(checks) {
-		laneErrs := make([]error, len(lanes))
+	for _, queues := range groupByStageAndQueue(checks) {
+		queueErrs := make([]error, len(queues))
 		var running sync.WaitGroup
-		for i, lane := range lanes {
-			running.Go(func() { laneErrs[i] = r.runLane(ctx, cancel, lane, ch) })
+		for i, queue := range queues {
+			running.Go(func() { queueErrs[i] = r.runQueue(ctx, cancel, queue, ch) })
 		}
 		running.Wait()
-		errs = append(errs, laneErrs...)
+		errs = append(errs, queueErrs...)
 	}
 	return errors.Join(errors.Join(errs...), r.printTotals(checks, time.Since(started)))
 }
 
-func groupByStageAndLane(checks []check) (stages [][][]check) {
+func groupByStageAndQueue(checks []check) (stages [][][]check) {
 	for i, c := range checks {
 		if i == 0 || c.stage != checks[i-1].stage {
 			stages = append(stages, nil)
 		}
-		lanes := &stages[len(stages)-1]
-		at := slices.IndexFunc(*lanes, func(lane []check) bool { return lane[0].lane == c.lane })
+		queues := &stages[len(stages)-1]
+		at := slices.IndexFunc(*queues, func(queue []check) bool { return queue[0].queue == c.queue })
 		if at < 0 {
-			at = len(*lanes)
-			*lanes = append(*lanes, nil)
+			at = len(*queues)
+			*queues = append(*queues, nil)
 		}
-		(*lanes)[at] = append((*lanes)[at], c)
+		(*queues)[at] = append((*queues)[at], c)
 	}
 	return stages
 }
 
-func (r *runner) runLane(ctx context.Context, endRun func(), lane []check, ch change) error {
-	for _, c := range lane {
+func (r *runner) runQueue(ctx context.Context, endRun func(), queue []check, ch change) error {
+	for _, c := range queue {
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -166,7 +166,7 @@ func (r *runner) printTotals(checks []check, took time.Duration) error {
 // runMake runs make in a process group of its own, so that an interruption ends all that it has started.
 func runMake(ctx context.Context, c check, args []string, log io.Writer) error {
 	niceness := "0"
-	if c.lane == spareLane {
+	if c.queue == spareQueue {
 		niceness = "15"
 	}
 	cmd := exec.CommandContext(ctx, "nice", append([]string{"-n", niceness, "make"}, args...)...)

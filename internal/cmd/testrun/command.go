@@ -21,7 +21,7 @@ func (r runner) command(race bool, args []string) *exec.Cmd {
 	env := append(os.Environ(), "CGO_ENABLED=0", "GOGC=400")
 	// Many tests spend most of their time waiting, so more of them run than there are processors. The race detector
 	// needs too much CPU for as many.
-	jobs := runtime.GOMAXPROCS(0) + 3
+	jobs := runtime.GOMAXPROCS(0) + 2
 	if race {
 		jobs = runtime.GOMAXPROCS(0) + 1
 		flags = append(flags, "-race")

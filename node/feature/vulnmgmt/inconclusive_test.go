@@ -88,14 +88,16 @@ func TestARetestClosesOnlyWhatItShowsToBeGone(t *testing.T) {
 		},
 		{
 			"a timeout on a named host", sshLogin, "10.6.8.40:2222 open\n[-] ssh 10.6.8.40:2222 i/o timeout\n",
-			[]string{"10.6.8.40"}, 0, 0,
+			[]string{"10.6.8.40"},
+			0, 0,
 		},
 		{"nuclei without titles", nucleiTitled, nucleiUntitled, nil, 0, 0},
 		{"nuclei with titles", nucleiUntitled, nucleiTitled, nil, 0, 0},
 		{
 			"nuclei's request failed", nucleiTitled,
 			strings.Replace(nucleiTitled, `"host"`, `"matcher-status":false,"error":"timeout","host"`, 1),
-			[]string{"10.6.8.41"}, 0, 0,
+			[]string{"10.6.8.41"},
+			0, 0,
 		},
 		{
 			"nmap's script failed", nmapScriptReport("State: VULNERABLE"),

@@ -30,8 +30,15 @@ var entities = [...]struct {
 	name string
 	char byte
 }{
-	{"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}, {"&quot;", '"'}, {"&apos;", '\''},
-	{"&#34;", '"'}, {"&#39;", '\''}, {"&#xA;", '\n'}, {"&#10;", '\n'},
+	{"&amp;", '&'},
+	{"&lt;", '<'},
+	{"&gt;", '>'},
+	{"&quot;", '"'},
+	{"&apos;", '\''},
+	{"&#34;", '"'},
+	{"&#39;", '\''},
+	{"&#xA;", '\n'},
+	{"&#10;", '\n'},
 }
 
 // decodeByte returns the first character of text, and the length of its written form.

@@ -141,8 +141,12 @@ func TestCopiesOfASecretAreHidden(t *testing.T) {
 	for range 200 {
 		password := privacytest.GeneratePassword(random, "")
 		for _, args := range [][]string{
-			{"sshpass", "-p", password, "ssh"}, {"/usr/bin/mysql", "-p" + password}, {"curl", "-u", "bob:" + password},
-			{"tool", "--password", password}, {"tool", "--password=" + password}, {"net", "user", "bob", password},
+			{"sshpass", "-p", password, "ssh"},
+			{"/usr/bin/mysql", "-p" + password},
+			{"curl", "-u", "bob:" + password},
+			{"tool", "--password", password},
+			{"tool", "--password=" + password},
+			{"net", "user", "bob", password},
 		} {
 			line := strings.Join(args, " ")
 			var e event.Event
