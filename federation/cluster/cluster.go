@@ -232,6 +232,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, netTransport *raft.NetworkTransport
 	s := c.storage
 	// From now on, the log store exits the calling goroutine on a failure at which raft would panic.
 	s.logs.running.Store(true)
+	requests := make(chan raft.RPC)
 	done := make(chan struct{})
 	go func() {
 		// This error stays set only if the log store (guardedStore) calls runtime.Goexit inside NewRaft.
@@ -244,7 +245,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, netTransport *raft.NetworkTransport
 		}()
 		stateMachine := notifyingFSM{raftFSM: raftFSM{FSM: c.cfg.FSM, dir: c.cfg.Dir}, notices: &c.commitNotices}
 		// failFastTransport works around a deadlock in raft's replication pipeline after a failed response.
-		transport := failFastTransport{NetworkTransport: netTransport, notices: &c.commitNotices}
+		transport := failFastTransport{NetworkTransport: netTransport, notices: &c.commitNotices, requests: requests}
 		// raft reads and writes its log through s.cache, which wraps s.logs. s.logs is also its store for the term and
 		// the vote.
 		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), stateMachine, s.cache, s.logs, s.snaps, transport)
@@ -255,6 +256,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, netTransport *raft.NetworkTransport
 		defer c.mu.Unlock()
 		return nil, nil, fmt.Errorf("starting raft: %w", errors.Join(err, c.failure, netTransport.Close()))
 	}
+	go relayRequests(netTransport.Consumer(), requests, s.cache, c.stopped)
 	return r, netTransport, nil
 }
 

@@ -13,8 +13,12 @@ import (
 // forever for their responses to be read. The follower then gets no more entries, and raft cannot stop.
 type failFastTransport struct {
 	*raft.NetworkTransport
-	notices *commitNotifier
+	notices  *commitNotifier
+	requests chan raft.RPC // filled by relayRequests
 }
+
+// Consumer implements raft.Transport.
+func (t failFastTransport) Consumer() <-chan raft.RPC { return t.requests }
 
 // AppendEntriesPipeline implements raft.Transport.
 func (t failFastTransport) AppendEntriesPipeline(
