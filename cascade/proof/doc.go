@@ -48,7 +48,7 @@
 // "first" is the sequence number of the first record, "ingest" is the time at which the origin accepted the records,
 // and a leaf is the hash of one record. Streams are numbered from 0. All signed statements (heads and receipts) come
 // before the batches, so that a reader needs little memory. The seal is a receipt by the exporter for its own code,
-// with the highest epoch, class 0 and the digest as its head. Releases up to 0.3.0 ignore it.
+// with the highest epoch, class 0 and the digest as its head. Releases up to 0.4.0 ignore it.
 //
 // # Concurrency
 //

@@ -37,7 +37,7 @@ type Report struct {
 	// a site above their origin.
 	Proved, Vouched uint64
 	// Sealed means that Site has signed the file as a whole. Otherwise Site, At and the gaps are not proved, and
-	// records may have been taken out. Releases up to 0.3.0 write no seal.
+	// records may have been taken out. Releases up to 0.4.0 write no seal.
 	Sealed bool
 	// Lanes has one report for each stream in the file.
 	Lanes []*StreamReport

@@ -164,7 +164,7 @@ func TestTheAuditCheckFailsIfAStoredBatchIsTakenOut(t *testing.T) {
 }
 
 func TestExportsOfEarlierReleasesAreProvedWithoutASeal(t *testing.T) {
-	for _, release := range []string{"0.2.0", "0.3.0"} {
+	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0"} {
 		file, err := os.ReadFile(filepath.Join(migratetest.Unpack(t, release, "ledger.export"), "ledger.export"))
 		r, verifyErr := proof.Verify(bytes.NewReader(file), nil)
 		if err := errors.Join(err, verifyErr); err != nil || r.Sealed || r.Records == 0 || r.Proved != r.Records {

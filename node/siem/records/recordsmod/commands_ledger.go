@@ -228,7 +228,7 @@ printed when it was created, or give it with --root.
 A record is proved if an unbroken run of batches leads from it to a signature of its origin, or of the site that wrote
 the file. The proved and the unproved ranges are listed, and the exit code is 1 if a record is not proved.
 With --strict, every record needs its origin's signature, and the file needs a signature over all of it, which releases
-up to 0.3.0 do not write.
+up to 0.4.0 do not write.
 
     fengsui ledger verify january.fsx`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
