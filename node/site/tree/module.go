@@ -148,7 +148,7 @@ func (t *Tree) open(h *module.Host) error {
 		lifecycle.Service{
 			Name:    "site health",
 			Order:   505,
-			Budget:  time.Second,
+			Budget:  5 * time.Second,
 			Run:     t.watchHealth,
 			Restart: true,
 			Why:     "services that stop are no fault to report",
