@@ -28,6 +28,10 @@ linters:
         - fmt.Fprint                 # to a terminal or a buffer
         - fmt.Fprintf
         - fmt.Fprintln
+    misspell:
+      ignore-rules:
+        - mosquitto # the MQTT broker
+        - occured   # as Windows spells it in a logon failure
     staticcheck:
       # Package comments are checked in internal/archtest; names follow the field's acronyms; the rest are tastes.
       checks: ["all", "-ST1000", "-ST1003", "-ST1005", "-ST1016", "-ST1020", "-ST1021", "-ST1022", "-QF*"]

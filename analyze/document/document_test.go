@@ -42,7 +42,7 @@ func TestWhatNobodyTookIsReported(t *testing.T) {
 	}
 	f.Losses.AddUnread(f.Root)
 	if got, want := f.Losses.List(),
-		[]Loss{{"items/deep", NotRead, 3, ""}, {"items/when", NotRead, 1, ""}}; !slices.Equal(got, want) {
+		[]Loss{{What: "items/deep", Why: NotRead, Count: 3}, {What: "items/when", Why: NotRead, Count: 1}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -25,7 +25,9 @@ type Losses struct {
 }
 
 // Add counts one loss. The first example of each kind is kept.
-func (l *Losses) Add(what, why, example string) { l.add(Loss{what, why, 1, example}) }
+func (l *Losses) Add(what, why, example string) {
+	l.add(Loss{What: what, Why: why, Count: 1, Example: example})
+}
 
 // Merge counts the losses of another report.
 func (l *Losses) Merge(others []Loss) {
@@ -43,7 +45,7 @@ func (l *Losses) add(loss Loss) {
 		key = [2]string{"others", "too many kinds to list"}
 	}
 	old := l.kinds[key]
-	l.kinds[key] = Loss{key[0], key[1], old.Count + loss.Count, cmp.Or(old.Example, shorten(loss.Example))}
+	l.kinds[key] = Loss{What: key[0], Why: key[1], Count: old.Count + loss.Count, Example: cmp.Or(old.Example, shorten(loss.Example))}
 }
 
 func shorten(s string) string {

@@ -285,6 +285,8 @@ type PolicyRequest struct {
 
 	// Columns applies if a block list, calendar or list of websites is given as a table. It maps each column heading to
 	// a field. A column that maps to "" is ignored.
+	//
+	//nolint:lll // A struct tag cannot be wrapped.
 	Columns outline.Mapping `json:"columns,omitempty" doc:"of a block list, calendar or list of websites that is a table: heading to field; an empty field leaves the column out"`
 }
 
