@@ -4,6 +4,8 @@ COMPAT_SECOND_COMMIT := e345e9c0
 COMPAT_THIRD_COMMIT  := 251b8763
 COMPAT_FOURTH_COMMIT := 93304c847
 COMPAT_COMMITS       := $(COMPAT_FIRST_COMMIT) $(COMPAT_SECOND_COMMIT) $(COMPAT_THIRD_COMMIT) $(COMPAT_FOURTH_COMMIT)
+# Each release gets the version that its own make build gives it. Before 0.4.0, that was the commit.
+VERSION_OF_$(COMPAT_FOURTH_COMMIT) := 0.4.0-dev.20261230164706
 # A release never changes, so every checkout on the machine shares its program.
 RELEASES_DIR         ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/fengsui/releases
 COMPAT_PROGRAMS      := $(patsubst %,$(RELEASES_DIR)/%/fengsui,$(COMPAT_COMMITS))
@@ -16,7 +18,7 @@ $(RELEASES_DIR)/%/fengsui:
 	@git cat-file -e '$*^{commit}' || { echo "this clone lacks the release $*: git fetch --unshallow" >&2; exit 1; }
 	@echo "Building the release $*"
 	@source=$$(mktemp -d); trap 'rm -rf $$source' EXIT; git archive $* | tar -x -C $$source; cd $$source; \
-		CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w -X fengsui/node/cli.version=$*' -o $@.$$$$ . && mv $@.$$$$ $@
+		CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w -X fengsui/node/cli.version=$(or $(VERSION_OF_$*),$*)' -o $@.$$$$ . && mv $@.$$$$ $@
 
 compat: build $(COMPAT_PROGRAMS) ## build the earlier releases from git, upgrade their trees and run mixed ones
 	$(COMPAT_ENV) $(AS_SHIPPED) -count=1 -timeout 30m -parallel 3 -v -skip TestWriteFixtures ./deploy/compat
