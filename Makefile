@@ -87,7 +87,7 @@ test-skipped: debian-tools
 # The checks of .ci/checks.txt. AFFECTED lists the packages that the change can affect.
 .PHONY: check-all check-change test-with-race test-system-with-race debian-tools
 CHECKRUN = CGO_ENABLED=0 go build -trimpath -o $(TOOLS)/checkrun ./internal/cmd/checkrun && CI=true exec checkrun $(if $(LIST),-list)
-check-all: ## every check, also the long ones (root, about 90 minutes); a stopped run continues, and AGAIN=1 starts anew
+check-all: ## every check, also the long ones (as root, well over an hour); a stopped run continues, and AGAIN=1 starts anew
 	@$(CHECKRUN) -all $(if $(AGAIN),-again)
 check-change: ## what .ci/run runs: the checks that the change since CI_BASE can affect; LIST=1 only names them
 	@$(CHECKRUN) -base '$(CI_BASE)'
