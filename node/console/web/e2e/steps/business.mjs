@@ -62,7 +62,7 @@ export default async function ({ step, person, demo, open, check, examine, call,
     const proven = JSON.parse(execFileSync(demo.program, ['business', 'verify', '-', '--json'], { input: archive, env: {} }))
     assert.deepEqual([proven.site, proven.why], ['440106', '名册外泄调查'])
     archive[archive.indexOf('events.jsonl') + 200] ^= 0xff
-    assert.match(String(spawnSync(demo.program, ['business', 'verify', '-'], { input: archive }).stderr), /does not hold: events\.jsonl/)
+    assert.match(String(spawnSync(demo.program, ['business', 'verify', '-'], { input: archive }).stderr), /failed verification: events\.jsonl/)
 
     await button(page.locator('.side'), '关闭').click()
     await page.getByLabel('泄露记录里').fill(citizen)
