@@ -38,8 +38,8 @@ func (e *UnprovedError) Error() string {
 // computed, so a later signature says nothing about the records before it.
 type run struct {
 	start, end chainPoint
-	// The origin's signature covers the run up to signedTo, and the exporter's up to vouchedTo. 0 means none of it.
-	signedTo, vouchedTo uint64
+	// The origin's signature covers the run up to signedTo, and the exporter's up to exporterSignedTo. 0 means none of it.
+	signedTo, exporterSignedTo uint64
 }
 
 // extendRun adds a batch to the run that it continues, or to a new one, and returns that run.
@@ -70,8 +70,8 @@ func (s *StreamReport) joinRuns() {
 		if later.signedTo > 0 {
 			earlier.signedTo = earlier.end.seq
 		}
-		if later.vouchedTo > 0 {
-			earlier.vouchedTo = earlier.end.seq
+		if later.exporterSignedTo > 0 {
+			earlier.exporterSignedTo = earlier.end.seq
 		}
 	}
 }
@@ -82,12 +82,12 @@ func (s *StreamReport) listRanges(report *Report) {
 	isSignedSoFar := true
 	for _, r := range s.runs {
 		signedTo := max(r.start.seq, r.signedTo)
-		provedTo := max(signedTo, r.vouchedTo)
+		provedTo := max(signedTo, r.exporterSignedTo)
 		s.Proved = appendRange(s.Proved, r.start.seq, signedTo, s.Origin)
 		s.Proved = appendRange(s.Proved, signedTo, provedTo, report.Site)
 		s.Unproved = appendRange(s.Unproved, provedTo, r.end.seq, "")
 		report.Proved += provedTo - r.start.seq
-		report.Vouched += provedTo - signedTo
+		report.ExporterSigned += provedTo - signedTo
 		if !isSignedSoFar {
 			continue
 		}

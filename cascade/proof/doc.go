@@ -28,7 +28,7 @@
 // older signatures cover, which are those of the sites below. [Report.Sealed] tells the two apart.
 //
 // The exporter can leave out any record. It can rewrite its own records, and those of lower tiers for which it shows
-// only its own receipt ([Report.Vouched]). Only the copy at another site reveals that. Whoever can write to a site's
+// only its own receipt ([Report.ExporterSigned]). Only the copy at another site reveals that. Whoever can write to a site's
 // data directory can have the site sign such changes. A site above can also issue itself a certificate for a site
 // below. A file does not prove that every event was recorded, or the true time of an event.
 //

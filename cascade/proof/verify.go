@@ -33,9 +33,9 @@ type Report struct {
 	Root    gmcrypto.Fingerprint
 	Entries uint64 // batches of records, and gaps that stand for missing records
 	Records uint64
-	// Proved counts the records that a signature covers. Vouched counts those among them that only Site has signed, as
+	// Proved counts the records that a signature covers. ExporterSigned counts those among them that only Site has signed, as
 	// a site above their origin.
-	Proved, Vouched uint64
+	Proved, ExporterSigned uint64
 	// Sealed means that Site has signed the file as a whole. Otherwise Site, At and the gaps are not proved, and
 	// records may have been taken out. Releases up to 0.4.0 write no seal.
 	Sealed bool
@@ -413,7 +413,7 @@ func (v *verifier) addLink(stream *StreamReport, link journal.Link, r *run) erro
 		case s.Kind == journal.StatementHead:
 			r.signedTo = s.Seq
 		case s.By == v.Site:
-			r.vouchedTo = s.Seq
+			r.exporterSignedTo = s.Seq
 		}
 	}
 	delete(v.unmatched[stream.Lane], end)

@@ -51,7 +51,7 @@ func isSourceOfCopies(n event.Name) bool {
 }
 
 // mayHoldCopy reports whether copies of secrets are replaced in field n. They are not in fields such as user.name and
-// host.name. Otherwise whoever types a command could hide those from searches, by giving them as a password.
+// host.name. Otherwise an attacker could hide those from searches, by giving them as a password.
 func mayHoldCopy(n event.Name) bool {
 	switch n {
 	case event.ProcessTitle, event.ProcessParentCommandLine, event.URLFull, event.URLPath, event.URLQuery,

@@ -124,10 +124,10 @@ func TestAnHonestExportWithGapsIsProved(t *testing.T) {
 			t.Errorf("round %d: got %+v, %v, want %d proved lines", round, p, err, kept)
 		}
 		since := start.Add(time.Duration(random.IntN(15)) * time.Second)
-		if r, err := exportAndVerify(t, own, since); err != nil || !r.Sealed || r.Vouched != 0 {
+		if r, err := exportAndVerify(t, own, since); err != nil || !r.Sealed || r.ExporterSigned != 0 {
 			t.Errorf("round %d, at the origin: got %+v, %v, want a sealed file that the origin has signed", round, r, err)
 		}
-		if r, err := exportAndVerify(t, newExporter(t, s, "440000", nil), time.Time{}); err != nil || r.Vouched != kept {
+		if r, err := exportAndVerify(t, newExporter(t, s, "440000", nil), time.Time{}); err != nil || r.ExporterSigned != kept {
 			t.Errorf("round %d, above: got %+v, %v, want %d records that only the exporter has signed", round, r, err, kept)
 		}
 	}

@@ -28,7 +28,7 @@ export const formatSource = (source: string) =>
 
 type Sender = NonNullable<Host['senders']>[number]
 
-/** Names who delivered logs and to which input. It adds why the sender is believed, or that it is not. */
+/** Names who delivered logs and to which input. It adds why the sender is trusted, or that it is not. */
 export function describeSender({ name, input, trust, retracted }: Pick<Sender, 'name' | 'input'> & Partial<Sender>) {
   const remark = retracted ? 'retracted' : trust
   return [

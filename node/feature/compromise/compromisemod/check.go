@@ -105,7 +105,7 @@ func (p printer) checkResult(r filecheck.CheckResult) string {
 // maxUnfoldedFiles is the number of files up to which the terminal lists those without problems too.
 const maxUnfoldedFiles = 20
 
-// checkedFiles lists the files. If there are many, one line stands for those that were read without trouble.
+// checkedFiles lists the files. If there are many, one line stands for those that were read without errors.
 func (p printer) checkedFiles(files []filecheck.CheckedFile) string {
 	var b strings.Builder
 	var foldedFiles, foldedEvents uint64

@@ -20,7 +20,7 @@ func (r *CheckResult) markEmptyFiles() {
 	}
 }
 
-// HasOnlyEmptyFiles reports whether every file was read without trouble, but none holds an event.
+// HasOnlyEmptyFiles reports whether every file was read without errors, but none holds an event.
 func (r *CheckResult) HasOnlyEmptyFiles() bool {
 	isNotEmpty := func(f CheckedFile) bool { return len(f.Problems) != 1 || f.Problems[0].EN != errNoEvents.Error() }
 	return len(r.Problems) == 0 && len(r.Files) > 0 && !slices.ContainsFunc(r.Files, isNotEmpty)

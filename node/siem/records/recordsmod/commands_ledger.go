@@ -270,8 +270,8 @@ func checkStrictly(report *proof.Report) error {
 	if !report.Sealed {
 		return errors.New("the file is not signed as a whole")
 	}
-	if report.Vouched > 0 {
-		return fmt.Errorf("%d records are not signed by their origin", report.Vouched)
+	if report.ExporterSigned > 0 {
+		return fmt.Errorf("%d records are not signed by their origin", report.ExporterSigned)
 	}
 	return nil
 }
@@ -299,8 +299,8 @@ func printExportReport(e command.Env, f *command.Flags, r *proof.Report) error {
 	}
 	e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Proved, terminal.Clean(r.Site.String()),
 		command.FormatTime(r.At), r.Root)
-	if r.Vouched > 0 {
-		e.Printf("%d of them are signed only by %s, which received them, and not by their origin\n", r.Vouched, r.Site)
+	if r.ExporterSigned > 0 {
+		e.Printf("%d of them are signed only by %s, which received them, and not by their origin\n", r.ExporterSigned, r.Site)
 	}
 	if !r.Sealed {
 		e.Printf("the file is not signed as a whole, so it is not proved who wrote it, when, or that nothing was taken out\n")
