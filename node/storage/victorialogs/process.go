@@ -237,6 +237,10 @@ func (p *process) runOnce(ctx context.Context) error {
 		case err := <-exited:
 			return err
 		case <-ctx.Done():
+			// On a busy machine, an engine of the lowest priority would not get the time to write its rows.
+			if err := p.setLowPriority(false); err != nil {
+				p.log.Debug("the event store's engine keeps its low priority", "error", err)
+			}
 			_ = stdin.Close() // asks the engine to exit
 			select {
 			case err := <-exited:

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 	"time"
+	"context"
 
 	"fengsui/capture/event"
 	"fengsui/internal/testenv"
@@ -131,5 +132,43 @@ func TestEnginesStepBackAndComeForward(t *testing.T) {
 	}
 	if err := s.SetLowPriority(false); err != nil || !slices.Equal(nice(), before) {
 		t.Errorf("again: %v, %v", nice(), err)
+	}
+}
+
+func TestEnginesStopAtTheirNormalPriority(t *testing.T) {
+	testenv.Root(t) // to raise a priority again
+	dir := t.TempDir()
+	record := filepath.Join(dir, "niceness")
+	// This engine writes its niceness when it starts, and again when it is asked to exit.
+	const engine = `first=$(nice); echo ready; cat >/dev/null; echo "$first $(nice)" >>"$0"`
+	s, err := victorialogs.New(victorialogs.Config{
+		Node:    node,
+		Dir:     dir,
+		Command: []string{"/bin/sh", "-c", engine, record},
+		Logger:  slog.New(slog.NewTextHandler(t.Output(), nil)),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	stopped := make(chan error, 1)
+	go func() { stopped <- s.Run(ctx) }()
+	startErr := s.Ready(ctx)
+	priorityErr := s.SetLowPriority(true)
+	stop()
+	if err := errors.Join(startErr, <-stopped); err != nil {
+		t.Fatal(err)
+	}
+	if priorityErr != nil {
+		t.Skip(priorityErr)
+	}
+	text, err := os.ReadFile(record)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(text)) {
+		if atStart, atExit, _ := strings.Cut(strings.TrimSpace(line), " "); atExit != atStart {
+			t.Errorf("an engine stops with niceness %s, want %s", atExit, atStart)
+		}
 	}
 }
