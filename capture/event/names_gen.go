@@ -757,6 +757,18 @@ const (
 	LoginResult
 	LoginAutoRetry
 	LoginDelegated
+	ProcessOrigin
+	ProcessAncestors
+	ProcessAncestorPids
+	ProcessElevatedBy
+	ProcessWrittenBy
+	SessionAccount
+	SessionKind
+	SessionSource
+	Chain
+	HostRole
+	PowershellPrecedingText
+	FilePreviousPath
 )
 
 // names are the texts by number. Never written.
@@ -1513,6 +1525,18 @@ var names = [...]string{
 	LoginResult:                           "fengsui.login.result",
 	LoginAutoRetry:                        "fengsui.login.auto_retry",
 	LoginDelegated:                        "fengsui.login.delegated",
+	ProcessOrigin:                         "fengsui.process.origin",
+	ProcessAncestors:                      "fengsui.process.ancestors",
+	ProcessAncestorPids:                   "fengsui.process.ancestor_pids",
+	ProcessElevatedBy:                     "fengsui.process.elevated_by",
+	ProcessWrittenBy:                      "fengsui.process.written_by",
+	SessionAccount:                        "fengsui.session.account",
+	SessionKind:                           "fengsui.session.kind",
+	SessionSource:                         "fengsui.session.source",
+	Chain:                                 "fengsui.chain",
+	HostRole:                              "fengsui.host.role",
+	PowershellPrecedingText:               "fengsui.powershell.preceding_text",
+	FilePreviousPath:                      "fengsui.file.previous_path",
 }
 
 // kinds are the types of values by number, where they are not one text. Never written.
@@ -1833,6 +1857,10 @@ var kinds = [len(names)]kind{
 	DNSQueryRepeated:                      {TypeBool, false},
 	LoginAutoRetry:                        {TypeBool, false},
 	LoginDelegated:                        {TypeBool, false},
+	ProcessAncestors:                      {TypeText, true},
+	ProcessAncestorPids:                   {TypeInt, true},
+	SessionSource:                         {TypeIP, false},
+	Chain:                                 {TypeText, true},
 }
 
 // secrets are what fields tell of people, by number. Never written.
@@ -1851,6 +1879,7 @@ var secrets = [len(names)]Secret{
 	RDPCookie:              SecretAccount,
 	SMBNtlmsspUser:         SecretAccount,
 	SNMPCommunity:          SecretCredential,
+	SessionAccount:         SecretAccount,
 }
 
 // aliases are the numbers by what Windows and Sigma rules call a field. Never written.
