@@ -106,7 +106,7 @@ func (m *Memory) setGBK(s stream, usesGBK bool) {
 	m.anyGBK.Store(len(m.gbk) > 0)
 }
 
-// pending is an incomplete line, or the data collected so far from a process's audit records.
+// pending is an incomplete line, or the data collected so far from the records of an audit event.
 type pending struct {
 	key    stream
 	from   *logs.Sender
@@ -117,7 +117,7 @@ type pending struct {
 	text    []byte // the line so far
 	emitted int    // bytes of text already emitted as an event
 
-	args []string // the process's arguments
+	audit auditRecords
 }
 
 // reservePending finds or creates the pending entry for key and charges it size more bytes. It returns nil if a limit
@@ -232,14 +232,16 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 	for _, p := range all {
 		r.begin(p.from, now)
 		switch {
-		// The entry holds the audit records of a process start.
-		case p.args != nil:
+		// The entry holds the audit records of a system call.
+		case p.audit.HasSyscall() || p.audit.execve != nil:
 			r.resetEvent(e, nil)
 			e.Kind = kindAudit
 			e.Time = p.fields.Time
 			e.Str(event.EventKind, "event")
 			e.Str(event.LogsourceProduct, "linux")
-			p.fillProcessStart(e)
+			if !p.fillAuditEvent(e) {
+				continue
+			}
 		// The entry holds the beginning of a line, which is emitted as a truncated event.
 		case p.emitted < len(p.text):
 			// Restore the Reader's state from the time when the line began. A charset field in the envelope shows that

@@ -215,7 +215,8 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 	}
 	r.addEnvelope(e)
 	if e.Kind == kindAudit && bsdRepeatCount == 0 {
-		// auditd describes one new process in several lines. Collect their fields in the event of the last line.
+		r.setInterpretedAuditTime(line, e)
+		// auditd describes one system call in several lines. Collect their fields in the event of the last line.
 		r.joinAuditRecord(line, e)
 	}
 	return result

@@ -28,6 +28,7 @@ var (
 	pidNames  = []string{"PID", "pid", "procid", "proc_id", "ProcessID", "_PID", "log.syslog.procid", "syslog.pid"}
 	hostNames = []string{
 		"log.syslog.hostname", "hostname", "Hostname", "HOSTNAME", "HOST", "_HOSTNAME", "host", "fromhost", "HOST_FROM",
+		"HostName",
 	}
 	nodeNames = []string{
 		"kubernetes.host", "kubernetes.pod_node_name", "kubernetes.node.name", "kubernetes.node_name", "k8s.node.name",
@@ -51,7 +52,7 @@ var (
 	shipperMarkers = []string{
 		"fromhost", "fromhost-ip", "syslogtag", "programname", "timereported",
 		"PROGRAM", "HOST_FROM", "ISODATE", "SYSLOG_IDENTIFIER", "source_type",
-		"SourceModuleType", "kubernetes", "logtag", "_p",
+		"SourceModuleType", "kubernetes", "logtag", "_p", "SyslogMessage",
 	}
 )
 

@@ -10,7 +10,9 @@ import (
 
 // lineNames lists the members of a JSON document in which log shippers put the log line, in order of preference. It is
 // read-only.
-var lineNames = []string{"event.original", "message", "log", "MESSAGE", "msg", "Message", "short_message", "@message"}
+var lineNames = []string{
+	"event.original", "message", "log", "MESSAGE", "msg", "Message", "short_message", "@message", "SyslogMessage",
+}
 
 // IsLineName reports whether shippers put the log line in a member of this name.
 func IsLineName(name string) bool { return slices.Contains(lineNames, name) }

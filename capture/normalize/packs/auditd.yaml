@@ -8,6 +8,8 @@ read:
 - "node={@node:word} type={type:word} msg=audit({time}:{serial}): {all}" # a pair "node" in the record is something else
 - "{_}type={type:word} msg=audit({time}:{serial}): {all}"
 - "type={type:word} msg=audit({time}:{serial}): {all}"
+- "node={@node:word} type={type:word} msg=audit({_}) : {all}" # ausearch -i, whose time the log reader parses
+- "type={type:word} msg=audit({_}) : {all}"
 - "{_}type={type:word} audit({time}:{serial}): {all}"
 - "type={type:word} audit({time}:{serial}): {all}"
 - "audit({time}:{serial}): {all}"
@@ -42,7 +44,7 @@ tables:
   names: # of the numbers that the kernel writes where no auditd runs
     {"1100": USER_AUTH, "1101": USER_ACCT, "1102": USER_MGMT, "1103": CRED_ACQ, "1104": CRED_DISP, "1105": USER_START, "1106": USER_END, "1107": USER_AVC, "1108": USER_CHAUTHTOK, "1109": USER_ERR, "1110": CRED_REFR,
     "1112": USER_LOGIN, "1113": USER_LOGOUT, "1114": ADD_USER, "1115": DEL_USER, "1116": ADD_GROUP, "1117": DEL_GROUP, "1123": USER_CMD, "1130": SERVICE_START, "1131": SERVICE_STOP, "1300": SYSCALL, "1302": PATH,
-    "1305": CONFIG_CHANGE, "1306": SOCKADDR, "1307": CWD, "1309": EXECVE, "1325": NETFILTER_CFG, "1326": SECCOMP, "1327": PROCTITLE, "1400": AVC, "1701": ANOM_ABEND}
+    "1305": CONFIG_CHANGE, "1306": SOCKADDR, "1307": CWD, "1309": EXECVE, "1325": NETFILTER_CFG, "1326": SECCOMP, "1327": PROCTITLE, "1337": OPENAT2, "1400": AVC, "1701": ANOM_ABEND}
   generic: {"221|281": process}
   amd64: {"59|322": process}
   watched: {"*": file}
