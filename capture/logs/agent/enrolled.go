@@ -10,6 +10,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/capture/logs/auditcall"
 )
 
 // Actions of the events that an agent receives from its kernel.
@@ -67,6 +68,8 @@ func setSigmaLogsource(e *event.Event) {
 		e.Str(event.LogsourceCategory, "process_creation")
 	case Connected:
 		e.Str(event.LogsourceCategory, "network_connection")
+	case auditcall.FileWritten, auditcall.FileRenamed, auditcall.FileDeleted:
+		e.Str(event.LogsourceCategory, "file_event")
 	default:
 		return
 	}

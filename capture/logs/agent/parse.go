@@ -78,7 +78,8 @@ func readEvents(r io.Reader) ([]byte, error) {
 }
 
 // parseEvent parses one JSON line from an agent into e. It removes the reserved fields, which only a node may set, with
-// two exceptions: Sender, which names a file or journal on the agent's host, and Raw, which holds the raw bytes.
+// three exceptions: Sender, which names a file or journal on the agent's host, Raw, which holds the raw bytes, and
+// FilePreviousPath, which names a file before it was renamed.
 func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender) error {
 	if err := r.Object(e, line); err != nil {
 		return err
@@ -92,7 +93,9 @@ func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender)
 	e.Ingest = 0
 	file := e.Text(event.Sender)
 	raw := e.Text(event.Raw)
+	previousPath := e.Text(event.FilePreviousPath)
 	e.RemoveReservedFields()
+	e.Str(event.FilePreviousPath, previousPath)
 	e.Str(event.Sender, file)
 	e.Str(event.Raw, raw)
 	e.Remove(event.HostName) // an agent may not claim another host's name

@@ -110,15 +110,12 @@ func (c *Call) FileChange() (FileChange, bool) {
 	return change, change.Path != ""
 }
 
-// ParentInodes returns the inode numbers of the folders that hold the call's files.
-func (c *Call) ParentInodes() []uint64 {
-	var inodes []uint64
-	for _, item := range c.paths {
-		if item.role == "PARENT" {
-			inodes = append(inodes, item.inode)
-		}
+// Inode returns the inode number of the file that FileChange has reported, which is that of the last PATH item.
+func (c *Call) Inode() uint64 {
+	if len(c.paths) == 0 {
+		return 0
 	}
-	return inodes
+	return c.paths[len(c.paths)-1].inode
 }
 
 // writesExistingFile reports whether a call that has created nothing has truncated a file or opened it for writing.

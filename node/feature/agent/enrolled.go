@@ -158,10 +158,13 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 	})
 	if agent.kernelSource != nil {
 		var kernelEvent event.Event
+		var accounts activity.AccountNames
 		group.Go(func() error {
 			return agent.kernelSource.Run(ctx, func(a activity.Activity) {
 				agent.auditProbe.Observe(a)
-				a.Event(&kernelEvent, time.Now())
+				now := time.Now()
+				a.UserName = accounts.Lookup(a.UID, now)
+				a.Event(&kernelEvent, now)
 				agent.spool.Add(&kernelEvent)
 			})
 		})

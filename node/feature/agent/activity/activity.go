@@ -13,6 +13,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs/agent"
+	"fengsui/capture/logs/auditcall"
 )
 
 // These values select the source of kernel activity.
@@ -23,13 +24,20 @@ const (
 	Off   = "off"
 )
 
-// Activity is a process start or, if To is valid, an outgoing connection.
+// Activity is a process start, an outgoing connection if To is valid, or a change of a file if File has an action.
 type Activity struct {
 	PID, Parent, UID uint32
 	Name, Executable string
 	ParentName       string
 	Command          string
+	Args             []string
 	To               netip.AddrPort
+	File             auditcall.FileChange
+
+	// UserName is the name of UID. The sources leave it to the caller; see [AccountNames].
+	UserName string
+	// Only the audit source knows these values, which its records call auid, ses, euid and tty.
+	LoginUID, Session, EffectiveUID, Terminal string
 }
 
 // Source is an open source of kernel activity.
@@ -38,7 +46,7 @@ type Source interface {
 	Name() string
 	// Run calls handle for each Activity until ctx ends, and then releases the source.
 	Run(ctx context.Context, handle func(Activity)) error
-	// Lost returns how often the kernel's buffer overflowed.
+	// Lost returns how often the kernel's buffer overflowed, plus the changes of files that exceeded the rate limit.
 	Lost() uint64
 }
 
@@ -78,6 +86,7 @@ func (a Activity) Event(e *event.Event, now time.Time) {
 	e.Str(event.ProcessName, a.Name)
 	e.Str(event.ProcessExecutable, a.Executable)
 	e.Str(event.UserID, strconv.FormatUint(uint64(a.UID), 10))
+	e.Str(event.UserName, a.UserName)
 	if a.To.IsValid() {
 		e.Str(event.EventCategory, "network")
 		e.Str(event.EventAction, agent.Connected)
@@ -85,17 +94,38 @@ func (a Activity) Event(e *event.Event, now time.Time) {
 		e.Uint(event.DestinationPort, uint64(a.To.Port()))
 		return
 	}
-	e.Str(event.EventCategory, "process")
-	e.Str(event.EventAction, agent.Started)
+	if a.File.Action != "" {
+		e.Str(event.EventCategory, "file")
+		e.Str(event.EventAction, a.File.Action)
+		e.Str(event.FilePath, a.File.Path)
+		e.Str(event.FilePreviousPath, a.File.PreviousPath)
+	} else {
+		e.Str(event.EventCategory, "process")
+		e.Str(event.EventAction, agent.Started)
+	}
 	e.Str(event.ProcessCommandLine, a.Command)
+	e.Strs(event.ProcessArgs, a.Args)
+	if a.LoginUID == "" {
+		a.LoginUID = readProcessFile(a.PID, "loginuid")
+		a.Session = readProcessFile(a.PID, "sessionid")
+	}
+	e.Str(e.Name("auid"), a.LoginUID)
+	e.Str(e.Name("ses"), a.Session)
+	e.Str(e.Name("euid"), a.EffectiveUID)
+	e.Str(e.Name("tty"), a.Terminal)
 	// Audit records do not name the parent.
 	if a.ParentName == "" && a.Parent != 0 {
-		name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", a.Parent)) // the parent may have exited
-		a.ParentName = strings.TrimSuffix(string(name), "\n")
+		a.ParentName = readProcessFile(a.Parent, "comm")
 	}
 	e.Str(event.ProcessParentName, a.ParentName)
 	if a.Parent != 0 {
 		e.Uint(event.ProcessParentPid, uint64(a.Parent))
 		e.Str(event.ProcessParentExecutable, executable(a.Parent))
 	}
+}
+
+// readProcessFile returns the line in one of a process's files in /proc, or "" if the process has exited.
+func readProcessFile(pid uint32, name string) string {
+	content, _ := os.ReadFile(fmt.Sprintf("/proc/%d/%s", pid, name))
+	return strings.TrimSuffix(string(content), "\n")
 }

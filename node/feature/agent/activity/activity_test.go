@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"os"
 	"os/exec"
+	"reflect"
 	"slices"
 	"strings"
 	"syscall"
@@ -47,9 +48,10 @@ func TestAuditRecordsAreJoined(t *testing.T) {
 			got = append(got, a)
 		}
 	}
-	want := slices.Repeat([]Activity{{PID: 8, Parent: 7, UID: 33, Name: "sh", Executable: "/tmp/a b"}}, 2)
+	want := slices.Repeat([]Activity{{PID: 8, Parent: 7, UID: 33, Name: "sh", Executable: "/tmp/a b", LoginUID: "1000"}}, 2)
 	want[0].Command, want[1].To = "sh cafe id -u", netip.MustParseAddrPort("203.0.113.9:4444")
-	if !slices.Equal(got, want) || len(pending) > 0 {
+	want[0].Args = []string{"sh", "cafe", "id -u"}
+	if !reflect.DeepEqual(got, want) || len(pending) > 0 {
 		t.Errorf("%+v\nwant %+v", got, want)
 	}
 }
@@ -125,10 +127,11 @@ func TestTheKernelTellsThroughEBPF(t *testing.T) {
 			Executable: "/bin/true",
 			ParentName: "activity.test",
 			Command:    strings.Join(child.Args, " ")[:argumentBytes],
+			Args:       strings.Split(strings.Join(child.Args, "\x00")[:argumentBytes], "\x00"),
 		},
 		{PID: 1, Name: "activity.test", To: netip.MustParseAddrPort("127.0.0.9:9")},
 	}
-	if err != nil || !slices.Equal(got, want) {
+	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, %v\nwant %+v", got, err, want)
 	}
 

@@ -3,21 +3,52 @@ package activity
 import (
 	"context"
 	"encoding/binary"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"net/netip"
 	"os"
+	"path"
 	"strconv"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sys/unix"
+
+	"fengsui/capture/logs/auditcall"
 )
 
 // Rules returns the audit rules that produce the records that this package needs, as the content of a file for
 // /etc/audit/rules.d. arch is a value of runtime.GOARCH.
-func Rules(arch string) string {
+func Rules(arch string) string { return processRules(arch) + fileRules(arch) }
+
+// fileRules returns the rules for writes to the places of persistence, and for renames.
+func fileRules(arch string) string {
+	// auditctl refuses to watch a path in a missing folder. -i makes it go on to the later rules, also the host's own.
+	rules := []string{"-i"}
+	for _, place := range persistencePlaces {
+		rules = append(rules, "-w "+place+" -p w -k "+fileKey)
+	}
+	// Each call has its own rule, because newer processors lack the first two, and an old auditctl the last.
+	addRename := func(bits, call string) {
+		rules = append(rules, "-a always,exit -F arch="+bits+" -S "+call+" -F success=1 -k fengsui-rename")
+	}
+	switch arch {
+	case "amd64":
+		for _, call := range []string{"rename", "renameat", "renameat2"} {
+			addRename("b64", call)
+			addRename("b32", call)
+		}
+	case "arm64":
+		addRename("b64", "renameat")
+		addRename("b64", "renameat2")
+	default:
+		addRename("b64", "renameat2")
+	}
+	return strings.Join(rules, "\n") + "\n"
+}
+
+func processRules(arch string) string {
 	rules := "-a always,exit -F arch=b64 -S execve,execveat -k fengsui-exec\n" +
 		"-a always,exit -F arch=b64 -S connect -k " + connectKey + "\n"
 	// On other processors auditctl may refuse b32, and would then skip all later rules of the host.
@@ -33,7 +64,8 @@ func Rules(arch string) string {
 const (
 	// connectKey is the key of our audit rules for the connect system call. Other calls carry addresses too.
 	connectKey      = "fengsui-connect"
-	pendingMax      = 256 // system calls whose last record has not arrived
+	fileKey         = "fengsui-file" // of the rules for the places of persistence
+	pendingMax      = 256            // system calls whose last record has not arrived
 	maxCommandBytes = 4096
 )
 
@@ -69,6 +101,7 @@ func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 	defer context.AfterFunc(ctx, func() { _ = s.socket.Close() })()
 	message := make([]byte, 16<<10)
 	pending := pendingCalls{}
+	limits := newFileLimits()
 	for {
 		n, err := s.socket.Read(message)
 		switch {
@@ -83,11 +116,26 @@ func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 			// The record type is at offset 4 of the netlink header.
 			kind := binary.NativeEndian.Uint16(message[4:])
 			record := string(message[unix.NLMSG_HDRLEN:n])
-			if act, complete := pending.add(kind, record); complete {
+			act, complete := pending.add(kind, record)
+			if complete && s.admit(act, limits, time.Now()) {
 				handle(act)
 			}
 		}
 	}
+}
+
+// admit reports whether an activity is passed on, and counts those that exceed the limits.
+func (s *auditSource) admit(a Activity, limits fileLimits, now time.Time) bool {
+	switch {
+	case a.File.Action == "":
+		return true
+	case int(a.PID) == os.Getpid() && !isPersistencePlace(a.File.Path):
+		return false // storing an event may itself rename a file
+	case !limits.allow(a.File, now):
+		s.lost.Add(1)
+		return false
+	}
+	return true
 }
 
 // pendingCalls assembles the records of each system call, keyed by their audit stamp. Records from different CPUs
@@ -96,7 +144,9 @@ type pendingCalls map[string]*pendingCall
 
 type pendingCall struct {
 	Activity
-	hasConnectKey, hasArguments bool
+	records                   auditcall.Call
+	hasConnectKey, hasFileKey bool
+	commandBytes              int // the length of Args when joined by spaces
 
 	// These are the call's architecture, number and first argument, as the record has them.
 	arch, number, firstArgument string
@@ -130,21 +180,19 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 	if call == nil {
 		return Activity{}, false
 	}
+	call.records.Add(fileRecordTypes[kind], pairs)
 	for pair := range strings.FieldsSeq(pairs) {
 		switch key, value, _ := strings.Cut(pair, "="); {
 		case kind == unix.AUDIT_SYSCALL:
 			call.setProcessField(key, value)
 		// Arguments arrive as a0, a1 and so on. A long one is split into a1[0], a1[1] and so on, after an a1_len.
 		case kind == unix.AUDIT_EXECVE && key != "argc" && !strings.HasSuffix(key, "_len"):
-			isContinuation := strings.HasSuffix(key, "]") && !strings.HasSuffix(key, "[0]")
-			if call.hasArguments && !isContinuation {
-				call.Command += " "
-			}
-			call.Command += unquote(value)
+			call.addArgument(key, auditcall.Decode(value))
+		case kind == unix.AUDIT_PROCTITLE && key == "proctitle":
+			call.Command = strings.TrimSpace(strings.ReplaceAll(auditcall.Decode(value), "\x00", " "))
 			call.Command = call.Command[:min(len(call.Command), maxCommandBytes)]
-			call.hasArguments = true
 		case kind == unix.AUDIT_SOCKADDR && key == "saddr" && (call.hasConnectKey || call.callsConnect()):
-			call.To = socketAddress([]byte(unquote(value)))
+			call.To = socketAddress([]byte(auditcall.Decode(value)))
 		}
 	}
 	// AUDIT_EOE is the last record of a system call, and AUDIT_PROCTITLE comes just before it. Either ends the call,
@@ -153,8 +201,53 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 		return Activity{}, false
 	}
 	delete(pending, stamp)
-	// Only program starts, which have arguments, and connections, which have a destination, are reported.
-	return call.Activity, call.hasArguments || call.To.IsValid()
+	return call.finish()
+}
+
+// fileRecordTypes names the records that tell which file a call has changed.
+var fileRecordTypes = map[uint16]string{
+	unix.AUDIT_SYSCALL: "SYSCALL", unix.AUDIT_CWD: "CWD", unix.AUDIT_PATH: "PATH", unix.AUDIT_OPENAT2: "OPENAT2",
+}
+
+// addArgument adds an argument or a further piece of one, as far as it fits in maxCommandBytes.
+func (c *pendingCall) addArgument(key, value string) {
+	if c.commandBytes >= maxCommandBytes {
+		return
+	}
+	isContinuation := strings.HasSuffix(key, "]") && !strings.HasSuffix(key, "[0]")
+	switch {
+	case c.Args == nil:
+		c.Args = []string{""}
+	case !isContinuation:
+		c.Args = append(c.Args, "")
+		c.commandBytes++
+	}
+	value = value[:min(len(value), maxCommandBytes-c.commandBytes)]
+	c.Args[len(c.Args)-1] += value
+	c.commandBytes += len(value)
+}
+
+// finish returns the call's activity, and whether it is of a kind that is reported.
+func (c *pendingCall) finish() (Activity, bool) {
+	if c.Args != nil {
+		c.Command = strings.Join(c.Args, " ")
+		return c.Activity, true
+	}
+	if c.To.IsValid() {
+		c.Command = ""
+		return c.Activity, true
+	}
+	change, changesFile := c.records.FileChange()
+	if !changesFile {
+		return Activity{}, false
+	}
+	if c.hasFileKey && !path.IsAbs(change.Path) {
+		change.Path = findInPlaces(persistencePlaces, change.Path, c.records.Inode())
+	}
+	c.File = change
+	// The key also shows a write that reaches a place of persistence by another name, such as a symbolic link.
+	isWatchedWrite := c.hasFileKey && change.Action != auditcall.FileRenamed
+	return c.Activity, isWatchedWrite || isPersistencePlace(change.Path) || changesOnlyEnding(change)
 }
 
 func (c *pendingCall) setProcessField(key, value string) {
@@ -175,22 +268,22 @@ func (c *pendingCall) setProcessField(key, value string) {
 		c.Parent = number()
 	case "uid":
 		c.UID = number()
+	case "auid":
+		c.LoginUID = value
+	case "ses":
+		c.Session = value
+	case "euid":
+		c.EffectiveUID = value
+	case "tty":
+		c.Terminal = value
 	case "comm":
-		c.Name = unquote(value)
+		c.Name = auditcall.Decode(value)
 	case "exe":
-		c.Executable = unquote(value)
+		c.Executable = auditcall.Decode(value)
 	case "key":
-		c.hasConnectKey = strings.Contains(unquote(value), connectKey)
+		c.hasConnectKey = strings.Contains(auditcall.Decode(value), connectKey)
+		c.hasFileKey = strings.Contains(auditcall.Decode(value), fileKey)
 	}
-}
-
-// unquote decodes a process-controlled audit value, which is quoted if it has no special characters, and hex-encoded
-// otherwise.
-func unquote(value string) string {
-	if raw, err := hex.DecodeString(value); err == nil {
-		return string(raw)
-	}
-	return strings.Trim(value, `"`)
 }
 
 // socketAddress reads a sockaddr_in or sockaddr_in6. Both have the address family at offset 0 and the port at offset 2.

@@ -166,7 +166,8 @@ func decode(record []byte) Activity {
 	a.ParentName = unix.ByteSliceToString(record[offsetParentName:][:nameBytes])
 	a.Executable = unix.ByteSliceToString(record[offsetFile:offsetArguments])
 	// The arguments are separated by NUL bytes, and the field at offsetArgumentsLen holds their total length.
-	a.Command = strings.TrimSpace(strings.ReplaceAll(string(record[offsetArguments:][:uint32At(offsetArgumentsLen)]),
-		"\x00", " "))
+	arguments := string(record[offsetArguments:][:uint32At(offsetArgumentsLen)])
+	a.Args = strings.Split(strings.TrimSuffix(arguments, "\x00"), "\x00")
+	a.Command = strings.TrimSpace(strings.Join(a.Args, " "))
 	return a
 }

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"runtime"
 	"slices"
@@ -20,6 +21,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"fengsui/capture/logs/auditcall"
 	"fengsui/internal/testenv"
 )
 
@@ -191,9 +193,12 @@ func checkProcess(t *testing.T, heard <-chan Activity) {
 		Name:       "true",
 		Executable: "/bin/true",
 		Command:    strings.Join(child.Args, " ")[:maxCommandBytes],
+		Args:       strings.Split(strings.Join(child.Args, "\x00")[:maxCommandBytes], "\x00"),
+
+		LoginUID: auditcall.Unset, Session: auditcall.Unset, EffectiveUID: "0", Terminal: "(none)",
 	}
 	got := awaitActivity(t, heard, func(a Activity) bool { return a.PID == want.PID })
-	if got != want {
+	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+.200v\nwant %+.200v", got, want)
 	}
 }
