@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
 	"os"
@@ -29,6 +30,7 @@ import (
 const guestMarker = "audit_test_guest=1"
 
 // The audit subsystem has no namespaces, so the test boots Debian's kernel in QEMU and is the first process there.
+// If AUDIT_RECORDINGS names a folder, the test writes there what auditd has logged in the scenes of checkFiles.
 func TestAuditInAGuest(t *testing.T) {
 	if os.Getpid() == 1 && slices.Contains(os.Environ(), guestMarker) {
 		checkAudit(t)
@@ -44,7 +46,7 @@ func TestAuditInAGuest(t *testing.T) {
 	if os.Getenv("AUDIT_GUEST") == "" || runtime.GOARCH != "amd64" {
 		t.Skip("boots a virtual machine on x86-64 (make e2e-audit)")
 	}
-	testenv.Programs(t, "qemu-system-x86_64", "ldd")
+	testenv.Programs(t, "qemu-system-x86_64", "ldd", "perl")
 	unpacked := testenv.Unpacked(t, "audit-guest")
 	kernels, err := filepath.Glob(filepath.Join(string(unpacked), "boot", "vmlinuz-*"))
 	if err != nil || len(kernels) == 0 {
@@ -59,25 +61,43 @@ func TestAuditInAGuest(t *testing.T) {
 	if err != nil || !bytes.Contains(out, []byte("--- PASS: "+t.Name()+" ")) {
 		t.Fatalf("%v\n%s", err, out)
 	}
+	if folder := os.Getenv("AUDIT_RECORDINGS"); folder != "" {
+		saveRecordings(t, out, folder)
+	}
 	t.Logf("passed on %s", filepath.Base(kernels[0]))
 }
 
-// writeInitramfs packs this program, auditctl, /bin/true and their libraries, and returns the archive's path.
+// writeInitramfs packs this program, the guest's other programs, their libraries and testdata. It returns the archive's path.
 func writeInitramfs(t *testing.T, unpacked testenv.Server) string {
-	auditctl := filepath.Join(string(unpacked), "sbin", "auditctl")
-	files := map[string]string{"init": os.Args[0], "bin/auditctl": auditctl, "bin/true": "/bin/true"}
-	libraries, err := unpacked.Command("ldd", auditctl, "/bin/true").Output()
+	files := map[string]string{}
+	for _, name := range []string{"auditctl", "auditd"} {
+		files["usr/bin/"+name] = filepath.Join(string(unpacked), "sbin", name)
+	}
+	for _, name := range guestPrograms {
+		files["usr/bin/"+name] = "/bin/" + name
+	}
+	libraries, err := unpacked.Command("ldd", slices.Collect(maps.Values(files))...).Output()
 	if err != nil {
 		t.Fatal(err)
+	}
+	files["init"] = os.Args[0]
+	scripts, err := filepath.Glob("testdata/*")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range scripts {
+		files[name] = name
 	}
 	for _, match := range regexp.MustCompile(`(/\S+) \(0x`).FindAllStringSubmatch(string(libraries), -1) {
 		files["lib/"+path.Base(match[1])] = match[1]
 	}
 	var archive bytes.Buffer
-	for _, dir := range []string{"bin", "lib", "proc", "dev"} {
+	for _, dir := range []string{"usr", "usr/bin", "lib", "proc", "dev", "testdata"} {
 		writeCpioEntry(&archive, dir, unix.S_IFDIR, nil)
 	}
-	writeCpioEntry(&archive, "lib64", unix.S_IFLNK, []byte("lib"))
+	for link, target := range map[string]string{"lib64": "lib", "bin": "usr/bin", "usr/bin/sh": "dash"} {
+		writeCpioEntry(&archive, link, unix.S_IFLNK, []byte(target))
+	}
 	for name, source := range files {
 		content, err := os.ReadFile(source)
 		if err != nil {
@@ -148,6 +168,7 @@ func checkAudit(t *testing.T) {
 		checkProcess(t, heard)
 		checkConnections(t, heard)
 	}
+	checkFiles(t, heard)
 	probe.timeout = time.Minute // the emulator is slow
 	if err := probe.Check(ctx); err != nil {
 		t.Errorf("the probe with rules: %v", err)
@@ -191,7 +212,7 @@ func checkProcess(t *testing.T, heard <-chan Activity) {
 		PID:        uint32(child.Process.Pid),
 		Parent:     1,
 		Name:       "true",
-		Executable: "/bin/true",
+		Executable: "/usr/bin/true",
 		Command:    strings.Join(child.Args, " ")[:maxCommandBytes],
 		Args:       strings.Split(strings.Join(child.Args, "\x00")[:maxCommandBytes], "\x00"),
 
