@@ -78,6 +78,27 @@ func TestRecordsInFreeSpaceAreLeftOut(t *testing.T) {
 	}
 }
 
+func TestSpaceBehindTheAnnouncedChunks(t *testing.T) {
+	chunk := evtxtest.Chunk(newEvent(1))
+	leftovers := bytes.Repeat([]byte{7}, evtxtest.ChunkSize+1000)
+	for name, c := range map[string]struct {
+		behind []byte
+		chunks int
+	}{
+		"leftover bytes":               {leftovers, 1},
+		"a file that was never closed": {slices.Concat(chunk, chunk, leftovers), 3},
+	} {
+		file := slices.Concat(evtxtest.File(chunk), c.behind)
+		if got := readJSON(t, file); len(got) != c.chunks {
+			t.Errorf("%s: got %d records, want %d", name, len(got), c.chunks)
+		}
+		chunks, unreadable, err := evtx.ListChunks(bytes.NewReader(file), int64(len(file)))
+		if len(chunks) != c.chunks || unreadable > 0 || err != nil {
+			t.Errorf("%s: ListChunks = %v, %d, %v, want %d chunks and no damage", name, chunks, unreadable, err, c.chunks)
+		}
+	}
+}
+
 // TestDamaged reads files that are cut or changed. What cannot be read is counted, and the records after it are read.
 func TestDamaged(t *testing.T) {
 	chunk := evtxtest.Chunk(newEvent(1), newEvent(2), newEvent(3))

@@ -90,6 +90,9 @@ func SplitChunks(in io.Reader, onChunk func([]byte) error) (missing uint64, err 
 		if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
 			return 0, fmt.Errorf("read event log: %w", err)
 		}
+		if missingChunks <= 0 && !bytes.HasPrefix(chunk[:n], chunkMagic) {
+			continue // the space behind the announced chunks is unused, and may hold anything
+		}
 		if err := onChunk(chunk[:n]); err != nil {
 			return 0, err
 		}
@@ -126,16 +129,17 @@ func ListChunks(file io.ReaderAt, size int64) (chunks []Chunk, unreadable uint64
 	if err != nil {
 		return nil, 0, err
 	}
+	announcedEnd := headerSize + int64(missingChunks)*chunkSize
 	head := make([]byte, firstRecordOffset+8)
 	for at := int64(headerSize); at+chunkHeaderSize <= size; at += chunkSize {
 		if _, err := file.ReadAt(head, at); err != nil {
 			return nil, 0, fmt.Errorf("read event log: %w", err)
 		}
-		if bytes.HasPrefix(head, unusedMagic) {
+		isChunk := bytes.HasPrefix(head, chunkMagic)
+		if bytes.HasPrefix(head, unusedMagic) || at >= announcedEnd && !isChunk {
 			continue
 		}
 		missingChunks--
-		isChunk := bytes.HasPrefix(head, chunkMagic)
 		if isChunk {
 			chunks = append(chunks, Chunk{Offset: at, FirstRecord: binary.LittleEndian.Uint64(head[firstRecordOffset:])})
 		}
