@@ -2,6 +2,7 @@ package activity
 
 import (
 	"context"
+	"encoding/binary"
 	"net"
 	"net/netip"
 	"os"
@@ -72,6 +73,16 @@ func TestAConnectionUnderTheHostsOwnRule(t *testing.T) {
 		if reported != isConnect || repeated {
 			t.Errorf("%s: reported %v, repeated %v", call, reported, repeated)
 		}
+	}
+}
+
+func TestAnEBPFRecordKeepsItsArgumentsApart(t *testing.T) {
+	record := make([]byte, offsetArguments+argumentBytes)
+	length := copy(record[offsetArguments:], "sh\x00-c\x00id -u\x00")
+	binary.NativeEndian.PutUint32(record[offsetArgumentsLen:], uint32(length))
+	got := decode(record)
+	if want := []string{"sh", "-c", "id -u"}; !slices.Equal(got.Args, want) || got.Command != "sh -c id -u" {
+		t.Errorf("decode gives %q and %q, want %q and their text", got.Args, got.Command, want)
 	}
 }
 
