@@ -22,6 +22,22 @@ type labelledValue struct{ name, text string }
 // event's XML form. It is for agents that send only the text. A label is the caption in front of a value, such as
 // "Account Name".
 func Text(e *event.Event, id uint64, provider, text string) {
+	// Data adds one value to the event under its XML name.
+	for _, v := range parseText(id, provider, text) {
+		Data(e, v.name, v.text)
+	}
+}
+
+// TextValues returns the values that [Text] would add, by their XML names.
+func TextValues(id uint64, provider, text string) map[string]string {
+	values := map[string]string{}
+	for _, v := range parseText(id, provider, text) {
+		values[v.name] = v.text
+	}
+	return values
+}
+
+func parseText(id uint64, provider, text string) []labelledValue {
 	nameByLabel := labels
 	if strings.Contains(provider, "Sysmon") {
 		nameByLabel = sysmonLabels
@@ -64,10 +80,7 @@ func Text(e *event.Event, id uint64, provider, text string) {
 			found[i] = v
 		}
 	}
-	// Data adds one value to the event under its XML name.
-	for _, v := range found {
-		Data(e, v.name, v.text)
-	}
+	return found
 }
 
 // nameFor returns the XML name that a value has in the event with this ID, where it differs from the usual one. IDs

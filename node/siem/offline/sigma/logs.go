@@ -26,6 +26,7 @@ import (
 	"fengsui/capture/logs/zeek"
 	"fengsui/capture/normalize"
 	"fengsui/capture/windows/evtx"
+	"fengsui/capture/windows/textlog"
 )
 
 // IsLog reports whether a file in a folder should be read as a log, based on its name, such as auth.log, auth.log.2.gz
@@ -221,12 +222,16 @@ func (r *reader) readMember(member io.Reader, emit func(*event.Event)) error {
 		return err
 	}
 	in := bufio.NewReaderSize(unpacked, 1<<16)
-	head, _ := in.Peek(64) // an error recurs on the next read
+	head, _ := in.Peek(textlog.HeadBytes) // an error recurs on the next read
 	switch {
 	case evtx.Is(head):
 		return r.readEVTX(in, emit)
 	case jsonStart.Match(head):
 		return r.readJSON(in, emit)
+	case textlog.Is(head):
+		damaged, err := textlog.Read(in, head, func(object []byte) { r.parseLine(object, emit) })
+		r.damagedRecords += damaged
+		return err
 	}
 	return r.readText(in, emit)
 }
@@ -301,6 +306,9 @@ func (r *reader) parseLine(line []byte, emit func(*event.Event)) {
 			emit(e)
 		}
 		return
+	}
+	if string(line) == "----" || bytes.HasPrefix(line, []byte("time->")) {
+		return // ausearch prints these lines between events
 	}
 	result := r.lineParser.Line(r.sender, line, time.Now(), e)
 	// Count the lines that no pack matches. A syslog line is exempt, because its header names the program, which is
