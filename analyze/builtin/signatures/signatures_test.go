@@ -1,6 +1,7 @@
 package signatures
 
 import (
+	"net/netip"
 	"os"
 	"regexp"
 	"slices"
@@ -259,5 +260,37 @@ func BenchmarkLoad(b *testing.B) {
 			b.Fatal(err)
 		}
 		compile(b, Rules(nil))
+	}
+}
+
+func TestSuccessOnAControllerIsReadFromItsAnswer(t *testing.T) {
+	const (
+		setPassword = "rpc 12345678-1234-abcd-ef00-01234567cffb 30 `u DC1$``z 530` -> `n 12`"
+		replicate   = "rpc e3514235-4b06-11d1-ab04-00c04fc2dcd2 3 `n 200` -> "
+	)
+	set := compile(t, Rules(nil))
+	for _, c := range []struct {
+		name, steps, label, value string
+		want                      alert.Outcome
+	}{
+		{"Zerologon accepted", setPassword + "`z 4`", "cve", "CVE-2020-1472", alert.OutcomeSucceeded},
+		{"Zerologon refused", setPassword + "`x 220000c0`", "cve", "CVE-2020-1472", alert.OutcomeAttempt},
+		{"DCSync answered", replicate + "`n 4000`", correlate.LabelTechnique, "T1003.006", alert.OutcomeSucceeded},
+		{"DCSync refused", replicate + "`n 200`", correlate.LabelTechnique, "T1003.006", alert.OutcomeAttempt},
+	} {
+		var gravest alert.Outcome
+		for sid, a := range alerts(t, set, c.steps) {
+			roles := correlate.RolesOf(&a, netip.Addr.IsPrivate)
+			gravest = gravest.Graver(roles.Outcome)
+			if victim := a.End(roles.Victim).Addr().String(); victim != "10.2.2.20" {
+				t.Errorf("%s: the victim of %s is %s, want the server", c.name, sid, victim)
+			}
+			if !slices.Contains(a.Metadata[c.label], c.value) {
+				t.Errorf("%s: %s of %s is %v, want %s", c.name, c.label, sid, a.Metadata[c.label], c.value)
+			}
+		}
+		if gravest != c.want {
+			t.Errorf("%s: the outcome is %q, want %q", c.name, gravest, c.want)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package signatures
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/ed25519"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -35,7 +36,7 @@ import (
 //	200 ## FIELD ### BODY           an HTTP response, of any status
 //	dns TYPE NAME                   a query
 //	cert CN=a,O=b,until=YEAR        a TLS handshake with a self-signed certificate; also serial=N, sha512=1, issuer=CN
-//	rpc UUID OPNUM STUB             a DCE/RPC bind and call
+//	rpc UUID OPNUM STUB -> STUB     a DCE/RPC bind and call; the stub of the answer may be left out
 //	open NAME, put SHARE NAME DATA  SMB2: a request to open a file; a whole session that writes one
 //	get SHARE NAME DATA             SMB2: a whole session that reads a file
 //	pipe NAME UUID OPNUM STUB       a DCE/RPC bind and call in a named pipe
@@ -109,7 +110,8 @@ func (s *script) step(step string) {
 		s.cert(rest)
 	case "rpc":
 		opnum, stub, _ := strings.Cut(more, " ")
-		s.rpc(first, s.number(opnum), s.data(stub))
+		stub, answer, _ := strings.Cut(stub, " -> ")
+		s.rpc(first, s.number(opnum), s.data(stub), s.data(cmp.Or(answer, "`z 4`")))
 	case "get", "pipe", "dhcp6":
 		s.windowsStep(verb, rest)
 	case "open":
@@ -311,7 +313,7 @@ func (s *script) cert(subject string) {
 	s.down(handshake(2, hello, []byte{0xc0, 0x2f, 0}), handshake(11, sized(3, sized(3, der))), handshake(14))
 }
 
-func (s *script) rpc(uuid string, opnum int, stub []byte) {
+func (s *script) rpc(uuid string, opnum int, stub, answer []byte) {
 	pdu := func(kind, id byte, parts ...[]byte) []byte {
 		body := slices.Concat(parts...)
 		return slices.Concat(le.AppendUint16([]byte{5, 0, kind, 3, 0x10, 0, 0, 0}, uint16(16+len(body))),
@@ -325,7 +327,7 @@ func (s *script) rpc(uuid string, opnum int, stub []byte) {
 	s.up(pdu(11, 1, s.data("`x b810b810 00000000 01000000 00000100`"), id, []byte{1, 0, 0, 0}, ndr))
 	s.down(pdu(12, 1, s.data("`x b810b810 01000000 0400 31333500 0000 01000000 00000000`"), ndr))
 	s.up(pdu(0, 2, le.AppendUint32(nil, uint32(len(stub))), le.AppendUint16([]byte{0, 0}, uint16(opnum)), stub))
-	s.down(pdu(2, 2, make([]byte, 12)))
+	s.down(pdu(2, 2, make([]byte, 8), answer))
 }
 
 func smb2(command byte, reply bool, id byte, body []byte) []byte {
