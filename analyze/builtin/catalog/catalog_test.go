@@ -59,3 +59,27 @@ func TestOnlyAnImplantsOwnMessagesAreConclusive(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatOthersCanSendToAHostIsNotConclusive(t *testing.T) {
+	for id, what := range map[string]string{
+		"9100012": "a command that may get no answer",
+		"9100015": "a command that may get no answer",
+		"9103003": "a pool's message, which anybody can send to an open port",
+		"9103005": "a pool's message, which anybody can send to an open port",
+		"9106002": "a request for replication, which may be refused",
+		"9106006": "a file name",
+		"9106007": "a file name",
+		"9107019": "a line that anybody can write in a chat",
+		"9107020": "a command that may get no answer",
+		"9107042": "a line that anybody can write in a chat",
+		"9108019": "a download that may never be opened",
+		"9109043": "a download that may never be opened",
+		"9109044": "a stage that anybody can send to an open port",
+		"9109045": "a download that may never be opened",
+		"9112015": "a statement that may be refused",
+	} {
+		if d, _ := Find(id); d.Proves.Strongest() != evidence.Suspicious {
+			t.Errorf("%s proves %q, want a suspicion, because it matches only %s", id, d.Proves, what)
+		}
+	}
+}

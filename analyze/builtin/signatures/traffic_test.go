@@ -32,6 +32,7 @@ import (
 //	> DATA, < DATA                  TCP to the server, to the client
 //	udp> DATA, udp< DATA            a datagram
 //	icmp TYPE DATA, icmp6 TYPE DATA a message; DATA follows the checksum
+//	ping DATA -> DATA               an echo request and its reply
 //	GET URI ## FIELD ### BODY       an HTTP request, of any method in capitals
 //	200 ## FIELD ### BODY           an HTTP response, of any status
 //	dns TYPE NAME                   a query
@@ -101,6 +102,8 @@ func (s *script) step(step string) {
 	case "icmp":
 		s.capture.AddIP(s.client.Addr(), s.server.Addr(), 1,
 			packettest.ICMP(s.client.Addr(), s.server.Addr(), uint8(s.number(first)), 0, s.data(more)))
+	case "ping":
+		s.ping(rest)
 	case "icmp6":
 		from, to := netip.MustParseAddr("fe80::1"), netip.MustParseAddr("fe80::2")
 		s.capture.AddIP(from, to, 58, packettest.ICMP(from, to, uint8(s.number(first)), 0, s.data(more)))
@@ -257,6 +260,14 @@ func (s *script) response(status, rest string) {
 	}
 	s.down(s.message(rest, func(string) string { return "HTTP/1.1 " + status + " Status" }))
 	s.asked = false
+}
+
+func (s *script) ping(text string) {
+	const echoReply, echoRequest, idAndSequence = 0, 8, "`x 00010001`"
+	request, reply, _ := strings.Cut(text, " -> ")
+	client, server := s.client.Addr(), s.server.Addr()
+	s.capture.AddIP(client, server, 1, packettest.ICMP(client, server, echoRequest, 0, s.data(idAndSequence+request)))
+	s.capture.AddIP(server, client, 1, packettest.ICMP(server, client, echoReply, 0, s.data(idAndSequence+reply)))
 }
 
 func (s *script) dns(kind int, name []byte) {
