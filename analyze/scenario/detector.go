@@ -271,6 +271,9 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	for _, technique := range sc.Techniques {
 		addLabel(correlate.LabelTechnique, technique)
 	}
+	for _, cve := range sc.CVEs {
+		addLabel("cve", cve)
+	}
 	for _, r := range completed.reasons {
 		addLabel(LabelWhy, r.en)
 		addLabel(LabelWhyZH, r.zh)

@@ -38,6 +38,9 @@ func TestDomainScenariosAndTheirNearMisses(t *testing.T) {
 		logon     = pcToServer + "fengsui.krb5.msg_type=KRB_AS_REQ fengsui.krb5.cname=user"
 		ticket    = pcToServer + "fengsui.krb5.msg_type=KRB_TGS_REQ fengsui.krb5.sname=MSSQLSvc/db"
 		unbound   = pcToServer + "fengsui.dcerpc.opnum=15 fengsui.dcerpc.res.stub_data_size=16"
+		connect   = pcToServer + "fengsui.smb.command=SMB2_COMMAND_TREE_CONNECT fengsui.smb.share="
+		refused   = pcToServer + "network.protocol=krb5 fengsui.login.result=wrong_password user.name=user"
+		excel     = pcToServer + "fengsui.dcerpc.request=REQUEST fengsui.dcerpc.interfaces.uuid=000208d5-0000-0000-c000-000000000046"
 	)
 	shipped := read(t, AllShipped)
 	for _, c := range []struct {
@@ -73,6 +76,16 @@ func TestDomainScenariosAndTheirNearMisses(t *testing.T) {
 		{"ntlm-relay", series(1, 0, pcToServer+challenge), "source.ip=10.0.0.3 destination.ip=10.0.0.1 " + challenge, "8f1a", "77c0"},
 		{"ntlm-relay", series(1, 0, pcToServer+challenge), "source.ip=10.0.0.3 destination.ip=10.0.0.1 " + challenge, "0.1", "0.2"},
 		{"netlogon-repeats", series(11, 0, unbound), unbound, "=16", "=24"},
+		{"netlogon-password-set", series(12, 0, unbound), rpcCall + "netlogon.NetrServerPasswordSet2", "0.1", "0.3"},
+		{"share-burst", series(2, 0, shares+"#"), shares + "9", "1.9", "1.1"},
+		{"share-probe", series(1, 0, shares+"#"), connect + `\\pc\ADMIN$`, "ADMIN$", "public"},
+		{"endpoint-enumeration", nil, rpcCall + "epmapper.ept_lookup fengsui.dcerpc.rpc_version=5.0", "5.0", "4.0"},
+		{"registry-read", nil, rpcCall + "winreg.BaseRegQueryValue", "QueryValue", "OpenKey"},
+		{"dcom-execution", nil, excel, "000208d5", "00000131"},
+		{"directory-privilege-search", nil, search + "filter=(servicePrincipalName=*/*)", "*/*", "*/db1"},
+		{"directory-privilege-search", nil, search + "filter=(servicePrincipalName=MSSQL*)", "MSSQL*", "MSSQLSvc/db1*"},
+		{"kerberos-spraying", series(3, 0, refused+"#"), refused + "9", "user9", "user1"},
+		{"kerberos-spraying", series(3, 0, refused+"#"), refused + "9", "wrong_password", "other_failure"},
 		{"kerberos-enumeration", series(14, 0, logon+"#"), logon + "99", "99", "1"},
 		{"service-ticket-sweep", series(7, 0, ticket+"#"), ticket + "99", "MSSQLSvc", "cifs"},
 	} {

@@ -34,6 +34,8 @@ type Scenario struct {
 	// built-in scenarios have them; files cannot set them.
 	Target  alert.Side
 	Outcome alert.Outcome
+	// CVEs names the vulnerabilities that the attack of a built-in scenario exploits.
+	CVEs []string
 	// NoAttack marks a built-in scenario that reports a breach of policy or a weak setting. It overrides Stage.
 	NoAttack bool
 	// SourceOnly leaves the destination's address out of a built-in scenario's alerts, because it is only one of many.

@@ -14,6 +14,7 @@ type description struct {
 	category        string
 	victim          alert.Side    // the victim's side in the event that completes the scenario
 	outcome         alert.Outcome // how the attack ended, such as failed or likely succeeded
+	cves            []string      // the vulnerabilities that the attack exploits
 	meaning, advice builtin.Text
 	// proves is required. A proof states how strongly an alert indicates that its victim or its attacker is
 	// compromised, and by which kind of threat.

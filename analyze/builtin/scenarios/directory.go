@@ -6,6 +6,8 @@ import (
 	"fengsui/analyze/evidence"
 )
 
+const zerologon = "CVE-2020-1472"
+
 var (
 	checkTheInventory = builtin.Text{
 		ZH: "核实来源是否为管理员的电脑、资产盘点或账户同步系统。都不是的，查明发起查询的进程和账户，按疑似失陷排查。",
@@ -56,6 +58,41 @@ var directoryDescriptions = map[string]description{
 		meaning: builtin.Text{
 			ZH: "一台主机在短时间内列举了多台主机的共享，比人工浏览快得多。",
 			EN: "One host listed the shares of many others, much faster than a person browses.",
+		},
+	},
+	"share-burst": {
+		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
+		proves: nothing,
+		meaning: builtin.Text{
+			ZH: "一台主机在一两秒内列举了三台主机的共享，这是程序所为，而不是人工浏览。",
+			EN: "One host listed the shares of three others within a second or two, as a program does and a person cannot.",
+		},
+	},
+	"share-probe": {
+		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
+		proves: nothing,
+		meaning: builtin.Text{
+			ZH: "来源列举共享后立即连接了 ADMIN$ 或 C$，smbmap 和 NetExec 以此试探权限。该来源平时不这样访问目标。",
+			EN: "Right after listing shares, the source connected to ADMIN$ or C$, as smbmap and NetExec do to test " +
+				"their rights. It does not usually do so on this target.",
+		},
+	},
+	"endpoint-enumeration": {
+		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
+		proves: nothing,
+		meaning: builtin.Text{
+			ZH: "来源列举了目标的全部 RPC 接口，rpcdump 和 Nmap 以此寻找可以攻击的服务。该来源平时不这样查询目标。",
+			EN: "The source listed all of the target's RPC interfaces, as rpcdump and Nmap do to find services to " +
+				"attack. It does not usually ask this target.",
+		},
+	},
+	"registry-read": {
+		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
+		proves: nothing,
+		meaning: builtin.Text{
+			ZH: "来源远程读取了目标的注册表，入侵者以此查找已装软件、安全设置和保存的口令。该来源平时不这样查询目标。",
+			EN: "The source read the target's registry, where intruders look for software, security settings and " +
+				"stored passwords. It does not usually ask this target.",
 		},
 	},
 	"directory-privilege-search": {
@@ -133,11 +170,32 @@ var directoryDescriptions = map[string]description{
 	},
 	"netlogon-repeats": {
 		category: "spreading", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: recoverTheDomain,
+		cves:   []string{zerologon},
 		proves: attackerIsSuspect(evidence.Exploit),
 		meaning: builtin.Text{
 			ZH: "来源在短时间内反复向域控制器认证。Zerologon（CVE-2020-1472）平均需要 256 次尝试，而正常主机只需一两次。参数加密时同样可见。",
 			EN: "The source authenticated to a domain controller again and again. Zerologon (CVE-2020-1472) needs 256 " +
 				"tries on average, and an ordinary host one or two. This shows even if the arguments are encrypted.",
+		},
+	},
+	"netlogon-password-set": {
+		category: "spreading", victim: alert.SideDestination, advice: recoverTheDomain,
+		outcome: alert.OutcomeAttempt, cves: []string{zerologon},
+		proves: &evidence.Proof{Kind: evidence.Exploit, Victim: evidence.Suspicious, Attacker: evidence.Suspicious},
+		meaning: builtin.Text{
+			ZH: "来源反复尝试认证后要求设置机器账户的口令，Zerologon 只在认证通过后才这样做。请在域控的事件 4742 中核实口令是否已被改动。",
+			EN: "After many tries to authenticate, the source asked to set a machine password, which Zerologon does " +
+				"only once it is accepted. The controller's event 4742 shows whether the password has changed.",
+		},
+	},
+	"kerberos-spraying": {
+		category: "spreading", victim: alert.SideDestination, advice: stopGuessing,
+		outcome: alert.OutcomeAttempt,
+		proves:  attackerIsSuspect(evidence.Attacking),
+		meaning: builtin.Text{
+			ZH: "同一来源在几秒内为四个账户提交了错误的口令。每个账户只试一两次，可以避免账户被锁定。",
+			EN: "Within seconds, one source gave wrong passwords for four accounts. Trying each account only once or " +
+				"twice avoids locking it.",
 		},
 	},
 	"kerberos-enumeration": {

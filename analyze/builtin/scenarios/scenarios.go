@@ -22,6 +22,7 @@ var shipped = sync.OnceValue(func() []*scenario.Scenario {
 	for _, s := range list {
 		s.Target = descriptions[s.Name].victim
 		s.Outcome = descriptions[s.Name].outcome
+		s.CVEs = descriptions[s.Name].cves
 		s.NoAttack = descriptions[s.Name].noAttack
 		s.SourceOnly = descriptions[s.Name].sourceOnly
 	}

@@ -33,6 +33,7 @@ var knownInterfaces = []knownInterface{
 	}},
 	{"winreg", []string{"338cd001-2244-31f1-aaaa-900038001003"}, map[uint16]string{ // [MS-RRP]
 		4: "OpenUsers", 6: "BaseRegCreateKey", 7: "BaseRegDeleteKey", 8: "BaseRegDeleteValue",
+		9: "BaseRegEnumKey", 10: "BaseRegEnumValue",
 		15: "BaseRegOpenKey", 17: "BaseRegQueryValue", 19: "BaseRegRestoreKey", 20: "BaseRegSaveKey",
 		21: "BaseRegSetKeySecurity", 22: "BaseRegSetValue", 31: "BaseRegSaveKeyEx", 35: "BaseRegDeleteKeyEx",
 	}},
@@ -47,6 +48,7 @@ var knownInterfaces = []knownInterface{
 		15: "SamrEnumerateAliasesInDomain", 16: "SamrGetAliasMembership", 17: "SamrLookupNamesInDomain",
 		22: "SamrAddMemberToGroup", 25: "SamrGetMembersInGroup",
 		31: "SamrAddMemberToAlias", 33: "SamrGetMembersInAlias", 39: "SamrGetGroupsForUser",
+		37: "SamrSetInformationUser", 38: "SamrChangePasswordUser", 58: "SamrSetInformationUser2", 66: "SamrSetDSRMPassword",
 		40: "SamrQueryDisplayInformation", 48: "SamrQueryDisplayInformation2", 50: "SamrCreateUser2InDomain",
 		51: "SamrQueryDisplayInformation3", 52: "SamrAddMultipleMembersToAlias",
 	}},
@@ -83,6 +85,12 @@ var knownInterfaces = []knownInterface{
 	}},
 	{"FileServerVssAgent", []string{"a8e0653c-2744-4389-a61d-7373df8b2292"}, map[uint16]string{ // [MS-FSRVP]
 		8: "IsPathSupported", 9: "IsPathShadowCopied",
+	}},
+	{"epmapper", []string{"e1af8308-5d1f-11c9-91a4-08002b14a0fa"}, map[uint16]string{ // C706, appendix O
+		2: "ept_lookup",
+	}},
+	{"mgmt", []string{"afa8bd80-7d8a-11c9-bef4-08002b102989"}, map[uint16]string{ // C706, appendix Q
+		0: "inq_if_ids",
 	}},
 	{"eventlog", []string{"82273fdc-e32a-18c3-3f78-827929dc23ea"}, map[uint16]string{ // [MS-EVEN]
 		0: "ElfrClearELFW", 9: "ElfrOpenBELW",

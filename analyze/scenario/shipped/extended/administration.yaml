@@ -38,7 +38,18 @@ by: [destination.ip]
 quiet: 24h
 steps:
 # Some business applications work in this way, with many clients and one server. So findings are folded by target.
-- match: {fengsui.rpc.operation: IDispatch.Invoke}
+- match:
+  - fengsui.rpc.operation: IDispatch.Invoke
+  # A compiled client calls the object's own interface instead.
+  - fengsui.dcerpc.request: REQUEST
+    fengsui.dcerpc.interfaces.uuid:
+    - 85cb6900-4d95-11cf-960c-0080c7f4ee85 # IShellWindows
+    - d30c1661-cdaf-11d0-8a3e-00c04fc9e26e # IWebBrowser2
+    - a4c6892c-3ba9-11d2-9dea-00c04fb16162 # IShellDispatch2
+    - a3afb9cc-b653-4741-86ab-f0470ec1384c # MMC
+    - 000208d5-0000-0000-c000-000000000046 # Excel
+    - 00020970-0000-0000-c000-000000000046 # Word
+    - 00063001-0000-0000-c000-000000000046 # Outlook
   habit: {of: source.ip, learn_days: 0, remember: 1024}
 ---
 scenario: service-control

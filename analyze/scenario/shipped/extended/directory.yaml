@@ -57,6 +57,59 @@ steps:
 - match: {fengsui.rpc.operation|startswith: srvsvc.NetrShareEnum}
   bucket: {holds: 6, leak: 15s, distinct: destination.ip}
 ---
+scenario: share-burst
+title: A host listed the shares of several others at once
+title_zh: 瞬间列举数台主机的共享
+stage: discovery
+techniques: [T1135]
+by: [source.ip]
+quiet: 24h
+steps:
+- match: {fengsui.rpc.operation|startswith: srvsvc.NetrShareEnum}
+  bucket: {holds: 3, leak: 1s, distinct: destination.ip}
+---
+scenario: share-probe
+title: Hidden shares were listed and tried by a host that does not usually do so
+title_zh: 非常用管理来源列举共享后试探管理共享
+stage: discovery
+techniques: [T1135]
+by: [source.ip]
+within: 10s
+quiet: 24h
+steps:
+- match: {fengsui.rpc.operation|startswith: srvsvc.NetrShareEnum}
+# Explorer hides these shares. Tools try every share in the list, to see which they may read or write.
+- match:
+    fengsui.smb.command: [SMB2_COMMAND_TREE_CONNECT, SMB1_COMMAND_TREE_CONNECT_ANDX]
+    fengsui.smb.share|endswith: ['\ADMIN$', '\C$']
+  habit: {of: destination.ip, learn_days: 0, remember: 1024}
+---
+scenario: endpoint-enumeration
+title: RPC endpoints were listed by a host that does not usually do so
+title_zh: 非常用管理来源列举 RPC 端点
+stage: discovery
+techniques: [T1046, T1007]
+by: [source.ip]
+quiet: 24h
+steps:
+# A client asks for the one interface that it needs, with ept_map.
+- match:
+    listed: {fengsui.rpc.operation: [epmapper.ept_lookup, mgmt.inq_if_ids]}
+    profinet: {fengsui.dcerpc.rpc_version: '4.0'} # finds its devices in this way, over UDP
+    condition: listed and not profinet
+  habit: {of: destination.ip, learn_days: 0, remember: 1024}
+---
+scenario: registry-read
+title: The registry was read by a host that does not usually do so
+title_zh: 非常用管理来源远程读取注册表
+stage: discovery
+techniques: [T1012]
+by: [source.ip]
+quiet: 24h
+steps:
+- match: {fengsui.rpc.operation: [winreg.BaseRegQueryValue, winreg.BaseRegEnumKey, winreg.BaseRegEnumValue]}
+  habit: {of: destination.ip, learn_days: 0, remember: 1024}
+---
 scenario: directory-privilege-search
 title: Privileged accounts were searched for by a host that does not usually do so
 title_zh: 非常用来源在目录中查找特权账户或可利用的配置
@@ -72,7 +125,8 @@ steps:
     # The numbers are the flags for delegation, for no pre-authentication and for no password.
     weak:
       fengsui.ldap.request.search_request.filter|re|i: '\.803:=(524288|16777216|4194304|32)\)|\((msds-allowedto(delegateto|actonbehalf\w+)|sidhistory)=\*\)'
-    services: {fengsui.ldap.request.search_request.filter|re|i: '(^|[^!])\(serviceprincipalname=\*\)'}
+    # A service is named with its host. A pattern such as */* or MSSQL* lists the accounts of many.
+    services: {fengsui.ldap.request.search_request.filter|re|i: '(^|[^!])\(serviceprincipalname=(\*|[\w*]+/?\*)\)'}
     trusts: {fengsui.ldap.request.search_request.filter|re|i: '^(\(&)?\(objectclass=trusteddomain\)+$'}
     # Windows itself asks for certificate templates by objectCategory.
     templates: {fengsui.ldap.request.search_request.filter|re|i: '\(objectclass=pkicertificatetemplate\)|\(mspki-certificate-name-flag:'}
@@ -207,12 +261,39 @@ stage: movement
 techniques: [T1210, T1068]
 by: [source.ip, destination.ip]
 steps:
-- match:
+- match: &authenticate
   - fengsui.rpc.operation|startswith: netlogon.NetrServerAuthenticate
   # If the bind was not seen, the functions are known by their numbers and the fixed sizes of their answers.
   - {fengsui.dcerpc.interfaces.uuid|exists: false, fengsui.dcerpc.opnum: 15, fengsui.dcerpc.res.stub_data_size: 16}
   - {fengsui.dcerpc.interfaces.uuid|exists: false, fengsui.dcerpc.opnum: 26, fengsui.dcerpc.res.stub_data_size: 20}
   bucket: {holds: 12, leak: 3s}
+---
+scenario: netlogon-password-set
+title: A machine password was set after many tries to open a secure channel (Zerologon)
+title_zh: 反复尝试建立安全通道后设置机器口令（Zerologon）
+level: critical
+stage: movement
+techniques: [T1210, T1098]
+by: [source.ip, destination.ip]
+within: 5m
+steps:
+- match: *authenticate
+  bucket: {holds: 12, leak: 3s}
+# This works when the arguments are encrypted. So is the status then, and the outcome stays unknown.
+- match:
+  - fengsui.rpc.operation: netlogon.NetrServerPasswordSet2
+  - {fengsui.dcerpc.interfaces.uuid|exists: false, fengsui.dcerpc.opnum: 30, fengsui.dcerpc.res.stub_data_size: 16}
+---
+scenario: kerberos-spraying
+title: Kerberos refused the passwords of several accounts at once
+title_zh: Kerberos 口令喷洒
+stage: credentials
+techniques: [T1110.003]
+by: [source.ip]
+steps:
+# In a small domain, a spray ends before it has tried the ten accounts that password-spraying waits for.
+- match: {network.protocol: krb5, fengsui.login.result: wrong_password}
+  bucket: {holds: 4, leak: 5s, distinct: user.name}
 ---
 scenario: kerberos-enumeration
 title: A host asked for the tickets of many accounts

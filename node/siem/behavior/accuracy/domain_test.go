@@ -75,14 +75,16 @@ var domainCalls = map[string][]string{
 	"service-control":   {"svcctl.RStartServiceW", "svcctl.RChangeServiceConfigA", "svcctl.RChangeServiceConfig2W"},
 	"task-control":      {"ITaskSchedulerService.SchRpcRun", "ITaskSchedulerService.SchRpcEnableTask"},
 	"registry-write":    {"winreg.BaseRegSetValue", "winreg.BaseRegRestoreKey", "winreg.BaseRegDeleteValue"},
+	"registry-read":     {"winreg.BaseRegQueryValue", "winreg.BaseRegEnumKey", "winreg.BaseRegEnumValue"},
 	"desktop-shadowing": {"SessEnvPublicRpc.RpcShadow2"},
 	"account-enumeration": {
 		"samr.SamrEnumerateUsersInDomain", "samr.SamrQueryDisplayInformation3", "samr.SamrGetMembersInAlias",
 		"lsarpc.LsarEnumerateAccountsWithUserRight", "samr.SamrLookupNamesInDomain",
 	},
-	"session-enumeration": {"srvsvc.NetrSessionEnum", "wkssvc.NetrWkstaUserEnum", "winreg.OpenUsers"},
-	"service-probe":       {"svcctl.ROpenSCManagerW", "svcctl.ROpenSCManagerA", "svcctl.ROpenSCManager2"},
-	"account-change":      {"samr.SamrAddMemberToGroup", "samr.SamrAddMemberToAlias", "lsarpc.LsarAddAccountRights"},
+	"endpoint-enumeration": {"epmapper.ept_lookup", "mgmt.inq_if_ids"},
+	"session-enumeration":  {"srvsvc.NetrSessionEnum", "wkssvc.NetrWkstaUserEnum", "winreg.OpenUsers"},
+	"service-probe":        {"svcctl.ROpenSCManagerW", "svcctl.ROpenSCManagerA", "svcctl.ROpenSCManager2"},
+	"account-change":       {"samr.SamrAddMemberToGroup", "samr.SamrAddMemberToAlias", "lsarpc.LsarAddAccountRights"},
 }
 
 // domainFilters is like domainCalls, for searches of the directory.
@@ -120,6 +122,19 @@ func (o *office) attackDomain(name string, n int) {
 			`\Windows\Temp\a.bat`, `\\pc\C$\Users\li\a.dat`))
 	case "share-sweep":
 		o.every(slow/10, 20, func(i int) { o.call(me, desk(20+i), "srvsvc.NetrShareEnum") })
+	case "share-burst":
+		o.every(slow/200, 4, func(i int) { o.call(me, desk(20+i), "srvsvc.NetrShareEnum") })
+	case "share-probe":
+		o.call(me, target, "srvsvc.NetrShareEnum")
+		o.wait(slow / 20)
+		o.add("smb", me, target, 445, event.SMBCommand, "SMB2_COMMAND_TREE_CONNECT", event.SMBShare, pick(`\\pc\ADMIN$`, `\\pc\c$`))
+	case "netlogon-password-set":
+		o.every(slow/50, 40, func(int) { o.call(me, controller, "netlogon.NetrServerAuthenticate3") })
+		o.call(me, controller, "netlogon.NetrServerPasswordSet2")
+	case "kerberos-spraying":
+		o.every(slow/50, 6, func(i int) {
+			o.add("krb5", me, controller, 88, event.NetworkProtocol, "krb5", event.LoginResult, "wrong_password", event.UserName, person(i))
+		})
 	case "delegation-change":
 		o.add("ldap", me, controller, 389, event.LDAPRequestModifyRequestAttributes,
 			pick("msDS-AllowedToActOnBehalfOfOtherIdentity", "msDS-KeyCredentialLink", "ntsecuritydescriptor"))
