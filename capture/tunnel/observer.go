@@ -41,17 +41,26 @@ type State struct {
 	mux           muxState        // recognises the stream multiplexers yamux and smux
 	sizes         sizeHistory     // recognises a SOCKS handshake by the sizes of its messages
 	sshRecords    sshRecordState  // recognises an SSH handshake inside encryption, also by sizes
+	sshFrames     sshRecordState  // the same if each message is in a WebSocket frame
 	sshChannel    sshChannelState // detects remote port forwarding in SSH
 	commands      commandState    // counts shell commands that one side sends and the other answers
 	reported      uint16          // a bit for each Sign
 	packets       uint8           // packets with new data; stops at its maximum
 	socksFindings uint8
-	hasSpoken     [2]bool
-	startsOpaque  [2]bool // the side's first data looked random
+	starts        [2]startKind // by direction
 	isKCP         bool
 	knowsRoles    bool // the start of the flow was seen, so it is certain which side opened it
 	usesProxy     bool // the client began with an ordinary SOCKS handshake
 }
+
+// startKind describes the first data that a side has sent.
+type startKind uint8
+
+const (
+	startUnseen startKind = iota
+	startStructured
+	startOpaque // it looked random
+)
 
 // Packet examines a packet after it has been added to its flow and stream.
 func (o *Observer) Packet(s *State, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
@@ -193,13 +202,33 @@ func (o *Observer) readPlaintextSize(s *State, f *flow.Flow, dir flow.Direction,
 		o.report(s, f, Multiplexed, "yamux")
 	}
 	o.readSSHSize(s, f, dir, size)
+	if s.sshFrames.add(dir, webSocketPayloadSize(dir, size)) {
+		o.reportSSH(s, f, dir)
+	}
+}
+
+// webSocketPayloadSize returns how much data a WebSocket frame of the given size carries (RFC 6455 5.2).
+func webSocketPayloadSize(dir flow.Direction, frameSize int) int {
+	const header, mask, extendedLength, maxShortPayload = 2, 4, 2, 125
+	size := frameSize - header
+	if dir == flow.ToServer {
+		size -= mask
+	}
+	if size > maxShortPayload {
+		size -= extendedLength
+	}
+	return size
 }
 
 // readSSHSize reports encrypted messages that have the sizes of an SSH handshake.
 func (o *Observer) readSSHSize(s *State, f *flow.Flow, dir flow.Direction, size int) {
-	if !s.sshRecords.add(dir, size) {
-		return
+	if s.sshRecords.add(dir, size) {
+		o.reportSSH(s, f, dir)
 	}
+}
+
+// reportSSH reports an SSH handshake whose server sends in direction dir.
+func (o *Observer) reportSSH(s *State, f *flow.Flow, dir flow.Direction) {
 	if dir == flow.ToServer && s.knowsRoles {
 		o.report(s, f, Reversed, protocolSSH.String())
 	} else {
@@ -222,10 +251,12 @@ func (o *Observer) readUnparsed(s *State, f *flow.Flow, dir flow.Direction, data
 	if !s.knowsRoles {
 		return
 	}
-	if !s.hasSpoken[dir] {
-		s.hasSpoken[dir] = true
-		s.startsOpaque[dir] = looksRandom(data)
-		if s.startsOpaque[dir] && s.startsOpaque[dir.Other()] {
+	if s.starts[dir] == startUnseen {
+		s.starts[dir] = startStructured
+		if looksRandom(data) {
+			s.starts[dir] = startOpaque
+		}
+		if s.starts[dir] == startOpaque && s.starts[dir.Other()] == startOpaque {
 			o.report(s, f, Opaque, "")
 		}
 		if dir == flow.ToServer && s.packets == 1 {

@@ -317,6 +317,12 @@ func TestMultiplexersAndSizes(t *testing.T) {
 		{"reverse SSH in TLS", "reversed tls ssh", func(tr *traffic) {
 			tr.startTLS("").alternate(tr.record, 41, -40, 1088, -1560, -1208, 1564, -68, 52)
 		}},
+		{"SSH in a WebSocket in TLS", "nested tls ssh", func(tr *traffic) {
+			tr.startTLS("").alternate(tr.record, 230, -129, 46, -43, 1296, -1092, 54, -528, 22, 50, -46)
+		}},
+		{"no key exchange in a WebSocket in TLS", "", func(tr *traffic) {
+			tr.startTLS("").alternate(tr.record, 230, -129, 46, -43, 1296, -1092, 62, -528, 22, 50, -46)
+		}},
 		{"no key exchange in TLS", "", func(tr *traffic) {
 			tr.startTLS("").alternate(tr.record, 40, -41, 1288, -1088, 56, -524, 16, 44, -44)
 		}},
