@@ -1,6 +1,7 @@
 package dnswatch
 
 import (
+	"cmp"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -91,8 +92,12 @@ func (t *TunnelBurst) Add(m *Model, at time.Time, n Name, queryType, answer stri
 	if len(n.Sub) >= minQueryBytes {
 		carried = m.countEncodedBytes(n.Sub)
 	}
+	// A shorter name counts if it holds encoded text that is new.
+	novelPart := n.Sub
 	if carried < minQueryBytes {
-		carried = 0
+		text := findEncodedText(n.Sub)
+		carried = len(text)
+		novelPart = cmp.Or(text, n.Sub)
 	}
 	// An answer with spaces is an ordinary text record, such as a note or a mail policy.
 	if len(answer) >= minDataAnswerBytes && !strings.Contains(answer, " ") {
@@ -101,7 +106,7 @@ func (t *TunnelBurst) Add(m *Model, at time.Time, n Name, queryType, answer stri
 		}
 	}
 	// Each name counts once, so a domain's own verification tokens do not add up.
-	if carried == 0 || !t.seen.add(n.Sub) {
+	if carried == 0 || !t.seen.add(novelPart) {
 		return 0, 0, false
 	}
 	// Drain one message of average size for each burstLeakInterval that has passed, and then add this one.

@@ -80,3 +80,38 @@ func TestShortPollsAreATunnel(t *testing.T) {
 		}
 	}
 }
+
+func TestEncodedTextInShortAddressQueriesIsATunnel(t *testing.T) {
+	m := model(t)
+	line := func(i int) []byte { return fmt.Appendf(nil, "user%d:x:100%d:/bin/sh\n", i, i) }
+	random := func(i int) []byte {
+		sum := sha512.Sum512(line(i))
+		return sum[:10]
+	}
+	for _, c := range []struct {
+		name  string
+		label func(i int) string
+		want  bool
+	}{
+		{"hexadecimal", func(i int) string { return fmt.Sprintf("%x", line(i)) }, true},
+		{"with a counter", func(i int) string { return fmt.Sprintf("%d-%x", i, line(i)[:9]) }, true},
+		{"Base32", func(i int) string { return unpaddedBase32.EncodeToString(line(i)) }, true},
+		{"a hash", func(i int) string { return fmt.Sprintf("%x", random(i)) }, false},
+		{"a hash in Base32", func(i int) string { return unpaddedBase32.EncodeToString(random(i)) }, false},
+		{"a hash that is encoded twice", func(i int) string { return fmt.Sprintf("%x", fmt.Sprintf("%x-", random(i))) }, false},
+		{"a number", func(i int) string { return fmt.Sprint("414243444546474", i) }, false},
+		{"one text", func(i int) string { return fmt.Sprintf("n%d.%x", i, line(0)) }, false},
+	} {
+		var burst TunnelBurst
+		found := false
+		for i := range burstMessages {
+			name := c.label(i) + ".example.com"
+			if m.MayCarryData(name, "A") {
+				_, _, found = burst.Add(m, time.Unix(1e9+int64(i), 0), Split(name), "A", "")
+			}
+		}
+		if found != c.want {
+			t.Errorf("%s: found is %v, want %v", c.name, found, c.want)
+		}
+	}
+}

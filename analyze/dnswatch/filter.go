@@ -15,5 +15,9 @@ func (m *Model) MayCarryData(name, queryType string) bool {
 	}
 	// A long name nearly always needs the full analysis, so it passes without a search for labels that look encoded.
 	const longNameBytes = 48
-	return len(name) >= longNameBytes || m.countEncodedBytes(strings.ToLower(name)) > 0
+	if len(name) >= longNameBytes {
+		return true
+	}
+	name = strings.ToLower(name)
+	return m.countEncodedBytes(name) > 0 || findEncodedText(name) != ""
 }
