@@ -290,3 +290,20 @@ func TestRhythmStillCountsPunctualEvents(t *testing.T) {
 		}
 	}
 }
+
+func TestAProxysLogNamesTheServerOfEachCall(t *testing.T) {
+	connect := func(target string) callFields {
+		return callFields{
+			event.HTTPRequestMethod: "CONNECT", event.URLOriginal: target + ":443", event.URLDomain: target,
+			event.HTTPResponseStatusCode: 200,
+		}
+	}
+	const proxy = "10.0.9.9:3128"
+	implant := newCaller(proxy, 24, 60, 0.3, connect("198.51.100.9"))
+	person := newCaller(proxy, 24, 45, 0, connect("www.example.com"))
+	person.isRandom = true
+	alerts := findBeacons(t, &Memory{}, "", implant, person)
+	if len(alerts) != 1 || alerts[0].Dst.String() != outsideServer {
+		t.Errorf("got %v, want one alert about %s", alerts, outsideServer)
+	}
+}

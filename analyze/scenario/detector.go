@@ -26,7 +26,8 @@ type Detector struct {
 	set   *sigma.Set
 	steps []*activeStep // indexed by the number of each step's rule in set
 
-	census *beacon.Census // records which hosts use each server, so that widely used servers can be ignored
+	census  *beacon.Census // records which hosts use each server, so that widely used servers can be ignored
+	tunnels *proxyTunnels
 }
 
 // activeStep is a step of a scenario together with its runtime state. Events are grouped by a key, such as an address
@@ -58,7 +59,7 @@ type activeStep struct {
 func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, memory *Memory) *Detector {
 	memory.mu.Lock()
 	defer memory.mu.Unlock()
-	d := &Detector{site: site, model: model, census: &memory.census}
+	d := &Detector{site: site, model: model, census: &memory.census, tunnels: newProxyTunnels()}
 	tables := map[string]*table{}
 	for _, s := range scenarios {
 		var previousTable *table
@@ -107,6 +108,7 @@ func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 		steps:   d.steps,
 		matcher: d.set.NewEvaluator(),
 		emit:    emit,
+		tunnels: d.tunnels,
 		current: eventView{site: &d.site, model: d.model, census: d.census},
 	}
 	ev.matcher.Restrict(ev.fitsDirection)
@@ -118,7 +120,9 @@ func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 func (d *Detector) NewFilter() func(*event.Event) bool {
 	matcher := d.set.NewEvaluator()
 	return func(e *event.Event) bool {
-		isSelected := false
+		// A beacon step selects such a flow if it turns out to be a tunnel through a proxy.
+		view := eventView{Event: e}
+		isSelected := view.isHTTPFlow()
 		matcher.Evaluate(e, func(*sigma.Rule) { isSelected = true })
 		return isSelected
 	}
@@ -128,14 +132,29 @@ type evaluator struct {
 	steps   []*activeStep
 	matcher *sigma.Evaluator
 	emit    func(*alert.Alert)
+	tunnels *proxyTunnels
 	current eventView
 }
 
 // Event implements engine.EventEvaluator.
 func (ev *evaluator) Event(e *event.Event) {
 	ev.current.setEvent(e)
-	ev.matcher.Evaluate(e, func(r *sigma.Rule) {
+	direct, isProxied := ev.tunnels.resolve(&ev.current)
+	// Beacon steps see proxied traffic as if it went straight to its server. The other steps see it as it is.
+	ev.evaluate(func(as *activeStep) bool { return !isProxied || as.calls == nil })
+	if direct != nil {
+		ev.current.setEvent(direct)
+		ev.evaluate(func(as *activeStep) bool { return as.calls != nil })
+	}
+}
+
+// evaluate passes the current event to the steps that match it and for which isWanted returns true.
+func (ev *evaluator) evaluate(isWanted func(*activeStep) bool) {
+	ev.matcher.Evaluate(ev.current.Event, func(r *sigma.Rule) {
 		as := ev.steps[r.Number]
+		if !isWanted(as) {
+			return
+		}
 		if completed := as.observe(&ev.current); completed != nil && as.step.isLast {
 			ev.emit(as.alert(&ev.current, completed))
 		}

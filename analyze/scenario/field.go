@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"cmp"
+	"math"
 	"net/netip"
 	"strconv"
 	"strings"
@@ -152,6 +153,26 @@ func (v *eventView) address(name event.Name) netip.Addr {
 		return v.Address(f).Unmap()
 	}
 	return netip.Addr{}
+}
+
+func (v *eventView) endpoint(address, port event.Name) netip.AddrPort {
+	return netip.AddrPortFrom(v.address(address), uint16(min(v.number(port), math.MaxUint16)))
+}
+
+// number returns the value of a numeric field, or 0.
+func (v *eventView) number(name event.Name) uint64 {
+	if f := v.Find(name); f != nil && (f.Type() == event.TypeUint || f.Type() == event.TypeInt) {
+		return f.Number()
+	}
+	return 0
+}
+
+// raw returns a field's text without copying it, or nil.
+func (v *eventView) raw(name event.Name) []byte {
+	if f := v.Find(name); f != nil {
+		return v.Raw(f)
+	}
+	return nil
 }
 
 // resolved lists the addresses in a DNS answer.

@@ -13,6 +13,7 @@ import (
 
 	"fengsui/analyze/dnswatch"
 	"fengsui/capture/event"
+	"fengsui/capture/proto/http"
 )
 
 // Call is one contact of a host with a server: a connection, or one request in a connection that is kept alive. The
@@ -92,6 +93,11 @@ func (r *Reader) Read(call *Call, e *event.Event, at time.Time, isOutside bool) 
 		}
 	case e.Find(event.HTTPRequestMethod) != nil:
 		name = call.readRequest(e)
+		// A name is called on the port that the request gives, whichever port the proxy listens on.
+		target, isForProxy := http.ParseProxyTarget(readBytes(e, event.HTTPRequestMethod), readBytes(e, event.URLOriginal))
+		if isForProxy && call.isOutside && !isOutside {
+			server = netip.AddrPortFrom(server.Addr(), target.Port)
+		}
 	default:
 		name = call.readHandshake(e, at, r.Model)
 		isHandshake = true
