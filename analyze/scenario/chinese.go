@@ -27,6 +27,7 @@ var chineseFieldNames = map[string]string{
 	"file.path":                "文件路径",
 	"host.name":                "主机名",
 	"hour":                     "时段",
+	"http.response.body.bytes": "应答大小",
 	"place":                    "地点",
 	"process.name":             "进程名",
 	"resolved":                 "解析到的网段",

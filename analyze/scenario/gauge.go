@@ -59,6 +59,8 @@ var gauges = map[string]struct {
 	"tunnel":    {make: func() gauge { return &tunnel{} }, keep: time.Hour},
 	"flux":      {make: func() gauge { return &flux{} }, keep: time.Hour},
 	"forgery":   {make: func() gauge { return &forgery{} }, keep: dnswatch.Race},
+
+	"lone-script": {make: func() gauge { return &loneScript{} }, keep: loneScriptTTL},
 }
 
 // idleTTL returns how long the gauge of a key is kept after its last event.

@@ -125,6 +125,8 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 // The gauge "dns" looks for the named kind of DNS abuse: algorithmically generated names ("generated"), tunnelling
 // ("tunnel"), domains whose addresses keep changing ("flux"), or conflicting answers to one query ("forgery").
 //
+// The gauge "web" looks for posts to scripts that only one client uses, on a site of static files ("lone-script").
+//
 // The gauge "rhythm" detects the given number of events at regular intervals.
 //
 // The gauge "beacon" scores a host's calls to a server as a control channel.
@@ -150,6 +152,7 @@ func (r *reader) step(mapping ast.Node) *step {
 		"direction": func(n ast.Node) { s.direction = form.OneOf(r.Reader, n, inbound, outbound, internal) },
 		"by":        func(n ast.Node) { s.keyFields = form.List(r.Reader, n, r.field) },
 		"dns":       func(n ast.Node) { setGauge(form.OneOf(r.Reader, n, "generated", "tunnel", "flux", "forgery")) },
+		"web":       func(n ast.Node) { setGauge(form.OneOf(r.Reader, n, "lone-script")) },
 		"rhythm":    func(n ast.Node) { setGauge("rhythm"); s.count = r.Number(n, 6, distinctMax) },
 		"beacon": func(n ast.Node) {
 			setGauge("beacon")

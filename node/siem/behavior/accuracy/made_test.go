@@ -116,6 +116,23 @@ func (o *office) attack(name string, n int) {
 		o.upload(foe, file)
 		o.wait(slow * 60)
 		o.http(o.anywhere(), "POST", "/files/"+pick(file, file, file, file, "renamed.jsp"), "", 200)
+	case "web-shell-renamed":
+		o.upload(foe, pick("a.php", "a.jsp", "a.php.jpg", "a.aspx;.png"))
+		o.wait(slow * 5)
+		o.http(foe, "POST", pick("/uploads/20260301110502.php", "/upload/5f4dcc3b5aa765d6.jsp", "/attachment/1772334000.php"), "", 200)
+	case "web-shell-commands", "web-shell-answers":
+		queries := []string{"c=d2hvYW1p", "c=aWQ=", "c=Y2F0IC9ldGMvcGFzc3dk", "cmd=ls+-l"}
+		o.every(slow*5, len(queries), func(i int) {
+			o.add("http", foe, portal, 80, event.HTTPRequestMethod, "GET", event.URLPath, "/uploads/a.php",
+				event.URLQuery, queries[i], event.HTTPResponseStatusCode, 200, event.HTTPResponseBodyBytes, 10+70*i)
+		})
+	case "web-lone-script":
+		request := func(from, method, path string) {
+			o.add("apache", from, desk(300+n), 80, "fengsui.logsource.category", "webserver", event.HTTPRequestMethod, method,
+				event.URLPath, path, event.HTTPResponseStatusCode, 200)
+		}
+		o.every(1, 40, func(int) { request(o.anywhere(), "GET", "/news/1.html") })
+		o.every(slow*5, 3, func(int) { request(foe, "POST", "/css/a.php") })
 	case "calling-home", "calling-home-named":
 		o.beacon(name == "calling-home-named", n)
 	case "database-sensitive":
