@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/cmdline"
+	"fengsui/analyze/program"
 )
 
 // Access rights, as in winnt.h.
@@ -66,7 +67,7 @@ func (d *deriver) addProcessOpen(source, target string, mask uint64) {
 		access = append(access, "all")
 	}
 	d.setActor(source)
-	d.add(Activity{Category: ProcessOpen, TargetProgram: programName(target), Access: access})
+	d.add(Activity{Category: ProcessOpen, TargetProgram: program.Name(target), Access: access})
 }
 
 func (d *deriver) readSysmonProcessAccess() {

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"fengsui/analyze/cmdline"
+	"fengsui/analyze/program"
 )
 
 // Category is a kind of activity, or a set of kinds.
@@ -37,54 +38,37 @@ type Activity struct {
 	CommandSource string // process, script, service, task, wmi, autorun or sql
 	// Disguises holds the obfuscation techniques that were found in the command.
 	Disguises cmdline.Disguises
+	Execution Execution
+	// Script is the parsed command line or script. Call is set if the activity stands for one of its calls.
+	Script *cmdline.Script
+	Call   *cmdline.Call
 
 	// A program is a file name without its folder and without ".exe". OriginalProgram is the name in the file's version
 	// information, which renaming does not change. TargetProgram is the program whose process was opened.
 	Program, ParentProgram, OriginalProgram, TargetProgram string
 	ProgramPath                                            string
+	ProgramKind, ParentKind, Origin                        program.Kind
+	ProgramFolder, ParentFolder                            program.Folder
+	// WriterPath is the program that has written the process's program or script. ElevatorPath is the one that has made
+	// a Linux process root.
+	WriterPath, ElevatorPath string
 
 	Service, Task string
 	Key, Value    string // of a registry write; Key ends with the value's name, and Value is its data
 	Share, Path   string
+	PreviousPath  string   // of a file that was renamed
 	Access        []string // the access rights, such as "read" and "write"
 }
 
-// Field appends the values of one of an activity's fields to a list.
-type Field func(list []string, a *Activity) []string
+// Execution says how sure it is that a command has run. The values are written to alerts: do not change them.
+type Execution string
 
-var fields = map[string]Field{
-	"Activity":        func(list []string, a *Activity) []string { return append(list, a.Category.String()) },
-	"Command":         func(list []string, a *Activity) []string { return append(list, a.Command) },
-	"CommandSource":   func(list []string, a *Activity) []string { return append(list, a.CommandSource) },
-	"Disguises":       func(list []string, a *Activity) []string { return append(list, a.Disguises.Names()...) },
-	"Program":         func(list []string, a *Activity) []string { return append(list, a.Program) },
-	"ParentProgram":   func(list []string, a *Activity) []string { return append(list, a.ParentProgram) },
-	"OriginalProgram": func(list []string, a *Activity) []string { return append(list, a.OriginalProgram) },
-	"TargetProgram":   func(list []string, a *Activity) []string { return append(list, a.TargetProgram) },
-	"ProgramPath":     func(list []string, a *Activity) []string { return append(list, a.ProgramPath) },
-	"Service":         func(list []string, a *Activity) []string { return append(list, a.Service) },
-	"Task":            func(list []string, a *Activity) []string { return append(list, a.Task) },
-	"Key":             func(list []string, a *Activity) []string { return append(list, a.Key) },
-	"Value":           func(list []string, a *Activity) []string { return append(list, a.Value) },
-	"Share":           func(list []string, a *Activity) []string { return append(list, a.Share) },
-	"Path":            func(list []string, a *Activity) []string { return append(list, a.Path) },
-	"Access":          func(list []string, a *Activity) []string { return append(list, a.Access...) },
-}
-
-// actorFields describe the process that acted. Every category has them, as far as the event names that process.
-var actorFields = []string{"Program", "ProgramPath", "ParentProgram", "OriginalProgram"}
-
-// fieldNames lists the further fields of each category.
-var fieldNames = map[Category][]string{
-	Command:         {"Command", "CommandSource", "Disguises"},
-	ProcessCreation: {"Command", "Disguises"},
-	ServiceCreation: {"Service", "Command", "Disguises"},
-	TaskCreation:    {"Task", "Command", "Disguises"},
-	RegistryWrite:   {"Key", "Value"},
-	ProcessOpen:     {"TargetProgram", "Access"},
-	FileWrite:       {"Path"},
-	ShareAccess:     {"Share", "Path", "Access"},
-}
+// The values of Execution. An activity that does not come from a command has none.
+const (
+	Started  Execution = "started"  // a process was started with it
+	Scripted Execution = "scripted" // it stands in a script, a definition or text that was not understood
+	Loaded   Execution = "loaded"   // it stands in a function or a branch, which may never run
+)
 
 // categoryNames holds the names by which rules know the categories, in the order of their bits.
 var categoryNames = []string{
@@ -101,23 +85,15 @@ func (c Category) String() string {
 }
 
 // LookupCategory returns the category that a Sigma log source names, or 0 if it names none. Windows has all categories,
-// and Linux has only Command.
+// and Linux has commands and file writes.
 func LookupCategory(product, name string) Category {
 	bit := slices.Index(categoryNames, name)
 	if bit < 0 {
 		return 0
 	}
 	category := Category(1) << bit
-	if product == "windows" || product == "linux" && category == Command {
+	if product == "windows" || product == "linux" && category&(Command|FileWrite|Any) != 0 {
 		return category
 	}
 	return 0
-}
-
-// LookupField returns the Field with the given name, or nil if the category has no such field. Any has all fields.
-func (c Category) LookupField(name string) Field {
-	if c == Any || c != 0 && (slices.Contains(fieldNames[c], name) || slices.Contains(actorFields, name)) {
-		return fields[name]
-	}
-	return nil
 }

@@ -1,6 +1,7 @@
 package activity
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -95,13 +96,13 @@ var deriveTests = []struct {
 			"CommandInvocation(Out-Default): \"Out-Default\"\r\n" +
 			"ParameterBinding(Out-Default): name=\"InputObject\"; value=\"c\r\nd\"\r\n",
 		Command, "Command",
-		[]string{"command¦get-item -path a b | out-default", "command¦powershell -nop"},
+		[]string{"command¦get-item -path a b", "command¦out-default", "command¦get-item -path a b | out-default", "command¦powershell -nop"},
 	},
 	{
 		"powershell-classic", 800, "Data=ls¦Data=\tHostApplication=pwsh\r\n\tEngineVersion=7\r\n\tCommandLine=ls¦" +
 			"Data=CommandInvocation(Get-ChildItem): \"Get-ChildItem\"",
 		Command, "Command",
-		[]string{"command¦ls", "command¦pwsh", "command¦get-childitem"},
+		[]string{"command¦get-childitem", "command¦pwsh", "command¦get-childitem"},
 	},
 	{
 		"system", 7045, `ServiceName=Up¦ImagePath=%COMSPEC% /c a`,
@@ -163,7 +164,7 @@ var deriveTests = []struct {
 	{
 		"application", 33205, "Data=v:1\naction_id:EX\nstatement:EXEC xp_cmdshell 'dir'\nadditional_information:",
 		Any, "CommandSource Command",
-		[]string{"command¦sql¦exec xp_cmdshell dir"},
+		[]string{"command¦sql¦exec xp_cmdshell dir", "command¦sql¦cmd /c dir", "command¦sql¦dir"},
 	},
 	{"application", 33205, "Data=v:1\naction_id:LGIF\nstatement:Login failed", Any, "", nil},
 }
@@ -178,9 +179,13 @@ func TestWindowsActivities(t *testing.T) {
 }
 
 func TestLongScriptHasBoundedActivities(t *testing.T) {
-	e := newEvent("ScriptBlockText=" + strings.Repeat(`reg add hklm\a;`, 4000))
-	if got := len(LookupWindowsSource("powershell", 4104).Append(nil, e, RegistryWrite)); got != maxCalls {
-		t.Errorf("got %d activities, want %d", got, maxCalls)
+	var script strings.Builder
+	for i := range 4000 {
+		fmt.Fprintf(&script, `reg add hklm\a%d;`, i)
+	}
+	e := newEvent("ScriptBlockText=" + script.String())
+	if got := len(LookupWindowsSource("powershell", 4104).Append(nil, e, RegistryWrite)); got != maxActivities {
+		t.Errorf("got %d activities, want %d", got, maxActivities)
 	}
 }
 
@@ -192,7 +197,7 @@ func FuzzActivities(f *testing.F) {
 		e := newEvent(data)
 		for _, sources := range windowsSources {
 			for _, source := range sources {
-				if got := len(source.Append(nil, e, Any)); got > maxActivities {
+				if got := len(source.Append(nil, e, RegistryWrite|ServiceCreation|TaskCreation|FileWrite)); got > maxActivities {
 					t.Errorf("%d activities", got)
 				}
 			}

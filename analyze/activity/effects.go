@@ -8,40 +8,32 @@ import (
 	"fengsui/analyze/cmdline"
 )
 
-// effects lists the programs and PowerShell cmdlets whose calls create a service, a scheduled task or a registry value.
-// read adds the activities for one call, whose arguments are in lower case and without quotes. It runs only if one of
-// the activity categories in categories is wanted.
-var effects = []struct {
-	name       string
+// effect describes a program or a cmdlet whose calls create a service, a scheduled task or a registry value. read adds
+// the activities for one call, and runs only if one of categories is wanted.
+type effect struct {
 	categories Category
 	read       func(d *deriver, arguments []string)
-}{
-	{"reg", ofRegistry, (*deriver).readRegCall},
-	{"sc", ofService, (*deriver).readSCCall},
-	{"schtasks", ofTask, (*deriver).readSchtasksCall},
-	{"new-service", ofService, (*deriver).readNewServiceCall},
-	{"set-itemproperty", ofRegistry, (*deriver).readItemPropertyCall},
-	{"new-itemproperty", ofRegistry, (*deriver).readItemPropertyCall},
 }
 
-// maxCalls limits the calls of one program or cmdlet that are read in a script.
-const maxCalls = 64
+var effects = map[string]effect{
+	"reg":              {ofRegistry, (*deriver).readRegCall},
+	"sc":               {ofService, (*deriver).readSCCall},
+	"schtasks":         {ofTask, (*deriver).readSchtasksCall},
+	"new-service":      {ofService, (*deriver).readNewServiceCall},
+	"set-itemproperty": {ofRegistry, (*deriver).readItemPropertyCall},
+	"new-itemproperty": {ofRegistry, (*deriver).readItemPropertyCall},
+}
 
-// addEffects adds the services, tasks and registry values that a command creates.
-func (d *deriver) addEffects(command cmdline.Command) {
-	for _, effect := range effects {
-		if !d.wants(effect.categories) {
-			continue
-		}
-		count := 0
-		for arguments := range command.Calls(effect.name) {
-			effect.read(d, arguments)
-			count++
-			if count == maxCalls {
-				break
-			}
+// addEffects adds the services, tasks and registry values that a script creates.
+func (d *deriver) addEffects(source string, script *cmdline.Script) {
+	for i := range script.Calls {
+		call := &script.Calls[i]
+		if effect, ok := effects[call.Program]; ok && d.wants(effect.categories) {
+			d.execution = executionOf(source, script, call.IsLoaded)
+			effect.read(d, call.Arguments)
 		}
 	}
+	d.execution = ""
 }
 
 // findSwitch returns the index of /name or -name, or -1.

@@ -14,15 +14,9 @@ func (d *deriver) addService(name, commandLine string) {
 	if !d.wants(ofService) {
 		return
 	}
-	// Disguises records the kinds of obfuscation that Normalize has found in the command line.
-	command := cmdline.Normalize(commandLine)
-	d.add(Activity{
-		Category:  ServiceCreation,
-		Service:   strings.ToLower(name),
-		Command:   command.Text,
-		Disguises: command.Disguises,
-	})
-	d.addCommand("service", command)
+	script := cmdline.ParseWindowsLine(commandLine)
+	d.addDefinition(Activity{Category: ServiceCreation, Service: strings.ToLower(name)}, &script)
+	d.addCommand("service", &script)
 }
 
 func (d *deriver) readServiceInstall() {
@@ -34,14 +28,9 @@ func (d *deriver) addTask(name, commandLine string) {
 	if !d.wants(ofTask) {
 		return
 	}
-	command := cmdline.Normalize(commandLine)
-	d.add(Activity{
-		Category:  TaskCreation,
-		Task:      `\` + strings.TrimPrefix(strings.ToLower(name), `\`),
-		Command:   command.Text,
-		Disguises: command.Disguises,
-	})
-	d.addCommand("task", command)
+	script := cmdline.ParseWindowsLine(commandLine)
+	d.addDefinition(Activity{Category: TaskCreation, Task: `\` + strings.TrimPrefix(strings.ToLower(name), `\`)}, &script)
+	d.addCommand("task", &script)
 }
 
 // readTaskDefinition adds one task for each program that the definition runs. The XML is searched and not parsed,
@@ -79,7 +68,7 @@ var mofEscapes = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `\n`, "\n", `\r`, "\r
 // readSysmonConsumer reads Sysmon event 20, whose Destination is the command or script of a WMI event consumer.
 func (d *deriver) readSysmonConsumer() {
 	if d.eventData("Operation") != "Deleted" {
-		d.addCommand("wmi", cmdline.Normalize(mofEscapes.Replace(d.sysmonText("Destination"))))
+		d.addCommandLine("wmi", mofEscapes.Replace(d.sysmonText("Destination")))
 	}
 }
 
@@ -91,6 +80,6 @@ func (d *deriver) readConsumerBinding() {
 		_, rest, _ := strings.Cut(definition, property+` = "`)
 		line, _, _ := strings.Cut(rest, "\n")
 		text := strings.TrimSuffix(strings.TrimSpace(line), `";`)
-		d.addCommand("wmi", cmdline.Normalize(mofEscapes.Replace(text)))
+		d.addCommandLine("wmi", mofEscapes.Replace(text))
 	}
 }

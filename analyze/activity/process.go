@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/cmdline"
+	"fengsui/analyze/program"
 	"fengsui/capture/event"
 )
 
@@ -28,8 +29,6 @@ func fileName(path string) string {
 	return strings.ToLower(path[strings.LastIndexAny(path, `\/`)+1:])
 }
 
-func programName(path string) string { return strings.TrimSuffix(fileName(path), ".exe") }
-
 // originalProgramName returns the program name in the OriginalFileName of a file's version information, or "" if there
 // is none. Vendors also write names such as "pwsh.dll", "psexec.c" and "Cmd.Exe.MUI" there. program is the file's
 // current name.
@@ -50,8 +49,11 @@ func originalProgramName(originalFileName, program string) string {
 // setActor records the executable of the actor, the process that performs the event's activities. An activity is one
 // behaviour that a log event records, such as running a command. A deriver collects the activities of one event.
 func (d *deriver) setActor(path string) {
-	d.actor.path = strings.ToLower(path)
-	d.actor.program = programName(d.actor.path)
+	described := program.Describe(path)
+	d.actor.path = described.LowerPath
+	d.actor.program = described.Name
+	d.actor.kind = described.Kind
+	d.actor.folder = described.Folder
 }
 
 // isRenamed reports whether the name of the actor's executable differs from its original name. Trailing digits are
@@ -69,40 +71,169 @@ func (d *deriver) readProcessStart() {
 	d.setActor(d.eventData("Image"))
 	line := d.sysmonText("CommandLine")
 	programInLine, arguments := cmdline.CutProgram(line, fileName(d.actor.path))
-	d.actor.program = cmp.Or(d.actor.program, programName(programInLine))
-	d.actor.parent = programName(d.eventData("ParentImage"))
+	if d.actor.program == "" {
+		d.actor.program = program.Name(programInLine)
+		d.actor.kind = program.KindOf(programInLine, "" /* commandLine */)
+	}
+	d.setParent()
 	d.actor.original = originalProgramName(d.eventData("OriginalFileName"), d.actor.program)
 	// If the command line was not logged, report no command. Otherwise a rule would see a process without arguments.
 	if line == "" {
 		d.add(Activity{Category: ProcessCreation})
 		return
 	}
-	command := cmdline.Normalize(cmp.Or(d.actor.original, d.actor.program) + " " + arguments)
+	name := cmp.Or(d.actor.original, d.actor.program)
+	// A file's own version information shows what it is, wherever it lies.
+	executable := cmp.Or(d.actor.path, programInLine)
+	if d.actor.original != "" {
+		executable = ""
+	}
+	script := cmdline.ParseWindowsProcess(name, executable, arguments)
 	// Disguises records the obfuscation techniques that were found in the command. Renaming counts as one.
 	if d.actor.isRenamed() {
-		command.Disguises |= cmdline.Renamed
+		script.Disguises |= cmdline.Renamed
 	}
-	d.add(Activity{Category: ProcessCreation, Command: command.Text, Disguises: command.Disguises})
-	d.addCommand("process", command)
-	d.addEffects(command)
+	d.addDefinition(Activity{Category: ProcessCreation, Execution: Started}, &script)
+	d.addCommand("process", &script)
+	d.addEffects("process", &script)
 }
 
-func (d *deriver) addCommand(source string, command cmdline.Command) {
-	if command.Text != "" {
-		d.add(Activity{Category: Command, CommandSource: source, Command: command.Text, Disguises: command.Disguises})
+// setParent records what the event says about the ancestors of its process.
+func (d *deriver) setParent() {
+	a := &d.actor
+	parentPath := cmp.Or(d.event.Text(event.ProcessParentExecutable), d.event.Text(event.ProcessParentName))
+	parent := program.Describe(strings.Trim(parentPath, "-?"))
+	a.parent = parent.Name
+	a.parentFolder = parent.Folder
+	a.parentKind = parent.KindWith(d.event.Text(event.ProcessParentCommandLine))
+	// An event that no tracker has seen, such as one of an earlier release, has no origin.
+	a.origin = cmp.Or(a.origin, program.OriginOfChild(a.parentKind, ""))
+	a.writerPath = d.event.Text(event.ProcessWrittenBy)
+	a.elevatorPath = d.event.Text(event.ProcessElevatedBy)
+}
+
+// executionOf returns how sure it is that code from a source has run.
+func executionOf(source string, script *cmdline.Script, isLoaded bool) Execution {
+	switch {
+	case isLoaded:
+		return Loaded
+	case source != "process" || script.Unparsed:
+		return Scripted
 	}
+	return Started
+}
+
+// addDefinition adds an activity that has a command line as a whole, with the first of its calls.
+func (d *deriver) addDefinition(a Activity, script *cmdline.Script) {
+	a.Command = script.Text
+	a.Disguises = script.Disguises
+	a.Script = script
+	if len(script.Calls) > 0 {
+		a.Call = &script.Calls[0]
+	}
+	d.add(a)
+	if script.LoadedText != "" {
+		a.Command = script.LoadedText
+		a.Execution = Loaded
+		d.add(a)
+	}
+}
+
+// addCommand adds an activity for each call of a script, and for the script as a whole. What has surely run comes first.
+func (d *deriver) addCommand(source string, script *cmdline.Script) {
+	if !d.wants(Command) {
+		return
+	}
+	// The parser limits the calls, so they need no further limit.
+	d.limit += len(script.Calls)
+	for _, isLoaded := range []bool{false, true} {
+		a := Activity{
+			Category:      Command,
+			CommandSource: source,
+			Disguises:     script.Disguises,
+			Execution:     executionOf(source, script, isLoaded),
+			Script:        script,
+		}
+		whole := script.Text
+		if isLoaded {
+			whole = script.LoadedText
+		}
+		for i := range script.Calls {
+			if a.Call = &script.Calls[i]; a.Call.IsLoaded == isLoaded {
+				a.Command = a.Call.Text
+				d.add(a)
+			}
+		}
+		// The first call often has the whole text already, as that of cmd /c does.
+		isCovered := len(script.Calls) > 0 && whole == script.Calls[0].Text && len(script.Patterns) == len(script.Calls[0].Patterns)
+		if whole != "" && !isCovered {
+			a.Command = whole
+			a.Call = nil
+			d.add(a)
+		}
+	}
+}
+
+// addCommandLine is addCommand for a line that Windows will run.
+func (d *deriver) addCommandLine(source, line string) {
+	if line != "" && d.wants(Command) {
+		script := cmdline.ParseWindowsLine(line)
+		d.addCommand(source, &script)
+	}
+}
+
+func (d *deriver) setLinuxActor() {
+	d.actor.path = d.event.Text(event.ProcessExecutable)
+	if d.actor.path != "" {
+		described := program.Describe(d.actor.path)
+		d.actor.program = path.Base(d.actor.path)
+		d.actor.kind = described.Kind
+		d.actor.folder = described.Folder
+	}
+	d.setParent()
 }
 
 func (d *deriver) readLinuxCommand() {
-	command := cmdline.NormalizeUnix(d.event.Text(event.ProcessCommandLine))
-	if command == "" {
+	line := d.event.Text(event.ProcessCommandLine)
+	if strings.TrimSpace(line) == "" {
 		return
 	}
-	firstWord, _, _ := strings.Cut(command, " ")
-	d.actor.path = d.event.Text(event.ProcessExecutable)
-	d.actor.program = path.Base(cmp.Or(d.actor.path, firstWord))
-	if parent := d.event.Text(event.ProcessParentExecutable); parent != "" {
-		d.actor.parent = path.Base(parent)
+	d.setLinuxActor()
+	var script cmdline.Script
+	switch arguments := d.listArguments(); {
+	case len(arguments) > 0:
+		script = cmdline.ParseLinuxProcess(d.actor.path, arguments)
+	case d.event.Text(event.LogsourceService) == "cron":
+		script = cmdline.ParseShell(line)
+	default:
+		script = cmdline.ParseLinuxLine(d.actor.path, line)
 	}
-	d.add(Activity{Category: Command, CommandSource: "process", Command: command})
+	if len(script.Calls) > 0 && d.actor.program == "" {
+		d.actor.program = path.Base(cmdline.NormalizeUnix(script.Calls[0].Path))
+		d.actor.kind = program.KindOf(d.actor.program, "" /* commandLine */)
+	}
+	d.addCommand("process", &script)
+}
+
+// listArguments returns the arguments of the event's process, if the log has kept them apart.
+func (d *deriver) listArguments() (arguments []string) {
+	all := d.event.Fields()
+	for i := range all {
+		if all[i].Name() == event.ProcessArgs {
+			arguments = append(arguments, string(d.event.Raw(&all[i])))
+		}
+	}
+	return arguments
+}
+
+func (d *deriver) readLinuxFile() {
+	if d.event.Text(event.EventAction) == "file-deleted" {
+		return
+	}
+	d.setLinuxActor()
+	d.add(Activity{
+		Category:     FileWrite,
+		Path:         d.event.Text(event.FilePath),
+		PreviousPath: d.event.Text(event.FilePreviousPath),
+	})
 }

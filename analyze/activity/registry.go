@@ -23,7 +23,8 @@ var hives = map[string]string{
 // normalizeKey returns the canonical form of a registry path, so that all spellings of a key compare equal. It reports
 // false, and returns the path in lower case, if the path begins with no known root.
 func normalizeKey(path string) (string, bool) {
-	path = strings.ToLower(path)
+	// Some versions of Sysmon write the nameless value in braces.
+	path = strings.Replace(strings.ToLower(path), `\{default}`, `\`+defaultValueName, 1)
 	rest := strings.TrimPrefix(path, `\registry\`)
 	if _, after, ok := strings.Cut(rest, "registry::"); ok { // PowerShell's provider
 		rest = after
@@ -74,7 +75,7 @@ func (d *deriver) addRegistryWrite(key, value string) {
 	}
 	// wants reports whether activities of a category are to be derived, and whether there is room for another.
 	if d.wants(Command) && slices.ContainsFunc(runKeys, func(run string) bool { return strings.Contains(key, run) }) {
-		d.addCommand("autorun", cmdline.Normalize(value))
+		d.addCommandLine("autorun", value)
 	}
 }
 

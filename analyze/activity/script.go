@@ -4,26 +4,46 @@ import (
 	"strings"
 
 	"fengsui/analyze/cmdline"
+	"fengsui/analyze/program"
+	"fengsui/capture/event"
 )
 
-// addScript normalizes PowerShell code. It adds the result as a command activity, and also adds the command's effects:
-// the services, tasks and registry values that it creates.
+// addScript parses PowerShell code. It adds its commands and their effects, which are the services, tasks and registry
+// values that they create.
 func (d *deriver) addScript(text string) {
-	if text == "" {
-		return
+	if text != "" {
+		d.addParsedScript(cmdline.ParsePowerShell(text, false /* isPartial */))
 	}
-	command := cmdline.Normalize(text)
-	d.addCommand("script", command)
-	d.addEffects(command)
+}
+
+func (d *deriver) addParsedScript(script cmdline.Script) {
+	d.addCommand("script", &script)
+	d.addEffects("script", &script)
 }
 
 // addHostApplication adds the command line of the process in which PowerShell runs.
 func (d *deriver) addHostApplication(line string) {
-	program, arguments := cmdline.CutProgram(line, "" /* the program's file name is unknown */)
-	d.addScript(strings.TrimSpace(programName(program) + " " + arguments))
+	if line != "" {
+		path, arguments := cmdline.CutProgram(line, "" /* the program's file name is unknown */)
+		d.addParsedScript(cmdline.ParseWindowsProcess(program.Name(path), path, arguments))
+	}
 }
 
-func (d *deriver) readScriptBlock() { d.addScript(d.eventData("ScriptBlockText")) }
+// readScriptBlock reads event 4104. Windows splits a long script into parts, wherever the limit falls.
+func (d *deriver) readScriptBlock() {
+	text := d.eventData("ScriptBlockText")
+	part, _ := cmdline.ParseNumber(d.eventData("MessageNumber")) // 0 if absent
+	partCount, _ := cmdline.ParseNumber(d.eventData("MessageTotal"))
+	preceding := d.event.Text(event.PowershellPrecedingText)
+	switch {
+	case text == "":
+	case part > 1 && preceding == "":
+		// Without the earlier parts, it is not known whether this one begins in code, a string or a comment.
+		d.addParsedScript(cmdline.ParseText(text))
+	default:
+		d.addParsedScript(cmdline.ParsePowerShell(preceding+text, part < partCount))
+	}
+}
 
 // readModuleLog reads event 4103, PowerShell's module log. Its labels are in the host's language, so both the English
 // and the Chinese ones are tried.
@@ -66,10 +86,19 @@ const invocationLabel = "CommandInvocation("
 //
 // Objects that pass through the pipeline are left out: they are data, and often a command's output.
 func rebuildPipeline(record string) string {
-	var out strings.Builder
+	var out, value strings.Builder
+	// The record does not escape the quotes inside a value.
+	writeValue := func() {
+		text := strings.TrimSpace(value.String())
+		if text != "" {
+			out.WriteString(" '" + valueEscaper.Replace(strings.Trim(text, `"“”`)) + "'")
+		}
+		value.Reset()
+	}
 	inValue := false
 	for line := range strings.Lines(record) {
 		if rest, ok := strings.CutPrefix(line, invocationLabel); ok {
+			writeValue()
 			command, _, _ := strings.Cut(rest, "):")
 			if out.Len() > 0 {
 				out.WriteString(" | ")
@@ -78,16 +107,23 @@ func rebuildPipeline(record string) string {
 			inValue = false
 			continue
 		}
-		if name, value, ok := parseBinding(line); ok {
+		if name, firstLine, ok := parseBinding(line); ok {
+			writeValue()
 			inValue = name != "InputObject"
-			line = "-" + name + " " + value
+			line = firstLine
+			if inValue {
+				out.WriteString(" -" + name)
+			}
 		}
 		if inValue {
-			out.WriteString(" " + strings.TrimSpace(line))
+			value.WriteString(line)
 		}
 	}
+	writeValue()
 	return out.String()
 }
+
+var valueEscaper = strings.NewReplacer("'", "''", "‘", "''", "’", "''")
 
 // parseBinding returns the name and the quoted value of a ParameterBinding line, in English or in Chinese.
 func parseBinding(line string) (name, value string, ok bool) {
@@ -107,7 +143,16 @@ func (d *deriver) readSQLAudit() {
 		columns, _, _ := strings.Cut(record, "\nstatement:")
 		// Skip logins, whose action_id begins with LGI. Their statement holds connection options or an error message.
 		if !strings.Contains(columns, "\naction_id:LGI") {
-			d.addCommand("sql", cmdline.Normalize(textBetween(record, "\nstatement:", "\nadditional_information:")))
+			d.addStatement(textBetween(record, "\nstatement:", "\nadditional_information:"))
 		}
+	}
+}
+
+// addStatement adds a statement of SQL as text, and the command line that it passes to xp_cmdshell.
+func (d *deriver) addStatement(statement string) {
+	normalized := cmdline.Normalize(statement)
+	d.addCommand("sql", &cmdline.Script{Text: normalized.Text, Disguises: normalized.Disguises})
+	if _, argument, ok := strings.Cut(normalized.Quoted, "xp_cmdshell"); ok {
+		d.addCommandLine("sql", "cmd /c "+textBetween(argument, "'", "'"))
 	}
 }

@@ -4,10 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/analyze/program"
 	"fengsui/capture/event"
 )
 
-// maxActivities limits the activities that are derived from one event. A long script could yield very many.
+// maxActivities limits the activities that are derived from one event, besides those for the calls of its scripts.
 const maxActivities = 256
 
 // Source is a kind of event from which activities are derived. An activity is the meaning of an event in any log
@@ -30,6 +31,7 @@ const (
 var (
 	WindowsProcess = newSource(ProcessCreation|ofScript, (*deriver).readProcessStart)
 	LinuxCommand   = newSource(Command, (*deriver).readLinuxCommand)
+	LinuxFile      = newSource(FileWrite, (*deriver).readLinuxFile)
 
 	sqlAudit       = newSource(Command, (*deriver).readSQLAudit)
 	serviceInstall = newSource(ofService, (*deriver).readServiceInstall)
@@ -98,6 +100,7 @@ func (s *Source) Append(list []Activity, e *event.Event, wanted Category) []Acti
 		return list
 	}
 	d := deriver{event: e, wanted: wanted, list: list, limit: len(list) + maxActivities}
+	d.actor.origin = program.Kind(e.Text(event.ProcessOrigin))
 	s.derive(&d)
 	return d.list
 }
@@ -109,11 +112,18 @@ type deriver struct {
 	list   []Activity
 	limit  int
 	actor  actor
+	// execution applies to the effects of the call that is being read.
+	execution Execution
 }
 
 // actor is the process that performed the event's action. original is the name in its file's version information, which
 // renaming does not change.
-type actor struct{ program, path, parent, original string }
+type actor struct {
+	program, path, original, parent string
+	kind, parentKind, origin        program.Kind
+	folder, parentFolder            program.Folder
+	writerPath, elevatorPath        string
+}
 
 // wants reports whether an activity of one of the categories is wanted and the list has room for it. If d.wanted
 // includes the category Any, all activities are wanted.
@@ -129,6 +139,16 @@ func (d *deriver) add(a Activity) {
 	a.ProgramPath = d.actor.path
 	a.ParentProgram = d.actor.parent
 	a.OriginalProgram = d.actor.original
+	a.ProgramKind = d.actor.kind
+	a.ProgramFolder = d.actor.folder
+	a.ParentFolder = d.actor.parentFolder
+	a.ParentKind = d.actor.parentKind
+	a.Origin = d.actor.origin
+	a.WriterPath = d.actor.writerPath
+	a.ElevatorPath = d.actor.elevatorPath
+	if a.Execution == "" || d.execution == Loaded {
+		a.Execution = d.execution
+	}
 	d.list = append(d.list, a)
 }
 

@@ -28,11 +28,31 @@ const (
 	// LabelSenderTrust holds [TrustRelay] or [TrustFetched] if the sender may report about other hosts.
 	LabelSenderTrust = "fengsui_sender_trust"
 
+	// LabelExecution says of a log rule's alert whether its command was started, scripted or only loaded, or else holds
+	// [ExecutionLogged]. Releases up to 0.4.0, which matched commands as text, do not set it.
+	LabelExecution = "fengsui_execution"
+	// LabelChain holds the IDs of the process tree and the logon session of the alert's event.
+	LabelChain = "fengsui_chain"
+	// LabelLineage holds the event's process and its known ancestors, the oldest first, as package process writes them.
+	LabelLineage = "fengsui_lineage"
+	// LabelOrigin holds the kind of the ancestor that matters, such as web_server.
+	LabelOrigin = "fengsui_origin"
+	// LabelSessionKind and LabelSessionSource say how, and from which address, the event's session was opened.
+	LabelSessionKind   = "fengsui_session_kind"
+	LabelSessionSource = "fengsui_session_source"
+	// LabelHostRole holds the role that the logs show the alert's host to have.
+	LabelHostRole = "fengsui_host_role"
+	// LabelLoggedAt holds the event's own time in RFC 3339, if it is so old that the event is stored under another.
+	LabelLoggedAt = "fengsui_logged_at"
+
 	// LabelDevice holds the name of the security device that reported the alert.
 	LabelDevice = "fengsui_device"
 	// LabelDeviceKind holds the kind of that device: firewall, ips, waf, antivirus or platform.
 	LabelDeviceKind = "fengsui_device_kind"
 )
+
+// ExecutionLogged is the value of [LabelExecution] for an event that is no command.
+const ExecutionLogged = "logged"
 
 // Device is the detector of the alerts that other security devices report in their logs.
 const Device = "device"

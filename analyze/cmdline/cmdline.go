@@ -1,4 +1,8 @@
-// Package cmdline undoes the disguises of command lines and scripts, so that a rule needs to know only one spelling.
+// Package cmdline parses the command lines and scripts of cmd, PowerShell and POSIX shells, so that a rule sees what is
+// run, in one spelling.
+//
+// The result is a [Script]. It has the calls of programs, and the text without disguises. Comments, printed text and
+// search patterns are only mentions, and are left out. Code in a function or a branch is marked as loaded.
 //
 // Nothing is run: only literals, and variables with a known value, are evaluated. The result is for matching and is not
 // a valid command. Work and output are bounded for every input. All functions are safe for concurrent use.
@@ -61,7 +65,7 @@ type Command struct {
 	Disguises Disguises
 }
 
-// Normalize undoes the disguises of cmd and PowerShell in text.
+// Normalize undoes the disguises of cmd and PowerShell in text, without parsing it. Mentions stay in the result.
 func Normalize(text string) Command {
 	n := normalizer{budget: maxProducedBytes}
 	quoted := truncate(strings.ToLower(n.revealLayer(text, 1)))
@@ -132,6 +136,9 @@ func truncate(text string) string {
 
 // replaceTypography replaces the dashes, quotes and spaces of Unicode, which PowerShell accepts, by those of ASCII.
 func replaceTypography(text string) string {
+	if isASCII(text) {
+		return text
+	}
 	return strings.Map(func(r rune) rune {
 		switch {
 		case r < utf8.RuneSelf:
@@ -216,4 +223,13 @@ func leadingWord(text string) string {
 		end++
 	}
 	return text[:end]
+}
+
+func isASCII(text string) bool {
+	for i := range len(text) {
+		if text[i] >= utf8.RuneSelf {
+			return false
+		}
+	}
+	return true
 }

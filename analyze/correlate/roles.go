@@ -66,7 +66,9 @@ func RolesOf(a *alert.Alert, isOwnAddress func(netip.Addr) bool) Roles {
 	if c.matchesReaction {
 		r.Victim = alert.SideSource
 	}
-	if c.activity != harmless && !c.isOtherEndBystander(r.Victim) {
+	// A host's own log shows one of its programs calling out. The server of the site that it calls has done nothing.
+	isOwnCall := a.Detector == alert.Sigma && a.Target == alert.SideSource && isInternal(a.Dst)
+	if c.activity != harmless && !isOwnCall && !c.isOtherEndBystander(r.Victim) {
 		r.Attacker = r.Victim.Other()
 	}
 	r.Outcome = cmp.Or(a.Outcome, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...), c.outcome(r))

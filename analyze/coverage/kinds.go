@@ -158,7 +158,7 @@ var kinds = []Kind{
 	audited("tasks", text("其他对象访问事件", "Other Object Access Events"), 4698, 4699, 4701, 4702).rare(),
 	audited("shares", text("文件共享、详细的文件共享", "File Share and Detailed File Share"), 5140, 5142, 5145).
 		withFields("ShareName", "RelativeTargetName").rare(),
-	audited("objects", text("文件系统、内核对象、SAM", "File System, Kernel Object and SAM"), 4656, 4661, 4663),
+	audited("objects", text("文件系统、内核对象、SAM", "File System, Kernel Object and SAM"), 4656, 4661, 4663, 4985),
 	{
 		ID: "registry", Platform: Windows, Name: text("安全日志：注册表", "Security: Registry"),
 		Fix: text("在高级审核策略中启用“注册表”，并为需要监测的注册表项添加审核项（SACL）。",
@@ -192,6 +192,11 @@ var kinds = []Kind{
 		"Microsoft-Windows-Windows Firewall With Advanced Security").rare(),
 	channel("remote-desktop", text("远程桌面会话", "Remote Desktop sessions"),
 		"Microsoft-Windows-TerminalServices-LocalSessionManager/Operational").rare(),
+	channel("remote-desktop-core", text("远程桌面连接", "Remote Desktop connections"),
+		"Microsoft-Windows-RemoteDesktopServices-RdpCoreTS/Operational", "Microsoft-Windows-RemoteDesktopServices-RdpCoreTS").rare(),
+	channel("compatibility", text("程序兼容性助手", "Program Compatibility Assistant"),
+		"Microsoft-Windows-Application-Experience/Program-Compatibility-Assistant",
+		"Microsoft-Windows-Program-Compatibility-Assistant").rare(),
 	channel("wmi", text("WMI 活动", "WMI activity"), "Microsoft-Windows-WMI-Activity/Operational").withIDs(5861).rare(),
 	channel("task-scheduler", text("任务计划程序", "Task scheduler"), "Microsoft-Windows-TaskScheduler/Operational").rare(),
 	channel("bits", text("BITS 传输", "BITS transfers"), "Microsoft-Windows-Bits-Client/Operational",
@@ -228,6 +233,12 @@ var kinds = []Kind{
 			"Install the agent, or load the audit rules of `fengsui agent rules` and forward auditd's log."),
 		sources: []rule.Source{{Product: Linux, Category: "process_creation"}},
 		fields:  []string{"CommandLine", "Image", "ParentImage"},
+	},
+	{
+		ID: "linux-files", Platform: Linux, Name: text("文件改动（auditd）", "Changes of files (auditd)"), Rare: true,
+		Fix: text("加载 fengsui agent rules 输出的审计规则，再以 --hear audit 运行主机代理，或者转发 auditd 的日志。",
+			"Load the audit rules of `fengsui agent rules`. Then run the agent with `--hear audit`, or forward auditd's log."),
+		sources: []rule.Source{{Product: Linux, Category: "file_event"}},
 	},
 	{
 		ID: "linux-syslog", Platform: Linux, Name: text("系统日志", "System log"),

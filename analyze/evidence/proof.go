@@ -137,6 +137,16 @@ func (p Proof) WithOutcome(outcome alert.Outcome) Proof {
 	return p
 }
 
+// WithoutConclusion returns the proof with every conclusive strength lowered to a suspicion.
+func (p Proof) WithoutConclusion() Proof {
+	for _, strength := range []*Strength{&p.Victim, &p.OnSuccess, &p.Attacker} {
+		if *strength == Conclusive {
+			*strength = Suspicious
+		}
+	}
+	return p
+}
+
 // WithPurpose removes the evidence that is explained by the attacking host's legitimate purpose. A site can declare a
 // host to be a vulnerability scanner or a jump host; see [alert.LabelSourcePurpose].
 func (p Proof) WithPurpose(purpose string) Proof {

@@ -2,7 +2,6 @@ package hostmap
 
 import (
 	"cmp"
-	"net/netip"
 	"strings"
 
 	"fengsui/analyze/alert"
@@ -24,7 +23,10 @@ func HostOf(e *event.Event) string {
 	// In a forwarded Windows event, host.name may be the collector. HostName reduces a name to its first label in lower
 	// case, and returns "" for an address or "localhost".
 	if computer := e.Text(event.WinlogComputerName); computer != "" {
-		return cmp.Or(HostName(computer), hostAddress(computer))
+		if name := HostName(computer); name != "" {
+			return name
+		}
+		return hostAddress(computer)
 	}
 	name := HostName(cmp.Or(e.Text(event.HostName), e.Text(event.HostHostname)))
 	if name == "" {
@@ -53,8 +55,8 @@ func addressOfNamelessHost(e *event.Event) string {
 
 // hostAddress returns text in canonical form if it is an address that can identify a host, and otherwise "".
 func hostAddress(text string) string {
-	address, err := netip.ParseAddr(strings.TrimPrefix(strings.TrimSpace(text), `\\`))
-	if err != nil || !address.Unmap().IsGlobalUnicast() {
+	address, ok := parseAddress(strings.TrimPrefix(strings.TrimSpace(text), `\\`))
+	if !ok || !address.Unmap().IsGlobalUnicast() {
 		return ""
 	}
 	return address.Unmap().WithZone("").String()
@@ -83,6 +85,7 @@ func AccountOf(e *event.Event) string {
 	// Prefer the Windows fields, which give a process's account together with its domain. For a process that runs as
 	// SYSTEM, user.name holds the machine's account instead.
 	name := cmp.Or(e.TextOf("winlog.event_data.User"), e.TextOf("winlog.event_data.SourceUser"), e.Text(event.UserName))
+	name = cmp.Or(name, nameOfLinuxUser(e))
 	if name == "" {
 		return ""
 	}
@@ -92,4 +95,19 @@ func AccountOf(e *event.Event) string {
 		host = cmp.Or(e.Text(event.SMBNtlmsspServer), e.Text(event.DestinationIP))
 	}
 	return Account(name, e.Text(event.UserDomain), host)
+}
+
+// nameOfLinuxUser returns a name for the account of a process that an audit log gives only by its number.
+func nameOfLinuxUser(e *event.Event) string {
+	if e.Find(event.ProcessExecutable) == nil || e.Kind != "auditd" && e.Kind != kindAgent {
+		return ""
+	}
+	switch id := e.Text(event.UserID); id {
+	case "":
+		return ""
+	case "0":
+		return "root"
+	default:
+		return "uid " + id
+	}
 }

@@ -18,7 +18,7 @@ const (
 // pc1.corp.example all give "pc1". It returns "" for text that names no host, such as an address or "localhost".
 func HostName(text string) string {
 	text = strings.TrimPrefix(strings.TrimSpace(text), `\\`)
-	if _, err := netip.ParseAddr(text); err == nil {
+	if _, ok := parseAddress(text); ok {
 		return ""
 	}
 	name, _, _ := strings.Cut(text, ".")
@@ -92,4 +92,24 @@ func isBuiltinAccount(name string) bool {
 		return true
 	}
 	return false
+}
+
+// HasPassword reports whether a person can change the password of an account, which is in the form of [Account].
+// Windows' built-in services have none, and a computer changes its own.
+func HasPassword(account string) bool {
+	owner, name, hasOwner := strings.Cut(account, `\`)
+	if !hasOwner {
+		name = owner
+	}
+	isService := isBuiltinAccount(name) && name != "root" || owner == "iis apppool" || owner == "nt service"
+	return !isService && !strings.HasSuffix(name, "$")
+}
+
+// parseAddress is like netip.ParseAddr, but does not build an error for the usual name of a host.
+func parseAddress(text string) (netip.Addr, bool) {
+	if text == "" || text[0] > '9' && !strings.Contains(text, ":") {
+		return netip.Addr{}, false
+	}
+	address, err := netip.ParseAddr(text)
+	return address, err == nil
 }

@@ -137,7 +137,7 @@ func simplifyWindowsPath(file string) (string, bool) {
 	if !hasDrive && !strings.Contains(file, `\`) {
 		return "", false
 	}
-	file = strings.ReplaceAll(strings.ToLower(file), `\`, "/")
+	file = foldWindowsPath(file)
 	if hasDrive {
 		return file[2:], true
 	}
@@ -151,4 +151,19 @@ func simplifyWindowsPath(file string) (string, bool) {
 		return strings.TrimLeft(onDevice, "0123456789"), true
 	}
 	return file, first == "" && !strings.HasPrefix(rest, "/")
+}
+
+// foldWindowsPath returns a path with slashes, and with its ASCII letters in lower case.
+func foldWindowsPath(file string) string {
+	var buffer [128]byte
+	folded := append(buffer[:0], file...)
+	for i, c := range folded {
+		switch {
+		case c == '\\':
+			folded[i] = '/'
+		case 'A' <= c && c <= 'Z':
+			folded[i] = c + 'a' - 'A'
+		}
+	}
+	return string(folded)
 }

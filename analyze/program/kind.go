@@ -84,7 +84,8 @@ var (
 
 // Name returns the file name in a path, in lower case and without ".exe".
 func Name(path string) string {
-	name := strings.ToLower(path[strings.LastIndexAny(path, `\/`)+1:])
+	start := max(strings.LastIndexByte(path, '\\'), strings.LastIndexByte(path, '/')) + 1
+	name := strings.ToLower(path[start:])
 	return strings.TrimSuffix(name, ".exe")
 }
 

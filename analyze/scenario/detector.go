@@ -119,10 +119,12 @@ func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 // scenarios. The function counts nothing, and belongs to one goroutine.
 func (d *Detector) NewFilter() func(*event.Event) bool {
 	matcher := d.set.NewEvaluator()
+	isSelected := false
+	matcher.Restrict(func(*sigma.Rule) bool { return !isSelected }) // one step is enough
 	return func(e *event.Event) bool {
 		// A beacon step selects such a flow if it turns out to be a tunnel through a proxy.
 		view := eventView{Event: e}
-		isSelected := view.isHTTPFlow()
+		isSelected = view.isHTTPFlow()
 		matcher.Evaluate(e, func(*sigma.Rule) { isSelected = true })
 		return isSelected
 	}

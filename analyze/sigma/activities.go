@@ -63,6 +63,8 @@ func activitySourceOf(o Origin) *activity.Source {
 	switch {
 	case o.Product == "windows" && startsProcess:
 		return activity.WindowsProcess
+	case o.Product == "linux" && o.hasCategory("file_event"):
+		return activity.LinuxFile
 	case o.Product == "linux" && (startsProcess || slices.ContainsFunc(linuxCommandServices, o.hasService)):
 		return activity.LinuxCommand
 	}
@@ -120,8 +122,13 @@ func (ev *Evaluator) evaluateActivities(m *matcher, e *event.Event, hit func(r i
 	if len(ev.activities) == 0 {
 		ev.activities = append(ev.activities, activity.Activity{})
 	}
+	if slices.ContainsFunc(ev.activities, func(a activity.Activity) bool { return a.Script != nil && a.Script.Unparsed }) {
+		ev.set.unparsed.Add(1)
+	}
+	defer func() { ev.activity = nil }()
 	for i := range ev.activities {
 		a := &ev.activities[i]
+		ev.activity = a
 		category := a.Category
 		// If the category has no matcher of its own, fall back to the matcher for Any, if there is one.
 		if m.wantedActivities&category == 0 {

@@ -193,6 +193,9 @@ func (a *atom) frequency() float64 {
 		return 0.92
 	case a.shape == shapeEqual && literal != "" && commonResults[a.test.Field] == literal:
 		return 0.91
+	case a.shape == shapeEqual && a.test.Field == "Tool":
+		// A short name, such as sc, is no more common than a long one.
+		return commonness(literal) / 100
 	case a.shape == shapeEqual:
 		// Being equal to a text is rarer than containing it.
 		return commonness(literal) / 2

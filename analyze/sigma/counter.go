@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"fengsui/analyze/activity"
 	"fengsui/analyze/sigma/correlate"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
@@ -16,6 +17,9 @@ type Finding struct {
 	Event *event.Event     // the event that completed it; nil for counts known only at the end of their window
 	Match *correlate.Match // for correlations
 	Group []string         // for correlations: the values of Rule.Window.GroupBy
+	// For a rule about commands, Command is the normalized text that has matched, and Execution says whether it has run.
+	Command   string
+	Execution activity.Execution
 }
 
 // Counter holds the state of a rule set's correlations, the rules that count the matches of other rules within a time
@@ -45,7 +49,7 @@ func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 		// of its own and only feeds correlations. A rule with a Window is a correlation.
 		matched := ev.m.rules[r]
 		if !matched.Silent && matched.Window == nil {
-			found(Finding{Rule: matched, Event: e})
+			found(ev.NewFinding(matched, e))
 		}
 		// Count the current event (ev.e) in the correlations that this rule feeds.
 		if inputs := ev.m.inputs[r]; len(inputs) > 0 {

@@ -6,9 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/activity"
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
 	"fengsui/analyze/hostmap"
+	"fengsui/analyze/process"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
 )
@@ -27,6 +29,9 @@ func NewDetector(s *Set) *Detector { return &Detector{set: s, counter: s.NewCoun
 // limit, an event is evaluated only against the rules for its log source. The counted events were not skipped: every
 // rule was evaluated for them.
 func (d *Detector) SourceOverflows() uint64 { return d.set.SourceOverflows() }
+
+// UnparsedCommands counts the events with a command or a script that could not be parsed, and was matched as text.
+func (d *Detector) UnparsedCommands() uint64 { return d.set.UnparsedCommands() }
 
 // SetMaxGroups sets how many groups each correlation rule tracks. A group is one combination of the rule's group-by
 // values.
@@ -103,6 +108,7 @@ func AlertFromEvent(e *event.Event) *alert.Alert {
 		a.Src = endpointOf(e, event.SourceIP, event.SourcePort)
 		a.Dst = endpointOf(e, event.DestinationIP, event.DestinationPort)
 		hostmap.LabelAlert(a, e)
+		process.LabelAlert(a, e)
 		// An alert refers to its events by their sequence numbers. 0 means that an event has none.
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
@@ -120,10 +126,24 @@ func isOpenedByLoggingHost(e *event.Event) bool {
 	return !strings.EqualFold(e.TextOf("winlog.event_data.Initiated"), "false")
 }
 
+func isSysmonConnection(e *event.Event) bool {
+	return e != nil && e.Text(event.WinlogEventID) == "3" && strings.Contains(e.Text(event.WinlogChannel), "Sysmon")
+}
+
+var lowerLevels = map[string]string{"critical": "high", "high": "medium", "medium": "low", "": "low"}
+
+// Level returns the level of the finding's rule, or the next lower one if the code that has matched was only loaded.
+func (f *Finding) Level() string {
+	if f.Execution == activity.Loaded {
+		return cmp.Or(lowerLevels[f.Rule.Level], f.Rule.Level)
+	}
+	return f.Rule.Level
+}
+
 // Alert returns the alert that reports the finding.
 func (f *Finding) Alert() *alert.Alert {
 	a := AlertFromEvent(f.Event)
-	g := alertLevels[f.Rule.Level]
+	g := alertLevels[f.Level()]
 	a.Detector = alert.Sigma
 	a.Rule = f.Rule.Key()
 	a.Msg = f.Rule.Title
@@ -132,11 +152,12 @@ func (f *Finding) Alert() *alert.Alert {
 	a.Grade = g.grade
 	a.SetLabel("mitre_technique_id", f.Rule.Techniques()...)
 	a.SetLabel("title_zh", f.Rule.TitleZH)
+	a.SetLabel(alert.LabelExecution, cmp.Or(string(f.Execution), alert.ExecutionLogged))
 	a.First = a.Time
 	a.Last = a.Time
-	// Target is the attacked end of a connection. A network_connection rule is about a program on the host that opened
-	// the connection, so that host is the target, wherever the connection leads.
-	if f.Rule.Source.Category == "network_connection" && isOpenedByLoggingHost(f.Event) {
+	// Target is the end of a connection that an alert is about. The log of a connection is about a program on the host
+	// that opened it, wherever the connection leads.
+	if (f.Rule.Source.Category == "network_connection" || isSysmonConnection(f.Event)) && isOpenedByLoggingHost(f.Event) {
 		a.Target = alert.SideSource
 	}
 	// Match is set only for a correlation rule.

@@ -48,7 +48,7 @@ level: informational
 	a := got[0]
 	if a.Rule != "r1" || a.Level() != alert.Critical || a.Entity != "host:gw" || a.Src.String() != "192.0.2.7:4711" ||
 		a.Dst.IsValid() || fmt.Sprint(a.Events) != "[7]" ||
-		a.Class != "linux sshd" || fmt.Sprint(a.Metadata) != "map[fengsui_host:[gw] mitre_technique_id:[T1078]]" ||
+		a.Class != "linux sshd" || fmt.Sprint(a.Metadata) != "map[fengsui_execution:[logged] fengsui_host:[gw] mitre_technique_id:[T1078]]" ||
 		len(a.Line) > 4096 || !strings.HasPrefix(a.Line, "木木") {
 		t.Errorf("%+v", a)
 	}

@@ -50,6 +50,7 @@ type Evaluator struct {
 	header event.Event // holds the kind and severity of the current event, if rules read them as fields
 
 	activities   []activity.Activity // of the current event
+	activity     *activity.Activity  // the one whose rules are being evaluated, or nil
 	matchedRules []*Rule             // the rules that one of these activities has matched
 	derived      event.Event         // holds the values of the current activity
 	values       []string            // buffer for the values of one of its fields
@@ -85,6 +86,16 @@ func (ev *Evaluator) Restrict(isWanted func(*Rule) bool) { ev.isWanted = isWante
 // follow the others. It does not modify e.
 func (ev *Evaluator) Evaluate(e *event.Event, hit func(*Rule)) {
 	ev.evaluate(e, func(r int32) { hit(ev.m.rules[r]) })
+}
+
+// NewFinding returns the finding for a rule that matches e. Call it while Evaluate reports the match.
+func (ev *Evaluator) NewFinding(r *Rule, e *event.Event) Finding {
+	f := Finding{Rule: r, Event: e}
+	if a := ev.activity; a != nil {
+		f.Execution = a.Execution
+		f.Command = a.Command
+	}
+	return f
 }
 
 func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {

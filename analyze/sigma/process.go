@@ -56,11 +56,13 @@ func missingFieldMask(e *event.Event) uint8 {
 // derivedFrom maps each field that the engine computes for a process creation to the Sigma field that it is computed
 // from. Command is the normalized command line, and Disguises lists the obfuscation techniques found in it.
 var derivedFrom = map[string]string{
-	"Program":       "Image",
-	"ProgramPath":   "Image",
-	"ParentProgram": "ParentImage",
-	"Command":       "CommandLine",
-	"Disguises":     "CommandLine",
+	"Program":     "Image",
+	"ProgramPath": "Image",
+	"ProgramKind": "Image", "ProgramFolder": "Image", "Origin": "Image", "Writer": "Image", "Execution": "Image",
+	"ParentProgram": "ParentImage", "ParentKind": "ParentImage", "ParentFolder": "ParentImage",
+	"Command": "CommandLine", "Disguises": "CommandLine", "Tool": "CommandLine", "ToolKind": "CommandLine",
+	"ToolFolder": "CommandLine", "Tools": "CommandLine", "Arguments": "CommandLine", "ArgumentFolder": "CommandLine",
+	"Input": "CommandLine", "PipedTo": "CommandLine", "SearchPattern": "CommandLine",
 }
 
 // lacksField reports whether an event 4688 of this origin lacks the named field. It returns false for "", which is

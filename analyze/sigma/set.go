@@ -40,6 +40,7 @@ type Set struct {
 	mu        sync.Mutex
 	matchers  map[Origin]*matcher
 	overflows atomic.Uint64
+	unparsed  atomic.Uint64
 }
 
 // Compile parses files of rules, applies filters to the rules that they name, and resolves correlations. Rejected rules
@@ -162,3 +163,6 @@ func (s *Set) catchAllOrigin() Origin {
 
 // SourceOverflows counts the events that were evaluated against every rule, because there were too many log sources.
 func (s *Set) SourceOverflows() uint64 { return s.overflows.Load() }
+
+// UnparsedCommands counts the events with a command or a script that could not be parsed, and was matched as text.
+func (s *Set) UnparsedCommands() uint64 { return s.unparsed.Load() }

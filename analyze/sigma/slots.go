@@ -1,6 +1,7 @@
 package sigma
 
 import (
+	"slices"
 	"strings"
 
 	"fengsui/capture/event"
@@ -23,16 +24,14 @@ type slotTable struct {
 
 	byFields   map[string]slot   // by the space-separated names of all fields of the slot
 	byNameID   [][]slot          // by event.Name, for the fields of the dictionary
-	byNameText map[string][]slot // for all other fields
-	nameFilter [256]bool         // by hashName: whether byNameText may have the name
+	byNameHash [256][]namedSlots // for all other fields, by hashName; comparing a few names is faster than a map
 }
 
 func newSlotTable() *slotTable {
 	return &slotTable{
-		count:      1,
-		byFields:   map[string]slot{"": keywordSlot},
-		byNameID:   make([][]slot, event.Names()),
-		byNameText: map[string][]slot{},
+		count:    1,
+		byFields: map[string]slot{"": keywordSlot},
+		byNameID: make([][]slot, event.Names()),
 	}
 }
 
@@ -54,8 +53,7 @@ func (t *slotTable) findOrAdd(names []string) slot {
 		if id, ok := event.Lookup(name); ok {
 			t.byNameID[id] = append(t.byNameID[id], s)
 		} else {
-			t.byNameText[name] = append(t.byNameText[name], s)
-			t.nameFilter[hashName(name)] = true
+			t.addCustomName(name, s)
 		}
 	}
 	return s
@@ -67,10 +65,29 @@ func (t *slotTable) slotsOf(e *event.Event, f *event.Field) []slot {
 		return t.byNameID[f.Name()]
 	}
 	name := e.NameOf(f)
-	if !t.nameFilter[hashName(name)] {
-		return nil
+	bucket := t.byNameHash[hashName(name)]
+	for i := range bucket {
+		if bucket[i].name == name {
+			return bucket[i].slots
+		}
 	}
-	return t.byNameText[name]
+	return nil
+}
+
+// namedSlots holds the slots of a field that is not in the dictionary.
+type namedSlots struct {
+	name  string
+	slots []slot
+}
+
+func (t *slotTable) addCustomName(name string, s slot) {
+	bucket := &t.byNameHash[hashName(name)]
+	i := slices.IndexFunc(*bucket, func(n namedSlots) bool { return n.name == name })
+	if i < 0 {
+		i = len(*bucket)
+		*bucket = append(*bucket, namedSlots{name: name})
+	}
+	(*bucket)[i].slots = append((*bucket)[i].slots, s)
 }
 
 // hashName is a cheap hash of a field name. It reads the end of the name, because many names share a long prefix.

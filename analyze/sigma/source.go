@@ -108,6 +108,7 @@ var channelsOfMicrosoft = map[string]string{
 	"smbclient/security":                                     "smbclient-security",
 	"smbclient/connectivity":                                 "smbclient-connectivity",
 	"smbserver/security":                                     "smbserver-security",
+	"remotedesktopservices-rdpcorets/operational":            "rdpcorets",
 	"terminalservices-localsessionmanager/operational":       "terminalservices-localsessionmanager",
 	"vhdmp/operational":                                      "vhdmp",
 	"winrm/operational":                                      "winrm",

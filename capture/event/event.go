@@ -115,14 +115,25 @@ func (e *Event) Clone() *Event {
 	return &clone
 }
 
+// CopyTo makes dst a copy of e. Unlike [Event.Clone], it reuses the memory of dst, which must not be a view of a batch.
+func (e *Event) CopyTo(dst *Event) {
+	fields := append(dst.fields[:0], e.fields...)
+	text := append(dst.text[:0], e.text...)
+	*dst = *e
+	dst.fields = fields
+	dst.text = text
+}
+
 // When returns the time of the event.
 func (e *Event) When() time.Time { return time.Unix(0, e.Time).UTC() }
 
 // Name returns the Name, a numeric ID, for the field name text. The dictionary lists the predefined field names. If
 // text is not in it, the Name is a custom one, which is valid only for this event and until its Reset.
 func (e *Event) Name(text string) Name {
-	if n, ok := nameByText[text]; ok {
-		return n
+	if dictionaryFilter.mayHave(text) {
+		if n, ok := nameByText[text]; ok {
+			return n
+		}
 	}
 	// A custom Name is a flag bit plus the offset in e.text of the length-prefixed name.
 	n := customName | Name(len(e.text))

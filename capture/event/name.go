@@ -30,6 +30,9 @@ func Lookup(text string) (Name, bool) {
 
 // LookupAlias finds a name by its alias in Windows logs and Sigma rules. For example, "Image" is process.executable.
 func LookupAlias(text string) (Name, bool) {
+	if !aliasFilter.mayHave(text) {
+		return 0, false
+	}
 	n, ok := aliases[text]
 	return n, ok
 }

@@ -66,7 +66,9 @@ func (p *XMLParser) parseElements(e *event.Event, text []byte, depth int, part e
 		case '!', '?':
 			p.readDeclaration()
 		default:
-			p.readStartTag()
+			if !p.readNamedData() {
+				p.readStartTag()
+			}
 		}
 	}
 	// The event is truncated. The beginning of a long script is still worth examining.
@@ -127,6 +129,38 @@ func (p *XMLParser) readWord() []byte {
 	}
 	p.rest = text[n:]
 	return text[:n]
+}
+
+// readNamedData reads a whole element of the form <Data Name="User">li</Data>, after its "<". Most elements have that
+// form, and need no general parser. It reports whether it has found one.
+func (p *XMLParser) readNamedData() bool {
+	const start, end = "Data Name=", "</Data>"
+	text := p.rest
+	if p.part != partData || p.depth < partDepth || len(text) <= len(start) || string(text[:len(start)]) != start {
+		return false
+	}
+	quote := text[len(start)]
+	text = text[len(start)+1:]
+	nameEnd := bytes.IndexByte(text, quote)
+	if quote != '"' && quote != '\'' || nameEnd < 1 || nameEnd+1 == len(text) || text[nameEnd+1] != '>' {
+		return false
+	}
+	name, text := text[:nameEnd], text[nameEnd+2:]
+	valueEnd := bytes.IndexByte(text, '<')
+	if valueEnd < 0 || !bytes.HasPrefix(text[valueEnd:], []byte(end)) {
+		return false
+	}
+	value := text[:valueEnd]
+	if bytes.IndexByte(value, '&') >= 0 {
+		p.value = xmltext.AppendUnescaped(p.value[:0], value)
+		value = p.value
+	}
+	if len(bytes.TrimSpace(value)) > 0 {
+		Data(p.event, unsafeString(name), unsafeString(value))
+	}
+	p.name = nil
+	p.rest = text[valueEnd+len(end):]
+	return true
 }
 
 // readStartTag reads a start tag after its "<".

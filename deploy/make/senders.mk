@@ -9,4 +9,4 @@ e2e-senders: build ## the Python clients of docs/en/senders.md against a node; m
 .PHONY: e2e-powershell
 e2e-powershell: ## parse the script for Windows hosts, and run it against an imitation of Windows; micromamba fetches PowerShell from conda-forge
 	test -x .cache/powershell/bin/pwsh || micromamba create -y -q -p $(CURDIR)/.cache/powershell -c conda-forge powershell
-	E2E_PWSH=$(CURDIR)/.cache/powershell/bin/pwsh $(AS_SHIPPED) ./node/siem/collector/winbundle -run TestPowerShell -count 1 -v
+	E2E_PWSH=$(CURDIR)/.cache/powershell/bin/pwsh $(AS_SHIPPED) ./node/siem/collector/winbundle ./analyze/cmdline -run TestPowerShell -count 1 -v

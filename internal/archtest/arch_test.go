@@ -28,6 +28,7 @@ type room struct {
 var rooms = []room{
 	{"federation/task", nil, "every room has goroutines that somebody waits for"},
 	{"internal/testenv", nil, "tests of every level say with it what they need of the machine"},
+	{"internal/intrusiontest", []string{"capture/packet", "capture/packettest"}, "tests of a node and of the check replay its intrusions"},
 	{"internal/evtxtest", nil, "tests of every level write Windows event logs with it"},
 	{"internal/tampertest", nil, "tests of every level edit signed data with it"},
 	{"internal/chinatime", nil, "every level reads and writes times in China's zone"},
@@ -79,7 +80,7 @@ var rooms = []room{
 	},
 	{
 		"node",
-		[]string{"gmcrypto", "federation", "capture", "analyze", "cascade", "deploy", "internal/testenv"},
+		[]string{"gmcrypto", "federation", "capture", "analyze", "cascade", "deploy", "internal/testenv", "internal/intrusiontest"},
 		"node is the composition",
 	},
 	{"", []string{"node/cli"}, "main is a door: it calls the CLI and exits"},

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"sync"
 
+	"fengsui/analyze/activity"
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
 	"fengsui/analyze/correlate"
@@ -33,6 +34,15 @@ func ProofOf(a *alert.Alert, r correlate.Roles) evidence.Proof {
 		proof = d.Proves.WithOutcome(r.Outcome)
 	} else {
 		proof = correlate.InferProof(a, r)
+	}
+	// Only a program that has started is conclusive. Code that was merely loaded must also be grave to count at all.
+	for _, execution := range a.Metadata[alert.LabelExecution] {
+		switch execution := activity.Execution(execution); {
+		case execution == activity.Loaded && a.Level() == alert.Low:
+			return evidence.Proof{}
+		case execution == activity.Loaded, execution == activity.Scripted:
+			proof = proof.WithoutConclusion()
+		}
 	}
 	// If the attacking host is declared as a scanner or a jump host, discount the behaviour that this explains.
 	for _, purpose := range a.Metadata[alert.LabelSourcePurpose] {

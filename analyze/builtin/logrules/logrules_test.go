@@ -10,8 +10,6 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
-	"fengsui/capture/event"
-	logs "fengsui/node/siem/offline/sigma"
 )
 
 // testCase is a line of a file in testdata: a sign, a rule's name and a log line. With "+", the rule must match. With
@@ -30,15 +28,7 @@ func raisedBy(t *testing.T, set *sigma.Set, cases []testCase) [][]*alert.Alert {
 	for _, c := range cases {
 		lines = append(lines, c.lines...)
 	}
-	file := filepath.Join(t.TempDir(), "cases.log")
-	if err := os.WriteFile(file, []byte(strings.Join(lines, "")), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	var events []*event.Event
-	err := logs.ReadLogsAsNode(file, func(e *event.Event) { events = append(events, e.Clone()) })
-	if err != nil || len(events) != len(lines) {
-		t.Fatalf("%d events of %d lines: %v", len(events), len(lines), err)
-	}
+	events := readEvents(t, lines)
 	raised := make([][]*alert.Alert, len(cases))
 	for i, c := range cases {
 		judge := sigma.NewDetector(set).NewJudge(func(a *alert.Alert) { raised[i] = append(raised[i], a) })

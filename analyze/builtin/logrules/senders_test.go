@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/analyze/process"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
@@ -237,9 +238,11 @@ func TestEverySenderGivesTheSameAlerts(t *testing.T) {
 	// detect returns the rules that the lines match, and whether a value is still translated.
 	detect := func(lines []string) (rules []string, isTranslated bool) {
 		counter := set.NewCounter()
+		var tracker process.Tracker
 		var e event.Event
 		for _, line := range lines {
 			reader.Line(&logs.Sender{}, []byte(strings.TrimSpace(line)), sampleTime, &e)
+			tracker.Observe(&e)
 			evaluator.Find(&e, counter, func(f sigma.Finding) { rules = append(rules, f.Rule.Key()) })
 			_, translated := windows.InspectCodes(&e)
 			isTranslated = isTranslated || translated != 0

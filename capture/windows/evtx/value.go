@@ -130,6 +130,12 @@ func appendUTF16(dst, b []byte, inAttribute bool) []byte {
 		b = b[:len(b)-2]
 	}
 	for ; len(b) >= 2; b = b[2:] {
+		// Most text is ASCII, and is copied four characters at a time.
+		for len(b) > 8 && b[1]|b[3]|b[5]|b[7] == 0 &&
+			xmltext.IsPlain(b[0]) && xmltext.IsPlain(b[2]) && xmltext.IsPlain(b[4]) && xmltext.IsPlain(b[6]) {
+			dst = append(dst, b[0], b[2], b[4], b[6])
+			b = b[8:]
+		}
 		if b[1] == 0 && xmltext.IsPlain(b[0]) {
 			dst = append(dst, b[0])
 			continue

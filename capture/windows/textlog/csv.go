@@ -10,7 +10,7 @@ import (
 
 // csvHeader matches Event Viewer's header in English, Chinese and Japanese. The first column is the level or the
 // keywords. The sixth, the message, has no name.
-var csvHeader = regexp.MustCompile(`^[^,\n]+,(Date and Time,Source,Event ID|日期和时间,来源,事件 ID|日付と時刻,ソース,イベント ID),`)
+var csvHeader = regexp.MustCompile(`^[^,\n]+,"?(Date and Time|日期和时间|日付と時刻)"?,"?(Source|来源|ソース)"?,"?(Event|事件|イベント) ID"?,`)
 
 // channels maps providers to their logs, which the CSV does not name.
 var channels = map[string]string{

@@ -299,6 +299,8 @@ inputs:
       - Microsoft-Windows-Windows Firewall With Advanced Security/Firewall
       - Microsoft-Windows-TerminalServices-LocalSessionManager/Operational
       - Microsoft-Windows-TerminalServices-RemoteConnectionManager/Operational
+      - Microsoft-Windows-RemoteDesktopServices-RdpCoreTS/Operational
+      - Microsoft-Windows-Application-Experience/Program-Compatibility-Assistant
       - Microsoft-Windows-PrintService/Admin
       - Microsoft-Windows-PrintService/Operational
       - Microsoft-Windows-Application-Experience/Program-Telemetry

@@ -10,6 +10,8 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
+	"fengsui/analyze/hostmap"
+	"fengsui/analyze/process"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/soc/triage"
 )
@@ -42,7 +44,7 @@ func (s *HostStory) entryStep() (entry *StoryStep) {
 	for i := range s.Steps {
 		step := &s.Steps[i]
 		isFromOther := step.Attacker != nil && !step.Attacker.Self
-		cameFirst := step.First.Sub(s.Host.First) <= time.Second
+		cameFirst := step.First.Sub(cmp.Or(s.Host.FirstLogged, s.Host.First)) <= time.Second
 		if !isFromOther || !cameFirst || !slices.Contains(entryStages, step.Stage) {
 			continue
 		}
@@ -58,30 +60,45 @@ func (s *HostStory) entryStep() (entry *StoryStep) {
 
 // insideTargets returns the site's other hosts that the host has attacked.
 func (s *HostStory) insideTargets() (list []string) {
-	for _, step := range s.Steps {
-		if step.Attacker == nil || !step.Attacker.Self || step.Stage == correlate.Reconnaissance || step.Stage == "" {
-			continue
-		}
-		for _, victim := range step.Victims {
-			if victim.Site != "" && !victim.Self { // only a site's own hosts have a Site
-				list = appendNew(list, victim.label())
-			}
+	for i := range s.Steps {
+		for _, target := range s.Steps[i].insideTargets() {
+			list = appendNew(list, target)
 		}
 	}
 	return list
+}
+
+func (step *StoryStep) insideTargets() (list []string) {
+	if step.Attacker == nil || !step.Attacker.Self || step.Stage == correlate.Reconnaissance || step.Stage == "" {
+		return nil
+	}
+	for _, victim := range step.Victims {
+		if victim.Site != "" && !victim.Self { // only a site's own hosts have a Site
+			list = appendNew(list, victim.label())
+		}
+	}
+	return list
+}
+
+// formatStoryTime returns the opening words of a sentence about a time. It names the year unless that is the present one.
+func formatStoryTime(at time.Time) Text {
+	if beijing.Format(at, "2006") != beijing.Format(time.Now(), "2006") {
+		return Text{ZH: beijing.Format(at, "2006 年 1 月 2 日 15:04"), EN: beijing.Format(at, "On 2 January 2006 at 15:04")}
+	}
+	return Text{ZH: beijing.Format(at, "1 月 2 日 15:04"), EN: beijing.Format(at, "On 2 January at 15:04")}
 }
 
 // summarize writes the opening sentences of a host's page. s holds the verdict on the host and its timeline of alerts.
 func summarize(s *HostStory) Text {
 	h := &s.Host
 	// Threats is never empty, and begins with the threat that has the strongest evidence.
-	found := h.Threats[0].First
-	zh := beijing.Format(found, "1 月 2 日 15:04") + " "
-	en := beijing.Format(found, "On 2 January at 15:04") + ", "
+	found := formatStoryTime(cmp.Or(h.FirstLogged, h.Threats[0].First))
+	zh := found.ZH + " "
+	en := found.EN + ", "
 	if entry := s.entryStep(); entry != nil && entry.Proves != evidence.None {
-		zh = beijing.Format(entry.First, "1 月 2 日 15:04") + " 遭 " + entry.Attacker.label() + " 攻击（" + entry.Title.ZH + "），"
-		en = beijing.Format(entry.First, "On 2 January at 15:04") + ", " + entry.Attacker.label() + " attacked it (" +
-			entry.Title.EN + "), and "
+		attacked := formatStoryTime(entry.First)
+		zh = attacked.ZH + " 遭 " + entry.Attacker.label() + " 攻击（" + entry.Title.ZH + "），"
+		en = attacked.EN + ", " + entry.Attacker.label() + " attacked it (" + entry.Title.EN + "), and "
 	}
 	if h.Threats[0].Strength == evidence.Conclusive {
 		zh += "发现：" + h.ThreatZH + "。"
@@ -105,9 +122,13 @@ func summarize(s *HostStory) Text {
 	case h.Active: // it had a finding in the last 15 minutes
 		zh += "目前仍在活动。"
 		en += " It is still active."
+	case !h.LastLogged.IsZero():
+		zh += "以上来自事后读取的旧日志，主机现状不明。"
+		en += " This comes from old logs that were read later. The host's present state is not known."
 	}
-	warning := h.warnOfForgery()
-	return Text{ZH: zh + warning.ZH, EN: en + warning.EN}
+	forgery := h.warnOfForgery()
+	correction := h.warnOfCorrection()
+	return Text{ZH: zh + forgery.ZH + correction.ZH, EN: en + forgery.EN + correction.EN}
 }
 
 // planNextActs lists what to do about a host. groups are the alert groups in its timeline.
@@ -125,28 +146,40 @@ func planNextActs(s *HostStory, groups []storyGroup) []NextAct {
 		}})
 		return append(list, planBlocks(groups)...)
 	}
+	isDestructive := slices.ContainsFunc(groups, storyGroup.isDestructive)
 	switch {
 	case h.Unverified:
 		list = append(list, NextAct{Action: "verify", Text: Text{
 			ZH: "先在主机上核对这些日志是否属实，并查明发送方是谁",
 			EN: "First check on the host that it has written these logs, and find out who the sender is",
 		}})
-	// Certainty rises from Suspect through HighlySuspect to Compromised.
-	case h.Certainty != Compromised:
+	case h.Outdated:
 		list = append(list, NextAct{Action: "verify", Text: Text{
-			ZH: "向使用人核实，并在主机上查明产生这些行为的进程",
-			EN: "Ask its user, and find the process on the host that causes this",
+			ZH: "先打开告警，核对其中的命令或攻击是否真的执行了",
+			EN: "First open the alerts, and check that their command or attack has really run",
 		}})
+	// Certainty rises from Suspect through HighlySuspect to Compromised. Ransomware leaves no time for questions.
+	case h.Certainty != Compromised && !isDestructive:
+		list = append(list, NextAct{Action: "verify", Text: adviceFor(h.Role).verify})
 	}
-	if h.Certainty != Suspect {
+	// What the whole domain has lost comes before a controller's own state. Any other host is cut off first.
+	remedies := planRemedies(h, groups)
+	if h.Role == process.DomainController {
+		list = append(list, remedies...)
+		remedies = nil
+	}
+	if h.Certainty != Suspect || isDestructive {
 		list = append(list, planIsolation(h, groups))
 	}
-	list = append(list, planBlocks(groups)...)
-	if h.Certainty == Compromised {
-		list = append(list, NextAct{Action: "remove", Text: removalAdvice(h.Threats[0].Kind)})
-		list = append(list, planPasswords(s))
+	list = slices.Concat(list, remedies, planBlocks(groups))
+	if h.Certainty == Compromised || isDestructive {
+		list = append(list, NextAct{Action: "remove", Text: findRemoval(h)})
 	}
-	if entry := s.entryStep(); entry != nil {
+	if h.Certainty == Compromised {
+		list = append(list, planPasswords(groups))
+	}
+	hasPatch := slices.ContainsFunc(list, func(next NextAct) bool { return next.Action == "patch" })
+	if entry := s.entryStep(); entry != nil && !hasPatch {
 		list = append(list, planPatch(entry))
 	}
 	if targets := s.insideTargets(); len(targets) > 0 {
@@ -168,12 +201,9 @@ func planPatch(entry *StoryStep) NextAct {
 }
 
 func planIsolation(h *Host, groups []storyGroup) NextAct {
-	next := NextAct{
-		Action: "isolate",
-		Text:   Text{ZH: "隔离本机", EN: "Cut the host off the network"},
-		Done:   h.State == Contained,
-	}
-	if h.Important {
+	advice := adviceFor(h.Role)
+	next := NextAct{Action: "isolate", Text: advice.isolate, Note: advice.outage, Done: h.State == Contained}
+	if h.Important && next.Note == (Text{}) {
 		next.Note = Text{ZH: "本机是重要资产，隔离会中断业务，请先通知所属单位", EN: "It is an important asset: tell its unit first"}
 	}
 	for _, g := range groups {
@@ -193,6 +223,11 @@ func planBlocks(groups []storyGroup) (list []NextAct) {
 		if !worked || !g.victimIsSelf || !hasOutsideAttacker(g.Group) {
 			continue
 		}
+		// The source of a session is not among the group's addresses, so it cannot be blocked through the group.
+		through := g.ID
+		if g.Attacker != g.Source && g.Attacker != g.Target {
+			through = ""
+		}
 		i := slices.IndexFunc(list, func(next NextAct) bool { return next.Address == g.Attacker })
 		if i < 0 && len(list) == maxNamedInAdvice {
 			continue
@@ -203,18 +238,20 @@ func planBlocks(groups []storyGroup) (list []NextAct) {
 				Action:  "block",
 				Text:    Text{ZH: "封禁 " + g.Attacker, EN: "Block " + g.Attacker},
 				Address: g.Attacker,
-				Group:   g.ID,
 			})
 		}
+		list[i].Group = cmp.Or(list[i].Group, through)
 		list[i].Done = list[i].Done || g.status.BlockedAddress == g.Attacker
 	}
 	return list
 }
 
-func planPasswords(s *HostStory) NextAct {
+func planPasswords(groups []storyGroup) NextAct {
 	text := Text{ZH: "修改在本机上使用或保存过的口令", EN: "Change the passwords that were used or stored on it"}
-	if len(s.Accounts) > 0 {
-		named := joinFirst(s.Accounts)
+	accounts, _ := listUsedAccounts(groups)
+	accounts = slices.DeleteFunc(accounts, func(account string) bool { return !hostmap.HasPassword(account) })
+	if len(accounts) > 0 {
+		named := joinFirst(accounts)
 		text = Text{ZH: text.ZH + "，首先是 " + named.ZH, EN: text.EN + ", beginning with " + named.EN}
 	}
 	return NextAct{Action: "passwords", Text: text}
@@ -228,35 +265,4 @@ func joinFirst(items []string) Text {
 		return Text{ZH: fmt.Sprintf("%s 等 %d 个", text.ZH, len(items)), EN: fmt.Sprintf("%s and %d more", text.EN, more)}
 	}
 	return text
-}
-
-func removalAdvice(kind evidence.Kind) Text {
-	switch kind {
-	case evidence.WebShell:
-		return Text{
-			ZH: "留存后门文件和访问日志，清除后门，再重启中间件以清除内存马",
-			EN: "Keep the web shell and the access log, remove the shell, and restart the server to clear one in memory",
-		}
-	case evidence.Mining:
-		return Text{
-			ZH: "结束挖矿进程，并清除使其重启的计划任务和服务",
-			EN: "Stop the miner, and remove the scheduled tasks and services that restart it",
-		}
-	case evidence.Ransomware:
-		return Text{
-			ZH: "不要关机或重启；留存内存和勒索信，确认备份完好后再恢复",
-			EN: "Do not switch it off. Keep its memory and the ransom note, and restore from a backup that you have checked",
-		}
-	case evidence.Worm:
-		return Text{
-			ZH: "重装系统并安装补丁后再接入网络，同时限制内网的 445 端口",
-			EN: "Reinstall and patch it before it returns, and restrict port 445 inside the network",
-		}
-	case evidence.Exploit, evidence.ReverseShell, evidence.CredentialTheft:
-		return Text{
-			ZH: "留存日志和内存，排查新增的文件、账号和计划任务",
-			EN: "Keep its logs and memory, and look for new files, accounts and scheduled tasks",
-		}
-	}
-	return Text{ZH: "留存内存和恶意样本，再重装系统", EN: "Keep its memory and the malware, then reinstall it"}
 }

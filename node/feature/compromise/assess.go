@@ -9,25 +9,28 @@ import (
 	"fengsui/node/soc/triage"
 )
 
+// maxAssessedStories limits the hosts, the most urgent first, for which [Assess] builds a story.
+const maxAssessedStories = 100
+
 // Assessment is the verdict on whether a host is compromised, as reached by an offline check of files.
 type Assessment struct {
-	Host      string // its name or its address
-	Certainty Certainty
-	Threats   []HostThreat
-	Reasons   []Reason
+	Name string // of the host, or else its address
+	// Story has only Host and Reasons beyond the first maxAssessedStories hosts.
+	Story HostStory
 }
 
 // Assess returns the verdicts that follow from alert groups alone, the most urgent first. It applies the same rules as
 // a running node, except that no finding expires. Each group must have its ID set, and all must have the same Origin.
-func Assess(groups []*triage.Group) []Assessment {
+// hosts joins the addresses and names of one machine.
+func Assess(groups []*triage.Group, hosts *hostmap.Table) []Assessment {
 	if len(groups) == 0 {
 		return nil
 	}
 	// Build in-memory versions of a running node's parts. The follower turns alert groups into records of findings,
 	// and the index derives each host's verdict from those records.
 	ix := newIndex(nil /* log */, nil /* alerts */)
-	svc := &Service{cfg: Config{Site: groups[0].Origin, Hosts: hostmap.NewTable(hostmap.Config{})}}
-	f := &follower{Service: svc, heldExecutions: map[triage.ID]heldExecution{}}
+	svc := &Service{cfg: Config{Site: groups[0].Origin, Hosts: hosts}}
+	f := &follower{Service: svc, heldExecutions: map[triage.ID]heldExecution{}, heldSteps: newHeldSteps()}
 	// update applies the changes that edit makes to the records, and computes the verdicts again.
 	update := func(edit func(*batch)) {
 		b := &batch{follower: f, ix: ix, changes: map[ID]*record{}}
@@ -38,8 +41,11 @@ func Assess(groups []*triage.Group) []Assessment {
 		ix.applyPending()
 		ix.reevaluate(time.Time{}) // no finding has expired by the zero time
 	}
-	update(func(b *batch) { b.addGroups(groups) })
-	// A remote execution is held back until its source host is known to be compromised, so it needs a second pass.
+	var linked []ID
+	update(func(b *batch) { linked = b.addGroups(groups) })
+	update(func(b *batch) { b.addHeldSteps(linked) })
+	update(func(b *batch) { b.addChains(linked) })
+	// A remote execution is held back until its source host is known to be compromised, so it comes last.
 	update((*batch).addHeldExecutions)
 
 	var ranks []rank
@@ -50,21 +56,30 @@ func Assess(groups []*triage.Group) []Assessment {
 	}
 	slices.SortFunc(ranks, compareRanks)
 	var list []Assessment
-	for _, r := range ranks {
-		v := &r.host.verdict // its grounds are the findings that support it
-		// The host's entries are its records of findings, the earliest first.
-		list = append(list, Assessment{
-			Host:      nameOfSubject(r.host.entries[0].record().Subject),
-			Certainty: v.certainty,
-			Threats:   threatsOf(v.grounds),
-			Reasons:   describeGrounds(v.grounds, r.host.addresses()),
-		})
+	for i, r := range ranks {
+		snap := svc.newSnapshot(ix, r.host, nil /* asset directories */)
+		snap.Active = false // files do not show the present
+		story := HostStory{Host: snap.Host, Reasons: snap.reasons()}
+		if i < maxAssessedStories {
+			story = svc.buildStory(snap, svc.keepInvolved(snap, svc.selectCandidates(snap, groups)))
+		}
+		list = append(list, Assessment{Name: cmp.Or(r.host.loggedName(), snap.Address), Story: story})
 	}
 	return list
 }
 
-// HostOf returns the host that a group's alerts are about, as [Assess] names it. That is the victim, unless only the
-// attacker is one of the user's own hosts.
+func (svc *Service) selectCandidates(snap *snapshot, groups []*triage.Group) (list []triage.RecentGroup) {
+	isCandidate := svc.newCandidateFilter(snap)
+	for _, g := range groups {
+		if isCandidate(g) {
+			list = append(list, triage.RecentGroup{Group: g})
+		}
+	}
+	return list
+}
+
+// HostOf returns the host that a group's alerts are about, by its address or else its name. That is the victim, unless
+// only the attacker is one of the user's own hosts.
 func HostOf(g *triage.Group) string {
 	svc := &Service{}
 	if victim, ok := svc.victimOf(g); ok {

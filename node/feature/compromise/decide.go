@@ -18,9 +18,11 @@ import (
 // similar alerts. To settle it is to close it, mark it as a false positive or reopen it.
 const maxSettledAtOnce = 500
 
+const withdrawalReason = "撤回已更正规则得出的结论 (withdrew the findings of corrected detections)"
+
 // HostDecisionRequest is a person's decision about a host.
 type HostDecisionRequest struct {
-	Verb Verb   `json:"verb" enum:"contain,clean,false,confirm,reopen,undo" doc:"contain only records that the host is cut off"`
+	Verb Verb   `json:"verb" enum:"contain,clean,false,confirm,reopen,undo,withdraw" doc:"contain only records that the host is cut off"`
 	Text string `json:"text,omitempty" maxLength:"1000" doc:"the reason, or what was done"`
 }
 
@@ -100,8 +102,10 @@ func (s *snapshot) lastDecision() HostDecision {
 func (svc *Service) checkDecision(snap *snapshot, by triage.Person, verb Verb) error {
 	last := snap.lastDecision()
 	switch {
-	case !slices.Contains(Verbs, verb):
-		return fmt.Errorf("%w: the decision must be contain, clean, false, confirm, reopen or undo", ErrInvalid)
+	case verb == Withdraw && !snap.Outdated:
+		return fmt.Errorf("%w: the host's verdict does not rest on a corrected detection", ErrInvalid)
+	case verb != Withdraw && !slices.Contains(Verbs, verb):
+		return fmt.Errorf("%w: the decision must be contain, clean, false, confirm, reopen, undo or withdraw", ErrInvalid)
 	case verb == Undo:
 		if last.By != by || last.Verb == Reopen || last.Verb == Undo {
 			return fmt.Errorf("%w: you can undo only the last decision, if it is yours and not reopen or undo", ErrInvalid)
@@ -127,13 +131,20 @@ func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) er
 	if a.Verb == Undo {
 		a.Undoes = snap.lastDecision().At
 	}
+	isWithdrawal := a.Verb == Withdraw
+	if isWithdrawal {
+		a.Verb = MarkFalse
+		a.Text = cmp.Or(a.Text, withdrawalReason)
+	}
 	var drafts []acts.Draft
 	for _, id := range snap.ids {
 		// MarkFalse lists the record's current findings. It covers only these and their future repeats.
 		a.Findings = nil
 		if a.Verb == MarkFalse {
 			for _, f := range snap.records[id].Findings {
-				a.Findings = append(a.Findings, f.Key)
+				if !isWithdrawal || f.isOutdated() {
+					a.Findings = append(a.Findings, f.Key)
+				}
 			}
 		}
 		body, err := json.Marshal(a)
@@ -162,7 +173,8 @@ func (svc *Service) groupsToSettle(
 	ctx context.Context, snap *snapshot, verb Verb,
 ) (groups []triage.ID, shared int, err error) {
 	reopens := verb == Reopen || verb == Undo
-	if verb == Contain || verb == Confirm || reopens && !snap.State.IsClosed() {
+	// After a withdrawal, today's alerts of the corrected detection could join a group that was marked as false.
+	if verb == Contain || verb == Confirm || verb == Withdraw || reopens && !snap.State.IsClosed() {
 		return nil, 0, nil
 	}
 	involved, _, err := svc.groupsOfHost(ctx, snap)

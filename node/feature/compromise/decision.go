@@ -26,7 +26,11 @@ const (
 	Undo      Verb = "undo"    // takes back the last decision
 )
 
-// Verbs lists all verbs. It is read-only.
+// Withdraw marks only the findings of corrected detections as false positives. It is logged as MarkFalse, which the
+// sites that run an earlier release understand too.
+const Withdraw Verb = "withdraw"
+
+// Verbs lists the verbs that are logged. It is read-only.
 var Verbs = []Verb{Contain, Clean, MarkFalse, Confirm, Reopen, Undo}
 
 // action is one decision as stored in the body of an act, which is an entry in a log that is replicated between sites.

@@ -114,16 +114,20 @@ type follower struct {
 	keepsRecords map[identity.Site]time.Time
 	// heldExecutions are remote executions that prove nothing as long as their source is not compromised.
 	heldExecutions map[triage.ID]heldExecution
-	hostsVersion   uint64
-	prunedAt       time.Time
-	announcer      announcer
+	// heldSteps holds, by chain, the alerts that prove nothing unless the chain turns out to be an intruder's.
+	heldSteps *heldSteps
+
+	hostsVersion uint64
+	prunedAt     time.Time
+	announcer    announcer
 	// floods holds the senders about whose new hosts an alert has been raised.
 	floods map[senderDay]bool
 }
 
 type heldExecution struct {
-	group  *triage.Group
-	source ID
+	group      *triage.Group
+	source     ID
+	sourceHost hostKey
 }
 
 func (svc *Service) newFollower() *follower {
@@ -132,6 +136,7 @@ func (svc *Service) newFollower() *follower {
 		since:          svc.cfg.Clock.Now().Add(-lookBack),
 		keepsRecords:   map[identity.Site]time.Time{},
 		heldExecutions: map[triage.ID]heldExecution{},
+		heldSteps:      newHeldSteps(),
 		prunedAt:       time.Now(),
 		announcer:      announcer{notifier: svc.cfg.Notifier, sent: map[string]bool{}},
 	}
@@ -155,11 +160,19 @@ func (f *follower) pass(ctx context.Context) error {
 	}
 	f.alertsInPass = f.alertsRead - readBefore
 	for chunk := range slices.Chunk(groups, maxBatchSize) {
-		if err := f.update(ctx, func(b *batch) { b.addGroups(chunk) }); err != nil {
+		var linked []ID
+		if err := f.update(ctx, func(b *batch) { linked = b.addGroups(chunk) }); err != nil {
+			return err
+		}
+		// Chains are found among the grounds of a verdict, so they need the stored findings.
+		if err := f.update(ctx, func(b *batch) { b.addHeldSteps(linked) }); err != nil {
+			return err
+		}
+		if err := f.update(ctx, func(b *batch) { b.addChains(linked) }); err != nil {
 			return err
 		}
 	}
-	// This is a second update, because the first may have made a source compromised.
+	// This is a further update, because the others may have made a source compromised.
 	if err := f.update(ctx, func(b *batch) { b.addHeldExecutions() }); err != nil {
 		return err
 	}
@@ -196,7 +209,7 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 		host  string // hosts that all call themselves "localhost" share their groups
 		proof evidence.Proof
 
-		sender, input, trust string
+		sender, input, trust, execution string
 	}
 	repeats := map[repeatKey]*triage.Group{}
 	missed, err := f.feed.ReadNew(ctx, f.since, func(g *triage.Group) {
@@ -209,15 +222,16 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 			return
 		}
 		f.noteFloodAlert(g)
-		if g.Proof.Kind == "" {
+		if g.Proof.Kind == "" && !mayBeStep(g) {
 			return
 		}
 		g.ID = g.ComputeID()
-		key := repeatKey{g.ID, g.Host, g.Proof, g.Sender, g.Input, g.SenderTrust}
+		key := repeatKey{g.ID, g.Host, g.Proof, g.Sender, g.Input, g.SenderTrust, g.Context.ExecutionOrNone()}
 		if first := repeats[key]; first != nil {
 			first.First = earlier(first.First, g.First)
 			first.Last = later(first.Last, g.Last)
 			first.Received = later(first.Received, g.Received)
+			first.Context = first.Context.Merge(g.Context)
 			return
 		}
 		repeats[key] = g
@@ -309,8 +323,11 @@ func (b *batch) writable(id ID) *record {
 	return e.derived
 }
 
-func (b *batch) addGroups(groups []*triage.Group) {
-	for _, g := range groups {
+// addGroups adds the findings of alert groups. It returns the records whose new findings belong to a chain.
+func (b *batch) addGroups(groups []*triage.Group) (linked []ID) {
+	isLinked := map[ID]bool{}
+	for _, original := range groups {
+		g := withSessionSource(original)
 		victim, hasVictim := b.victimOf(g)
 		attacker, hasAttacker := b.attackerOf(g)
 		var victimID, attackerID ID
@@ -329,7 +346,19 @@ func (b *batch) addGroups(groups []*triage.Group) {
 		case hasVictim && hasAttacker && g.Proof.Kind == evidence.RemoteExecution:
 			b.holdExecution(g, attackerID)
 		}
+		if hasVictim && mayBeStep(g) {
+			b.holdStep(g)
+			isLinked[victimID] = true
+		}
+		if !hasVictim || g.Proof.Victim == evidence.None || g.Context == nil {
+			continue
+		}
+		isLinked[victimID] = true
+		if hasAttacker && g != original && g.Proof.Kind != evidence.RemoteExecution {
+			b.holdExecution(asRemoteSession(g), attackerID)
+		}
 	}
+	return slices.Sorted(maps.Keys(isLinked))
 }
 
 func (b *batch) holdExecution(g *triage.Group, source ID) {
@@ -342,17 +371,29 @@ func (b *batch) holdExecution(g *triage.Group, source ID) {
 			delete(b.heldExecutions, h.group.ID)
 		}
 	}
-	b.heldExecutions[g.ID] = heldExecution{group: g, source: source}
+	attacker, _ := b.attackerOf(g)
+	key, _ := b.identify(g.Origin, attacker)
+	b.heldExecutions[g.ID] = heldExecution{group: g, source: source, sourceHost: hostKey{site: g.Origin, key: key}}
 }
 
 func (b *batch) addHeldExecutions() {
 	for id, held := range b.heldExecutions {
-		if g := held.group; b.ix.wasCompromised(held.source, g.First) {
+		g := held.group
+		if source := b.findSource(held); b.ix.wasCompromised(source, g.First) {
 			victim, _ := b.victimOf(g)
-			b.addFinding(g, victim, newFinding(g, false /* asAttacker */, held.source))
+			b.addFinding(g, victim, newFinding(g, false /* asAttacker */, source))
 			delete(b.heldExecutions, id)
 		}
 	}
+}
+
+// findSource returns a record of the host that an execution came from. Logs may have named that host, and not its
+// address.
+func (b *batch) findSource(held heldExecution) ID {
+	if h := b.ix.hosts[held.sourceHost]; h != nil && len(h.entries) > 0 && b.ix.entries[held.source] == nil {
+		return h.id()
+	}
+	return held.source
 }
 
 func (b *batch) addFinding(g *triage.Group, p party, f finding) {
@@ -384,6 +425,7 @@ func (b *batch) addFinding(g *triage.Group, p party, f finding) {
 		updated.Asset = truncate(cmp.Or(g.AttackerAsset, r.Asset))
 	} else {
 		updated.Asset = truncate(cmp.Or(g.VictimAsset, r.Asset))
+		updated.Role = r.Role.Graver(roleOfVictim(g))
 	}
 	b.changes[id] = updated
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/analyze/evidence"
+	"fengsui/analyze/process"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/paging"
 	"fengsui/node/soc/cases"
@@ -33,6 +34,8 @@ type Host struct {
 	Important   bool   `json:"important,omitempty"`
 	BehindRelay bool   `json:"behind_relay,omitempty" doc:"the address is a relay, and the verdict is about a host behind it"`
 
+	Role process.Role `json:"role,omitempty" enum:"domain_controller,gateway,dns,mail,database,web_server,workstation"`
+
 	Certainty Certainty `json:"certainty" enum:"compromised,highly_suspect,suspect"`
 	State     State     `json:"state" enum:"open,contained,cleaned,false"`
 	Level     int       `json:"level" doc:"of its most severe finding: 1 critical to 4 low"`
@@ -45,6 +48,10 @@ type Host struct {
 
 	Senders    []EvidenceSender `json:"senders,omitempty" doc:"who delivered the logs among its evidence; at most 16"`
 	Unverified bool             `json:"unverified,omitempty" doc:"its certainty rests only on unverified senders"`
+	Outdated   bool             `json:"outdated,omitempty" doc:"it is compromised only by detections that have since been corrected"`
+
+	FirstLogged time.Time `json:"first_logged,omitzero" doc:"the time of its first finding's event, if that was read from an old log"`
+	LastLogged  time.Time `json:"last_logged,omitzero" doc:"the time of its last finding's event, if that was read from an old log"`
 
 	First     time.Time `json:"first"`
 	Last      time.Time `json:"last"`
@@ -225,7 +232,8 @@ func (f *HostFilter) matches(v *verdict) bool {
 type rank struct {
 	host *host
 	// class combines several sort keys into one number, and the lowest comes first. In order of precedence, it favours
-	// hosts that are not closed, more certainly compromised, not yet contained, more severe, and important.
+	// hosts that are not closed, more certainly compromised, not yet contained, in a graver role, more severe, and
+	// important.
 	class int
 	last  int64 // time of the latest finding, in Unix nanoseconds
 }
@@ -242,8 +250,10 @@ func rankOf(h *host, views directories) rank {
 	class := bit(v.state.IsClosed())
 	class = class*len(certainties) + slices.Index(certainties, v.certainty)
 	class = class*2 + bit(v.state != Open)
+	asset := h.asset(views)
+	class = class*len(process.Roles) + h.role(asset).Rank()
 	class = class*5 + v.level
-	class = class*2 + bit(!isImportant(h.asset(views)))
+	class = class*2 + bit(!isImportant(asset))
 	return rank{host: h, class: class, last: v.last.UnixNano()}
 }
 
@@ -327,14 +337,22 @@ func (svc *Service) describe(h *host, views directories) Host {
 		Group:       strongest.Groups[len(strongest.Groups)-1].ID,
 		Senders:     listSenders(v.grounds, h.addresses()),
 		Unverified:  v.unverified,
+		Outdated:    v.restsOnOutdated(),
+		Role:        h.role(h.asset(views)),
 		First:       v.first,
 		Last:        v.last,
-		Active:      !v.state.IsClosed() && time.Since(v.last) < activeWindow && v.last.After(v.contained),
+		Active:      !v.state.IsClosed() && time.Since(v.lastHappened) < activeWindow && v.last.After(v.contained),
 		Confirmed:   v.confirmed,
 		Reopened:    v.reopened,
 		Contained:   v.contained,
 		Closed:      v.closed,
 		Derived:     h.entries[0].reported == nil, // the host's own site has sent no record
+	}
+	if v.firstHappened.Before(v.first) {
+		out.FirstLogged = v.firstHappened
+	}
+	if v.lastHappened.Before(v.last) {
+		out.LastLogged = v.lastHappened
 	}
 	out.Threat = out.Threats[0].Name.EN
 	out.ThreatZH = out.Threats[0].Name.ZH

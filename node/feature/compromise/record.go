@@ -8,10 +8,12 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/activity"
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
+	"fengsui/analyze/process"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/triage"
@@ -66,6 +68,8 @@ type record struct {
 	Name     string     `json:"name,omitempty"`   // as the host's logs give it
 	Asset    string     `json:"asset,omitempty"`
 	Findings []finding  `json:"findings"`
+	// Role is what the alerts show the host to do for others.
+	Role process.Role `json:"role,omitempty"`
 	// ListedBy is the sender of logs against whose daily limit the record was counted, at the time ListedAt.
 	ListedBy string    `json:"listed_by,omitempty"`
 	ListedAt time.Time `json:"listed_at,omitzero"`
@@ -93,6 +97,18 @@ type finding struct {
 	Groups []groupSpan `json:"groups"`
 	// Senders is empty if no alert has named the sender of a log.
 	Senders []contribution `json:"senders,omitempty"`
+	// Techniques and CVEs are those of the detection, with spaces between.
+	Techniques string `json:"techniques,omitempty"`
+	CVEs       string `json:"cves,omitempty"`
+	// Chains holds the IDs of the process trees and logon sessions in which the alerts were raised.
+	Chains []string `json:"chains,omitempty"`
+	// IsScripted is set if the commands stood in scripts, and none is known to have been started.
+	IsScripted bool `json:"scripted,omitempty"`
+	// FirstLogged and LastLogged are the events' own times, if they were read long after they were written.
+	FirstLogged time.Time `json:"first_logged,omitzero"`
+	LastLogged  time.Time `json:"last_logged,omitzero"`
+	// Steps is set only in the finding that stands for a whole chain. It lists the findings that are linked.
+	Steps []chainStep `json:"steps,omitempty"`
 }
 
 // groupSpan is the ID and time span of an alert group, which is a set of similar alerts that are triaged together.
@@ -123,7 +139,8 @@ func sourceOf(g *triage.Group) string {
 		return sourceIntel
 	case g.Detector == "decoy":
 		return sourceHoneypot
-	case g.Detector == alert.Sigma && strings.Contains(g.Category, "windows"):
+	// A correlation has no log source of its own.
+	case g.Detector == alert.Sigma && (strings.Contains(g.Category, "windows") || strings.HasPrefix(g.Rule, "windows-")):
 		return sourceWindowsLog
 	case g.Host != "" || hostNameOf(g) != "":
 		return sourceLog
@@ -149,11 +166,13 @@ func titleOf(g *triage.Group) Text {
 	return Text{ZH: truncate(cmp.Or(g.TitleZH, g.Msg)), EN: truncate(g.Msg)}
 }
 
-func truncate(text string) string {
-	if len(text) <= maxTextSize {
+func truncate(text string) string { return truncateTo(text, maxTextSize) }
+
+func truncateTo(text string, maxBytes int) string {
+	if len(text) <= maxBytes {
 		return text
 	}
-	return strings.ToValidUTF8(text[:maxTextSize], "") + "…"
+	return strings.ToValidUTF8(text[:maxBytes], "") + "…"
 }
 
 // newFinding returns the finding that a group's alerts make about their victim or their attacker. g.Proof states how
@@ -171,6 +190,11 @@ func newFinding(g *triage.Group, asAttacker bool, peerID ID) finding {
 		Account:    truncate(g.Account),
 		First:      g.First.UTC(),
 		Last:       g.Last.UTC(),
+		Techniques: truncate(g.Techniques),
+		CVEs:       truncate(g.CVEs),
+	}
+	if g.Context != nil {
+		f.setContext(g.Context)
 	}
 	f.Groups = []groupSpan{{ID: g.ID, First: f.First, Last: f.Last}}
 	kind := g.Proof.Kind
@@ -188,9 +212,31 @@ func newFinding(g *triage.Group, asAttacker bool, peerID ID) finding {
 	if f.isRemoteExecution() {
 		source = peerID
 	}
-	f.Key = digest(g.Detector, cmp.Or(g.Rule, g.Indicator, g.Msg), fmt.Sprint(asAttacker), source)
+	f.Key = findingKey(g.Detector, cmp.Or(g.Rule, g.Indicator, g.Msg), asAttacker, source)
+	f.Key = separateCorrected(&f, g)
 	return f
 }
+
+func findingKey(detector, rule string, asAttacker bool, source ID) string {
+	return digest(detector, rule, fmt.Sprint(asAttacker), source)
+}
+
+func (f *finding) setContext(c *triage.LogContext) {
+	f.FirstLogged = c.FirstLogged
+	f.LastLogged = c.LastLogged
+	f.IsScripted = c.Execution == string(activity.Scripted) || c.Execution == string(activity.Loaded)
+	// A module with many functions must not become a chain by being loaded. An attacker's chains are on another host.
+	if c.Execution == string(activity.Loaded) || f.AsAttacker {
+		return
+	}
+	for _, id := range c.Chains {
+		f.Chains = append(f.Chains, truncate(id))
+	}
+}
+
+// firstHappened and lastHappened return when the finding's events took place.
+func (f *finding) firstHappened() time.Time { return earlier(f.FirstLogged, f.First) }
+func (f *finding) lastHappened() time.Time  { return cmp.Or(f.LastLogged, f.Last) }
 
 func (f *finding) isRemoteExecution() bool { return f.Threat.Kind == evidence.RemoteExecution }
 
@@ -228,7 +274,11 @@ func (f *finding) covers(other *finding, resolution time.Duration) bool {
 	isStronger := other.Strength.Exceeds(f.Strength)
 	isLater := other.Last.Sub(f.Last) > resolution
 	needsGroup := len(f.Groups) < maxGroups && !f.hasGroup(other.Groups[0].ID)
-	return !isStronger && !isLater && !needsGroup && f.coversSender(other, resolution)
+	hasNewChain := slices.ContainsFunc(other.Chains, func(id string) bool { return !slices.Contains(f.Chains, id) })
+	isNowStarted := f.IsScripted && !other.IsScripted
+	isNowLive := !f.LastLogged.IsZero() && other.lastHappened().Sub(f.LastLogged) > resolution
+	addsContext := hasNewChain || isNowStarted || isNowLive
+	return !isStronger && !isLater && !needsGroup && !addsContext && f.coversSender(other, resolution)
 }
 
 // compareWorth orders findings from the least to the most valuable: by the strength of their evidence, then by recency.
@@ -258,6 +308,13 @@ func mergeFindings(stored, added finding) finding {
 	merged.First = earlier(stored.First, added.First)
 	merged.Last = later(stored.Last, added.Last)
 	merged.Senders = mergeSenders(&stored, &added)
+	merged.Chains = triage.MergeChains(stored.Chains, added.Chains)
+	merged.IsScripted = stored.IsScripted && added.IsScripted
+	merged.FirstLogged = earlier(stored.FirstLogged, added.FirstLogged)
+	merged.LastLogged = time.Time{}
+	if last := later(stored.lastHappened(), added.lastHappened()); last.Before(merged.Last) {
+		merged.LastLogged = last
+	}
 	merged.Groups = slices.Clone(stored.Groups)
 	group := added.Groups[0]
 	if i := slices.IndexFunc(merged.Groups, func(g groupSpan) bool { return g.ID == group.ID }); i >= 0 {
@@ -293,7 +350,7 @@ func (r *record) isValid(id ID) bool {
 	if r == nil || makeID(site, r.Subject, r.BehindRelay) != id || len(r.Findings) > maxFindings {
 		return false
 	}
-	if !areShort(r.Subject.Name, r.HostKey, r.Name, r.Asset, r.ListedBy) {
+	if !areShort(r.Subject.Name, r.HostKey, r.Name, r.Asset, r.ListedBy, string(r.Role)) {
 		return false
 	}
 	return !slices.ContainsFunc(r.Findings, func(f finding) bool { return !f.isValid(site) })
@@ -306,6 +363,9 @@ func (f *finding) isValid(site identity.Site) bool {
 	if len(f.Senders) > maxSenderEntries || slices.ContainsFunc(f.Senders, func(c contribution) bool { return !c.isValid() }) {
 		return false
 	}
+	if !f.hasValidContext() {
+		return false
+	}
 	for _, g := range f.Groups {
 		// A user's decision about a host also applies to its alert groups, so a record must not name another site's
 		// groups.
@@ -315,6 +375,13 @@ func (f *finding) isValid(site identity.Site) bool {
 	}
 	return arePlausible(f.First, f.Last) && areShort(f.Key, f.Title.ZH, f.Title.EN, f.Threat.Family.ZH,
 		f.Threat.Family.EN, string(f.Threat.Kind), string(f.Stage), f.Source, f.Peer, string(f.PeerID), f.Account)
+}
+
+func (f *finding) hasValidContext() bool {
+	hasLongStep := slices.ContainsFunc(f.Steps, func(s chainStep) bool { return !areShort(s.Key, string(s.Stage)) })
+	return len(f.Chains) <= triage.MaxChains && areShort(f.Chains...) && areShort(f.Techniques, f.CVEs) &&
+		len(f.Steps) <= maxFindings && !hasLongStep &&
+		arePlausible(cmp.Or(f.FirstLogged, f.First), cmp.Or(f.LastLogged, f.Last))
 }
 
 func areShort(texts ...string) bool {

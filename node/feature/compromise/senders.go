@@ -202,16 +202,19 @@ func (ix *index) restsOnUnverified(h *host, v *verdict) bool {
 		return false
 	}
 	addresses := h.addresses()
-	var verified []ground
-	for _, g := range v.grounds {
+	var verified, unverified []ground
+	for _, whole := range v.grounds {
+		g := whole
 		g.finding = g.restrict(func(c *contribution) bool { return c.trustFor(addresses) != trustUnverified })
 		if g.finding == nil || g.Strength == evidence.None && !g.fromCompromised {
+			unverified = append(unverified, whole)
 			continue
 		}
 		if v.state.IsClosed() || g.Last.After(ix.decisionsOn(g.entry.id).cleanedUpTo) {
 			verified = append(verified, g)
 		}
 	}
+	verified = slices.DeleteFunc(verified, func(g ground) bool { return g.isBrokenChain(unverified) })
 	return len(verified) == 0 || certaintyOf(verified, false /* confirmed */) != v.certainty
 }
 

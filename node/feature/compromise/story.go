@@ -22,9 +22,12 @@ import (
 type HostStory struct {
 	Host    Host      `json:"host"`
 	Summary Text      `json:"summary" doc:"one or two sentences that say only what the evidence shows"`
+	Answers []Answer  `json:"answers" doc:"the way in, the accounts, persistence, the spread and the first step"`
 	Reasons []Reason  `json:"reasons" doc:"why the host has its certainty, the most telling first"`
 	Next    []NextAct `json:"next" doc:"what to do, in order; empty for a closed host"`
 	Timeline
+	Processes []StoryProcess `json:"processes,omitempty" doc:"the process tree behind the alerts, each parent before its children"`
+
 	Addresses []string           `json:"addresses"`
 	Links     []hostmap.HostLink `json:"links,omitempty" doc:"why its addresses and names belong together; only at its own site"`
 	History   []HostDecision     `json:"history" doc:"people's decisions at every tier, the oldest first"`
@@ -36,6 +39,7 @@ type Reason struct {
 	Text     Text              `json:"text"`
 	Group    triage.ID         `json:"group,omitempty" doc:"its newest alert group"`
 	Senders  []EvidenceSender  `json:"senders,omitempty" doc:"who delivered its logs"`
+	Outdated bool              `json:"outdated,omitempty" doc:"its detection has since been corrected"`
 }
 
 // snapshot is a copy of everything that the in-memory index holds about one host. A host has one record for each of its
@@ -63,19 +67,23 @@ func (svc *Service) findHost(ref string, owns Owns) (*snapshot, error) {
 	err = svc.read(func(ix *index) {
 		var h *host
 		h, lookupErr = svc.lookUp(ix, strings.TrimSpace(ref), views, owns)
-		if lookupErr != nil {
-			return
-		}
-		snap = &snapshot{Host: svc.describe(h, views), records: map[ID]*record{}, grounds: h.verdict.grounds}
-		for _, e := range h.entries {
-			d := ix.decisionsOn(e.id)
-			snap.ids = append(snap.ids, e.id)
-			snap.records[e.id] = e.record()
-			snap.history = append(snap.history, d.history...)
-			snap.confirmedBy = cmp.Or(snap.confirmedBy, d.confirmedBy)
+		if lookupErr == nil {
+			snap = svc.newSnapshot(ix, h, views)
 		}
 	})
 	return snap, cmp.Or(err, lookupErr)
+}
+
+func (svc *Service) newSnapshot(ix *index, h *host, views directories) *snapshot {
+	snap := &snapshot{Host: svc.describe(h, views), records: map[ID]*record{}, grounds: h.verdict.grounds}
+	for _, e := range h.entries {
+		d := ix.decisionsOn(e.id)
+		snap.ids = append(snap.ids, e.id)
+		snap.records[e.id] = e.record()
+		snap.history = append(snap.history, d.history...)
+		snap.confirmedBy = cmp.Or(snap.confirmedBy, d.confirmedBy)
+	}
+	return snap
 }
 
 func (svc *Service) lookUp(ix *index, ref string, views directories, owns Owns) (*host, error) {
@@ -144,13 +152,10 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 	if err != nil {
 		return HostStory{}, err
 	}
-	groups := dropIntruderBeacons(snap.selectStory(involved))
-	out := HostStory{Reasons: snap.reasons(), Addresses: snap.addresses(), History: snap.mergedHistory()}
-	out.Timeline, err = svc.buildTimeline(slices.Concat(groups, snap.olderGroups(groups)), owns)
-	if err != nil {
+	out := svc.buildStory(snap, involved)
+	if err := svc.addVerdicts(out.Steps, owns); err != nil {
 		return HostStory{}, err
 	}
-	out.Omitted += len(involved) - len(groups)
 	// Alert groups from before the horizon may be missing. Partial is the time until which the timeline is incomplete.
 	if snap.First.Before(horizon) {
 		out.Partial = horizon
@@ -165,9 +170,38 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 		return HostStory{}, err
 	}
 	out.Host = hosts[0]
+	return out, nil
+}
+
+// buildStory returns the story of a host from the alert groups in which it is involved. A node and an offline check
+// both use it.
+func (svc *Service) buildStory(snap *snapshot, involved []storyGroup) HostStory {
+	selected := dropIntruderBeacons(snap.selectStory(involved))
+	groups := slices.Concat(selected, snap.olderGroups(selected))
+	for i := range groups {
+		groups[i].Group = withLoggedTimes(groups[i].Group)
+	}
+	out := HostStory{Host: snap.Host, Reasons: snap.reasons(), Addresses: snap.addresses(), History: snap.mergedHistory()}
+	out.Timeline = svc.mergeSteps(groups)
+	out.Omitted += len(involved) - len(selected)
+	slices.SortStableFunc(groups, func(a, b storyGroup) int { return a.First.Compare(b.First) })
+	markLinked(groups)
+	out.Processes = buildProcessTree(groups)
 	out.Summary = summarize(&out)
 	out.Next = planNextActs(&out, groups)
-	return out, nil
+	out.Answers = listAnswers(&out, groups)
+	return out
+}
+
+// withLoggedTimes returns a group that has the times of its events, also if these were read from an old log.
+func withLoggedTimes(g *triage.Group) *triage.Group {
+	if g.Context == nil || g.Context.FirstLogged.IsZero() {
+		return g
+	}
+	old := *g
+	old.First = g.Context.FirstLogged
+	old.Last = cmp.Or(g.Context.LastLogged, g.Last)
+	return &old
 }
 
 // dropIntruderBeacons removes the beacons that a host receives from its own intruder. An attacker's client calls a web
@@ -208,6 +242,16 @@ func (s *snapshot) mergedHistory() []HostDecision {
 // positives, unless the host itself is marked as one. It also returns the horizon, the time before which groups may be
 // missing.
 func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGroup, time.Time, error) {
+	recent, horizon, err := svc.cfg.Triage.Recent(ctx, svc.newCandidateFilter(snap))
+	if err != nil {
+		return nil, horizon, err
+	}
+	return svc.keepInvolved(snap, recent), horizon, nil
+}
+
+// newCandidateFilter returns a cheap test for the groups that may involve a host. An address or a name may also have
+// been another host's.
+func (svc *Service) newCandidateFilter(snap *snapshot) func(*triage.Group) bool {
 	first := snap.records[snap.ids[0]]
 	addresses := snap.addresses()
 	names := appendNew(nil, snap.HostName)
@@ -220,14 +264,16 @@ func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGr
 			names = appendNew(names, link.Name)
 		}
 	}
-	// This cheap test selects candidates. An address or a name may also have been another host's.
-	recent, horizon, err := svc.cfg.Triage.Recent(ctx, func(g *triage.Group) bool {
+	return func(g *triage.Group) bool {
+		isSessionSource := g.Context != nil && slices.Contains(addresses, g.Context.SessionSource)
 		return g.Origin == snap.Site && (slices.Contains(addresses, g.Victim) || slices.Contains(addresses, g.Attacker) ||
-			slices.Contains(addresses, g.Host) || slices.Contains(names, hostNameOf(g)))
-	})
-	if err != nil {
-		return nil, horizon, err
+			slices.Contains(addresses, g.Host) || slices.Contains(names, hostNameOf(g)) || isSessionSource)
 	}
+}
+
+// keepInvolved returns the candidates in which a host is the victim or the attacker.
+func (svc *Service) keepInvolved(snap *snapshot, recent []triage.RecentGroup) []storyGroup {
+	first := snap.records[snap.ids[0]]
 	// A party is the victim or the attacker of a group. isSelf reports whether it is this host, and caches the answer
 	// in self. All records of one machine have the same host key.
 	self := map[party]bool{}
@@ -243,9 +289,9 @@ func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGr
 	// Proof rates how strongly a group indicates that its victim, and its attacker, is compromised. g.proves gets the
 	// rating that applies to this host.
 	for _, r := range recent {
-		g := storyGroup{Group: r.Group, status: r.Status}
-		g.victimIsSelf = isSelf(svc.victimOf(r.Group))
-		g.attackerIsSelf = isSelf(svc.attackerOf(r.Group))
+		g := storyGroup{Group: withSessionSource(r.Group), status: r.Status}
+		g.victimIsSelf = isSelf(svc.victimOf(g.Group))
+		g.attackerIsSelf = isSelf(svc.attackerOf(g.Group))
 		if g.victimIsSelf {
 			g.proves = g.Proof.Victim
 		}
@@ -257,7 +303,7 @@ func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGr
 			list = append(list, g)
 		}
 	}
-	return list, horizon, nil
+	return list
 }
 
 // isAbout reports whether a record is about a party. Since is the time at which a host took its address over from
@@ -302,7 +348,7 @@ func (s *snapshot) selectStory(groups []storyGroup) []storyGroup {
 // olderGroups returns a stand-in for each finding whose alert groups are no longer in memory.
 func (s *snapshot) olderGroups(present []storyGroup) (list []storyGroup) {
 	for _, found := range s.grounds {
-		if slices.ContainsFunc(present, func(g storyGroup) bool { return found.hasGroup(g.ID) }) {
+		if found.isChain() || slices.ContainsFunc(present, func(g storyGroup) bool { return found.hasGroup(g.ID) }) {
 			continue
 		}
 		g := &triage.Group{
@@ -315,7 +361,12 @@ func (s *snapshot) olderGroups(present []storyGroup) (list []storyGroup) {
 			Stage:    found.Stage,
 			First:    found.First,
 			Last:     found.Last,
+
+			Techniques: found.Techniques,
+			CVEs:       found.CVEs,
+			Context:    &triage.LogContext{FirstLogged: found.FirstLogged, LastLogged: found.LastLogged},
 		}
+		g.Proof.Kind = found.Threat.Kind
 		g.Account = found.Account
 		// AsAttacker means that this host is the attacker. PeerID is set if the peer is a host of the same site.
 		if found.AsAttacker {
@@ -370,6 +421,7 @@ func describeGrounds(grounds []ground, addresses []string) (list []Reason) {
 			Text:     g.describe(),
 			Group:    g.Groups[len(g.Groups)-1].ID,
 			Senders:  listSenders([]ground{g}, addresses),
+			Outdated: g.isOutdated(),
 		})
 	}
 	switch stages, sources := countStagesAndSources(grounds); {
@@ -378,7 +430,7 @@ func describeGrounds(grounds []ground, addresses []string) (list []Reason) {
 			ZH: fmt.Sprintf("%d 种数据来源相互印证", sources),
 			EN: fmt.Sprintf("%d kinds of data agree", sources),
 		}})
-	case stages > 1:
+	case stages > 1 && !slices.ContainsFunc(grounds, func(g ground) bool { return g.isChain() }):
 		list = append(list, Reason{Strength: evidence.Suspicious, Text: Text{
 			ZH: fmt.Sprintf("涉及 %d 个攻击阶段", stages),
 			EN: fmt.Sprintf("The findings span %d stages of an attack", stages),

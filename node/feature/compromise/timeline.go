@@ -81,6 +81,7 @@ type storyGroup struct {
 	proves evidence.Strength // how strongly the group indicates that the timeline's subject is compromised
 	// These are set if the timeline's subject is the group's victim or attacker.
 	victimIsSelf, attackerIsSelf bool
+	isLinked                     bool // it shares a process tree or a session with the evidence, or is evidence itself
 }
 
 // compareTelling puts the most informative groups first. It orders by strength of evidence and by severity, and then
@@ -117,6 +118,12 @@ type act struct {
 // buildTimeline merges alert groups into steps, and keeps the maxSteps most informative ones. owns reports whether the
 // caller may see the host at an address, and nil allows all hosts. For other hosts, only the address is shown.
 func (svc *Service) buildTimeline(groups []storyGroup, owns Owns) (Timeline, error) {
+	out := svc.mergeSteps(groups)
+	return out, svc.addVerdicts(out.Steps, owns)
+}
+
+// mergeSteps is buildTimeline without the verdicts of the other hosts.
+func (svc *Service) mergeSteps(groups []storyGroup) Timeline {
 	total := len(groups)
 	slices.SortFunc(groups, compareTelling)
 	groups = groups[:min(total, maxTimelineGroups)]
@@ -148,7 +155,7 @@ func (svc *Service) buildTimeline(groups []storyGroup, owns Owns) (Timeline, err
 		}
 	}
 	out.Omitted = total - out.Groups
-	return out, svc.addVerdicts(out.Steps, owns)
+	return out
 }
 
 // sightingOf computes the keys of a group's attacker and victim. The key is "self" for the timeline's subject, a host
@@ -177,15 +184,6 @@ func (svc *Service) sightingOf(g storyGroup) sighting {
 }
 
 func (s *sighting) rule() string { return s.Detector + "/" + cmp.Or(s.Rule, s.Indicator) }
-
-// techniques returns the sighting's ATT&CK techniques without their sub-techniques.
-func (s *sighting) techniques() (list []string) {
-	for technique := range strings.FieldsSeq(s.Techniques) {
-		parent, _, _ := strings.Cut(technique, ".")
-		list = appendNew(list, parent)
-	}
-	return list
-}
 
 func (a *act) add(s sighting) {
 	a.sightings = append(a.sightings, s)

@@ -52,9 +52,12 @@ type verdict struct {
 	unverified bool
 
 	first, last time.Time
-	contained   time.Time
-	closed      time.Time
-	expires     time.Time // when the first of the grounds stops counting; zero for never
+	// firstHappened and lastHappened are earlier than first and last if old logs have been read.
+	firstHappened, lastHappened time.Time
+
+	contained time.Time
+	closed    time.Time
+	expires   time.Time // when the first of the grounds stops counting; zero for never
 }
 
 // ground is a finding that counts toward a verdict. A finding belongs to an entry, which is the record of one of the
@@ -117,6 +120,7 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 			}
 		}
 	}
+	current = slices.DeleteFunc(current, func(g ground) bool { return g.isBrokenChain(dismissed) })
 	// Findings do not expire while the host is confirmed, is contained or has conclusive evidence against it.
 	isKept := v.confirmed || ix.areAllContained(current) || slices.ContainsFunc(current, isConclusive)
 	if !isKept {
@@ -209,6 +213,8 @@ func (ix *index) setTimes(v *verdict) {
 		v.level = min(v.level, g.Level)
 		v.first = earlier(v.first, first)
 		v.last = later(v.last, g.Last)
+		v.firstHappened = earlier(v.firstHappened, cmp.Or(g.FirstLogged, first))
+		v.lastHappened = later(v.lastHappened, g.lastHappened())
 		if v.state == Contained || v.state == Cleaned {
 			v.contained = later(v.contained, d.containedAt)
 		}

@@ -33,6 +33,8 @@ const (
 	labelProof = "fengsui_proves"
 
 	unknownSide = "unknown"
+	// sessionSide stands in labelInside for the address from which the alert's logon session was opened.
+	sessionSide = "session"
 )
 
 // RoleLabels lists the keys that hold an alert's roles.
@@ -81,6 +83,9 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 			put(labelInside, side.String())
 		}
 	}
+	if source, err := netip.ParseAddr(firstOf(metadata, alert.LabelSessionSource)); err == nil && k.isInside(source) {
+		put(labelInside, sessionSide)
+	}
 	attacker, _ := k.lookup(a.End(r.Attacker).Addr().Unmap())
 	put(labelAttackerAsset, attacker.Name)
 }
@@ -95,6 +100,11 @@ func (k Known) isInside(a netip.Addr) bool {
 		return correlate.Private(a)
 	}
 	return k.Home(a)
+}
+
+// IsSessionSourceInside reports whether an alert's logon session was opened from an address of the alert's own site.
+func IsSessionSourceInside(metadata map[string][]string) bool {
+	return slices.Contains(metadata[labelInside], sessionSide)
 }
 
 func firstOf(metadata map[string][]string, key string) string {

@@ -174,6 +174,9 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 		// Enrich the event with information about its addresses.
 		w.c.cfg.Address(e)
 	}
+	if w.c.cfg.AddContext != nil {
+		w.c.cfg.AddContext(e)
+	}
 	if w.batch.Len() == 0 {
 		w.batchStart = e.Ingest
 	}

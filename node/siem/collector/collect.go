@@ -42,6 +42,7 @@ type Config struct {
 	Packs        *normalize.Packs            // mapping packs that parse lines into fields
 	NewEvaluator func() Evaluator            // called once for each worker; nil disables detection
 	Address      func(e *event.Event)        // enriches an event with information about its IP addresses; may be nil
+	AddContext   func(e *event.Event)        // adds an event's parent process, origin and session; may be nil
 	OnSilence    func(s Silence)             // called once when a sender has stopped sending
 	TLS          func() (*tls.Config, error) // the site's TLS server configuration
 	// directory for the read positions, which record how far each input has read

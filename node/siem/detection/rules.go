@@ -172,6 +172,16 @@ func (r *Rules) SigmaOverflows() uint64 {
 	return r.sigma.SourceOverflows()
 }
 
+// UnparsedCommands returns the number of events whose command or script the current Sigma detector could not parse.
+func (r *Rules) UnparsedCommands() uint64 {
+	r.Mu.Lock()
+	defer r.Mu.Unlock()
+	if r.sigma == nil {
+		return 0
+	}
+	return r.sigma.UnparsedCommands()
+}
+
 // swapLocked installs the current sets in the engine. The caller must hold Mu.
 func (r *Rules) swapLocked() {
 	rs := &engine.Ruleset{}

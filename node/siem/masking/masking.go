@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/hostmap"
+	"fengsui/analyze/process"
 	"fengsui/analyze/scenario"
 	"fengsui/capture/event"
 	"fengsui/gmcrypto"
@@ -143,7 +144,13 @@ func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 			reasons[i] = string(masker.Text(nil, noField, []byte(text)))
 		}
 	}
-	removeMaskedNames(a, e, masker)
+	if a.Metadata[alert.LabelHost] == nil && a.Metadata[alert.LabelAccount] == nil && a.Metadata[alert.LabelChain] == nil {
+		return
+	}
+	masked := e.Clone()
+	masker.Event(masked)
+	removeMaskedNames(a, e, masked)
+	process.ReplaceLabels(a, masked)
 }
 
 // maskSender masks an alert's sender by the rule for the field from which it was taken.
@@ -163,12 +170,7 @@ func maskSender(a *alert.Alert, e *event.Event, masker *privacy.Masker) {
 // A label holds a normalized name, such as a host name in lower case without its domain, so the masker would not
 // recognize its text. The host and the account are therefore derived again from a masked copy of the event, and
 // compared with those of the original.
-func removeMaskedNames(a *alert.Alert, e *event.Event, masker *privacy.Masker) {
-	if a.Metadata[alert.LabelHost] == nil && a.Metadata[alert.LabelAccount] == nil {
-		return
-	}
-	masked := e.Clone()
-	masker.Event(masked)
+func removeMaskedNames(a *alert.Alert, e, masked *event.Event) {
 	if hostmap.HostOf(masked) != hostmap.HostOf(e) {
 		delete(a.Metadata, alert.LabelHost)
 	}

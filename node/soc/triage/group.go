@@ -85,6 +85,8 @@ type Group struct {
 	Family  string `json:"-"` // malware family, if the rule names one
 	CVEs    string `json:"-"` // the vulnerabilities that the rule names, with spaces between
 
+	Context *LogContext `json:"-"` // nil for traffic, and for groups from the event store
+
 	Newest        uint64    `json:"-"` // number of the newest alert in this site's ledger
 	Packet        time.Time `json:"-"` // timestamp of the newest alert; Last may instead be when it was detected
 	listIndex     int       // 1-based index in recentGroups.list; 0 for groups from the event store
@@ -119,6 +121,7 @@ func mergeGroups(a, b *Group) *Group {
 	// A lower level is more severe.
 	merged.Level = min(a.Level, b.Level)
 	merged.Payload = cmp.Or(b.Payload, a.Payload)
+	merged.Context = a.Context.Merge(b.Context)
 	// Roles holds the attacker and the victim. If the newer part does not identify them, keep those of the older part.
 	if !b.Known() {
 		merged.Roles = a.Roles

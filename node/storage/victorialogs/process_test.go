@@ -1,6 +1,7 @@
 package victorialogs_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -12,7 +13,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-	"context"
 
 	"fengsui/capture/event"
 	"fengsui/internal/testenv"

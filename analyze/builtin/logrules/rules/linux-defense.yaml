@@ -12,13 +12,14 @@ proves: intrusion victim:suspicious
 tags: [attack.t1070.002, attack.t1070.003]
 logsource: {product: linux, category: command}
 detection:
-  wiped:
-  - Command|contains: [/var/log/, .bash_history]
-    Command|re: '(\b(rm|shred|truncate|unlink) [^|;]*|(^|[^>])> ?)(/var/log/(wtmp|btmp|lastlog|secure|auth\.log|audit/audit\.log)|\S*\.bash_history)( |$|;)'
-  - Command|re: ['ln -\w+ /dev/null \S*(_history|/var/log/(wtmp|secure|auth\.log))', '\brm -\w+ /var/log(/\*?|/(audit|journal)(/\*?)?)?( |;|$)']
-  - Command|re: ['\bsed -i \S.*/d (/var/log/(secure|auth\.log|messages|audit/audit\.log|wtmp)|\S*\.bash_history)', 'utmpdump -r .*/var/log/wtmp',
-      'journalctl .*--vacuum-time[= ]1s\b']
-  condition: wiped
+  removed:
+  - Tool: [rm, shred, unlink]
+    Arguments: &logs [/var/log/wtmp, /var/log/btmp, /var/log/lastlog, /var/log/secure, /var/log/auth.log, /var/log/audit/audit.log, '*.bash_history']
+  - {Tool: rm, Arguments|re: '^/var/log(/audit|/journal)?/?\*?$'}
+  - {Tool: journalctl, Arguments: --vacuum-time=1s}
+  overwritten: [{Output: *logs}, {Tool: sed, Output: /var/log/messages}, {Tool: ln, Arguments: /dev/null, Output|endswith: _history}]
+  kept: [{Tool: [touch, install]}, {OutputMode: append}]
+  condition: removed or (overwritten and not kept)
 ---
 name: linux-history-disabled
 title: The shell history was turned off
@@ -30,9 +31,12 @@ proves: none
 tags: [attack.t1562.003]
 logsource: {product: linux, category: command}
 detection:
-  off_for_session: {Command|re: ['\bunset [A-Z ]*HISTFILE\b', '\bHISTFILE=/dev/null', '\bHIST(FILE)?SIZE=0\b', '\bset \+o history', '\bhistory -c\b']}
-  search: {Command|re: '^(\S*/)?e?grep '}
-  condition: off_for_session and not search
+  disabled:
+  - {Tool: unset, Arguments: HISTFILE}
+  - {Tool: history, Arguments: -c}
+  - {Tool: set, Arguments|all: [+o, history]}
+  - Command|re: '\bHIST(FILE=/dev/null|(FILE)?SIZE=0\b)'
+  condition: disabled
 ---
 name: linux-defense-stopped
 title: Linux auditing or protection was turned off
@@ -47,16 +51,25 @@ tags: [attack.t1562.001]
 logsource: {product: linux, category: command}
 detection:
   agent:
-    Command|contains: [auditd, rsyslog, syslog-ng, journald, apparmor, fengsui-agent, aegis, AliYunDun, aliyun-service, YDService, YDLive, hostguard,
-      bcm-agent, titanagent, safedog, yunsuo, edr_agent, wazuh-agent, osqueryd, falco, clamav]
-    Command|re: '(systemctl (--now )?(stop|disable|mask|kill)|pkill|killall) |\bservice \S+ stop\b|/etc/init\.d/\S+ (stop|uninstall)\b'
-  reload: {Command|re: '[ -](SIG)?(HUP|USR1)\b'}
+    Arguments|contains: [auditd, rsyslog, syslog-ng, journald, apparmor, fengsui-agent, aegis, AliYunDun, aliyun, YDService, YDLive,
+      hostguard, bcm-agent, titanagent, safedog, yunsuo, edr_agent, wazuh-agent, osqueryd, falco, clamav, sysmon, falcon-sensor, cbdaemon, auditbeat]
+  stopped:
+  - {Tool: [systemctl, service], Arguments: [stop, disable, mask, kill]}
+  - Tool: [pkill, killall]
+  reload: {Arguments|endswith: [HUP, USR1]}
   setting:
-  - Command|re: ['\bsetenforce (0|[pP]ermissive)\b', '\bauditctl (-e ?0|-D$|-a never,task)',
-      '\bsed .*SELINUX=(disabled|permissive).* /etc/(selinux|sysconfig)/', '\baa-teardown\b']
-  - Command|re: '(aegis|qcloud/(YunJing|stargate|monitor))\S*/(quartz_)?uninst'
-  package: {ParentProgram: [dpkg, rpm, yum, dnf, augenrules, logrotate]}
-  condition: ((agent and not reload) or setting) and not package
+  - {Tool: setenforce, Arguments: ['0', permissive]}
+  - {Tool: auditctl, Arguments|cased: [-e=0, -D, 'never,task', 'task,never']}
+  - {Tool: sed, Output|startswith: [/etc/selinux/, /etc/sysconfig/], Arguments|contains: [SELINUX=disabled, SELINUX=permissive]}
+  - Tool: aa-teardown
+  - {Tool: [auditd, rsyslog, apparmor, aegis], Command|contains: /init.d/, Arguments: [stop, uninstall]}
+  - {Tool|contains: uninst, Command|contains: [aegis, /qcloud/]}
+  - {Output|contains: /journald.conf, Command|contains: Storage=none}
+  - {Tool: [rm, mv], Arguments: [/etc/audit/audit.rules, /etc/audit/auditd.conf, /etc/audit/rules.d, /etc/rsyslog.conf]}
+  - {Output: [/etc/audit/audit.rules, /etc/audit/auditd.conf, /etc/rsyslog.conf], Tool: [':', echo, truncate], OutputMode: replace}
+  - Command|re: '(sysctl .*kernel\.(randomize_va_space|yama\.ptrace_scope) ?= ?0|echo 0 > ?/proc/sys/kernel/randomize_va_space)'
+  package: [{Origin: installer}, {ParentProgram: [augenrules, logrotate], ParentFolder: protected}]
+  condition: ((agent and stopped and not reload) or setting) and not package
 ---
 name: linux-firewall-disabled
 title: The firewall of a Linux machine was turned off
@@ -69,9 +82,11 @@ tags: [attack.t1562.004]
 logsource: {product: linux, category: command}
 detection:
   disabled:
-  - Command|re: ['systemctl (--now )?(stop|disable|mask) (--now )?(firewalld|ufw|iptables|nftables)\b', '\bservice (firewalld|ufw|iptables) stop\b']
-  - Command|re: ['\bufw (--force )?disable\b', '\biptables (-F|--flush)( INPUT)? ?($|[;&])', '\bnft flush ruleset\b']
-  manager: {ParentProgram: [systemd, firewalld, iptables.init, ufw-init, dpkg, rpm]}
+  - {Tool: [systemctl, service], Arguments: [stop, disable, mask], Arguments|re: '^(firewalld|ufw|iptables|nftables)(\.service)?$'}
+  - {Tool: ufw, Arguments: disable}
+  - {Tool: iptables, Command|re: ' (-F|--flush)( INPUT)?$'}
+  - {Tool: nft, Command|contains: flush ruleset}
+  manager: [{Origin: installer}, {ParentProgram: [systemd, firewalld, iptables.init, ufw-init], ParentFolder: protected}]
   condition: disabled and not manager
 ---
 name: linux-file-locked
@@ -88,8 +103,9 @@ proves: none
 tags: [attack.t1222.002]
 logsource: {product: linux, category: command}
 detection:
-  locked: {Command|re: 'chattr (-R )?\+\w*[ia]\w* (-R )?\S*(/cron|authorized_keys|/tmp/|/dev/shm/|/systemd/system/)'}
-  condition: locked
+  locked: {Tool: chattr, Arguments|re: '^\+\w*[ia]'}
+  file: [{Arguments|contains: [/cron, authorized_keys, /systemd/system/]}, {ArgumentFolder: shared}]
+  condition: locked and file
 ---
 name: linux-timestamp-forged
 title: The time of a system file or a web page was forged
@@ -101,7 +117,6 @@ proves: none
 tags: [attack.t1070.006]
 logsource: {product: linux, category: command}
 detection:
-  forged:
-  - Command|re: '\btouch (-\w+ )*-[acm]*[rtd] .* ((/usr)?/(s?bin|lib(64)?/security)/\S+|/etc/(cron|pam|ld\.so|passwd|shadow)\S*)$'
-  - Command|re: '\btouch (-\w+ )*-[acm]*[rtd] .* \S*(\.php|\.jspx?|authorized_keys)$'
-  condition: forged
+  forged: {Tool: touch, Arguments: [-r, -t, -d]}
+  file: {Command|re: ' ((/usr)?/(s?bin|lib(64)?/security)/\S+|/etc/(cron|pam|ld\.so|passwd|shadow)\S*|\S*(\.php|\.jspx?|authorized_keys))( -.*)?$'}
+  condition: forged and file

@@ -12,35 +12,52 @@ proves: reverse_shell victim:conclusive
 tags: [attack.t1059.004]
 logsource: {product: linux, category: command}
 detection:
-  shell:
-  - Command|contains: [/dev/tcp/, /dev/udp/]
-    Command|re: '\b(ba|da|z|k)?sh (-l )?-l?i\b.*/dev/(tcp|udp)/|/dev/(tcp|udp)/\S+ (0[<>]& ?1|<& ?[12])|exec \d+<> ?/dev/tcp/.*\b(ba)?sh\b'
-  - {Command|contains: ['nc ', nc., ncat, netcat], Command|re: '\b(nc|ncat|netcat)(\.\w+)? (.* )?(-[a-z]*[ec]|--exec|--sh-exec) (/usr)?(/bin/)?(ba|da)?sh\b'}
-  - Command|contains: [mkfifo, mknod]
-    Command|re: '(mkfifo|mknod) .*(\b(ba)?sh -i\b.*\b(nc|ncat|openssl|telnet) |\b(nc|ncat|telnet) .*\| ?(/bin/)?(ba)?sh\b)'
-  - Command|re|i: 'socat .*(exec|system):\W*(/bin/)?(ba)?sh\b'
-  - Command|contains: [socket, fsockopen]
-    Command|re|i: '(socket|fsockopen).*(dup2|pty\.spawn|/bin/(ba)?sh -i|>&S|child_process)'
-  - Command|re: 'awk .*/inet/tcp/0/.*\|& getline'
-  condition: shell
+  redirected:
+  - {ToolKind: shell, Output|startswith: &socket [/dev/tcp/, /dev/udp/]}
+  - {ToolKind: shell, Input|startswith: *socket}
+  # A script that only waits for a port opens it too, but gives it to no shell.
+  - {Tools: exec, Command|re: 'exec \d+<> ?/dev/(tcp|udp)/.*(sh( -i)? \d?[<>]&[3-9]|cat <&\d+ \|.*\$\w+ .*>&\d)'}
+  netcat: {Tool: nc, Arguments|re: '^-[ec]=\S*\b(ba|da|z|a)?sh\b'}
+  piped:
+  - {Tool: [nc, telnet], PipedTo: code, Tools: [mkfifo, mknod]}
+  - {ToolKind: shell, Arguments: -i, PipedTo: [nc, telnet, openssl]}
+  socat: {Tool: socat, Arguments|re|i: '^(exec|system):\W*\S*\b(ba|da)?sh\b'}
+  scripted:
+  - ToolKind: interpreter
+    Command|re|i: '(socket|fsockopen).*(dup2|pty\.spawn|sh -i|sh <&|>&S|child_process|popen\(|proc_open\()'
+  - {Tool: awk, Command|re: '/inet/tcp/0/.*\|& ?getline'}
+  condition: redirected or netcat or piped or socat or scripted
 ---
 name: linux-download-and-run
 title: A Linux machine ran a script straight from an address
 title_zh: Linux 主机下载并直接执行脚本
-description: The command fetches a script from a bare address and pipes it into a shell, as miners and worms are installed.
-description_zh: 命令从 IP 地址下载脚本并交给 Shell 执行，挖矿程序和蠕虫常用这种方式安装。
+description: The command fetches a script and runs it, from a bare address or with nobody at the keyboard, as miners and worms are installed.
+description_zh: 命令从 IP 地址下载脚本并执行，或在无人值守时下载即执行，挖矿程序和蠕虫常用这种方式安装。
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1105, attack.t1059.004]
 logsource: {product: linux, category: command}
 detection:
-  fetch: {Command|contains: [curl, wget]}
-  run:
-  - Command|re: '\b(curl|wget) [^|]*\b\d{1,3}(\.\d{1,3}){3}(:\d+)?/[^|]*(\|\|[^|]*)?\| ?(sudo )?(/usr)?(/bin/)?((ba|da)?sh|python[0-9.]*|perl)\b'
-  - Command|re: '\b(ba)?sh (-c \$|<)\((curl|wget) [^)]*\b\d{1,3}(\.\d{1,3}){3}(:\d+)?/'
-  - Command|re: '\b(curl|wget) [^;&]*\b\d{1,3}(\.\d{1,3}){3}(:\d+)?/.*[;&] ?chmod (\+x|[0-7]?7[0-7]{2}) '
-  inside: {Command|re: '[/ ](10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+'}
-  condition: fetch and run and not inside
+  fetch: {Tool: [curl, wget], Arguments|re: '\b\d{1,3}(\.\d{1,3}){3}(:\d+)?/'}
+  run: [{PipedTo: code}, {Tools: chmod}]
+  unattended: {Tool: [curl, wget], PipedTo: code, Origin: [scheduler, web_server, database, application]}
+  inside: {Arguments|re: '(^|[/@])((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+|localhost\b)|\.gov\.cn(/|:|$)'}
+  condition: ((fetch and run) or unattended) and not inside
+---
+name: linux-script-from-web
+title: A Linux machine ran a script from a website
+title_zh: Linux 主机执行从网站下载的脚本
+description: The command pipes a download into a shell. Some products are installed like this, and so is malware.
+description_zh: 命令把下载的内容直接交给 Shell 执行。部分软件和恶意程序都用这种方式安装。
+level: medium
+proves: none
+tags: [attack.t1105, attack.t1059.004]
+logsource: {product: linux, category: command}
+detection:
+  run: {Tool: [curl, wget], PipedTo: code}
+  by_address: {Arguments|re: '\b\d{1,3}(\.\d{1,3}){3}\b|(^|/)localhost\b|\.gov\.cn(/|:|$)'}
+  known: {Origin: [scheduler, web_server, database, application, installer, management]}
+  condition: run and not by_address and not known
 ---
 name: linux-encoded-command
 title: A Linux machine ran an encoded command
@@ -53,10 +70,10 @@ tags: [attack.t1027, attack.t1059.004]
 logsource: {product: linux, category: command}
 detection:
   decoded:
-  - Command|contains: [base64, 'xxd -r']
-    Command|re: '(base64 (-di?|--decode)|\{base64,-d\}|xxd -r -p) ?(\| ?(gunzip|zcat|gzip -d) ?)?\| ?\{?(/bin/)?((ba)?sh|python[0-9.]*|perl)\b'
-  - Command|re: ['(eval|sh -c) \$\(echo \S+ ?\| ?base64 -d', 'python[0-9.]* -c .{0,80}exec\(.{0,80}(b64decode|decode\(base64)',
-      'php -r .{0,20}eval\(.{0,20}base64_decode']
+  - {Tool: [base64, base32, openssl], Arguments: -d, PipedTo: code}
+  - {Tool: xxd, Arguments: -r, PipedTo: code}
+  - {Tool: python, Arguments: -c, Command|re: 'exec\(.{0,80}(b64decode|decode\(base64)'}
+  - {Tool: php, Arguments: -r, Command|re: 'eval\(.{0,20}base64_decode'}
   condition: decoded
 ---
 name: linux-fileless-execution
@@ -71,10 +88,10 @@ logsource: {product: linux, category: command}
 detection:
   memory:
   - ProgramPath|startswith: ['/memfd:', 'memfd:', /dev/shm/, /run/shm/]
-  - Command|contains: [/shm/, memfd_create, syscall(, of=/proc/]
-    Command|re: ['^(nohup )?/(dev|run)/shm/', '^(\S*/)?(python|perl|ruby|php)[0-9.]* .*(memfd_create|syscall\((319|279)\b)', '\bdd .*of=/proc/\S+/mem\b']
-  # Container runtimes copy themselves into memory to protect their file.
-  runtime: {ProgramPath|contains: [runc, crun, lxc]}
+  - {Tool|exists: true, Command|startswith: [/dev/shm/, /run/shm/]}
+  - {ToolKind: interpreter, Command|re: 'memfd_create|syscall\((319|279)\b'}
+  - {Tool: dd, Output: '/proc/*/mem'}
+  runtime: {ProgramPath|startswith: ['/memfd:runc', '/memfd:crun', '/memfd:lxc']}
   condition: memory and not runtime
 ---
 name: linux-disguised-program
@@ -89,12 +106,31 @@ logsource: {product: linux, category: command}
 detection:
   disguised:
   - {Command|startswith: ['[kworker', '[kthread', '[ksoftirqd', '[kswapd', '[migration', '[rcu_'], ProgramPath|startswith: /}
-  - Command|contains: 'exec -a ['
-  - ProgramPath|startswith: [/tmp/., /var/tmp/.]
-  - {ProgramPath|startswith: [/tmp/, /var/tmp/], Program: ['kworker*', 'kswapd*', 'kthread*', sshd, crond, cron, 'systemd*', rsyslogd, dbus-daemon]}
-  - Command|re: 'mount .{0,20}(--bind|-o bind) \S+ /proc/\d+'
+  - {Tool: exec, Arguments|startswith: '-a=['}
+  - {ProgramFolder: shared, ProgramPath|contains: /.}
+  - {ProgramFolder: writable, Program: ['kworker*', 'kswapd*', 'kthread*', sshd, crond, cron, 'systemd*', rsyslogd, dbus-daemon]}
+  - {Tool: mount, Arguments: [--bind, -o=bind], Arguments|re: '^/proc/\d+'}
+  - ProgramPath|re: '^(/usr)?/(s?bin|lib(64)?|etc)/\.[^/]+$'
+  - {Tool: [cp, ln], Command|re: '^\S+ (-\w+ )?(/usr)?/bin/(ba|da)?sh ', OutputFolder: shared}
   app_image: {ProgramPath|startswith: /tmp/.mount_}
   condition: disguised and not app_image
+---
+name: linux-program-in-shared-folder
+title: A Linux machine ran a program from a temporary folder
+title_zh: Linux 主机运行了临时目录中的程序
+description: Everybody can write to /tmp and /var/tmp, so intruders put their tools there. Installers and compilers do so too.
+description_zh: /tmp 和 /var/tmp 人人可写，入侵者常把工具放在这里；安装程序和编译过程也会如此。
+level: medium
+proves: none
+tags: [attack.t1059, attack.t1036]
+logsource: {product: linux, category: command}
+detection:
+  started: {ProgramFolder: shared}
+  routine:
+  - Origin: [installer, management]
+  - ProgramPath|contains: [/., /go-build, /pip-, /dev/shm/, /run/shm/]
+  - ParentProgram: [make, cmake, go, cargo]
+  condition: started and not routine
 ---
 name: linux-miner
 title: A Linux machine started a miner
@@ -104,13 +140,13 @@ description_zh: 命令行带有矿池地址或挖矿程序的参数。
 level: high
 proves: mining victim:conclusive
 tags: [attack.t1496]
-logsource: {product: linux}
+logsource: {product: linux, category: command}
 detection:
   miner:
-  - CommandLine|contains: ['stratum+tcp://', 'stratum+ssl://', 'stratum+tls://', 'stratum2+tcp://', --donate-level, --randomx-, '--coin=monero',
-      '--coin monero', ' -a rx/0', '--algo=rx/', '--algo rx/', ' -a cryptonight']
-  - CommandLine|contains: [xmrig, xmr-stak, kdevtmpfsi, kinsing, minerd, nbminer]
-    CommandLine|re: '^(\S*/)?(xmrig|xmr-stak|kdevtmpfsi|kinsing|minerd|nbminer)(\s|$)'
+  - Arguments|startswith: ['-o=stratum', '--url=stratum', '--pool=stratum', '-P=stratum', --donate-level, --randomx-, --coin=monero,
+      -a=rx/, --algo=rx/, -a=cryptonight, --algo=cryptonight]
+  - Tool: [xmrig, xmr-stak, kdevtmpfsi, kinsing, minerd, nbminer]
+  - Arguments|re|i: '^(-o|--url)=[\w.-]*(xmr|monero|c3pool|nanopool|hashvault|f2pool|2miners|herominers|unmineable)[\w.-]*:\d+$'
   condition: miner
 ---
 name: linux-tunnel-tool
@@ -121,17 +157,20 @@ description_zh: frp、nps、chisel 等工具会把内网服务暴露给外部，
 level: high
 proves: tunnel victim:suspicious
 tags: [attack.t1572, attack.t1090]
-logsource: {product: linux}
+logsource: {product: linux, category: command}
 detection:
   tunnel:
-  - CommandLine|contains: [frpc, ngrok, cpolar, gost, 'iox ', natapp, cloudflared]
-    CommandLine|re: '^(\S*/)?(frpc\s+(-c|tcp)|(ngrok|cpolar)\s+(tcp|http)|gost\s+-L|iox\s+(fwd|proxy)|natapp\s+-authtoken|cloudflared\s+tunnel)\b'
-  - CommandLine|contains|all: ['-server=', '-vkey=']
-  - CommandLine|contains|all: [' -connect ', ' -ignore-cert']
-  - CommandLine|contains: [socks, lcx_slave]
-    CommandLine|re: '\sclient\s.*\sR:(\d+:)?socks\b|\s-s\s+(rssocks|rcsocks|ssocksd|lcx_slave)\b'
-  - CommandLine|contains: [iodine, dnscat, pingtunnel, ptunnel, gs-netcat]
-    CommandLine|re: '^(\S*/)?(iodine|dnscat2?|pingtunnel|ptunnel|gs-netcat)\s'
+  - {Tool: frpc, Arguments: [-c, --config, tcp]}
+  - {Tool: [ngrok, cpolar], Arguments: [tcp, http]}
+  - {Tool: gost, Arguments: -L}
+  - {Tool: iox, Arguments: [fwd, proxy]}
+  - {Tool: natapp, Arguments: -authtoken}
+  - {Tool: cloudflared, Arguments: tunnel}
+  - Tool: [iodine, dnscat, dnscat2, pingtunnel, ptunnel, gs-netcat]
+  - Arguments|all: [-server, -vkey]
+  - Arguments|all: [-connect, -ignore-cert]
+  - Arguments|all: [client, 'R:*socks']
+  - Arguments: [-s=rssocks, -s=rcsocks, -s=ssocksd, -s=lcx_slave]
   condition: tunnel
 ---
 name: linux-port-forward
@@ -145,9 +184,9 @@ tags: [attack.t1572, attack.t1090.001]
 logsource: {product: linux, category: command}
 detection:
   forward:
-  - {Command|contains: 'ssh ', Command|re: '^(\S*/)?(auto)?ssh (.* )?-[A-Za-z]{0,6}(R ?(\S+:)?\d+:\S+:\d+|[RD] ?(\S+:)?\d+( |$))'}
-  - Command|re|i: 'socat .*tcp[46]?-l(isten)?:\d+.* tcp[46]?:'
-  local: {Command|re|i: 'socat .* tcp[46]?:(localhost|127\.)'}
+  - {Tool: ssh, Arguments|re: '^-[RD]=(\S+:)?\d+(:\S+:\d+)?$'}
+  - {Tool: socat, Arguments|startswith|all: ['tcp*-l', 'tcp*:'], Arguments|re|i: '^tcp[46]?:'}
+  local: {Tool: socat, Arguments|re|i: '^tcp[46]?:(localhost|127\.)'}
   condition: forward and not local
 ---
 name: linux-callback-domain
@@ -163,7 +202,7 @@ detection:
   callback:
     Command|contains: [.dnslog., .ceye.io, .oast.pro, .oast.fun, .oast.live, .oast.site, .oast.online, .oast.me, .oastify.com, .burpcollaborator.net,
       .interact.sh, .eyes.sh, .requestrepo.com]
-    Command|re: '\b(ping|curl|wget|nslookup|dig|host) '
+    Tool: [ping, curl, wget, nslookup, dig, host]
   condition: callback
 ---
 name: linux-scanner-tool
@@ -177,10 +216,12 @@ tags: [attack.t1046]
 logsource: {product: linux, category: command}
 detection:
   tool:
-  - Command|contains: [scan, zmap, hydra, medusa, ncrack]
-    Command|re: '^(\S*/)?((fscan|kscan)\S* (.* )?-(h|hf|t) |masscan .*-p|zmap .*-p|pnscan |(hydra|medusa|ncrack) .*-[lLpPU] )'
-  - Command|contains: [linpeas, linenum, exploit-suggester, pspy]
-    Command|re: '^(\S*/)?((ba)?sh )?\S*(linpeas|LinEnum|linux-exploit-suggester|pspy(32|64))'
+  - {Tool|startswith: [fscan, kscan], Arguments: [-h, -hf, -t]}
+  - {Tool: [masscan, zmap], Arguments: [-p, --ports]}
+  - {Tool: [hydra, medusa, ncrack], Arguments: [-l, -p, -u]}
+  - Tool|startswith: [pnscan, linpeas, linenum, linux-exploit-suggester, pspy]
+  # Scanners are renamed, but their options stay.
+  - Arguments|re: '^-h=\d+\.\d+\.\d+\.\d+/(8|16|24)$'
   condition: tool
 ---
 name: linux-web-server-shell
@@ -197,15 +238,18 @@ proves: web_shell victim:conclusive
 tags: [attack.t1505.003]
 logsource: {product: linux, category: command}
 detection:
-  parent:
-  - ParentProgram: &servers [java, httpd, apache2, nginx, php-fpm*, php-cgi, uwsgi, mysqld, mariadbd, postgres, redis-server, dmserver, kingbase]
-  - process.parent.name: *servers
-  command: {Command|re: '(^|-c |[;&|] ?)(/usr)?(/bin/)?(whoami|id|cat /etc/(passwd|shadow)) ?($|[;&|]|2>)'}
-  condition: parent and command
+  server: {Origin: [web_server, database]}
+  asked:
+  - Tool: whoami
+  - Command|re: '^(\S*/)?id$'
+  - {Tool: [cat, head, tail, more], Arguments: [/etc/passwd, /etc/shadow]}
+  # A server's own start script checks its account, and so does a script in a protected folder.
+  script: {ParentCommandLine|re: '^\S*sh (-\w+ )?/(usr|opt|etc)/'}
+  condition: server and asked and not script
 ---
 name: linux-server-starts-tool
-title: A web or database server started an interactive shell or fetched a program
-title_zh: Web 或数据库进程启动了交互式 Shell 或下载程序
+title: A web or database server ran a command that is typical of an intruder
+title_zh: Web 或数据库服务执行了入侵者常用的命令
 description: After an exploit, the intruder's next step is to get a shell or to bring tools onto the machine.
 description_zh: 漏洞利用成功后，入侵者的下一步通常是获取 Shell 或把工具下载到主机上。
 level: high
@@ -213,15 +257,26 @@ proves: web_shell victim:suspicious
 tags: [attack.t1505.003, attack.t1190]
 logsource: {product: linux, category: command}
 detection:
-  parent:
-  - ParentProgram: &servers [java, httpd, apache2, nginx, php-fpm*, php-cgi, uwsgi, mysqld, mariadbd, postgres, redis-server, dmserver, kingbase]
-  - process.parent.name: *servers
-  command:
-  - Command|re: '(^|-c |[;&|] ?)(\S*/)?((ba)?sh -i\b|(nc|ncat|socat|useradd|chattr) )'
-  - Command|re: '\b(curl|wget) .*(\| ?(ba)?sh\b|-[oO] ?(/var)?/(tmp|dev/shm)/|chmod )'
-  # Web shell managers change the folder before each command, and mark where its output ends.
-  - Command|re: '-c cd \S+ ?;.*;echo \S+;pwd;echo '
-  condition: parent and command
+  server: {Origin: [web_server, database, application]}
+  tool:
+  - {ToolKind: shell, Arguments: -i}
+  - Tool: [nc, socat, useradd, chattr, crontab, insmod]
+  - {Tool: [curl, wget], PipedTo: code}
+  - {Tool: [curl, wget], OutputFolder: shared}
+  - {Tool: [curl, wget], Tools: chmod}
+  - {Tool: chmod, Arguments|endswith: x, ArgumentFolder: shared}
+  - {Tool: base64, Arguments: -d}
+  - ProgramFolder: shared
+  - Command|re: '-c cd \S+; .*; echo; pwd; echo$'
+  web_server: {Origin: [web_server, database]}
+  explores:
+  - Tool: [w, who, last, netstat, ss, ifconfig, arp, groups]
+  - {Tool: uname, Arguments: -a, Tools: [sh, bash, dash]}
+  - {Tool: sudo, Arguments: -l}
+  - {Tool: [python, perl, ruby], Arguments: [-c, -e]}
+  application: {Origin: application}
+  asks: [{Tool: whoami}, {Command|re: '^(\S*/)?id$'}, {Tool: cat, Arguments: [/etc/passwd, /etc/shadow]}]
+  condition: (server and tool) or (web_server and explores) or (application and asks)
 ---
 name: linux-terminal-spawned
 title: A script gave a shell a terminal
@@ -237,7 +292,9 @@ proves: none
 tags: [attack.t1059.004]
 logsource: {product: linux, category: command}
 detection:
-  spawned: {Command|re: ['pty\W{0,2}\.spawn\(\W?(/usr)?(/bin/)?(ba)?sh\b', '\bscript (-q )?(-q?c (/bin/)?(ba)?sh /dev/null|/dev/null -q?c (/bin/)?(ba)?sh)$']}
+  spawned:
+  - {Tool: python, Command|re: 'pty\W{0,2}\.spawn\(\W?\S*(ba|da)?sh\b'}
+  - {Tool: script, Arguments: -c, Tools: [sh, bash], Command|contains: /dev/null}
   condition: spawned
 ---
 name: linux-file-uploaded
@@ -253,12 +310,17 @@ tags: [attack.t1048, attack.t1567]
 logsource: {product: linux, category: command}
 detection:
   sent:
-  - Command|re: ['\bcurl (.* )?(-T|--upload-file) .*(https?|ftp)://', '\bcurl .*(-F|--form|-d|--data-binary) (\w+=)?@/(etc|root|home|tmp|var)/',
-      '\bwget .*--post-file[= ]']
-  - {Command|contains: ['tar ', mysqldump, pg_dump], Command|re: '\b(tar|mysqldump|pg_dump\w*) .*(\| ?(nc|ncat|socat) |> ?/dev/tcp/)'}
-  - Command|re: '\brclone (copy|sync|move) \S+ mega:'
+  - {Tool: curl, Arguments|cased: -T}
+  - {Tool: curl, Arguments|re: '^-[Fd]=(\w+=)?@/(etc|root|home|tmp|var)/'}
+  - {Tool: wget, Arguments: --post-file}
+  - {Tool: rclone, Arguments: [copy, sync, move], Arguments|startswith: 'mega:'}
+  - {Tool: &packers [tar, mysqldump, pg_dump, pg_dumpall], Output|startswith: /dev/tcp/}
+  - {Tools: *packers, Command|re: '\b(tar|mysqldump|pg_dump\w*) .*\| (\S*/)?(nc|ncat|socat) '}
+  - {Tool: [xxd, base32, base64, od], PipedTo: [dig, nslookup, host]}
+  - {Tool: [dig, nslookup, host], Tools: [xxd, base32], Command|re: '(\{\}|\$\w+)\.[\w-]+\.'}
   inside: {Command|re: '[/ @]((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+|localhost)|\.gov\.cn\b'}
-  condition: sent and not inside
+  inside_socket: {Output|re: '^/dev/tcp/(10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.'}
+  condition: sent and not inside and not inside_socket
 ---
 name: linux-data-destroyed
 title: A Linux command destroyed a disk or encrypted files in bulk
@@ -275,8 +337,54 @@ tags: [attack.t1485, attack.t1561, attack.t1486]
 logsource: {product: linux, category: command}
 detection:
   destroyed:
-  - Command|re: ['\bdd .*if=/dev/(zero|u?random) .*of=/dev/([shv]d[a-z]|xvd[a-z]|nvme\dn\d)$', '\bshred .*/dev/([shv]d[a-z]|nvme)']
-  - {Command|contains: ['rm -', --no-preserve-root], Command|re: '\brm (-\S+ )+/\*?( --no-preserve-root| ?;|$)'}
-  - Command|re: '\bfind .*(-exec|xargs) .{0,20}(openssl enc|gpg .{0,40}(-c|--symmetric)) '
+  - {Tool: dd, Arguments: [if=/dev/zero, if=/dev/random, if=/dev/urandom], Output|re: &disk '^/dev/([shv]d[a-z]|xvd[a-z]|nvme\dn\d)$'}
+  - {Tool: shred, Arguments|re: *disk}
+  - {Tool: rm, Arguments: [/, '/\*']}
+  - {Tools: find, Tool: openssl, Arguments: enc}
+  - {Tools: find, Tool: gpg, Arguments: [-c, --symmetric]}
   - Command|re: 'vm process list.*vm process kill|vm process kill.*vm process list'
+  - {Tool: [rm, shred], Arguments|re: '^/(boot|etc|home|usr|bin|lib|var/lib/mysql)(/\*?)?$'}
+  - {Tool: rm, Arguments: --no-preserve-root}
+  - {Output: /proc/sysrq-trigger, Command|re: '^echo [bco]$'}
   condition: destroyed
+---
+name: linux-base-extension-added
+title: A file got a second extension
+level: informational
+logsource: {product: linux, category: file_write}
+detection:
+  renamed: {AddedExtension|re: '^\.[A-Za-z][\w.@\[\]-]*$'}
+  kept: {AddedExtension: [.bak, .old, .orig, .gz, .tmp, .done, .dpkg-*, .rpmsave, .ucf-*, .distrib]}
+  condition: renamed and not kept
+---
+name: linux-files-renamed
+title: One program gave many files a new extension
+title_zh: 同一程序批量给文件追加扩展名
+description: Ransomware marks each file that it has encrypted like this.
+description_zh: 勒索软件加密文件后会这样批量改名。
+level: critical
+proves: ransomware victim:suspicious
+tags: [attack.t1486]
+correlation:
+  type: value_count
+  rules: [linux-base-extension-added]
+  group-by: [fengsui.chain, AddedExtension]
+  timespan: 2m
+  condition: {field: Path, gte: 30}
+---
+name: linux-backups-removed
+title: Backups were deleted on a Linux machine
+title_zh: Linux 主机上的备份被删除
+description: The command removes a whole folder of backups, or all snapshots. Ransomware does so before it encrypts.
+description_zh: 命令删除了整个备份目录或全部快照，勒索软件在加密前常这样做。
+level: medium
+proves: ransomware victim:suspicious
+tags: [attack.t1490]
+logsource: {product: linux, category: command}
+detection:
+  removed:
+  - {Tool: [rm, shred], Arguments: -r, Arguments|re: '^(/[\w.-]+){0,2}/(backups?|bak)(/\*?)?$'}
+  - {Tool: restic, Arguments|all: [forget, --unsafe-allow-remove-all]}
+  - {Tool: zfs, Arguments|all: [destroy, '*@%']}
+  temporary: {ArgumentFolder: shared}
+  condition: removed and not temporary

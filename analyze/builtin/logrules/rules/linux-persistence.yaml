@@ -8,12 +8,10 @@ advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1136.001]
-logsource: {product: linux}
+logsource: {product: linux, category: activity}
 detection:
   made: ['new user: name=*, UID=0,', "change user '*' UID from '*' to '0'"]
-  command:
-    CommandLine|contains: [useradd, usermod, adduser]
-    CommandLine|re: '\b(useradd|usermod|adduser)\s(.*\s)?(-o?u\s*|--uid[=\s])0(\s|$)'
+  command: {Tool: [useradd, usermod, adduser], Arguments: -u=0}
   condition: made or command
 ---
 name: linux-admin-group
@@ -38,11 +36,12 @@ description_zh: 这类账号本不应用于登录。入侵者启用它们，是�
 level: high
 proves: backdoor victim:suspicious
 tags: [attack.t1098, attack.t1078.003]
-logsource: {product: linux}
+logsource: {product: linux, category: activity}
 detection:
   shell:
-    CommandLine|contains: [usermod, chsh]
-    CommandLine|re: '\b(usermod|chsh) .*(-s|--shell) \S*/(ba|da|z)?sh (bin|daemon|adm|lp|sync|games|mail|news|nobody|www-data|apache|nginx|redis)$'
+    Tool: [usermod, chsh]
+    Arguments: [bin, daemon, adm, lp, sync, games, mail, news, nobody, www-data, apache, nginx, redis]
+    Arguments|re: '^-s=\S*/(ba|da|z)?sh$'
   login: {user.name: [bin, daemon, adm, lp, sync, games, news, nobody, www-data, apache, nginx, redis]}
   accepted: ['Accepted password for', 'Accepted publickey for']
   condition: shell or (login and accepted)
@@ -55,14 +54,17 @@ description_zh: 命令绕过管理工具，直接向 /etc/passwd、/etc/shadow �
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1136.001, attack.t1548.003]
-logsource: {product: linux, category: command}
+logsource: {product: linux, category: activity}
 detection:
-  written:
-  - Command|re: '(>>?|\btee( -a)?) ?/etc/(passwd|shadow|sudoers)( |;|$)'
-  - Command|re: ['\b(cp|mv) (-\S+ )*(/tmp|/var/tmp|/dev/shm)/\S+ /etc/(passwd|shadow|sudoers)$',
-      '\bchmod (0?[67][0-7][67]|[ao]\+r?w) /etc/(passwd|shadow|sudoers)$']
-  - Command|re: '\bsed -i.*(:0:0:|NOPASSWD|root::).* /etc/(passwd|shadow|sudoers)$'
-  condition: written
+  file: {Path: &files [/etc/passwd, /etc/shadow, /etc/sudoers]}
+  command: {Activity: command}
+  routine: [{Tool: touch}, {Tool: [cp, mv, install], ArgumentFolder: protected, Command|re: '^\S+ (-\S+ )*/(etc|var/backups)/'}]
+  edited: {Tool: sed}
+  privileged: {Arguments|contains: [':0:0:', NOPASSWD, 'root::']}
+  by_script: [{ProgramKind: [shell, interpreter]}, {ProgramFolder: writable}]
+  managed: {Origin: [installer, management]}
+  opened: {Tool: chmod, Arguments: *files, Arguments|re: '^(0?[67][0-7][67]|[ao]\+r?w)$'}
+  condition: (file and command and not routine and (privileged or not edited)) or (file and not command and by_script and not managed) or opened
 ---
 name: linux-sudo-rule-added
 title: A command let an account use sudo without a password
@@ -74,8 +76,11 @@ proves: none
 tags: [attack.t1548.003]
 logsource: {product: linux, category: command}
 detection:
-  added: {Command|contains: /etc/sudoers.d/, Command|re: '(NOPASSWD|!authenticate|timestamp_timeout=-1).*(>|tee ).{0,10}/etc/sudoers\.d/'}
-  condition: added
+  added: {Output|startswith: /etc/sudoers.d/}
+  unrestricted: {Command|contains: [NOPASSWD, '!authenticate', timestamp_timeout=-1]}
+  piped: {Command|re: '(NOPASSWD|!authenticate|timestamp_timeout=-1).*tee .{0,20}/etc/sudoers\.d/'}
+  doas: {Output: /etc/doas.conf, Command|contains: nopass}
+  condition: (added and unrestricted) or piped or doas
 ---
 name: linux-ssh-key-added
 title: A command added an SSH key
@@ -85,12 +90,17 @@ description_zh: 持有对应私钥的人此后无需口令即可登录。
 level: medium
 proves: none
 tags: [attack.t1098.004]
-logsource: {product: linux, category: command}
+logsource: {product: linux, category: activity}
 detection:
-  added:
-  - Command|re: '(ssh-(rsa|ed25519|dss) |ecdsa-sha2-|\b(curl|wget) ).*(>|tee |-[oO] ).*authorized_keys'
-  - Command|re: ['\b(cp|mv|cat) (/tmp|/var/tmp|/dev/shm)/.*authorized_keys', 'dbfilename authorized_keys']
-  condition: added
+  file: {Path|contains: authorized_keys}
+  source:
+  - Tool: [echo, printf, curl, wget]
+  - {Tool: tee, Tools: [echo, printf, curl, wget]}
+  - {Tool: [cp, mv, cat], ArgumentFolder: shared}
+  - {Activity: file_write, Origin: [web_server, database, application]}
+  - {Activity: file_write, Program: redis-server}
+  redis: {Command|contains: dbfilename authorized_keys}
+  condition: (file and source) or redis
 ---
 name: linux-login-backdoor
 title: The login system of a Linux machine was tampered with
@@ -107,10 +117,13 @@ tags: [attack.t1556.003, attack.t1554]
 logsource: {product: linux, category: command}
 detection:
   changed:
-  - Command|re: ['\bln -\w+ \S*/sshd \S*/(su|chsh|chfn)\b', '^\S*/(su|chsh|chfn) -oPort=']
+  - {Tool: ln, Arguments|endswith: /sshd, Output|endswith: [/su, /chsh, /chfn]}
+  - {Tool: [su, chsh, chfn], Arguments|contains: Port=}
   - Command|re: '(pam_exec\.so.*expose_authtok|sufficient pam_permit\.so).*/etc/pam\.d/'
-  - Command|re: '\b(cp|mv) (-\S+ )*\S+ (/usr)?/lib\S*/security/pam_unix\.so$'
-  - Command|re: '\b(cp|mv) (-\S+ )*(/tmp|/var/tmp|/dev/shm)/\S+ (/usr)?/s?bin/(sshd?|login|su|sudo|ps|ls|ss|netstat|top)$'
+  - {Tool: [cp, mv], Output|endswith: /security/pam_unix.so}
+  - {Tool: [cp, mv], ArgumentFolder: shared, Output|re: '^(/usr)?/s?bin/(sshd?|login|su|sudo|ps|ls|ss|netstat|top)$'}
+  - {Output|startswith: /etc/pam.d/, Command|re: 'log_passwd|expose_authtok|auth\s+sufficient\s+pam_(permit|succeed_if)\.so'}
+  - {Tool: mv, Command|re: '^\S+ (-\w+ )?(/usr)?/s?bin/(ps|ss|netstat|top|lsof|pstree) '}
   condition: changed
 ---
 name: linux-preload
@@ -121,11 +134,13 @@ description_zh: /etc/ld.so.preload 中的库会注入每个进程，rootkit 用�
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1574.006]
-logsource: {product: linux, category: command}
+logsource: {product: linux, category: activity}
 detection:
   written:
-  - Command|re: '(>>?|\btee( -a)?|\b(cp|mv|ln)( -\S+)* \S+|chattr \+\w+) ?/etc/ld\.so\.preload'
+  - Path: /etc/ld.so.preload
+  - {Tool: chattr, Arguments: /etc/ld.so.preload, Arguments|startswith: +}
   - Command|re: 'LD_PRELOAD=.*(>>|tee -a) ?\S*(/etc/(profile|environment)|bashrc|_profile)'
+  - Command|re: '(^|env |export |sudo )LD_(PRELOAD|AUDIT)=((/var)?/tmp|/dev/shm)/'
   condition: written
 ---
 name: linux-kernel-module
@@ -136,9 +151,13 @@ description_zh: 内核中的代码可以对本机所有工具隐藏文件、进�
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1547.006, attack.t1014]
-logsource: {product: linux}
+logsource: {product: linux, category: activity}
 detection:
-  loaded: {CommandLine|re: 'insmod\s+(-f\s+)?(/tmp/|/var/tmp/|/dev/shm/|\S*/\.[^./])'}
+  loaded:
+  - {Tool: insmod, ArgumentFolder: shared}
+  - {Tool: insmod, Arguments|re: '/\.[^./]'}
+  - {Tool: insmod, process.working_directory|startswith: [/tmp, /var/tmp, /dev/shm]}
+  - {Tool: modprobe, Arguments: [-d, --dirname], ArgumentFolder: shared}
   rootkit: ['diamorphine: loading out-of-tree', 'reptile: loading out-of-tree', 'reptile_module: loading out-of-tree', 'adore_ng: loading out-of-tree']
   condition: loaded or rootkit
 ---
@@ -153,9 +172,10 @@ tags: [attack.t1548.001]
 logsource: {product: linux, category: command}
 detection:
   setuid:
-  - Command|re: 'chmod (-\w+ )?([ua]?\+r?w?x?s|0?[467][0-7]{3}) ((/var)?/tmp/\S+|/dev/shm/\S+|\S*/((ba|da|z)?sh|find|vim?|env|awk|perl|python[0-9.]*))( |;|$)'
-  - Command|re: 'install .*-m ?(=xs|0?[46][0-7]{3}) \S*/(ba|da)?sh '
-  condition: setuid
+  - {Tool: chmod, Arguments|re: '^([ua]*\+r?w?x?s|0?[467][0-7]{3})$'}
+  - {Tool: install, Arguments|re: '^-m=(=xs|0?[46][0-7]{3})$'}
+  file: [{ArgumentFolder: shared}, {Arguments|re: '/((ba|da|z)?sh|find|vim?|env|awk|perl|python[0-9.]*)$'}]
+  condition: setuid and file
 ---
 name: linux-cron-from-temp
 title: A scheduled job runs a hidden program in a temporary folder
@@ -165,9 +185,9 @@ description_zh: 正常的计划任务不会这样做，这是挖矿程序常见�
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1053.003]
-logsource: {product: linux, service: cron}
+logsource: {product: linux, category: command, service: cron}
 detection:
-  hidden: {CommandLine|re: '^(nohup\s+|(/bin/)?(ba)?sh\s+)?(/dev/shm/|(/var)?/tmp/(\S*/)?\.)'}
+  hidden: [{Command|startswith: /dev/shm/}, {ToolFolder: shared, Command|re: '^\S*/\.'}]
   condition: hidden
 ---
 name: linux-cron-planted
@@ -182,7 +202,7 @@ advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1053.003]
-logsource: {product: linux, category: command}
+logsource: {product: linux, category: activity}
 detection:
   payload:
     Command|contains: [crontab, /etc/cron, /var/spool/cron]
@@ -190,8 +210,11 @@ detection:
     - '(\* \*|@reboot|@hourly|@daily) (root )?((/bin/)?(ba)?sh |nohup )?((/var)?/tmp/|/dev/shm/)'
     - '(\* \*|@reboot|@hourly|@daily) .*((curl|wget) .*\| ?(ba)?sh\b|/dev/tcp/|base64 -d)'
   copied:
-    Command|contains: [/etc/cron, /var/spool/cron]
-    Command|re: ['\b(curl|wget) .*(-[oO] ?|> ?)(/etc/cron|/var/spool/cron)', 'config set dir /var/spool/cron']
+  - {Tool: [curl, wget], Path|startswith: &tables [/etc/cron, /var/spool/cron]}
+  - {Path|startswith: *tables, Origin: [web_server, database]}
+  - {Activity: file_write, Path|startswith: *tables, ProgramFolder: shared}
+  - {Activity: file_write, Path|startswith: *tables, Program: [redis-server, mysqld, postgres, httpd, apache2, nginx, 'php-fpm*']}
+  - Command|contains: config set dir /var/spool/cron
   condition: payload or copied
 ---
 name: linux-startup-planted
@@ -202,7 +225,7 @@ description_zh: 写入的命令会在每次开机或登录时再次运行。
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1543.002, attack.t1546.004, attack.t1037.004]
-logsource: {product: linux, category: command}
+logsource: {product: linux, category: activity}
 detection:
   written:
     Command|contains: [systemd/, rc.local, /etc/init.d/, /etc/profile, bashrc, .bash_profile, .profile, .zshrc, /autostart/, /update-motd.d/, /udev/rules.d/,
@@ -211,7 +234,13 @@ detection:
   payload:
   - Command|re: '(echo (-e )?|printf |nohup |sh |ExecStart=|Exec=|RUN\+=)((/var)?/tmp/|/dev/shm/)'
   - Command|re: '(echo|printf) .*((curl|wget) .*\| ?(ba)?sh\b|base64 -d|/dev/tcp/)'
-  unit: {Command|re: ['systemctl (--\S+ )*(enable|link) (--now )?((/var)?/tmp|/dev/shm)/', 'systemd-run .*--on-\S+ (\S+ )?((/var)?/tmp|/dev/shm)/']}
+  unit:
+  - {Tool: systemctl, Arguments: [enable, link], ArgumentFolder: shared}
+  - {Tool: systemd-run, Arguments|startswith: --on-, Command|contains: [' /tmp/', ' /var/tmp/', ' /dev/shm/']}
+  - {Path|startswith: &places [/etc/systemd/system/, /etc/rc.local, /etc/rc.d/, /etc/init.d/, /etc/profile, /etc/udev/rules.d/,
+      /etc/update-motd.d/, /etc/apt/apt.conf.d/, /etc/pam.d/, /usr/lib/systemd/, /lib/systemd/], Origin: [web_server, database]}
+  - {Activity: file_write, Path|startswith: *places, ProgramFolder: shared}
+  - {Tool: at, ArgumentFolder: shared}
   condition: (written and payload) or unit
 ---
 name: linux-startup-changed
@@ -224,12 +253,13 @@ advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销
 level: low
 proves: none
 tags: [attack.t1543.002, attack.t1053.003, attack.t1546.004]
-logsource: {product: linux, category: command}
+logsource: {product: linux, category: activity}
 detection:
   written:
-    Command|contains: [/etc/, /var/spool/cron]
-    Command|re: '(>|\btee( -a)?) ?(/etc/(systemd/system/|cron|rc\.local|rc\.d/|init\.d/|profile\.d/|pam\.d/|modules-load\.d/)|/var/spool/cron)'
-  condition: written
+    Path|startswith: [/etc/systemd/system/, /etc/cron, /etc/rc.local, /etc/rc.d/, /etc/init.d/, /etc/profile.d/, /etc/pam.d/,
+      /etc/modules-load.d/, /var/spool/cron]
+  routine: [{Tool: [touch, ln, install]}, {Origin: [installer, management]}, {Program: [systemctl, systemd]}]
+  condition: written and not routine
 ---
 name: linux-web-shell-written
 title: A command wrote a web shell
@@ -249,3 +279,51 @@ detection:
     Command|re: '(eval|assert|system|exec|passthru|defineClass) ?\('}
   page: {Command|re: '(>|tee) ?\S+\.(php\d?|phtml|jspx?)\b'}
   condition: code and page
+---
+name: linux-trusted-file-written
+title: A file that logins or interpreters load was written by hand
+title_zh: 登录或解释器会加载的文件被手工写入
+description: >-
+  Only packages should write modules of PAM, the rules of doas and the start-up hooks of Python. A planted one runs with the rights
+  of others.
+description_zh: PAM 模块、doas 的规则和 Python 的启动钩子本应只由软件包写入。被植入的文件会以他人的权限运行。
+level: medium
+proves: intrusion victim:suspicious
+tags: [attack.t1556.003, attack.t1546]
+logsource: {product: linux, category: file_write}
+detection:
+  file:
+  - Path|re: '/security/pam_\w+\.so$|-packages/([^/]+\.pth|(site|user)customize\.py)$'
+  - Path: /etc/doas.conf
+  by_hand: [{ProgramKind: shell}, {Program: [cp, mv, tee, curl, wget, dd]}, {ProgramFolder: writable}]
+  managed: {Origin: [installer, management]}
+  condition: file and by_hand and not managed
+---
+name: linux-server-wrote-page
+title: A web server wrote a script among its pages
+title_zh: Web 服务在网站目录中写入了脚本
+description: An upload or an exploit plants a web shell like this. Deploying an application writes many pages, in a folder of its own.
+description_zh: 通过上传或漏洞植入网页后门时会出现这种情况。正常部署应用会在单独的目录中写入大量页面。
+level: medium
+proves: web_shell victim:suspicious
+tags: [attack.t1505.003]
+logsource: {product: linux, category: file_write}
+detection:
+  server: [{ProgramKind: [web_server, database, application]}, {Origin: [web_server, database]}]
+  page: {Path|re: '(/webapps/ROOT|/(uploads?|attach\w*|images|static)(/[^/]+)*|/www/html)/[^/]+\.(php\d?|phtml|jspx?)$'}
+  index: {Path|endswith: [/index.php, /index.jsp]}
+  condition: server and page and not index
+---
+name: linux-ssh-server-opened
+title: The SSH server was set to accept root or empty passwords
+title_zh: SSH 服务被改为允许 root 登录或空口令
+description: A command has changed the configuration of sshd, as scripts that plant a backdoor do.
+description_zh: 命令修改了 sshd 的配置，植入后门的脚本常这样做。
+level: medium
+proves: none
+tags: [attack.t1098.004, attack.t1562]
+logsource: {product: linux, category: command}
+detection:
+  opened: {Output|startswith: /etc/ssh/sshd_config, Command|re: '(PermitRootLogin|PermitEmptyPasswords) yes(/g?)?( /etc/\S+)?$'}
+  managed: {Origin: [installer, management]}
+  condition: opened and not managed

@@ -8,7 +8,7 @@ advice: >-
   passwords that were used on it.
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: critical
-proves: exploit victim:conclusive
+proves: exploit victim:suspicious
 tags: [attack.t1068]
 logsource: {product: linux}
 detection:
@@ -24,12 +24,13 @@ description_zh: 命令使用了 CVE-2019-14287 的用户号 -1、CVE-2021-3156 �
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1548.003]
-logsource: {product: linux}
+logsource: {product: linux, category: activity}
 detection:
   flaw:
   - user.target.name: ['#-1', '#4294967295']
-  - CommandLine|re: 'sudo\s+-u\s*#(-1|4294967295)\b|sudoedit\s+(-A\s+)?-s\s.*\\'
-  - CommandLine|re: '^(\S*/)?sudo\s+(-R\s+|--chroot[=\s])([^/\s]|/tmp/|/dev/shm/)'
+  - {Tool: sudo, Arguments: ['-u=#-1', '-u=#4294967295']}
+  - {Tool: sudoedit, Arguments: -s, CommandLine|contains: \}
+  - {Tool: sudo, Arguments|re: '^-R=([^/]|/tmp/|/dev/shm/)'}
   condition: flaw
 ---
 name: linux-shell-escape
@@ -43,10 +44,47 @@ tags: [attack.t1548.003, attack.t1548.001]
 logsource: {product: linux, category: command}
 detection:
   escape:
-  - Command|re: ['\bfind .*-exec (/usr)?(/bin/)?(ba|da)?sh( -p)? ;', 'awk BEGIN ?\{ ?system\((/bin/)?(ba)?sh\)', '--checkpoint-action=exec=(/bin/)?(ba)?sh\b']
-  - {Command|contains: [' -c :', '--cmd :'], Command|re: '\bvim? .*(-c|--cmd) :(! ?(/bin/)?(ba)?sh\b|shell)'}
-  - Command|re: ['nmap --interactive', '--unzip-command=sh ', 'ProxyCommand=; ?(ba)?sh ', '(python[0-9.]* -c|perl -e) .*setuid\(0\).*(system|exec|spawn)']
-  condition: escape
+  - {Tool: find, Command|re: '-exec (/usr)?(/bin/)?(ba|da)?sh( -p)? ;'}
+  - {Tool: tar, Arguments|re: '^--checkpoint-action=exec=(/bin/)?(ba)?sh\b'}
+  - {Tool: vim, Arguments|re: '^:(!|shell)', Command|re: ':(! ?(/bin/)?(ba)?sh\b|shell)'}
+  - {Tool: nmap, Arguments: --interactive}
+  - {Tool: zip, Arguments|startswith: --unzip-command=sh}
+  - {Tool: [ssh, scp], Command|re: 'ProxyCommand=; ?(ba)?sh '}
+  - {ToolKind: interpreter, Command|re: 'setuid\(0\).*(system|exec|spawn)'}
+  # Any program that can run code gives a shell in this way.
+  spawns: {Tool|exists: true, Command|re: '\b(system|exec\w*|spawn\w*|popen|execute)[ (]+(/usr)?(/bin/)?(ba|da)?sh( -[ip])?\)'}
+  awk: {Tool: awk}
+  under_sudo: [{ParentProgram: sudo}, {Tools: sudo}, {user.target.name: root}]
+  bare_shell: {ProgramKind: shell, Command|re: '^\S+( -c \S*sh)?( -[ipl])?$', fengsui.process.ancestors: sudo}
+  viewer: {ParentProgram: [less, more, man, pager, vi, vim, 'vim.*', view, nano, ed, awk, gawk, mawk, find, ftp, gdb, git, journalctl, systemctl,
+    apt, apt-get, emacs, gem, mysql, sqlite3, node, openvpn, puppet, rpm, cpulimit, csvtool, gcc, c89, c99, tar, zip, nmap, tcpdump]}
+  helper:
+    Tool: [apt, apt-get, busybox, c89, c99, gcc, composer, cpulimit, csvtool, emacs, gdb, gem, make, mysql, sqlite3, node, octave, 'octave-*',
+      openvpn, puppet, rpm, rsync, git, expect, lua, ltrace, strace, taskset, ionice, flock, tcpdump, watch, xargs, zip, sed, man, pip, tmux]
+    Command|re: '(Invoke::=|-wrapper |--up |--eval[ =]|-e |-ex |-f |-c |call |exec |[!(,]|\.shell |x:\s*-) ?(/usr)?/bin/(ba|da)?sh\b'
+  condition: escape or (spawns and (awk or under_sudo)) or (helper and under_sudo) or (bare_shell and viewer)
+---
+name: linux-became-root
+title: A Linux process became root without sudo or su
+title_zh: Linux 进程未经 sudo、su 即获得 root 权限
+description: >-
+  A program that users can replace, a shell or a server's child started a process as root. That is the effect of a local exploit, or
+  of a planted setuid program.
+description_zh: 用户可替换的程序、Shell 或服务器的子进程以 root 身份启动了进程，这是本地提权漏洞或被植入的 setuid 程序的效果。
+level: high
+proves: exploit victim:suspicious
+tags: [attack.t1068, attack.t1548.001]
+logsource: {product: linux, category: command}
+detection:
+  unauthorized: {Elevator: [writable, shell, interpreter, web_server, database]}
+  elevated: {Elevator|exists: true, ProgramKind: [shell, interpreter]}
+  # A kernel exploit overwrites su in memory, and then runs it.
+  cause: [{Origin: [web_server, database]}, {ParentFolder: writable}]
+  sudo: {Elevator: [sudo, doas]}
+  service: {Origin: [web_server, database], Elevator|exists: true}
+  # Applications use these programs to check passwords, send mail and test the network.
+  usual: {Elevator: [suexec, unix_chkpwd, pwauth, 'exim*', 'sendmail*', ping, ping6, fping, 'fusermount*', chrome-sandbox, crontab]}
+  condition: unauthorized or (not sudo and ((elevated and cause) or (service and not usual)))
 ---
 name: linux-capability-granted
 title: A program was given a capability that amounts to root
@@ -59,9 +97,11 @@ tags: [attack.t1548]
 logsource: {product: linux, category: command}
 detection:
   granted:
-  - Command|re|i: 'setcap \S*cap_setuid\S* '
-  - Command|re|i: 'setcap \S*(cap_(sys_(admin|ptrace)|dac_\w+|chown|fowner)|=ep)\S* (/tmp/|\S*/(python|perl|ruby|php|node|vim?|tar|gdb|(ba)?sh)[0-9.]*$)'
-  packaged: {Command|endswith: [/newuidmap, /suexec, /snap-confine]}
+  - {Tool: setcap, Arguments|contains: cap_setuid}
+  - Tool: setcap
+    Arguments|re|i: 'cap_(sys_(admin|ptrace)|dac_\w+|chown|fowner)|^=ep'
+    Command|re: ' (/tmp/\S+|\S*/(python|perl|ruby|php|node|vim?|tar|gdb|(ba)?sh)[0-9.]*)$'
+  packaged: {Arguments|endswith: [/newuidmap, /suexec, /snap-confine], ArgumentFolder: protected}
   condition: granted and not packaged
 ---
 name: linux-privilege-search
@@ -76,9 +116,54 @@ proves: none
 tags: [attack.t1083, attack.t1548.001]
 logsource: {product: linux, category: command}
 detection:
-  search: {Command|re: ['\bfind / .*-perm [-/+]?(0?[46]000|u[=+]s)\b', '\bgetcap -r /( |$)']}
+  search:
+  - {Tool: find, Arguments: /, Arguments|re: '^[-/+]?(0?[46]000|u[=+]s)$', Command|contains: ' -perm '}
+  - {Tool: getcap, Arguments|all: [-r, /]}
   audit: [{user.id: '0'}, {user.name: root}, {User: root}]
   condition: search and not audit
+---
+name: linux-defense-searched
+title: A server or a stray program looked for security software
+title_zh: 服务程序或来历不明的程序查找了安全软件
+description: Intruders find out what watches a machine before they go on.
+description_zh: 入侵者在继续行动前会先查明主机上装有哪些安全软件。
+level: medium
+proves: intrusion victim:suspicious
+tags: [attack.t1518.001]
+logsource: {product: linux, category: command}
+detection:
+  searched:
+    SearchPattern|contains: [falcon, cbagent, osquery, auditbeat, aegis, aliyundun, ydservice, safedog, yunsuo, wazuh, edr_agent, clamd]
+  untrusted: [{Origin: [web_server, database]}, {ParentFolder: shared}]
+  condition: searched and untrusted
+---
+name: linux-base-survey-command
+title: A command describes the Linux machine
+level: informational
+logsource: {product: linux, category: command}
+detection:
+  asked:
+  - Program: [whoami, id, w, last, lastlog, netstat, ss, ifconfig, arp, route, getcap, lsmod, groups]
+  - {Program: uname, Arguments: -a}
+  - {Program: [sudo, crontab], Arguments: -l}
+  - {Program: cat, Arguments: [/etc/passwd, /etc/group, /etc/sudoers]}
+  root: [{user.id: '0'}, {user.name: root}, {Origin: [installer, management, scheduler]}]
+  condition: asked and not root
+---
+name: linux-survey-burst
+title: A Linux account surveyed its machine within a minute
+title_zh: Linux 账号在一分钟内集中探查本机
+description: An account other than root asked for users, connections and privileges in quick succession, as the scripts of intruders do.
+description_zh: 非 root 账号在很短时间内连续查询用户、连接和权限，入侵者的脚本常这样做。
+level: medium
+proves: intrusion victim:suspicious
+tags: [attack.t1082, attack.t1033, attack.t1049]
+correlation:
+  type: value_count
+  rules: [linux-base-survey-command]
+  group-by: [fengsui.chain]
+  timespan: 1m
+  condition: {field: Program, gte: 6}
 ---
 name: linux-container-escape
 title: A command reached from a container into its host
@@ -92,16 +177,18 @@ advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1611]
-logsource: {product: linux, category: command}
+logsource: {product: linux, category: activity}
 detection:
   escape:
-  - Command|contains: [' /:/', '=/:/']
-    Command|re: '(docker|podman|nerdctl) .*run .*(-v|--volume)[ =]/:/\S+ .*\b(chroot|(ba)?sh)\b'
-  - Command|re: 'nsenter .*(-t ?|--target[ =])1 .*\b(ba)?sh( -[il])?$'
-  - Command|contains: [release_agent, core_pattern, uevent_helper, kernel/modprobe]
-    Command|re: ['(>|tee) ?\S*/release_agent\b', 'echo \|(/tmp|/var/lib/(docker|containerd)|\$).*/proc/sys/kernel/core_pattern',
-      '> ?/(sys/kernel/uevent_helper|proc/sys/kernel/modprobe)']
-  - Command|re: ['chroot /proc/1/root', 'curl .*--unix-socket \S*docker\.sock .*containers/create', 'lxc config device add .*source=/ ']
+  - {Tool: [docker, podman, nerdctl], Arguments|all: [run, '-v=/:/*'], Command|re: '\b(chroot|(ba)?sh)\b'}
+  - {Tool: nsenter, Arguments: -t=1, Command|re: '\b(ba)?sh( -[il])?$'}
+  - Path|endswith: [/release_agent, /sys/kernel/uevent_helper, /proc/sys/kernel/modprobe]
+  - {Path: /proc/sys/kernel/core_pattern, Command|re: '\|(/tmp|/var/tmp|/dev/shm|/var/lib/(docker|containerd)|\$)'}
+  - {Tool: chroot, Arguments|startswith: /proc/1/root}
+  - {Tool: curl, Arguments|contains|all: [docker.sock, containers/create]}
+  - {Tool: lxc, Arguments|all: [device, add, source=/]}
+  # The host's files are mounted below a folder of the container.
+  - Path|re: '^/(host\w*|mnt|rootfs|proc/1/root)(/[\w-]+)?/(etc/cron|var/spool/cron|root/\.ssh/)'
   condition: escape
 ---
 name: linux-read-shadow
@@ -116,10 +203,14 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1003.008]
 logsource: {product: linux, category: command}
 detection:
-  read:
-  - Command|re: '(^|[ /;|])(cat|tac|head|tail|more|less|strings|base64|xxd|scp|unshadow|curl|nc) [^|;]*/etc/shadow-?( |$)'
-  - Command|re: '\bcp (-\S+ )*/etc/shadow-? (/tmp|/var/tmp|/dev/shm|/var/www)'
-  condition: read
+  file: [{Arguments: &shadow [/etc/shadow, /etc/shadow-, '@/etc/shadow', if=/etc/shadow]}, {Input: *shadow}]
+  reader:
+  - Tool: [cat, tac, head, tail, more, less, strings, base64, xxd, od, scp, unshadow, curl, nc, dd, nl, sort, cut]
+  - {Tool: [cp, tar, zip], ArgumentFolder: [shared, web_root]}
+  # A check for empty or locked passwords shows no hash.
+  - {Tool: grep, SearchPattern|re: '^\^?[\w.]*:?$|\$[0-9y]'}
+  counted: {Tool: grep, Arguments: [-c, -q]}
+  condition: file and reader and not counted
 ---
 name: linux-secrets-searched
 title: Private keys or saved passwords were read or searched for
@@ -134,13 +225,17 @@ tags: [attack.t1552.001, attack.t1552.004, attack.t1552.003]
 logsource: {product: linux, category: command}
 detection:
   read:
-    Command|contains: [.ssh/id_, .aws/credentials, .aliyun/config, .git-credentials, .docker/config.json, /serviceaccount/token, '/\*/.bash_history']
-    Command|re: '(^|[ /;|])(cat|base64|xxd|strings|tar|zip) [^|;]*(id_(rsa|dsa|ecdsa|ed25519|\*)|credentials|config\.json|token|_history)( |$)'
-  probe: {Command|contains|all: [/serviceaccount/token, curl]}
+    Tool: [cat, base64, xxd, strings, tar, zip]
+    Arguments|re: '(\.ssh/id_(rsa|dsa|ecdsa|ed25519|\*)|\.aws/credentials|\.(aliyun|docker)/config\.json|\.git-credentials|/serviceaccount/token|/\*/\.bash_history)$'
+  probe: {Arguments|endswith: /serviceaccount/token, Tools: curl}
   searched:
-  - Command|re: '\bfind (/|/home|/root)/? .*-i?name \*?(id_rsa|id_dsa|\.git-credentials|\.bash_history|\.pgpass)'
-  - Command|re|i: '\bgrep -\w*r\w* .{0,20}(passw(or)?d|private key).{0,20} (/|/home|/root)/?( |$)'
-  - Command|contains: [/meta-data/ram/security-credentials, /meta-data/iam/security-credentials, /meta-data/cam/security-credentials]
+  - {Tool: find, Arguments: &everywhere [/, /home, /home/, /root, /root/], Arguments|contains: [id_rsa, id_dsa, .git-credentials, .bash_history, .pgpass, .netrc, .aws/credentials, accessTokens.json,
+      .kdbx, .kube/config]}
+  - {Tool: grep, Arguments|all: [-r], Arguments: *everywhere, SearchPattern|contains: [passw, private key]}
+  - {Tool: grep, Tools: find, SearchPattern|contains: ['pwd*passw', 'passw*pwd']}
+  - {Tool: [curl, wget], Arguments|re: '/meta-data/[ric]am/security-credentials'}
+  - {Tool: [tar, zip, 7z, cp], Arguments|re: '/\.(ssh|gnupg|kube|aws|mozilla)/?$', ArgumentFolder: shared}
+  - Command|re: '(env|export) SSH_AUTH_SOCK=/tmp/ssh-\w+/agent\.\d+'
   condition: (read and not probe) or searched
 ---
 name: linux-passwords-captured
@@ -153,12 +248,31 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1003.007, attack.t1056]
 logsource: {product: linux, category: command}
 detection:
-  captured:
-  - Command|re: ['strace .*(trace=|-e ?)read.*(pidof|pgrep|grep) .{0,20}sshd', 'strace .*(pidof|pgrep|grep) .{0,20}sshd.*(trace=|-e ?)read',
-      'alias (ssh|su|sudo)=.{0,10}strace ']
-  - Command|contains: [gcore, 'gdb ', mimipenguin, lazagne]
-    Command|re: ['\b(gcore|gdb) .*(pidof|pgrep) .{0,10}(sshd|gnome-keyring|gdm|sssd)', '^(\S*/)?((ba)?sh |python[0-9.]* )?\S*(mimipenguin|[lL]a[zZ]agne)']
-  condition: captured
+  traced: {Tool: strace, Arguments|contains: read, Tools: [pidof, pgrep, grep], Command|contains: sshd}
+  dumped: {Tool: [gcore, gdb], Tools: [pidof, pgrep], Command|contains: [sshd, gnome-keyring, gdm, sssd]}
+  aliased: {Command|re: 'alias (ssh|su|sudo)=.{0,10}strace '}
+  tool: {Tool|startswith: [mimipenguin, lazagne]}
+  memory: {Tool: [dd, strings, cat], Command|re: '(if=| )/proc/\d+/mem\b'}
+  secrets: {Tool: [tdbdump, ldbsearch, strings], Arguments|contains: [/var/lib/sss/secrets/, /var/lib/sss/db/cache_, /secrets.tdb]}
+  condition: traced or dumped or aliased or tool or memory or secrets
+---
+name: linux-user-watched
+title: A program without a user recorded the screen, the clipboard or the keys
+title_zh: 无人值守的程序记录了屏幕、剪贴板或按键
+description: A scheduled job, a server or a program in a temporary folder has no reason to watch the desktop.
+description_zh: 计划任务、服务程序或临时目录中的程序没有理由监视桌面。
+level: medium
+proves: stealer victim:suspicious
+tags: [attack.t1113, attack.t1115, attack.t1056.001]
+logsource: {product: linux, category: command}
+detection:
+  watched:
+  - Tool: [xwd, scrot, gnome-screenshot, logkeys, arecord]
+  - {Tool: import, Arguments: -window}
+  - {Tool: [xclip, xsel], Arguments: -o}
+  - {Tool: xinput, Arguments: [test, test-xi2]}
+  unattended: [{Origin: [scheduler, web_server, database]}, {ParentFolder: shared}, {ArgumentFolder: shared, Command|contains: /.}]
+  condition: watched and unattended
 ---
 name: linux-sudo-refused
 title: An account without the right tried sudo

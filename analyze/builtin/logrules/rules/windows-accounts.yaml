@@ -17,8 +17,8 @@ detection:
   # Group policy adds groups of the domain as SYSTEM. Their RIDs begin at 1100, above those of a machine's few accounts.
   policy: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, MemberSid|re: '-(1[1-9]\d\d|[2-9]\d{3}|\d{5,})$'}
   command:
-  - Command|re: '\bnet1? localgroup (/add administrators |administrators .{0,80}/ad)'
-  - Command|re: 'add-localgroupmember .{0,80}(administrators|s-1-5-32-544)'
+  - {Tool: net, Arguments|all: [localgroup, administrators, '-ad*']}
+  - {Tool: add-localgroupmember, Arguments: [administrators, s-1-5-32-544]}
   - Command|re: 'winnt://.{0,60}/administrators,group.{0,80}\.(add\(|invoke\(add)'
   repeated_by_net1: {ParentImage|endswith: ':\Windows\System32\net.exe'}
   condition: (joined and not domain_join and not setup and not policy) or (command and not repeated_by_net1)
@@ -35,8 +35,8 @@ logsource: {product: windows, category: activity}
 detection:
   joined:
   - {EventID: 4732, TargetSid: [S-1-5-32-555, S-1-5-32-562, S-1-5-32-578, S-1-5-32-580]}
-  - Command|contains: [remote desktop users, remote management users]
-    Command|re: '(localgroup remote (desktop|management) users .{0,80}/add|add-localgroupmember .{0,80}remote (desktop|management) users)'
+  - {Tool: net, Arguments|all: [localgroup, '-ad*'], Arguments: &groups [remote desktop users, remote management users]}
+  - {Tool: add-localgroupmember, Arguments: *groups}
   # The rule windows-admin-group leaves these out.
   setup: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserName: [WIN-*$, DESKTOP-*$, MINWINPC$], SubjectDomainName: [WORKGROUP, null],
     MemberSid|endswith: ['-1000', '-1001']}
@@ -56,7 +56,8 @@ detection:
   made:
   - {EventID: 4720, TargetUserName|endswith: $}
   - {Key|contains: \sam\domains\account\users\names\, Key|endswith: [$, $\(default)]}
-  - Command|re: ['\bnet1? user \S+\$ .{0,80}/add', 'new-localuser (-name )?\S+\$( |$)']
+  - {Tool: net, Arguments|all: [user, '-ad*'], Command|re: ' user (/\S+ )*\S+\$( |$)'}
+  - {Tool: new-localuser, Command|re: '(new-localuser|-name) \S+\$( |$)'}
   renamed: {EventID: 4781, NewTargetUserName|endswith: $}
   computer: {OldTargetUserName|endswith: $}
   unlisted: {Key|contains: \winlogon\specialaccounts\userlist\, Value: '0'}
@@ -103,9 +104,10 @@ detection:
   - {EventID: 4781, TargetSid|endswith: ['-500', '-501']}
   policy: [{SubjectUserSid: S-1-5-18}, {OldTargetUserName|fieldref: NewTargetUserName}]
   command:
-  - Command|re: '\bnet1? user (guest|administrator|defaultaccount) .{0,60}/active(:y|$)'
-  - Command|re: 'enable-localuser (-name )?(guest|administrator|defaultaccount)\b'
-  condition: (guest and not own_group) or (administrator and not policy) or command
+  - {Tool: net, Arguments|all: [user, -active], Arguments: &accounts [guest, administrator, defaultaccount]}
+  - {Tool: enable-localuser, Arguments: *accounts}
+  disabled: {Arguments|startswith: -active=n}
+  condition: (guest and not own_group) or (administrator and not policy) or (command and not disabled)
 ---
 name: windows-account-made-by-command
 title: A command created a local account
@@ -118,10 +120,10 @@ tags: [attack.t1136.001]
 logsource: {product: windows, category: command}
 detection:
   made:
-  - Command|re: '\bnet1? user .{1,120}/add?\b'
-  - Command|re: '\bnew-localuser (-name |-password |-nopassword|[a-z]\S* -)'
+  - {Tool: net, Arguments: [user, users], Arguments|re: '^-add?$'}
+  - {Tool: new-localuser, Arguments|exists: true}
   - Command|contains|all: ['winnt://', '.create(user', .setpassword(]
-  domain: {Command|re: '\bnet1? user .{1,120}/dom'}
+  domain: [{Tool: net, Arguments|startswith: -do}]
   condition: made and not domain
 ---
 name: windows-account-made-by-service
@@ -230,8 +232,7 @@ tags: [attack.t1098.004]
 logsource: {product: windows, category: activity}
 detection:
   added:
-  - {Activity: file_write, Path|endswith: [\.ssh\authorized_keys, \ssh\administrators_authorized_keys]}
-  - {Command|contains: authorized_keys, Command|re: '(>|add-content |set-content |out-file ).{0,80}\\(administrators_)?authorized_keys'}
+  - {Path|endswith: [\.ssh\authorized_keys, \ssh\administrators_authorized_keys]}
   condition: added
 ---
 name: windows-password-policy-changed

@@ -149,7 +149,7 @@ detection:
   command:
   - Command|contains: [invoke-inveigh, ntlmrelayx, smbrelayx, krbrelayx, responder.py, petitpotam, spoolsample, dfscoerce, shadowcoerce, printerbug.py,
       ' -smb2support', 'misc::spooler', 'misc::efs']
-  - Command|re: 'rpcping .{0,120}[-/]u (ntlm|10)\b'
+  - {Tool: rpcping, Arguments: [-u=ntlm, -u=10]}
   program: {OriginalProgram: [inveigh, spoolsample, petitpotam, adcspwn]}
   output: {Path|contains: [\inveigh-ntlm, \inveigh-log]}
   condition: command or program or output
@@ -172,6 +172,22 @@ detection:
   tool: {Share: ipc$, Path: [netdfs, spoolss], AccessMask: '0x3'}
   anonymous_tool: {Share: ipc$, Path: lsarpc, AccessMask: '0x3', SubjectUserSid: S-1-5-7}
   condition: (interface and not machine) or tool or anonymous_tool
+---
+name: windows-hash-sent-out
+title: A command made Windows log on to another server
+title_zh: 命令诱使 Windows 向其他服务器认证
+description: The command does nothing but send the account's NTLM response to a server, where it can be cracked or relayed.
+description_zh: 命令的唯一作用是把账号的 NTLM 应答发给某台服务器，对方可以破解或中继。
+level: medium
+proves: none
+tags: [attack.t1187]
+logsource: {product: windows, category: command}
+detection:
+  sent:
+  - {Tool: certutil, Arguments: [-syncwithwu, -ping], Arguments|re: '^\\\\\d+\.\d+\.\d+\.\d+\\'}
+  - {Tool: curl, Arguments|all: [--ntlm, '-u=:']}
+  inside: {Arguments|re: '://((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.|[\w-]+([:/]|$)|[\w.-]+\.(gov\.cn|local)([:/]|$))'}
+  condition: sent and not inside
 ---
 name: windows-computer-name-spoofed
 title: A computer account was given a name without "$"
@@ -446,7 +462,7 @@ tags: [attack.t1484.002, attack.t1556.007]
 logsource: {product: windows, category: activity}
 detection:
   changed:
-  - Command|re: 'set-adfsproperties .{0,80}-auditlevel none'
+  - {Tool: set-adfsproperties, Arguments: -auditlevel=none}
   - Command|re: 'add-adfsclaimsprovidertrust -'
   - {Path|contains: ':\windows\adfs\', Path|endswith: [.dll, .exe.config], Program: [cmd, powershell, pwsh, xcopy, share, system]}
   condition: changed

@@ -34,7 +34,7 @@ detection:
     Program: [cmd, powershell, pwsh, certutil, curl, bitsadmin, wscript, cscript]
     Path|contains: [\wwwroot\, \webapps\, \htdocs\, \www\, \httpproxy\, \clientaccess\, \template\layouts\]
   java_upload: {Program: [java, javaw, 'tomcat*'], Path|contains: [\upload, \attach, \images\, \static\, \css\, \js\]}
-  echoed: {CommandSource: [process, sql], Command|contains: 'echo ', Command|re: 'echo .*<[%?].*> ?\S+\.(as[ph]x?|php|jspx?)\b'}
+  echoed: {CommandSource: [process, sql], Command|contains: 'echo ', Command|re: 'echo .*<[ %?].*> ?\S+\.(as[ph]x?|php|jspx?)\b'}
   condition: (page and (command_in_site or java_upload)) or echoed
 ---
 name: windows-iis-module
@@ -54,7 +54,7 @@ detection:
       '(new-webglobalmodule|new-webmanagedmodule) -']
   - {Command|contains: gacutil, ParentProgram: w3wp}
   - {EventID: 29, Channel|contains: IIS-Configuration, Configuration|contains: [/system.webServer/globalModules/add, /system.webServer/modules/add]}
-  installer: {ParentProgram: [msiexec, iissetup, tiworker, '*setup*']}
+  installer: {ParentKind: installer}
   condition: added and not installer
 ---
 name: windows-transport-agent

@@ -11,9 +11,8 @@ tags: [attack.t1560.001, attack.t1074.001]
 logsource: {product: windows, category: process_creation}
 detection:
   packed:
-  - Command|re: '^\S+ a (.{0,200} )?-hp\S'
-  - Command|startswith: [rar a, winrar a, 7z a, 7za a, 7zr a, haozipc a]
-    Command|re: ' (-p\S|-ta\d{8}|\S*\*\.(docx?|xlsx?|pdf|wps)\b)'
+  - {Arguments|all: [a, '-hp?*']}
+  - {Tool: [rar, winrar, 7z, haozipc], Arguments: a, Arguments|re: '^(-p\S|-ta\d{8})|\*\.(docx?|xlsx?|pdf|wps)$'}
   scheduled: {Command|contains: [backup, .bak, 备份]}
   condition: packed and not scheduled
 ---
@@ -49,7 +48,7 @@ tags: [attack.t1114.002]
 logsource: {product: windows, category: activity}
 detection:
   command:
-  - Command|re: 'new-mailboxexportrequest .{0,200}-filepath '
+  - {Tool: new-mailboxexportrequest, Arguments: -filepath}
   - Command|re: 'search-mailbox .{0,200}-targetmailbox '
   - Command|contains: [-role mailbox import export, invoke-selfsearch, invoke-globalmailsearch]
   logged: {Channel: MSExchange Management, Data|contains: [New-MailboxExportRequest, Mailbox Import Export]}
@@ -102,7 +101,7 @@ logsource: {product: windows, category: activity}
 detection:
   screen:
   - Command|contains: [.copyfromscreen(, get-timedscreenshot]
-  - Command|re: '\bpsr .{0,120}/gui 0'
+  - {Tool: psr, Arguments: -gui=0}
   sound:
   - Command|contains: [get-microphoneaudio, soundrecorder /file, open new type waveaudio]
   # Windows notes here which program used the microphone or the camera.
@@ -124,9 +123,7 @@ proves: none
 tags: [attack.t1114.001]
 logsource: {product: windows, category: activity}
 detection:
-  command:
-    Command|contains: [.pst, .ost]
-    Command|re: '\b(x?copy|robocopy|copy-item|esentutl) .{0,200}\.[op]st\b.{0,40}\\(users\\public|windows\\temp|programdata|perflogs)\b'
+  command: {Tool: [copy, xcopy, robocopy, copy-item, esentutl], Arguments|endswith: [.pst, .ost], ArgumentFolder: [shared, windows_temp, program_data]}
   file: {Path|endswith: [.pst, .ost], Path|contains: [\users\public\, \windows\temp\, \perflogs\, \inetpub\]}
   outlook: {Program: outlook}
   condition: command or (file and not outlook)

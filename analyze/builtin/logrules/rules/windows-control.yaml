@@ -13,18 +13,23 @@ tags: [attack.t1572, attack.t1090]
 logsource: {product: windows, category: activity}
 detection:
   proxy: {Key|contains: \services\portproxy\\*\tcp\}
-  netsh: {Command|contains: 'netsh ', Command|re: 'netsh .{0,40}\b(p|po|por|port|portp[a-z]*) (a|ad|add|set) v[46]'}
+  netsh: {Tool: netsh, Command|re: '\b(p|po|por|port|portp[a-z]*) (a|ad|add|set) v'}
   tool:
-  - Command|contains: [frpc, ngrok, cpolar, natapp, 'gost -', 'iox ']
-    Command|re: '(^|[\\ ])(frpc (-c|tcp)|ngrok (tcp|http|start|authtoken)|cpolar (tcp|http|authtoken)|natapp -authtoken|gost -l|iox (fwd|proxy))\b'
-  - Command|contains: [cloudflared, tunnel]
-    Command|re: '(cloudflared (tunnel|service install)|\bcode(-tunnel)? tunnel|devtunnel host)\b'
-  - Command|re: [' -slave \S+ \d+ \S+ \d+', ' -tran \d+ \S+ \d+$', ' -listen \d+ \d+$', ' client .*\br:(\d+:)?socks\b', ' client \S+ r:\S*\d+:\S+:\d+']
-  - Command|contains: [' -s rssocks', ' -s rcsocks', ' -s ssocksd', ' -s lcx_']
-  - Command|contains|all: ['-server=', '-vkey=']
-  - Command|contains|all: [' -connect ', ' -ignore-cert']
+  - {Tool: frpc, Arguments: [-c, tcp]}
+  - {Tool: [ngrok, cpolar], Arguments: [tcp, http, start, authtoken]}
+  - {Tool: natapp, Arguments: -authtoken}
+  - {Tool: gost, Arguments: -l}
+  - {Tool: iox, Arguments: [fwd, proxy]}
+  - {Tool: cloudflared, Arguments: [tunnel, install]}
+  - {Tool: [code, code-tunnel], Arguments: tunnel}
+  - {Tool: devtunnel, Arguments: host}
+  - Command|re: [' -slave \S+ \d+ \S+ \d+', ' -tran \d+ \S+ \d+$', ' -listen \d+ \d+$']
+  - {Arguments: client, Arguments|re: '^r:((\d+:)?socks|\S*\d+:\S+:\d+)$'}
+  - Arguments: [-s=rssocks, -s=rcsocks, -s=ssocksd, '-s=lcx_*']
+  - Arguments|all: [-server, -vkey]
+  - Arguments|all: [-connect, -ignore-cert]
   - {EventID: [1, 4688], Program: [frpc, ngrok, chisel, htran, lcx]}
-  ssh: {Command|contains: ['ssh ', 'plink '], CommandLine|re: ' -[A-Za-z]{0,4}R ?(\S+:)?\d+(:\S+:\d+| |$)| -L ?\S*:(3389|445|5985)\b'}
+  ssh: {Tool: [ssh, plink], Arguments|re: '^-r=(\S+:)?\d+(:\S+:\d+)?$|^-l=\S*:(3389|445|5985)$'}
   condition: proxy or netsh or tool or ssh
 ---
 name: windows-tunnel-service
@@ -43,6 +48,19 @@ detection:
   browser: {Image|endswith: [\chrome.exe, \msedge.exe, \firefox.exe, \iexplore.exe, \360se.exe, \360chrome.exe, \QQBrowser.exe]}
   condition: service and not browser
 ---
+name: windows-anonymizer
+title: Tor was started
+title_zh: 运行了 Tor 匿名网络
+description: Tor hides where traffic goes. Malware uses it to reach its controller, and government networks do not allow it.
+description_zh: Tor 会隐藏流量去向，恶意程序用它连接控制端，政务网络也不允许使用。
+level: medium
+proves: none
+tags: [attack.t1090.003]
+logsource: {product: windows, category: process_creation}
+detection:
+  started: [{Program: [tor, obfs4proxy, lyrebird]}, {ProgramPath|contains: \tor browser\}]
+  condition: started
+---
 name: windows-reverse-shell
 title: A Windows machine tied a shell to a network connection
 title_zh: Windows 主机执行反弹 Shell 命令
@@ -54,7 +72,7 @@ tags: [attack.t1059, attack.t1095]
 logsource: {product: windows, category: command}
 detection:
   shell:
-  - {Command|contains: [' -e cmd', ' -e powershell', '-exec cmd', ' -e c:\windows\system32\cmd'], Command|re: ' \d{2,5}( |$)'}
+  - {Arguments|re: '^--?(e|exec)=(\S*\\)?(cmd|powershell)(\.exe)?$', Command|re: ' \d{2,5}( |$)'}
   - Command|contains: ['exec:cmd', 'exec:powershell']
   - {Command|contains: [sockets.tcpclient, sockets.tcplistener], Command|re: 'getstream\(.{0,1000}(\biex\b|invoke-expression)'}
   condition: shell
@@ -137,12 +155,28 @@ detection:
   - Command|re: '^\S*(sunlogin|awesun|todesk|anydesk|rustdesk|teamviewer|gotohttp|raylink|meshagent|rutserv)'
   - Product|contains: [Sunlogin, 向日葵, ToDesk, AnyDesk, RustDesk, GotoHTTP]
   covert:
-  - Command|contains: [' --silent', ' --set-password', ' --password ', ' --get-id', ' /silentinstall', ' -fullinstall']
+  - Arguments: [--silent, --silent-install, --set-password, --password, --get-id, -silentinstall, -fullinstall]
   - {Command|endswith: ' /s', ParentProgram: [cmd, powershell, pwsh]}
-  - ParentProgram: [w3wp, sqlservr, java, 'tomcat*', php-cgi, httpd, wmiprvse, wsmprovhost, wscript, mshta, rundll32]
+  - Origin: [web_server, database, application, remote_execution]
+  - ParentProgram: [wscript, mshta, rundll32]
   - Image|contains: [\Users\Public\, \PerfLogs\, \inetpub\, \wwwroot\, \webapps\]
   support_client: {Program: client32, Image|contains: [\AppData\, \ProgramData\, \Users\Public\]}
   condition: (tool and covert) or support_client
+---
+name: windows-remote-access-trojan
+title: A known remote access trojan was started
+title_zh: 运行了已知的远控木马
+description: The program's version information names a product that is sold or shared for controlling other people's computers.
+description_zh: 程序的版本信息表明它是用于控制他人电脑的远控软件。
+level: high
+proves: trojan victim:suspicious
+tags: [attack.t1219]
+logsource: {product: windows, category: process_creation}
+detection:
+  known:
+  - Company|contains: BreakingSecurity
+  - Product|startswith: [Remcos, AsyncRAT, Quasar Client, njRAT, NanoCore, DarkComet, XWorm, DcRat, VenomRAT]
+  condition: known
 ---
 name: windows-silver-fox
 title: A program behaves like the Silver Fox trojan
@@ -169,8 +203,8 @@ detection:
   - Key|startswith: [hkcu\console\0\, hkcu\console\1\]
   - Key: [hkcu\console\ipdate*, hklm\software\ipdates_info]
   blocked:
-    Command|contains: [360tray, 360safe, 360sd, zhudongfangyu, hipsdaemon, hipstray, qqpcrtp]
-    Command|re: 'firewall add rule .{0,200}action=block|new-netfirewallrule .{0,200}-action block'
+    Arguments|contains: [360tray, 360safe, 360sd, zhudongfangyu, hipsdaemon, hipstray, qqpcrtp]
+    Arguments: [action=block, -action=block]
   condition: lure or modules or blocked
 ---
 name: windows-hosts-file
@@ -187,7 +221,7 @@ logsource: {product: windows, category: activity}
 detection:
   file: {Activity: file_write, Path|endswith: \drivers\etc\hosts}
   writer: [{Program: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, share]}, {ProgramPath|contains: [\users\, \programdata\, \temp\]}]
-  command: {Command|contains: \drivers\etc\hosts, Command|re: '(>|add-content |set-content |out-file )[^|;&]{0,60}\\drivers\\etc\\hosts\b'}
+  command: {Activity: command, Path|endswith: \drivers\etc\hosts}
   condition: (file and writer) or command
 ---
 name: windows-exfiltration-tool
@@ -221,9 +255,12 @@ tags: [attack.t1048, attack.t1567]
 logsource: {product: windows, category: command}
 detection:
   upload:
-  - {Program: curl, CommandSource: process, CommandLine|re: ' (-T|--upload-file) | (-F|--form|-d|--data-binary) "?([\w\[\]]+=)?@'}
-  - Command|re: ['\.uploadfile\((https?|ftp)://', 'bitsadmin .{0,80}/upload ', 'start-bitstransfer .{0,200}-transfertype upload', 'certreq .{0,20}-post ']
-  - Command|re: '\b(invoke-webrequest|invoke-restmethod|iwr|irm) .{0,200}-infile '
+  - {Tool: curl, Arguments: [-t, --upload-file]}
+  - {Tool: curl, Arguments|re: '^(-f|--form|-d|--data-binary)=([\w\[\]]+=)?@'}
+  - {Tool: [bitsadmin, certreq], Arguments: [-upload, -post]}
+  - {Tool: start-bitstransfer, Arguments: -transfertype=upload}
+  - {Tool: [invoke-webrequest, invoke-restmethod], Arguments: -infile}
+  - Command|re: '\.uploadfile\((https?|ftp)://'
   address: {Command|contains: ['http://', 'https://', 'ftp://']}
   inside: {Command|re: '://((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.|[\w-]+[:/]|[\w.-]+\.(gov\.cn|local)[:/])'}
   condition: upload and address and not inside

@@ -11,9 +11,13 @@ tags: [attack.t1003.001]
 logsource: {product: windows, category: command}
 detection:
   module:
-    Command|contains: ['sekurlsa::', 'lsadump::', 'kerberos::golden', 'kerberos::ptt', 'kerberos::ptc', 'kerberos::list', 'kerberos::ask', 'privilege::debug',
-      'token::elevate', 'dpapi::masterkey', 'dpapi::cred', 'dpapi::chrome', 'vault::cred', 'vault::list', 'crypto::certificates', 'crypto::capi', 'crypto::cng',
-      'misc::skeleton', 'misc::memssp', 'ts::logonpasswords', 'ts::multirdp', 'ts::mstsc', 'sid::patch', invoke-mimikatz]
+  - Arguments|startswith: &modules ['sekurlsa::', 'lsadump::', 'kerberos::golden', 'kerberos::ptt', 'kerberos::ptc', 'kerberos::list',
+      'kerberos::ask', 'privilege::debug', 'token::elevate', 'dpapi::masterkey', 'dpapi::cred', 'dpapi::chrome', 'vault::cred',
+      'vault::list', 'crypto::certificates', 'crypto::capi', 'crypto::cng', 'misc::skeleton', 'misc::memssp', 'ts::logonpasswords',
+      'ts::multirdp', 'ts::mstsc', 'sid::patch']
+  - Tool|startswith: *modules
+  - Tool: invoke-mimikatz
+  - {Execution: [scripted, loaded], Command|contains: *modules}
   condition: module
 ---
 name: windows-lsass-dump
@@ -27,14 +31,15 @@ tags: [attack.t1003.001]
 logsource: {product: windows, category: activity}
 detection:
   command:
-  - Command|re: 'comsvcs(\.dll)?\W+(minidumpw?|#\+?0*24)\b'
-  - Command|re: ' [-/]m[amp] (-\w+ )*lsass'
-  - Command|re: '\b(procdump|dumpminitool|createdump|dump64|sqldumper|tttracer|rdrleakdiag|adplus|out-minidump)\S* .{0,80}\blsass\b'
-  - Command|re: '\blsass ?\| ?out-minidump'
-  file: {Path|contains: [\lsass, \dumpert], Path|re: '\\(lsass[^\\]*|dumpert)\.(dmp|dump|mdmp|zip|rar|bin)$'}
+  - {Tool: rundll32, Command|re: 'comsvcs(\.dll)?\W+(minidumpw?|#\+?0*24)\b'}
+  - {Arguments: [-ma, -mm, -mp], Arguments|re: '^lsass(\.exe)?$'}
+  - Tool: [procdump, dumpminitool, createdump, dump64, sqldumper, tttracer, rdrleakdiag, adplus, out-minidump]
+    Command|re: '\blsass\b'
+  - {Tool: get-process, Arguments: lsass, PipedTo: out-minidump}
+  file: {Activity: file_write, Path|contains: [\lsass, \dumpert], Path|re: '\\(lsass[^\\]*|dumpert)\.(dmp|dump|mdmp|zip|rar|bin)$'}
   crash_report: {Path|contains: [\microsoft\windows\wer\, \systemprofile\appdata\local\crashdumps\]}
   library: {TargetProgram: lsass, Access: [read, all], CallTrace|contains: [dbghelp.dll, dbgcore.dll, comsvcs.dll]}
-  crash_handler: {Program: werfault}
+  crash_handler: {Program: werfault, ProgramFolder: system}
   on_exit: {Key|contains: [\silentprocessexit\lsass.exe\, \localdumps\lsass.exe\dumptype]}
   reported_exit: {EventID: 3001, Provider_Name: Microsoft-Windows-ProcessExitMonitor, param1|endswith: \lsass.exe}
   clone: {Program: lsass, ParentProgram: lsass}
@@ -96,16 +101,17 @@ tags: [attack.t1003.001]
 logsource: {product: windows, category: activity}
 detection:
   dump:
-  - Command|contains|all: [rdrleakdiag, fullmemdmp]
-  - Command|contains|all: [tttracer, -dumpfull]
-  - Command|re: 'sqldumper \d+ 0 0x0?1100?\b'
-  - Command|re: 'procdump\S* (-\w+ )*[-/]m[amp] (-\w+ )*\d{3,}\b'
-  - Command|re: 'createdump .{0,80}(-u|--full)\b'
-  - Command|contains|all: [dumpminitool, --processid]
+  - {Tool: rdrleakdiag, Arguments: -fullmemdmp}
+  - {Tool: tttracer, Arguments: -dumpfull}
+  - {Tool: sqldumper, Arguments|re: '^0x0?1100?$'}
+  - {Tool: procdump, Arguments: [-ma, -mm, -mp], Arguments|re: '^\d{3,}$'}
+  - {Tool: createdump, Arguments: [-u, --full]}
+  - {Tool: dumpminitool, Arguments: --processid}
+  - {Tool: werfaultsecure, Arguments: -pid, ParentFolder: writable}
   - Command|contains: [minidumpwritedump, out-minidump]
-  - Command|contains|all: [get-storagediagnosticinfo, ' -includelivedump']
-    CommandSource: process
+  - {Tool: get-storagediagnosticinfo, Arguments: -includelivedump, CommandSource: process}
   - {Activity: file_write, Path|endswith: [.dmp, .dump], Program: [rundll32, powershell, pwsh, wscript, cscript, mshta, rdrleakdiag]}
+  - {TargetProgram: [lsass, msmpeng], Program: werfaultsecure, Access: all, CallTrace|contains: [dbgcore.dll, dbghelp.dll]}
   condition: dump
 ---
 name: windows-lsa-package
@@ -161,7 +167,7 @@ logsource: {product: windows, category: activity}
 detection:
   enabled:
   - {Key|endswith: \wdigest\uselogoncredential, Value: '1'}
-  - Command|re: 'uselogoncredential.{0,80}(/d|-value) (0x)?0*1\b'
+  - {Arguments: uselogoncredential, Arguments|re: '^-(d|value)=(0x)?0*1$'}
   condition: enabled
 ---
 name: windows-ntlm-weakened
@@ -193,12 +199,12 @@ tags: [attack.t1003.002, attack.t1003.004]
 logsource: {product: windows, category: activity}
 detection:
   command:
-  - Command|re: '\breg (save|export) (\\\\\S+\\)?(hklm|hkey_local_machine)\\(sam|security)(\\(sam|policy|cache)\S*|\\)? '
-  - Command|re: 'regedit .{0,200}hkey_local_machine\\(sam|security)\b'
-  - Command|re: '\b(copy|xcopy|copy-item|cp|cpi|esentutl|invoke-ninjacopy|rawcopy\w*)\b.{0,200}\\config\\(regback\\)?(sam|security)( |$)'
-  - Command|re: 'shadowcopy\S{0,60}\\config\\(sam|security)\b'
-  - Command|re: 'reg save (hklm|hkey_local_machine)\\system \S*\\(temp|public|programdata|perflogs)\\'
-  - Command|contains: [invoke-powerdump, get-passhashes, get-lsasecret]
+  - {Tool: reg, Arguments: [save, export], Arguments|re: '^(\\\\\S+\\)?(hklm|hkey_local_machine)\\(sam|security)(\\(sam|policy|cache).*|\\)?$'}
+  - {Tool: reg, Arguments|all: [save, 'hk*\system'], ArgumentFolder: [shared, windows_temp, user_temp, program_data]}
+  - {Tool: regedit, Arguments|re: '^hkey_local_machine\\(sam|security)\b'}
+  - {Tool: [copy, xcopy, robocopy, copy-item, esentutl, invoke-ninjacopy, 'rawcopy*', print, extrac32], Arguments|re: '\\config\\(regback\\)?(sam|security)$'}
+  - Command|re: '(shadowcopy|@gmt-)\S{0,60}\\config\\(sam|security|system)\b'
+  - Tool: [invoke-powerdump, get-passhashes, get-lsasecret]
   file:
   - Path|endswith: [\sam.hiv, \sam.hive, \sam.save, \security.hiv, \security.hive, \security.save]
   - Path|re: '\\(temp|public|desktop|downloads|programdata)\\sam([-_]20[\d-]+)?$'
@@ -244,16 +250,15 @@ title_zh: 域数据库 ntds.dit 被导出
 description: ntds.dit holds the password hash of every account of the domain.
 description_zh: ntds.dit 含有域内全部账号的口令散列。
 level: critical
-proves: credential_theft victim:conclusive
+proves: credential_theft victim:suspicious
 tags: [attack.t1003.003]
 logsource: {product: windows, category: activity}
 detection:
   command:
-  - Command|contains: [ntdsutil, dsdbutil]
-    Command|re: '(ntdsutil|dsdbutil) .{0,80}\bi(fm?)? .{0,20}\bcr'
-  - Command|re: '\b(copy|xcopy|robocopy|copy-item|cp|invoke-ninjacopy|rawcopy\w*|7za?|rar|makecab|compress-archive) .{0,200}\bntds\.dit'
-  - Command|re: 'esentutl .{0,200}(/vss|/y) .{0,200}\\ntds\.dit'
-  - Command|re: 'get-addbaccount .{0,80}-(all|bootkey)'
+  - {Tool: [ntdsutil, dsdbutil], Command|re: '\bi(fm?)? .{0,20}\bcr'}
+  - {Tool: [copy, xcopy, robocopy, copy-item, invoke-ninjacopy, 'rawcopy*', 7z, rar, makecab, compress-archive, print], Arguments|endswith: ntds.dit}
+  - {Tool: esentutl, Arguments: [-vss, -y], Arguments|endswith: \ntds.dit}
+  - {Tool: get-addbaccount, Arguments: [-all, -bootkey]}
   share: {EventID: 5145, RelativeTargetName|endswith: ntds.dit}
   condition: command or share
 ---
@@ -269,7 +274,7 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1003.003]
 logsource: {product: windows, category: activity}
 detection:
-  file: {Path|endswith: \ntds.dit}
+  file: {Activity: file_write, Path|endswith: \ntds.dit}
   own_folder: {Path|contains: [\ntds\ntds.dit, \winsxs\, \system32\ntds.dit, \servicing\, \softwaredistribution\]}
   engine: {Provider_Name: ESENT, EventID: [216, 325, 326, 327], Data|contains: [\Active Directory\ntds.dit, $SNAP_*\ntds.dit, \Temp\ntds.dit]}
   created: {Provider_Name: ESENT, EventID: 325, Data|contains: [\Users\\*\ntds.dit, \ProgramData\\*ntds.dit, \PerfLogs\\*ntds.dit]}
@@ -291,14 +296,16 @@ tags: [attack.t1003.003, attack.t1003.002, attack.t1006]
 logsource: {product: windows, category: command}
 detection:
   made:
-  - Command|contains: [vssadmin create shadow, shadowcopy call create, 'win32_shadowcopy).create(', diskshadow /s, diskshadow -s]
+  - {Tool: vssadmin, Arguments|all: [create, shadow]}
+  - {Tool: wmic, Arguments|all: [shadowcopy, call, create]}
+  - {Tool: diskshadow, Arguments: -s}
   - Command: diskshadow
-  - Command|re: 'win32_shadowcopy.{0,60}(\.create\(|-(method)?name create)'
-  - Command|re: 'vshadow(64)? .{0,40}-(p|nw) .{0,40}c:'
-  - Command|re: '\b(mklink|copy|xcopy|copy-item|type|dir) .{0,120}harddiskvolumeshadowcopy'
-  - Command|re: 'esentutl .{0,200}/vss\b'
-  # Backups copy data drives, and the task of "Shadow Copies of Shared Folders" names a volume. Reading from the copy still matches.
-  backup: {Command|re: 'vssadmin create shadow (/for=[d-z]:|/autoretry=\d+ /for=\S+volume\{\S+)$'}
+  - Command|re: 'win32_shadowcopy.{0,60}\.create\('
+  - {Arguments|contains: win32_shadowcopy, Arguments: [-name=create, -methodname=create]}
+  - {Tool: [vshadow, vshadow64], Arguments: [-p, -nw], Arguments|startswith: 'c:'}
+  - {Tool: [mklink, copy, xcopy, robocopy, copy-item, type, dir], Arguments|contains: harddiskvolumeshadowcopy}
+  - {Tool: esentutl, Arguments: -vss}
+  backup: {Tool: vssadmin, Arguments|re: '^-for=([d-z]:|\S+volume\{)'}
   condition: made and not backup
 ---
 name: windows-credential-tool
@@ -318,7 +325,7 @@ detection:
       sharpdump, sharpdpapi, sharpchrome, sharpdecryptpwd, 'hack-browser-data*', webbrowserpassview, mailpv, netpass, wirelesskeyview, internalmonologue]
   - OriginalProgram: *tools
   command:
-    Command|contains: [invoke-sessiongopher, invoke-mimikittenz, invoke-internalmonologue, invoke-credentialinjection, invoke-dcsync, invoke-safetykatz,
+    Command|contains: [invoke-mimikatz, invoke-sessiongopher, invoke-mimikittenz, invoke-internalmonologue, invoke-credentialinjection, invoke-dcsync, invoke-safetykatz,
       invoke-wcmdump, invoke-nanodump, ' -just-dc', ' --dump-hash-local', ' --dump-hash-domain']
   service: {Service: [mimidrv, mimikatz, wceservice, fgexec, 'pwdump*', gsecdump, cachedump]}
   pipe: {PipeName|contains: [\lsadump, \cachedump, \wceservicepipe, \kekeo_]}
@@ -358,7 +365,7 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1555.004, attack.t1552.004]
 logsource: {product: windows, category: activity}
 detection:
-  command: {Command|re: '\b(copy|xcopy|robocopy|copy-item|dir|ls|gci|get-childitem|7za?|rar) .{0,160}\\microsoft\\(credentials|protect|vault)\b'}
+  command: {Tool: [copy, xcopy, robocopy, copy-item, dir, get-childitem, 7z, rar], Arguments|re: '\\microsoft\\(credentials|protect|vault)\b'}
   share:
     EventID: 5145
     ShareName|endswith: \C$
@@ -378,7 +385,8 @@ tags: [attack.t1555.004]
 logsource: {product: windows, category: activity}
 detection:
   command:
-  - Command|contains: [vaultcmd /list, krshowkeymgr, get-vaultcredential, get-webcredentials, enum-creds, get-credmancreds]
+  - {Tool: vaultcmd, Arguments|startswith: -list}
+  - Command|contains: [krshowkeymgr, get-vaultcredential, get-webcredentials, enum-creds, get-credmancreds]
   - Command|contains|all: [credentials.passwordvault, retrieveall]
   - Command|contains|all: [credenumerate, advapi32, credentialblob]
   backup: {EventID: 5376, Channel: Security}
@@ -421,7 +429,7 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1555, attack.t1552.002]
 logsource: {product: windows, category: command}
 detection:
-  reader: {Command|re: '\b(reg (query|export|save)|type|more|findstr|copy|xcopy|copy-item|get-content|gc|cat|get-itemproperty|get-childitem|dir|7za?|rar) '}
+  reader: [{Tool: [copy, xcopy, robocopy, copy-item, type, more, findstr, get-content, get-itemproperty, get-childitem, dir, 7z, rar]}, {Tool: reg, Arguments: [query, export, save]}]
   store:
     Command|contains: [\putty\sessions, \winscp 2\sessions, \winscp.ini, \premiumsoft\navicat, \xshell\sessions, \mobaxterm.ini, \mobatek\mobaxterm,
       \finalshell\conn, \vandyke\config, \filezilla\sitemanager.xml, \filezilla\recentservers.xml, \confcons.xml, \rdcman.settings, \credentials-config.json,
@@ -457,7 +465,7 @@ proves: none
 tags: [attack.t1555, attack.t1016.002]
 logsource: {product: windows, category: command}
 detection:
-  shown: {Command|re: 'netsh wl\w* (sh|ex).{0,200}\bk(ey)? ?= ?clear'}
+  shown: {Tool: netsh, Command|re: '\bwl\w* (sh|ex).{0,200}\bk(ey)? ?= ?clear'}
   condition: shown
 ---
 name: windows-gpp-passwords
@@ -473,8 +481,8 @@ tags: [attack.t1552.006]
 logsource: {product: windows, category: command}
 detection:
   searched:
-  - Command|re: '\b(findstr|find|select-string|sls) .{0,120}cpassword'
-  - Command|re: '\b(findstr|dir|gci|get-childitem) .{0,120}\\sysvol\\.{0,120}(groups\.xml|\*\.xml)'
+  - SearchPattern|contains: cpassword
+  - {Tool: [findstr, dir, get-childitem], Arguments|contains: \sysvol\, Arguments|endswith: [groups.xml, '\*.xml']}
   - Command|contains: [get-gpppassword, get-gppautologon, get-cachedgpppassword, get-decryptedcpassword, gpp-decrypt]
   condition: searched
 ---
@@ -491,18 +499,20 @@ tags: [attack.t1552.001, attack.t1552.002]
 logsource: {product: windows, category: command}
 detection:
   searched:
-  - Command|re: 'findstr .{0,30}(passw|pass |pwd|密码|口令).{0,80}\*\.'
-  - Command|contains: ['\*pass', '\*cred', 密码, 口令]
-    Command|re: '\b(dir|where) .{0,60}\*(passw|pass\*|pass\.|cred\*|密码|口令)'
-  - Command|re: '-recurse.{0,120}\| ?(select-string|sls) (-pattern )?(passw|密码|口令)'
-  - Command|re: 'reg query .{0,120}/f (pass|pwd)'
-  - Command|re: '\b(reg query|get-itemproperty\w*) .{0,160}defaultpassword'
-  - Command|contains: [\unattend, \sysprep., consolehost_history]
-    Command|re: '\b(type|more|findstr|get-content|gc|cat|select-string) .{0,160}(\\unattend(ed)?\.xml|\\sysprep\.(inf|xml)|consolehost_history\.txt)'
-  - Command|contains: [get-unattendedinstallfile, get-registryautologon, get-sitelistpassword]
+  - {Tool: findstr, SearchPattern|re: &secret '^\W*(pass|pwd|密码|口令)', Arguments|contains: '\*.'}
+  - {Tool: select-string, SearchPattern|re: *secret, Tools: get-childitem}
+  - {Tool: [dir, where], Arguments|re: '\*(passw|pass\*|pass\.|cred\*|密码|口令)'}
+  - {Tool: reg, Arguments: query, Arguments|startswith: [-f=pass, -f=pwd]}
+  - {Tool: [reg, get-itemproperty, get-itempropertyvalue], Arguments: defaultpassword}
+  - Tool: [type, more, findstr, get-content, select-string]
+    Arguments|re: '(\\unattend(ed)?\.xml|\\sysprep\.(inf|xml)|consolehost_history\.txt)$'
+  - Tool: [get-unattendedinstallfile, get-registryautologon, get-sitelistpassword]
+  - {Tool: trufflehog, Arguments: filesystem}
+  - {Command|re: '\bdescription -(like|match)', SearchPattern|re: *secret}
   - Command|re: '\bdescription -(like|match) \*?(pass|pwd|密码|口令)'
-  - {Command|contains: '\*.kdbx', Command|re: '\b(dir|where|gci|get-childitem) '}
-  condition: searched
+  - {Tool: [dir, where, get-childitem], Arguments|endswith: '\*.kdbx'}
+  written: {Tool: reg, Arguments: [add, delete]}
+  condition: searched and not written
 ---
 name: windows-iis-passwords
 title: The passwords in the configuration of IIS were decrypted
@@ -517,8 +527,8 @@ tags: [attack.t1552.001]
 logsource: {product: windows, category: command}
 detection:
   decrypted:
-  - Command|re: 'appcmd list (apppool|vdir).{0,120}[/-](text:(\*|\S*password)|config)'
-  - Command|re: 'aspnet_regiis .{0,40}-(pdf?|px) '
+  - {Tool: appcmd, Arguments: [apppool, apppools, vdir, vdirs], Arguments|re: '^-(text=(\*|\S*password)|config)$'}
+  - {Tool: aspnet_regiis, Arguments: [-pd, -pdf, -px]}
   condition: decrypted
 ---
 name: windows-private-key-export
@@ -534,11 +544,10 @@ tags: [attack.t1552.004, attack.t1649]
 logsource: {product: windows, category: command}
 detection:
   command:
-  - Command|re: 'certutil .{0,120}[-/]exportpfx'
-  - Command|re: 'export-pfxcertificate .{0,160}-(filepath|password|cert) '
-  - Command|contains: [.pfx, .p12, .ppk, .pem]
-    Command|re: '\b(dir|where|findstr|gci|get-childitem) .{0,100}(/s|/r|-recurse) .{0,100}\*\.(pfx|p12|ppk|pem)\b'
-  - Command|re: '\b(type|copy|get-content|gc|cat) \S{0,120}\\\.ssh\\id_(rsa|ed25519|ecdsa)( |$)'
+  - {Tool: certutil, Arguments: -exportpfx}
+  - {Tool: export-pfxcertificate, Arguments: [-filepath, -password, -cert]}
+  - {Tool: [dir, where, findstr, get-childitem], Arguments: [-s, -r, -recurse], Arguments|re: '\*\.(pfx|p12|ppk|pem)$'}
+  - {Tool: [type, get-content, copy, xcopy, robocopy, copy-item], Arguments|re: '\\\.ssh\\id_(rsa|ed25519|ecdsa)$'}
   condition: command
 ---
 name: windows-credential-prompt
@@ -590,7 +599,8 @@ tags: [attack.t1003.006]
 logsource: {product: windows, category: activity}
 detection:
   # These are the rights Replicating Directory Changes All and Replicating Directory Changes In Filtered Set.
-  replicated: {EventID: 4662, Properties|contains: [1131f6ad-9c07-11d1-f79f-00c04fc2dcd2, 89e95b76-444d-4c62-991a-0facbeda640c]}
+  replicated: {EventID: 4662, Properties|contains: [1131f6ad-9c07-11d1-f79f-00c04fc2dcd2, 89e95b76-444d-4c62-991a-0facbeda640c,
+    Replicating Directory Changes All]}
   expected: [{SubjectUserName|endswith: $}, {SubjectUserName|startswith: MSOL_}]
   command: {Command|contains: get-adreplaccount -}
   condition: (replicated and not expected) or command
@@ -608,6 +618,28 @@ correlation:
   rules: [windows-base-anonymous-password-change, windows-base-privileged-computer]
   aliases: {account: {windows-base-anonymous-password-change: TargetUserName, windows-base-privileged-computer: SubjectUserName}}
   group-by: [Computer, account]
+  timespan: 15m
+---
+name: windows-base-own-computer-logon
+title: A computer logged on to itself, as a domain controller does all the time
+level: informational
+logsource: {product: windows, service: security}
+detection:
+  own: {EventID: 4624, LogonType: 3, TargetUserName|endswith: $, IpAddress: ['::1', 127.0.0.1]}
+  condition: own
+---
+name: windows-zerologon-by-logon
+title: A domain controller's own password was changed anonymously
+title_zh: 域控制器自身的账号口令被匿名修改（疑似 Zerologon）
+description: CVE-2020-1472 takes over a domain this way. A controller's own monthly change comes with event 5823 in its System log.
+description_zh: CVE-2020-1472 以这种方式接管整个域。域控制器每月自动更换口令时，其系统日志中会同时出现 5823 事件。
+level: high
+proves: exploit victim:suspicious
+tags: [attack.t1210]
+correlation:
+  type: temporal
+  rules: [windows-base-anonymous-password-change, windows-base-own-computer-logon]
+  group-by: [Computer, TargetUserName]
   timespan: 15m
 ---
 name: windows-base-anonymous-password-change
@@ -639,9 +671,8 @@ detection:
   command:
   - Command|contains: [kerberoast, asreproast, tgtdeleg]
     Command|re: ' (kerberoast|asreproast|tgtdeleg)( |$)'
-  - Command|contains: [asktgt /, s4u /, golden /, silver /, diamond /]
-    Command|re: ' (asktgt|s4u|golden|silver|diamond) /(user|rc4|aes256|ticket|service|krbkey):'
-  - Command|re: ' (ptt|asktgs|renew|tgssub) /ticket:'
+  - {Arguments: [asktgt, s4u, golden, silver, diamond], Arguments|startswith: [-user=, -rc4=, -aes256=, -ticket=, -service=, -krbkey=]}
+  - {Arguments: [ptt, asktgs, renew, tgssub], Arguments|startswith: -ticket=}
   - Command|contains: [' createnetonly /program:', ' monitor /interval:', ' harvest /interval:', ' dump /luid:', ' dump /service:krbtgt', ' /impersonateuser:',
       invoke-kerberoast, get-domainspnticket, request-spnticket, invoke-asreproast, get-asrephash, invoke-rubeus, kerberosrequestorsecuritytoken, getuserspns,
       getnpusers]
@@ -664,7 +695,7 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1550.002]
 logsource: {product: windows, category: command}
 detection:
-  command: {Command|contains: ['-hashes ', '/ntlm:', '/rc4:', ' -h '], Command|re: ' (-hashes [0-9a-f]{0,32}:|/ntlm:|/rc4:|-u \S+ -h )[0-9a-f]{32}\b'}
+  command: {Arguments|re: '^-(hashes=[0-9a-f]{0,32}:|ntlm=|rc4=|h=)[0-9a-f]{32}$'}
   condition: command
 ---
 name: windows-shell-with-other-credentials

@@ -12,8 +12,10 @@ logsource: {product: windows, category: activity}
 detection:
   cleared: {EventID: [104, 1102], Provider_Name: Microsoft-Windows-Eventlog}
   command:
-  - Command|contains: ['wevtutil cl ', 'wevtutil clear-log ', 'clear-eventlog ', 'remove-eventlog ', 'call cleareventlog', .cleareventlog(, .clearlog(]
-  - Command|re: '\b(del|erase|rm|remove-item) .{0,80}\\winevt\\logs'
+  - {Tool: wevtutil, Arguments: [cl, clear-log]}
+  - {Tool: [clear-eventlog, remove-eventlog]}
+  - Command|contains: ['call cleareventlog', .cleareventlog(, .clearlog(]
+  - {Tool: [del, erase, remove-item], Arguments|contains: \winevt\logs}
   archive: {Command|contains: \logs\archive-}
   condition: cleared or (command and not archive)
 ---
@@ -25,15 +27,16 @@ description_zh: 命令删除了文件系统日志、Web 日志，或命令、程
 level: medium
 proves: none
 tags: [attack.t1070, attack.t1070.003]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   erased:
-  - Command|contains: ['fsutil usn deletejournal', '-historysavestyle savenothing']
-  - Command|contains: [consolehost_history, historysavepath, \prefetch\, \logfiles\w3svc]
-    Command|re: '\b(del|rm|remove-item|clear-content) .{0,120}(consolehost_history|historysavepath|\\prefetch\\[^ ]*\.pf|\\logfiles\\w3svc)'
-  - Command|re: 'reg delete .{0,80}(terminal server client|\\explorer\\runmru)'
-  - Command|re: 'remove-module (-name )?psreadline$'
-  - Command|re: '\b(del|remove-item) .{0,120}\\(terminal server client\\cache|recent\\automaticdestinations)\b'
+  - {Tool: fsutil, Arguments: deletejournal}
+  - Arguments: -historysavestyle=savenothing
+  - Tool: [del, erase, remove-item, clear-content]
+    Command|re: 'consolehost_history|historysavepath|\\prefetch\\\S*\.pf|\\logfiles\\w3svc|\\terminal server client\\cache|\\recent\\automaticdestinations'
+  - {Tool: reg, Arguments: delete, Arguments|contains: [terminal server client, \explorer\runmru]}
+  - {Tool: remove-module, Arguments: psreadline}
+  - {EventID: 12, EventType: DeleteKey, TargetObject|endswith: \Explorer\RunMRU, Image|endswith: [\reg.exe, \powershell.exe]}
   condition: erased
 ---
 name: windows-audit-disabled
@@ -47,17 +50,15 @@ tags: [attack.t1562.002]
 logsource: {product: windows, category: activity}
 detection:
   disabled:
-    Command|contains: [auditpol, wevtutil, eventlog, sysmon, wecsvc, winlogbeat, nxlog, logman]
-    Command|re:
-    - 'auditpol .{0,160}(/clear|/remove|/success:disable|/failure:disable)'
-    - 'wevtutil (sl|set-log) .{0,120}/((e|enabled):false|lfn:|logfilename:|ca:)'
-    - '\b(sc|net1?) (stop|delete|pause) (eventlog|sysmon(64|drv)?|wecsvc|winlogbeat|nxlog)\b'
-    - '(stop|suspend)-service .{0,20}\b(eventlog|sysmon(64)?)\b'
-    - '(sc config|set-service) .{0,20}\b(eventlog|sysmon(64|drv)?) .{0,30}disabled'
-    - 'fltmc unload sysmon'
-    - '\bsysmon(64)? [-/](u\b|c --)'
-    - 'logman (stop|delete|update) .{0,30}(eventlog-|sysmon|defender)'
-    - '(remove-etwtraceprovider|set-etwtraceprovider|stop-etwtracesession) .{0,120}eventlog-'
+  - {Tool: auditpol, Arguments: [-clear, -remove, -success=disable, -failure=disable]}
+  - {Tool: wevtutil, Arguments: [sl, set-log], Arguments|re: '^-((e|enabled)=false|lfn=|logfilename=|ca=)'}
+  - {Tool: [sc, net], Arguments: [stop, delete, pause, start=disabled], Arguments|re: &services '^(eventlog|sysmon(64|drv)?|wecsvc|winlogbeat|nxlog)$'}
+  - {Tool: [stop-service, suspend-service], Arguments|re: *services}
+  - {Tool: set-service, Arguments: disabled, Arguments|re: *services}
+  - {Tool: fltmc, Arguments|all: [unload, 'sysmon*']}
+  - {Tool: sysmon, Command|re: ' [-/](u\b|c --)'}
+  - {Tool: logman, Arguments: [stop, delete, update], Arguments|contains: [eventlog-, sysmon, defender]}
+  - {Tool: [remove-etwtraceprovider, set-etwtraceprovider, stop-etwtracesession], Arguments|contains: eventlog-}
   policy:
     EventID: 4719
     AuditPolicyChanges|contains: ['%%8448', '%%8450']
@@ -123,17 +124,18 @@ proves: intrusion victim:suspicious
 tags: [attack.t1562.001]
 logsource: {product: windows, category: command}
 detection:
-  disabled:
-    Command|re:
-    - 'set-mppreference .{0,200}-disable(realtime|behavior|ioav|script|blockat|intrusion)[a-z]*[ :](\$?true|1)'
-    - 'set-mppreference .{0,200}threatdefaultaction (allow|6)'
-    - '-mppreference .{0,80}-exclusionpath ([a-z]:|c:\\(users|windows|programdata))\\?(,| |$)'
-    - '-mppreference .{0,80}-exclusionpath [^ ]*(\\temp|\\public|\\appdata|env:(te?mp|userprofile|appdata|programdata))\b'
-    - '-mppreference .{0,80}-exclusion(extension [.*]*(exe|dll|ps1|bat|vbs)|process [^ ]*(powershell|cmd|rundll32|regsvr32|mshta))\b'
-    - 'mpcmdrun .{0,20}-removedefinitions -all'
-    - 'msft_mppreference call (add|set) '
-    - '(disable-feature|uninstall-windowsfeature|remove-windowsfeature) .{0,40}windows-defender'
-  condition: disabled
+  setting: {Tool: [set-mppreference, add-mppreference]}
+  weakened:
+  - Arguments|re: '^-disable(realtime|behavior|ioav|script|blockat|intrusion)[a-z]*=(\$?true|1)$'
+  - Arguments|re: 'threatdefaultaction=(allow|6)$'
+  - Arguments|re: '^-exclusionpath=([a-z]:|c:\\(users|windows|programdata))\\?(,|$)'
+  - {Arguments: -exclusionpath, Arguments|re: '(\\temp|\\public|\\appdata|env:(te?mp|userprofile|appdata|programdata))\b'}
+  - Arguments|re: '^-exclusion(extension=[.*]*(exe|dll|ps1|bat|vbs)|process=.*(powershell|cmd|rundll32|regsvr32|mshta))\b'
+  removed:
+  - {Tool: mpcmdrun, Arguments|all: [-removedefinitions, -all]}
+  - {Tool: wmic, Arguments|all: [msft_mppreference, call], Arguments: [add, set]}
+  - {Tool: [dism, uninstall-windowsfeature, remove-windowsfeature], Arguments|startswith: windows-defender, Command|re: 'disable-feature|-windowsfeature'}
+  condition: (setting and weakened) or removed
 ---
 name: windows-defender-weakened
 title: The protection of Windows Defender was reduced
@@ -159,17 +161,17 @@ detection:
     Value: '4'
   - {Key|endswith: \windows script\settings\amsienable, Value: '0'}
   - Key|contains: '{fdb00e52-a214-4aa1-8fba-4357bb0072ec}\inprocserver32'
+  - {Key|contains: \microsoft\amsi\providers\, Program: [reg, regsvr32, powershell, pwsh]}
   managed:
     Program: [msmpeng, svchost, ccmexec, 360tray, 360safe, zhudongfangyu, hipsdaemon, hipsmain, qqpcrtp]
     ProgramPath|contains: [':\program files', ':\programdata\microsoft\windows defender\', ':\windows\system32\', ':\windows\ccm\']
   command:
-    Command|re:
-    - 'set-mppreference .{0,200}-(enablecontrolledfolderaccess|enablenetworkprotection|puaprotection|mapsreporting) disable'
-    - 'set-mppreference .{0,200}-disable(archive|removabledrive|email)scanning[ :](\$?true|1)'
-    - 'add-mppreference .{0,40}-exclusion(path c:|process |extension )'
-    - '-mppreference .{0,200}-attacksurfacereductionrules_actions (disabled|0)\b'
-    - 'add-mppreference .{0,40}-(exclusionipaddress|attacksurfacereductiononlyexclusions) '
-    - '\b(reg delete|remove-item) .{0,60}\\microsoft\\amsi\\providers'
+  - {Tool: set-mppreference, Arguments|re: '^-(enablecontrolledfolderaccess|enablenetworkprotection|puaprotection|mapsreporting)=disable'}
+  - {Tool: set-mppreference, Arguments|re: '^-disable(archive|removabledrive|email)scanning=(\$?true|1)$'}
+  - Tool: add-mppreference
+    Arguments: ['-exclusionpath=c:*', -exclusionprocess, -exclusionextension, -exclusionipaddress, -attacksurfacereductiononlyexclusions]
+  - Arguments: [-attacksurfacereductionrules_actions=disabled, -attacksurfacereductionrules_actions=0]
+  - {Tool: [reg, remove-item], Command|re: '(reg delete|remove-item) .{0,60}\\microsoft\\amsi\\providers'}
   installed: {Command|contains: \program files}
   removed: {EventID: 12, EventType: DeleteKey, TargetObject|contains: '\Microsoft\AMSI\Providers\{'}
   own_log: {Provider_Name: Microsoft-Windows-Windows Defender}
@@ -192,12 +194,15 @@ detection:
   product:
     Command|contains: [windefend, msmpeng, wdfilter, wdnissvc, 360tray, 360safe, 360sd, 360rp, 360ent, zhudongfangyu, hipstray, hipsdaemon, hipsmain,
       usysdiag, sysdiag, qqpcrtp, qqpctray, kxetray, kxescore, ravmond, qaxsafe, qaxentclient, edr_agent, edr_monitor, sfavsvc, safedog, yunsuo, aliyundun,
-      ekrn, ntrtscan, ccsvchst, sepmasterservice, mcshield, savservice, csfalcon, kaspersky, antivirus]
+      ekrn, ntrtscan, ccsvchst, sepmasterservice, mcshield, savservice, sophos, csfalcon, kaspersky, antivirus]
   stop:
-    Command|re:
-    - '^(cmd .{0,10})?(taskkill|tskill|pskill|pssuspend|ntsd|(sc|net1?) (stop|delete)|sc config .*disabled|fltmc unload|wmic .*(delete|terminate|uninstall))'
-    - '^.{0,200}(stop-process|stop-service|set-service .*disabled).{0,200}$'
-  installer: {ParentImage|contains: [\msiexec.exe, \360\, \Huorong\, \QQPCMgr\, \QAX\, \Sangfor\]}
+  - Tool: [taskkill, tskill, pskill, pssuspend, ntsd, stop-process, stop-service]
+  - {Tool: [sc, net], Arguments: [stop, delete, start=disabled]}
+  - {Tool: set-service, Arguments: disabled}
+  - {Tool: fltmc, Arguments: unload}
+  - {Tool: wmic, Arguments: [delete, terminate, uninstall, stopservice, changestartmode]}
+  - PipedTo: [stop-process, stop-service]
+  installer: [{ParentKind: installer}, {ParentFolder: installed, ParentImage|contains: [\360\, \Huorong\, \QQPCMgr\, \QAX\, \Sangfor\]}]
   condition: product and stop and not installer
 ---
 name: windows-malware-found
@@ -228,14 +233,11 @@ tags: [attack.t1562.004]
 logsource: {product: windows, category: activity}
 detection:
   disabled:
-    Command|re:
-    - 'netsh (adv[a-z]* set [a-z]+ (state off|firewallpolicy allowinbound)|firewall set opmode (mode ?= ?)?disable)'
-    - 'set-netfirewallprofile .{0,100}-(enabled (\$?false|0)|defaultinboundaction allow)'
-    - 'stop mpssvc'
-    - 'firewall del(ete)? rule (name=)?all$'
-    - 'netsh advfirewall set [a-z]+ logging droppedconnections disable'
-    - 'get-netfirewallrule ?\| ?(remove|disable)-netfirewallrule'
-    - 'config mpssvc .{0,10}disabled'
+  - {Tool: netsh, Command|re: ' (adv[a-z]* set [a-z]+ (state off|firewallpolicy allowinbound)|firewall set opmode (mode ?= ?)?disable)'}
+  - {Tool: netsh, Command|re: 'firewall del(ete)? rule (name=)?all$|set [a-z]+ logging droppedconnections disable'}
+  - {Tool: set-netfirewallprofile, Arguments: [-enabled=false, -enabled=$false, -enabled=0, -defaultinboundaction=allow]}
+  - {Tool: [sc, net], Arguments: [stop, start=disabled], Arguments|all: [mpssvc]}
+  - {Command: get-netfirewallrule, PipedTo: [remove-netfirewallrule, disable-netfirewallrule]}
   setting:
   - {Provider_Name|contains: Firewall, EventID: [2003, 2082], SettingType: 1, SettingValueString: ['No', 否]}
   - {EventID: 4950, SettingType|startswith: [Enable Windows, 启用 Windows], SettingValue: ['No', 否]}
@@ -278,6 +280,7 @@ detection:
   - {Key|endswith: \environment\__pslockdownpolicy, Value: ['0', '1', '8']}
   - Key|contains: [\cryptsipdllverifyindirectdata\, \cryptsipdllgetsigneddatamsg\, \providers\trust\finalpolicy\]
     Program: [reg, regedit, powershell, pwsh]
+  - {Key|endswith: [\parameters\autoshareserver, \parameters\autosharewks], Value: '0', Program: [reg, powershell, pwsh], Origin: [remote_execution, web_server]}
   links: {Command|re: 'fsutil behavior set symlinkevaluation .{0,20}r2[lr]:1'}
   unlocked: {EventID: 12, EventType: DeleteValue, TargetObject|endswith: \Environment\__PSLockdownPolicy}
   managed: {Program: [svchost, tiworker, trustedinstaller, ccmexec]}
@@ -311,8 +314,7 @@ proves: none
 tags: [attack.t1553.006, attack.t1562.009]
 logsource: {product: windows, category: activity}
 detection:
-  changed: {Command|re: 'bcdedit .{0,20}set .{0,50}((testsigning|nointegritychecks) (on|yes|1)|disable_integrity_checks|safeboot (minimal|network))'}
-  # Windows records its boot settings at each start. %%1842 means yes.
+  changed: {Tool: bcdedit, Arguments: -set, Command|re: '(testsigning|nointegritychecks) (on|yes|1)|disable_integrity_checks|safeboot (minimal|network)'}
   started:
   - {EventID: 4826, TestSigning: '%%1842'}
   - {EventID: 4826, DisableIntegrityChecks: '%%1842'}
@@ -331,8 +333,24 @@ proves: none
 tags: [attack.t1553.004]
 logsource: {product: windows, category: command}
 detection:
-  added: {Command|re: ['certutil .{0,30}addstore .{0,30}root ', 'import-certificate .{0,200}\\root\b', 'certmgr .{0,200}add .{0,200} root\b']}
+  added:
+  - {Tool: [certutil, certmgr], Arguments: [-addstore, -add], Arguments|all: [root]}
+  - {Tool: import-certificate, Arguments|endswith: \root}
   condition: added
+---
+name: windows-root-certificate-from-temp
+title: A root certificate from a temporary folder was trusted
+title_zh: 信任了临时目录中的根证书
+description: Whoever has its key can read the encrypted traffic of this machine and sign programs for it. No installer has added it.
+description_zh: 持有其私钥的人可以解密本机的加密流量，并为程序签名；该证书不是由安装程序添加的。
+level: medium
+proves: none
+tags: [attack.t1553.004]
+logsource: {product: windows, category: command}
+detection:
+  added: {Tool: certutil, Arguments|all: [-addstore, root], ArgumentFolder: [shared, user_temp, windows_temp], ParentKind: [shell, script_host]}
+  managed: {Origin: [installer, management]}
+  condition: added and not managed
 ---
 name: windows-signature-check-replaced
 title: The check of code signatures was handed to a foreign library
@@ -414,7 +432,7 @@ tags: [attack.t1562.002, attack.t1070.001]
 logsource: {product: windows, category: activity}
 detection:
   shrunk:
-  - Command|re: 'wevtutil (sl|set-log) .{0,120}/(ms|maxsize):(\d{1,6}|10\d{5})( |$)'
+  - {Tool: wevtutil, Arguments: [sl, set-log], Arguments|re: '^-(ms|maxsize)=(\d{1,6}|10\d{5})$'}
   - Command|re: 'limit-eventlog .{0,120}-maximumsize (\d{1,3}kb|1mb)'
   - {Key|contains: \services\eventlog\, Key|endswith: \maxsize, Value|re: '^\d{1,6}$', Program: [reg, powershell, pwsh]}
   locked: {Key|endswith: [\customsd, \channelaccess], Key|contains: [\eventlog\, \winevt\channels\], Value|contains: '(d;', Program: [reg, powershell, pwsh]}

@@ -119,9 +119,9 @@ detection:
     ObjectDN|startswith: ['CN=Domain Admins,', 'CN=Enterprise Admins,', 'CN=Schema Admins,', 'CN=Administrators,CN=Builtin,', 'CN=DnsAdmins,']
   primary_group: {EventID: [4738, 4742], PrimaryGroupId: [512, 518, 519]}
   command:
-  - Command|re: '\bnet1? group (domain|enterprise|schema) admins .{1,80}/add'
-  - Command|re: '\badd-(ad|domain)groupmember .{0,80}((domain|enterprise|schema) admins|dnsadmins)'
-  - Command|re: 'dsmod group .{0,10}cn=(domain|enterprise|schema) admins.{0,160}-addmbr'
+  - {Tool: net, Arguments|all: [group, '-ad*'], Command|re: '(domain|enterprise|schema) admins'}
+  - {Tool: [add-adgroupmember, add-domaingroupmember], Command|re: '(domain|enterprise|schema) admins|dnsadmins'}
+  - {Tool: dsmod, Arguments: -addmbr, Command|re: 'group .{0,10}cn=(domain|enterprise|schema) admins'}
   condition: (joined and group) or member or primary_group or command
 ---
 name: windows-self-added-to-group
@@ -250,7 +250,7 @@ detection:
   added: {EventID: 5136, ObjectClass: user, AttributeLDAPDisplayName: servicePrincipalName, OperationType: '%%14674'}
   machine: {SubjectUserName|endswith: $}
   command:
-  - Command|re: 'setspn (-[ucf] )*[-/][as] '
+  - {Tool: setspn, Arguments: [-a, -s]}
   - Command|re: '\bset-(aduser|domainobject) .{0,120}serviceprincipalnames? ?(=|@\{)'
   condition: (added and not machine) or command
 ---
@@ -442,7 +442,7 @@ logsource: {product: windows, category: activity}
 detection:
   requested:
   - {EventID: [4886, 4887, 4888, 4889], Attributes|re|i: 'san:.*upn='}
-  - Command|re: ' request .{0,200}/(altname|onbehalfof):'
+  - Command|re: ' request .{0,200}[/-](altname|onbehalfof):'
   - Command|re: 'certreq .{0,200}san:upn='
   - Command|re: 'certipy\S* req .{0,200}-upn '
   condition: requested

@@ -11,17 +11,17 @@ tags: [attack.t1087.002, attack.t1069.002, attack.t1482]
 logsource: {product: windows, category: command}
 detection:
   asked:
-  - Command|re: '\bnet1? groups? (/do\w* )?((domain|enterprise|schema) admins|domain (controllers|computers)|exchange trusted subsystem)( /do\w*)?($| [>|&])'
-  - Command|re: '\bnet1? localgroup administrators /do'
-  - {Command|contains: ' /do', Command|re: '\bnet1? (user (administrator|krbtgt)|(local)?group (dnsadmins|(account|backup|server) operators)) /do\w*$'}
-  - Command|re: 'get-adgroup (-identity )?(domain|enterprise|schema) admins .{0,40}-propert\w+ (member|\*)'
-  - Command|re: 'get-adobject .{0,120}trusteddomain'
-  - Command|re: 'netdom query .{0,40}\btrust\b'
-  - Command|re: 'nltest .{0,80}[-/](domain_trusts|trusted_domains|all_trusts|dclist)'
-  - Command|re: '\bget-adgroupmember (-identity )?((domain|enterprise|schema) admins|administrators)'
-  - Command|re: 'dsquery .{0,120}(trusteddomain|domain admins)'
+  - {Tool: net, Arguments: [group, groups], Command|re: '(domain|enterprise|schema) admins|domain (controllers|computers)|exchange trusted subsystem'}
+  - {Tool: net, Arguments|startswith: -do, Command|re: ' localgroup (/\S+ )?administrators| user (/\S+ )?(administrator|krbtgt)( /\S+)?$'}
+  - {Tool: net, Arguments|startswith: -do, Command|re: 'group (/\S+ )?(dnsadmins|(account|backup|server) operators)'}
+  - {Tool: get-adgroup, Command|re: '(domain|enterprise|schema) admins', Arguments: [member, members, '\*']}
+  - {Tool: get-adgroupmember, Command|re: '(domain|enterprise|schema) admins|administrators'}
+  - {Tool: [get-adobject, dsquery], Command|contains: [trusteddomain, domain admins]}
+  - {Tool: netdom, Arguments|all: [query, trust]}
+  - {Tool: nltest, Arguments: [-domain_trusts, -trusted_domains, -all_trusts, -dclist]}
   - Command|contains: [.getalltrustrelationships(), get-adtrust -filter]
-  condition: asked
+  changed: {Tool: net, Arguments|startswith: [-ad, -del]}
+  condition: asked and not changed
 ---
 name: windows-directory-recon-tool
 title: A tool mapped the domain
@@ -64,7 +64,7 @@ detection:
   - {EventID: 30, SearchFilter|contains: *filters}
   - {EventID: 1644, Data|contains: *filters}
   command:
-  - Command|re: 'setspn .{0,80}[-/]q \S*\*'
+  - {Tool: setspn, Arguments: -q, Arguments|contains: '\*'}
   - Command|re: ' -filter .{0,60}\b(serviceprincipalnames? -(ne|like)|(doesnotrequirepreauth|trustedfordelegation|trustedtoauthfordelegation|admincount) -eq)'
   condition: filter or command
 ---
@@ -79,11 +79,10 @@ tags: [attack.t1087.002, attack.t1018]
 logsource: {product: windows, category: command}
 detection:
   exported:
-  - Command|contains: [csvde, ldifde]
-    Command|re: '\b(csvde|ldifde) (.{0,160} )?-f '
-  - Command|re: 'adexplorer\S* .{0,40}-snapshot'
-  - Command|re: 'dsquery \* .{0,160}-limit 0'
-  imported: {Command|contains: ' -i '}
+  - {Tool: [csvde, ldifde], Arguments: -f}
+  - {Tool|startswith: [adexplorer, adexp], Arguments: -snapshot}
+  - {Tool: dsquery, Arguments|all: ['\*', -limit=0]}
+  imported: {Arguments: -i}
   condition: exported and not imported
 ---
 name: windows-admin-group-read
@@ -188,12 +187,14 @@ tags: [attack.t1518.001]
 logsource: {product: windows, category: command}
 detection:
   asked:
-  - Command|contains: ['| find', '|find']
-    Command|re: '\b(tasklist|fltmc|sc query|net1? start)\b.{0,40}\| ?find(str)? .{0,60}(360tray|360sd|zhudongfangyu|hipstray|qqpcrtp|msmpeng|sysmon|385201)'
-  - Command|re: '^findstr .{0,20}385201'
-  - Command|re: 'reg query .{0,80}(\\windows defender\\exclusions|\\services\\sysmon)'
-  - {Command|contains: sysmon, Command|re: '\bget-(process|service) ?\|.{0,80}-(like|match|eq) \*?sysmon'}
-  condition: asked
+  - Tool: [findstr, find, select-string]
+    SearchPattern|re: '^\W*(360tray|360sd|zhudongfangyu|hipstray|qqpcrtp|msmpeng|sysmon|385201|lsass|(anti)?virus|defender|edr\b)[\w. |]*$'
+  - {Tool: reg, Arguments: query, Arguments|contains: [\windows defender\exclusions, \services\sysmon]}
+  - {Tools: [get-process, get-service], SearchPattern|contains: sysmon}
+  - {Tool: wmic, Arguments: antivirusproduct, ParentKind: [shell, script_host]}
+  file: {Tool: [findstr, find, select-string], Arguments|re: '\.[a-z*]{1,4}$'}
+  agent: [{Origin: [installer, management, scheduler]}, {ParentFolder: installed}]
+  condition: asked and not file and not agent
 ---
 name: windows-dns-zone-listed
 title: The records of a DNS zone were listed
@@ -208,7 +209,7 @@ tags: [attack.t1018, attack.t1590.002]
 logsource: {product: windows, category: activity}
 detection:
   listed:
-  - Command|re: 'dnscmd .{0,60}/(enumrecords|enumzones|zoneprint|zoneexport)'
+  - {Tool: dnscmd, Arguments: [-enumrecords, -enumzones, -zoneprint, -zoneexport]}
   - Command|re: 'nslookup .{0,60}(=axfr|\bls -[adt] )'
   - Command|contains: adidnsdump
   - Command|re: 'get-dnsserverzone ?\|.{0,80}get-dnsserverresourcerecord'
@@ -229,17 +230,16 @@ tags: [attack.t1018, attack.t1046]
 logsource: {product: windows, category: command}
 detection:
   scan:
-  - Command|startswith: [fscan, kscan, ladon, nbtscan, masscan, netspy, crackmapexec, netexec]
-    CommandSource: process
-  - Command|contains: ['.0/8', '.1/8', '0/16', '1/16', '0/24', '1/24']
-    Command|re: '^\S+ (.{0,80} )?-h \d+\.\d+\.\d+\.\d+/(8|16|24)( |$)'
-    CommandSource: process
+  - {Tool|startswith: [fscan, kscan, ladon, nbtscan, masscan, netspy, crackmapexec, netexec], CommandSource: process}
+  - {Tool: [nxc, cme], Arguments: [smb, ldap, winrm, wmi, mssql, rdp, ssh]}
+  - Tool: [advanced_ip_scanner, advanced_ip_scanner_console, advanced_port_scanner, advanced_port_scanner_console, netscan]
+  - {Arguments|re: '^-h=\d+\.\d+\.\d+\.\d+/(8|16|24)$', CommandSource: process}
   - Command|re: 'for /l .{0,40}\bdo .{0,20}ping .{0,40}\d+\.\d+\.%'
   - Command|re: '\d\.\.25[45] ?\|.{0,60}(test-connection|test-netconnection|ping |tcpclient)'
   - Command|contains: [invoke-portscan, invoke-arpscan]
   - Command|re: 'for /l .{0,40}\bdo .{0,20}(nslookup|nbtstat|net view|net use) .{0,40}\d+\.\d+\.%'
   - {Command|contains: tcpclient, Command|re: '\b\d{1,4}\.\.\d{3,5}\)? ?(\||\{).{0,160}tcpclient'}
-  - {CommandSource: process, Command|contains: ['0/16', '1/16', '0/24', '1/24'], Command|re: ' (-s[stvn]|-pn|-p ?\d+,[\d,-]+) .{0,80}\d+\.\d+/(16|24)( |$)'}
+  - {CommandSource: process, Arguments: [-ss, -st, -sv, -sn, -pn, '-p=*,*'], Arguments|re: '^\d+\.\d+\.\d+\.\d+/(16|24)$'}
   condition: scan
 ---
 name: windows-base-discovery-command
@@ -335,7 +335,7 @@ tags: [attack.t1087.002, attack.t1069.002, attack.t1018]
 logsource: {product: windows, category: command}
 detection:
   listed:
-  - {Command|contains: ' /do', Command|re: '\bnet1? (users?|groups?|view( /all)?) /do(m\w*)?(:\S+)?( /all)?( ?[>|&]|$)'}
+  - {Tool: net, Arguments|startswith: -do, Command|re: '^net1?( /\S+)* (users?|groups?|view)( /\S+)*$'}
   - Command|re: 'dsquery (user|group|computer|server|subnet|ou)( domainroot| forestroot)?( -limit 0| -name \*)*( ?>|$)'
   - Command|re: '\\directory\\ldap .{0,40}\bds_(user|group|computer)\b'
   - Command|re: 'adsisearcher\] ?\(?object(category|class)=(user|person|group|computer|organizationalunit)\){1,2}\.findall\('
@@ -450,7 +450,9 @@ title: The directory refuses a user access to an object
 level: informational
 logsource: {product: windows, service: security}
 detection:
-  refused: {EventID: 4662, ObjectServer: DS, Keywords: '0x8010000000000000'}
+  refused:
+  - {EventID: 4662, ObjectServer: DS, Keywords: '0x8010000000000000'}
+  - {EventID: 4662, ObjectServer: DS, AccessMask: '0x100', Properties|startswith: '---'}
   machine: {SubjectUserName|endswith: $}
   condition: refused and not machine
 ---
@@ -506,6 +508,81 @@ correlation:
   group-by: [Computer]
   timespan: 1m
   condition: {field: pipe, gte: 5}
+---
+name: windows-base-directory-pipe
+title: A pipe for asking about accounts and shares was opened
+level: informational
+logsource: {product: windows, category: share_access}
+detection:
+  opened: {Share: ipc$, Path: [samr, lsarpc, srvsvc, wkssvc, winreg, netlogon]}
+  machine: {SubjectUserName|endswith: $}
+  condition: opened and not machine
+---
+name: windows-host-enumerated
+title: One session asked a machine for its accounts, shares and sessions
+title_zh: 同一会话集中枚举主机的账号、共享和会话
+description: Tools that map a domain open all these interfaces at once. Explorer and ordinary programs need one or two.
+description_zh: 域信息收集工具会同时打开这些接口，资源管理器和普通程序只用其中一两个。
+level: medium
+proves: none
+tags: [attack.t1087, attack.t1135, attack.t1049]
+correlation:
+  type: value_count
+  rules: [windows-base-directory-pipe]
+  group-by: [Computer, SubjectLogonId]
+  timespan: 10s
+  condition: {field: Path, gte: 4}
+---
+name: windows-base-file-sharing-opened
+title: A machine connected to the file sharing of another
+level: informational
+logsource: {product: windows, category: network_connection}
+detection:
+  opened: {DestinationPort: 445, Initiated: 'true'}
+  server: {fengsui.host.role: [domain_controller, database, mail, web_server]}
+  condition: opened and not server
+---
+name: windows-neighbours-surveyed
+title: A machine connected to the file sharing of many others within seconds
+title_zh: 主机在几秒内连接了多台主机的文件共享
+description: Tools do so to find shares, and the machines on which an administrator is logged on.
+description_zh: 攻击工具以此查找共享，以及有管理员登录的主机。
+level: medium
+proves: intrusion victim:suspicious
+tags: [attack.t1135, attack.t1033]
+correlation:
+  type: value_count
+  rules: [windows-base-file-sharing-opened]
+  group-by: [Computer]
+  timespan: 5s
+  condition: {field: DestinationIp, gte: 6}
+---
+name: windows-base-secret-attribute
+title: An attribute with passwords or keys was read in the directory
+level: informational
+logsource: {product: windows, service: security}
+detection:
+  # The attributes are unixUserPassword, msPKIDPAPIMasterKeys and msPKIAccountCredentials.
+  read:
+    EventID: 4662
+    Properties|contains: [612cb747-c0e8-4f92-9221-fdd5f15b550d, b3f93023-9239-4f7c-b99c-6745d87adbc2, b8dfa744-31dc-4ef1-ac7c-84baf7ef9da7]
+  machine: {SubjectUserName|endswith: $}
+  condition: read and not machine
+---
+name: windows-secret-attributes-collected
+title: One account read the secret attributes of many directory objects
+title_zh: 同一账号读取了大量目录对象的机密属性
+description: These attributes hold passwords and the keys to users' stored secrets. A tool that copies the whole directory reads them.
+description_zh: 这些属性保存着口令和用户机密的密钥，导出整个目录的工具会读取它们。
+level: medium
+proves: intrusion victim:suspicious
+tags: [attack.t1087.002, attack.t1555]
+correlation:
+  type: value_count
+  rules: [windows-base-secret-attribute]
+  group-by: [Computer, SubjectUserName]
+  timespan: 1m
+  condition: {field: ObjectName, gte: 10}
 ---
 name: windows-base-default-share
 title: A user opens a share that Windows creates by itself
@@ -599,10 +676,10 @@ tags: [attack.t1007, attack.t1012, attack.t1083]
 logsource: {product: windows, category: command}
 detection:
   searched:
-  - {Command|contains: pathname, Command|re: 'wmic service .{0,120}\| ?findstr .{0,80}/v .{0,20}c:\\windows'}
-  - Command|re: 'accesschk(64)? .{0,40}-[a-z]*w[a-z]* .{0,20}(everyone|users|%username%|\*)'
-  - {Command|contains: alwaysinstallelevated, Command|startswith: 'reg query '}
-  - {Command|contains: icacls, Command|re: '\| ?findstr .{0,60}(\((f|m|w)\)|everyone)'}
+  - {Tools: wmic, Command|contains: pathname, SearchPattern|startswith: 'c:\windows'}
+  - {Tool: [accesschk, accesschk64], Arguments|re: '^-[a-z]*w[a-z]*$', Arguments: [everyone, '*users', '%username%', '\*']}
+  - {Tool: reg, Arguments: query, Command|contains: alwaysinstallelevated}
+  - {Tool: [findstr, find], SearchPattern|re: '^(\((f|m|w)\)|everyone|builtin\\+users)'}
   agent: {ParentImage|contains: ':\Program Files', User|endswith: \SYSTEM}
   condition: searched and not agent
 ---
@@ -639,8 +716,23 @@ proves: none
 tags: [attack.t1033, attack.t1087, attack.t1074.001]
 logsource: {product: windows, category: command}
 detection:
-  asked: {Command|contains: [whoami, net user, net group, net localgroup, net view, nltest, quser]}
-  saved:
-    Command|re: '\b(whoami|net|nltest|quser)\b[^>|&]{0,70}>>? ?\S*\\(users\\public|windows\\(temp|tasks)|programdata|perflogs)\\[^\\ ]+( |$)'
+  asked: [{Tool: [whoami, nltest, quser]}, {Tool: net, Arguments: [user, group, localgroup, view]}]
+  saved: {OutputFolder: [shared, windows_temp]}
   agent: {ParentImage|contains: ':\Program Files', User|endswith: \SYSTEM}
-  condition: asked and saved and not agent
+  loose: {Output|re: '\\programdata\\[^\\]+$'}
+  condition: asked and (saved or loose) and not agent
+---
+name: windows-other-host-queried
+title: WMI was used to look into another machine
+title_zh: 通过 WMI 查询其他主机
+description: A command asked another machine for its processes, services or accounts. Intruders do so to choose their next host.
+description_zh: 命令查询了其他主机的进程、服务或账号，入侵者借此挑选下一个目标。
+level: medium
+proves: none
+tags: [attack.t1047, attack.t1057, attack.t1007]
+logsource: {product: windows, category: process_creation}
+detection:
+  asked: {Tool: wmic, Arguments|startswith: -node=, Arguments: [process, service, useraccount, group, qfe, share, startup]}
+  changes: {Arguments: call}
+  routine: [{Origin: [management, scheduler]}, {ParentFolder: installed}]
+  condition: asked and not changes and not routine

@@ -12,20 +12,21 @@ proves: intrusion victim:suspicious
 tags: [attack.t1204.002, attack.t1566.001]
 logsource: {product: windows, category: process_creation}
 detection:
-  office: {ParentProgram: [winword, excel, powerpnt, msaccess, mspub, visio, onenote, wordpad, wps, et, wpp, acrord32, acrobat, foxit*reader]}
+  office: {ParentKind: office}
   shell:
   - Program: [cmd, powershell, pwsh, wscript, cscript, mshta, certutil, bitsadmin, regsvr32, whoami, wmic, schtasks, msbuild, installutil, regasm,
       regsvcs, msdt, cmstp, forfiles, scriptrunner, curl, odbcconf, verclsid, bash, svchost, hh, net, nltest, systeminfo, pcalua, mavinject, msxsl, ftp,
       wsl, calc]
   - {Program: rundll32, Command|contains: [\users\, \programdata\, \temp\, 'javascript:']}
   - {Program: msiexec, Command|contains: ['http:', 'https:']}
-  dropped: {Image|contains: [\AppData\Local\Temp\, \AppData\Roaming\, \Users\Public\, \ProgramData\, \Windows\Temp\, \Windows\Tasks\]}
+  dropped: {ProgramFolder: [user_temp, windows_temp, shared, program_data]}
   equation_editor: {ParentProgram: eqnedt32}
   own:
   - Command|contains: [\kingsoft\, \wps office\, \spool\drivers\, photoviewer.dll, shimgvw.dll, 'verclsid /s /c']
   - Image|contains: [\Kingsoft\, \WPS Office\, \Tencent\, \Sogou, \Baidu\, \360se, \secoresdk\, \DingDing\, \Adobe\, \Foxit, \Zoom\]
   - Program: [werfault, dw20]
-  condition: ((office and (shell or dropped)) or equation_editor) and not own
+  roaming: {ProgramPath|contains: \appdata\roaming\}
+  condition: ((office and (shell or dropped or roaming)) or equation_editor) and not own
 ---
 name: windows-office-drops-code
 title: An office program wrote a program or a script
@@ -66,8 +67,8 @@ proves: none
 tags: [attack.t1204.002, attack.t1566, attack.t1189]
 logsource: {product: windows, category: process_creation}
 detection:
-  mail: {ParentProgram: [outlook, foxmail, thunderbird, mailmaster]}
-  other: {ParentProgram: [iexplore, chrome, msedge, microsoftedgecp, firefox, 360se, 360chrome, qqbrowser, wechat, weixin, wxwork, dingtalk, qq]}
+  mail: {ParentKind: mail}
+  other: {ParentKind: [browser, chat]}
   script: {Program: [powershell, pwsh, wscript, cscript, mshta, certutil, bitsadmin, hh, msdt, whoami]}
   shell: {Program: cmd}
   internet_explorer: {ParentProgram: iexplore}
@@ -99,10 +100,8 @@ proves: none
 tags: [attack.t1059.005, attack.t1059.007, attack.t1204.002]
 logsource: {product: windows, category: process_creation}
 detection:
-  host: {Command|startswith: ['wscript ', 'cscript ']}
-  folder:
-    Command|contains: [\downloads\, \appdata\local\temp\, \users\public\, \windows\tasks\, \inetcache\, \temporary internet files\, \$recycle.bin\,
-      \wechat files\, \xwechat_files\, \wxwork\, \tencent files\, \perflogs\]
+  host: {Tool: [wscript, cscript]}
+  folder: {ArgumentFolder: [downloads, user_temp, shared, received]}
   loose: {Command|re: '\\(programdata|appdata\\(roaming|local))\\[^\\]+\.(vb[se]|jse?|wsf)\b'}
   disguised:
   - Command|endswith: [.jse, .vbe]
@@ -110,7 +109,7 @@ detection:
   - Command|re: 'script.*\.(docx?|xlsx?|pdf|jpg|png|txt|rtf) *\.(js|vbs|wsf)\b'
   engine: {Command|contains: ['/e:jscript', '/e:vbs', '/e:{']}
   script: {Command|contains: [.vbs, .js, .bat, .cmd, \netlogon\, \sysvol\]}
-  installer: {ParentProgram: [msiexec, '*setup*', '*install*', '*.tmp']}
+  installer: {ParentKind: installer}
   condition: host and (folder or loose or disguised or (engine and not script)) and not installer
 ---
 name: windows-script-starts-payload
@@ -123,13 +122,14 @@ proves: none
 tags: [attack.t1059.005, attack.t1059.007]
 logsource: {product: windows, category: process_creation}
 detection:
-  host: {ParentProgram: [wscript, cscript]}
+  host: {ParentKind: script_host}
   payload:
-  - {Program: [powershell, pwsh], Command|contains: [' -enc', ' -e ', ' -ec ', frombase64string, net.webclient, 'iex ', 'iex(']}
+  - {Program: [powershell, pwsh], Command|contains: [' -enc', ' -e ', ' -ec ', frombase64string, net.webclient, invoke-expression]}
   - {Program: [rundll32, regsvr32], Command|contains: [\appdata\, \users\public\, \programdata\, \temp\]}
   - {Program: [powershell, pwsh], Command|contains: ['$env:temp', '$env:appdata', '$env:public', \users\public\]}
   - Program: [mshta, certutil, bitsadmin, msbuild, installutil]
   - Image|contains: [\AppData\Local\Temp\, \Users\Public\]
+  - {ParentProgram: mshta, ProgramFolder: system, ParentCommandLine|contains: ['javascript:', 'vbscript:execute']}
   condition: host and payload
 ---
 name: windows-program-in-odd-folder
@@ -143,12 +143,47 @@ tags: [attack.t1036.005, attack.t1204.002]
 logsource: {product: windows, category: process_creation}
 detection:
   folder:
-  - Image|contains: [\$Recycle.Bin\, ':\Recycler\', ':\PerfLogs\', \System Volume Information\, \Windows\Fonts\, \Windows\Help\, \Windows\Debug\,
-      \Windows\Tasks\, \Windows\Tracing\, \Windows\Addins\, \Windows\Cursors\, \Windows\Media\, \System32\Tasks\, \spool\drivers\color\,
-      \Users\Default\, \Users\Public\Music\, \Users\Public\Pictures\, \Users\Public\Videos\, \Users\Public\Libraries\, \Users\Public\Downloads\,
+  - ProgramFolder: shared
+  - Image|contains: [\System Volume Information\, \Windows\Fonts\, \Windows\Help\, \Windows\Addins\, \Windows\Cursors\, \Windows\Media\,
       \HarddiskVolumeShadowCopy]
-  - ProgramPath|re: [':\\users\\public(\\documents)?\\[^\\]+$', ':\\programdata\\[^\\]+$']
-  condition: folder
+  - ProgramPath|re: ':\\programdata\\[^\\]+$'
+  # Much software lives below ProgramData, but it names its maker, and no script starts it.
+  below: {ProgramFolder: program_data, ParentKind: [shell, script_host, office]}
+  named: {Company|re: '\w\w'}
+  managed: {Origin: [installer, management]}
+  condition: folder or (below and not named and not managed)
+---
+name: windows-fetched-program-started
+title: A program was started that a script or a server had just written
+title_zh: 运行了脚本或服务器进程刚写入的程序
+description: >-
+  The file was written by a script host, a download tool, an office program or a server, and then run. That is how a second stage
+  arrives.
+description_zh: 该文件由脚本宿主、下载工具、办公软件或服务器进程写入，随后即被运行，这是后续载荷落地的典型方式。
+level: high
+proves: intrusion victim:suspicious
+tags: [attack.t1105, attack.t1204.002]
+logsource: {product: windows, category: process_creation}
+detection:
+  written: {Writer: [script_host, web_server, database, certutil, bitsadmin, regsvr32, winword, excel, powerpnt, eqnedt32]}
+  managed: {Origin: [installer, management]}
+  condition: written and not managed
+---
+name: windows-downloaded-applet
+title: A control panel item was run from a download or a temporary folder
+title_zh: 从下载或临时目录运行了控制面板项
+description: Such a file is a program that looks like a document, and is sent by mail.
+description_zh: 这类文件实为程序，常伪装成文档随邮件发送。
+level: medium
+proves: malware victim:suspicious
+tags: [attack.t1218.002]
+logsource: {product: windows}
+detection:
+  run:
+    Provider_Name: Microsoft-Windows-Program-Compatibility-Assistant
+    ExePath|endswith: .cpl
+    ExePath|contains: [\Downloads\, \Desktop\, \Temp\, \INetCache\]
+  condition: run
 ---
 name: windows-wmi-starts-process
 title: A program was started through WMI
@@ -161,9 +196,11 @@ tags: [attack.t1047]
 logsource: {product: windows, category: command}
 detection:
   created:
-    Command|re: ['wmic .{0,80}process call create', 'invoke-(wmi|cim)method .{0,80}win32_process .{0,80}create', 'win32_process\)?\.create\(']
+  - {Tool: wmic, Arguments|all: [process, call, create]}
+  - {Tool: [invoke-wmimethod, invoke-cimmethod], Arguments|all: [win32_process, create]}
+  - Command|re: 'win32_process\)?\.create\('
   installed: {Command|re: 'wmic product call install .{0,80}(https?:|\\users\\public\\|\\temp\\)'}
-  remote: {Command|contains: ['/node:', ' -computername ']}
+  remote: {Arguments: [-node, -computername]}
   condition: (created or installed) and not remote
 ---
 name: windows-command-disguised
@@ -265,7 +302,7 @@ detection:
   - CommandLine|contains: '                                        '
   - {Command|contains: .lnk, Command|re: '\b(findstr|type|certutil)\b[^|&]{0,80}\.lnk ?[>|]|\*\.lnk.{0,120}\.length'}
   - Command|re: '^(rundll32|regsvr32 /s) [d-z]:\\[^\\]+( ?,|$)'
-  - Command|re: '^powershell .{0,40}-w[a-z]* (1|h[a-z]*) .*(https?://|\biex\b)'
+  - {Arguments|re: '^-windowstyle=(1|h)', Command|re: 'https?://|\b(iex|invoke-expression)\b'}
   condition: opened and hidden
 ---
 name: windows-program-from-webdav
@@ -313,11 +350,12 @@ logsource: {product: windows, category: file_write}
 detection:
   program: {Path|endswith: [.exe, .dll, .scr, .sys]}
   script:
-    Program: [wscript, cscript, mshta, certutil, hh, wmic, cmstp, msxsl, ftp, finger]
-    Path|contains: [\appdata\, \users\public\, \windows\temp\, \windows\tasks\, \perflogs\]
-  shell: {Program: [powershell, pwsh, rundll32, regsvr32, curl], Path|contains: [\windows\tasks\, \perflogs\, \$recycle.bin\, \users\public\]}
+    Program: [wscript, cscript, mshta, certutil, hh, wmic, cmstp, msxsl, ftp, finger, esentutl, extrac32, print, replace]
+    PathFolder: [app_data, user_temp, windows_temp, shared]
+  shell: {Program: [cmd, powershell, pwsh, rundll32, regsvr32, curl], PathFolder: shared}
   desktop: {Path|contains: \users\public\desktop\}
-  condition: program and (script or shell) and not desktop
+  code: {Path|endswith: [.bat, .cmd, .ps1, .vbs, .js, .hta]}
+  condition: ((program and (script or shell)) or (code and shell)) and not desktop
 ---
 name: windows-interpreter-one-liner
 title: An interpreter ran encoded or downloaded code from its command line
@@ -329,7 +367,7 @@ proves: none
 tags: [attack.t1059.006, attack.t1059.007, attack.t1027]
 logsource: {product: windows, category: process_creation}
 detection:
-  inline: {Command|startswith: [python, 'py ', 'node ', 'perl ', 'php ', 'ruby '], Command|contains: [' -c ', ' -e ', ' -r ']}
+  inline: {ToolKind: interpreter, Arguments: [-c, -e, -r]}
   code:
   - Command|re: '\b(exec|eval) ?\(.{0,120}(b64decode|base64|urlopen|requests\.get|decompress|file_get_contents)'
   - Command|contains|all: [socket, connect(, subprocess]

@@ -50,9 +50,7 @@ proves: none
 tags: [attack.t1036.003]
 logsource: {product: windows, category: command}
 detection:
-  copied:
-    Command|contains: [\system32\, \syswow64\]
-    Command|re: '\b(x?copy|copy-item|cp) .{0,40}\\(system32|syswow64)\\([^ ]*\\)?(cmd|powershell|[wc]script|mshta|rundll32|regsvr32|certutil|bitsadmin|wmic) '
+  copied: {Tool: [copy, xcopy, robocopy, copy-item], Arguments|re: '\\(system32|syswow64)\\(.*\\)?(cmd|powershell|[wc]script|mshta|rundll32|regsvr32|certutil|bitsadmin|wmic)\.exe$'}
   condition: copied
 ---
 name: windows-program-disguised
@@ -70,6 +68,35 @@ detection:
   - Program|endswith: [.doc.scr, .docx.scr, .xls.scr, .xlsx.scr, .pdf.scr, .jpg.scr, .doc.com, .docx.com, .xlsx.com, .pdf.com, .pif]
   - Image|contains: "\u202E"
   condition: disguised
+---
+name: windows-file-name-reversed
+title: A file hides its type with a right-to-left mark
+title_zh: 文件名用从右到左控制符伪装类型
+description: The invisible character reverses the end of the name, so that a program or a page looks like a document.
+description_zh: 这个不可见字符会颠倒文件名的后半部分，使程序或网页看起来像文档。
+level: medium
+proves: none
+tags: [attack.t1036.002]
+logsource: {product: windows, category: activity}
+detection:
+  reversed:
+  - {Activity: file_write, Path|contains: "\u202E"}
+  - {ProgramPath|contains: "\u202E"}
+  - {Activity: process_creation, ParentProgram: explorer, CommandLine|contains: "\u202E"}
+  condition: reversed
+---
+name: windows-stray-program-transaction
+title: A stray program used a transaction of the file system
+title_zh: 来历不明的程序使用了文件系统事务
+description: Outside of installers, this serves to start code that never reaches the disk (process doppelgänging).
+description_zh: 除安装程序外，这种做法多用于启动不落盘的代码（Process Doppelgänging）。
+level: medium
+proves: intrusion victim:suspicious
+tags: [attack.t1055.013]
+logsource: {product: windows, service: security}
+detection:
+  used: {EventID: 4985, ProcessName|re|i: '^[a-z]:\\(programdata|users\\public|perflogs|windows\\tasks)\\[^\\]+$'}
+  condition: used
 ---
 name: windows-system-process-wrong-parent
 title: A core process of Windows was started by the wrong parent
@@ -115,7 +142,7 @@ tags: [attack.t1574.002, attack.t1574.001]
 logsource: {product: windows, category: image_load}
 detection:
   name:
-    ImageLoaded|endswith: [\version.dll, \winmm.dll, \winhttp.dll, \wininet.dll, \uxtheme.dll, \dwmapi.dll, \userenv.dll, \wtsapi32.dll, \secur32.dll,
+    ImageLoaded|endswith: [\version.dll, \vcruntime140.dll, \bthprops.cpl, \winmm.dll, \winhttp.dll, \wininet.dll, \uxtheme.dll, \dwmapi.dll, \userenv.dll, \wtsapi32.dll, \secur32.dll,
       \cryptbase.dll, \cryptsp.dll, \sspicli.dll, \profapi.dll, \propsys.dll, \netutils.dll, \netapi32.dll, \iphlpapi.dll, \dnsapi.dll, \mpr.dll, \amsi.dll,
       \msimg32.dll, \mscoree.dll, \oleacc.dll, \dui70.dll, \duser.dll, \edputil.dll, \ntmarta.dll, \wldp.dll, \winsta.dll, \samlib.dll, \srvcli.dll, \lpk.dll,
       \usp10.dll, \msi.dll, \dismcore.dll, \mpclient.dll, \mpsvc.dll, \wwlib.dll, \goopdate.dll, \vmtools.dll, \comctl32.dll, \wbemcomn.dll, \apphelp.dll]
@@ -186,7 +213,8 @@ logsource: {product: windows, category: activity}
 detection:
   stream:
   - {Activity: process_creation, Program|contains: ':'}
-  - {Activity: process_creation, CommandLine|re|i: '\.[a-z]{2,4}:[\w-]+\.(exe|dll|vbs|js|ps1|bat|hta|cab)\b'}
+  - {Activity: process_creation, Command|re: '\.[a-z]{2,4}:[\w-]+\.(dll|vbs|js|ps1|bat|hta|cab)\b'}
+  - {Activity: process_creation, Command|re: '\.[a-z]{2,4}:[\w-]+', CommandLine|re|i: '\.[a-z]{2,4}:[\w-]+\.exe\b'}
   - {Activity: file_write, Path|endswith: [.exe, .dll, .vbs, .js, .ps1, .bat, .hta], Path|re: '\\[^\\:]+:[^\\:]+$'}
   - Command|re: ' -stream .{0,80}\| ?(iex|invoke-expression)\b'
   condition: stream
@@ -201,10 +229,8 @@ proves: none
 tags: [attack.t1564.001]
 logsource: {product: windows, category: process_creation}
 detection:
-  hidden: {Command|startswith: 'attrib ', Command|contains|all: [+h, +s]}
-  code:
-  - CommandLine|re|i: '\+[hs].*\.(exe|dll|bat|vbs|ps1|aspx?|php|jsp)\b'
-  - Command|contains: [\users\public\, \windows\fonts\, \windows\temp\]
+  hidden: {Tool: attrib, Arguments|all: [+h, +s]}
+  code: [{Arguments|re: '\.(exe|dll|bat|vbs|ps1|aspx?|php|jsp)$'}, {ArgumentFolder: [shared, windows_temp]}, {Arguments|contains: \windows\fonts\}]
   condition: hidden and code
 ---
 name: windows-system-file-taken-over
@@ -217,13 +243,11 @@ proves: none
 tags: [attack.t1222.001]
 logsource: {product: windows, category: process_creation}
 detection:
-  tool:
-  - Command|startswith: 'takeown '
-  - {Command|startswith: ['icacls ', 'cacls '], Command|contains: [/grant, /setowner, /deny, ' /g ', ' /p ', ' /d ']}
+  tool: [{Tool: takeown}, {Tool: [icacls, cacls], Arguments: [-grant, -setowner, -deny, -g, -p, -d]}]
   file:
-  - CommandLine|re|i: '\s\S*\\(system32|syswow64)\\[^\\ ]+\.(exe|dll)\b'
-  - Command|contains: [\windows defender, \winevt\logs, \config\sam, \config\security]
-  - Command|re: '^i?cacls c:\\?(\*|windows)? /grant(:r)? (everyone|\*s-1-1-0):\S*f'
+  - Arguments|re: '\\(system32|syswow64)\\[^\\]+\.(exe|dll)$'
+  - Arguments|contains: [\windows defender, \winevt\logs, \config\sam, \config\security]
+  - {Arguments: ['c:', 'c:\', 'c:\\\*', 'c:\windows'], Arguments|re: '^(everyone|\*s-1-1-0):\S*f'}
   condition: tool and file
 ---
 name: windows-system-program-loads-stray-library
@@ -314,6 +338,21 @@ detection:
   own_name: {Program|startswith: [procdump, psexec, paexec, sdelete, plink, rclone, nircmd, adexplorer]}
   installed: {Image|contains: ':\Program Files'}
   condition: renamed and not own_name and not installed
+---
+name: windows-sysinternals-renamed
+title: A Sysinternals tool ran under another name
+title_zh: Sysinternals 工具被改名后运行
+description: >-
+  The licence of a Sysinternals tool was accepted by a program with another name, which is how intruders bring these tools along.
+description_zh: 接受 Sysinternals 工具许可协议的程序与该工具不同名，入侵者常把这些工具改名后带入。
+level: medium
+proves: none
+tags: [attack.t1036.003]
+logsource: {product: windows, category: registry_write}
+detection:
+  accepted: {Key|re: '\\sysinternals\\(ps[a-z]+|procdump|sdelete|active directory explorer)\\eulaaccepted$', ProgramFolder: writable}
+  own_name: {Program|startswith: [ps, procdump, sdelete, adexplorer]}
+  condition: accepted and not own_name
 ---
 name: windows-code-in-registry
 title: A program or an encoded script was stored in the registry

@@ -11,11 +11,13 @@ tags: [attack.t1490]
 logsource: {product: windows, category: command}
 detection:
   destroyed:
-  - Command|re: ['vssadmin .{0,10}delete shadows.*/all', 'wmic .{0,80}shadowcopy .{0,80}delete', 'diskshadow.*delete shadows all',
-      'delete shadows all.*diskshadow']
-  - Command|re: ['wbadmin .{0,10}delete (catalog|(systemstate)?backup .{0,40}keepversions:0)', 'bcdedit .{0,60}recoveryenabled (no|off|0|false)']
-  - Command|re: 'win32_shadowcopy.{0,120}(\.delete\(|remove-wmiobject|remove-ciminstance|\brwmi\b)'
-  - Command|re: 'remove-(wmiobject|ciminstance) .{0,80}win32_shadowcopy'
+  - {Tool: vssadmin, Arguments|all: [delete, shadows, -all]}
+  - {Tool: wmic, Arguments|all: [shadowcopy, delete]}
+  - {Tools: diskshadow, Command|contains: delete shadows all}
+  - {Tool: wbadmin, Arguments|all: [delete], Arguments: [catalog, -keepversions=0]}
+  - {Tool: bcdedit, Command|re: 'recoveryenabled (no|off|0|false)'}
+  - Command|re: 'win32_shadowcopy.{0,120}(\.delete\(|remove-wmiobject|remove-ciminstance)'
+  - {Tool: [remove-wmiobject, remove-ciminstance], Command|contains: win32_shadowcopy}
   condition: destroyed
 ---
 name: windows-recovery-weakened
@@ -33,19 +35,23 @@ tags: [attack.t1490]
 logsource: {product: windows, category: activity}
 detection:
   weakened:
-  - Command|re: ['vssadmin .{0,10}(delete shadows|resize shadowstorage)', 'wbadmin .{0,10}(delete (systemstate)?backup|disable backup)', 'reagentc [/-]disable']
-  - Command|re: ['bcdedit .{0,60}bootstatuspolicy ignoreallfailures', 'disable-computerrestore [-a-z]', 'schtasks .{0,60}\\systemrestore\\sr .{0,10}/disable']
-  - Command|contains: [' vss', wbengine, sdrsvc]
-    Command|re: '\b(sc (config|delete)|set-service( -name)?) (vss|wbengine|sdrsvc)( .{0,20}disabled|$)'
-  - {Command|contains: ['\*.bak', '\*.vhd', '\*.bkf', '\*.vbk'], Command|re: '\bdel .{0,20}/s .{0,200}\*\.(vhd|bkf|vbk)'}
+  - {Tool: vssadmin, Arguments: [delete, resize], Arguments|startswith: shadow}
+  - {Tool: wbadmin, Arguments: [delete, disable], Arguments|endswith: backup}
+  - {Tool: reagentc, Arguments: -disable}
+  - {Tool: bcdedit, Command|contains: bootstatuspolicy ignoreallfailures}
+  - {Tool: disable-computerrestore, Arguments|exists: true}
+  - {Tool: schtasks, Arguments|all: ['*\systemrestore\sr', -disable]}
+  - {Tool: [sc, set-service], Arguments: [vss, wbengine, sdrsvc], Arguments|re: '^(delete|disabled)$'}
+  - {Tool: wmic, Arguments|all: [service, changestartmode], Command|re: '\b(vss|wbengine|sdrsvc)\b'}
+  - {Tool: del, Arguments: -s, Arguments|endswith: ['\*.vhd', '\*.bkf', '\*.vbk']}
   - {Key|endswith: [\systemrestore\disablesr, \systemrestore\disableconfig], Value: '1'}
   - {Channel: Application, Provider_Name: Microsoft-Windows-Backup, EventID: 524}
   routine:
-  - Command|contains: [/oldest, -deleteoldest, '-keepversions:', 'maxsize=unbounded']
+  - Arguments: [-oldest, -deleteoldest, -keepversions, -maxsize=unbounded]
   - ProgramPath|endswith: ':\windows\system32\svchost.exe'
   - ParentImage|endswith: ':\$WINDOWS.~BT\Sources\SetupHost.exe'
   # The rule windows-backups-destroyed reports these.
-  everything: {Command|contains: [' /all', 'keepversions:0']}
+  everything: {Arguments: [-all, -keepversions=0]}
   condition: weakened and not routine and not everything
 ---
 name: windows-step-data-service-stopped
@@ -89,8 +95,10 @@ tags: [attack.t1486]
 logsource: {product: windows, category: activity}
 detection:
   locked:
-  - Command|re: ['manage-bde\S* -on .{0,60}-(pw|password)\b', 'manage-bde\S* -(forcerecovery|fr) ', 'manage-bde\S* -protectors -delete [a-z]:$']
-  - Command|re: 'enable-bitlocker -.{0,160}-passwordprotector\b'
+  - {Tool|startswith: manage-bde, Arguments|all: [-on], Arguments: [-pw, -password]}
+  - {Tool|startswith: manage-bde, Arguments: [-forcerecovery, -fr]}
+  - Command|re: 'manage-bde\S* -protectors -delete [a-z]:$'
+  - {Tool: enable-bitlocker, Arguments: -passwordprotector}
   - {Key|endswith: [\fve\recoverykeymessage, \policies\microsoft\fve\enablebdewithnotpm], Program: [reg, powershell, wscript, cscript]}
   condition: locked
 ---
@@ -109,10 +117,13 @@ tags: [attack.t1485, attack.t1561]
 logsource: {product: windows, category: activity}
 detection:
   wiped:
-  - Command|re: ['^(cmd /c )?cipher /w', '^sdelete(64)? .{0,40}[-/][szcr]\b', 'fsutil file setzerodata ', '^(cmd /c )?format(\.com)? [a-z]: .{0,40}/y\b']
-  - Command|re: ['clear-disk -.{0,80}-removedata.{0,40}-confirm:\$false', '\bdd .{0,80}of=\\\\\.\\physicaldrive']
-  - {CommandSource: process, Command|contains: ['rd /s /q ', 'rmdir /s /q ', 'del /'],
-      Command|re: '\b(rd|rmdir|del)( /[fq])* /s( /[fq])* [a-z]:\\(\*(\.\*)?)?( |$)'}
+  - {Tool: cipher, Arguments: -w}
+  - {Tool: sdelete, Arguments: [-s, -z, -c, -r]}
+  - {Tool: fsutil, Arguments: setzerodata}
+  - {Tool: format, Arguments|all: ['?:', -y]}
+  - {Tool: clear-disk, Arguments|all: [-removedata, -confirm=$false]}
+  - {Tool: dd, Arguments|contains: 'of=*physicaldrive'}
+  - {CommandSource: process, Tool: [rd, rmdir, del], Arguments: -s, Arguments|re: '^[a-z]:\\(\*(\.\*)?)?$'}
   condition: wiped
 ---
 name: windows-step-ransom-note
@@ -175,7 +186,7 @@ tags: [attack.t1496]
 logsource: {product: windows, category: command}
 detection:
   miner:
-  - Command|contains: ['stratum+tcp://', 'stratum+ssl://', 'stratum+tls://', 'stratum2+tcp://', --donate-level, --randomx-, '--coin=monero', '--coin monero',
-      ' -a rx/0', '--algo=rx/', '--algo rx/', ' -a cryptonight']
-  - {CommandSource: process, Command|startswith: [xmrig, xmr-stak, minerd, nbminer, lolminer, phoenixminer]}
+  - Arguments|startswith: ['-o=stratum', '--url=stratum', '--pool=stratum', '-pool=stratum', '-p=stratum', --donate-level, --randomx-,
+      --coin=monero, -a=rx/, --algo=rx/, -a=cryptonight, --algo=cryptonight]
+  - Tool: [xmrig, xmr-stak, minerd, nbminer, lolminer, phoenixminer]
   condition: miner

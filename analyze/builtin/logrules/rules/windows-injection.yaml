@@ -91,7 +91,8 @@ detection:
     CommandLine|endswith: [.exe, '.exe"', '.exe ', '.exe" ']
   typed: {ParentProgram: [cmd, explorer], Program: [regsvr32, regasm, installutil]}
   browser_setup: {ParentProgram: [setup, msedge, chrome], Program: rundll32}
-  condition: empty and not typed and not browser_setup
+  defender: {ParentProgram: msmpeng, ParentFolder: installed, Program: svchost}
+  condition: empty and not typed and not browser_setup and not defender
 ---
 name: windows-injection-tool
 title: A Windows tool injected a library into a process

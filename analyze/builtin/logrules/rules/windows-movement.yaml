@@ -75,7 +75,7 @@ detection:
   - PipeName|re: &console '-\d+-(stdin|stdout|stderr)$'
   - {ShareName|endswith: \IPC$, RelativeTargetName|re: *console}
   own_name: [{Program: psexesvc}, {PipeName|startswith: \psexesvc-}, {RelativeTargetName|startswith: psexesvc-}]
-  system_shell: {Activity: process_creation, Command|re: '^psexec(64)? (-\w+ )*[-/]s (-\w+ |\d )*(cmd|powershell)( |$)'}
+  system_shell: {Activity: process_creation, Tool: psexec, Arguments|all: [-s], Arguments|re: '^(cmd|powershell)(\.exe)?$'}
   condition: system_shell or (child and powerful and not console_host) or clone or (psexec and not own_name)
 ---
 name: windows-service-random-program
@@ -164,10 +164,7 @@ proves: none
 tags: [attack.t1570, attack.t1021.002]
 logsource: {product: windows, category: process_creation}
 detection:
-  # Command has no ".exe".
-  copied:
-    CommandLine|contains: [\admin$, \c$, \d$, \e$]
-    CommandLine|re|i: '\b(copy|xcopy|move|copy-item|cp)\b.{0,160}\.(exe|dll|bat|ps1|vbs)\b.{0,40}\\\\[^\\ ]+\\(admin|[c-e])\$'
+  copied: {Tools: [copy, xcopy, robocopy, copy-item, move], CommandLine|re|i: '\.(exe|dll|bat|ps1|vbs)\b.{0,40}\\\\[^\\ ]+\\(admin|[c-e])\$'}
   condition: copied
 ---
 name: windows-admin-share-mounted
@@ -183,11 +180,10 @@ tags: [attack.t1021.002]
 logsource: {product: windows, category: command}
 detection:
   mounted:
-  - Command|re: '\bnet1? use (\S+ )?\\\\[^\\ ]+\\admin\$( |$)'
-  - Command|re: '\bnet1? use (\S+ )?\\\\[^\\ ]+\\(c|ipc)\$ .{0,80}/u(ser)?:'
-  - Command|contains: [new-smbmapping, new-psdrive]
-    Command|re: '\b(new-smbmapping|new-psdrive) .{0,120}\\\\[^\\ ]+\\(admin|c)\$'
-  removed: {Command|contains: ' /del'}
+  - {Tool: net, Arguments: use, Arguments|re: '^\\\\[^\\]+\\admin\$$'}
+  - {Tool: net, Arguments|all: [use], Arguments: [-u, -user], Arguments|re: '^\\\\[^\\]+\\(c|ipc)\$$'}
+  - {Tool: [new-smbmapping, new-psdrive], Arguments|re: '^\\\\[^\\]+\\(admin|c)\$'}
+  removed: {Arguments|startswith: -del}
   condition: mounted and not removed
 ---
 name: windows-system-drive-shared
@@ -237,24 +233,21 @@ proves: none
 tags: [attack.t1021, attack.t1569.002, attack.t1053.005, attack.t1047]
 logsource: {product: windows, category: command}
 detection:
-  service: {Command|re: '\bsc \\\\\S+ (create|config .{0,80}binpath|failure .{0,120}command)'}
+  service: {Tool: sc, Arguments|startswith: '\\\\', Command|re: ' (create|config .{0,80}binpath|failure .{0,120}command)'}
   task:
-  - Command|re: 'schtasks .{0,200}/s [^/ -]\S* (.{0,200} )?/tr '
-  - Command|re: 'schtasks .{0,200}/tr .{0,200} /s [^/ -]'
+  - {Tool: schtasks, Arguments|all: ['-s=?*', -tr]}
   - Command|re: '^at \\\\\S+ \d+:\d+ '
+  - {Tool: register-scheduledtask, Arguments: -cimsession}
   wmi:
-  - Command|re: 'wmic .{0,120}/node:.{0,160}(process call create|product call install)'
-  - Command|re: '\binvoke-(wmi|cim)method .{0,200}(-computername .{0,160}win32_process\b|win32_process\b.{0,160} -computername )'
-  - Command|re: 'register-scheduledtask .{0,200}-cimsession '
+  - {Tool: wmic, Arguments|all: [-node, call], Arguments: [create, install]}
+  - {Tool: [invoke-wmimethod, invoke-cimmethod], Arguments|all: [-computername, win32_process]}
   winrm:
-  - Command|re: '\bwinrs .{0,80}[-/]r(emote)?:'
+  - {Tool: winrs, Arguments: [-r, -remote]}
   - Command|re: 'winrm\S* i(nvoke)? create wmicimv2'
-  - Command|re: 'invoke-command .{0,80}-(computername|cn|session) .{0,120}\{ ?(whoami|net user|iex|cmd /c|powershell -)'
-  registry: {Command|re: '\breg add \\\\\S+\\(run|runonce|services|image file execution options)\b'}
-  # PsExec and its copies, under any name, with SYSTEM's rights, a password or a program to copy.
-  remote_shell: {CommandSource: process, Command|contains: ' \\\\', Command|re: '^\S+( -\w+)* \\\\[\w.,-]+ (\S+ ){0,6}(-s|-c|-u \S+ -p \S+) '}
-  # These relatives of PsExec give the same options other meanings.
-  query: {Command|startswith: [psinfo, pslist, psloglist, psloggedon, psshutdown]}
+  - {Tool: invoke-command, Arguments: [-computername, -cn, -session], Command|re: '\{ ?(whoami|net user|invoke-expression|cmd /c|powershell -)'}
+  registry: {Tool: reg, Arguments: add, Arguments|re: '^\\\\.*\\(run|runonce|services|image file execution options)\b'}
+  remote_shell: {CommandSource: process, Arguments|re: '^\\\\[\w.,-]+$', Command|re: ' [-/]([sc]|u \S+ .*[-/]p \S+|p \S+ .*[-/]u \S+) '}
+  query: {Tool: [psinfo, pslist, psloglist, psloggedon, psshutdown, net, dir, shutdown]}
   condition: service or task or wmi or winrm or registry or (remote_shell and not query)
 ---
 name: windows-movement-tool
@@ -389,7 +382,9 @@ proves: remote_execution
 tags: [attack.t1047, attack.t1112, attack.t1547.001]
 logsource: {product: windows, category: registry_write}
 detection:
-  written: {Program: wmiprvse, Key|contains: [\currentversion\run\, \currentversion\runonce\, \image file execution options\\*\debugger, \winlogon\userinit]}
+  written:
+  - {Program: wmiprvse, Key|contains: [\currentversion\run\, \currentversion\runonce\, \image file execution options\\*\debugger, \winlogon\userinit]}
+  - {Program: wmiprvse, Key|contains: [\control\crashcontrol\debugfilepath, \control\crashcontrol\sendalert, \control\lsa\, \securepipeservers\]}
   condition: written
 ---
 name: windows-rdp-tunnel
@@ -493,6 +488,7 @@ detection:
   - Command|re: 'enable-psremoting .{0,40}-skipnetworkprofilecheck'
   - Command|re: 'winrm\S* set winrm/config/service .{0,20}allowunencrypted=true'
   - Command|re: 'trustedhosts( -value | ?= ?| )\*( |\}|$)'
+  - {Tool: set-item, Command|contains: \trustedhosts, Arguments: '\*'}
   - Command|re: 'wsman:\\localhost\\service\\(allowunencrypted|auth\\basic) (-value )?(\$?true|1)'
   - {Service: sshd, EventID: [7045, 4697]}
   - {Key|endswith: \openssh\defaultshell, Value|contains: [\users\, \programdata\, \temp\]}
@@ -608,6 +604,31 @@ correlation:
   timespan: 5m
   condition: {field: Computer, gte: 10}
 ---
+name: windows-base-service-manager-opened
+title: The service manager was opened from another machine
+level: informational
+logsource: {product: windows, category: share_access}
+detection:
+  opened: {Share: ipc$, Path: svcctl}
+  machine: {SubjectUserName|endswith: $}
+  condition: opened and not machine
+---
+name: windows-service-manager-flood
+title: One client opened the service manager in many sessions
+title_zh: 同一客户端以大量会话访问服务管理器
+description: >-
+  Tools that smuggle a program in the names of services, or that run one command for each service, log on again for every step.
+description_zh: 借服务名称传送程序或逐条以服务执行命令的工具，每一步都会重新登录。
+level: medium
+proves: remote_execution
+tags: [attack.t1569.002, attack.t1021.002]
+correlation:
+  type: value_count
+  rules: [windows-base-service-manager-opened]
+  group-by: [Computer, IpAddress]
+  timespan: 1m
+  condition: {field: SubjectLogonId, gte: 20}
+---
 name: windows-service-random-name
 title: A service with a random name failed to start
 title_zh: 随机名称的服务启动失败
@@ -655,7 +676,8 @@ logsource: {product: windows, category: command}
 detection:
   permissions: {Command|contains: [setsecuritydescriptor, set-acl, setaccesscontrol]}
   remote: {Command|contains: [stdregprov, __systemsecurity, \securepipeservers\winreg]}
-  condition: permissions and remote
+  tool: {Tool: [add-remoteregbackdoor, set-remotewmi, set-remotepsremoting]}
+  condition: tool or (permissions and remote)
 ---
 name: windows-stray-program-moves
 title: A stray program connected to another host's management port
@@ -695,8 +717,8 @@ detection:
   powershell:
     Command|contains|all: [-asplaintext, ' -computername ', ' -credential ']
     Command|re: 'convertto-securestring (-string )?[^$ (-].{0,400}\b(enter-pssession|new-pssession|invoke-command) '
-  desktop: {Command|re: 'cmdkey .{0,20}/(generic|add):termsrv/.{0,120}/pass:\S'}
-  wmi: {Command|re: 'wmic .{0,120}/password:\S', Command|contains: '/node:'}
+  desktop: {Tool: cmdkey, Arguments|all: ['termsrv/*', '-pass=?*']}
+  wmi: {Tool: wmic, Arguments|all: [-node, '-password=?*']}
   installed: {ParentImage|contains: ':\Program Files'}
   condition: (powershell or desktop or wmi) and not installed
 ---
@@ -713,6 +735,7 @@ tags: [attack.t1562.004, attack.t1021]
 logsource: {product: windows, category: activity}
 detection:
   command:
+    Tool: [netsh, new-netfirewallrule]
     Command|contains: ['firewall add rule ', 'firewall add portopening ', 'new-netfirewallrule -']
     Command|re: '(localport[ =]|portopening (tcp |protocol=tcp port=))(22|135|445|3389|5985|5986)\b'
   restricted: {Command|contains: [action=block, -action block, remoteip=, '-remoteaddress ', dir=out]}
@@ -761,6 +784,47 @@ detection:
   # Government networks also use the blocks 2/8 and 59.192/10 inside.
   inside: {IpAddress|cidr: [0.0.0.0/8, 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 127.0.0.0/8, 169.254.0.0/16, 100.64.0.0/10, 2.0.0.0/8, 59.192.0.0/10]}
   condition: logon and not inside
+---
+name: windows-anonymous-logon-by-tool
+title: An anonymous logon named a domain
+title_zh: 匿名登录却带有域名
+description: Windows sends no domain with an anonymous logon. Libraries that attack tools are built on do.
+description_zh: Windows 自身的匿名登录不带域名，攻击工具所用的协议库则会带上。
+level: medium
+proves: none
+tags: [attack.t1078, attack.t1087]
+logsource: {product: windows, service: security}
+detection:
+  logon: {EventID: 4624, LogonType: 3, TargetUserSid: S-1-5-7, TargetDomainName|re: '^[\w.-]+$'}
+  authority: {TargetDomainName|startswith: NT-}
+  condition: logon and not authority
+---
+name: windows-scripted-remote-desktop
+title: A Remote Desktop client asked for a tiny screen
+title_zh: 远程桌面客户端请求了极小的屏幕
+description: Nobody can work in such a window. Tools that type commands through Remote Desktop use it.
+description_zh: 这样的窗口无法供人操作，通过远程桌面自动输入命令的工具常这样连接。
+level: medium
+proves: remote_execution victim:suspicious
+tags: [attack.t1021.001]
+logsource: {product: windows}
+detection:
+  tiny: {Provider_Name: Microsoft-Windows-RemoteDesktopServices-RdpCoreTS, EventID: 168, MonitorWidth|gt: 0, MonitorWidth|lte: 300}
+  condition: tiny
+---
+name: windows-stray-program-uses-password
+title: A program from a user's folder logged on with another account's password
+title_zh: 用户目录中的程序使用了其他账号的口令
+description: The program is not installed, and has offered the password of another account to this machine.
+description_zh: 该程序并非正式安装，却向本机提交了另一个账号的口令。
+level: medium
+proves: none
+tags: [attack.t1078, attack.t1134.002]
+logsource: {product: windows, service: security}
+detection:
+  offered: {EventID: 4648, TargetServerName: localhost, ProcessName|contains: [\Users\Public\, \Desktop\, \Downloads\, \Temp\, \PerfLogs\]}
+  same: {SubjectUserName|fieldref: TargetUserName}
+  condition: offered and not same
 ---
 name: windows-removable-drive-infected
 title: A script or a stray program prepared a drive to start a program

@@ -17,7 +17,8 @@ detection:
   - Disguises: [encoded, base64, char_codes]
   - Command|contains: [frombase64string, downloadstring, downloadfile, downloaddata, invoke-expression, mshta, '/i:http', scrobj, 'javascript:', 'vbscript:',
       -urlcache, 'reflection.assembly']
-  - {Command|contains: [powershell, pwsh], Command|re: '\biex\b|\s-e(nc[a-z]*)? [a-z0-9+/]{20}'}
+  - {Tools: invoke-expression}
+  - {Tool: powershell, Arguments: -encodedcommand}
   - {Command|contains: ['cmd /', powershell, msiexec, 'curl ', bitsadmin], Command|re: 'https?://\S+\.(ps1|bat|vbs|hta|dll|msi)\b'}
   condition: entry and script
 ---
@@ -38,7 +39,7 @@ detection:
   - Value|contains: [\users\public\, \temp\, '%temp%', '%public%', \downloads\, \desktop\, \documents\, \$recycle.bin\, \perflogs\, \windows\tasks\,
       \windows\fonts\, powershell, wscript, cscript, .vbs, .vbe, .jse, .wsf, .hta, .bat, .pif]
   - Value|re: '(:|\\programdata|\\appdata\\(roaming|local)|%appdata%)\\[^\\]+\.(exe|dll|js|cmd)\b'
-  - Value|re: 'rundll32.*\\(appdata|programdata)\\'
+  - Value|re: 'rundll32(.*\\(appdata|programdata)\\|(\.exe)?\W* [\w-]+\.dll,(start|run|main|#\d+)$)'
   installed: {Value|re: '^"?([a-z]:\\program files|%programfiles|([a-z]:\\windows\\system32\\)?ctfmon)'}
   # Installers clean up after the next restart.
   cleanup: {Key|contains: \runonce\, Value|contains: [' del ', ' rmdir ', ' rd ', delnoderundll32, \package cache\, /burn.runonce]}
@@ -64,7 +65,7 @@ detection:
   # The rule windows-remote-startup-file reports these writers.
   remote: {Program: [system, share, mstsc]}
   setting: {Path|endswith: \desktop.ini}
-  copied: {Command|contains: \programs\startup, Command|re: '(\b(x?copy|move|copy-item|out-file|createshortcut)\b|-outfile|>).{0,200}\\programs\\startup'}
+  copied: [{Activity: command, Path|contains: \programs\startup}, {Command|re: 'createshortcut\(.{0,200}\\programs\\startup'}]
   moved: {Key|endswith: [shell folders\startup, shell folders\common startup], Value|contains: \}
   standard: {Value|endswith: [\programs\startup, \启动]}
   condition: (folder and code and not remote and not setting) or copied or (moved and not standard)
@@ -142,11 +143,9 @@ logsource: {product: windows, category: activity}
 detection:
   debugger: {Key|re: 'image file execution options\\(sethc|utilman|osk|magnify|narrator|displayswitch|atbroker)(\.exe)?\\debugger$'}
   command:
-    Command|contains: [sethc, utilman, \osk, magnify, narrator, displayswitch, atbroker]
-    Command|re:
-    - 'image file execution options\\(sethc|utilman|osk|magnify|narrator|displayswitch|atbroker).{0,40}debugger'
-    - '\b(x?copy|copy-item|move|mklink) .{0,80}\b(cmd|powershell|taskmgr|explorer) .{0,80}\b(sethc|utilman|osk|magnify|narrator|displayswitch|atbroker)\b'
-    - 'mklink (/h )?\S*\b(sethc|utilman|osk|magnify|narrator|displayswitch|atbroker) \S*\b(cmd|powershell)( |$)'
+  - Tool: [copy, xcopy, robocopy, copy-item, move, move-item, mklink]
+    Arguments|re: '\b(sethc|utilman|osk|magnify|narrator|displayswitch|atbroker)\.exe$'
+    Command|re: '\b(cmd|powershell|taskmgr|explorer)( |$)'
   overwritten:
     Activity: file_write
     Path|endswith: [':\windows\system32\sethc.exe', ':\windows\system32\utilman.exe', ':\windows\system32\osk.exe', ':\windows\system32\magnify.exe',
@@ -207,7 +206,7 @@ logsource: {product: windows, category: activity}
 detection:
   command: {Activity: process_creation, Program: sdbinst, Command|contains: .sdb}
   registered: {Key|contains: [\appcompatflags\custom\, \appcompatflags\installedsdb\\*\databasepath]}
-  file: {Activity: file_write, Path|contains: \windows\apppatch\custom\, Path|endswith: .sdb}
+  file: {Activity: file_write, Path|contains: \windows\apppatch\custom, Path|endswith: .sdb}
   installer: [{ParentProgram: msiexec}, {Program: [msiexec, tiworker, setuphost]}, {Command|contains: [' -u ', ' /u ', \program files]}]
   # The command line of sdbinst tells more than its writes do.
   own_write: {Program: sdbinst, Activity: [registry_write, file_write]}
@@ -290,7 +289,7 @@ detection:
     Activity: file_write
     Path|contains: [\word\startup\, \xlstart\, \microsoft\addins\, \microsoft\templates\normal.dotm, \outlook\vbaproject.otm]
     Path|endswith: [.wll, .xll, .dll, .dotm, .dot, .xla, .xlam, .xlsm, .xlsb, .xls, .ppam, .otm]
-  usual_writer: [{Program: [winword, excel, powerpnt, outlook, wps, et, msiexec, svchost, system, share, '*setup*', '*install*']},
+  usual_writer: [{Program: [winword, excel, powerpnt, outlook, wps, et, msiexec, svchost, system, share]},
     {ProgramPath|contains: ':\program files'}]
   setting:
   - Key|contains: \office test\special\perf
@@ -356,7 +355,7 @@ detection:
   compiled: {Activity: process_creation, Program: mofcomp, Command|contains: [\users\, \windows\temp\, \programdata\], ParentProgram: [cmd, powershell, pwsh,
     wscript, sqlservr, w3wp]}
   # Windows 7 and Server 2008 ship with this consumer.
-  shipped: [{Command: cscript kerncap.vbs}, {Consumer|contains: BVTConsumer}]
+  shipped: {Command: cscript kerncap.vbs}
   condition: (consumer or command or compiled) and not shipped
 ---
 name: windows-handler-runs-script

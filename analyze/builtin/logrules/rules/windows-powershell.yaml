@@ -13,13 +13,13 @@ tags: [attack.t1059.001, attack.t1105]
 logsource: {product: windows, category: command}
 detection:
   fetch:
-    Command|contains: [downloadstring, downloaddata, invoke-webrequest, invoke-restmethod, 'iwr ', 'irm ', 'curl ', 'wget ', xmlhttp, winhttprequest,
-      resolve-dnsname]
+    Command|contains: [downloadstring, downloaddata, invoke-webrequest, invoke-restmethod, 'curl ', xmlhttp, winhttprequest, resolve-dnsname]
   run:
-    Command|re:
-    - '\b(iex|invoke-expression)\b.{0,120}(download(string|data)|\b(iwr|irm|curl|wget)\b|invoke-(webrequest|restmethod)|resolve-dnsname|\.responsetext)'
-    - '(download(string|data)|\b(iwr|irm|curl|wget) |invoke-(webrequest|restmethod)).{0,300}[|;] ?(iex|invoke-expression)\b'
-    - '(::load|scriptblock\]::create)\(.{0,80}(download(string|data)|\b(iwr|irm) )'
+  - {Tool: [invoke-webrequest, invoke-restmethod, resolve-dnsname], PipedTo: code}
+  - Command|re:
+    - '\b(iex|invoke-expression)\b.{0,120}(download(string|data)|\bcurl\b|invoke-(webrequest|restmethod)|resolve-dnsname|\.responsetext)'
+    - '(download(string|data)|\bcurl |invoke-(webrequest|restmethod)).{0,300}[|;] ?(iex|invoke-expression)\b'
+    - '(::load|scriptblock\]::create)\(.{0,80}(download(string|data)|invoke-(webrequest|restmethod))'
   condition: fetch and run
 ---
 name: windows-powershell-fetches-program
@@ -32,7 +32,7 @@ proves: none
 tags: [attack.t1105, attack.t1059.001]
 logsource: {product: windows, category: command}
 detection:
-  fetch: {Command|contains: [downloadfile, downloadstring, downloaddata, invoke-webrequest, invoke-restmethod, start-bitstransfer, 'iwr ', 'wget ']}
+  fetch: {Command|contains: [downloadfile, downloadstring, downloaddata, invoke-webrequest, invoke-restmethod, start-bitstransfer]}
   code:
   - CommandLine|re|i: 'https?://[^ ,)]+\.exe\b'
   - Command|re:
@@ -52,10 +52,8 @@ proves: intrusion victim:suspicious
 tags: [attack.t1059.001, attack.t1027]
 logsource: {product: windows, category: command}
 detection:
-  powershell: {Command|contains: [powershell, pwsh]}
-  encoded: {Command|re: ' [-/]e(c|n[a-z]*)? [a-z0-9+/]{40}'}
-  hidden: {Command|re: ' [-/]w[a-z]* (1|h[a-z]*)( |$)'}
-  condition: powershell and encoded and hidden
+  hidden: {Tool: powershell, Arguments|re: '^-encodedcommand=[a-z0-9+/]{40}', Arguments|startswith: [-windowstyle=1, -windowstyle=h]}
+  condition: hidden
 ---
 name: windows-powershell-decodes-code
 title: PowerShell unpacked hidden code and ran it
@@ -72,7 +70,7 @@ detection:
     Command|re:
     - '(\biex|invoke-expression|scriptblock\]::create) ?\(.{0,200}(frombase64string|deflatestream|gzipstream|securestringto|-bxor)'
     - '(frombase64string|readtoend\(\)|-bxor).{0,200}[|;] ?(iex|invoke-expression)\b'
-    - '\b(iex|invoke-expression)[ (]+((gp|get-itemproperty(value)?) (-path )?hk(cu|lm):|\$env:[a-z0-9_]+\)*$)'
+    - '\b(iex|invoke-expression)[ (]+(get-itemproperty(value)? (-path )?hk(cu|lm):|\$env:[a-z0-9_]+\)*$)'
   condition: packed and run
 ---
 name: windows-powershell-disguised
@@ -95,7 +93,7 @@ detection:
   - Disguises|all: [backtick, format]
   - Disguises|all: [backtick, concatenation]
   computed: {Disguises: [format, char_codes, backtick]}
-  run: {Command|contains: ['iex(', 'iex (', '|iex', '| iex', '&(', '.(new-object']}
+  run: {Command|contains: [invoke-expression, 'iex(', '|iex', '&(', '.(new-object']}
   codes:
     Command|contains: ['[char]', '[char[]]']
     Command|re: '([0-9a-f]{2,8}[^0-9a-f ]{1,2} ?){24}'
@@ -132,7 +130,6 @@ detection:
       invoke-eventvwrbypass, invoke-fodhelperbypass, invoke-ms16, invoke-tater, invoke-nightmare, invoke-obfuscation, invoke-empire, invoke-phant0m,
       invoke-winpeas, invoke-conptyshell, 'powercat -']
   - Command|contains|all: [virtualalloc, getdelegateforfunctionpointer, frombase64string]
-  - Command|contains|all: [net.sockets.tcpclient, getstream(), 'iex ']
   - Command|contains|all: [net.sockets.tcpclient, getstream(), invoke-expression]
   condition: script
 ---
@@ -193,8 +190,7 @@ proves: none
 tags: [attack.t1562.010, attack.t1059.001]
 logsource: {product: windows, category: activity}
 detection:
-  old: {Command|re: 'powershell( [-/][a-z]+( [a-z]+)?)* [-/]v[a-z]* 2(\.0)?( |$)'}
-  # A newer console that runs the old engine was told to. On Windows 7 both are old.
+  old: {Tool: powershell, Arguments: [-version=2, -version=2.0]}
   engine: {Channel: Windows PowerShell, EventID: 400, Data|contains: EngineVersion=2.0, Data|re: 'HostName=ConsoleHost\s+HostVersion=[345]\.'}
   condition: old or engine
 ---
@@ -249,7 +245,7 @@ tags: [attack.t1059.001, attack.t1027.010]
 logsource: {product: windows, category: process_creation}
 detection:
   encoded: {Program: [powershell, pwsh], Disguises: encoded}
-  action: {Command|contains: ['http://', 'https://', whoami, 'net user', 'iex ', 'iex(', tcpclient, \users\public\]}
+  action: {Command|contains: ['http://', 'https://', whoami, 'net user', invoke-expression, tcpclient, \users\public\]}
   agent:
   - ParentImage|contains: [':\Program Files', \Windows\CCM\, \WindowsAzure\, \AppData\Local\Programs\]
   - Command|contains: [ansible, schemas.microsoft.com]
@@ -268,11 +264,7 @@ tags: [attack.t1059.001]
 logsource: {product: windows, category: command}
 detection:
   folder:
-    Command|contains: [\users\public\, \windows\tasks\, \perflogs\, \$recycle.bin\]
-    Command|re: '(powershell|pwsh) .{0,120}\\(users\\public|windows\\tasks|perflogs|\$recycle\.bin)\\\S*\.ps1\b'
-  data:
-    Command|contains: ['|iex', '| iex', 'iex(', 'iex (', invoke-expression, '| powershell', '|powershell']
-    Command|re:
-    - '\b(gc|cat|type|get-content) [^|;]{1,120}\.(txt|log|dat|jpg|png|tmp)\b[^|;]{0,20}\| ?(iex|invoke-expression|powershell)\b'
-    - '\b(iex|invoke-expression) ?\((gc|cat|get-content) [^|;]{1,120}\.(txt|log|dat|jpg|png|tmp)\b'
+  - {Tool: powershell, ArgumentFolder: shared, Arguments|endswith: .ps1}
+  - {Tools: powershell, Tool|endswith: .ps1, ToolFolder: shared}
+  data: {Tool: [type, get-content], Arguments|endswith: [.txt, .log, .dat, .jpg, .png, .tmp], PipedTo: [invoke-expression, powershell]}
   condition: folder or data

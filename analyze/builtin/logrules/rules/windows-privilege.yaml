@@ -49,8 +49,8 @@ detection:
   - {ParentProgram: mmc, ParentCommandLine|contains: [eventvwr.msc, wf.msc, compmgmt.msc, gpedit.msc], Program: [cmd, powershell, mshta]}
   - {ParentProgram: mmc, IntegrityLevel: High, Image|contains: [\AppData\Local\Temp\, \Users\Public\]}
   - {ParentProgram: control, ParentCommandLine|contains: Microsoft.BackupAndRestore, Program: [cmd, powershell]}
-  - {ParentProgram: [svchost, taskeng, taskhostw], Command|contains: '\system32\cleanmgr /autoclean'}
-  routine: {Program: [cleanmgr, dismhost]}
+  - {ParentProgram: [svchost, taskeng, taskhostw], CommandLine|contains: '\system32\cleanmgr.exe*/autoclean'}
+  routine: {Program: [cleanmgr, dismhost, taskhostw]}
   condition: ((elevating and payload) or indirect) and not routine
 ---
 name: windows-uac-com-object
@@ -79,13 +79,13 @@ description_zh: 名称以空格结尾的目录会被误认作系统目录，其�
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1548.002, attack.t1036.005]
-logsource: {product: windows}
+logsource: {product: windows, category: activity}
 detection:
   folder:
   - Image|contains: &mock [':\Windows \', ':\Windows\System32 \', ':\Program Files \']
   - ImageLoaded|contains: *mock
   - TargetFilename|contains: *mock
-  - CommandLine|contains: ':\Windows \System32'
+  - Command|contains: ':\windows \system32'
   condition: folder
 ---
 name: windows-uac-library-hijack
@@ -190,7 +190,9 @@ detection:
   tool:
   - Command|contains: [juicypotato, rottenpotato, roguepotato, sweetpotato, godpotato, badpotato, efspotato, localpotato, printspoofer, roguewinrm, winpeas,
       'sharpup ', krbrelayup, tokenvator, spoolfool, uacme, 'incognito execute ']
-  - Command|re: ['^nsudo[a-z]* .*-u[:=][st]\b', '^advancedrun .*/runas [48]\b', ' -l \d+ .*-t [*tu] .*-c \{', ' -l \d+ -p .* -t [*tu]( |$)']
+  - {Tool|startswith: nsudo, Arguments: [-u=s, -u=t]}
+  - {Tool: advancedrun, Arguments: [-runas=4, -runas=8]}
+  - {Arguments|all: [-p], Arguments|re: '^-l=\d+$', Arguments: ['-t=\*', -t=t, -t=u]}
   condition: tool
 ---
 name: windows-local-relay
@@ -394,7 +396,7 @@ proves: none
 tags: [attack.t1134.002, attack.t1078]
 logsource: {product: windows, category: process_creation}
 detection:
-  started: {Program: runas, Command|contains: /savecred, Command|re: '[ \\](cmd|powershell|pwsh|mshta|wscript|rundll32)( |$)'}
+  started: {Program: runas, Arguments: -savecred, Command|re: '[ \\](cmd|powershell|pwsh|mshta|wscript|rundll32)( |$)'}
   condition: started
 ---
 name: windows-protected-object-opened-up

@@ -10,13 +10,39 @@ advice_zh: 按服务器已失陷处置：保留日志和内存，隔离主机，
 level: critical
 proves: web_shell victim:conclusive
 tags: [attack.t1505.003]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
-  server: {ParentProgram: [w3wp, umworkerprocess, httpd, nginx, php-cgi, tomcat*, java, javaw, sqlservr, mysqld, postgres]}
-  command:
-  - Command|contains: [whoami, systeminfo, nltest, certutil, bitsadmin, mshta, downloadstring, 'echo [s]']
-  - Command|re: ['\bquser\b', '\bnet1? (user|group|localgroup|view)\b']
-  condition: server and command
+  server: {Origin: [web_server, database]}
+  asked:
+  - Tool: [whoami, quser, nltest, mshta, bitsadmin]
+  - {Tool: net, Arguments: [user, group, localgroup, view]}
+  - {Tool: certutil, Arguments: [-urlcache, -verifyctl, -decode]}
+  - Command|contains: downloadstring
+  - Command|re: '& echo & cd & echo$'
+  # Programs read a network card or a process list, but they do not survey the machine in one line.
+  application: {Origin: application}
+  survey:
+    Execution: started
+    Command|re: '(\b(ipconfig|netstat|tasklist|systeminfo|whoami|hostname|arp|route|quser|net)\b[^&|]*[&|]+ ){2}(ipconfig|netstat|tasklist|systeminfo|whoami|hostname|arp|route|quser|net)\b'
+  condition: (server and (asked or survey)) or (application and survey)
+---
+name: windows-server-explores
+title: A server process asked about its machine
+title_zh: 服务器进程执行了探查命令
+description: >-
+  A web server, a database or a Java program ran a command that describes the machine. A web shell does so first, and so do some
+  licence checks.
+description_zh: Web 服务器、数据库或 Java 程序执行了查看主机情况的命令。网页后门最先做的就是这件事，部分软件的授权校验也会如此。
+level: high
+proves: web_shell victim:suspicious
+tags: [attack.t1505.003, attack.t1082]
+logsource: {product: windows, category: command}
+detection:
+  server: {Origin: [web_server, database]}
+  explores: {Tool: [ipconfig, netstat, tasklist, systeminfo, arp, route, qwinsta, dsquery, nslookup]}
+  application: {Origin: application}
+  asked: [{Tool: [whoami, quser, nltest]}, {Tool: net, Arguments: [user, group, localgroup, view]}]
+  condition: (server and explores) or (application and asked)
 ---
 name: windows-server-interpreter
 title: A web server started a command interpreter
@@ -30,10 +56,7 @@ proves: none
 tags: [attack.t1505.003, attack.t1190]
 logsource: {product: windows, category: process_creation}
 detection:
-  server:
-  - ParentProgram: [w3wp, umworkerprocess, umservice, httpd, nginx, php-cgi, tomcat*, ws_tomcatservice]
-  - ParentProgram: [java, javaw]
-    ParentCommandLine|contains: [catalina, weblogic, jboss, websphere, tongweb, resin, jetty]
+  server: {ParentKind: web_server}
   shell: {Program: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32, bash, sh, wmic, schtasks, curl, net, reg, sc, msiexec, netstat, tasklist]}
   routine: {Command|contains: [rotatelogs, ffmpeg, soffice, wkhtmlto, mysqldump, 'cmd /c ver', 'cmd /c set', ' get processorid', ' get serialnumber']}
   condition: server and shell and not routine
@@ -69,7 +92,9 @@ proves: none
 tags: [attack.t1562.002]
 logsource: {product: windows, category: activity}
 detection:
-  disabled: {Command|re: ['httplogging.{0,80}dontlog(:| -value )\$?true', 'set-(item|webconfiguration)property .{0,120}logfile\.enabled (-value )?\$?false']}
+  disabled:
+  - {Command|contains: httplogging, Command|re: 'dontlog(:| -value )\$?true'}
+  - Command|re: 'set-(item|webconfiguration)property .{0,120}logfile\.enabled (-value )?\$?false'
   logged: {EventID: 29, Channel|contains: IIS-Configuration, Configuration|endswith: /httpLogging/@dontLog, NewValue: 'true'}
   condition: disabled or logged
 ---
@@ -86,7 +111,7 @@ tags: [attack.t1505.001, attack.t1059.003]
 logsource: {product: windows, category: process_creation}
 detection:
   started:
-    ParentProgram: [sqlservr, mysqld, oracle, redis-server, dmserver]
+    ParentKind: database
     Program: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32, wmic, ftp, curl]
   backup: {Command|contains: [.bak, .trn, ' bcp ']}
   condition: started and not backup
@@ -123,6 +148,19 @@ logsource: {product: windows, category: command}
 detection:
   disabled: {Command|re: ['drop (server|database) audit ', 'alter (server|database) audit .{0,200}state ?= ?off']}
   condition: disabled
+---
+name: windows-sql-disabled-administrator
+title: A client tried the disabled account sa
+title_zh: 有客户端尝试登录已禁用的 sa 账号
+description: No application of a site that has disabled sa uses it, so somebody is guessing.
+description_zh: 既然 sa 已被禁用，正常应用就不会使用它，说明有人在猜测口令。
+level: medium
+proves: none
+tags: [attack.t1110, attack.t1078.001]
+logsource: {product: windows}
+detection:
+  refused: [{EventID: 18470, Data: sa}, {EventID: 33205, user.name: sa, Data|contains|all: ['action_id:LGIF', '<state>7</state>']}]
+  condition: refused
 ---
 name: windows-spooler-shell
 title: The print spooler started a command interpreter
@@ -162,6 +200,7 @@ detection:
   - {Path|contains: \spool\drivers\, Path|endswith: [\kernelbase.dll, \ntdll.dll, \winhttp.dll, \mimispool.dll]}
   - {Key|contains: \control\print\environments\, Key|endswith: [\configuration file, \data file], Value|contains: *decoys}
   - {EventID: 7, ImageLoaded|contains: '\spool\drivers\\*\old\'}
+  - {Provider_Name: Microsoft-Windows-PrintService, EventID: [354, 808], Param1|contains: mimispool}
   printer:
   - {Key|endswith: '\print\printers\\*\spooldirectory', Value|contains: [\spool\drivers\, '\\\\']}
   - {Key|endswith: '\print\printers\\*\copyfiles\\*module', Value|contains: [':\', appvterminator]}

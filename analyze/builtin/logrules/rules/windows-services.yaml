@@ -12,7 +12,7 @@ proves: none
 tags: [attack.t1053.005]
 logsource: {product: windows, category: process_creation}
 detection:
-  created: {Program: schtasks, Command|contains: [' /create ', ' -create ']}
+  created: {Tool: schtasks, Arguments: -create}
   condition: created
 ---
 name: windows-task-suspicious
@@ -50,8 +50,8 @@ proves: none
 tags: [attack.t1053.005, attack.t1053.002]
 logsource: {product: windows, category: command}
 detection:
-  schtasks: {Command|contains: schtasks, Command|re: 'schtasks .{0,200}[-/]create '}
-  option: {Command|re: '[-/]ru (nt authority\\)?system\b|[-/]sc minute( [-/]mo [1-5])?( [-/][^m]|$)'}
+  schtasks: {Tool: schtasks, Arguments: -create}
+  option: [{Arguments: [-ru=system, '-ru=nt authority\system']}, {Arguments: -sc=minute}]
   cmdlet: {Command|contains|all: ['register-scheduledtask ', new-scheduledtaskaction],
     Command|re: ' -user(id)? (nt authority\\)?system\b|-execute (cmd|powershell)'}
   com_object: {Command|contains|all: [schedule.service, .registertaskdefinition(], Command|re: '\.path ?= ?\S*(cmd|powershell|mshta|wscript|rundll32)\b'}
@@ -61,7 +61,9 @@ detection:
   - ParentImage|endswith: [':\Windows\System32\msiexec.exe', ':\Windows\SysWOW64\msiexec.exe', ':\Windows\CCM\CcmExec.exe']
   # A management agent is SYSTEM already.
   - {ParentImage|contains: ':\Program Files', User|endswith: \SYSTEM}
-  condition: ((schtasks and option) or cmdlet or com_object or at) and not managed
+  seldom: {Arguments|re: '^-mo=([6-9]|\d\d+)$'}
+  system: {Arguments|endswith: system}
+  condition: ((schtasks and option and (system or not seldom)) or cmdlet or com_object or at) and not managed
 ---
 name: windows-task-hidden
 title: A scheduled task was hidden or written past the scheduler
@@ -75,9 +77,9 @@ tags: [attack.t1053.005, attack.t1564]
 logsource: {product: windows, category: activity}
 detection:
   changed:
-  - {EventID: 12, EventType: DeleteValue, TargetObject|contains: \Schedule\TaskCache\Tree\, TargetObject|endswith: \SD}
+  - {EventID: 12, EventType: DeleteValue, TargetObject|contains: \Schedule\TaskCache\Tree\, TargetObject|endswith: [\SD, \Index]}
   - {Key|contains: \schedule\taskcache\, Key|endswith: [\sd, \index, \actions]}
-  - {Command|contains: \taskcache\tree\, Command|re: '(reg delete|remove-itemproperty) .{0,200} (/v|-name) sd\b'}
+  - {Command|contains: \taskcache\tree\, Command|re: '(reg delete|remove-itemproperty) .{0,200} ([/-]v|-name) sd\b'}
   windows: {Image|endswith: [\svchost.exe, \TiWorker.exe, \poqexec.exe, \SetupHost.exe, System]}
   audited_windows: {Program: [svchost, tiworker, poqexec, setuphost]}
   condition: changed and not windows and not audited_windows
@@ -138,6 +140,8 @@ detection:
   - Command|re: '^(\S*\\)?(rundll32|regsvr32|wscript|cscript|msbuild|installutil)( |$)'
   - Command|startswith: ['%temp%', '%appdata%', '%public%']
   - Command|re: '^\S+\.(bat|cmd|vbs|ps1)$'
+  - ImagePath|re: &bare '^[^\\%. ]+$'
+  - ServiceFileName|re: *bare
   # Hardware tools unpack their drivers into temporary folders, and some office programs are installed for one user.
   usual: [{Command|endswith: .sys}, {Command|contains: [\kingsoft\, \dingtalk\, \tencent\]}]
   product_folder: {Command|re: '^\S*\\appdata\\(roaming|local)\\[^\\]+\\[^\\]+\\'}
@@ -160,7 +164,7 @@ detection:
   # Business software is often installed in a vendor's folder on a data drive.
   - Command|re: '^[d-z]:\\[^\\]+\\[^\\]+\\'
   variable: {Command|startswith: $}
-  installer: {ParentProgram: [msiexec, ccmexec, '*setup*', '*install*', '*.tmp']}
+  installer: {ParentKind: [installer, management]}
   condition: by_hand and not installed and not variable and not installer
 ---
 name: windows-service-library
@@ -213,7 +217,7 @@ detection:
   - Command|re: 'subinacl .{0,40}/service .{0,80}/grant'
   - {Command|contains|all: [set-acl, \currentcontrolset\services\], Command|re: 'get-acl .{0,40}\\currentcontrolset\\services\\|set-acl .{0,80}\\services\\'}
   - {Key|contains: \currentcontrolset\services\, Key|endswith: \security\security, Program: [reg, regedit, powershell, pwsh]}
-  installer: {ParentProgram: [msiexec, '*setup*', '*install*', '*.tmp']}
+  installer: {ParentKind: installer}
   condition: changed and not installer
 ---
 name: windows-service-starts-script
@@ -308,7 +312,8 @@ detection:
     TaskName|contains: [\Windows\Windows Defender\, \Windows\BitLocker\, \Windows\WindowsBackup\, \Windows\SystemRestore\, \Windows\ExploitGuard\]
   service: {SubjectUserSid: [S-1-5-18, S-1-5-19, S-1-5-20]}
   task: {Command|contains: [\windows\windows defender\, \windows\bitlocker\, \windows\windowsbackup\, \windows\exploitguard\]}
-  removed: {Command|re: 'schtasks .{0,160}/(delete|disable)\b|(disable|unregister)-scheduledtask '}
+  removed: [{Tool: schtasks, Arguments: [-delete, -disable]}, {Tool: [disable-scheduledtask, unregister-scheduledtask]},
+    {PipedTo: [disable-scheduledtask, unregister-scheduledtask]}]
   condition: (logged and not service) or (task and removed)
 ---
 name: windows-driver-registered-by-command
@@ -324,6 +329,6 @@ proves: none
 tags: [attack.t1543.003, attack.t1068]
 logsource: {product: windows, category: command}
 detection:
-  registered: {Command|contains: ['type= kernel', type=kernel, 'type= filesys', type=filesys], Command|re: '\bsc (\S+ )?create '}
-  installed: [{Command|contains: [\program files, system32\drivers\]}, {ParentProgram: [msiexec, '*setup*', '*install*', '*.tmp']}]
+  registered: {Tool: sc, Arguments: [type=kernel, type=filesys], Arguments|all: [create]}
+  installed: [{Arguments|contains: [\program files, system32\drivers\]}, {ParentKind: installer}]
   condition: registered and not installed

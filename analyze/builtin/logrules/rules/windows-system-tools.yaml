@@ -12,21 +12,24 @@ proves: intrusion victim:suspicious
 tags: [attack.t1105, attack.t1218]
 logsource: {product: windows, category: command}
 detection:
+  address: {Arguments|re: '^(/z)?(https?|ftp):'}
+  fetcher:
+  - {Tool: certutil, Arguments: [-urlcache, -verifyctl]}
+  - {Tool: bitsadmin, Arguments: [-transfer, -addfile]}
+  - {Tool: regsvr32, Arguments: -i}
+  - {Tool: certreq, Arguments: -post}
+  - {Tool: certoc, Arguments: -getcacaps}
+  - Tool: [mshta, hh, installutil, ieexec, presentationhost, imewdbld, configsecuritypolicy, msxsl, cmstp, xwizard, mspub, msohtmed]
   fetched:
-    Command|re:
-    - 'certutil .{0,80}[-/](urlcache|verifyctl).{0,80}(https?|ftp):'
-    - 'bitsadmin .{0,80}/(transfer|addfile).{0,120}https?:'
-    - 'mshta (https?:|ftp:|javascript:|vbscript:.{0,200}\b(execute|getobject))'
-    - 'rundll32 .{0,10}(javascript|vbscript):'
-    - 'regsvr32 .{0,40}[-/]i: ?(https?|ftp):'
-    - 'wmic .{0,120}/format ?: ?(https?|ftp):'
-    - 'mpcmdrun .{0,40}-downloadfile'
-    - 'certreq .{0,20}[-/]post .{0,40}https?:'
-    - 'certoc .{0,20}-getcacaps https?:'
-    - 'desktopimgdownldr .{0,20}/lockscreenurl:'
-    - 'finger [^ ]+@[^ ]+ ?[|>]'
-    - '^(hh|installutil|ieexec|presentationhost|imewdbld|configsecuritypolicy|msxsl|cmstp|xwizard|mspub|msohtmed)( [^ ]+){0,6} (/z)?https?://'
-  condition: fetched
+  - {Tool: mshta, Command|re: ' (javascript:|vbscript:.{0,200}\b(execute|getobject))'}
+  - {Tool: rundll32, Command|re: '^\S+ .{0,10}(javascript|vbscript):'}
+  - {Tool: wmic, Command|re: '[-/]format ?: ?(https?|ftp):'}
+  - {Tool: xwizard, Command|contains: ' /zhttp'}
+  - {Tool: mpcmdrun, Arguments: -downloadfile}
+  - {Tool: desktopimgdownldr, Arguments: -lockscreenurl}
+  - {Tool: finger, Arguments|contains: '@', PipedTo|exists: true}
+  - {Tool: finger, Arguments|contains: '@', Output|exists: true}
+  condition: (fetcher and address) or fetched
 ---
 name: windows-command-downloads-program
 title: A command downloaded a program
@@ -38,19 +41,25 @@ proves: none
 tags: [attack.t1105]
 logsource: {product: windows, category: process_creation}
 detection:
-  client: {Command|startswith: ['curl ', 'wget ']}
+  client: {Tool: [curl, wget]}
   code:
-  - CommandLine|re|i: '://[^ ]+/[^ ]*\.(exe|dll|ps1|vbs|hta|bat|scr)("| |$)'
-  - Command|contains: [\users\public\, \windows\temp\]
+  - Arguments|re: '://\S+/\S*\.(exe|dll|ps1|vbs|hta|bat|scr)$'
+  - ArgumentFolder: [shared, windows_temp]
   browser:
-  - Command|re: '(msedge|chrome) .*--headless.*--dump-dom.*>'
+  - {Tools: [msedge, chrome], Command|contains|all: [--headless, --dump-dom, '://'], ParentKind: [shell, script_host]}
+  - {Tools: [msedge, chrome], Command|contains|all: [--headless, --dump-dom, ' >']}
   - ParentProgram: [cmd, powershell, wscript, mshta]
     Program: [msedge, chrome, iexplore, firefox]
     CommandLine|re|i: 'https?://[^ ]+\.(exe|dll|ps1|zip|rar|7z|hta|bat)("| |$)'
   other:
-  - Command|re: ['echo open .{0,200}ftp .{0,20}-s:', '^tftp -i .* get ', 'curl .{0,200}\| ?(cmd|powershell)\b']
+  - {Tools|all: [echo, ftp], Command|contains: ' -s:'}
+  - {Tool: tftp, Arguments|all: [-i, get]}
+  - {Tools: curl, Command|re: 'curl .{0,200}\| (cmd|powershell)\b'}
+  - Program: finger
   - {Command|startswith: ['esentutl ', 'expand ', 'extrac32 ', 'replace ', 'findstr ', 'print '], Command|contains: ['@ssl\', \davwwwroot\, \webdav\]}
-  condition: (client and code) or browser or other
+  saved: {Arguments: [-o, --output], Arguments|re: '^https?://\d+\.\d+\.\d+\.\d+[:/]'}
+  inside: {Arguments|re: '://(2|10|59|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.'}
+  condition: (client and (code or (saved and not inside))) or browser or other
 ---
 name: windows-bits-job
 title: A BITS job was set to run or copy a program
@@ -62,7 +71,7 @@ proves: none
 tags: [attack.t1197]
 logsource: {product: windows, category: activity}
 detection:
-  command: {Command|re: 'bitsadmin .{0,40}[-/](setnotifycmdline|transfer|addfile) '}
+  command: {Tool: bitsadmin, Arguments: [-setnotifycmdline, -transfer, -addfile]}
   job:
   - {Provider_Name: Microsoft-Windows-Bits-Client, EventID: 3, processPath|endswith: [\bitsadmin.exe, \wscript.exe, \mshta.exe, \rundll32.exe]}
   - {Provider_Name: Microsoft-Windows-Bits-Client, EventID: 59, url|endswith: [.ps1, .vbs, .hta, .bat, .scr, .sct]}
@@ -82,8 +91,8 @@ proves: none
 tags: [attack.t1140]
 logsource: {product: windows, category: command}
 detection:
-  coded: {Command|re: 'certutil( [-/][a-z]+)* [-/](de|en)code(hex)? '}
-  certificate: {Command|endswith: [.cer, .crt, .pem, .der, .pfx, .p7b, .crl]}
+  coded: {Tool: certutil, Arguments: [-decode, -encode, -decodehex, -encodehex]}
+  certificate: {Command|re: '\.(cer|crt|pem|der|pfx|p7b|crl)( [-/]\w+)*$'}
   condition: coded and not certificate
 ---
 name: windows-rundll32-proxy
@@ -96,7 +105,6 @@ proves: none
 tags: [attack.t1218.011]
 logsource: {product: windows, category: process_creation}
 detection:
-  rundll32: {Command|startswith: 'rundll32 '}
   launcher:
     Command|contains: [routethecall, launchapplication, 'advpack*registerocx', 'advpack*#12', runhtmlapplication, ' -sta {', ' /sta {']
   opener: {Command|contains: [fileprotocolhandler, openurl, shellexec_rundll]}
@@ -108,7 +116,8 @@ detection:
   - Command|contains: installhinfsection
     ParentProgram: [cmd, powershell, pwsh, wscript, cscript, mshta, 'python*', explorer, svchost, wmiprvse, winword, excel]
   installed: {Command|contains: [\program files, \windows\inf\, \system32\, \driverstore\]}
-  setup: {ParentProgram: [msiexec, ie4uinit, '*setup*', '*install*']}
+  setup: [{ParentKind: installer}, {ParentProgram: ie4uinit, ParentFolder: system}]
+  rundll32: {Command|startswith: 'rundll32 '}
   condition: rundll32 and (launcher or (opener and code and not link) or (inf and not installed and not setup))
 ---
 name: windows-rundll32-odd-library
@@ -125,10 +134,10 @@ detection:
   library:
     Command|re:
     - '^rundll32 [^,]*\.(txt|dat|jpg|png|gif|bmp|log|bin|db|pdf|tmp|ini)( ?,| [a-z#])'
-    - '^rundll32 [^, ]*(\\users\\public|\\windows\\(temp|tasks)|\\programdata|\\appdata\\(roaming|local(\\temp)?)|\\downloads|\\desktop)\\[^\\]+( ?,| [a-z#])'
+    - '^rundll32 [^, ]*(\\users\\public|\\windows\\(temp|tasks)|\\programdata|\\appdata\\(roaming|local(\\temp)?)|\\downloads|\\desktop)\\([^\\]+\\)?[^\\]+( ?,| [a-z#])'
     - '^rundll32 \\\\[^, ]*(@|\\davwwwroot\\|\\(admin|c)\$\\)'
     - '^rundll32 [^,]*\\(users|programdata|temp)\\[^,]*[, ]+(#\d+|dllregisterserver)'
-    - '^rundll32 \\\\\d+\.\d+\.\d+\.\d+\\'
+    - '^rundll32 \\\\+\d+\.\d+\.\d+\.\d+\\'
   known:
     Command|contains: [zzzzinvokemanagedcustomactionoutofproc, 'rundll32 shell32', \system32\shell32.dll, 'rundll32 url.dll', 'rundll32 printui']
   condition: rundll32 and library and not known
@@ -143,11 +152,13 @@ proves: intrusion victim:suspicious
 tags: [attack.t1218.010]
 logsource: {product: windows, category: process_creation}
 detection:
-  regsvr32: {Command|startswith: 'regsvr32 '}
   file:
-  - Command|contains: [.sct, '/i:* scrobj', '-i:* scrobj', '@ssl\', \davwwwroot\]
-  - Command|endswith: [.txt, .dat, .jpg, .png, .gif, .bmp, .log, .bin, .pdf, .tmp]
-  - Command|re: '(\\users\\public|\\windows\\tasks|\\programdata|\\appdata\\(roaming|local(\\temp)?))\\[^\\]+$'
+  - Command|contains: [.sct, '@ssl\', \davwwwroot\]
+  - Arguments|all: [-i, '*scrobj*']
+  - Arguments|endswith: [.txt, .dat, .jpg, .png, .gif, .bmp, .log, .bin, .pdf, .tmp]
+  - ArgumentFolder: shared
+  - Arguments|re: '(\\programdata|\\appdata\\(roaming|local(\\temp)?))\\[^\\]+$'
+  regsvr32: {Tool: regsvr32}
   condition: regsvr32 and file
 ---
 name: windows-mshta-proxy
@@ -223,7 +234,7 @@ detection:
   - Command|contains|all: ['/logfile= ', /logtoconsole=false]
   - Command|endswith: [.xml, .txt, .jpg, .png, .dat]
   rare: {Program: [microsoft.workflow.compiler, rcsi, dnx, texttransform]}
-  installer: {ParentProgram: [msiexec, devenv, '*setup*']}
+  installer: [{ParentKind: installer}, {ParentProgram: devenv, ParentFolder: installed}]
   condition: ((tool and file) or rare) and not installer
 ---
 name: windows-code-compiled
@@ -253,7 +264,7 @@ proves: none
 tags: [attack.t1218.003]
 logsource: {product: windows, category: process_creation}
 detection:
-  silent: {Command|startswith: 'cmstp ', Command|contains: [' /s', ' -s', ' /au', ' -au', ' /ni', ' -ni']}
+  silent: {Tool: cmstp, Arguments: [-s, -su, -au, -ni]}
   installed: {Command|contains: [\program files, \network\connections\cm\]}
   condition: silent and not installed
 ---
@@ -283,12 +294,11 @@ proves: none
 tags: [attack.t1218.007]
 logsource: {product: windows, category: activity}
 detection:
-  msiexec: {Command|startswith: 'msiexec '}
+  msiexec: {Tool: msiexec}
   source:
-    Command|re:
-    - 'msiexec .*[-/](i|package) ?https?://'
-    - 'msiexec .*[-/](i|package) ?[^ ]+\.(png|jpg|gif|txt|dat|pdf)( |$)'
-    - 'msiexec .*[-/][yz] [^ ]*\\(users|temp|programdata)\\'
+  - Arguments|re: '^-(i|package)=(https?://|.*\.(png|jpg|gif|txt|dat|pdf)$)'
+  - Command|re: ' [-/]ihttps?://'
+  - {Arguments: [-y, -z], ArgumentFolder: writable}
   logged: {Provider_Name: MsiInstaller, EventID: 1040, Data|startswith: ['http://', 'https://']}
   condition: (msiexec and source) or logged
 ---
@@ -417,9 +427,9 @@ tags: [attack.t1105, attack.t1570, attack.t1140]
 logsource: {product: windows, category: process_creation}
 detection:
   tool:
-  - {Program: esentutl, Command|contains: ' /y '}
-  - {Program: extrac32, Command|contains: ' /c '}
-  - {Program: print, Command|contains: ' /d:'}
+  - {Program: esentutl, Arguments: -y}
+  - {Program: extrac32, Arguments: -c}
+  - {Program: print, Arguments: -d}
   - {Program: [expand, replace], Command|contains|all: [' \\\\', \users\public\]}
   - {Program: findstr, Command|contains|all: [' /v ', ' /l ', ' \\\\']}
   program: {CommandLine|re|i: '\s.*\s.*\.(exe|dll|ps1|vbs|hta|bat)\b'}

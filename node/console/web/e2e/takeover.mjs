@@ -24,7 +24,9 @@ function windowsEvent(at) {
     User: 'GOV\\portal',
     ParentImage: 'C:\\Windows\\System32\\inetsrv\\w3wp.exe',
     Image: 'C:\\Windows\\System32\\cmd.exe',
-    CommandLine: 'cmd /c whoami',
+    CommandLine: `cmd /c powershell -enc ${Buffer.from('whoami /all', 'utf16le').toString('base64')}`,
+    ProcessId: 4120,
+    ParentProcessId: 3004,
   }
   return `<14>1 ${at.toJSON()} ${hostName} Microsoft-Windows-Sysmon - - - ${JSON.stringify(event)}`
 }
@@ -68,6 +70,16 @@ export async function testTakeover({ page, step, visit, press, sees, picture, se
     assert.deepEqual((await shellSteps.locator('.sources').innerText()).split(' · ').sort(), ['WAF', 'Windows 日志', '流量'])
     await settled(page)
     assert.deepEqual([...(await wordingFaults(page)), ...(await barriers(page)), ...(await cutOff(page))], [])
+  })
+
+  await step('the story begins with five answers, and its process tree shows the decoded command', async () => {
+    assert.equal(await page.locator('.story-answers dt').count(), 5)
+    await sees('.story-answers', '通过 Web 服务执行了命令')
+    await page.locator('.process-tree summary').click()
+    assert.deepEqual(await page.locator('.process-tree li b').allInnerTexts(), ['w3wp', 'cmd'])
+    await sees('.process-tree .decoded', 'whoami /all')
+    await picture('process-tree')
+    assert.deepEqual([...(await barriers(page)), ...(await cutOff(page))], [])
   })
 
   await step('the step leads to its alert, and the alert back to the host', async () => {

@@ -130,10 +130,14 @@ func (p printer) checkedFiles(files []filecheck.CheckedFile) string {
 func (p printer) checkedHost(h *filecheck.CheckedHost) string {
 	var b strings.Builder
 	headline := []string{p.text(filecheck.HostLabel(h.Host)), p.text(h.Verdict())}
+	if h.Role != "" {
+		headline = append(headline, p.text(compromise.RoleName(h.Role)))
+	}
 	for _, threat := range h.Threats {
 		headline = append(headline, p.text(threat))
 	}
 	fmt.Fprintf(&b, "\n%s\n", strings.Join(headline, " · "))
+	b.WriteString(p.answers(h.Answers))
 	for _, reason := range h.Reasons {
 		fmt.Fprintf(&b, "  %s  %s\n", p.text(reason.StrengthName()), p.text(reason.Text))
 	}
@@ -145,5 +149,7 @@ func (p printer) checkedHost(h *filecheck.CheckedHost) string {
 	for _, missing := range h.Missing {
 		fmt.Fprintf(&b, "  %s  %s\n", p.text(compromise.Text{ZH: "缺少", EN: "missing"}), p.text(missing))
 	}
+	b.WriteString(p.processTree(h.Processes))
+	b.WriteString(p.nextSteps(h.Next))
 	return b.String()
 }

@@ -67,11 +67,17 @@ WORDs must occur in a host's address, name, unit, threats, peers or senders.
 // noteListEnd prints how many hosts were listed, how many of them may be forged, and how many more the sites below have.
 func noteListEnd(f *command.Flags, list *compromise.HostList) {
 	f.Notef("%d of %d hosts\n", len(list.Hosts), list.Total)
-	unverified := 0
+	unverified, outdated := 0, 0
 	for i := range list.Hosts {
 		if list.Hosts[i].Unverified {
 			unverified++
 		}
+		if list.Hosts[i].Outdated {
+			outdated++
+		}
+	}
+	if outdated > 0 {
+		f.Notef("verdicts that rest only on detections that have since been corrected: %d\n", outdated)
 	}
 	if unverified > 0 {
 		f.Notef("verdicts that rest only on a sender that is neither the host nor a declared relay: %d\n", unverified)
@@ -100,17 +106,18 @@ func actCommand() command.Command {
 clean closes the host and its alert groups; new conclusive activity reopens it.
 false marks its findings, and their future repeats, as false positives.
 confirm makes a suspect host compromised. reopen takes all of these back, and undo only your last one.
+withdraw takes back only the findings of detections that have been corrected since an earlier release.
 In place of ID you may give an address or a name.
 
     fengsui compromised act clean 10.106.8.11 --text "reinstalled"`
-	return command.ForNode("compromised act", "contain|clean|false|confirm|reopen|undo ID [--text TEXT] [--json]", 2, 2,
+	return command.ForNode("compromised act", "contain|clean|false|confirm|reopen|undo|withdraw ID [--text TEXT] [--json]", 2, 2,
 		"record what was done about a host", help, func(f *command.Flags) command.Action {
 			text := f.String("text", "", "the reason, or what was done")
 			f.Alias("text", "reason")
 			return func(ctx context.Context, c *api.Client) error {
 				verb := compromise.Verb(f.Args[0])
-				if !slices.Contains(compromise.Verbs, verb) {
-					return command.Usagef("%q is not one of contain, clean, false, confirm, reopen and undo", f.Args[0])
+				if !slices.Contains(compromise.Verbs, verb) && verb != compromise.Withdraw {
+					return command.Usagef("%q is not one of contain, clean, false, confirm, reopen, undo and withdraw", f.Args[0])
 				}
 				result, err := Decide.Call(ctx, c, DecisionInput{
 					ID:   f.Args[1],

@@ -45,31 +45,51 @@ func (p printer) space() string {
 }
 
 func (p printer) headline(h *compromise.Host) string {
-	return strings.Join([]string{p.text(h.Label()), p.text(h.Certainty.Name()), p.text(h.State.Name())}, " · ") + "\n"
+	parts := []string{p.text(h.Label()), p.text(h.Certainty.Name()), p.text(h.State.Name())}
+	if h.Role != "" {
+		parts = append(parts, p.text(compromise.RoleName(h.Role)))
+	}
+	return strings.Join(parts, " · ") + "\n"
 }
 
-// hostStory formats the full report on one host: its summary, evidence, timeline, next steps and users' decisions.
-func (p printer) hostStory(s compromise.HostStory) string {
+func (p printer) answers(answers []compromise.Answer) string {
 	var b strings.Builder
-	b.WriteString(p.headline(&s.Host))
-	// Unit is the organization that owns the host.
-	fmt.Fprintf(&b, "%s\n%s\n", strings.TrimSpace(string(s.Host.ID)+" "+command.OneLine(s.Host.Unit)), p.text(s.Summary))
-	b.WriteString(p.Sprintf("\nEvidence\n"))
-	for _, reason := range s.Reasons {
-		mark := compromise.Text{ZH: "佐证", EN: "supporting"}
-		if reason.Strength == evidence.Conclusive {
-			mark = compromise.Text{ZH: "确证", EN: "conclusive"}
+	for _, answer := range answers {
+		fmt.Fprintf(&b, "  %s%s%s\n", p.text(answer.Title), p.text(compromise.Text{ZH: "：", EN: ":"})+p.space(), p.text(answer.Text))
+	}
+	return b.String()
+}
+
+// maxPrintedCommand limits the characters of a command in a process tree. --json has all of it.
+const maxPrintedCommand = 300
+
+func (p printer) processTree(processes []compromise.StoryProcess) string {
+	if len(processes) == 0 {
+		return ""
+	}
+	var b strings.Builder
+	b.WriteString(p.Sprintf("\nProcess tree\n"))
+	for _, process := range processes {
+		indent := strings.Repeat("  ", process.Depth+1)
+		line := fmt.Sprintf("%s (%d)  %.*s", process.Name, process.PID, maxPrintedCommand, process.Command)
+		fmt.Fprintf(&b, "%s%s\n", indent, command.OneLine(strings.TrimSpace(line)))
+		if process.Decoded != "" {
+			fmt.Fprintf(&b, "%s  = %.*s\n", indent, maxPrintedCommand, command.OneLine(process.Decoded))
 		}
-		fmt.Fprintf(&b, "  %s  %s\n", p.text(mark), p.text(reason.Text))
-		for _, sender := range reason.Senders {
-			fmt.Fprintf(&b, "      %s\n", p.text(sender.Describe()))
+		for _, finding := range process.Findings {
+			fmt.Fprintf(&b, "%s  ! %s\n", indent, p.text(finding))
 		}
 	}
-	b.WriteString(p.timeline(&s.Timeline))
-	if len(s.Next) > 0 {
-		b.WriteString(p.Sprintf("\nNext steps\n"))
+	return b.String()
+}
+
+func (p printer) nextSteps(steps []compromise.NextAct) string {
+	if len(steps) == 0 {
+		return ""
 	}
-	for _, next := range s.Next {
+	var b strings.Builder
+	b.WriteString(p.Sprintf("\nNext steps\n"))
+	for _, next := range steps {
 		box := "[ ]"
 		if next.Done {
 			box = "[x]"
@@ -79,6 +99,36 @@ func (p printer) hostStory(s compromise.HostStory) string {
 		if next.Group != "" && !next.Done {
 			fmt.Fprintf(&b, "      %s\n", commandFor(&next))
 		}
+	}
+	return b.String()
+}
+
+// hostStory formats the full report on one host: its summary, evidence, timeline, next steps and users' decisions.
+func (p printer) hostStory(s compromise.HostStory) string {
+	var b strings.Builder
+	b.WriteString(p.headline(&s.Host))
+	// Unit is the organization that owns the host.
+	fmt.Fprintf(&b, "%s\n%s\n", strings.TrimSpace(string(s.Host.ID)+" "+command.OneLine(s.Host.Unit)), p.text(s.Summary))
+	b.WriteString(p.answers(s.Answers))
+	b.WriteString(p.Sprintf("\nEvidence\n"))
+	for _, reason := range s.Reasons {
+		mark := compromise.Text{ZH: "佐证", EN: "supporting"}
+		if reason.Strength == evidence.Conclusive {
+			mark = compromise.Text{ZH: "确证", EN: "conclusive"}
+		}
+		if reason.Outdated {
+			mark = compromise.Text{ZH: "旧规则", EN: "outdated"}
+		}
+		fmt.Fprintf(&b, "  %s  %s\n", p.text(mark), p.text(reason.Text))
+		for _, sender := range reason.Senders {
+			fmt.Fprintf(&b, "      %s\n", p.text(sender.Describe()))
+		}
+	}
+	b.WriteString(p.processTree(s.Processes))
+	b.WriteString(p.timeline(&s.Timeline))
+	b.WriteString(p.nextSteps(s.Next))
+	if s.Host.Outdated && !s.Host.State.IsClosed() {
+		fmt.Fprintf(&b, "  fengsui compromised act withdraw %s\n", s.Host.ID)
 	}
 	if len(s.History) > 0 {
 		b.WriteString(p.Sprintf("\nDecisions\n"))

@@ -1,8 +1,9 @@
 // Package filecheck runs all built-in detection over the logs and captures of suspect machines, without a node.
 //
 // One goroutine reads the files. Workers decode the chunks of EVTX files, and apply the rules that need only one event.
-// They set aside the events that correlations and scenarios count, which are replayed in time order at the end. So
-// neither the order of the files nor the number of workers changes the result.
+// They set aside the events of processes and sessions. Those get their context in time order, and then go through the
+// workers again. The events that correlations and scenarios count are replayed in time order at the end. So neither the
+// order of the files nor the number of workers changes the result.
 //
 // Correlations (of Sigma rules) and scenarios (of behaviour) are the two kinds of detection that match sequences of
 // events. The events for them are ordered by an external merge sort, in which a run is one sorted series of events.
@@ -21,9 +22,11 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/asset"
 	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/dnswatch"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/process"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
@@ -58,11 +61,13 @@ type checker struct {
 	// packetEngine compiles the signatures when the first capture needs them.
 	packetEngine func() *engine.Engine
 
-	findings *findings
-	runs     *runStore // the temporary file that holds the runs
-	workers  []*worker
-	jobs     chan *job
-	jobPool  sync.Pool
+	processes process.Tracker
+	names     *asset.Listener // learns which addresses the named hosts have
+	findings  *findings
+	runs      *runStore // the temporary file that holds the runs
+	workers   []*worker
+	jobs      chan *job
+	jobPool   sync.Pool
 
 	// These belong to the goroutine that reads the files.
 	logReader            *logreader.StreamReader
@@ -100,8 +105,8 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 		cfg:      cfg,
 		web:      builtin.Web.(engine.EventDetector),
 		findings: newFindings(alertcodec.Known{Home: isInside}),
+		names:    asset.NewListener(isInside),
 		runs:     runs,
-		jobs:     make(chan *job, 4*workerCount),
 		jobPool:  sync.Pool{New: func() any { return &job{} }},
 	}
 	c.packetEngine = sync.OnceValue(func() *engine.Engine { return newPacketEngine(cfg, builtin) })
@@ -156,13 +161,12 @@ func newPacketEngine(cfg Config, builtin catalog.Set) *engine.Engine {
 
 // run evaluates the input that read submits.
 func (c *checker) run(ctx context.Context, read func()) (CheckResult, error) {
-	var running sync.WaitGroup
-	for _, w := range c.workers {
-		running.Go(w.run)
-	}
-	read()
-	close(c.jobs)
-	running.Wait()
+	c.runWorkers(read)
+	c.runWorkers(func() {
+		if err := c.addContext(ctx); err != nil {
+			c.problems = append(c.problems, fmt.Errorf("processes and sessions were not checked: %w", err))
+		}
+	})
 	if err := ctx.Err(); err != nil {
 		return CheckResult{}, err
 	}
@@ -172,6 +176,46 @@ func (c *checker) run(ctx context.Context, read func()) (CheckResult, error) {
 		c.problems = append(c.problems, fmt.Errorf("sequences of events were not checked: %w", err))
 	}
 	return c.buildResult(), nil
+}
+
+// runWorkers runs the workers until they have done the jobs that submit sends.
+func (c *checker) runWorkers(submit func()) {
+	c.jobs = make(chan *job, 4*len(c.workers))
+	var running sync.WaitGroup
+	for _, w := range c.workers {
+		running.Go(w.run)
+	}
+	submit()
+	close(c.jobs)
+	running.Wait()
+}
+
+// addContext passes the events that were set aside through the tables of processes and sessions, and to the workers.
+func (c *checker) addContext(ctx context.Context) error {
+	var runs []io.Reader
+	for _, w := range c.workers {
+		if w.forProcesses.err != nil {
+			return w.forProcesses.err
+		}
+		runs = append(runs, w.forProcesses.finish()...)
+	}
+	j := c.newJob(nil)
+	submit := func() {
+		j.hasContext = true
+		c.jobs <- j
+	}
+	var e event.Event
+	err := mergeRuns(ctx, runs, func(sorted *event.Event) {
+		sorted.CopyTo(&e) // nothing may be added to the view of a batch
+		c.processes.Observe(&e)
+		j.events.Add(&e)
+		if j.events.Size() >= maxJobBytes {
+			submit()
+			j = c.newJob(nil)
+		}
+	})
+	submit()
+	return err
 }
 
 // replayInOrder feeds the events that the workers have set aside to the correlations and scenarios. These two share no
@@ -209,6 +253,7 @@ func (c *checker) replayCorrelations(ctx context.Context, runs []io.Reader, coun
 		}
 	}
 	evaluator := c.rules.NewEvaluator()
+	evaluator.Restrict(func(r *sigma.Rule) bool { return r.Window != nil || r.FeedsCorrelation() })
 	err := mergeRuns(ctx, runs, func(e *event.Event) { evaluator.Find(e, counter, addCorrelation) })
 	counter.End(c.rules, addCorrelation)
 	return err

@@ -9,7 +9,9 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
+	"fengsui/analyze/hostmap"
 	"fengsui/analyze/scenario"
+	"fengsui/analyze/sigma"
 	"fengsui/capture/event"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/siem/alertcodec"
@@ -24,7 +26,10 @@ const (
 	maxGroups = 30_000
 )
 
-const maxExcerptBytes = 400
+const (
+	maxExcerptBytes     = 400
+	maxProcessesPerRule = 8
+)
 
 // localSite is a placeholder site code. Every alert record must name a site, but a check of files belongs to none.
 const localSite = "000000"
@@ -39,6 +44,8 @@ type findings struct {
 	rows    map[rowKey]*CheckDetection
 	groups  map[groupKey]*triage.Group
 	dropped uint64
+
+	groupCounts map[rowKey]int
 }
 
 type rowKey struct{ host, detector, rule string }
@@ -47,11 +54,30 @@ type groupKey struct {
 	rowKey
 	attacker, victim string
 	proof            evidence.Proof
+	// process tells apart the first few processes that have raised a rule, so that the process tree shows each.
+	execution, process string
 }
 
 func newFindings(known alertcodec.Known) *findings {
-	return &findings{known: known, rows: map[rowKey]*CheckDetection{}, groups: map[groupKey]*triage.Group{}}
+	return &findings{
+		known:       known,
+		rows:        map[rowKey]*CheckDetection{},
+		groups:      map[groupKey]*triage.Group{},
+		groupCounts: map[rowKey]int{},
+	}
 }
+
+// addMatch records the match of a Sigma rule. For a script, the excerpt is the command that has matched.
+func (f *findings) addMatch(match *sigma.Finding) {
+	a := match.Alert()
+	if e := match.Event; match.Command != "" && e.Find(event.PowershellFileScriptBlockText) != nil {
+		a.SetLabel(labelExcerpt, strings.TrimSpace(e.TextOf("winlog.event_data.Path")+" "+match.Command))
+	}
+	f.add(a, match.Event)
+}
+
+// labelExcerpt holds the excerpt of an alert for which the start of its event would not do.
+const labelExcerpt = "fengsui_excerpt"
 
 // add records an alert. e is the event that caused it, and may be nil.
 func (f *findings) add(a *alert.Alert, e *event.Event) {
@@ -59,6 +85,10 @@ func (f *findings) add(a *alert.Alert, e *event.Event) {
 	// Some logs, such as an access log, do not name the host that wrote them. Attribute their alerts to a placeholder.
 	if e != nil && hostOf(e) == UnnamedHost {
 		labelled.SetLabel(alert.LabelHost, UnnamedHost)
+		named := e.Clone()
+		named.Remove(event.HostName)
+		named.Str(event.HostName, UnnamedHost)
+		labelled.SetLabel(alert.LabelAccount, hostmap.AccountOf(named))
 	}
 	g, err := groupOf(labelled)
 
@@ -71,8 +101,13 @@ func (f *findings) add(a *alert.Alert, e *event.Event) {
 	key := rowKey{compromise.HostOf(g), g.Detector, g.Rule}
 	hasRow := f.addToRow(key, g, a, e)
 	// A Proof states how strongly an alert shows a compromise, and by which Kind of threat. An alert without one cannot
-	// affect a verdict, so it needs no group.
-	hasGroup := g.Proof.Kind == "" || f.addToGroup(key, g)
+	// affect a verdict, but one that is severe or in a chain may be a step in a host's story.
+	hasGroup := true
+	if g.Proof.Kind != "" {
+		hasGroup = f.addToGroup(key, g)
+	} else if (g.Level <= int(alert.High) || g.Context != nil && g.Context.Chains != nil) && len(f.groups) < maxGroups/2 {
+		f.addToGroup(key, g)
+	}
 	if !hasRow || !hasGroup {
 		f.dropped++
 	}
@@ -161,9 +196,13 @@ func (e example) isBetterThan(other example) bool {
 
 // addToGroup merges g into the group with the same key. It returns false if there is no space for a new group.
 func (f *findings) addToGroup(row rowKey, g *triage.Group) bool {
-	key := groupKey{row, g.Attacker, g.Victim, g.Proof}
+	key := groupKey{rowKey: row, attacker: g.Attacker, victim: g.Victim, proof: g.Proof, execution: g.Context.ExecutionOrNone()}
+	if g.Context != nil && f.groupCounts[row] < maxProcessesPerRule && len(f.groups) < maxGroups/2 {
+		key.process = strings.Join(g.Context.Lineage, "\n")
+	}
 	if existing := f.groups[key]; existing != nil {
 		existing.Level = min(existing.Level, g.Level)
+		existing.Context = existing.Context.Merge(g.Context)
 		widenSpan(&existing.First, &existing.Last, g)
 		return true
 	}
@@ -171,6 +210,7 @@ func (f *findings) addToGroup(row rowKey, g *triage.Group) bool {
 		return false
 	}
 	f.groups[key] = g
+	f.groupCounts[row]++
 	return true
 }
 
@@ -212,6 +252,8 @@ func excerptOf(a *alert.Alert, e *event.Event) Text {
 	case e == nil && text == "", e != nil && e.Class == event.ClassTraffic:
 		text = a.Src.String() + " → " + a.Dst.String()
 	case e == nil:
+	case a.Metadata[labelExcerpt] != nil:
+		text = logNameOf(e) + " " + e.Text(event.WinlogEventID) + ": " + a.Metadata[labelExcerpt][0]
 	case e.Find(event.WinlogEventID) != nil:
 		text = describeWindowsEvent(e)
 	case e.Kind == kindAudit:

@@ -261,6 +261,7 @@ func (c *checker) newJob(f *fileState) *job {
 	j.file = f
 	j.chunk = j.chunk[:0]
 	j.events.Reset()
+	j.hasContext = false
 	return j
 }
 

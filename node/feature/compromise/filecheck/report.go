@@ -8,6 +8,8 @@ import (
 
 	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/document/usertext"
+	"fengsui/analyze/process"
+	"fengsui/node/feature/compromise"
 )
 
 //go:embed report.html
@@ -34,6 +36,7 @@ func (r *CheckResult) WriteReport(w io.Writer, lang, version string) error {
 		"host":   func(name string) string { return show(HostLabel(name)) },
 		"advice": func(rule string) string { return show(advice[rule]) },
 		"time":   FormatTime,
+		"role":   func(role process.Role) string { return show(compromise.RoleName(role)) },
 	}).Parse(reportTemplate)
 	if err != nil {
 		return err

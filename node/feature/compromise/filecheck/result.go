@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"fengsui/analyze/evidence"
+	"fengsui/analyze/hostmap"
+	"fengsui/analyze/process"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/infra/i18n"
 	"fengsui/node/soc/triage"
@@ -40,6 +42,13 @@ type CheckedHost struct {
 	Last      time.Time            `json:"last,omitzero"`
 	Logs      []string             `json:"logs" doc:"the channels and formats that were read"`
 	Missing   []Text               `json:"missing" doc:"important logs that were not among the files"`
+
+	// The story is that of the host's page on a node. Only the 100 most urgent hosts have one.
+	Addresses []string                  `json:"addresses,omitempty"`
+	Role      process.Role              `json:"role,omitempty" enum:"domain_controller,gateway,dns,mail,database,web_server,workstation"`
+	Answers   []compromise.Answer       `json:"answers,omitempty" doc:"the way in, the accounts, persistence, the spread and the first step"`
+	Processes []compromise.StoryProcess `json:"processes,omitempty" doc:"the process tree, each parent before its children"`
+	Next      []compromise.NextAct      `json:"next,omitempty" doc:"what to do, in order"`
 }
 
 // CheckReason is one reason for a verdict.
@@ -85,7 +94,8 @@ type CheckedFile struct {
 }
 
 func (c *checker) buildResult() CheckResult {
-	result := CheckResult{Hosts: c.listHosts(), Timeline: c.listTimeline(), Files: []CheckedFile{}}
+	hosts := c.listHosts()
+	result := CheckResult{Hosts: hosts, Timeline: c.listTimeline(hosts), Files: []CheckedFile{}}
 	if c.findings.dropped > 0 {
 		c.problems = append(c.problems,
 			fmt.Errorf("%d alerts found no space in the result; check fewer files at once", c.findings.dropped))
@@ -137,13 +147,20 @@ func translateErrors(errs []error) []Text {
 	return texts
 }
 
-func (c *checker) listTimeline() []CheckDetection {
+func (c *checker) listTimeline(hosts []CheckedHost) []CheckDetection {
+	names := map[string]string{}
+	for _, h := range hosts {
+		for _, address := range h.Addresses {
+			names[address] = h.Host
+		}
+	}
 	timeline := []CheckDetection{}
 	for _, row := range c.findings.rows {
+		row.Host = cmp.Or(names[row.Host], row.Host)
 		timeline = append(timeline, *row)
 	}
 	slices.SortFunc(timeline, func(a, b CheckDetection) int {
-		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Host, b.Host), cmp.Compare(a.Rule, b.Rule))
+		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Host, b.Host), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Peer, b.Peer))
 	})
 	return timeline
 }
@@ -157,7 +174,43 @@ func (c *checker) assessHosts() []compromise.Assessment {
 	slices.SortFunc(groups, func(a, b *triage.Group) int {
 		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.ID, b.ID))
 	})
-	return compromise.Assess(groups)
+	return compromise.Assess(groups, c.linkAddresses())
+}
+
+// linkAddresses returns a table of the addresses that the files show each named host to have.
+func (c *checker) linkAddresses() *hostmap.Table {
+	claims := c.names.DrainClaims()
+	slices.SortFunc(claims, func(a, b hostmap.Claim) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Name, b.Name)) })
+	table := hostmap.NewTable(hostmap.Config{MaxLinks: len(claims)})
+	for _, claim := range claims {
+		_ = table.Observe(claim, map[string]*hostmap.Link{}) // a contested claim is left out
+	}
+	return table
+}
+
+// addStory copies the verdict and the story of a host. A check has no alert groups that a person could open or act on.
+func (h *CheckedHost) addStory(story *compromise.HostStory) {
+	h.Certainty = story.Host.Certainty
+	h.Role = story.Host.Role
+	h.Addresses = append(h.Addresses, story.Addresses...)
+	for _, threat := range story.Host.Threats {
+		h.Threats = append(h.Threats, threat.Name)
+	}
+	for _, reason := range story.Reasons {
+		h.Reasons = append(h.Reasons, CheckReason{Strength: reason.Strength, Text: reason.Text})
+	}
+	for _, answer := range story.Answers {
+		answer.Groups = nil
+		h.Answers = append(h.Answers, answer)
+	}
+	for _, p := range story.Processes {
+		p.Groups = nil
+		h.Processes = append(h.Processes, p)
+	}
+	for _, next := range story.Next {
+		next.Group = ""
+		h.Next = append(h.Next, next)
+	}
 }
 
 // listHosts returns the hosts with a verdict, and then the others whose logs were read.
@@ -172,14 +225,12 @@ func (c *checker) listHosts() []CheckedHost {
 	hosts := []CheckedHost{}
 	isListed := map[string]bool{}
 	for _, assessment := range c.assessHosts() {
-		h := table.describeHost(assessment.Host)
-		h.Certainty = assessment.Certainty
-		for _, threat := range assessment.Threats {
-			h.Threats = append(h.Threats, threat.Name)
+		name := assessment.Name
+		if known := assessment.Story.Host.HostName; table.byName[known] != nil && !isListed[known] {
+			name = known
 		}
-		for _, reason := range assessment.Reasons {
-			h.Reasons = append(h.Reasons, CheckReason{Strength: reason.Strength, Text: reason.Text})
-		}
+		h := table.describeHost(name)
+		h.addStory(&assessment.Story)
 		hosts = append(hosts, h)
 		isListed[h.Host] = true
 	}

@@ -19,8 +19,8 @@ import (
 // Events are put in time order by an external merge sort. A run is a sorted series of blocks, and a block is the
 // length and the bytes of an encoded [event.Batch]. The merge holds one block of each run.
 const (
-	maxRunBytes   = 8 << 20
-	maxBlockBytes = 16 << 10
+	maxRunBytes   = 2 << 20
+	maxBlockBytes = 32 << 10
 	// maxScratchBytes limits the temporary file, and so the number of runs.
 	maxScratchBytes = 8 << 30
 )
@@ -77,10 +77,10 @@ type sorter struct {
 	store    *runStore
 	maxBytes int
 
-	pending event.Batch
-	encoded []byte
-	runs    []io.Reader
-	err     error // after an error, further events are dropped
+	pending, block event.Batch
+	encoded        []byte
+	runs           []io.Reader
+	err            error // after an error, further events are dropped
 }
 
 func (s *sorter) add(e *event.Event) {
@@ -110,19 +110,19 @@ func (s *sorter) encodePending() []byte {
 	var e event.Event
 	order := make([]entry, s.pending.Len())
 	for i := range order {
-		s.pending.Event(i, &e)
-		order[i] = entry{e.Time, e.Sequence, i}
+		head := s.pending.Head(i)
+		order[i] = entry{head.Time, head.Sequence, i}
 	}
 	slices.SortFunc(order, func(a, b entry) int {
 		return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.sequence, b.sequence))
 	})
 	s.encoded = s.encoded[:0]
-	var block event.Batch
+	block := &s.block
 	for i, next := range order {
 		s.pending.Event(next.index, &e)
 		block.Add(&e)
 		if block.Size() >= maxBlockBytes || i == len(order)-1 {
-			s.encoded = appendBlock(s.encoded, &block)
+			s.encoded = appendBlock(s.encoded, block)
 			block.Reset()
 		}
 	}

@@ -3,6 +3,7 @@ package filecheck
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/process"
 	"fengsui/analyze/sigma"
 	"fengsui/capture/event"
 	logreader "fengsui/node/siem/offline/sigma"
@@ -18,6 +19,8 @@ type job struct {
 	file   *fileState
 	chunk  []byte
 	events event.Batch
+	// hasContext is set for events that were set aside, and now have their parent, origin and session.
+	hasContext bool
 }
 
 // worker applies the detections that examine one event at a time: Sigma rules and the web attack detector. Sigma
@@ -30,7 +33,7 @@ type worker struct {
 	isForScenario func(*event.Event) bool
 
 	// These sort the collected events in a temporary file, from which they are later replayed in time order.
-	forCorrelations, forScenarios sorter
+	forProcesses, forCorrelations, forScenarios sorter
 
 	hosts   hostTable // records which logs each host has supplied
 	undated uint64    // events for a correlation or scenario that were left out because they have no time
@@ -38,6 +41,7 @@ type worker struct {
 	current  *event.Event
 	job      *job
 	position uint64
+	matches  []sigma.Finding
 }
 
 func (c *checker) newWorker() (*worker, error) {
@@ -51,6 +55,7 @@ func (c *checker) newWorker() (*worker, error) {
 		reader:          reader,
 		rules:           c.rules.NewEvaluator(),
 		isForScenario:   c.scenarios.NewFilter(),
+		forProcesses:    sorter{store: c.runs, maxBytes: maxRunBytes},
 		forCorrelations: sorter{store: c.runs, maxBytes: maxRunBytes},
 		forScenarios:    sorter{store: c.runs, maxBytes: maxRunBytes},
 		hosts:           hostTable{byName: map[string]*hostLogs{}},
@@ -66,23 +71,56 @@ func (w *worker) run() {
 		w.job = j
 		w.position = 0
 		if len(j.chunk) > 0 {
-			faults := w.reader.ReadChunk(j.chunk, w.evaluateEvent)
+			faults := w.reader.ReadChunk(j.chunk, w.readEvent)
 			j.file.damaged.Add(faults.DamagedRecords)
 		}
 		for i := range j.events.Len() {
 			j.events.Event(i, &e)
-			w.evaluateEvent(&e)
+			if j.hasContext {
+				w.evaluateEvent(&e)
+			} else {
+				w.readEvent(&e)
+			}
 		}
-		j.file.events.Add(w.position)
+		if !j.hasContext {
+			j.file.events.Add(w.position)
+		}
 		w.checker.jobPool.Put(j)
+	}
+}
+
+// readEvent handles an event when it is read from its file.
+func (w *worker) readEvent(e *event.Event) {
+	w.position++
+	e.Sequence = w.job.number<<jobShift | w.position
+	w.hosts.observe(e)
+	w.checker.processes.ObserveRole(e)
+	if e.Find(event.SourceIP) != nil || e.Find(event.HostIP) != nil {
+		w.checker.names.Event(e)
+	}
+	if process.NeedsOrder(e) {
+		w.setAside(e)
+	} else {
+		w.evaluateEvent(e)
+	}
+}
+
+// setAside keeps an event until the processes and sessions before it are known.
+func (w *worker) setAside(e *event.Event) {
+	removeXML(e)
+	w.forProcesses.add(e)
+}
+
+// removeXML removes the original text of a Windows event. It repeats the fields, and would double what has to be sorted.
+func removeXML(e *event.Event) {
+	if e.Find(event.WinlogEventID) != nil {
+		e.Remove(event.EventOriginal)
 	}
 }
 
 func (w *worker) evaluateEvent(e *event.Event) {
 	w.current = e
-	w.position++
-	e.Sequence = w.job.number<<jobShift | w.position
-	w.hosts.observe(e)
+	w.matches = w.matches[:0]
 	isForCorrelation := false
 	w.rules.Evaluate(e, func(r *sigma.Rule) {
 		if r.FeedsCorrelation() {
@@ -91,10 +129,17 @@ func (w *worker) evaluateEvent(e *event.Event) {
 		// Window is nil unless the rule counts or correlates several events. isReported excludes silent and
 		// informational rules, which only feed correlations.
 		if r.Window == nil && isReported(r) {
-			finding := sigma.Finding{Rule: r, Event: e}
-			w.checker.findings.add(finding.Alert(), e)
+			w.matches = append(w.matches, w.rules.NewFinding(r, e))
 		}
 	})
+	// An alert needs the chain of its event.
+	if (len(w.matches) > 0 || isForCorrelation) && !w.job.hasContext && process.IsTracked(e) {
+		w.setAside(e)
+		return
+	}
+	for i := range w.matches {
+		w.checker.findings.addMatch(&w.matches[i])
+	}
 	w.web.Event(e)
 	isForScenario := w.isForScenario(e)
 	if !isForCorrelation && !isForScenario {
@@ -104,10 +149,7 @@ func (w *worker) evaluateEvent(e *event.Event) {
 		w.undated++
 		return
 	}
-	// The XML of a Windows event repeats its fields, and would double what has to be sorted.
-	if e.Find(event.WinlogEventID) != nil {
-		e.Remove(event.EventOriginal)
-	}
+	removeXML(e)
 	if isForCorrelation {
 		w.forCorrelations.add(e)
 	}

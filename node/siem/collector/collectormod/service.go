@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/process"
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
 	"fengsui/capture/logs/agent"
@@ -50,6 +51,7 @@ func (m *Module) openCollector() error {
 		Dir:          filepath.Join(m.Config.Data, positionsDir),
 		Retention:    time.Duration(m.Config.History.Days) * 24 * time.Hour,
 		OnSilence:    m.senderSilent,
+		AddContext:   new(process.Tracker).Observe,
 		NewEvaluator: m.newObservedEvaluator,
 		Logger:       m.Log.With("part", "logs"),
 		SendersMax:   m.Limits.Value(limits.InputSenders),

@@ -35,6 +35,7 @@ var (
 		"Microsoft-Windows-ProcessExitMonitor": "Application", "Directory-Services-SAM": "System",
 		"Kerberos-Key-Distribution-Center": "System", "Microsoft-Windows-Eventlog": "System",
 		"Microsoft-Windows-FilterManager": "System", "Service Control Manager": "System",
+		"Microsoft-Windows-Program-Compatibility-Assistant": "Program-Compatibility-Assistant",
 	}
 	// These are the events outside the Security log that a rule names by their ID alone.
 	channelOfEvent = map[int]string{
@@ -44,7 +45,7 @@ var (
 		500: "Program-Telemetry", 505: "Program-Telemetry", 541: "DNSServer/Audit", 1644: "Directory Service",
 		1006: "Defender", 1008: "Defender", 1015: "Defender", 1116: "Defender", 1118: "Defender", 1119: "Defender",
 		1121: "Defender", 5001: "Defender", 5007: "Defender", 5013: "Defender",
-		1149: "RemoteConnectionManager", 7045: "System", 15457: "Application", 33205: "Application",
+		1149: "RemoteConnectionManager", 7045: "System", 15457: "Application", 18470: "Application", 33205: "Application",
 	}
 )
 

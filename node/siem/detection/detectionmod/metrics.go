@@ -56,6 +56,9 @@ func (m *Module) registerMetrics() {
 	m.Gauge("fengsui_sigma_rules", "Sigma rules in force.", func() uint64 { return uint64(m.Status().Sigma) })
 	m.Gauge("fengsui_sigma_crowded", "Events that every Sigma rule looked at, since there were too many log sources.",
 		m.Rules.SigmaOverflows)
+	m.Gauge("fengsui_sigma_unparsed_commands",
+		"Events with a command or script that could not be parsed and was matched as text, since the rules last changed.",
+		m.Rules.UnparsedCommands)
 	m.Counter("fengsui_scenario_crowded_total",
 		"Addresses, accounts and names that scenarios forgot for want of room.", m.Watch.EvictedKeys)
 	m.Counter("fengsui_scenario_backdated_total",

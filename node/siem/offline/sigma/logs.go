@@ -18,6 +18,7 @@ import (
 
 	"github.com/valyala/fastjson"
 
+	"fengsui/analyze/process"
 	"fengsui/capture/event"
 	"fengsui/capture/logread"
 	"fengsui/capture/logs"
@@ -139,6 +140,7 @@ type reader struct {
 	source              logSource
 	lineParser          *logread.Reader
 	sender              *logs.Sender // describes the file being read to lineParser, as the source of its lines
+	processes           process.Tracker
 	encoding            string
 	parseZeek           func(path string, line []byte, e *event.Event) error
 	parseEVE            func(line []byte, e *event.Event) error
@@ -183,7 +185,11 @@ func (r *reader) readFile(path string, emit func(*event.Event)) error {
 	defer f.Close()
 	r.path = path
 	damagedBefore := r.damagedRecords
-	if err := r.readMembers(logfile.NewArchive(f), emit); err != nil {
+	track := func(e *event.Event) {
+		r.processes.Observe(e)
+		emit(e)
+	}
+	if err := r.readMembers(logfile.NewArchive(f), track); err != nil {
 		return fmt.Errorf("read logs: %s: %w", path, err)
 	}
 	if r.damagedRecords > damagedBefore {

@@ -73,7 +73,7 @@ func (r *run) report(took time.Duration) error {
 				Kind:       "match",
 				ID:         ruleID(rule),
 				Title:      rule.Title,
-				Level:      rule.Level,
+				Level:      h.level,
 				File:       rule.File,
 				Techniques: rule.Techniques(),
 				Events:     h.total,

@@ -63,6 +63,7 @@ type run struct {
 // ruleHits counts the matches of one rule.
 type ruleHits struct {
 	total  uint64
+	level  string // the highest of the matches; loaded code has a lower one than its rule
 	byFile map[string]uint64
 }
 
@@ -174,7 +175,7 @@ func (r *run) evaluateEvent(e *event.Event) {
 		countsForCorrelation = countsForCorrelation || matched.FeedsCorrelation()
 		// Report plain rules at once. A rule with a Window is a correlation, and a Silent rule only feeds correlations.
 		if !matched.Silent && matched.Window == nil {
-			r.recordFinding(sigma.Finding{Rule: matched, Event: e})
+			r.recordFinding(r.evaluator.NewFinding(matched, e))
 		}
 	})
 	if countsForCorrelation && e.Time == 0 {
@@ -229,6 +230,9 @@ func (r *run) correlateBuffered() {
 func (r *run) recordFinding(f sigma.Finding) {
 	h := &r.hits[f.Rule.Number]
 	h.total++
+	if h.level != f.Rule.Level {
+		h.level = f.Level()
+	}
 	// A finding at the end of a time window has no event, and so no file.
 	if r.file != "" && f.Event != nil {
 		if h.byFile == nil {

@@ -99,7 +99,7 @@ func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
 		// Report ordinary rules at once. A rule with a Window is a correlation over time, and a Silent rule only
 		// provides input for correlations. Their findings come later, from the buffered events.
 		if !rule.Silent && rule.Window == nil {
-			r.recordFinding(sigma.Finding{Rule: rule, Event: e})
+			r.recordFinding(r.evaluator.NewFinding(rule, e))
 		}
 		// Several rules may fetch the same event, so buffer it for correlations only once. The node's name (in r.file)
 		// and the sequence number identify the event.

@@ -44,6 +44,12 @@ func TestTextExportsOfWindowsLogs(t *testing.T) {
 				"\t新进程名称:\tC:\\a.exe\n\t进程命令行:\ta.exe \"\"b c\"\"\"\n",
 			map[string]string{"winlog.channel": "Security", "process.command_line": `a.exe "b c"`, "process.name": "a.exe"},
 		},
+		"CSV with every value in quotes": {
+			`"Level","Date and Time","Source","Event ID","Task Category"` + "\n",
+			`"Information","3/2/2026 6:00:00 PM","Microsoft-Windows-Sysmon","1","Process Create","Image: C:\a.exe` + "\n" +
+				`UtcTime: 2026-03-02 10:00:00.000"` + "\n",
+			map[string]string{"process.executable": `C:\a.exe`},
+		},
 		"Sysmon's CSV": {
 			englishCSVHeader,
 			"Information,3/2/2026 2:00:00 AM,Microsoft-Windows-Sysmon,1,Process Create,\"Process Create:\r\n" +

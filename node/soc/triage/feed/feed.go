@@ -115,6 +115,7 @@ func PartialGroup(a *api.Alert) *triage.Group {
 		g.Last = a.Time
 	}
 	g.First = g.Last
+	g.Context = readLogContext(a)
 	if !a.Received.IsZero() {
 		g.ReplicationDelay = a.Received.Sub(a.Detected)
 	}

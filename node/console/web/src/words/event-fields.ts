@@ -185,6 +185,15 @@ const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
   ],
   [{ 'fengsui.tunnel.': '隧道' }, 'sign 迹象, carrier 外层协议, inner 内层协议'],
   [{ 'fengsui.dns.': 'DNS' }, 'query_repeated 查询是否重发'],
+  [
+    { 'fengsui.process.': '进程' },
+    'origin 起源, ancestors 祖先, ancestor_pids 祖先的进程号, elevated_by 提权途径, written_by 写入者',
+  ],
+  [{ 'fengsui.session.': '登录会话' }, 'account 账号, kind 方式, source 来源'],
+  [
+    { 'fengsui.': '' },
+    'chain 攻击链标识, host.role 主机角色, powershell.preceding_text 脚本的前文, file.previous_path 改名前的路径',
+  ],
   [{ 'fengsui.login.': '登录' }, 'result 结果, auto_retry 是否自动重试, delegated 是否常由服务器代办'],
   [
     { 'fengsui.ftp.': 'FTP' },

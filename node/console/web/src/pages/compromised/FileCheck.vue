@@ -1,6 +1,8 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import ProcessTree from './ProcessTree.vue'
+import StoryAnswers from './StoryAnswers.vue'
 import { client, unwrap } from '../../api/client'
 import { download, readAsBase64, useAction } from '../../load'
 import CertaintyMark from '../../parts/CertaintyMark.vue'
@@ -89,14 +91,17 @@ const fileColumns = computed(() => [
       <h2 class="region">
         <span translate="no">{{ formatHost(host.host) }}</span>
         <CertaintyMark v-if="host.certainty" :certainty="host.certainty" />
+        <span v-if="host.role" class="tag">{{ t(`compromised.role.${host.role}`) }}</span>
         <span class="second">
           {{ host.certainty ? host.threats.map(localizedWording).join(' · ') : t('compromised.check.no_evidence') }}
         </span>
       </h2>
+      <StoryAnswers v-if="host.answers" class="answers" :answers="host.answers" />
       <p v-for="(reason, i) in host.reasons" :key="i">
         <span class="tag">{{ t(`compromised.strength.${reason.strength}`) }}</span>
         {{ localizedWording(reason.text) }}
       </p>
+      <ProcessTree v-if="host.processes" :processes="host.processes" />
       <div class="note">
         <p v-if="host.events">
           {{ t('compromised.check.read', { n: formatCount(host.events) }) }} · {{ formatMoment(host.first) }} –
@@ -142,6 +147,9 @@ h2 {
   flex-wrap: wrap;
   align-items: center;
   gap: 4px 10px;
+}
+.answers {
+  margin-block: 8px;
 }
 td {
   padding-block: 8px;

@@ -117,6 +117,9 @@ if (requested.value) requested.value = ''
     </p>
     <p v-else>
       <template v-if="hasRight('triage')">
+        <button v-if="host.outdated" class="button" @click="decide('withdraw')">
+          {{ t('compromised.action.withdraw') }}
+        </button>
         <button
           v-if="host.certainty !== 'compromised'"
           class="button"

@@ -13,6 +13,8 @@ import { loadGroup, useOrders } from './orders'
 import SpreadDiagram from './SpreadDiagram.vue'
 import PageLayout from './PageLayout.vue'
 import LoadStatus from './LoadStatus.vue'
+import ProcessTree from './ProcessTree.vue'
+import StoryAnswers from './StoryAnswers.vue'
 import StorySteps from './StorySteps.vue'
 import { client, unwrap } from '../../api/client'
 import { formatHostName, formatHostState } from '../../compromised'
@@ -87,6 +89,7 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
       >
         <template #sign><CertaintyMark :certainty="story.host.certainty" :state="story.host.state" /></template>
         <template #tags>
+          <span v-if="story.host.role" class="tag">{{ t(`compromised.role.${story.host.role}`) }}</span>
           <span v-if="story.host.state === 'contained'" class="tag">{{ formatHostState('contained') }}</span>
         </template>
         <span class="summary">{{ localizedWording(story.summary) }}</span>
@@ -110,6 +113,10 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
       <LoadStatus :loaded="!!story" :error="rawError" :missing="t('compromised.missing.host')" />
     </template>
     <template v-if="story && view === 'story'">
+      <ContentSection>
+        <StoryAnswers :answers="story.answers" />
+        <ProcessTree v-if="story.processes" :processes="story.processes" />
+      </ContentSection>
       <SpreadDiagram :story />
       <StorySteps :timeline="story" />
     </template>

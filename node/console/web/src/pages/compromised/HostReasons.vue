@@ -21,7 +21,9 @@ const limit = ref(4)
   <SideSection :title="t(`compromised.why.${story.host.certainty}`)">
     <ul>
       <li v-for="(reason, i) in story.reasons.slice(0, limit)" :key="i">
-        <span class="tag">{{ t(`compromised.strength.${reason.strength}`) }}</span>
+        <span class="tag">
+          {{ t(reason.outdated ? 'compromised.outdated' : `compromised.strength.${reason.strength}`) }}
+        </span>
         <div>
           <OptionalLink class="plain" :to="reason.group && hasRight('alerts') ? `/alerts/${reason.group}` : undefined">
             {{ localizedWording(reason.text) }}

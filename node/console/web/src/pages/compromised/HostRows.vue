@@ -38,7 +38,12 @@ const columns = computed(() => [
 ])
 
 const describeHost = (h: Host) =>
-  joinParts(h.name && h.address, h.unit, !h.registered && !h.behind_relay && t('compromised.unregistered'))
+  joinParts(
+    h.name && h.address,
+    h.role && t(`compromised.role.${h.role}`),
+    h.unit,
+    !h.registered && !h.behind_relay && t('compromised.unregistered'),
+  )
 
 function describeThreats({ threats }: Host) {
   const name = localizedWording(threats[0]!.name)
@@ -50,7 +55,9 @@ function describeThreats({ threats }: Host) {
 function nextStepOf(h: Host) {
   if (isClosed(h) || !hasRight('triage')) return 'view'
   if (h.state === 'contained') return 'clean'
-  if (h.certainty !== 'compromised' || h.behind_relay) return 'verify'
+  if (h.certainty !== 'compromised' || h.behind_relay || h.outdated) return 'verify'
+  // Everybody depends on these hosts, and their page says what isolating them would stop.
+  if (h.role === 'domain_controller' || h.role === 'gateway' || h.role === 'dns') return 'view'
   return h.address ? 'isolate' : 'view'
 }
 /** The host's page opens the dialog that the parameter `act` names. */
@@ -77,6 +84,7 @@ const caseLinkOf = (h: Host) => (hasRight('cases') ? casePath({ kind: h.case_kin
         <CertaintyMark :certainty="h.certainty" :state="h.state" />
         <p v-if="h.state === 'contained'" class="note">{{ formatHostState(h.state) }}</p>
         <p v-else-if="h.reopened && !isClosed(h)" class="note bad">{{ t('compromised.reopened') }}</p>
+        <p v-else-if="h.outdated && !isClosed(h)" class="note warn">{{ t('compromised.outdated') }}</p>
       </td>
       <td class="host">
         <RouterLink class="plain region" :to="hostLink(h.id)" translate="no" @click.stop>
@@ -89,9 +97,11 @@ const caseLinkOf = (h: Host) => (hasRight('cases') ? casePath({ kind: h.case_kin
         <b>{{ describeThreats(h) }}</b>
         <p class="note">{{ localizedWording(h.evidence) }}</p>
       </td>
-      <td class="first second">{{ formatMinute(h.first) }}</td>
+      <td class="first second">{{ formatMinute(h.first_logged ?? h.first) }}</td>
       <td class="last" :class="h.active ? 'bad' : 'second'">
-        {{ h.active ? t('compromised.active') : t('compromised.ago', { age: formatAge(h.last, now) }) }}
+        {{
+          h.active ? t('compromised.active') : t('compromised.ago', { age: formatAge(h.last_logged ?? h.last, now) })
+        }}
       </td>
       <td class="next" @click.stop>
         <OptionalLink v-if="h.case && h.state === 'open'" :to="caseLinkOf(h)" :title="h.case">

@@ -21,9 +21,9 @@ function noteOf(step: NextStep) {
   if (step.action === 'isolate' && isolationOrdered) return t('compromised.next.isolation_ordered')
   // The console can isolate a host only through an alert group that has its address.
   if (step.action === 'isolate' && !step.group && hasRight('triage')) return t('compromised.next.isolate_by_hand')
-  return step.note && localizedWording(step.note)
+  return ''
 }
-const canBlock = (step: NextStep) => step.action === 'block' && !step.done && hasRight('triage')
+const canBlock = (step: NextStep) => step.action === 'block' && step.group && !step.done && hasRight('triage')
 </script>
 
 <template>
@@ -37,6 +37,7 @@ const canBlock = (step: NextStep) => step.action === 'block' && !step.done && ha
           <p :translate="step.action === 'passwords' || step.action === 'check_others' ? 'no' : undefined">
             {{ localizedWording(step.text) }}
           </p>
+          <p v-if="step.note && !step.done" class="note">{{ localizedWording(step.note) }}</p>
           <p class="note">{{ noteOf(step) }}</p>
         </div>
         <button v-if="canBlock(step)" class="button small" @click="orders.begin('block', step)">

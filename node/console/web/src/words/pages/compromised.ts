@@ -38,6 +38,21 @@ export default {
       files: ['文件', 'File'],
       events: ['事件数', 'Events'],
     },
+    role: {
+      domain_controller: ['域控制器', 'Domain controller'],
+      gateway: ['网关', 'Gateway'],
+      dns: ['DNS 服务器', 'DNS server'],
+      mail: ['邮件服务器', 'Mail server'],
+      database: ['数据库服务器', 'Database server'],
+      web_server: ['Web 服务器', 'Web server'],
+      workstation: ['办公终端', 'Workstation'],
+    },
+    processes: {
+      title: ['进程树（{n} 个进程）', 'Process tree ({n})'],
+      decoded: ['解码后', 'Decoded'],
+    },
+    open_alert: ['查看告警', 'Open the alert'],
+    outdated: ['旧规则', 'Old rule'],
     certainty: {
       compromised: ['已失陷', 'Compromised'],
       highly_suspect: ['高可疑', 'Highly suspect'],
@@ -210,8 +225,8 @@ export default {
         'Isolation is ordered. Check that the host is cut off, then mark it as contained.',
       ],
       isolate_by_hand: [
-        '告警中没有本机的地址，无法在此下令。请在交换机或主机上断网，再标记为已隔离。',
-        "No alert has this host's address, so it cannot be isolated here. Disconnect it, then mark it as contained.",
+        '相关告警来自主机日志，不含网络地址，无法在此下令。请在交换机或主机上断网，再标记为已隔离。',
+        'Its alerts come from its logs and have no address, so it cannot be isolated here. Disconnect it, then mark it as contained.',
       ],
     },
     facts: {
@@ -258,6 +273,7 @@ export default {
     },
     // Keyed by the API's verbs, as are `decided` and `close`.
     action: {
+      withdraw: ['撤回旧规则的结论', 'Withdraw the old verdict'],
       contain: ['标记为已隔离', 'Mark as contained'],
       clean: ['标记为已清除', 'Mark as cleaned'],
       false: ['标记为误报', 'Mark as false positive'],
@@ -267,6 +283,7 @@ export default {
       block: ['封禁', 'Block'],
     },
     decided: {
+      withdraw: ['已撤回旧规则对 {name} 的结论', 'The findings of old rules about {name} are withdrawn'],
       contain: ['已将 {name} 标记为已隔离', 'Marked {name} as contained'],
       clean: ['已将 {name} 标记为已清除', 'Marked {name} as cleaned'],
       false: ['已将 {name} 标记为误报', 'Marked {name} as a false positive'],

@@ -1,0 +1,64 @@
+package cmdline
+
+// deferredCode holds what a script only defines, and may run later.
+type deferredCode struct {
+	// functions holds a reader of the body of each function. It is nil once the function has been called.
+	functions map[string]func() string
+	// data holds the strings that the script assigns or passes around, and encoded holds those that it decodes.
+	data, encoded []string
+	// evaluatesData is set if the script runs a string whose value is not known.
+	evaluatesData bool
+}
+
+func (b *builder) defineFunction(name string, addBody func() string) {
+	if b.functions == nil {
+		b.functions = map[string]func() string{}
+	}
+	b.functions[name] = addBody
+}
+
+// isRedefined reports whether the script has given a built-in command another meaning.
+func (b *builder) isRedefined(name string) bool {
+	_, isDefined := b.functions[name]
+	return isDefined && !isLogFunction(name)
+}
+
+// callFunction adds the body of a function as started, if the script itself has defined it.
+func (b *builder) callFunction(name string) {
+	if addBody := b.functions[name]; addBody != nil && !b.isLoaded {
+		b.functions[name] = nil
+		b.addPayload(b.addNested(0, addBody))
+	}
+}
+
+// addEvaluatedData adds the strings that may be code. If the script runs a string of unknown value, any of its data may
+// be that string.
+func (b *builder) addEvaluatedData() {
+	syntax := powerShellSyntax
+	if b.isPOSIX {
+		syntax = posixSyntax
+	}
+	add := func(text string, isStarted bool) {
+		// Data need not be valid code, so its syntax is not held against the script.
+		wasUnparsed := b.script.Unparsed
+		addCode := func() string { return b.addNested(len(text), func() string { return b.addCode(syntax, text) }) }
+		if isStarted {
+			b.addPayload(addCode())
+		} else {
+			b.addPayload(b.addLoaded(addCode))
+		}
+		b.script.Unparsed = wasUnparsed || b.budget < MaxBytes
+	}
+	for range maxLayers {
+		encoded := b.encoded
+		b.encoded = nil
+		for _, text := range encoded {
+			add(text, b.evaluatesData)
+		}
+	}
+	if b.evaluatesData {
+		for _, text := range b.data {
+			add(text, false)
+		}
+	}
+}

@@ -1,0 +1,307 @@
+package cmdline
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/program"
+)
+
+var (
+	// printers write their arguments to their output.
+	printers = newSet("echo printf print write-output write-host")
+	// fileWriters write their input or a value to a file.
+	fileWriters = newSet("tee tee-object out-file set-content add-content")
+	// commentators only show, log or look up their arguments.
+	commentators = newSet(": true false logger wall man info help whatis apropos which whereis locate ausearch mail mailx rem title " +
+		"msg eventcreate write-verbose write-warning write-error write-debug write-information write-progress " +
+		"write-eventlog out-host read-host get-help get-command get-alias test-path set-psbreakpoint get-winevent " +
+		"get-eventlog send-mailmessage")
+	// filters pass their input on, or show it, and never run it.
+	filters = newSet("cat grep findstr find more less head tail sort uniq wc tr cut column fold sed awk mail mailx clip " +
+		"out-null out-string out-default out-gridview foreach-object where-object select-object select-string " +
+		"sort-object measure-object format-table format-list convertto-json")
+
+	documentExtensions = newSet(".txt .log .md .csv .out .err .json .html")
+	scriptExtensions   = newSet(".sh .bat .cmd .ps1")
+)
+
+// isDocument reports whether what is written to a file is only for people to read.
+func isDocument(file string) bool {
+	file = strings.ToLower(file)
+	switch file {
+	case "nul", "con", "$null", "/dev/null", "/dev/stdout", "/dev/stderr", "/dev/tty", "/etc/motd", "/etc/issue":
+		return true
+	}
+	// A variable's name may say that it holds the path of a log.
+	isLogVariable := strings.ContainsAny(file, "$%") && strings.Contains(file, "log")
+	return documentExtensions[path.Ext(file)] || strings.HasPrefix(file, "/var/log/") || isLogVariable
+}
+
+// isLogFunction reports whether a name looks like that of a script's own function for logging.
+func isLogFunction(name string) bool {
+	switch name {
+	case "log", "info", "warn", "warning", "error", "debug", "die", "fail", "usage":
+		return true
+	}
+	return strings.HasPrefix(name, "write-log") || strings.HasPrefix(name, "log_") || strings.HasPrefix(name, "log-")
+}
+
+// removeMentions returns the arguments of a call without printed text and search patterns. It returns false if the
+// program neither prints nor searches.
+func (b *builder) removeMentions(c *command, call *Call) ([]word, bool) {
+	name := call.Program
+	arguments := c.words[1:]
+	// On Windows, print is a program that copies files.
+	isPrinter := printers[name] && (name != "print" || b.isPOSIX)
+	switch {
+	case b.isRedefined(name):
+		return nil, false
+	case isPrinter, fileWriters[name] && c.syntax == powerShellSyntax:
+		if b.keepsText(c, joinTexts(withoutLeadingOptions(arguments))) {
+			return arguments, true
+		}
+		return keepCode(arguments), true
+	case slashSwitchPrograms[name] && !b.isPOSIX && hasAnyWord(arguments, "/?"): // it only prints its help
+		return keepCode(arguments), true
+	case commentators[name], name == "git" && hasAnyWord(arguments, "commit", "grep", "log", "tag"):
+		return keepCode(arguments), true
+	case isLogFunction(name) && c.executable == "":
+		b.data = append(b.data, joinTexts(arguments))
+		return keepCode(arguments), true
+	}
+	if kept, ok := removeInlineMentions(name, c); ok {
+		return kept, true
+	}
+	kept, patterns, ok := splitSearch(name, c)
+	for _, pattern := range patterns {
+		if pattern.hasCode {
+			kept = append(kept, pattern)
+			continue
+		}
+		call.Patterns = append(call.Patterns, b.foldCase(pattern.text))
+	}
+	b.script.Patterns = append(b.script.Patterns, call.Patterns...)
+	return kept, ok
+}
+
+func keepCode(words []word) []word {
+	return slices.DeleteFunc(slices.Clone(words), func(w word) bool { return !w.hasCode })
+}
+
+func hasAnyWord(words []word, texts ...string) bool {
+	return slices.ContainsFunc(words, func(w word) bool { return slices.Contains(texts, w.text) })
+}
+
+func withoutLeadingOptions(words []word) []word {
+	for len(words) > 0 && strings.HasPrefix(words[0].text, "-") {
+		words = words[1:]
+	}
+	return words
+}
+
+// textUse is what becomes of a text that a command puts out.
+type textUse uint8
+
+const (
+	shown    textUse = iota // a person reads it
+	passedOn                // a program or a file of unknown purpose gets it
+	saved                   // it is written to a script
+	run
+)
+
+// findTextUse returns what becomes of the text that a command puts out.
+func (c *command) findTextUse() textUse {
+	use := shown
+	name := c.programName()
+	// A program that is given a here-document need not print it.
+	if c.isCaptured || c.document != "" && name != "cat" && !fileWriters[name] && !commentators[name] {
+		use = passedOn
+	}
+	if c.document != "" && c.runsInput() {
+		return run
+	}
+	files := slices.Concat(c.outputs, listWrittenFiles(name, c))
+	for i := range c.consumers {
+		consumer := c.consumers[i].unwrap()
+		name := consumer.programName()
+		switch {
+		case consumer.runsInput():
+			return run
+		case !filters[name] && !fileWriters[name] && !commentators[name] && !printers[name]:
+			use = passedOn
+		}
+		files = slices.Concat(files, consumer.outputs, listWrittenFiles(name, &consumer))
+	}
+	for _, file := range files {
+		switch {
+		case scriptExtensions[strings.ToLower(path.Ext(file))]:
+			return saved
+		case !isDocument(file):
+			use = passedOn
+		}
+	}
+	return use
+}
+
+// keepsText reports whether a text that a command puts out is more than a mention. If it is code, its calls are added.
+func (b *builder) keepsText(c *command, text string) bool {
+	use := c.findTextUse()
+	isDecoded := slices.ContainsFunc(c.consumers, func(consumer command) bool { return consumer.programName() == "base64" })
+	if isDecoded && (use == run || use == saved || c.isCaptured) {
+		text = b.decodeText(decodeBase64(text))
+		b.found |= Base64
+	}
+	addCode := func() string {
+		return b.addNested(len(text), func() string { return b.addCode(c.syntax, text) })
+	}
+	switch {
+	case use == run, isDecoded && c.isCaptured:
+		b.addPayload(addCode())
+	case use == saved:
+		// Saved text may be in any language, so its syntax is not held against the script.
+		wasUnparsed := b.script.Unparsed
+		b.addPayload(b.addLoaded(addCode))
+		b.script.Unparsed = wasUnparsed || b.budget < MaxBytes
+	case use == shown && c.syntax == powerShellSyntax && fileWriters[c.programName()]:
+		b.data = append(b.data, text) // the script may read the file again, and run it
+	}
+	return use != shown
+}
+
+func (b *builder) addCode(syntax language, text string) string {
+	switch syntax {
+	case cmdSyntax:
+		return b.addCmd(text)
+	case powerShellSyntax:
+		return b.addPowerShell(text)
+	}
+	return b.addShell(text)
+}
+
+// runsInput reports whether a command runs the text that it is given.
+func (c *command) runsInput() bool {
+	name := c.programName()
+	switch name {
+	case "invoke-expression", "eval", "source", ".", "at", "batch":
+		return true
+	}
+	if kind := program.KindOf(name, ""); kind != program.Shell && kind != program.Interpreter {
+		return false
+	}
+	// With an operand, an interpreter runs that, and its input is data.
+	operands := withoutLeadingOptions(c.words[1:])
+	return len(operands) == 0 || operands[0].hasCode || hasAnyWord(c.words, "-", "-s", "/dev/stdin") || name == "cmd"
+}
+
+// splitSearch separates the patterns of a search from its other arguments. It returns false for other programs.
+func splitSearch(name string, c *command) (arguments, patterns []word, ok bool) {
+	arguments = c.words[1:]
+	isWindows := c.syntax != posixSyntax
+	var options searchOptions
+	switch {
+	case name == "grep":
+		options = grepOptions
+	case name == "select-string":
+		options = selectStringOptions
+	case isWindows && (name == "findstr" || name == "find"):
+		options = searchOptions{prefixes: "/-"}
+	case name == "journalctl":
+		options = searchOptions{prefixes: "-", pattern: grepOptions.pattern + " -g --grep", hasNoPatternOperand: true}
+	case name == "sed" && !slices.ContainsFunc(arguments, isInPlaceOption):
+		options = searchOptions{prefixes: "-", pattern: "-e --expression"}
+	case name == "awk" && !slices.ContainsFunc(arguments, canRunCommands):
+		options = searchOptions{prefixes: "-", value: "-F -v"}
+	default:
+		return nil, nil, false
+	}
+	arguments, patterns = options.split(arguments, c.isJoined)
+	if name == "select-string" {
+		arguments, patterns = moveListedPatterns(arguments, patterns)
+	}
+	return arguments, patterns, true
+}
+
+// moveListedPatterns moves the further items of a list of patterns, which Select-String's arguments are split into.
+func moveListedPatterns(all, patterns []word) (arguments, allPatterns []word) {
+	for i, w := range all {
+		isValue := i > 0 && strings.Contains(selectStringOptions.value+" ", all[i-1].text+" ") && strings.HasPrefix(all[i-1].text, "-")
+		isFile := strings.Contains(w.text, ".") && !strings.Contains(w.text, " ") && i == len(all)-1
+		if isValue || isFile || w.hasCode || strings.HasPrefix(w.text, "-") && !strings.Contains(w.text, " ") {
+			arguments = append(arguments, w)
+		} else {
+			patterns = append(patterns, w)
+		}
+	}
+	return arguments, patterns
+}
+
+func isInPlaceOption(w word) bool {
+	isCluster := strings.HasPrefix(w.text, "-") && strings.Contains(leadingWord(w.text[1:]), "i")
+	return isCluster || strings.HasPrefix(w.text, "--in-place")
+}
+
+// canRunCommands reports whether a program of awk may start commands or open connections.
+func canRunCommands(w word) bool {
+	return strings.Contains(w.text, "system") || strings.Contains(w.text, "getline") || strings.Contains(w.text, `| "`)
+}
+
+// searchOptions describes the command line of a program that searches. Its first operand is the pattern, unless an
+// option gives one.
+type searchOptions struct {
+	prefixes            string // the characters that begin an option
+	pattern, value      string // the options whose value is a pattern, and those with other values
+	hasNoPatternOperand bool
+}
+
+var (
+	grepOptions         = searchOptions{prefixes: "-", pattern: "-e --regexp", value: "-A -B -C -m -f -d -g --include --exclude"}
+	selectStringOptions = searchOptions{prefixes: "-", pattern: "-pattern", value: "-path -literalpath -context -encoding -include"}
+)
+
+func (o searchOptions) split(all []word, isJoined bool) (kept, patterns []word) {
+	lists := func(list, option string) bool { return strings.Contains(" "+list+" ", " "+option+" ") }
+	var operands []word
+	for i := 0; i < len(all); i++ {
+		w := all[i]
+		option, value, hasValue := strings.Cut(w.text, "=")
+		// A quoted word with a space is no option, even if it begins like one.
+		isOption := isOneOf(byteAt(w.text, 0), o.prefixes) && !strings.Contains(option, " ")
+		hasNext := i+1 < len(all)
+		switch {
+		case hasPrefixFold(w.text, "/c:") && o.prefixes != "-":
+			patterns = append(patterns, word{text: w.text[len("/c:"):]})
+		case !isOption, isJoined && len(operands)+len(patterns) > 0 && hasNext:
+			operands = append(operands, w)
+		case lists(o.pattern, option) && hasValue:
+			patterns = append(patterns, word{text: value})
+		case lists(o.pattern, option) && hasNext, w.text == "--" && hasNext && len(patterns) == 0:
+			i++
+			patterns = append(patterns, all[i])
+		case lists(o.value, w.text) && hasNext:
+			i++
+			kept = append(kept, w, all[i])
+		default:
+			kept = append(kept, w)
+		}
+	}
+	patternCount := 0
+	switch {
+	case o.hasNoPatternOperand || len(operands) == 0:
+	// Where the pattern ends is not known, so only a path at the very end counts as a file.
+	case isJoined:
+		patternCount = len(operands)
+		if last := operands[len(operands)-1].text; len(operands)+len(patterns) > 1 && isOneOf(byteAt(last, 0), "/~.") {
+			patternCount--
+		}
+	case len(patterns) == 0:
+		patternCount = 1
+	}
+	if patternCount > 0 {
+		pattern := operands[0]
+		pattern.text = joinTexts(operands[:patternCount])
+		patterns = append(patterns, pattern)
+	}
+	return append(kept, operands[patternCount:]...), patterns
+}

@@ -1,0 +1,311 @@
+package cmdline
+
+import (
+	"slices"
+	"strings"
+)
+
+const (
+	// maxCalls limits the different calls of one script. It is about as many as MaxBytes can hold.
+	maxCalls = 8192
+	// maxDepth limits the brackets, wrappers and interpreters inside each other.
+	maxDepth = 64
+)
+
+// Script is a parsed command line or script. Its texts have the form of [Command.Text] for Windows, and that of
+// [NormalizeUnix] for Linux.
+type Script struct {
+	// Text is the code that runs whenever the script does, followed by the payloads that are encoded in it.
+	Text string
+	// LoadedText also has the functions and branches, which may never run. It is empty if there are none.
+	LoadedText string
+	// Calls has a wrapper or an interpreter before the calls that it makes.
+	Calls     []Call
+	Patterns  []string // what the script searches for, or compares with
+	Disguises Disguises
+	// Unparsed is set if the syntax was not understood, or if a limit was reached. Text and Calls then also have the
+	// mentions.
+	Unparsed bool
+}
+
+// Call is one call of a program, a cmdlet or a function.
+type Call struct {
+	Program   string // in lower case, without folder, version and ".exe", and with an alias resolved
+	Path      string // the program as it is written
+	Arguments []string
+	Text      string // program and arguments, without redirections
+	Patterns  []string
+	Writes    []string // the files that it writes, by redirection or by its arguments
+	Inputs    []string // the files that it reads by redirection
+	PipedTo   []string // the programs that get its output
+	IsLoaded  bool     // it stands in a function or a branch, or is the definition of a function
+	// IsOutputRun is set if an interpreter runs the call's output.
+	IsOutputRun bool
+	// IsAppending is set if the call adds to the files that it writes, and empties none.
+	IsAppending bool
+
+	isPOSIX bool
+}
+
+// ParseWindowsProcess parses the command line of a Windows process. name is its program's name. executable is that
+// program's path, or "" if it is unknown.
+func ParseWindowsProcess(name, executable, arguments string) Script {
+	b := newBuilder(false)
+	line := b.revealCmdLine(name + " " + arguments)
+	// The program's name may have spaces, so it is not read from the line.
+	words := []word{{text: name, raw: name}}
+	if rest, ok := strings.CutPrefix(line, name); ok {
+		words = append(words, splitWindowsWords(rest)...)
+	} else {
+		words = splitWindowsWords(line)
+	}
+	c := command{syntax: cmdSyntax, words: withoutErrorRedirection(words), executable: executable}
+	return b.finish(name+" "+arguments, b.addCommand(c))
+}
+
+// ParseWindowsLine parses a command line that Windows will run, such as that of a service or a task.
+func ParseWindowsLine(line string) Script {
+	b := newBuilder(false)
+	return b.finish(line, b.addWindowsLine(b.revealCmdLine(line)))
+}
+
+// ParsePowerShell parses a PowerShell script. isPartial means that a further part follows; see [Remainder].
+func ParsePowerShell(text string, isPartial bool) Script {
+	b := newBuilder(false)
+	b.isPartial = isPartial
+	return b.finish(text, b.addPowerShell(text))
+}
+
+// ParseText reads a piece of a Windows script whose syntax cannot be known, and marks it as unparsed.
+func ParseText(text string) Script {
+	b := newBuilder(false)
+	b.script.Unparsed = true
+	return b.finish(text, "")
+}
+
+// ParseShell parses a script or command line of a POSIX shell.
+func ParseShell(text string) Script {
+	b := newBuilder(true)
+	return b.finish(text, b.addShell(text))
+}
+
+// ParseLinuxProcess parses the arguments of a Linux process, of which the first names the program. executable is that
+// program's path, or "" if it is unknown.
+func ParseLinuxProcess(executable string, arguments []string) Script {
+	b := newBuilder(true)
+	c := command{words: withoutErrorRedirection(newWords(arguments)), executable: executable}
+	return b.finish(strings.Join(arguments, " "), b.addCommand(c))
+}
+
+// ParseLinuxLine is like [ParseLinuxProcess] for a log that has joined the arguments with spaces.
+func ParseLinuxLine(executable, line string) Script {
+	b := newBuilder(true)
+	c := command{words: withoutErrorRedirection(splitJoinedWords(truncate(line))), executable: executable, isJoined: true}
+	return b.finish(line, b.addCommand(c))
+}
+
+// These bytes enclose loaded code in the text that the parsers return. They are removed from all input.
+const (
+	loadedStart = '\x01'
+	loadedEnd   = '\x02'
+)
+
+var loadedMarkRemover = strings.NewReplacer(string(loadedStart), "", string(loadedEnd), "")
+
+// builder collects the calls of one script. Its methods named add… parse a piece, and return its text without mentions.
+type builder struct {
+	normalizer
+	script  Script
+	isPOSIX bool
+	depth   int
+	// isLoaded is set while a function or a branch is read.
+	isLoaded  bool
+	isPartial bool
+	isInCmd   bool
+	seenCalls map[callKey]bool
+	payloads  []string            // the texts of decoded code
+	variables map[string][]string // the words of each variable whose value is known
+
+	// skipsSubstitutions is set while the words of a command are only looked at.
+	skipsSubstitutions bool
+
+	lastText, lastFlattened string // the latest argument and result of flatten
+
+	deferredCode
+}
+
+type callKey struct {
+	text, context         string
+	isLoaded, isAppending bool
+}
+
+func newBuilder(isPOSIX bool) *builder {
+	return &builder{normalizer: normalizer{budget: maxProducedBytes}, isPOSIX: isPOSIX}
+}
+
+// prepare bounds a text that is about to be parsed.
+func (b *builder) prepare(text string) string {
+	if len(text) > MaxBytes {
+		b.script.Unparsed = true
+	}
+	return removeLoadedMarks(truncate(text))
+}
+
+func removeLoadedMarks(text string) string {
+	if strings.IndexByte(text, loadedStart) < 0 && strings.IndexByte(text, loadedEnd) < 0 {
+		return text
+	}
+	return loadedMarkRemover.Replace(text)
+}
+
+// removeLoadedCode returns text without the parts that are marked as loaded.
+func removeLoadedCode(text string) string {
+	if strings.IndexByte(text, loadedStart) < 0 {
+		return text
+	}
+	kept := make([]byte, 0, len(text))
+	depth := 0
+	for i := range len(text) {
+		switch c := text[i]; {
+		case c == loadedStart:
+			depth++
+		case c == loadedEnd:
+			depth = max(depth-1, 0)
+		case depth == 0:
+			kept = append(kept, c)
+		}
+	}
+	return string(kept)
+}
+
+// addLoaded calls add, and marks what it reads as loaded.
+func (b *builder) addLoaded(add func() string) string {
+	wasLoaded := b.isLoaded
+	b.isLoaded = true
+	text := add()
+	b.isLoaded = wasLoaded
+	return string(loadedStart) + text + string(loadedEnd)
+}
+
+// addNested calls add one level deeper, for a piece of the given size. Beyond the limits it reads nothing.
+func (b *builder) addNested(size int, add func() string) string {
+	if b.depth == maxDepth || !b.spend(min(size, MaxBytes)) {
+		b.script.Unparsed = true
+		return ""
+	}
+	b.depth++
+	defer func() { b.depth-- }()
+	return add()
+}
+
+// addPayload adds the text of code that does not stand in the script as it is.
+func (b *builder) addPayload(text string) {
+	if b.isLoaded {
+		text = string(loadedStart) + text + string(loadedEnd)
+	}
+	b.payloads = append(b.payloads, text)
+}
+
+func (b *builder) setVariable(name string, words []string) {
+	if b.variables == nil {
+		b.variables = map[string][]string{}
+	}
+	b.variables[name] = words
+}
+
+// lookUpVariable returns the words of a variable, if they are known and fit the budget.
+func (b *builder) lookUpVariable(name string) ([]string, bool) {
+	words := b.variables[name]
+	size := 0
+	for _, w := range words {
+		size += len(w) + 1
+	}
+	if words != nil && !b.spend(size) {
+		b.script.Unparsed = true
+		return nil, false
+	}
+	return words, words != nil
+}
+
+// flatten converts a text to the form that rules match.
+func (b *builder) flatten(text string) string {
+	// The last call is often the whole script.
+	if text == b.lastText {
+		return b.lastFlattened
+	}
+	b.lastText = text
+	text = removeLoadedMarks(text)
+	if b.isPOSIX {
+		b.lastFlattened = NormalizeUnix(text)
+	} else {
+		b.lastFlattened = flattenWords(strings.ToLower(truncate(restoreBrackets(text))))
+	}
+	return b.lastFlattened
+}
+
+// insertCall adds a call at an index, unless the script has the same call already.
+func (b *builder) insertCall(index int, call Call) {
+	// Most command lines have a single call, and need no map.
+	if len(b.script.Calls) > 0 {
+		if b.seenCalls == nil {
+			b.seenCalls = map[callKey]bool{b.script.Calls[0].key(): true}
+		}
+		key := call.key()
+		if b.seenCalls[key] {
+			return
+		}
+		b.seenCalls[key] = true
+	}
+	if len(b.script.Calls) == maxCalls {
+		b.script.Unparsed = true
+		return
+	}
+	b.script.Calls = slices.Insert(b.script.Calls, index, call)
+}
+
+func (c *Call) key() callKey {
+	context := slices.Concat(c.Patterns, c.Writes, c.Inputs, c.PipedTo)
+	return callKey{text: c.Text, context: strings.Join(context, "\x00"), isLoaded: c.IsLoaded, isAppending: c.IsAppending}
+}
+
+// finish returns the script. source is the input, and text is what parsing has returned for it.
+func (b *builder) finish(source, text string) Script {
+	b.addEvaluatedData()
+	if b.script.Unparsed {
+		text = b.addUnparsed(source)
+	}
+	for _, payload := range b.payloads {
+		text += "\n" + payload
+	}
+	started := removeLoadedCode(text)
+	b.script.Text = b.flatten(started)
+	if len(started) < len(text) {
+		b.script.LoadedText = b.flatten(text)
+	}
+	b.script.Disguises = b.found
+	return b.script
+}
+
+// addUnparsed reads a text without regard to its syntax, so that a fault in the syntax hides nothing. Whatever follows a
+// separator or a quote counts as a call.
+func (b *builder) addUnparsed(source string) string {
+	text := removeLoadedMarks(truncate(source))
+	c := command{isJoined: true}
+	if !b.isPOSIX {
+		normalized := Normalize(text)
+		b.found |= normalized.Disguises
+		text = normalized.Quoted
+		c.syntax = powerShellSyntax
+	}
+	// The calls that parsing has found must not use up the space for these.
+	b.script.Calls = b.script.Calls[:min(len(b.script.Calls), maxCalls/8)]
+	b.seenCalls = nil
+	b.budget = maxProducedBytes
+	for _, separators := range []string{";|&(){}\n", ";|&(){}\n`#\"'"} {
+		for piece := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
+			c.words = splitJoinedWords(piece)
+			b.addCommand(c)
+		}
+	}
+	return text
+}

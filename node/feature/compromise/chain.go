@@ -1,0 +1,228 @@
+package compromise
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
+	"fengsui/node/soc/triage"
+)
+
+// A chain is a set of findings that share a process tree or a logon session. It is conclusive if it spans
+// minChainStages stages of an attack and one of its findings is at least of level high.
+//
+// The host's own site stores such a chain as one more finding. The sites above therefore reach the same verdict, even
+// if they run a release that knows no chains.
+const minChainStages = 3
+
+// chainStep is one of the findings of a chain. It is copied, so that the chain outlasts a flood of other findings.
+type chainStep struct {
+	Key   string          `json:"key"`
+	Stage correlate.Stage `json:"stage,omitempty"`
+	Level int             `json:"level"`
+}
+
+func (f *finding) isChain() bool { return len(f.Steps) > 0 }
+
+func countStages(steps []chainStep) int {
+	var stages []correlate.Stage
+	for _, step := range steps {
+		stages = appendNew(stages, step.Stage)
+	}
+	return len(stages)
+}
+
+func areConclusive(steps []chainStep) bool {
+	isHigh := func(step chainStep) bool { return step.Level <= int(alert.High) }
+	return countStages(steps) >= minChainStages && slices.ContainsFunc(steps, isHigh)
+}
+
+// isBrokenChain reports whether a finding is a chain that is not conclusive without the removed findings.
+func (f *finding) isBrokenChain(removed []ground) bool {
+	isRemoved := func(step chainStep) bool {
+		return slices.ContainsFunc(removed, func(g ground) bool { return g.Key == step.Key })
+	}
+	return f.isChain() && !areConclusive(slices.DeleteFunc(slices.Clone(f.Steps), isRemoved))
+}
+
+func listSteps(members []ground) []chainStep {
+	var steps []chainStep
+	for _, g := range members {
+		steps = append(steps, chainStep{Key: g.Key, Stage: g.Stage, Level: g.Level})
+	}
+	return steps
+}
+
+// groupByChain returns the different findings of each chain.
+func groupByChain(grounds []ground) map[string][]ground {
+	byChain := map[string][]ground{}
+	for _, g := range grounds {
+		for _, chain := range g.Chains {
+			isRepeat := slices.ContainsFunc(byChain[chain], func(other ground) bool { return other.Key == g.Key })
+			if !isRepeat && len(byChain[chain]) < maxFindings {
+				byChain[chain] = append(byChain[chain], g)
+			}
+		}
+	}
+	return byChain
+}
+
+// findChain returns the ID and the members, the earliest first, of the longest conclusive chain among a host's grounds.
+func findChain(grounds []ground) (id string, members []ground) {
+	byChain := groupByChain(grounds)
+	for _, chain := range slices.Sorted(maps.Keys(byChain)) {
+		linked := keepCloseInTime(byChain[chain])
+		if len(linked) > len(members) && areConclusive(listSteps(linked)) && !isOneText(linked) {
+			id, members = chain, linked
+		}
+	}
+	slices.SortFunc(members, func(a, b ground) int {
+		return cmp.Or(a.firstHappened().Compare(b.firstHappened()), cmp.Compare(a.Key, b.Key))
+	})
+	return id, members
+}
+
+// keepCloseInTime drops the findings that are far from the most severe one. A server's process tree may last for years.
+func keepCloseInTime(linked []ground) []ground {
+	gravest := slices.MinFunc(linked, func(a, b ground) int { return cmp.Compare(a.Level, b.Level) })
+	return slices.DeleteFunc(linked, func(g ground) bool {
+		return g.firstHappened().Sub(gravest.lastHappened()) > suspicionTTL ||
+			gravest.firstHappened().Sub(g.lastHappened()) > suspicionTTL
+	})
+}
+
+// isOneText reports whether the findings may all come from one event, or from scripts alone.
+func isOneText(linked []ground) bool {
+	hasStarted := slices.ContainsFunc(linked, func(g ground) bool { return !g.IsScripted })
+	hasOtherTime := slices.ContainsFunc(linked, func(g ground) bool {
+		return !g.firstHappened().Equal(linked[0].firstHappened())
+	})
+	return !hasStarted || !hasOtherTime
+}
+
+// newChainFinding returns the finding that stands for the members of a chain.
+func newChainFinding(id string, members []ground) finding {
+	steps := listSteps(members)
+	f := finding{
+		Key:      digest("chain", id, members[0].Key),
+		Strength: evidence.Conclusive,
+		Threat:   evidence.Threat{Kind: evidence.Intrusion},
+		Title: Text{
+			ZH: fmt.Sprintf("同一进程树或登录会话中出现 %d 项可疑行为，涉及 %d 个攻击阶段", len(steps), countStages(steps)),
+			EN: fmt.Sprintf("One process tree or logon session has %d findings in %d stages of an attack", len(steps), countStages(steps)),
+		},
+		Source: members[0].Source,
+		Level:  int(alert.Low),
+		Steps:  steps,
+	}
+	var lastHappened time.Time
+	for _, g := range members {
+		f.Level = min(f.Level, g.Level)
+		f.First = earlier(f.First, g.First)
+		f.Last = later(f.Last, g.Last)
+		f.FirstLogged = earlier(f.FirstLogged, g.FirstLogged)
+		lastHappened = later(lastHappened, g.lastHappened())
+		if len(f.Groups) < maxGroups {
+			f.Groups = append(f.Groups, g.Groups[len(g.Groups)-1])
+		}
+	}
+	if lastHappened.Before(f.Last) {
+		f.LastLogged = lastHappened
+	}
+	return f
+}
+
+// addChains stores the conclusive chains of the hosts whose records have changed.
+func (b *batch) addChains(changed []ID) {
+	for _, id := range changed {
+		if e := b.ix.entries[id]; e != nil && !e.host.verdict.state.IsClosed() {
+			b.addChain(&e.host.verdict)
+		}
+	}
+}
+
+func (b *batch) addChain(v *verdict) {
+	id, members := findChain(v.grounds)
+	if members == nil {
+		return
+	}
+	f := newChainFinding(id, members)
+	owner := members[0].entry.id
+	// A host needs only one chain. That one grows, and is never replaced by a shorter one.
+	if i := slices.IndexFunc(v.grounds, func(g ground) bool { return g.isChain() }); i >= 0 {
+		stored := v.grounds[i]
+		if len(f.Steps) < len(stored.Steps) || len(f.Steps) == len(stored.Steps) && !f.Last.After(stored.Last) {
+			return
+		}
+		f.Key = stored.Key
+		owner = stored.entry.id
+	}
+	r := b.writable(owner)
+	if r == nil {
+		return
+	}
+	others := *r
+	others.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(old finding) bool { return old.Key == f.Key })
+	if updated := others.withFinding(f, 0 /* resolution */); updated != nil {
+		b.changes[owner] = updated
+	}
+}
+
+// markLinked sets isLinked in the groups of a host's story. An ordinary act, such as adding a task, belongs to the
+// intrusion if the intruder's process has done it.
+func markLinked(groups []storyGroup) {
+	listChains := func(g storyGroup) []string {
+		if g.Context == nil || !g.victimIsSelf {
+			return nil
+		}
+		return g.Context.Chains
+	}
+	isSuspect := map[string]bool{}
+	for _, g := range groups {
+		for _, id := range listChains(g) {
+			isSuspect[id] = isSuspect[id] || g.isEvidence()
+		}
+	}
+	for i, g := range groups {
+		groups[i].isLinked = g.isEvidence() || slices.ContainsFunc(listChains(g), func(id string) bool { return isSuspect[id] })
+	}
+}
+
+// withSessionSource returns a group whose attacker is the address from which its logon session was opened. It returns g
+// itself if there is no such address, or if the alerts name an attacker.
+func withSessionSource(g *triage.Group) *triage.Group {
+	if g.Context == nil || g.Attacker != "" || g.Proof.Kind == "" {
+		return g
+	}
+	source, err := netip.ParseAddr(g.Context.SessionSource)
+	if err != nil || !source.IsGlobalUnicast() || source.String() == g.Victim {
+		return g
+	}
+	linked := *g
+	linked.Attacker = source.String()
+	linked.AttackerInside = g.Context.SessionSourceInside
+	// Administrators log on from their own machines too, so what a session does is no evidence against its source.
+	linked.Proof.Attacker = evidence.None
+	return &linked
+}
+
+// asRemoteSession returns a group that stands for the logon session in which the alerts of g were raised. Like any
+// remote execution, it counts once its source is known to be compromised.
+func asRemoteSession(g *triage.Group) *triage.Group {
+	session := *g
+	session.Rule = "remote-session"
+	session.Msg = "Suspicious activity in a session from another host"
+	session.TitleZH = "来自其他主机的登录会话中有可疑行为"
+	session.Stage = correlate.Movement
+	session.Proof = evidence.Proof{Kind: evidence.RemoteExecution}
+	session.Techniques = "T1021"
+	session.CVEs = ""
+	session.Family = ""
+	return &session
+}

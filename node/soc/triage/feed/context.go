@@ -1,0 +1,43 @@
+package feed
+
+import (
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/node/api"
+	"fengsui/node/siem/alertcodec"
+	"fengsui/node/soc/triage"
+)
+
+// readLogContext returns what an alert says about its process and session, or nil if it says nothing.
+func readLogContext(a *api.Alert) *triage.LogContext {
+	label := func(key string) string {
+		if values := a.Metadata[key]; len(values) > 0 {
+			return values[0]
+		}
+		return ""
+	}
+	loggedAt, _ := time.Parse(time.RFC3339, label(alert.LabelLoggedAt)) // zero if absent
+	if loggedAt.IsZero() && label(alert.LabelHost) != "" && a.Detected.Sub(a.When()) >= maxDetectionDelay {
+		loggedAt = a.Time
+	}
+	if loggedAt.IsZero() && label(alert.LabelExecution) == "" && label(alert.LabelChain) == "" {
+		return nil
+	}
+	// A log may claim any time, but records hold none before 1970.
+	if loggedAt.Unix() <= 0 || loggedAt.After(a.Detected) {
+		loggedAt = time.Time{}
+	}
+	return &triage.LogContext{
+		Execution:           label(alert.LabelExecution),
+		Chains:              triage.MergeChains(nil, a.Metadata[alert.LabelChain]),
+		Lineage:             a.Metadata[alert.LabelLineage],
+		Origin:              label(alert.LabelOrigin),
+		SessionKind:         label(alert.LabelSessionKind),
+		SessionSource:       label(alert.LabelSessionSource),
+		SessionSourceInside: alertcodec.IsSessionSourceInside(a.Metadata),
+		HostRole:            label(alert.LabelHostRole),
+		FirstLogged:         loggedAt.UTC(),
+		LastLogged:          loggedAt.UTC(),
+	}
+}
