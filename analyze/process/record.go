@@ -91,7 +91,7 @@ func numberOf(e *event.Event, name event.Name) uint64 {
 }
 
 func parseNumber(text string) uint64 {
-	if text == "" {
+	if text == "" || text == "-" {
 		return 0
 	}
 	if number, ok := cmdline.ParseNumber(text); ok {

@@ -81,33 +81,34 @@ type activityField struct {
 }
 
 // buildWithActivities returns the matcher (the compiled rules) for the events of one log source. It contains a further
-// matcher for each category of activity that has rules.
+// matcher for the rules about their activities.
 func buildWithActivities(all []*Rule, o Origin) *matcher {
-	rulesByCategory := map[activity.Category][]*Rule{}
+	var forEvents, forOneCategory, forAnyCategory []*Rule
+	var wanted activity.Category
 	for _, r := range all {
 		category := o.activityCategory(r)
-		rulesByCategory[category] = append(rulesByCategory[category], r)
+		wanted |= category
+		switch category {
+		case 0:
+			forEvents = append(forEvents, r)
+		case activity.Any:
+			forAnyCategory = append(forAnyCategory, r)
+		default:
+			forOneCategory = append(forOneCategory, r)
+		}
 	}
-	m := build(rulesByCategory[0], o, newSlotTable())
-	m.activitySource = o.activitySource
-	m.activityMatchers = map[activity.Category]*matcher{}
-	for category, rules := range rulesByCategory {
-		if category == 0 {
-			continue
-		}
-		// Each matcher also gets the rules of the category Any, so that an activity is searched only once.
-		if category != activity.Any {
-			rules = slices.Concat(rules, rulesByCategory[activity.Any])
-		}
-		o.activity = category
-		m.activityMatchers[category] = build(rules, o, m.slots)
-		m.wantedActivities |= category
+	m := build(forEvents, o, newSlotTable())
+	if wanted != 0 {
+		m.activitySource = o.activitySource
+		m.wantedActivities = wanted
+		o.activity = activity.Any
+		m.activityMatcher = build(slices.Concat(forOneCategory, forAnyCategory), o, m.slots)
 	}
 	return m
 }
 
 // evaluateActivities evaluates m's rules for the activities of e. A rule that several of them match is reported once.
-// hit receives the rule's index in ev.m, the current matcher, which startMatcher sets for each activity.
+// hit receives the rule's index in ev.m, which is m.activityMatcher meanwhile.
 func (ev *Evaluator) evaluateActivities(m *matcher, e *event.Event, hit func(r int32)) {
 	ev.activities = m.activitySource.Append(ev.activities[:0], e, m.wantedActivities)
 	ev.matchedRules = ev.matchedRules[:0]
@@ -120,37 +121,57 @@ func (ev *Evaluator) evaluateActivities(m *matcher, e *event.Event, hit func(r i
 	// A rule of the category Any may also match on the event's own fields. Use an empty activity if the event yields
 	// none, so that these rules still run.
 	if len(ev.activities) == 0 {
+		if m.wantedActivities&activity.Any == 0 {
+			return
+		}
 		ev.activities = append(ev.activities, activity.Activity{})
 	}
-	if slices.ContainsFunc(ev.activities, func(a activity.Activity) bool { return a.Script != nil && a.Script.Unparsed }) {
-		ev.set.unparsed.Add(1)
-	}
 	defer func() { ev.activity = nil }()
+	ownNodes := len(ev.fieldNodes)
+	isUnparsed := false
 	for i := range ev.activities {
 		a := &ev.activities[i]
+		isUnparsed = isUnparsed || a.Script != nil && a.Script.Unparsed
 		ev.activity = a
-		category := a.Category
-		// If the category has no matcher of its own, fall back to the matcher for Any, if there is one.
-		if m.wantedActivities&category == 0 {
-			category = activity.Any
+		ev.startMatcher(m.activityMatcher)
+		if i == 0 || ev.m.comparesFields || len(ev.fieldNodes) > ownNodes+maxDerivedNodes {
+			ev.forgetActivities(ownNodes)
 		}
-		if m.wantedActivities&category != 0 {
-			ev.startMatcher(m.activityMatchers[category])
-			ownNodes := len(ev.fieldNodes)
-			ev.addActivity(a)
-			// An index of the slots' values selects (triggers) the rules that may match. Only those are evaluated.
-			ev.evaluateTriggered(hitOnce)
-			ev.removeActivity(ownNodes)
+		if a.Category != 0 {
+			ev.loadActivity(a)
 		}
+		ev.searchNewValues()
+		ev.evaluateTriggered(hitOnce)
+	}
+	if isUnparsed {
+		ev.set.unparsed.Add(1)
 	}
 }
 
-// addActivity puts the values of a into their slots. Each value becomes a field of the scratch event ev.derived. These
+// maxDerivedNodes is the number of values of earlier activities from which they are all removed.
+const maxDerivedNodes = 256
+
+// heldAtom is an indexed atom that holds for a value in a slot.
+type heldAtom struct {
+	slot slot
+	atom int32
+}
+
+// loadActivity puts the values of a into their slots. Each value becomes a field of the scratch event ev.derived. These
 // fields are numbered after the event's own fields.
-func (ev *Evaluator) addActivity(a *activity.Activity) {
-	ev.derived.Reset("", time.Time{})
+//
+// The activities of one event have most values in common. A slot that has the right values already is left alone, and so
+// is not searched again.
+func (ev *Evaluator) loadActivity(a *activity.Activity) {
 	for _, field := range ev.m.activityFields {
 		ev.values = field.appendValues(ev.values[:0], a)
+		if ev.slotHeads[field.slot] != 0 {
+			if ev.hasValues(field.slot, ev.values) {
+				continue
+			}
+			ev.slotHeads[field.slot] = 0
+			ev.heldAtoms = slices.DeleteFunc(ev.heldAtoms, func(h heldAtom) bool { return h.slot == field.slot })
+		}
 		for _, value := range ev.values {
 			if value == "" {
 				continue
@@ -164,14 +185,49 @@ func (ev *Evaluator) addActivity(a *activity.Activity) {
 	}
 }
 
-// removeActivity undoes addActivity. Each slot has a linked list of fields, which starts at slotHeads[slot] and whose
-// nodes are in fieldNodes. ownNodes is the length that fieldNodes had before addActivity.
-func (ev *Evaluator) removeActivity(ownNodes int) {
+// hasValues reports whether a slot has exactly those of the values that are not empty.
+func (ev *Evaluator) hasValues(s slot, values []string) bool {
+	node := ev.slotHeads[s] // the list begins with the value that was added last
+	for _, value := range slices.Backward(values) {
+		if value == "" {
+			continue
+		}
+		if node == 0 || string(ev.text(ev.fieldNodes[node].field)) != value {
+			return false
+		}
+		node = ev.fieldNodes[node].next
+	}
+	return node == 0
+}
+
+// searchNewValues is like search, but looks up only the values that were added since its last call.
+func (ev *Evaluator) searchNewValues() {
+	indexes := ev.m.indexBySlot
+	for _, node := range ev.fieldNodes[ev.searchedNodes:] {
+		if int(node.slot) >= len(indexes) || indexes[node.slot] == nil {
+			continue
+		}
+		for _, atomID := range ev.findAtomsCached(indexes[node.slot], node.field) {
+			ev.heldAtoms = append(ev.heldAtoms, heldAtom{node.slot, atomID})
+		}
+	}
+	ev.searchedNodes = len(ev.fieldNodes)
+	for _, held := range ev.heldAtoms {
+		ev.triggerRules(held.atom)
+	}
+}
+
+// forgetActivities removes the values of all activities, and the results of the search. Each slot has a linked list of
+// fields, which starts at slotHeads[slot] and whose nodes are in fieldNodes. The first ownNodes belong to the event.
+func (ev *Evaluator) forgetActivities(ownNodes int) {
 	for _, node := range ev.fieldNodes[ownNodes:] {
 		ev.slotHeads[node.slot] = 0
 	}
 	ev.fieldNodes = ev.fieldNodes[:ownNodes]
 	ev.lowercaseSpans = ev.lowercaseSpans[:len(ev.e.Fields())+len(ev.header.Fields())]
+	ev.derived.Reset("", time.Time{})
+	ev.heldAtoms = ev.heldAtoms[:0]
+	ev.searchedNodes = 1 // node 0 is a placeholder
 }
 
 // field returns field i of the current event or activity, and the event that holds its value.

@@ -1,6 +1,8 @@
 package sigma_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/valyala/fastjson"
@@ -65,6 +67,35 @@ func TestRulesOverActivities(t *testing.T) {
 		})
 		if got != c.want {
 			t.Errorf("%s, %s: %d findings, want %d", c.category, c.detection, got, c.want)
+		}
+	}
+}
+
+func TestValuesOfOneCallDoNotMatchForAnother(t *testing.T) {
+	const detection = `a: {Tool: tar, Arguments|contains: secret}, b: {Arguments: -t}, condition: a and not b`
+	set := compileRule(t, "product: linux, category: command", detection)
+	// So many calls make the evaluator drop the values of earlier ones.
+	var manyCalls strings.Builder
+	for i := range 200 {
+		fmt.Fprintf(&manyCalls, "tar -t secret%d; ", i)
+	}
+	for line, want := range map[string]bool{
+		"cat secret; tar x":               false,
+		"tar x; cat secret":               false,
+		"cat secret; tar secret":          true,
+		"tar -t secret; tar secret":       true,
+		"tar secret -t; tar":              false,
+		manyCalls.String() + "tar x":      false,
+		manyCalls.String() + "tar secret": true,
+	} {
+		var e event.Event
+		e.Str(event.LogsourceProduct, "linux")
+		e.Str(event.LogsourceService, "cron")
+		e.Str(event.ProcessCommandLine, line)
+		got := false
+		set.NewEvaluator().Evaluate(&e, func(*sigma.Rule) { got = true })
+		if got != want {
+			t.Errorf("%s: got %t, want %t", line, got, want)
 		}
 	}
 }

@@ -52,8 +52,11 @@ type Evaluator struct {
 	activities   []activity.Activity // of the current event
 	activity     *activity.Activity  // the one whose rules are being evaluated, or nil
 	matchedRules []*Rule             // the rules that one of these activities has matched
-	derived      event.Event         // holds the values of the current activity
+	derived      event.Event         // holds the values of the current activity, and some of earlier ones
 	values       []string            // buffer for the values of one of its fields
+
+	heldAtoms     []heldAtom // what the search has found for the current activity
+	searchedNodes int        // how many of fieldNodes it has looked up
 }
 
 // cachedMatcher is a matcher with a key that shares no memory with an event.
@@ -111,6 +114,7 @@ func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
 	ev.loadEvent(e, m.slots)
 	if len(m.rules) > 0 {
 		ev.startMatcher(m)
+		ev.search()
 		ev.evaluateTriggered(hit)
 	}
 	if m.wantedActivities != 0 {
@@ -136,9 +140,12 @@ func (ev *Evaluator) findMatcher(key sourceKey) *matcher {
 	return cached.matcher
 }
 
-// evaluateTriggered finds the rules that the values in the slots trigger, and calls hit for those that match.
+// evaluateTriggered calls hit for the triggered rules that match.
 func (ev *Evaluator) evaluateTriggered(hit func(r int32)) {
-	ev.search()
+	if ev.activity != nil {
+		wanted := ev.activity.Category | activity.Any
+		ev.triggered = slices.DeleteFunc(ev.triggered, func(r int32) bool { return ev.m.categories[r]&wanted == 0 })
+	}
 	slices.Sort(ev.triggered)
 	for _, r := range ev.triggered {
 		candidate := ev.m.rules[r]
@@ -421,8 +428,8 @@ func (ev *Evaluator) SourcesSeen() []bool {
 		for _, r := range m.rules {
 			seen[r.Number] = true
 		}
-		for _, activityMatcher := range m.activityMatchers {
-			for _, r := range activityMatcher.rules {
+		if m.activityMatcher != nil {
+			for _, r := range m.activityMatcher.rules {
 				seen[r.Number] = true
 			}
 		}

@@ -49,12 +49,21 @@ type matcher struct {
 	isFallback     bool           // for all log sources that have no matcher of their own
 
 	// An activity is the meaning of a log event, such as "a command was run", whichever log has recorded it. Rules that
-	// match activities have a separate matcher for each category. wantedActivities is the set of these categories.
+	// match activities have a matcher of their own. wantedActivities is the set of their categories.
 	activitySource   *activity.Source // derives the activities from this origin's events
-	activityMatchers map[activity.Category]*matcher
+	activityMatcher  *matcher
 	wantedActivities activity.Category
-	activityFields   []activityField // in a matcher for activities: the derived fields that its rules read
+
+	// These are set in a matcher for activities.
+	categories     []activity.Category // by rule
+	activityFields []activityField     // the derived fields that its rules read
+	comparesFields bool                // an indexed atom depends on two fields
 }
+
+const (
+	poorTriggerFrequency = 0.9
+	rareActivities       = activity.ServiceCreation | activity.TaskCreation
+)
 
 // build compiles the rules for events of one origin. It adds the fields that they read to slots.
 func build(all []*Rule, o Origin, slots *slotTable) *matcher {
@@ -70,6 +79,7 @@ func build(all []*Rule, o Origin, slots *slotTable) *matcher {
 		// fields of an activity it reads.
 		if o.activity != 0 {
 			b.origin.activity = o.activityCategory(r)
+			b.categories = append(b.categories, b.origin.activity)
 		}
 		b.readsStore = r.Store != ""
 		// o.condition returns the rule's condition, adapted to the fields that Windows event 4688 lacks if o is that
@@ -80,7 +90,11 @@ func build(all []*Rule, o Origin, slots *slotTable) *matcher {
 	b.indexBySlot = make([]*index, slots.count)
 	b.rulesByTrigger = make([][]int32, len(b.matcher.atoms))
 	for i := range b.conds {
-		triggerAtoms, _ := b.trigger(&b.conds[i])
+		triggerAtoms, frequency := b.trigger(&b.conds[i])
+		// A poor trigger would be tried on every command, although few of them define a service or a task.
+		if frequency > poorTriggerFrequency && o.activity != 0 && b.categories[i]&rareActivities != 0 {
+			triggerAtoms = nil
+		}
 		if triggerAtoms == nil {
 			b.always = append(b.always, int32(i))
 		}
@@ -229,4 +243,5 @@ func (b *builder) addToIndex(n int32) {
 		b.indexBySlot[a.slot] = &index{seed: maphash.MakeSeed()}
 	}
 	b.indexBySlot[a.slot].add(a, n)
+	b.comparesFields = b.comparesFields || b.indexBySlot[a.slot].comparesFields
 }
