@@ -46,6 +46,32 @@ func (b *Batch) Add(e *Event) {
 	b.heads = append(b.heads, entry{Head: e.Head, fieldsEnd: uint32(len(b.fields)), textEnd: uint32(len(b.text))})
 }
 
+// AddWithout is like Add, but leaves out a field that has one text value, and does not copy that text.
+func (b *Batch) AddWithout(e *Event, name Name) {
+	position := e.findPosition(name)
+	if position < 0 || e.fields[position].typ != TypeText || e.fields[position].InList() {
+		b.Add(e)
+		return
+	}
+	gapStart, gapSize := e.fields[position].numberOrOffset, uint64(e.fields[position].size)
+	b.text = append(b.text, e.text[:gapStart]...)
+	b.text = append(b.text, e.text[gapStart+gapSize:]...)
+	first := len(b.fields)
+	b.fields = append(b.fields, e.fields[:position]...)
+	b.fields = append(b.fields, e.fields[position+1:]...)
+	for i := first; i < len(b.fields); i++ {
+		f := &b.fields[i]
+		if f.name&customName != 0 && uint64(f.name&^customName) > gapStart {
+			f.name -= Name(gapSize)
+		}
+		isInText := f.typ == TypeText || f.typ == TypeIP && f.size == ipv6Bytes
+		if isInText && f.numberOrOffset > gapStart {
+			f.numberOrOffset -= gapSize
+		}
+	}
+	b.heads = append(b.heads, entry{Head: e.Head, fieldsEnd: uint32(len(b.fields)), textEnd: uint32(len(b.text))})
+}
+
 // Number assigns consecutive sequence numbers to the events, starting at first.
 func (b *Batch) Number(first uint64) {
 	for i := range b.heads {

@@ -135,7 +135,7 @@ func (b *Batch) Decode(src []byte) error {
 	kinds := d.readStrings()
 	d.dictionaryNames = make([]Name, len(d.fieldNames))
 	for i, s := range d.fieldNames {
-		d.dictionaryNames[i] = nameByText[s]
+		d.dictionaryNames[i], _ = Lookup(s)
 	}
 	var head Head
 	for i := 0; i < count && !d.failed; i++ {

@@ -130,10 +130,8 @@ func (e *Event) When() time.Time { return time.Unix(0, e.Time).UTC() }
 // Name returns the Name, a numeric ID, for the field name text. The dictionary lists the predefined field names. If
 // text is not in it, the Name is a custom one, which is valid only for this event and until its Reset.
 func (e *Event) Name(text string) Name {
-	if dictionaryFilter.mayHave(text) {
-		if n, ok := nameByText[text]; ok {
-			return n
-		}
+	if n, ok := Lookup(text); ok {
+		return n
 	}
 	// A custom Name is a flag bit plus the offset in e.text of the length-prefixed name.
 	n := customName | Name(len(e.text))

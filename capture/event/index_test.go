@@ -2,6 +2,7 @@ package event_test
 
 import (
 	"math/rand/v2"
+	"net/netip"
 	"testing"
 	"time"
 
@@ -54,5 +55,47 @@ func TestFindReturnsTheFirstFieldOfAName(t *testing.T) {
 		checkFind(t, "after Remove", &e)
 		e.RemoveReservedFields()
 		checkFind(t, "after RemoveReservedFields", &e)
+	}
+}
+
+func TestLookupFindsEveryNameAndNoOther(t *testing.T) {
+	for name := event.Name(1); int(name) < event.Names(); name++ {
+		text := name.String()
+		if got, ok := event.Lookup(text); !ok || got != name {
+			t.Errorf("%s: got %v, want %v", text, got, name)
+		}
+		// This has the same length and, unless it is short, the same hash.
+		if got, ok := event.Lookup("#" + text[1:]); ok {
+			t.Errorf("#%s: got %v, want no name", text[1:], got)
+		}
+	}
+}
+
+func TestAddWithoutKeepsTheOtherFields(t *testing.T) {
+	addFields := func(e *event.Event, suffix string) {
+		e.Str(e.Name("custom"+suffix), "text"+suffix)
+		e.Addr(e.Name("address"+suffix), netip.MustParseAddr("fd00::"+suffix))
+		e.Strs(e.Name("list"+suffix), []string{"a", ""})
+		e.Uint(e.Name("number"+suffix), 1000)
+	}
+	var e, view event.Event
+	addFields(&e, "1")
+	e.Str(event.EventOriginal, "the original text")
+	addFields(&e, "2")
+	var with, without event.Batch
+	with.AddWithout(&e, event.Message)
+	without.AddWithout(&e, event.EventOriginal)
+
+	with.Event(0, &view)
+	if got, want := string(view.AppendJSON(nil)), string(e.AppendJSON(nil)); got != want {
+		t.Errorf("without an absent field: got %s, want %s", got, want)
+	}
+	e.Remove(event.EventOriginal)
+	without.Event(0, &view)
+	if got, want := string(view.AppendJSON(nil)), string(e.AppendJSON(nil)); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if got, want := with.Size()-without.Size(), len("the original text"); got <= want {
+		t.Errorf("got %d bytes less, want more than %d", got, want)
 	}
 }

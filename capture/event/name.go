@@ -1,5 +1,7 @@
 package event
 
+import "maps"
+
 //go:generate go run ./generate
 
 // Name identifies a field by number. The dictionary (dictionary.yaml) lists the well-known fields. A constant for each
@@ -13,28 +15,28 @@ const customName Name = 1 << 31
 // customNameMax is the maximum length of a name that is not in the dictionary. Longer names are truncated.
 const customNameMax = 255
 
-// nameByText maps the text of each dictionary name to its Name. Read-only.
-var nameByText = func() map[string]Name {
-	m := make(map[string]Name, len(names))
-	for n, text := range names[1:] {
-		m[text] = Name(n + 1)
+// These tables find a dictionary name by its text and by its alias. Read-only.
+var (
+	nameByText  = newNameTable(allNames)
+	nameByAlias = newNameTable(maps.All(aliases))
+)
+
+func allNames(yield func(string, Name) bool) {
+	for n := Name(1); int(n) < len(names); n++ {
+		if !yield(names[n], n) {
+			return
+		}
 	}
-	return m
-}()
+}
 
 // Lookup finds a name in the dictionary.
 func Lookup(text string) (Name, bool) {
-	n, ok := nameByText[text]
-	return n, ok
+	return nameByText.find(text)
 }
 
 // LookupAlias finds a name by its alias in Windows logs and Sigma rules. For example, "Image" is process.executable.
 func LookupAlias(text string) (Name, bool) {
-	if !aliasFilter.mayHave(text) {
-		return 0, false
-	}
-	n, ok := aliases[text]
-	return n, ok
+	return nameByAlias.find(text)
 }
 
 // String returns the text of a dictionary name. For a name that is specific to one event, use Event.NameOf.

@@ -107,7 +107,7 @@ func (e *Event) AppendText(dst []byte, name Name) []byte {
 
 // TextOf is like Text, but also accepts names that are not in the dictionary.
 func (e *Event) TextOf(name string) string {
-	if n, ok := nameByText[name]; ok {
+	if n, ok := Lookup(name); ok {
 		return e.Text(n)
 	}
 	for i := range e.fields {

@@ -227,7 +227,7 @@ func (r *Reader) choosePack(s *Set) *pack {
 	messageStart := ps.suffixOffset(ps.header.Message)
 	var configured *pack
 	if ps.hints.Pack != "" {
-		configured = s.packByName(ps.hints.Pack)
+		configured = s.byName[ps.hints.Pack]
 		if configured != nil && ps.tryPack(configured, configured.markerOffset(ps.line, messageStart)) {
 			return configured
 		}

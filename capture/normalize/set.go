@@ -67,6 +67,7 @@ func ReadDirectory(dir string) ([]Source, error) {
 // substring. Fallback packs are tried when no other pack matches.
 type Set struct {
 	packs         []*pack
+	byName        map[string]*pack
 	programs      map[string][]*pack
 	markers       markerFinder
 	fallbackPacks []*pack
@@ -79,7 +80,7 @@ func Compile(sources []Source) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Set{programs: map[string][]*pack{}}
+	s := &Set{byName: map[string]*pack{}, programs: map[string][]*pack{}}
 	definitions, errs := parseAll(sources)
 	for _, definition := range definitions {
 		p, err := compilePack(definition, definitions, shared)
@@ -92,6 +93,7 @@ func Compile(sources []Source) (*Set, error) {
 		} else {
 			s.packs = append(s.packs, p)
 		}
+		s.byName[p.name] = p
 	}
 	for _, p := range s.packs {
 		for _, name := range p.programs {
@@ -186,16 +188,7 @@ func (s *Set) Names() []string {
 }
 
 // Has reports whether the set has a pack with the given name.
-func (s *Set) Has(name string) bool { return s.packByName(name) != nil }
-
-func (s *Set) packByName(name string) *pack {
-	for _, p := range s.packs {
-		if p.name == name {
-			return p
-		}
-	}
-	return nil
-}
+func (s *Set) Has(name string) bool { return s.byName[name] != nil }
 
 // byProgram returns the packs for a program. A name such as postfix/smtpd falls back to the packs for postfix.
 func (s *Set) byProgram(program []byte) []*pack {

@@ -90,6 +90,9 @@ func (k *keyIndex) keysEqual(key []byte, stored string) bool {
 	if len(key) != len(stored) {
 		return false
 	}
+	if string(key) == stored {
+		return true
+	}
 	for i, c := range key {
 		if k.byteMap[c] != k.byteMap[stored[i]] {
 			return false

@@ -88,6 +88,9 @@ const idProcessCreation = 4688
 
 // addPID adds a process ID that is given in decimal or in hexadecimal.
 func addPID(e *event.Event, name event.Name, text string) {
+	if text == "" {
+		return
+	}
 	if n, err := strconv.ParseUint(text, 0, 32); err == nil {
 		e.Uint(name, n)
 	}

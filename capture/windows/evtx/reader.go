@@ -101,9 +101,17 @@ func SplitChunks(in io.Reader, onChunk func([]byte) error) (missing uint64, err 
 
 // DecodeChunk is like ReadRecords for one chunk from [SplitChunks].
 func (d *Decoder) DecodeChunk(chunk []byte, onRecord func(Record) error) (unreadable uint64, err error) {
-	n := copy(d.chunk, chunk)
-	clear(d.chunk[n:])
+	d.chunk = chunk
+	if len(chunk) != chunkSize {
+		d.padChunk(copy(d.buffer, chunk))
+	}
 	return d.decodeChunk(onRecord)
+}
+
+// padChunk makes the first n bytes of the buffer the current chunk, with zeros after them.
+func (d *Decoder) padChunk(n int) {
+	clear(d.buffer[n:])
+	d.chunk = d.buffer
 }
 
 // readHeader reads the header of a file, and returns the number of chunks that it announces. A file that was not closed
@@ -153,11 +161,11 @@ func ListChunks(file io.ReaderAt, size int64) (chunks []Chunk, unreadable uint64
 
 // ReadChunk is like ReadRecords for one chunk of a file.
 func (d *Decoder) ReadChunk(file io.ReaderAt, c Chunk, onRecord func(Record) error) (unreadable uint64, err error) {
-	n, err := file.ReadAt(d.chunk, c.Offset)
+	n, err := file.ReadAt(d.buffer, c.Offset)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return 0, fmt.Errorf("read event log: %w", err)
 	}
-	clear(d.chunk[n:])
+	d.padChunk(n)
 	return d.decodeChunk(onRecord)
 }
 

@@ -18,7 +18,8 @@ var errBroken = errors.New("broken binary XML")
 // Decoder converts the records of a chunk (one block of an EVTX file) to XML. It reuses its buffers, and belongs to one
 // goroutine.
 type Decoder struct {
-	chunk []byte // all offsets count from its start
+	chunk  []byte // all offsets count from its start
+	buffer []byte // holds a chunk that has to be read or padded
 
 	// A template is XML with placeholders (substitutions), which each record fills with its own values. It is compiled
 	// to a range of segments, each of which is a range of literals followed by one value. The key of templates is the
@@ -34,7 +35,7 @@ type Decoder struct {
 
 // NewDecoder returns a Decoder.
 func NewDecoder() *Decoder {
-	return &Decoder{chunk: make([]byte, chunkSize), templates: map[int]span{}}
+	return &Decoder{buffer: make([]byte, chunkSize), templates: map[int]span{}}
 }
 
 // value locates the value that fills a substitution.

@@ -43,6 +43,8 @@ const PrivateNetworks = "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7]"
 // maxWorkers bounds memory on a machine with many cores.
 const maxWorkers = 4
 
+const queuedJobsPerWorker = 4
+
 // Config holds the options of a check. The zero value is valid.
 type Config struct {
 	HomeNet string            // the user's own addresses; the default is PrivateNetworks
@@ -67,7 +69,7 @@ type checker struct {
 	runs      *runStore // the temporary file that holds the runs
 	workers   []*worker
 	jobs      chan *job
-	jobPool   sync.Pool
+	freeJobs  chan *job // finished jobs, whose buffers are used again
 
 	// These belong to the goroutine that reads the files.
 	logReader            *logreader.StreamReader
@@ -107,7 +109,7 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 		findings: newFindings(alertcodec.Known{Home: isInside}),
 		names:    asset.NewListener(isInside),
 		runs:     runs,
-		jobPool:  sync.Pool{New: func() any { return &job{} }},
+		freeJobs: make(chan *job, 2*queuedJobsPerWorker*workerCount),
 	}
 	c.packetEngine = sync.OnceValue(func() *engine.Engine { return newPacketEngine(cfg, builtin) })
 	// These steps are independent, and take most of the time of a small check.
@@ -180,7 +182,7 @@ func (c *checker) run(ctx context.Context, read func()) (CheckResult, error) {
 
 // runWorkers runs the workers until they have done the jobs that submit sends.
 func (c *checker) runWorkers(submit func()) {
-	c.jobs = make(chan *job, 4*len(c.workers))
+	c.jobs = make(chan *job, queuedJobsPerWorker*len(c.workers))
 	var running sync.WaitGroup
 	for _, w := range c.workers {
 		running.Go(w.run)

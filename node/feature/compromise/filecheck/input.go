@@ -255,7 +255,12 @@ func (c *checker) readCapture(ctx context.Context, sink *eventSink, in io.Reader
 }
 
 func (c *checker) newJob(f *fileState) *job {
-	j := c.jobPool.Get().(*job)
+	var j *job
+	select {
+	case j = <-c.freeJobs:
+	default:
+		j = &job{}
+	}
 	c.jobCount++
 	j.number = c.jobCount
 	j.file = f
@@ -263,6 +268,13 @@ func (c *checker) newJob(f *fileState) *job {
 	j.events.Reset()
 	j.hasContext = false
 	return j
+}
+
+func (c *checker) recycleJob(j *job) {
+	select {
+	case c.freeJobs <- j:
+	default:
+	}
 }
 
 // eventSink hands the events of one file to the workers, in batches.

@@ -19,8 +19,8 @@ import (
 // Events are put in time order by an external merge sort. A run is a sorted series of blocks, and a block is the
 // length and the bytes of an encoded [event.Batch]. The merge holds one block of each run.
 const (
-	maxRunBytes   = 2 << 20
-	maxBlockBytes = 32 << 10
+	maxRunBytes   = 4 << 20
+	maxBlockBytes = 128 << 10
 	// maxScratchBytes limits the temporary file, and so the number of runs.
 	maxScratchBytes = 8 << 30
 )
@@ -87,7 +87,12 @@ func (s *sorter) add(e *event.Event) {
 	if s.err != nil {
 		return
 	}
-	s.pending.Add(e)
+	if e.Find(event.WinlogEventID) != nil {
+		// The original text of a Windows event repeats its fields, and would double what has to be sorted.
+		s.pending.AddWithout(e, event.EventOriginal)
+	} else {
+		s.pending.Add(e)
+	}
 	if s.pending.Size() >= s.maxBytes {
 		var run io.Reader
 		run, s.err = s.store.write(s.encodePending())

@@ -85,7 +85,7 @@ func (w *worker) run() {
 		if !j.hasContext {
 			j.file.events.Add(w.position)
 		}
-		w.checker.jobPool.Put(j)
+		w.checker.recycleJob(j)
 	}
 }
 
@@ -99,22 +99,9 @@ func (w *worker) readEvent(e *event.Event) {
 		w.checker.names.Event(e)
 	}
 	if process.NeedsOrder(e) {
-		w.setAside(e)
+		w.forProcesses.add(e)
 	} else {
 		w.evaluateEvent(e)
-	}
-}
-
-// setAside keeps an event until the processes and sessions before it are known.
-func (w *worker) setAside(e *event.Event) {
-	removeXML(e)
-	w.forProcesses.add(e)
-}
-
-// removeXML removes the original text of a Windows event. It repeats the fields, and would double what has to be sorted.
-func removeXML(e *event.Event) {
-	if e.Find(event.WinlogEventID) != nil {
-		e.Remove(event.EventOriginal)
 	}
 }
 
@@ -134,7 +121,7 @@ func (w *worker) evaluateEvent(e *event.Event) {
 	})
 	// An alert needs the chain of its event.
 	if (len(w.matches) > 0 || isForCorrelation) && !w.job.hasContext && process.IsTracked(e) {
-		w.setAside(e)
+		w.forProcesses.add(e)
 		return
 	}
 	for i := range w.matches {
@@ -149,7 +136,6 @@ func (w *worker) evaluateEvent(e *event.Event) {
 		w.undated++
 		return
 	}
-	removeXML(e)
 	if isForCorrelation {
 		w.forCorrelations.add(e)
 	}
