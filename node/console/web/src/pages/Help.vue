@@ -78,6 +78,9 @@ const exampleQueries = {
       <SegmentedControl v-model="topic" :options="options" :label="t('help.title')" />
       <span class="note">{{ t('name') }} {{ tree.status?.version }}</span>
     </div>
+    <p v-if="topic !== 'manual'" class="second">
+      <RouterLink to="/help?topic=manual">{{ t('help.manual.guide') }}</RouterLink>
+    </p>
     <p v-if="topic !== 'manual'" class="second">{{ t(`help.intro.${topic}`) }}</p>
     <Manual v-if="topic === 'manual'" />
     <dl v-else-if="topic === 'signs'">

@@ -13,6 +13,7 @@ export default {
       manual: ['手册', 'Manual'],
     },
     manual: {
+      guide: ['初次使用，请先读入门指南', 'New here? Begin with the guide'],
       index: ['手册目录', 'Table of contents'],
       not_found: ['手册中没有此页。', 'This page is not in the manual.'],
       load_failed: ['此页加载失败，请刷新页面。', 'This page could not be loaded. Try reloading.'],
