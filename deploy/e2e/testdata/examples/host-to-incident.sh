@@ -1,4 +1,9 @@
-prepare() {
-	fengsui setup --site 440106 --name 天河区 --listen 127.0.0.1:17400 --console 127.0.0.1:18443 --yes
-	fengsui capture replay "$SAMPLES/county.pcap.gz" --wait
-}
+PRACTICE=$PWD/practice
+export FENGSUI_DATA=$PRACTICE/county
+
+# prepare runs the page's first block of commands, in a folder of this machine.
+prepare() (
+	unset FENGSUI_DATA
+	set -e
+	eval "$(sed -n '/^mkdir /,/^```$/{/^```$/q; p}' page.md | sed "s,/tmp/fengsui-practice,$PRACTICE,g; s,/usr/share/fengsui/sample,$SAMPLES,")"
+)
