@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // room says what one part of the tree may import from the project.
@@ -281,6 +283,7 @@ func within(folder, dir string) bool {
 }
 
 func TestImportsPointDownward(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, p := range packages(t) {
 		var r *room
 		for i := range rooms {
@@ -306,6 +309,7 @@ func TestImportsPointDownward(t *testing.T) {
 }
 
 func TestRoomsAreDistinct(t *testing.T) {
+	testenv.EnterRepository(t)
 	// Finer rules than the room's own, one line each.
 	never := []struct{ from, to, why string }{
 		{"cascade/upload", "cascade/issue", "the four interfaces never import each other"},
@@ -343,6 +347,7 @@ func TestRoomsAreDistinct(t *testing.T) {
 }
 
 func TestLibrariesStayBehindTheirFence(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, p := range packages(t) {
 		for _, imp := range p.Imports {
 			for _, f := range fences {
@@ -436,6 +441,7 @@ func sources(t *testing.T) []source {
 }
 
 func TestEveryPackageSaysWhatItIs(t *testing.T) {
+	testenv.EnterRepository(t)
 	docs := map[string]int{}
 	names := map[string]string{}
 	for _, s := range sources(t) {
@@ -464,6 +470,7 @@ func TestEveryPackageSaysWhatItIs(t *testing.T) {
 }
 
 func TestFilesAndFunctionsFitASitting(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, s := range sources(t) {
 		if s.made {
 			continue
@@ -495,6 +502,7 @@ func TestFilesAndFunctionsFitASitting(t *testing.T) {
 }
 
 func TestNamesMeanSomething(t *testing.T) {
+	testenv.EnterRepository(t)
 	empty := []string{"util", "utils", "common", "helper", "helpers", "types", "models", "misc", "base"}
 	count := map[string]int{}
 	for _, s := range sources(t) {
@@ -561,6 +569,7 @@ var bans = []ban{
 }
 
 func TestBannedCalls(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, s := range sources(t) {
 		if s.made {
 			continue
@@ -601,6 +610,7 @@ var ownHTTPClients = map[string]string{
 }
 
 func TestOutboundHTTPGoesThroughEgress(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, s := range sources(t) {
 		if s.test || within(s.path, "node/infra/egress") || ownHTTPClients[s.path] != "" ||
 			!standardNames(s.file)["http"] {

@@ -9,12 +9,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // asvsRequirements is how many ASVS 5.0.0 has at levels 1 and 2.
 const asvsRequirements = 70 + 183
 
 func TestTheASVSListIsWholeAndNamesWhatExists(t *testing.T) {
+	testenv.EnterRepository(t)
 	text := namesTests(t, "docs/asvs.md")
 	listed, states := map[string]bool{}, map[string]int{}
 	for _, row := range regexp.MustCompile(
@@ -64,6 +67,7 @@ func inPages(t *testing.T, pattern string) (found []string) {
 // Most of what the console shows was written by attackers. It stays text because the means to make anything else of it
 // are not there.
 func TestNothingTurnsTextIntoCode(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, use := range inPages(t,
 		`v-html|(inner|outer|insertAdjacent)HTML|document\.write|srcdoc|\beval\(|new Function|javascript:|window\.(onmessage|addEventListener\('message')`) {
 		t.Errorf("%s: show it as text", use)
@@ -111,6 +115,7 @@ func TestNothingTurnsTextIntoCode(t *testing.T) {
 }
 
 func TestPasswordFieldsAreMaskedAndTakePasting(t *testing.T) {
+	testenv.EnterRepository(t)
 	fields := inPages(t, `<input[^>]*(current|new)-password[^>]*>`)
 	if len(fields) < 2 {
 		t.Errorf("password managers find only %q", fields)

@@ -3,6 +3,8 @@ package archtest
 import (
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 var (
@@ -15,6 +17,7 @@ var (
 
 // A library that these packages reach is linked into the agent, or into the tests of some hundred packages.
 func TestWidelyImportedPackagesStayLight(t *testing.T) {
+	testenv.EnterRepository(t)
 	imports := map[string][]string{}
 	for _, p := range packages(t) {
 		imports[p.ImportPath] = p.Imports

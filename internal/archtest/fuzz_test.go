@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // foreign are the readers of bytes that others made, beside the protocol parsers, which are found by themselves.
@@ -33,6 +35,7 @@ var unparsed = []string{"prototest", "registry", "replay"}
 // TestEveryReaderOfForeignBytesIsFuzzed lists parsers without a fuzz target: every package below capture/proto, and
 // those named above.
 func TestEveryReaderOfForeignBytesIsFuzzed(t *testing.T) {
+	testenv.EnterRepository(t)
 	fuzzed := map[string]bool{}
 	readers := map[string]bool{}
 	for _, dir := range foreign {

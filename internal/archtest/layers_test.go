@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // layers are the folders of node/. Each imports only those before it. Package node itself stands just below cli, its
@@ -37,6 +39,7 @@ func nodeImports(t *testing.T, f func(from, to string)) {
 }
 
 func TestLayersImportDownward(t *testing.T) {
+	testenv.EnterRepository(t)
 	nodeImports(t, func(from, to string) {
 		if layerOf(to) > layerOf(from) {
 			t.Errorf("%s imports %s, of a later layer: let that one set a field instead", from, to)
@@ -45,6 +48,7 @@ func TestLayersImportDownward(t *testing.T) {
 }
 
 func TestServicesImportNoModule(t *testing.T) {
+	testenv.EnterRepository(t)
 	nodeImports(t, func(from, to string) {
 		if strings.HasSuffix(to, "mod") && !strings.HasSuffix(from, "mod") && from != "node" &&
 			!within(from, "node/cli") {
@@ -54,6 +58,7 @@ func TestServicesImportNoModule(t *testing.T) {
 }
 
 func TestFeaturesHaveNoCycle(t *testing.T) {
+	testenv.EnterRepository(t)
 	feature := regexp.MustCompile(`^node/feature/\w+`)
 	uses := map[string][]string{}
 	nodeImports(t, func(from, to string) {
@@ -77,6 +82,7 @@ func TestFeaturesHaveNoCycle(t *testing.T) {
 }
 
 func TestNodeHoldsLayersAndFewFiles(t *testing.T) {
+	testenv.EnterRepository(t)
 	entries, err := os.ReadDir("node")
 	if err != nil {
 		t.Fatal(err)
@@ -99,6 +105,7 @@ var privateWords = regexp.MustCompile(`^(desk|book|office|register|library|fleet
 	`hand|weakness|weaknesse|specimen|estate|paper|letter|exhibit|dossier|board|vantage|visit|turn|cover|depot|question|matter)s?$`)
 
 func TestPackagesAndTypesHaveUsualNames(t *testing.T) {
+	testenv.EnterRepository(t)
 	word := regexp.MustCompile(`[A-Z]?[a-z]+`)
 	check := func(s source, name string) {
 		if slices.ContainsFunc(word.FindAllString(name, -1), func(w string) bool {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // usualWords maps words that are private to this project to those that the field uses.
@@ -32,6 +34,7 @@ var olderNames = []string{
 var wordOfName = regexp.MustCompile(`[A-Z]?[a-z]+`)
 
 func TestNewNamesUseUsualWords(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, s := range sources(t) {
 		if s.test || s.made || strings.HasSuffix(s.path, "deprecated.go") {
 			continue
@@ -45,6 +48,7 @@ func TestNewNamesUseUsualWords(t *testing.T) {
 }
 
 func TestPrivateWordsAreFoundInNames(t *testing.T) {
+	testenv.EnterRepository(t)
 	for name, want := range map[string]string{
 		"openLanes": "stream",
 		"judge":     "evaluate",

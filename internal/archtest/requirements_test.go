@@ -12,10 +12,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // TestRequirementsNameWhatExists holds docs/requirements.md to the code: whatever is said to show a clause can be run.
 func TestRequirementsNameWhatExists(t *testing.T) {
+	testenv.EnterRepository(t)
 	namesTests(t, "docs/requirements.md")
 }
 
@@ -59,6 +62,7 @@ func isEmptyCell(cell string) bool {
 
 // TestRequirementsStateTheirCounts compares the page's first sentences with its tables.
 func TestRequirementsStateTheirCounts(t *testing.T) {
+	testenv.EnterRepository(t)
 	const requirements = 249
 	page := readRequirements(t)
 	if total := len(page.shown) + len(page.mocked) + len(page.open); total != requirements {
@@ -83,6 +87,7 @@ func TestRequirementsStateTheirCounts(t *testing.T) {
 
 // TestEveryRequirementStandsOnce keeps the count honest: each is shown, shown against a mock, or open with a reason.
 func TestEveryRequirementStandsOnce(t *testing.T) {
+	testenv.EnterRepository(t)
 	page := readRequirements(t)
 	reason := regexp.MustCompile(
 		`^(Not built|Not shipped|Not tested|Not read|Needs|By design|People's duty|A provider's duty)`)
@@ -115,6 +120,7 @@ func TestEveryRequirementStandsOnce(t *testing.T) {
 // TestEveryShownRequirementNamesATestThatCIRuns refuses a row that rests on a benchmark, a long run or the full browser
 // test alone. That holds for rows that are shown against a mock too.
 func TestEveryShownRequirementNamesATestThatCIRuns(t *testing.T) {
+	testenv.EnterRepository(t)
 	page := readRequirements(t)
 	runs, names := testsOfCI(t), regexp.MustCompile("`(Test\\w+|[\\w-]+\\.test\\.ts)`")
 	if !runs["TestSyslogSenders"] || runs["TestBenchPackets"] {

@@ -8,9 +8,12 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 func TestRetriesUseTask(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, s := range sources(t) {
 		if s.test || s.made || within(s.path, "federation/task") {
 			continue
@@ -26,6 +29,7 @@ func TestRetriesUseTask(t *testing.T) {
 }
 
 func TestHandWrittenPausesAreRecognised(t *testing.T) {
+	testenv.EnterRepository(t)
 	for code, want := range map[string]string{
 		"func f() { for d := first; ; d = min(2*d, most) { task.Sleep(ctx, d) } }":                           "task.Backoff",
 		"func f() { for { time.Sleep(b.d); b.d *= 2 } }":                                                     "task.Backoff",

@@ -7,9 +7,12 @@ import (
 	"sort"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 func TestNoMutablePackageState(t *testing.T) {
+	testenv.EnterRepository(t)
 	type owner struct{ dir, name string }
 	vars := map[owner]string{}
 	for _, s := range sources(t) {
@@ -95,6 +98,7 @@ func stateTable(s source) bool {
 }
 
 func TestEveryTableProvesItsSnapshot(t *testing.T) {
+	testenv.EnterRepository(t)
 	tested := map[string]bool{}
 	var tables []string
 	for _, s := range sources(t) {

@@ -6,6 +6,8 @@ import (
 	"path"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // ownZones are the files of commands that format times themselves, and why.
@@ -23,6 +25,7 @@ func printsForPeople(s source) bool {
 }
 
 func TestPeopleReadOneTimeZone(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, s := range sources(t) {
 		if s.test || !within(s.path, "node") {
 			continue

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // eightHours matches the ways to write the offset of China's zone, without spaces.
@@ -18,6 +20,7 @@ var eightHourDurations = map[string]string{
 }
 
 func TestChinasZoneIsDefinedOnce(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, s := range sources(t) {
 		if s.test || s.made || within(s.path, "internal/chinatime") || eightHourDurations[s.path] != "" {
 			continue

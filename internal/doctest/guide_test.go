@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // These limits keep the guide short enough for an afternoon.
@@ -38,6 +40,7 @@ func listGuidePages(t *testing.T, folder string) (names []string) {
 }
 
 func TestGuideIsShortAndTheSameInBothLanguages(t *testing.T) {
+	testenv.EnterRepository(t)
 	english := listGuidePages(t, "docs/en")
 	if len(english) == 0 || len(english) > maxGuidePages {
 		t.Errorf("got %d pages in the guide, want 1 to %d", len(english), maxGuidePages)
@@ -56,6 +59,7 @@ func TestGuideIsShortAndTheSameInBothLanguages(t *testing.T) {
 }
 
 func TestIndexListsEveryPage(t *testing.T) {
+	testenv.EnterRepository(t)
 	for _, folder := range []string{"docs/en", "docs/zh"} {
 		index := readPage(t, path.Join(folder, "README.md"))
 		listed := linkedFiles(index)

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"testing/fstest"
+
+	"fengsui/internal/testenv"
 )
 
 var (
@@ -283,6 +285,7 @@ func TestManualUsesUsualWords(t *testing.T) { checkManual(t, olderWordsInProse) 
 
 // A word that is added to the glossary's table must be looked for, unless it is also ordinary English.
 func TestEveryOlderWordIsLookedFor(t *testing.T) {
+	testenv.EnterRepository(t)
 	ordinary := strings.Fields(
 		"books cell chart cut document flaw letters life line matter paper part question touch visit")
 	text, err := os.ReadFile("docs/en/glossary.md")
@@ -301,6 +304,7 @@ func TestEveryOlderWordIsLookedFor(t *testing.T) {
 }
 
 func TestManualCheckersFindMistakes(t *testing.T) {
+	testenv.EnterRepository(t)
 	block := func(s string) string { return "```\n" + s + "\n```\n" }
 	tree := fstest.MapFS{
 		"docs/en/a.md": {

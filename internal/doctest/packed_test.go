@@ -33,6 +33,7 @@ func packManual(t *testing.T, source string) fs.FS {
 func TestPackedManualLinksResolve(t *testing.T) { checkPages(t, packManual(t, "."), deadLinks) }
 
 func TestPackingFollowsEveryKindOfLink(t *testing.T) {
+	testenv.EnterRepository(t)
 	wanted := map[string]string{
 		"README.md":          "[![a](pictures/a%20b.png)](a/DESIGN.md#part \"title\") [self](#top) [site](https://example.org/a/unlinked.go)",
 		"docs/en/a.md":       "[packs](../../packs/) `f[i](x)` [outside](../../../outside)\n\n[source]: ../../a/示例.go\n",

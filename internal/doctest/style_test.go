@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 var spacedThousands = regexp.MustCompile(`\b\d{1,3}[ \x{a0}\x{2009}\x{202f}]\d{3}\b`)
@@ -34,6 +36,7 @@ func linkedFiles(p manualPage) (files []string) {
 func TestManualWritesThousandsWithCommas(t *testing.T) { checkManual(t, findSpacedThousands) }
 
 func TestSpacedThousandsAreFound(t *testing.T) {
+	testenv.EnterRepository(t)
 	for text, want := range map[string]int{
 		"20,000 files, port 7400, `seq 1 100`": 0,
 		"20 000 files":                         1,
@@ -47,6 +50,7 @@ func TestSpacedThousandsAreFound(t *testing.T) {
 
 // The packages install every screenshot, so one that no page shows only takes room.
 func TestEveryScreenshotIsShown(t *testing.T) {
+	testenv.EnterRepository(t)
 	var shown []string
 	checkManual(t, func(_ fs.FS, p manualPage) []string {
 		shown = append(shown, linkedFiles(p)...)
