@@ -144,7 +144,7 @@ func planNextActs(s *HostStory, groups []storyGroup) []NextAct {
 			ZH: "在 " + h.Address + " 的日志中查出发起这些请求的主机",
 			EN: "Look in the log of " + h.Address + " for the host that made these requests",
 		}})
-		return append(list, planBlocks(groups)...)
+		return append(list, planBlocks(s, groups)...)
 	}
 	isDestructive := slices.ContainsFunc(groups, storyGroup.isDestructive)
 	switch {
@@ -171,7 +171,7 @@ func planNextActs(s *HostStory, groups []storyGroup) []NextAct {
 	if h.Certainty != Suspect || isDestructive {
 		list = append(list, planIsolation(h, groups))
 	}
-	list = slices.Concat(list, remedies, planBlocks(groups))
+	list = slices.Concat(list, remedies, planBlocks(s, groups))
 	if h.Certainty == Compromised || isDestructive {
 		list = append(list, NextAct{Action: "remove", Text: findRemoval(h)})
 	}
@@ -216,9 +216,16 @@ func planIsolation(h *Host, groups []storyGroup) NextAct {
 }
 
 // planBlocks returns a block action for each outside attacker of the host, up to maxNamedInAdvice. An attack counts if
-// it is evidence of compromise or probably succeeded. compareTelling puts the strongest evidence first.
-func planBlocks(groups []storyGroup) (list []NextAct) {
-	for _, g := range slices.SortedFunc(slices.Values(groups), compareTelling) {
+// it is evidence of compromise or probably succeeded. The attacker of the way in comes first, and then the strongest evidence.
+func planBlocks(s *HostStory, groups []storyGroup) (list []NextAct) {
+	var firstAttacker string
+	if entry := s.entryStep(); entry != nil {
+		firstAttacker = entry.Attacker.Address
+	}
+	ordered := slices.SortedFunc(slices.Values(groups), func(a, b storyGroup) int {
+		return cmp.Or(compareTrueFirst(a.Attacker == firstAttacker, b.Attacker == firstAttacker), compareTelling(a, b))
+	})
+	for _, g := range ordered {
 		worked := g.proves != evidence.None || g.Outcome == alert.OutcomeSucceeded
 		if !worked || !g.victimIsSelf || !hasOutsideAttacker(g.Group) {
 			continue
@@ -230,6 +237,7 @@ func planBlocks(groups []storyGroup) (list []NextAct) {
 		}
 		i := slices.IndexFunc(list, func(next NextAct) bool { return next.Address == g.Attacker })
 		if i < 0 && len(list) == maxNamedInAdvice {
+			list[len(list)-1].Note = Text{ZH: "还有其他攻击者，见时间线", EN: "The timeline has further attackers"}
 			continue
 		}
 		if i < 0 {

@@ -151,6 +151,20 @@ func TestStoryKeepsItsEvidenceAfterTheAlertsAreGone(t *testing.T) {
 	})
 }
 
+func TestAttackerOfTheWayInIsBlockedFirst(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		attackers := []string{"203.0.113.1", "203.0.113.2", "203.0.113.3", "203.0.113.4"}
+		for _, attacker := range attackers {
+			s.raise(newAlert("Command answered", "exploit victim:conclusive", correlate.Access, attacker, server))
+			time.Sleep(time.Minute) // on the bubble's clock
+		}
+		blocks := slices.DeleteFunc(s.story(server).Next, func(next NextAct) bool { return next.Action != "block" })
+		if len(blocks) != maxNamedInAdvice || blocks[0].Address != attackers[0] || blocks[len(blocks)-1].Note.EN == "" {
+			t.Errorf("got %+v, want %s first, and a note that there are more", blocks, attackers[0])
+		}
+	})
+}
+
 func TestRelayIsNeverOfferedForBlocking(t *testing.T) {
 	runAtSite(t, func(t *testing.T, s *testSite) {
 		throughCDN := newAlert("Web shell answers", "web_shell victim:conclusive", correlate.Foothold, outsider, server)
