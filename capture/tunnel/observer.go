@@ -147,7 +147,7 @@ func (o *Observer) observeData(s *State, p *packet.Packet, f *flow.Flow, dir flo
 	if s.packets < math.MaxUint8 {
 		s.packets++
 	}
-	if s.turns.add(p.Time, dir, newBytes) {
+	if s.turns.add(p.Time, dir, newBytes, f.App == flow.AppSSH) {
 		o.reportDriven(s, f)
 	}
 	// The client appears to serve a session, such as a remote desktop. Over SSH, an ordinary upload to a slow program

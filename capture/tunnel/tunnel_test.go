@@ -390,6 +390,32 @@ func TestSessionsWithoutPauses(t *testing.T) {
 	})
 }
 
+func TestCommandsInOneSSHConnection(t *testing.T) {
+	// repeat writes one exchange after each pause. Its first and its last message grow.
+	repeat := func(tr *traffic, sizes ...int) {
+		for i := range 5 {
+			sizes[0] -= 8
+			sizes[len(sizes)-1] += 400 * i
+			tr.wait(2).alternate(tr.random, sizes...)
+		}
+	}
+	runCases(t, []testCase{
+		{"modules by SFTP", "", func(tr *traffic) {
+			repeat(tr.logInBySSH(), -372, -144, 36, 36, -36, 140, -72, 44, -36, 60, -36, 1400, 1400, 1400)
+		}},
+		{"modules on standard input", "", func(tr *traffic) { repeat(tr.logInBySSH(), -200, 88, -44, 400, -72, 1400) }},
+		{"a shell piped through SSH", "driven ssh", func(tr *traffic) { repeat(tr.logInBySSH(), -44, 900) }},
+		{"long commands", "driven ssh", func(tr *traffic) { repeat(tr.logInBySSH(), -200, 900) }},
+		{"a compressed remote forward", "driven ssh", func(tr *traffic) { repeat(tr.logInBySSH(), -52, 36, -36, 36, -44, 36, -90, 1400) }},
+		{"the same turns in TLS", "driven tls", func(tr *traffic) {
+			tr.startTLS("")
+			for i := range 5 {
+				tr.wait(2).alternate(tr.record, -200-i, 88, -44, 400, -72, 1400+900*i)
+			}
+		}},
+	})
+}
+
 func TestDatagrams(t *testing.T) {
 	exchange := func(messages ...string) func(*traffic) {
 		return func(tr *traffic) {

@@ -57,6 +57,9 @@ type turnState struct {
 	isFirstBurst     bool           // the current burst came soon after the flow began
 	followsStandby   bool           // a long pause came before the current burst
 	hasLargeAnswer   bool
+	// mayEndCommand means that the server began the current burst of an SSH connection with more than the single short
+	// message that opens a channel or carries a command. The output and exit status of a slow command look like this.
+	mayEndCommand bool
 }
 
 type sizeRange struct{ smallest, largest uint32 }
@@ -76,7 +79,7 @@ func (t *turnState) startWaiting(at time.Time) {
 }
 
 // add counts new data. It reports whether the data ends a burst that shows the flow to be driven by its server.
-func (t *turnState) add(at time.Time, dir flow.Direction, size uint32) (isDriven bool) {
+func (t *turnState) add(at time.Time, dir flow.Direction, size uint32, isSSH bool) (isDriven bool) {
 	now := at.UnixNano()
 	pause := time.Duration(now - t.lastData)
 	// The client's first data in a burst still belongs to that burst if it arrives within maxAnswerDelay.
@@ -94,7 +97,11 @@ func (t *turnState) add(at time.Time, dir flow.Direction, size uint32) (isDriven
 		t.starter = dir
 		t.packets = 0
 		t.answerCount = 0
+		t.mayEndCommand = false
 	case dir == flow.ToServer && t.speaker == flow.ToClient:
+		if t.answerCount == 0 {
+			t.mayEndCommand = isSSH && (t.packets > 1 || t.bytes[flow.ToClient] > maxHeartbeat)
+		}
 		increment(&t.answerCount)
 	}
 	t.speaker = dir
@@ -117,10 +124,14 @@ func (t *turnState) endBurst() bool {
 	isAnswered := up > down && up-down >= max(minSurplus, down/2)
 	isPush := serverBegan && down > maxHeartbeat && down >= up
 	isClientRequest := !serverBegan && down > 0 && max(up, down) > maxHeartbeat
+	// Tools such as Ansible run one command after another in one SSH connection. After a command's late result, the
+	// client opens a session, names the next command, and only then sends its input.
+	const minSessionTurns = 3
+	isNextCommand := serverBegan && t.mayEndCommand && t.answerCount >= minSessionTurns
 	switch {
 	case t.isFirstBurst:
 		// Handshakes and logins are led by the client in any case.
-	case serverBegan && isAnswered:
+	case serverBegan && isAnswered && !isNextCommand:
 		t.lead = min(t.lead+1, minLead)
 		request := uint16(down & math.MaxUint16)
 		t.requestsVary = t.requestsVary || t.lastRequest != 0 && request != t.lastRequest
@@ -131,7 +142,7 @@ func (t *turnState) endBurst() bool {
 		// requests must differ in size, and the largest answer must be at least twice the smallest.
 		varies := t.requestsVary && t.answers.largest/2 >= t.answers.smallest
 		return t.lead == minLead && t.hasLargeAnswer && varies
-	case isPush || isClientRequest:
+	case isPush || isClientRequest || isNextCommand:
 		t.lead = max(t.lead-1, -maxClientLead)
 	}
 	return false
