@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"fengsui/capture/application"
 	"fengsui/capture/event"
 	"fengsui/capture/flow"
 	"fengsui/capture/packet"
@@ -75,6 +76,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 		pi.tunnels.End(&fs.tunnel, f)
 		pi.ev.Reset(event.KindFlow, f.Last)
 		f.Record(&pi.ev)
+		pi.ev.Str(event.NetworkApplication, fs.application.Name())
 		pi.addForwardedFor(f, nil)
 		pi.sink.Event(&pi.ev)
 	}
@@ -108,6 +110,7 @@ func (pi *Pipeline) emitTx(f *flow.Flow, tx proto.Transaction) {
 	f.Header(&pi.ev)
 	pi.ev.Uint(event.TXID, base.TxID)
 	tx.Event(&pi.ev)
+	pi.ev.Str(event.NetworkApplication, application.IdentifyTransaction(tx))
 	pi.addForwardedFor(f, tx)
 	pi.ev.Strs(event.TXAnomalies, base.Anomalies)
 	pi.sink.Event(&pi.ev)

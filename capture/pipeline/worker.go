@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"fengsui/capture/application"
 	"fengsui/capture/flow"
 	"fengsui/capture/packet"
 	"fengsui/capture/proto"
@@ -35,6 +36,8 @@ type flowState struct {
 	// senders records, for each endpoint, whether it sends valid checksums.
 	senders [2]checksumState
 	tunnel  tunnel.State // for the detection of covert tunnels and remote shells
+
+	application application.State
 }
 
 // processPacket runs a decoded packet through all stages, and then any packet that it carries. depth is the packet's
@@ -164,6 +167,7 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 	// Look for signs of a covert tunnel or a remote shell, unless there is no sink to receive the resulting events.
 	if pi.sink != nil {
 		pi.tunnels.Packet(&fs.tunnel, p, f, dir)
+		fs.application.AddPacket(p, f, dir)
 	}
 	pi.inspect(p, f, fs, dir)
 	// Charge the bytes that the TCP stream now holds to the memory budget.
