@@ -24,6 +24,9 @@ const (
 	LabelCallBytes = "call_bytes"
 )
 
+// LabelUnconfirmed is the key in an alert's metadata that marks steady calls which are no evidence against their host.
+const LabelUnconfirmed = "calls_unconfirmed"
+
 const (
 	// beaconKeyShares is the weight of a beacon step when the limit on tracked keys is divided among the steps of all
 	// scenarios. A step groups its events by a key, and keeps a gauge (an accumulator of events) for each key. Other
@@ -48,10 +51,31 @@ func (g *beaconGauge) add(st *step, view *eventView) *reason {
 		return nil
 	}
 	r := &reason{en: finding.Reason.EN, zh: finding.Reason.ZH, labels: labelCalls(finding.Points)}
-	if !finding.IsOutside { // the server is inside the site
+	switch finding.Grade {
+	case beacon.Serious:
+	case beacon.Moderate:
 		r.maxLevel = alert.Medium
+	case beacon.Unconfirmed:
+		r.maxLevel = alert.Low
+		r.labels[LabelUnconfirmed] = "true"
 	}
 	return r
+}
+
+// isUnconfirmed reports whether the step was completed by calls that ordinary programs make too.
+func (c *completion) isUnconfirmed() bool {
+	return len(c.reasons) > 0 && c.reasons[len(c.reasons)-1].labels[LabelUnconfirmed] != ""
+}
+
+// isDNSAnswer reports whether the event may give the addresses of a name.
+func (v *eventView) isDNSAnswer() bool {
+	return v.Find(event.DNSResolvedIP) != nil || v.Find(event.DNSAnswersData) != nil
+}
+
+// recordAnswer tells beacon detection which addresses the current event, a DNS answer, has given.
+func (ev *evaluator) recordAnswer() {
+	view := &ev.current
+	ev.answers.Record(view.Text(event.DNSQuestionName), view.resolved(), view.address(event.DestinationIP), view.at)
 }
 
 func labelCalls(points []beacon.Point) map[string]string {

@@ -153,6 +153,80 @@ func TestBeaconsAtANewSite(t *testing.T) {
 	}
 }
 
+// listLevels returns the levels of alerts, and checks that exactly the low ones are marked as unconfirmed.
+func listLevels(t *testing.T, alerts []*alert.Alert) string {
+	t.Helper()
+	var levels []string
+	for _, a := range alerts {
+		levels = append(levels, a.Level().String())
+		if got, want := a.Metadata[LabelUnconfirmed] != nil, a.Level() == alert.Low; got != want {
+			t.Errorf("a %s alert is unconfirmed: got %t, want %t", a.Level(), got, want)
+		}
+	}
+	return strings.Join(levels, " ")
+}
+
+func TestSteadyCallsAccuseOnlyWhereTheSiteHasLearnt(t *testing.T) {
+	refused := callFields{event.FlowTCPFlagsClient: "S", event.FlowTCPFlagsServer: "AR"}
+	issued := callFields{
+		event.TLSServerSubject: "CN=*.example.com", event.TLSServerIssuer: "CN=CA", event.TLSServerNotBefore: beaconEpoch,
+	}
+	camera := callFields{event.NetworkApplication: "pppp", event.FlowID: 1}
+	const server = "198.51.100.9:7011"
+	for _, c := range []struct {
+		name                     string
+		caller                   caller
+		atNew, atSmall, atLearnt string
+	}{
+		{"a timer", newCaller(server, 30, 60, 0, rawFlow("tcp")), "low", "low", "high"},
+		{"jitter", newCaller(server, 30, 60, 0.3, rawFlow("tcp")), "high", "high", "high"},
+		{"jitter and a name", newCaller(outsideServer, 30, 60, 0.3, handshakeFor("new.example")), "", "low", "medium"},
+		{"jitter and an issued certificate", newCaller(outsideServer, 30, 60, 0.3, handshakeFor(""), issued), "low", "low", "high"},
+		{"a self-signed certificate", newCaller(outsideServer, 30, 60, 0, handshakeFor(""), selfSigned("CN=a", 90)), "high", "high", "high"},
+		{"refused retries", newCaller(server, 30, 60, 0.3, rawFlow("tcp"), refused), "low", "low", "medium"},
+		{"retries in Zeek", newCaller(server, 30, 60, 0.3, rawFlow("tcp"), callFields{event.FlowState: "REJ"}), "low", "low", "medium"},
+		{"no reply", newCaller(server, 30, 60, 0.3, rawFlow("udp"), callFields{event.DestinationPackets: 0}), "low", "low", "medium"},
+		{"a camera all day", newCaller(server, 800, 60, 0, rawFlow("udp"), camera), "", "", ""},
+		{"a camera's protocol with jitter", newCaller(server, 30, 60, 0.3, rawFlow("udp"), camera), "", "low", "high"},
+		{"a firewall's guess", newCaller(server, 30, 60, 0.3, rawFlow("udp"), callFields{event.NetworkApplication: "qq"}), "high", "high", "high"},
+	} {
+		c.caller.day = 7
+		small := &Memory{}
+		for day := range 7 {
+			findBeacons(t, small, "", caller{to: outsideServer, calls: 1, day: day, parts: []callFields{handshakeFor("known.example")}})
+		}
+		var got []string
+		for _, memory := range []*Memory{{}, small, learnWeek(t)} {
+			got = append(got, listLevels(t, findBeacons(t, memory, "", c.caller)))
+		}
+		if want := []string{c.atNew, c.atSmall, c.atLearnt}; !slices.Equal(got, want) {
+			t.Errorf("%s at a new, a small and a learnt site: got %q, want %q", c.name, got, want)
+		}
+	}
+}
+
+func TestALowAlertDoesNotSilenceTheRealOne(t *testing.T) {
+	memory := &Memory{}
+	timer := newCaller(outsideServer, 40, 60, 0, handshakeFor(""))
+	implant := newCaller(outsideServer, 41, 60, 0, handshakeFor(""), selfSigned("C=US", 0))
+	first := listLevels(t, findBeacons(t, memory, "", timer))
+	if second := listLevels(t, findBeacons(t, memory, "", implant)); first != "low" || second != "high" {
+		t.Errorf("got %q and then %q, want low and then high", first, second)
+	}
+}
+
+func TestACommonServiceCoversOnlyItsOwnAddresses(t *testing.T) {
+	const common = "{scenario: a, title: a, common: [qq.com]}"
+	for resolved, want := range map[string]string{"198.51.100.9": "", "198.51.100.10": "medium"} {
+		lookup := newCaller("10.0.0.53:53", 1, 0, 0, callFields{event.DNSQuestionName: "WWW.qq.com.", event.DNSAnswersData: resolved})
+		calls := newCaller(outsideServer, 30, 60, 0.3, handshakeFor("www.qq.com"))
+		lookup.day, calls.day = 7, 7
+		if got := listLevels(t, findBeacons(t, learnWeek(t), common, lookup, calls)); got != want {
+			t.Errorf("DNS gave %s: got %q, want %q", resolved, got, want)
+		}
+	}
+}
+
 func TestOrdinaryCallsAtANewSite(t *testing.T) {
 	nameless := handshakeFor("")
 	fromPage := callFields{event.HTTPRequestReferrer: "http://10.0.9.9/"}

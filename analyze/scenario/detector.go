@@ -27,6 +27,7 @@ type Detector struct {
 	steps []*activeStep // indexed by the number of each step's rule in set
 
 	census  *beacon.Census // records which hosts use each server, so that widely used servers can be ignored
+	answers *beacon.Answers
 	tunnels *proxyTunnels
 }
 
@@ -59,7 +60,7 @@ type activeStep struct {
 func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, memory *Memory) *Detector {
 	memory.mu.Lock()
 	defer memory.mu.Unlock()
-	d := &Detector{site: site, model: model, census: &memory.census, tunnels: newProxyTunnels()}
+	d := &Detector{site: site, model: model, census: &memory.census, answers: &memory.answers, tunnels: newProxyTunnels()}
 	tables := map[string]*table{}
 	for _, s := range scenarios {
 		var previousTable *table
@@ -86,7 +87,7 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, memory
 	divideKeys(d.steps, cmp.Or(memory.KeysMax, keysMax))
 	for _, as := range d.steps {
 		if as.step.gauge == "beacon" {
-			as.calls = &beacon.Reader{Census: d.census, Model: model, Common: commonDomains}
+			as.calls = &beacon.Reader{Census: d.census, Answers: d.answers, Model: model, Common: commonDomains}
 		}
 		matches = append(matches, as.step.match)
 	}
@@ -109,6 +110,7 @@ func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 		matcher: d.set.NewEvaluator(),
 		emit:    emit,
 		tunnels: d.tunnels,
+		answers: d.answers,
 		current: eventView{site: &d.site, model: d.model, census: d.census},
 	}
 	ev.matcher.Restrict(ev.fitsDirection)
@@ -124,7 +126,7 @@ func (d *Detector) NewFilter() func(*event.Event) bool {
 	return func(e *event.Event) bool {
 		// A beacon step selects such a flow if it turns out to be a tunnel through a proxy.
 		view := eventView{Event: e}
-		isSelected = view.isHTTPFlow()
+		isSelected = view.isHTTPFlow() || view.isDNSAnswer()
 		matcher.Evaluate(e, func(*sigma.Rule) { isSelected = true })
 		return isSelected
 	}
@@ -135,12 +137,16 @@ type evaluator struct {
 	matcher *sigma.Evaluator
 	emit    func(*alert.Alert)
 	tunnels *proxyTunnels
+	answers *beacon.Answers
 	current eventView
 }
 
 // Event implements engine.EventEvaluator.
 func (ev *evaluator) Event(e *event.Event) {
 	ev.current.setEvent(e)
+	if ev.current.isDNSAnswer() {
+		ev.recordAnswer()
+	}
 	direct, isProxied := ev.tunnels.resolve(&ev.current)
 	// Beacon steps see proxied traffic as if it went straight to its server. The other steps see it as it is.
 	ev.evaluate(func(as *activeStep) bool { return !isProxied || as.calls == nil })
@@ -210,6 +216,9 @@ func (as *activeStep) observe(view *eventView) *completion {
 		return nil
 	}
 	alertedBefore := as.step.isLast && state.lastCompletion != nil
+	if alertedBefore && state.lastCompletion.isUnconfirmed() && reason.labels[LabelUnconfirmed] == "" {
+		alertedBefore = false // a low alert must not silence the real one
+	}
 	if alertedBefore && state.lastSeen.Sub(state.lastCompletion.keyLastSeen).Abs() < as.scenario.suppressFor {
 		return nil
 	}

@@ -25,7 +25,8 @@ type Memory struct {
 	KeysMax int // limit for all steps together, used by detectors made from now on; 0 means keysMax
 
 	evicted, backdated atomic.Uint64
-	census             beacon.Census // records who uses each server; shared by all beacon gauges
+	census             beacon.Census  // records who uses each server; shared by all beacon gauges
+	answers            beacon.Answers // the addresses that DNS has given; not saved
 
 	mu     sync.Mutex
 	tables map[string]*table // one table for each step, by the ID of the step

@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/builtin"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
+	"fengsui/analyze/scenario"
 )
 
 var detectionsByID = sync.OnceValue(func() map[string]*builtin.Detection {
@@ -43,6 +44,9 @@ func ProofOf(a *alert.Alert, r correlate.Roles) evidence.Proof {
 		case execution == activity.Loaded, execution == activity.Scripted:
 			proof = proof.WithoutConclusion()
 		}
+	}
+	if a.Metadata[scenario.LabelUnconfirmed] != nil {
+		return evidence.Proof{}
 	}
 	// If the attacking host is declared as a scanner or a jump host, discount the behaviour that this explains.
 	for _, purpose := range a.Metadata[alert.LabelSourcePurpose] {

@@ -36,7 +36,14 @@ func TestBeaconsThroughAProxy(t *testing.T) {
 		{"an updater and a proxy on an unusual port", "", func(r *recording) {
 			r.repeat(30, time.Minute, func(int) { r.sendTCP(7890, connect("update.example.com:443"), refused) })
 		}},
-		{"a name on an unusual port", "calling-home-named", func(r *recording) {
+		{"a service's name on an unusual port", "", func(r *recording) {
+			r.repeat(30, time.Minute, func(int) { r.sendTCP(3128, connect("long.weixin.qq.com:5000"), accepted, request, answer) })
+		}},
+		{"a server that is down", "calling-home?", func(r *recording) {
+			const unavailable = "<HTTP/1.1 503 Unavailable\r\nContent-Length: 0\r\n\r\n"
+			r.repeat(30, time.Minute, func(int) { r.sendTCP(3128, connect("203.0.113.9:8443"), unavailable) })
+		}},
+		{"a name on an unusual port", "calling-home-named?", func(r *recording) {
 			r.repeat(30, time.Minute, func(int) { r.sendTCP(3128, connect("a.example.com:8848"), accepted, request, answer) })
 		}},
 	})

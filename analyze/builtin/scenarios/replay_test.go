@@ -81,6 +81,7 @@ func (r *recording) probe(port uint16, flags, answerFlags uint8) {
 }
 
 // replay runs the shipped scenarios over the recording, and returns the sorted names of those that alert.
+// A question mark follows the name of an unconfirmed alert.
 func (r *recording) replay(t *testing.T) string {
 	t.Helper()
 	model, err := dnswatch.Shipped()
@@ -89,7 +90,12 @@ func (r *recording) replay(t *testing.T) string {
 	}
 	var names []string
 	detector := scenario.NewDetector(List(nil), scenario.Site{Inside: netip.Addr.IsPrivate}, model, &scenario.Memory{})
-	evaluator := detector.NewJudge(func(a *alert.Alert) { names = append(names, a.Rule) })
+	evaluator := detector.NewJudge(func(a *alert.Alert) {
+		if a.Metadata[scenario.LabelUnconfirmed] != nil {
+			a.Rule += "?"
+		}
+		names = append(names, a.Rule)
+	})
 	pipe := pipeline.New(pipeline.Config{Repairs: pipeline.AllRepairs()}, nil, evaluator)
 	defer pipe.Close()
 	for i := range r.Frames {

@@ -26,6 +26,8 @@ type Call struct {
 	host        netip.Addr // the client
 	isOutside   bool       // the server is outside the site
 	isBare      bool       // the server has no name, or is called on an unusual port
+	isUnproven  bool       // the server goes by the name of a service, but DNS has not given its address for one
+	isVouched   bool       // DNS has given the server's address, or an authority has issued its certificate
 	isFollowUp  bool       // the call only adds the sizes to an earlier one with the same start
 	server      usage      // how many hosts use the server, and on how many days
 	fingerprint usage      // the same for the client's TLS fingerprint
@@ -43,6 +45,8 @@ type sample struct {
 	pathHash       uint32
 	signs          sign // bit set of oddities in the handshake or request
 	hasSizes       bool
+	isRecognised   bool // both sides spoke the protocol of a known application
+	isFruitless    bool // the server was not reached, or neither side sent data
 }
 
 // maxOpenHandshakes is the number of hash slots for TLS handshakes that wait for the sizes of their flow. On a
@@ -58,9 +62,10 @@ type openHandshake struct {
 // client fingerprint. A server is common if at least commonHosts hosts use it, or if Common lists its domain. Calls to
 // common servers are ignored.
 type Reader struct {
-	Census *Census
-	Model  *dnswatch.Model // recognises random names in certificates
-	Common map[string]bool // domains that a policy declares common
+	Census  *Census
+	Answers *Answers
+	Model   *dnswatch.Model // recognises random names in certificates
+	Common  map[string]bool // domains that a policy declares common
 
 	mu         sync.Mutex
 	handshakes []openHandshake
@@ -78,6 +83,8 @@ func (r *Reader) Read(call *Call, e *event.Event, at time.Time, isOutside bool) 
 	*call = Call{host: client.Addr(), isOutside: isOutside}
 	call.start = at.UnixMilli()
 	connection := hashEndpoint(hashEndpoint(hashSeed, client), server)
+	// Only the sensor's events have a flow ID. Firewalls often name an application by what the client claims.
+	call.isRecognised = e.Find(event.NetworkApplication) != nil && e.Find(event.FlowID) != nil
 	var name string
 	isHandshake := false
 	switch {
@@ -108,7 +115,7 @@ func (r *Reader) Read(call *Call, e *event.Event, at time.Time, isOutside bool) 
 	if fingerprint != "" && len(fingerprint) <= maxNameBytes {
 		call.fingerprint = r.Census.recordUse(censusKey{subjectFingerprint, fingerprint}, hostHash, at)
 	}
-	if !r.identifyServer(call, name, server, hostHash, at) {
+	if !r.identifyServer(call, name, server, isOutside, hostHash, at) {
 		return false
 	}
 	if isHandshake {
@@ -120,24 +127,42 @@ func (r *Reader) Read(call *Call, e *event.Event, at time.Time, isOutside bool) 
 // usualPorts are those on which ordinary programs call a name: the web, proxies and mail.
 var usualPorts = []uint16{80, 443, 8080, 8443, 3128, 25, 110, 143, 465, 587, 993, 995}
 
-// identifyServer sets the call's server and its usage. It returns false if the server is common.
-func (r *Reader) identifyServer(call *Call, name string, address netip.AddrPort, hostHash uint32, at time.Time) bool {
+// identifyServer sets the call's server and its usage. It returns false if the server is common, or belongs to a known
+// service. isDirect means that address is outside the site, and so is not that of the site's own proxy.
+func (r *Reader) identifyServer(call *Call, name string, address netip.AddrPort, isDirect bool, hostHash uint32, at time.Time) bool {
+	origin := originUnknown
+	if isDirect {
+		origin = r.Answers.findOrigin(address.Addr(), at)
+	}
+	call.isVouched = call.isVouched || origin != originUnknown
+	// Any server can claim a well-known name. If its certificate is self-signed or for another name, distrust the
+	// claim, and identify the server by its address instead.
+	isForged := call.signs&(signSelfSigned|signWrongName) != 0
+	switch {
+	case name == "" && origin == originService && !isForged:
+		return false
 	// A server inside the site is identified by its address, because all of a site's servers share one domain.
-	if name != "" && call.isOutside {
-		call.Server = registeredDomain(name)
-		call.isBare = call.isBare || !slices.Contains(usualPorts, address.Port())
-		call.server = r.Census.recordUse(censusKey{subjectServer, call.Server}, hostHash, at)
-		if call.server.users < commonHosts && !r.Common[call.Server] {
-			return true
-		}
-		// Any server can claim a common domain. If its certificate is self-signed or for another name, distrust the
-		// claim, and identify the server by its address instead.
-		if call.signs&(signSelfSigned|signWrongName) == 0 {
+	case name == "" || !call.isOutside:
+		call.isBare = true
+	default:
+		domain := registeredDomain(name)
+		call.Server = domain
+		call.isBare = !slices.Contains(usualPorts, address.Port())
+		call.server = r.Census.recordUse(censusKey{subjectServer, domain}, hostHash, at)
+		isService := isServiceName(name, domain)
+		isCommon := call.server.users >= commonHosts || r.Common[domain]
+		switch {
+		case isForged && (isCommon || isService):
+			call.isBare = true
+		case isService && (origin == originService || !isDirect): // a proxy resolves the name itself
 			return false
+		case isService && r.Answers.hasSeenService(domain, at):
+			call.isUnproven = true
+		default:
+			return !isCommon
 		}
 	}
 	call.Server = address.String()
-	call.isBare = true
 	call.server = r.Census.recordUse(censusKey{subjectServer, call.Server}, hostHash, at)
 	return call.server.users < commonHosts
 }
@@ -151,6 +176,7 @@ func (c *Call) readFlow(e *event.Event) {
 	if c.isOutside && isProbe(e) {
 		c.signs |= signUnanswered
 	}
+	c.isFruitless = isFruitlessFlow(e)
 }
 
 func (c *Call) readSizes(e *event.Event, sent, received event.Name) {

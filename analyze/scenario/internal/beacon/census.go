@@ -66,9 +66,10 @@ type censusEntry struct {
 
 // usage is a census entry's state at one moment.
 type usage struct {
-	users    int // at most commonHosts
-	days     int // days on which it was used, including today
-	siteDays int // days on which the census saw any call, including today
+	users     int // at most commonHosts
+	days      int // days on which it was used, including today
+	siteDays  int // days on which the census saw any call, including today
+	siteHosts int // hosts that have called any server; at most commonHosts
 }
 
 // Census records which hosts use each server and TLS client fingerprint, so that beacon detection can distinguish rare
@@ -76,6 +77,7 @@ type usage struct {
 type Census struct {
 	mu      sync.Mutex
 	site    dayCounter
+	hosts   []user // of any server; they are not saved, but restored from the entries
 	entries map[censusKey]*censusEntry
 	evicted uint64
 }
@@ -92,7 +94,13 @@ func (c *Census) recordUse(key censusKey, userHash uint32, at time.Time) usage {
 	today := dayNumber(at)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if today > c.site.LastDay {
+		c.hosts = dropExpiredUsers(c.hosts, today)
+	}
 	c.site.addDay(today)
+	if key.Subject == subjectServer {
+		c.hosts = addUser(c.hosts, user{userHash, today})
+	}
 	entry := c.entries[key]
 	switch {
 	case entry == nil:
@@ -104,17 +112,27 @@ func (c *Census) recordUse(key censusKey, userHash uint32, at time.Time) usage {
 		entry.Repeated = true
 	}
 	if today > entry.LastDay {
-		entry.Users = slices.DeleteFunc(entry.Users, func(u user) bool { return today-u.LastDay > hostTTLDays })
+		entry.Users = dropExpiredUsers(entry.Users, today)
 	}
 	entry.addDay(today)
-	index := slices.IndexFunc(entry.Users, func(u user) bool { return u.Hash == userHash })
+	entry.Users = addUser(entry.Users, user{userHash, today})
+	return usage{users: len(entry.Users), days: entry.Days, siteDays: c.site.Days, siteHosts: len(c.hosts)}
+}
+
+// addUser renews a user, or adds it if the list has fewer than commonHosts.
+func addUser(users []user, added user) []user {
+	index := slices.IndexFunc(users, func(u user) bool { return u.Hash == added.Hash })
 	switch {
 	case index >= 0:
-		entry.Users[index].LastDay = max(entry.Users[index].LastDay, today)
-	case len(entry.Users) < commonHosts:
-		entry.Users = append(entry.Users, user{userHash, today})
+		users[index].LastDay = max(users[index].LastDay, added.LastDay)
+	case len(users) < commonHosts:
+		users = append(users, added)
 	}
-	return usage{users: len(entry.Users), days: entry.Days, siteDays: c.site.Days}
+	return users
+}
+
+func dropExpiredUsers(users []user, today int32) []user {
+	return slices.DeleteFunc(users, func(u user) bool { return today-u.LastDay > hostTTLDays })
 }
 
 // insertEntry adds an entry. A full census drops the least valuable of a random sample.
@@ -207,9 +225,14 @@ func (c *Census) UnmarshalJSON(text []byte) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.site = saved.Site
-	c.entries = nil
+	c.entries, c.hosts = nil, nil
 	for _, entry := range saved.Entries {
 		c.insertEntry(&entry)
+		for _, u := range entry.Users {
+			if entry.Subject == subjectServer && c.site.LastDay-u.LastDay <= hostTTLDays {
+				c.hosts = addUser(c.hosts, u)
+			}
+		}
 	}
 	return nil
 }

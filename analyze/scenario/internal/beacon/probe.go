@@ -24,6 +24,24 @@ func isProbe(flow *event.Event) bool {
 	return isTCP && !slices.Contains(readBytes(flow, event.FlowTCPFlagsServer), 'S')
 }
 
+// isFruitlessFlow reports whether a flow did not reach its server, or only checked that the port is open.
+func isFruitlessFlow(flow *event.Event) bool {
+	if flow.Find(event.DestinationPackets) != nil && readNumber(flow, event.DestinationPackets) == 0 || isProbe(flow) {
+		return true
+	}
+	switch string(readBytes(flow, event.FlowState)) {
+	case "S0", "REJ", "RSTOS0", "SH": // Zeek's states of a connection that was not accepted
+		return true
+	}
+	hasFlag := func(side event.Name, flag byte) bool { return slices.Contains(readBytes(flow, side), flag) }
+	// The sensor counts headers too, so a flow without data has few bytes rather than none.
+	const maxHeaderBytes = 80
+	packets := readNumber(flow, event.SourcePackets) + readNumber(flow, event.DestinationPackets)
+	bytes := readNumber(flow, event.SourceBytes) + readNumber(flow, event.DestinationBytes)
+	return hasFlag(event.FlowTCPFlagsClient, 'S') && bytes <= packets*maxHeaderBytes &&
+		!hasFlag(event.FlowTCPFlagsClient, 'P') && !hasFlag(event.FlowTCPFlagsServer, 'P')
+}
+
 // recordProbe remembers a failed connection attempt (call), and reports whether it repeats an earlier one. Only
 // repeated attempts are analysed for beaconing. A scan tries each port once, and would otherwise fill the tables of
 // tracked servers.

@@ -23,9 +23,11 @@ type Series struct {
 	samples     []sample // by start
 	first, last int64    // starts of the earliest and latest call, in Unix milliseconds
 	certificate sign     // the certificate signs of any call so far; a resumed TLS session shows no certificate
+	isVouched   bool     // any call so far was vouched for; see [Call]
 	// unscored is the number of further calls that are not scored. It is set after a finding, so that a beacon is not
 	// reported again for each call.
 	unscored int
+	isListed bool // an unconfirmed finding has been returned
 }
 
 // Add adds a call, and returns a finding if the series then looks like a beacon. The census records which hosts use
@@ -45,6 +47,7 @@ func (s *Series) Add(call *Call, census *Census, learnDays int) *Finding {
 		isChanged = s.insertSample(call.sample)
 	}
 	s.certificate |= call.signs & certificateSigns
+	s.isVouched = s.isVouched || call.isVouched
 	if !isChanged {
 		return nil
 	}
@@ -57,8 +60,14 @@ func (s *Series) Add(call *Call, census *Census, learnDays int) *Finding {
 		return nil
 	}
 	finding := scoreSeries(call, measured, census, learnDays)
-	if finding != nil {
+	switch {
+	case finding == nil:
+	case finding.Grade != Unconfirmed:
 		s.unscored = maxSamples
+	case s.isListed: // scoring goes on, because further calls may confirm the series
+		return nil
+	default:
+		s.isListed = true
 	}
 	return finding
 }
@@ -115,6 +124,9 @@ type measurement struct {
 	signs      sign
 	signPoints int
 	sizes      sizeProfile
+	// These two hold for most of the samples.
+	isRecognised, isFruitless bool
+	isVouched                 bool
 }
 
 // These are the numbers of calls that a series needs before it is measured, and before it can be reported. The less
@@ -135,8 +147,11 @@ func (s *Series) measure(isOutside bool) (measurement, bool) {
 		return measurement{}, false
 	}
 	m := measurement{
-		duration: time.Duration(s.last-s.first) * time.Millisecond,
-		signs:    s.certificate | findUsualSigns(s.samples),
+		duration:     time.Duration(s.last-s.first) * time.Millisecond,
+		signs:        s.certificate | findUsualSigns(s.samples),
+		isRecognised: holdsForMost(s.samples, func(s sample) bool { return s.isRecognised }),
+		isFruitless:  holdsForMost(s.samples, func(s sample) bool { return s.isFruitless }),
+		isVouched:    s.isVouched,
 	}
 	m.signPoints = weighSigns(m.signs, isOutside)
 	// The band is wide enough for a beacon with a jitter of ±50 %. Of the intervals between random calls, only about
@@ -219,17 +234,21 @@ func mergeBursts(samples []sample, gap time.Duration) []sample {
 // findUsualSigns returns the signs that most of the calls have.
 func findUsualSigns(samples []sample) (usual sign) {
 	for _, weight := range signWeights {
-		count := 0
-		for _, s := range samples {
-			if s.signs&weight.sign != 0 {
-				count++
-			}
-		}
-		if count*2 > len(samples) {
+		if holdsForMost(samples, func(s sample) bool { return s.signs&weight.sign != 0 }) {
 			usual |= weight.sign
 		}
 	}
 	return usual
+}
+
+func holdsForMost(samples []sample, holds func(sample) bool) bool {
+	count := 0
+	for _, s := range samples {
+		if holds(s) {
+			count++
+		}
+	}
+	return count*2 > len(samples)
 }
 
 // minChangingPaths is the number of distinct URL paths from which calls of similar size get signChangingPaths.

@@ -55,6 +55,9 @@ var signWeights = []struct {
 // readRequest records the signs of an HTTP transaction in c, and returns the requested host name.
 func (c *Call) readRequest(e *event.Event) string {
 	name := readName(e, event.URLDomain)
+	// A proxy or gateway answers with these codes if the server is down.
+	status := readNumber(e, event.HTTPResponseStatusCode)
+	c.isFruitless = status >= 502 && status <= 504
 	if string(readBytes(e, event.HTTPRequestMethod)) == "CONNECT" {
 		// CONNECT reveals only the tunnel's target. A domain reached through a proxy counts as an outside server.
 		c.isOutside = c.isOutside || IsDomain(name)
@@ -65,6 +68,9 @@ func (c *Call) readRequest(e *event.Event) string {
 		c.isOutside = c.isOutside || IsDomain(name)
 	}
 	c.readSizes(e, event.HTTPRequestBodyBytes, event.HTTPResponseBodyBytes)
+	if c.isRecognised { // the application's protocol explains its encrypted bodies and changing paths
+		return name
+	}
 	c.pathHash = hashBytes(hashSeed, readBytes(e, event.URLPath))
 	// A real browser usually sends a referrer. A forwarded request is exempt too, because a reverse proxy passes on the
 	// user agents of real browsers.
@@ -74,7 +80,7 @@ func (c *Call) readRequest(e *event.Event) string {
 	}
 	// An empty 200 response is odd, because 204 and 304 are the proper ways to say that there is nothing new.
 	isHead := string(readBytes(e, event.HTTPRequestMethod)) == "HEAD"
-	if readNumber(e, event.HTTPResponseStatusCode) == 200 && c.received == 0 && !isHead {
+	if status == 200 && c.received == 0 && !isHead {
 		c.signs |= signEmptyAnswer
 	}
 	// HTTPRequestOpaque lists the parts of the request that carry data without any readable structure.
@@ -113,6 +119,7 @@ func (c *Call) readHandshake(e *event.Event, at time.Time, model *dnswatch.Model
 	if subject != string(readBytes(e, event.TLSServerIssuer)) {
 		// The remaining signs apply only to self-signed certificates. Authorities renew certificates all the time, and
 		// may leave the subject empty.
+		c.isVouched = IsDomain(strings.TrimPrefix(strings.ToLower(readAttribute(subject, "CN=")), "*."))
 		return name
 	}
 	c.signs |= signSelfSigned
