@@ -172,6 +172,7 @@ func TestSteadyCallsAccuseOnlyWhereTheSiteHasLearnt(t *testing.T) {
 		event.TLSServerSubject: "CN=*.example.com", event.TLSServerIssuer: "CN=CA", event.TLSServerNotBefore: beaconEpoch,
 	}
 	camera := callFields{event.NetworkApplication: "pppp", event.FlowID: 1}
+	claimed := callFields{event.NetworkApplication: "qq"}
 	const server = "198.51.100.9:7011"
 	for _, c := range []struct {
 		name                     string
@@ -182,13 +183,13 @@ func TestSteadyCallsAccuseOnlyWhereTheSiteHasLearnt(t *testing.T) {
 		{"jitter", newCaller(server, 30, 60, 0.3, rawFlow("tcp")), "high", "high", "high"},
 		{"jitter and a name", newCaller(outsideServer, 30, 60, 0.3, handshakeFor("new.example")), "", "low", "medium"},
 		{"jitter and an issued certificate", newCaller(outsideServer, 30, 60, 0.3, handshakeFor(""), issued), "low", "low", "high"},
-		{"a self-signed certificate", newCaller(outsideServer, 30, 60, 0, handshakeFor(""), selfSigned("CN=a", 90)), "high", "high", "high"},
+		{"self-signed", newCaller(outsideServer, 30, 60, 0, handshakeFor(""), selfSigned("CN=a", 90)), "high", "high", "high"},
 		{"refused retries", newCaller(server, 30, 60, 0.3, rawFlow("tcp"), refused), "low", "low", "medium"},
 		{"retries in Zeek", newCaller(server, 30, 60, 0.3, rawFlow("tcp"), callFields{event.FlowState: "REJ"}), "low", "low", "medium"},
 		{"no reply", newCaller(server, 30, 60, 0.3, rawFlow("udp"), callFields{event.DestinationPackets: 0}), "low", "low", "medium"},
 		{"a camera all day", newCaller(server, 800, 60, 0, rawFlow("udp"), camera), "", "", ""},
 		{"a camera's protocol with jitter", newCaller(server, 30, 60, 0.3, rawFlow("udp"), camera), "", "low", "high"},
-		{"a firewall's guess", newCaller(server, 30, 60, 0.3, rawFlow("udp"), callFields{event.NetworkApplication: "qq"}), "high", "high", "high"},
+		{"a firewall's guess", newCaller(server, 30, 60, 0.3, rawFlow("udp"), claimed), "high", "high", "high"},
 	} {
 		c.caller.day = 7
 		small := &Memory{}
@@ -223,6 +224,10 @@ func TestACommonServiceCoversOnlyItsOwnAddresses(t *testing.T) {
 		lookup.day, calls.day = 7, 7
 		if got := listLevels(t, findBeacons(t, learnWeek(t), common, lookup, calls)); got != want {
 			t.Errorf("DNS gave %s: got %q, want %q", resolved, got, want)
+		}
+		want = strings.Replace(want, "medium", "low", 1)
+		if got := listLevels(t, findBeacons(t, &Memory{}, "", lookup, calls)); got != want {
+			t.Errorf("DNS gave %s at a new site: got %q, want %q", resolved, got, want)
 		}
 	}
 }

@@ -18,6 +18,7 @@ func withLength(data string) string {
 var (
 	body    = strings.Repeat("\xa7", 16)
 	oicq    = "\x02\x3a\x21\x00\x58\x12\x34" + body + "\x03"
+	ping    = "\x01\x33\x52\x39\x00\x00\x00\x00\x04MSF"
 	account = "\x00" + withLength("10001") + body
 )
 
@@ -33,7 +34,7 @@ var exchanges = []struct {
 	{"qq", packet.KindTCP, "\x00\x1a" + oicq, "\x00\x1a" + oicq},
 	{"qq", packet.KindTCP, withLength("\x00\x00\x00\x0a\x01" + withLength(body) + account), withLength("\x00\x00\x00\x0a\x01" + account)},
 	{"qq", packet.KindTCP, withLength("\x00\x00\x00\x0d\x01seq1" + account), withLength("\x00\x00\x00\x0d\x01" + account)},
-	{"qq", packet.KindTCP, withLength("\x01\x33\x52\x39\x00\x00\x00\x00\x04MSF\x05"), withLength("\x01\x33\x52\x39\x00\x00\x00\x00\x04MSF\x00")},
+	{"qq", packet.KindTCP, withLength(ping + "\x05"), withLength(ping + "\x00")},
 	{"qq", packet.KindTCP, "(\x00\x00\x00\x10\x00\x00\x00\x10" + body + body + ")", "(\x00\x00\x00\x10\x00\x00\x00\x00" + body + ")"},
 	{"mipush", packet.KindTCP, "\xc2\xfe\x00\x05\x00\x00\x00\x10" + body + "summ", "\xc2\xfe\x00\x05\x00\x00\x00\x10" + body + "summ"},
 	{"mqtt", packet.KindTCP, "\x10\x0d\x00\x04MQTT\x04\x02\x00\x3c\x00\x01a", "\x20\x02\x00\x00"},

@@ -20,9 +20,10 @@ var controlDescriptions = map[string]description{
 		category: "command-and-control", victim: alert.SideSource, advice: findTheCaller,
 		proves: victimIsSuspect(evidence.Beacon),
 		meaning: builtin.Text{
-			ZH: "主机不使用域名，按固定或随机抖动的间隔连接一个很少有主机访问的地址，符合木马心跳的特征。告警列出了具体依据。",
+			ZH: "主机不使用域名，按固定或随机抖动的间隔连接一个很少有主机访问的地址，符合木马心跳的特征。告警列出了具体依据。" +
+				"低危告警表示正常程序也会这样连接。",
 			EN: "A machine calls an address that few others use, without a name and at a fixed or jittered interval, " +
-				"as malware does. The alert lists the signs.",
+				"as malware does. The alert lists the signs. A low alert means that ordinary programs call like this too.",
 		},
 	},
 	"calling-home-named": {

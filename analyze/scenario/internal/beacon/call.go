@@ -129,7 +129,9 @@ var usualPorts = []uint16{80, 443, 8080, 8443, 3128, 25, 110, 143, 465, 587, 993
 
 // identifyServer sets the call's server and its usage. It returns false if the server is common, or belongs to a known
 // service. isDirect means that address is outside the site, and so is not that of the site's own proxy.
-func (r *Reader) identifyServer(call *Call, name string, address netip.AddrPort, isDirect bool, hostHash uint32, at time.Time) bool {
+func (r *Reader) identifyServer(
+	call *Call, name string, address netip.AddrPort, isDirect bool, hostHash uint32, at time.Time,
+) bool {
 	origin := originUnknown
 	if isDirect {
 		origin = r.Answers.findOrigin(address.Addr(), at)

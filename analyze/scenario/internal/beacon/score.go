@@ -40,7 +40,7 @@ const (
 	// The next four apply while the site has not learnt what is usual. All but the first give unconfirmed findings.
 	thresholdWithSigns   = 4 // for strong signs
 	thresholdUnconfirmed = 4
-	thresholdForNew      = 3 // for a new outside server at a small site
+	thresholdForNew      = 3 // for a new outside server at a small site, or for one with an unproven name
 	thresholdForBare     = 2 // for an outside server without a name, or on an unusual port
 	// A server is new on the first newDays days on which it is used.
 	newDays        = 2
@@ -178,7 +178,7 @@ func (s *scorecard) gradeBeforeLearning(call *Call, m measurement, hasHistory bo
 	switch {
 	case isBare:
 		needed = thresholdForBare
-	case call.isOutside && hasHistory:
+	case call.isOutside && hasHistory, call.isUnproven && !m.isRecognised:
 		needed = thresholdForNew
 	default:
 		needed = thresholdUnconfirmed
