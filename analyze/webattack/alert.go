@@ -93,13 +93,14 @@ func requestLine(method, uri string) string {
 }
 
 var partNames = [...]text{
-	partPath:        {ZH: "路径", EN: "the path"},
-	partQuery:       {ZH: "查询参数", EN: "query parameter"},
-	partBody:        {ZH: "请求体字段", EN: "body field"},
-	partHeader:      {ZH: "请求头", EN: "header"},
-	partCookie:      {ZH: "Cookie", EN: "cookie"},
-	partFile:        {ZH: "上传文件", EN: "uploaded file"},
-	partRequestLine: {ZH: "请求行", EN: "the request line"},
+	partPath:          {ZH: "路径", EN: "the path"},
+	partQuery:         {ZH: "查询参数", EN: "query parameter"},
+	partReferrerQuery: {ZH: "Referer 中的参数", EN: "Referer parameter"},
+	partBody:          {ZH: "请求体字段", EN: "body field"},
+	partHeader:        {ZH: "请求头", EN: "header"},
+	partCookie:        {ZH: "Cookie", EN: "cookie"},
+	partFile:          {ZH: "上传文件", EN: "uploaded file"},
+	partRequestLine:   {ZH: "请求行", EN: "the request line"},
 }
 
 var layerNamesInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerFullWidth: "全角字符", layerHex: "十六进制"}

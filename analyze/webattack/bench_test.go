@@ -75,6 +75,7 @@ func BenchmarkHostile(b *testing.B) {
 	for _, unit := range []string{
 		"(", "${", "{{", "<a ", "<a b='", "<script>", ";", "`", ";cat ", "$(",
 		"../", "<!entity ", "eval(", "1 or ", "<pre", "%25", "/*", `"\\`, "<s", "o:1:", "<a:include",
+		"a[", "a.", "[]+", "&#65;<",
 	} {
 		b.Run(strings.ReplaceAll(unit, "/", "slash"), func(b *testing.B) {
 			s, tx := newScanner(New(nil)), parse(webtest.Request("field", strings.Repeat(unit, 100_000/len(unit))))

@@ -244,6 +244,7 @@ func (s *scanner) scanXML(text string) bool {
 	documentClasses := syntax.XXE.Set() | syntax.Deserialization.Set() | syntax.XSS.Set() | syntax.JNDI.Set()
 	// Check the whole document only for the attack classes above. syntax.Markup tells the checker to expect tags.
 	s.check(text, syntax.Markup, syntax.MarksOf(text), s.detector.enabled&documentClasses)
+	s.checkEncodedSQL(text)
 	for text != "" && s.budgetLeft >= 0 {
 		content, rest, _ := strings.Cut(text, "<")
 		s.scanXMLText(strings.TrimSpace(content))
@@ -288,6 +289,35 @@ func (s *scanner) scanXMLText(text string) {
 	}
 	s.scanValue(text)
 	s.arena = s.arena[:arenaLen]
+}
+
+// checkEncodedSQL looks for SQL in the parts of a value or a document that write letters as numeric references, as in
+// "&#83;ELECT". No editor and no XML library does that, so such SQL gets no benefit of the doubt.
+func (s *scanner) checkEncodedSQL(text string) {
+	if !hasNeedlessReference(text) {
+		return
+	}
+	outerName, wasSecret := s.name, s.inSecret
+	s.inSecret = wasSecret || isSecretName(outerName)
+	for piece := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '<' || r == '>' || r == '"' }) {
+		if !hasNeedlessReference(piece) {
+			if !s.inSecret {
+				// The piece names the element or attribute of the next one.
+				s.name = strings.TrimSuffix(piece[strings.LastIndexByte(piece, ' ')+1:], "=")
+			}
+			continue
+		}
+		if !s.spendBudget(piece) {
+			break
+		}
+		s.decodeLayer(layerEntities, decodeEntities, piece, func(s *scanner, decoded string) {
+			if h, found := s.checker.CheckEncodedSQL(decoded); found {
+				s.recordHit(h, decoded)
+			}
+		})
+	}
+	s.name = outerName
+	s.inSecret = wasSecret
 }
 
 // scanMultipart scans the fields and files of a form, and reports whether body is multipart. It takes the boundary from
@@ -406,6 +436,7 @@ func (s *scanner) scanFile(name, content string) {
 		strings.HasPrefix(start, "<!DOCTYPE") && !hasPrefixFold(start, "<!DOCTYPE html"):
 		s.check(start, syntax.Markup, syntax.MarksOf(start),
 			s.detector.enabled&(syntax.XXE.Set()|syntax.XSS.Set()|syntax.Deserialization.Set()))
+		s.checkEncodedSQL(start)
 	}
 }
 

@@ -104,8 +104,8 @@ func decodeEscapes(dst []byte, s string) []byte { return unescape(dst, s, false)
 // decodeString decodes the content of a JSON string or of a quoted log field.
 func decodeString(dst []byte, s string) []byte { return unescape(dst, s, true) }
 
-// unescape decodes \uXXXX and \xXX. It also decodes one-character escapes such as \n if isJSON is set, and octal
-// escapes otherwise.
+// unescape decodes \uXXXX, \u{XX} and \xXX. It also decodes one-character escapes such as \n if isJSON is set, and
+// octal escapes otherwise.
 func unescape(dst []byte, s string, isJSON bool) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
@@ -120,6 +120,9 @@ func unescape(dst []byte, s string, isJSON bool) []byte {
 		} else if r = parseHex(s, i+2, 2); next == 'x' && r >= 0 {
 			dst = append(dst, byte(r))
 			i = i + 3
+		} else if r = parseHex(s, i+3, 2); r >= 0 && s[i+1:i+3] == "u{" && strings.HasPrefix(s[i+5:], "}") {
+			dst = utf8.AppendRune(dst, r)
+			i = i + 5
 		} else if !isJSON && hasOctalEscape(s, i+1) {
 			dst = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0'))
 			i = i + 3
@@ -167,30 +170,52 @@ func decodeEntities(dst []byte, s string) []byte {
 			}
 			continue
 		}
-		// A numeric reference is "&#" with decimal digits or "&#x" with hexadecimal ones. Its semicolon is optional.
-		digitsStart, base := i+2, 10
-		if s[digitsStart]|0x20 == 'x' {
-			digitsStart, base = digitsStart+1, 16
-		}
-		end, r := digitsStart, 0
-		for ; end < len(s) && r <= utf8.MaxRune; end++ {
-			digit := hexValue(s[end])
-			if digit < 0 || digit >= base {
-				break
-			}
-			r = r*base + digit
-		}
-		if end == digitsStart {
+		r, end := parseNumericReference(s, i)
+		if end == i {
 			dst = append(dst, '&')
 			continue
 		}
-		dst = utf8.AppendRune(dst, rune(r))
+		dst = utf8.AppendRune(dst, r)
 		i = end - 1
-		if end < len(s) && s[end] == ';' {
-			i++
-		}
 	}
 	return dst
+}
+
+// parseNumericReference parses the reference that begins with the "&#" at s[i:], and returns i as its end if it has no
+// digits. These are decimal, or hexadecimal after an x. The semicolon is optional.
+func parseNumericReference(s string, i int) (r rune, end int) {
+	digitsStart, base := i+len("&#"), 10
+	if digitsStart < len(s) && s[digitsStart]|0x20 == 'x' {
+		digitsStart, base = digitsStart+1, 16
+	}
+	for end = digitsStart; end < len(s) && r <= utf8.MaxRune; end++ {
+		digit := hexValue(s[end])
+		if digit < 0 || digit >= base {
+			break
+		}
+		r = r*rune(base) + rune(digit)
+	}
+	if end == digitsStart {
+		return 0, i
+	}
+	if end < len(s) && s[end] == ';' {
+		end++
+	}
+	return r, end
+}
+
+// hasNeedlessReference reports whether s writes an ASCII letter as a numeric reference.
+func hasNeedlessReference(s string) bool {
+	for {
+		i := strings.Index(s, "&#")
+		if i < 0 {
+			return false
+		}
+		if r, _ := parseNumericReference(s, i); r < utf8.RuneSelf && isASCIILetter(byte(r)) {
+			return true
+		}
+		s = s[i+len("&#"):]
+	}
 }
 
 // decodeOverlong converts overlong UTF-8 sequences to ASCII, as lenient decoders do.

@@ -45,27 +45,15 @@ func (l *logEvaluator) Event(e *event.Event) {
 	if noChecksEnabled || isOwnTraffic(e) {
 		return
 	}
-	uri := stringField(e, event.URLOriginal)
+	uri := findURL(e)
 	if uri == "" {
-		uri = cmp.Or(stringField(e, event.URLFull), stringField(e, event.URLPath))
-		if uri == "" {
-			return
-		}
+		return
 	}
 	l.begin()
-	l.scanTarget(l.unescapeField(uri))
-	if !strings.Contains(uri, "?") { // IIS logs the query in a separate column
-		l.scanPairs(l.unescapeField(stringField(e, event.URLQuery)))
-	}
-	l.scanHeader("User-Agent", l.unescapeField(stringField(e, event.UserAgentOriginal)))
-	l.scanHeader("Referer", l.unescapeField(stringField(e, event.HTTPRequestReferrer)))
-	if body := stringField(e, event.HTTPRequestBodyContent); body != "" {
-		l.scanBody(body, stringField(e, event.HTTPRequestMIMEType))
-	}
-	// The arena is the buffer that holds the decoded fields. They have all been scanned, so it can be reused.
-	l.arena = l.arena[:0]
-	// end returns the attacks that were found. The response's status then shows whether each may have succeeded.
-	for _, f := range l.end() {
+	l.scanEventURL(e)
+	l.scanEventHeadersAndBody(e)
+	// The response's status shows whether each attack may have succeeded.
+	for _, f := range l.endEvent() {
 		status := intField(e, event.HTTPResponseStatusCode)
 		v := f.evaluateResponse(&response{status: status})
 		if strings.Contains(e.Text(event.EventType), "denied") {
@@ -78,14 +66,43 @@ func (l *logEvaluator) Event(e *event.Event) {
 	}
 }
 
-// unescapeField decodes the escapes that nginx and Apache write in log fields: \x22, \" and \\.
-func (l *logEvaluator) unescapeField(s string) string {
-	if !strings.Contains(s, `\x`) && !strings.Contains(s, `\"`) {
-		return s
+func findURL(e *event.Event) string {
+	if uri := stringField(e, event.URLOriginal); uri != "" {
+		return uri
 	}
-	mark := len(l.arena)
-	l.arena = decodeString(l.arena, s)
-	return unsafeString(l.arena[mark:])
+	return cmp.Or(stringField(e, event.URLFull), stringField(e, event.URLPath))
+}
+
+func (s *scanner) scanEventURL(e *event.Event) {
+	uri := findURL(e)
+	s.scanTarget(s.unescapeField(uri))
+	if !strings.Contains(uri, "?") { // IIS logs the query in a separate column
+		s.scanPairs(s.unescapeField(stringField(e, event.URLQuery)))
+	}
+}
+
+func (s *scanner) scanEventHeadersAndBody(e *event.Event) {
+	s.scanHeader("User-Agent", s.unescapeField(stringField(e, event.UserAgentOriginal)))
+	s.scanHeader("Referer", s.unescapeField(stringField(e, event.HTTPRequestReferrer)))
+	if body := stringField(e, event.HTTPRequestBodyContent); body != "" {
+		s.scanBody(body, stringField(e, event.HTTPRequestMIMEType))
+	}
+}
+
+// endEvent frees the decoded fields of an event, and returns the attacks that were found.
+func (s *scanner) endEvent() []finding {
+	s.arena = s.arena[:0]
+	return s.end()
+}
+
+// unescapeField decodes the escapes that nginx and Apache write in log fields: \x22, \" and \\.
+func (s *scanner) unescapeField(field string) string {
+	if !strings.Contains(field, `\x`) && !strings.Contains(field, `\"`) {
+		return field
+	}
+	mark := len(s.arena)
+	s.arena = decodeString(s.arena, field)
+	return unsafeString(s.arena[mark:])
 }
 
 func intField(e *event.Event, name event.Name) int {

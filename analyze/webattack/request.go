@@ -253,23 +253,6 @@ func (s *scanner) scanCookies(list string) {
 	}
 }
 
-// scanReferrer scans the URL of the referring page. Anything that is not a well-formed URL is scanned like any other
-// value.
-//
-// The URL's query was meant for that page, and was scanned with that page's request. A URL is therefore checked only
-// for attacks on code that logs or stores it: JNDI lookups and SQL injection. If it has no query but has escapes, its
-// decoded form is also scanned in full.
-func (s *scanner) scanReferrer(url string) {
-	if !strings.HasPrefix(url, "http") || strings.ContainsAny(url, " <\"") {
-		s.scanValue(url)
-		return
-	}
-	s.check(url, syntax.Header, syntax.MarksOf(url), s.detector.enabled&(syntax.JNDI.Set()|syntax.SQL.Set()))
-	if !strings.Contains(url, "?") {
-		s.decodeLayer(layerURL, decodeForm, url, (*scanner).scanValue)
-	}
-}
-
 func (s *scanner) scanCredentials(value string) {
 	scheme, token, _ := strings.Cut(value, " ")
 	s.scanValue(value)

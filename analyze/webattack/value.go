@@ -40,6 +40,7 @@ type part uint8
 const (
 	partPath part = iota
 	partQuery
+	partReferrerQuery // the query of the URL in Referer
 	partBody
 	partHeader
 	partCookie
@@ -50,7 +51,7 @@ const (
 // place returns the equivalent of p in package syntax. The array is in the order of the constants above.
 func (p part) place() syntax.Place {
 	return [...]syntax.Place{
-		syntax.Path, syntax.Query, syntax.Body, syntax.Header, syntax.Cookie, syntax.Body, syntax.Header,
+		syntax.Path, syntax.Query, syntax.Query, syntax.Body, syntax.Header, syntax.Cookie, syntax.Body, syntax.Header,
 	}[p]
 }
 
@@ -125,6 +126,9 @@ func (s *scanner) end() []finding {
 
 // recordHit keeps the first hit of each class. A certain hit replaces a doubtful one.
 func (s *scanner) recordHit(h syntax.Hit, text string) {
+	if s.part == partReferrerQuery && isHarmlessInReferrer(h, s.name, text) {
+		return
+	}
 	s.hits++
 	earlierIndex := slices.IndexFunc(s.findings, func(f finding) bool { return f.Class == h.Class })
 	hasEarlierFinding := earlierIndex >= 0
@@ -236,6 +240,9 @@ func (s *scanner) scanValue(text string) {
 
 // scanUnescaped scans a value again after undoing the first kind of escaping that applies to it.
 func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
+	if marks&syntax.Ampersand != 0 {
+		s.checkEncodedSQL(text)
+	}
 	// In a path, or in a value that already has spaces, a plus does not stand for a space.
 	decode := decodeForm
 	if s.part == partPath || marks&syntax.Space != 0 {

@@ -161,6 +161,8 @@ type Checker struct {
 
 	Value
 	lower string // Text with ASCII in lower case
+	// isWholeMarkup is set by checkXSS for a query parameter that may be HTML copied from a page.
+	isWholeMarkup bool
 }
 
 var checks = [...]struct {
@@ -171,7 +173,7 @@ var checks = [...]struct {
 	{JNDI, Brace, (*Checker).checkJNDI},
 	{SQL, Quote | Paren | Space | Separator | Sigil, (*Checker).checkSQL},
 	{XSS, Angle | Paren | Quote | Colon, (*Checker).checkXSS},
-	{Traversal, Slash | Backslash | Colon, (*Checker).checkTraversal},
+	{Traversal, Slash | Backslash | Colon | Control, (*Checker).checkTraversal},
 	{Command, ^Marks(0), (*Checker).checkCommand},
 	{Expression, Brace | Paren | Angle | Sigil | Dot, (*Checker).checkExpression},
 	{Code, ^Marks(0), (*Checker).checkCode},

@@ -7,6 +7,7 @@ var (
 	formTraversal     = Form{"steps up that leave the directory", "跳出所在目录的路径"}
 	formSystemFile    = Form{"the path of a system or configuration file", "系统文件或配置文件的路径"}
 	formWrapper       = Form{"a URL scheme that reads or runs local content", "可读取或执行本地内容的伪协议"}
+	formCutExtension  = Form{"a NUL that cuts off a file's extension", "用空字符截断文件扩展名"}
 	formRemoteInclude = Form{"a remote file to be included", "远程文件包含"}
 )
 
@@ -32,6 +33,7 @@ var (
 		"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/",
 		"netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://", "ssh2.", "rar://", "zlib://", "ogg://",
 	}
+	linkParamNames    = wordSet("u url uri link href go to target jump ref from")
 	pageParamNames    = wordSet("page include inc template tpl module lang view")
 	includeParamNames = wordSet("file page include inc path template tpl module lang dir root doc document folder load require conf abspath basepath")
 )
@@ -61,6 +63,9 @@ func (c *Checker) checkTraversal() Hit {
 		if c.isRemoteInclude(s) {
 			return Hit{Form: formRemoteInclude, At: trimmedStart}
 		}
+	}
+	if c.Marks&Control != 0 && c.cutsOffExtension(s) {
+		return Hit{Form: formCutExtension, At: trimmedStart}
 	}
 	// The remaining attacks need a path separator, and either a dot or the name of a system directory.
 	if c.Marks&(Slash|Backslash) == 0 {
@@ -230,6 +235,25 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 	return strings.TrimSuffix(unsafeString(out), "/"), levelsUp, firstUp, obfuscated
 }
 
+// cutsOffExtension reports whether a NUL in a file's name hides an extension from the system: one that follows it to
+// satisfy a check, as in "a.php\x00.jpg", or the one that the application will append.
+func (c *Checker) cutsOffExtension(s string) bool {
+	name, rest, hasNUL := strings.Cut(s, "\x00")
+	// Checker.File judges the name of an uploaded file, which is its own parameter name.
+	if !hasNUL || name == "" || c.Name == c.Text || MarksOf(name)&(Control|Space) != 0 {
+		return false
+	}
+	rest = strings.TrimLeft(rest, "\x00")
+	if rest == "" {
+		isScript := scriptTypes[name[strings.LastIndexByte(name, '.')+1:]]
+		isLocal := !strings.Contains(name, "://")
+		return isLocal && isNameIn(c.Name, includeParamNames) && (isScript || indexAny(name, privateFiles) >= 0)
+	}
+	stem, extension, _ := strings.Cut(rest, ".")
+	isKnownType := staticFileTypes[extension] || scriptTypes[extension] || textTypes[extension] || extension == "zip"
+	return isKnownType && (stem == "" || allOf(stem, isWordByte))
+}
+
 // isRemoteInclude reports whether a value is a URL meant for PHP's include(). Such a URL typically names a text or
 // script file, and cuts off any suffix that the application would append.
 func (c *Checker) isRemoteInclude(s string) bool {
@@ -246,9 +270,14 @@ func (c *Checker) isRemoteInclude(s string) bool {
 	switch {
 	case strings.Contains(trimmedURL, "?"):
 		return false
-	// A trailing "?", "#" or NUL cuts off the suffix. That is enough with a text file, with a NUL, or in a path
-	// parameter.
-	case cutsOffSuffix && (isTextFile || lastByte == 0 || strings.Contains(c.Name, "path")):
+	// Programs in C end ordinary addresses with a NUL too, so it counts only after a file that could be included.
+	case lastByte == 0:
+		namesFile := strings.Contains(strings.Trim(afterScheme, "/"), "/")
+		isLink := isNameIn(c.Name, linkParamNames) || indexAny(strings.ToLower(c.Name), returnLinkNames) >= 0
+		isIncluded := isNameIn(c.Name, includeParamNames) || strings.Contains(c.Name, "path")
+		return namesFile && (isTextFile || isIncluded || (scriptTypes[extension] && !isLink))
+	// A trailing "?" or "#" cuts off the suffix. That is enough with a text file, or in a path parameter.
+	case cutsOffSuffix && (isTextFile || strings.Contains(c.Name, "path")):
 		return true
 	}
 	// Otherwise the parameter must be typical of include(), and the URL must end in "?" or name a script on a numeric

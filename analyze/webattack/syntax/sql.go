@@ -20,8 +20,9 @@ var (
 	formStatement    = Form{
 		"a whole SQL statement about the database server or its passwords", "查询数据库服务器信息或口令的完整 SQL 语句",
 	}
-	formLoneQuote = Form{"an unmatched quote", "未闭合的引号"}
-	formDeepSQL   = Form{"SQL that is nested too deeply to parse", "嵌套过深、无法解析的 SQL"}
+	formLoneQuote  = Form{"an unmatched quote", "未闭合的引号"}
+	formEncodedSQL = Form{"an SQL statement with encoded letters", "字母经过编码的 SQL 语句"}
+	formDeepSQL    = Form{"SQL that is nested too deeply to parse", "嵌套过深、无法解析的 SQL"}
 )
 
 // checkSQL looks for SQL injection. It parses the value in each context where an application may have inserted it:
@@ -55,6 +56,29 @@ func (c *Checker) checkSQL() Hit {
 		h.Expect = cmp.Or(expectedMD5(c.Text, c.lower), concatMarker(c.lower))
 	}
 	return h
+}
+
+// CheckEncodedSQL checks a text whose letters were encoded to get past a filter. Any SQL statement in it is an attack.
+func (c *Checker) CheckEncodedSQL(text string) (h Hit, found bool) {
+	if text == "" {
+		return Hit{}, false
+	}
+	c.reset(Value{Text: text, Place: Body, Marks: MarksOf(text)})
+	h = c.checkSQL()
+	if !h.found() {
+		// The statement may follow the number or the string that the application expects.
+		p := sqlParser{sqlLexer: sqlLexer{s: c.lower}}
+		p.pos = skipWhile(c.lower, 0, func(c byte) bool { return isDigit(c) || isBlank(c) || oneOf(c, `'");-`) })
+		p.next()
+		// Unlike parseStatement, this accepts a query of bare words.
+		isQuery := p.text == "select" && strings.Contains(c.lower, " from ")
+		if !isQuery && !p.parseStatement() {
+			return Hit{}, false
+		}
+		h = Hit{Form: formEncodedSQL, Delay: p.delay}
+	}
+	h.Class = SQL
+	return h, true
 }
 
 // conclusiveForm returns the Form for features that no ordinary value has, or the zero Form. A feature is a construct

@@ -528,6 +528,12 @@ func (p *sqlParser) parseTail() bool {
 				return false
 			}
 			p.features |= featureStacked
+		// Numbered steps look like this too, so the query must ask about the server itself.
+		case p.text == "select" && p.lastWasConstant:
+			if !p.parseStatement() || !p.features.hasAny(featureCatalog|featureServerInfo|featureAbusableCall) {
+				return false
+			}
+			p.features |= featureStacked
 		default:
 			if !p.parseOperators() || !p.parseClauses() {
 				return false

@@ -35,23 +35,30 @@ var (
 		"alert", "prompt", "confirm(", "confirm`", "document.domain", "fetch(", "import(",
 		"location=", "top[", "window[", "self[", `\u00`, "[][", "[]+[]", "${eval",
 	}
+	// loadingMarkers occur in scripts that fetch or send something, which a handler in an article has no reason to do.
+	loadingMarkers = []string{
+		"getscript", "createelement", "xmlhttprequest", "new image", "websocket", "$.get(", "$.post(", "$.ajax(",
+		"document.write", "sessionstorage", "location.hash", "console.log(",
+	}
 )
 
 // scriptThreshold is how clearly hostile a script must be to count as a hit. anyScript accepts every script.
 // hostileScript requires one of probingMarkers or stealingMarkers, and stealingScript requires one of stealingMarkers.
+// loadingScript accepts loadingMarkers besides. A disguised call meets every threshold.
 type scriptThreshold uint8
 
 const (
 	anyScript scriptThreshold = iota
+	loadingScript
 	hostileScript
 	stealingScript
 )
 
 func (t scriptThreshold) isMetBy(script string) bool {
-	if t == anyScript || indexAny(script, stealingMarkers) >= 0 {
-		return true
-	}
-	return t == hostileScript && indexAny(script, probingMarkers) >= 0
+	return t == anyScript || indexAny(script, stealingMarkers) >= 0 ||
+		(t <= hostileScript && indexAny(script, probingMarkers) >= 0) ||
+		(t == loadingScript && indexAny(script, loadingMarkers) >= 0) ||
+		hasDisguisedCall(script)
 }
 
 // checkXSS detects cross-site scripting: dangerous elements, script URLs, bare scripts, and values that break out of a
@@ -65,6 +72,7 @@ func (c *Checker) checkXSS() Hit {
 	if c.Place == Markup {
 		threshold = hostileScript
 	}
+	c.isWholeMarkup = c.Marks&Angle != 0 && c.Place == Query && beginsOutsideTags(c.lower)
 	if c.Marks&Angle != 0 {
 		if h := c.checkElements(c.lower, threshold); h.found() {
 			return h
@@ -82,9 +90,26 @@ func (c *Checker) checkXSS() Hit {
 	if c.Marks&(Paren|Quote) == 0 {
 		return Hit{}
 	}
+	plain := c.checkPlainScript()
+	if plain.found() && !plain.Doubtful {
+		return plain
+	}
+	if parsed := c.checkScriptCalls(); parsed.found() {
+		return parsed
+	}
+	return plain
+}
+
+// checkPlainScript finds the scripts outside tags that their words give away, even if they do not parse.
+func (c *Checker) checkPlainScript() Hit {
 	// Markdown and BBCode turn these into links. substring(s, i, n) returns up to n bytes of s from offset i.
 	for _, link := range [...]string{"](javascript:", "=javascript:", "]javascript:", `="javascript:`} {
-		if i := strings.Index(c.lower, link); i >= 0 && hostileScript.isMetBy(substring(c.lower, i, 200)) {
+		i := strings.Index(c.lower, link)
+		// checkElements has judged the attributes of tags.
+		if i < 0 || isInTag(c.lower, i) {
+			continue
+		}
+		if hostileScript.isMetBy(substring(c.lower, i, 200)) {
 			return Hit{Form: formScriptURL, At: i}
 		}
 	}
@@ -100,10 +125,22 @@ func (c *Checker) checkXSS() Hit {
 	return c.checkScriptBreakout()
 }
 
+// isInTag reports whether offset i of s is the equals sign of a link's target in a tag.
+func isInTag(s string, i int) bool {
+	open := strings.LastIndexAny(s[:i], "<>")
+	return open >= 0 && s[open] == '<' && isLetter(s[open+1]) && s[i] == '=' && strings.HasSuffix(s[:i], " href")
+}
+
 // checkXSSInProse rechecks an XSS hit in text that was written for human readers, such as a forum post. Such a text may
 // only be discussing a script, so scripts inside code samples are ignored. Other scripts count as attacks only in the
-// two situations that are described below.
+// HTML of an editor, and in the two situations that are described below.
 func (c *Checker) checkXSSInProse(original Hit) Hit {
+	if c.Place != Markup && isEditorHTML(c.lower) {
+		if h := c.checkElements(c.lower, loadingScript); h.found() {
+			h.Class = XSS
+			return h
+		}
+	}
 	text := c.maskCodeSamples()
 	h := c.checkElements(text, stealingScript)
 	// First, look for a script that steals data. It counts if the text is long, if no prose follows the script, or if
@@ -152,7 +189,8 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		name = name[strings.LastIndexByte(name, ':')+1:]
 		form, tagEnd, attributeCount := c.checkAttributes(s, nameEnd, threshold)
 		// A request body may legitimately embed content, and svg and math elements are common everywhere.
-		mayBeLegitimate := c.Place == Body || name == "svg" || name == "math"
+		mayBeLegitimate := c.Place == Body || name == "svg" || name == "math" ||
+			(c.isWholeMarkup && staysOnSite(s[nameEnd:tagEnd]))
 		hasDangerousAttribute := form.EN != ""
 		switch {
 		case hasDangerousAttribute:
@@ -162,7 +200,8 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 			body, _, isWhole := strings.Cut(substring(s, tagEnd, scriptBytesMax), "</script")
 			// Padding can push the code of a script beyond the part that is examined.
 			mayRun := (!isWhole && lastScriptEnd > tagEnd) || !isEmptyScript(s[:i], attributes, body)
-			if mayRun && !hasDataType(attributes) && threshold.isMetBy(body) {
+			involvesOtherSite := threshold == loadingScript && (!staysOnSite(attributes) || leavesPage(body))
+			if mayRun && !hasDataType(attributes) && (involvesOtherSite || threshold.isMetBy(body)) {
 				form = formScript
 			}
 		// The element is one that loads other content. If the element may be legitimate, it counts only if the value
@@ -195,7 +234,7 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 	return Hit{}
 }
 
-// hasDataType reports whether the attributes of a script element give it the type of JSON or of a template, which
+// hasDataType reports whether the attributes of a script element give it the type of JSON, a template or text, which
 // browsers do not run.
 func hasDataType(attributes string) bool {
 	// Browsers disagree on whether these characters separate attributes, so the type would be uncertain.
@@ -207,7 +246,7 @@ func hasDataType(attributes string) bool {
 		// Only the first type counts, even if it has no value.
 		if a.name == "type" {
 			mediaType, _, _ := strings.Cut(a.value, ";")
-			return containsAny(mediaType, "json", "template")
+			return containsAny(mediaType, "json", "template") || mediaType == "text/plain"
 		}
 	}
 	return false
@@ -255,15 +294,15 @@ func (c *Checker) checkAttributes(s string, i int, threshold scriptThreshold) (f
 		}
 		count++
 		if form.EN == "" {
-			form = c.checkAttribute(a.name, a.value, threshold)
+			form = c.checkAttribute(a, threshold)
 		}
 	}
 }
 
 // attribute is an attribute of a tag.
 type attribute struct {
-	name, value string
-	hasValue    bool
+	name, value        string
+	hasValue, isQuoted bool
 }
 
 // readAttribute reads the next attribute from offset i on. At the end of the tag, it returns one without a name.
@@ -277,6 +316,7 @@ func readAttribute(s string, i int) (a attribute, end int) {
 	end = skipWhile(s, nameEnd, isBlank)
 	a.hasValue = byteAt(s, end) == '='
 	if a.hasValue {
+		a.isQuoted = oneOf(byteAt(s, skipWhile(s, end+1, isBlank)), `"'`)
 		a.value, end = attributeValue(s, end+1)
 	}
 	return a, end
@@ -292,41 +332,34 @@ func attributeValue(s string, i int) (value string, end int) {
 	return s[i:end], end
 }
 
-func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) Form {
+func (c *Checker) checkAttribute(a attribute, threshold scriptThreshold) Form {
+	name, value := a.name, a.value
 	isHandler := len(name) > 4 && strings.HasPrefix(name, "on")
 	if !isHandler && !urlAttributes[name] && name != "srcdoc" && name != "style" {
 		return Form{}
 	}
-	if containsAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;") {
+	if containsAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;", "&quot;", "&apos;") {
 		value = strings.ToLower(html.UnescapeString(strings.NewReplacer("&tab;", "", "&newline;", "").Replace(value)))
-	}
-	// A request body may hold HTML from a rich-text editor, with harmless handlers such as onclick="window.print()" and
-	// onload="resize(this)". Attributes like these count only if their script is hostile.
-	if threshold == anyScript && c.Place == Body {
-		mayComeFromEditor := !selfFiringEvents[name] ||
-			strings.HasPrefix(value, "this.") || strings.Contains(value, "(this")
-		if mayComeFromEditor {
-			threshold = hostileScript
-		}
 	}
 	switch {
 	case isHandler:
-		if containsAny(value, "(", "`", "=", "alert", "eval") && threshold.isMetBy(value) {
+		if containsAny(value, "(", "`", "=", "alert", "eval") && c.isAttackInAttribute(a, value, threshold) {
 			return formHandler
 		}
 	case name == "srcdoc":
-		if strings.Contains(value, "<") && threshold.isMetBy(value) {
+		if strings.Contains(value, "<") && c.isAttackInAttribute(a, value, threshold) {
 			return formScript
 		}
 	case name == "style":
-		if containsAny(value, "expression(", "javascript:", "-moz-binding") && threshold.isMetBy(value) {
+		hasScript := containsAny(value, "expression(", "javascript:", "-moz-binding")
+		if hasScript && c.isAttackInAttribute(a, value, threshold) {
 			return formScriptURL
 		}
 	default:
 		if _, url, refresh := strings.Cut(value, "url="); refresh && name == "content" {
 			value = url
 		}
-		if script, runsScript := parseScriptURL(value); runsScript && threshold.isMetBy(script) {
+		if script, runsScript := parseScriptURL(value); runsScript && c.isAttackInAttribute(a, script, threshold) {
 			return formScriptURL
 		}
 	}
