@@ -61,13 +61,13 @@ proves: attacking attacker:suspicious
 tags: [attack.t1190]
 logsource: {category: webserver}
 detection:
-  exploit:
-    sc-status: [200, 202, 500]
-    c-uri|contains:
+  accepted: {sc-status: [200, 202, 500]}
+  # A search for one of these has it in the value of a parameter.
+  path:
+    cs-uri-stem|contains:
     - /wls-wsat/
     - /_async/AsyncResponseService
     - '%252e%252e%252fconsole.portal'
-    - /invokefunction&function=
     - /phpunit/src/Util/PHP/eval-stdin.php
     - /nacos/v1/cs/ops/derby
     - bsh.servlet.BshServlet
@@ -77,9 +77,12 @@ detection:
     - /page/exportImport/uploadOperation.jsp
     - /servlet/FileReceiveServlet
     - /tmui/login.jsp/..;/
-    - class.module.classLoader.
+  parameter:
+  - c-uri|contains: &parameters [/invokefunction&function=, '&class.module.classLoader.']
+  - cs-uri-query|contains: *parameters
+  - cs-uri-query|startswith: class.module.classLoader.
   logged: {fengsui.logsource.category: webserver}
-  condition: exploit and logged
+  condition: accepted and (path or parameter) and logged
 ---
 name: web-log-application-deployed
 title: An application was deployed through the Tomcat manager
