@@ -31,6 +31,7 @@ var chineseFieldNames = map[string]string{
 	"place":                    "地点",
 	"process.name":             "进程名",
 	"resolved":                 "解析到的网段",
+	"route":                    "网址路径",
 	"server":                   "服务器",
 	"source.bytes":             "发送字节数",
 	"source.ip":                "源地址",

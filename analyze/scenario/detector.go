@@ -186,6 +186,9 @@ func (as *activeStep) observe(view *eventView) *completion {
 	if as.step.gauge == "tunnel" && !view.mayCarryData() {
 		return nil
 	}
+	if as.step.request != "" && !requestFilters[as.step.request](view) {
+		return nil
+	}
 	key := as.step.key(view)
 	if len(key) == 0 {
 		return nil

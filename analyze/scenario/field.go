@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/dnswatch"
 	"fengsui/analyze/ml/baseline"
 	"fengsui/analyze/scenario/internal/beacon"
+	"fengsui/analyze/webattack"
 	"fengsui/capture/event"
 )
 
@@ -40,6 +41,8 @@ type eventView struct {
 	// The last name is kept, because a DNS answer usually follows its query and splitting a name is slow.
 	lastNameText string
 	lastName     dnswatch.Name
+
+	checker *webattack.EventChecker // made when a step first needs it
 
 	keyBuffer, valueBuffer []byte // reused for each event, to avoid allocations
 }
@@ -91,7 +94,7 @@ func (f field) appendValue(dst []byte, view *eventView) []byte {
 // "hour" is the hour of the day in Beijing. "place" is the source's location. "target" is the destination address, or
 // else the host or the sender of the log. "domain" is the registered domain. "file" is the last element of a file or
 // URL path. "resolved" is the network of the first address in a DNS answer. "server" is the registered domain that
-// the client contacted, or else the destination address.
+// the client contacted, or else the destination address. "route" is the URL's path without the numbers of items.
 var derivedFields = map[string]func(*eventView) string{
 	"hour":  func(s *eventView) string { return strconv.Itoa(baseline.Hour(s.at)) },
 	"place": (*eventView).place,
@@ -100,6 +103,7 @@ var derivedFields = map[string]func(*eventView) string{
 	},
 	"domain": func(s *eventView) string { return s.domainName().Domain() },
 	"server": (*eventView).calledServer,
+	"route":  (*eventView).route,
 	"file": func(s *eventView) string {
 		path := s.firstText(event.FileName, event.FilePath, event.URLPath)
 		// Copy the name, so that it does not keep the whole path in memory.

@@ -72,6 +72,7 @@ func (s *Scenario) Conditions() []*rule.Expr {
 type step struct {
 	match     *rule.Expr
 	direction string // inbound, outbound or internal, relative to the site; "" accepts any
+	request   string // a further condition, as a key of the map requestFilters; "" accepts any event
 	keyFields []field
 	isLast    bool // this is the last step of its scenario
 

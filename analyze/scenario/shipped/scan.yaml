@@ -149,33 +149,3 @@ steps:
     condition: unanswered and not usual
   direction: outbound
   bucket: {holds: 20, leak: 30s, distinct: destination.ip}
----
-scenario: web-scan
-title: Many pages that do not exist are asked for
-title_zh: 网站目录扫描
-stage: reconnaissance
-techniques: [T1595.003]
-by: [source.ip, target]
-steps:
-- match:
-    missing: {http.response.status_code: [400, 403, 404]}
-    static: {url.path|endswith: [.png, .jpg, .jpeg, .gif, .svg, .webp, .ico, .css, .js, .map, .woff, .woff2, .ttf, .ts, .m4s, .deb, .rpm, .pom, .jar, .gz, .xz]}
-    condition: missing and not static
-  bucket: {holds: 25, leak: 10s, distinct: url.path}
----
-scenario: web-vulnerability-scan
-title: A site is searched for backups, consoles and known flaws
-title_zh: 网站漏洞与敏感文件扫描
-stage: reconnaissance
-techniques: [T1595.002]
-by: [source.ip, target]
-quiet: 24h
-steps:
-# No visitor asks for several of these where they do not exist, so fewer requests suffice than for web-scan.
-- match:
-    missing: {http.response.status_code: [400, 403, 404, 405]}
-    sought:
-    - url.path|endswith: [.bak, .old, .swp, .sql, .mdb, .env, .htaccess, .htpasswd, .DS_Store, /web.config, /www.zip, /www.rar, /wwwroot.zip, /wwwroot.rar, /web.zip, /web.rar, /backup.zip, /backup.rar, /backup.tar.gz, /phpinfo.php, /wp-login.php, /xmlrpc.php, /eval-stdin.php, /server-status, /swagger-ui.html, /api-docs]
-    - url.path|contains: [/.git/, /.svn/, /.ssh/, /.aws/, /WEB-INF/, /phpmyadmin, /manager/html, /jmx-console, /invoker/, /wls-wsat/, /_async/, /druid/index, /actuator/env, /actuator/heapdump, /actuator/gateway, /nacos/v1/auth/users, /solr/admin, /etc/passwd, /win.ini]
-    condition: missing and sought
-  bucket: {holds: 6, leak: 1m, distinct: url.path}

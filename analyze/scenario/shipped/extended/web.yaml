@@ -1,3 +1,70 @@
+scenario: web-scan
+title: Many pages that do not exist are asked for
+title_zh: 网站目录扫描
+stage: reconnaissance
+techniques: [T1595.003]
+by: [source.ip, target]
+steps:
+- match:
+    missing: {http.response.status_code: [400, 403, 404]}
+    static:
+    - url.path|endswith: [.png, .jpg, .jpeg, .gif, .svg, .webp, .ico, .bmp, .avif, .heic, .tif, .tiff, .cur, .mp3, .mp4, .webm, .vtt, .ts, .m4s]
+    - url.path|endswith: [.css, .js, .mjs, .map, .scss, .less, .vue, .tsx, .jsx, .woff, .woff2, .ttf, .otf, .eot, .pbf, .mvt, .terrain, .b3dm]
+    - url.path|endswith: [.deb, .rpm, .apk, .whl, .gem, .nupkg, .crate, .conda, .pom, .jar, .aar, .module]
+    - url.path|endswith: [.gz, .xz, .zst, .sha1, .sha256, .sha512, .md5, .asc, .sig]
+    condition: missing and not static
+  request: guess
+  bucket: {holds: 25, leak: 10s, distinct: route}
+---
+scenario: web-vulnerability-scan
+title: A site is searched for backups, consoles and known flaws
+title_zh: 网站漏洞与敏感文件扫描
+stage: reconnaissance
+techniques: [T1595.002]
+by: [source.ip, target]
+quiet: 24h
+steps:
+# No visitor asks for several of these where they do not exist, so fewer requests suffice than for web-scan.
+- match:
+    missing: {http.response.status_code: [400, 403, 404, 405]}
+    sought:
+    - url.path|endswith: [.bak, .old, .swp, .sql, .mdb, .env, .htaccess, .htpasswd, .DS_Store, /web.config, /www.zip, /www.rar, /wwwroot.zip, /wwwroot.rar, /web.zip, /web.rar, /backup.zip, /backup.rar, /backup.tar.gz, /phpinfo.php, /wp-login.php, /xmlrpc.php, /eval-stdin.php, /server-status, /swagger-ui.html, /api-docs]
+    - url.path|contains: [/.git/, /.svn/, /.ssh/, /.aws/, /WEB-INF/, /phpmyadmin, /manager/html, /jmx-console, /invoker/, /wls-wsat/, /_async/, /druid/index, /actuator/env, /actuator/heapdump, /actuator/gateway, /nacos/v1/auth/users, /solr/admin, /etc/passwd, /win.ini]
+    condition: missing and sought
+  request: guess
+  bucket: {holds: 6, leak: 1m, distinct: url.path}
+---
+scenario: exploit-answered
+title: A request with an exploit got status 200
+title_zh: 漏洞利用请求得到 200 应答
+level: medium
+stage: access
+techniques: [T1190]
+by: [source.ip, target]
+steps:
+- match: {http.response.status_code: 200, url.original|exists: true}
+  request: exploit
+---
+scenario: exploit-called-back
+title: A server fetched what an exploit told it to
+title_zh: 服务器被利用后回连
+level: critical
+stage: control
+techniques: [T1190, T1105]
+by: [destination.ip]
+within: 5m
+steps:
+- match:
+  - url.original|contains: &brace ['${', '%7B', '%257B']
+  - url.query|contains: *brace
+  - user_agent.original|contains: *brace
+  - http.request.referrer|contains: *brace
+  request: lookup
+- by: [source.ip]
+  match:
+  - destination.port: [1099, 1389]
+  - url.path|endswith: .class
+---
 scenario: web-shell-renamed
 title: A client uploaded a script and then ran one in an upload folder
 title_zh: 上传脚本后访问了上传目录中的脚本

