@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/dnswatch"
 	"fengsui/analyze/engine"
 	"fengsui/analyze/scenario/internal/beacon"
+	"fengsui/analyze/scenario/internal/logins"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
@@ -29,6 +30,7 @@ type Detector struct {
 	census  *beacon.Census // records which hosts use each server, so that widely used servers can be ignored
 	answers *beacon.Answers
 	tunnels *proxyTunnels
+	logins  *logins.Tracker // nil if no step counts logins
 }
 
 // activeStep is a step of a scenario together with its runtime state. Events are grouped by a key, such as an address
@@ -48,6 +50,8 @@ type activeStep struct {
 	// calls turns events into calls, the contacts of a host with a server. It is nil unless the step has a "beacon"
 	// gauge, which looks for command-and-control traffic in the timing and sizes of calls.
 	calls *beacon.Reader
+	// countsLogins is set if the step sees failed logins in place of the lines that report them.
+	countsLogins bool
 
 	// These are the Memory's counters of evicted keys, and of logs that were dated long before their key's newest
 	// event.
@@ -89,6 +93,10 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, memory
 		if as.step.gauge == "beacon" {
 			as.calls = &beacon.Reader{Census: d.census, Answers: d.answers, Model: model, Common: commonDomains}
 		}
+		as.countsLogins = namesRepetition(as.step.match)
+		if as.countsLogins {
+			d.logins = &memory.logins
+		}
 		matches = append(matches, as.step.match)
 	}
 	memory.tables, d.set = tables, sigma.SetOf(matches)
@@ -111,6 +119,7 @@ func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 		emit:    emit,
 		tunnels: d.tunnels,
 		answers: d.answers,
+		logins:  d.logins,
 		current: eventView{site: &d.site, model: d.model, census: d.census},
 	}
 	ev.matcher.Restrict(ev.fitsDirection)
@@ -126,7 +135,7 @@ func (d *Detector) NewFilter() func(*event.Event) bool {
 	return func(e *event.Event) bool {
 		// A beacon step selects such a flow if it turns out to be a tunnel through a proxy.
 		view := eventView{Event: e}
-		isSelected = view.isHTTPFlow() || view.isDNSAnswer()
+		isSelected = view.isHTTPFlow() || view.isDNSAnswer() || d.logins != nil && logins.IsSuccess(e)
 		matcher.Evaluate(e, func(*sigma.Rule) { isSelected = true })
 		return isSelected
 	}
@@ -139,6 +148,10 @@ type evaluator struct {
 	tunnels *proxyTunnels
 	answers *beacon.Answers
 	current eventView
+
+	logins    *logins.Tracker
+	failures  []logins.Failure // reused for each event, like loginCopy
+	loginCopy event.Event
 }
 
 // Event implements engine.EventEvaluator.
@@ -147,9 +160,20 @@ func (ev *evaluator) Event(e *event.Event) {
 	if ev.current.isDNSAnswer() {
 		ev.recordAnswer()
 	}
+	if ev.logins != nil && logins.IsSuccess(e) {
+		ctx := ev.current.loginContext()
+		ev.logins.AddSuccess(e, &ctx)
+	}
 	direct, isProxied := ev.tunnels.resolve(&ev.current)
+	isFailedLogin := false
 	// Beacon steps see proxied traffic as if it went straight to its server. The other steps see it as it is.
-	ev.evaluate(func(as *activeStep) bool { return !isProxied || as.calls == nil })
+	ev.evaluate(func(as *activeStep) bool {
+		isFailedLogin = isFailedLogin || as.countsLogins
+		return !as.countsLogins && (!isProxied || as.calls == nil)
+	})
+	if isFailedLogin {
+		ev.evaluateFailure(e)
+	}
 	if direct != nil {
 		ev.current.setEvent(direct)
 		ev.evaluate(func(as *activeStep) bool { return as.calls != nil })
@@ -327,7 +351,7 @@ func (st *step) entity(view *eventView) string {
 	}
 	for _, f := range st.keyFields {
 		omitted := slices.Contains([]string{
-			"source.ip", "source.port", "destination.ip", "destination.port", "target", "host.name", "dns.id",
+			"source.ip", "source.port", "destination.ip", "destination.port", "client", "target", "host.name", "dns.id",
 		}, f.name)
 		if !omitted {
 			parts = append(parts, strings.TrimSuffix(f.name, ".name")+":"+clip(f.read(view)))

@@ -95,9 +95,11 @@ func (f field) appendValue(dst []byte, view *eventView) []byte {
 // else the host or the sender of the log. "domain" is the registered domain. "file" is the last element of a file or
 // URL path. "resolved" is the network of the first address in a DNS answer. "server" is the registered domain that
 // the client contacted, or else the destination address. "route" is the URL's path without the numbers of items.
+// "client" is the source's address, or else its workstation.
 var derivedFields = map[string]func(*eventView) string{
-	"hour":  func(s *eventView) string { return strconv.Itoa(baseline.Hour(s.at)) },
-	"place": (*eventView).place,
+	"hour":   func(s *eventView) string { return strconv.Itoa(baseline.Hour(s.at)) },
+	"place":  (*eventView).place,
+	"client": func(s *eventView) string { return cmp.Or(s.client(), "-") },
 	"target": func(s *eventView) string {
 		return cmp.Or(s.Text(event.DestinationIP), s.host(), s.Text(event.Sender), "-")
 	},

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/analyze/scenario/internal/beacon"
+	"fengsui/analyze/scenario/internal/logins"
 )
 
 // Limits on the keys of all steps together. A scenario describes an attack as a sequence of steps, each of which
@@ -27,6 +28,7 @@ type Memory struct {
 	evicted, backdated atomic.Uint64
 	census             beacon.Census  // records who uses each server; shared by all beacon gauges
 	answers            beacon.Answers // the addresses that DNS has given; not saved
+	logins             logins.Tracker
 
 	mu     sync.Mutex
 	tables map[string]*table // one table for each step, by the ID of the step

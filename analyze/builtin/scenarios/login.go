@@ -60,6 +60,20 @@ var loginDescriptions = map[string]description{
 			EN: "A source logged in after many failures of the same account. The password has probably been guessed.",
 		},
 	},
+	"old-password": {
+		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed,
+		proves: nothing, noAttack: true,
+		meaning: builtin.Text{
+			ZH: "一台内部主机以固定的节奏用同一账号反复登录失败，通常是邮件客户端、映射的网络驱动器、服务、计划任务或数据库连接池保存了旧口令。",
+			EN: "An inside host fails to log in with one account at a steady pace. Usually a mail client, a mapped drive, " +
+				"a service, a scheduled task or a database pool has stored an old password.",
+		},
+		advice: builtin.Text{
+			ZH: "在来源主机上找到保存该口令的程序并更新口令，以免账号被锁定。如果该账号的口令近期没有改过，或找不到这样的程序，按慢速口令猜测排查。",
+			EN: "Find the program on the source and update its password, before the account is locked. If the password " +
+				"was not changed, or there is no such program, treat it as slow guessing.",
+		},
+	},
 	"account-guessing": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: traceTheGuesser,
 		proves: nothing,

@@ -21,7 +21,9 @@ steps:
       event.reason|contains: [expired, locked, disabled, not allowed, other error, must be changed, Failed to open, Token-based, 过期, 锁定, 禁用, 无法打开, 基于令牌]
     retried: &retried {fengsui.login.auto_retry: true}
     delegated: &delegated {fengsui.login.delegated: true}
-    condition: (wrong or logged) and not routine and not retried and not delegated
+    # A step that names one of these tags counts each login once, however many lines report it.
+    again: &again {tags: [login-duplicate, login-retry, login-old-password]}
+    condition: (wrong or logged) and not routine and not retried and not delegated and not again
   bucket: {holds: 10, leak: 2m}
 ---
 scenario: password-burst
@@ -36,7 +38,8 @@ steps:
     logged: *logged
     routine: *routine
     retried: *retried
-    condition: (wrong or logged) and not routine and not retried
+    again: *again
+    condition: (wrong or logged) and not routine and not retried and not again
   bucket: {holds: 5, leak: 3s}
 ---
 scenario: password-guessing-indirect
@@ -51,7 +54,8 @@ steps:
     wrong: *wrong
     retried: *retried
     delegated: *delegated
-    condition: wrong and (retried or delegated)
+    again: *again
+    condition: wrong and (retried or delegated) and not again
   bucket: {holds: 40, leak: 1m}
 ---
 scenario: password-sweep
@@ -164,7 +168,8 @@ steps:
     routine: *routine
     delegated: *delegated
     local: &local {winlog.event_id|exists: true, source.ip|cidr: [127.0.0.0/8, '::1/128']}
-    condition: (wrong or logged) and not routine and not delegated and not local
+    stored: {tags: login-old-password}
+    condition: (wrong or logged) and not routine and not delegated and not local and not stored
   bucket: {holds: 10, leak: 30m, distinct: user.name}
 ---
 scenario: password-guessed
@@ -228,11 +233,12 @@ stage: access
 techniques: [T1110.001]
 by: [target, user.name]
 steps:
-# Windows logs no address for NTLM validation (4776) and for many local logins. It may log one failure twice.
+# Windows logs no address for NTLM validation (4776) and for many local logins.
 - match: &refusedWithoutAddress
-    failed: {winlog.event_id|exists: true, event.category: authentication, event.outcome: failure, source.ip: null}
+    failed: &failedWithoutAddress {winlog.event_id|exists: true, event.category: authentication, event.outcome: failure, source.ip: null}
     routine: *routine
-    condition: failed and not routine
+    again: *again
+    condition: failed and not routine and not again
   bucket: {holds: 20, leak: 2m}
 ---
 scenario: account-burst
@@ -275,7 +281,10 @@ stage: access
 techniques: [T1110.003]
 by: [source.domain]
 steps:
-- match: *refusedWithoutAddress
+- match:
+    failed: *failedWithoutAddress
+    routine: *routine
+    condition: failed and not routine
   bucket: {holds: 10, leak: 10m, distinct: user.name}
 ---
 scenario: host-spraying

@@ -12,8 +12,7 @@ read:
   - "{_}login: {reason}(disconnected before auth{_}): {kv}"
   - "{_}login: {reason}(client didn't finish SASL auth{_}): {kv}"
   - "auth({credentials},sasl:{_}: {reason}"
-  - "pam_unix(dovecot:auth): authentication failure; {pam}"
-  - "{_}: pam_unix(dovecot:auth): authentication failure; {pam}"
+  - "{_}(dovecot:auth): authentication failure; {pam}"
   - "{_}(auth_failed): {kv}"
   - "{_}login: Aborted login {reason}: {kv}"
   - "{_}login: Info: Aborted login {reason}: {kv}"
@@ -27,6 +26,7 @@ read:
   - "{_}: static({credentials}): {reason}"
   - "{_}: lua({credentials}): {reason}"
   - "{_}: oauth2({credentials}): {reason}"
+- success: ["{_}(dovecot:auth): authentication success; {pam}", "{_}(dovecot:auth): user '{login}' granted access"]
 - end: ["{_}login: Disconnected{_}: {kv}", "{_}login: Info: Disconnected{_}: {kv}", "{_}login: Disconnected {_}: {kv}", "imap({user}){_}: {reason}", "pop3({user}){_}: {reason}", "{_}: imap({user}){_}: {reason}", "{_}: pop3({user}){_}: {reason}"]
 - other: "{reason}"
 pairs:

@@ -22,7 +22,8 @@ read:
   - "{_}({service}:{_}): account {user:word} has expired"
   - "{_}({service}:{_}): Access denied for user {user}: {reason}"
   - "{_}({service}:{_}): access denied for user `{user*}' from `{peer}'"
-- success: ["{_}({service}:chauthtok): password changed for {user:word}", "{_}({service}:auth): authentication success; {kv}"]
+- success: ["{_}({service}:chauthtok): password changed for {user:word}", "{_}({service}:auth): authentication success; {kv}",
+    "{_}({service}:auth): user '{user}' granted access", "{_}({service}:auth): user {user:word} authenticated as {_}", "{_}: authentication succeeds for '{user}'"]
 - named: ["{_}({service}:{_}): expired password for user {user:word}", "{_}({service}:{_}): password for user {user:word} will expire", "{_}({service}:{_}): requirement {_} by user \"{user}\""]
 - other: "{_}({service}:{_}): {reason}"
 pairs: [{from: kv, quote: ""}]

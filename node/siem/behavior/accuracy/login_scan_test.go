@@ -23,6 +23,8 @@ func (o *office) attackLogin(name string, n int) {
 	switch name {
 	case "password-guessing-indirect":
 		o.every(slow/4, 200, func(int) { o.parsedLogin(foe, gateway, "admin", wrongPassword, event.LoginAutoRetry, "true") })
+	case "old-password":
+		o.every(20*float64(n+1), 30, func(int) { o.login(desk(n), person(n), "failure") })
 	case "password-sweep":
 		o.every(slow/4, 30, func(i int) { o.parsedLogin(foe, desk(i), "admin", wrongPassword) })
 	case "user-enumeration":
