@@ -27,6 +27,7 @@ type eve struct {
 	Alert     eveAlert  `json:"alert"`
 	AppProto  string    `json:"app_proto,omitempty"`
 	Direction string    `json:"direction,omitempty"`
+	Flow      *eveFlow  `json:"flow,omitempty"`
 	HTTP      *eveHTTP  `json:"http,omitempty"`
 	Fengsui   *eveExtra `json:"fengsui,omitempty"`
 }
@@ -47,6 +48,11 @@ type eveAlert struct {
 type eveEnd struct {
 	IP   string  `json:"ip"`
 	Port *uint16 `json:"port,omitempty"`
+}
+
+// eveFlow names the end that opened the connection.
+type eveFlow struct {
+	SrcIP string `json:"src_ip"`
 }
 
 type eveHTTP struct {
@@ -79,6 +85,9 @@ func ParseEVE(line []byte) (*Alert, error) {
 	}
 	var err error
 	a.Time, err = time.Parse(timestampLayout, e.Timestamp)
+	if err != nil { // a log shipper may have rewritten the time
+		a.Time, err = time.Parse(time.RFC3339, e.Timestamp)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("decode alert: timestamp: %w", err)
 	}
@@ -112,6 +121,14 @@ func (a *Alert) setSides(e *eve) {
 		a.Client = SideSource
 	case "to_client":
 		a.Client = SideDestination
+	}
+	if e.Flow != nil && e.SrcIP != e.DestIP {
+		switch e.Flow.SrcIP {
+		case e.SrcIP:
+			a.Client = SideSource
+		case e.DestIP:
+			a.Client = SideDestination
+		}
 	}
 	switch t := e.Alert.Target; {
 	case t == nil:

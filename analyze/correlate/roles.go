@@ -91,14 +91,21 @@ var adminPorts = []uint16{135, 139, 445, 3389, 5985, 5986}
 // clientOf infers the client of an alert that does not name one. For an alert about an event, such as a log line, the
 // source is the client. An alert about a packet may have the client at either end, so the ports decide.
 func clientOf(a *alert.Alert) alert.Side {
+	if a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA {
+		return alert.SideSource
+	}
+	return ClientByPorts(a)
+}
+
+// ClientByPorts returns the end of an alert whose port is that of a client, if the other end has that of a server.
+func ClientByPorts(a *alert.Alert) alert.Side {
 	isServerPort := func(port, other uint16) bool {
 		onlyServicePort := port < servicePortLimit && other >= servicePortLimit
 		onlyOtherEphemeral := port < firstEphemeralPort && other >= firstEphemeralPort
 		return port != 0 && (onlyServicePort || onlyOtherEphemeral)
 	}
-	isEvent := a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA
 	switch srcPort, dstPort := a.Src.Port(), a.Dst.Port(); {
-	case isEvent, isServerPort(dstPort, srcPort):
+	case isServerPort(dstPort, srcPort):
 		return alert.SideSource
 	case isServerPort(srcPort, dstPort):
 		return alert.SideDestination

@@ -100,7 +100,7 @@ var activityByFamily = invertLists(map[activity]string{
 // messageFamily returns the rule family in a message, such as WEB_SERVER in "ET WEB_SERVER …".
 func messageFamily(msg string) string {
 	first, rest, _ := strings.Cut(msg, " ")
-	if first == "ET" || first == "ETPRO" || first == "GPL" {
+	if slices.Contains([]string{"ET", "ETPRO", "GPL", "LOCAL", "CUSTOM"}, first) {
 		first, _, _ = strings.Cut(rest, " ")
 	}
 	return first
@@ -123,7 +123,7 @@ func traitsOf(a *alert.Alert) (traits ruleTraits) {
 	if traits.activity == unknownActivity || len(a.Metadata[LabelStage]) > 0 {
 		traits.activity = activityAt(stage, a.Metadata[LabelTechnique])
 	}
-	if a.Detector == alert.Signature {
+	if a.Detector == alert.Signature || a.Detector == alert.Device && strings.HasPrefix(a.Rule, "suricata:") {
 		traits.readMessage(a)
 	}
 	return traits

@@ -200,6 +200,7 @@ func (r *report) describeAct() {
 		malware = cmp.Or(malware, malwareName(r.Msg))
 	} else {
 		found = findAct(acts, texts, unknownAct)
+		r.placeClient(found)
 		stage = r.placeAct(found)
 		r.Class = found.class
 	}
@@ -240,6 +241,15 @@ func (r *report) placeFile() correlate.Stage {
 		return correlate.Foothold
 	}
 	return correlate.Access
+}
+
+// placeClient marks the destination as the client if the device has reported a server's packet, such as a controller's
+// command or the answer to an exploit. Between two inside hosts, the ports alone do not show who attacks whom.
+func (r *report) placeClient(found *act) {
+	isAnswer := correlate.ClientByPorts(r.Alert) == alert.SideDestination
+	if isAnswer && (found.showsInfection() || r.isInside(r.Src) != r.isInside(r.Dst)) {
+		r.Client = alert.SideDestination
+	}
 }
 
 // placeAct returns the stage that an act has reached, and sets the victim where the stage alone would mislead.

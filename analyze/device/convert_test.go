@@ -10,6 +10,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
 	"fengsui/capture/event"
 	"fengsui/capture/logread"
 	"fengsui/capture/logs"
@@ -134,6 +135,48 @@ func TestReportsGetRolesStageAndOutcome(t *testing.T) {
 			t.Errorf("no alert from %s", c.line)
 		} else if got := summarize(a); got != c.want {
 			t.Errorf("%s\n got %s\nwant %s", c.line, got, c.want)
+		}
+	}
+}
+
+func TestAServersPacketHasItsSides(t *testing.T) {
+	const (
+		command  = `"signature":"LOCAL MALWARE Example command","category":"A Network Trojan was detected"`
+		vague    = `"signature":"ET MALWARE Example command","category":"Misc activity"`
+		output   = `"signature":"Output of id","category":"Successful Administrator Privilege Gain"`
+		toPC     = `"src_ip":"203.0.113.5","src_port":443,"dest_ip":"10.2.0.8","dest_port":50111`
+		oddPorts = `"src_ip":"203.0.113.5","src_port":50443,"dest_ip":"10.2.0.8","dest_port":50111`
+		fromWeb  = `"src_ip":"10.2.0.8","src_port":80,"dest_ip":"203.0.113.5","dest_port":50112`
+		toClient = `,"direction":"to_client"`
+		suspect  = "203.0.113.5>10.2.0.8 suspect"
+	)
+	eve := func(zone, ends, signature string) string {
+		return `{"timestamp":"2026-12-07T10:00:00.000000` + zone + `","flow_id":7,"event_type":"alert","proto":"TCP",` +
+			ends + `,"alert":{"action":"allowed","signature_id":9,"severity":1,` + signature + `}}`
+	}
+	const answer = "SrcIp=203.0.113.5, DstIp=10.2.0.8, SrcPort=443, DstPort=50111"
+	const page = "SrcIp=10.2.0.8, DstIp=203.0.113.5, SrcPort=80, DstPort=50112"
+	for line, want := range map[string]string{
+		eve("Z", toPC+toClient, command):                                suspect,
+		eve("+08:00", oddPorts+toClient, command):                       suspect,
+		eve("+0800", oddPorts+`,"flow":{"src_ip":"10.2.0.8"}`, command): suspect,
+		eve("+0800", toPC, command):                                     suspect,
+		eve("+0800", toPC+toClient, vague):                              suspect,
+		eve("Z", fromWeb+toClient, output):                              suspect,
+		huaweiLine("Trojan.Gh0st", answer, "Alert"):                     suspect,
+		// Anybody can send a command to an open port.
+		eve("Z", toPC+`,"direction":"to_server"`, command): "203.0.113.5>10.2.0.8 none",
+		huaweiLine("Trojan.Gh0st", inbound, "Alert"):       "203.0.113.5>10.2.0.8 none",
+		huaweiLine("SQL Injection", page, "Alert"):         "203.0.113.5>10.2.0.8 none",
+	} {
+		a := convertLine(t, line)
+		roles := correlate.RolesOf(a, nil)
+		verdict := "none"
+		if correlate.InferProof(a, roles).Victim >= evidence.Suspicious {
+			verdict = "suspect"
+		}
+		if got := fmt.Sprint(a.End(roles.Attacker).Addr(), ">", a.End(roles.Victim).Addr(), " ", verdict); got != want {
+			t.Errorf("%s: got %s, want %s", line, got, want)
 		}
 	}
 }

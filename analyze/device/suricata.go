@@ -34,7 +34,7 @@ func (r *report) describeSignature() bool {
 	roles := correlate.RolesOf(signature, r.isOwn)
 	r.Target = roles.Victim
 	r.Outcome = cmp.Or(r.Outcome, roles.Outcome)
-	r.Client = signature.Client
+	r.Client = cmp.Or(signature.Client, correlate.ClientByPorts(signature))
 	r.Status = signature.Status
 	r.Class = cleanText(signature.Class, titleBytesMax)
 	r.Grade = signature.Level()
