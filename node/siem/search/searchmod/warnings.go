@@ -23,10 +23,10 @@ const (
 // sites with older releases find the same rows. A query that has an error, or would grow too long, is sent as typed,
 // and each site parses it itself.
 func expandedExpr(r *api.QueryRequest) string {
-	if expanded := search.Expand(r.Store, r.Expr); len(expanded.Text) <= wire.QueryExprBytesMax {
-		return expanded.Text
+	if expanded := logsql.AlignTimeBuckets(search.Expand(r.Store, r.Expr).Text); len(expanded) <= wire.QueryExprBytesMax {
+		return expanded
 	}
-	return r.Expr
+	return logsql.AlignTimeBuckets(r.Expr)
 }
 
 // warnings returns the reasons why a result may differ from the one intended.

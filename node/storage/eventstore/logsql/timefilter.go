@@ -116,6 +116,44 @@ func addChinaZone(query string) string {
 	return out.String() + query[copied:]
 }
 
+// AlignTimeBuckets gives each bucket of _time that has no offset that of UTC+8, so that days begin at midnight in
+// Beijing. Only the site that asks calls it. All sites that answer then use the same buckets, whatever their release.
+func AlignTimeBuckets(query string) string {
+	var out strings.Builder
+	copied := 0
+	all := newPhrase(query)
+	for i, t := range all.tokens {
+		pipe := all.from(i + 1)
+		if !t.is("|") || !pipe.startsWith("stats", "by") {
+			continue
+		}
+		if pipe.startsWith("stats") && !pipe.from(1).startsWith("by", "(") {
+			continue // it has no groups
+		}
+		groups, _ := pipe.cutParentheses()
+		for _, group := range groups.split(",") {
+			field, bucket, _ := group.cut(":")
+			if field.fieldName() != "_time" || !needsZoneOffset(bucket) {
+				continue
+			}
+			if end := bucket.tokens[len(bucket.tokens)-1].end; end > copied {
+				fmt.Fprintf(&out, "%s offset %dh", query[copied:end], chinatime.OffsetSeconds/3600)
+				copied = end
+			}
+		}
+	}
+	return out.String() + query[copied:]
+}
+
+// needsZoneOffset reports whether a bucket has no offset, and begins at other times in Beijing than in UTC.
+func needsZoneOffset(bucket phrase) bool {
+	if len(bucket.tokens) == 0 || bucket.contains("offset") {
+		return false
+	}
+	size, err := time.ParseDuration(bucket.text())
+	return err != nil || size > 0 && chinatime.OffsetSeconds*time.Second%size != 0
+}
+
 // checkTimeRanges refuses a range that ends before it begins, because its empty answer would read as "nothing
 // happened".
 func checkTimeRanges(query string, now time.Time) error {

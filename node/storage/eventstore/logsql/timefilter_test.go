@@ -58,6 +58,43 @@ func TestADayBeginsAtMidnightInBeijing(t *testing.T) {
 	}
 }
 
+func TestTimeBucketsBeginAtMidnightInBeijing(t *testing.T) {
+	// This is 07:00 on Friday, 1 January 2027 in Beijing.
+	input := Input{Columns: []string{"_time"}, Feed: func(add func([]string)) error {
+		add([]string{"2026-12-31T23:00:00Z"})
+		return nil
+	}}
+	const midnight = "2026-12-31T16:00:00Z"
+	for pipe, want := range map[string]string{
+		"stats by (_time:1d) count()":                midnight,
+		`STATS (a, "_time":day, b:10) count()`:       midnight,
+		"by (_time:24h) count()":                     midnight,
+		"stats by (_time:12h) count()":               midnight,
+		"stats by (_time:month) count()":             midnight,
+		"stats by (_time:year) count()":              midnight,
+		"stats by (_time:week) count()":              "2026-12-27T16:00:00Z",
+		"stats by (_time:6h) count()":                "2026-12-31T22:00:00Z",
+		"stats by (_time:1d offset 8h) count()":      midnight,
+		"stats by (_time:1d offset 0h) count()":      "2026-12-31T00:00:00Z",
+		"stats by (_time:1h) count() if (_time:99y)": "2026-12-31T23:00:00Z",
+	} {
+		_, pipes := SplitPipes(AlignTimeBuckets("* | " + pipe))
+		got := ""
+		err := RunPipes(t.Context(), pipes, input, func(row []NamedValue) { got = row[0].Value })
+		if got != want || err != nil {
+			t.Errorf("%s: got %q and %v, want %s", pipe, got, err, want)
+		}
+	}
+	for _, query := range []string{
+		"_time:1d", "* | filter (_time:1d)", "* | stats count() if (_time:1d)", `"| stats by (_time:1d)"`,
+		"* | stats by (_time:5m, _time) count()", "* | stats by (_time:",
+	} {
+		if got := AlignTimeBuckets(query); got != query {
+			t.Errorf("got %s, want %s unchanged", got, query)
+		}
+	}
+}
+
 func TestAReversedRangeInAQueryIsRefused(t *testing.T) {
 	for query, reversed := range map[string]bool{
 		"失败 _time:[2026-12-18, 2026-12-17]":           true,
@@ -83,7 +120,11 @@ func TestAReversedRangeInAQueryIsRefused(t *testing.T) {
 func FuzzAddChinaZone(f *testing.F) {
 	f.Add(`_time:[2026-12-17, "2026-12-18T08") or _time:day_range[08:00,18:00]`)
 	f.Add(`_time:" _time:( _time:`)
+	f.Add(`* | stats by (_time:1d, a) count() | by (_time:week`)
 	f.Fuzz(func(t *testing.T, query string) {
+		if aligned := AlignTimeBuckets(query); len(aligned) < len(query) {
+			t.Fatalf("%q is cut to %q", query, aligned)
+		}
 		zoned := addChinaZone(query)
 		if again := addChinaZone(zoned); again != zoned {
 			t.Fatalf("%q becomes %q, and then %q", query, zoned, again)
