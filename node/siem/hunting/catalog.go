@@ -43,6 +43,7 @@ type Hunt struct {
 	Period    time.Duration `json:"period_ns" doc:"how far back it looks by default"`
 
 	derivedFrom map[string]string
+	folded      []string
 }
 
 // Catalog holds the ready hunts and dashboards. It is read-only.
@@ -69,6 +70,7 @@ type huntsFile struct {
 		Days        int               `yaml:"days"`
 		Query       string            `yaml:"query"`
 		DerivedFrom map[string]string `yaml:"derived_from"`
+		Fold        []string          `yaml:"fold"`
 	} `yaml:"hunts"`
 }
 
@@ -105,9 +107,10 @@ func readCatalog() (*Catalog, error) {
 			Harmless:    h.Harmless,
 			Technique:   h.Technique,
 			Data:        file.Data[i],
-			Expr:        file.Data[i].Expr + " " + filters.Replace(h.Query),
+			Expr:        file.Data[i].Expr + " " + addFolding(filters.Replace(h.Query), h.Fold),
 			Period:      time.Duration(cmp.Or(h.Days, 1)) * day,
 			derivedFrom: h.DerivedFrom,
+			folded:      h.Fold,
 		})
 	}
 	return c, c.loadDashboards(filters)

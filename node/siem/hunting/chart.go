@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 	"fengsui/node/siem/search"
 	"fengsui/node/storage/eventstore/logsql"
@@ -127,6 +128,7 @@ type plan struct {
 	isTime  bool
 	// derivedFrom maps a group that a pipe computes to the field that contains its value.
 	derivedFrom map[string]string
+	folded      []string // the fields whose paths the pipes fold
 }
 
 func newPlan(store, expr string, w Window, rows int) plan {
@@ -158,6 +160,7 @@ func (c *Chart) plan(w Window) plan {
 		p.request.Top = c.Field
 		if p.isTime {
 			p.request.Step = step
+			p.request.Offset = -chinatime.OffsetSeconds * time.Second
 		}
 	}
 	return p

@@ -3,6 +3,7 @@
 #
 # Queries use only statistics that merge over a subtree. "_time:offset 1d" means "before the last day of the time range".
 # derived_from names the field that contains a value which a pipe has extracted.
+# fold names the fields whose paths are counted without letter case, profile and version; see fold.go.
 
 filters:
   # network.direction is known only where zones are defined, so private addresses count as inside too.
@@ -116,6 +117,7 @@ hunts:
   data: processes
   technique: T1204.002
   days: 7
+  fold: [process.executable]
   query: >-
     | stats by (process.executable) count_uniq(host.name) hosts, count() runs, min(_time) first_seen
     | filter hosts:<=2 | sort by (hosts, runs)
@@ -134,6 +136,7 @@ hunts:
   data: processes
   technique: T1059
   days: 7
+  fold: [process.parent.executable, process.executable]
   query: >-
     process.parent.executable:*
     | stats by (process.parent.executable, process.executable) count_uniq(host.name) hosts, count() runs
@@ -153,6 +156,7 @@ hunts:
   data: processes
   technique: T1204.002
   days: 7
+  fold: [process.executable]
   query: >-
     process.executable:~`(?i)\\(temp|tmp|users\\public|\$recycle\.bin)\\|^/(tmp|var/tmp|dev/shm)/`
     | stats by (process.executable, host.name) count() runs, min(_time) first_seen | sort by (first_seen desc)
@@ -207,6 +211,7 @@ hunts:
   title: {zh: 集中执行信息收集命令, en: Many discovery commands on one host}
   data: processes
   technique: T1082
+  fold: [process.executable]
   query: >-
     process.executable:~`(?i)\\(whoami|systeminfo|ipconfig|net|nltest|netstat|tasklist|quser|arp|route|dsquery)\.exe$`
     | stats by (host.name, user.name) count_uniq(process.executable) programs, count() runs, min(_time) first_seen, max(_time) last_seen
@@ -226,6 +231,7 @@ hunts:
   data: windows
   technique: T1543.003
   days: 7
+  fold: [winlog.event_data.ImagePath, winlog.event_data.ServiceFileName]
   query: >-
     winlog.event_id:in(7045, 4697)
     | stats by (winlog.event_data.ServiceName, winlog.event_data.ImagePath, winlog.event_data.ServiceFileName)
@@ -245,6 +251,7 @@ hunts:
   data: windows
   technique: T1053.005
   days: 7
+  fold: [winlog.event_data.TaskName]
   query: >-
     winlog.event_id:=4698
     | stats by (winlog.event_data.TaskName, user.name) count_uniq(host.name) hosts, min(_time) first_seen | sort by (hosts, first_seen desc)

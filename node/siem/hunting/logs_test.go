@@ -87,8 +87,8 @@ func buildLogs(t *testing.T) *event.Batch {
 		w.addSSHLogin("Failed", "root", "203.0.113.50")
 		w.addWindows("Security", 4625, "dc1", "TargetUserName", fmt.Sprint("user", i), "IpAddress", "203.0.113.51")
 	}
-	for _, host := range []string{"pc1", "pc2", "pc3"} {
-		w.addProcess(host, explorer, system32+"notepad.exe", "")
+	for host, notepad := range map[string]string{"pc1": "notepad.exe", "pc2": "Notepad.exe", "pc3": "NOTEPAD.EXE"} {
+		w.addProcess(host, explorer, system32+notepad, "")
 		w.addProcess(host, explorer, system32+"ipconfig.exe", "/all")
 		w.addProcess(host, explorer, system32+"powershell.exe", "-ExecutionPolicy RemoteSignedScripts -File a.ps1")
 	}

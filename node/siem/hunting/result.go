@@ -185,6 +185,9 @@ func (p *plan) search(expr string) Search {
 func (p *plan) searchBehind(record api.Event) *Search {
 	s := p.search("")
 	source := p.outline
+	if len(p.folded) > 0 {
+		source.rowPipes = nil
+	}
 	var conditions []string
 	for _, g := range p.groups {
 		value := record[g.field]
@@ -200,6 +203,8 @@ func (p *plan) searchBehind(record api.Event) *Search {
 			// A search without pipes works over the whole subtree.
 			source.rowPipes = nil
 			conditions = append(conditions, quoteField(p.derivedFrom[g.field])+":"+strconv.Quote(value))
+		case value != "" && slices.Contains(p.folded, g.field):
+			conditions = append(conditions, matchFolded(g.field, value))
 		default:
 			condition, ok := g.condition(value)
 			if !ok {

@@ -147,6 +147,7 @@ func (r *Runner) RunHunt(ctx context.Context, id string, w Window) (HuntResult, 
 	expr := strings.ReplaceAll(h.Expr, baselineFilter, "_time:<"+formatTime(baseline.Until))
 	p := newPlan(h.Data.Store, expr, w, maxRows)
 	p.derivedFrom = h.derivedFrom
+	p.folded = h.folded
 	out := HuntResult{Hunt: h, WithoutBaseline: []string{}}
 	out.Result, err = r.runPlan(ctx, &p)
 	if err != nil {

@@ -13,16 +13,18 @@ import (
 // testEnd is a recent noon in Beijing. It lies over a day back, so a query that counted from now would fail.
 var testEnd = time.Now().UTC().Truncate(day).Add(-2*day + 4*time.Hour)
 
+var commonPrograms = []string{`c:\windows\system32\notepad.exe`}
+
 // huntCases holds, for each hunt, the values that it must find and those that it must not.
 var huntCases = map[string]struct{ planted, ordinary []string }{
-	"rare-programs":              {[]string{droppedProgram}, []string{system32 + "notepad.exe"}},
-	"rare-parent-child":          {[]string{`C:\Office\WINWORD.EXE`}, []string{system32 + "notepad.exe"}},
+	"rare-programs":              {[]string{`c:\users\*\appdata\local\temp\x9.exe`}, commonPrograms},
+	"rare-parent-child":          {[]string{`c:\office\winword.exe`}, commonPrograms},
 	"temporary-folders":          {[]string{"pc7"}, []string{"pc1", "pc8"}},
 	"encoded-powershell":         {[]string{"pc8"}, []string{"pc1"}},
 	"shells-from-applications":   {[]string{"pc8"}, []string{"pc1", "pc9"}},
 	"discovery-commands":         {[]string{"pc9"}, []string{"pc1"}},
-	"new-services":               {[]string{"planted7045", "planted4697", `C:\x.exe`}, []string{"krbtgt"}},
-	"new-tasks":                  {[]string{`\Planted`}, []string{`\Deleted`}},
+	"new-services":               {[]string{"planted7045", "planted4697", `c:\x.exe`}, []string{"krbtgt"}},
+	"new-tasks":                  {[]string{`\planted`}, []string{`\deleted`}},
 	"account-changes":            {[]string{"hidden$"}, []string{"regular"}},
 	"cleared-logs":               {[]string{"pc7"}, []string{"pc1"}},
 	"night-logins":               {[]string{"owl"}, []string{"regular", "PC1$", "shared"}},
