@@ -99,7 +99,7 @@ func (f field) appendValue(dst []byte, view *eventView) []byte {
 var derivedFields = map[string]func(*eventView) string{
 	"hour":   func(s *eventView) string { return strconv.Itoa(baseline.Hour(s.at)) },
 	"place":  (*eventView).place,
-	"client": func(s *eventView) string { return cmp.Or(s.client(), "-") },
+	"client": func(s *eventView) string { return cmp.Or(s.firstText(event.SourceIP, event.SourceDomain), "-") },
 	"target": func(s *eventView) string {
 		return cmp.Or(s.Text(event.DestinationIP), s.host(), s.Text(event.Sender), "-")
 	},

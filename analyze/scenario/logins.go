@@ -23,14 +23,6 @@ func namesRepetition(condition *rule.Expr) bool {
 	return condition.Test.Field == event.Tags.String() && slices.Contains(repetitions, logins.Repetition(tag))
 }
 
-// client returns the source's address, or else the workstation that Windows names, or "".
-func (v *eventView) client() string {
-	if v.Find(event.WinlogEventID) == nil {
-		return v.Text(event.SourceIP)
-	}
-	return v.firstText(event.SourceIP, event.SourceDomain)
-}
-
 func (v *eventView) loginContext() logins.Context {
 	host := v.host()
 	if host == "" {
@@ -38,7 +30,7 @@ func (v *eventView) loginContext() logins.Context {
 	}
 	return logins.Context{
 		Host:      host,
-		Client:    v.client(),
+		Address:   v.Text(event.SourceIP),
 		IsOutside: v.outside(v.address(event.SourceIP)),
 		At:        v.at,
 		Repeats:   sigma.Repeats(v.Event),

@@ -221,6 +221,9 @@ func TestAnOldPasswordIsToldFromGuessing(t *testing.T) {
 
 	newLoginLog(outsideClient, "li").add(40, 60, mailFailure).add(1, 0, mailSuccess).check(t, "steady", guessed)
 	inside("li").addIrregular(40, mailFailure).add(1, 0, mailSuccess).check(t, "irregular", guessed)
+	validation := windowsLine(4776, "Workstation=PC1", "Status=0xc000006a")
+	inside("li").add(40, 30, validation).check(t, "one workstation", old)
+	inside("li").add(40, 30, strings.Replace(validation, "PC1", "PCNUM", 1)).check(t, "changing names", "account-guessing")
 	inside("li").add(40, 3, mailFailure).add(1, 0, mailSuccess).check(t, "quick", guessed)
 	inside("root").add(40, 60, sshFailure).add(1, 0, sshSuccess).check(t, "a stranger tries root", guessed)
 	inside("user#").add(40, 60, mailFailure).check(t, "many accounts", "password-guessing password-spraying")

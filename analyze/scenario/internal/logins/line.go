@@ -197,6 +197,14 @@ func accountOf(e *event.Event) string {
 	return clip(string(name))
 }
 
+// workstationOf returns the client's name in a Windows event, or "".
+func workstationOf(e *event.Event) string {
+	if e.Find(event.WinlogEventID) == nil {
+		return ""
+	}
+	return clip(e.Text(event.SourceDomain))
+}
+
 // clip limits a name that is kept in memory.
 func clip(name string) string {
 	if len(name) > maxNameBytes {

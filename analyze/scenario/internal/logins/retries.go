@@ -43,7 +43,7 @@ func allowanceFor(e *event.Event, c *Context, user string, isKnown bool) allowan
 	isTaskOrService := logonType == "4" || logonType == "5"
 	isDatabaseLog := e.Text(event.LogsourceCategory) == "database" || e.Text(event.LogsourceProduct) == "mssql"
 	switch {
-	case c.IsOutside, c.Client == "" && !isTaskOrService:
+	case c.IsOutside, c.Address == "" && workstationOf(e) == "" && !isTaskOrService:
 		return allowance{}
 	case isDatabaseLog: // a pool opens all its connections at once, and often as the superuser
 		return allowance{maxRoundSize: 12, minInterval: 4 * time.Second, mayBeIrregular: isKnown && !isSuperuser}

@@ -7,6 +7,7 @@ package logins
 import (
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -41,7 +42,7 @@ const (
 // Context holds what the caller knows about an event.
 type Context struct {
 	Host      string // where the login is tried
-	Client    string // its address, or else its workstation's name; may be empty
+	Address   string // the client's; may be empty
 	IsOutside bool   // the client is outside the site
 	At        time.Time
 	Repeats   int // the number of equal lines that the event stands for
@@ -81,14 +82,16 @@ type client struct {
 	logins        []login  // oldest first
 	knownAccounts []string // with which it has logged in
 	server        netip.Addr
+	workstation   string // the name that Windows has logged last
 	// hasOnlySteps is set when a step has had neither a verdict nor a success, as in a log with only PAM's lines.
 	// Further steps then count at once, until a login succeeds.
 	hasOnlySteps bool
 }
 
-// clientKey identifies a client. With program in place of client, it leads to the client whose step that program has
-// reported last, because PAM reports some successes without an address.
-type clientKey struct{ host, client, program string }
+// clientKey identifies a client by its address. Failures without one are kept by account, because a client can change
+// its workstation's name. A key with a program leads to the client whose step that program has reported last, because PAM
+// reports some successes without an address.
+type clientKey struct{ host, address, account, program string }
 
 // Tracker remembers the recent logins of clients. The zero value is ready to use, and is safe for concurrent use.
 type Tracker struct {
@@ -115,8 +118,11 @@ func (t *Tracker) store(key clientKey, c *client) {
 	t.recent[key] = c
 }
 
-func (t *Tracker) findOrCreate(ctx *Context) *client {
-	key := clientKey{host: clip(ctx.Host), client: clip(ctx.Client)}
+func (t *Tracker) findOrCreate(ctx *Context, user string) *client {
+	key := clientKey{host: clip(ctx.Host), address: clip(ctx.Address)}
+	if ctx.Address == "" {
+		key.account = strings.ToLower(trimDomain(user))
+	}
 	c := t.find(key)
 	if c == nil {
 		c = &client{}
@@ -134,13 +140,13 @@ func (t *Tracker) AddSuccess(e *event.Event, ctx *Context) {
 	user := accountOf(e)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if ctx.Client == "" {
+	if ctx.Address == "" {
 		if c := t.find(programKey(e, ctx)); c != nil {
 			c.cancelSteps(user, ctx.At.Add(-maxStepTime))
 		}
 		return
 	}
-	c := t.findOrCreate(ctx)
+	c := t.findOrCreate(ctx, user)
 	c.cancelSteps(user, ctx.At.Add(-maxLoginTime)) // a second factor takes its time
 	c.hasOnlySteps = false
 	if user != "" && !containsAccount(c.knownAccounts, user) {
@@ -168,7 +174,7 @@ func (t *Tracker) AddFailure(failures []Failure, e *event.Event, ctx *Context) [
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	c := t.findOrCreate(ctx)
+	c := t.findOrCreate(ctx, l.user)
 	if l.role == step {
 		t.store(programKey(e, ctx), c)
 	}
@@ -184,6 +190,7 @@ func (t *Tracker) AddFailure(failures []Failure, e *event.Event, ctx *Context) [
 	c.failOverdueSteps(ctx)
 	failures = c.classifyFailed(failures, e, ctx)
 	c.logins = keepLast(c.logins, maxLogins)
+	c.workstation = workstationOf(e)
 	if addsName {
 		failures = append(failures, Failure{Repetition: Duplicate, User: l.user, At: ctx.At, Sequence: e.Sequence, Count: 1})
 	}
@@ -286,7 +293,8 @@ func (c *client) classifyFailed(failures []Failure, e *event.Event, ctx *Context
 func (c *client) classify(i int, e *event.Event, ctx *Context) Repetition {
 	current := &c.logins[i]
 	allowed := allowanceFor(e, ctx, current.user, containsAccount(c.knownAccounts, current.user))
-	if allowed.maxRoundSize == 0 {
+	hasChangedName := ctx.Address == "" && c.workstation != "" && !strings.EqualFold(c.workstation, workstationOf(e))
+	if allowed.maxRoundSize == 0 || hasChangedName {
 		return Guess
 	}
 	var times []time.Time

@@ -24,7 +24,7 @@ func TestNoLoginIsCountedTwiceAndMemoryIsBounded(t *testing.T) {
 	ctx := Context{Host: "srv1", At: time.Unix(1_800_000_000, 0), Repeats: 1}
 	counted := map[uint64]bool{}
 	for i := range 5000 {
-		ctx.Client = fmt.Sprint("10.0.0.", random.IntN(3))
+		ctx.Address = fmt.Sprint("10.0.0.", random.IntN(3))
 		ctx.At = ctx.At.Add(time.Duration(random.IntN(20)) * time.Second)
 		e := newLine("sshd", texts[random.IntN(len(texts))], fmt.Sprint("user", random.IntN(2)))
 		e.Sequence = uint64(i)
@@ -34,12 +34,12 @@ func TestNoLoginIsCountedTwiceAndMemoryIsBounded(t *testing.T) {
 			}
 			counted[f.Sequence] = f.Repetition == Guess
 		}
-		if got := len(tracker.findOrCreate(&ctx).logins); got > maxLogins {
+		if got := len(tracker.findOrCreate(&ctx, "").logins); got > maxLogins {
 			t.Fatalf("got %d logins, want at most %d", got, maxLogins)
 		}
 	}
 	for i := range 2 * maxClients {
-		tracker.findOrCreate(&Context{Client: fmt.Sprint(i)})
+		tracker.findOrCreate(&Context{Address: fmt.Sprint(i)}, "")
 	}
 	if got := len(tracker.recent) + len(tracker.older); got > maxClients {
 		t.Errorf("got %d clients, want at most %d", got, maxClients)
