@@ -221,6 +221,8 @@ func TestAnOldPasswordIsToldFromGuessing(t *testing.T) {
 
 	newLoginLog(outsideClient, "li").add(40, 60, mailFailure).add(1, 0, mailSuccess).check(t, "steady", guessed)
 	inside("li").addIrregular(40, mailFailure).add(1, 0, mailSuccess).check(t, "irregular", guessed)
+	inside("app").add(6, 0, strings.Replace(sqlFailure, "YES", "NO", 1)).check(t, "no password", "password-burst")
+	inside("x").add(6, 0, strings.Replace(logonFailure, "006a", "0064", 1)).check(t, "no such account", "password-burst")
 	validation := windowsLine(4776, "Workstation=PC1", "Status=0xc000006a")
 	inside("li").add(40, 30, validation).check(t, "one workstation", old)
 	inside("li").add(40, 30, strings.Replace(validation, "PC1", "PCNUM", 1)).check(t, "changing names", "account-guessing")

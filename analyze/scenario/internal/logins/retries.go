@@ -1,6 +1,7 @@
 package logins
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 	"time"
@@ -31,6 +32,8 @@ type allowance struct {
 }
 
 var (
+	defaultAllowance = allowance{maxRoundSize: 4, minInterval: 20 * time.Second}
+
 	superusers = []string{"root", "admin", "administrator"}
 	mailPacks  = []string{"dovecot", "postfix", "mail-login", "exim", "sendmail"}
 )
@@ -42,10 +45,15 @@ func allowanceFor(e *event.Event, c *Context, user string, isKnown bool) allowan
 	logonType := e.TextOf("winlog.event_data.LogonType")
 	isTaskOrService := logonType == "4" || logonType == "5"
 	isDatabaseLog := e.Text(event.LogsourceCategory) == "database" || e.Text(event.LogsourceProduct) == "mssql"
+	// A password that was changed leaves a client with neither an unknown account nor an empty password.
+	isOtherFault := e.Text(event.EventReason) == "unknown account" ||
+		bytes.Contains(rawField(e, event.EventOriginal), []byte("(using password: NO)"))
 	switch {
 	case c.IsOutside, c.Address == "" && workstationOf(e) == "" && !isTaskOrService:
 		return allowance{}
-	case isDatabaseLog: // a pool opens all its connections at once, and often as the superuser
+	case isOtherFault && !isSuperuser:
+		return defaultAllowance
+	case isDatabaseLog && !isOtherFault: // a pool opens all its connections at once, and often as the superuser
 		return allowance{maxRoundSize: 12, minInterval: 4 * time.Second, mayBeIrregular: isKnown && !isSuperuser}
 	case isKnown, isTaskOrService:
 		return allowance{maxRoundSize: 12, minInterval: 8 * time.Second, mayBeIrregular: !isSuperuser}
@@ -56,7 +64,7 @@ func allowanceFor(e *event.Event, c *Context, user string, isKnown bool) allowan
 	case e.Find(event.WinlogEventID) != nil, slices.Contains(mailPacks, e.Kind):
 		return allowance{maxRoundSize: 6, minInterval: 8 * time.Second}
 	}
-	return allowance{maxRoundSize: 4, minInterval: 20 * time.Second}
+	return defaultAllowance
 }
 
 // classify judges the last of an account's failures, which are given by their times in order.
