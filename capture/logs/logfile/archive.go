@@ -2,16 +2,17 @@ package logfile
 
 import (
 	"archive/tar"
-	"archive/zip"
 	"bufio"
 	"bytes"
 	"compress/bzip2"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path"
 	"strings"
+	"time"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
@@ -22,7 +23,7 @@ import (
 // These are the limits on unpacking.
 const (
 	depthMax  = 4         // nesting depth of archives and compression formats
-	memoryMax = 128 << 20 // bytes for a zstd window, or for a zip file that is read from a stream
+	memoryMax = 128 << 20 // bytes for a zstd window, or for an archive that is read from a stream
 )
 
 // ArchiveFormat returns the name of the compression or archive format of a file that begins with head, or "" if there
@@ -54,10 +55,35 @@ func ArchiveFormat(head []byte) string {
 type Archive struct {
 	// MaxBytes limits the bytes that unpacking may yield, summed over all layers of packing. 0 means no limit.
 	MaxBytes int64
+	// Formats are read besides those of [ArchiveFormat]. The caller supplies them, so that their libraries stay out of
+	// the agent.
+	Formats []Format
 
 	levels        []archiveLevel
 	unpackedBytes int64
+	path          string
+	modified      time.Time
 }
+
+// Format is a format of archives.
+type Format struct {
+	Name  string
+	Magic string // the bytes with which its files begin
+	// MayBeSolid is set if a member can be reached only by unpacking those before it.
+	MayBeSolid bool
+	// Open returns an iterator over the regular files of an archive. The iterator returns io.EOF after the last one.
+	Open func(archive *io.SectionReader) (next func() (Member, error), err error)
+}
+
+// Member is a file in an archive.
+type Member struct {
+	Name     string
+	Modified time.Time
+	Content  io.Reader
+}
+
+// ErrEncrypted marks an archive, or a member of one, that needs a password.
+var ErrEncrypted = fmt.Errorf("%w: it is encrypted; unpack it first", ErrUnreadable)
 
 // ErrTooLarge marks an archive that unpacks to more than its MaxBytes.
 var ErrTooLarge = errors.New("it unpacks to too much data")
@@ -80,20 +106,25 @@ func (c countingReader) Read(p []byte) (int, error) {
 
 // archiveLevel iterates over the members of one open archive.
 type archiveLevel struct {
-	depth int
-	next  func() (string, io.Reader, error)
+	depth    int
+	next     func() (Member, error)
+	path     string
+	modified time.Time
+	// mayBeSolid is set if the members may be compressed as one stream. last is then the member that was returned last.
+	mayBeSolid bool
+	last       io.Reader
 }
 
 // NewArchive returns an Archive for r. It does not read from r until the first call of Next.
 func NewArchive(r io.Reader) *Archive {
 	returned := false
 	// The outermost level has r itself as its only member.
-	next := func() (string, io.Reader, error) {
+	next := func() (Member, error) {
 		if returned {
-			return "", nil, io.EOF
+			return Member{}, io.EOF
 		}
 		returned = true
-		return "", r, nil
+		return Member{Content: r}, nil
 	}
 	return &Archive{levels: []archiveLevel{{next: next}}}
 }
@@ -102,26 +133,57 @@ func NewArchive(r io.Reader) *Archive {
 // next call.
 func (a *Archive) Next() (string, io.Reader, error) {
 	for len(a.levels) > 0 {
-		top := a.levels[len(a.levels)-1]
-		name, r, err := top.next()
+		top := &a.levels[len(a.levels)-1]
+		if top.last != nil {
+			// Skipping the rest of a member unpacks it, which must count against the limit. Other errors are reported
+			// with the members that they concern.
+			if _, err := io.Copy(io.Discard, top.last); errors.Is(err, ErrTooLarge) {
+				return "", nil, err
+			}
+			top.last = nil
+		}
+		m, err := top.next()
 		if errors.Is(err, io.EOF) {
 			a.levels = a.levels[:len(a.levels)-1]
 			continue
 		}
+		r := m.Content
 		if err == nil && top.depth > 0 {
 			r = countingReader{a, r}
 		}
+		if top.mayBeSolid {
+			top.last = r
+		}
+		if isResourceFork(m.Name) {
+			continue
+		}
+		a.path = strings.TrimPrefix(top.path+"/"+m.Name, "/")
+		a.modified = top.modified
+		a.setModified(m.Modified)
 		if err == nil {
 			r, err = a.unwrap(r, top.depth)
 		}
 		if err != nil {
-			return "", nil, wrapMemberError(name, err)
+			return "", nil, wrapMemberError(m.Name, err)
 		}
 		if r != nil {
-			return name, r, nil
+			return m.Name, r, nil
 		}
 	}
 	return "", nil, io.EOF
+}
+
+// Path returns the name of the file that Next has returned, after the names of the inner archives that hold it.
+func (a *Archive) Path() string { return a.path }
+
+// Modified returns when the file that Next has returned was last changed, or the zero time if no archive says so.
+func (a *Archive) Modified() time.Time { return a.modified }
+
+// setModified ignores the start of 1970 and of 1980, which archives have in place of an unknown time.
+func (a *Archive) setModified(at time.Time) {
+	if at.Year() > 1980 {
+		a.modified = at
+	}
 }
 
 // unwrap decompresses r. If the result is an archive, it pushes an archiveLevel and returns a nil reader.
@@ -132,32 +194,71 @@ func (a *Archive) unwrap(r io.Reader, depth int) (io.Reader, error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		format := ArchiveFormat(head)
-		if format == "" {
+		format := a.findFormat(head)
+		if format.Name == "" {
 			return b, nil
 		}
 		if depth >= depthMax {
 			return nil, fmt.Errorf("%w: it is packed more than %d times", ErrUnreadable, depthMax)
 		}
+		if format.Name == "gzip" && len(head) >= 8 {
+			a.setModified(time.Unix(int64(binary.LittleEndian.Uint32(head[4:])), 0))
+		}
 		err = nil
-		var next func() (string, io.Reader, error)
-		switch format {
-		case "tar":
-			next = tarMembers(b)
-		case "zip":
-			next, err = zipMembers(r, b)
+		level := archiveLevel{depth: depth + 1, path: a.path, modified: a.modified, mayBeSolid: format.MayBeSolid}
+		switch {
+		case format.Name == "tar":
+			level.next = tarMembers(b)
+		case format.Open != nil:
+			level.next, err = openMembers(format, r, b)
 		default:
-			r, err = decompress(format, b)
+			r, err = decompress(format.Name, b)
 			r = countingReader{a, r}
 		}
 		if err != nil {
-			return nil, wrapDamaged(format, err)
+			return nil, wrapDamaged(format.Name, err)
 		}
-		if next != nil {
-			a.levels = append(a.levels, archiveLevel{depth: depth + 1, next: next})
+		if level.next != nil {
+			a.levels = append(a.levels, level)
 			return nil, nil
 		}
 	}
+}
+
+// findFormat returns the format of a file that begins with head. Its name is "" if the file is not packed.
+func (a *Archive) findFormat(head []byte) Format {
+	for _, format := range a.Formats {
+		if bytes.HasPrefix(head, []byte(format.Magic)) {
+			return format
+		}
+	}
+	format := Format{Name: ArchiveFormat(head)}
+	if format.Name == "zip" {
+		format.Open = openZip
+	}
+	return format
+}
+
+// openMembers returns an iterator over the files of an archive, whose errors name the format.
+func openMembers(format Format, source, buffered io.Reader) (func() (Member, error), error) {
+	file, err := randomAccess(format.Name, source, buffered)
+	if err != nil {
+		return nil, err
+	}
+	next, err := format.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	return func() (Member, error) {
+		m, err := next()
+		switch {
+		case err == nil:
+			m.Content = &stickyErrorReader{r: m.Content, format: format.Name}
+		case m.Name != "" || !errors.Is(err, io.EOF):
+			err = wrapDamaged(format.Name, err)
+		}
+		return m, err
+	}, nil
 }
 
 func decompress(format string, src io.Reader) (r io.Reader, err error) {
@@ -213,72 +314,48 @@ func wrapDamaged(format string, err error) error {
 // isResourceFork reports whether name is a metadata file that macOS adds to archives.
 func isResourceFork(name string) bool { return strings.HasPrefix(path.Base(name), "._") }
 
-func tarMembers(src io.Reader) func() (string, io.Reader, error) {
+func tarMembers(src io.Reader) func() (Member, error) {
 	t := tar.NewReader(src)
-	return func() (string, io.Reader, error) {
+	return func() (Member, error) {
 		for {
 			h, err := t.Next()
 			if errors.Is(err, io.EOF) {
 				// read to the end, where a compressed stream has its checksum
 				if _, err = io.Copy(io.Discard, src); err == nil {
-					return "", nil, io.EOF
+					return Member{}, io.EOF
 				}
 			}
 			if err != nil {
-				return "", nil, wrapDamaged("tar", err)
+				return Member{}, wrapDamaged("tar", err)
 			}
-			if h.FileInfo().Mode().IsRegular() && h.Size > 0 && !isResourceFork(h.Name) {
-				return h.Name, &stickyErrorReader{r: t, format: "tar"}, nil
+			if h.FileInfo().Mode().IsRegular() && h.Size > 0 {
+				return Member{Name: h.Name, Modified: h.ModTime, Content: &stickyErrorReader{r: t, format: "tar"}}, nil
 			}
 		}
 	}
 }
 
-// zipMembers returns an iterator over the files of a zip archive. The zip directory is at the end, so it reads in place
-// if the source allows random access, and loads the archive into memory otherwise.
-func zipMembers(source, buffered io.Reader) (func() (string, io.Reader, error), error) {
-	randomAccess, _ := source.(interface {
+// randomAccess returns an archive whose directory is at its end. It reads in place if the source allows that, and
+// loads the archive into memory otherwise.
+func randomAccess(format string, source, buffered io.Reader) (*io.SectionReader, error) {
+	switch source := source.(type) {
+	case interface {
 		io.ReaderAt
 		Size() int64
-	})
-	if f, ok := source.(*os.File); ok {
-		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
-			randomAccess = io.NewSectionReader(f, 0, info.Size())
+	}:
+		return io.NewSectionReader(source, 0, source.Size()), nil
+	case *os.File:
+		if info, err := source.Stat(); err == nil && info.Mode().IsRegular() {
+			return io.NewSectionReader(source, 0, info.Size()), nil
 		}
 	}
-	if randomAccess == nil {
-		b, err := io.ReadAll(io.LimitReader(buffered, memoryMax+1))
-		if err != nil {
-			return nil, err
-		}
-		if len(b) > memoryMax {
-			return nil, fmt.Errorf("%w: it is a zip file of more than %d MiB in a stream; unpack it first",
-				ErrUnreadable, memoryMax>>20)
-		}
-		randomAccess = bytes.NewReader(b)
-	}
-	z, err := zip.NewReader(randomAccess, randomAccess.Size())
+	b, err := io.ReadAll(io.LimitReader(buffered, memoryMax+1))
 	if err != nil {
-		return nil, wrapDamaged("zip", err)
+		return nil, err
 	}
-	files := z.File
-	return func() (string, io.Reader, error) {
-		for len(files) > 0 {
-			f := files[0]
-			files = files[1:]
-			if !f.Mode().IsRegular() || isResourceFork(f.Name) {
-				continue
-			}
-			// Bit 0 marks an encrypted member.
-			if f.Flags&1 != 0 {
-				return f.Name, nil, fmt.Errorf("%w: it is encrypted; unpack it first", ErrUnreadable)
-			}
-			r, err := f.Open()
-			if err != nil {
-				return f.Name, nil, wrapDamaged("zip", err)
-			}
-			return f.Name, &stickyErrorReader{r: r, format: "zip"}, nil
-		}
-		return "", nil, io.EOF
-	}, nil
+	if len(b) > memoryMax {
+		return nil, fmt.Errorf("%w: it is a %s file of more than %d MiB in a stream; unpack it first",
+			ErrUnreadable, format, memoryMax>>20)
+	}
+	return io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b))), nil
 }
