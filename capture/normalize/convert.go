@@ -456,6 +456,7 @@ var transforms = map[string]transform{
 	"hex":      decodeHex,
 	"base64":   decodeBase64,
 	"unescape": unescape,
+	"oneline":  joinLines,
 	// This transform discards common words that are not account names.
 	"username": dropStopWord,
 }
@@ -533,6 +534,20 @@ func decodeBase64(ps *parseState, v []byte) []byte {
 	}
 	ps.scratch = ps.scratch[:start+n]
 	return ps.scratch[start:]
+}
+
+// joinLines puts one space in place of each line break and the white space around it.
+func joinLines(ps *parseState, v []byte) []byte {
+	if bytes.IndexByte(v, '\n') < 0 {
+		return v
+	}
+	start := len(ps.scratch)
+	for line := range bytes.Lines(v) {
+		if line = bytes.TrimSpace(line); len(line) > 0 {
+			ps.scratch = append(append(ps.scratch, line...), ' ')
+		}
+	}
+	return bytes.TrimSpace(ps.scratch[start:])
 }
 
 // unescape removes the backslash from the CEF escapes \= \| and \\.

@@ -103,6 +103,7 @@ func detectForm(src io.Reader) (io.Reader, Form, error) {
 func (r *Reader) Next() ([]byte, error) {
 	for {
 		r.splitter.Max = r.Max
+		r.splitter.expectsMore = r.readErr == nil
 		ended := errors.Is(r.readErr, io.EOF)
 		n, record, cut := r.splitter.Split(r.buf[r.offset:], ended)
 		r.offset = r.offset + n

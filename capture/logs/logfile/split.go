@@ -14,7 +14,8 @@ import (
 type Splitter struct {
 	// Form describes the file's character encoding and line ends, and whether the file holds XML events.
 	Form Form
-	// First matches the first line of a multi-line record. If it is nil, each line is a record.
+	// First matches the first line of a multi-line record. If it is nil, each line is a record, except for the
+	// continued lines of PostgreSQL, MySQL and Java.
 	First *regexp.Regexp
 	// Quiet is set when the writer has paused. A multi-line record is then complete without the first line of the next
 	// record.
@@ -24,6 +25,8 @@ type Splitter struct {
 	// Skip is set while the rest of a truncated record is being dropped. It is part of the read position.
 	Skip bool
 
+	// expectsMore is set if more data can be had at once, so that it is worth waiting to see if a line is continued.
+	expectsMore           bool
 	decodeBuf, oneLineBuf []byte
 }
 
@@ -69,8 +72,12 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 		n, complete = s.elementEnd(data)
 	} else {
 		n, complete = s.lineEnd(data)
-		if complete && s.First != nil && !s.Form.xml {
+		switch {
+		case !complete || s.Form.xml:
+		case s.First != nil:
 			n, complete = s.multilineEnd(data, n, maxLen*unitSize, atEOF)
+		case !s.Form.isUTF16:
+			n, complete = s.continuedEnd(data, n, maxLen, atEOF)
 		}
 	}
 	complete = complete || atEOF

@@ -25,3 +25,29 @@ marker: [" [Warning] ", " [ERROR] "]
 begin: date
 read: "{_:int} {_:word} [{level:level}] {reason}"
 fields: {event.dataset: =mysql}
+---
+# The commands of the general log, other than logins.
+pack: mysql-general
+marker: [" Query\t", " Prepare\t", " Execute\t", " Quit\t", " Init DB\t", " Field List\t", " Close stmt\t", " Reset stmt\t", " Statistics\t"]
+begin: message
+read:
+- statement: ["{_:int} Query\t{sql}", "{_}\t{_:int} Query\t{sql}", "{_:int} Prepare\t{sql}", "{_}\t{_:int} Prepare\t{sql}", "{_:int} Execute\t{sql}", "{_}\t{_:int} Execute\t{sql}"]
+- other: ["{_:int} Quit", "{_}\t{_:int} Quit", "{_:int} Init DB", "{_}\t{_:int} Init DB", "{_:int} Field List", "{_}\t{_:int} Field List",
+    "{_:int} Close stmt", "{_}\t{_:int} Close stmt", "{_:int} Reset stmt", "{_}\t{_:int} Reset stmt", "{_:int} Statistics", "{_}\t{_:int} Statistics"]
+fields: {event.dataset: =mysql, event.category: =database, event.kind: =event, fengsui.db.statement: sql oneline}
+logsource: {product: mysql, category: database}
+---
+# A record of the slow query log, whose lines have been joined.
+pack: mysql-slow
+marker: ["# User@Host: "]
+begin: marker
+read: "{_}Host: {user}[{_}] @ {_}[{host}]{_}timestamp={time:int};{sql}"
+fields: {event.dataset: =mysql, event.category: =database, event.kind: =event, "@timestamp": time, user.name: user, source.ip: host, fengsui.db.statement: sql oneline}
+logsource: {product: mysql, category: database}
+---
+# The banner with which these logs begin.
+pack: mysql-banner
+marker: ["). started with:", "Tcp port: ", "TCP Port: ", " Id Command "]
+begin: message
+read: ["{_}, Version: {_}). started with:", "Tcp port: {_:int} {_}Unix socket:", "TCP Port: {_:int}, Named Pipe:", "Time  {_}Id Command  {_}Argument"]
+fields: {drop: =yes}

@@ -1,0 +1,103 @@
+package logfile
+
+import (
+	"bytes"
+	"regexp"
+)
+
+// lookAheadBytes is how much of a line shows whether it continues the line before it.
+const lookAheadBytes = 200
+
+// recordKind says how a record is continued on further lines.
+type recordKind uint8
+
+const (
+	plainRecord    recordKind = iota // by a Java stack trace, or by PostgreSQL's lines that begin with a tab
+	mysqlStatement                   // by every line up to the next record of the general log
+	mysqlSlowQuery                   // by every line up to the next record of the slow query log
+	postgresCSV                      // while a quote is open
+)
+
+// MySQL writes a banner into its logs whenever it opens them.
+const mysqlBanner = `[^\n]*, Version: [^\n]*\)\. started with:`
+
+var (
+	// A record of the general log has a time, which old versions write only when it changes, a thread and a command.
+	mysqlCommand   = regexp.MustCompile(`^(?:[\dTZ:.+ -]*\t+ *\d+ [A-Z][A-Za-z ]+(?:\t|\r?\n)|` + mysqlBanner + `)`)
+	mysqlQuery     = regexp.MustCompile(`^[\dTZ:.+ -]*\t+ *\d+ (?:Query|Prepare|Execute)\t`)
+	mysqlSlowStart = regexp.MustCompile(`^(?:# Time: |# User@Host: |` + mysqlBanner + `)`)
+	postgresCSVRow = regexp.MustCompile(`^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3} [\w+-]+,`)
+	javaTraceLine  = regexp.MustCompile(`^(?:[ \t]+(?:at [\w$]+[./]|\.\.\. \d+ |Suppressed: )|[ \t]*Caused by: |` +
+		`(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable)(?::|\r?\n))`)
+)
+
+func hasOpenQuote(line []byte) bool { return bytes.Count(line, []byte(`"`))%2 == 1 }
+
+// kindOfRecord runs for every line, so it tests a few bytes before it uses a regular expression.
+func kindOfRecord(first []byte) recordKind {
+	start := first[:min(len(first), 64)]
+	switch {
+	case first[0] == '#' && mysqlSlowStart.Match(start):
+		return mysqlSlowQuery
+	case bytes.IndexByte(start, '\t') >= 0 && bytes.IndexByte(start, ' ') >= 0 && mysqlQuery.Match(start):
+		return mysqlStatement
+	case len(first) > 4 && first[4] == '-' && hasOpenQuote(first) && postgresCSVRow.Match(start):
+		return postgresCSV
+	}
+	return plainRecord
+}
+
+// continuesPlainRecord reports whether the text in next belongs to the record that begins with the line first.
+func continuesPlainRecord(first, next []byte) bool {
+	c := next[0]
+	beginsWithPackage := c >= 'a' && bytes.IndexByte(next[:min(len(next), 12)], '.') > 0
+	if c != '\t' && c != ' ' && c != 'C' && !beginsWithPackage || first[0] == '{' {
+		return false
+	}
+	// PostgreSQL writes two spaces after the level, in every language.
+	if c == '\t' && bytes.Contains(first, []byte(":  ")) && !mysqlCommand.Match(next) {
+		return true
+	}
+	return javaTraceLine.Match(next)
+}
+
+// continuedEnd returns the length of the record whose first line has n bytes, and whether the record is complete.
+// Lines that would make the record longer than maxLen are left for further records, so that none is lost.
+func (s *Splitter) continuedEnd(data []byte, n, maxLen int, atEOF bool) (int, bool) {
+	first := data[:n]
+	kind := kindOfRecord(first)
+	isQuoted := kind == postgresCSV
+	for n < maxLen && data[n-1] == '\n' {
+		next := data[n:min(len(data), n+lookAheadBytes)]
+		if len(next) < lookAheadBytes && s.expectsMore {
+			return n, false
+		}
+		if len(next) == 0 || next[0] == 0 {
+			break
+		}
+		continues := isQuoted
+		switch kind {
+		case plainRecord:
+			continues = continuesPlainRecord(first, next)
+		case mysqlStatement:
+			continues = !mysqlCommand.Match(next)
+		case mysqlSlowQuery:
+			isOnlyTime := n == len(first) && bytes.HasPrefix(first, []byte("# Time: "))
+			continues = isOnlyTime || !mysqlSlowStart.Match(next)
+		case postgresCSV:
+		}
+		if !continues {
+			break
+		}
+		length, complete := s.lineEnd(data[n:])
+		if n+length > maxLen {
+			break
+		}
+		if !complete && !atEOF {
+			return n, s.Quiet
+		}
+		isQuoted = isQuoted != hasOpenQuote(data[n:n+length])
+		n += length
+	}
+	return n, true
+}
