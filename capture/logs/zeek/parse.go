@@ -217,38 +217,33 @@ func (r *reader) readJSON(file string, line []byte, e *event.Event) error {
 	if err != nil {
 		return fmt.Errorf("read a line of Zeek: %w", err)
 	}
-	declaredLogName := v.GetStringBytes("_path")
-	if declaredLogName == nil {
-		declaredLogName = v.GetStringBytes("@stream")
-	}
-	logName := logNameOf(string(declaredLogName), file)
+	logName := logNameOf(recognizeLog(v), file)
 	initEvent(e, logName, line)
-	v.GetObject().Visit(func(key []byte, v *fastjson.Value) {
-		name := string(key)
-		// Accept id_orig_h as another spelling of id.orig_h, and so on.
-		if rest, ok := strings.CutPrefix(name, "id_"); ok {
-			name = "id." + rest
-		}
-		switch {
-		case name == "ts":
-			if v.Type() == fastjson.TypeString {
-				setTime(e, string(v.GetStringBytes()))
-			} else {
-				setTime(e, v.String())
-			}
-		// Skip null values and metadata such as _path and @stream.
-		case strings.HasPrefix(name, "_"), strings.HasPrefix(name, "@"), v.Type() == fastjson.TypeNull:
-		case v.Type() == fastjson.TypeArray:
-			var list []string
-			for _, item := range v.GetArray() {
-				list = append(list, valueText(item))
-			}
-			e.Strs(fieldFor(e, logName, name), list)
-		default:
-			logs.Put(e, fieldFor(e, logName, name), []byte(valueText(v)))
-		}
-	})
+	v.GetObject().Visit(func(key []byte, v *fastjson.Value) { addMember(e, logName, string(key), v) })
 	return nil
+}
+
+func addMember(e *event.Event, logName, name string, v *fastjson.Value) {
+	// Accept id_orig_h as another spelling of id.orig_h, and so on.
+	if rest, ok := strings.CutPrefix(name, "id_"); ok {
+		name = "id." + rest
+	}
+	switch {
+	case name == "ts":
+		setTime(e, valueText(v))
+	// Skip null values and metadata such as _path and @stream.
+	case strings.HasPrefix(name, "_"), strings.HasPrefix(name, "@"), v.Type() == fastjson.TypeNull:
+	case name == "id" && v.Type() == fastjson.TypeObject:
+		v.GetObject().Visit(func(key []byte, v *fastjson.Value) { addMember(e, logName, "id."+string(key), v) })
+	case v.Type() == fastjson.TypeArray:
+		var list []string
+		for _, item := range v.GetArray() {
+			list = append(list, valueText(item))
+		}
+		e.Strs(fieldFor(e, logName, name), list)
+	default:
+		logs.Put(e, fieldFor(e, logName, name), []byte(valueText(v)))
+	}
 }
 
 func valueText(v *fastjson.Value) string {
@@ -293,13 +288,17 @@ func initEvent(e *event.Event, logName string, line []byte) {
 	e.Bytes(event.EventOriginal, line)
 }
 
-// setTime reads seconds since 1970, or RFC 3339.
+// setTime reads seconds or milliseconds since 1970, or RFC 3339.
 func setTime(e *event.Event, s string) {
-	if f, err := strconv.ParseFloat(s, 64); err == nil && f > 0 && f < math.MaxUint32 {
+	f, err := strconv.ParseFloat(s, 64)
+	if f >= math.MaxUint32 {
+		f /= 1000
+	}
+	if err == nil && f > 0 && f < math.MaxUint32 {
 		seconds, fraction := math.Modf(f)
 		microseconds := int64(math.Round(fraction * 1e6))
 		e.Time = time.Unix(int64(seconds), microseconds*int64(time.Microsecond)).UnixNano()
-	} else if at, err := time.Parse(time.RFC3339Nano, s); err == nil {
+	} else if at, hasZone, _ := logs.ReadTime([]byte(s), time.Time{}, time.UTC); hasZone && at.Unix() > 0 {
 		e.Time = at.UnixNano()
 	}
 }

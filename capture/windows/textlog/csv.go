@@ -1,30 +1,90 @@
 package textlog
 
 import (
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
+	"strings"
 )
 
-// csvHeader matches Event Viewer's header in English, Chinese and Japanese. The first column is the level or the
-// keywords. The sixth, the message, has no name.
-var csvHeader = regexp.MustCompile(`^[^,\n]+,"?(Date and Time|日期和时间|日付と時刻)"?,"?(Source|来源|ソース)"?,"?(Event|事件|イベント) ID"?,`)
+// viewerTimeColumns are Event Viewer's names for the column of the time.
+var viewerTimeColumns = []string{"Date and Time", "日期和时间", "日期和時間", "日付と時刻"}
+
+// table describes a CSV file. Its columns are counted from 0, and are -1 if the file lacks them.
+type table struct {
+	separator                                              rune
+	headerLine                                             int // the number of lines before the header
+	time, id, provider, channel, computer, number, message int
+}
+
+// findTable returns the layout of a file that begins with head, or nil if it holds no table of events. PowerShell puts
+// a line with the type of the rows before the header, and people put a title there.
+func findTable(head []byte) *table {
+	const maxLinesBeforeHeader = 4
+	lines := strings.SplitN(string(head), "\n", maxLinesBeforeHeader+2)
+	for i, line := range lines[:min(len(lines), maxLinesBeforeHeader+1)] {
+		for _, separator := range ",\t;" {
+			if t := parseHeader(toUTF8(line), separator); t != nil {
+				t.headerLine = i
+				return t
+			}
+		}
+	}
+	return nil
+}
+
+func parseHeader(line string, separator rune) *table {
+	names := strings.Split(strings.TrimRight(line, "\r\" "+string(separator)), string(separator))
+	find := func(wanted ...string) int {
+		return slices.IndexFunc(names, func(name string) bool {
+			name = strings.Trim(name, `" `)
+			return slices.ContainsFunc(wanted, func(w string) bool { return strings.EqualFold(w, name) })
+		})
+	}
+	t := &table{
+		separator: separator,
+		time:      max(find(viewerTimeColumns...), find("TimeCreated", "TimeGenerated")),
+		id:        find("Event ID", "事件 ID", "事件ID", "事件識別碼", "イベント ID", "EventID", "Id"),
+		provider:  find("Source", "来源", "來源", "ソース", "ProviderName", "SourceName"),
+		channel:   find("Log", "日志", "LogName", "EventLog"),
+		computer:  find("Computer", "计算机", "MachineName", "ComputerName"),
+		number:    find("RecordId", "Index", "RecordNumber"),
+		message:   find("Message", "消息"),
+	}
+	// Event Viewer writes the message into a last column without a name.
+	if t.message < 0 && find(viewerTimeColumns...) >= 0 {
+		t.message = len(names)
+	}
+	if min(t.time, t.id, t.provider, t.message) < 0 {
+		return nil
+	}
+	return t
+}
 
 // channels maps providers to their logs, which the CSV does not name.
 var channels = map[string]string{
-	securityProvider:                     "Security",
-	"Service Control Manager":            "System",
-	"PowerShell":                         "Windows PowerShell",
-	"Microsoft-Windows-PowerShell":       "Microsoft-Windows-PowerShell/Operational",
-	"Microsoft-Windows-Sysmon":           "Microsoft-Windows-Sysmon/Operational",
-	"Microsoft-Windows-TaskScheduler":    "Microsoft-Windows-TaskScheduler/Operational",
-	"Microsoft-Windows-Windows Defender": "Microsoft-Windows-Windows Defender/Operational",
+	securityProvider:          "Security",
+	"Service Control Manager": "System",
+	"MSSQLSERVER":             "Application",
+	"MsiInstaller":            "Application",
+	"PowerShell":              "Windows PowerShell",
 }
+
+// localChannels maps the names that Chinese Windows shows to those in the events.
+var localChannels = map[string]string{"安全": "Security", "系统": "System", "应用程序": "Application"}
+
+// operationalProviders matches the providers that write to a log of their own name.
+var operationalProviders = regexp.MustCompile(
+	`^Microsoft-Windows-(PowerShell|Sysmon|TaskScheduler|Windows Defender|TerminalServices-.*|WMI-Activity|WinRM|Bits-Client)$`)
 
 func channelOf(provider, id string) string {
 	switch {
+	case operationalProviders.MatchString(provider):
+		return provider + "/Operational"
 	case provider != "Microsoft-Windows-Eventlog":
 		return channels[provider]
 	case id == "104":
@@ -33,24 +93,50 @@ func channelOf(provider, id string) string {
 	return "Security"
 }
 
-func readCSV(in io.Reader, c *converter) error {
+func (t *table) read(in io.Reader, c *converter) error {
 	// Without a limit, a quote that is never closed would make the rest of the file one value in memory.
 	limited := &io.LimitedReader{R: in}
 	rows := csv.NewReader(limited)
+	rows.Comma = t.separator
 	rows.FieldsPerRecord = -1
-	for isHeader := true; ; isHeader = false {
+	for {
 		limited.N = maxRecordBytes
 		row, err := rows.Read()
 		switch {
 		case errors.Is(err, io.EOF):
 			return nil
-		case err != nil && !errors.As(err, new(*csv.ParseError)):
+		case errors.As(err, new(*csv.ParseError)):
+			c.damaged++
+			continue
+		case err != nil:
 			return fmt.Errorf("read event log: %w", err)
-		case isHeader:
-		case err != nil || len(row) < 6:
+		}
+		line, _ := rows.FieldPos(0)
+		isEmpty := strings.TrimSpace(cmp.Or(row...)) == ""
+		switch {
+		case line <= t.headerLine+1 || isEmpty:
+		case len(row) <= max(t.time, t.id, t.provider, t.message):
 			c.damaged++
 		default:
-			c.convert(record{time: row[1], provider: row[2], id: row[3], channel: channelOf(row[2], row[3]), message: row[5]})
+			c.convert(t.recordOf(row))
 		}
+	}
+}
+
+func (t *table) recordOf(row []string) record {
+	value := func(column int) string {
+		if column < 0 || column >= len(row) {
+			return ""
+		}
+		return strings.TrimSpace(row[column])
+	}
+	return record{
+		time:     value(t.time),
+		id:       value(t.id),
+		provider: value(t.provider),
+		channel:  value(t.channel),
+		computer: value(t.computer),
+		number:   value(t.number),
+		message:  value(t.message),
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-const splunkTimePattern = `\d\d/\d\d/\d{4} \d\d:\d\d:\d\d(\.\d+)? [AP]M`
+const splunkTimePattern = `\d\d/\d\d/\d{4} \d\d:\d\d:\d\d(\.\d+)?( \S{0,4})?`
 
 // An event begins with a line that holds its time, and one that names its log. Its last pair is the message.
 var (
@@ -17,6 +17,7 @@ var (
 )
 
 func readSplunk(in io.Reader, c *converter) error {
+	c.dates.order = monthFirst
 	scanner := bufio.NewScanner(in)
 	scanner.Buffer(nil, maxRecordBytes)
 	var lines []string
@@ -62,9 +63,6 @@ func parseSplunkRecord(lines []string) record {
 			r.number = value
 		case "SourceName":
 			r.provider = value
-			if value == "Microsoft Windows security auditing." { // the provider's name for people
-				r.provider = securityProvider
-			}
 		case "Message":
 			r.message = strings.TrimPrefix(strings.Join(lines[i:], "\n"), "Message=")
 			return r

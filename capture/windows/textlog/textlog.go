@@ -1,24 +1,30 @@
-// Package textlog reads the two text forms of a Windows event log in which an event spans many lines: the file that
-// Event Viewer saves as CSV, and Splunk's classic form. It converts each event to flat JSON, which package windows reads.
+// Package textlog reads the two text forms of a Windows event log in which an event spans many lines: the CSV that
+// Event Viewer or PowerShell saves, and Splunk's classic form. It converts each event to flat JSON, which package windows
+// reads.
 //
 // Both forms hold an event's values only within its message, so they give fewer fields than EVTX.
 package textlog
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"fengsui/capture/windows"
 )
 
 // HeadBytes is how much of a file Is needs.
-const HeadBytes = 256
+const HeadBytes = 1024
 
 // maxRecordBytes bounds the text of one event. Windows itself limits an event to 64 KiB.
 const maxRecordBytes = 1 << 20
@@ -29,20 +35,23 @@ const securityProvider = "Microsoft-Windows-Security-Auditing"
 var ErrLanguage = errors.New("this text export of a Windows event log is neither in English nor in Chinese; " +
 	"save the log as EVTX")
 
-// Is reports whether head, the start of a file in UTF-8, is in one of the two forms.
-func Is(head []byte) bool { return csvHeader.Match(head) || splunkStart.Match(head) }
+// Is reports whether head, the start of a file in UTF-8 or GBK, is in one of the two forms.
+func Is(head []byte) bool { return findTable(head) != nil || splunkStart.Match(head) }
 
 // Read calls onEvent with the JSON of each event of a file whose start is head. It returns the number of records that
-// are no events. If it returns ErrLanguage, it has still passed on all events.
+// are no events. An error about the language or the times comes after all events have been passed on.
 func Read(in io.Reader, head []byte, onEvent func(object []byte)) (damaged uint64, err error) {
 	c := converter{onEvent: onEvent}
-	if csvHeader.Match(head) {
-		err = readCSV(in, &c)
+	if t := findTable(head); t != nil {
+		err = t.read(in, &c)
 	} else {
 		err = readSplunk(in, &c)
 	}
 	if err == nil && c.securityEvents > 0 && !c.knowsLanguage {
 		err = ErrLanguage
+	}
+	if err == nil && c.unreadTime != "" {
+		err = fmt.Errorf("times such as %.40q are ambiguous or in no known form; save the log as EVTX", c.unreadTime)
 	}
 	return c.damaged, err
 }
@@ -54,6 +63,17 @@ type converter struct {
 	onEvent                 func([]byte)
 	damaged, securityEvents uint64
 	knowsLanguage           bool // a security event has had labels that are known
+	dates                   dateReader
+	unreadTime              string
+}
+
+// toUTF8 converts text that Chinese Windows or Excel has written in GBK.
+func toUTF8(text string) string {
+	if utf8.ValidString(text) {
+		return text
+	}
+	converted, _ := simplifiedchinese.GB18030.NewDecoder().String(text) // it replaces invalid bytes, and never fails
+	return converted
 }
 
 func (c *converter) convert(r record) {
@@ -62,7 +82,14 @@ func (c *converter) convert(r record) {
 		c.damaged++
 		return
 	}
-	message := strings.TrimSpace(strings.ReplaceAll(r.message, "\r\n", "\n"))
+	r.provider = toUTF8(r.provider)
+	// These are the provider's names for people.
+	if strings.HasPrefix(r.provider, "Microsoft Windows security auditing") ||
+		strings.HasPrefix(r.provider, "Microsoft Windows 安全审核") {
+		r.provider = securityProvider
+	}
+	r.channel = cmp.Or(localChannels[toUTF8(r.channel)], r.channel, channelOf(r.provider, r.id))
+	message := strings.TrimSpace(strings.ReplaceAll(toUTF8(r.message), "\r\n", "\n"))
 	members := messageValues(id, r.provider, message)
 	if r.provider == securityProvider {
 		c.securityEvents++
@@ -71,13 +98,17 @@ func (c *converter) convert(r record) {
 	// Only Sysmon's own time has a known zone.
 	if at, err := time.Parse(time.DateTime, members["UtcTime"]); err == nil {
 		members["TimeCreated"] = at.Format(time.RFC3339Nano)
-	} else if at, ok := parseLocalTime(r.time); ok {
+	} else if at, err := time.Parse(time.RFC3339Nano, r.time); err == nil {
+		members["TimeCreated"] = at.UTC().Format(time.RFC3339Nano)
+	} else if at, ok := c.dates.parse(toUTF8(r.time)); ok {
 		members["EventTime"] = at.Format(time.DateTime)
+	} else {
+		c.unreadTime = toUTF8(r.time)
 	}
 	members["EventID"] = r.id
 	members["SourceName"] = r.provider
 	for name, value := range map[string]string{
-		"Channel": r.channel, "Computer": r.computer, "RecordNumber": r.number, "Message": message,
+		"Channel": r.channel, "Computer": toUTF8(r.computer), "RecordNumber": r.number, "Message": message,
 	} {
 		if value != "" {
 			members[name] = value
@@ -91,16 +122,6 @@ func (c *converter) convert(r record) {
 		return
 	}
 	c.onEvent(bytes.TrimSpace(object.Bytes()))
-}
-
-// parseLocalTime parses a time as Windows writes it in China, Japan and the United States.
-func parseLocalTime(text string) (time.Time, bool) {
-	for _, layout := range []string{"2006/1/2 15:04:05", "2006-1-2 15:04:05", "1/2/2006 3:04:05 PM"} {
-		if at, err := time.Parse(layout, text); err == nil {
-			return at, true
-		}
-	}
-	return time.Time{}, false
 }
 
 // These match the values that span several lines, which [windows.TextValues] does not read.

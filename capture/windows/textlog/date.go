@@ -1,0 +1,63 @@
+package textlog
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// dateOrder is the order of day and month in a date that ends with its year.
+type dateOrder uint8
+
+const (
+	unknownOrder dateOrder = iota
+	monthFirst
+	dayFirst
+)
+
+// localTime matches a date and a time of day. A weekday, or a word for morning or afternoon, may stand between them.
+// Excel leaves out the seconds.
+var localTime = regexp.MustCompile(`^(\d{1,4})\D(\d\d?)\D(\d{1,4})\D+(\d\d?):(\d\d)(?::(\d\d))?`)
+
+// dateReader parses the times of one file, which Windows writes as its regional settings say.
+type dateReader struct{ order dateOrder }
+
+// parse returns a time as if it were in UTC. It fails for a date such as 02/03/2026, unless an earlier one has shown
+// the order, or the clock has twelve hours as in the United States.
+func (d *dateReader) parse(text string) (time.Time, bool) {
+	match := localTime.FindStringSubmatch(text)
+	if match == nil {
+		return time.Time{}, false
+	}
+	var numbers [6]int
+	for i := range numbers {
+		numbers[i], _ = strconv.Atoi(match[i+1]) // absent seconds are 0
+	}
+	year, month, day, hour := numbers[0], numbers[1], numbers[2], numbers[3]
+	upper := strings.ToUpper(text)
+	isAfternoon := strings.Contains(upper, "PM") || strings.Contains(text, "下午")
+	hasTwelveHours := isAfternoon || strings.Contains(upper, "AM") || strings.Contains(text, "上午")
+	if hasTwelveHours {
+		hour %= 12
+	}
+	if isAfternoon {
+		hour += 12
+	}
+	if len(match[3]) == len("2006") {
+		year, month, day = numbers[2], numbers[0], numbers[1]
+		switch {
+		case month > 12, text[len(match[1])] == '.':
+			d.order = dayFirst
+		case day > 12:
+			d.order = monthFirst
+		}
+		if d.order == dayFirst {
+			month, day = day, month
+		} else if d.order == unknownOrder && !hasTwelveHours && month != day {
+			return time.Time{}, false
+		}
+	}
+	at := time.Date(year, time.Month(month), day, hour, numbers[4], numbers[5], 0, time.UTC)
+	return at, year >= 1970 && int(at.Month()) == month && at.Day() == day
+}
