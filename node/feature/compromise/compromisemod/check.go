@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 
 	"fengsui/node/feature/compromise"
@@ -15,14 +17,16 @@ import (
 func checkCommand() command.Command {
 	return command.Command{
 		Name:    "compromised check",
-		Args:    "PATH… [--report FILE] [--home NETWORKS] [--json]",
+		Args:    "PATH… [--report FILE] [--home NETWORKS] [--year YEAR] [--zone ZONE] [--json]",
 		Summary: "check the logs and captures of a suspect machine, without a node",
-		Help: `Runs all built-in detection over EVTX files, text logs and captures, also in folders and archives (zip, tar.gz).
+		Help: `Runs all built-in detection over EVTX files, text logs and captures, also in folders and archives (zip, 7z, RAR, tar.gz).
 Prints a verdict for each host, the important logs that are missing, a timeline, and the files that it read.
 The exit code is 1 if something could not be read or understood. It does not depend on the verdicts.
 
 --report FILE     also write the result as one HTML file
 --home NETWORKS   your own addresses, as in capture.home_net; default: the private networks
+--year YEAR       the year of the last line of each log that names none; default: guessed from the files
+--zone ZONE       the zone of times that name none, such as +08:00 or UTC; default: guessed from the files
 
     fengsui compromised check pc-17-logs.zip --report pc-17.html`,
 		Run: runCheck,
@@ -33,6 +37,8 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	reportPath := f.String("report", "", "")
 	home := f.String("home", filecheck.PrivateNetworks, "")
+	year := f.Int("year", 0, "")
+	zone := f.String("zone", "", "")
 	// At least one path is required, and -1 means that there is no maximum.
 	if err := f.ParseArgs(args, 1, -1, "files or folders"); err != nil {
 		return err
@@ -41,11 +47,13 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	if name := strings.ToLower(*reportPath); name != "" && !strings.HasSuffix(name, ".html") {
 		return command.Usagef("the name of the report must end in .html")
 	}
+	cfg := filecheck.Config{HomeNet: *home, Year: *year, Zone: *zone}
+	if err := cfg.CheckClock(); err != nil {
+		return command.Usagef("%v", err)
+	}
 	progress := e.Progress()
-	result, err := filecheck.CheckPaths(ctx, filecheck.Config{
-		HomeNet:  *home,
-		Progress: func(done, total int64) { progress.Count("reading (KiB)", done>>10, total>>10) },
-	}, f.Args)
+	cfg.Progress = func(done, total int64) { progress.Count("reading (KiB)", done>>10, total>>10) }
+	result, err := filecheck.CheckPaths(ctx, cfg, f.Args)
 	progress.Done()
 	if err := command.Present(f, result, err, newPrinter(f).checkResult); err != nil {
 		return err
@@ -109,20 +117,33 @@ const maxUnfoldedFiles = 20
 func (p printer) checkedFiles(files []filecheck.CheckedFile) string {
 	var b strings.Builder
 	var foldedFiles, foldedEvents uint64
+	foldedGuesses := map[string]int{}
 	for _, file := range files {
 		if len(files) > maxUnfoldedFiles && len(file.Problems) == 0 {
 			foldedFiles++
 			foldedEvents += file.Events
+			for _, guess := range file.Guesses {
+				foldedGuesses[p.text(guess)]++
+			}
 			continue
 		}
 		fmt.Fprintf(&b, "  %s · %s · %s\n", file.Name, p.text(file.KindName()), p.Sprintf("events: %d", file.Events))
 		for _, problem := range file.Problems {
 			fmt.Fprintf(&b, "      ! %s\n", p.text(problem))
 		}
+		for _, guess := range file.Guesses {
+			fmt.Fprintf(&b, "      ? %s\n", p.text(guess))
+		}
+		if file.Copies > 0 {
+			fmt.Fprintf(&b, "      %s\n", p.Sprintf("copies left out: %d", file.Copies))
+		}
 	}
 	if foldedFiles > 0 {
 		b.WriteString(p.Sprintf("  files read without trouble: %d · events: %d · --report and --json list them\n",
 			foldedFiles, foldedEvents))
+	}
+	for _, guess := range slices.Sorted(maps.Keys(foldedGuesses)) {
+		fmt.Fprintf(&b, "      ? %s ×%d\n", guess, foldedGuesses[guess])
 	}
 	return b.String()
 }

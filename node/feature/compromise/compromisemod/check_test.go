@@ -11,10 +11,10 @@ import (
 )
 
 func TestCheckFoldsFilesThatWereReadWithoutTrouble(t *testing.T) {
-	const login = "2026-01-05T10:00:00Z gw sshd[7]: Accepted password for li from 10.0.0.9 port 4711 ssh2\n"
+	const login = "2026-01-05T10:00:00Z gw sshd[7]: Accepted password for li from 10.0.0.9 port %d ssh2\n"
 	files := map[string]string{"notes.txt": "call the duty officer\n"}
 	for i := range 30 {
-		files[fmt.Sprint("auth.log.", i)] = login
+		files[fmt.Sprint("auth.log.", i)] = fmt.Sprintf(login, 4000+i)
 	}
 	dir := t.TempDir()
 	for name, text := range files {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"time"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -17,6 +18,10 @@ type CheckUpload struct {
 	Name    string `json:"name" minLength:"1" maxLength:"1024"`
 	Content []byte `json:"content" doc:"an EVTX file, a log, a capture, or an archive of these; at most 32 MiB"`
 	Lang    string `json:"lang,omitempty" enum:"zh,en" doc:"of the report; default: en"`
+
+	Modified time.Time `json:"modified,omitzero" required:"false" doc:"when the file was last changed; a clue to its year"`
+	Year     int       `json:"year,omitempty" doc:"of the last line of each log that names none; default: a guess"`
+	Zone     string    `json:"zone,omitempty" pattern:"^([+-][0-9]{2}:[0-9]{2}|UTC)$" doc:"of times that name none; default: a guess"`
 }
 
 // CheckAnswer is the result of checking an upload.
@@ -46,8 +51,12 @@ func (m *Module) checkUpload(ctx context.Context, in *api.Body[CheckUpload]) (Ch
 		return CheckAnswer{}, api.Problemf(api.CodeBusy, "try again when it has ended", "another upload is being checked")
 	}
 	defer m.checking.Unlock()
-	cfg := filecheck.Config{HomeNet: m.Config.HomeNet, Vars: m.Config.Vars}
-	result, err := filecheck.CheckInSandbox(ctx, cfg, in.Body.Name, in.Body.Content)
+	cfg := filecheck.Config{HomeNet: m.Config.HomeNet, Vars: m.Config.Vars, Year: in.Body.Year, Zone: in.Body.Zone}
+	if err := cfg.CheckClock(); err != nil {
+		return CheckAnswer{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
+	}
+	upload := filecheck.Upload{Name: in.Body.Name, Modified: in.Body.Modified, Content: in.Body.Content}
+	result, err := filecheck.CheckInSandbox(ctx, cfg, upload)
 	if errors.Is(err, filecheck.ErrUploadSize) || errors.Is(err, filecheck.ErrLimits) {
 		return CheckAnswer{}, api.Problemf(api.CodeBadRequest, hintUseCommand, "%v", err)
 	}

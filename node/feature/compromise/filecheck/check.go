@@ -1,6 +1,7 @@
 // Package filecheck runs all built-in detection over the logs and captures of suspect machines, without a node.
 //
-// One goroutine reads the files. Workers decode the chunks of EVTX files, and apply the rules that need only one event.
+// One goroutine surveys the files for their years and zones, and then reads them, leaving out the copies of records.
+// Workers decode the chunks of EVTX files, and apply the rules that need only one event.
 // They set aside the events of processes and sessions. Those get their context in time order, and then go through the
 // workers again. The events that correlations and scenarios count are replayed in time order at the end. So neither the
 // order of the files nor the number of workers changes the result.
@@ -49,6 +50,10 @@ const queuedJobsPerWorker = 4
 type Config struct {
 	HomeNet string            // the user's own addresses; the default is PrivateNetworks
 	Vars    map[string]string // the variables that HomeNet may name
+	// Year is that of the last line of each log that names none, and Zone is that of the times that name none, such as
+	// "+08:00". If they are not set, they are guessed from the files.
+	Year int
+	Zone string
 	// Progress, if set, is told how many bytes of the files have been read.
 	Progress func(done, total int64) `json:"-"`
 }
@@ -73,6 +78,8 @@ type checker struct {
 
 	// These belong to the goroutine that reads the files.
 	logReader            *logreader.StreamReader
+	guesser              *guesser
+	copies               *copyTable // the workers use it too
 	files                []*fileState
 	jobCount             uint64
 	bytesRead, bytesSeen int64 // bytesSeen is the total size of the files found
@@ -110,6 +117,11 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 		names:    asset.NewListener(isInside),
 		runs:     runs,
 		freeJobs: make(chan *job, 2*queuedJobsPerWorker*workerCount),
+	}
+	c.copies = newCopyTable()
+	c.guesser, err = newGuesser(cfg)
+	if err != nil {
+		return nil, err
 	}
 	c.packetEngine = sync.OnceValue(func() *engine.Engine { return newPacketEngine(cfg, builtin) })
 	// These steps are independent, and take most of the time of a small check.

@@ -123,7 +123,7 @@ func TestOldIntrusionInArchive(t *testing.T) {
 		t.Errorf("the command is not text in the report:\n%s", &page)
 	}
 
-	confined, err := CheckInSandbox(t.Context(), Config{}, "logs.zip", archive)
+	confined, err := CheckInSandbox(t.Context(), Config{}, Upload{Name: "logs.zip", Content: archive})
 	if err != nil {
 		t.Fatal(err)
 	}

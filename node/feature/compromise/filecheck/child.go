@@ -39,17 +39,26 @@ var (
 
 // childRequest precedes the file's content on the child's standard input.
 type childRequest struct {
-	Config Config
-	Name   string
-	Size   int
+	Config   Config
+	Name     string
+	Modified time.Time
+	Size     int
+}
+
+// Upload is a file that is checked in a child process.
+type Upload struct {
+	Name     string
+	Modified time.Time // zero if it is not known
+	Content  []byte
 }
 
 // CheckInSandbox checks one file or archive in a confined child process.
-func CheckInSandbox(ctx context.Context, cfg Config, name string, content []byte) (CheckResult, error) {
+func CheckInSandbox(ctx context.Context, cfg Config, upload Upload) (CheckResult, error) {
+	content := upload.Content
 	if len(content) == 0 || len(content) > MaxUploadBytes {
 		return CheckResult{}, ErrUploadSize
 	}
-	header, err := json.Marshal(childRequest{Config: cfg, Name: name, Size: len(content)})
+	header, err := json.Marshal(childRequest{Config: cfg, Name: upload.Name, Modified: upload.Modified, Size: len(content)})
 	if err != nil {
 		return CheckResult{}, err
 	}
@@ -115,7 +124,10 @@ func ServeChild(in io.Reader, out io.Writer) error {
 		return err
 	}
 	ctx := context.Background()
-	result, err := c.run(ctx, func() { c.readFile(ctx, request.Name, bytes.NewReader(content), int64(len(content))) })
+	upload := &input{
+		name: request.Name, size: int64(len(content)), modified: request.Modified, content: bytes.NewReader(content),
+	}
+	result, err := c.run(ctx, func() { c.readInputs(ctx, []*input{upload}) })
 	if err != nil {
 		return err
 	}

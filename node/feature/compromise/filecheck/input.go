@@ -10,7 +10,9 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"unicode/utf8"
 
@@ -50,6 +52,13 @@ type fileState struct {
 	unknownLines, packets uint64
 	unopened              []Text // describes captured traffic that could not be decoded, such as encrypted tunnels
 	err                   error
+
+	number         uint16 // its position among the files, from 1
+	survey         *survey
+	guess          guess
+	hasAssumedZone bool
+	copies         uint64         // records that were left out; the copyTable's lock guards it
+	chunks         sync.WaitGroup // the chunks of an EVTX file that the workers have yet to read
 }
 
 // addFile lists a file in the result. It returns nil if there are too many.
@@ -61,7 +70,7 @@ func (c *checker) addFile(name string) *fileState {
 		}
 		return nil
 	}
-	f := &fileState{name: shorten(decodeName(name)), kind: kindUnread}
+	f := &fileState{name: shorten(decodeName(name)), kind: kindUnread, number: uint16(len(c.files) + 1)}
 	c.files = append(c.files, f)
 	return f
 }
@@ -87,31 +96,24 @@ func decodeName(path string) string {
 }
 
 func (c *checker) readPaths(ctx context.Context, roots []string) {
-	var paths []string
+	var inputs []*input
 	for _, root := range roots {
-		paths = c.appendFiles(paths, root)
+		inputs = c.appendFiles(inputs, root)
 	}
-	for _, path := range paths {
-		if ctx.Err() != nil {
-			return
-		}
-		if err := c.readPath(ctx, path); err != nil {
-			c.addUnreadFile(path, err)
-		}
-	}
+	c.readInputs(ctx, inputs)
 	if len(c.files) == 0 {
 		c.problems = append(c.problems, errNoFiles)
 	}
 }
 
-// appendFiles appends the files at or below root to paths. It does not follow links to folders below root.
-func (c *checker) appendFiles(paths []string, root string) []string {
+// appendFiles appends the files at or below root to inputs. It does not follow links to folders below root.
+func (c *checker) appendFiles(inputs []*input, root string) []*input {
 	if info, err := os.Stat(root); err == nil && info.IsDir() {
 		root += string(filepath.Separator) // WalkDir then follows it if it is a link
 	}
 	// WalkDir cannot fail, because the callback records each failure as an unread file.
 	_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-		if len(paths) > maxFiles {
+		if len(inputs) > maxFiles {
 			return fs.SkipAll
 		}
 		if err == nil && d.IsDir() {
@@ -127,79 +129,62 @@ func (c *checker) appendFiles(paths []string, root string) []string {
 		case !info.Mode().IsRegular():
 			c.addUnreadFile(path, errNotRegular)
 		default:
-			paths = append(paths, filepath.Clean(path))
+			inputs = append(inputs, &input{name: filepath.Clean(path), size: info.Size(), modified: info.ModTime()})
 			c.bytesSeen += info.Size()
 		}
 		return nil
 	})
-	return paths
+	return inputs
 }
 
-func (c *checker) readPath(ctx context.Context, path string) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return err
+// readInputs surveys all inputs, and then reads them. Text exports of Windows event logs come last, because they have
+// fewer fields than other copies of their events.
+func (c *checker) readInputs(ctx context.Context, inputs []*input) {
+	all, surveys := surveyInputs(ctx, inputs)
+	c.guesser.surveys = all
+	c.copies.hasManyFiles = len(all) > 1
+	c.copies.hasExports = slices.ContainsFunc(all, func(s *survey) bool { return s.isExport })
+	isExport := func(m member) bool { return surveys[m.id] != nil && surveys[m.id].isExport }
+	var withExports []*input
+	for _, in := range inputs {
+		in.walkMembers(ctx, c.reportProgress, func(m member) bool {
+			if isExport(m) {
+				withExports = append(withExports, in)
+				return true
+			}
+			return c.addMember(ctx, m, surveys[m.id])
+		})
 	}
-	defer file.Close()
-	info, err := file.Stat()
-	if err != nil {
-		return err
+	for _, in := range slices.Compact(withExports) {
+		in.walkMembers(ctx, c.reportProgress, func(m member) bool {
+			return !isExport(m) || c.addMember(ctx, m, surveys[m.id])
+		})
 	}
-	c.readFile(ctx, path, file, info.Size())
-	return nil
+	c.copies.records = nil // the later steps need the memory
 }
 
-// progressReader reports the progress of reading, and fails when the check is cancelled.
-type progressReader struct {
-	ctx     context.Context
-	checker *checker
-	file    io.ReaderAt
-}
-
-func (r progressReader) ReadAt(p []byte, offset int64) (int, error) {
-	if err := r.ctx.Err(); err != nil {
-		return 0, err
-	}
-	n, err := r.file.ReadAt(p, offset)
-	c := r.checker
-	c.bytesRead += int64(n)
+func (c *checker) reportProgress(bytesRead int) {
+	c.bytesRead += int64(bytesRead)
 	if c.cfg.Progress != nil {
 		c.cfg.Progress(min(c.bytesRead, c.bytesSeen), c.bytesSeen)
 	}
-	return n, err
 }
 
-// readFile reads all members of an archive. Any other file is read as an archive with one unnamed member.
-func (c *checker) readFile(ctx context.Context, name string, file io.ReaderAt, size int64) {
-	archive := logfile.NewArchive(io.NewSectionReader(progressReader{ctx, c, file}, 0, size))
-	archive.MaxBytes = unpackAllowance + maxUnpackRatio*size
-	filesBefore := len(c.files)
-	lastError := ""
-	for ctx.Err() == nil {
-		memberName, member, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		// A zip file goes on after a bad member, whereas a damaged stream repeats its error.
-		if err != nil {
-			if err.Error() == lastError || !c.addUnreadFile(name, err) || errors.Is(err, logfile.ErrTooLarge) {
-				return
-			}
-			lastError = err.Error()
-			continue
-		}
-		f := c.addFile(strings.TrimSuffix(name+"/"+memberName, "/"))
-		if f == nil {
-			return
-		}
-		f.err = c.readMember(ctx, f, member)
-		if errors.Is(f.err, logfile.ErrTooLarge) {
-			return
-		}
+// addMember lists and reads a member. It returns false if a limit forbids reading further members.
+func (c *checker) addMember(ctx context.Context, m member, s *survey) bool {
+	if m.err != nil {
+		return c.addUnreadFile(m.name, m.err)
 	}
-	if len(c.files) == filesBefore {
-		c.addUnreadFile(name, errEmptyArchive)
+	f := c.addFile(m.name)
+	if f == nil {
+		return false
 	}
+	f.survey = s
+	if s == nil {
+		f.survey = newSurvey(m)
+	}
+	f.err = c.readMember(ctx, f, m.content)
+	return !errors.Is(f.err, logfile.ErrTooLarge)
 }
 
 // readMember reads one unpacked file in the format that its content shows.
@@ -216,7 +201,9 @@ func (c *checker) readMember(ctx context.Context, f *fileState, member io.Reader
 		f.kind = kindCapture
 		return c.readCapture(ctx, sink, in)
 	}
-	faults, err := c.logReader.ReadLog(f.name, in, sink.Event)
+	f.guess = c.guesser.guessFor(f.survey)
+	faults, err := c.logReader.ReadLog(f.name, in, f.guess.newClock(f.survey), sink.Event)
+	f.hasAssumedZone = c.logReader.HasAssumedZone()
 	if !errors.Is(err, logfile.ErrUnreadable) {
 		f.kind = kindLog
 	}
@@ -229,9 +216,12 @@ func (c *checker) readEVTX(f *fileState, in io.Reader) error {
 	missing, err := evtx.SplitChunks(in, func(chunk []byte) error {
 		j := c.newJob(f)
 		j.chunk = append(j.chunk, chunk...)
+		f.chunks.Add(1)
 		c.jobs <- j
 		return nil
 	})
+	// Waiting makes the order of the files decide which of two equal records is the copy.
+	f.chunks.Wait()
 	f.damaged.Add(missing) // chunks that the file's header announces but the file lacks
 	return err
 }
@@ -245,7 +235,11 @@ func (c *checker) readCapture(ctx context.Context, sink *eventSink, in io.Reader
 	}
 	defer release()
 	// The second argument of findings.add is the event that caused the alert. An alert on packets is added without one.
-	err = sensor.InspectCapture(ctx, src, c.packetEngine(), sink, func(a *alert.Alert) { c.findings.add(a, nil) })
+	err = sensor.InspectCapture(ctx, src, c.packetEngine(), sink, func(a *alert.Alert) {
+		if !c.copies.isCopiedAlert(sink.file, a) {
+			c.findings.add(a, nil)
+		}
+	})
 	counters := src.Counters()
 	sink.file.packets = counters.Frames
 	if err == nil && counters.Truncated+counters.Invalid > 0 {
@@ -286,6 +280,13 @@ type eventSink struct {
 
 // Event implements pipeline.Sink.
 func (s *eventSink) Event(e *event.Event) {
+	if computer := s.file.survey.computer; computer != "" && e.Find(event.WinlogComputerName) == nil {
+		e.Str(event.WinlogComputerName, computer)
+		e.Str(event.HostName, computer)
+	}
+	if s.checker.copies.isCopy(s.file, e) {
+		return
+	}
 	if s.job == nil {
 		s.job = s.checker.newJob(s.file)
 	}

@@ -18,6 +18,9 @@ func HostLabel(host string) Text {
 
 // Verdict returns, in words, how certain it is that the host is compromised.
 func (h CheckedHost) Verdict() Text {
+	if h.Undecided {
+		return Text{ZH: "无结论：排查不完整", EN: "no verdict: the check is incomplete"}
+	}
 	if h.Certainty == "" {
 		return Text{ZH: "未发现失陷证据", EN: "no evidence found"}
 	}

@@ -25,6 +25,7 @@ type CheckResult struct {
 	Basis    Text             `json:"basis" doc:"what was read, and how far the answer can be trusted"`
 	Complete bool             `json:"complete" doc:"everything was read and understood"`
 	Events   uint64           `json:"events"`
+	Copies   uint64           `json:"copies,omitempty" doc:"records that were left out, because they had been read before"`
 	Hosts    []CheckedHost    `json:"hosts" doc:"the most urgent first"`
 	Timeline []CheckDetection `json:"timeline" doc:"the earliest first"`
 	Files    []CheckedFile    `json:"files"`
@@ -35,6 +36,7 @@ type CheckResult struct {
 type CheckedHost struct {
 	Host      string               `json:"host" doc:"its name or address; unnamed-host if its logs give neither"`
 	Certainty compromise.Certainty `json:"certainty,omitempty" enum:"compromised,highly_suspect,suspect" doc:"absent without evidence"`
+	Undecided bool                 `json:"undecided,omitempty" doc:"nothing was found, but the check is incomplete"`
 	Threats   []Text               `json:"threats"`
 	Reasons   []CheckReason        `json:"reasons"`
 	Events    uint64               `json:"events" doc:"in its own logs"`
@@ -91,6 +93,11 @@ type CheckedFile struct {
 	Events   uint64 `json:"events"`
 	Packets  uint64 `json:"packets,omitempty"`
 	Problems []Text `json:"problems" doc:"what could not be read or understood"`
+
+	Copies  uint64 `json:"copies,omitempty" doc:"records that were left out, because they had been read before"`
+	Year    int    `json:"year,omitempty" doc:"the year in which its last line was read, if it names none"`
+	Zone    string `json:"zone,omitempty" doc:"the time zone in which it was read, if it names none"`
+	Guesses []Text `json:"guesses,omitempty" doc:"what was guessed about it, and why"`
 }
 
 func (c *checker) buildResult() CheckResult {
@@ -113,6 +120,7 @@ func (c *checker) buildResult() CheckResult {
 	result.markEmptyFiles()
 	result.Summary = result.summarize()
 	result.Basis = result.describeBasis()
+	c.addCaveats(&result)
 	return result
 }
 

@@ -71,8 +71,7 @@ func (w *worker) run() {
 		w.job = j
 		w.position = 0
 		if len(j.chunk) > 0 {
-			faults := w.reader.ReadChunk(j.chunk, w.readEvent)
-			j.file.damaged.Add(faults.DamagedRecords)
+			w.readChunk(j)
 		}
 		for i := range j.events.Len() {
 			j.events.Event(i, &e)

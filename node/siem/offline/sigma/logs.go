@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -152,6 +153,8 @@ type reader struct {
 	event               event.Event
 	damagedRecords      uint64
 	unknownLines        uint64
+	clock               Clock
+	hasAssumedZone      bool // a time in the file has named no zone
 }
 
 // builtinPacks compiles the built-in mapping packs. A pack holds the parsing rules for one log format.
@@ -219,10 +222,11 @@ func (r *reader) readMembers(archive *logfile.Archive, emit func(*event.Event)) 
 }
 
 func (r *reader) readMember(member io.Reader, emit func(*event.Event)) error {
-	r.sender = &logs.Sender{Name: r.path, Encoding: r.encoding}
+	r.sender = &logs.Sender{Name: r.path, Encoding: r.encoding, Zone: r.clock.Zone}
 	r.isZeekTSV = false
-	// At the end of the file, emit all multi-line events that are still incomplete.
-	defer func() { r.flush(time.Now(), emit) }()
+	r.hasAssumedZone = false
+	// At the end of the file, emit all multi-line events that are still incomplete. The clock may lie in the future.
+	defer func() { r.flush(time.Unix(math.MaxUint32, 0), emit) }()
 	unpacked, err := logfile.Unpack(member)
 	if err != nil {
 		return err
@@ -308,21 +312,22 @@ func (r *reader) parseLine(line []byte, emit func(*event.Event)) {
 	e.Class = event.ClassLog
 	r.isZeekTSV = r.isZeekTSV || bytes.HasPrefix(line, []byte("#separator"))
 	if r.isZeekTSV {
-		if r.parseZeek(r.path, line, e) == nil {
+		if err := r.parseZeek(r.path, line, e); err == nil {
 			emit(e)
+		} else if !errors.Is(err, logs.ErrSkip) {
+			r.damagedRecords++
 		}
 		return
 	}
 	if string(line) == "----" || bytes.HasPrefix(line, []byte("time->")) {
 		return // ausearch prints these lines between events
 	}
-	result := r.lineParser.Line(r.sender, line, time.Now(), e)
-	// Count the lines that no pack matches. A syslog line is exempt, because its header names the program, which is
-	// enough to select rules.
-	if result == logread.Unparsed && e.Find(event.ProcessName) == nil && len(bytes.TrimSpace(line)) > 0 {
-		r.unknownLines++
-	}
+	result := r.lineParser.Line(r.sender, line, r.clock.latestFor(line), e)
 	if result.IsEvent() {
+		r.hasAssumedZone = r.hasAssumedZone || r.lineParser.AssumedZone() != nil
+		if !IsUnderstood(e) && len(bytes.TrimSpace(line)) > 0 {
+			r.unknownLines++
+		}
 		// The log source of a Windows event follows from its channel.
 		if r.source != (logSource{}) && e.Find(event.WinlogChannel) == nil {
 			r.setLogSource(e)
@@ -372,7 +377,7 @@ func (r *reader) parseObject(object []byte, emit func(*event.Event)) error {
 	// Recognize Suricata's EVE records and Zeek's JSON logs by their fields.
 	case v.Exists("event_type") && v.Exists("timestamp"):
 		err = r.parseEVE(object, e)
-	case v.Exists("ts") && (v.Exists("_path") || v.Exists("@stream")):
+	case zeek.IsRecord(r.path, v):
 		err = r.parseZeek(r.path, object, e)
 	case isExportedEvent():
 		// The object is an event that this program has already parsed and exported.

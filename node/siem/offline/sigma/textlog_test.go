@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/text/encoding/simplifiedchinese"
+
 	"fengsui/capture/event"
 	"fengsui/capture/windows/textlog"
 )
@@ -17,7 +19,8 @@ func readTextLog(t *testing.T, text string) ([]*event.Event, Faults, error) {
 		t.Fatal(err)
 	}
 	var events []*event.Event
-	faults, err := r.ReadLog("export", strings.NewReader(text), func(e *event.Event) { events = append(events, e.Clone()) })
+	keep := func(e *event.Event) { events = append(events, e.Clone()) }
+	faults, err := r.ReadLog("export", strings.NewReader(text), Clock{}, keep)
 	return events, faults, err
 }
 
@@ -99,5 +102,67 @@ func TestTheSeparatorsOfAusearchAreNoFaults(t *testing.T) {
 	events, faults, err := readTextLog(t, "----\ntime->Tue Nov 14 22:13:20 2023\ntype=CWD msg=audit(1700000000.123:7): cwd=\"/\"\n")
 	if len(events) != 1 || faults != (Faults{}) || err != nil {
 		t.Errorf("got %d events, %+v, %v, want 1 event and no fault", len(events), faults, err)
+	}
+}
+
+func TestOtherFormsOfCSV(t *testing.T) {
+	const (
+		source  = "Microsoft-Windows-Security-Auditing"
+		english = "\"New Process Name:\tC:\\a.exe\n\tProcess Command Line:\ta.exe 中文\"\r\n"
+		chinese = "\"新进程名称:\tC:\\a.exe\n\t进程命令行:\ta.exe 中文\"\r\n"
+		header  = "级别,日期和时间,来源,事件 ID,任务类别\r\n"
+	)
+	gbk, err := simplifiedchinese.GBK.NewEncoder().String(header + "信息,2026/3/22 星期日 下午 6:00:00," + source + ",4688,进程创建," + chinese)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range map[string]string{
+		"GBK":   gbk,
+		"Excel": "安全日志,,,,,\r\n级别,日期和时间,来源,事件 ID,任务类别,\r\n,,,,,\r\n信息,2026/3/22 18:00," + source + ",4688,进程创建," + chinese,
+		"tabs, day first": "Keywords\tDate and Time\tSource\tEvent ID\tTask Category\r\n" +
+			"Audit Success\t22/03/2026 18:00:00\tMicrosoft Windows security auditing.\t4688\tProcess Creation\t" + english,
+		"PowerShell": "#TYPE System.Diagnostics.Eventing.Reader.EventLogRecord\r\n" +
+			`"Id","ProviderName","LogName","MachineName","TimeCreated","Message"` + "\r\n" +
+			`"4688","` + source + `","Security","pc1","3/22/2026 6:00:00 PM",` + english,
+	} {
+		events, faults, err := readTextLog(t, text)
+		if len(events) != 1 || faults != (Faults{}) || err != nil {
+			t.Fatalf("%s: got %d events, %+v, %v, want 1 event and no fault", name, len(events), faults, err)
+		}
+		e := events[0]
+		isRight := e.Text(event.ProcessCommandLine) == "a.exe 中文" && e.Text(event.WinlogChannel) == "Security"
+		if !isRight || !e.When().Equal(time.Date(2026, 3, 22, 10, 0, 0, 0, time.UTC)) {
+			t.Errorf("%s: got %s, want the command, the channel and the time", name, e.AppendJSON(nil))
+		}
+	}
+	_, _, err = readTextLog(t, englishCSVHeader+"x,02/03/2026 18:00:00,"+source+",4688,x,"+english)
+	if err == nil || !strings.Contains(err.Error(), "02/03/2026") {
+		t.Errorf("got %v, want an error that quotes the ambiguous date", err)
+	}
+}
+
+func TestDatabaseLogsGiveWholeStatements(t *testing.T) {
+	const banner = "/usr/sbin/mysqld, Version: 8.0.36 (MySQL Community Server - GPL). started with:\n" +
+		"Tcp port: 3306  Unix socket: /run/mysqld/mysqld.sock\nTime                 Id Command    Argument\n"
+	for name, text := range map[string]string{
+		"PostgreSQL": "2026-03-02 10:00:00.000 CST [7] li@oa LOG:  statement: SELECT a\n\t  FROM t;\n" +
+			"2026-03-02 10:00:00.000 CST [7] li@oa HINT:  Try again.\n",
+		"PostgreSQL in Chinese": "2026-03-02 10:00:00.000 CST [7] 日志:  语句: SELECT a\n\tFROM t;\n",
+		"PostgreSQL's CSV": `2026-03-02 10:00:00.000 CST,"li","oa",7,"10.0.0.1:4711",1.1,1,"idle",2026-03-02 10:00:00 CST,3/1,0,` +
+			"LOG,00000,\"statement: SELECT a\nFROM t;\",,,,,,,,,\"psql\"\n",
+		"MySQL 8": banner + "2026-03-02T02:00:00.000000Z\t   12 Query\tSELECT a\nFROM t;\n2026-03-02T02:00:00.000000Z\t   12 Quit\t\n",
+		"MariaDB": banner + "260302 10:00:00\t    12 Query\tSELECT a\nFROM t;\n\t\t    12 Query\tCOMMIT\n\t\t    12 Quit\t\n",
+		"MySQL's slow log": banner + "# Time: 2026-03-02T02:00:00.000000Z\n# User@Host: li[li] @  [10.0.0.1]  Id:    12\n" +
+			"# Query_time: 2.0  Lock_time: 0.0\nSET timestamp=1772416800;\nSELECT a\nFROM t;\n",
+	} {
+		events, faults, err := readTextLog(t, text)
+		if len(events) == 0 || faults != (Faults{}) || err != nil {
+			t.Errorf("%s: got %d events, %+v, %v, want events and no fault", name, len(events), faults, err)
+			continue
+		}
+		e := events[0]
+		if e.TextOf("fengsui.db.statement") != "SELECT a FROM t;" || !e.When().Equal(time.Unix(1772416800, 0)) {
+			t.Errorf("%s: got %s, want the whole statement and its time", name, e.AppendJSON(nil))
+		}
 	}
 }

@@ -28,7 +28,8 @@ const maxBytes = 32 << 20
 async function upload(file: File, signal: AbortSignal) {
   const lang = locale.value === 'zh' ? 'zh' : 'en'
   const content = await readAsBase64(file)
-  return unwrap(client.POST('/api/v1/compromised/check', { body: { name: file.name, content, lang }, signal }))
+  const body = { name: file.name, modified: new Date(file.lastModified).toISOString(), content, lang } as const
+  return unwrap(client.POST('/api/v1/compromised/check', { body, signal }))
 }
 
 const answer = shallowRef<Awaited<ReturnType<typeof upload>>>()
@@ -53,6 +54,8 @@ async function check(file: File) {
 const saveReport = () => download(`${fileName.value}.html`, new Blob([answer.value!.report], { type: 'text/html' }))
 /** The node reports 'unnamed-host' for logs that do not name their host, such as an access log. */
 const formatHost = (host: string) => (!host || host === 'unnamed-host' ? t('compromised.check.unnamed') : host)
+const formatNoVerdict = (undecided?: boolean) =>
+  undecided ? t('compromised.check.undecided') : t('compromised.check.no_evidence')
 /** Logs may be years old, so the date is always shown. */
 const formatMoment = (at?: string) =>
   at && Date.parse(at) > 0 ? toBeijingTime(at).slice(0, 19).replace('T', ' ') : '-'
@@ -93,7 +96,7 @@ const fileColumns = computed(() => [
         <CertaintyMark v-if="host.certainty" :certainty="host.certainty" />
         <span v-if="host.role" class="tag">{{ t(`compromised.role.${host.role}`) }}</span>
         <span class="second">
-          {{ host.certainty ? host.threats.map(localizedWording).join(' · ') : t('compromised.check.no_evidence') }}
+          {{ host.certainty ? host.threats.map(localizedWording).join(' · ') : formatNoVerdict(host.undecided) }}
         </span>
       </h2>
       <StoryAnswers v-if="host.answers" class="answers" :answers="host.answers" />
@@ -133,6 +136,8 @@ const fileColumns = computed(() => [
         <td>
           <span translate="no">{{ row.name }}</span>
           <p v-for="(problem, i) in row.problems" :key="i" class="warn">{{ localizedWording(problem) }}</p>
+          <p v-for="guess in row.guesses" :key="guess.en" class="note">{{ localizedWording(guess) }}</p>
+          <p v-if="row.copies" class="note">{{ t('compromised.check.copies', { n: formatCount(row.copies) }) }}</p>
         </td>
         <td class="number">{{ formatCount(row.events) }}</td>
       </DataTable>

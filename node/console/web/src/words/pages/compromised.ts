@@ -16,8 +16,8 @@ export default {
         'Upload the logs or a capture of a suspect machine to get a verdict',
       ],
       help: [
-        '支持 EVTX、文本日志和抓包文件，多个文件请打包为 zip 或 tar.gz，不超过 32 MiB。文件和结果均不保存，也不产生告警。',
-        'EVTX files, text logs and captures, up to 32 MiB. Pack several files as zip or tar.gz. Nothing is kept, and no alerts are raised.',
+        '支持 EVTX、文本日志和抓包文件，多个文件请打包为 zip、7z、RAR 或 tar.gz，不超过 32 MiB。文件和结果均不保存，也不产生告警。',
+        'EVTX files, text logs and captures, up to 32 MiB. Pack several files as zip, 7z, RAR or tar.gz. Nothing is kept, and no alerts are raised.',
       ],
       upload: ['上传文件', 'Upload a file'],
       size: [
@@ -28,6 +28,8 @@ export default {
       report: ['下载报告', 'Download the report'],
       unnamed: ['日志未注明名称的主机', 'Unnamed host'],
       no_evidence: ['未发现失陷证据', 'No evidence found'],
+      undecided: ['无结论：排查不完整', 'No verdict: the check is incomplete'],
+      copies: ['未计入的重复记录：{n} 条', 'Copies left out: {n}'],
       read: ['已读 {n} 条事件', 'Events read: {n}'],
       missing: ['缺少：{log}', 'Missing: {log}'],
       timeline: ['时间线', 'Timeline'],

@@ -1,0 +1,230 @@
+package filecheck
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"fengsui/capture/logs"
+	"fengsui/capture/logs/logfile"
+	"fengsui/capture/windows/textlog"
+)
+
+const (
+	maxSightings      = 512     // for each file
+	maxExportSurveyed = 4 << 20 // bytes of a text export in which the computer's name is looked for
+)
+
+// survey holds what a quick first reading of a member has found. The second reading, which applies the detections,
+// needs it before the first line.
+type survey struct {
+	name     string
+	folder   string // see machineFolder
+	modified time.Time
+
+	isExport bool   // it is a text export of a Windows event log
+	computer string // the computer of such an export, if the export does not name it
+
+	years     yearCounter // follows the times that have no year
+	latest    time.Time   // the latest time that has a year and a zone
+	offset    int         // of the zone that its times name, in seconds east of UTC
+	hasOffset bool
+
+	// These show when processes were active, by the lines without a year and by audit records.
+	lines, audits sightings
+}
+
+// sighting says that a process was active at a time. turns is the yearCounter's count, if the time has no year.
+type sighting struct {
+	pid, turns int32
+	second     int64
+}
+
+// sightings keeps the last maxSightings sightings.
+type sightings struct {
+	list    []sighting
+	count   int
+	lastPID int32
+}
+
+func (s *sightings) add(pid []byte, at time.Time, turns int) {
+	number, err := strconv.ParseInt(string(pid), 10, 32)
+	if err != nil || int32(number) == s.lastPID {
+		return
+	}
+	s.lastPID = int32(number)
+	if len(s.list) < maxSightings {
+		s.list = append(s.list, sighting{})
+	}
+	s.list[s.count%maxSightings] = sighting{pid: s.lastPID, turns: int32(turns), second: at.Unix()}
+	s.count++
+}
+
+// surveyInputs returns the surveys of all members, in their order and by their IDs. It leaves errors to the second
+// reading.
+func surveyInputs(ctx context.Context, inputs []*input) ([]*survey, map[memberID]*survey) {
+	var all []*survey
+	byID := map[memberID]*survey{}
+	visits := 0
+	for _, in := range inputs {
+		in.walkMembers(ctx, func(int) {}, func(m member) bool {
+			visits++
+			if m.err == nil && visits <= maxFiles {
+				s := newSurvey(m)
+				s.read(m.content)
+				all = append(all, s)
+				byID[m.id] = s
+			}
+			return visits < maxFiles
+		})
+	}
+	return all, byID
+}
+
+func newSurvey(m member) *survey {
+	name := decodeName(m.name)
+	return &survey{name: name, folder: machineFolder(name), modified: m.modified}
+}
+
+func (s *survey) read(content io.Reader) {
+	text, err := logfile.Unpack(content)
+	if err != nil {
+		return
+	}
+	in := bufio.NewReader(text)
+	head, _ := in.Peek(textlog.HeadBytes)
+	if textlog.Is(head) {
+		s.isExport = true
+		s.computer = findComputer(io.LimitReader(in, maxExportSurveyed), head)
+		return
+	}
+	// The events in JSON and XML have whole times, and say nothing of the machine's zone.
+	if start := bytes.TrimSpace(head); bytes.HasPrefix(start, []byte("{")) || bytes.Contains(start, []byte("<Event")) {
+		return
+	}
+	records, err := logfile.NewReader(in)
+	for err == nil {
+		var line []byte
+		line, err = records.Next()
+		s.addLine(line)
+	}
+}
+
+// findComputer returns the computer of a text export that names none. The system's own logon session has the name of
+// the computer as its account. It returns "" unless there is exactly one such name.
+func findComputer(export io.Reader, head []byte) string {
+	const systemSession = "0x3e7"
+	names := map[string]bool{}
+	_, _ = textlog.Read(export, head, func(object []byte) { // the second reading reports the faults
+		var values struct {
+			Computer string
+			Account  string `json:"SubjectUserName"`
+			Session  string `json:"SubjectLogonId"`
+		}
+		if json.Unmarshal(object, &values) != nil || values.Computer != "" {
+			return
+		}
+		if name, ok := strings.CutSuffix(values.Account, "$"); ok && strings.EqualFold(values.Session, systemSession) {
+			names[shorten(name)] = true
+		}
+	})
+	for name := range names {
+		if len(names) == 1 {
+			return name
+		}
+	}
+	return ""
+}
+
+func (s *survey) addLine(line []byte) {
+	if s.addAuditRecord(line) {
+		return
+	}
+	header := readHeader(line)
+	switch {
+	case header.Time.Year() == placeholderYear:
+		s.years.add(header.Time)
+		if header.PID != nil {
+			s.lines.add(header.PID, header.Time, s.years.turns)
+		}
+	case header.Zoned:
+		s.addZonedTime(header.Time, line)
+	case header.Time.IsZero():
+		// An access log has its time in brackets, after the client.
+		_, text, _ := bytes.Cut(line, []byte(" ["))
+		if at, isZoned, _ := logs.ReadTime(text, placeholderEnd, time.UTC); isZoned {
+			s.addZonedTime(at, text)
+		}
+	}
+}
+
+// addZonedTime notes a time at the start of text. Unix time and the letter Z do not show the machine's zone, because
+// programs write them in every zone.
+func (s *survey) addZonedTime(at time.Time, text []byte) {
+	if at.After(s.latest) {
+		s.latest = at
+	}
+	start := text[:min(len(text), len(time.RFC3339Nano)+8)]
+	name, offset := at.Zone()
+	isWritten := name == "" || offset == 0 && (bytes.Contains(start, []byte("+00")) || bytes.Contains(start, []byte(" UTC")))
+	if isWritten {
+		s.offset = offset
+		s.hasOffset = true
+	}
+}
+
+// addAuditRecord returns false if the line is not from audit.log.
+func (s *survey) addAuditRecord(line []byte) bool {
+	if !bytes.HasPrefix(line, []byte("type=")) && !bytes.HasPrefix(line, []byte("node=")) {
+		return false
+	}
+	kind, rest, _ := bytes.Cut(line, []byte("audit("))
+	at, isZoned, _ := logs.ReadTime(rest, placeholderEnd, time.UTC)
+	if !isZoned {
+		return true
+	}
+	if at.After(s.latest) {
+		s.latest = at
+	}
+	// The programs that handle logins also write to syslog, so their records are preferred.
+	if len(s.audits.list) < maxSightings || bytes.Contains(kind, []byte("=USER_")) {
+		if _, rest, found := bytes.Cut(rest, []byte(" pid=")); found {
+			pid, _, _ := bytes.Cut(rest, []byte(" "))
+			s.audits.add(pid, at, 0)
+		}
+	}
+	return true
+}
+
+var (
+	archiveExtension = regexp.MustCompile(`\.(zip|7z|rar|tgz|tar(\.\w+)?)$`)
+	// copyMark matches what people add to a name when they copy a folder or collect it again.
+	copyMark = regexp.MustCompile(`(((^|[-_. ]+)(backups?|bak|copy|copies|old|new|vss|snapshot|export|day|archived?)|` +
+		`[-_. ]*(备份|副本|导出))[-_ ]?\d*|[-_. ]*(20\d\d-?\d\d-?\d\d[-_\d]*|\(\d+\)))+$`)
+	systemFolder = regexp.MustCompile(`^(\.?|c|var|usr|local|opt|logs?|日志|audit|auth|nginx|httpd|apache2?|tomcat|mysql|` +
+		`postgresql|wwwlogs|windows|system32|winevt|inetpub|logfiles|w3svc\d+)$`)
+)
+
+// machineFolder returns what is left of a file's folder without the parts that occur within one machine, or that mark a
+// copy. Files for which it is the same probably come from one machine. The result is empty or ends in a slash.
+func machineFolder(name string) string {
+	parts := strings.Split(strings.ToLower(strings.ReplaceAll(name, `\`, "/")), "/")
+	base := parts[len(parts)-1]
+	var kept []string
+	for _, part := range parts[:len(parts)-1] {
+		stem := archiveExtension.ReplaceAllString(part, "")
+		isNamedAfterFile := stem != part && (strings.HasPrefix(stem, base) || strings.Contains(stem, ".log"))
+		stem = copyMark.ReplaceAllString(stem, "")
+		if !isNamedAfterFile && !systemFolder.MatchString(stem) {
+			kept = append(kept, stem+"/")
+		}
+	}
+	return strings.Join(slices.Compact(kept), "")
+}
