@@ -27,8 +27,9 @@ var (
 	mysqlQuery     = regexp.MustCompile(`^[\dTZ:.+ -]*\t+ *\d+ (?:Query|Prepare|Execute)\t`)
 	mysqlSlowStart = regexp.MustCompile(`^(?:# Time: |# User@Host: |` + mysqlBanner + `)`)
 	postgresCSVRow = regexp.MustCompile(`^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3} [\w+-]+,`)
-	javaTraceLine  = regexp.MustCompile(`^(?:[ \t]+(?:at [\w$]+[./]|\.\.\. \d+ |Suppressed: )|[ \t]*Caused by: |` +
-		`(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable)(?::|\r?\n))`)
+	// Spring puts an empty line before an exception, and MyBatis begins the lines of its message with ###.
+	javaTraceLine = regexp.MustCompile(`^(?:\r?\n)?(?:[ \t]+(?:at [\w$]+[./]|\.\.\. \d+ |Suppressed: )|[ \t]*Caused by: |` +
+		`### (?:Error |The error |SQL: |Cause: )|[ \t]*(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable)(?::|\r?\n))`)
 )
 
 func hasOpenQuote(line []byte) bool { return bytes.Count(line, []byte(`"`))%2 == 1 }
@@ -51,7 +52,7 @@ func kindOfRecord(first []byte) recordKind {
 func continuesPlainRecord(first, next []byte) bool {
 	c := next[0]
 	beginsWithPackage := c >= 'a' && bytes.IndexByte(next[:min(len(next), 12)], '.') > 0
-	if c != '\t' && c != ' ' && c != 'C' && !beginsWithPackage || first[0] == '{' {
+	if c > ' ' && c != 'C' && c != '#' && !beginsWithPackage || first[0] == '{' {
 		return false
 	}
 	// PostgreSQL writes two spaces after the level, in every language.

@@ -27,7 +27,8 @@ func TestContinuedLinesAreJoined(t *testing.T) {
 		"Java": {
 			"10:00 ERROR failed\njava.io.IOException: no\n\tat a.B.c(B.java:1)\nCaused by: a.BException\n\t... 3 more", "10:01 INFO",
 		},
-		"other lines": {"a: b", "\tc", "  at noon", "www.example.cn 10.0.0.1", `{"a":1}`, "\tat a.B.c(B.java:1)"},
+		"Spring and MyBatis": {"10:00 ERROR failed\n\na.BException: \n### Cause: no\n\tat a.B.c(B.java:1)", "### title"},
+		"other lines":        {"a: b", "\tc", "  at noon", "www.example.cn 10.0.0.1", `{"a":1}`, "\tat a.B.c(B.java:1)"},
 	} {
 		// The filler puts the end of the reader's first buffer into the records.
 		filler := strings.Repeat("x", HeadBytes-20)

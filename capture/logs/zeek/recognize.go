@@ -42,7 +42,8 @@ var logColumns = []struct {
 	{"kerberos", true, []string{"request_type"}},
 	{"kerberos", true, []string{"till"}},
 	{"ntlm", true, []string{"server_nb_computer_name"}},
-	{"ntlm", true, []string{"username", "hostname"}},
+	{"ntlm", true, []string{"domainname"}},
+	{"ntlm", true, []string{"hostname"}},
 	{"rdp", true, []string{"security_protocol"}},
 	{"rdp", true, []string{"cookie"}},
 	{"rfb", true, []string{"server_major_version"}},
@@ -71,7 +72,7 @@ var logColumns = []struct {
 // IsRecord reports whether a JSON object in the named file is a record of one of Zeek's logs.
 func IsRecord(file string, v *fastjson.Value) bool {
 	if !v.Exists("ts") {
-		return false
+		return v.Exists("name") && logNameOf("", file) == "loaded_scripts" // the only log without times
 	}
 	if recognizeLog(v) != "" {
 		return true

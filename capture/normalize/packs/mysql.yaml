@@ -47,7 +47,7 @@ logsource: {product: mysql, category: database}
 ---
 # The banner with which these logs begin.
 pack: mysql-banner
-marker: ["). started with:", "Tcp port: ", "TCP Port: ", " Id Command "]
+marker: ["). started with:", "Tcp port: ", "TCP Port: ", " Id Command"]
 begin: message
-read: ["{_}, Version: {_}). started with:", "Tcp port: {_:int} {_}Unix socket:", "TCP Port: {_:int}, Named Pipe:", "Time  {_}Id Command  {_}Argument"]
+read: ["{_}, Version: {_}). started with:", "Tcp port: {_:int} {_}Unix socket:", "TCP Port: {_:int}, Named Pipe:", "Time  {_}Id Command  {_}Argument", "Time\t\t{_}Id Command\tArgument"]
 fields: {drop: =yes}

@@ -11,8 +11,8 @@ import (
 	"fengsui/internal/intrusiontest"
 )
 
-// writeTree writes files into folders. If modified is not zero, it is their modification time.
-func writeTree(t *testing.T, files map[string]string, modified time.Time) string {
+// writeDatedTree writes files into folders. If modified is not zero, it is their modification time.
+func writeDatedTree(t *testing.T, files map[string]string, modified time.Time) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, content := range files {
@@ -71,7 +71,7 @@ func TestCopiesCountOnce(t *testing.T) {
 		"both forms of Zeek":  {map[string]string{"conn.json": zeek, "conn.log": zeekTSV}, 1, 1},
 		"an archive and more": {map[string]string{"a.log.zip": string(zipOf(t, "a.log", []byte(request))), "a.log": request}, 1, 1},
 	} {
-		result := checkPaths(t, writeTree(t, c.files, time.Time{}))
+		result := checkPaths(t, writeDatedTree(t, c.files, time.Time{}))
 		isStated := strings.Contains(result.Basis.EN, fmt.Sprintf("left out: %d.", c.copies))
 		if result.Events != c.events || result.Copies != c.copies || isStated != (c.copies > 0) || !result.Complete {
 			t.Errorf("%s: got %+v, want %d events and %d copies", name, result.Files, c.events, c.copies)
@@ -105,7 +105,7 @@ func TestAFullTableOfCopiesDropsNoRecord(t *testing.T) {
 }
 
 func TestCSVTakesItsComputerFromTheSystemsAccount(t *testing.T) {
-	result := checkPaths(t, writeTree(t, map[string]string{"a.csv": viewerCSV}, time.Time{}))
+	result := checkPaths(t, writeDatedTree(t, map[string]string{"a.csv": viewerCSV}, time.Time{}))
 	if len(result.Hosts) != 1 || result.Hosts[0].Host != "pc-17" || !strings.Contains(fmt.Sprint(result.Files), "PC-17") {
 		t.Errorf("got %+v and %+v, want the host pc-17, stated as a guess", result.Hosts, result.Files)
 	}

@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"io"
 	"regexp"
+	"strings"
 
 	"github.com/bodgit/sevenzip"
 	"github.com/nwaples/rardecode/v2"
@@ -25,13 +26,14 @@ const maxRARDictionary = 256 << 20
 
 var (
 	errVolume   = fmt.Errorf("%w: it is one volume of a split archive; unpack the archive first", logfile.ErrUnreadable)
+	errMethod   = fmt.Errorf("%w: its compression method is not supported; unpack it first", logfile.ErrUnreadable)
 	errChecksum = errors.New("the checksum is wrong")
 )
 
 // volumeName matches the names of the volumes whose content does not show what they are.
 var volumeName = regexp.MustCompile(`(?i)\.((7z|zip|tar|tgz|gz|xz)\.\d{3}|z\d\d)$`)
 
-// callDecoder turns a library's panic on a damaged archive into an error, and names encryption as such.
+// callDecoder turns a library's panic on a damaged archive into an error, and tells the errors apart that are no damage.
 func callDecoder(call func() error) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -42,6 +44,10 @@ func callDecoder(call func() error) (err error) {
 	var readErr *sevenzip.ReadError
 	if errors.As(err, &readErr) && readErr.Encrypted || errors.Is(err, rardecode.ErrArchiveEncrypted) {
 		return logfile.ErrEncrypted
+	}
+	// The library does not export this error.
+	if readErr != nil && strings.Contains(readErr.Error(), "unsupported compression") {
+		return errMethod
 	}
 	return err
 }

@@ -81,6 +81,7 @@ func TestArchivesThatCannotBeReadSayWhy(t *testing.T) {
 		"encrypted-1.7z":  readTestdata(t, "encrypted.7z"),
 		"encrypted-2.7z":  readTestdata(t, "encrypted-names.7z"),
 		"encrypted-3.rar": rar4Of("secure", loginLine, 0, isEncrypted),
+		"method-1.7z":     readTestdata(t, "deflate64.7z"),
 		"volume-1.7z.001": solid[:100],
 		"volume-2.rar":    rar4Of("secure", loginLine, isVolume, 0),
 		"volume-3.rar":    rar5Of("secure", loginLine, isVolume),

@@ -47,6 +47,9 @@ type sighting struct {
 	second     int64
 }
 
+// sudoPID stands for every process of sudo, whose lines often have no process ID.
+var sudoPID = []byte("-1")
+
 // sightings keeps the last maxSightings sightings.
 type sightings struct {
 	list    []sighting
@@ -56,7 +59,7 @@ type sightings struct {
 
 func (s *sightings) add(pid []byte, at time.Time, turns int) {
 	number, err := strconv.ParseInt(string(pid), 10, 32)
-	if err != nil || int32(number) == s.lastPID {
+	if err != nil || int32(number) == s.lastPID && !bytes.Equal(pid, sudoPID) {
 		return
 	}
 	s.lastPID = int32(number)
@@ -151,7 +154,9 @@ func (s *survey) addLine(line []byte) {
 	switch {
 	case header.Time.Year() == placeholderYear:
 		s.years.add(header.Time)
-		if header.PID != nil {
+		if string(header.Program) == "sudo" {
+			s.lines.add(sudoPID, header.Time, s.years.turns)
+		} else if header.PID != nil {
 			s.lines.add(header.PID, header.Time, s.years.turns)
 		}
 	case header.Zoned:
@@ -197,6 +202,9 @@ func (s *survey) addAuditRecord(line []byte) bool {
 	if len(s.audits.list) < maxSightings || bytes.Contains(kind, []byte("=USER_")) {
 		if _, rest, found := bytes.Cut(rest, []byte(" pid=")); found {
 			pid, _, _ := bytes.Cut(rest, []byte(" "))
+			if bytes.Contains(kind, []byte("=USER_CMD")) || bytes.Contains(rest, []byte(`/sudo"`)) {
+				pid = sudoPID
+			}
 			s.audits.add(pid, at, 0)
 		}
 	}

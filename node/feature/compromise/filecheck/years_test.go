@@ -34,6 +34,10 @@ func TestYearsAndZonesComeFromTheFiles(t *testing.T) {
 		"unchanged": {file: "secure", modified: "2022-11-01 10:00:07", first: "2022-11-01 10", reason: "+00:00"},
 		"audit":     {file: "secure", other: audit, first: "2024-11-01 10", reason: "audit log"},
 		"access":    {file: "secure", other: access, first: "2024-11-01 09", reason: "other.log"},
+		"sudo": {
+			file: "auth.log", log: "Nov  1 10:00:07 web1 sudo:   li : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/bin/id\n",
+			other: strings.Replace(audit, "USER_AUTH", "USER_CMD", 1), first: "2024-11-01 10", reason: "audit log",
+		},
 		"older than the other log": {
 			file: "secure", other: access, modified: "2022-11-03 02:13:00", first: "2022-11-01 09", reason: "modification",
 		},
@@ -56,7 +60,7 @@ func TestYearsAndZonesComeFromTheFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		dir := writeTree(t, map[string]string{c.file: cmp.Or(c.log, loginLine), "audit/other.log": c.other}, modified)
+		dir := writeDatedTree(t, map[string]string{c.file: cmp.Or(c.log, loginLine), "audit/other.log": c.other}, modified)
 		result, err := CheckPaths(t.Context(), c.cfg, []string{dir})
 		if err != nil {
 			t.Fatal(err)

@@ -151,7 +151,7 @@ func TestDatabaseLogsGiveWholeStatements(t *testing.T) {
 		"PostgreSQL's CSV": `2026-03-02 10:00:00.000 CST,"li","oa",7,"10.0.0.1:4711",1.1,1,"idle",2026-03-02 10:00:00 CST,3/1,0,` +
 			"LOG,00000,\"statement: SELECT a\nFROM t;\",,,,,,,,,\"psql\"\n",
 		"MySQL 8": banner + "2026-03-02T02:00:00.000000Z\t   12 Query\tSELECT a\nFROM t;\n2026-03-02T02:00:00.000000Z\t   12 Quit\t\n",
-		"MariaDB": banner + "260302 10:00:00\t    12 Query\tSELECT a\nFROM t;\n\t\t    12 Query\tCOMMIT\n\t\t    12 Quit\t\n",
+		"MariaDB": "Time\t\t    Id Command\tArgument\n260302 10:00:00\t    12 Query\tSELECT a\nFROM t;\n\t\t    12 Query\tCOMMIT\n\t\t    12 Quit\t\n",
 		"MySQL's slow log": banner + "# Time: 2026-03-02T02:00:00.000000Z\n# User@Host: li[li] @  [10.0.0.1]  Id:    12\n" +
 			"# Query_time: 2.0  Lock_time: 0.0\nSET timestamp=1772416800;\nSELECT a\nFROM t;\n",
 	} {
