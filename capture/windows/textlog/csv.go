@@ -115,7 +115,7 @@ func (t *table) read(in io.Reader, c *converter) error {
 		isEmpty := strings.TrimSpace(cmp.Or(row...)) == ""
 		switch {
 		case line <= t.headerLine+1 || isEmpty:
-		case len(row) <= max(t.time, t.id, t.provider, t.message):
+		case len(row) <= max(t.time, t.id, t.provider, t.message), row[t.provider] == "", row[t.time] == "":
 			c.damaged++
 		default:
 			c.convert(t.recordOf(row))

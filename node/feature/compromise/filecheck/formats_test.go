@@ -177,3 +177,9 @@ func TestRulesSeeTheWholeStatement(t *testing.T) {
 		t.Errorf("got %+v, want a complete result", result.Files)
 	}
 }
+
+func TestZeeksRequestsAreScannedForAttacks(t *testing.T) {
+	const log = `{"ts":1772416800,"id.orig_h":"203.0.113.9","id.resp_h":"10.0.0.8","method":"GET","status_code":200,` +
+		`"uri":"/a?id=1' union select user,password from users-- "}`
+	findRow(t, checkPaths(t, writeFiles(t, map[string][]byte{"export.json": []byte(log)})), "web-sql-injection")
+}

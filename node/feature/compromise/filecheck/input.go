@@ -284,6 +284,10 @@ func (s *eventSink) Event(e *event.Event) {
 		e.Str(event.WinlogComputerName, computer)
 		e.Str(event.HostName, computer)
 	}
+	// The web detector skips traffic without a module, because it has seen the packets. It has not seen Zeek's.
+	if s.file.kind != kindCapture && e.Class == event.ClassTraffic && e.Find(event.EventModule) == nil {
+		e.Str(event.EventModule, kindLog)
+	}
 	if s.checker.copies.isCopy(s.file, e) {
 		return
 	}

@@ -88,9 +88,9 @@ func TestTextExportsOfWindowsLogs(t *testing.T) {
 
 func TestFaultsOfTextExports(t *testing.T) {
 	const row = "x,2026/03/02 18:00:00,Microsoft-Windows-Security-Auditing,4624,x,"
-	events, faults, err := readTextLog(t, englishCSVHeader+"too,short\n"+row+"Logon Type: 3\n"+row+`"cut`)
-	if len(events) != 1 || faults.DamagedRecords != 2 || err != nil {
-		t.Errorf("got %d events, %+v, %v, want 1 event and 2 damaged records", len(events), faults, err)
+	events, faults, err := readTextLog(t, englishCSVHeader+"too,short\nTotal,,,4624,,\n"+row+"Logon Type: 3\n"+row+`"cut`)
+	if len(events) != 1 || faults.DamagedRecords != 3 || err != nil {
+		t.Errorf("got %d events, %+v, %v, want 1 event and 3 damaged records", len(events), faults, err)
 	}
 	events, _, err = readTextLog(t, englishCSVHeader+row+"ログオン タイプ: 3\n")
 	if len(events) != 1 || !errors.Is(err, textlog.ErrLanguage) {
@@ -150,8 +150,10 @@ func TestDatabaseLogsGiveWholeStatements(t *testing.T) {
 		"PostgreSQL in Chinese": "2026-03-02 10:00:00.000 CST [7] 日志:  语句: SELECT a\n\tFROM t;\n",
 		"PostgreSQL's CSV": `2026-03-02 10:00:00.000 CST,"li","oa",7,"10.0.0.1:4711",1.1,1,"idle",2026-03-02 10:00:00 CST,3/1,0,` +
 			"LOG,00000,\"statement: SELECT a\nFROM t;\",,,,,,,,,\"psql\"\n",
-		"MySQL 8": banner + "2026-03-02T02:00:00.000000Z\t   12 Query\tSELECT a\nFROM t;\n2026-03-02T02:00:00.000000Z\t   12 Quit\t\n",
-		"MariaDB": "Time\t\t    Id Command\tArgument\n260302 10:00:00\t    12 Query\tSELECT a\nFROM t;\n\t\t    12 Query\tCOMMIT\n\t\t    12 Quit\t\n",
+		"MySQL 8": banner + "2026-03-02T02:00:00.000000Z\t   12 Query\tSELECT a\nFROM t;\n" +
+			"2026-03-02T02:00:00.000000Z\t   12 Quit\t\n",
+		"MariaDB": "Time\t\t    Id Command\tArgument\n" +
+			"260302 10:00:00\t    12 Query\tSELECT a\nFROM t;\n\t\t    12 Query\tCOMMIT\n\t\t    12 Quit\t\n",
 		"MySQL's slow log": banner + "# Time: 2026-03-02T02:00:00.000000Z\n# User@Host: li[li] @  [10.0.0.1]  Id:    12\n" +
 			"# Query_time: 2.0  Lock_time: 0.0\nSET timestamp=1772416800;\nSELECT a\nFROM t;\n",
 	} {
