@@ -33,6 +33,8 @@ type process struct {
 	session      *session
 	privilege    privilege
 	hasStart     bool
+	runner       runner
+	pace         pace
 }
 
 // privilege says whether a Linux process runs as root.
@@ -148,9 +150,11 @@ func (s *shard) startProcess(r *record, sess *session, e *event.Event) *process 
 		p.chains = previous.chains
 	}
 	s.inherit(r, p, parent, sess)
+	p.runner = findRunner(r, p, parent, isSame && previous.hasStart)
 	// A Linux process that runs a new program keeps its ID.
 	if isSame && !r.isWindows && previous.executable != "" && previous.executable != p.executable {
 		launcher = previous
+		p.runner = max(p.runner, previous.runner)
 		p.origin = program.OriginOfChild(previous.kind, cmp.Or(previous.origin, p.origin))
 	}
 	switch {

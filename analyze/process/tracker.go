@@ -100,7 +100,7 @@ func (c *chains) add(ids ...uint64) {
 var contextFields = []event.Name{
 	event.ProcessOrigin, event.ProcessAncestors, event.ProcessAncestorPids, event.ProcessElevatedBy,
 	event.ProcessWrittenBy, event.SessionAccount, event.SessionKind, event.SessionSource, event.Chain, event.HostRole,
-	event.PowershellPrecedingText,
+	event.ProcessRunBy, event.PowershellPrecedingText,
 }
 
 // IsTracked reports whether an event is from a log that names processes or sessions.
@@ -165,6 +165,7 @@ func (t *Tracker) Observe(e *event.Event) {
 // describeProcess adds the origin and the ancestors of a process to an event.
 func (s *shard) describeProcess(host uint64, p *process, e *event.Event) {
 	e.Str(event.ProcessOrigin, string(p.origin))
+	e.Str(event.ProcessRunBy, p.runner.String())
 	var names []string
 	var pids []int64
 	for ancestor := s.findParent(host, p); ancestor != nil && len(names) < maxAncestors; ancestor = s.findParent(host, ancestor) {

@@ -762,6 +762,7 @@ const (
 	ProcessAncestorPids
 	ProcessElevatedBy
 	ProcessWrittenBy
+	ProcessRunBy
 	SessionAccount
 	SessionKind
 	SessionSource
@@ -1530,6 +1531,7 @@ var names = [...]string{
 	ProcessAncestorPids:                   "fengsui.process.ancestor_pids",
 	ProcessElevatedBy:                     "fengsui.process.elevated_by",
 	ProcessWrittenBy:                      "fengsui.process.written_by",
+	ProcessRunBy:                          "fengsui.process.run_by",
 	SessionAccount:                        "fengsui.session.account",
 	SessionKind:                           "fengsui.session.kind",
 	SessionSource:                         "fengsui.session.source",

@@ -187,7 +187,7 @@ const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
   [{ 'fengsui.dns.': 'DNS' }, 'query_repeated 查询是否重发'],
   [
     { 'fengsui.process.': '进程' },
-    'origin 起源, ancestors 祖先, ancestor_pids 祖先的进程号, elevated_by 提权途径, written_by 写入者',
+    'origin 起源, ancestors 祖先, ancestor_pids 祖先的进程号, elevated_by 提权途径, written_by 写入者, run_by 运行方式',
   ],
   [{ 'fengsui.session.': '登录会话' }, 'account 账号, kind 方式, source 来源'],
   [
