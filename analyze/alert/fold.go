@@ -26,6 +26,8 @@ type foldKey struct {
 	host             string // distinguishes the hosts that logs name only by an address
 	outcome          Outcome
 	refused          bool // keeps a request that the HTTP server accepted from being counted among rejected ones
+	// These keep an administrator's act from absorbing the same act of an intruder.
+	isRoutine, mayBeRollout bool
 }
 
 // openWindow holds the first alert of a window and its repeats so far. count excludes the first alert, and last is nil
@@ -116,6 +118,9 @@ func keyOf(a *Alert) foldKey {
 		host:      label(LabelHost),
 		outcome:   a.Outcome,
 		refused:   a.Refused(),
+
+		isRoutine:    label(LabelRoutine) != "",
+		mayBeRollout: label(LabelCommandDigest) != "",
 	}
 }
 

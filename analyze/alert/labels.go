@@ -31,6 +31,10 @@ const (
 	// LabelExecution says of a log rule's alert whether its command was started, scripted or only loaded, or else holds
 	// [ExecutionLogged]. Releases up to 0.4.0, which matched commands as text, do not set it.
 	LabelExecution = "fengsui_execution"
+	// LabelRoutine marks an alert that is low because it looks like routine administration. It holds the usual level.
+	LabelRoutine = "fengsui_routine"
+	// LabelCommandDigest is equal for the same command or script on any host. Only what a roll-out may explain has it.
+	LabelCommandDigest = "fengsui_command_digest"
 	// LabelChain holds the IDs of the process tree and the logon session of the alert's event.
 	LabelChain = "fengsui_chain"
 	// LabelLineage holds the event's process and its known ancestors, the oldest first, as package process writes them.

@@ -405,6 +405,7 @@ func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 			outcomes[i].Matched++
 			if c.Action == Level {
 				r.Level = c.Value
+				r.Routine = 0 // a level that the site has chosen is not lowered
 			} else {
 				lastToggle = i
 			}

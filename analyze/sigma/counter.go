@@ -20,6 +20,9 @@ type Finding struct {
 	// For a rule about commands, Command is the normalized text that has matched, and Execution says whether it has run.
 	Command   string
 	Execution activity.Execution
+	// IsRoutine is set for routine administration, which is of level low whatever the rule's level.
+	IsRoutine     bool
+	commandDigest string // see alert.LabelCommandDigest
 }
 
 // Counter holds the state of a rule set's correlations, the rules that count the matches of other rules within a time

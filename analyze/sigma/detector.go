@@ -132,8 +132,16 @@ func isSysmonConnection(e *event.Event) bool {
 
 var lowerLevels = map[string]string{"critical": "high", "high": "medium", "medium": "low", "": "low"}
 
-// Level returns the level of the finding's rule, or the next lower one if the code that has matched was only loaded.
+// Level returns the level of the finding: low for routine administration, and otherwise its usual one.
 func (f *Finding) Level() string {
+	if f.IsRoutine {
+		return "low"
+	}
+	return f.usualLevel()
+}
+
+// usualLevel returns the level of the finding's rule, or the next lower one if the code that has matched was only loaded.
+func (f *Finding) usualLevel() string {
 	if f.Execution == activity.Loaded {
 		return cmp.Or(lowerLevels[f.Rule.Level], f.Rule.Level)
 	}
@@ -153,6 +161,10 @@ func (f *Finding) Alert() *alert.Alert {
 	a.SetLabel("mitre_technique_id", f.Rule.Techniques()...)
 	a.SetLabel("title_zh", f.Rule.TitleZH)
 	a.SetLabel(alert.LabelExecution, cmp.Or(string(f.Execution), alert.ExecutionLogged))
+	a.SetLabel(alert.LabelCommandDigest, f.commandDigest)
+	if f.IsRoutine {
+		a.SetLabel(alert.LabelRoutine, alertLevels[f.usualLevel()].grade.String())
+	}
 	a.First = a.Time
 	a.Last = a.Time
 	// Target is the end of a connection that an alert is about. The log of a connection is about a program on the host

@@ -25,6 +25,9 @@ var detectionsByID = sync.OnceValue(func() map[string]*builtin.Detection {
 // detection declares this in its Proves field, and for any other rule it is inferred from the alert. r identifies the
 // attacker and the victim, and holds the outcome of the attack.
 func ProofOf(a *alert.Alert, r correlate.Roles) evidence.Proof {
+	if a.Metadata[alert.LabelRoutine] != nil {
+		return evidence.Proof{}
+	}
 	id := a.Rule
 	if a.SID != 0 {
 		id = strconv.FormatUint(uint64(a.SID), 10)

@@ -39,7 +39,6 @@ var rareActs = map[string]string{
 	"clear-full-log":            "windows-log-cleared",
 	"controller-password":       "windows-zerologon",
 	"delegate-unit":             "windows-directory-rights-changed",
-	"developer-installs-tool":   "windows-powershell-download windows-powershell-fetches-program",
 	"firewall-off-for-test":     "windows-firewall-disabled",
 	"grant-local-administrator": "windows-admin-group",
 	"huorong-install":           "windows-defender-weakened",

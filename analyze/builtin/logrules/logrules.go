@@ -4,6 +4,9 @@
 // description_zh, advice, advice_zh and proves. The last states how strongly a match shows that a host is compromised
 // (see evidence.ParseProof). The name of a rule is its ID. A rule without advice inherits that of the previous rule.
 //
+// The attribute routine names the situations in which administrators do the same (see rule.Routine). Prefer it to an
+// exception in the condition: the match stays as an alert of level low, and still counts in an intruder's chain.
+//
 // A rule of level informational is a base rule. It raises no alert and is not listed as a detection. Sigma correlation
 // rules count only the matches of base rules, so that switching a detection off never affects another one.
 package logrules

@@ -16,6 +16,7 @@ type Rule struct {
 	ID, Name  string
 	Title     string
 	TitleZH   string // from the custom attribute title_zh
+	Routine   Routine
 	Status    string
 	Level     string // informational, low, medium, high, critical, or ""
 	Tags      []string
@@ -239,6 +240,10 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 		return nil, err
 	}
 	out.Fields, err = parseStrings(doc.get("fields"))
+	if err != nil {
+		return nil, err
+	}
+	out.Routine, err = parseRoutine(doc.get("routine"))
 	if err != nil {
 		return nil, err
 	}

@@ -48,16 +48,38 @@ detection:
 name: database-hashes-read
 title: The password hashes of a database were read
 title_zh: 数据库账号的口令散列被查询
-description: The statement reads the system table of password hashes. Tools for backup and migration do so too.
-description_zh: 语句查询了保存口令散列的系统表。迁移和备份工具也会这样做。
+description: The statement reads the system table of password hashes, and is not one that a known tool always sends.
+description_zh: 语句查询了保存口令散列的系统表，且不是已知工具的固定语句。
 level: medium
 proves: credential_theft victim:suspicious
 tags: [attack.t1003]
 logsource: {category: database}
 detection:
-  hashes: {query|re|i: 'select\s.*\b(passwd|rolpassword|authentication_string|password|password_hash|spare4)\b.*\sfrom\s+(pg_catalog\.)?(pg_shadow|pg_authid|mysql\.user|sys\.sql_logins|sys\.user\$|(sys\.)?sysusers)'}
+  hashes: {query|re|i: '(?s)select\s.*\b(passwd|rolpassword|authentication_string|password|password_hash|spare4)\b.*\sfrom\s+(pg_catalog\.)?(pg_shadow|pg_authid|mysql\.user|sys\.sql_logins|sys\.user\$|(sys\.)?sysusers)'}
+  # The rule database-hashes-read-by-tool reports these.
+  tool:
+    query|re|i:
+    - '^\s*select ((\w+\.)?oid, )?rolname, [\w\s,]*rolpassword, rolvaliduntil, [^;]*shobj_description\([^;]*\sfrom (pg_catalog\.)?pg_authid\s[^;]*order by \w+;?\s*$'
+    - '^\s*select (usename, passwd|rolname, case when rolvaliduntil [^;]{1,60} end) from (pg_catalog\.)?pg_(shadow|authid) where \w+ ?= ?\$1( and rolcanlogin)?;?\s*$'
   logged: {fengsui.logsource.category: database}
-  condition: hashes and logged
+  condition: hashes and logged and not tool
+---
+name: database-hashes-read-by-tool
+title: A backup tool or a connection pool read the accounts of a database
+title_zh: 备份工具或连接池读取了数据库账号
+description: This is the fixed statement with which pg_dumpall saves the accounts and their password hashes, or PgBouncer checks a login.
+description_zh: 这是 pg_dumpall 备份账号及口令散列、或 PgBouncer 校验登录时的固定语句。
+level: low
+proves: none
+tags: [attack.t1003]
+logsource: {category: database}
+detection:
+  tool:
+    query|re|i:
+    - '^\s*select ((\w+\.)?oid, )?rolname, [\w\s,]*rolpassword, rolvaliduntil, [^;]*shobj_description\([^;]*\sfrom (pg_catalog\.)?pg_authid\s[^;]*order by \w+;?\s*$'
+    - '^\s*select (usename, passwd|rolname, case when rolvaliduntil [^;]{1,60} end) from (pg_catalog\.)?pg_(shadow|authid) where \w+ ?= ?\$1( and rolcanlogin)?;?\s*$'
+  logged: {fengsui.logsource.category: database}
+  condition: tool and logged
 ---
 name: database-administrator-granted
 title: A database account was made an administrator
@@ -70,8 +92,10 @@ tags: [attack.t1098]
 logsource: {category: database}
 detection:
   granted: {query|re|i: '^\s*(grant\s+(sys)?dba\s+to|grant\s+all(\s+privileges)?\s+on\s+\*\.\*|(create|alter)\s+(user|role)\s.*\ssuperuser\b|alter\s+server\s+role\s+\[?sysadmin\]?\s+add|(exec\s+)?sp_addsrvrolemember)'}
+  # Restoring a dump repeats what the built-in administrator already is.
+  restored: {query|re: '^ALTER ROLE postgres WITH SUPERUSER INHERIT [^;]*;?$'}
   logged: {fengsui.logsource.category: database}
-  condition: granted and logged
+  condition: granted and logged and not restored
 ---
 name: database-audit-disabled
 title: Database auditing was turned off

@@ -9,6 +9,7 @@ advice: >-
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: high
 proves: intrusion victim:suspicious
+routine: script
 tags: [attack.t1070.002, attack.t1070.003]
 logsource: {product: linux, category: command}
 detection:
@@ -16,10 +17,23 @@ detection:
   - Tool: [rm, shred, unlink]
     Arguments: &logs [/var/log/wtmp, /var/log/btmp, /var/log/lastlog, /var/log/secure, /var/log/auth.log, /var/log/audit/audit.log, '*.bash_history']
   - {Tool: rm, Arguments|re: '^/var/log(/audit|/journal)?/?\*?$'}
-  - {Tool: journalctl, Arguments: --vacuum-time=1s}
   overwritten: [{Output: *logs}, {Tool: sed, Output: /var/log/messages}, {Tool: ln, Arguments: /dev/null, Output|endswith: _history}]
   kept: [{Tool: [touch, install]}, {OutputMode: append}]
   condition: removed or (overwritten and not kept)
+---
+name: linux-journal-emptied
+title: The journal of a Linux machine was emptied
+title_zh: Linux 系统日志（journal）被清空
+description: The command removed all archived records of the journal. That is also done to free space and to build images.
+description_zh: 命令删除了 journal 的全部归档记录。清理磁盘和制作镜像时也会这样做。
+level: high
+proves: intrusion victim:suspicious
+routine: always
+tags: [attack.t1070.002]
+logsource: {product: linux, category: command}
+detection:
+  emptied: {Tool: journalctl, Arguments|re: '^--vacuum-(time=[01](s|sec|seconds?)?|size=[01][KM]?)$'}
+  condition: emptied
 ---
 name: linux-history-disabled
 title: The shell history was turned off
@@ -28,6 +42,7 @@ description: Commands of this session will not be recorded. Intruders do this fi
 description_zh: 本次会话的命令不会再被记录，入侵者登录后往往先做这一步。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.003]
 logsource: {product: linux, category: command}
 detection:
@@ -41,12 +56,13 @@ detection:
 name: linux-defense-stopped
 title: Linux auditing or protection was turned off
 title_zh: Linux 审计或防护被关闭
-description: The command stopped auditing, logging, SELinux or a security agent.
-description_zh: 命令停止了审计、日志、SELinux 或主机安全代理。
+description: The command stopped auditing, logging, AppArmor or a security agent.
+description_zh: 命令停止了审计、日志、AppArmor 或主机安全代理。
 advice: Ask the administrator for the approved change. If there is none, undo it, and find out from where the acting account logged in.
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.001]
 logsource: {product: linux, category: command}
 detection:
@@ -58,9 +74,7 @@ detection:
   - Tool: [pkill, killall]
   reload: {Arguments|endswith: [HUP, USR1]}
   setting:
-  - {Tool: setenforce, Arguments: ['0', permissive]}
   - {Tool: auditctl, Arguments|cased: [-e=0, -D, 'never,task', 'task,never']}
-  - {Tool: sed, Output|startswith: [/etc/selinux/, /etc/sysconfig/], Arguments|contains: [SELINUX=disabled, SELINUX=permissive]}
   - Tool: aa-teardown
   - {Tool: [auditd, rsyslog, apparmor, aegis], Command|contains: /init.d/, Arguments: [stop, uninstall]}
   - {Tool|contains: uninst, Command|contains: [aegis, /qcloud/]}
@@ -72,12 +86,13 @@ detection:
   condition: ((agent and stopped and not reload) or setting) and not package
 ---
 name: linux-firewall-disabled
-title: The firewall of a Linux machine was turned off
-title_zh: Linux 主机防火墙被关闭
-description: All services of the machine are now open to the network.
-description_zh: 该主机的所有服务都已向网络开放。
+title: The firewall or SELinux of a Linux machine was turned off
+title_zh: Linux 主机防火墙或 SELinux 被关闭
+description: The services of the machine are now open to the network, or no longer confined. Many installers do this.
+description_zh: 该主机的服务已向网络开放，或不再受 SELinux 限制。许多安装脚本也会这样做。
 level: medium
 proves: none
+routine: always
 tags: [attack.t1562.004]
 logsource: {product: linux, category: command}
 detection:
@@ -86,6 +101,8 @@ detection:
   - {Tool: ufw, Arguments: disable}
   - {Tool: iptables, Command|re: ' (-F|--flush)( INPUT)?$'}
   - {Tool: nft, Command|contains: flush ruleset}
+  - {Tool: setenforce, Arguments: ['0', permissive]}
+  - {Tool: sed, Output|startswith: [/etc/selinux/, /etc/sysconfig/], Arguments|contains: [SELINUX=disabled, SELINUX=permissive]}
   manager: [{Origin: installer}, {ParentProgram: [systemd, firewalld, iptables.init, ufw-init], ParentFolder: protected}]
   condition: disabled and not manager
 ---
@@ -100,6 +117,7 @@ advice: >-
 advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如来源不明，隔离主机，留存样本后删除该项，并排查其他主机上是否有相同的项。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1222.002]
 logsource: {product: linux, category: command}
 detection:
@@ -114,6 +132,7 @@ description: The file now looks as old as its neighbours, so a search for recent
 description_zh: 该文件看起来与周围的文件一样旧，按修改时间排查时会被漏掉。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1070.006]
 logsource: {product: linux, category: command}
 detection:

@@ -51,6 +51,7 @@ description: The command pipes a download into a shell. Some products are instal
 description_zh: 命令把下载的内容直接交给 Shell 执行。部分软件和恶意程序都用这种方式安装。
 level: medium
 proves: none
+routine: [script, vendor]
 tags: [attack.t1105, attack.t1059.004]
 logsource: {product: linux, category: command}
 detection:
@@ -306,6 +307,7 @@ advice: Find out which files went where, and whether that was approved. If not, 
 advice_zh: 查明传输的文件和去向，核实是否经过审批。如没有，封禁目的地址，隔离主机，并按数据泄露事件上报。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1048, attack.t1567]
 logsource: {product: linux, category: command}
 detection:

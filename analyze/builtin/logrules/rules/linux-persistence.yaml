@@ -64,7 +64,26 @@ detection:
   by_script: [{ProgramKind: [shell, interpreter]}, {ProgramFolder: writable}]
   managed: {Origin: [installer, management]}
   opened: {Tool: chmod, Arguments: *files, Arguments|re: '^(0?[67][0-7][67]|[ao]\+r?w)$'}
-  condition: (file and command and not routine and (privileged or not edited)) or (file and not command and by_script and not managed) or opened
+  # The rule linux-sudoers-edited reports these.
+  sudo_line: {Path: /etc/sudoers, Tool: [echo, printf, sed, tee, cat]}
+  condition: (file and command and not routine and not sudo_line and (privileged or not edited)) or (file and not command and by_script and not managed) or opened
+---
+name: linux-sudoers-edited
+title: A command wrote a line into /etc/sudoers
+title_zh: 命令直接向 /etc/sudoers 写入了规则
+description: The line may let an account run commands as root. Scripts that set up or harden a machine also write such lines.
+description_zh: 写入的规则可能允许某个账号以 root 身份执行命令。初始化和加固脚本也会这样做。
+level: high
+proves: intrusion victim:suspicious
+routine: script
+tags: [attack.t1548.003]
+logsource: {product: linux, category: command}
+detection:
+  added: {Output: /etc/sudoers, Tool: [echo, printf, tee, cat]}
+  edited: {Output: /etc/sudoers, Tool: sed, Arguments|contains: NOPASSWD}
+  option: {Tool: echo, Command|re: '^\S+ (#|Defaults )'}
+  grants: {Command|contains: [ALL, authenticate, timestamp_timeout=-, env_keep, '!tty_tickets', '!env_reset', include]}
+  condition: edited or (added and (grants or not option))
 ---
 name: linux-sudo-rule-added
 title: A command let an account use sudo without a password
@@ -73,6 +92,7 @@ description: The account can now become root without proving who uses it.
 description_zh: 该账号此后无需验证身份即可取得 root 权限。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1548.003]
 logsource: {product: linux, category: command}
 detection:
@@ -89,6 +109,7 @@ description: Whoever holds the private key can now log in without a password.
 description_zh: 持有对应私钥的人此后无需口令即可登录。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098.004]
 logsource: {product: linux, category: activity}
 detection:
@@ -321,6 +342,7 @@ description: A command has changed the configuration of sshd, as scripts that pl
 description_zh: 命令修改了 sshd 的配置，植入后门的脚本常这样做。
 level: medium
 proves: none
+routine: always
 tags: [attack.t1098.004, attack.t1562]
 logsource: {product: linux, category: command}
 detection:

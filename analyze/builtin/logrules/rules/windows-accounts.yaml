@@ -7,6 +7,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098]
 logsource: {product: windows, category: activity}
 detection:
@@ -21,7 +22,9 @@ detection:
   - {Tool: add-localgroupmember, Arguments: [administrators, s-1-5-32-544]}
   - Command|re: 'winnt://.{0,60}/administrators,group.{0,80}\.(add\(|invoke\(add)'
   repeated_by_net1: {ParentImage|endswith: ':\Windows\System32\net.exe'}
-  condition: (joined and not domain_join and not setup and not policy) or (command and not repeated_by_net1)
+  # Until setup names the machine, it has the name that Microsoft's image was built with.
+  image: {SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
+  condition: (joined and not domain_join and not setup and not image and not policy) or (command and not repeated_by_net1)
 ---
 name: windows-access-group
 title: An account joined a local group that gives remote access or control
@@ -41,7 +44,8 @@ detection:
   setup: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserName: [WIN-*$, DESKTOP-*$, MINWINPC$], SubjectDomainName: [WORKGROUP, null],
     MemberSid|endswith: ['-1000', '-1001']}
   policy: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, MemberSid|re: '-(1[1-9]\d\d|[2-9]\d{3}|\d{5,})$'}
-  condition: joined or setup or policy
+  image: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
+  condition: joined or setup or image or policy
 ---
 name: windows-hidden-account
 title: A hidden Windows account was made
@@ -50,6 +54,7 @@ description: net user does not list a user whose name ends in $, and the login s
 description_zh: 以 $ 结尾的用户账号不会出现在 net user 的列表中，列入特殊名单的账号不会出现在登录界面，二者都常被用作后门。
 level: high
 proves: intrusion victim:suspicious
+routine: loaded
 tags: [attack.t1136.001, attack.t1564.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -92,6 +97,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098, attack.t1078.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -116,6 +122,7 @@ description: In a domain, local accounts are rarely needed. An intruder makes on
 description_zh: 域环境中很少需要本地账号，入侵者则会创建账号以便再次进入。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1136.001]
 logsource: {product: windows, category: command}
 detection:
@@ -141,7 +148,8 @@ detection:
   shipped:
   - TargetSid|endswith: ['-500', '-501', '-502', '-503', '-504']
   - TargetUserName: [defaultuser*, HomeGroupUser$, WsiAccount, WLapsAdmin*, sshd, ASPNET, CLIUSR, HealthMailbox*, SM_*, 'MSSQLSERVER??', __vmware_user__]
-  condition: made and not setup and not shipped
+  image: {SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
+  condition: made and not setup and not image and not shipped
 ---
 name: windows-step-account-made
 title: An account was created
@@ -228,6 +236,7 @@ description: Whoever holds the private key can now log in without a password, al
 description_zh: 持有对应私钥的人此后无需口令即可登录，修改口令也不受影响。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098.004]
 logsource: {product: windows, category: activity}
 detection:
@@ -251,7 +260,10 @@ detection:
   - EventID: [4713, 4739]
   - {EventID: 5136, ObjectClass: domainDNS, AttributeLDAPDisplayName: [lockoutThreshold, minPwdLength, pwdProperties], OperationType: '%%14674'}
   group_policy: [{SubjectUserSid: S-1-5-18}, {SubjectUserName|endswith: $}]
-  condition: changed and not group_policy
+  logoff: {DomainPolicyChanged: Logoff Policy}
+  stricter: [{MinPasswordLength|gte: 8}, {LockoutThreshold|gte: 1, LockoutThreshold|lte: 10}]
+  weaker: [{MinPasswordLength|lt: 8}, {LockoutThreshold: 0}, {PasswordProperties: [0, 16, 17]}]
+  condition: changed and not group_policy and not logoff and (weaker or not stricter)
 ---
 name: windows-logon-right-granted
 title: A user gave an account the right to log on, or lifted a ban
@@ -338,6 +350,7 @@ description: Intruders take over the administrator or the guest in this way, bec
 description_zh: 入侵者常以这种方式接管管理员或来宾账号，因为不会出现新账号。该口令同时也已留在日志中。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098, attack.t1078.003]
 logsource: {product: windows, category: command}
 detection:

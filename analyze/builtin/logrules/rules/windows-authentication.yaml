@@ -385,6 +385,7 @@ description: These settings let strangers list accounts and use pipes without a 
 description_zh: 这些设置使他人无需登录即可列出账号、使用管道，或使截获的认证可被中继。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.010, attack.t1112]
 logsource: {product: windows, category: activity}
 detection:
@@ -458,6 +459,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1484.002, attack.t1556.007]
 logsource: {product: windows, category: activity}
 detection:

@@ -46,6 +46,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1505.004]
 logsource: {product: windows, category: activity}
 detection:
@@ -64,6 +65,7 @@ description: A transport agent can read and change every mail, and take commands
 description_zh: 传输代理可以读取和修改所有邮件，也可以通过邮件接收指令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1505.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -82,6 +84,7 @@ description: >-
 description_zh: 登录名被加入管理角色、sa 被启用，或服务以单用户模式启动。SQL Server 的系统管理员还能在主机上执行命令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098]
 logsource: {product: windows, category: activity}
 detection:
@@ -120,6 +123,7 @@ description: A startup procedure, or a job that runs system commands, brings an 
 description_zh: 启动存储过程或执行系统命令的作业，会让入侵者的代码在主机清理后再次运行。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1505.001]
 logsource: {product: windows, category: activity}
 detection:

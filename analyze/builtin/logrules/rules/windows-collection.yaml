@@ -44,6 +44,7 @@ advice: Ask the mail administrator for the approved request. If there is none, r
 advice_zh: 向邮件管理员核实是否有对应的审批。如没有，删除导出文件或相应规则，并重置操作者账号的口令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1114.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -61,13 +62,30 @@ description: A forwarding or transport rule keeps delivering mail to an intruder
 description_zh: 转发规则或传输规则会持续把邮件送给入侵者，修改口令也无法阻止。
 level: medium
 proves: none
+routine: always
 tags: [attack.t1114.003]
 logsource: {product: windows, category: activity}
 detection:
   set:
-  - Command|contains: [-forwardingsmtpaddress, -forwardto, -redirectto, -blindcopyto]
-    Command|re: '-(mailbox|inboxrule|transportrule) .{0,200}-(forwardingsmtpaddress|forwardto|redirectto|blindcopyto) \S+@'
-  - {Channel: MSExchange Management, Data|re|i: '-(forwardingsmtpaddress|forwardto|redirectto|blindcopyto) .{0,80}@'}
+  - {Command|contains: -forwardingsmtpaddress, Command|re: '-mailbox .{0,200}-forwardingsmtpaddress \S+@'}
+  - {Channel: MSExchange Management, Data|re|i: '-forwardingsmtpaddress .{0,80}@'}
+  condition: set
+---
+name: windows-mail-rule-copies
+title: A mail rule was made to send messages to another address
+title_zh: 新的邮件规则会把邮件转发到其他地址
+description: Unlike the forwarding of a mailbox, such a rule does not show in its settings. Intruders use one to go on reading mail.
+description_zh: 与邮箱转发不同，这类规则不显示在邮箱设置中，入侵者借此持续获取邮件。
+level: medium
+proves: none
+routine: script
+tags: [attack.t1114.003]
+logsource: {product: windows, category: activity}
+detection:
+  set:
+  - Command|contains: [-forwardto, -redirectto, -blindcopyto]
+    Command|re: '-(inboxrule|transportrule) .{0,200}-(forwardto|redirectto|blindcopyto) \S+@'
+  - {Channel: MSExchange Management, Data|re|i: '-(forwardto|redirectto|blindcopyto) .{0,80}@'}
   condition: set
 ---
 name: windows-keylogger
@@ -96,6 +114,7 @@ advice: Ask the user whether they did it. If not, isolate the machine, and find 
 advice_zh: 向用户核实是否本人操作。如不是，隔离主机，查明命令的启动来源和记录文件的去向。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1113, attack.t1123, attack.t1115]
 logsource: {product: windows, category: activity}
 detection:

@@ -216,6 +216,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1565.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -233,6 +234,7 @@ advice: Find out which files went where, and whether that was approved. If not, 
 advice_zh: 查明传输的文件和去向，核实是否经过审批。如没有，封禁目的地址，隔离主机，并按数据泄露事件上报。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1567.002, attack.t1048]
 logsource: {product: windows, category: command}
 detection:
@@ -251,6 +253,7 @@ description: The command sends a local file to a server outside the private addr
 description_zh: 命令把本地文件发送到了内网地址段以外的服务器。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1048, attack.t1567]
 logsource: {product: windows, category: command}
 detection:

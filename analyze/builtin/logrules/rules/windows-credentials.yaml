@@ -60,11 +60,12 @@ detection:
   opened: {TargetProgram: lsass, Access: [read, duplicate, all]}
   installed:
     ProgramPath|contains: [':\windows\system32\', ':\windows\syswow64\', ':\windows\sysmon', ':\windows\ccm\', ':\windowsazure\', ':\program files\',
-      ':\program files (x86)\', ':\programdata\microsoft\windows defender\', \360safe\, \360sd\, \huorong\, \qqpcmgr\]
+      ':\program files (x86)\', ':\programdata\microsoft\windows defender\', \360safe\, \360sd\, \huorong\, \qqpcmgr\,
+      ':\progra~1\', ':\progra~2\', ':\windows\winsxs\', ':\windows\servicing\', ':\programdata\microsoft\microsoft antimalware\']
   carrier: {Program: [rundll32, regsvr32, mshta, wscript, cscript, cmd, notepad, dllhost, wsmprovhost, rdrleakdiag, sqldumper, createdump, dump64,
     msbuild, installutil, regasm, regsvcs, winword, excel, 'procdump*', tttracer, dumpminitool]}
   # Programs that list processes, such as installers and Get-Process, open each of them with these rights.
-  listing: {GrantedAccess: ['0x410', '0x1410']}
+  listing: [{GrantedAccess: ['0x410', '0x1410']}, {AccessMask: ['0x410', '0x1410']}]
   powershell:
   - {Program: &interpreters [powershell, pwsh, powershell_ise, 'python*'], GrantedAccess: &masks ['0x1010', '0x1438', '0x143a', '0x1fffff']}
   - {Program: *interpreters, AccessMask: *masks}
@@ -124,6 +125,7 @@ advice: Check the signature and origin of the DLL. If it is not approved softwar
 advice_zh: 核查该 DLL 的签名和来源。如不是经批准的软件，将其移除并重启，重置此后在该主机上用过的口令。
 level: high
 proves: credential_theft victim:suspicious
+routine: loaded
 tags: [attack.t1547.005, attack.t1547.002, attack.t1556.002, attack.t1556.008]
 logsource: {product: windows, category: activity}
 detection:
@@ -162,6 +164,7 @@ advice: Ask whether an administrator did it on purpose. If not, restore the sett
 advice_zh: 核实是否为管理员的计划内操作。如不是，恢复该设置，隔离主机，并重置此后在该主机上用过的口令。
 level: high
 proves: credential_theft victim:suspicious
+routine: loaded
 tags: [attack.t1112, attack.t1003.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -177,6 +180,7 @@ description: With NTLMv1 or stored LM hashes, a password's hash can be recovered
 description_zh: 启用 NTLMv1 或保存 LM 散列后，一次认证即可还原出口令散列。为兼容老旧的打印机和文件服务器也会这样设置。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.010, attack.t1112]
 logsource: {product: windows, category: registry_write}
 detection:
@@ -292,6 +296,7 @@ advice: Ask whether it belongs to a backup. If not, look at which files were cop
 advice_zh: 核实是否属于备份作业。如不是，排查随后被复制的文件。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1003.003, attack.t1003.002, attack.t1006]
 logsource: {product: windows, category: command}
 detection:
@@ -462,6 +467,7 @@ description: netsh printed or exported the keys of saved wireless networks.
 description_zh: netsh 显示或导出了已保存的无线网络口令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1555, attack.t1016.002]
 logsource: {product: windows, category: command}
 detection:
@@ -477,6 +483,7 @@ advice: Find out who searched. Remove every cpassword from SYSVOL, and change th
 advice_zh: 查明操作者。清除 SYSVOL 中所有的 cpassword，并更换相应口令。
 level: high
 proves: credential_theft victim:suspicious
+routine: loaded
 tags: [attack.t1552.006]
 logsource: {product: windows, category: command}
 detection:
@@ -523,6 +530,7 @@ advice: Ask the site's administrator. If it was not their doing, look for a web 
 advice_zh: 向网站管理员核实。如非其操作，排查网页后门，并更换应用程序池和数据库的口令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1552.001]
 logsource: {product: windows, category: command}
 detection:
@@ -540,6 +548,7 @@ advice: Ask whether the certificate was being moved or backed up. If not, revoke
 advice_zh: 核实是否在迁移或备份证书。如不是，吊销该证书并排查主机。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1552.004, attack.t1649]
 logsource: {product: windows, category: command}
 detection:
@@ -576,6 +585,7 @@ advice: Ask whether someone was looking for a network fault. If not, stop the ca
 advice_zh: 核实是否有人在排查网络故障。如没有，停止抓包并保留抓包文件。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1040]
 logsource: {product: windows, category: command}
 detection:

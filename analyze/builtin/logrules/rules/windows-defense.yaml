@@ -7,6 +7,7 @@ advice: Ask the administrator whether it was planned. If not, treat the machine 
 advice_zh: 向管理员核实是否为计划内操作。如不是，按主机已失陷处置，并查阅其此前已上报的日志。
 level: high
 proves: intrusion victim:suspicious
+routine: script
 tags: [attack.t1070.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -26,6 +27,7 @@ description: The command deletes the file system's journal, web logs, or the his
 description_zh: 命令删除了文件系统日志、Web 日志，或命令、程序运行、远程桌面连接的历史记录。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1070, attack.t1070.003]
 logsource: {product: windows, category: activity}
 detection:
@@ -46,6 +48,7 @@ description: Important events were taken out of the audit policy, or an event lo
 description_zh: 关键事件的审计策略被取消，或事件日志、事件跟踪、Sysmon 被停止或重定向。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -77,6 +80,7 @@ description: The value stops the event log, Sysmon, event tracing, or the loggin
 description_zh: 该注册表值会使事件日志、Sysmon、事件跟踪，或命令行、PowerShell 脚本的记录失效。
 level: high
 proves: none
+routine: script
 tags: [attack.t1562.002, attack.t1112]
 logsource: {product: windows, category: activity}
 detection:
@@ -121,6 +125,7 @@ advice: >-
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: high
 proves: intrusion victim:suspicious
+routine: loaded
 tags: [attack.t1562.001]
 logsource: {product: windows, category: command}
 detection:
@@ -144,6 +149,7 @@ description: A part of Defender, its service or AMSI was turned off, or an exclu
 description_zh: Defender 的部分防护功能、服务或 AMSI 被关闭，或新增了排除项。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.001, attack.t1112]
 logsource: {product: windows, category: activity}
 detection:
@@ -188,6 +194,7 @@ description: The command ends the processes or services of Defender, 360, Huoron
 description_zh: 命令结束了 Defender、360、火绒、天擎、深信服等安全软件的进程或服务，或将其卸载。
 level: high
 proves: intrusion victim:suspicious
+routine: loaded
 tags: [attack.t1562.001]
 logsource: {product: windows, category: command}
 detection:
@@ -229,6 +236,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并查明是哪个账号和程序所为。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.004]
 logsource: {product: windows, category: activity}
 detection:
@@ -269,6 +277,7 @@ description: The setting turns off the firewall, the protection of LSASS, the bl
 description_zh: 该设置关闭了防火墙、LSASS 保护、驱动黑名单，或对签名、符号链接、下载文件的检查。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1112, attack.t1562.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -293,6 +302,7 @@ description: A program other than Office allowed all macros, gave them access to
 description_zh: Office 之外的程序启用了所有宏、允许访问 VBA 工程，或关闭了受保护的视图。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1112, attack.t1562.001]
 logsource: {product: windows, category: registry_write}
 detection:
@@ -311,17 +321,31 @@ description: The machine will accept unsigned drivers, or start in safe mode, wh
 description_zh: 主机将允许加载未签名的驱动，或以安全软件不运行的安全模式启动。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1553.006, attack.t1562.009]
 logsource: {product: windows, category: activity}
 detection:
   changed: {Tool: bcdedit, Arguments: -set, Command|re: '(testsigning|nointegritychecks) (on|yes|1)|disable_integrity_checks|safeboot (minimal|network)'}
   started:
-  - {EventID: 4826, TestSigning: '%%1842'}
+  - {EventID: 4826, TestSigning: '%%1842', KernelDebug: '%%1842'}
   - {EventID: 4826, DisableIntegrityChecks: '%%1842'}
-  - {EventID: 4826, KernelDebug: '%%1842'}
   # Ransomware registers itself for safe mode, in which security software does not start.
   safe_mode: {Key|contains: [\control\safeboot\minimal\, \control\safeboot\network\], Program: [reg, powershell, pwsh, wscript, cscript]}
   condition: changed or started or safe_mode
+---
+name: windows-started-in-test-mode
+title: Windows started with test signatures or a kernel debugger allowed
+title_zh: Windows 以测试签名或内核调试模式启动
+description: Windows notes this at every start. Developers and the drivers of some devices need one of the two settings.
+description_zh: Windows 每次启动都会记录该状态。开发人员和某些设备的驱动程序需要其中一项设置。
+level: low
+proves: none
+tags: [attack.t1553.006]
+logsource: {product: windows, service: security}
+detection:
+  signing: {EventID: 4826, TestSigning: '%%1842'}
+  debugging: {EventID: 4826, KernelDebug: '%%1842'}
+  condition: (signing or debugging) and not (signing and debugging)
 ---
 name: windows-root-certificate-added
 title: A command added a trusted root certificate
@@ -345,6 +369,7 @@ description: Whoever has its key can read the encrypted traffic of this machine 
 description_zh: 持有其私钥的人可以解密本机的加密流量，并为程序签名；该证书不是由安装程序添加的。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1553.004]
 logsource: {product: windows, category: command}
 detection:
@@ -428,6 +453,7 @@ description: A tiny log overwrites itself within minutes, and a locked one canno
 description_zh: 过小的日志几分钟内就会被覆盖，被限制访问的日志无法转发；两者都不会留下清除日志时的事件。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.002, attack.t1070.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -449,6 +475,7 @@ advice: Check the program, its signature and the process that started it. If nob
 advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说明来源，隔离主机并留存文件以供分析。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1112, attack.t1562.001]
 logsource: {product: windows, category: registry_write}
 detection:
@@ -468,6 +495,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -485,6 +513,7 @@ description: The service will not start again, also after a restart.
 description_zh: 该服务将不再启动，重启之后也是如此。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.001, attack.t1562.004]
 logsource: {product: windows, category: activity}
 detection:

@@ -27,6 +27,7 @@ description: The right to replicate, granted here, lets an ordinary account read
 description_zh: 在域根对象上授予复制权限后，普通账号即可随时读取全部口令散列。
 level: high
 proves: none
+routine: loaded
 tags: [attack.t1098, attack.t1222.001, attack.t1003.006]
 logsource: {product: windows, category: activity}
 detection:
@@ -62,6 +63,7 @@ description: Control over an account, a group, a unit or a policy lets its holde
 description_zh: 取得账号、组、组织单位或组策略的控制权后，无需加入管理员组即可随时接管它们。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098, attack.t1222.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -104,6 +106,7 @@ description: Operators, DNS administrators, policy creators and Exchange's group
 description_zh: 各类操作员组、DNS 管理员、组策略创建者和 Exchange 的特权组都有途径成为域管理员，却较少受到关注。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098.007]
 logsource: {product: windows, category: activity}
 detection:
@@ -161,6 +164,7 @@ description: Whoever controls an account with delegation can act as other users,
 description_zh: 控制了具有委派权限的账号，即可冒充包括域管理员在内的其他用户。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098, attack.t1558]
 logsource: {product: windows, category: activity}
 detection:
@@ -181,6 +185,7 @@ description: The named account can now log in to this computer as any user. It i
 description_zh: 被指定的账号从此能以任意用户的身份登录这台计算机，这是中继到 LDAP 的攻击的常见目的。
 level: high
 proves: none
+routine: script
 tags: [attack.t1098, attack.t1558]
 logsource: {product: windows, category: activity}
 detection:
@@ -217,6 +222,7 @@ description: The account now needs no pre-authentication or no password, uses DE
 description_zh: 账号被设为不要求预身份验证、不要求口令、使用 DES 加密，或以可逆加密保存口令；或失去了智能卡要求、禁止委派、Protected Users 组等保护。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098, attack.t1556.005, attack.t1558.004]
 logsource: {product: windows, category: activity}
 detection:
@@ -235,7 +241,10 @@ detection:
   - Command|contains: [-doesnotrequirepreauth, -allowreversible, -usedeskeyonly, -passwordnotrequired]
     Command|re: ' -(doesnotrequirepreauth|allowreversiblepasswordencryption|usedeskeyonly|passwordnotrequired)[ :](\$true|1)'
   - Command|re: ' -accountnotdelegated[ :](\$false|0)'
-  condition: weakened
+  # Setup lets the accounts that it makes do without a password.
+  setup: {SubjectUserSid: S-1-5-18, UserAccountControl|contains: '%%2082'}
+  encryption: {UserAccountControl|contains: ['%%2091', '%%2095', '%%2096']}
+  condition: weakened and (encryption or not setup)
 ---
 name: windows-user-spn-added
 title: An account was given a service name
@@ -244,6 +253,7 @@ description: Any user can now get a ticket encrypted with this account's passwor
 description_zh: 此后任何用户都能取得以该账号口令加密的票据，并离线破解。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098, attack.t1558.003]
 logsource: {product: windows, category: activity}
 detection:
@@ -308,6 +318,7 @@ advice: Ask the domain's administrators for the approved change. If there is non
 advice_zh: 向域管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: high
 proves: none
+routine: loaded
 tags: [attack.t1098, attack.t1556.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -324,6 +335,7 @@ description: Accounts of the other domain can now log in here. Without SID filte
 description_zh: 对方域的账号从此可以登录本域；关闭 SID 筛选后，对方的管理员可以成为本域的管理员。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1484.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -378,6 +390,7 @@ advice: Ask the account's owner. If it was not their doing, disable the account 
 advice_zh: 向账号使用人核实。如非本人操作，停用该账号，并轮换相关口令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1555, attack.t1552]
 logsource: {product: windows, category: command}
 detection:
@@ -475,6 +488,7 @@ description: The CA's permissions, auditing or policy flags changed, or another 
 description_zh: 证书颁发机构的权限、审核或策略标志被修改，或新的颁发机构被信任用于登录，入侵者可借此冒充任意用户。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1649, attack.t1556]
 logsource: {product: windows, category: activity}
 detection:
@@ -498,6 +512,7 @@ advice: Ask whether it was a planned backup, and where the file is now. If it wa
 advice_zh: 核实是否为计划内备份、文件现存何处。如不是，须更换该证书颁发机构。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1649, attack.t1552.004]
 logsource: {product: windows, category: activity}
 detection:
@@ -604,6 +619,7 @@ description: Anyone can now copy the list of all hosts, or replace their address
 description_zh: 任何人都可以复制全部主机的清单，或篡改其地址。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1590.002, attack.t1562.001]
 logsource: {product: windows, category: command}
 detection:

@@ -7,6 +7,7 @@ advice: Ask the account's owner whether they did it. If not, isolate the machine
 advice_zh: 向账号使用人核实是否本人操作。如不是，隔离主机，查明命令由哪个进程启动、随后又执行了什么。
 level: medium
 proves: intrusion victim:suspicious
+routine: script
 tags: [attack.t1087.002, attack.t1069.002, attack.t1482]
 logsource: {product: windows, category: command}
 detection:
@@ -55,6 +56,7 @@ description: The query lists service accounts, administrators, or accounts with 
 description_zh: 查询列出了服务账号、管理员，或配置了委派、不要求预身份验证的账号，通常是 Kerberos 攻击的前奏。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1087.002, attack.t1558.003]
 logsource: {product: windows, category: activity}
 detection:
@@ -75,6 +77,7 @@ description: The file lists the domain's accounts, groups and computers, often w
 description_zh: 导出的文件列出了域内的账号、组和计算机，其中常有写在描述里的口令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1087.002, attack.t1018]
 logsource: {product: windows, category: command}
 detection:
@@ -183,6 +186,7 @@ advice: Find out what started the command. If it was not an administrator or an 
 advice_zh: 查明命令由哪个进程启动。如不是管理员或资产管理软件，隔离主机。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1518.001]
 logsource: {product: windows, category: command}
 detection:
@@ -205,6 +209,7 @@ advice: Ask the DNS administrator. Allow zone transfers only to your own DNS ser
 advice_zh: 向 DNS 管理员核实。只允许向本单位的 DNS 服务器传送区域。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1018, attack.t1590.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -331,6 +336,7 @@ advice: Ask the account's owner whether they did this. If not, isolate the host,
 advice_zh: 向账号使用人核实是否为本人操作。如不是，隔离主机，修改口令，并排查该账号前后的操作。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1087.002, attack.t1069.002, attack.t1018]
 logsource: {product: windows, category: command}
 detection:
@@ -729,6 +735,7 @@ description: A command asked another machine for its processes, services or acco
 description_zh: 命令查询了其他主机的进程、服务或账号，入侵者借此挑选下一个目标。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1047, attack.t1057, attack.t1007]
 logsource: {product: windows, category: process_creation}
 detection:

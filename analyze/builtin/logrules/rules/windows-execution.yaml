@@ -192,6 +192,7 @@ description: A process that WMI starts does not show who asked for it. Malware u
 description_zh: 由 WMI 创建的进程看不出真正的发起者，恶意程序借此切断父子进程关系。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1047]
 logsource: {product: windows, category: command}
 detection:

@@ -183,6 +183,7 @@ description: A script set the creation time of a file, or the clock, so that a n
 description_zh: 脚本修改了文件的创建时间或系统时钟，使新写入的文件看起来早已存在。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1070.006]
 logsource: {product: windows, category: activity}
 detection:
@@ -199,7 +200,23 @@ detection:
   - Image|contains: [\Users\Public\, \Windows\Tasks\]
   - TargetFilename|contains: [\Programs\Startup\, \inetpub\wwwroot\aspnet_client\]
   - Image|fieldref: TargetFilename
-  condition: script or (changed and writer)
+  # The rule windows-timestamp-copied reports these.
+  copied: {Command|contains: [copy-item, 'file]::copy('], Command|re: '\.(creation|lastwrite)time(utc)? ?= ?[^;=]{1,120}\.(creation|lastwrite)time'}
+  condition: (script and not copied) or (changed and writer)
+---
+name: windows-timestamp-copied
+title: A copied file was given the time of another file
+title_zh: 复制的文件被设为另一文件的时间
+description: Scripts that move or back up files keep their times in this way. Intruders do the same to hide a new file among old ones.
+description_zh: 迁移和备份脚本借此保留文件时间；入侵者也借此把新文件混入旧文件中。
+level: medium
+proves: none
+routine: always
+tags: [attack.t1070.006]
+logsource: {product: windows, category: command}
+detection:
+  copied: {Command|contains: [copy-item, 'file]::copy('], Command|re: '\.(creation|lastwrite)time(utc)? ?= ?[^;=]{1,120}\.(creation|lastwrite)time'}
+  condition: copied
 ---
 name: windows-alternate-stream
 title: Code was hidden in or run from an alternate data stream
@@ -240,6 +257,7 @@ description: Only Windows Update may change these files. Taking one over is the 
 description_zh: 这些文件只应由系统更新修改，夺取其所有权通常是替换文件的前一步。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1222.001]
 logsource: {product: windows, category: process_creation}
 detection:
@@ -379,6 +397,7 @@ advice: Ask the user where the file came from, and keep it for analysis. If it h
 advice_zh: 向用户了解文件来源并留存文件以供分析。如文件已运行，隔离主机，并排查其他接收者。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1553.005]
 logsource: {product: windows, category: command}
 detection:

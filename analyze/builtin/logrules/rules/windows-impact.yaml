@@ -31,6 +31,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1490]
 logsource: {product: windows, category: activity}
 detection:
@@ -91,6 +92,7 @@ description: >-
 description_zh: 命令仅用口令加密磁盘、删除开机解锁所用的密钥，或在恢复界面留下信息。有的勒索攻击不需要自带加密程序。
 level: high
 proves: ransomware victim:suspicious
+routine: loaded
 tags: [attack.t1486]
 logsource: {product: windows, category: activity}
 detection:
@@ -113,6 +115,7 @@ advice: >-
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1485, attack.t1561]
 logsource: {product: windows, category: activity}
 detection:

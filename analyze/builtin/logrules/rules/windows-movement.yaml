@@ -25,6 +25,7 @@ description: An ordinary service names a program. One that runs cmd or PowerShel
 description_zh: 正常服务指向程序文件；运行 cmd 或 PowerShell 的服务多为横向移动或提权工具所建。
 level: high
 proves: remote_execution victim:suspicious
+routine: loaded
 tags: [attack.t1569.002, attack.t1543.003]
 logsource: {product: windows, category: service_creation}
 detection:
@@ -161,6 +162,7 @@ description: This is the first step of spreading to that machine. Administrators
 description_zh: 这是向目标主机横向移动的第一步。管理员分发软件时也会这样做。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1570, attack.t1021.002]
 logsource: {product: windows, category: process_creation}
 detection:
@@ -176,6 +178,7 @@ advice: Ask the account's owner whether they did it. If not, isolate both machin
 advice_zh: 向账号使用人核实是否本人操作。如不是，隔离两台主机，并重置该账号的口令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1021.002]
 logsource: {product: windows, category: command}
 detection:
@@ -195,6 +198,7 @@ advice: Ask the account's owner whether they did it, and remove the share.
 advice_zh: 向账号使用人核实是否本人操作，并删除该共享。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1021.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -230,6 +234,7 @@ advice: Ask the account's owner whether they did it. If not, isolate both machin
 advice_zh: 向账号使用人核实是否本人操作。如不是，隔离两台主机，并重置该账号的口令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1021, attack.t1569.002, attack.t1053.005, attack.t1047]
 logsource: {product: windows, category: command}
 detection:
@@ -419,6 +424,7 @@ advice: Ask whether an administrator did it on purpose. If not, isolate the mach
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，并重置两个会话所用账号的口令。
 level: high
 proves: intrusion victim:suspicious
+routine: loaded
 tags: [attack.t1563.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -440,6 +446,7 @@ advice: Ask whether an administrator did it on purpose. If not, restore the sett
 advice_zh: 核实是否为管理员的计划内操作。如不是，恢复该设置，并核查此后的远程桌面登录。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1021.001, attack.t1112]
 logsource: {product: windows, category: activity}
 detection:
@@ -479,6 +486,7 @@ advice: Ask whether an administrator did it on purpose. If not, switch the servi
 advice_zh: 核实是否为管理员的计划内操作。如不是，关闭该服务，并核查此后的网络登录。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1021.004, attack.t1021.006]
 logsource: {product: windows, category: activity}
 detection:
@@ -711,6 +719,7 @@ advice: Ask the account's owner whether they did this. If not, isolate the host,
 advice_zh: 向账号使用人核实是否为本人操作。如不是，隔离主机，修改口令，并排查该账号前后的操作。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1021.006, attack.t1021.001, attack.t1047, attack.t1078]
 logsource: {product: windows, category: command}
 detection:
@@ -731,6 +740,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.004, attack.t1021]
 logsource: {product: windows, category: activity}
 detection:

@@ -29,6 +29,7 @@ description: Windows runs the entry at every logon. Installed software rarely st
 description_zh: 该启动项会在每次登录时运行。正常安装的软件很少这样设置，木马则经常如此。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1547.001]
 logsource: {product: windows, category: registry_write}
 detection:
@@ -55,6 +56,7 @@ description: Windows runs everything in the folder at logon. Installers put only
 description_zh: 启动文件夹中的内容会在登录时运行。安装程序只会在其中放置快捷方式，也不会更改该文件夹的位置。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1547.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -77,6 +79,7 @@ description: The program now runs at every logon, beside the desktop or in its p
 description_zh: 该程序此后会在每次登录时随桌面一起运行，或取代桌面。
 level: high
 proves: intrusion victim:suspicious
+routine: loaded
 tags: [attack.t1547.004]
 logsource: {product: windows, category: registry_write}
 detection:
@@ -94,6 +97,7 @@ description: A user's own logon script, Active Setup, the screensaver and simila
 description_zh: 用户级登录脚本、Active Setup、屏幕保护程序等设置可以启动程序，却不会出现在启动项列表中。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1037.001, attack.t1547.014, attack.t1546.002]
 logsource: {product: windows, category: registry_write}
 detection:
@@ -117,6 +121,7 @@ description: >-
 description_zh: Windows 会用登记的调试器代替原程序启动，或在程序退出时启动监视程序。入侵者借此驻留，或阻止安全软件运行。
 level: high
 proves: intrusion victim:suspicious
+routine: loaded
 tags: [attack.t1546.012]
 logsource: {product: windows, category: registry_write}
 detection:
@@ -309,6 +314,7 @@ description: The profile runs whenever PowerShell starts, also for an administra
 description_zh: 配置文件会在每次启动 PowerShell 时运行，管理员启动时也不例外。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1546.013]
 logsource: {product: windows, category: activity}
 detection:
@@ -324,6 +330,7 @@ description: The command runs whenever the user opens such a file, so the code r
 description_zh: 用户每次打开这类文件都会运行该命令，恶意代码不需要启动项即可再次运行。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1546.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -342,6 +349,7 @@ description: A WMI subscription runs a command or script after every restart, wi
 description_zh: WMI 订阅不需要文件即可在重启后继续运行命令或脚本。
 level: high
 proves: intrusion victim:suspicious
+routine: loaded
 tags: [attack.t1546.003]
 logsource: {product: windows, category: activity}
 detection:
@@ -399,6 +407,7 @@ description: An extension reads every page and every password that is typed. Thi
 description_zh: 扩展可以读取所有网页和输入的口令；该扩展并非来自应用商店或组策略。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1176]
 logsource: {product: windows, category: activity}
 detection:

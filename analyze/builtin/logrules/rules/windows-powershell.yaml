@@ -9,6 +9,7 @@ advice: >-
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: high
 proves: intrusion victim:suspicious
+routine: vendor
 tags: [attack.t1059.001, attack.t1105]
 logsource: {product: windows, category: command}
 detection:
@@ -29,6 +30,7 @@ description: The command saves code from the web in a temporary folder, or fetch
 description_zh: 命令把网上的代码保存到临时目录，或直接取回脚本，木马常以此下载后续载荷。
 level: medium
 proves: none
+routine: [script, powershell, vendor]
 tags: [attack.t1105, attack.t1059.001]
 logsource: {product: windows, category: command}
 detection:

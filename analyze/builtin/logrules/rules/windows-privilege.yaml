@@ -49,8 +49,8 @@ detection:
   - {ParentProgram: mmc, ParentCommandLine|contains: [eventvwr.msc, wf.msc, compmgmt.msc, gpedit.msc], Program: [cmd, powershell, mshta]}
   - {ParentProgram: mmc, IntegrityLevel: High, Image|contains: [\AppData\Local\Temp\, \Users\Public\]}
   - {ParentProgram: control, ParentCommandLine|contains: Microsoft.BackupAndRestore, Program: [cmd, powershell]}
-  - {ParentProgram: [svchost, taskeng, taskhostw], CommandLine|contains: '\system32\cleanmgr.exe*/autoclean'}
-  routine: {Program: [cleanmgr, dismhost, taskhostw]}
+  - {ParentProgram: [svchost, taskeng, taskhostw], CommandLine|contains: '\system32\cleanmgr.exe*autoclean'}
+  routine: [{Program: [cleanmgr, taskhostw], ProgramFolder: system}, {Program: dismhost}]
   condition: ((elevating and payload) or indirect) and not routine
 ---
 name: windows-uac-com-object
@@ -122,6 +122,7 @@ description: Programs, installers or remote logons of local accounts now get the
 description_zh: 程序、安装包或本地账号的远程登录从此无需确认即可获得管理员权限。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1548.002, attack.t1112]
 logsource: {product: windows, category: registry_write}
 detection:

@@ -89,6 +89,7 @@ advice: Ask the administrator whether it was planned. If not, turn the log on ag
 advice_zh: 向管理员核实是否为计划内操作。如不是，恢复日志记录并排查网页后门。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -143,6 +144,7 @@ description: What is done in the database from now on leaves no record.
 description_zh: 此后的数据库操作不再留下记录。
 level: high
 proves: none
+routine: loaded
 tags: [attack.t1562.002]
 logsource: {product: windows, category: command}
 detection:
@@ -269,6 +271,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1098.002, attack.t1562.001]
 logsource: {product: windows, category: activity}
 detection:

@@ -22,6 +22,7 @@ description: The task starts a command interpreter, or a file in a folder that a
 description_zh: 该任务会启动命令解释器，或运行任何用户都可写入的目录中的文件，正常安装的软件很少如此。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1053.005]
 logsource: {product: windows, category: task_creation}
 detection:
@@ -47,6 +48,7 @@ description: Intruders schedule such jobs to become SYSTEM, or to restart their 
 description_zh: 入侵者用这类任务取得 SYSTEM 权限，或让程序在被结束后立即重新运行。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1053.005, attack.t1053.002]
 logsource: {product: windows, category: command}
 detection:
@@ -155,6 +157,7 @@ description: The service was set up by hand and not by an installer, and its pro
 description_zh: 该服务由手工命令而非安装程序设置，其程序也不在 Program Files 目录中。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1543.003, attack.t1574.011]
 logsource: {product: windows, category: service_creation}
 detection:
@@ -174,6 +177,7 @@ description: The library runs inside svchost, where it looks like a part of Wind
 description_zh: 该动态库在 svchost 进程中运行，看起来像系统的一部分。许多远控木马以这种方式安装。
 level: high
 proves: intrusion victim:suspicious
+routine: loaded
 tags: [attack.t1543.003]
 logsource: {product: windows, category: registry_write}
 detection:
@@ -190,6 +194,7 @@ description: Whoever makes the service crash gets the command run with its privi
 description_zh: 只要让该服务崩溃，命令就会以服务的权限运行，而服务本身看起来没有变化。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1543.003]
 logsource: {product: windows, category: activity}
 detection:
@@ -208,6 +213,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1574.011, attack.t1564]
 logsource: {product: windows, category: activity}
 detection:
@@ -304,6 +310,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1562.001, attack.t1490]
 logsource: {product: windows, category: activity}
 detection:
@@ -326,6 +333,7 @@ advice: Check the program, its signature and the process that started it. If nob
 advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说明来源，隔离主机并留存文件以供分析。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1543.003, attack.t1068]
 logsource: {product: windows, category: command}
 detection:

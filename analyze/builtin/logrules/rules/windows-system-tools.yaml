@@ -38,6 +38,7 @@ description: curl, FTP or a browser was told on its command line to fetch a prog
 description_zh: 通过命令行调用 curl、FTP 或浏览器下载程序或脚本，入侵者常以此传入工具。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1105]
 logsource: {product: windows, category: process_creation}
 detection:
@@ -68,6 +69,7 @@ description: The background transfer service works on the job's behalf, so the d
 description_zh: 后台智能传输服务（BITS）代为下载和执行，使这些行为看起来出自系统本身。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1197]
 logsource: {product: windows, category: activity}
 detection:
@@ -291,6 +293,7 @@ description: msiexec installed straight from a web address, or was used to load 
 description_zh: msiexec 直接从网址安装软件，或被用来加载 DLL、扩展名虚假的文件。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1218.007]
 logsource: {product: windows, category: activity}
 detection:

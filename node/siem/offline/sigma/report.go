@@ -61,14 +61,25 @@ type matchSummary struct {
 // ruleID returns a rule's id, or else its name, which is all that a built-in rule has.
 func ruleID(r *sigma.Rule) string { return cmp.Or(r.ID, r.Name) }
 
+// countHits returns how often the rule with a number has matched.
+func (r *run) countHits(number int) uint64 { return r.hits[number].total + r.routineHits[number].total }
+
 var levelsBySeverity = []string{"critical", "high", "medium", "low", "informational", ""}
 
 // report prints the rules that matched, the most severe first, and then a summary on standard error. With JSON output,
 // the tables in this file get no rows, and a table without rows is not printed.
 func (r *run) report(took time.Duration) error {
 	var matches []matchSummary
+	matchedRules := 0
 	for i, rule := range r.set.Rules() {
-		if h := &r.hits[i]; h.total > 0 {
+		if r.countHits(i) > 0 {
+			matchedRules++
+		}
+		// Routine administration has a row of its own, because its level is lower.
+		for _, h := range []*ruleHits{&r.hits[i], &r.routineHits[i]} {
+			if h.total == 0 {
+				continue
+			}
 			matches = append(matches, matchSummary{
 				Kind:       "match",
 				ID:         ruleID(rule),
@@ -119,7 +130,7 @@ func (r *run) report(took time.Duration) error {
 		where = localize.T(r.Stderr, "fetched")
 	}
 	localize.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.eventCount, where, took.Seconds(),
-		len(matches))
+		matchedRules)
 	// The "pieces" are damaged records in the log files.
 	if r.logReader.damagedRecords > 0 {
 		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logReader.damagedRecords)
@@ -161,12 +172,12 @@ func (r *run) printCoverage() error {
 				byTechnique[t] = c
 			}
 			c.Rules++
-			if hasLogSource[i] || r.hits[i].total > 0 {
+			if hasLogSource[i] || r.countHits(i) > 0 {
 				c.WithLogSource++
 			}
-			if r.hits[i].total > 0 {
+			if r.countHits(i) > 0 {
 				c.Matched++
-				c.Events += r.hits[i].total
+				c.Events += r.countHits(i)
 			}
 		}
 	}

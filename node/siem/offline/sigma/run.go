@@ -55,6 +55,7 @@ type run struct {
 	unreadableFiles int    // files that could not be read completely
 	logReader       *reader
 	hits            []ruleHits        // indexed by Rule.Number
+	routineHits     []ruleHits        // likewise, for the matches that are routine administration
 	file            string            // the file being read, or the node that stored the event
 	bufferedIDs     map[string]bool   // IDs of the stored events already buffered
 	incompleteSites map[string]string // sites that did not answer in full, and why
@@ -105,6 +106,7 @@ func Run(ctx context.Context, c Config) error {
 	}
 	r.logReader.encoding = c.Encoding
 	r.evaluator, r.correlations, r.hits = r.set.NewEvaluator(), r.set.NewCounter(), make([]ruleHits, len(r.set.Rules()))
+	r.routineHits = make([]ruleHits, len(r.hits))
 	if c.Profile {
 		r.evaluator.Measure()
 	}
@@ -229,6 +231,9 @@ func (r *run) correlateBuffered() {
 
 func (r *run) recordFinding(f sigma.Finding) {
 	h := &r.hits[f.Rule.Number]
+	if f.IsRoutine {
+		h = &r.routineHits[f.Rule.Number]
+	}
 	h.total++
 	if h.level != f.Rule.Level {
 		h.level = f.Level()

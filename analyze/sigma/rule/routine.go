@@ -1,0 +1,39 @@
+package rule
+
+// Routine is a set of situations in which administrators do what a rule detects. It comes from the custom attribute
+// routine.
+type Routine uint8
+
+// The situations.
+const (
+	RoutineAlways       Routine = 1 << iota
+	RoutineInScript             // a script or a management agent does it
+	RoutineInPowerShell         // it stands in any block of PowerShell code, also a typed one
+	RoutineIfLoaded             // it stands in a function or a branch, which may never run
+	RoutineFromVendor           // all code is fetched from the sites of known vendors
+)
+
+var routinesByName = map[string]Routine{
+	"always":     RoutineAlways,
+	"script":     RoutineInScript,
+	"powershell": RoutineInPowerShell,
+	"loaded":     RoutineIfLoaded,
+	"vendor":     RoutineFromVendor,
+}
+
+// parseRoutine reads the attribute routine, which may be absent.
+func parseRoutine(n *node) (Routine, error) {
+	names, err := parseStrings(n)
+	if err != nil {
+		return 0, err
+	}
+	var set Routine
+	for _, name := range names {
+		situation, ok := routinesByName[name]
+		if !ok {
+			return 0, n.errorf("routine %q is not known: write always, script, powershell, loaded or vendor", name)
+		}
+		set |= situation
+	}
+	return set, nil
+}
