@@ -81,7 +81,7 @@ test-go:
 test-system: test ## make test, then what it skipped: tests that need other programs, root, namespaces or ../shared
 	@$(MAKE) --no-print-directory test-skipped
 test-skipped: debian-tools
-	deploy/unpack openssh frr postgresql mariadb samba slapd krb5
+	deploy/unpack openssh frr postgresql mariadb samba slapd krb5 ansible-collections
 	@$(TESTRUN) -system $(PACKAGES)
 
 # The checks of .ci/checks.txt. AFFECTED lists the packages that the change can affect.

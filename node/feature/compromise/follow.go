@@ -116,6 +116,7 @@ type follower struct {
 	heldExecutions map[triage.ID]heldExecution
 	// heldSteps holds, by chain, the alerts that prove nothing unless the chain turns out to be an intruder's.
 	heldSteps *heldSteps
+	rollouts  Rollouts
 
 	hostsVersion uint64
 	prunedAt     time.Time
@@ -341,6 +342,7 @@ func (b *batch) addGroups(groups []*triage.Group) (linked []ID) {
 			b.addFinding(g, attacker, newFinding(g, true /* asAttacker */, victimID))
 		}
 		switch {
+		case hasVictim && b.noteRollout(g, victimID): // it is no evidence by itself
 		case hasVictim && g.Proof.Victim != evidence.None:
 			b.addFinding(g, victim, newFinding(g, false /* asAttacker */, attackerID))
 		case hasVictim && hasAttacker && g.Proof.Kind == evidence.RemoteExecution:

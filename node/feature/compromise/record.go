@@ -102,6 +102,8 @@ type finding struct {
 	CVEs       string `json:"cves,omitempty"`
 	// Chains holds the IDs of the process trees and logon sessions in which the alerts were raised.
 	Chains []string `json:"chains,omitempty"`
+	// Commands holds the digests of the commands or scripts, as long as a roll-out could explain all the alerts.
+	Commands []string `json:"commands,omitempty"`
 	// IsScripted is set if the commands stood in scripts, and none is known to have been started.
 	IsScripted bool `json:"scripted,omitempty"`
 	// FirstLogged and LastLogged are the events' own times, if they were read long after they were written.
@@ -195,6 +197,7 @@ func newFinding(g *triage.Group, asAttacker bool, peerID ID) finding {
 	}
 	if g.Context != nil {
 		f.setContext(g.Context)
+		f.Commands = RolloutCommands(g)
 	}
 	f.Groups = []groupSpan{{ID: g.ID, First: f.First, Last: f.Last}}
 	kind := g.Proof.Kind
@@ -277,7 +280,8 @@ func (f *finding) covers(other *finding, resolution time.Duration) bool {
 	hasNewChain := slices.ContainsFunc(other.Chains, func(id string) bool { return !slices.Contains(f.Chains, id) })
 	isNowStarted := f.IsScripted && !other.IsScripted
 	isNowLive := !f.LastLogged.IsZero() && other.lastHappened().Sub(f.LastLogged) > resolution
-	addsContext := hasNewChain || isNowStarted || isNowLive
+	hasNewCommand := !slices.Equal(triage.MergeCommands(f.Commands, other.Commands), f.Commands)
+	addsContext := hasNewChain || hasNewCommand || isNowStarted || isNowLive
 	return !isStronger && !isLater && !needsGroup && !addsContext && f.coversSender(other, resolution)
 }
 
@@ -309,6 +313,7 @@ func mergeFindings(stored, added finding) finding {
 	merged.Last = later(stored.Last, added.Last)
 	merged.Senders = mergeSenders(&stored, &added)
 	merged.Chains = triage.MergeChains(stored.Chains, added.Chains)
+	merged.Commands = triage.MergeCommands(stored.Commands, added.Commands)
 	merged.IsScripted = stored.IsScripted && added.IsScripted
 	merged.FirstLogged = earlier(stored.FirstLogged, added.FirstLogged)
 	merged.LastLogged = time.Time{}
@@ -380,7 +385,7 @@ func (f *finding) isValid(site identity.Site) bool {
 func (f *finding) hasValidContext() bool {
 	hasLongStep := slices.ContainsFunc(f.Steps, func(s chainStep) bool { return !areShort(s.Key, string(s.Stage)) })
 	return len(f.Chains) <= triage.MaxChains && areShort(f.Chains...) && areShort(f.Techniques, f.CVEs) &&
-		len(f.Steps) <= maxFindings && !hasLongStep &&
+		len(f.Commands) <= triage.MaxCommands && areShort(f.Commands...) && len(f.Steps) <= maxFindings && !hasLongStep &&
 		arePlausible(cmp.Or(f.FirstLogged, f.First), cmp.Or(f.LastLogged, f.Last))
 }
 

@@ -1,6 +1,7 @@
 package compromise
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
@@ -13,6 +14,8 @@ import (
 
 // Acts such as adding an administrator prove nothing, because administrators do them too. They become evidence in a
 // chain that already has severe findings in two stages. Until then, the leader holds them in memory.
+//
+// An act that would be evidence, if it did not look like routine or a roll-out, needs only one other severe finding.
 const (
 	maxChainsWithHeldSteps = 2000
 	maxHeldStepsPerChain   = 8
@@ -26,10 +29,19 @@ func newHeldSteps() *heldSteps {
 	return held
 }
 
-// mayBeStep reports whether a group proves nothing, but could be a step of a chain.
+// mayBeStep reports whether a group proves nothing or may be explained by a roll-out, but could be a step of a chain.
 func mayBeStep(g *triage.Group) bool {
 	isInChain := g.Context != nil && len(g.Context.Chains) > 0 && g.Context.Execution != string(activity.Loaded)
-	return isInChain && g.Proof.Kind == "" && g.Level <= int(alert.Medium) && g.Stage != "" && !g.LowConfidence
+	mayProveNothing := g.Proof.Kind == "" || RolloutCommands(g) != nil
+	return isInChain && mayProveNothing && usualLevelOf(g) <= int(alert.Medium) && g.Stage != "" && !g.LowConfidence
+}
+
+// usualLevelOf returns the level that a group in a chain has if it is not taken for routine administration.
+func usualLevelOf(g *triage.Group) int { return min(g.Level, cmp.Or(g.Context.RoutineLevel, g.Level)) }
+
+// isExcusedEvidence reports whether a held step would be evidence, if it did not look like routine or a roll-out.
+func isExcusedEvidence(g *triage.Group) bool {
+	return g.Proof.Kind != "" || g.Context.RoutineLevel == int(alert.High)
 }
 
 func (b *batch) holdStep(g *triage.Group) {
@@ -51,21 +63,32 @@ func (b *batch) addHeldSteps(changed []ID) {
 		}
 		severe := slices.DeleteFunc(slices.Clone(e.host.verdict.grounds), func(g ground) bool { return g.Level > int(alert.High) })
 		for chain, linked := range groupByChain(severe) {
-			if countStages(listSteps(linked)) >= minSevereStages && !isOneText(linked) {
-				b.releaseSteps(chain)
+			switch {
+			case countStages(listSteps(linked)) >= minSevereStages && !isOneText(linked):
+				b.releaseSteps(chain, linked, func(*triage.Group) bool { return true })
+			case slices.ContainsFunc(linked, func(g ground) bool { return !g.IsScripted }):
+				b.releaseSteps(chain, linked, isExcusedEvidence)
 			}
 		}
 	}
 }
 
-func (b *batch) releaseSteps(chain string) {
+// releaseSteps turns the wanted steps of a chain into findings, because of its severe findings.
+func (b *batch) releaseSteps(chain string, severe []ground, isWanted func(*triage.Group) bool) {
+	// If a roll-out later explains the severe findings, the steps are withdrawn with them.
+	commands := severe[0].Commands
+	for _, g := range severe {
+		commands = triage.MergeCommands(commands, g.Commands)
+	}
 	held, _ := b.heldSteps.Peek(chain)
-	b.heldSteps.Remove(chain)
 	for _, g := range held {
 		step := *g
+		step.Level = usualLevelOf(g)
 		step.Proof = evidence.Proof{Kind: evidence.Intrusion, Victim: evidence.Suspicious}
-		if victim, ok := b.victimOf(&step); ok {
-			b.addFinding(&step, victim, newFinding(&step, false /* asAttacker */, "" /* peerID */))
+		if victim, ok := b.victimOf(&step); ok && isWanted(g) {
+			f := newFinding(&step, false /* asAttacker */, "" /* peerID */)
+			f.Commands = commands
+			b.addFinding(&step, victim, f)
 		}
 	}
 }

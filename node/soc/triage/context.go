@@ -9,6 +9,9 @@ import (
 // MaxChains limits the chains that a LogContext names.
 const MaxChains = 16
 
+// MaxCommands limits the commands that a LogContext names.
+const MaxCommands = 16
+
 // LogContext describes the process and the logon session behind the alerts from a host's logs. It is shared among
 // groups, and must not be modified.
 type LogContext struct {
@@ -19,6 +22,10 @@ type LogContext struct {
 	// Lineage holds the process and its ancestors, in the form that process.ParseAncestor reads.
 	Lineage []string
 	Origin  string // the kind of the ancestor that matters, such as web_server
+	// RoutineLevel is set for routine administration. It is the level that the alerts would have otherwise.
+	RoutineLevel int
+	// Commands holds the digests of the commands or scripts. It is nil unless a roll-out could explain all the alerts.
+	Commands []string
 
 	SessionKind, SessionSource string
 	SessionSourceInside        bool
@@ -46,6 +53,7 @@ func (c *LogContext) Merge(newer *LogContext) *LogContext {
 	merged.Origin = cmp.Or(newer.Origin, c.Origin)
 	merged.HostRole = cmp.Or(newer.HostRole, c.HostRole)
 	merged.Chains = MergeChains(c.Chains, newer.Chains)
+	merged.Commands = MergeCommands(c.Commands, newer.Commands)
 	if !c.FirstLogged.IsZero() && c.FirstLogged.Before(newer.FirstLogged) {
 		merged.FirstLogged = c.FirstLogged
 	}
@@ -68,6 +76,21 @@ func MergeChains(list, newer []string) []string {
 		}
 	}
 	return list
+}
+
+// MergeCommands returns the sorted union of two values of [LogContext.Commands]. It returns nil if either is nil, or if
+// the union is too long.
+func MergeCommands(a, b []string) []string {
+	if a == nil || b == nil {
+		return nil
+	}
+	union := slices.Concat(a, b)
+	slices.Sort(union)
+	union = slices.Compact(union)
+	if len(union) > MaxCommands {
+		return nil
+	}
+	return union
 }
 
 // ExecutionOrNone returns c.Execution, or "" if c is nil.

@@ -71,9 +71,19 @@ func newFindings(known alertcodec.Known) *findings {
 func (f *findings) addMatch(match *sigma.Finding) {
 	a := match.Alert()
 	if e := match.Event; match.Command != "" && e.Find(event.PowershellFileScriptBlockText) != nil {
-		a.SetLabel(labelExcerpt, strings.TrimSpace(e.TextOf("winlog.event_data.Path")+" "+match.Command))
+		a.SetLabel(labelExcerpt, strings.TrimSpace(e.TextOf("winlog.event_data.Path")+" "+cutToMatch(match)))
 	}
 	f.add(a, match.Event)
+}
+
+// cutToMatch returns the command that has matched. If that is a whole script, it begins shortly before the match.
+func cutToMatch(match *sigma.Finding) string {
+	const leadBytes = 80
+	start, _ := match.Rule.Condition.Locate("Command", match.Command)
+	if start <= leadBytes {
+		return match.Command
+	}
+	return "…" + strings.ToValidUTF8(match.Command[start-leadBytes:], "")
 }
 
 // labelExcerpt holds the excerpt of an alert for which the start of its event would not do.
@@ -158,6 +168,7 @@ func (f *findings) addToRow(key rowKey, g *triage.Group, a *alert.Alert, e *even
 			Title:    Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},
 			Level:    g.Level,
 			First:    g.First,
+			commands: compromise.RolloutCommands(g),
 		}
 		f.rows[key] = row
 	}
@@ -174,6 +185,7 @@ func (f *findings) addToRow(key rowKey, g *triage.Group, a *alert.Alert, e *even
 		row.Peer = peerOf(g, key.host)
 		row.Excerpt = excerptOf(a, e)
 	}
+	row.commands = triage.MergeCommands(row.commands, compromise.RolloutCommands(g))
 	row.Count += g.Count
 	row.Level = min(row.Level, g.Level) // a lower level is more severe
 	widenSpan(&row.First, &row.Last, g)

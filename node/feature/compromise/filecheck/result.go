@@ -74,8 +74,10 @@ type CheckDetection struct {
 	Account  string            `json:"account,omitempty"`
 	Peer     string            `json:"peer,omitempty" doc:"the address at the other end"`
 	Excerpt  Text              `json:"excerpt"`
+	Hosts    []string          `json:"hosts,omitempty" doc:"all hosts of a roll-out, for which this one row stands"`
 
-	example example // the strength and time of that example, for comparison with further alerts
+	commands []string // see compromise.RolloutCommands
+	example  example  // the strength and time of that example, for comparison with further alerts
 }
 
 // Kinds of file.
@@ -170,7 +172,7 @@ func (c *checker) listTimeline(hosts []CheckedHost) []CheckDetection {
 	slices.SortFunc(timeline, func(a, b CheckDetection) int {
 		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Host, b.Host), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Peer, b.Peer))
 	})
-	return timeline
+	return mergeRollouts(timeline, hosts)
 }
 
 // assessHosts computes the hosts' verdicts from the groups of alerts that the check has collected.

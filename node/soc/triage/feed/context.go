@@ -9,6 +9,12 @@ import (
 	"fengsui/node/soc/triage"
 )
 
+var routineLevels = map[string]int{
+	alert.High.String():   int(alert.High),
+	alert.Medium.String(): int(alert.Medium),
+	alert.Low.String():    int(alert.Low),
+}
+
 // readLogContext returns what an alert says about its process and session, or nil if it says nothing.
 func readLogContext(a *api.Alert) *triage.LogContext {
 	label := func(key string) string {
@@ -28,7 +34,10 @@ func readLogContext(a *api.Alert) *triage.LogContext {
 	if loggedAt.Unix() <= 0 || loggedAt.After(a.Detected) {
 		loggedAt = time.Time{}
 	}
+	commands := a.Metadata[alert.LabelCommandDigest]
 	return &triage.LogContext{
+		RoutineLevel:        routineLevels[label(alert.LabelRoutine)],
+		Commands:            triage.MergeCommands(commands, commands),
 		Execution:           label(alert.LabelExecution),
 		Chains:              triage.MergeChains(nil, a.Metadata[alert.LabelChain]),
 		Lineage:             a.Metadata[alert.LabelLineage],
