@@ -98,7 +98,7 @@ func (ev *Evaluator) NewFinding(r *Rule, e *event.Event) Finding {
 		f.Execution = a.Execution
 		f.Command = a.Command
 	}
-	f.judgeRoutine(ev.activity)
+	f.evaluateRoutine(ev.activity)
 	return f
 }
 

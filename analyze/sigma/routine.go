@@ -24,9 +24,9 @@ const (
 	commandDigestBytes = 6
 )
 
-// judgeRoutine decides whether a finding is routine administration, and whether it may be part of a roll-out. The rule
+// evaluateRoutine decides whether a finding is routine administration, and whether it may be part of a roll-out. The rule
 // says in which situations administrators act so, and the event must show nothing odd. a may be nil.
-func (f *Finding) judgeRoutine(a *activity.Activity) {
+func (f *Finding) evaluateRoutine(a *activity.Activity) {
 	if f.Rule.Level == "informational" || f.Rule.Level == "critical" {
 		return
 	}
