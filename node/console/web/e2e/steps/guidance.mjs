@@ -73,6 +73,7 @@ export default async function ({ step, person, demo, open, shot, check, call }) 
         text: '管理后台使用默认口令。',
         unit,
         address: '10.106.8.11',
+        verified: true,
         class: 'network vulnerability',
         tasks: '修改口令',
       })

@@ -10,10 +10,12 @@ const { group: g } = defineProps<{ group: Group; oneLine?: boolean }>()
 const parts = computed(() => splitTitle(groupTitle(g)))
 /** The name of the reporting device. Its address, which follows in parentheses, is cut off to save space. */
 const productName = computed(() => g.reported_by?.split(' (')[0])
+/** A signature without a Chinese title is shown as its author has written it. */
+const isVerbatim = computed(() => g.detector === 'signature' && !g.title_zh)
 </script>
 
 <template>
-  <span class="what" :class="oneLine ? 'clip' : 'two'" :title="groupTitle(g)">
+  <span class="what" :class="oneLine ? 'clip' : 'two'" :title="groupTitle(g)" :translate="isVerbatim ? 'no' : undefined">
     {{ parts.name }}
     <span v-if="g.reported_by" class="tag" :title="$t('device_alerts.reported_by', { device: g.reported_by })">
       {{ productName }}
