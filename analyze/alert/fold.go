@@ -115,7 +115,7 @@ func keyOf(a *Alert) foldKey {
 		srcZone:   label(zone.LabelSource),
 		dstZone:   label(zone.LabelDestination),
 		sender:    label(LabelSender),
-		host:      label(LabelHost),
+		host:      label(LabelHost) + label(LabelHostDomain),
 		outcome:   a.Outcome,
 		refused:   a.Refused(),
 

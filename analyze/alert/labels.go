@@ -4,6 +4,12 @@ package alert
 const (
 	// LabelHost holds the name of the host on which a logged event happened, or its address if the log gives no name.
 	LabelHost = "fengsui_host"
+	// LabelHostDomain holds the domain of that host, if the log gives its full name.
+	LabelHostDomain = "fengsui_host_domain"
+	// LabelHostSide holds the side (see [Side.String]) whose address is that host's own.
+	LabelHostSide = "fengsui_host_side"
+	// LabelVLAN holds the innermost VLAN of the traffic.
+	LabelVLAN = "fengsui_vlan"
 	// LabelAccount holds the account that acted or was used, as DOMAIN\name or HOST\name.
 	LabelAccount = "fengsui_account"
 	// LabelMail names the part of a mail in which an indicator was found, such as "link". Such an alert shows that the

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"hash/maphash"
 	"net/netip"
+	"time"
 
 	"fengsui/analyze/hostmap"
 	"fengsui/capture/event"
@@ -25,6 +26,13 @@ func (l *Listener) DrainClaims() []hostmap.Claim {
 // login under any name.
 func (l *Listener) addTrafficClaims(e *event.Event, summary *eventSummary) {
 	switch e.Kind {
+	case event.KindFlow:
+		// A forged address gets no reply that its sender could acknowledge.
+		if summary.hasClientMAC && summary.client.Is6() && l.inside(summary.client) && summary.completedExchange(e) {
+			l.addNetworkCard(e, summary.client)
+		}
+	case "dhcp":
+		l.addDHCPMessage(e)
 	case "krb5":
 		l.addMachineAccount(e, summary.client)
 	case "smb":
@@ -73,19 +81,30 @@ func (l *Listener) addDNSAnswer(e *event.Event) {
 	}
 }
 
-// addLogClaims records the addresses that a log shows for its own host, and those that a domain controller or a DHCP
-// server logs for its clients.
+// addLogClaims records the names and addresses that a log shows for its own host, and those that a domain controller, a
+// DHCP server or a VPN server logs for its clients.
 func (l *Listener) addLogClaims(e *event.Event, summary *eventSummary) {
-	// An observer vendor marks the log of a device such as a firewall, which names hosts other than its sender.
-	if e.Find(event.ObserverVendor) != nil {
-		return
-	}
-	if string(rawValue(e, event.EventAction)) == "dhcpack" {
-		l.addLeaseClaim(e, addressValue(e, event.DHCPAssignedIP), e.Text(event.SourceMAC))
+	switch string(rawValue(e, event.EventAction)) {
+	case "dhcpack", "dhcpreply":
+		l.addLeaseClaim(e, addressValue(e, event.DHCPAssignedIP))
+	case "vpn_address_assigned":
+		l.addVPNClaims(e, summary.client)
 	}
 	host := rawValue(e, event.WinlogComputerName)
 	if host == nil {
 		host = rawValue(e, event.HostName)
+	}
+	if bytes.IndexByte(host, '.') > 0 {
+		l.addClaim(e, hostmap.SourceDomain, netip.Addr{}, maphash.Bytes(l.seed, host), func() hostmap.Claim {
+			return hostmap.Claim{}.WithName(string(host))
+		})
+	}
+	// An observer vendor marks the log of a device such as a firewall, which names hosts other than its sender.
+	if e.Find(event.ObserverVendor) != nil {
+		return
+	}
+	if rename, ok := hostmap.RenameOf(e); ok {
+		l.addDistinctClaim(e, rename)
 	}
 	sender := addressValue(e, event.Sender)
 	l.addName(e, hostmap.SourceSender, sender, host)
@@ -154,21 +173,16 @@ func (l *Listener) addName(e *event.Event, source hostmap.Source, a netip.Addr, 
 	}
 	digest := maphash.Bytes(l.seed, name) + maphash.String(l.seed, string(source))
 	l.addClaim(e, source, a, digest, func() hostmap.Claim {
-		return hostmap.Claim{Name: hostmap.HostName(string(name))}
+		return hostmap.Claim{}.WithName(string(name))
 	})
 }
 
-func (l *Listener) addLeaseClaim(e *event.Event, a netip.Addr, mac string) {
-	mac = hostmap.HardwareAddress(mac)
-	if mac == "" || !l.isHostAddress(a) {
-		return
-	}
-	// A Mark identifies a machine. Unlike a shared name, a shared mark can join two addresses into one host.
-	lease := hostmap.Claim{Mark: hostmap.MACPrefix + mac, Name: hostmap.HostName(e.Text(event.DHCPHostname))}
-	// The digest includes the time, so that a later lease is not dropped as a duplicate. A machine may get an address
-	// back soon after it has lost it.
-	digest := maphash.Comparable(l.seed, lease) + uint64(e.When().Unix())
-	l.addClaim(e, hostmap.SourceDHCP, a, digest, func() hostmap.Claim { return lease })
+// addDistinctClaim queues a claim unless an equal one was made in the same second. A longer period would drop the lease
+// by which a machine gets an address back soon after it has lost it.
+func (l *Listener) addDistinctClaim(e *event.Event, claim hostmap.Claim) {
+	claim.At = time.Time{}
+	digest := maphash.Comparable(l.seed, claim) + uint64(e.When().Unix())
+	l.addClaim(e, claim.Source, claim.Address, digest, func() hostmap.Claim { return claim })
 }
 
 // addClaim queues the claim that build returns, unless one with the same address and digest was recorded recently.
@@ -179,7 +193,7 @@ func (l *Listener) addClaim(
 	l.recordOnce(e, dedupKey{addr: a.As16(), digest: digest, isClaim: true}, func() bool {
 		// Datagrams can be forged, so their claims may fill only half of the queue.
 		limit := l.maxWaiting
-		if source == hostmap.SourceDHCP || source == hostmap.SourceDNS {
+		if source == hostmap.SourceDHCP || source == hostmap.SourceRequest || source == hostmap.SourceDNS {
 			limit /= 2
 		}
 		if len(l.claims) >= limit {

@@ -32,7 +32,8 @@ func TestClaims(t *testing.T) {
 		ends    = "source.ip=10.0.0.1 destination.ip=10.0.0.2 "
 		ntlm    = ends + "fengsui.smb.ntlmssp.host=PC1 fengsui.smb.ntlmssp.server=FS fengsui.smb.status_code="
 		answer  = ends + "dns.answers.type=A dns.answers.name=fs.corp.example dns.answers.data="
-		windows = "winlog.computer_name=PC1.corp.example "
+		windows = "winlog.computer_name=PC1 "
+		card    = "mac:02:00:00:00:00:0a"
 		sysmon  = windows + ends + "winlog.event_id=3 winlog.event_data.Protocol=tcp winlog.event_data.Initiated="
 		ticket  = "winlog.computer_name=DC winlog.event_id=4769 source.ip=::ffff:10.0.0.1 event.outcome=success "
 	)
@@ -49,8 +50,27 @@ func TestClaims(t *testing.T) {
 		{"dns", event.ClassTraffic, answer + "10.0.0.9", "dns 10.0.0.9 fs"},
 		{"dns", event.ClassTraffic, answer + "203.0.113.9", ""},
 		{"dns", event.ClassTraffic, answer + "10.0.0.9 dns.answers.data=10.0.0.8", ""},
+		{"flow", event.ClassTraffic, "source.ip=fd00::1 source.mac=02:00:00:00:00:0a destination.packets=1", "ipv6 fd00::1 " + card},
+		{"flow", event.ClassTraffic, "source.ip=fd00::1 source.mac=02:00:00:00:00:0a", ""},
+		{"flow", event.ClassTraffic, "source.ip=2001:db8::1 source.mac=02:00:00:00:00:0a destination.packets=1", ""},
+		{
+			"dhcp", event.ClassTraffic,
+			"fengsui.dhcp.type=request fengsui.dhcp.client_mac=02:00:00:00:00:0a fengsui.dhcp.hostname=\xb2\xc6\xce\xf1",
+			"request invalid IP 财务" + card,
+		},
+		{
+			"dhcp", event.ClassTraffic,
+			"fengsui.dhcp.dhcp_type=reply fengsui.dhcp.client_id=000100012b3c4d5e02000000000a fengsui.dhcp.assigned_ip=fd00::9",
+			"dhcp fd00::9 " + card,
+		},
+		{
+			"openvpn", event.ClassLog,
+			"event.action=vpn_address_assigned user.name=li source.ip=203.0.113.9 fengsui.vpn.assigned_ip=10.8.0.6",
+			"vpn 10.8.0.6 vpn:li@203.0.113.9",
+		},
 		{"sshd", event.ClassLog, "host.name=web1 fengsui.sender=10.0.0.7 source.ip=10.0.0.1", "sender 10.0.0.7 web1"},
 		{"sshd", event.ClassLog, "host.name=web1 fengsui.sender=/var/log/secure", ""},
+		{"windows", event.ClassLog, "winlog.computer_name=PC1.corp.example host.ip=10.0.0.1", "domain invalid IP pc1, log 10.0.0.1 pc1"},
 		{"edr", event.ClassLog, "host.name=pc1 fengsui.sender=10.0.0.7 observer.vendor=Sangfor", ""},
 		{"windows", event.ClassLog, sysmon + "true", "log 10.0.0.1 pc1"},
 		{"windows", event.ClassLog, sysmon + "false", ""},

@@ -95,6 +95,7 @@ type eventSummary struct {
 	protocol                   []byte
 	// accepted means that the server sent a SYN. replied means that the server sent any packet.
 	tcp, accepted, replied bool
+	hasClientMAC           bool
 }
 
 func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
@@ -124,6 +125,8 @@ func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
 			summary.protocol = e.Raw(f)
 		case event.FlowTCPFlagsServer:
 			summary.accepted = bytes.IndexByte(e.Raw(f), 'S') >= 0
+		case event.SourceMAC:
+			summary.hasClientMAC = true
 		case event.DestinationPackets:
 			summary.replied = f.Number() > 0
 		case event.UserAgentOriginal, event.TLSClientJA3, event.SSHClientHASSHHash, event.SMBNtlmsspHost,
@@ -391,7 +394,7 @@ func (l *Listener) addLease(e *event.Event) {
 	if err != nil || machineID == "" || !isUnicast(a) || !l.inside(a) {
 		return
 	}
-	l.addLeaseClaim(e, a, e.Text(event.DHCPClientMAC))
+	l.addLeaseClaim(e, a)
 	// The key includes the field, so that a request and its acknowledgement are not taken for duplicates.
 	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, machineID+e.Text(event.DHCPID)) + uint64(addressField)},
 		func() Sighting {
@@ -399,7 +402,7 @@ func (l *Listener) addLease(e *event.Event) {
 				// Mark is an identifier that is unique to the machine.
 				Mark:   machineID,
 				Leased: true,
-				Names:  []string{hostName(e.Text(event.DHCPHostname))},
+				Names:  []string{hostName(leaseNameOf(e))},
 				OS:     SystemOf(e.Text(event.DHCPVendorClassIdentifier)),
 				Prints: []string{withKindPrefix("dhcp", e.Text(event.DHCPParams))},
 			}

@@ -8,6 +8,9 @@ import (
 	"time"
 )
 
+// maxLeaseAge is how long a machine is assumed to keep a leased address. It is the default of Windows Server.
+const maxLeaseAge = 8 * 24 * time.Hour
+
 // holder is one machine during the period in which it has one address. It is derived from the address's links and its
 // Decision, and is replaced whenever those change.
 //
@@ -21,13 +24,16 @@ type holder struct {
 
 	// name is the name from the most trusted source other than the directory, and trust is that source's rank. If the
 	// source gives several names, as for a relay of logs or a NAT gateway, name is empty.
-	name  string
-	trust int
+	name   string
+	domain string
+	trust  int
 	// registeredName is the name in the directory.
 	registeredName string
 	marks          []string
-	// leasedTo is the mark from DHCP, even if a person has separated it.
+	// leasedTo is the mark from DHCP or a VPN, even if a person has separated it.
 	leasedTo string
+	user     string // of a VPN
+	vlan     uint16 // 0 if unknown
 	// arrived is when the machine last came to the address.
 	arrived time.Time
 
@@ -36,16 +42,22 @@ type holder struct {
 
 // deriveHolders returns the holders of an address, the earliest first. A link's Since is when its holder took over the
 // address, so links with the same Since belong to one holder. First and Last are when the link was observed.
-func deriveHolders(address netip.Addr, links []Link, decision Decision) []*holder {
+func (t *Table) deriveHolders(address netip.Addr) []*holder {
 	var holders []*holder
-	links = slices.SortedFunc(slices.Values(links), func(a, b Link) int { return a.Since.Compare(b.Since) })
+	decision := t.decisions[address]
+	links := slices.SortedFunc(slices.Values(t.links[address]), func(a, b Link) int {
+		return cmp.Or(a.Since.Compare(b.Since), a.Last.Compare(b.Last), cmp.Compare(a.Name, b.Name),
+			cmp.Compare(a.Mark, b.Mark), cmp.Compare(a.VLAN, b.VLAN))
+	})
 	for _, link := range links {
 		if len(holders) == 0 || !holders[len(holders)-1].since.Equal(link.Since) {
 			holders = append(holders, &holder{address: address, since: link.Since})
 		}
 		holders[len(holders)-1].addLink(link, decision)
 	}
-	// HostName gives the form in which names are compared: the first label, in lower case.
+	for _, h := range holders {
+		t.chooseName(h)
+	}
 	if decision.Name == "" || slices.Contains(decision.Separated, HostName(decision.Name)) {
 		return holders
 	}
@@ -76,10 +88,35 @@ func holderAt(holders []*holder, at time.Time) *holder {
 	return nil
 }
 
+// listConcurrentHolders returns the holders that had the address at the given time, the latest first. There are several
+// only if the address is used in several VLANs.
+func listConcurrentHolders(holders []*holder, at time.Time) (list []*holder) {
+	for _, h := range slices.Backward(holders) {
+		if h.since.After(at) {
+			continue
+		}
+		if len(list) == 0 {
+			list = append(list, h)
+			continue
+		}
+		if h.vlan == 0 || list[0].vlan == 0 {
+			break
+		}
+		_, last := h.activeSpan()
+		isReplaced := slices.ContainsFunc(list, func(later *holder) bool { return later.vlan == h.vlan })
+		if !isReplaced && list[0].since.Sub(last) < maxLeaseAge {
+			list = append(list, h)
+		}
+	}
+	return list
+}
+
 func (h *holder) addLink(link Link, decision Decision) {
 	arrived := link.First
-	if link.Source == SourceDHCP {
+	h.vlan = cmp.Or(link.VLAN, h.vlan)
+	if link.Source.isLease() {
 		h.leasedTo = link.Mark
+		h.user = link.User
 		arrived = link.Last // a machine may return to an address that it had before
 	}
 	if link.Mark != "" && arrived.After(h.arrived) {
@@ -95,14 +132,65 @@ func (h *holder) addLink(link Link, decision Decision) {
 	if link.Mark != "" && !slices.Contains(h.marks, link.Mark) {
 		h.marks = append(h.marks, link.Mark)
 	}
-	switch trust := link.Source.trust(); {
-	case link.Name == "":
-	case trust > h.trust:
-		h.name = link.Name
-		h.trust = trust
-	case trust == h.trust && link.Name != h.name:
+}
+
+// chooseName sets a holder's name and domain from its links, which must be in the order in which they were last seen.
+func (t *Table) chooseName(h *holder) {
+	domainTrust := 0
+	for _, link := range h.links {
+		present, _ := t.findPresentName(link.Name, link.Domain, link.First)
+		switch trust := link.Source.trust(); {
+		case link.Name == "" || trust == 0:
+		// The leases of a holder are for one network card, so a new name in them is that of the same machine.
+		case trust > h.trust, trust == h.trust && link.Source == SourceDHCP:
+			h.name = present.Name
+			h.trust = trust
+		case trust == h.trust && present.Name != h.name:
+			h.name = ""
+		}
+	}
+	for _, link := range h.links {
+		present, _ := t.findPresentName(link.Name, link.Domain, link.First)
+		switch trust := link.Source.trust(); {
+		case present.Name != h.name || present.Domain == "":
+		case trust > domainTrust:
+			h.domain = present.Domain
+			domainTrust = trust
+		case trust == domainTrust && present.Domain != h.domain:
+			h.domain = ""
+		}
+	}
+	// DNS may give one server names in several domains, but an address that logs for several is a relay.
+	if h.domain == "" && domainTrust >= SourceSender.trust() {
 		h.name = ""
 	}
+}
+
+// domainOf returns the domain in which the holder has a short name, or "" if that is unknown.
+func (h *holder) domainOf(name string) string {
+	if short, domain := splitName(FullName(h.registeredName)); short == name && domain != "" {
+		return domain
+	}
+	if h.name == name {
+		return h.domain
+	}
+	return ""
+}
+
+// activeSpan returns when the holder was first and last observed.
+func (h *holder) activeSpan() (first, last time.Time) {
+	for _, link := range h.links {
+		if link.Source == SourceDirectory {
+			continue
+		}
+		if first.IsZero() || link.First.Before(first) {
+			first = link.First
+		}
+		if link.Last.After(last) {
+			last = link.Last
+		}
+	}
+	return first, last
 }
 
 // trustIn returns the trust of the source that gave the holder this name, or 0 if the holder does not have the name.
@@ -145,4 +233,9 @@ func addressKey(address netip.Addr, since time.Time) string {
 }
 
 // nameKey returns the Key of a host that is known only by its name.
-func nameKey(name string) string { return "name:" + name }
+func nameKey(name string, since time.Time) string {
+	if since.IsZero() {
+		return "name:" + name
+	}
+	return "name:" + name + "@" + strconv.FormatInt(since.UnixNano(), 10)
+}

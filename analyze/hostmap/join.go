@@ -2,7 +2,9 @@ package hostmap
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
+	"time"
 )
 
 // maxHostLinks is how many links a Host shows. The latest are kept. A link records that a source, such as DHCP or DNS,
@@ -13,7 +15,9 @@ const maxHostLinks = 256
 // address. Holders are joined if they share a mark, which is an ID unique to a machine: a MAC address or an agent's ID.
 type host struct {
 	Host
-	trust int // rank of the source of Name; higher is more trusted, and 0 means no source
+	trust  int       // rank of the source of Name; higher is more trusted, and 0 means no source
+	domain string    // of Name
+	since  time.Time // of the holder that has Address
 }
 
 // nameOwner is the host to which a name resolves. host is nil if equally trusted sources give several hosts that name.
@@ -51,8 +55,10 @@ func (t *Table) join() {
 		}
 	}
 	for h := range t.staleHolders {
-		for _, members := range splitByName(t.connectedHolders(h)) {
-			t.buildHost(members)
+		for _, holders := range splitByPrefix(t.connectedHolders(h)) {
+			for _, members := range splitByName(holders) {
+				t.buildHost(members)
+			}
 		}
 	}
 	for name := range t.staleNames {
@@ -88,6 +94,28 @@ func (t *Table) connectedHolders(start *holder) []*holder {
 	return connected
 }
 
+// splitByPrefix separates the IPv6 addresses behind a hardware address that may be a router's. A host has one subnet of
+// each kind: link-local, unique local and global. A lease shows that the hardware address is a host's.
+func splitByPrefix(holders []*holder) map[netip.Prefix][]*holder {
+	const subnetBits = 64
+	type kind struct{ isLinkLocal, isPrivate bool }
+	whole := map[netip.Prefix][]*holder{{}: holders}
+	byPrefix := map[netip.Prefix][]*holder{}
+	kinds := map[kind]bool{}
+	for _, h := range holders {
+		if !h.address.Is6() || h.leasedTo != "" || h.trust == SourceAgent.trust() {
+			return whole
+		}
+		prefix := netip.PrefixFrom(h.address, subnetBits).Masked()
+		byPrefix[prefix] = append(byPrefix[prefix], h)
+		kinds[kind{h.address.IsLinkLocalUnicast(), h.address.IsPrivate()}] = true
+	}
+	if len(kinds) == len(byPrefix) {
+		return whole
+	}
+	return byPrefix
+}
+
 // splitByName separates holders that share a mark but have different names. The mark is then forged, or belongs to an
 // adapter that several machines use. A holder without a name joins the group of the holder before it, or of the first
 // named holder if there is none before it.
@@ -106,7 +134,8 @@ func splitByName(holders []*holder) map[string][]*holder {
 
 // buildHost makes one host of holders, which are in the order of their arrival.
 func (t *Table) buildHost(members []*holder) {
-	built := &host{Host: Host{Address: members[len(members)-1].address}}
+	main := chooseMainHolder(members)
+	built := &host{Host: Host{Address: main.address, VLAN: main.vlan, User: main.user}, since: main.since}
 	for _, h := range members {
 		// The host's key is the smallest key of its holders. It thus does not depend on their order, which each renewal
 		// of a DHCP lease may change. h.since is when the holder's period began, and a renewal does not move it.
@@ -116,9 +145,9 @@ func (t *Table) buildHost(members []*holder) {
 		}
 		// A name that is registered in the asset directory takes precedence over the observed ones.
 		if h.registeredName != "" {
-			built.Name, built.trust = h.registeredName, SourceDirectory.trust()
+			built.Name, built.domain, built.trust = h.registeredName, h.domainOf(h.registeredName), SourceDirectory.trust()
 		} else if h.name != "" && h.trust > built.trust {
-			built.Name, built.trust = h.name, h.trust
+			built.Name, built.domain, built.trust = h.name, h.domain, h.trust
 		}
 	}
 	built.Links = latestLinks(members)
@@ -135,12 +164,26 @@ func (t *Table) buildHost(members []*holder) {
 	}
 }
 
+// chooseMainHolder returns the latest of a host's holders. It prefers IPv4, by which people know their hosts, and uses a
+// link-local address only if there is no other.
+func chooseMainHolder(members []*holder) *holder {
+	for _, isPreferred := range []func(netip.Addr) bool{netip.Addr.Is4, netip.Addr.IsGlobalUnicast} {
+		for _, h := range slices.Backward(members) {
+			if isPreferred(h.address) {
+				return h
+			}
+		}
+	}
+	return members[len(members)-1]
+}
+
 // hasIdentityOf reports whether two hosts differ in nothing but their links. Either may be nil.
 func (h *host) hasIdentityOf(other *host) bool {
 	if h == nil || other == nil {
 		return h == other
 	}
-	return h.Key == other.Key && h.Address == other.Address && h.Name == other.Name && h.trust == other.trust
+	return h.Key == other.Key && h.Address == other.Address && h.Name == other.Name && h.trust == other.trust &&
+		h.domain == other.domain && h.VLAN == other.VLAN
 }
 
 // latestLinks returns the links of holders, the latest first.
@@ -158,19 +201,24 @@ func latestLinks(holders []*holder) []HostLink {
 	return slices.Clone(links[:min(len(links), maxHostLinks)])
 }
 
-// chooseOwner makes name resolve to the host for which the most trusted source reports that name.
-func (t *Table) chooseOwner(name string) {
-	var owner nameOwner
+// rankOwners returns the host for which the most trusted source reports a name, among the holders that may have it.
+func (t *Table) rankOwners(name string, mayOwn func(*holder) bool) (owner nameOwner) {
 	for h := range t.byName[name] {
 		// trustIn returns the rank of the source that gave h this name.
 		switch trust := h.trustIn(name); {
-		case t.hasPassedOn(h, name): // h does not compete for the name
+		case !mayOwn(h), t.hasPassedOn(h, name): // h does not compete for the name
 		case trust > owner.trust:
 			owner = nameOwner{host: h.host, trust: trust}
 		case trust == owner.trust && h.host != owner.host:
 			owner.host = nil
 		}
 	}
+	return owner
+}
+
+// chooseOwner makes a short name resolve to its owner, whatever the domain.
+func (t *Table) chooseOwner(name string) {
+	owner := t.rankOwners(name, func(*holder) bool { return true })
 	before := t.owners[name]
 	if owner.trust != before.trust || !owner.host.hasIdentityOf(before.host) {
 		t.version++

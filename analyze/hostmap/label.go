@@ -2,6 +2,7 @@ package hostmap
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 
 	"fengsui/analyze/alert"
@@ -11,10 +12,53 @@ import (
 // kindAgent is the kind of the events in which the agent reports on its own host.
 const kindAgent = "agent"
 
-// LabelAlert adds the host and the account of an event to an alert that the event has caused.
+// LabelAlert adds the host, the VLAN and the account of an event to an alert that the event has caused.
 func LabelAlert(a *alert.Alert, e *event.Event) {
-	a.SetLabel(alert.LabelHost, HostOf(e))
+	LabelHost(a, FullHostOf(e))
 	a.SetLabel(alert.LabelAccount, AccountOf(e))
+	if vlan := VLANOf(e); vlan != 0 {
+		a.SetLabel(alert.LabelVLAN, strconv.Itoa(int(vlan)))
+	}
+	if IsOutgoingConnection(e) {
+		a.SetLabel(alert.LabelHostSide, alert.SideSource.String())
+	}
+}
+
+// LabelHost adds the name or the address of a host to an alert. The domain has a label of its own, because earlier
+// releases and the rules of users expect the short name.
+func LabelHost(a *alert.Alert, host string) {
+	short, domain := splitName(FullName(host))
+	a.SetLabel(alert.LabelHost, cmp.Or(short, hostAddress(host)))
+	a.SetLabel(alert.LabelHostDomain, domain)
+}
+
+// IsOutgoingConnection reports whether Sysmon has logged a connection that its own host has opened.
+func IsOutgoingConnection(e *event.Event) bool {
+	return e.Text(event.WinlogEventID) == "3" && strings.EqualFold(e.TextOf("winlog.event_data.Initiated"), "true")
+}
+
+// VLANOf returns the innermost VLAN of a traffic event, or 0.
+func VLANOf(e *event.Event) uint16 {
+	if e.Class != event.ClassTraffic {
+		return 0
+	}
+	if f := cmp.Or(e.Find(event.NetworkInnerVLANID), e.Find(event.NetworkVLANID)); f != nil {
+		return uint16(f.Number())
+	}
+	return 0
+}
+
+// FullHostOf is like [HostOf], but a name keeps its domain.
+func FullHostOf(e *event.Event) string {
+	host := HostOf(e)
+	if logged := loggedName(e); host != "" && strings.Contains(logged, ".") {
+		return cmp.Or(FullName(logged), host)
+	}
+	return host
+}
+
+func loggedName(e *event.Event) string {
+	return cmp.Or(e.Text(event.WinlogComputerName), e.Text(event.HostName), e.Text(event.HostHostname))
 }
 
 // HostOf returns the name of the host on which a logged event happened. If the log gives no name, it returns the host's

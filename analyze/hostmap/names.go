@@ -10,12 +10,13 @@ import (
 )
 
 const (
-	maxHostNameBytes = 63 // the limit of one label in DNS
+	maxHostNameBytes = 63  // the limit of one label in DNS
+	maxDomainBytes   = 189 // so that a full name stays within the 253 bytes of DNS
 	maxAccountBytes  = 256
 )
 
-// HostName returns the form in which the names of hosts are compared: the first label, in lower case. PC1, PC1$ and
-// pc1.corp.example all give "pc1". It returns "" for text that names no host, such as an address or "localhost".
+// HostName returns the short name of a host: the first label, in lower case. PC1, PC1$ and pc1.corp.example all give
+// "pc1". It returns "" for text that names no host, such as an address or "localhost".
 func HostName(text string) string {
 	text = strings.TrimPrefix(strings.TrimSpace(text), `\\`)
 	if _, ok := parseAddress(text); ok {
@@ -23,11 +24,58 @@ func HostName(text string) string {
 	}
 	name, _, _ := strings.Cut(text, ".")
 	name = strings.ToLower(strings.TrimSuffix(name, "$"))
-	isPlaceholder := name == "localhost" || strings.Trim(name, "-_") == ""
-	if isPlaceholder || len(name) > maxHostNameBytes || strings.ContainsFunc(name, isForbiddenInHostName) {
+	if isPlaceholderName(name) || len(name) > maxHostNameBytes || strings.ContainsFunc(name, isForbiddenInHostName) {
 		return ""
 	}
 	return strings.Clone(name)
+}
+
+// isPlaceholderName reports whether systems use a name when they have none. Linux calls itself "bogon" when a
+// provider's reverse DNS answers so for a private address.
+func isPlaceholderName(name string) bool {
+	switch name {
+	case "localhost", "localhost4", "localhost6", "ip6-localhost", "bogon", "unknown":
+		return true
+	}
+	return strings.Trim(name, "-_") == ""
+}
+
+// FullName is like [HostName], but keeps the domain. It leaves out a domain that says nothing about where the host
+// belongs, such as "localdomain".
+func FullName(text string) string {
+	name := HostName(text)
+	_, domain, _ := strings.Cut(strings.TrimSpace(text), ".")
+	domain = strings.ToLower(strings.TrimRight(domain, ".$"))
+	switch domain {
+	case "", "localdomain", "local", "lan", "home", "home.arpa", "workgroup", "domain", "novalocal", "openstacklocal":
+		return name
+	}
+	isForbidden := func(r rune) bool { return r != '.' && isForbiddenInHostName(r) }
+	if name == "" || len(domain) > maxDomainBytes || strings.ContainsFunc(domain, isForbidden) {
+		return name
+	}
+	return name + "." + domain
+}
+
+// MayBeSameName reports whether two results of [FullName] are equal, or differ only in that one has no domain.
+func MayBeSameName(a, b string) bool {
+	shortA, domainA := splitName(a)
+	shortB, domainB := splitName(b)
+	return shortA != "" && shortA == shortB && mayBeSameDomain(domainA, domainB)
+}
+
+func mayBeSameDomain(a, b string) bool { return a == b || a == "" || b == "" }
+
+func splitName(full string) (short, domain string) {
+	short, domain, _ = strings.Cut(full, ".")
+	return short, domain
+}
+
+func joinName(short, domain string) string {
+	if short == "" || domain == "" {
+		return short
+	}
+	return short + "." + domain
 }
 
 func isForbiddenInHostName(r rune) bool {

@@ -203,6 +203,10 @@ func classifyWindowsEvent(e *event.Event, log channel) (kind recordKind, isWindo
 }
 
 func hashHost(e *event.Event) uint64 {
+	// Windows always logs its full name, whereas the logs of one Linux host differ in that.
+	if name := hostmap.FullName(e.Text(event.WinlogComputerName)); name != "" {
+		return hash(0, name)
+	}
 	return hash(0, cmp.Or(hostmap.HostOf(e), e.Text(event.Sender)))
 }
 

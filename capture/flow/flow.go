@@ -87,6 +87,8 @@ type Flow struct {
 	VLAN  [3]uint16
 	VLANs int
 	VNI   uint32 // of the VXLAN or GENEVE tunnel its first packet was inside
+	// clientMAC is the client's network card, or zero. It is known for IPv6 if no router lies before the sensor.
+	clientMAC [6]byte
 
 	State       State
 	First, Last time.Time

@@ -66,6 +66,9 @@ func (f *Flow) Header(e *event.Event) {
 // omitted, because every column takes space in the store for years.
 func (f *Flow) Record(e *event.Event) {
 	f.Header(e)
+	if f.clientMAC != [6]byte{} {
+		e.MAC(event.SourceMAC, f.clientMAC[:])
+	}
 	// 0 is the specification's default seed.
 	e.Str(event.NetworkCommunityID, f.CommunityID(0))
 	c := &f.Count[ToServer]

@@ -270,6 +270,9 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	default:
 		t.stats.Others++
 	}
+	if f.Client == src && p.Src.Is6() && isFromLink(p) {
+		f.clientMAC = p.SrcMAC
+	}
 	if t.count >= len(t.buckets) {
 		t.grow()
 	}
@@ -283,6 +286,13 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	t.stats.Created++
 	t.stats.Peak = max(t.stats.Peak, uint64(t.count))
 	return f
+}
+
+// isFromLink reports whether a packet still has one of the hop limits that systems start with. Its hardware address is
+// then its sender's, and not a router's.
+func isFromLink(p *packet.Packet) bool {
+	// A packet from an IP tunnel has no link layer, and inherits the addresses of the outer one.
+	return p.HasMAC && p.LinkLen > 0 && (p.TTL == 64 || p.TTL == 128 || p.TTL == 255)
 }
 
 // grow doubles the number of buckets. It needs no limit of its own, because the number of flows is limited.
@@ -346,6 +356,7 @@ func (t *Table) SetState(f *Flow, s State) {
 // Swap exchanges client and server of a flow whose beginning was not seen.
 func (t *Table) Swap(f *Flow) {
 	f.Client, f.Server = f.Server, f.Client
+	f.clientMAC = [6]byte{}
 	f.Count[0], f.Count[1] = f.Count[1], f.Count[0]
 	f.TCPFlags[0], f.TCPFlags[1] = f.TCPFlags[1], f.TCPFlags[0]
 	// For each direction, AppDir is the recognised application protocol, and AppDone is set once recognition has ended.

@@ -265,7 +265,7 @@ func (c *Config) Socket() string { return filepath.Join(c.Data, SocketName) }
 func Default() *Config {
 	return &Config{
 		Listen:             "0.0.0.0:7400",
-		HomeNet:            "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16]",
+		HomeNet:            "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7,fe80::/10]",
 		ExternalNet:        "!$HOME_NET",
 		Vars:               map[string]string{},
 		Adopt:              true,

@@ -56,7 +56,7 @@ func TestExampleLoadsAndShowsEveryKey(t *testing.T) {
 	}
 	want.ListenTCP = true
 	want.LinkProxy = LinkProxy{URL: "http://10.20.0.8:3128", CredentialsFile: "/etc/fengsui/proxy"}
-	want.HomeNet = "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16]"
+	want.HomeNet = "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7,fe80::/10]"
 	want.Vars = map[string]string{"HTTP_PORTS": "[80,8080]"}
 	want.Parent.Others, want.Store.Adopt, want.Store.Nodes = []string{}, []string{}, []string{}
 	want.Store.MirrorNodes = []string{}

@@ -97,7 +97,7 @@ capture:
       # How many times the file is replayed.
       repeat: 1
   # Internal and external networks, for rules.
-  home_net: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]
+  home_net: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, "fc00::/7", "fe80::/10"]
   # `node init` writes any, so that attacks between private addresses are detected too.
   external_net: "!$HOME_NET"
   # Further variables for rules.

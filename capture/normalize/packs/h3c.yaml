@@ -24,6 +24,8 @@ inside:
       "{_:word} user {user:word} failed to log", "User {user:word} failed to log in from {ip:ip}", "{user:word} failed to log in "]
   - end: ["User {user:word} logged out from {ip:ip} port {port:int}", "User {user:word} logged out from {ip:ip}", "{user:word} logged out from {ip:ip}", "{user:word} (in {_}) logged out from {ip:ip}", "SSH user {user} (IP: {ip}) disconnected", "SSH user {user} from {ip:ip} port {port:int} disconnected",
       "{user:word} 从 {ip:ip} 退出", "{_:word} user {user:word} logged out from {ip:ip}"]
+  - lease: ["{_} an IP address {leased}(lease is {_} for the DHCP client(MAC address is {card})", "{_}extended lease from {_} for the DHCP client (IP address is {leased}, MAC address is {card})",
+      "{_}DHCP client IP = {leased}, DHCP client hardware address = {card},"]
   - command: ["Command is {command}", "Command {command} is permission denied", "Command {command} in view "]
   - account: ["Admin {user:word} added user {target:word} to group", "Admin {user:word} deleted user {target:word} from group", "{target:word} was added to the blacklist", "{target:word} changed the password"]
 pairs:
@@ -31,6 +33,7 @@ pairs:
 - {from: context, between: "-", left: true}
 by:
   code:
+    "DHCPS_ALLOCATE_IP|DHCPS_EXTEND_IP": {event.action: =dhcpack, fengsui.dhcp.assigned_ip: leased, source.mac: card}
     "*LICENSE*|MEM_*|CPU_*|*_THRESHOLD*|*STORE_STATE*|*LOGFILE*": {event.category: =host, event.kind: =event}
     "*LOGIN_FAIL*|*AUTH_FAIL*|*AUTHEN_FAIL*|*LOGIN_INVALID*|*AAA_FAIL*|*LOGINFAIL*|*_FAILED_LOGIN*": {event.category: =authentication, event.outcome: =failure}
     "*LOGIN|*AUTH_SUCCESS|*AUTHEN_SUCC*|*AAA_SUCCESS|*SSHS_CONNECT*|*LOGIN_SUCC*": {event.category: =authentication, event.outcome: =success}

@@ -8,6 +8,7 @@ read:
 - failure: "{topics:word} login failure for user {user} from {ip:ip} via {way:word}"
 - success: "{topics:word} user {user} logged in from {ip:ip} via {way:word}"
 - logout: "{topics:word} user {user} logged out from {ip:ip} via {way:word}"
+- lease: ["dhcp,info {_:word} assigned {leased:ip} {_:word} {mac:word} {name:word}", "dhcp,info {_:word} assigned {leased:ip} {_:word} {mac:word}"]
 - change: "{topics:word} {reason} by {user:word}"
 - other: "{topics:word} {reason}"
 inside:
@@ -17,6 +18,7 @@ by:
   "@case":
     flow: {event.category: =network, event.type: rule}
     failure|success: {event.category: =authentication, event.outcome: "@case"}
+    lease: {event.action: =dhcpack, event.code: "=dhcp,info", source.ip: leased, source.mac: mac, fengsui.dhcp.assigned_ip: leased, fengsui.dhcp.hostname: name}
     logout: {event.category: =authentication}
     change: {event.category: =configuration, event.type: =change}
 tables:

@@ -5,6 +5,7 @@
 // the preceding ones are kept and an anomaly is raised: malformed_options (an impossible length) or truncated_options
 // (no end option).
 //
-// Recognition: the magic cookie after a plausible fixed part, on any port. BOOTP without the cookie and DHCPv6 are not
-// parsed. Concurrency: a parser belongs to the worker of its flow.
+// Recognition: the magic cookie after a plausible fixed part, on any port. BOOTP without the cookie is not parsed.
+// DHCPv6 (RFC 8415) is recognised on ports 546 and 547, also inside up to 8 relay messages. It yields the client,
+// its name and its first address. Concurrency: a parser belongs to the worker of its flow.
 package dhcp

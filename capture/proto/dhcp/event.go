@@ -30,6 +30,34 @@ func (t *Transaction) MessageType() string {
 	return strconv.Itoa(int(b[0]))
 }
 
+// hostname returns the host name option, or else the name in the option Client FQDN (RFC 4702).
+func (t *Transaction) hostname() []byte {
+	const nameAt, flagWireFormat = 3, 4
+	name := bytes.TrimRight(t.Option(OptHostname), "\x00")
+	fqdn := t.Option(optClientFQDN)
+	switch {
+	case len(name) > 0 || len(fqdn) <= nameAt:
+		return name
+	case fqdn[0]&flagWireFormat != 0:
+		return joinLabels(fqdn[nameAt:])
+	}
+	return bytes.TrimRight(fqdn[nameAt:], "\x00")
+}
+
+// joinLabels converts a name from the wire format of DNS, without compression. It returns nil if a label is cut off.
+func joinLabels(b []byte) []byte {
+	var labels [][]byte
+	for len(b) > 0 && b[0] != 0 {
+		end := 1 + int(b[0])
+		if end > len(b) {
+			return nil
+		}
+		labels = append(labels, b[1:end])
+		b = b[end:]
+	}
+	return bytes.Join(labels, []byte("."))
+}
+
 // addresses splits an option into addresses.
 func addresses(b []byte) []string {
 	var list []string
@@ -54,11 +82,11 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Addr(event.DHCPRelayIP, t.RelayIP)
 	e.Addr(event.DHCPNextServerIP, t.NextServer)
 	e.Str(event.DHCPDHCPType, t.MessageType())
+	e.Bytes(event.DHCPHostname, t.hostname())
 	for _, o := range [...]struct {
 		code uint8
 		name event.Name
 	}{
-		{OptHostname, event.DHCPHostname},
 		{OptDomain, event.DHCPDomain},
 		{OptVendorClass, event.DHCPVendorClassIdentifier},
 		{OptMessage, event.DHCPMessage},

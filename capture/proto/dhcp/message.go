@@ -28,6 +28,7 @@ const (
 	OptVendorClass          = 60
 	OptClientID             = 61
 	OptBootFile             = 67
+	optClientFQDN           = 81
 	optPad                  = 0
 	optEnd                  = 255
 	fixedBytes              = 240 // including the magic cookie
@@ -183,6 +184,9 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Datagram && isPlausible(p.Data) {
 		return proto.Yes
 	}
+	if p.Datagram && (p.Port(serverPort6) || p.Port(clientPort6)) && new(transaction6).parse(p.Data) {
+		return proto.Yes
+	}
 	return proto.No
 }
 
@@ -201,7 +205,7 @@ func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.V
 	t.OneSide = true
 	t.Only = dir
 	if !t.parse(b) {
-		c.Malformed++
+		parseMessage6(c, dir, b)
 		return len(b), proto.Continue
 	}
 	c.Begin(t)

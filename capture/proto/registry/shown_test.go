@@ -83,9 +83,9 @@ var protocols = []shown{
 		tshark: &second{filter: "mqtt", field: "mqtt.msgtype", what: "packets", ours: items(event.MQTTMessages)},
 	},
 	{
-		app: "dhcp", title: "DHCP and BOOTP", capture: "pcaps/malcolm-proto-DHCP.pcap",
+		app: "dhcp", title: "DHCP and DHCPv6", capture: "pcaps/malcolm-proto-DHCP.pcap",
 		limits: "128 options; 4 KiB each",
-		tshark: &second{filter: "dhcp && !icmp && !_ws.malformed", what: "messages"},
+		tshark: &second{filter: "(dhcp || dhcpv6) && !icmp && !icmpv6 && !_ws.malformed", what: "messages"},
 	},
 	{
 		app: "ntp", title: "NTP", capture: "pcaps/malcolm-proto-NTP.pcap",

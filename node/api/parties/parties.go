@@ -29,6 +29,9 @@ type Roles struct {
 
 	Host    string `json:"host,omitempty" doc:"the host on which a logged event happened: its name, or else its address"`
 	Account string `json:"account,omitempty" doc:"the account that acted or was used"`
+	// HostDomain is the domain of Host. HostAddress is the address in the alert that is known to be Host's own.
+	HostDomain, HostAddress string `json:"-"`
+	VLAN                    uint16 `json:"-"` // the innermost one of the traffic
 
 	Relay        string `json:"relay,omitempty" doc:"the declared proxy, load balancer or DNS forwarder that the traffic went through"`
 	BehindRelay  string `json:"behind_relay,omitempty" doc:"this address is a relay, and the host behind it is unknown"`

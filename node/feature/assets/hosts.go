@@ -24,19 +24,22 @@ const (
 	decisionRetryDelay = 5 * time.Second
 )
 
-// Hosts implements hostmap.Resolver for this site. It keeps the links between addresses and names in the observation
+// Hosts implements hostmap.Model for this site. It keeps the links between addresses and names in the observation
 // store (package lwwstore), which replicates them to all nodes of the site. They are not sent to the sites above.
 //
 // People can correct the links with two kinds of decision: the name in an address's entry in the asset directory, and a
 // separation, which states that a name or a MAC address does not belong to an address.
 type Hosts struct {
-	service     *Service
-	table       *hostmap.Table
-	links       *lwwstore.Collection[hostmap.Link]
+	service *Service
+	table   *hostmap.Table
+	links   *lwwstore.Collection[hostmap.Link]
+	// nameLinks holds the links without an address. They are kept apart, because earlier releases expect an address.
+	nameLinks   *lwwstore.Collection[hostmap.Link]
 	separations *docstore.Collection[*Separation]
 	load        func() error
 	refused     atomic.Uint64
 
+	drainMu     sync.Mutex // held from taking claims until they are applied
 	writeMu     sync.Mutex // held from applying claims until their links are stored
 	decisionsMu sync.Mutex // held from reading the decisions until the table has them
 }
@@ -61,12 +64,18 @@ func newHosts(svc *Service) *Hosts {
 			MaxKeysPerOrigin: 2 * linksPerMachine * asset.MachinesMax,
 			TTL:              machineRetention,
 		}),
+		nameLinks: lwwstore.NewCollection[hostmap.Link](svc.cfg.Observations, lwwstore.Options{
+			Name:             "host names",
+			MaxKeysPerOrigin: linksPerMachine * asset.MachinesMax,
+			TTL:              machineRetention,
+		}),
 		separations: docstore.Open[*Separation](svc.cfg.Docs, "separations", maxSeparations),
 	}
 	h.links.Evict(limit, linkPriority)
+	h.nameLinks.Evict(limit/linksPerMachine, linkPriority)
 	h.load = sync.OnceValue(func() error {
 		_ = h.applyDecisions() // followDecisions tries again
-		return errors.Join(svc.load(), h.links.Watch(h.applyStoredLink))
+		return errors.Join(svc.load(), h.nameLinks.Watch(h.applyStoredLink), h.links.Watch(h.applyStoredLink))
 	})
 	return h
 }
@@ -100,6 +109,11 @@ func (h *Hosts) SubjectAt(address netip.Addr, at time.Time) hostmap.Subject {
 	return h.loadedTable().SubjectAt(address, at)
 }
 
+// SubjectOf implements hostmap.Model.
+func (h *Hosts) SubjectOf(ref hostmap.Reference) hostmap.Subject {
+	return h.loadedTable().SubjectOf(ref)
+}
+
 // Identify implements hostmap.Resolver.
 func (h *Hosts) Identify(subject hostmap.Subject) hostmap.Host {
 	return h.loadedTable().Identify(subject)
@@ -123,28 +137,40 @@ func (h *Hosts) addClaims(claims []hostmap.Claim) error {
 	defer h.writeMu.Unlock()
 	now := time.Now()
 	writes := map[string]*hostmap.Link{} // Observe adds the changed links by key, with nil for a deleted link
-	for _, claim := range claims {
+	for i := range claims {
 		// A claim dated in the future would prevent other hosts from taking over the address.
-		if claim.At.IsZero() || claim.At.After(now) {
-			claim.At = now
-		}
-		if err := h.table.Observe(claim, writes); err != nil {
-			h.refused.Add(1)
+		if claims[i].At.IsZero() || claims[i].At.After(now) {
+			claims[i].At = now
 		}
 	}
-	if len(writes) == 0 {
-		return nil
-	}
+	h.refused.Add(h.table.ObserveAll(claims, writes))
+	return errors.Join(storeLinks(h.links, writes, true), storeLinks(h.nameLinks, writes, false))
+}
+
+// storeLinks applies the writes of the links that have an address, or of those that have none.
+func storeLinks(to *lwwstore.Collection[hostmap.Link], writes map[string]*hostmap.Link, hasAddress bool) error {
 	changed := map[string]hostmap.Link{}
 	var deleted []string
 	for key, link := range writes {
-		if link == nil {
+		switch {
+		case hostmap.AddressOfKey(key).IsValid() != hasAddress:
+		case link == nil:
 			deleted = append(deleted, key)
-		} else {
+		default:
 			changed[key] = *link
 		}
 	}
-	return errors.Join(h.links.PutAll(changed), h.links.Delete(deleted...))
+	if len(changed)+len(deleted) == 0 {
+		return nil
+	}
+	return errors.Join(to.PutAll(changed), to.Delete(deleted...))
+}
+
+// Flush applies and stores the claims that the service's Listener has collected so far.
+func (h *Hosts) Flush() error {
+	h.drainMu.Lock()
+	defer h.drainMu.Unlock()
+	return h.addClaims(h.service.Listener.DrainClaims())
 }
 
 // agentClaims returns the claims of those sightings that come from agents.
@@ -152,13 +178,8 @@ func agentClaims(sightings []asset.Sighting) []hostmap.Claim {
 	var claims []hostmap.Claim
 	for _, s := range sightings {
 		if s.Source == asset.Agent && len(s.Names) > 0 {
-			claims = append(claims, hostmap.Claim{
-				Address: s.Addr,
-				Name:    hostmap.HostName(s.Names[0]),
-				Mark:    s.Mark,
-				Source:  hostmap.SourceAgent,
-				At:      s.At,
-			})
+			claim := hostmap.Claim{Address: s.Addr, Mark: s.Mark, Source: hostmap.SourceAgent, At: s.At}
+			claims = append(claims, claim.WithName(s.Names[0]))
 		}
 	}
 	return claims
@@ -174,7 +195,7 @@ func (h *Hosts) recordClaims(ctx context.Context) {
 		case <-listener.ClaimsWaiting():
 			task.Sleep(ctx, claimFlushDelay)
 		}
-		if err := h.addClaims(listener.DrainClaims()); err != nil && time.Since(lastWarning) > time.Hour {
+		if err := h.Flush(); err != nil && time.Since(lastWarning) > time.Hour {
 			lastWarning = time.Now()
 			h.service.cfg.Logger.Warn("some links between addresses and names were not saved", "error", err)
 		}

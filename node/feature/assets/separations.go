@@ -99,7 +99,7 @@ func (h *Hosts) RemoveSeparation(ctx context.Context, id string) error {
 // HostExplanation shows why a set of addresses and names is considered to be one host.
 type HostExplanation struct {
 	Host        hostmap.Host       `json:"host"`
-	Rivals      []hostmap.HostLink `json:"rivals,omitempty" doc:"links by which other hosts have the same name"`
+	Rivals      []hostmap.HostLink `json:"rivals,omitempty" doc:"links by which other hosts have the same name or address"`
 	Separations []*Separation      `json:"separations,omitempty" doc:"those that concern its addresses or its name"`
 }
 
@@ -119,7 +119,7 @@ func (h *Hosts) Explain(subject hostmap.Subject) (HostExplanation, error) {
 		addresses[link.Address] = true
 	}
 	separations = slices.DeleteFunc(separations, func(s *Separation) bool {
-		return !addresses[s.Address] && s.target() != cmp.Or(subject.Name, host.Name)
+		return !addresses[s.Address] && s.target() != hostmap.HostName(cmp.Or(subject.Name, host.Name))
 	})
 	return HostExplanation{Host: host, Rivals: h.table.Rivals(subject), Separations: separations}, nil
 }

@@ -128,7 +128,8 @@ func summarize(s *HostStory) Text {
 	}
 	forgery := h.warnOfForgery()
 	correction := h.warnOfCorrection()
-	return Text{ZH: zh + forgery.ZH + correction.ZH, EN: en + forgery.EN + correction.EN}
+	ambiguity := h.warnOfAmbiguity()
+	return Text{ZH: zh + forgery.ZH + correction.ZH + ambiguity.ZH, EN: en + forgery.EN + correction.EN + ambiguity.EN}
 }
 
 // planNextActs lists what to do about a host. groups are the alert groups in its timeline.
@@ -169,7 +170,7 @@ func planNextActs(s *HostStory, groups []storyGroup) []NextAct {
 		remedies = nil
 	}
 	if h.Certainty != Suspect || isDestructive {
-		list = append(list, planIsolation(h, groups))
+		list = append(list, withoutAmbiguousAddress(planIsolation(h, groups), h))
 	}
 	list = slices.Concat(list, remedies, planBlocks(s, groups))
 	if h.Certainty == Compromised || isDestructive {

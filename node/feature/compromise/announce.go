@@ -120,8 +120,10 @@ func hostMessage(key string, h *Host) notify.Message {
 	if h.Unit != "" {
 		body = Text{ZH: h.Unit + " · " + body.ZH, EN: h.Unit + " · " + body.EN}
 	}
-	if h.Unverified {
-		warning := h.warnOfForgery()
+	if h.Unverified || h.Ambiguity != "" {
+		forgery := h.warnOfForgery()
+		ambiguity := h.warnOfAmbiguity()
+		warning := Text{ZH: forgery.ZH + ambiguity.ZH, EN: forgery.EN + ambiguity.EN}
 		body = Text{ZH: body.ZH + "。" + warning.ZH, EN: body.EN + "." + warning.EN}
 	}
 	return notify.Message{

@@ -2,6 +2,7 @@ package compromise
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ const maxAssessedStories = 100
 
 // Assessment is the verdict on whether a host is compromised, as reached by an offline check of files.
 type Assessment struct {
+	Key  string // that of its [hostmap.Host]
 	Name string // of the host, or else its address
 	// Story has only Host and Reasons beyond the first maxAssessedStories hosts.
 	Story HostStory
@@ -63,7 +65,8 @@ func Assess(groups []*triage.Group, hosts *hostmap.Table) []Assessment {
 		if i < maxAssessedStories {
 			story = svc.buildStory(snap, svc.keepInvolved(snap, svc.selectCandidates(snap, groups)))
 		}
-		list = append(list, Assessment{Name: cmp.Or(r.host.loggedName(), snap.Address), Story: story})
+		key := svc.hostOfRecord(r.host.entries[0].record()).Key
+		list = append(list, Assessment{Key: key, Name: cmp.Or(r.host.loggedName(), snap.Address), Story: story})
 	}
 	return list
 }
@@ -78,22 +81,17 @@ func (svc *Service) selectCandidates(snap *snapshot, groups []*triage.Group) (li
 	return list
 }
 
-// HostOf returns the host that a group's alerts are about, by its address or else its name. That is the victim, unless
-// only the attacker is one of the user's own hosts.
-func HostOf(g *triage.Group) string {
-	svc := &Service{}
+// HostOf returns the host that a group's alerts are about. That is the victim, unless only the attacker is one of the
+// user's own hosts. If neither is, the result has only an address, which may be invalid.
+func HostOf(g *triage.Group, hosts hostmap.Model) hostmap.Host {
+	svc := &Service{cfg: Config{Site: g.Origin, Hosts: hosts}}
 	if victim, ok := svc.victimOf(g); ok {
-		return nameOfSubject(victim.subject)
+		return hosts.Identify(victim.subject)
 	}
 	if attacker, ok := svc.attackerOf(g); ok {
-		return nameOfSubject(attacker.subject)
+		return hosts.Identify(attacker.subject)
 	}
-	return cmp.Or(g.Victim, g.Source, g.Target)
-}
-
-func nameOfSubject(s hostmap.Subject) string {
-	if s.Address.IsValid() {
-		return s.Address.String()
-	}
-	return s.Name
+	other := cmp.Or(g.Victim, g.Source, g.Target)
+	address, _ := netip.ParseAddr(other)
+	return hostmap.Host{Key: other, Address: address}
 }

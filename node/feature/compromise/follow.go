@@ -160,6 +160,9 @@ func (f *follower) pass(ctx context.Context) error {
 		return err
 	}
 	f.alertsInPass = f.alertsRead - readBefore
+	if len(groups) > 0 {
+		_ = f.cfg.FlushHosts() // the claims are applied even if they cannot be stored
+	}
 	for chunk := range slices.Chunk(groups, maxBatchSize) {
 		var linked []ID
 		if err := f.update(ctx, func(b *batch) { linked = b.addGroups(chunk) }); err != nil {
@@ -210,7 +213,10 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 		host  string // hosts that all call themselves "localhost" share their groups
 		proof evidence.Proof
 
-		sender, input, trust, execution string
+		sender, input, trust, execution, domain string
+		// An address may belong to another host in another VLAN, or a minute later.
+		vlan   uint16
+		minute time.Time
 	}
 	repeats := map[repeatKey]*triage.Group{}
 	missed, err := f.feed.ReadNew(ctx, f.since, func(g *triage.Group) {
@@ -227,7 +233,14 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 			return
 		}
 		g.ID = g.ComputeID()
-		key := repeatKey{g.ID, g.Host, g.Proof, g.Sender, g.Input, g.SenderTrust, g.Context.ExecutionOrNone()}
+		key := repeatKey{
+			g.ID, g.Host, g.Proof, g.Sender, g.Input, g.SenderTrust, g.Context.ExecutionOrNone(), g.HostDomain,
+			g.VLAN,
+			time.Time{},
+		}
+		if g.Host == "" {
+			key.minute = happenedAt(g).UTC().Truncate(time.Minute)
+		}
 		if first := repeats[key]; first != nil {
 			first.First = earlier(first.First, g.First)
 			first.Last = later(first.Last, g.Last)
@@ -333,10 +346,10 @@ func (b *batch) addGroups(groups []*triage.Group) (linked []ID) {
 		attacker, hasAttacker := b.attackerOf(g)
 		var victimID, attackerID ID
 		if hasVictim {
-			victimID = victim.id(g.Origin)
+			victimID = b.findRecord(g, victim)
 		}
 		if hasAttacker {
-			attackerID = attacker.id(g.Origin)
+			attackerID = b.findRecord(g, attacker)
 		}
 		if hasAttacker && g.Proof.Attacker != evidence.None {
 			b.addFinding(g, attacker, newFinding(g, true /* asAttacker */, victimID))
@@ -374,7 +387,7 @@ func (b *batch) holdExecution(g *triage.Group, source ID) {
 		}
 	}
 	attacker, _ := b.attackerOf(g)
-	key, _ := b.identify(g.Origin, attacker)
+	key := b.identify(g.Origin, attacker)
 	b.heldExecutions[g.ID] = heldExecution{group: g, source: source, sourceHost: hostKey{site: g.Origin, key: key}}
 }
 
@@ -399,7 +412,7 @@ func (b *batch) findSource(held heldExecution) ID {
 }
 
 func (b *batch) addFinding(g *triage.Group, p party, f finding) {
-	id := p.id(g.Origin)
+	id := b.findRecord(g, p)
 	if g.Sender != "" {
 		f.Senders = []contribution{b.contributionOf(g, p, &f)}
 	}
@@ -411,7 +424,9 @@ func (b *batch) addFinding(g *triage.Group, p party, f finding) {
 			return
 		}
 		b.added++
-		r.HostKey, r.Address = b.identify(g.Origin, p)
+		if p.subject.Address.IsValid() && arePlausible(happenedAt(g).UTC()) {
+			r.SeenAt = happenedAt(g).UTC()
+		}
 	}
 	// A finding whose time advances by less than resolution is not written again. After an analyst has cleaned or
 	// contained the host, however, the first new activity must be written at once.
@@ -421,8 +436,14 @@ func (b *batch) addFinding(g *triage.Group, p party, f finding) {
 	}
 	updated := r.withFinding(f, resolution)
 	if updated == nil {
-		return
+		if vlan := ownVLANOf(g); vlan == 0 || slices.Contains(r.VLANs, vlan) || len(r.VLANs) == maxVLANs {
+			return
+		}
+		unchanged := *r
+		updated = &unchanged
 	}
+	updated.noteReference(g)
+	b.setIdentity(g.Origin, updated)
 	if f.AsAttacker {
 		updated.Asset = truncate(cmp.Or(g.AttackerAsset, r.Asset))
 	} else {
@@ -462,8 +483,10 @@ func (b *batch) rejoin() {
 			continue
 		}
 		updated := *e.reported
-		updated.HostKey, updated.Address = b.identify(b.cfg.Site, party{updated.Subject, updated.BehindRelay})
-		if updated.HostKey != e.reported.HostKey || updated.Address != e.reported.Address {
+		b.setIdentity(b.cfg.Site, &updated)
+		old := e.reported
+		if updated.HostKey != old.HostKey || updated.Address != old.Address || updated.Name != old.Name ||
+			updated.Ambiguity != old.Ambiguity {
 			b.changes[id] = &updated
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/analyze/evidence"
+	"fengsui/analyze/hostmap"
 	"fengsui/analyze/process"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/paging"
@@ -33,6 +34,11 @@ type Host struct {
 	Registered  bool   `json:"registered,omitempty" doc:"it is in the asset directory"`
 	Important   bool   `json:"important,omitempty"`
 	BehindRelay bool   `json:"behind_relay,omitempty" doc:"the address is a relay, and the verdict is about a host behind it"`
+
+	FormerNames []string          `json:"former_names,omitempty" doc:"only at its own site"`
+	VLANs       []uint16          `json:"vlans,omitempty" doc:"in which its evidence was seen"`
+	User        string            `json:"user,omitempty" doc:"to whom a VPN server gave the address; only at its own site"`
+	Ambiguity   hostmap.Ambiguity `json:"ambiguity,omitempty" enum:"shared_address,reassigned_address,shared_name"`
 
 	Role process.Role `json:"role,omitempty" enum:"domain_controller,gateway,dns,mail,database,web_server,workstation"`
 
@@ -80,6 +86,9 @@ func (h *Host) Label() Text {
 	if h.Name != "" && h.Address != "" {
 		label = Text{ZH: h.Name + "（" + h.Address + "）", EN: h.Name + " (" + h.Address + ")"}
 	}
+	if where := h.Whereabouts(); where.EN != "" {
+		label = Text{ZH: label.ZH + "［" + where.ZH + "］", EN: label.EN + " [" + where.EN + "]"}
+	}
 	if h.BehindRelay {
 		return Text{ZH: label.ZH + " 背后的某台主机", EN: "a host behind " + label.EN}
 	}
@@ -90,6 +99,7 @@ func (h *Host) Label() Text {
 // is left out, because a discovered host name may name a person and the label is used in reports that leave the site.
 func (h *Host) PublicLabel() string {
 	public := *h
+	public.User = ""
 	if !h.Registered && h.Address != "" {
 		public.Name = ""
 	}
@@ -300,11 +310,13 @@ func isImportant(a *directory.Asset) bool {
 func (svc *Service) setLabels(out *Host, h *host, views directories) {
 	first := h.entries[0].record()
 	out.HostName = h.loggedName()
-	// For a host of this site, fall back on a discovered name. Subject is the address or name by which the alerts
-	// identify the host.
-	if out.HostName == "" && h.site == svc.cfg.Site {
-		out.HostName = svc.cfg.Hosts.Identify(first.Subject).Name
+	for _, e := range h.entries {
+		out.Ambiguity = cmp.Or(out.Ambiguity, e.record().Ambiguity)
+		for _, vlan := range e.record().VLANs {
+			out.VLANs = appendLimited(out.VLANs, vlan, maxVLANs)
+		}
 	}
+	svc.setOwnLabels(out, h)
 	out.Name = cmp.Or(first.Asset, out.HostName) // Asset is the asset name that came with the alerts
 	address := h.address()
 	if !address.IsValid() {

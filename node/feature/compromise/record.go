@@ -68,6 +68,12 @@ type record struct {
 	Name     string     `json:"name,omitempty"`   // as the host's logs give it
 	Asset    string     `json:"asset,omitempty"`
 	Findings []finding  `json:"findings"`
+	// Domain is that of a Subject with a short name, once an alert has given it.
+	Domain string `json:"domain,omitempty"`
+	// SeenAt is the time of the packet or event that made the record. A lease from before it may be learned later.
+	SeenAt    time.Time         `json:"seen_at,omitzero"`
+	VLANs     []uint16          `json:"vlans,omitempty"` // in which its alerts were seen
+	Ambiguity hostmap.Ambiguity `json:"ambiguity,omitempty"`
 	// Role is what the alerts show the host to do for others.
 	Role process.Role `json:"role,omitempty"`
 	// ListedBy is the sender of logs against whose daily limit the record was counted, at the time ListedAt.
@@ -150,7 +156,7 @@ func sourceOf(g *triage.Group) string {
 	return sourceTraffic
 }
 
-// hostNameOf returns the name of the host that a group's logged events happened on, or "".
+// hostNameOf returns the short name of the host that a group's logged events happened on, or "".
 func hostNameOf(g *triage.Group) string {
 	if g.Host != "" {
 		return hostmap.HostName(g.Host)
@@ -355,7 +361,8 @@ func (r *record) isValid(id ID) bool {
 	if r == nil || makeID(site, r.Subject, r.BehindRelay) != id || len(r.Findings) > maxFindings {
 		return false
 	}
-	if !areShort(r.Subject.Name, r.HostKey, r.Name, r.Asset, r.ListedBy, string(r.Role)) {
+	if !areShort(r.Subject.Name, r.HostKey, r.Name, r.Asset, r.ListedBy, string(r.Role), r.Domain, string(r.Ambiguity)) ||
+		len(r.VLANs) > maxVLANs {
 		return false
 	}
 	return !slices.ContainsFunc(r.Findings, func(f finding) bool { return !f.isValid(site) })

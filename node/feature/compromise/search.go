@@ -80,7 +80,8 @@ func (svc *Service) containsWords(h *host, views directories, search *wordSearch
 	if len(search.missing) > 0 {
 		var labels Host
 		svc.setLabels(&labels, h, views)
-		search.findInTexts(labels.Address, labels.Name, labels.HostName, labels.Unit)
+		search.findInTexts(labels.Address, labels.Name, labels.HostName, labels.Unit, labels.User)
+		search.findInTexts(labels.FormerNames...)
 	}
 	return len(search.missing) == 0
 }

@@ -76,8 +76,11 @@ func (svc *Service) isSentByHost(g *triage.Group, p party) bool {
 	address, err := netip.ParseAddr(g.Sender)
 	if err != nil {
 		// The sender has proved a name, with a token, a certificate or Kerberos.
-		name := hostmap.HostName(g.Sender)
-		return name != "" && (name == p.subject.Name || name == hostmap.HostName(known.Name))
+		name := hostmap.FullName(g.Sender)
+		if hostmap.HostName(name) == hostmap.HostName(p.subject.Name) {
+			return hostmap.MayBeSameName(name, p.subject.Name)
+		}
+		return hostmap.MayBeSameName(name, hostmap.FullName(known.Name))
 	}
 	if svc.cfg.Hosts.Identify(svc.subjectIn(g, address)).Key != known.Key {
 		return false
@@ -85,7 +88,7 @@ func (svc *Service) isSentByHost(g *triage.Group, p party) bool {
 	// A name that only logs tie to the address is untied once the sender uses a second name, so it is not recorded as
 	// the sender's own. contribution.trustFor accepts it for as long as the tie holds.
 	return p.subject.Address.IsValid() || slices.ContainsFunc(known.Links, func(link hostmap.HostLink) bool {
-		return link.Name == p.subject.Name && link.Source != string(hostmap.SourceLog)
+		return link.Name == hostmap.HostName(p.subject.Name) && link.Source != string(hostmap.SourceLog)
 	})
 }
 

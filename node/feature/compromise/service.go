@@ -1,13 +1,11 @@
 package compromise
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/netip"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -72,10 +70,12 @@ type Config struct {
 	Observations *lwwstore.Store // the observation store, a replicated key-value store that holds the records
 	Log          *acts.Log       // the replicated log of users' decisions about hosts
 	Triage       Triage
-	Hosts        hostmap.Resolver
+	Hosts        hostmap.Model
 	Notifier     Notifier
 	IsLeader     func() bool
 	Raise        func(*alert.Alert)
+	// FlushHosts makes Hosts apply the leases and names that this node has seen so far.
+	FlushHosts func() error
 	// WaitApplied waits until this node has applied all commits to the ledger, which is the site's Raft state.
 	WaitApplied func(context.Context)
 	// WatchLedger returns a channel that is closed when the ledger next changes.
@@ -159,63 +159,4 @@ func (svc *Service) checkScope(scope triage.Scope) error {
 // outside every scope.
 func (svc *Service) isVisible(h *host, scope triage.Scope) bool {
 	return h.verdict.certainty != "" && svc.cfg.Tree.Contains(svc.cfg.Site, h.site) && scope.Covers(svc.cfg.Tree, h.site)
-}
-
-// subjectIn returns the host that had an address at the time of a group's newest alert. Only a site itself knows when
-// its addresses were reassigned, so a host of another site is identified by the address alone.
-func (svc *Service) subjectIn(g *triage.Group, address netip.Addr) hostmap.Subject {
-	if g.Origin != svc.cfg.Site {
-		return hostmap.Subject{Address: address}
-	}
-	// Prefer the packet's time to the time of detection, because the address leases in a replayed capture are recorded
-	// with packet times too.
-	return svc.cfg.Hosts.SubjectAt(address, cmp.Or(g.Packet, g.Last))
-}
-
-// party is a host of a site, as the victim or the attacker of an alert group.
-type party struct {
-	subject     hostmap.Subject
-	behindRelay bool // the address belongs to a relay, such as a proxy, and the host behind it is unknown
-}
-
-// victimOf returns the site's own host that a group's alerts are about.
-func (svc *Service) victimOf(g *triage.Group) (party, bool) {
-	address, err := netip.ParseAddr(g.Victim)
-	name := hostNameOf(g)
-	// g.Host is the name or address of the host on which a logged event happened. In a log, a loopback address means
-	// that host, which is handled below.
-	meansLoggingHost := address.IsLoopback() && (g.Host != "" || name != "")
-	if err == nil && g.VictimInside && !meansLoggingHost {
-		// g.BehindRelay is not a flag. It holds the address, if any, that belongs to a relay.
-		return party{svc.subjectIn(g, address), g.BehindRelay == g.Victim}, true
-	}
-	if logged, err := netip.ParseAddr(g.Host); err == nil {
-		return party{subject: svc.subjectIn(g, logged)}, true
-	}
-	return party{subject: hostmap.Subject{Name: truncate(strings.ToValidUTF8(name, ""))}}, name != ""
-}
-
-// attackerOf returns the attacker of a group, if that is a host of the site.
-func (svc *Service) attackerOf(g *triage.Group) (party, bool) {
-	address, err := netip.ParseAddr(g.Attacker)
-	if err != nil || !g.AttackerInside || address.IsLoopback() || g.Attacker == g.Victim {
-		return party{}, false
-	}
-	return party{svc.subjectIn(g, address), g.BehindRelay == g.Attacker}, true
-}
-
-func (p party) id(site identity.Site) ID { return makeID(site, p.subject, p.behindRelay) }
-
-// identify returns the host key and the latest address of a party. All records of one machine have the same host key.
-// The key is empty for a host of another site or behind a relay.
-func (svc *Service) identify(site identity.Site, p party) (hostKey string, address netip.Addr) {
-	if site != svc.cfg.Site || p.behindRelay {
-		return "", p.subject.Address
-	}
-	known := svc.cfg.Hosts.Identify(p.subject)
-	if !known.Address.IsValid() {
-		known.Address = p.subject.Address
-	}
-	// Hash the key, because it may be a name or a hardware address, which must not leave the site.
-	return digest(known.Key), known.Address
 }

@@ -76,6 +76,7 @@ func newTestSite(t *testing.T, site identity.Site) *testSite {
 		Log:          log,
 		Triage:       s.triage,
 		Hosts:        &s.hosts,
+		FlushHosts:   func() error { return nil },
 		Notifier:     s,
 		Raise:        func(a *alert.Alert) { s.raised = append(s.raised, a) },
 		WaitApplied:  func(context.Context) {},
@@ -130,6 +131,13 @@ func (h *fakeHosts) SubjectAt(address netip.Addr, at time.Time) hostmap.Subject 
 		return hostmap.Subject{Address: address, Since: since}
 	}
 	return hostmap.Subject{Address: address}
+}
+
+func (h *fakeHosts) SubjectOf(ref hostmap.Reference) hostmap.Subject {
+	if ref.Address.IsValid() {
+		return h.SubjectAt(ref.Address, ref.At)
+	}
+	return hostmap.Subject{Name: ref.Name}
 }
 
 func (h *fakeHosts) Identify(subject hostmap.Subject) hostmap.Host {

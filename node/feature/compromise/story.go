@@ -134,12 +134,23 @@ func (svc *Service) matcherFor(ref string, views directories) func(*host) bool {
 				slices.ContainsFunc(h.entries, func(e *entry) bool { return e.record().Subject.Address == address })
 		}
 	}
-	name := hostmap.HostName(ref)
+	name := hostmap.FullName(ref)
 	return func(h *host) bool {
 		var labels Host
 		svc.setLabels(&labels, h, views)
-		return ref != "" && strings.EqualFold(labels.Name, ref) || name != "" && labels.HostName == name
+		return ref != "" && strings.EqualFold(labels.Name, ref) || h.mayBeCalled(name, &labels)
 	}
+}
+
+// mayBeCalled reports whether a host has or had a name. A name in another domain does not mean it.
+func (h *host) mayBeCalled(name string, labels *Host) bool {
+	own := labels.HostName
+	for _, e := range h.entries {
+		if full := e.record().fullName(); strings.HasPrefix(full, own+".") {
+			own = full
+		}
+	}
+	return hostmap.MayBeSameName(own, name) || slices.Contains(labels.FormerNames, hostmap.HostName(name))
 }
 
 // HostStory returns the verdict and timeline of the host that an ID, an address or a name refers to.
@@ -163,7 +174,7 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 	// Each link records that an address was seen with a name or a MAC address. BehindRelay means that the address is a
 	// relay's, such as a proxy's, so its links would not describe the unknown host behind it.
 	if snap.Site == svc.cfg.Site && !snap.BehindRelay {
-		out.Links = svc.cfg.Hosts.Identify(snap.records[snap.ids[0]].Subject).Links
+		out.Links = svc.hostOfRecord(snap.records[snap.ids[0]]).Links
 	}
 	hosts := []Host{snap.Host}
 	if err := svc.addCases(ctx, hosts); err != nil {
@@ -254,12 +265,12 @@ func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGr
 func (svc *Service) newCandidateFilter(snap *snapshot) func(*triage.Group) bool {
 	first := snap.records[snap.ids[0]]
 	addresses := snap.addresses()
-	names := appendNew(nil, snap.HostName)
+	names := appendNew(slices.Clone(snap.FormerNames), hostmap.HostName(snap.HostName))
 	for _, r := range snap.records {
-		names = appendNew(names, r.Subject.Name)
+		names = appendNew(names, hostmap.HostName(r.Subject.Name))
 	}
 	if snap.Site == svc.cfg.Site {
-		for _, link := range svc.cfg.Hosts.Identify(first.Subject).Links {
+		for _, link := range svc.hostOfRecord(first).Links {
 			addresses = appendNew(addresses, link.Address.String())
 			names = appendNew(names, link.Name)
 		}
@@ -279,7 +290,7 @@ func (svc *Service) keepInvolved(snap *snapshot, recent []triage.RecentGroup) []
 	self := map[party]bool{}
 	isSelf := func(p party, ok bool) bool {
 		if _, known := self[p]; ok && !known {
-			hostKey, _ := svc.identify(snap.Site, p)
+			hostKey := svc.identify(snap.Site, p)
 			isJoined := hostKey != "" && hostKey == first.HostKey
 			self[p] = isJoined || slices.ContainsFunc(snap.ids, func(id ID) bool { return snap.records[id].isAbout(p, hostKey) })
 		}

@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
+	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/triage"
 )
@@ -70,7 +71,8 @@ type StoryParty struct {
 	Certainty Certainty     `json:"certainty,omitempty" enum:"compromised,highly_suspect,suspect"`
 	Blocked   bool          `json:"blocked,omitempty"`
 
-	id ID // of the record that the host has or would have
+	id      ID     // of the record that the host has or would have
+	hostKey string // finds the host if its findings are in another record
 }
 
 // storyGroup is an alert group in a timeline.
@@ -170,7 +172,7 @@ func (svc *Service) sightingOf(g storyGroup) sighting {
 		}
 		// g.Origin is the site that raised the alerts. All records of one machine share a host key. A host of another
 		// site or behind a relay has none, so the ID of its record is used instead.
-		hostKey, _ := svc.identify(g.Origin, p)
+		hostKey := svc.identify(g.Origin, p)
 		return cmp.Or(hostKey, string(p.id(g.Origin)))
 	}
 	g.source = cmp.Or(g.source, sourceOf(g.Group))
@@ -350,11 +352,16 @@ func (svc *Service) victimParty(s *sighting) StoryParty {
 func (svc *Service) setOwnHost(out *StoryParty, site identity.Site, p party) {
 	out.Site = site
 	out.id = p.id(site)
-	out.Name = cmp.Or(out.Name, p.subject.Name)
 	if site != svc.cfg.Site {
+		out.Name = cmp.Or(out.Name, p.subject.Name)
 		return
 	}
 	known := svc.cfg.Hosts.Identify(p.subject)
+	out.hostKey = svc.identify(site, p)
+	// The directory's name for the host is in VictimAsset or AttackerAsset, so the name in the log comes first.
+	if logged := hostmap.HostName(p.subject.Name); logged != hostmap.HostName(known.Name) && known.FormerNames == nil {
+		out.Name = cmp.Or(out.Name, logged)
+	}
 	out.Name = cmp.Or(out.Name, known.Name)
 	if out.Address == "" && known.Address.IsValid() {
 		out.Address = known.Address.String()
@@ -370,10 +377,14 @@ func (svc *Service) addVerdicts(steps []StoryStep, owns Owns) error {
 				p.Name = ""
 				return
 			}
-			if e := ix.entries[p.id]; e != nil && e.host.verdict.certainty != "" {
-				p.Host = e.host.id()
-				if !e.host.verdict.state.IsClosed() {
-					p.Certainty = e.host.verdict.certainty
+			h := ix.hosts[hostKey{site: p.Site, key: p.hostKey}]
+			if e := ix.entries[p.id]; e != nil {
+				h = e.host
+			}
+			if h != nil && h.verdict.certainty != "" {
+				p.Host = h.id()
+				if !h.verdict.state.IsClosed() {
+					p.Certainty = h.verdict.certainty
 				}
 			}
 		}

@@ -269,7 +269,7 @@ func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
 	}
 	if s.Origin == FromHost {
 		a.Entity = "host:" + s.Where
-		a.SetLabel(alert.LabelHost, hostmap.HostName(s.Where))
+		hostmap.LabelHost(a, hostmap.FullName(s.Where))
 	} else {
 		a.AppProto = s.Where
 	}

@@ -242,7 +242,7 @@ func (svc *Service) raise(host string, s *Status, rule, subject string, severity
 		Msg:       host + ": " + text,
 		Metadata:  map[string][]string{"title_zh": {host + "：" + textZH}},
 	}
-	a.SetLabel(alert.LabelHost, hostmap.HostName(host))
+	hostmap.LabelHost(a, hostmap.FullName(host))
 	svc.cfg.Raise(a)
 }
 

@@ -3,6 +3,7 @@ package response
 import (
 	"maps"
 	"net/netip"
+	"strings"
 	"time"
 
 	"fengsui/node/soc/notify"
@@ -35,7 +36,7 @@ func (f *planFollower) aimAtLoggingHost(rule plan.Act, c *cause) bool {
 	address, err := netip.ParseAddr(host)
 	c.isTargetInferred = err != nil
 	if c.isTargetInferred {
-		address = f.cfg.AddressOf(host)
+		address = f.cfg.AddressOf(strings.TrimSuffix(host+"."+c.group.HostDomain, "."))
 	}
 	switch {
 	case !address.IsValid():

@@ -156,7 +156,7 @@ func (m *Masker) Start(e *event.Event) {
 // the rules of the fields from which they were taken.
 func (m *Masker) transformFor(n event.Name, name string) Transform {
 	switch name {
-	case "rule.metadata." + alert.LabelHost:
+	case "rule.metadata." + alert.LabelHost, "rule.metadata." + alert.LabelHostDomain:
 		return m.transforms.forField(event.HostName)
 	case "rule.metadata." + alert.LabelAccount:
 		return m.transforms.forField(event.UserName)

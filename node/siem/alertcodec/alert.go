@@ -21,7 +21,7 @@ const textBytesMax = 4096
 var partyLabels = []string{
 	labelAsset, labelUnit, labelZone, labelAttackerAsset,
 	alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelForwardedFor, alert.LabelSender,
-	alert.LabelLineage, alert.LabelSessionSource,
+	alert.LabelLineage, alert.LabelSessionSource, alert.LabelHostDomain,
 }
 
 // AlertRecord converts a detector's alert to a journal record, and returns the record's class, which sets its priority

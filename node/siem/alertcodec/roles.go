@@ -193,6 +193,12 @@ func SetRoles(out *api.Alert) {
 	out.TargetInside = inside(alert.SideDestination)
 	out.HTTPStatus, _ = strconv.Atoi(firstOf(out.Metadata, labelStatus)) // 0 if absent
 	out.Host = firstOf(out.Metadata, alert.LabelHost)
+	out.HostDomain = firstOf(out.Metadata, alert.LabelHostDomain)
+	out.HostAddress = addrBySide[alert.ParseSide(firstOf(out.Metadata, alert.LabelHostSide))]
+	if label := firstOf(out.Metadata, alert.LabelVLAN); label != "" {
+		vlan, _ := strconv.ParseUint(label, 10, 16) // 0 if it is no number
+		out.VLAN = uint16(vlan)
+	}
 	out.Account = firstOf(out.Metadata, alert.LabelAccount)
 	out.Relay = firstOf(out.Metadata, alert.LabelRelay)
 	out.BehindRelay = addrBySide[alert.ParseSide(firstOf(out.Metadata, alert.LabelBehindRelay))]

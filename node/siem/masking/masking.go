@@ -174,6 +174,9 @@ func removeMaskedNames(a *alert.Alert, e, masked *event.Event) {
 	if hostmap.HostOf(masked) != hostmap.HostOf(e) {
 		delete(a.Metadata, alert.LabelHost)
 	}
+	if hostmap.FullHostOf(masked) != hostmap.FullHostOf(e) {
+		delete(a.Metadata, alert.LabelHostDomain)
+	}
 	if hostmap.AccountOf(masked) != hostmap.AccountOf(e) {
 		delete(a.Metadata, alert.LabelAccount)
 	}

@@ -1,6 +1,8 @@
 package sensor
 
 import (
+	"strconv"
+
 	"fengsui/analyze/alert"
 	"fengsui/analyze/relay"
 	"fengsui/capture/budget"
@@ -265,7 +267,8 @@ func (an *annotator) FlowEnd(f *flow.Flow) {
 // onAlert annotates an alert from the detector and forwards it.
 func (an *annotator) onAlert(a *alert.Alert) {
 	a.ID = an.newID()
-	if an.zones.Empty() && an.recorder == nil {
+	vlan, vni := an.tags()
+	if an.zones.Empty() && an.recorder == nil && vlan == 0 {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
@@ -274,8 +277,10 @@ func (an *annotator) onAlert(a *alert.Alert) {
 	for k, v := range a.Metadata {
 		metadata[k] = v
 	}
+	if vlan != 0 {
+		metadata[alert.LabelVLAN] = []string{strconv.Itoa(int(vlan))}
+	}
 	if !an.zones.Empty() {
-		vlan, vni := an.tags()
 		an.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(metadata)
 	}
 	a.Metadata = metadata

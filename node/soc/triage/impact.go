@@ -41,7 +41,7 @@ func (i *Impact) add(other *Impact) {
 	i.Incident += other.Incident
 }
 
-// SiteHost is a host's address, or its name as hostmap.HostName returns it, at one site.
+// SiteHost is a host's address, or its name, at one site. The name is a full one only if the short one is shared.
 type SiteHost struct {
 	Site identity.Site
 	Host string
@@ -61,6 +61,9 @@ func (f *Findings) involvesCompromisedHost(g *Group) bool {
 		if host != "" && f.CompromisedHosts[SiteHost{g.Origin, host}] {
 			return true
 		}
+	}
+	if g.HostDomain != "" && f.CompromisedHosts[SiteHost{g.Origin, g.Host + "." + g.HostDomain}] {
+		return true
 	}
 	return g.Host != "" && f.CompromisedHosts[SiteHost{g.Origin, hostmap.HostName(g.Host)}]
 }

@@ -89,15 +89,20 @@ func linkRoutes(r *api.Router, svc *assets.Service) {
 }
 
 // parseSubject identifies the requested host, either by the IP address that it had at in.At or by its name.
-func parseSubject(hosts hostmap.Resolver, in *HostLinksInput) (hostmap.Subject, error) {
+func parseSubject(hosts hostmap.Model, in *HostLinksInput) (hostmap.Subject, error) {
 	if address, err := netip.ParseAddr(in.Host); err == nil {
 		return hosts.SubjectAt(address, cmp.Or(in.At, time.Now())), nil
 	}
-	name := hostmap.HostName(in.Host)
+	name := hostmap.FullName(in.Host)
 	if name == "" {
 		return hostmap.Subject{}, api.Problemf(api.CodeBadRequest, "", "%.64q is not the name of a host", in.Host)
 	}
-	return hostmap.Subject{Name: name}, nil
+	// A name that a renamed host has given up still finds that host, unless another has taken it.
+	subject := hosts.SubjectOf(hostmap.Reference{Name: name, At: cmp.Or(in.At, time.Now())})
+	if len(hosts.Identify(subject).Links) == 0 {
+		subject.Since = time.Time{}
+	}
+	return subject, nil
 }
 
 func assetLinksCommand() command.Command {

@@ -41,7 +41,7 @@ type Module struct {
 
 	Service *assets.Service
 	// Hosts resolves an address or a name to a host. It is set when the module is opened.
-	Hosts hostmap.Resolver
+	Hosts hostmap.Model
 
 	Hooks Hooks
 }

@@ -17,13 +17,14 @@ import (
 func checkCommand() command.Command {
 	return command.Command{
 		Name:    "compromised check",
-		Args:    "PATH… [--report FILE] [--home NETWORKS] [--year YEAR] [--zone ZONE] [--json]",
+		Args:    "PATH… [--report FILE] [--host NAME] [--home NETWORKS] [--year YEAR] [--zone ZONE] [--json]",
 		Summary: "check the logs and captures of a suspect machine, without a node",
 		Help: `Runs all built-in detection over EVTX files, text logs and captures, also in folders and archives (zip, 7z, RAR, tar.gz).
 Prints a verdict for each host, the important logs that are missing, a timeline, and the files that it read.
 The exit code is 1 if something could not be read or understood. It does not depend on the verdicts.
 
 --report FILE     also write the result as one HTML file
+--host NAME       the name or address for logs that name no host; default: that of the other logs in their folder
 --home NETWORKS   your own addresses, as in capture.home_net; default: the private networks
 --year YEAR       the year of the last line of each log that names none; default: guessed from the files
 --zone ZONE       the zone of times that name none, such as +08:00 or UTC; default: guessed from the files
@@ -36,6 +37,7 @@ The exit code is 1 if something could not be read or understood. It does not dep
 func runCheck(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	reportPath := f.String("report", "", "")
+	host := f.String("host", "", "")
 	home := f.String("home", filecheck.PrivateNetworks, "")
 	year := f.Int("year", 0, "")
 	zone := f.String("zone", "", "")
@@ -43,11 +45,15 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, -1, "files or folders"); err != nil {
 		return err
 	}
+	hostName, err := filecheck.ParseHost(*host)
+	if err != nil {
+		return command.Usagef("--host: %v", err)
+	}
 	// Requiring the suffix .html also prevents a mistake such as "--report *.evtx" from overwriting a log.
 	if name := strings.ToLower(*reportPath); name != "" && !strings.HasSuffix(name, ".html") {
 		return command.Usagef("the name of the report must end in .html")
 	}
-	cfg := filecheck.Config{HomeNet: *home, Year: *year, Zone: *zone}
+	cfg := filecheck.Config{HomeNet: *home, Host: hostName, Year: *year, Zone: *zone}
 	if err := cfg.CheckClock(); err != nil {
 		return command.Usagef("%v", err)
 	}
@@ -150,7 +156,7 @@ func (p printer) checkedFiles(files []filecheck.CheckedFile) string {
 
 func (p printer) checkedHost(h *filecheck.CheckedHost) string {
 	var b strings.Builder
-	headline := []string{p.text(filecheck.HostLabel(h.Host)), p.text(h.Verdict())}
+	headline := []string{p.text(h.Label), p.text(h.Verdict())}
 	if h.Role != "" {
 		headline = append(headline, p.text(compromise.RoleName(h.Role)))
 	}
@@ -158,6 +164,9 @@ func (p printer) checkedHost(h *filecheck.CheckedHost) string {
 		headline = append(headline, p.text(threat))
 	}
 	fmt.Fprintf(&b, "\n%s\n", strings.Join(headline, " · "))
+	for _, remark := range h.Remarks {
+		fmt.Fprintf(&b, "  %s\n", p.text(remark))
+	}
 	b.WriteString(p.answers(h.Answers))
 	for _, reason := range h.Reasons {
 		fmt.Fprintf(&b, "  %s  %s\n", p.text(reason.StrengthName()), p.text(reason.Text))

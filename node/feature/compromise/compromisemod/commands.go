@@ -55,8 +55,9 @@ WORDs must occur in a host's address, name, unit, threats, peers or senders.
 				// A heading that ends in "…" lets its column be shortened to fit.
 				header := []string{"id", "certainty", "address", "name", "state", "last", "threat…"}
 				return command.PrintAll(f, list.Hosts, header, func(h compromise.Host) []any {
+					name := strings.TrimSpace(h.Name + " " + p.text(h.Whereabouts()))
 					return []any{
-						string(h.ID), p.text(h.Certainty.Name()), h.Address, h.Name, p.text(h.State.Name()),
+						string(h.ID), p.text(h.Certainty.Name()), h.Address, name, p.text(h.State.Name()),
 						command.FormatTime(h.Last), p.threats(&h),
 					}
 				})
@@ -67,14 +68,20 @@ WORDs must occur in a host's address, name, unit, threats, peers or senders.
 // noteListEnd prints how many hosts were listed, how many of them may be forged, and how many more the sites below have.
 func noteListEnd(f *command.Flags, list *compromise.HostList) {
 	f.Notef("%d of %d hosts\n", len(list.Hosts), list.Total)
-	unverified, outdated := 0, 0
+	unverified, outdated, ambiguous := 0, 0, 0
 	for i := range list.Hosts {
+		if list.Hosts[i].Ambiguity != "" {
+			ambiguous++
+		}
 		if list.Hosts[i].Unverified {
 			unverified++
 		}
 		if list.Hosts[i].Outdated {
 			outdated++
 		}
+	}
+	if ambiguous > 0 {
+		f.Notef("hosts whose address or name is ambiguous: %d; \"compromised show\" says why\n", ambiguous)
 	}
 	if outdated > 0 {
 		f.Notef("verdicts that rest only on detections that have since been corrected: %d\n", outdated)

@@ -68,6 +68,7 @@ func (m *Module) open(h *module.Host) error {
 		Log:          m.triage.Service.ActLog(), // replicates users' decisions between sites
 		Triage:       m.triage.Service.Service,
 		Hosts:        m.assets.Hosts,
+		FlushHosts:   m.assets.Service.Hosts.Flush,
 		Notifier:     m.dispatch.Service.Notifier,
 		IsLeader:     m.Cluster.IsLeader,
 		Raise:        m.Alerts.Raise,

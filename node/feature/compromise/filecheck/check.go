@@ -39,7 +39,10 @@ import (
 )
 
 // PrivateNetworks is the default home network.
-const PrivateNetworks = "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7]"
+const PrivateNetworks = "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7,fe80::/10]"
+
+// maxClaims limits the observations that tie an address to a host. Leases may take half of them.
+const maxClaims = 200_000
 
 // maxWorkers bounds memory on a machine with many cores.
 const maxWorkers = 4
@@ -50,6 +53,8 @@ const queuedJobsPerWorker = 4
 type Config struct {
 	HomeNet string            // the user's own addresses; the default is PrivateNetworks
 	Vars    map[string]string // the variables that HomeNet may name
+	// Host is the name or the address, as [ParseHost] returns it, for the logs that name no host.
+	Host string
 	// Year is that of the last line of each log that names none, and Zone is that of the times that name none, such as
 	// "+08:00". If they are not set, they are guessed from the files.
 	Year int
@@ -70,6 +75,7 @@ type checker struct {
 
 	processes process.Tracker
 	names     *asset.Listener // learns which addresses the named hosts have
+	machines  *machines
 	findings  *findings
 	runs      *runStore // the temporary file that holds the runs
 	workers   []*worker
@@ -110,10 +116,12 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 		return nil, err
 	}
 	builtin := catalog.Select(nil) // nil selects all built-in detections
+	found := &machines{}
 	c := &checker{
 		cfg:      cfg,
 		web:      builtin.Web.(engine.EventDetector),
-		findings: newFindings(alertcodec.Known{Home: isInside}),
+		findings: newFindings(alertcodec.Known{Home: isInside}, found),
+		machines: found,
 		names:    asset.NewListener(isInside),
 		runs:     runs,
 		freeJobs: make(chan *job, 2*queuedJobsPerWorker*workerCount),
@@ -175,7 +183,9 @@ func newPacketEngine(cfg Config, builtin catalog.Set) *engine.Engine {
 
 // run evaluates the input that read submits.
 func (c *checker) run(ctx context.Context, read func()) (CheckResult, error) {
+	c.names.Limit(maxClaims)
 	c.runWorkers(read)
+	c.identifyMachines()
 	c.runWorkers(func() {
 		if err := c.addContext(ctx); err != nil {
 			c.problems = append(c.problems, fmt.Errorf("processes and sessions were not checked: %w", err))
@@ -218,9 +228,9 @@ func (c *checker) addContext(ctx context.Context) error {
 		j.hasContext = true
 		c.jobs <- j
 	}
-	var e event.Event
+	var e, aliased event.Event
 	err := mergeRuns(ctx, runs, func(sorted *event.Event) {
-		sorted.CopyTo(&e) // nothing may be added to the view of a batch
+		c.machines.withAlias(sorted, &aliased).CopyTo(&e) // nothing may be added to the view of a batch
 		c.processes.Observe(&e)
 		j.events.Add(&e)
 		if j.events.Size() >= maxJobBytes {
@@ -268,18 +278,22 @@ func (c *checker) replayCorrelations(ctx context.Context, runs []io.Reader, coun
 	}
 	evaluator := c.rules.NewEvaluator()
 	evaluator.Restrict(func(r *sigma.Rule) bool { return r.Window != nil || r.FeedsCorrelation() })
-	err := mergeRuns(ctx, runs, func(e *event.Event) { evaluator.Find(e, counter, addCorrelation) })
+	var aliased event.Event
+	err := mergeRuns(ctx, runs, func(e *event.Event) {
+		evaluator.Find(c.machines.withAlias(e, &aliased), counter, addCorrelation)
+	})
 	counter.End(c.rules, addCorrelation)
 	return err
 }
 
 func (c *checker) replayScenarios(ctx context.Context, runs []io.Reader) error {
 	var current *event.Event
+	var aliased event.Event
 	// This evaluator reports its alerts while it handles an event, so current is the event that triggered them.
 	scenarios := c.scenarios.NewJudge(func(a *alert.Alert) { c.findings.add(a, current) })
 	return mergeRuns(ctx, runs, func(e *event.Event) {
-		current = e
-		scenarios.Event(e)
+		current = c.machines.withAlias(e, &aliased)
+		scenarios.Event(current)
 	})
 }
 

@@ -130,6 +130,7 @@ func TestOldIntrusionInArchive(t *testing.T) {
 	for i := range result.Timeline {
 		result.Timeline[i].example = example{}
 	}
+	result.Hosts[0].key = ""
 	if !reflect.DeepEqual(confined, result) {
 		t.Errorf("the child gives\n%+v, want\n%+v", confined, result)
 	}
@@ -154,7 +155,7 @@ func TestSequenceAcrossFilesAndNamelessLog(t *testing.T) {
 	if !result.Complete || result.Hosts[0].Host != "web1" || result.Hosts[0].Certainty == "" {
 		t.Errorf("result: %+v", result)
 	}
-	if !slices.ContainsFunc(result.Timeline, func(d CheckDetection) bool { return d.Host == UnnamedHost }) {
+	if !slices.ContainsFunc(result.Timeline, func(d CheckDetection) bool { return d.Host == "web1" && d.Detector != "scenario" }) {
 		t.Errorf("the web attack is missing from %+v", result.Timeline)
 	}
 }

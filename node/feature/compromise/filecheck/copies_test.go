@@ -110,3 +110,21 @@ func TestCSVTakesItsComputerFromTheSystemsAccount(t *testing.T) {
 		t.Errorf("got %+v and %+v, want the host pc-17, stated as a guess", result.Hosts, result.Files)
 	}
 }
+
+func TestAnExtractInAnotherFolderIsNoClone(t *testing.T) {
+	for _, host := range []string{"web2", "localhost"} {
+		var lines []string
+		for minute := range 6 {
+			const format = "Mar  2 10:0%d:00 %s sshd[7]: Accepted password for li from 10.0.0.9 port 4000 ssh2\n"
+			lines = append(lines, fmt.Sprintf(format, minute, host))
+		}
+		files := map[string]string{"bak/secure": strings.Join(lines[2:4], ""), "secure": strings.Join(lines, "")}
+		if host != "localhost" {
+			files = map[string]string{"extract/secure": files["bak/secure"], "whole/secure": files["secure"]}
+		}
+		result := checkPaths(t, writeDatedTree(t, files, time.Time{}))
+		if len(result.Hosts) != 1 || result.Events != uint64(len(lines)) {
+			t.Errorf("%s: got %d events of %+v, want %d of one host", host, result.Events, result.Hosts, len(lines))
+		}
+	}
+}

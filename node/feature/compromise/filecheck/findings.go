@@ -2,6 +2,7 @@ package filecheck
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -40,7 +41,12 @@ const localSite = "000000"
 type findings struct {
 	known alertcodec.Known // labels alerts with the attacker, the victim and the asset
 
-	mu      sync.Mutex
+	machines *machines
+
+	mu sync.Mutex
+	// held keeps the alerts until all files have been read, because only then is it known whose they are. After that,
+	// it is nil.
+	held    map[heldKey]*heldAlert
 	rows    map[rowKey]*CheckDetection
 	groups  map[groupKey]*triage.Group
 	dropped uint64
@@ -48,19 +54,37 @@ type findings struct {
 	groupCounts map[rowKey]int
 }
 
+// rowKey has the key of a [hostmap.Host].
 type rowKey struct{ host, detector, rule string }
+
+// heldKey is equal for the alerts that will be about the same host, and prove the same.
+type heldKey struct {
+	groupKey
+	source sourceKey
+	minute time.Time // an address may pass to another host
+}
+
+// heldAlert is the earliest alert with a heldKey. Its group also counts the others.
+type heldAlert struct {
+	group *triage.Group
+	alert *alert.Alert
+	event *event.Event
+}
 
 type groupKey struct {
 	rowKey
 	attacker, victim string
+	vlan             uint16
 	proof            evidence.Proof
 	// process tells apart the first few processes that have raised a rule, so that the process tree shows each.
 	execution, process string
 }
 
-func newFindings(known alertcodec.Known) *findings {
+func newFindings(known alertcodec.Known, machines *machines) *findings {
 	return &findings{
 		known:       known,
+		machines:    machines,
+		held:        map[heldKey]*heldAlert{},
 		rows:        map[rowKey]*CheckDetection{},
 		groups:      map[groupKey]*triage.Group{},
 		groupCounts: map[rowKey]int{},
@@ -108,7 +132,94 @@ func (f *findings) add(a *alert.Alert, e *event.Event) {
 		f.dropped++
 		return
 	}
-	key := rowKey{compromise.HostOf(g), g.Detector, g.Rule}
+	if f.held != nil {
+		f.hold(g, a, e)
+	} else {
+		f.record(g, a, e)
+	}
+}
+
+func (f *findings) hold(g *triage.Group, a *alert.Alert, e *event.Event) {
+	key := heldKey{groupKey: groupKeyOf(rowKey{detector: g.Detector, rule: g.Rule}, g)}
+	if e != nil {
+		key.source = f.machines.sourceKeyOf(e)
+	}
+	// In a flood, only the addresses that a row or a verdict needs tell alerts apart.
+	isFlood := len(f.held) >= maxGroups/2
+	if g.Host == "" {
+		key.victim = cmp.Or(g.Victim, g.Source, g.Target)
+	}
+	switch {
+	case !isFlood || g.Proof.Kind != "":
+	case g.VictimInside || !g.AttackerInside:
+		key.attacker = ""
+	default:
+		key.victim = ""
+	}
+	if !isFlood && (g.VictimInside || g.AttackerInside) {
+		key.minute = g.Last.Truncate(time.Minute)
+	}
+	held := f.held[key]
+	switch {
+	case held == nil && !hasSpace(len(f.held), 2*maxGroups, g):
+		f.dropped++
+		return
+	case held == nil:
+	case exampleOf(g, a, e).isBetterThan(exampleOf(held.group, held.alert, held.event)):
+		mergeHeld(g, held.group)
+	default:
+		mergeHeld(held.group, g)
+		return
+	}
+	kept := *a
+	held = &heldAlert{group: g, alert: &kept}
+	if e != nil {
+		held.event = e.Clone()
+		if e.Find(event.WinlogEventID) != nil {
+			held.event.Remove(event.EventOriginal) // as in the events that are sorted
+		}
+	}
+	f.held[key] = held
+}
+
+func mergeHeld(into, g *triage.Group) {
+	into.Count += g.Count
+	into.Level = min(into.Level, g.Level)
+	into.Context = into.Context.Merge(g.Context)
+	widenSpan(&into.First, &into.Last, g)
+}
+
+// release records the held alerts, the earliest first. Call it once the machines are known.
+func (f *findings) release() {
+	all := slices.SortedFunc(maps.Values(f.held), func(a, b *heldAlert) int { return a.group.First.Compare(b.group.First) })
+	f.held = nil
+	for _, held := range all {
+		f.record(held.group, held.alert, held.event)
+	}
+}
+
+// setMachine names the machine of a logged event in its group.
+func (f *findings) setMachine(g *triage.Group, e *event.Event) {
+	source := f.machines.findSource(e)
+	if source == nil {
+		return
+	}
+	source.hasEvidence = source.hasEvidence || g.Proof.Strongest() != evidence.None
+	m := source.machine
+	if owner, name, _ := strings.Cut(g.Account, `\`); owner == g.Host && (owner == UnnamedHost || owner == m.key) {
+		g.Account = cmp.Or(m.shortName(), UnnamedHost) + `\` + name
+	}
+	g.Host = m.key
+	g.HostDomain = ""
+}
+
+// record adds an alert to the row and the group of its host.
+func (f *findings) record(g *triage.Group, a *alert.Alert, e *event.Event) {
+	if e != nil {
+		f.setMachine(g, e)
+	}
+	host := compromise.HostOf(g, f.machines.model)
+	key := rowKey{host.Key, g.Detector, g.Rule}
 	hasRow := f.addToRow(key, g, a, e)
 	// A Proof states how strongly an alert shows a compromise, and by which Kind of threat. An alert without one cannot
 	// affect a verdict, but one that is severe or in a chain may be a step in a host's story.
@@ -117,6 +228,9 @@ func (f *findings) add(a *alert.Alert, e *event.Event) {
 		hasGroup = f.addToGroup(key, g)
 	} else if (g.Level <= int(alert.High) || g.Context != nil && g.Context.Chains != nil) && len(f.groups) < maxGroups/2 {
 		f.addToGroup(key, g)
+	}
+	if hasRow {
+		f.rows[key].Host = nameOfHost(host)
 	}
 	if !hasRow || !hasGroup {
 		f.dropped++
@@ -162,7 +276,6 @@ func (f *findings) addToRow(key rowKey, g *triage.Group, a *alert.Alert, e *even
 			return false
 		}
 		row = &CheckDetection{
-			Host:     key.host,
 			Detector: key.detector,
 			Rule:     key.rule,
 			Title:    Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},
@@ -173,16 +286,12 @@ func (f *findings) addToRow(key rowKey, g *triage.Group, a *alert.Alert, e *even
 		f.rows[key] = row
 	}
 	// The row quotes the alert with the strongest evidence of a compromise, and among those the earliest.
-	proves := g.Proof.Strongest()
-	example := example{proves: proves, at: g.Last}
-	if e != nil {
-		example.sequence = e.Sequence
-	}
+	example := exampleOf(g, a, e)
 	if row.Count == 0 || example.isBetterThan(row.example) {
 		row.example = example
-		row.Proves = proves
+		row.Proves = example.proves
 		row.Account = shorten(g.Account)
-		row.Peer = peerOf(g, key.host)
+		row.Peer = peerOf(g)
 		row.Excerpt = excerptOf(a, e)
 	}
 	row.commands = triage.MergeCommands(row.commands, compromise.RolloutCommands(g))
@@ -199,6 +308,14 @@ type example struct {
 	sequence uint64
 }
 
+func exampleOf(g *triage.Group, a *alert.Alert, e *event.Event) example {
+	made := example{proves: g.Proof.Strongest(), at: a.Time.UTC()}
+	if e != nil {
+		made.sequence = e.Sequence
+	}
+	return made
+}
+
 func (e example) isBetterThan(other example) bool {
 	if e.proves != other.proves {
 		return e.proves.Exceeds(other.proves)
@@ -206,9 +323,16 @@ func (e example) isBetterThan(other example) bool {
 	return cmp.Or(e.at.Compare(other.at), cmp.Compare(e.sequence, other.sequence)) < 0
 }
 
+func groupKeyOf(row rowKey, g *triage.Group) groupKey {
+	return groupKey{
+		rowKey: row, attacker: g.Attacker, victim: g.Victim, vlan: g.VLAN, proof: g.Proof,
+		execution: g.Context.ExecutionOrNone(),
+	}
+}
+
 // addToGroup merges g into the group with the same key. It returns false if there is no space for a new group.
 func (f *findings) addToGroup(row rowKey, g *triage.Group) bool {
-	key := groupKey{rowKey: row, attacker: g.Attacker, victim: g.Victim, proof: g.Proof, execution: g.Context.ExecutionOrNone()}
+	key := groupKeyOf(row, g)
 	if g.Context != nil && f.groupCounts[row] < maxProcessesPerRule && len(f.groups) < maxGroups/2 {
 		key.process = strings.Join(g.Context.Lineage, "\n")
 	}
@@ -235,7 +359,24 @@ func widenSpan(first, last *time.Time, g *triage.Group) {
 	}
 }
 
-func peerOf(g *triage.Group, host string) string {
+// nameOfHost returns the name for a host whose own logs are not among the files.
+func nameOfHost(host hostmap.Host) string {
+	if host.Address.IsValid() {
+		return host.Address.String()
+	}
+	return host.Name
+}
+
+// peerOf returns the address at the other end from the host that [compromise.HostOf] finds.
+func peerOf(g *triage.Group) string {
+	host := cmp.Or(g.Victim, g.Source, g.Target)
+	switch {
+	case g.VictimInside:
+	case g.Host != "":
+		host = cmp.Or(g.HostAddress, g.Host)
+	case g.AttackerInside:
+		host = g.Attacker
+	}
 	for _, address := range []string{g.Attacker, g.Victim, g.Source, g.Target} {
 		if address != "" && address != host {
 			return address

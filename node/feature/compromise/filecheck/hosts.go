@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"fengsui/analyze/hostmap"
 	"fengsui/capture/event"
@@ -16,6 +17,8 @@ const UnnamedHost = "unnamed-host"
 const (
 	maxHosts       = 5000
 	maxLogsPerHost = 32
+	// minRestartTime is the least time between the last event of Windows under one name and the first under the next.
+	minRestartTime = 10 * time.Second
 	kindAudit      = "auditd"
 	kindUnknown    = "log" // the event kind of a line whose format no parser has recognized
 )
@@ -26,7 +29,7 @@ func hostOf(e *event.Event) string {
 	if e.Class != event.ClassLog {
 		return ""
 	}
-	if name := hostmap.HostOf(e); name != "" {
+	if name := hostmap.FullHostOf(e); name != "" {
 		return name
 	}
 	// The event names no host. A log with a destination address is about another machine, unless it is a web server's
@@ -132,99 +135,207 @@ func (s logSet) listMissing() []Text {
 	return missing
 }
 
-// hostLogs summarizes the events of one host.
+// logSpan is the range of the events of one log. The record numbers are those of Windows, or else 0.
+type logSpan struct {
+	first, last             int64 // 0 if no event has a time
+	firstRecord, lastRecord uint64
+}
+
+func (s *logSpan) add(at int64, record uint64) {
+	if at <= 0 {
+		return
+	}
+	if s.first == 0 || at < s.first || at == s.first && record < s.firstRecord {
+		s.first = at
+		s.firstRecord = record
+	}
+	if at > s.last || at == s.last && record > s.lastRecord {
+		s.last = at
+		s.lastRecord = record
+	}
+}
+
+func (s *logSpan) merge(other *logSpan) {
+	s.add(other.first, other.firstRecord)
+	s.add(other.last, other.lastRecord)
+}
+
+func (s *logSpan) overlaps(other *logSpan) bool { return s.first < other.last && other.first < s.last }
+
+// hostLogs summarizes some events of one host.
 type hostLogs struct {
-	events      uint64
-	first, last int64 // 0 if no event has a time
-	set         logSet
-	names       map[string]bool
+	logSpan
+	events uint64
+	set    logSet
+	byLog  map[string]*logSpan // by the name of the log
 }
 
-func (h *hostLogs) addTime(at int64) {
-	if at > 0 {
-		h.first = min(cmp.Or(h.first, at), at)
-		h.last = max(h.last, at)
+// findLog returns nil if the log has no name, or if the host has too many.
+func (h *hostLogs) findLog(name string) *logSpan {
+	if span := h.byLog[name]; span != nil || name == "" || len(h.byLog) == maxLogsPerHost {
+		return span
+	}
+	if h.byLog == nil {
+		h.byLog = map[string]*logSpan{}
+	}
+	name = shorten(name)
+	h.byLog[name] = cmp.Or(h.byLog[name], &logSpan{})
+	return h.byLog[name]
+}
+
+func (h *hostLogs) merge(other *hostLogs) {
+	h.events += other.events
+	h.set |= other.set
+	h.logSpan.merge(&other.logSpan)
+	for _, name := range slices.Sorted(maps.Keys(other.byLog)) {
+		if span := h.findLog(name); span != nil {
+			span.merge(other.byLog[name])
+		}
 	}
 }
 
-func (h *hostLogs) addName(name string) {
-	if name != "" && !h.names[name] && len(h.names) < maxLogsPerHost {
-		h.names[shorten(name)] = true
-	}
+// sourceKey identifies the events in one folder that have one host's name. See [folderOf] and [hostOf].
+type sourceKey struct{ folder, name string }
+
+// logSource holds what is known about the events with one sourceKey.
+type logSource struct {
+	sourceKey
+	hostLogs
+
+	// These are set when all files have been read.
+	presentName  string // after all renamings; "" if the logs give none
+	address      string // that the folder is named after
+	original     string // see originalFolder
+	folderCopies uint64 // the records of the folder that were left out as copies
+	machine      *machine
+	hasEvidence  bool
 }
 
-// hostTable records which logs each host has supplied.
-type hostTable struct {
-	byName map[string]*hostLogs
-	isFull bool
+// renaming is a sign in a folder's logs that a host has got another name.
+type renaming struct {
+	folder string
+	claim  hostmap.Claim
+	basis  renamingBasis
+}
 
-	// These cache the lookup for the previous Windows event, because a log has long runs of events of one computer.
+// renamingBasis is what shows a renaming. The surest comes first.
+type renamingBasis uint8
+
+const (
+	statedInLog   renamingBasis = iota
+	nextInEVTX                  // the next record of an EVTX file has the new name
+	afterLastLine               // a line states only the new name, and the line before it has another
+)
+
+// sourceTable records which logs each folder has of each host.
+type sourceTable struct {
+	sources   map[sourceKey]*logSource
+	renamings []renaming
+	isFull    bool
+
+	// These describe the previous event of the job. A log has long runs of events of one computer.
+	last         *logSource
 	lastComputer string
-	lastHost     *hostLogs
+	lastTime     int64
+	lastRecord   uint64
 }
 
 // findOrAdd returns nil if the table is full.
-func (t *hostTable) findOrAdd(name string) *hostLogs {
-	h := t.byName[name]
-	if h != nil {
-		return h
+func (t *sourceTable) findOrAdd(key sourceKey) *logSource {
+	if s := t.sources[key]; s != nil {
+		return s
 	}
-	if len(t.byName) == maxHosts {
+	if len(t.sources) == maxHosts {
 		t.isFull = true
 		return nil
 	}
-	h = &hostLogs{names: map[string]bool{}}
-	t.byName[strings.Clone(name)] = h
-	return h
+	if t.sources == nil {
+		t.sources = map[sourceKey]*logSource{}
+	}
+	key.name = strings.Clone(key.name)
+	t.sources[key] = &logSource{sourceKey: key}
+	return t.sources[key]
 }
 
-func (t *hostTable) observe(e *event.Event) {
+// startJob forgets the previous event, which may be from another file.
+func (t *sourceTable) startJob() {
+	t.last = nil
+	t.lastComputer = ""
+}
+
+func (t *sourceTable) observe(e *event.Event, folder string, isEVTX bool) {
 	logName := logNameOf(e)
-	h := t.findHostOf(e, logName)
-	if h == nil {
+	s := t.findSourceOf(e, folder, logName)
+	if s == nil {
 		return
 	}
-	h.events++
-	h.addTime(e.Time)
-	h.addName(logName)
-	h.set |= classifyEvent(e, logName)
+	var record uint64
+	if f := e.Find(event.WinlogRecordID); f != nil {
+		record = f.Number()
+	}
+	s.events++
+	s.add(e.Time, record)
+	s.set |= classifyEvent(e, logName)
+	if span := s.findLog(logName); span != nil {
+		span.add(e.Time, record)
+	}
+	if r, ok := t.findRenaming(e, s, isEVTX && record == t.lastRecord+1); ok && len(t.renamings) < maxHosts {
+		t.renamings = append(t.renamings, r)
+	}
+	t.last = s
+	t.lastTime = e.Time
+	t.lastRecord = record
 }
 
-// findHostOf returns the entry for the host on which an event happened, or nil if there is none.
-func (t *hostTable) findHostOf(e *event.Event, logName string) *hostLogs {
+// findRenaming returns the renaming that an event of the source s shows, by itself or with the event before it.
+func (t *sourceTable) findRenaming(e *event.Event, s *logSource, isNextRecord bool) (renaming, bool) {
+	claim, isStated := hostmap.RenameOf(e)
+	if isStated && claim.Former != "" {
+		return renaming{s.folder, claim, statedInLog}, true
+	}
+	if t.last == nil || t.last == s || t.last.name == UnnamedHost || s.name == UnnamedHost {
+		return renaming{}, false
+	}
+	basis := afterLastLine
+	if !isStated {
+		// Forwarded events keep the numbers that they had on their own hosts.
+		if !isNextRecord || time.Duration(e.Time-t.lastTime).Abs() < minRestartTime {
+			return renaming{}, false
+		}
+		basis = nextInEVTX
+		claim = hostmap.Claim{Source: hostmap.SourceRename, At: e.When()}.WithName(s.name)
+	}
+	claim.Former = hostmap.HostName(t.last.name)
+	return renaming{s.folder, claim, basis}, claim.Former != "" && claim.Name != "" && claim.Former != claim.Name
+}
+
+// findSourceOf returns the entry for the host on which an event happened, or nil if there is none.
+func (t *sourceTable) findSourceOf(e *event.Event, folder, logName string) *logSource {
 	var computer []byte
 	if f := e.Find(event.WinlogComputerName); f != nil {
 		computer = e.Raw(f)
 	}
 	if len(computer) > 0 && string(computer) == t.lastComputer {
-		return t.lastHost
+		return t.last
 	}
 	name := hostOf(e)
 	// An unrecognized line that names no host is not counted, not even for UnnamedHost.
 	if name == "" || name == UnnamedHost && logName == kindUnknown {
 		return nil
 	}
-	h := t.findOrAdd(name)
-	if name != UnnamedHost {
+	s := t.findOrAdd(sourceKey{folder, name})
+	if s != nil {
 		t.lastComputer = string(computer)
-		t.lastHost = h
 	}
-	return h
+	return s
 }
 
-func (t *hostTable) merge(other *hostTable) {
+func (t *sourceTable) merge(other *sourceTable) {
 	t.isFull = t.isFull || other.isFull
-	for name, logs := range other.byName {
-		h := t.findOrAdd(name)
-		if h == nil {
-			continue
-		}
-		h.events += logs.events
-		h.set |= logs.set
-		h.addTime(logs.first)
-		h.addTime(logs.last)
-		for _, logName := range slices.Sorted(maps.Keys(logs.names)) {
-			h.addName(logName)
+	t.renamings = append(t.renamings, other.renamings...)
+	for key, source := range other.sources {
+		if s := t.findOrAdd(key); s != nil {
+			s.hostLogs.merge(&source.hostLogs)
 		}
 	}
 }

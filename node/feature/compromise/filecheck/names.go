@@ -1,6 +1,7 @@
 package filecheck
 
 import (
+	"strings"
 	"time"
 
 	"fengsui/analyze/alert"
@@ -10,8 +11,8 @@ import (
 
 // HostLabel returns the display name of a host.
 func HostLabel(host string) Text {
-	if host == UnnamedHost || host == "" {
-		return Text{ZH: "日志未注明名称的主机", EN: "unnamed host"}
+	if folder, isUnnamed := strings.CutPrefix(host, UnnamedHost); isUnnamed || host == "" {
+		return Text{ZH: "日志未注明名称的主机" + folder, EN: "unnamed host" + folder}
 	}
 	return Text{ZH: host, EN: host}
 }

@@ -34,7 +34,7 @@ type CheckResult struct {
 
 // CheckedHost is a host that has a verdict, or whose logs were read.
 type CheckedHost struct {
-	Host      string               `json:"host" doc:"its name or address; unnamed-host if its logs give neither"`
+	Host      string               `json:"host" doc:"its name, its address or unnamed-host; a clone has its folder too"`
 	Certainty compromise.Certainty `json:"certainty,omitempty" enum:"compromised,highly_suspect,suspect" doc:"absent without evidence"`
 	Undecided bool                 `json:"undecided,omitempty" doc:"nothing was found, but the check is incomplete"`
 	Threats   []Text               `json:"threats"`
@@ -44,6 +44,13 @@ type CheckedHost struct {
 	Last      time.Time            `json:"last,omitzero"`
 	Logs      []string             `json:"logs" doc:"the channels and formats that were read"`
 	Missing   []Text               `json:"missing" doc:"important logs that were not among the files"`
+
+	Label       Text              `json:"label" doc:"its heading: host, with the name, VLANs and VPN user of an address"`
+	FormerNames []string          `json:"former_names,omitempty"`
+	Folders     []string          `json:"folders,omitempty" doc:"where its logs were found"`
+	Ambiguity   hostmap.Ambiguity `json:"ambiguity,omitempty" enum:"shared_address,reassigned_address,shared_name"`
+	Remarks     []Text            `json:"remarks,omitempty" doc:"how it was identified, and what is uncertain about that"`
+	key         string            // that of its [hostmap.Host]
 
 	// The story is that of the host's page on a node. Only the 100 most urgent hosts have one.
 	Addresses []string                  `json:"addresses,omitempty"`
@@ -160,13 +167,11 @@ func translateErrors(errs []error) []Text {
 func (c *checker) listTimeline(hosts []CheckedHost) []CheckDetection {
 	names := map[string]string{}
 	for _, h := range hosts {
-		for _, address := range h.Addresses {
-			names[address] = h.Host
-		}
+		names[h.key] = h.Host
 	}
 	timeline := []CheckDetection{}
-	for _, row := range c.findings.rows {
-		row.Host = cmp.Or(names[row.Host], row.Host)
+	for key, row := range c.findings.rows {
+		row.Host = cmp.Or(names[key.host], row.Host)
 		timeline = append(timeline, *row)
 	}
 	slices.SortFunc(timeline, func(a, b CheckDetection) int {
@@ -184,18 +189,7 @@ func (c *checker) assessHosts() []compromise.Assessment {
 	slices.SortFunc(groups, func(a, b *triage.Group) int {
 		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.ID, b.ID))
 	})
-	return compromise.Assess(groups, c.linkAddresses())
-}
-
-// linkAddresses returns a table of the addresses that the files show each named host to have.
-func (c *checker) linkAddresses() *hostmap.Table {
-	claims := c.names.DrainClaims()
-	slices.SortFunc(claims, func(a, b hostmap.Claim) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Name, b.Name)) })
-	table := hostmap.NewTable(hostmap.Config{MaxLinks: len(claims)})
-	for _, claim := range claims {
-		_ = table.Observe(claim, map[string]*hostmap.Link{}) // a contested claim is left out
-	}
-	return table
+	return compromise.Assess(groups, c.machines.model)
 }
 
 // addStory copies the verdict and the story of a host. A check has no alert groups that a person could open or act on.
@@ -221,56 +215,6 @@ func (h *CheckedHost) addStory(story *compromise.HostStory) {
 		next.Group = ""
 		h.Next = append(h.Next, next)
 	}
-}
-
-// listHosts returns the hosts with a verdict, and then the others whose logs were read.
-func (c *checker) listHosts() []CheckedHost {
-	table := hostTable{byName: map[string]*hostLogs{}}
-	for _, w := range c.workers {
-		table.merge(&w.hosts)
-	}
-	if table.isFull {
-		c.problems = append(c.problems, fmt.Errorf("the logs of only %d hosts are listed", maxHosts))
-	}
-	hosts := []CheckedHost{}
-	isListed := map[string]bool{}
-	for _, assessment := range c.assessHosts() {
-		name := assessment.Name
-		if known := assessment.Story.Host.HostName; table.byName[known] != nil && !isListed[known] {
-			name = known
-		}
-		h := table.describeHost(name)
-		h.addStory(&assessment.Story)
-		hosts = append(hosts, h)
-		isListed[h.Host] = true
-	}
-	for _, name := range slices.Sorted(maps.Keys(table.byName)) {
-		if !isListed[name] {
-			hosts = append(hosts, table.describeHost(name))
-		}
-	}
-	return hosts
-}
-
-func (t *hostTable) describeHost(name string) CheckedHost {
-	h := CheckedHost{Host: name, Threats: []Text{}, Reasons: []CheckReason{}, Logs: []string{}}
-	logs := t.byName[name]
-	if logs == nil {
-		h.Missing = []Text{{ZH: "能对应到该地址的主机日志", EN: "host logs that name this address"}}
-		return h
-	}
-	h.Events = logs.events
-	h.Logs = append(h.Logs, slices.Sorted(maps.Keys(logs.names))...)
-	if logs.first != 0 {
-		h.First = time.Unix(0, logs.first).UTC()
-		h.Last = time.Unix(0, logs.last).UTC()
-	}
-	// logs.set is a bit set of the kinds of log that the host has supplied, out of those that detection depends on.
-	h.Missing = logs.set.listMissing()
-	if logs.set == 0 {
-		h.Missing = []Text{{ZH: "操作系统的日志", EN: "the logs of its operating system"}}
-	}
-	return h
 }
 
 func (r *CheckResult) summarize() Text {

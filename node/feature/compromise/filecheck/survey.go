@@ -6,8 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,7 +24,7 @@ const (
 // needs it before the first line.
 type survey struct {
 	name     string
-	folder   string // see machineFolder
+	folder   string // see originalFolder
 	modified time.Time
 
 	isExport bool   // it is a text export of a Windows event log
@@ -93,7 +91,7 @@ func surveyInputs(ctx context.Context, inputs []*input) ([]*survey, map[memberID
 
 func newSurvey(m member) *survey {
 	name := decodeName(m.name)
-	return &survey{name: name, folder: machineFolder(name), modified: m.modified}
+	return &survey{name: name, folder: originalFolder(folderOf(name)), modified: m.modified}
 }
 
 func (s *survey) read(content io.Reader) {
@@ -209,30 +207,4 @@ func (s *survey) addAuditRecord(line []byte) bool {
 		}
 	}
 	return true
-}
-
-var (
-	archiveExtension = regexp.MustCompile(`\.(zip|7z|rar|tgz|tar(\.\w+)?)$`)
-	// copyMark matches what people add to a name when they copy a folder or collect it again.
-	copyMark = regexp.MustCompile(`(((^|[-_. ]+)(backups?|bak|copy|copies|old|new|vss|snapshot|export|day|archived?)|` +
-		`[-_. ]*(备份|副本|导出))[-_ ]?\d*|[-_. ]*(20\d\d-?\d\d-?\d\d[-_\d]*|\(\d+\)))+$`)
-	systemFolder = regexp.MustCompile(`^(\.?|c|var|usr|local|opt|logs?|日志|audit|auth|nginx|httpd|apache2?|tomcat|mysql|` +
-		`postgresql|wwwlogs|windows|system32|winevt|inetpub|logfiles|w3svc\d+)$`)
-)
-
-// machineFolder returns what is left of a file's folder without the parts that occur within one machine, or that mark a
-// copy. Files for which it is the same probably come from one machine. The result is empty or ends in a slash.
-func machineFolder(name string) string {
-	parts := strings.Split(strings.ToLower(strings.ReplaceAll(name, `\`, "/")), "/")
-	base := parts[len(parts)-1]
-	var kept []string
-	for _, part := range parts[:len(parts)-1] {
-		stem := archiveExtension.ReplaceAllString(part, "")
-		isNamedAfterFile := stem != part && (strings.HasPrefix(stem, base) || strings.Contains(stem, ".log"))
-		stem = copyMark.ReplaceAllString(stem, "")
-		if !isNamedAfterFile && !systemFolder.MatchString(stem) {
-			kept = append(kept, stem+"/")
-		}
-	}
-	return strings.Join(slices.Compact(kept), "")
 }

@@ -35,8 +35,9 @@ type worker struct {
 	// These sort the collected events in a temporary file, from which they are later replayed in time order.
 	forProcesses, forCorrelations, forScenarios sorter
 
-	hosts   hostTable // records which logs each host has supplied
-	undated uint64    // events for a correlation or scenario that were left out because they have no time
+	sources sourceTable
+	folder  string // of the job's file
+	undated uint64 // events for a correlation or scenario that were left out because they have no time
 
 	current  *event.Event
 	job      *job
@@ -58,7 +59,6 @@ func (c *checker) newWorker() (*worker, error) {
 		forProcesses:    sorter{store: c.runs, maxBytes: maxRunBytes},
 		forCorrelations: sorter{store: c.runs, maxBytes: maxRunBytes},
 		forScenarios:    sorter{store: c.runs, maxBytes: maxRunBytes},
-		hosts:           hostTable{byName: map[string]*hostLogs{}},
 	}
 	// Create this worker's evaluator for web attacks, which passes its alerts to the callback.
 	w.web = c.web.NewJudge(func(a *alert.Alert) { c.findings.add(a, w.current) })
@@ -92,9 +92,13 @@ func (w *worker) run() {
 func (w *worker) readEvent(e *event.Event) {
 	w.position++
 	e.Sequence = w.job.number<<jobShift | w.position
-	w.hosts.observe(e)
+	if w.position == 1 {
+		w.folder = w.checker.machines.noteJob(w.job)
+		w.sources.startJob()
+	}
+	w.sources.observe(e, w.folder, len(w.job.chunk) > 0)
 	w.checker.processes.ObserveRole(e)
-	if e.Find(event.SourceIP) != nil || e.Find(event.HostIP) != nil {
+	if e.Find(event.SourceIP) != nil || e.Find(event.HostIP) != nil || hasAssignedAddress(e) {
 		w.checker.names.Event(e)
 	}
 	if process.NeedsOrder(e) {
@@ -102,6 +106,11 @@ func (w *worker) readEvent(e *event.Event) {
 	} else {
 		w.evaluateEvent(e)
 	}
+}
+
+// hasAssignedAddress reports whether a DHCP or VPN server may have logged a lease.
+func hasAssignedAddress(e *event.Event) bool {
+	return e.Kind == "strongswan" || e.Kind == "h3c" && e.Find(event.DHCPAssignedIP) != nil
 }
 
 func (w *worker) evaluateEvent(e *event.Event) {

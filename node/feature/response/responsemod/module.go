@@ -96,7 +96,12 @@ func (m *Module) open(h *module.Host) error {
 		LastAlert: m.records.Reader.End,
 		Inside:    func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
 		AddressOf: func(name string) netip.Addr {
-			return m.assets.Hosts.Identify(hostmap.Subject{Name: name}).Address
+			hosts := m.assets.Hosts
+			host := hosts.Identify(hosts.SubjectOf(hostmap.Reference{Name: hostmap.FullName(name), At: time.Now()}))
+			if host.Ambiguity != "" { // the order could hit another machine
+				return netip.Addr{}
+			}
+			return host.Address
 		},
 		// Protected lists the addresses whose blocking would disconnect this site, such as those of its nodes and its
 		// parent.

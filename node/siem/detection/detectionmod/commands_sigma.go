@@ -188,7 +188,7 @@ func scenarioTryCommand() command.Command {
 			f.Rows("")
 			var paths command.List
 			f.Var(&paths, "scenarios", "")
-			home := f.String("home", "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7]", "")
+			home := f.String("home", "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7,fe80::/10]", "")
 			values := f.String("values", "", "")
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err

@@ -53,7 +53,7 @@ async function check(file: File) {
 
 const saveReport = () => download(`${fileName.value}.html`, new Blob([answer.value!.report], { type: 'text/html' }))
 /** The node reports 'unnamed-host' for logs that do not name their host, such as an access log. */
-const formatHost = (host: string) => (!host || host === 'unnamed-host' ? t('compromised.check.unnamed') : host)
+const formatHost = (host: string) => (host || 'unnamed-host').replace(/^unnamed-host/, t('compromised.check.unnamed'))
 const formatNoVerdict = (undecided?: boolean) =>
   undecided ? t('compromised.check.undecided') : t('compromised.check.no_evidence')
 /** Logs may be years old, so the date is always shown. */
@@ -92,13 +92,14 @@ const fileColumns = computed(() => [
     </PageSummary>
     <ContentSection v-for="host in result.hosts" :key="host.host">
       <h2 class="region">
-        <span translate="no">{{ formatHost(host.host) }}</span>
+        <span translate="no">{{ localizedWording(host.label) }}</span>
         <CertaintyMark v-if="host.certainty" :certainty="host.certainty" />
         <span v-if="host.role" class="tag">{{ t(`compromised.role.${host.role}`) }}</span>
         <span class="second">
           {{ host.certainty ? host.threats.map(localizedWording).join(' · ') : formatNoVerdict(host.undecided) }}
         </span>
       </h2>
+      <p v-for="(remark, i) in host.remarks" :key="i" class="second">{{ localizedWording(remark) }}</p>
       <StoryAnswers v-if="host.answers" class="answers" :answers="host.answers" />
       <p v-for="(reason, i) in host.reasons" :key="i">
         <span class="tag">{{ t(`compromised.strength.${reason.strength}`) }}</span>

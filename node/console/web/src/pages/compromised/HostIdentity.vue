@@ -68,6 +68,9 @@ const takeBack = (separation: Separation & { id?: string }) =>
   <ContentSection>
     <p v-if="isAtSiteBelow" class="second">{{ t('compromised.identity.below', { site: nameOf(story.host.site) }) }}</p>
     <p v-else class="second">{{ t(story.links ? 'compromised.identity.help' : 'compromised.identity.none') }}</p>
+    <p v-if="story.host.former_names">
+      {{ t('compromised.identity.former_names', { names: story.host.former_names.join(', ') }) }}
+    </p>
     <ErrorMessage :text="error || loadError" />
     <DataTable v-if="story.links" v-slot="{ row: link }" class="links" :columns :rows="story.links">
       <td class="mono">{{ link.address }}</td>
@@ -79,7 +82,11 @@ const takeBack = (separation: Separation & { id?: string }) =>
           </button>
         </span>
       </td>
-      <td>{{ t(`compromised.identity.sources.${link.source}`) }}</td>
+      <td>
+        {{ t(`compromised.identity.sources.${link.source}`) }}
+        <span v-if="link.vlan" class="tag">VLAN {{ link.vlan }}</span>
+        <span v-if="link.user" class="mono">{{ link.user }}</span>
+      </td>
       <td class="second">{{ formatMinute(link.first) }} – {{ formatMinute(link.last) }}</td>
     </DataTable>
   </ContentSection>

@@ -90,6 +90,11 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
         <template #sign><CertaintyMark :certainty="story.host.certainty" :state="story.host.state" /></template>
         <template #tags>
           <span v-if="story.host.role" class="tag">{{ t(`compromised.role.${story.host.role}`) }}</span>
+          <span v-if="story.host.vlans" class="tag">VLAN {{ story.host.vlans.join(', ') }}</span>
+          <span v-if="story.host.user" class="tag">
+            {{ t('compromised.identity.user', { user: story.host.user }) }}
+          </span>
+          <span v-if="story.host.ambiguity" class="tag">{{ t('compromised.identity.ambiguous') }}</span>
           <span v-if="story.host.state === 'contained'" class="tag">{{ formatHostState('contained') }}</span>
         </template>
         <span class="summary">{{ localizedWording(story.summary) }}</span>
