@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { answer, does, fill, fromMenu, press, sees, tick, upload } from '../casework.mjs'
+import { draftCurrentReport } from '../issue-report.mjs'
 import { attackedBefore } from '../traffic.mjs'
 
 export const pages = [{ name: 'incidents', path: '/incidents', role: 'duty', site: 'city', ready: '.row' }]
@@ -137,7 +138,7 @@ export default async function (stage) {
   await step('the monthly report has the incident in it', async () => {
     await city.context().close()
     await open(county, '/reports')
-    await county.click('main .button.main')
+    await draftCurrentReport(county, '月')
     await sees(county, '#section-incidents', title)
   })
 
