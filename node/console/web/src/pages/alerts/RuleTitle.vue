@@ -15,7 +15,12 @@ const isVerbatim = computed(() => g.detector === 'signature' && !g.title_zh)
 </script>
 
 <template>
-  <span class="what" :class="oneLine ? 'clip' : 'two'" :title="groupTitle(g)" :translate="isVerbatim ? 'no' : undefined">
+  <span
+    class="what"
+    :class="oneLine ? 'clip' : 'two'"
+    :title="groupTitle(g)"
+    :translate="isVerbatim ? 'no' : undefined"
+  >
     {{ parts.name }}
     <span v-if="g.reported_by" class="tag" :title="$t('device_alerts.reported_by', { device: g.reported_by })">
       {{ productName }}
