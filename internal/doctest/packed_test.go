@@ -30,7 +30,10 @@ func packManual(t *testing.T, source string) fs.FS {
 	return os.DirFS(dir)
 }
 
-func TestPackedManualLinksResolve(t *testing.T) { checkPages(t, packManual(t, "."), deadLinks) }
+func TestPackedManualLinksResolve(t *testing.T) {
+	testenv.EnterRepository(t)
+	checkPages(t, packManual(t, "."), deadLinks)
+}
 
 func TestPackingFollowsEveryKindOfLink(t *testing.T) {
 	testenv.EnterRepository(t)

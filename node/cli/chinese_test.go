@@ -177,7 +177,12 @@ func TestEveryPrintedTextIsTranslated(t *testing.T) {
 	fset := token.NewFileSet()
 	for folder, files := range commandSources(t, fset) {
 		t.Run(folder, func(t *testing.T) {
-			nouns, wanted := map[string]bool{"": true}, map[string]token.Pos{}
+			// A folder such as assettext declares no commands, and prints for those of the noun in its name.
+			nouns := map[string]bool{"": true}
+			if noun, found := strings.CutSuffix(folder, "text"); found {
+				nouns[noun] = true
+			}
+			wanted := map[string]token.Pos{}
 			for _, file := range files {
 				for n := range ast.Preorder(file) {
 					if lit, ok := n.(*ast.BasicLit); ok {

@@ -156,7 +156,7 @@ func TestAttackerOfTheWayInIsBlockedFirst(t *testing.T) {
 		attackers := []string{"203.0.113.1", "203.0.113.2", "203.0.113.3", "203.0.113.4"}
 		for _, attacker := range attackers {
 			s.raise(newAlert("Command answered", "exploit victim:conclusive", correlate.Access, attacker, server))
-			time.Sleep(time.Minute) // on the bubble's clock
+			advance(time.Minute)
 		}
 		blocks := slices.DeleteFunc(s.story(server).Next, func(next NextAct) bool { return next.Action != "block" })
 		if len(blocks) != maxNamedInAdvice || blocks[0].Address != attackers[0] || blocks[len(blocks)-1].Note.EN == "" {
