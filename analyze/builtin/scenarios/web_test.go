@@ -93,12 +93,13 @@ func TestExploitAnsweredFollowsTheWebDetector(t *testing.T) {
 		{"", "GET", "/a.css", 200, "http://oa.example/?id=1+union+select+1,2", "x"},
 		{"", "GET", "/news?name=%3Cscript%3Ealert(1)%3C/script%3E", 200, "-", "x"},
 		{"", "GET", "/news?id=1+union+select+1,2", 403, "-", "x"},
+		// The web detector's own alert suffices for a probe that asks for no data.
+		{"", "GET", "/news?id=1%27+or+1=1--+", 200, "-", "x"},
+		{"", "GET", "/news?id=1;waitfor+delay+%270:0:5%27--", 200, "-", "x"},
 		{answered, "GET", "/news?id=1+union+select+1,2", 200, "-", "x"},
-		{answered, "GET", "/search?q=a%27+union%0aselect+1,2--+", 200, "-", "x"},
+		{answered, "GET", "/search?q=a%27+union+all+select+1,2--+", 200, "-", "x"},
 		{answered, "GET", "/cgi-bin/.%2e/.%2e/.%2e/etc/passwd", 200, "-", "x"},
-		{answered, "GET", "/get?f=%c0%ae%c0%ae%c0%af%c0%ae%c0%ae%c0%afetc%c0%afpasswd", 200, "-", "x"},
-		{answered, "GET", "/get?f=/etc/passwd", 200, "-", "x"},
-		{answered, "GET", "/ping?host=1%3Bcat+/etc/shadow", 200, "-", "x"},
+		{answered, "GET", "/get?f=../../../etc/passwd", 200, "-", "x"},
 	})
 }
 

@@ -42,7 +42,13 @@ stage: access
 techniques: [T1190]
 by: [source.ip, target]
 steps:
-- match: {http.response.status_code: 200, url.original|exists: true}
+# The web detector reports every attack. This adds an alert only where the answer may hold a file or a table.
+- match:
+    reading:
+    - url.original|contains: [../etc/passwd, '%2e/etc/passwd', '%2fetc%2fpasswd', '%2e/bin/sh', ../windows/win.ini, ../WEB-INF/, invokefunction, getRuntime]
+    - url.original|re|i: 'union(\+|%20|/\*\*/)+(all(\+|%20)+)?select'
+    answered: {http.response.status_code: 200}
+    condition: reading and answered
   request: exploit
 ---
 scenario: exploit-called-back
