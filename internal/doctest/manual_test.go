@@ -253,6 +253,7 @@ func olderWordsInProse(_ fs.FS, p manualPage) (problems []string) {
 // checkManual gives every Markdown file of the repository to check.
 func checkManual(t *testing.T, check func(fs.FS, manualPage) []string) {
 	t.Helper()
+	testenv.EnterRepository(t)
 	checkPages(t, os.DirFS("."), check)
 }
 
