@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"slices"
 	"strconv"
 	"sync"
 
@@ -9,6 +10,7 @@ import (
 	"fengsui/analyze/builtin"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
+	"fengsui/analyze/program"
 	"fengsui/analyze/scenario"
 )
 
@@ -51,9 +53,19 @@ func ProofOf(a *alert.Alert, r correlate.Roles) evidence.Proof {
 	if a.Metadata[scenario.LabelUnconfirmed] != nil {
 		return evidence.Proof{}
 	}
+	// A Java program that is not known to be a web server may as well be a build agent, whose job is to run commands.
+	if proof.Kind == evidence.WebShell && isCommandOfApplication(a) {
+		proof = proof.WithoutConclusion()
+		proof.Kind = evidence.Intrusion
+	}
 	// If the attacking host is declared as a scanner or a jump host, discount the behaviour that this explains.
 	for _, purpose := range a.Metadata[alert.LabelSourcePurpose] {
 		proof = proof.WithPurpose(purpose)
 	}
 	return proof
+}
+
+func isCommandOfApplication(a *alert.Alert) bool {
+	return slices.Contains(a.Metadata[alert.LabelExecution], string(activity.Started)) &&
+		slices.Contains(a.Metadata[alert.LabelOrigin], string(program.Application))
 }

@@ -80,11 +80,11 @@ func RolloutCommands(g *triage.Group) []string {
 	return g.Context.Commands
 }
 
-// noteRollout counts the commands of a group that makes a host suspect, and reports whether a roll-out explains them.
-// The hosts on which the roll-out has begun then lose their findings, and one alert reports it.
+// noteRollout counts the commands of a group that makes a host suspect or is routine administration, and reports
+// whether a roll-out explains them. The hosts on which it has begun then lose their findings, and one alert reports it.
 func (b *batch) noteRollout(g *triage.Group, victim ID) bool {
 	commands := RolloutCommands(g)
-	if g.Proof.Kind == "" || commands == nil {
+	if commands == nil || g.Proof.Kind == "" && g.Context.RoutineLevel == 0 {
 		return false
 	}
 	at := earlier(g.Context.FirstLogged, g.First)

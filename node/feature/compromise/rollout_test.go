@@ -36,6 +36,21 @@ func TestRolloutWithdrawsItsSuspicionsAndRaisesOneAlert(t *testing.T) {
 	})
 }
 
+func TestRolloutOfRoutineAdministrationRaisesOneAlert(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		for host := range 2 * minRolloutHosts {
+			g := newChange(host, "a")
+			g.Proof = evidence.Proof{}
+			g.Context.RoutineLevel = g.Level
+			s.raise(g)
+		}
+		s.expectHosts()
+		if len(s.raised) != 1 {
+			t.Errorf("got %d alerts, want 1", len(s.raised))
+		}
+	})
+}
+
 func TestRolledOutChangeCountsBesideAnotherFinding(t *testing.T) {
 	runAtSite(t, func(t *testing.T, s *testSite) {
 		for host := range minRolloutHosts {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/process"
 	"fengsui/node/feature/compromise"
 )
 
@@ -267,6 +268,27 @@ func TestRoutineCountsBesideAnotherFindingInItsChain(t *testing.T) {
 	}
 	if got := certaintyOf(result, "pc2"); got != compromise.Suspect {
 		t.Errorf("with a changed setting, got %q, want suspect", got)
+	}
+}
+
+func TestJavaAloneIsNoWebServer(t *testing.T) {
+	const survey = "cmd /c systeminfo & whoami /groups & ipconfig"
+	for _, c := range []struct {
+		parent, command string
+		certainty       compromise.Certainty
+		role            process.Role
+	}{
+		{`D:\jdk\bin\java.exe`, "whoami /groups", compromise.Suspect, ""},
+		{`D:\jdk\bin\java.exe`, survey, compromise.Suspect, ""},
+		{`D:\tomcat\bin\tomcat9.exe`, survey, compromise.Compromised, process.WebServer},
+	} {
+		log := newCommandLog()
+		log.startOnWindows(shellPID, c.parent, c.command)
+		host := log.check(t).Hosts[0]
+		if host.Certainty != c.certainty || host.Role != c.role {
+			t.Errorf("%s below %s: got %q with the role %q, want %q with %q", c.command, c.parent,
+				host.Certainty, host.Role, c.certainty, c.role)
+		}
 	}
 }
 
