@@ -70,6 +70,8 @@ export default async function (stage) {
     await sees(page, 'dialog .rule-change', '已用强制策略“baseline”锁定该规则')
     assert.equal(await page.locator('dialog option:disabled').innerText(), '停用规则')
     await page.keyboard.press('Escape')
+    // Other areas expect a site without overrides.
+    await demo.cli('province', 'policy', 'withdraw', 'overrides', 'baseline', '--yes')
   })
 
   await step('the command refuses to hide an attack unless it is forced', async () => {

@@ -126,9 +126,11 @@ async function workThroughAList(stage) {
     await sees(page, 'dialog', /198\.18\.0\.1.*198\.18\.0\.2/s)
     await press(page, 'dialog', '封禁')
     await sees(page, '.toast', /已下令封禁 198\.18\.0\./)
-    await until('the device blocks both', async () => (await readdir(device)).length === 2)
+    // The device also gets the block lists that other areas have issued.
+    const countBlocks = async () => (await readdir(device)).filter((address) => address.startsWith('198.18.0.')).length
+    await until('the device blocks both', async () => (await countBlocks()) === 2)
     await page.keyboard.press('z')
-    await until('the device blocks neither', async () => (await readdir(device)).length === 0)
+    await until('the device blocks neither', async () => (await countBlocks()) === 0)
     await stage.demo.cli('province', 'enforce', 'method', 'none', '--yes')
     await rm(device, { recursive: true })
     await until('it is audited', async () =>
