@@ -112,7 +112,10 @@ func setUpCollection(ctx context.Context, n *Node) error {
 	return errorOnly(api.Call[api.Setup](ctx, c, http.MethodPut, collectormod.RouteSetup+"/interface", nil, skip))
 }
 
-// addSyslogInput adds an input on loopback, and sends it a first line.
+// deviceAlertLine lets the demo's sites list a security device. Its level is too low to enter the list of alerts.
+const deviceAlertLine = "CEF:0|Demo|WAF|1|1001|Crawler blocked|2|src=198.51.100.7 dst=10.0.8.11 act=blocked\n"
+
+// addSyslogInput adds an input on loopback, and sends it its first lines.
 func addSyslogInput(ctx context.Context, n *Node) error {
 	input := api.CollectRequest{
 		Settings: config.Values{"type": "syslog", "name": "hosts", "listen": "127.0.0.1:0", "protocol": "tcp"},
@@ -120,7 +123,7 @@ func addSyslogInput(ctx context.Context, n *Node) error {
 	if err := collectormod.InputEndpoints.Add.Do(ctx, n.Client(), api.BodyOf(input)); err != nil {
 		return err
 	}
-	return n.sendSyslog(ctx, day.RoutineLog(time.Now()))
+	return n.sendSyslog(ctx, append(day.RoutineLog(time.Now()), deviceAlertLine...))
 }
 
 // awaitHealthReports waits until the province no longer shows the problems that the sites had before they were set up.

@@ -12,7 +12,7 @@ const byRole = {
   main: ['/setup', '/inbox', '/me', '/help', ...views('/sensors?view=', 'zones', 'list', 'coverage', 'hosts', 'attack', 'stores', 'settings', 'test')],
   system: ['/admin/users', '/admin/system', '/admin/notify', '/admin/compliance', '/sites', '/sites/440106', '/sites/health', '/assets/tenants'],
   security: [
-    ...views('/policies', '', '/ruleset/day', '/builtin', '/updates', '/overrides', '/rules', '/rules/sid/9100009', '/rules/sid/sigma'),
+    ...views('/policies', '', '/ruleset/day', '/builtin', '/devices', '/updates', '/overrides', '/rules', '/rules/sid/9100009', '/rules/sid/sigma'),
     ...views('/watch/hosts?view=', 'hosts', 'updates', 'baseline'),
     '/incidents/plans',
     '/situation?view=manage',
@@ -44,7 +44,7 @@ const byRole = {
     ...views('/search/', 'host/jump-1', 'account/root'),
     ...views('/search/hunts', '', '?id=new-destinations'),
     ...views('/search/dashboards?id=', 'http', 'logins'),
-    ...views('/assets', '', '/scans', '/relays', '/clouds', '/contacts'),
+    ...views('/assets', '', '/scans', '/relations', '/relays', '/clouds', '/contacts'),
     ...views('/risk', '', '/weaknesses', '/assets', '/paths', '/exposure', '/entries'),
     ...views('/intel', '', '/sources', '/candidates', '/lessons'),
   ],

@@ -7,6 +7,8 @@ const allowed = read('allowed-words.json')
 const settings = readFileSync(new URL('../../../../deploy/surface/config.txt', import.meta.url), 'utf8').match(/(?<=^key )\S+\.\S+/gm)
 /** The lower-case words that may stand in Chinese: terms of the trade, the names that the demo's people have given, and keys of the configuration. */
 const known = new Set([...allowed.terms.split(' '), ...allowed.demo.split(' '), ...settings])
+/** The names of programs, accounts and paths in the titles of built-in detections. Some are plain English, so they may stand only beside Chinese. */
+const namedInDetections = new Set(allowed.detections.split(' '))
 
 /** What a page shows as it was typed, logged or captured, and what is meant for a reader of English. */
 const verbatim = 'code, pre, kbd, textarea, .mono, [translate=no], [lang=en]'
@@ -31,7 +33,8 @@ export function faultOf(text) {
   if (word) return `old word ${word}`
   const rest = text.replace(anyNeutral, '…')
   if (sentence.test(rest)) return 'English'
-  const raw = rest.match(identifier)?.find((w) => w.length > 1 && !known.has(w))
+  const isKnown = (w) => known.has(w) || (namedInDetections.has(w) && /\p{Script=Han}/u.test(text))
+  const raw = rest.match(identifier)?.find((w) => w.length > 1 && !isKnown(w))
   return raw && `raw ${raw}`
 }
 

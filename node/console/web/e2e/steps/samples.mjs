@@ -10,7 +10,15 @@ export const samples = true
 function routes() {
   const source = readFileSync(new URL('../../src/router.ts', import.meta.url), 'utf8')
   const paths = [...source.matchAll(/path: '(\/[^']*)'/g)].map((m) => m[1]).filter((path) => !/^\/(login|welcome|cases\/|me\/compromised|:rest)/.test(path))
-  return paths.map((path) => new RegExp(`^${path.replace(/\/:\w+\?/g, '(/[^/]+)?').replace(/:\w+/g, '[^/]+')}$`))
+  return paths.map(
+    (path) =>
+      new RegExp(
+        `^${path
+          .replace(/:\w+(?=\()/g, '')
+          .replace(/\/:\w+\?/g, '(/[^/]+)?')
+          .replace(/:\w+/g, '[^/]+')}$`,
+      ),
+  )
 }
 
 export default async function ({ step, visitor, open, call, until, shot, check, examine, demo, clear }) {
@@ -30,7 +38,8 @@ export default async function ({ step, visitor, open, call, until, shot, check, 
         const { pathname } = new URL(address, demo.origin())
         await open(page, address, 'main, .wall')
         assert.ok(new URL(page.url()).pathname.startsWith(pathname), `${role} is led away from ${address}`) // a list may open its first row
-        const gaps = page.locator('.empty, .trouble', { hasNotText: '请在左侧选择规则' }) // that one stands beside the list, until a rule is chosen
+        // These two ask the user to choose a rule or a file.
+        const gaps = page.locator('.empty, .trouble', { hasNotText: /请在左侧选择规则|上传可疑主机的日志/ })
         for (const text of await gaps.allInnerTexts()) faults.push(`${address}: empty: ${text}`)
         for (const fault of await wordingFaults(page)) faults.push(`${address}: ${fault}`)
         seen.push(pathname)
