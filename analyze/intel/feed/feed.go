@@ -17,7 +17,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// The names of the supported formats of threat intelligence. GBT is modelled on the Chinese standard GB/T 36643-2018.
+// The names of the supported formats of threat intelligence. GBT is the Chinese standard GB/T 36643-2018.
 const (
 	STIX     = "stix"
 	MISP     = "misp"
@@ -25,6 +25,8 @@ const (
 	GBT      = "gbt36643"
 	CSV      = "csv"
 	List     = "list"
+
+	GBTLegacy = "gbt36643-legacy" // what earlier releases wrote as GBT; reading it reports GBT
 )
 
 // ReadFolder adds to c the events that the manifest of a MISP feed lists. An event that is missing or broken is
@@ -81,6 +83,8 @@ func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []docum
 		err = out.encode(misp.Write(c))
 	case GBT:
 		err = out.encode(gbt.Write(c))
+	case GBTLegacy:
+		err = out.encode(gbt.WriteLegacy(c))
 	case CSV:
 		err = flat.WriteCSV(&out, c)
 	default:

@@ -107,22 +107,26 @@ func sought(t *testing.T, c *threat.Collection) []string {
 func roundTrip(t *testing.T, c *threat.Collection) (report string) {
 	t.Helper()
 	want := sought(t, c)
-	for _, format := range []string{GBT, STIX, MISP, CSV} {
+	for _, format := range []string{GBTLegacy, GBT, STIX, MISP, CSV} {
 		data, losses := mustWrite(t, format, c)
 		back, reading := mustRead(t, data)
-		if got := sought(t, back); reading.Format != format || !slices.Equal(got, want) {
+		readAs := strings.TrimSuffix(format, "-legacy")
+		if got := sought(t, back); reading.Format != readAs || !slices.Equal(got, want) {
 			t.Errorf("%s, read as %s: sensors get %v, want %v", format, reading.Format, got, want)
 		}
 		for _, o := range c.Objects {
 			if other := back.Get(o.ID()); format == MISP && other == nil ||
-				(format == GBT || format == STIX) && !reflect.DeepEqual(o, other) {
+				(readAs == GBT || format == STIX) && !reflect.DeepEqual(o, other) {
 				t.Fatalf("%s: %v came back as %v", format, o, other)
 			}
 		}
-		if format == GBT {
-			validate(t, data)
+		if readAs == GBT {
+			validate(t, format, data)
+			if len(reading.Losses) > 0 {
+				t.Errorf("reading %s lost %v, want nothing", format, reading.Losses)
+			}
 		}
-		if format != CSV {
+		if format != CSV && format != GBTLegacy {
 			report += cmp.Or(lossLines("to "+format, losses), "  to "+format+": nothing lost\n")
 		}
 		c = back
@@ -130,10 +134,11 @@ func roundTrip(t *testing.T, c *threat.Collection) (report string) {
 	return report
 }
 
-func validate(t *testing.T, data []byte) {
+func validate(t *testing.T, format string, data []byte) {
 	t.Helper()
+	schema := "../gbt/schema" + strings.TrimPrefix(format, GBT) + ".json"
 	value, err := jsonschema.UnmarshalJSON(bytes.NewReader(data))
-	if err = errors.Join(err, jsonschema.NewCompiler().MustCompile("../gbt/schema.json").Validate(value)); err != nil {
+	if err = errors.Join(err, jsonschema.NewCompiler().MustCompile(schema).Validate(value)); err != nil {
 		t.Error(err)
 	}
 }
@@ -287,13 +292,14 @@ func FuzzConvert(f *testing.F) {
 		f.Add(v.Data)
 	}
 	f.Add([]byte(notice))
+	f.Add([]byte(eightComponents))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		c := threat.NewCollection(now)
 		if _, err := Read(bytes.NewReader(data), c); err != nil {
 			return
 		}
 		sought(t, c)
-		for _, format := range []string{STIX, MISP, GBT, CSV} {
+		for _, format := range []string{STIX, MISP, GBT, GBTLegacy, CSV} {
 			if _, _, err := Write(format, c, nil); err != nil && !errors.Is(err, document.ErrTooLarge) {
 				t.Error(err)
 			}

@@ -235,7 +235,7 @@ func TestSharingMarksHoldValuesBack(t *testing.T) {
 		if got := sought(t, c); slices.Contains(got, "bad.top") == held || !strings.Contains(values(c), "bad.top") {
 			t.Errorf("%q: sensors get %v of %s", text, got, values(c))
 		}
-		for _, format := range []string{STIX, MISP, GBT, CSV} { // other programs know only the standard mark
+		for _, format := range []string{STIX, MISP, GBT, GBTLegacy, CSV} { // other programs know only the standard mark
 			if data, _ := mustWrite(t, format, c); held && !bytes.Contains(data, []byte("tlp:red")) &&
 				!bytes.Contains(data, []byte("5e57c739-391a")) {
 				t.Errorf("%q as %s: %s", text, format, data)

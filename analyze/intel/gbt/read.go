@@ -50,20 +50,35 @@ func walk(n, parent *node, visit func(n *node, kind *component, parent *node)) {
 	}
 }
 
-// idPrefix captures the component name in an id such as "indicator-0a1b2c" or "example:indicator-0a1b2c".
-var idPrefix = regexp.MustCompile(`^(?:[\w.-]+:)?([A-Za-z_-]+?)-+[0-9a-fA-F-]+$`)
+// These capture the component's name in an id. The first allows a name of several words, as in "threat-actor--0a1b2c"
+// or "example:indicator-0a1b2c". The second allows any ending, as in "ttp-phishing".
+var idPrefixes = []*regexp.Regexp{
+	regexp.MustCompile(`^(?:[\w.-]+:)?([A-Za-z_-]+?)-+[0-9a-fA-F-]+$`),
+	regexp.MustCompile(`^(?:[\w.-]+:)?([A-Za-z]+)-`),
+}
 
 // recognize returns the kind of component that n is, or nil. The kind comes from the prefix of n's id. Failing that, it
-// comes from n's key in its parent, provided that n has a field that is typical of a component.
+// comes from n's key in its parent, provided that n has a field that is typical of a component. Failing that too, it
+// comes from n's fields, provided that n has the two that the standard requires.
 func recognize(n *node) *component {
 	if len(n.Children()) < 2 { // a node with fewer fields is at most a reference
 		return nil
 	}
-	if m := idPrefix.FindStringSubmatch(n.Peek(idPaths)); m != nil && componentNamed(m[1]) != nil {
-		return componentNamed(m[1])
+	for _, prefix := range idPrefixes {
+		if m := prefix.FindStringSubmatch(n.Peek(idPaths)); m != nil && componentNamed(m[1]) != nil {
+			return componentNamed(m[1])
+		}
 	}
-	if n.Has(idPaths + "|title|名称|value|object|" + indicatorExpressionKey) {
-		return componentNamed(n.Name)
+	if kind := componentNamed(n.Name); kind != nil && n.Has(idPaths+"|title|名称|value|object|"+indicatorExpressionKey) {
+		return kind
+	}
+	if !n.Has("id") || !n.Has("version") {
+		return nil
+	}
+	for i := range components {
+		if n.Has(components[i].telltales) {
+			return &components[i]
+		}
 	}
 	return nil
 }
@@ -74,6 +89,7 @@ type entry struct {
 	object      threat.Object
 	observables []threat.Observable
 	mentions    []string // the ids of the components inside it, and texts that may be ids
+	inherited   bool     // an indicator has taken its observables
 }
 
 // Read adds a document's components to c. It records in losses the data that it cannot import.
@@ -82,7 +98,18 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	var entries []*entry
 	byID := map[string]*entry{}
 	byNode := map[*node]*entry{}
+	// Write derives an observation from the pattern of each indicator. It adds nothing to that pattern.
+	derived := map[string]bool{}
+	for _, n := range root.All("indicators") {
+		if n.Has("observable") && n.Peek("extension/pattern") != "" {
+			derived[n.Peek("observable")] = true
+		}
+	}
 	walk(root, nil, func(n *node, kind *component, parent *node) {
+		if derived[n.Peek("id")] && !n.Has("extension") {
+			n.Skip(".")
+			return
+		}
 		e := readComponent(n, kind, c, losses)
 		id := cmp.Or(n.Text(idPaths), e.object.ID())
 		entries = append(entries, e)
@@ -127,7 +154,12 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 	// If that field is present, its properties override the standard's fields.
 	extension := embeddedObject(n.First("extension"))
 	id := n.Text(idPaths)
-	e.readObservables(kind, c, losses)
+	switch {
+	case kind.name == "indicator":
+		e.readExpression(c, losses)
+	case kind.name == "observation" && extension == nil:
+		e.observables = readObservation(n, c, losses)
+	}
 	// Without an id, the object's ID is derived from its content. The first of kind.types is the default object type.
 	content := n.Peek("title|名称") + n.Peek("description|描述") + threat.AnyOf(e.observables...)
 	e.object = threat.New(kind.types[0], cmp.Or(id, content))
@@ -167,16 +199,54 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 			tlp, _ := threat.ParseMark(mark)
 			o.Mark(tlp, mark, losses)
 		}
+		e.readStagesAndVulnerabilities(kind)
 		if kind.name != "indicator" && kind.name != "observation" {
-			o["name"] = cmp.Or(o.Text("name"), id) // the model requires a name
+			o["name"] = cmp.Or(o.Text("name"), n.Peek("vulnerability"), id) // the model requires a name
 		}
 		e.keepUnknownFields()
 	} else {
-		n.Skip("handling|version|object") // all derived from the extension
+		skipDerivedFields(n, kind)
 	}
 	maps.Copy(o, extension)
 	return e
 }
+
+// skipDerivedFields marks as read the fields that Write derives from the extension, or from relationships.
+func skipDerivedFields(n *node, kind *component) {
+	n.Skip("handling|version|idref|observable")
+	for field := range strings.FieldsSeq(kind.fields) {
+		n.Skip(field)
+	}
+	for _, field := range kind.references {
+		n.Skip(field)
+	}
+}
+
+// readStagesAndVulnerabilities converts the two fields that are plain texts in the standard, and objects in the model.
+func (e *entry) readStagesAndVulnerabilities(kind *component) {
+	var phases, references []any
+	if name, _ := kind.findField("kill_chain_phases"); name != "" {
+		chain := cmp.Or(e.node.Peek("kill_chains"), "unknown")
+		for _, phase := range e.node.Texts(name + "|" + name + "/phase_name|" + name + "/name") {
+			phases = append(phases, map[string]any{"kill_chain_name": threat.Truncate(chain), "phase_name": phase})
+		}
+	}
+	if name, _ := kind.findField("vulnerability"); name != "" {
+		for _, number := range vulnerabilityNumber.FindAllString(e.node.Prose(name), -1) {
+			register, _, _ := strings.Cut(strings.ToLower(number), "-")
+			reference := map[string]any{"source_name": register, "external_id": strings.ToUpper(number)}
+			references = append(references, reference)
+		}
+	}
+	if phases != nil {
+		e.object["kill_chain_phases"] = phases
+	}
+	if references != nil {
+		e.object["external_references"] = references
+	}
+}
+
+var vulnerabilityNumber = regexp.MustCompile(`(?i)\b(?:CVE|CNVD|CNNVD)-\d+-\d+`)
 
 // keepUnknownFields preserves the fields that the model has no property for.
 func (e *entry) keepUnknownFields() {
@@ -198,47 +268,25 @@ func (e *entry) keepUnknownFields() {
 	}
 }
 
-// readObservables collects the component's observables: the values, such as addresses, of which any one is a match. An
-// indicator has typed values, either in its expression or directly in its own fields. An observation has equality tests
-// in a single "object" group. Values that are combined with AND are ignored.
-func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
-	operatorPaths := "operator|" + indicatorExpressionKey + "/operator"
-	if kind.name == "indicator" && !document.NameMatches(e.node.Peek(operatorPaths), "and") {
-		for _, n := range e.node.All(indicatorExpressionKey + "|.") {
-			name := n.Text("type|类型")
-			value := n.Text("value|值")
-			if x, ok := threat.ParseObservable(name, value); ok {
-				e.observables = append(e.observables, x)
-			} else if value != "" {
-				c.Skip(losses, "value of an indicator", "not a valid value of a known type", name+" "+value)
-			}
-		}
-	}
-	groups := e.node.All("object")
-	if kind.name != "observation" || len(groups) != 1 {
+// readExpression collects the values that an indicator has in its expression, or directly in its own fields. Any one of
+// them is a match. Values that are combined with AND are ignored.
+func (e *entry) readExpression(c *threat.Collection, losses *document.Losses) {
+	if document.NameMatches(e.node.Peek("operator|"+indicatorExpressionKey+"/operator"), "and") {
 		return
 	}
-	values := groups[0].All("value")
-	if len(values) > 1 && !document.NameMatches(groups[0].Peek("relationship"), "or") {
-		return
-	}
-	for _, n := range values {
-		if !document.NameMatches(cmp.Or(n.Peek("constraint"), "equal"), "equal") {
-			continue
-		}
-		// A field's name normally gives the kind of its observable. There are two exceptions: the kind of "value" is in
-		// object_type, and "record" holds an IP address.
-		kindOfField := map[string]string{"value": n.Peek("object_type"), "record": threat.IP}
-		for _, field := range n.All("*") {
-			if x, ok := threat.ParseObservable(cmp.Or(kindOfField[field.Name], field.Name), field.Peek(".")); ok {
-				e.observables = append(e.observables, x)
-			}
+	for _, n := range e.node.All(indicatorExpressionKey + "|.") {
+		name := n.Text("type|类型")
+		value := n.Text("value|值")
+		if x, ok := threat.ParseObservable(name, value); ok {
+			e.observables = append(e.observables, x)
+		} else if value != "" {
+			c.Skip(losses, "value of an indicator", reasonInvalidValue, name+" "+value)
 		}
 	}
 }
 
-// maxInheritedValues bounds the values that an indicator takes from observations, since many indicators may refer to
-// the same observation.
+// maxInheritedValues bounds the values that an indicator takes from observations that another indicator has taken
+// already, since many indicators may refer to the same observation.
 const maxInheritedValues = 100
 
 // addTo adds the component to c, with relations to those that it mentions. An indicator without values takes those of
@@ -256,11 +304,12 @@ func (e *entry) addTo(byID map[string]*entry, c *threat.Collection, losses *docu
 		if o.Type() != "indicator" || e.observables != nil || other.object.Type() == "indicator" {
 			continue
 		}
-		if len(values)+len(other.observables) > maxInheritedValues {
+		if other.inherited && len(values)+len(other.observables) > maxInheritedValues {
 			losses.Add("observation", "has too many values to become an indicator", id)
 			continue
 		}
 		values = append(values, other.observables...)
+		other.inherited = true
 	}
 	// An indicator needs a STIX pattern. Unless it already has one, build a pattern that matches any of the values.
 	if o.Type() == "indicator" && o["pattern"] == nil {

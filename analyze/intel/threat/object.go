@@ -139,7 +139,7 @@ var wordPattern = regexp.MustCompile(`[a-z0-9]+`)
 // 0.8, or a grade such as "high".
 func ParseConfidence(s string) (int, bool) {
 	// Each key lists alternative names, separated by "|".
-	for grade, n := range map[string]int{"low|低": 15, "medium|med|中": 50, "high|高": 85} { // STIX 2.1, appendix A
+	for grade, n := range map[string]int{"low|低": 15, "medium|med|median|中": 50, "high|高": 85} { // STIX 2.1, appendix A
 		if document.NameMatches(s, grade) {
 			return n, true
 		}

@@ -66,7 +66,7 @@ func (svc *Service) Objects(
 
 // Export is a request for an export file.
 type Export struct {
-	Format string `json:"format" enum:"stix,gbt36643,misp,csv"`
+	Format string `json:"format" enum:"stix,gbt36643,gbt36643-legacy,misp,csv"`
 	// Source defaults to all sources that are not private.
 	Source string `json:"source,omitempty" maxLength:"48" doc:"none: all that are not private"`
 }

@@ -323,7 +323,8 @@ What sites below have reported is listed as a candidate, with its origin.
 }
 
 func intelExportCommand() command.Command {
-	return command.ForNode("intel export", "FILE [--to stix|gbt36643|misp|csv] [--source NAME] [--json]", 1, 1,
+	return command.ForNode("intel export", "FILE [--to stix|gbt36643|gbt36643-legacy|misp|csv] [--source NAME] [--json]",
+		1, 1,
 		"export the library to a file",
 		`Indicators that are marked TLP:RED or AMBER+STRICT, dismissed, or held back by a safeguard are left out.
 

@@ -180,7 +180,7 @@ func intelConvertCommand() command.Command {
 		Name:    "intel convert",
 		Args:    "--to FORMAT FILE… [--out PATH] [--column HEADING=FIELD] [--own NAME…] [--warninglist PATH] [--private] [--json]",
 		Summary: "convert threat intelligence to another format, or to a list for sensors",
-		Help: `FORMAT is stix, misp, misp-feed (--out is a folder), gbt36643, csv, or list: what "policy issue indicators" takes.
+		Help: `FORMAT is stix, misp, misp-feed (--out is a folder), gbt36643, gbt36643-legacy, csv, or list: what "policy issue indicators" takes.
 The result goes to --out and the report of what was lost to standard output; without --out they go to standard output and standard error.` +
 			intelHelp + `
 
@@ -197,7 +197,7 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}
-	formats := []string{feed.STIX, feed.MISP, feed.MISPFeed, feed.GBT, feed.CSV, feed.List}
+	formats := []string{feed.STIX, feed.MISP, feed.MISPFeed, feed.GBT, feed.GBTLegacy, feed.CSV, feed.List}
 	switch {
 	case !slices.Contains(formats, *to):
 		return command.Usagef("--to wants one of %s", strings.Join(formats, ", "))
