@@ -26,7 +26,8 @@ const (
 	CSV      = "csv"
 	List     = "list"
 
-	GBTLegacy = "gbt36643-legacy" // what earlier releases wrote as GBT; reading it reports GBT
+	GBTLegacy  = "gbt36643-legacy" // what earlier releases wrote as GBT; reading it reports GBT
+	GBTRecords = "gbt42583"        // the records of annex F of GB/T 42583-2023 in JSON; they are only read
 )
 
 // ReadFolder adds to c the events that the manifest of a MISP feed lists. An event that is missing or broken is

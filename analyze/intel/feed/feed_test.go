@@ -292,6 +292,7 @@ func FuzzConvert(f *testing.F) {
 		f.Add(v.Data)
 	}
 	f.Add([]byte(notice))
+	f.Add([]byte(domainRecord))
 	f.Add([]byte(eightComponents))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		c := threat.NewCollection(now)

@@ -163,3 +163,42 @@ func TestStandardFieldsOfGBT36643AloneCarryEveryKindOfValue(t *testing.T) {
 		}
 	}
 }
+
+const domainRecord = `{"code":0,"msg":"ok","id":"7","ioc":"bad.top","ioc_type":"domain","intel_type":"勒索软件",
+"platform":"WebLogic","confidence":80,"severity":"high","timestamp":"2025-12-04 10:51:03","APT":false,"tlp":1,
+"source_name":"CERT","ip":["45.9.9.9"]}`
+
+func TestRecordsOfGBT42583AreReadAsJSONAndAsTables(t *testing.T) {
+	const addresses = "code,msg,id,ip,type,data_type,confidence,timestamp,tlp,source_name\n0,ok,1,45.9.1.2,扫描,ip,80,,"
+	const files = "code,md5,md5Condition,confidence,maliciousFamily,killchain,campaign,risk\n0," + sampleMD5
+	const domain = "bad.top|80|tlp:green|ransomware|勒索软件|WebLogic|||"
+	for _, c := range [][2]string{
+		{domainRecord, domain},
+		{`{"code":0,"data":{"records":[` + domainRecord + `]}}`, domain},
+		{`{"tlp":3,"data":[` + domainRecord + `]}`, ""},
+		{strings.Replace(domainRecord, `"ioc":"bad.top"`, `"ioc":null`, 1), ""},
+		{
+			"ioc,ioc_type,intel_type,confidence,APT,tlp,ip\nbad.top,domain,C2,75,true,0,45.9.9.9",
+			"bad.top|75|tlp:clear|apt|C2||||",
+		},
+		{`[{"ip":"45.9.1.2","data_type":"ip","confidence":60,"tlp":"2"}]`, "45.9.1.2|60|tlp:amber|malware|||||"},
+		{addresses + "1,CERT", "45.9.1.2|80|tlp:green|malware|扫描||||"},
+		{addresses + "3,CERT", ""},
+		{addresses + "4,CERT", ""},
+		{"value,密级\nbad.top,1", ""},
+		{files + ",is,high,Mirai,c2,8220,high", sampleMD5 + "|85||botnet|||Mirai|c2|8220"},
+		{files + ",is not,high,Mirai,c2,8220,high", ""},
+		{`{"code":0,"md5":"` + sampleMD5 + `","md5Condition":"contains not","confidence":90}`, ""},
+	} {
+		claims, _ := readClaims(t, c[0])
+		got := ""
+		for _, x := range claims {
+			got += strings.Join([]string{
+				x.Value, fmt.Sprint(x.Confidence), x.TLP, x.Type, x.Name, x.Platform, x.Family, x.Stage, x.Actor,
+			}, "|")
+		}
+		if got != c[1] {
+			t.Errorf("%s: got %q, want %q", c[0], got, c[1])
+		}
+	}
+}

@@ -228,9 +228,22 @@ func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
 		r.events = misp.Manifest(file.Root)
 		return nil
 	default:
-		return ErrUnknown
+		return r.readRecords(file, c)
 	}
 	readTree(file.Root, c, &file.Losses)
 	file.Losses.AddUnread(file.Root)
 	return nil
+}
+
+// readRecords reads the records of GB/T 42583, which are the rows of a table in JSON.
+func (r *Reading) readRecords(file *document.File, c *threat.Collection) error {
+	rowReader := flat.NewReader(c, &file.Losses)
+	if !rowReader.ReadRecords(file.Root) {
+		return ErrUnknown
+	}
+	file.Losses.AddUnread(file.Root)
+	r.Format = GBTRecords
+	r.Account = rowReader.Account
+	r.acceptedValues = rowReader.Taken
+	return rowReader.Err()
 }

@@ -14,17 +14,18 @@ import (
 // Each constant lists the headings that are accepted for one field of an indicator, separated by "|". The first heading
 // is also the field's name. A sharing mark, such as a TLP colour, says with whom an indicator may be shared.
 const (
-	valueColumns       = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|artifact|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
-	typeColumns        = "type|indicator_type|ioc_type|类型|情报类型|指标类型|ioc类型|类别"
-	nameColumns        = "name|title|malware_printable|malware|threat|signature|名称|病毒家族|家族|威胁类型|攻击类型|listing_reason"
+	valueColumns = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|artifact|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
+	typeColumns  = "type|indicator_type|ioc_type|类型|情报类型|指标类型|ioc类型|类别"
+	nameColumns  = "name|title|malware_printable|malware|threat|signature|名称|病毒家族|家族|威胁类型|攻击类型|listing_reason|" +
+		"alertName|intel_type|maliciousType"
 	descriptionColumns = "description|comment|note|notes|remark|描述|备注|说明"
-	severityColumns    = "severity|级别|等级|威胁等级|危害等级|风险等级"
+	severityColumns    = "severity|级别|等级|威胁等级|危害等级|风险等级|risk"
 	confidenceColumns  = "confidence|confidence_level|置信度|可信度"
-	sourceColumns      = "source|reporter|来源|情报来源"
+	sourceColumns      = "source|source_name|reporter|来源|情报来源"
 	tagColumns         = "tags|tag|labels|attribute_tag|event_tag|标签"
 	sharingMarkColumns = "tlp|marking|handling|sharing|classification|" +
 		"密级|保密级别|保密等级|共享范围|共享级别|共享等级|共享标记|共享属性|共享要求|知悉范围|是否共享|是否可共享|可否共享|是否公开|是否涉密"
-	fromColumns  = "valid_from|first_seen|date|发现时间|发现日期|首次发现|首次发现时间|生效时间|生效日期"
+	fromColumns  = "valid_from|first_seen|date|发现时间|发现日期|首次发现|首次发现时间|生效时间|生效日期|timestamp"
 	untilColumns = "valid_until|valid_to|expires|expiration|expiry|expiration_date|" +
 		"失效时间|失效日期|过期时间|过期日期|到期时间|到期日期|有效期|有效期至|截止时间|截止日期|解封时间|解封日期|有效期限|有效截止日期|" +
 		"封禁截止时间|封禁截止日期|封禁到期时间|封禁到期日期|封禁结束时间|封禁结束日期|封堵截止时间|封堵截止日期|封堵到期时间|封堵到期日期|封堵结束时间|封堵结束日期"

@@ -46,7 +46,7 @@ func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses)
 	}
 	r := NewReader(c, losses)
 	r.addHeader(header)
-	r.readTable(root)
+	r.readRows(root.All("."), r.planForRow)
 }
 
 // File reads a file as a table, and reports whether it has a header. A text file with a single column is not treated as
@@ -69,7 +69,7 @@ func (r *Reader) File(f *document.File) (bool, error) {
 		f.Summary.Columns[i].Field = r.fieldOf(column, f.Mapping)
 	}
 	r.readOutsideTable(f)
-	r.readTable(f.Root)
+	r.readRows(f.Root.All("."), r.planForRow)
 	return true, r.Err()
 }
 
@@ -80,6 +80,12 @@ func (r *Reader) addHeader(h document.Header) {
 		r.plans = append(r.plans, selectValueColumns(slices.Clone(h)))
 	}
 	for _, heading := range h {
+		r.classifyColumn(heading)
+	}
+}
+
+func (r *Reader) classifyColumn(heading string) {
+	if _, known := r.markColumns[heading]; !known {
 		r.markColumns[heading] = isSharingMarkColumn(heading)
 		r.verdictColumns[heading] = verdictHeading.MatchString(usertext.Heading(heading))
 	}
@@ -149,9 +155,9 @@ func (r *Reader) planForRow(row *document.Node) *columnSelection {
 	return best
 }
 
-// readTable adds the indicators of all rows. pendingIndicator and pendingValues hold the indicator that is still being
+// readRows adds the indicators of all rows. pendingIndicator and pendingValues hold the indicator that is still being
 // collected, because the next row may add values to it.
-func (r *Reader) readTable(root *document.Node) {
+func (r *Reader) readRows(rows []*document.Node, planFor func(row *document.Node) *columnSelection) {
 	var pendingIndicator threat.Object
 	var pendingValues []threat.Observable
 	certificates := 0
@@ -160,14 +166,15 @@ func (r *Reader) readTable(root *document.Node) {
 			r.add(pendingIndicator, pendingValues...)
 		}
 	}
-	for _, row := range root.All(".") {
+	for i, row := range rows {
 		if r.Err() != nil {
 			return
 		}
-		r.beginRow(row.Place)
+		// A record in JSON has no place of its own.
+		r.beginRow(func() string { return cmp.Or(row.Place(), fmt.Sprintf("row %d", i+1)) })
 		// If a row yields no values, its problem has already been reported. Mark it as read, so that its cells are not
 		// reported as lost too.
-		found, marks := r.rowValues(row, r.planForRow(row))
+		found, marks := r.rowValues(row, planFor(row))
 		if found == nil {
 			row.Skip(".")
 			continue
@@ -223,6 +230,10 @@ func (r *Reader) rowValues(row *document.Node, p *columnSelection) (found []thre
 	// to_ids is MISP's flag for values that are meant for detection.
 	if row.Has("to_ids") && !row.Bool("to_ids") {
 		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
+		return nil, nil
+	}
+	if condition := row.Text("md5Condition"); !isBlank(condition) && !document.NameMatches(condition, "is") {
+		r.omit("row", "only checks for equality are read", rowText(row))
 		return nil, nil
 	}
 	subject := r.sheetSubject(row.Name)
@@ -400,6 +411,7 @@ func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 			o.Label(strings.TrimSpace(tag))
 		}
 	}
+	readContext(row, o)
 	r.readMarks(row, o)
 	if row.Bool("revoked") {
 		o["revoked"] = true
@@ -437,7 +449,7 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			if allowedByYes || allowedByNo {
 				continue
 			}
-			tlp, _ := threat.ParseMark(text)
+			tlp, text := parseMarkCell(n.Name, text)
 			o.Mark(tlp, text, r.losses)
 		// Split the tags further, and look for Chinese sharing marks among the pieces. Skip the pieces that mention
 		// TLP, and those that already are labels of o. readRow has stored the tags as labels, where marks count too.

@@ -181,6 +181,6 @@ func propertyOf(o threat.Object, property string) string {
 
 const (
 	standard               = "GB/T 36643-2018"
-	customPrefix           = "x_gbt_" // prefix of the properties that only this format has
+	customPrefix           = "x_gbt_"                         // prefix of the properties that only this format has
 	indicatorExpressionKey = "composite_indicator_expression" // of a draft of the standard, and of the legacy format
 )
