@@ -167,7 +167,7 @@ func TestCloudServicesAnswerInOneFormOrSayWhyNot(t *testing.T) {
 	}
 	f("http://bad.example/x",
 		"threatbook answered  [{type [C2]} {popularity [7]} {created [2020]} {updated [2021]} {expires [2030]} {osint [blog]} {samples [ab]} "+
-			"{pivots [192.0.2.1]} {addresses [192.0.2.2]} {registration [R]} {domains [a.bad.example]} {certificate [CN]}]",
+			"{pivots [192.0.2.1]} {addresses [192.0.2.2]} {registration [R]} {provider [R]} {domains [a.bad.example]} {certificate [CN]}]",
 		"virustotal partial", "{detections [9]} {created [1970-01-02]}")
 	f("203.0.113.7", "threatbook refused the service says -4", "virustotal unknown")
 	f("10.0.0.1", "not looked up externally")

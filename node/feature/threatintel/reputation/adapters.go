@@ -4,11 +4,13 @@ package reputation
 // intelligence about the value, and "pivots" are related values to investigate next.
 var topics = []string{
 	"type", "detections", "popularity", "created", "updated", "expires",
-	"osint", "samples", "pivots", "addresses", "registration", "domains", "certificate",
+	"osint", "samples", "pivots", "addresses", "registration",
+	"registrant", "organisation", "email", "phone", "fax", "country", "provider", "domains", "certificate",
 }
 
 // call is one API request. topicPaths gives, for each topic, the space-separated JSON paths in the response, relative
-// to root. The steps of a path are separated by dots, and "*" matches every member of an object or array.
+// to root. The steps of a path are separated by dots, and "*" matches every member of an object or array. In a
+// text such as a WHOIS record, a step selects the lines with that label; see labelledValues.
 type call struct {
 	path       string // {} is replaced by the value
 	root       string
@@ -47,6 +49,11 @@ var adapters = map[string]adapter{
 					"samples":      "samples.*.sha256",
 					"pivots":       "cur_ips.*.ip",
 					"registration": "cur_whois.registrar_name cur_whois.registrant_company",
+					"registrant":   "cur_whois.registrant_name",
+					"organisation": "cur_whois.registrant_company",
+					"email":        "cur_whois.registrant_email",
+					"phone":        "cur_whois.registrant_phone",
+					"provider":     "cur_whois.registrar_name",
 					"certificate":  "cas.*.subject cas.*.fingerprint",
 				}},
 				{"/v3/domain/adv_query?resource={}", "data", map[string]string{"addresses": "history_ips.*.ips.*.ip"}},
@@ -59,6 +66,9 @@ var adapters = map[string]adapter{
 					"osint":        "intelligences.open_source.*.source",
 					"samples":      "samples.*.sha256",
 					"registration": "basic.carrier asn.info",
+					"organisation": "asn.info",
+					"country":      "basic.location.country",
+					"provider":     "basic.carrier",
 					"certificate":  "cas.*.digital_certificate.subject",
 				}},
 				{
@@ -88,6 +98,13 @@ var adapters = map[string]adapter{
 				"osint":        "crowdsourced_context.*.source",
 				"pivots":       "last_dns_records.*.value",
 				"registration": "registrar",
+				"registrant":   "whois.Registrant_Name|Registrant",
+				"organisation": "whois.Registrant_Organization|Registrant_Organisation|Registrant_Company",
+				"email":        "whois.Registrant_Email|Registrant_Contact_Email",
+				"phone":        "whois.Registrant_Phone",
+				"fax":          "whois.Registrant_Fax",
+				"country":      "whois.Registrant_Country",
+				"provider":     "registrar whois.Registrar|Sponsoring_Registrar",
 				"certificate":  "last_https_certificate.subject.CN last_https_certificate.thumbprint",
 			}},
 			{"/api/v3/domains/{}/resolutions", "data.*", map[string]string{"addresses": "attributes.ip_address"}},
@@ -101,6 +118,13 @@ var adapters = map[string]adapter{
 				"updated":      "last_modification_date",
 				"osint":        "crowdsourced_context.*.source",
 				"registration": "as_owner network",
+				"registrant":   "whois.person|role|owner",
+				"organisation": "whois.OrgName|descr",
+				"email":        "whois.e-mail|abuse-mailbox|OrgAbuseEmail",
+				"phone":        "whois.phone|OrgAbusePhone",
+				"fax":          "whois.fax-no",
+				"country":      "country whois.country",
+				"provider":     "as_owner",
 				"certificate":  "last_https_certificate.subject.CN last_https_certificate.thumbprint",
 			}},
 			{"/api/v3/ip_addresses/{}/resolutions", "data.*", map[string]string{"domains": "attributes.host_name"}},

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document"
 	"fengsui/analyze/intel/threat"
 	"fengsui/node/feature/threatintel/client"
 	"fengsui/node/infra/beijing"
@@ -38,7 +39,7 @@ type Answer struct {
 
 // Fact holds a service's values for one topic, which is a kind of information such as detections or popularity.
 type Fact struct {
-	Topic  string   `json:"topic" enum:"type,detections,popularity,created,updated,expires,osint,samples,pivots,addresses,registration,domains,certificate"`
+	Topic  string   `json:"topic" enum:"type,detections,popularity,created,updated,expires,osint,samples,pivots,addresses,registration,registrant,organisation,email,phone,fax,country,provider,domains,certificate"` //nolint:lll // a tag cannot be wrapped
 	Values []string `json:"values"`
 }
 
@@ -153,6 +154,9 @@ func valuesAtPath(tree any, path string) (found []string) {
 	var members []any
 	switch t := tree.(type) {
 	case string:
+		if step != "" && step != "*" && rest == "" {
+			return labelledValues(t, step)
+		}
 		found = []string{threat.Truncate(t)}
 	case float64:
 		found = []string{strconv.FormatFloat(t, 'f', -1, 64)}
@@ -175,6 +179,18 @@ func valuesAtPath(tree any, path string) (found []string) {
 	found = nil
 	for _, member := range members {
 		found = append(found, valuesAtPath(member, rest)...)
+	}
+	return found
+}
+
+// labelledValues returns the values of the lines "label: value" in text. labels lists the wanted ones, separated by
+// "|". Their case and punctuation do not matter.
+func labelledValues(text, labels string) (found []string) {
+	for line := range strings.Lines(text) {
+		label, value, ok := strings.Cut(line, ":")
+		if ok && document.NameMatches(label, labels) {
+			found = append(found, threat.Truncate(strings.TrimSpace(value)))
+		}
 	}
 	return found
 }

@@ -56,3 +56,46 @@ func TestThreatBooksCodesDecideTheState(t *testing.T) {
 		server.Close()
 	}
 }
+
+func TestTheRegistrationIsShownFieldByField(t *testing.T) {
+	for _, c := range []struct{ service, kind, body, want string }{
+		{
+			"threatbook", "domain",
+			`{"data":{"x":{"cur_whois":{"registrar_name":"R","registrant_name":"张三","registrant_company":"Org",
+			"registrant_email":"a@b.top","registrant_phone":"1"}}}}`,
+			"[{registration [R Org]} {registrant [张三]} {organisation [Org]} {email [a@b.top]} {phone [1]} {provider [R]}]",
+		},
+		{
+			"threatbook", "ip", `{"data":{"x":{"basic":{"carrier":"电信","location":{"country":"中国"}}}}}`,
+			"[{registration [电信]} {country [中国]} {provider [电信]}]",
+		},
+		{
+			"virustotal", "domain",
+			`{"data":{"attributes":{"whois":"Admin Name: B\r\nRegistrant Name: A\r\nRegistrant Organization: Org\n` +
+				`Registrant email: a@b.top\nRegistrant Phone: 1\nRegistrant Fax Ext: 9\nRegistrant Fax:2\n` +
+				`Registrant Country: CN\n   Registrar: R\nRegistrar URL: http://r.top"}}}`,
+			"[{registrant [A]} {organisation [Org]} {email [a@b.top]} {phone [1]} {fax [2]} {country [CN]} {provider [R]}]",
+		},
+		{
+			"virustotal", "domain",
+			`{"data":{"attributes":{"whois":"Registrant: 某公司\nRegistrant Contact Email: a@b.cn\nRegistrant Fax: \n` +
+				`Sponsoring Registrar: 某注册商"}}}`,
+			"[{registrant [某公司]} {email [a@b.cn]} {provider [某注册商]}]",
+		},
+		{
+			"virustotal", "ip",
+			`{"data":{"attributes":{"country":"CN","whois":"org-name: Org\nperson: A\nfax-no: 2\ncountry: CN"}}}`,
+			"[{registrant [A]} {organisation [Org]} {fax [2]} {country [CN]}]",
+		},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = fmt.Fprint(w, c.body)
+		}))
+		answer := Ask(t.Context(), "cloud", c.service, client.Endpoint{URL: server.URL, Local: true},
+			threat.Observable{Kind: c.kind, Value: "x"})
+		server.Close()
+		if got := fmt.Sprint(answer.Facts); got != c.want {
+			t.Errorf("%s, %s: got %s, want %s", c.service, c.kind, got, c.want)
+		}
+	}
+}
