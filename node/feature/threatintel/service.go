@@ -19,8 +19,8 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/threatintel/hunt"
+	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
-	"fengsui/node/soc/notify"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -59,7 +59,8 @@ type Config struct {
 	HostsBelow  func() []string // addresses and names that the sites below claim as theirs; may be nil
 	// Directory returns the directory of units (supervised organizations), persons and assets.
 	Directory func() (*directory.View, error)
-	Notify    func(context.Context, ...notify.Message) error
+	// Cases holds the tickets by which units learn of the intelligence that concerns them.
+	Cases *cases.Engine
 }
 
 // Service is the threat intelligence store of one node.
@@ -126,7 +127,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			"sign the catalogue":    svc.publishCatalogue,
 			"report":                svc.newReportTask(),
 			"pull feeds":            svc.pullDueFeeds,
-			"tell who is concerned": svc.notifyAffectedUnits,
+			"tell who is concerned": svc.draftTickets,
 			"hunt for entries":      svc.newHuntTask(true /* manual */),
 			"hunt for parts":        svc.newHuntTask(false /* manual */),
 			"count":                 svc.recount,

@@ -15,8 +15,6 @@ import (
 	match "fengsui/analyze/intel"
 	"fengsui/analyze/intel/claim"
 	"fengsui/capture/event"
-	"fengsui/node/soc/directory"
-	"fengsui/node/soc/notify"
 	"fengsui/node/storage/docstore"
 )
 
@@ -216,24 +214,6 @@ func TestNoLookUpFailsWhileTheLibraryIsReplaced(t *testing.T) {
 	}
 	if hits != asked {
 		t.Errorf("%d of %d look-ups hit", hits, asked)
-	}
-}
-
-func TestOnlyWhoRunsTheProductIsTold(t *testing.T) {
-	s := newSite(t)
-	var told []notify.Message
-	s.cfg.Notify = func(_ context.Context, m ...notify.Message) error { told = append(told, m...); return nil }
-	s.cfg.Directory = func() (*directory.View, error) {
-		return &directory.View{
-			Assets: []*directory.Asset{
-				{Name: "OA", Unit: "schools", Tags: []string{"WebLogic 12"}},
-				{Unit: "health", Tags: []string{"Linux", "Tomcat"}},
-			},
-		}, nil
-	}
-	s.decide(Add, "bad.example", claim.Profile{Platform: "Linux, WebLogic"})
-	if must(s.notifyAffectedUnits(t.Context(), s.view.Load())); len(told) != 1 || told[0].To[0].Unit != "schools" {
-		t.Errorf("%+v", told)
 	}
 }
 

@@ -109,7 +109,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		Raise:       m.Alerts.Raise,
 		OwnHosts:    m.protectedHosts,
 		Directory:   m.dispatch.Service.Directory.View,
-		Notify:      m.dispatch.Service.Notifier.Send,
+		Cases:       m.cases.Engine,
 	}
 	// HostsBelow lists the addresses and names that the sites below claim as theirs.
 	cfg.HostsBelow = func() []string { return m.registeredHosts(true) }
