@@ -58,6 +58,7 @@ func TestObservationsOfGBT36643GiveTheirValuesOrALoss(t *testing.T) {
 			want: sampleMD5 + " " + sampleSHA256 + " 45.9.1.1 45.9.1.2 a@evil.top bad.top http://evil.top/a",
 		},
 		{groups: group("OR", host) + "," + group("或", address), want: "45.9.1.2 bad.top"},
+		{groups: group("or", `"object_type":"file","file":{"MD5":"`+sampleMD5+`"}`), want: sampleMD5},
 		{groups: group("and", host), want: "bad.top"},
 		{groups: group("or", address+`,"remote_port":[443,"80"]`), want: "45.9.1.2:443 45.9.1.2:80"},
 		{groups: group("or", `"historic_domain":"bad[.]top","historic_host":["45.9.1.2",""]`), want: "45.9.1.2 bad.top"},
@@ -72,7 +73,8 @@ func TestObservationsOfGBT36643GiveTheirValuesOrALoss(t *testing.T) {
 		{group("and", digest, address), "", "must all hold"},
 		{group("and", host) + "," + group("and", address), "", "must all hold"},
 	} {
-		claims, losses := readClaims(t, `[{"id":"indicator--a","version":"1.0","observable":"observation--x"},
+		claims, losses := readClaims(t, `[{"id":"indicator--a","version":"1.0","type":"indicator","observable":"o"},
+			{"id":"o","idref":"observation--x","version":"1.0","object":[]},
 			{"id":"observation--x","version":"1.0","object":[`+c.groups+`]}]`)
 		if got := joinValues(claims); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.groups, got, c.want)
@@ -174,6 +176,7 @@ func TestRecordsOfGBT42583AreReadAsJSONAndAsTables(t *testing.T) {
 	const domain = "bad.top|80|tlp:green|ransomware|勒索软件|WebLogic|||"
 	for _, c := range [][2]string{
 		{domainRecord, domain},
+		{strings.Replace(domainRecord, `"domain"`, "1", 1), domain},
 		{`{"code":0,"data":{"records":[` + domainRecord + `]}}`, domain},
 		{`{"tlp":3,"data":[` + domainRecord + `]}`, ""},
 		{strings.Replace(domainRecord, `"ioc":"bad.top"`, `"ioc":null`, 1), ""},

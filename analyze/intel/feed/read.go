@@ -214,7 +214,8 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
 	var readTree func(*document.Node, *threat.Collection, *document.Losses)
 	switch {
-	case stix.Is(file.Root):
+	// An indicator of GB/T 36643 may have the id and the type of one of STIX, but only it names an observation.
+	case stix.Is(file.Root) && !file.Root.Has("observable"):
 		r.Format = STIX
 		readTree = stix.Read
 	case misp.Is(file.Root):

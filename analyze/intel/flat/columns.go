@@ -14,10 +14,10 @@ import (
 // Each constant lists the headings that are accepted for one field of an indicator, separated by "|". The first heading
 // is also the field's name. A sharing mark, such as a TLP colour, says with whom an indicator may be shared.
 const (
-	valueColumns = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|artifact|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
-	typeColumns  = "type|indicator_type|ioc_type|类型|情报类型|指标类型|ioc类型|类别"
-	nameColumns  = "name|title|malware_printable|malware|threat|signature|名称|病毒家族|家族|威胁类型|攻击类型|listing_reason|" +
-		"alertName|intel_type|maliciousType"
+	valueColumns       = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|artifact|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
+	typeColumns        = "type|indicator_type|ioc_type|类型|情报类型|指标类型|ioc类型|类别"
+	commonNameColumns  = "name|title|malware_printable|malware|threat|signature|名称|病毒家族|家族|威胁类型|攻击类型|listing_reason"
+	nameColumns        = commonNameColumns + "|alertName|intel_type|maliciousType" // with those of GB/T 42583
 	descriptionColumns = "description|comment|note|notes|remark|描述|备注|说明"
 	severityColumns    = "severity|级别|等级|威胁等级|危害等级|风险等级|risk"
 	confidenceColumns  = "confidence|confidence_level|置信度|可信度"

@@ -232,7 +232,9 @@ func (r *Reader) rowValues(row *document.Node, p *columnSelection) (found []thre
 		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
 		return nil, nil
 	}
-	if condition := row.Text("md5Condition"); !isBlank(condition) && !document.NameMatches(condition, "is") {
+	// A digest that contains a whole digest is equal to it.
+	condition := row.Text("md5Condition")
+	if !isBlank(condition) && !document.NameMatches(condition, "is|contains") {
 		r.omit("row", "only checks for equality are read", rowText(row))
 		return nil, nil
 	}
@@ -247,7 +249,7 @@ func (r *Reader) rowValues(row *document.Node, p *columnSelection) (found []thre
 	hasValueCell := false // a value column of the row has content
 	if p.hasGenericValues {
 		// The value columns have generic headings. The word in the type column says what kind of value the row holds.
-		typeWord = row.Text(typeColumns)
+		typeWord = readTypeWord(row)
 	}
 	for _, column := range p.values {
 		for _, n := range row.Children() {

@@ -103,3 +103,13 @@ func readContext(row *document.Node, o threat.Object) {
 		o.Set("name", cmp.Or(o.Text("name"), cellText(row, "type")))
 	}
 }
+
+// readTypeWord returns the word in a row's type column. A platform's own number in "ioc_type" says nothing here, so the
+// kind is then inferred from the value.
+func readTypeWord(row *document.Node) string {
+	word := row.Text(typeColumns)
+	if row.Has("ioc_type") && strings.Trim(word, "0123456789") == "" {
+		return ""
+	}
+	return word
+}

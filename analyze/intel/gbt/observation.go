@@ -96,6 +96,16 @@ func readCheck(check *node, c *threat.Collection, losses *document.Losses) (all 
 		if isUsedElsewhere {
 			continue
 		}
+		// Some producers nest the record under the name of its type.
+		if !isSystem && document.NameMatches(field.Name, objectType) && field.First("*") != nil {
+			for _, record := range field.All(".") {
+				all = append(all, readCheck(record, c, losses)...)
+			}
+			continue
+		}
+		if field.First("*") != nil {
+			losses.Add("field of an observation", document.NotRead, field.Name)
+		}
 		for _, text := range field.Texts(".") {
 			values, isIndicatorField := parseField(field.Name, text, objectType, ports)
 			switch {

@@ -89,6 +89,7 @@ type entry struct {
 	object      threat.Object
 	observables []threat.Observable
 	mentions    []string // the ids of the components inside it, and texts that may be ids
+	idref       string   // the id of the component that this one stands for
 	inherited   bool     // an indicator has taken its observables
 }
 
@@ -149,7 +150,7 @@ func embeddedObject(n *node) threat.Object {
 }
 
 func readComponent(n *node, kind *component, c *threat.Collection, losses *document.Losses) *entry {
-	e := &entry{node: n}
+	e := &entry{node: n, idref: n.Peek("idref")}
 	// When Write exports an object, it stores the properties that the standard cannot express in the field "extension".
 	// If that field is present, its properties override the standard's fields.
 	extension := embeddedObject(n.First("extension"))
@@ -296,6 +297,10 @@ func (e *entry) addTo(byID map[string]*entry, c *threat.Collection, losses *docu
 	var others []threat.Object
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(e.mentions))) {
 		other := byID[id]
+		// A component may merely stand for the one that its idref names.
+		if other != nil && other.observables == nil && other.idref != "" {
+			other = cmp.Or(byID[other.idref], other)
+		}
 		if other == nil || other == e {
 			continue
 		}

@@ -180,7 +180,8 @@ func intelConvertCommand() command.Command {
 		Name:    "intel convert",
 		Args:    "--to FORMAT FILE… [--out PATH] [--column HEADING=FIELD] [--own NAME…] [--warninglist PATH] [--private] [--json]",
 		Summary: "convert threat intelligence to another format, or to a list for sensors",
-		Help: `FORMAT is stix, misp, misp-feed (--out is a folder), gbt36643, gbt36643-legacy, csv, or list: what "policy issue indicators" takes.
+		Help: `FORMAT is stix, misp, misp-feed (--out is a folder), gbt36643, gbt36643-legacy, csv, or list:
+what "policy issue indicators" takes.
 The result goes to --out and the report of what was lost to standard output; without --out they go to standard output and standard error.` +
 			intelHelp + `
 
