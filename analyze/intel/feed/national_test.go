@@ -176,6 +176,7 @@ func TestRecordsOfGBT42583AreReadAsJSONAndAsTables(t *testing.T) {
 	const domain = "bad.top|80|tlp:green|ransomware|勒索软件|WebLogic|||"
 	for _, c := range [][2]string{
 		{domainRecord, domain},
+		{strings.Replace(domainRecord, `"tlp":1`, `"tlp":1.0`, 1), domain},
 		{strings.Replace(domainRecord, `"domain"`, "1", 1), domain},
 		{`{"code":0,"data":{"records":[` + domainRecord + `]}}`, domain},
 		{`{"tlp":3,"data":[` + domainRecord + `]}`, ""},

@@ -81,7 +81,8 @@ var tlpByNumber = map[string]string{"0": "tlp:clear", "1": "tlp:green", "2": "tl
 // parseMarkCell returns the TLP label for a cell in a column of sharing marks, and the text that states it. Numbers are
 // understood only under the heading "tlp", because other scales, such as that of secrecy, may run the other way.
 func parseMarkCell(heading, cell string) (tlp, text string) {
-	if tlp := tlpByNumber[usertext.Fold(cell)]; tlp != "" && matchesHeading(heading, "tlp") {
+	number := strings.TrimSuffix(usertext.Fold(cell), ".0") // some programs write every number with a point
+	if tlp := tlpByNumber[number]; tlp != "" && matchesHeading(heading, "tlp") {
 		return tlp, tlp
 	}
 	tlp, _ = threat.ParseMark(cell)
