@@ -286,6 +286,12 @@ func (c *Client) ChangeUser(ctx context.Context, number uint32, u UserChange) (U
 	return Call[User](ctx, c, http.MethodPatch, FillRoute(RouteUser, strconv.Itoa(int(number))), nil, u)
 }
 
+// RemoveUser removes an account for good.
+func (c *Client) RemoveUser(ctx context.Context, number uint32) error {
+	_, err := Call[struct{}](ctx, c, http.MethodDelete, FillRoute(RouteUser, strconv.Itoa(int(number))), nil, nil)
+	return err
+}
+
 // ResetUser gives an account a new initial password and removes its second factors.
 func (c *Client) ResetUser(ctx context.Context, number uint32) (FirstPassword, error) {
 	return Call[FirstPassword](ctx, c, http.MethodPost, FillRoute(RouteUserReset, strconv.Itoa(int(number))), nil, nil)

@@ -14,7 +14,7 @@ func Days(n int) time.Duration { return time.Duration(n) * 24 * time.Hour }
 
 // userRoutes registers the routes that manage accounts and access.
 //
-// Need is the right that a caller must have. RightUsers allows adding, changing and disabling accounts. RightRoles
+// Need is the right that a caller must have. RightUsers allows adding, changing and removing accounts. RightRoles
 // allows setting the login rules and approving requests. The node's operator calls through the local socket and has no
 // session.
 //
@@ -147,7 +147,29 @@ func userRoutes(r *Router) {
 		}
 		return LoginLink{link}, nil
 	})
+	userRemovalRoute(r)
 	userSessionRoutes(r)
+}
+
+// userRemovalRoute registers the route that removes an account.
+func userRemovalRoute(r *Router) {
+	users := r.Core.Users
+	Handle(r, "users", Operation{
+		Method:   "DELETE",
+		Path:     RouteUser,
+		ID:       "remove-user",
+		Approval: user.ApproveUsers,
+		Need:     user.RightUsers,
+		Summary:  "Remove an account for good; the audit keeps its number and name",
+	}, func(ctx context.Context, in *userNumberInput) (struct{}, error) {
+		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
+			return struct{}{}, err
+		}
+		if session := CallerOf(ctx).Session; session != nil && session.Account.Number == in.Number {
+			return struct{}{}, ownRightsProblem()
+		}
+		return struct{}{}, accountProblem(users.Remove(ctx, in.Number))
+	})
 }
 
 // userSessionRoutes registers the routes that unlock an account, and list and end its sessions.
@@ -405,6 +427,9 @@ func checkCanManageAccount(ctx context.Context, users *user.Service, number uint
 	a, err := users.Account(number)
 	if err != nil {
 		return accountProblem(err)
+	}
+	if a.IsRemoved() {
+		return accountProblem(user.ErrUnknown)
 	}
 	return checkCanAssignRoles(CallerOf(ctx), append(a.Roles, roles...))
 }

@@ -48,8 +48,8 @@ func ownCommands() []command.Command {
 		command.WithOrder(40, nodeReloadCommand(), configCheckCommand()),
 		command.WithOrder(70, nodeRestoreCommand(), nodeRecoverCommand()),
 		command.WithOrder(90, siteRootCommand(), certificateRequestCommand(), userAddCommand(), userListCommand(),
-			userResetCommand(), userUnlockCommand(),
-			userDisableCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(),
+			userResetCommand(), userUnlockCommand(), userDisableCommand(),
+			userRemoveCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(),
 			groupListCommand(),
 			groupRemoveCommand(), roleSetCommand(), roleListCommand(), roleRemoveCommand(),
 			// The next three commands manage the temporary access of users from a site above.

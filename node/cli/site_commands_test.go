@@ -113,6 +113,7 @@ func TestHarmfulSiteCommandsAsk(t *testing.T) {
 		"updates remove cert":                      "source cert",
 		"user reset chen":                          "password of chen",
 		"user disable chen":                        "Account chen",
+		"user remove chen":                         "Account chen will be removed",
 		"user directories --set FILE":              "login providers",
 		"group remove night":                       "Group night",
 		"visitor end k5t2":                         "Admission k5t2",

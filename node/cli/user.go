@@ -270,6 +270,18 @@ func userDisableCommand() command.Command {
 		})
 }
 
+func userRemoveCommand() command.Command {
+	return singleUserCommand("user remove", "NAME [--yes]", "remove an account for good",
+		`The account loses its roles, credentials and personal details. The audit log keeps its number and name, which cannot be used again.
+
+    fengsui user remove chen`, func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error {
+			if err := f.Confirm("Account %s will be removed for good, and its name cannot be used again.", u.Name); err != nil {
+				return err
+			}
+			return c.RemoveUser(ctx, u.Number)
+		})
+}
+
 func siteRootCommand() command.Command {
 	return command.Command{
 		Name:    "site root",

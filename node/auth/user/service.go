@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -206,12 +207,13 @@ func timeFromNanos(ns int64) time.Time {
 	return time.Unix(0, ns).UTC()
 }
 
-// Accounts lists all accounts, sorted by number.
+// Accounts lists the accounts that have not been removed, sorted by number.
 func (svc *Service) Accounts() ([]Account, error) {
 	list, sessions, err := svc.loadAllAccounts(time.Now())
 	if err != nil {
 		return nil, err
 	}
+	list = slices.DeleteFunc(list, func(a *storedAccount) bool { return a.DisabledReason == RemovedReason })
 	out := make([]Account, len(list))
 	rules := svc.Rules()
 	for i, a := range list {
@@ -225,7 +227,7 @@ func (svc *Service) Accounts() ([]Account, error) {
 	return out, nil
 }
 
-// Account returns the account with the given number.
+// Account returns the account with the given number, also if it has been removed.
 func (svc *Service) Account(number uint32) (Account, error) {
 	a, err := svc.loadAccount(number)
 	if err != nil {
@@ -275,6 +277,9 @@ func (svc *Service) addAccount(
 	}
 	if len(roles)+len(groups) == 0 {
 		return Account{}, "", invalidf("an account needs a role or a group")
+	}
+	if old, err := svc.AccountByName(p.Name); err == nil && old.IsRemoved() {
+		return Account{}, "", refuse(codeNameTaken, "a removed account keeps this name for the audit: choose another")
 	}
 	password := firstPassword()
 	c := accountCommand{
@@ -330,6 +335,12 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 	constraints, rolesErr := svc.withSiteRoles(constraintsFor(old.Own), c.Roles)
 	if err = errors.Join(err, rolesErr); err != nil {
 		return old, err
+	}
+	if old.IsRemoved() {
+		return Account{}, ErrUnknown
+	}
+	if c.DisabledReason != nil && *c.DisabledReason == RemovedReason {
+		return old, invalidf("this reason is reserved for removed accounts: give another")
 	}
 	// The roles and groups of an external account come from its source, such as a directory server, and cannot be
 	// changed here. For a user from a site above, the same applies to the expiry.

@@ -212,6 +212,11 @@ func (r *replayer) restrict(ctx context.Context, number uint32, lost *accountSta
 	if err != nil {
 		return err
 	}
+	if lost.DisabledReason != nil && *lost.DisabledReason == user.RemovedReason {
+		// A removal cannot be undone, so it is left to a person. The account is disabled meanwhile.
+		lost.DisabledReason = new("removed after the backup")
+		r.notReplayed = append(r.notReplayed, "account "+current.Name+" was removed: remove it again")
+	}
 	var change user.Change
 	message := "account " + current.Name + " has lost roles or groups"
 	// Only a local account, whose Source is empty, has roles and groups to remove here. Own lists the roles that it was

@@ -23,7 +23,7 @@ const params = { path: { number: user.number } }
 const { data: sessions } = useLoad((o) => unwrap(client.GET('/api/v1/users/{number}/sessions', { ...o, params })), {
   watch: () => user.sessions,
 })
-const pendingAction = ref<'reset' | 'stop'>()
+const pendingAction = ref<'reset' | 'stop' | 'remove'>()
 const stopReason = ref('')
 
 /** These roles supervise the administrator, so their accounts can be changed only on the node's command line. */
@@ -46,6 +46,7 @@ const calls = {
   out: () => unwrap(client.DELETE('/api/v1/users/{number}/sessions', { params })),
   stop: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: stopReason.value } })),
   resume: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: '' } })),
+  remove: () => unwrap(client.DELETE('/api/v1/users/{number}', { params })),
   reset: async () => emit('changed', await unwrap(client.POST('/api/v1/users/{number}/reset', { params }))),
 }
 async function performAction(verb: keyof typeof calls) {
@@ -86,6 +87,9 @@ async function performAction(verb: keyof typeof calls) {
         <button class="button" @click="pendingAction = 'reset'">{{ t('users.reset') }}…</button>
         <button v-if="user.stopped" class="button" @click="performAction('resume')">{{ t('users.resume') }}</button>
         <button v-else class="button danger" @click="pendingAction = 'stop'">{{ t('users.stop') }}…</button>
+        <button v-if="!user.source" class="button danger" @click="pendingAction = 'remove'">
+          {{ t('users.remove') }}…
+        </button>
       </template>
     </p>
     <ConfirmDialog

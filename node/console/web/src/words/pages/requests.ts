@@ -133,6 +133,7 @@ export default {
     'remove-node': ['移除节点', 'remove a node'],
     'add-user': ['新增用户', 'add a user'],
     'change-user': ['修改用户', 'edit a user'],
+    'remove-user': ['删除用户', 'remove a user'],
     'reset-user': ['重置账号', 'reset an account'],
     'link-user': ['发一次性链接', 'create a one-time link'],
     'set-role': ['修改自定义角色', 'edit a custom role'],

@@ -105,6 +105,12 @@ export default {
     stop: ['停用', 'Disable'],
     stop_ask: ['停用 {name}？', 'Disable {name}?'],
     stop_then: ['其操作记录仍保留在审计中', 'Their activity remains in the audit log'],
+    remove: ['删除', 'Remove'],
+    remove_ask: ['永久删除 {name} 的账号？', 'Remove the account for {name} for good?'],
+    remove_then: [
+      '角色、口令和个人信息随之清除；审计中保留其登录名，该名称不能再用',
+      'Roles, credentials and personal details are erased. The audit log keeps the login name, which cannot be reused',
+    ],
     sessions_end: ['正在用的会话和令牌立刻结束', 'Active sessions and tokens will end immediately'],
     reason: ['理由', 'Reason'],
     // Success messages, keyed by the action.
@@ -112,6 +118,7 @@ export default {
       unlock: ['已解锁 {name}', '{name} unlocked'],
       out: ['已结束 {name} 的会话', '{name} logged out'],
       stop: ['已停用 {name}', '{name} disabled'],
+      remove: ['已删除 {name}', '{name} removed'],
       resume: ['已恢复 {name}', '{name} enabled'],
       reset: ['已重置 {name}', '{name} reset'],
     },
