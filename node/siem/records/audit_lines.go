@@ -6,12 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/auth/audit"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/spreadsheet"
+	"fengsui/node/storage/schema"
 )
 
 // AuditLines iterates over audit entries. It calls take for each one until there are no more or take fails.
@@ -70,10 +73,10 @@ func (lines AuditLines) WriteCSV(w io.Writer) error {
 		return err
 	}
 	if err := out.Write(strings.Fields(
-		"at site seq actor name roles from kind object whom what refused chain")); err != nil {
+		"at site seq actor name roles from kind object whom what refused chain type result")); err != nil {
 		return err
 	}
-	// The last column, "chain", is l.After: the head of the audit hash chain after the entry's batch.
+	// The column "chain" is l.After: the head of the audit hash chain after the entry's batch.
 	err = lines(func(l *api.AuditLine) error {
 		return out.Write([]string{
 			spreadsheet.Timestamp(l.At.Truncate(time.Second)),
@@ -84,7 +87,30 @@ func (lines AuditLines) WriteCSV(w io.Writer) error {
 			strings.Trim(fmt.Sprint(l.Roles), "[]"),
 			l.From,
 			fmt.Sprint(l.Kind), l.Object, l.ObjectName, l.Action, l.Refused, l.After,
+			KindName(l.Kind),
+			describeResult(l),
 		})
 	})
 	return errors.Join(err, out.Flush())
+}
+
+// KindName returns the name of a kind of command, or its number if only a later release knows it.
+func KindName(number uint16) string {
+	for _, k := range schema.Kinds() {
+		if k.Number == number {
+			return k.Name
+		}
+	}
+	return fmt.Sprint(number)
+}
+
+// describeResult says how the action of an entry ended.
+func describeResult(l *api.AuditLine) string {
+	switch {
+	case l.Digest == "": // the entry was withheld, or cannot be read
+		return "unknown"
+	case slices.Contains(l.Topics, audit.TopicRefused):
+		return "failure"
+	}
+	return "success"
 }

@@ -11,6 +11,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/audit"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/records"
 	"fengsui/node/storage/schema"
 )
 
@@ -58,7 +59,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 			return command.PrintAll(f, list, []string{
 				"at", "site", "actor", "name", "from", "command", "about", "what", "refused",
 			}, func(l api.AuditLine) []any {
-				commandName := kindName(l.Kind)
+				commandName := records.KindName(l.Kind)
 				if e.Lang() == "zh" {
 					l.Name = audit.ChineseName(l.Actor, l.Name)
 					l.Object = audit.ChineseObject(l.Object)
@@ -103,15 +104,6 @@ func parseKind(text string) (uint16, error) {
 		return 0, command.Usagef("--kind: %q means %d commands: %s", text, len(found), strings.Join(found, ", "))
 	}
 	return number, nil
-}
-
-func kindName(number uint16) string {
-	for _, k := range schema.Kinds() {
-		if k.Number == number {
-			return k.Name
-		}
-	}
-	return fmt.Sprint(number)
 }
 
 func auditVerifyCommand() command.Command {
