@@ -123,9 +123,9 @@ func assemble(opt Options) *Node {
 	reports.Hooks.Locate = compromised.PlaceOf
 	reports.Hooks.Risk = vulns
 	addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
-	addModule(n, websitemod.New(n.tree, n.policy, enrichment, intel, vulns))
+	addModule(n, websitemod.New(n.tree, n.policy, enrichment, n.sensor, intel, vulns))
 	fileScan := addModule(n, filescanmod.New(n.policy, n.sensor))
-	dataSecurity := addModule(n, datasecmod.New(n.policy, n.detection, triage, vulns))
+	dataSecurity := addModule(n, datasecmod.New(n.policy, n.detection, triage, assets, vulns))
 	addModule(n, appauditmod.New(n.policy, masking, n.records, n.detection, search, dispatch, cases, assets,
 		dataSecurity))
 	addModule(n, agentmod.New())

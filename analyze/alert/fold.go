@@ -24,6 +24,7 @@ type foldKey struct {
 	srcZone, dstZone string // distinguish the tenants of a cloud, which may have the same addresses
 	sender           string // keeps a forged log from absorbing a true one
 	host             string // distinguishes the hosts that logs name only by an address
+	website          string // distinguishes the websites that share an address
 	outcome          Outcome
 	refused          bool // keeps a request that the HTTP server accepted from being counted among rejected ones
 	// These keep an administrator's act from absorbing the same act of an intruder.
@@ -115,6 +116,7 @@ func keyOf(a *Alert) foldKey {
 		srcZone:   label(zone.LabelSource),
 		dstZone:   label(zone.LabelDestination),
 		sender:    label(LabelSender),
+		website:   label(LabelWebsiteID),
 		host:      label(LabelHost) + label(LabelHostDomain),
 		outcome:   a.Outcome,
 		refused:   a.Refused(),

@@ -78,3 +78,10 @@ const (
 	PurposeScanner  = "scanner"
 	PurposeJumpHost = "jump_host"
 )
+
+// These labels name the registered website that an alert is about.
+const (
+	LabelWebsiteID    = "website_id"
+	LabelWebsiteURL   = "website_url"
+	LabelWebsiteOwner = "website_owner" // the site that has registered it
+)

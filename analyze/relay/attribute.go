@@ -15,6 +15,7 @@ const maxHops = 16
 type Request struct {
 	Name  []byte // the name in a DNS query, or else the server's name or address
 	IsDNS bool
+	URI   []byte // of an HTTP request
 }
 
 // isRepeatedBy reports whether a relay of the given kind makes such a request on behalf of a client that has just asked

@@ -90,7 +90,17 @@ func Describe(a *alert.Alert, p *packet.Packet, f *flow.Flow) Request {
 	if len(name) == 0 {
 		return Request{Name: f.Server.Addr().Unmap().AppendTo(nil)}
 	}
-	return Request{Name: bytes.Clone(name), IsDNS: isDNS}
+	return Request{Name: bytes.Clone(name), IsDNS: isDNS, URI: bytes.Clone(requestedURI(tx))}
+}
+
+func requestedURI(tx proto.Transaction) []byte {
+	switch tx := tx.(type) {
+	case *http.Transaction:
+		return tx.Request.URI
+	case *http2.Transaction:
+		return tx.Request.URI
+	}
+	return nil
 }
 
 // findTransaction returns the transaction that an alert belongs to, or nil if that is uncertain.

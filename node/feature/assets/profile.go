@@ -19,6 +19,7 @@ const (
 	externalAddressesMax     = 300_000
 	externalAddressRetention = 180 * day
 	maxProfileAlerts         = 20
+	maxProfileAPIs           = 100
 )
 
 // SeenPeriod records when this site first and last saw an external address.
@@ -68,6 +69,16 @@ type Profile struct {
 	Alerts      []triage.Group `json:"alerts" doc:"the worst of the last day that name it"`
 	AlertGroups int            `json:"groups" doc:"how many there are"`
 	Searches    Searches       `json:"searches"`
+	// APIs are known only at the asset's own site. APICount includes those that are not listed.
+	APIs     []API `json:"apis,omitempty" doc:"the first 100 that it serves, those with flaws first"`
+	APICount int   `json:"api_count,omitempty"`
+}
+
+// API is an endpoint that an asset was seen to serve.
+type API struct {
+	Endpoint string   `json:"endpoint" doc:"method, host and path"`
+	Port     uint16   `json:"port"`
+	Flaws    []string `json:"flaws,omitempty"`
 }
 
 // Searches holds the queries for the parts of a Profile that come from stored events. The client runs them, so that the
@@ -103,8 +114,8 @@ func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 // Profile returns the details of an address within a scope, which is a site with or without the sites below it. If
 // several sites have an asset at that address, the profile describes the asset of the site with the lowest code.
 //
-// includeAlertData is for callers with the right to read alerts. Without it, the profile omits the alerts, the summary
-// of vulnerabilities, and the times at which an external address was seen.
+// includeAlertData is for callers with the right to read alerts. Without it, the profile omits the alerts, the APIs, the
+// summary of vulnerabilities, and the times at which an external address was seen.
 func (svc *Service) Profile(
 	ctx context.Context, scope triage.Scope, a netip.Addr, includeAlertData bool,
 ) (Profile, error) {
@@ -139,6 +150,9 @@ func (svc *Service) Profile(
 	if p.Row != nil {
 		// Add only the vulnerabilities. The nil set of attacked addresses leaves Row.Attacked unchanged.
 		svc.addThreats(p.Row, nil)
+		if err := svc.addAPIs(&p); err != nil {
+			return p, err
+		}
 	}
 	// The text search is only a first filter. Keep the groups whose source or target is exactly this address.
 	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, Text: a.String(), Limit: 10_000})
@@ -150,6 +164,21 @@ func (svc *Service) Profile(
 	p.Alerts = append(p.Alerts, groups[:min(len(groups), maxProfileAlerts)]...)
 	p.AlertGroups = len(groups)
 	return p, err
+}
+
+// addAPIs adds the APIs that the profile's asset serves at any of its addresses.
+func (svc *Service) addAPIs(p *Profile) error {
+	if p.Row.Site != svc.cfg.Site || svc.cfg.APIsAt == nil {
+		return nil
+	}
+	addresses := []netip.Addr{p.IP}
+	if p.Row.Machine != nil {
+		addresses = append(addresses, p.Row.Machine.Addresses...)
+	}
+	apis, err := svc.cfg.APIsAt(addresses)
+	p.APIs = apis[:min(len(apis), maxProfileAPIs)]
+	p.APICount = len(apis)
+	return err
 }
 
 // rowAt describes a site's asset at an address. It combines the machine that was discovered there with the entries that

@@ -2,6 +2,8 @@ package assets
 
 import (
 	"fmt"
+	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -53,5 +55,27 @@ func TestTheProfileOfAnAddressHasAllItsBlocks(t *testing.T) {
 	if got := fmt.Sprint(p.Inside, p.AlertGroups, foundBy(p.Searches.Logins),
 		foundBy(p.Searches.OutgoingFlows)); got != "false 1 [login-in] [inbound]" {
 		t.Errorf("outside: %s", got)
+	}
+}
+
+func TestTheProfileOfAnAssetListsItsAPIs(t *testing.T) {
+	s := newSite(t, lwwstoretest.New(t, county))
+	s.register("10.0.0.3")
+	s.register("10.0.0.4")
+	s.cfg.APIsAt = func(addresses []netip.Addr) ([]API, error) {
+		if !slices.Contains(addresses, addr("10.0.0.3")) {
+			return nil, nil
+		}
+		return slices.Repeat([]API{{Endpoint: "GET /person/{n}", Port: 8080}}, maxProfileAPIs+1), nil
+	}
+	for _, c := range []struct {
+		ip            string
+		mayReadAlerts bool
+		listed, count int
+	}{{"10.0.0.3", true, maxProfileAPIs, maxProfileAPIs + 1}, {"10.0.0.3", false, 0, 0}, {"10.0.0.4", true, 0, 0}} {
+		p := must(s.Profile(t.Context(), "", addr(c.ip), c.mayReadAlerts))
+		if len(p.APIs) != c.listed || p.APICount != c.count {
+			t.Errorf("got %d of %d APIs, want %+v", len(p.APIs), p.APICount, c)
+		}
 	}
 }

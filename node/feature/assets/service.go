@@ -64,6 +64,7 @@ type Config struct {
 	InKeyPeriod     func() bool
 	SystemAt        func(netip.Addr) string // the monitored business system at an address, registered or not
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
+	APIsAt          func([]netip.Addr) ([]API, error) // the APIs at addresses of this site; may be nil
 	// Registers gives access to the logbooks of the emergency plan, such as those of network admissions and zone
 	// changes. It may be nil.
 	Registers RecordStore

@@ -3,6 +3,7 @@ package datasec
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -218,6 +219,23 @@ func (c *Catalog) Assets(f Filter) (Listing, error) {
 		out.Total++
 	}
 	return out, nil
+}
+
+// VisitEndpointsAt calls visit for each endpoint of an API at one of the addresses, the vulnerable ones first.
+func (c *Catalog) VisitEndpointsAt(addresses []netip.Addr, visit func(a *Asset, port uint16)) error {
+	v, err := c.currentView()
+	if err != nil {
+		return err
+	}
+	for _, a := range v.assets {
+		if a.Kind != Endpoint {
+			continue
+		}
+		if server, err := netip.ParseAddrPort(a.Server); err == nil && slices.Contains(addresses, server.Addr().Unmap()) {
+			visit(a, server.Port())
+		}
+	}
+	return nil
 }
 
 // Asset returns one asset with its fields.

@@ -194,6 +194,15 @@ func TestWeaknessesAndLeaksOfAnAPIAreSeenInItsTraffic(t *testing.T) {
 		return told
 	})
 	same(t, s.listed(t, "/open/person"), "GET 10.1.2.3:80/open/person/{id} 3 [identity phone name]")
+	for address, want := range map[string]bool{"10.1.2.3": true, "10.1.2.4": false} {
+		got := false
+		check(t, s.VisitEndpointsAt([]netip.Addr{netip.MustParseAddr(address)}, func(a *Asset, port uint16) {
+			got = got || a.path() == "/open/person/{id}" && port == 80
+		}))
+		if got != want {
+			t.Errorf("the endpoint is listed at %s: got %v, want %v", address, got, want)
+		}
+	}
 	same(t, fmt.Sprint(s.posture(t).Vulnerabilities),
 		"map[enumerable:2 no-login:6 plain-password:5 unmasked:1 weak-password:3]")
 }

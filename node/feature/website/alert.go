@@ -156,9 +156,9 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 	}
 	for name, value := range map[string]string{
 		"title_zh":               spec.zh + "：" + name,
-		"website_id":             key.ID,
-		"website_url":            s.Entry.URL,
-		"website_owner":          string(key.Owner),
+		alert.LabelWebsiteID:     key.ID,
+		alert.LabelWebsiteURL:    s.Entry.URL,
+		alert.LabelWebsiteOwner:  string(key.Owner),
 		"website_evidence":       evidence,
 		"fengsui_asset":          name,
 		"fengsui_unit":           s.Entry.Unit,

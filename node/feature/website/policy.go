@@ -170,6 +170,7 @@ func (k Key) String() string { return string(k.Owner) + "/" + k.ID }
 // additions of all policies. It is a function so that a set without policies does not have to load the built-in one.
 type policySet struct {
 	entries   map[Key]*Entry // each entry's ProbeFrom is non-empty
+	byHost    map[string][]location
 	lexicon   func() webpage.Lexicon
 	exposures []vulnscan.Exposure
 	replaced  chan struct{} // closed when another set takes effect
@@ -189,6 +190,7 @@ func (w *Watcher) Build(docs []policy.Document) (func(context.Context) (int, err
 			refused[doc.Key] = err.Error()
 		}
 	}
+	set.byHost = indexByHost(set.entries)
 	return func(context.Context) (int, error) {
 		previous := w.policies.Swap(set)
 		close(previous.replaced)

@@ -22,6 +22,7 @@ var partyLabels = []string{
 	labelAsset, labelUnit, labelZone, labelAttackerAsset,
 	alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelForwardedFor, alert.LabelSender,
 	alert.LabelLineage, alert.LabelSessionSource, alert.LabelHostDomain,
+	alert.LabelWebsiteID, alert.LabelWebsiteURL,
 }
 
 // AlertRecord converts a detector's alert to a journal record, and returns the record's class, which sets its priority

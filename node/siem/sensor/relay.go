@@ -41,6 +41,9 @@ func (an *annotator) attribute(a *alert.Alert) {
 		}
 	}
 	request := relay.Describe(a, an.packet, f)
+	if an.labelWebsite != nil && !request.IsDNS {
+		an.labelWebsite(a, string(request.Name), f.Server.Port(), string(request.URI))
+	}
 	// retry is true if the client's original request has not been seen, but may still arrive.
 	retry := an.relays.Attribute(a, request)
 	if retry && len(an.unattributed) < waitingMax {

@@ -67,6 +67,8 @@ type Config struct {
 	// Relays lists the known proxies, load balancers and DNS forwarders, so that alerts can name the hosts behind them.
 	// If it is nil, alerts keep the addresses of their packets.
 	Relays *relay.Table
+	// LabelWebsite adds the registered website, if any, to an alert about a request. It may be nil.
+	LabelWebsite func(a *alert.Alert, host string, port uint16, uri string)
 	// DescribeFaults turns the faults found in a replayed capture, such as sessions whose start is missing, into hints
 	// for the user. If it is nil, the faults are not reported.
 	DescribeFaults func([]pipeline.Fault) []api.BlindSpot

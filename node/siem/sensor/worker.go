@@ -50,6 +50,8 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 		newID:    s.cfg.Intake.NewID,
 		sink:     out,
 		raise:    out.addAlert,
+
+		labelWebsite: s.cfg.LabelWebsite,
 	}
 	// An alert from the detector passes through an.attribute, an.admit, an.onAlert and an.raise, in this order.
 	// They replace a proxy's address with its client's, drop suppressed alerts, add labels, and deliver the alert.
@@ -212,6 +214,8 @@ type annotator struct {
 	newID    func() journal.ID // generates the id of the alert's record, which also names its evidence
 	sink     *alertSink
 	raise    func(raisedAlert)
+
+	labelWebsite func(a *alert.Alert, host string, port uint16, uri string) // may be nil
 
 	flow   *flow.Flow // the flow of the current call
 	packet *packet.Packet

@@ -54,6 +54,9 @@ type Hooks struct {
 	// Vulnerabilities returns the count and the worst level of an address's vulnerabilities.
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
 
+	// datasecmod sets this.
+	APIsAt func([]netip.Addr) ([]assets.API, error) // returns the APIs that were seen at these addresses
+
 	// appauditmod sets this.
 	SystemAt func(netip.Addr) string // returns the business system at an address
 }
@@ -113,6 +116,7 @@ func (m *Module) open(h *module.Host) error {
 		SubmitSurvey:    m.Hooks.SubmitSurvey,
 		InKeyPeriod:     m.Hooks.InKeyPeriod,
 		Vulnerabilities: m.Hooks.Vulnerabilities,
+		APIsAt:          m.Hooks.APIsAt,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			// The query is not made on behalf of a user, so the person is empty.
 			return m.triage.Service.List(ctx, triage.Person{}, f)

@@ -124,6 +124,12 @@ func (te Text) Address(address Address) (out string) {
 	default:
 		out = te.Sprintf("%s is outside\n", address.IP) + te.Fields("first seen", FormatTime(address.Seen.First))
 	}
+	if address.APICount > 0 {
+		out += te.Sprintf("\nAPIs: %d\n", address.APICount) +
+			Table(te, address.APIs, []string{"port", "name", "flaws"}, func(endpoint assets.API) []any {
+				return []any{endpoint.Port, endpoint.Endpoint, translateAll(te, endpoint.Flaws)}
+			})
+	}
 	out += te.Sprintf("\nAlerts of the last day: %d\n", address.AlertGroups) +
 		Table(te, address.Alerts, []string{"last", "level", "count", "source", "target", "message…"},
 			func(g triage.Group) []any {

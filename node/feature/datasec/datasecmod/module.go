@@ -2,10 +2,13 @@
 package datasecmod
 
 import (
+	"net/netip"
 	"time"
 
 	"fengsui/analyze/engine"
 	"fengsui/node/api"
+	"fengsui/node/feature/assets"
+	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/datasec"
 	"fengsui/node/feature/vulnmgmt/vulnmgmtmod"
 	"fengsui/node/infra/lifecycle"
@@ -33,9 +36,24 @@ type Module struct {
 // New returns the module, not yet open.
 func New(
 	policy *policymod.Module, detection *detectionmod.Module, triage *triagemod.Module,
-	vulns *vulnmgmtmod.Module,
+	inventory *assetsmod.Module, vulns *vulnmgmtmod.Module,
 ) *Module {
-	return &Module{policy: policy, detection: detection, triage: triage, vulns: vulns}
+	m := &Module{policy: policy, detection: detection, triage: triage, vulns: vulns}
+	inventory.Hooks.APIsAt = m.listAPIsAt
+	return m
+}
+
+// listAPIsAt gives the page of an asset the APIs that it serves.
+func (m *Module) listAPIsAt(addresses []netip.Addr) ([]assets.API, error) {
+	var list []assets.API
+	err := m.Catalog.VisitEndpointsAt(addresses, func(a *datasec.Asset, port uint16) {
+		endpoint := assets.API{Endpoint: a.Name, Port: port}
+		for _, flaw := range a.Vulnerabilities {
+			endpoint.Flaws = append(endpoint.Flaws, flaw.Type)
+		}
+		list = append(list, endpoint)
+	})
+	return list, err
 }
 
 // Spec implements module.Module.

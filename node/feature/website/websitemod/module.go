@@ -7,7 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/analyze/intel/claim"
+	"fengsui/capture/event"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/feature/scanpermit"
@@ -22,6 +24,7 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/enrich/enrichmod"
+	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
@@ -41,7 +44,7 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, policy *policymod.Module, enrich *enrichmod.Module,
+	tree *tree.Tree, policy *policymod.Module, enrich *enrichmod.Module, sensor *sensormod.Module,
 	intel *threatintelmod.Module, vulns *vulnmgmtmod.Module,
 ) *Module {
 	m := &Module{tree: tree, policy: policy, enrich: enrich, intel: intel, vulns: vulns}
@@ -49,6 +52,10 @@ func New(
 	// match this site's own hosts.
 	m.intel.OwnValueSources = append(m.intel.OwnValueSources, m.monitoredURLs)
 	m.vulns.Hooks.Websites = m.registeredWebsites
+	sensor.Hooks.LabelWebsite = func(a *alert.Alert, host string, port uint16, uri string) {
+		m.Service.LabelAlert(a, host, port, uri)
+	}
+	sensor.Hooks.LabelWebsiteOfEvent = func(a *alert.Alert, e *event.Event) { m.Service.LabelAlertOfEvent(a, e) }
 	return m
 }
 

@@ -58,6 +58,10 @@ type Hooks struct {
 	// collectormod sets this.
 	LabelSender func(*alert.Alert, *event.Event) // records in an alert who delivered the log that raised it
 
+	// websitemod sets these two. They add the registered website to an alert about a request, or about an event.
+	LabelWebsite        func(a *alert.Alert, host string, port uint16, uri string)
+	LabelWebsiteOfEvent func(*alert.Alert, *event.Event)
+
 	// filescanmod sets this.
 	ScanFiles func(*file.Config, *file.StoreConfig) // subscribes the file scanner to the files that are stored
 

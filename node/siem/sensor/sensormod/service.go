@@ -115,6 +115,7 @@ func (m *Module) openSensor() error {
 		Suppress:       m.detection.Suppressions.Gate,
 		NewEvaluator:   m.newEvaluator,
 		Relays:         m.enrich.Relays,
+		LabelWebsite:   m.Hooks.LabelWebsite,
 		Admit:          m.detection.DeviceDetector.Admit,
 		DescribeFaults: m.Hooks.ReplayBlindSpots,
 		OpenFile:       openFile,
@@ -150,6 +151,7 @@ func (m *Module) newEvaluator(emit func(*alert.Alert)) sensor.Evaluator {
 	evaluator.Cover = func(a *alert.Alert, e *event.Event) {
 		relays.Describe(a, e)
 		m.Hooks.LabelSender(a, e)
+		m.Hooks.LabelWebsiteOfEvent(a, e)
 		m.masking.MaskAlert(a, e)
 	}
 	return evaluator

@@ -128,11 +128,11 @@ const lacksExplanation = computed(() => !ruleText.value && !ruleRequest.busy.val
       </template>
     </dl>
   </section>
-  <section v-if="alert.detector === 'website' || isTraceable || suspectAddress" class="evidence">
+  <section v-if="alert.metadata?.website_id || isTraceable || suspectAddress" class="evidence">
     <header>
       <h3>{{ t(alert.detector === 'website' ? 'alerts.evidence.title' : 'evidence.related') }}</h3>
     </header>
-    <AlertWebsite v-if="alert.detector === 'website'" :alert="alert" />
+    <AlertWebsite v-if="alert.metadata?.website_id" :alert="alert" />
     <p v-if="isTraceable" class="item">
       <Footprints class="icon" aria-hidden="true" />
       {{ t('business.trace.subtitle') }}

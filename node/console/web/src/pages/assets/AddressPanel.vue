@@ -3,6 +3,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { assetTitle, addressLink } from './assets'
 import MachineHistory from './MachineHistory.vue'
+import ServedAPIs from './ServedAPIs.vue'
 import Services from './Services.vue'
 import StoredEvents from './StoredEvents.vue'
 import { groupTitle } from '../alerts/group'
@@ -199,6 +200,7 @@ async function forgetMachine() {
       </ul>
     </ContentSection>
     <Services v-if="row" :row :scannable="!!canEdit" />
+    <ServedAPIs v-if="profile.apis" :apis="profile.apis" :count="profile.api_count" />
     <template v-if="hasRight('alerts')">
       <ContentSection v-if="!profile.inside" :title="t('discovery.intel_verdict')">
         <Verdict :value="ip">

@@ -33,6 +33,7 @@ export default {
     first_seen: ['最早出现', 'First seen'],
     intel_verdict: ['情报研判', 'Threat intelligence'],
     not_in_intel: ['情报库未收录。', 'Not in the threat intelligence library.'],
+    apis: ['API 接口', 'APIs'],
     services: ['开放的服务', 'Open services'],
     scanned: ['上次扫描 {at}', 'scanned {at}'],
     unscanned: ['尚未扫描过', 'not scanned yet'],
