@@ -80,29 +80,68 @@ func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 		return d, err
 	}
 	d.Decision = decisions[id]
-	anyWebsite := row.Website == "" && !reports.hasEntryAt(row)
-	for i, entry := range reports.Entries {
+	for _, f := range reports.findingsOf(&row) {
+		f.Evidence = svc.cfg.Mask(f.Evidence)
+		// Only a scanner's evidence is withheld. Findings that were inferred from a software version (catalog.Tool)
+		// or observed in traffic (traffic.Source) keep theirs.
+		if !withEvidence && f.Tool != catalog.Tool && f.Tool != traffic.Source {
+			f.Evidence = ""
+		}
+		d.Findings = append(d.Findings, f)
+		d.Description = cmp.Or(d.Description, f.Description)
+		d.Solution = cmp.Or(d.Solution, f.Solution)
+	}
+	return d, nil
+}
+
+// findingsOf returns the first findings of the tools about the vulnerability in a row.
+func (r *mergedReports) findingsOf(row *Row) (findings []vuln.Finding) {
+	anyWebsite := row.Website == "" && !r.hasEntryAt(*row)
+	for i, entry := range r.Entries {
 		// The prefix of an ID stands for the site, the host and the vulnerability. The rest is compared separately.
 		sameWebsite := entry.Website == row.Website || anyWebsite
-		if entry.ID[:idPrefixLetters] != id[:idPrefixLetters] || entry.Port != row.Port || !sameWebsite {
+		if entry.ID[:idPrefixLetters] != row.ID[:idPrefixLetters] || entry.Port != row.Port || !sameWebsite {
 			continue
 		}
 		const maxFindings = 20
-		indexes := reports.findingIndexes[i]
+		indexes := r.findingIndexes[i]
 		for _, findingIndex := range indexes[:min(len(indexes), maxFindings)] {
-			f := reports.findings[findingIndex]
-			f.Evidence = svc.cfg.Mask(f.Evidence)
-			// Only a scanner's evidence is withheld. Findings that were inferred from a software version (catalog.Tool)
-			// or observed in traffic (traffic.Source) keep theirs.
-			if !withEvidence && f.Tool != catalog.Tool && f.Tool != traffic.Source {
-				f.Evidence = ""
-			}
-			d.Findings = append(d.Findings, f)
-			d.Description = cmp.Or(d.Description, f.Description)
-			d.Solution = cmp.Or(d.Solution, f.Solution)
+			findings = append(findings, r.findings[findingIndex])
 		}
 	}
-	return d, nil
+	return findings
+}
+
+// ListAdvice returns one line of advice for each row: that of the catalogue, or else that of a scanner, or else the
+// version to upgrade to. Only a vulnerability's own site has the scanner's advice.
+func (svc *Service) ListAdvice(rows []Row) ([]string, error) {
+	cat := svc.catalog.Load()
+	advice := make([]string, len(rows))
+	unadvisedByHost := map[string][]int{}
+	for i := range rows {
+		solution := cat.Entry(rows[i].Number).Solution
+		advice[i] = rows[i].Advice(solution)
+		if solution == "" && rows[i].Site == svc.cfg.Site {
+			unadvisedByHost[rows[i].Host] = append(unadvisedByHost[rows[i].Host], i)
+		}
+	}
+	for host, indexes := range unadvisedByHost {
+		reports, err := svc.mergeReports(host, cat)
+		if err != nil {
+			return nil, err
+		}
+		if reports == nil {
+			continue
+		}
+		for _, i := range indexes {
+			solution := ""
+			for _, f := range reports.findingsOf(&rows[i]) {
+				solution = cmp.Or(solution, f.Solution)
+			}
+			advice[i] = rows[i].Advice(svc.cfg.Mask(solution))
+		}
+	}
+	return advice, nil
 }
 
 // hasEntryAt reports whether an entry is at exactly the place of a row. None is if the row was stored before websites
@@ -137,15 +176,18 @@ func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 		return t, docstore.Invalidf("a file has %d rows at most, and these are %d: narrow the filter", exportMax,
 			list.Total)
 	}
-	cat := svc.catalog.Load()
-	for _, row := range list.Rows {
+	advice, errAdvice := svc.ListAdvice(list.Rows)
+	if errAdvice != nil {
+		return t, errAdvice
+	}
+	for i, row := range list.Rows {
 		t.Rows = append(t.Rows, []string{
 			strconv.Itoa(row.Priority), row.Site.String(), row.Host, strconv.Itoa(int(row.Port)),
 			row.Asset.Name, row.Asset.System, row.Asset.Unit, row.Number,
 			cmp.Or(row.TitleZH, row.Title),
 			severitiesZH[row.Severity],
 			row.Component,
-			row.Advice(cat.Entry(row.Number).Solution),
+			advice[i],
 			row.Tools,
 			statesZH[row.State],
 			row.Ticket,

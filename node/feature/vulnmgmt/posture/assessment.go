@@ -149,7 +149,11 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 		// Grades start at 1, and an asset with the grade 0 has no rated risk. An asset's risk is always listed as
 		// technical (技术).
 		if a.Rating.Risk.Grade > 0 {
-			description, treatment, measure := a.riskTreatment()
+			advice, err := svc.findAdvice(a.Worst)
+			if err != nil {
+				return nil, err
+			}
+			description, treatment, measure := a.riskTreatment(advice)
 			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+description, a.Rating, treatment, measure, a.Unit)
 		}
 	}
@@ -193,13 +197,25 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	}, nil
 }
 
+// findAdvice returns the advice on fixing a vulnerability, which may be nil.
+func (svc *Service) findAdvice(row *vulnmgmt.Row) (string, error) {
+	if row == nil {
+		return "", nil
+	}
+	advice, err := svc.cfg.Vulnerabilities.ListAdvice([]vulnmgmt.Row{*row})
+	if err != nil {
+		return "", err
+	}
+	return advice[0], nil
+}
+
 // riskTreatment returns an asset's main risk, the kind of treatment, and the measure to take. The risk and the measure
 // are in Chinese, for the report.
 //
 // An asset's Marks are its risk flags. The flag "fallen" means that it is compromised, which is handled as an incident.
 // Otherwise the main risk is Worst, the asset's most urgent vulnerability. An asset that is neither compromised nor
 // vulnerable is in the report because it lies on an attack path.
-func (a *Asset) riskTreatment() (description, treatment, measure string) {
+func (a *Asset) riskTreatment(advice string) (description, treatment, measure string) {
 	worst := a.Worst
 	switch {
 	case slices.Contains(a.Marks, "fallen"):
@@ -209,9 +225,8 @@ func (a *Asset) riskTreatment() (description, treatment, measure string) {
 	}
 	// Number is the vulnerability's CVE, CNVD or CNNVD number.
 	description = cmp.Or(worst.Number, worst.TitleZH, worst.Title)
-	// The argument of Advice is a solution text. Given none, Advice recommends upgrading to the fixed version, if that
-	// is known. The fallback is "fix, then retest".
-	measure = cmp.Or(worst.Advice(""), "修复后复测")
+	// The fallback is "fix, then retest".
+	measure = cmp.Or(advice, "修复后复测")
 	if worst.State == vulnmgmt.Accepted {
 		return description, "accept", "接受至 " + printdoc.Date(worst.Until)
 	}

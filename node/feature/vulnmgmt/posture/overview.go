@@ -27,6 +27,8 @@ type Overview struct {
 	Sites []Site         `json:"sites" doc:"each that has assets, by itself; the worst first"`
 	Paths int            `json:"paths"`
 	Cycle vulnmgmt.Cycle `json:"cycle"`
+	// Groups is filled only on request, with the result of [Service.GroupAssets].
+	Groups []AssetGroup `json:"groups,omitempty" doc:"by the attribute that was asked for; the worst 200"`
 }
 
 // Point is the score at one time, with the number of assets in each state. Ticketed counts those with an open ticket.

@@ -185,15 +185,31 @@ func (te Text) Posture(o posture.Overview) string {
 				fmt.Sprintf("%.1f", in.Lost), in.Points)
 		}
 	}
-	sites := terminal.NewTable("site", "assets>", "score>", "threat>", "asset>", "vulnerability>", "data>", "response>")
+	sites := newScoreTable("site")
 	for _, s := range o.Sites {
-		row := []any{s.Site, s.Assets, formatScore(s.Score)}
-		for _, area := range s.Parts {
-			row = append(row, formatScore(area.Score))
-		}
-		sites.Row(row...)
+		addScores(sites, string(s.Site), s.Posture)
 	}
-	return heading + te.render(inputs) + "\n" + te.render(sites)
+	out := heading + te.render(inputs) + "\n" + te.render(sites)
+	if len(o.Groups) == 0 {
+		return out
+	}
+	groups := newScoreTable("name")
+	for _, g := range o.Groups {
+		addScores(groups, g.Value, g.Posture)
+	}
+	return out + "\n" + te.render(groups)
+}
+
+func newScoreTable(firstColumn string) *terminal.Table {
+	return terminal.NewTable(firstColumn, "assets>", "score>", "threat>", "asset>", "vulnerability>", "data>", "response>")
+}
+
+func addScores(t *terminal.Table, name string, p risk.Posture) {
+	row := []any{name, p.Assets, formatScore(p.Score)}
+	for _, area := range p.Parts {
+		row = append(row, formatScore(area.Score))
+	}
+	t.Row(row...)
 }
 
 // formatRisk returns a risk value with the name of its grade, or "" if the grade is not between 1 and 5.

@@ -21,15 +21,17 @@ import (
 // The flag --site is an alias of --scope. command.Present returns a call's error, or else prints its result: as JSON
 // with --json, and otherwise as the text that risktext renders.
 func riskPostureCommand() command.Command {
-	return command.ForNode("risk posture", "[--site SITE] [--json]", 0, 0,
+	return command.ForNode("risk posture", "[--site SITE] [--by type|place|system] [--json]", 0, 0,
 		"score the security posture in five areas, and compare the sites",
 		`Each input is a share of assets; "risk assets --only INPUT" lists them. --site is a site with all below it; with ! after its code, that site alone.
+--by also scores the assets of each type, place or business system.
 
     fengsui risk posture --site 440100`, func(f *command.Flags) command.Action {
 			scope := f.String("scope", "", "")
 			f.Alias("site", "scope")
+			by := f.String("by", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				o, err := Posture.Call(ctx, c, ScopeInput{Scope: *scope})
+				o, err := Posture.Call(ctx, c, PostureInput{Scope: *scope, By: *by})
 				return command.Present(f, o, err, risktext.For(f).Posture)
 			}
 		})

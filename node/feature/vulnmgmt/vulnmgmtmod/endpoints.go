@@ -78,15 +78,21 @@ var RetestVulnerability = api.Endpoint[api.PathID, vulnmgmt.Row]{
 	Summary: "Scan the port of a vulnerability again, under an authorisation on file",
 }
 
-// ScopeInput is the input of [Posture] and of similar endpoints. A scope is a site code, and selects that site and all
+// ScopeInput is the input of the endpoints that take only a scope. That is a site code, and selects that site and all
 // sites below it. With a trailing "!", it selects that site alone.
 type ScopeInput struct {
 	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 }
 
+// PostureInput is the input of [Posture].
+type PostureInput struct {
+	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
+	By    string `query:"by" enum:"type,place,system" doc:"also score the assets by this"`
+}
+
 // Posture returns the security posture score of a scope. The score has five parts: threats, assets, vulnerabilities,
 // data and response. The result also has the inputs of each part, the trend over time, and the score of each site.
-var Posture = api.Endpoint[ScopeInput, posture.Overview]{
+var Posture = api.Endpoint[PostureInput, posture.Overview]{
 	Method:  "GET",
 	Path:    RouteRisk + "/posture",
 	ID:      "posture",

@@ -17,8 +17,15 @@ func (m *Module) ListForReport(unit string) ([]report.Vulnerability, error) {
 		filter.Scope = m.Site.String() + "!"
 	}
 	listing, err := m.svc.List(filter)
+	if err != nil {
+		return nil, err
+	}
+	advice, err := m.svc.ListAdvice(listing.Rows)
+	if err != nil {
+		return nil, err
+	}
 	var list []report.Vulnerability
-	for _, row := range listing.Rows {
+	for i, row := range listing.Rows {
 		if unit != "" && row.Asset.Unit != unit {
 			continue
 		}
@@ -26,8 +33,8 @@ func (m *Module) ListForReport(unit string) ([]report.Vulnerability, error) {
 			Host:   strings.TrimSpace(row.Host + " " + row.Asset.Name),
 			Name:   strings.TrimSpace(row.Number + " " + cmp.Or(row.TitleZH, row.Title)),
 			Level:  vulnmgmt.Level(row.Severity),
-			Advice: row.Advice(""),
+			Advice: advice[i],
 		})
 	}
-	return list, err
+	return list, nil
 }

@@ -155,8 +155,12 @@ func vulnerabilityRoutes(r *api.Router, casePort casesmod.CasesPort, risk RiskPo
 func riskRoutes(r *api.Router, casePort casesmod.CasesPort, risk RiskPort) {
 	postureSvc := risk.Posture
 	handleRisk(r, Posture,
-		func(ctx context.Context, in *ScopeInput) (posture.Overview, error) {
-			return postureSvc.Overview(ctx, in.Scope)
+		func(ctx context.Context, in *PostureInput) (posture.Overview, error) {
+			overview, err := postureSvc.Overview(ctx, in.Scope)
+			if err == nil && in.By != "" {
+				overview.Groups, err = postureSvc.GroupAssets(ctx, in.Scope, in.By)
+			}
+			return overview, err
 		})
 	handleRisk(r, RiskAssets,
 		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) {

@@ -1,12 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { RouteLocationRaw } from 'vue-router'
 import PostureBreakdown from './PostureBreakdown.vue'
-import { scoreTone, usePosture } from './risk'
+import { scoreTone, usePosture, type Overview } from './risk'
 import RiskSummary from './RiskSummary.vue'
 import Threats from './Threats.vue'
 import type { Schemas } from '../../api/client'
-import { useParam } from '../../url-state'
+import { useEnumParam, useParam } from '../../url-state'
 import { joinParts } from '../../cases'
 import BarChart from '../../parts/BarChart.vue'
 import DataTable from '../../parts/DataTable.vue'
@@ -32,7 +33,22 @@ import { formatDateTime, formatMinute } from '../../words/time'
  * week's alerts could not be counted.
  */
 const { t } = useI18n()
-const { data, error } = usePosture()
+const groupings = ['site', 'type', 'place', 'system'] as const
+const by = useEnumParam('by', groupings)
+const { data, error } = usePosture(() => (by.value === 'site' ? undefined : by.value))
+const groupingName = (name: string) => t(name === 'site' ? 'rail.sites' : `entry.${name}`)
+type ComparedRow = Pick<Overview, 'score' | 'parts' | 'assets'> & { key: string; name: string; link?: RouteLocationRaw }
+/** The rows of the comparison. Only the row of a site has a link. */
+const comparedRows = computed<ComparedRow[]>(() =>
+  by.value === 'site'
+    ? data.value!.sites.map((s) => ({
+        ...s,
+        key: s.site,
+        name: nameOf(s.site),
+        link: { query: { scope: siteOnly(s.site) } },
+      }))
+    : (data.value!.groups ?? []).map((g) => ({ ...g, key: g.value, name: g.value || '—' })),
+)
 const highlightedPart = useParam('part')
 const summary = computed(() => {
   const [worst] = [...data.value!.parts].sort((a, b) => (a.score ?? 100) - (b.score ?? 100))
@@ -62,7 +78,7 @@ function formatLostPoints({ among, lost }: Schemas['RiskInput']) {
   return lost ? `−${lost}` : '0'
 }
 const columns = computed(() => [
-  t('rail.sites'),
+  groupingName(by.value),
   { label: t('posture.score'), span: 2 },
   ...(data.value?.parts ?? []).map((p) => ({ label: partScoreLabel(p.name), number: true })),
   { label: t('posture.assets'), number: true },
@@ -104,10 +120,18 @@ const columns = computed(() => [
         />
       </ContentSection>
       <Threats v-if="hasRight('alerts')" />
-      <ContentSection :title="t('posture.sites')" :note="t('posture.sites_help')">
-        <DataTable v-slot="{ row: s }" class="sites" :columns :rows="data.sites" row-key="site">
+      <ContentSection
+        :title="by === 'site' ? t('posture.sites') : groupingName(by)"
+        :note="by === 'site' ? t('posture.sites_help') : undefined"
+      >
+        <template #end>
+          <select v-model="by" :aria-label="t('posture.compare_by')">
+            <option v-for="name in groupings" :key="name" :value="name">{{ groupingName(name) }}</option>
+          </select>
+        </template>
+        <DataTable v-slot="{ row: s }" class="sites" :columns :rows="comparedRows" row-key="key">
           <td>
-            <OptionalLink :to="{ query: { scope: siteOnly(s.site) } }">{{ nameOf(s.site) }}</OptionalLink>
+            <OptionalLink :to="s.link">{{ s.name }}</OptionalLink>
           </td>
           <td class="gauge"><Meter :fraction="s.score! / 100" :tone="scoreTone(s.score)" /></td>
           <td class="figure">{{ s.score }}</td>

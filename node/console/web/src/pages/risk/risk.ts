@@ -51,13 +51,13 @@ export function downloadUrl(path: string, query: Record<string, string | undefin
 }
 
 /** Polls the security score and its breakdown for the sites that are selected in the URL. */
-export function usePosture() {
+export function usePosture(by?: () => 'type' | 'place' | 'system' | undefined) {
   const { scope } = useScope()
   return useLoad(
-    (o) => unwrap(client.GET('/api/v1/risk/posture', { ...o, params: { query: { scope: scope.value } } })),
+    (o) => unwrap(client.GET('/api/v1/risk/posture', { ...o, params: { query: { scope: scope.value, by: by?.() } } })),
     {
       every: 30_000,
-      watch: () => scope.value,
+      watch: () => `${scope.value} ${by?.() ?? ''}`,
     },
   )
 }

@@ -74,6 +74,7 @@ export default {
     trend: ['走势', 'Trend'],
     sites: ['各站点', 'Sites'],
     assets: ['资产数', 'Assets'],
+    compare_by: ['比较维度', 'Compare by'],
     sites_help: [
       '得分越高越好，按比例计算，各站点可比；低分在前',
       'Higher is better. Scores are proportional, so sites can be compared. Lowest first',
