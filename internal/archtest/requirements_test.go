@@ -24,8 +24,13 @@ func TestRequirementsNameWhatExists(t *testing.T) {
 
 // requirementsPage holds the counted rows of docs/requirements.md by state. A row is a list of cells.
 type requirementsPage struct {
-	text                string
-	shown, mocked, open [][]string
+	text                            string
+	shown, mocked, outOfScope, open [][]string
+}
+
+// states returns the rows of each state, in the order of the page.
+func (p requirementsPage) states() [][][]string {
+	return [][][]string{p.shown, p.mocked, p.outOfScope, p.open}
 }
 
 // Rows that are shown, also those against a mock, name their tests in this cell.
@@ -48,11 +53,13 @@ func readRequirements(t *testing.T) requirementsPage {
 		return rows
 	}
 	const shown, mocked, open = "\n## Shown\n", "\n## Shown against a mock\n", "\n## Open\n"
+	const outOfScope = "\n## Not the program's to meet\n"
 	return requirementsPage{
-		text:   string(text),
-		shown:  readSection(shown, mocked, 3),
-		mocked: readSection(mocked, open, 4),
-		open:   readSection(open, "\n## Found", 5),
+		text:       string(text),
+		shown:      readSection(shown, mocked, 3),
+		mocked:     readSection(mocked, outOfScope, 4),
+		outOfScope: readSection(outOfScope, open, 4),
+		open:       readSection(open, "\n## Found", 5),
 	}
 }
 
@@ -60,13 +67,42 @@ func isEmptyCell(cell string) bool {
 	return strings.Trim(cell, " –-") == ""
 }
 
-// TestRequirementsStateTheirCounts compares the page's first sentences with its tables.
+// documentGroups names the groups of documents that are counted apart.
+var documentGroups = []string{"The standards D and L", "The local plans J1, J2 and C", "The vendor's manual M"}
+
+// findDocumentGroup returns the first of the documentGroups that a row cites.
+func findDocumentGroup(row []string) int {
+	groupByLetter := map[string]int{"D": 0, "L": 0, "J1": 1, "J2": 1, "C": 1, "M": 2}
+	group := len(documentGroups) - 1
+	for clause := range strings.SplitSeq(row[0], ", ") {
+		letter, _, _ := strings.Cut(clause, "-")
+		group = min(group, groupByLetter[letter])
+	}
+	return group
+}
+
+// TestRequirementsStateTheirCounts compares the counts at the top of the page with its tables.
 func TestRequirementsStateTheirCounts(t *testing.T) {
 	testenv.EnterRepository(t)
-	const requirements = 249
+	const requirements = 250
 	page := readRequirements(t)
-	if total := len(page.shown) + len(page.mocked) + len(page.open); total != requirements {
+	if total := len(slices.Concat(page.states()...)); total != requirements {
 		t.Errorf("the page has %d rows, want %d", total, requirements)
+	}
+	var wanted []string
+	for group, name := range documentGroups {
+		var counts [4]int
+		total := 0
+		for state, rows := range page.states() {
+			for _, row := range rows {
+				if findDocumentGroup(row) == group {
+					counts[state]++
+					total++
+				}
+			}
+		}
+		wanted = append(wanted,
+			fmt.Sprintf("| %s | %d | %d | %d | %d | %d |", name, total, counts[0], counts[1], counts[2], counts[3]))
 	}
 	formOnly := 0
 	for _, row := range page.shown {
@@ -74,18 +110,15 @@ func TestRequirementsStateTheirCounts(t *testing.T) {
 			formOnly++
 		}
 	}
-	for _, want := range []string{
-		fmt.Sprintf("Of %d requirements %d are shown, %d are shown against a mock, and %d are open.",
-			requirements, len(page.shown), len(page.mocked), len(page.open)),
-		fmt.Sprintf("Of those that are shown, %d are met by a form only.", formOnly),
-	} {
+	wanted = append(wanted, fmt.Sprintf("Of those that are shown, %d are met by a form only.", formOnly))
+	for _, want := range wanted {
 		if !strings.Contains(page.text, want) {
 			t.Errorf("the page must say %q", want)
 		}
 	}
 }
 
-// TestEveryRequirementStandsOnce keeps the count honest: each is shown, shown against a mock, or open with a reason.
+// TestEveryRequirementStandsOnce keeps the count honest: each has one state, and a reason unless it is shown.
 func TestEveryRequirementStandsOnce(t *testing.T) {
 	testenv.EnterRepository(t)
 	page := readRequirements(t)
@@ -96,9 +129,15 @@ func TestEveryRequirementStandsOnce(t *testing.T) {
 			t.Errorf("%s is open, and its last cell does not match %s", row[0], reason)
 		}
 	}
-	rows, clauses := map[string]bool{}, map[string]bool{}
-	for _, row := range slices.Concat(page.shown, page.mocked, page.open) {
-		rows[row[0]] = true
+	// What is merely not built, shipped or tested is open.
+	outsideReason := regexp.MustCompile(`^(Not read|Needs equipment|Needs time|People's duty|A provider's duty): `)
+	for _, row := range page.outOfScope {
+		if !outsideReason.MatchString(row[len(row)-1]) {
+			t.Errorf("%s is not the program's to meet, and its last cell does not match %s", row[0], outsideReason)
+		}
+	}
+	clauses := map[string]bool{}
+	for _, row := range slices.Concat(page.states()...) {
 		for clause := range strings.SplitSeq(row[0], ", ") {
 			if clauses[clause] {
 				t.Errorf("%s stands twice", clause)
@@ -111,8 +150,10 @@ func TestEveryRequirementStandsOnce(t *testing.T) {
 		t.Logf("not compared with the matrix beside the repository: %v", err)
 	}
 	for _, row := range clauseRows(matrix, "## 1 ", "## 13 ") {
-		if !rows[row[0]] {
-			t.Errorf("%s has no row", row[0])
+		for clause := range strings.SplitSeq(row[0], ", ") {
+			if !clauses[clause] {
+				t.Errorf("%s has no row", clause)
+			}
 		}
 	}
 }

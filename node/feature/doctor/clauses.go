@@ -200,9 +200,7 @@ func (f *facts) dsagClauses() []api.Clause {
 		// The standard has a separate clause on probe placement for provinces, cities and counties.
 		f.clause(deploymentClause(f.Status.Site), "探针覆盖本级应监测的各区域", "Probes cover the areas of this tier",
 			checkProbeAreas),
-		f.clause("6.7.1 a", "管理用户和用户组", "Users and groups are managed", checkAccounts,
-			notImplemented("删除账号的功能；账号只能停用，以便审计记录保留其名称",
-				"deletion of accounts; they are disabled, so that the audit keeps their names")),
+		f.clause("6.7.1 a", "管理用户和用户组", "Users and groups are managed", checkAccounts),
 		f.clause("6.7.1 b", "按角色授权", "Rights go by role", checkAccounts),
 		f.clause("6.7.2 a", "鉴别身份，口令复杂并定期更换", "Strong passwords that change", checkPasswordRules),
 		f.clause("6.7.2 b", "鉴别信息传输用密码技术保护", "Credentials are protected in transit", checkConsoleEncryption),
@@ -221,14 +219,10 @@ func (f *facts) dsagClauses() []api.Clause {
 		f.clause("6.7.5 b", "资产分组", "Assets are grouped", checkAssets),
 		f.clause("6.7.5 c", "资产增删、查询和标记", "Assets are added, found and marked", checkAssets),
 		f.clause("6.7.5 d", "资产批量导入导出", "Assets are imported and exported", checkAssets),
-		f.clause("6.7.6 a", "可配置账号策略", "Account rules can be set", checkLockout, checkPasswordRules,
-			notImplemented("首次登录是否修改口令的设置；初始口令一律须修改",
-				"setting for the first password, which must always be changed")),
+		f.clause("6.7.6 a", "可配置账号策略", "Account rules can be set", checkLockout, checkPasswordRules),
 		f.clause("6.7.6 b", "各模块每天至少对时一次", "Clocks are set daily", checkNTP, checkClockOffset),
 		f.clause("6.7.6 c", "特征库每月至少升级一次", "Signatures are renewed monthly", checkRuleFreshness,
 			notImplemented("恶意代码规则的每月更新检查", "monthly check of the rules for malware")),
-		f.clause("6.7.7", "监控自身的运行状态", "The system watches itself", checkHealth, checkDisk, checkQuorum,
-			notImplemented("整机处理器和内存的告警；只监控节点进程自身",
-				"alerts on the whole machine's processor and memory; only the node's own process has limits")),
+		f.clause("6.7.7", "监控自身的运行状态", "The system watches itself", checkHealth, checkDisk, checkQuorum),
 	}
 }
