@@ -70,15 +70,15 @@ type Profile struct {
 	AlertGroups int            `json:"groups" doc:"how many there are"`
 	Searches    Searches       `json:"searches"`
 	// APIs are known only at the asset's own site. APICount includes those that are not listed.
-	APIs     []API `json:"apis,omitempty" doc:"the first 100 that it serves, those with flaws first"`
+	APIs     []API `json:"apis,omitempty" doc:"the first 100 that it serves, the vulnerable first"`
 	APICount int   `json:"api_count,omitempty"`
 }
 
 // API is an endpoint that an asset was seen to serve.
 type API struct {
-	Endpoint string   `json:"endpoint" doc:"method, host and path"`
-	Port     uint16   `json:"port"`
-	Flaws    []string `json:"flaws,omitempty"`
+	Endpoint        string   `json:"endpoint" doc:"method, host and path"`
+	Port            uint16   `json:"port"`
+	Vulnerabilities []string `json:"vulnerabilities,omitempty" doc:"their types"`
 }
 
 // Searches holds the queries for the parts of a Profile that come from stored events. The client runs them, so that the

@@ -126,8 +126,8 @@ func (te Text) Address(address Address) (out string) {
 	}
 	if address.APICount > 0 {
 		out += te.Sprintf("\nAPIs: %d\n", address.APICount) +
-			Table(te, address.APIs, []string{"port", "name", "flaws"}, func(endpoint assets.API) []any {
-				return []any{endpoint.Port, endpoint.Endpoint, translateAll(te, endpoint.Flaws)}
+			Table(te, address.APIs, []string{"port", "name", "vulnerabilities"}, func(endpoint assets.API) []any {
+				return []any{endpoint.Port, endpoint.Endpoint, translateAll(te, endpoint.Vulnerabilities)}
 			})
 	}
 	out += te.Sprintf("\nAlerts of the last day: %d\n", address.AlertGroups) +

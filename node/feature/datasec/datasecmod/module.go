@@ -48,8 +48,8 @@ func (m *Module) listAPIsAt(addresses []netip.Addr) ([]assets.API, error) {
 	var list []assets.API
 	err := m.Catalog.VisitEndpointsAt(addresses, func(a *datasec.Asset, port uint16) {
 		endpoint := assets.API{Endpoint: a.Name, Port: port}
-		for _, flaw := range a.Vulnerabilities {
-			endpoint.Flaws = append(endpoint.Flaws, flaw.Type)
+		for _, found := range a.Vulnerabilities {
+			endpoint.Vulnerabilities = append(endpoint.Vulnerabilities, found.Type)
 		}
 		list = append(list, endpoint)
 	})
