@@ -115,6 +115,7 @@ func (w *Watcher) LabelAlertOfEvent(a *alert.Alert, e *event.Event) {
 	if host == "" && uri == "" {
 		return
 	}
+	host = cmp.Or(host, e.Text(event.DestinationDomain))
 	// The URL of an attack is often malformed, so it is cut apart instead of being parsed.
 	scheme := ""
 	if uri != "" && uri[0] != '/' {

@@ -87,3 +87,19 @@ func TestAnAlertOfALogNamesItsWebsite(t *testing.T) {
 		}
 	}
 }
+
+func TestALogMayNameTheWebsiteAsItsDestination(t *testing.T) {
+	w := watcherWithRegister(t)
+	// Without a URL, the log is not about a web request.
+	for uri, want := range map[string]string{"/jyj/a?q=<script>": "education", "": ""} {
+		var e event.Event
+		e.Reset("log", time.Now())
+		e.Str(event.DestinationDomain, "www.th.example")
+		e.Str(event.URLOriginal, uri)
+		a := &alert.Alert{}
+		w.LabelAlertOfEvent(a, &e)
+		if got := strings.Join(a.Metadata[alert.LabelWebsiteID], " "); got != want {
+			t.Errorf("%q: got %q, want %q", uri, got, want)
+		}
+	}
+}

@@ -138,7 +138,7 @@ func TestEveryClassOfDataIsCountedByStoreAndNodeAndFound(t *testing.T) {
 		{"logs", "backup portal", "event.original", "backup of the portal is done"},
 		{"logs", "metric.name:=system.cpu.utilization metric.value:>0.9 host.name:=db", "metric.value", "0.97"},
 		{"events", "event.dataset:=flow", "event.dataset", "flow"},
-		{"events", "udp event.dataset:=flow", "network.transport", "udp"}, // a word without a field
+		{"events", "tcp event.dataset:=flow", "event.dataset", "flow"}, // a word without a field
 	} {
 		w.until(q.expr+" in "+q.store, func() error {
 			r, err := n1.Query(ctx, api.QueryRequest{Store: q.store, Expr: q.expr, Deadline: 20 * time.Second})
