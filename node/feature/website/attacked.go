@@ -125,6 +125,10 @@ func (w *Watcher) LabelAlertOfEvent(a *alert.Alert, e *event.Event) {
 		end := strings.IndexAny(uri+"/", "/?")
 		host, uri = cmp.Or(uri[:end], host), uri[end:]
 	}
+	uri, _, _ = strings.Cut(uri, "?")
+	if decoded, err := url.PathUnescape(uri); err == nil {
+		uri = decoded
+	}
 	server := &url.URL{Scheme: scheme, Host: cmp.Or(host, a.Dst.Addr().String())}
 	w.LabelAlert(a, server.Hostname(), cmp.Or(portOf(server), a.Dst.Port()), uri)
 }

@@ -67,6 +67,7 @@ func TestAnAlertOfALogNamesItsWebsite(t *testing.T) {
 	for _, c := range []struct{ domain, uri, want string }{
 		{"www.th.example", "/a?id=1' or 1=1", portal},
 		{"www.th.example", "/go?to=http://towns.example/north/", portal},
+		{"www.th.example", "/%6Ayj/a?q=%", education},
 		{"www.th.example:8443", "", "admin https://www.th.example:8443/"},
 		{"", "HTTPS://www.th.example/jyj/%zz", education},
 		{"", "www.th.example/jyj/a?u=http://x.example/", education},
