@@ -7,12 +7,12 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// isMailMatch reports whether an alert is about an indicator in a mail.
+// isMailMatch reports whether an alert is about an indicator in a mail, or about a mail that a scenario has judged.
 func isMailMatch(a *alert.Alert) bool {
-	return a.Detector == alert.Intel && len(a.Metadata[alert.LabelMail]) > 0
+	return (a.Detector == alert.Intel || a.Detector == "scenario") && len(a.Metadata[alert.LabelMail]) > 0
 }
 
-// rolesOfMail returns the roles of an alert about an indicator in a mail. The victim is the end that gets the mail. The
+// rolesOfMail returns the roles of an alert about a mail. The victim is the end that gets the mail. The
 // sending end is the attacker only if it delivers the mail from outside: the site's own servers and a mailbox provider
 // merely pass it on. Mail that leaves the site has neither.
 func rolesOfMail(a *alert.Alert, isInternal func(netip.AddrPort) bool) Roles {

@@ -26,6 +26,7 @@ type sample struct {
 // trafficSample stands for all events of the sensor.
 var trafficSample = sample{kind: &Kind{fields: []string{
 	"network.", "source.", "destination.", "url.", "http.", "user_agent.", "dns.", "tls.", "file.", "fengsui.", "tags",
+	"email.",
 }}}
 
 var samplesByKind = sync.OnceValue(func() map[string][]sample {

@@ -21,6 +21,7 @@ const (
 func (v *eventView) setEvent(e *event.Event) {
 	v.Event, v.at, v.arrived = e, e.When(), time.Time{}
 	v.redated = false
+	v.hasSigns = false
 	v.hasDirection = false // discards the cached traffic direction of the previous event
 	if e.Ingest == 0 {     // read from a file, without a node
 		return

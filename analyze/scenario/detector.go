@@ -210,6 +210,9 @@ func (as *activeStep) observe(view *eventView) *completion {
 	if as.step.gauge == "tunnel" && !view.mayCarryData() {
 		return nil
 	}
+	if as.step.gauge == "mail" && view.mailSigns().Verdict() != as.step.mailVerdict {
+		return nil
+	}
 	if as.step.request != "" && !requestFilters[as.step.request](view) {
 		return nil
 	}
@@ -267,7 +270,7 @@ func keepLast(events []uint64, n int) []uint64 {
 // "once" triggers on any event, "habit" on one event with an unusual value, and "bucket" is a leaky bucket that
 // triggers at st.count events.
 func (st *step) maxEvidence() int {
-	if st.gauge == "once" || st.gauge == "habit" {
+	if st.gauge == "once" || st.gauge == "habit" || st.gauge == "mail" {
 		return 1
 	}
 	if st.gauge == "bucket" {
@@ -309,6 +312,9 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	a.First, a.Last = a.Time, a.Time
 	a.Entity = as.step.entity(view)
 	a.Events = slices.Clone(completed.events)
+	if as.step.gauge == "mail" { // the protocol tells which end gets the mail
+		a.AppProto = view.Text(event.NetworkProtocol)
+	}
 	a.Target = sc.Target
 	a.Outcome = sc.Outcome
 	addLabel := func(name, value string) {
@@ -352,6 +358,7 @@ func (st *step) entity(view *eventView) string {
 	for _, f := range st.keyFields {
 		omitted := slices.Contains([]string{
 			"source.ip", "source.port", "destination.ip", "destination.port", "client", "target", "host.name", "dns.id",
+			"mail",
 		}, f.name)
 		if !omitted {
 			parts = append(parts, strings.TrimSuffix(f.name, ".name")+":"+clip(f.read(view)))

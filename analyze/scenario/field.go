@@ -14,6 +14,7 @@ import (
 	"fengsui/analyze/scenario/internal/beacon"
 	"fengsui/analyze/webattack"
 	"fengsui/capture/event"
+	"fengsui/capture/mailsign"
 )
 
 // Directions of an event, relative to the site's own networks.
@@ -38,6 +39,9 @@ type eventView struct {
 	// Many steps need the direction, so it is worked out once for each event.
 	cachedDirection string
 	hasDirection    bool
+	// The same holds for the signs of a mail.
+	cachedSigns mailsign.Signs
+	hasSigns    bool
 	// The last name is kept, because a DNS answer usually follows its query and splitting a name is slow.
 	lastNameText string
 	lastName     dnswatch.Name
@@ -95,7 +99,7 @@ func (f field) appendValue(dst []byte, view *eventView) []byte {
 // else the host or the sender of the log. "domain" is the registered domain. "file" is the last element of a file or
 // URL path. "resolved" is the network of the first address in a DNS answer. "server" is the registered domain that
 // the client contacted, or else the destination address. "route" is the URL's path without the numbers of items.
-// "client" is the source's address, or else its workstation.
+// "client" is the source's address, or else its workstation. "mail" is a digest that identifies a mail.
 var derivedFields = map[string]func(*eventView) string{
 	"hour":   func(s *eventView) string { return strconv.Itoa(baseline.Hour(s.at)) },
 	"place":  (*eventView).place,
@@ -106,6 +110,7 @@ var derivedFields = map[string]func(*eventView) string{
 	"domain": func(s *eventView) string { return s.domainName().Domain() },
 	"server": (*eventView).calledServer,
 	"route":  (*eventView).route,
+	"mail":   (*eventView).mailDigest,
 	"file": func(s *eventView) string {
 		path := s.firstText(event.FileName, event.FilePath, event.URLPath)
 		// Copy the name, so that it does not keep the whole path in memory.

@@ -61,6 +61,7 @@ var gauges = map[string]struct {
 	"forgery":   {make: func() gauge { return &forgery{} }, keep: dnswatch.Race},
 
 	"lone-script": {make: func() gauge { return &loneScript{} }, keep: loneScriptTTL},
+	"mail":        {make: func() gauge { return mailGauge{} }},
 }
 
 // idleTTL returns how long the gauge of a key is kept after its last event.

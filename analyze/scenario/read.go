@@ -15,6 +15,7 @@ import (
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/ml/baseline"
 	"fengsui/analyze/sigma/rule"
+	"fengsui/capture/mailsign"
 	"fengsui/capture/yamltext"
 	"fengsui/capture/yamltext/form"
 )
@@ -127,6 +128,8 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 //
 // The gauge "web" looks for posts to scripts that only one client uses, on a site of static files ("lone-script").
 //
+// The gauge "mail" reports a mail whose signs amount to the named verdict.
+//
 // The gauge "rhythm" detects the given number of events at regular intervals.
 //
 // The gauge "beacon" scores a host's calls to a server as a control channel.
@@ -155,6 +158,10 @@ func (r *reader) step(mapping ast.Node) *step {
 		"dns":       func(n ast.Node) { setGauge(form.OneOf(r.Reader, n, "generated", "tunnel", "flux", "forgery")) },
 		"web":       func(n ast.Node) { setGauge(form.OneOf(r.Reader, n, "lone-script")) },
 		"rhythm":    func(n ast.Node) { setGauge("rhythm"); s.count = r.Number(n, 6, distinctMax) },
+		"mail": func(n ast.Node) {
+			setGauge("mail")
+			s.mailVerdict = form.OneOf(r.Reader, n, mailsign.Phishing, mailsign.Fraud, mailsign.Program, mailsign.Spam)
+		},
 		"beacon": func(n ast.Node) {
 			setGauge("beacon")
 			r.Members(n, form.Keys{"learn_days": readLearnDays})

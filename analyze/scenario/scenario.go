@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/ml/baseline"
 	"fengsui/analyze/sigma/rule"
+	"fengsui/capture/mailsign"
 	"fengsui/capture/place"
 )
 
@@ -76,12 +77,13 @@ type step struct {
 	keyFields []field
 	isLast    bool // this is the last step of its scenario
 
-	gauge         string          // the kind of gauge, as a key of the map gauges
-	measuredField field           // the field that the gauge reads, if any
-	count         int             // events at which a bucket or a periodicity gauge triggers
-	leakInterval  time.Duration   // time in which one event drains from a bucket
-	limits        baseline.Limits // thresholds of the gauges that learn a baseline
-	habitCapacity int             // usual values that a "habit" gauge remembers for a key; 0 means the default
+	gauge         string           // the kind of gauge, as a key of the map gauges
+	measuredField field            // the field that the gauge reads, if any
+	count         int              // events at which a bucket or a periodicity gauge triggers
+	leakInterval  time.Duration    // time in which one event drains from a bucket
+	limits        baseline.Limits  // thresholds of the gauges that learn a baseline
+	mailVerdict   mailsign.Verdict // the kind of mail that a "mail" gauge reports
+	habitCapacity int              // usual values that a "habit" gauge remembers for a key; 0 means the default
 }
 
 // id identifies the saved state of step i. It leaves out the match and the limits, so that tuning them keeps the learnt

@@ -87,6 +87,7 @@ var descriptions = joinDescriptions(
 	directoryDescriptions,
 	dnsDescriptions,
 	loginDescriptions,
+	mailDescriptions,
 	movementDescriptions,
 	policyDescriptions,
 	scanDescriptions,

@@ -80,28 +80,35 @@ func (r *recording) probe(port uint16, flags, answerFlags uint8) {
 	}
 }
 
-// replay runs the shipped scenarios over the recording, and returns the sorted names of those that alert.
-// A question mark follows the name of an unconfirmed alert.
-func (r *recording) replay(t *testing.T) string {
+// collectAlerts runs the shipped scenarios over the recording.
+func (r *recording) collectAlerts(t *testing.T) (alerts []*alert.Alert) {
 	t.Helper()
 	model, err := dnswatch.Shipped()
 	if err != nil {
 		t.Fatal(err)
 	}
-	var names []string
 	detector := scenario.NewDetector(List(nil), scenario.Site{Inside: netip.Addr.IsPrivate}, model, &scenario.Memory{})
-	evaluator := detector.NewJudge(func(a *alert.Alert) {
-		if a.Metadata[scenario.LabelUnconfirmed] != nil {
-			a.Rule += "?"
-		}
-		names = append(names, a.Rule)
-	})
+	evaluator := detector.NewJudge(func(a *alert.Alert) { alerts = append(alerts, a) })
 	pipe := pipeline.New(pipeline.Config{Repairs: pipeline.AllRepairs()}, nil, evaluator)
 	defer pipe.Close()
 	for i := range r.Frames {
 		pipe.Frame(&r.Frames[i])
 	}
 	pipe.Flush()
+	return alerts
+}
+
+// replay returns the sorted names of the scenarios that alert on the recording.
+// A question mark follows the name of an unconfirmed alert.
+func (r *recording) replay(t *testing.T) string {
+	t.Helper()
+	var names []string
+	for _, a := range r.collectAlerts(t) {
+		if a.Metadata[scenario.LabelUnconfirmed] != nil {
+			a.Rule += "?"
+		}
+		names = append(names, a.Rule)
+	}
 	slices.Sort(names)
 	return strings.Join(slices.Compact(names), " ")
 }

@@ -7,6 +7,7 @@ import (
 
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
+	"fengsui/capture/password"
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/line"
 	"fengsui/capture/proto/mime"
@@ -253,7 +254,10 @@ func (p *Parser) parseArguments(t *Transaction, b []byte) {
 	_, rest = line.Word(rest)
 	switch string(t.Command) {
 	case "LOGIN":
-		user, _ := cutAString(rest)
+		user, afterUser := cutAString(rest)
+		secret, _ := cutAString(afterUser)
+		// A literal stands here only as its length, which says nothing about the password.
+		t.hasWeakPassword = !bytes.HasSuffix(b, []byte("}")) && len(secret) > 0 && password.Weak(string(user), string(secret))
 		p.user, _ = line.Clip(user, userNameBytesMax)
 		t.User = p.user
 	case "AUTHENTICATE":
@@ -291,6 +295,7 @@ func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 		// The response is the authorization identity, the user name and the password, separated by NUL.
 		if parts := bytes.Split(plain, []byte{0}); len(parts) == 3 {
 			name = parts[1]
+			t.hasWeakPassword = password.Weak(string(name), string(parts[2]))
 		}
 	case "LOGIN":
 		// The first response is the user name, and the second is the password.

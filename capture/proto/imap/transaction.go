@@ -7,6 +7,7 @@ import (
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
 	"fengsui/capture/login"
+	"fengsui/capture/password"
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/line"
 	"fengsui/capture/proto/mime"
@@ -47,6 +48,7 @@ type Transaction struct {
 	sasl     bool // the command is AUTHENTICATE, so further client lines belong to its SASL exchange
 	files    int  // number of attachments so far
 
+	hasWeakPassword bool
 	hasSASLResponse bool // the client has sent a response in the SASL exchange
 }
 
@@ -117,7 +119,7 @@ func (t *Transaction) maskedRequest(i int) string {
 	return string(bytes.TrimRight(b[:keptBytes], " \t")) + " " + masked
 }
 
-// Event implements proto.Transaction. Of the mails, it describes only the first one, and prefers a mail sent to the
+// Event implements proto.Transaction. Of the mails, it describes only one, and prefers a mail sent to the
 // server.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "email")
@@ -143,11 +145,14 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Str(event.EventOutcome, "failure")
 	}
 	login.Attempt{Result: t.loginResult()}.Report(e)
+	if t.hasWeakPassword && t.loginResult() == login.Success {
+		e.Strs(event.Tags, []string{password.Tag})
+	}
 	for dir, mails := range t.Mails {
 		if len(mails) > 0 {
 			e.Str(event.IMAPEmailDirection, [2]string{"to_server", "to_client"}[dir])
 			e.Uint(event.IMAPEmailCount, uint64(len(mails)))
-			mails[0].Event(e)
+			mime.ChooseMail(mails, t.User).Event(e)
 			return
 		}
 	}

@@ -22,8 +22,8 @@
 // # Limits
 //
 // 64 KiB and 500 fields per header, 8 KiB per field, 16 levels of nested parts and mails, 1000 parts or files, 200
-// URLs of 2 KiB, 128 KiB of distinct Links, and names of 255 bytes. Lines may have any length, because they are read in
-// pieces. Data beyond a limit is dropped and noted.
+// URLs of 2 KiB, 128 KiB of distinct Links, 96 KiB of text for package mailsign, and names of 255 bytes. Lines may
+// have any length, because they are read in pieces. Data beyond a limit is dropped and noted.
 //
 // Concurrency: a Reader belongs to its parser.
 package mime

@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// Event adds the mail's fields to an event.
+// Event adds the mail's fields to an event, and the tags of package mailsign if the mail is unwanted.
 func (m *Mail) Event(e *event.Event) {
 	e.Strs(event.EmailFromAddress, m.addresses("from"))
 	e.Strs(event.EmailToAddress, m.addresses("to"))
@@ -35,6 +35,7 @@ func (m *Mail) Event(e *event.Event) {
 	default:
 		e.Str(event.EmailStatus, "HEADER_STARTED")
 	}
+	m.markSigns(e)
 }
 
 func (m *Mail) fieldText(name string) string {

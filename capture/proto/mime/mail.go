@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"fengsui/capture/file"
+	"fengsui/capture/mailsign"
 )
 
 const (
@@ -63,6 +64,9 @@ type Mail struct {
 	// references decoded.
 	Links   []string
 	linkSet linkSet
+
+	excerpts     []*mailsign.Part
+	excerptBytes int
 }
 
 // Field returns the first field of that name (lower case), nil when there is none.

@@ -7,6 +7,7 @@ import (
 	"hash"
 
 	"fengsui/capture/file"
+	"fengsui/capture/mailsign"
 )
 
 // Options configures a Reader.
@@ -54,6 +55,8 @@ type Reader struct {
 	// State of the current part.
 	coding         coding
 	isText         bool
+	isArchive      bool
+	excerpt        *mailsign.Part // nil if the part is not kept
 	file           *file.File
 	nested         *Reader // set if the part is a nested mail
 	nestedStarted  bool    // the nested mail has had a line
@@ -209,6 +212,7 @@ func (r *Reader) finishHeader() {
 		return
 	}
 	name := r.fileName(disposition, contentType)
+	r.beginExcerpt(name, contentType)
 	r.uuName = nil
 	if r.coding == uuencoded {
 		r.uuName = bytes.Clone(name)
@@ -358,6 +362,7 @@ func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 		decoded = decoded[len(decoded)-len(lineEnding)-len(b):]
 	}
 	r.buf = decoded[:0]
+	r.extendExcerpt(decoded)
 	if r.coding == base64 || r.coding == quotedPrintable {
 		if r.file != nil {
 			r.file.Write(decoded)
@@ -403,6 +408,7 @@ func (r *Reader) closePart() {
 	switch r.coding {
 	case base64:
 		if out := r.b64.flush(nil); len(out) > 0 {
+			r.extendExcerpt(out)
 			if r.file != nil {
 				r.file.Write(out)
 			}
@@ -426,6 +432,7 @@ func (r *Reader) closePart() {
 		r.uuFile.Abort()
 	}
 	r.file = nil
+	r.excerpt = nil
 	r.uuFile = nil
 	r.nested = nil
 	r.heldLineEnding = r.heldLineEnding[:0]

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"fengsui/capture/flow"
+	"fengsui/capture/password"
 	"fengsui/capture/proto/line"
 )
 
@@ -179,11 +180,13 @@ func (p *Parser) parseAuth(rest []byte) {
 	}
 }
 
-// parseSASLResponse extracts the user name from the response to a challenge. Nothing else is kept.
+// parseSASLResponse extracts the user name from the response to a challenge. Of a password, it keeps only
+// whether it is weak.
 func (p *Parser) parseSASLResponse(b []byte) {
 	step := p.saslStep
 	p.saslStep++
-	if p.user != nil || len(b) > credentialsMax {
+	isPassword := p.saslMechanism == "LOGIN" && step == 1
+	if p.user != nil && !isPassword || len(b) > credentialsMax {
 		return
 	}
 	decoded, err := base64.StdEncoding.DecodeString(string(bytes.TrimSpace(b)))
@@ -195,11 +198,13 @@ func (p *Parser) parseSASLResponse(b []byte) {
 	case "PLAIN": // authorisation identity, user and password, separated by NUL bytes (RFC 4616)
 		if parts := bytes.Split(decoded, []byte{0}); len(parts) == 3 {
 			name = parts[1]
+			p.tx.hasWeakPassword = password.Weak(string(name), string(parts[2]))
 		}
 	case "LOGIN": // first the user, then the password
 		if step == 0 {
 			name = decoded
 		}
+		p.tx.hasWeakPassword = isPassword && password.Weak(string(p.user), string(decoded))
 	case "CRAM-MD5": // user, space, digest (RFC 2195)
 		if i := bytes.LastIndexByte(decoded, ' '); i > 0 {
 			name = decoded[:i]

@@ -4,6 +4,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
+	"fengsui/capture/password"
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/mime"
 )
@@ -49,6 +50,8 @@ type Transaction struct {
 
 	authCode int // the server's final reply to AUTH, or 0
 	progress [2]int
+
+	hasWeakPassword bool
 }
 
 var (
@@ -100,6 +103,9 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 	if t.TLS {
 		e.Bool(event.SMTPTLS, true)
+	}
+	if t.hasWeakPassword && t.authCode == codeAuthSucceeded {
+		e.Strs(event.Tags, []string{password.Tag})
 	}
 	if t.Mail != nil {
 		t.Mail.Event(e)

@@ -232,6 +232,7 @@ func TestMadeDay(t *testing.T) {
 			clear(raised)
 			o.attack(s.Name, n)
 			o.attackLogin(s.Name, n)
+			o.attackMail(s.Name, n)
 			o.attackNetwork(s.Name, n)
 			o.play(judge)
 			for name := range raised {

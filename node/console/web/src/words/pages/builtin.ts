@@ -64,6 +64,7 @@ export default {
       'linux-persistence': ['Linux 驻留与隐藏', 'Linux: persistence'],
       'linux-privileges': ['Linux 提权与凭据窃取', 'Linux: privileges and credentials'],
       login: ['账号与登录', 'Logins'],
+      mail: ['邮件', 'Mail'],
       mining: ['挖矿', 'Mining'],
       'office-software': ['办公与业务系统漏洞', 'Office software'],
       protocol: ['协议滥用', 'Protocol abuse'],

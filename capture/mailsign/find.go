@@ -1,0 +1,297 @@
+package mailsign
+
+import (
+	"cmp"
+	"net/netip"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"fengsui/capture/event"
+)
+
+// maxRecipients bounds the recipients whose domains count as the reader's own.
+const maxRecipients = 8
+
+// These patterns are read-only.
+var (
+	// shownHost matches a text that a reader takes for a link's target.
+	shownHost  = regexp.MustCompile(`^(?:.*https?://|\s*)((?:[a-z0-9-]+\.)+[a-z]{2,})(?:[/:?#]|\s*$)`)
+	shownEmail = regexp.MustCompile(`@((?:[a-z0-9-]+\.)+[a-z]{2,})`)
+	// numericHost matches an IPv4 address that is written as one number.
+	numericHost   = regexp.MustCompile(`^(?:0x[0-9a-f]+|[0-9]+)$`)
+	failureStatus = regexp.MustCompile(`\b(?:[45]\.\d\.\d+|55[0-4]|45[0-2])\b`)
+)
+
+// mail is a mail that is being examined.
+type mail struct {
+	event   *event.Event
+	content Content
+
+	name, sender string   // the normalized display name and the domain of From
+	envelope     string   // the domain of the envelope's sender
+	ownDomains   []string // the registered domains of the recipients, except for public mail services
+	subject      string   // normalized, like text
+	text         string   // the subject, the names of the attachments, and the body
+	links        []link
+	hasOwnLink   bool
+
+	// A mailing list or a forwarder has its own envelope and reply address. Anybody can claim to be one, so the claim
+	// excuses nothing else.
+	isBulk, isForwarded bool
+	isBounce            bool
+}
+
+// Find returns the signs of the mail in an event.
+func Find(e *event.Event, content Content) Signs {
+	m := &mail{event: e, content: content}
+	m.readHeader()
+	signs := m.readBody()
+	signs |= findWordSigns(m.text)
+	hasWebPage := slices.ContainsFunc(listValues(e, event.EmailAttachmentsFileName), IsWebPage)
+	signs |= webPageFile.when(hasWebPage && signs.has(asksSecrets))
+	signs |= m.findAddressSigns()
+	signs |= m.findNameSigns(signs)
+	signs |= m.findFilterSigns()
+	// Many firms take their orders at a public mailbox.
+	signs &^= replyElsewhere.when(!signs.has(fraudLures | phishingLures&^paperLure))
+	isGenuine := m.isTrustedSender() && !signs.has(senderSigns&^ownSender)
+	for _, l := range m.links {
+		signs |= m.findLinkSigns(l, signs)
+	}
+	// A real notice leads to the site's own webmail, whatever else it links to.
+	signs &^= foreignLink.when(isGenuine && m.hasOwnLink)
+	// Banks send their statements as web pages.
+	signs &^= webPageFile.when(isGenuine && !m.isOwn(m.sender))
+	// Whether a mail in the recipient's own domain came from outside is known only later.
+	if isGenuine && !signs.has(ownSender) {
+		signs = signs.excuseGenuineSender()
+	}
+	// Warnings and bounces repeat the words of a lure. Only a genuine sender may also repeat its links.
+	const wording = phishingLures | fraudLures | advertising | asksSecrets | qrCode | pressure | callToAct |
+		wallet | outsider | foreignLink
+	isWarning := warningWords.occurIn(m.subject) || isGenuine && warningWords.countIn(m.text) > 1
+	switch {
+	case isWarning && isGenuine:
+		signs &^= wording | linkSigns | programLink
+	case m.isBounce && !signs.has(disguisedLink|lookalikeLink|throwawayLink|addressLink|programSigns|webPageFile):
+		signs &^= wording | posesAsStaff | noRecipient
+	case isWarning && !signs.has(senderSigns&^posesAsOffice|linkSigns|programSigns):
+		signs &^= wording
+	}
+	return signs
+}
+
+// header returns the values of a header field in lower case, a line for each.
+func (m *mail) header(name string) string {
+	if m.content.Header == nil {
+		return ""
+	}
+	return strings.ToLower(strings.Join(m.content.Header(name), "\n"))
+}
+
+func (m *mail) field(name event.Name) string { return strings.Join(listValues(m.event, name), ",") }
+
+func (m *mail) readHeader() {
+	m.name, m.sender = splitMailbox(m.field(event.EmailFromAddress))
+	m.name = normalize(m.name)
+	m.subject = normalize(m.field(event.EmailSubject))
+	envelope := cmp.Or(strings.ToLower(m.field(event.SMTPMailFrom)), m.header("return-path"))
+	m.envelope = domainOf(envelope)
+	// The sender writes To at will, so it counts only if nothing else names the recipient.
+	recipients := listValues(m.event, event.SMTPRcptTo)
+	if user := m.field(event.UserName); recipients == nil && strings.Contains(user, "@") {
+		recipients = []string{user}
+	}
+	if recipients == nil {
+		recipients = listValues(m.event, event.EmailToAddress)
+	}
+	for _, recipient := range recipients[:min(len(recipients), maxRecipients)] {
+		if domain := domainOf(recipient); domain != "" && !isPublicMail(domain) {
+			m.ownDomains = append(m.ownDomains, registeredDomain(domain))
+		}
+	}
+	m.isBulk = m.header("list-id")+m.header("list-unsubscribe")+m.header("list-post") != ""
+	m.isForwarded = splitWords("srs0", "srs1", "+caf_=").occurIn(envelope) ||
+		m.header("resent-from")+m.header("x-forwarded-to")+m.header("list-id") != ""
+	m.isBounce = envelope == "<>" || strings.HasPrefix(m.header("content-type"), "multipart/report")
+}
+
+// readBody collects the text and the links, and returns the signs of the attachments.
+func (m *mail) readBody() (signs Signs) {
+	names := listValues(m.event, event.EmailAttachmentsFileName)
+	texts := []string{m.subject, normalize(strings.Join(names, "\n"))}
+	for _, part := range m.content.Parts {
+		switch {
+		case part.IsNested && m.isBounce:
+		case IsArchive(part.Name):
+			names = append(names, listArchive(part.Data)...)
+		default:
+			text, partSigns := m.readText(part)
+			texts = append(texts, normalize(text))
+			signs |= partSigns
+		}
+	}
+	m.text = strings.Join(texts, "\n")
+	m.isBounce = m.isBounce && (failureStatus.MatchString(m.text) || strings.Contains(m.header("content-type"), "report"))
+	if m.content.Header == nil {
+		for _, target := range listValues(m.event, event.EmailURL) {
+			// Some logs leave the scheme out.
+			target = strings.TrimPrefix(strings.TrimPrefix(target, "https://"), "http://")
+			m.links = append(m.links, link{target: "http://" + target})
+		}
+	}
+	m.links = m.links[:min(len(m.links), maxLinks)]
+	for _, name := range names {
+		signs |= findFileSigns(name)
+	}
+	return signs | lockedArchive.when(slices.ContainsFunc(names, IsArchive) && archivePassword.MatchString(m.text))
+}
+
+// readText returns the visible text of a part, and collects its links.
+func (m *mail) readText(part Part) (text string, signs Signs) {
+	text = decodeText(part.Data, part.Charset)
+	if part.MediaType == "text/html" || IsWebPage(part.Name) {
+		isActive := splitWords("<form", "<script", "http-equiv=\"refresh").occurIn(strings.ToLower(text))
+		visible, links := readHTML(text)
+		m.links = append(m.links, links...)
+		if len(links) == 0 {
+			m.links = append(m.links, findPlainLinks(visible)...)
+		}
+		return visible, webPageFile.when(isActive && part.Name != "")
+	}
+	if m.isBounce {
+		text = strings.ToLower(text)
+		for _, word := range quoteWords {
+			text, _, _ = strings.Cut(text, word)
+		}
+	}
+	m.links = append(m.links, findPlainLinks(text)...)
+	return text, 0
+}
+
+func (m *mail) isOwn(host string) bool { return isGovernment(host) || isUnderAny(host, m.ownDomains) }
+
+func (m *mail) isTrusted(host string) bool {
+	return m.isOwn(host) || isUnderAny(host, providerDomains) && !isUnderAny(host, formHosts)
+}
+
+func (m *mail) isTrustedSender() bool { return m.isTrusted(m.sender) && !isPublicMail(m.sender) }
+
+func (m *mail) isLookalike(host string) bool {
+	if host == "" || m.isOwn(host) || isUnderAny(host, providerDomains) || isPublicMail(host) {
+		return false
+	}
+	isImitated := func(domain string) bool { return imitates(host, domain) }
+	return imitatesGovernment(host) || slices.ContainsFunc(m.ownDomains, isImitated) ||
+		slices.ContainsFunc(providerDomains, isImitated)
+}
+
+// findAddressSigns compares the addresses of the sender with each other and with the recipient's.
+func (m *mail) findAddressSigns() Signs {
+	senderDomain := registeredDomain(m.sender)
+	signs := lookalikeSender.when(m.isLookalike(m.sender))
+	if !m.isForwarded {
+		// A service that sends newsletters has its own envelope, but not at a public mail service.
+		isService := m.isBulk && !isPublicMail(m.envelope) && !isUnderAny(m.envelope, throwawaySuffixes)
+		isVouchedFor := strings.Contains(m.header("authentication-results"), "dmarc=pass")
+		signs |= forgedEnvelope.when(m.isOwn(m.sender) && m.envelope != "" && !m.isOwn(m.envelope) && !isService && !isVouchedFor)
+		isDelivery := m.event.Find(event.SMTPMailFrom) != nil && m.event.Find(event.UserName) == nil
+		// Offices of one province share a registered domain, so the whole domain must be the same.
+		isSameDomain := m.sender == domainOf(m.field(event.SMTPRcptTo)) && m.isOwn(m.sender)
+		passesSPF := strings.Contains(m.header("authentication-results"), "spf=pass")
+		isExplained := isService || isVouchedFor || passesSPF || signs.has(forgedEnvelope)
+		signs |= ownSender.when(isDelivery && isSameDomain && !isExplained)
+		shown := shownEmail.FindStringSubmatch(m.name)
+		signs |= nameShowsAddress.when(shown != nil && m.isTrusted(shown[1]) && !m.isOwn(m.sender) &&
+			registeredDomain(shown[1]) != senderDomain)
+	}
+	reply := domainOf(m.field(event.EmailReplyToAddress))
+	if reply != "" && registeredDomain(reply) != senderDomain && !m.isOwn(reply) {
+		isPrivate := isPublicMail(reply) && m.header("list-id") == "" || isUnderAny(reply, throwawaySuffixes)
+		signs |= replyElsewhere.when(isPrivate || m.isLookalike(reply) || imitates(reply, senderDomain))
+	}
+	return signs
+}
+
+// findNameSigns judges who an outside sender claims to be. A supplier has a finance department and a director too, so
+// a name counts only with a lure that needs it.
+func (m *mail) findNameSigns(found Signs) Signs {
+	if m.sender == "" || m.isTrustedSender() {
+		return 0
+	}
+	isAnonymous := isPublicMail(m.sender) || isUnderAny(m.sender, throwawaySuffixes)
+	// A leader who writes from a public mailbox about money needs no further excuse.
+	isLeader := isAnonymous && !found.has(paperLure) && favourWords.occurIn(m.text) &&
+		(leaderWords.occurIn(m.name) || selfIntroduction.MatchString(m.text))
+	if isLeader {
+		return posesAsStaff | favourLure
+	}
+	isStaff := found.has(mailboxLure|accountLure.when(isAnonymous)) && adminWords.occurIn(m.name) ||
+		found.has(subsidyLure|changedBank.when(isAnonymous)) && payrollWords.occurIn(m.name) ||
+		found.has(favourLure|changedBank.when(isAnonymous)) && leaderWords.occurIn(m.name)
+	isNewsletter := m.isBulk && !isAnonymous && !found.has(asksSecrets)
+	isOutsider := isAnonymous && found.has(phishingLures&^paperLure|fraudLures|advertising|lockedArchive) ||
+		!isNewsletter && found.has(mailboxLure|subsidyLure|favourLure)
+	signs := posesAsStaff.when(isStaff && !isNewsletter)
+	signs |= posesAsOffice.when(officeWords.occurIn(m.name))
+	signs |= posesAsMinistry.when(ministryWords.occurIn(m.name))
+	return signs | outsider.when(isOutsider)
+}
+
+// findFilterSigns reads what the servers on the way have noted.
+func (m *mail) findFilterSigns() Signs {
+	results := m.header("authentication-results")
+	failsSPF := strings.Contains(results, "spf=fail") || strings.HasPrefix(m.header("received-spf"), "fail")
+	// Forwarding breaks SPF, and a list's footer breaks the signature too.
+	isSigned := splitWords("dkim=pass", "dmarc=pass", "arc=pass").occurIn(results)
+	hasFailed := !m.isForwarded && (strings.Contains(results, "dmarc=fail") || failsSPF && !isSigned)
+	isFlagged := slices.ContainsFunc([]string{"x-spam-flag", "x-spam-status", "x-spam"}, func(name string) bool {
+		return strings.HasPrefix(m.header(name), "yes") || strings.HasPrefix(m.header(name), "true")
+	})
+	isFlagged = isFlagged || splitWords("[spam]|**spam**|** spam **|[垃圾邮件]|【垃圾邮件】|[疑似垃圾邮件]").occurIn(m.subject) &&
+		!strings.Contains(m.subject, ":")
+	lacksRecipient := m.content.Header != nil && !m.isBulk && !strings.Contains(m.header("to")+m.header("cc"), "@")
+	return authenticationFailed.when(hasFailed) | spamFlag.when(isFlagged) | noRecipient.when(lacksRecipient)
+}
+
+func (m *mail) findLinkSigns(l link, found Signs) Signs {
+	// Browsers read a backslash as a slash, and ignore line breaks and broken escapes.
+	address := strings.NewReplacer(`\`, "/", "\n", "", "\r", "", "\t", "", " ", "", "%", "%25").Replace(strings.ToLower(l.target))
+	target, err := url.Parse(address)
+	if err != nil || target.Hostname() == "" || len(target.Host) > maxHostBytes {
+		return 0
+	}
+	host := strings.TrimSuffix(target.Hostname(), ".")
+	ip, err := netip.ParseAddr(host)
+	m.hasOwnLink = m.hasOwnLink || m.isOwn(host)
+	// Logs list the name spaces of HTML among the links.
+	if m.isTrusted(host) || host == "www.w3.org" || err == nil && (ip.IsPrivate() || !ip.IsGlobalUnicast()) {
+		return 0
+	}
+	isSenders := registeredDomain(host) == registeredDomain(m.sender)
+	signs := addressLink.when(err == nil || numericHost.MatchString(host))
+	signs |= throwawayLink.when(isUnderAny(host, throwawaySuffixes))
+	signs |= throwawayLink.when(isUnderAny(host, formHosts) && found.has(phishingLures&^paperLure|asksSecrets))
+	signs |= lookalikeLink.when(m.isLookalike(host))
+	signs |= disguisedLink.when(strings.Contains(target.User.Username(), "."))
+	isDownload := slices.Contains(downloadTypes, extensionOf(target.Path))
+	signs |= programLink.when(isDownload && (!isSenders || signs != 0))
+	// Any service may write about its own accounts, but not about the reader's mailbox. Newsletters link to anything.
+	isInvited := found.has(callToAct|pressure|asksSecrets|senderSigns) || !isSenders
+	isTracker := isTrackingHost(host) && !found.has(senderSigns|qrCode)
+	isUnrelated := found.has(mailboxLure) && isInvited || !isSenders && !isTracker && found.has(accountLure|subsidyLure)
+	signs |= foreignLink.when(isUnrelated && (!m.isBulk || found.has(asksSecrets) || found.has(mailboxLure) && found.has(pressure)))
+	shown := shownHost.FindStringSubmatch(strings.ToLower(l.text))
+	if shown == nil || registeredDomain(shown[1]) == registeredDomain(host) ||
+		slices.Contains(documentTypes, extensionOf(shown[1])) {
+		return signs
+	}
+	// Newsletters count clicks, and gateways check links, by passing them through a site of their own.
+	isRedirect := m.isBulk || splitWords("//"+shown[1], "%252f%252f"+shown[1]).occurIn(target.RawQuery)
+	if m.isTrusted(shown[1]) && (!isRedirect || signs&^foreignLink != 0) {
+		return signs | disguisedLink
+	}
+	return signs&^foreignLink.when(!m.isBulk && isRedirect && !found.has(outsider|senderSigns&^ownSender)) | linkTextDiffers
+}
