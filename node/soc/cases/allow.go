@@ -164,8 +164,8 @@ func (c *caseState) retestPassed() *event {
 	return nil
 }
 
-// refuseClosing returns a refusal unless all work that has a deadline in the plan is done. Reports that were never made
-// do not block closing; they count as missing.
+// refuseClosing returns a refusal unless the retests have passed and an exercise has its summary. Open deadlines and
+// tasks do not block closing; they stay as missing.
 func (c *caseState) refuseClosing() *Refusal {
 	if c.Kind == KindTicket && c.retestPassed() == nil {
 		return refusal("复测没有通过", "not retested")
@@ -177,15 +177,6 @@ func (c *caseState) refuseClosing() *Refusal {
 	}
 	if c.needsSummary() {
 		return c.refuseUntil(Summarised)
-	}
-	for _, deadline := range c.evaluated.Clocks {
-		isReport := len(deadline.Rule.Done) == 0 // Rule.Done lists the events that meet the deadline; a report has none
-		hasFixedTime := !deadline.Due.LastInstant().IsZero()
-		if !isReport && !deadline.Done() && !deadline.Optional && hasFixedTime {
-			r := c.refuseUntil(deadline.Rule.Done[0].Event)
-			r.Clause = deadline.Clause
-			return r
-		}
 	}
 	return nil
 }

@@ -23,21 +23,25 @@ type clock struct {
 	derived  eval.Clock
 	approval *event // the approval that awaits its signature
 	record   *event // the register record that expires
+	waiver   *event // set if State is Waived
 }
 
 // isOpen reports whether the obligation can still be met. Past is set once the clock was restarted or its case has
 // ended, which makes State final.
 func (c *Clock) isOpen() bool { return !c.Past && oneOf(c.State, Running, Paused, Overdue) }
 
-// isReport reports whether the clock is met by a report. Other clocks are met by one of the events that their rule
+// limit returns the time that the plan prints, or else the site's own measure. It is zero if there is neither.
+func (c *Clock) limit() time.Time { return cmp.Or(c.Due, c.Alarm) }
+
+// isReport reports whether the clock is met by any report. Other clocks are met by one of the events that their rule
 // lists in Done, so a rule with an empty Done stands for a report.
 func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.Rule.Done) == 0 }
 
 // bySoonest orders clocks by urgency. Open clocks come first. Among those, required clocks precede optional ones,
 // running clocks precede paused ones, and clocks with a time limit precede those without. Clocks of equal rank are
-// ordered by their time limit. An obligation that is due "at once" has no Due time, so its Alarm time is the limit.
+// ordered by their time limit. An obligation without a Due time has its Alarm time as the limit.
 func bySoonest(a, b *Clock) int {
-	timeLimit := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
+	timeLimit := func(clock *Clock) time.Time { return cmp.Or(clock.limit(), clock.NextReportDue) }
 	rank := func(clock *Clock) int {
 		// Higher ranks sort first.
 		switch {
@@ -62,7 +66,6 @@ func bySoonest(a, b *Clock) int {
 // records of a register, the evaluation of the emergency plan, and approvals that lack a signature.
 func (c *caseState) allDeadlines() []clock {
 	list := append(c.confirmationClocks("" /* unit */), c.recordClocks()...)
-	closing := c.closingEvent()
 	// The evaluation yields three lists: deadlines that are running or were met (Clocks), deadlines that were restarted
 	// or terminated (Past), and the deadlines for keeping registers (Registers).
 	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {
@@ -71,23 +74,9 @@ func (c *caseState) allDeadlines() []clock {
 		if c.Kind == KindWarning && c.depthOf(derived.From) != depth(c.actingSite()) {
 			continue
 		}
-		deadline := c.newClock(derived)
-		// A clock ends when it is restarted or terminated, or when the case is closed. If it was still open then, it is
-		// normally dropped. It is kept as overdue if its deadline had passed, or if a required report was never made.
-		// No deadline counts as missed in a case that was dismissed before its level was decided.
-		if ended := earliest(derived.Ended, closing.time()); deadline.isOpen() && !ended.IsZero() {
-			dismissedUngraded := closing != nil && closing.What == Dismissed && c.lastLevelDecision() == nil
-			missed := deadline.State == Overdue && deadline.Due.Before(ended) && !dismissedUngraded
-			endedByClosing := derived.Ended.IsZero() && closing.What == closed
-			isRequiredReport := deadline.isReport() && !deadline.Optional && !deadline.Due.IsZero()
-			neverMade := endedByClosing && isRequiredReport
-			if !missed && !neverMade {
-				continue
-			}
-			deadline.State = Overdue
-			deadline.Past = true
+		if deadline := c.newClock(derived); c.settleClock(&deadline) {
+			list = append(list, deadline)
 		}
-		list = append(list, deadline)
 	}
 	for _, e := range c.events {
 		// An approval that was entered without a signature gets a deadline for signing it. This applies only to cases
@@ -100,6 +89,36 @@ func (c *caseState) allDeadlines() []clock {
 	}
 	slices.SortStableFunc(list, func(a, b clock) int { return bySoonest(&a.Clock, &b.Clock) })
 	return list
+}
+
+// settleClock gives an open clock its final state if it was waived, restarted or cancelled, or if the case is closed.
+// It reports whether the clock is still listed. One that has ended stays as overdue if its time had passed, or if it
+// was still owed at the end. Nothing counts as missed in a case that was dismissed before its level was decided.
+func (c *caseState) settleClock(deadline *clock) bool {
+	if !deadline.isOpen() {
+		return true
+	}
+	derived := &deadline.derived
+	closing := c.closingEvent()
+	ended := earliest(derived.Ended, closing.time())
+	if deadline.waiver = c.findWaiver(derived); deadline.waiver != nil {
+		deadline.State = Waived
+		deadline.Past = true
+		deadline.NextReportDue = time.Time{}
+		return true
+	}
+	if ended.IsZero() {
+		return true
+	}
+	dismissedUngraded := closing != nil && closing.What == Dismissed && c.lastLevelDecision() == nil
+	missed := deadline.State == Overdue && deadline.limit().Before(ended) && !dismissedUngraded
+	isRequired := derived.Rule != nil && !deadline.Optional
+	endedByClosing := derived.Ended.IsZero() && closing.What == closed
+	// The end of a response does not excuse it if no progress was ever reported.
+	neverReported := derived.Cancelled && !derived.Rule.Again.IsZero()
+	deadline.State = Overdue
+	deadline.Past = true
+	return missed || (isRequired && (endedByClosing || neverReported))
 }
 
 // clocksOf returns the clocks that the caller may see. The site's staff see all of them. A user of a unit (an
@@ -127,39 +146,19 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 		Period:      derived.Period,
 		Start:       derived.Start,
 		Due:         derived.Due.LastInstant(),
+		Alarm:       derived.OwnLimit,
 		Optional:    derived.Optional,
 		Past:        derived.Done() && !derived.Ended.IsZero(),
 		Provisional: derived.Provisional(), // Due may change, because the holidays of its year are not known yet
 		Clause:      derived.Clause,        // cites the clause of the plan that imposes the obligation
 	}}
-	var lastReport time.Time
 	if derived.Rule != nil {
 		result.Within = localizeSpan(c.plan, derived.Rule.Within)
-		// Rule.Again is the interval between progress reports. The next one is due that long after the last report by
-		// the responsible role, or after the clock's start if that is later. Only a report that is passed to the plan's
-		// evaluator counts (isEvaluated), which excludes those of other sites in a warning.
-		if !derived.Rule.Again.IsZero() && derived.Ended.IsZero() && c.closingEvent() == nil {
-			lastReport = c.lastMatching(func(e *event) bool {
-				return e.What == reported && e.By == derived.From && c.isEvaluated(e)
-			}).time()
-			result.NextReportDue = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
-		}
 	} else if u, ok := findUnit(c.directory.Units(c.actingSite()), derived.From); ok {
 		// A register's deadline has no rule, and its From may be the ID of a unit. Show that unit's name.
 		result.From.ZH = u.Name
 	}
-	// An obligation that is due "at once" has no due time. It gets an alarm after the delay that the plan sets.
-	if derived.Due.Word == plan.AtOnce {
-		result.Alarm = c.after(derived.Start, c.plan.Alarm)
-	}
-	hasTimeLimit := !result.Due.IsZero() || !result.Alarm.IsZero()
-	nextReportIsDue := !result.NextReportDue.IsZero() && !result.NextReportDue.After(c.now)
 	switch {
-	// The first report was made, and a progress report is now due, so the clock runs again. No verdict is lost by this,
-	// because the first report had no time limit.
-	case derived.Done() && !hasTimeLimit && nextReportIsDue:
-		result.State = Running
-		result.Start = latest(derived.Start, lastReport)
 	case derived.Done():
 		result.Done = derived.MetAt
 		c.evaluateMet(&result.Clock, c.byID[derived.MetBy])
@@ -170,7 +169,45 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 	default:
 		result.State = Running
 	}
+	if derived.Rule != nil && !derived.Rule.Again.IsZero() {
+		c.evaluateRepeats(&result)
+	}
 	return result
+}
+
+// evaluateRepeats applies the interval between progress reports. Each is due that long after the one before. If the
+// plan prints no number for them, a longer gap makes the clock late, and overdue for as long as the gap lasts.
+func (c *caseState) evaluateRepeats(deadline *clock) {
+	derived := &deadline.derived
+	ended := earliest(derived.Ended, c.closingEvent().time())
+	lastReport := derived.Start
+	var delay time.Duration
+	for _, e := range c.all(reported) {
+		isInRun := e.At.After(lastReport) && (ended.IsZero() || !e.At.After(ended))
+		// In a warning, the reports of other sites are not evaluated.
+		if e.By == derived.From && isInRun && c.isEvaluated(e) {
+			delay = max(delay, e.At.Sub(c.after(lastReport, derived.Rule.Again)))
+			lastReport = e.At
+		}
+	}
+	next := c.after(lastReport, derived.Rule.Again)
+	if ended.IsZero() {
+		deadline.NextReportDue = next
+	} else {
+		delay = max(delay, ended.Sub(next))
+	}
+	switch {
+	case !derived.Done() || derived.Optional || !deadline.Due.IsZero():
+	case ended.IsZero() && c.now.After(next):
+		deadline.State = Overdue
+		deadline.Start = lastReport
+		deadline.Alarm = next
+		deadline.Done = time.Time{}
+		deadline.LateBy = 0
+	case delay > deadline.LateBy:
+		deadline.State = Late
+		deadline.LateBy = delay
+	}
 }
 
 // after returns the last instant of a span that starts at t, according to the working calendar.
@@ -202,15 +239,15 @@ func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
 			clock.Unproven = clock.Received.IsZero()
 		}
 	}
-	switch lateness := clock.Done.Sub(clock.Due); {
-	case clock.Due.IsZero() || clock.Optional:
+	switch lateness := clock.Done.Sub(clock.limit()); {
+	case clock.limit().IsZero() || clock.Optional:
 		clock.State = OnTime
 	case lateness > tolerance:
 		clock.State = Late
 		clock.LateBy = lateness
-	case clock.Received.After(clock.Due.Add(tolerance)):
+	case clock.Received.After(clock.limit().Add(tolerance)):
 		clock.State = Delayed
-		clock.LateBy = clock.Received.Sub(clock.Due)
+		clock.LateBy = clock.Received.Sub(clock.limit())
 	case lateness.Abs() < tolerance:
 		clock.State = Unclear
 	default:
@@ -336,7 +373,8 @@ func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 		return &list[i]
 	}
 	for _, deadline := range clocks {
-		if !deadline.isReport() || deadline.Optional || deadline.Due.IsZero() {
+		needsForm := deadline.derived.Rule != nil && matchesEvent(deadline.derived.Rule.Done, reported)
+		if !deadline.isReport() && !needsForm || deadline.Optional {
 			continue
 		}
 		switch deadline.State {
@@ -348,6 +386,8 @@ func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 			countsFor(deadline.derived.From).Late++
 		case Overdue:
 			countsFor(deadline.derived.From).Missing++
+		case Waived:
+			countsFor(deadline.derived.From).Waived++
 		}
 	}
 	for _, e := range c.all(ReportFaultFound) {

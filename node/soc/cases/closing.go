@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/plan/eval"
 )
 
 // Vulnerability is a vulnerability exploited in an incident, with its last retest.
@@ -119,4 +120,164 @@ func (c *caseState) checkSeal() Seal {
 		Events:  len(end.Seal.Events),
 		Missing: len(end.Seal.Events) - len(found),
 	}
+}
+
+// States of an Obligation, besides Waived.
+const (
+	StillOpen = "open"
+	Missing   = "missing" // it can no longer be done
+)
+
+// Kinds of an Obligation.
+const (
+	OwedDeadline = "deadline"
+	OwedTask     = "task"
+	OwedAnswer   = "answer"
+)
+
+// Obligation is something that a case required and that has not been done.
+type Obligation struct {
+	ID     string `json:"id" doc:"the duty of an entry \"waived\""`
+	Kind   string `json:"kind" enum:"deadline,task,answer" doc:"an answer is a fact on which a deadline depends"`
+	What   Word   `json:"what"`
+	From   Word   `json:"from,omitzero"`
+	To     []Word `json:"to,omitempty" doc:"those who are still waiting"`
+	Clause string `json:"clause,omitempty"`
+	State  string `json:"state" enum:"open,waived,missing"`
+	Reason string `json:"reason,omitempty" doc:"of the waiver"`
+	Who    Person `json:"who,omitzero" doc:"has waived it"`
+	Answer *Offer `json:"answer,omitempty" doc:"the entry that gives the answer"`
+	// MayWaive is false for the duty of an office above this site.
+	MayWaive bool `json:"may_waive,omitempty" doc:"this site may waive it now"`
+}
+
+// obligations lists what an incident or a period still owes, or owed when it was closed. clocks are its deadlines.
+func (c *caseState) obligations(clocks []clock) (list []Obligation) {
+	if !oneOf(c.Kind, KindIncident, KindPeriod) || c.actingSite() != c.Site {
+		return nil
+	}
+	for _, deadline := range clocks {
+		if deadline.derived.Rule != nil && !deadline.Optional && oneOf(deadline.State, Running, Paused, Overdue, Waived) {
+			list = append(list, c.describeOwedDeadline(deadline))
+		}
+	}
+	end := c.closingEvent()
+	// The reason for a dismissal also explains the work that was left.
+	if end != nil && end.What == Dismissed {
+		return list
+	}
+	for _, o := range c.listOwedWork() {
+		waiver := c.lastMatching(func(e *event) bool { return e.What == Waived && e.Attrs["duty"] == o.ID })
+		o.setState(waiver, end != nil)
+		list = append(list, o)
+	}
+	return list
+}
+
+func (o *Obligation) setState(waiver *event, isPast bool) {
+	switch {
+	case waiver != nil:
+		o.State = Waived
+		o.Reason = waiver.Attrs["reason"]
+		o.Who = waiver.Who
+	case isPast:
+		o.State = Missing
+	default:
+		o.State = StillOpen
+		o.MayWaive = true
+	}
+}
+
+func (c *caseState) describeOwedDeadline(deadline clock) Obligation {
+	o := Obligation{
+		ID:     dutyID(&deadline.derived),
+		Kind:   OwedDeadline,
+		What:   deadline.What,
+		From:   deadline.From,
+		To:     deadline.To,
+		Clause: deadline.Clause,
+	}
+	if len(deadline.To) > 0 && !deadline.derived.Done() {
+		o.To = c.officeNames(deadline.derived.Open)
+	}
+	if via := deadline.Via; via.EN != "" {
+		o.What = Word{via.ZH + o.What.ZH, via.EN + " " + o.What.EN}
+	}
+	o.setState(deadline.waiver, deadline.Past)
+	o.MayWaive = o.MayWaive && depth(c.localSite) <= c.depthOf(deadline.derived.From)
+	return o
+}
+
+// listOwedWork returns the obligations that have no deadline, without their state.
+func (c *caseState) listOwedWork() (list []Obligation) {
+	for _, t := range c.tasks("") {
+		if t.Done.IsZero() && !t.optional {
+			what := c.renameLeadingOffice(t.Description)
+			list = append(list, Obligation{ID: t.ID, Kind: OwedTask, What: what, Clause: t.Clause})
+		}
+	}
+	if c.Kind == KindPeriod {
+		if c.first(Summarised) == nil {
+			list = append(list, Obligation{ID: "summary", Kind: OwedTask, What: Word{"提交总结", "write the summary"}})
+		}
+		return list
+	}
+	for _, q := range c.evaluated.Unanswered {
+		what := c.localize("fact", q.Fact)
+		if q.Fact == "class" {
+			what.ZH = "事件类别"
+		}
+		list = append(list, Obligation{ID: "fact." + q.Fact, Kind: OwedAnswer, What: what, Clause: q.Clause})
+	}
+	return list
+}
+
+// showObligations returns the obligations, with an offer for each question that is still open.
+func (c *caseState) showObligations(who Caller, clocks []clock) []Obligation {
+	list := c.obligations(clocks)
+	for i, o := range list {
+		if o.Kind != OwedAnswer || o.State != StillOpen {
+			continue
+		}
+		var prompts []string
+		if o.What.EN == "class" {
+			prompts = []string{"class"}
+		}
+		list[i].Answer = c.offer(who, Entry{What: "state"}, prompts...)
+	}
+	return list
+}
+
+// dutyID names a deadline in a waiver. A rule that binds several roles has one deadline for each.
+func dutyID(derived *eval.Clock) string {
+	if len(derived.Rule.From) > 1 {
+		return derived.ID + "/" + derived.From
+	}
+	return derived.ID
+}
+
+// findWaiver returns the waiver that was entered while the deadline ran, or nil. A site cannot waive the duty of an
+// office above it.
+func (c *caseState) findWaiver(derived *eval.Clock) *event {
+	if derived.Rule == nil {
+		return nil
+	}
+	id := dutyID(derived)
+	return c.lastMatching(func(e *event) bool {
+		if e.What != Waived || e.Attrs["duty"] != id || depth(e.origin()) > c.depthOf(derived.From) {
+			return false
+		}
+		return !e.At.Before(derived.Start) && (derived.Ended.IsZero() || !e.At.After(derived.Ended))
+	})
+}
+
+// checkWaiver verifies that a waiver names something that this site may waive now.
+func (c *caseState) checkWaiver(e *event) error {
+	id := e.Attrs["duty"]
+	isWaivable := func(o Obligation) bool { return o.ID == id && o.MayWaive }
+	// A closed case is refused later, as read-only.
+	if c.closingEvent() == nil && !slices.ContainsFunc(c.obligations(c.allDeadlines()), isWaivable) {
+		return invalidf("%.100q is no open duty that this site can waive; the case lists them as owed", id)
+	}
+	return nil
 }

@@ -20,6 +20,7 @@
 //   - author.go: who may approve a text, and approvals that were given on paper or by telephone.
 //   - index.go, run.go: scheduling. jobs.go computes the jobs that are due.
 //   - warning.go, forward.go: confirmations, and forwarding to units.
+//   - closing.go: what is still owed, waivers, retests and the seal.
 //   - incharge.go: the group of roles that currently leads an incident.
 //   - period.go: exercises and summaries.
 //   - alerts.go: alert groups as steps of an attack, and tickets drafted from unclaimed alerts.

@@ -36,6 +36,7 @@ var requiredAttrs = map[string][]string{
 	regraded: {"level"}, retested: {"result"}, extended: {"clock", "until"}, plan.StepDone: {"step"},
 	warningProposed: {"colour"}, warningIssued: {"colour"}, warningRaised: {"colour"}, warningLowered: {"colour"},
 	UsersWarned: {"text"}, VulnerabilityAdded: {"vulnerability"}, AttackersNamed: {"text"}, Summarised: {"text"},
+	Waived: {"duty", "reason"},
 }
 
 // parseEntry converts an entry to an event, with defaults filled in and with names in their stored (English) form. It
@@ -283,7 +284,7 @@ func (c *caseState) fillDefaults(caller Caller, e *event) {
 		}
 	case reported:
 		c.fillReportParties(caller, e)
-	case ReceiptSigned:
+	case ReceiptSigned, Waived:
 		e.At = c.eventTime(time.Time{})
 	case assessed:
 		// An assessment records the result of a verification, unlike the event verified, which grades an incident.
@@ -366,6 +367,8 @@ func (c *caseState) checkTargets(e *event) error {
 			})
 	case extended:
 		return c.checkExtension(e)
+	case Waived:
+		return c.checkWaiver(e)
 	case AttackersNamed:
 		_, err := parseNetworks(e.Text)
 		return err

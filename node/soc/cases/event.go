@@ -186,7 +186,7 @@ func (e *Engine) maskTexts(t eventTexts) eventTexts {
 	for key, v := range t.Attrs {
 		// These attributes hold IDs and digests. They are not masked, because their digits may look like a telephone
 		// number.
-		if !oneOf(key, "event", "task", "needs", "digest", "sm3", "replaces") {
+		if !oneOf(key, "event", "task", "duty", "needs", "digest", "sm3", "replaces") {
 			out.Attrs[key] = e.Mask(v)
 		}
 	}

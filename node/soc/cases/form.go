@@ -180,8 +180,9 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 				add(hop.Target)
 			}
 		}
-		// A case that arose from a vulnerability or a check has no attacker, so the field says 无 (none).
-		if len(parts) == 0 && oneOf(c.Source, "weakness", "check") {
+		// A vulnerability, a check and a ticket without alerts have no attacker, so the field says 无 (none).
+		isTicketByHand := c.Kind == KindTicket && c.first(AlertsAdded, HopAdded) == nil
+		if len(parts) == 0 && (isTicketByHand || oneOf(c.Source, "weakness", "check")) {
 			add("无")
 		}
 	case "告警", "经过.攻击路径":

@@ -61,7 +61,7 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 		above.approve(n)
 		home.refuses(officer, n, entry(closed), "not retested")
 		home.enter(officer, n, entry(retested, "result", "通过"))
-		home.refuses(officer, n, entry(closed), reviewFinished)
+		is(t, "open", home.view(n).owed("review").State)
 		home.finish(n, "investigation report")
 		home.enter(officer, n, entry(reviewFinished), entry(closed))
 		home.refuses(officer, n, entry(Noted).saying("later"), "read-only")
@@ -71,7 +71,8 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 		for _, c := range must(above.ReportingStats(t.Context(), officer, Filter{})) {
 			conduct = append(conduct, fmt.Sprint(c.Who.ZH, c.OnTime, c.Late, c.Missing, c.Withheld))
 		}
-		is(t, "[县委办公室0 1 1 0 档案馆0 0 1 1 县政府2 0 0 0]", conduct)
+		is(t, "[档案馆0 0 2 1 县委办公室0 1 1 0 县应急指挥部0 0 1 0 县应急指挥部办公室0 0 1 0 县委网信办0 0 1 0 县政府2 0 0 0]",
+			conduct)
 		is(t, n+" 0", home.view(home.incident()).SimilarCases[0].Number, above.IgnoredEvents()+home.IgnoredEvents())
 	})
 }
@@ -244,7 +245,7 @@ func TestADrillBesideALiveIncident(t *testing.T) {
 		pass(time.Second)
 		is(t, "["+live+"] ["+drill+"] above", above.list(officer, Filter{}), above.list(officer, Filter{Drill: true}),
 			home.view(drill).Source)
-		is(t, "[{440106 {档案馆 档案馆} 1 0 0 0 0 0 []}] []", must(above.ReportingStats(t.Context(), officer, Filter{})),
+		is(t, "[{440106 {档案馆 档案馆} 1 0 0 0 0 0 0 []}] []", must(above.ReportingStats(t.Context(), officer, Filter{})),
 			must(above.Due(t.Context(), officer, Filter{})))
 		is(t, "true", home.told(drill + "/due")[0].Case.Drill)
 	})

@@ -61,9 +61,11 @@ func (c *caseState) dueJobs(deadlines []clock) (due []job, next time.Time) {
 			c.deliveryCheckJobs(done), c.recordJobs(deadlines))
 		for _, deadline := range deadlines {
 			all = append(all, c.reminderJobs(deadline)...)
-			if deadline.isOpen() && !deadline.Due.IsZero() {
-				wakeAt(deadline.Due.Add(time.Nanosecond)) // the first instant at which it is overdue
+			// These are the first instants at which it is overdue.
+			if deadline.isOpen() {
+				wakeAt(deadline.limit().Add(time.Nanosecond))
 			}
+			wakeAt(deadline.NextReportDue.Add(time.Nanosecond))
 		}
 	}
 	if closing := c.closingEvent(); closing != nil {
@@ -137,8 +139,7 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 		return n
 	}
 	responsibleHere := responsibleDepth == depth(c.localSite)
-	// An obligation to act "at once" has no due time, and uses its alarm time instead.
-	endsAt := cmp.Or(deadline.Due, deadline.Alarm)
+	endsAt := deadline.limit()
 	// NextReportDue is set if the plan asks for repeated progress reports. Rule.Again is the interval between them. For
 	// an incident, the leader on duty is notified when two reports in a row are missed.
 	if responsibleHere && !deadline.NextReportDue.IsZero() {
@@ -169,7 +170,9 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 			deadline.derived.From)
 		n.TimeLeft = plan.HalfLeft
 	}
-	if responsibleHere && !endsAt.IsZero() {
+	// A progress report has the reminders above.
+	isRepeated := deadline.Due.IsZero() && !deadline.NextReportDue.IsZero()
+	if responsibleHere && !endsAt.IsZero() && !isRepeated {
 		n := add("due", endsAt.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", deadline.derived.From)
 		n.ToDutyOfficer = true
 		n.Leader = true

@@ -389,6 +389,7 @@ func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]Re
 			sum.Missing = sum.Missing + counts.Missing
 			sum.False = sum.False + counts.False
 			sum.Withheld = sum.Withheld + counts.Withheld
+			sum.Waived = sum.Waived + counts.Waived
 			if counts.violations() > 0 && len(sum.Cases) < maxCasesWithViolations {
 				sum.Cases = append(sum.Cases, r.Number)
 			}

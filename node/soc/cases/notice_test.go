@@ -14,7 +14,7 @@ import (
 
 func TestWarningIsRefusedUnderAPlanWithoutWarnings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newSite(t, county, must(activeplan.Open("cac")))
+		s := newSite(t, county, must(activeplan.Open("cac@1")))
 		_, err := s.Open(t.Context(), officer, OpenRequest{Kind: KindWarning, Title: "Log4j", Colour: "蓝"})
 		if !errors.Is(err, ErrInvalid) || !strings.Contains(err.Error(), "the emergency plan has no warnings") {
 			t.Errorf("opening a warning: %v", err)

@@ -46,7 +46,7 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit
 	case c.isEvaluated(e) && e.What != RegisterEntryAdded:
 		return quotaKey{county: county, category: "played"}, costlyEventsMax
 	case oneOf(e.What, DocumentApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded,
-		VulnerabilityAdded, AttackersNamed):
+		VulnerabilityAdded, AttackersNamed, Waived):
 		return quotaKey{county: county, category: e.What}, costlyEventsMax
 	default:
 		return quotaKey{county: county}, eventsMax

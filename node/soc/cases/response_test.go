@@ -71,10 +71,11 @@ func TestARaisedLevelSwapsStepsClocksAndHandlers(t *testing.T) {
 			return list
 		}
 		s.enter(officer, n, entry(verified, "level", "IV", "影响范围", "多个单位"))
-		is(t, "[事发单位] [incident unit] true", owners(), s.told("handler/")[0].Roles, s.view(n).clock("upward").ID == "")
+		is(t, "[事发单位 网络安全事件工作小组] [incident unit] true", owners(), s.told("handler/")[0].Roles,
+			s.view(n).clock("upward").ID == "")
 		s.enter(officer, n, entry(regraded, "level", "II"))
-		is(t, "[领导小组组长 网络安全事件领导小组 应急响应组织] [head of the leading group] running", owners(), s.told("handler/")[1].Roles,
-			s.view(n).clock("upward").State)
+		is(t, "[领导小组组长 网络安全事件领导小组 应急响应组织 网络安全事件工作小组] [head of the leading group] running", owners(),
+			s.told("handler/")[2].Roles, s.view(n).clock("upward").State)
 		s.enter(officer, n, s.view(n).clock("warning").Offer.Entry.saying("请排查"))
 		is(t, "on time [archives school]", s.view(n).clock("warning").State, s.told("forward/")[0].Units)
 	})

@@ -48,6 +48,7 @@ func (c *caseState) row(clocks []clock) Row {
 		Drill:          c.Drill,
 		Class:          Word(class.Word),
 		ParentClass:    Word(class.Group),
+		ClassCode:      class.NationalCode(),
 		Level:          c.level(),
 		Severity:       c.Severity,
 		Mode:           c.Mode,
@@ -368,6 +369,7 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 	}
 	if who.Staff {
 		c.addStaffDetails(who, &v, sites)
+		v.Obligations = c.showObligations(who, clocks)
 	}
 	return v
 }

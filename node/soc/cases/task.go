@@ -14,6 +14,7 @@ type task struct {
 	Task
 	entry        Entry
 	prerequisite string // the kind of an event that must occur first, or the ID of a task that must be done first
+	optional     bool   // a step that is taken only if needed
 }
 
 // tasks returns the tasks of a case: the steps of its procedure and the duties, both from the emergency plan, and the
@@ -47,7 +48,8 @@ func (c *caseState) tasks(unit string) (list []task) {
 				t.Act = s.Act.Do
 				t.ResponseAction = s.Act
 			}
-			list = append(list, task{Task: t, entry: Entry{What: plan.StepDone, Attrs: map[string]string{"step": n}}})
+			entry := Entry{What: plan.StepDone, Attrs: map[string]string{"step": n}}
+			list = append(list, task{Task: t, entry: entry, optional: s.May})
 		}
 	}
 	// A duty is a sentence of the plan. Its owner is the role with which the Chinese sentence begins (leadingRole).

@@ -145,7 +145,7 @@ func TestRegisters(t *testing.T) {
 		r = must(home.Record(t.Context(), officer, "week", Entry{Text: "无事"}))
 		is(t, "true running", r.Records[0].Late, r.Clocks[0].State)
 		r = must(home.Record(t.Context(), officer, "drill-report", Entry{By: "档案馆", Text: "已演练"}))
-		is(t, "1 教育局 45", len(r.Clocks), r.Clocks[0].From.ZH, len(must(home.Registers(t.Context(), officer, ""))))
+		is(t, "1 教育局 48", len(r.Clocks), r.Clocks[0].From.ZH, len(must(home.Registers(t.Context(), officer, ""))))
 	})
 }
 

@@ -29,6 +29,7 @@ type Row struct {
 	Drill       bool     `json:"drill,omitempty"`
 	Class       Word     `json:"class,omitzero"`
 	ParentClass Word     `json:"family,omitzero" doc:"the class above it"`
+	ClassCode   string   `json:"class_code,omitempty" example:"02009" doc:"in GB/T 20986-2023"`
 	// Level is the level that was decided. For a warning, it is the level that corresponds to the warning's Colour.
 	Level  Level `json:"level,omitzero" doc:"as decided; of a warning, that of its colour"`
 	Colour Word  `json:"colour,omitzero"`
@@ -123,6 +124,8 @@ type View struct {
 	// site.
 	Attackers []string `json:"attackers,omitempty" doc:"of an exercise; not shown below its site"`
 	Summary   string   `json:"summary,omitempty" doc:"of a period"`
+	// Obligations lists what is not done. Closing the case turns each open one into a missing one.
+	Obligations []Obligation `json:"owed,omitempty" doc:"of an incident or period, for staff: what is open, waived or missing"`
 	// Seal compares this site's copy of a closed case with the copy of the site that closed it.
 	Seal Seal `json:"seal,omitzero" doc:"of a closed incident or ticket"`
 }
@@ -214,14 +217,14 @@ type Clock struct {
 	Start  time.Time `json:"start,omitzero"`
 	// Due is zero if the plan gives no numeric limit, as with "at once".
 	Due time.Time `json:"due,omitzero" doc:"absent where the plan prints no number"`
-	// Alarm is when an "at once" clock, which has no Due, raises an alarm.
-	Alarm         time.Time `json:"alarm,omitzero" doc:"when a clock without a number turns red"`
+	// Alarm is the site's own measure of a limit in words, such as "at once". After it the clock is late.
+	Alarm         time.Time `json:"alarm,omitzero" doc:"the site's own measure: when a clock without a number is late"`
 	NextReportDue time.Time `json:"again,omitzero" doc:"when the next progress report is expected"`
 	Done          time.Time `json:"done,omitzero"`
 	Received      time.Time `json:"received,omitzero" doc:"by the receiver's site"`
 	// Unproven means that no receipt or answered call confirms Done yet.
 	Unproven bool          `json:"unproven,omitempty" doc:"done is the sender's word so far"`
-	State    string        `json:"state" enum:"running,paused,overdue,on time,late,delayed,unclear"`
+	State    string        `json:"state" enum:"running,paused,overdue,on time,late,delayed,unclear,waived"`
 	LateBy   time.Duration `json:"late_by_ns,omitempty"`
 	// Optional means that the action is allowed but not required.
 	Optional bool `json:"may,omitempty" doc:"a right, not a duty"`
@@ -451,6 +454,7 @@ type ReportingStats struct {
 	// False counts reports that a site above found to be false, and Withheld those that it found were concealed.
 	False    int `json:"false,omitempty" doc:"谎报"`
 	Withheld int `json:"withheld,omitempty" doc:"瞒报"`
+	Waived   int `json:"waived,omitempty" doc:"not made, for a stated reason"`
 	// Cases lists the newest cases in which the party's reporting was at fault.
 	Cases []string `json:"cases,omitempty" doc:"the newest with a fault"`
 }

@@ -33,6 +33,7 @@ const (
 	TaskAdded        = "task added"
 	TaskDone         = "task done"      // attrs: task
 	TaskReopened     = "task reopened"  // attrs: task
+	Waived           = "waived"         // attrs: duty (the ID of an Obligation), reason. Also the resulting state
 	FileWithdrawn    = "file withdrawn" // attrs: sm3 (the file's digest)
 	DocumentApproved = "paper approved" // attrs: form, digest
 	Signed           = "signed"         // attrs: event. Adds a digital signature to an earlier approval
@@ -104,6 +105,7 @@ var builtinEvents = map[string]string{
 	ReceiptSigned: "签收", Corrected: "更正", ReportFaultFound: "认定",
 	Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", RegisterEntryAdded: "登记",
 	UsersWarned: "通知本单位用户", VulnerabilityAdded: "登记漏洞", AttackersNamed: "登记攻击队地址", Summarised: "提交总结",
+	Waived: "免除",
 }
 
 // builtinTerms holds the Chinese names of the other built-in terms.

@@ -83,13 +83,13 @@ func TestAKeyPeriodWantsAReportEachDay(t *testing.T) {
 		})
 		home.enter(officer, n, entry(confirmed))
 		must(home.Record(t.Context(), officer, "key-day", Entry{Text: "平安"}))
-		is(t, "true 2 []", home.view(n).Active, len(home.view(n).Tasks), other.list(officer, Filter{}))
+		is(t, "true 7 []", home.view(n).Active, len(home.view(n).Tasks), other.list(officer, Filter{}))
 		pass(3 * day)
 		v := home.view(n)
 		is(t, "false 1 2000-01-02 1", v.Active, v.Late, v.NextDeadline.Period, len(home.told("due/key-day")))
 		is(t, "平安", must(above.Register(t.Context(), officer, county, "key-day")).Records[0].Text)
 		above.enter(officer, n, entry(closed))
-		is(t, "closed", home.view(n).Stage.EN)
+		is(t, "closed missing", home.view(n).Stage.EN, above.view(n).owed("summary").State)
 	})
 }
 

@@ -128,12 +128,14 @@ func (p *Plan) CheckAgainst(parent *Plan) error {
 	var problems Problems
 	ownValues := p.flattened().values()
 	parentLeaves := parent.flattened()
+	parentValues := parentLeaves.values()
 	for _, chapter := range parent.fixed {
 		path := strings.ReplaceAll(chapter, ".", "/")
 		for _, leaf := range parentLeaves {
 			inChapter := leaf.path == path || strings.HasPrefix(leaf.path, path+"/")
 			differs := ownValues[leaf.path] != leaf.value
-			if inChapter && differs && !omitsDataKindCondition(ownValues, leaf.path) {
+			isExempt := omitsDataKindCondition(ownValues, leaf.path) || omitsNationalRow(ownValues, parentValues, leaf.path)
+			if inChapter && differs && !isExempt {
 				// The value may be absent from p, so report the problem at the position of the plan's id.
 				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q",
 					leaf.path, parent.ID, leaf.value, ownValues[leaf.path]))

@@ -46,7 +46,7 @@ type Plan struct {
 	Registers  []RecordList
 	Notify     Notify // the recipients and channels of notifications
 	Texts      []Text
-	Alarm      Span // time after which a duty that is due "at once" raises an alarm
+	Alarm      Span // time after which a duty that is due "at once" is late
 	SignWithin Span // time allowed for signing an approval given by telephone
 
 	Document []byte // the source text

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-//go:embed plans/*.yaml plans/*.yml plans/*.csv
+//go:embed plans/*.yaml plans/*.yml plans/*.csv plans/earlier
 var files embed.FS
 
 // Shipped lists the IDs of the emergency plans that come with the program.
@@ -27,25 +27,48 @@ func Shipped() []string {
 	return ids
 }
 
-// Load returns a plan that comes with the program.
+// earlierVersions lists the versions in plans/earlier. Their texts must never change, because sites' plans are based
+// on them.
+var earlierVersions = map[string]string{"default": "2", "j1": "2", "j2": "2", "l": "2", "cac": "1"}
+
+// BaseName returns the built-in plan that based_on names. A name without a version means the version of release 0.4,
+// so that an upgrade does not change a site's plan, and nodes of two releases read it alike.
+func BaseName(name string) string {
+	if version, ok := earlierVersions[name]; ok {
+		return name + "@" + version
+	}
+	return name
+}
+
+// VersionedName returns the plan's ID with its version, such as default@3.
+func (p *Plan) VersionedName() string { return fmt.Sprintf("%s@%d", p.ID, p.Version) }
+
+func loadBase(name string) (*Plan, error) { return Load(BaseName(name)) }
+
+// Load returns a plan that comes with the program. id may name a version, as in default@2.
 func Load(id string) (*Plan, error) {
 	text, err := ShippedText(id)
 	if err != nil {
 		return nil, err
 	}
 	// A plan may extend a base plan. The last argument is the function that loads the base plan.
-	return Read(id+".yaml", text, Load)
+	return Read(id+".yaml", text, loadBase)
 }
 
 // ShippedText returns the source text of a plan that comes with the program.
-func ShippedText(id string) ([]byte, error) {
-	text, err := files.ReadFile(path.Join("plans", id+".yaml"))
-	if err != nil {
-		return nil, fmt.Errorf("there is no plan %q; the built-in plans are %s", id, strings.Join(Shipped(), ", "))
+func ShippedText(name string) ([]byte, error) {
+	id, version, hasVersion := strings.Cut(name, "@")
+	dir := "plans"
+	if hasVersion && version == earlierVersions[id] {
+		dir = "plans/earlier"
+	}
+	text, err := files.ReadFile(path.Join(dir, id+".yaml"))
+	if err != nil || hasVersion && !bytes.Contains(text, []byte("\nversion: "+version+"\n")) {
+		return nil, fmt.Errorf("there is no plan %q; the built-in plans are %s", name, strings.Join(Shipped(), ", "))
 	}
 	// The definitions of the registers (lists of records that a plan requires to be kept) may be in a separate file. It
 	// is appended, so that users get a single text.
-	if registers, err := files.ReadFile(path.Join("plans", id+".registers.yml")); err == nil {
+	if registers, err := files.ReadFile(path.Join(dir, id+".registers.yml")); err == nil {
 		text = slices.Concat(text, []byte("\n"), registers)
 	}
 	return text, nil
@@ -81,7 +104,7 @@ func open(file string, depth int) (*Plan, error) {
 	return Read(file, text, func(id string) (*Plan, error) {
 		sibling := filepath.Join(filepath.Dir(file), filepath.Base(id)+".yaml")
 		if _, err := os.Stat(sibling); err != nil || sibling == filepath.Clean(file) {
-			return Load(id)
+			return loadBase(id)
 		}
 		if depth == maxBaseDepth {
 			return nil, fmt.Errorf("%s is based on more than %d plans, or on itself", file, maxBaseDepth)

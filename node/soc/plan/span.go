@@ -97,5 +97,8 @@ func (s Span) longerThan(other Span) bool {
 	return length(s) > length(other)
 }
 
-// AtOnce is the stored name of 立即, a time limit without a number.
-const AtOnce = "at once"
+// These are the stored names of 立即 and 及时, two time limits without a number.
+const (
+	AtOnce   = "at once"
+	Promptly = "promptly"
+)

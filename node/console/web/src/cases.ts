@@ -109,9 +109,15 @@ export const formatObligation = (c: Clock) =>
 export const formatClockParties = (c: Clock) =>
   [formatTermHeading(c.from), formatTerms(c.to)].filter(Boolean).join(' → ')
 
-/** `alarm` is when a clock without a due time turns red. `again` is when the next progress report is expected. */
+/** Reports whether a clock without a printed time has passed the period that the site has set for it. */
+export const isLateByOwnMeasure = (c: Clock) => !!c.alarm && (c.state === 'overdue' || c.state === 'late')
+
+/** `alarm` is when a clock without a due time is late. `again` is when the next progress report is expected. */
 export function deadlineTimesOf(c: Clock): DeadlineTimes {
-  return { start: c.start ?? '', due: c.due, alarm: c.alarm ?? c.again, done: c.done, paused: c.state === 'paused' }
+  // A gap between progress reports makes a clock late although its first report was in time.
+  const isPastAlarm = !c.done || Date.parse(c.done) > Date.parse(c.alarm ?? '')
+  const due = c.due ?? (isLateByOwnMeasure(c) && isPastAlarm ? c.alarm : undefined)
+  return { start: c.start ?? '', due, alarm: c.alarm ?? c.again, done: c.done, paused: c.state === 'paused' }
 }
 
 const urgentWithinMs = 4 * 3_600_000 // later deadlines are left to the next shift

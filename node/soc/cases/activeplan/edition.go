@@ -72,8 +72,11 @@ func shippedEdition(id string) (*Edition, error) {
 	if err != nil {
 		return nil, err
 	}
-	return readEdition(id+".yaml", text, shippedEdition)
+	return readEdition(id+".yaml", text, shippedBase)
 }
+
+// shippedBase returns the built-in plan that based_on names.
+func shippedBase(name string) (*Edition, error) { return shippedEdition(plan.BaseName(name)) }
 
 func digest(joined []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(joined)) }
 

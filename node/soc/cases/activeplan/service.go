@@ -53,11 +53,15 @@ func Open(name string) (*Service, error) {
 		s.configuredPlan = load
 		return s, nil
 	}
+	if e, err := shippedEdition(name); err == nil { // a name with a version
+		s.configuredPlan = func() *Edition { return e }
+		return s, nil
+	}
 	text, err := os.ReadFile(name)
 	if err != nil {
 		return nil, fmt.Errorf("read the plan, which is none of %v: %w", plan.Shipped(), err)
 	}
-	e, err := readEdition(name, text, shippedEdition)
+	e, err := readEdition(name, text, shippedBase)
 	s.configuredPlan = func() *Edition { return e }
 	return s, err
 }
@@ -95,11 +99,11 @@ func (s *Service) Calendars() policy.Builder {
 func readIssued(d policy.Document, accepted []*Edition) (*Edition, error) {
 	e, err := readEdition(d.Name, d.Body, func(id string) (*Edition, error) {
 		for _, earlier := range slices.Backward(accepted) {
-			if earlier.ID == id {
+			if earlier.ID == id || earlier.VersionedName() == id {
 				return earlier, nil
 			}
 		}
-		return shippedEdition(id)
+		return shippedBase(id)
 	})
 	if err != nil {
 		return nil, err

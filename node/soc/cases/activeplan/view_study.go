@@ -72,6 +72,9 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	if baseline != shown {
 		study.Before, study.Changes = baseline.Version, outline.Changes(baseline.Plan, shown.Plan)
 	}
+	if c := shown.FindCorrection(); c != nil {
+		study.Correction = &outline.Correction{Plan: c.New.VersionedName(), Changes: outline.Changes(c.Old, c.New)}
+	}
 	// If the query includes an example case, show how the plan would handle it.
 	if q.Example.Facts != nil {
 		study.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)

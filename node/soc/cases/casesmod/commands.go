@@ -103,7 +103,8 @@ func (k caseKind) lateness() command.Command {
 		Name:    "lateness",
 		Args:    "[--site SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--json]",
 		Summary: "count late, missing, false and withheld reports by office",
-		Help:    "Only reports for which the plan sets a time limit count. Delayed ones were sent in time and received late; false and withheld are findings from above.",
+		Help: `"At once" and "promptly" are measured by the site's own periods. Delayed reports were sent in time
+and received late; false and withheld are findings from above.`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			filter := k.filterFlags(f)

@@ -42,25 +42,30 @@ func List(w io.Writer, rows []cases.Row) error {
 // which the reporting was at fault.
 func Punctuality(w io.Writer, rows []cases.ReportingStats) error {
 	p := printerFor(w)
-	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
+	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>",
+		"waived>", "in…")
 	for _, r := range rows {
-		t.Row(r.Site, p.term(r.Who), r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld,
+		t.Row(r.Site, p.term(r.Who), r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld, r.Waived,
 			strings.Join(r.Cases, " "))
 	}
 	return t.Print(p.w)
 }
 
-// Brief writes the state of a case and its deadlines.
+// Brief writes the state of a case, its deadlines and its open questions. For a closed case it lists all that was not
+// done.
 func Brief(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.writeCase(v, p.deadlines(v))
+	owed := slices.DeleteFunc(slices.Clone(v.Obligations), func(o cases.Obligation) bool {
+		return o.State == cases.StillOpen && o.Kind != cases.OwedAnswer
+	})
+	return p.writeCase(v, p.deadlines(v), p.obligations(owed))
 }
 
 // Full writes all details of a case.
 func Full(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
 	return p.writeCase(v, p.deadlines(v), p.tasks(v), p.approvals(v), receivers(v), p.confirmations(v), files(v),
-		p.timeline(v), p.nextActions(v))
+		p.timeline(v), p.obligations(v.Obligations), p.nextActions(v))
 }
 
 // Fields writes the fields of a form. The column "from" names the person who filled in a field or, failing that, the
@@ -102,7 +107,7 @@ func (p printer) writeCase(v *cases.View, tables ...*terminal.Table) error {
 		title = "【演练】" + title
 	}
 	if _, err := fmt.Fprintln(p.w, terminal.Clean(joinNonEmpty("  ", v.Number, title, p.level(&v.Row), p.term(v.Class),
-		v.Unit.Name, p.Sprintf("stage: %s", p.term(v.Stage))))); err != nil {
+		v.ClassCode, v.Unit.Name, p.Sprintf("stage: %s", p.term(v.Stage))))); err != nil {
 		return err
 	}
 	if v.Plan.Conflict != "" {
@@ -176,6 +181,10 @@ func (p printer) deadlines(v *cases.View) *terminal.Table {
 		case deadline.State == cases.Running && !deadline.Due.IsZero():
 			state = p.Sprintf("%s left", deadline.Due.Sub(v.Now).Round(time.Second))
 		}
+		isPastAlarm := !deadline.Alarm.IsZero() && deadline.Alarm.Before(cmp.Or(v.Closed, v.Now))
+		if isPastAlarm && slices.Contains([]string{cases.Overdue, cases.Late}, deadline.State) {
+			state += p.T(", by the site's own measure")
+		}
 		// Unproven means that the action was reported as done, but no receipt or answered call confirms that yet.
 		if deadline.Unproven {
 			state += p.T(", no receipt")
@@ -183,6 +192,25 @@ func (p printer) deadlines(v *cases.View) *terminal.Table {
 		// The first column is the channel (Via) and the action that is due (What).
 		t.Row(joinNonEmpty(" ", p.term(deadline.Via), p.term(deadline.What)), p.due(&deadline), state,
 			joinNonEmpty(" → ", p.term(deadline.From), p.terms(deadline.To)))
+	}
+	return t
+}
+
+// obligations lists what is not done. The column "duty" holds the name by which it is waived.
+func (p printer) obligations(list []cases.Obligation) *terminal.Table {
+	t := terminal.NewTable("duty", "state", "not done…")
+	for _, o := range list {
+		state := p.T(o.State)
+		switch {
+		case o.State == cases.Missing:
+			state = p.T("left undone")
+		case o.State == cases.StillOpen && o.Kind == cases.OwedAnswer:
+			state = p.T("a deadline depends on it")
+		case o.State == cases.StillOpen:
+			state = p.T("still owed")
+		}
+		what := joinNonEmpty(" → ", joinNonEmpty(": ", p.term(o.From), p.term(o.What)), p.terms(o.To))
+		t.Row(o.ID, state, joinNonEmpty("; ", what, joinNonEmpty(": ", p.name(o.Who), o.Reason)))
 	}
 	return t
 }
@@ -290,6 +318,12 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 	}
 	for _, o := range v.Offers {
 		add(&o)
+	}
+	for _, o := range v.Obligations {
+		add(o.Answer)
+		if o.MayWaive {
+			add(&cases.Offer{Entry: cases.Entry{What: cases.Waived}, Prompts: []string{"duty", "reason"}})
+		}
 	}
 	return t
 }

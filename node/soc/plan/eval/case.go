@@ -19,6 +19,12 @@ const (
 	filed     = "filed"     // a submission for the record, as opposed to a report
 	confirmed = "confirmed" // a recipient acknowledged an announcement, such as a warning
 	regraded  = "regraded"  // the incident's severity level was changed
+	verified  = "verified"
+	graded    = "graded"
+	received  = "received" // a report from outside was taken in
+
+	responseStarted = "response started"
+	responseEnded   = "response ended"
 
 	warningProposed = "warning proposed"
 	warningIssued   = "warning issued"
@@ -67,6 +73,7 @@ type evaluator struct {
 	modes        map[string]Span
 	events       []Event
 	facts        []map[string]string // facts known after each event
+	firstGrading int                 // see findFirstGrading
 }
 
 func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
@@ -101,6 +108,7 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 		}
 		ev.facts = append(ev.facts, currentFacts)
 	}
+	ev.firstGrading = ev.findFirstGrading()
 	return ev
 }
 

@@ -29,10 +29,22 @@ func (ev *evaluator) subjectOf(i int) string {
 	return ev.StoredName("subject", e.Attrs["subject"])
 }
 
-// requestedLevel returns the incident level that applies to a subject at event i. A case may have no level yet while an
+// requestedLevel returns the level whose chain applies to a subject at event i. Whoever started a response ends it, so
+// a later regrading does not change that chain.
+func (ev *evaluator) requestedLevel(subject string, i int) plan.Level {
+	endsResponse := func(c plan.Chain) bool { return c.Event == responseEnded && c.Subject.EN == subject }
+	if slices.ContainsFunc(ev.Chains, endsResponse) {
+		if level := ev.responseLevel(i); level != 0 {
+			return level
+		}
+	}
+	return ev.statedLevel(subject, i)
+}
+
+// statedLevel returns the incident level that applies to a subject at event i. A case may have no level yet while an
 // approval is under way. The level is therefore taken from the subject's most recent event that states one. If there is
 // no such event since the case's level was last changed (regraded), the case's own level applies.
-func (ev *evaluator) requestedLevel(subject string, i int) plan.Level {
+func (ev *evaluator) statedLevel(subject string, i int) plan.Level {
 	for j := i; j >= 0 && ev.events[j].Kind != regraded; j-- {
 		if l, ok := ev.Level(ev.events[j].Attrs["level"]); ok && ev.subjectOf(j) == subject {
 			return l

@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -36,15 +37,23 @@ type Clock struct {
 	MetBy string    // ID of the event at MetAt
 	Ended time.Time // when it was restarted or permanently ended
 
+	// OwnLimit is the site's own measure of a time limit in words, such as "at once". It is zero if Due has a time.
+	OwnLimit time.Time
+	// Cancelled means that an event in Rule.Until has ended it, at Ended.
+	Cancelled bool
+
 	provisional bool // the holidays of the due day's year are not known yet
 }
 
 // Done reports whether no recipient is outstanding.
 func (c *Clock) Done() bool { return len(c.Open) == 0 }
 
+// Limit returns the last instant at which the obligation is met in time, or zero if it has no limit.
+func (c *Clock) Limit() time.Time { return cmp.Or(c.Due.LastInstant(), c.OwnLimit) }
+
 // Late reports whether the obligation is still open after its deadline.
 func (c *Clock) Late(now time.Time) bool {
-	end := c.Due.LastInstant()
+	end := c.Limit()
 	return !c.Done() && !c.Optional && !c.Paused && !end.IsZero() && now.After(end)
 }
 
@@ -55,11 +64,10 @@ func (c *Clock) Provisional() bool { return c.provisional }
 // indexes refer to the case's events, evaluator.events.
 type clockRun struct {
 	Clock
-	rule             *plan.Clock
-	startIndex       int   // index of the starting event
-	endIndex         int   // index of the last event before the restart, or of the case's last event
-	metIndexes       []int // index of the fulfilling event for each recipient, or -1
-	endedPermanently bool  // an event in rule.Until has ended it; Ended holds the time
+	rule       *plan.Clock
+	startIndex int   // index of the starting event
+	endIndex   int   // index of the last event before the restart, or of the case's last event
+	metIndexes []int // index of the fulfilling event for each recipient, or -1
 }
 
 // clockRuns returns the runs of a deadline rule: one for each starting event and each responsible role. The runs of the
@@ -73,7 +81,7 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 	var starts []int
 	for i := range ev.events {
 		// rule.After matches the events that start the deadline.
-		if !ev.matchesAny(rule.After, i) {
+		if !ev.triggers(rule.After, i) {
 			continue
 		}
 		if starts == nil || !ev.isFollowUp(rule, starts[len(starts)-1], i) {
@@ -99,12 +107,16 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 	return all
 }
 
-// isFollowUp reports whether event i only repeats the report at index start, as when a written report follows a call. A
-// follow-up does not restart the deadline. An event is a follow-up only if the rule has a numeric time limit, and the
-// case's level has not changed between the two reports.
+// isFollowUp reports whether event i only repeats the event at index start, as when a written report follows a call,
+// or the verification follows the grading. A follow-up does not restart the deadline. An event that changes the level,
+// or comes after such a change, is no follow-up.
 func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
-	// rule.Within is the time limit. Its number of units, N, is 0 for a limit in words, such as "promptly".
-	if rule.Within.N == 0 || ev.events[start].Kind != reported || ev.events[i].Kind != reported {
+	first, next := ev.events[start].Kind, ev.events[i].Kind
+	// Under a rule that says "promptly", each report from below is passed on by itself.
+	isUrgent := rule.Within.N > 0 || rule.Within.Word == plan.AtOnce
+	repeatsReport := isUrgent && (first == reported || first == received) && next == reported
+	repeatsGrading := isGrading(next) && (isGrading(first) || first == regraded || start == ev.firstGrading)
+	if !repeatsReport && !repeatsGrading {
 		return false
 	}
 	for j := start + 1; j <= i; j++ {
@@ -151,6 +163,9 @@ func (ev *evaluator) newRun(rule *plan.Clock, role string, start, end int) clock
 	}
 	r.provisional = rule.Within.Unit == plan.Workdays && !ev.calendar.Covers(r.Due.At)
 	ev.applyAdjustments(&r)
+	if period := ev.ownPeriod(rule); !period.IsZero() && r.Due.Word != "" {
+		r.OwnLimit = ev.calendar.After(began, period).LastInstant()
+	}
 	recipients := rule.To
 	if len(recipients) == 0 {
 		recipients = []string{""} // an obligation without recipients is tracked as if it had one unnamed recipient
@@ -170,9 +185,9 @@ func (ev *evaluator) newRun(rule *plan.Clock, role string, start, end int) clock
 	}
 	// rule.Until matches the events that end the deadline permanently.
 	if len(rule.Until) > 0 {
-		for i := start + 1; i <= end && !r.endedPermanently; i++ {
-			r.endedPermanently = ev.matchesAny(rule.Until, i)
-			if r.endedPermanently {
+		for i := start + 1; i <= end && !r.Cancelled; i++ {
+			r.Cancelled = ev.matchesAny(rule.Until, i)
+			if r.Cancelled {
 				r.Ended = ev.events[i].At
 			}
 		}

@@ -30,8 +30,12 @@ type View struct {
 	Procedures  []Procedure
 	Chains      []Chain
 	Warning     Warning
+	Unanswered  []UnansweredFact
 	NextChange  time.Time // when the view next changes through time alone; zero means never
 }
+
+// UnansweredFact is a fact that has no answer yet, although the deadline of Clause depends on it.
+type UnansweredFact struct{ Fact, Clause string }
 
 // Verdict records whether an event met its deadline.
 type Verdict struct {
@@ -117,6 +121,7 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 		v.Procedures = append(v.Procedures, Procedure{Procedure: procedure, Done: ev.stepsDone(ev.lastEventIndex())})
 	}
 	ev.addChains(v)
+	v.Unanswered = ev.findUnansweredFacts()
 	return v
 }
 
@@ -128,8 +133,8 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 		r := &runs[n]
 		ev.addVerdicts(v, r)
 		// r.endIndex is the index of the run's last event, so a run that does not reach the newest event has been
-		// restarted. r.endedPermanently means that an event has cancelled the deadline for good.
-		if r.endIndex != ev.lastEventIndex() || r.endedPermanently {
+		// restarted. r.Cancelled means that an event has cancelled the deadline for good.
+		if r.endIndex != ev.lastEventIndex() || r.Cancelled {
 			v.Past = append(v.Past, r.Clock)
 			continue
 		}
@@ -156,7 +161,7 @@ func (v *View) updateNextChange(now time.Time, c Clock) {
 	if c.Done() || c.Paused {
 		return
 	}
-	for _, t := range []time.Time{c.Due.LastInstant(), c.Remind.At} {
+	for _, t := range []time.Time{c.Limit(), c.Remind.At} {
 		if t.After(now) && (v.NextChange.IsZero() || t.Before(v.NextChange)) {
 			v.NextChange = t
 		}
@@ -164,7 +169,7 @@ func (v *View) updateNextChange(now time.Time, c Clock) {
 }
 
 // addVerdicts adds a verdict for each event that fulfilled the run. An event is never late for a deadline that has no
-// fixed time, such as "at once". An Optional run, whose action is permitted but not required, gives no verdicts.
+// limit. An Optional run, whose action is permitted but not required, gives no verdicts.
 func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 	// metIndexes holds the index of the fulfilling event for each recipient, or -1 if there is none yet.
 	for _, i := range r.metIndexes {
@@ -173,7 +178,7 @@ func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 		}
 		e := &ev.events[i]
 		verdict := Verdict{ClockID: r.ID}
-		if dueAt := r.Due.LastInstant(); !dueAt.IsZero() {
+		if dueAt := r.Limit(); !dueAt.IsZero() {
 			verdict.LateBy = e.At.Sub(dueAt)
 			// e.Error is how far the clock of the event's site may have been off.
 			verdict.Uncertain = e.Error > 0 && verdict.LateBy.Abs() <= e.Error
@@ -207,7 +212,7 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 			// Until is the mode's last day, which is included.
 			d.Ended = now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
 		} else {
-			startIndex := ev.latestMatch(t.After, ev.lastEventIndex())
+			startIndex := ev.latestTrigger(t.After)
 			// Skip the task if its starting event has not happened, or if the task is meant for other levels. ruleLevel
 			// returns the case's current level or, if the starting event is a warning, the level of that warning.
 			if startIndex < 0 || !levelMatches(ev.ruleLevel(startIndex, ev.lastEventIndex()), t.Levels) {

@@ -9,22 +9,25 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// The rows are written from C-1.4, L-8.1 and J1-2.2, not from the plans: the answers to one question, the gravest
-// first, and the level of each.
+// The rows are written from C-1.4, GB/T 20986-2023 and J1-2.2, not from the plans: the answers to one question, the
+// gravest first, and the level of each.
 func TestEveryRowOfTheTablesOfLevels(t *testing.T) {
 	const losses, threats = "系统损失=特别严重,严重,较大,较小", "威胁=特别严重,严重,较严重,一定"
 	const spread, worst = "扩散性=很强,强,基本无,无", "范围=全市重要信息系统大面积瘫痪 影响社会稳定=true 衍生其他重大安全事件=true"
 	plans, _ := shipped(t)
 	for _, row := range [][4]string{
-		{"default", "影响对象=关键信息基础设施", losses, "1234"},
+		{"default", "影响对象=关键信息基础设施", losses, "1233"},
 		{"default", "影响对象=其他重要网络和信息系统", losses, "1234"},
-		{"default", "影响对象=其他", losses, "4444"},
+		{"default", "影响对象=其他", losses, "3334"},
+		{"default", "系统重要程度=特别重要", losses, "1233"},
+		{"default", "系统重要程度=重要", losses, "2334"},
+		{"default", "系统重要程度=一般", losses, "3334"},
 		{"default", "受害数据=关键数据 受害方式=窃取", "数据" + threats, "1234"},
 		{"default", "受害数据=国家秘密信息 受害方式=泄露", "数据" + threats, "1234"},
 		{"default", "", "其他" + threats, "1234"},
-		{"l", "系统重要程度=特别重要", losses, "1234"},
-		{"l", "系统重要程度=重要", losses, "2344"},
-		{"l", "系统重要程度=一般", losses, "3444"},
+		{"l", "系统重要程度=特别重要", losses, "1233"},
+		{"l", "系统重要程度=重要", losses, "2334"},
+		{"l", "系统重要程度=一般", losses, "3334"},
 		{"l", "", "社会影响=特别重大,重大,较大,一般", "1234"},
 		{"l", "系统重要程度=特别重要 社会影响=重大", losses, "1222"},
 		{"j1", worst, spread, "1234"},

@@ -34,6 +34,10 @@ func examples(t *testing.T) []*Scenario {
 		if e := f.Close(); err != nil || e != nil {
 			t.Fatal(err, e)
 		}
+		// This example holds the table of GB/Z 20986-2007, which only the earlier version of the plan has.
+		if filepath.Base(file) == "l-level-system-loss.yaml" {
+			s.Plan = "l@2"
+		}
 		all = append(all, s)
 	}
 	return all
@@ -42,12 +46,12 @@ func examples(t *testing.T) []*Scenario {
 func shipped(t *testing.T) (map[string]*plan.Plan, *plan.Calendar) {
 	t.Helper()
 	plans := map[string]*plan.Plan{}
-	for _, name := range plan.Shipped() {
+	for _, name := range append(plan.Shipped(), "l@2") {
 		p, err := plan.Open(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		plans[p.ID] = p
+		plans[name] = p
 	}
 	c, err := plan.Holidays()
 	if err != nil {

@@ -26,8 +26,8 @@ func TestATrialOfTheNationalPlan(t *testing.T) {
 	if trial.Level != 3 || !slices.ContainsFunc(trial.Deadlines, isDueInFourHours) {
 		t.Errorf("a leak of a million people's data: %+v", trial)
 	}
-	// The plan lacks the lower figures for portals, so it must not advise that nothing needs reporting.
-	if trial := try("provincial_portal_down_hours", "23"); trial.Level != 0 || trial.InvalidAnswer != "" {
-		t.Errorf("a portal that was down for 23 hours: %+v", trial)
+	// Not all figures are confirmed, so the plan must not advise that nothing needs reporting.
+	if trial := try("provincial_portal_down_hours", "1"); trial.Level != 0 || trial.InvalidAnswer != "" {
+		t.Errorf("a portal that was down for an hour: %+v", trial)
 	}
 }

@@ -50,7 +50,7 @@ func TestAnExample(t *testing.T) {
 		at,
 	})
 	var due []string
-	for _, c := range got.Deadlines[1:] {
+	for _, c := range got.Deadlines[2:] { // the first two are due at once
 		due = append(due, c.Due.Format("02 15:04"))
 	}
 	if got.Level != 3 || got.Rule != 7 || got.Clause != "C-1.4 (3)①" ||

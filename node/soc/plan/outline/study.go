@@ -38,6 +38,14 @@ type Study struct {
 	Trial *Trial `json:"trial,omitempty"`
 	// Vacant lists the plan's roles that nobody at this site holds.
 	Vacant []BilingualText `json:"vacant,omitempty" doc:"roles at this site that nobody in the directory holds"`
+	// Correction is set if the plan stems from an earlier version of a built-in plan.
+	Correction *Correction `json:"correction,omitempty" doc:"is offered, and never applied by itself"`
+}
+
+// Correction lists what a newer version of a built-in plan has changed.
+type Correction struct {
+	Plan    string   `json:"plan" example:"default@3" doc:"its name for based_on"`
+	Changes []Change `json:"changes"`
 }
 
 // Version is one issued version of a plan.

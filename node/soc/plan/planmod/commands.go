@@ -123,6 +123,10 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 				// Chains are sequences of approvals. A plan has them both for incidents and for early warnings.
 				e.Printf("%s: %s is sound: %d clocks, %d gates, %d chains, %d registers\n",
 					name, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Chains)+len(p.Warning.Chains), len(p.Registers))
+				if c := p.FindCorrection(); c != nil {
+					e.Notef("%s: a correction is available; see `fengsui plan diff %s %s`\n",
+						name, c.Old.VersionedName(), c.New.VersionedName())
+				}
 			}
 			if failed {
 				return command.Exit(command.ExitFailed)

@@ -15,6 +15,7 @@ registers:
   - {id: issue, what: 问题跟踪 | issue table, clause: M-6.2.1.3, fields: [问题描述, 问题优先级, 原因分析, 计划解决方案, 责任人, 计划解决时间, 实际解决时间],
      expires: 计划解决时间, settled: 实际解决时间}
   - {id: follow-up, what: 例会待办 | tasks from meetings, fields: [事项, 会议, 责任人, 完成期限, 完成情况], expires: 完成期限, settled: 完成情况, clause: D-7.1-c}
+  - {id: audit-review, what: 审计日志审查 | review of the audit, every: 1个月, fields: [审查期间, 审查人, 发现的问题], clause: "D-6.7.3-b, L-6.2-d", product: 没有印周期}
   # 每年
   - {id: plan-evaluation, what: 预案评估 | plan evaluation, done: 评估预案, from: 县委网信办, every: 1年, clause: C-7.3}
   - {id: kpi, what: 考核 | performance assessment, done: 考核, from: 县委网信办, every: 1年, clause: D-7.6-b, fields: [安全管理指标, 安全建设指标, 运行能力指标, 安全态势指标]}
@@ -49,6 +50,8 @@ registers:
   - {id: publicity, what: 宣传教育 | publicity, fields: [主题, 形式, 日期, 单位, 覆盖人数, 材料], clause: J1-8.1}
   - {id: assessment-request, what: 安全评估需求单 | requests for an assessment, fields: [评估范围, 单位, 评估目的, 期望完成日期, 联系人, 受理意见, 评估报告],
      expires: 期望完成日期, settled: 评估报告, clause: M-5.3.4}
+  - {id: topic-meeting, what: 专题会议 | topic meetings, fields: [议题, 日期, 解决方案, 解决日期, 责任人], clause: M-6.2.1.2}
+  - {id: training-plan, what: 培训计划 | planned training, fields: [内容, 对象, 计划日期, 完成情况], expires: 计划日期, settled: 完成情况, clause: "D-7.6-a, C-7.2, J1-8.2, J2-4.3"}
   # 服务商的台账。没有客户的站点不欠任何一项。
   - {id: customer, what: 服务启动 | service start, fields: [单位, 签约时间, 首次联系时间, 客户信息, 专属服务群, 启动会纪要, 保密协议, 风险告知函, 联动设备], clause: M-5.3.1}
   - {id: delivery, what: 交付计划 | delivery plan, fields: [交付项, 单位, 责任人, 计划完成日期, 完成情况], expires: 计划完成日期, settled: 完成情况, clause: M-5.3.1}

@@ -177,3 +177,17 @@ escort:
   checklist: [资产台账, 漏洞扫描报告, 基线核查报告, 渗透测试报告, 攻防演练总结, 脆弱点及加固建议, 值守记录, 重保总结报告]
   approve: true
   attach: {to: [重保专报, 验收报告]}
+prevention:
+  checklist: [安全检查, 隐患排查, 风险评估, 容灾备份]
+audit-review:
+  required: [审查期间, 审查人]
+topic-meeting:
+  required: [议题, 日期]
+  columns: {日期: 日期}
+  past: 日期
+  deadlines:
+    - {after: 日期, fill: 解决方案, within: 3个工作日}
+    - {after: 日期, fill: 解决日期, within: 3个工作日}
+    - {after: 日期, fill: 责任人, within: 3个工作日}
+training-plan:
+  required: [内容, 计划日期]

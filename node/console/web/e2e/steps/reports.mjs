@@ -127,7 +127,7 @@ export default async function ({ step, person, open, examine, check, call, settl
     await open(page, '/incidents/plans', '.decides')
     await page.selectOption('[name=loss]', 'severe')
     await page.locator('.verdict').getByText('C-1.4 (2)①').waitFor()
-    await press(page, '起草第 3 版')
+    await press(page, '起草第 4 版')
     const text = await page.inputValue('textarea')
     await page.fill('textarea', text.replace('within: 20分钟', 'within: 一会儿'))
     await page.locator('.mistake u', { hasText: '一会儿' }).waitFor()

@@ -14,9 +14,11 @@ import WorkingGroup from './cases/WorkingGroup.vue'
 import MoreActionsMenu from './cases/MoreActionsMenu.vue'
 import Documents from './cases/Documents.vue'
 import AttackPath from './cases/AttackPath.vue'
+import { findDisposalOffer } from './cases/owed'
 import SealStatus from './cases/SealStatus.vue'
 import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
+import Undone from './cases/Undone.vue'
 import Vulnerabilities from './cases/Vulnerabilities.vue'
 import type { Schemas } from '../api/client'
 import {
@@ -55,7 +57,9 @@ const regradeOffer = computed(() => caseDetails.offered('regraded'))
 /** Returns the action that meets an urgent deadline (clock) of this site's own case. */
 function urgentDeadlineAction() {
   if (!isOwnCase.value) return undefined
-  const clock = caseDetails.view?.clocks?.find((c) => !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c))
+  // Work that has neither a printed time nor a receiver is left to the list of deadlines.
+  const clocks = caseDetails.view?.clocks?.filter((c) => c.due || c.to)
+  const clock = clocks?.find((c) => !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c))
   return clock?.offer && { offer: clock.offer, about: formatClockParties(clock) }
 }
 /** Returns the action of the next step in the approval chains, if that step is the user's. */
@@ -71,8 +75,8 @@ function closingAction() {
   if (!isOwnCase.value) return undefined
   // If only the end of the remediation is missing, the closing dialog records both.
   const closing = caseDetails.view?.offers?.find((o) => o.entry.what === 'closed')
-  const disposal = caseDetails.offered('disposal finished')
-  if (closing?.refusal?.needs?.en === 'disposal finished' && disposal && !disposal.foreign)
+  const disposal = findDisposalOffer(caseDetails.view!)
+  if (closing && !closing.refusal && disposal && !disposal.foreign && !disposal.refusal)
     return { offer: closing, label: t('incident_flow.finish_and_close') }
   const closingEvents = ['disposal finished', 'review finished', 'closed']
   // A stage is identified by its English name.
@@ -101,7 +105,12 @@ function beginPrimaryAction() {
 const crumbs = (v: CaseView) => [
   { text: t('class.incident'), to: '/incidents' },
   {
-    text: joinParts(v.number, placeOf(v.site), [v.family, v.class].map(formatTermHeading).filter(Boolean).join(' / ')),
+    text: joinParts(
+      v.number,
+      placeOf(v.site),
+      [v.family, v.class].map(formatTermHeading).filter(Boolean).join(' / '),
+      v.class_code,
+    ),
   },
 ]
 /** Describes the level that the plan's grading table recommends, with its reasons, once the case has been graded. */
@@ -185,6 +194,7 @@ useKeys([
         <Timeline :view><AttackPath v-if="view.path?.length" :hops="view.path" :view /></Timeline>
       </div>
       <div tabindex="0">
+        <Undone :view />
         <Tasks :view />
         <Documents :view />
         <ApprovalChains :view />

@@ -208,6 +208,11 @@ async function issue() {
         </div>
         <pre v-else class="source mono">{{ plan.outline.text }}</pre>
         <Differences v-if="plan.changes" :title="t('plan.changes_since', { n: plan.before })" :changes="plan.changes" />
+        <Differences
+          v-if="plan.correction"
+          :title="t('plan.correction', { name: plan.correction.plan })"
+          :changes="plan.correction.changes ?? []"
+        />
         <template #side>
           <ExampleIncident v-model="example" :outline="plan.outline" :trial="plan.trial" />
           <SideSection :title="t('plan.versions')">

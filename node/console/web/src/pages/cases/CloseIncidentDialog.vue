@@ -4,8 +4,9 @@ import { useI18n } from 'vue-i18n'
 import { useCaseDetails, type CaseView } from './case-details'
 import { cleanHost, closeGroups, fetchOpenGroups, fetchOpenHosts } from './closing'
 import EventTimeInput from './EventTimeInput.vue'
+import { findDisposalOffer, listOpenObligations, listWaivers } from './owed'
 import type { Schemas } from '../../api/client'
-import { joinParts } from '../../cases'
+import { formatTermHeading, formatTerms, joinParts } from '../../cases'
 import { formatHostName } from '../../compromised'
 import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
@@ -15,22 +16,23 @@ import { localizedWording } from '../../words/wording'
 import { parseBeijingTime } from '../people/people'
 
 /**
- * Closes an incident, and offers to close its alert groups and compromised hosts with it. If the plan only waits for
- * the end of the remediation, that is recorded first. The dialog stays open to list whatever could not be closed.
+ * Closes an incident, and offers to close its alert groups and compromised hosts with it. If the end of the
+ * remediation is still owed, that is recorded first. Each other open duty is waived with a reason, or stays as missing.
+ * The dialog stays open to list whatever could not be closed.
  */
 const { offer, view } = defineProps<{ offer: Schemas['CaseOffer']; view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
 
-const disposal = ref(offer.refusal ? caseDetails.offered('disposal finished') : undefined)
+const disposalOffer = findDisposalOffer(view)
+const disposal = ref(disposalOffer?.foreign || disposalOffer?.refusal ? undefined : disposalOffer)
 const title = t(disposal.value ? 'incident_flow.finish_and_close' : 'cases.action.closed')
 const disposedAt = ref('')
 const remark = ref('')
 const statedBy = ref('')
-const owedReports = computed(
-  () => view.clocks?.filter((c) => !c.done && !c.may && c.due && c.offer?.entry.what === 'reported').length ?? 0,
-)
+const owed = computed(() => listOpenObligations(view, disposal.value))
+const reasons = reactive<Record<string, string>>({})
 
 const {
   data: related,
@@ -54,6 +56,7 @@ async function closeIncident() {
     await caseDetails.post({ ...disposal.value.entry, at })
     disposal.value = undefined
   }
+  for (const waiver of listWaivers(owed.value, reasons)) await caseDetails.post(waiver)
   await caseDetails.post({ ...offer.entry, text: remark.value, stated: statedBy.value })
 }
 
@@ -92,7 +95,19 @@ const submit = () =>
     </div>
     <template v-else>
       <p class="warn">{{ t('cases.read_only_warning') }}</p>
-      <p v-if="owedReports" class="warn">{{ t('incident_flow.owed_reports', owedReports) }}</p>
+      <fieldset v-if="owed.length">
+        <legend class="warn">{{ t('incident_flow.owed', owed.length) }}</legend>
+        <label v-for="o in owed" :key="o.id" class="labelled" :data-owed="o.id">
+          {{ joinParts(formatTermHeading(o.from), formatTermHeading(o.what), formatTerms(o.to)) }}
+          <input
+            v-model.trim="reasons[o.id]"
+            maxlength="400"
+            autocomplete="off"
+            :disabled="!o.may_waive"
+            :placeholder="t(o.may_waive ? 'incident_flow.waiver_reason' : 'incident_flow.duty_above')"
+          />
+        </label>
+      </fieldset>
       <EventTimeInput v-if="disposal" v-model="disposedAt" :label="t('incident_flow.finished_at')" />
       <label v-if="related?.groups.length" class="inline">
         <input v-model="closesGroups" name="groups" type="checkbox" />

@@ -3,7 +3,15 @@ import { computed, onMounted } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { isBlocked, refusalText, useCaseDetails, offerLabel, type CaseView } from './case-details'
-import { formatObligation, joinParts, deadlineTimesOf, formatClockParties, formatTerm, type Clock } from '../../cases'
+import {
+  formatObligation,
+  joinParts,
+  deadlineTimesOf,
+  formatClockParties,
+  formatTerm,
+  isLateByOwnMeasure,
+  type Clock,
+} from '../../cases'
 import Deadline from '../../parts/Deadline.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import { formatMinute } from '../../words/time'
@@ -46,6 +54,7 @@ const remarksOf = (c: Clock) =>
     c.received && t('cases.deadline.received', { at: formatMinute(c.received) }),
     c.unproven && t('cases.deadline.no_receipt'),
     c.again && t('cases.deadline.next_report', { at: formatMinute(c.again) }),
+    isLateByOwnMeasure(c) && (c.done || !c.past) && t('cases.deadline.own_measure'),
     c.provisional && t('cases.deadline.provisional'),
     isBlocked(c.offer) && refusalText(c.offer),
   )
@@ -70,7 +79,8 @@ onMounted(async () => {
     <ul class="clocks">
       <li v-for="(c, i) in clocks" :key="i" :data-clock="c.id">
         <p v-if="c.past && !c.done" class="spread">
-          <b class="page-title bad">{{ t('cases.deadline.missed') }}</b>
+          <b v-if="c.state === 'waived'" class="page-title">{{ t('incident_flow.undone.waived') }}</b>
+          <b v-else class="page-title bad">{{ t('cases.deadline.missed') }}</b>
           <span v-if="c.due" class="note">{{ t('deadline.due', { at: formatMinute(c.due) }) }}</span>
         </p>
         <Deadline v-else v-bind="deadlineTimesOf(c)" :verdict="verdictOf(c)" />

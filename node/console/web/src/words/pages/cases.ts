@@ -291,6 +291,7 @@ export default {
       unclear: ['在时钟误差内，无法判定', 'too close to determine, given clock error'],
       received: ['{at} 送达，有回执', 'delivered {at}, with receipt'],
       acknowledged: ['{who} {at} 签收', 'acknowledged by {who}, {at}'],
+      own_measure: ['已超过本级自定的时长', 'late by the site’s own measure'],
       no_receipt: ['暂无回执', 'no receipt yet'],
       next_report: ['{at} 前再报', 'next report due {at}'],
       provisional: ['放假安排未定，日期暂定', 'provisional until holiday dates are announced'],
@@ -377,8 +378,8 @@ export default {
     ],
     none: ['该时段无到期的报告', 'No reports were due in this period'],
     help: [
-      '只算预案写明时限的报告，不含演练；谎报、瞒报由上级认定',
-      'Counts only reports with a deadline in the plan, excluding drills. A parent site decides whether a report was falsified or withheld',
+      '“立即”“及时”按本级自定的时长衡量，不含演练；谎报、瞒报由上级认定',
+      '“At once” and “promptly” count by the site’s own measure. Drills are excluded. A parent site decides whether a report was falsified or withheld',
     ],
     silent: ['{sites}失联，其报告可能尚在传输中', '{sites} offline: reports may still be in transit'],
     on_time: ['按时', 'On time'],

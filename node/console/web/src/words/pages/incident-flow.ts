@@ -30,10 +30,19 @@ export default {
     ],
     finish_and_close: ['处置完成并结案', 'Finish and close'],
     finished_at: ['处置完成时间', 'Remediation completed'],
-    owed_reports: [
-      '还有 {n} 项报告未完成，结案后计为漏报。',
-      'One report is still owed, and will count as missing. | {n} reports are still owed, and will count as missing.',
+    owed: [
+      '还有 {n} 项未完成。不填理由的，结案后记为未履行，未报的报告计为漏报。',
+      'One duty is open. Without a reason it stays as missing. | {n} duties are open. Those without a reason stay as missing.',
     ],
+    waiver_reason: ['免除的理由（选填）', 'Reason to waive it (optional)'],
+    duty_above: ['上级的职责，本级不能免除', 'Only the site above can waive it'],
+    undone: {
+      title: ['未完成事项', 'Not done'],
+      open: ['时限取决于此项', 'A deadline depends on it'],
+      waived: ['已免除', 'Waived'],
+      missing: ['未履行', 'Missing'],
+      answer: ['回答', 'Answer'],
+    },
     close_groups: ['同时办结 {n} 组告警', 'Also close its alert group | Also close its {n} alert groups'],
     clean_hosts: [
       '同时将 {n} 台失陷或可疑主机标记为已清除，并办结这些主机的告警',

@@ -21,6 +21,7 @@ export default {
     steps: ['{name}，{n} 步', '{name}, {n} steps'],
     all_steps: ['全部 {n} 类的步骤', 'Steps for all {n} categories'],
     example_steps: ['仅本示例', 'This example only'],
+    correction: ['内置预案 {name} 的修订，尚未采用', 'Corrections in {name}, not yet adopted'],
     changes_since: ['较第 {n} 版的变更', 'Changes since version {n}'],
     change_count: ['{n} 处', '{n} in total'],
     all_changes: ['全部改动', 'All changes'],

@@ -24,3 +24,20 @@ rows:
   - {facts: {important_system_loss: severe, other_threat: especially_serious}, level: I}
   - {facts: {important_system_loss: fairly_large, data_threat: serious}, level: II}
   - {facts: {data_threat: fairly_serious, level_by_unread_criteria: none}, level: III}
+  - {facts: {cii_down_minutes: 60}, level: II}
+  - {facts: {cii_down_minutes: 59}, level: III}
+  - {facts: {cii_main_function_down_minutes: 180}, level: II}
+  - {facts: {percent_of_prefecture: 50}, level: II}
+  - {facts: {provincial_portal_down_hours: 6}, level: II}
+  - {facts: {provincial_portal_down_hours: 2}, level: III}
+  - {facts: {people_affected: 1000000}, level: II}
+  - {facts: {people_affected: 100000}, level: III}
+  - {facts: {website_tier: provincial, portal_down_minutes: 1440}, level: I}
+  - {facts: {website_tier: city, portal_down_minutes: 1440}, level: II}
+  - {facts: {website_tier: city, portal_down_minutes: 120}, level: III}
+  - {facts: {website_tier: county, portal_down_minutes: 1440, level_by_unread_criteria: none}, level: IV}
+  - {facts: {website_tier: provincial, harmful_home_page_minutes: 360}, level: I}
+  - {facts: {website_tier: city, harmful_other_page_minutes: 720}, level: II}
+  - {facts: {website_tier: city, harmful_reposts: 10000}, level: II}
+  - {facts: {website_tier: county, harmful_home_page_minutes: 30}, level: III}
+  - {facts: {harmful_views: 10000}, level: III}

@@ -5,6 +5,6 @@ events:
   - {at: "2026-09-28 18:00", what: daily report sent}
   - {at: "2026-09-30 08:00", what: now}
 expect:
-  duties: [24-hour duty]
+  duties: [24-hour duty, make the roster, send the notice, check the systems, urge the fixes, retest the fixes]
   missing: [{what: daily report, day: "2026-09-29", clause: D-7.5-b}]
   not_missing: [{what: daily report, day: "2026-09-30"}]

@@ -10,5 +10,5 @@ rows:
   - {facts: {object: cii, loss: fairly_large}, level: III, because: C-1.4 (3)①}
   - {facts: {data: {kind: important sensitive information, threat: fairly_serious}}, level: III, because: C-1.4 (3)②}
   - {facts: {other_threat: fairly_serious}, level: III, because: C-1.4 (3)③}
-  - {facts: {object: other, loss: especially_severe}, level: IV, because: C-1.4 (4)}
+  - {facts: {object: other, loss: small}, level: IV, because: C-1.4 (4)}
   - {facts: {object: cii, loss: fairly_large, other_threat: especially_serious}, level: I, because: C-1.4 (1)③}
