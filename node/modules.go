@@ -75,7 +75,7 @@ func assemble(opt Options) *Node {
 	addModule(n, foldermod.New(n.tree))
 	n.platforms = addModule(n, thirdpartymod.New(n.mesh, n.tree))
 	n.policy = addModule(n, policymod.New(n.tree))
-	backups := addModule(n, backupmod.New(n.mesh, n.storage, n.tree))
+	n.backups = addModule(n, backupmod.New(n.mesh, n.storage, n.tree))
 	addModule(n, upgrademod.New(n.mesh, n.tree))
 	addModule(n, availabilitymod.New())
 
@@ -137,7 +137,7 @@ func assemble(opt Options) *Node {
 	platformData := addModule(n, platformdatamod.New(masking, cases, reports, intel, vulns))
 	addModule(n, upstreammod.New(n.policy, n.records, search, cases, platformData))
 	// This module recovers lost data from the parent site, and returns such data to child sites.
-	addModule(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
+	addModule(n, handbackmod.New(n.tree, n.backups, n.records, dispatch, assets, hosts))
 	n.doctor = addModule(n,
 		doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, enrichment, n.detection, n.sensor,
 			n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))

@@ -30,6 +30,7 @@ import (
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/siem/settings/settingsmod"
+	"fengsui/node/site/backup/backupmod"
 	"fengsui/node/site/damagemod"
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/policy/policymod"
@@ -74,6 +75,7 @@ type Node struct {
 	tree      *tree.Tree            // links the site to its parent and its children
 	platforms *thirdpartymod.Module // lets other vendors' platforms join as child sites
 	policy    *policymod.Module
+	backups   *backupmod.Module
 	records   *recordsmod.Module // reads alerts and the audit trail from the ledger
 	settings  *settingsmod.Module
 	events    *eventsmod.Module

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"fengsui/federation/cluster"
@@ -16,6 +17,7 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/auth/enrol"
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
@@ -23,6 +25,7 @@ import (
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/module"
 	"fengsui/node/site/backup"
+	"fengsui/node/site/backup/eventbackup"
 	"fengsui/node/site/backup/nodefiles"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/format"
@@ -48,6 +51,8 @@ type RecoveryResult struct {
 	// The remaining fields are set only by Restore. Parent is the parent site, which sends back the data that it has
 	// received since the backup.
 	Parent string `json:"parent,omitempty"`
+	// EventDays is the number of restored days of each class of events.
+	EventDays map[string]int `json:"event_days,omitempty"`
 	*nodefiles.Result
 }
 
@@ -164,7 +169,31 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err := format.Mark(cfg.Data); err != nil {
 		return nil, err
 	}
-	return out, durable.Remove(filepath.Join(cfg.Data, restoringFile))
+	if err := durable.Remove(filepath.Join(cfg.Data, restoringFile)); err != nil {
+		return nil, err
+	}
+	// Events come last, so that the site is whole even if they cannot be restored.
+	if stores := eventbackup.ListStores(backupCopy.Dir()); len(stores) > 0 {
+		opt.Progress("copying logs and traffic events")
+		out.restoreEvents(ctx, stores, cfg.Data, passphrase)
+	}
+	return out, nil
+}
+
+// restoreEvents restores the backed-up event stores, and notes in r what could not be restored.
+func (r *RecoveryResult) restoreEvents(ctx context.Context, stores []string, data string, passphrase []byte) {
+	// The restored credentials have the newest data keys, which events that are younger than the state may need.
+	cred, err := enrol.Load(data, passphrase)
+	if err != nil {
+		r.AddMissing("events", "%v", err)
+		return
+	}
+	r.Missing = slices.DeleteFunc(r.Missing, func(n nodefiles.Note) bool { return n.Topic == "events" })
+	var problems []error
+	r.EventDays, problems = eventbackup.Restore(ctx, stores, data, sealfile.Vault{Sealer: cred.Sealer})
+	for _, problem := range problems {
+		r.AddMissing("events", "%v", problem)
+	}
 }
 
 // RestoreDefaults returns configuration keys for the restored node, taken from the backup, so that the operator need

@@ -67,6 +67,7 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	out.Evidence = s.sensor.EvidenceStatus() // the store of the packets behind alerts
 	out.History = s.storage.HistoryStatus()
 	out.Events = s.events.EventsStatus()
+	out.Events.BackedUp, out.Events.BackupMissing = s.backups.EventStatus()
 	out.Forwarding = s.forward.ShareStatus()
 	out.BlindSpots = s.doctor.BlindSpots(ctx) // the reasons why this node may miss attacks
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()

@@ -15,6 +15,9 @@ type EventsStatus struct {
 	Classes []EventAccount    `json:"classes"`         // empty when this node has no store
 
 	Copies *LogCopyStatus `json:"log_copies,omitempty"` // set only in a site of several nodes
+
+	BackedUp      time.Time `json:"backed_up,omitzero" doc:"when the last whole copy since the node's start began"`
+	BackupMissing string    `json:"backup_missing,omitempty" doc:"why the scheduled backup lacks logs or traffic events"`
 }
 
 // EventAccount accounts for every event of one class that the journal has accepted. Balanced reports whether taken =

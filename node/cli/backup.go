@@ -96,6 +96,9 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 		r.Segments)
 	// Observations are the site's findings, such as discovered assets and vulnerabilities.
 	e.Printf("taken over: %d observations, %d files, %d settings\n", r.Observations, r.Files, r.Settings)
+	if r.EventDays != nil {
+		e.Printf("days restored: %d of logs, %d of traffic events\n", r.EventDays["logs"], r.EventDays["events"])
+	}
 	if err := printRestoreResult(e, r, cfg.Data); err != nil {
 		return err
 	}

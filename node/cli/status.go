@@ -277,6 +277,11 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 		}
 		out = append(out, "stored", line+messageSuffix(e, class.Error)+messageSuffix(e, class.Loss))
 	}
+	if s.BackupMissing != "" {
+		out = append(out, "backed up", e.Message(s.BackupMissing))
+	} else if !s.BackedUp.IsZero() {
+		out = append(out, "backed up", command.FormatTime(s.BackedUp))
+	}
 	// In a site of several nodes, each node's logs are copied to a second node.
 	if c := s.Copies; c != nil {
 		line := e.Sprintf("%d logs wait for a second node, %d were never copied, %d MB here", c.Waiting, c.Uncopied,

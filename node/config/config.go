@@ -191,7 +191,17 @@ type Backup struct {
 	Dir    string        // backup.dir: destination
 	Parent bool          // backup.parent: without Dir, a single-node site sends its backups to its parent
 	Quota  int64         // backup.quota: disk for each child's backups
+
+	Events     string // backup.events: which events a scheduled backup includes
+	SharedDisk bool   // backup.shared_disk: events may go to a Dir on the volume of the data or of the system
 }
+
+// The values of backup.events.
+const (
+	BackupAllEvents = "all"
+	BackupLogsOnly  = "logs"
+	BackupNoEvents  = "none"
+)
 
 // Console configures the web console's listener and who may connect to it.
 type Console struct {
@@ -289,7 +299,7 @@ func Default() *Config {
 			Seal:      []string{"credential", "person", "excerpt", "phone", "identity", "card", "email"},
 		},
 		Files:       Files{Digests: []string{"md5", "sha256", "sm3"}},
-		Backup:      Backup{Every: 24 * time.Hour, Parent: true, Quota: 10 << 30},
+		Backup:      Backup{Every: 24 * time.Hour, Parent: true, Quota: 10 << 30, Events: BackupAllEvents},
 		UpgradeKeys: []string{},
 		Folders:     defaultFolders(),
 		History:     History{Days: 365},

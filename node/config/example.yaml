@@ -424,6 +424,10 @@ backup:
   parent: true
   # Disk on this node for the backups of each child.
   quota: 10GiB
+  # Events that are copied after each of these backups: all (logs and traffic events), logs or none.
+  events: all
+  # Whether events are also copied to a directory on the volume of the data or of the system.
+  shared_disk: false
 
 # Keys trusted to sign upgrade bundles: fingerprints as `fengsui bundle key` prints them. Without any, the node is upgraded by package only.
 upgrade:

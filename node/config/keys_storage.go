@@ -71,6 +71,17 @@ func storageKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Backup.Quota },
 		},
 		{
+			path:  "backup.events",
+			doc:   "events in planned backups: all (logs and traffic), logs or none",
+			field: func(c *Config) any { return &c.Backup.Events },
+			check: oneOf(BackupAllEvents, BackupLogsOnly, BackupNoEvents),
+		},
+		{
+			path:  "backup.shared_disk",
+			doc:   "copy events also if backup.dir is on the volume of the data or of the system",
+			field: func(c *Config) any { return &c.Backup.SharedDisk },
+		},
+		{
 			path:  "upgrade.keys",
 			doc:   "fingerprints of the keys trusted to sign upgrade bundles",
 			field: func(c *Config) any { return &c.UpgradeKeys },

@@ -11,7 +11,8 @@ import (
 // reloadableKeys lists the keys that take effect without a restart.
 var reloadableKeys = []string{
 	"parent.via", "parent.others", "governor.link", "governor.upward", "backup.every",
-	"backup.dir", "backup.parent", "backup.quota", "upgrade.keys", "log.level",
+	"backup.dir", "backup.parent", "backup.quota", "backup.events", "backup.shared_disk",
+	"upgrade.keys", "log.level",
 	"capture.home_net", "console.log_directories", "store.nodes", "store.mirror_nodes",
 	ListenTCPKey, "link_proxy", "link_proxy_credentials_file",
 }

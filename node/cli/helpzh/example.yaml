@@ -419,6 +419,10 @@ backup:
   parent: true
   # 本节点为每个下级的备份提供的磁盘空间。
   quota: 10GiB
+  # 每次定时备份之后复制哪些事件：all（日志和流量事件）、logs 或 none。
+  events: all
+  # 备份目录与数据或操作系统位于同一个卷时，是否仍然复制事件。
+  shared_disk: false
 
 # 受信任的升级包签名密钥，填写 `fengsui bundle key` 输出的指纹。未设置时只能通过软件包升级。
 upgrade:

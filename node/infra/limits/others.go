@@ -127,7 +127,7 @@ func withOwnKeys() []Limit {
 		Value:       10 << 30,
 		Metric:      "fengsui_child_backup_bytes",
 		Files:       []string{"backups"},
-		Description: Text{"disk for the last three backups of each child", "每个下级最近三份备份所用的磁盘空间"},
+		Description: Text{"disk for the last three backups and the events of each child", "每个下级最近三份备份及其事件所用的磁盘空间"},
 		WhenReached: Text{
 			"A backup that does not fit is refused, and the child's health warns.",
 			"放不下的备份被拒绝，该下级的健康检查告警。",

@@ -18,6 +18,9 @@ type request struct {
 	Kind string `json:"ask"`
 }
 
+// KindEvents is the kind of request by which a child updates the backup of its events.
+const KindEvents = "events"
+
 // requestPrefix is how an encoded request begins. The parent uses it to tell a request from the offer of a backup.
 const requestPrefix = `{"ask":`
 
@@ -65,11 +68,13 @@ func (st *Store) answerRequest(ctx context.Context, s session, child identity.Si
 	if handler == nil {
 		return s.writeMessage(answer{Refusal: fmt.Sprintf("%.80q %s", r.Kind, unknownRequestSuffix)})
 	}
-	// Serve only one request per child at a time, because each request reads much of this site's data.
-	if _, busy := st.activeRequests.LoadOrStore(child, true); busy {
+	// Serve only one request per child at a time, because each request reads much of this site's data. An upload of
+	// events can take hours, so it has a turn of its own.
+	turn := [2]any{child, r.Kind == KindEvents}
+	if _, busy := st.activeRequests.LoadOrStore(turn, true); busy {
 		return s.writeMessage(answer{Refusal: "another request of this site is being answered"})
 	}
-	defer st.activeRequests.Delete(child)
+	defer st.activeRequests.Delete(turn)
 	if err := s.writeMessage(answer{}); err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@
 //	DIR/20261217T083000Z.state    a snapshot of the state
 //	DIR/segments/…                as in a node's archive/
 //	DIR/chunks/…                  data outside the ledger (package nodefiles), and its list
+//	DIR/store/…                   logs and traffic events (package eventbackup), which no manifest names
 //
 // The manifest is written last, atomically, and after everything that it names is on disk, so every backup with a
 // manifest can be restored. Without the recovery key, only site names, counts and times can be read.

@@ -62,6 +62,9 @@ type Copy struct {
 	signature []byte
 }
 
+// Dir returns the directory of backups in which c lies.
+func (c *Copy) Dir() string { return c.dir }
+
 // Open reads a backup's manifest. path is a manifest file, or a directory whose newest backup is used.
 func Open(path string) (*Copy, error) {
 	info, err := os.Stat(path)

@@ -41,7 +41,8 @@ type Plan struct {
 	Parent string // the site that stores the backups if Dir is empty; "" = none
 }
 
-func (p Plan) active() bool { return p.Every > 0 && (p.Dir != "" || p.Parent != "") }
+// IsActive reports whether the plan has a schedule and a destination.
+func (p Plan) IsActive() bool { return p.Every > 0 && (p.Dir != "" || p.Parent != "") }
 
 // Manager makes the backups of one node, and verifies each with a trial restore.
 type Manager struct {
@@ -176,7 +177,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	for task.Sleep(ctx, pause) {
 		pause = pollInterval
 		plan := m.Plan()
-		due := plan.active() && isDue(plan.Every, History(m.Data), keyAtStart, m.keyFingerprint(), time.Since(began))
+		due := plan.IsActive() && isDue(plan.Every, History(m.Data), keyAtStart, m.keyFingerprint(), time.Since(began))
 		if !due {
 			retry.Reset()
 			continue
@@ -197,7 +198,7 @@ func (m *Manager) Run(ctx context.Context) error {
 
 // Check is the health check for backups.
 func (m *Manager) Check(context.Context) (telemetry.State, string) {
-	if err := m.lastErr.Load(); err != nil && m.Plan().active() {
+	if err := m.lastErr.Load(); err != nil && m.Plan().IsActive() {
 		return telemetry.Degraded, "the planned backup has failed: " + (*err).Error()
 	}
 	history := History(m.Data)

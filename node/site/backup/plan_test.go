@@ -159,3 +159,15 @@ func FuzzDepot(f *testing.F) {
 		}
 	})
 }
+
+func TestEventsNeverDisplaceABackup(t *testing.T) {
+	k, _, kept, _ := county(t, 1<<20)
+	events := filepath.Join(kept, EventsDir, "day.sealed")
+	check(t, os.MkdirAll(filepath.Dir(events), 0o700))
+	check(t, os.WriteFile(events, make([]byte, 1<<20), 0o600))
+	_, err := k.Take(t.Context(), "")
+	check(t, err)
+	if _, err := os.Stat(events); err != nil {
+		t.Errorf("got %v, want the events to stay", err)
+	}
+}

@@ -25,8 +25,12 @@ const (
 	// partSuffix marks a file that has not been received completely.
 	partSuffix         = ".part"
 	maxBackupsPerChild = 3
-	fileBytesMin       = 64 << 10 // minimum quota charged per file, which bounds the number of files
-	minFreeBytes       = 1 << 30  // space that backups leave free on a node's own disk
+	minFreeBytes       = 1 << 30 // space that backups leave free on a node's own disk
+
+	// FileBytesMin is the minimum quota charged per file, which bounds the number of files.
+	FileBytesMin = 64 << 10
+	// EventsDir is the subdirectory of a directory of backups that holds logs and traffic events (package eventbackup).
+	EventsDir = "store"
 )
 
 var (
@@ -74,13 +78,24 @@ func (st *Store) Used() map[string]int64 {
 	return out
 }
 
-// quotaUsage counts the used bytes as pruneBackups does, but removes nothing.
+// MeasureEventRoom returns the directory for a child's events, and how many more bytes they may take of its quota. They
+// leave the child's other backups room to double, and are not counted when those arrive, so they never displace one.
+func (st *Store) MeasureEventRoom(child identity.Site) (dir string, room int64) {
+	childDir := filepath.Join(st.Dir, child.String())
+	dir = filepath.Join(childDir, EventsDir)
+	total := quotaUsage(childDir)
+	st.used.Store(childDir, total)
+	others := total - quotaUsage(dir)
+	return dir, st.Quota() - total - others
+}
+
+// quotaUsage counts the used bytes as pruneBackups does, but includes events and removes nothing.
 func quotaUsage(dir string) (used int64) {
 	// Errors are ignored here, because the next backup reports unreadable files.
 	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && !e.IsDir() {
 			if info, err := e.Info(); err == nil {
-				used += max(info.Size(), fileBytesMin)
+				used += max(info.Size(), FileBytesMin)
 			}
 		}
 		return nil
@@ -150,7 +165,7 @@ func (st *Store) receiveBackup(s session, dir string) error {
 			alreadyStored = touch(path, arrival) == nil
 		}
 		if !alreadyStored {
-			size := max(offered.Bytes, fileBytesMin)
+			size := max(offered.Bytes, FileBytesMin)
 			if free := st.Quota() - used; size > free {
 				const mib = 1 << 20
 				missingMiB := uint64(size-free-1)/mib + 1 // rounded up
@@ -238,6 +253,9 @@ func pruneBackups(dir string) (used int64, err error) {
 		oldestArrival = arrivalTime(manifest) // manifests is sorted newest first
 	}
 	err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+		if path == filepath.Join(dir, EventsDir) && err == nil && e.IsDir() {
+			return fs.SkipDir
+		}
 		if err != nil || e.IsDir() {
 			return err
 		}
@@ -253,7 +271,7 @@ func pruneBackups(dir string) (used int64, err error) {
 		if isOldBackup || isUnusedData {
 			return durable.Remove(path)
 		}
-		used += max(info.Size(), fileBytesMin)
+		used += max(info.Size(), FileBytesMin)
 		return nil
 	})
 	return used, err

@@ -16,6 +16,7 @@ func nodeBackupCommand() command.Command {
 directory copies only what is new; the last seven states are kept. Only the site's recovery key decrypts a backup.
 DIR should be on another machine's disk, or on a removable one.
 Each backup is test-restored. Without --to it goes where scheduled backups go: to backup.dir, or from a one-node site to its parent.
+Logs and traffic events are then copied too (backup.events).
 
     fengsui node backup --to /mnt/backup/440106` + command.NodeFlagsHelp,
 		Run: runNodeBackup,
@@ -50,5 +51,8 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 	e.Printf("%s: state of %d bytes through entry %d, %d segments, %d of them new; %s\n",
 		terminal.Clean(b.ManifestPath),
 		b.StateBytes, b.Index, b.Segments, b.Copied, verification)
+	if b.EventsMissing != "" {
+		e.Printf("%s\n", terminal.Clean(e.Message(b.EventsMissing)))
+	}
 	return nil
 }

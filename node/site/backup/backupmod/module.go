@@ -9,6 +9,7 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/site/backup"
+	"fengsui/node/site/backup/eventbackup"
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/storagemod"
 	"fengsui/node/site/tree"
@@ -23,8 +24,9 @@ type Module struct {
 
 	Hooks Hooks
 
-	svc   *backup.Manager
-	store *backup.Store
+	svc    *backup.Manager
+	store  *backup.Store
+	events *eventbackup.Service
 }
 
 // Hooks holds the dependencies that are provided by modules created after this one.
@@ -50,7 +52,7 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	m.registerMetrics()
-	m.Health.Add("backup", m.svc.Check)
+	m.Health.Add("backup", m.checkBackups)
 	// The backup service runs only on a Standalone node, which is a node that has its process to itself.
 	if m.Standalone {
 		// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the
@@ -59,7 +61,7 @@ func (m *Module) open(h *module.Host) error {
 			Name:    "backup",
 			Order:   460,
 			Budget:  10 * time.Second,
-			Run:     m.svc.Run,
+			Run:     m.run,
 			Restart: true,
 			Why:     "it reads the ledger and uses the uplink",
 		})

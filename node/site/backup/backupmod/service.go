@@ -6,15 +6,19 @@ import (
 	"net"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"fengsui/cascade/journal"
 	"fengsui/federation/archive"
 	"fengsui/federation/fsm"
 	"fengsui/federation/link"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
+	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/api"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/backup"
+	"fengsui/node/site/backup/eventbackup"
 	"fengsui/node/site/backup/nodefiles"
 	"fengsui/node/storage/format"
 )
@@ -60,7 +64,41 @@ func (m *Module) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, e
 		// site, or a full disk. The error is therefore reported as a refusal.
 		return api.Backup{}, api.Problemf(api.CodeRefused, "", "no backup was made: %v", err)
 	}
+	// The site's backup stands even if its events could not be copied.
+	if result.Scheduled {
+		m.events.Copy(ctx)
+		_, result.EventsMissing = m.events.Status()
+	}
 	return result, nil
+}
+
+// EventStatus returns when this node's events were last backed up whole, and why they are not, if that is so.
+func (m *Module) EventStatus() (at time.Time, missing string) { return m.events.Status() }
+
+// run follows the schedule. Events are copied beside it, so that a long copy delays no backup of the ledger.
+func (m *Module) run(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	background := task.Group{Stop: cancel}
+	defer background.Wait()
+	defer cancel()
+	background.Go(func() { m.events.Run(ctx) })
+	return m.svc.Run(ctx)
+}
+
+func (m *Module) checkBackups(ctx context.Context) (telemetry.State, string) {
+	if state, detail := m.svc.Check(ctx); state != telemetry.OK {
+		return state, detail
+	}
+	return m.events.Check()
+}
+
+func (m *Module) eventSettings() eventbackup.Settings {
+	c := m.Live.Load().Backup
+	s := eventbackup.Settings{Plan: m.backupPlan(), Events: c.Events, SharedDisk: c.SharedDisk}
+	if len(m.Cluster.Servers()) > 1 {
+		s.Node = m.Config.Node
+	}
+	return s
 }
 
 // childBackupsDir holds the backups of child sites.
@@ -98,7 +136,20 @@ func (m *Module) openBackups() error {
 		Name:  m.Config.Site + "/" + m.Config.Node,
 		Quota: func() int64 { return m.Live.Load().Backup.Quota },
 	}
-	m.store.Handlers = map[string]backup.Handler{}
+	m.store.Handlers = map[string]backup.Handler{backup.KindEvents: eventbackup.NewHandler(m.store)}
+	m.events = &eventbackup.Service{
+		Data:     m.Config.Data,
+		Store:    m.Config.Store,
+		Settings: m.eventSettings,
+		Open:     m.svc.Open,
+		Vault:    sealfile.Vault{Sealer: m.Cred.Sealer},
+		Age:      m.Clock.SpanAge,
+		Logger:   m.svc.Logger,
+	}
+	// A node that is embedded in another program has no engine, and so no store of its own.
+	if len(m.Engine) == 0 && m.Config.Store.URL == "" {
+		m.events.Store.Off = true
+	}
 	// Replicate registers both directions of the backup streams. The store serves the streams that child sites open. On
 	// the leader, Hooks.Uplink opens streams to the parent and sends this site's requests, such as those for lost data.
 	// A later module sets that hook, so it is looked up at each call.

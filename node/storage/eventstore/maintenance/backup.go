@@ -7,15 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"fengsui/federation/durable"
 	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/storage/format"
 )
@@ -25,6 +24,9 @@ const (
 	encryptedSuffix = ".sealed"
 	dayIndexFile    = "day" + encryptedSuffix
 )
+
+// fileOverheadBytes is the most that a destination charges for a file beyond its size.
+const fileOverheadBytes = 64 << 10
 
 // CopySummary summarizes a backup or a restore. The engine stores each day of events as a set of immutable directories,
 // called parts.
@@ -47,102 +49,155 @@ type CopySummary struct {
 // storageName identifies the storage. The files of one storage cannot be decrypted as those of another.
 func Backup(
 	ctx context.Context, storageDir, backupDir, storageName string, engine Engine, vault sealfile.Vault,
-) (out CopySummary, err error) {
-	days, err := Days(storageDir)
-	for _, day := range days {
-		if err = ctx.Err(); err == nil {
-			err = backupDay(ctx, storageDir, backupDir, storageName, day, engine, vault, &out)
-		}
-		if err != nil {
-			return out, fmt.Errorf("copy the events of %s: %w", day, err)
-		}
-		out.Days++
-	}
-	return out, err
+) (CopySummary, error) {
+	return BackupTo(ctx, storageDir, Directory{Root: backupDir}, "", storageName, engine, vault)
 }
 
-// backupDay updates the backup of one day, and adds the result to out. The backup consists of one encrypted file for
-// each part, and an index. The index records the day's number of rows, and maps each part's name to the size of its
-// file.
-func backupDay(
-	ctx context.Context, storageDir, backupDir, storageName, day string, engine Engine, vault sealfile.Vault, out *CopySummary,
-) (err error) {
-	partsDir := dayPath(storageDir, day)
-	dayBackupDir := filepath.Join(backupDir, day)
-	if engine != nil {
-		partsDir, err = engine.Snapshot(ctx, day)
+// BackupTo is like [Backup], but writes to the directory backupDir of any destination. It copies the newest day first,
+// and stops with [ErrNoRoom] before a day that does not fit.
+func BackupTo(
+	ctx context.Context, storageDir string, to Destination, backupDir, storageName string, engine Engine,
+	vault sealfile.Vault,
+) (CopySummary, error) {
+	c := copier{storageDir: storageDir, storageName: storageName, to: to, engine: engine, vault: vault}
+	days, err := Days(storageDir)
+	for _, day := range slices.Backward(days) {
+		if err = ctx.Err(); err == nil {
+			err = c.backupDay(ctx, day, filepath.Join(backupDir, day))
+		}
+		if err != nil {
+			return c.out, fmt.Errorf("copy the events of %s: %w", day, err)
+		}
+		c.out.Days++
+	}
+	return c.out, err
+}
+
+// copier holds the arguments and the result of one backup.
+type copier struct {
+	storageDir, storageName string
+	to                      Destination
+	engine                  Engine
+	vault                   sealfile.Vault
+	out                     CopySummary
+}
+
+// backupDay updates the backup of one day in dayBackupDir. The backup consists of one encrypted file for each part, and
+// an index. The index records the day's number of rows, and maps each part's name to the size of its file.
+func (c *copier) backupDay(ctx context.Context, day, dayBackupDir string) (err error) {
+	partsDir := dayPath(c.storageDir, day)
+	if c.engine != nil {
+		partsDir, err = c.engine.Snapshot(ctx, day)
 		if err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, engine.DeleteSnapshot(context.WithoutCancel(ctx), partsDir)) }()
+		defer func() { err = errors.Join(err, c.engine.DeleteSnapshot(context.WithoutCancel(ctx), partsDir)) }()
 	}
-	newIndex, err := newDayIndex(storageDir, partsDir, day)
+	newIndex, err := newDayIndex(c.storageDir, partsDir, day)
 	if err != nil {
 		return err
 	}
-	oldIndex, err := readDayIndex(dayBackupDir, storageName, day, vault)
-	// Leave the old backup alone if a newer release of the program wrote it.
-	if _, newer := errors.AsType[*format.NewerError](err); newer {
-		return err
-	}
-	// The new index covers the old one if the day has only grown since: it has at least as many rows, and still has the
-	// events that were restored into it from other storages. An old backup that is unreadable or not covered is kept
-	// under another name, because it may be the only copy of events that the store has lost.
-	hasOldBackup := !errors.Is(err, fs.ErrNotExist)
-	supersedesOld := err == nil && newIndex.covers(oldIndex)
-	if hasOldBackup && !supersedesOld {
-		archivedName := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
-		if err := durable.Move(dayBackupDir, filepath.Join(backupDir, archivedName)); err != nil {
-			return err
-		}
-		out.Archived = append(out.Archived, archivedName)
-	}
-	if err := os.MkdirAll(dayBackupDir, 0o700); err != nil {
+	oldIndex, stored, err := c.openOldBackup(day, dayBackupDir, newIndex)
+	if err != nil {
 		return err
 	}
 	wantedFiles := []string{dayIndexFile}
+	var missing []string
 	for partName := range newIndex.Parts {
-		file := strings.ReplaceAll(partName, "/", "-") + encryptedSuffix
-		wantedFiles = append(wantedFiles, file)
+		wantedFiles = append(wantedFiles, partFile(partName))
 		// Skip a part whose file already exists, unless the old index records a different size for it. recordedSize is
 		// 0 if the old index does not list the part. An existing file can be trusted, because parts are immutable and a
 		// file gets its final name only when it is complete.
-		info, statErr := os.Stat(filepath.Join(dayBackupDir, file))
+		size, exists := stored[partFile(partName)]
 		recordedSize := oldIndex.Parts[partName]
-		if statErr == nil && (recordedSize == 0 || recordedSize == info.Size()) {
-			newIndex.Parts[partName] = info.Size()
-			out.AlreadyPresent++
-			continue
+		if exists && (recordedSize == 0 || recordedSize == size) {
+			newIndex.Parts[partName] = size
+			c.out.AlreadyPresent++
+		} else {
+			missing = append(missing, partName)
 		}
-		newIndex.Parts[partName], err = writeEncrypted(filepath.Join(dayBackupDir, file), vault,
-			encryptionPurpose(storageName, day, partName),
-			func(w io.Writer) error { return packPart(w, filepath.Join(partsDir, partName)) })
-		if err != nil {
+	}
+	if len(missing) > 0 || !reflect.DeepEqual(newIndex, oldIndex) {
+		if err := c.writeDay(ctx, day, dayBackupDir, partsDir, missing, newIndex); err != nil {
 			return err
 		}
-		out.Parts++
-		out.Bytes += newIndex.Parts[partName]
 	}
-	text, err := json.Marshal(newIndex)
-	if err == nil {
-		_, err = writeEncrypted(filepath.Join(dayBackupDir, dayIndexFile), vault,
-			encryptionPurpose(storageName, day, ""),
-			func(w io.Writer) error {
-				_, err := w.Write(text)
-				return err
-			})
-	}
-	if err != nil {
-		return err
-	}
-	entries, err := os.ReadDir(dayBackupDir)
 	// Remove the files of parts that no longer exist, because the engine has merged them since the last backup.
-	for _, e := range entries {
-		if !slices.Contains(wantedFiles, e.Name()) {
-			err = errors.Join(err, os.Remove(filepath.Join(dayBackupDir, e.Name())))
+	for name := range stored {
+		if !slices.Contains(wantedFiles, name) {
+			err = errors.Join(err, c.to.Remove(filepath.Join(dayBackupDir, name)))
 		}
 	}
 	return err
+}
+
+// openOldBackup returns the index and the file sizes of the earlier backup of a day. Both are empty if there is none
+// that newIndex may replace.
+func (c *copier) openOldBackup(day, dayBackupDir string, newIndex dayIndex) (dayIndex, map[string]int64, error) {
+	stored, err := c.to.List(dayBackupDir)
+	if _, hasIndex := stored[dayIndexFile]; !hasIndex {
+		return dayIndex{}, stored, err
+	}
+	encrypted, err := c.to.Read(filepath.Join(dayBackupDir, dayIndexFile))
+	if err != nil {
+		return dayIndex{}, nil, err
+	}
+	oldIndex, err := decodeDayIndex(encrypted, dayBackupDir, c.storageName, day, c.vault)
+	// Leave the old backup alone if a newer release of the program wrote it.
+	if _, newer := errors.AsType[*format.NewerError](err); newer {
+		return dayIndex{}, nil, err
+	}
+	// The new index covers the old one if the day has only grown since: it has at least as many rows, and still has the
+	// events that were restored into it from other storages. An old backup that is damaged or not covered is kept under
+	// another name, because it may be the only copy of events that the store has lost.
+	if err == nil && newIndex.covers(oldIndex) {
+		return oldIndex, stored, nil
+	}
+	suffix := "." + strconv.FormatInt(time.Now().UnixNano(), 10)
+	if err := c.to.Move(dayBackupDir, dayBackupDir+suffix); err != nil {
+		return dayIndex{}, nil, err
+	}
+	c.out.Archived = append(c.out.Archived, day+suffix)
+	return dayIndex{}, nil, nil
+}
+
+// writeDay writes the missing parts of a day, and then its index. It writes nothing unless all of that fits.
+func (c *copier) writeDay(ctx context.Context, day, dayBackupDir, partsDir string, missing []string, index dayIndex) error {
+	needed := int64(fileOverheadBytes)
+	for _, partName := range missing {
+		sizes, err := Directory{Root: partsDir}.List(partName)
+		if err != nil {
+			return err
+		}
+		needed += fileOverheadBytes
+		for _, size := range sizes {
+			needed += size + size/100 + 1024 // encryption and tar add less than this
+		}
+	}
+	room, err := c.to.Room()
+	if err != nil {
+		return err
+	}
+	if room < needed {
+		return fmt.Errorf("%w: %d MiB more are needed", ErrNoRoom, (needed-room-1)>>20+1)
+	}
+	for _, partName := range missing {
+		size, err := c.writeEncrypted(filepath.Join(dayBackupDir, partFile(partName)), day, partName,
+			func(w io.Writer) error { return packPart(ctx, w, filepath.Join(partsDir, partName)) })
+		if err != nil {
+			return err
+		}
+		index.Parts[partName] = size
+		c.out.Parts++
+		c.out.Bytes += size
+	}
+	_, err = c.writeEncrypted(filepath.Join(dayBackupDir, dayIndexFile), day, "",
+		func(w io.Writer) error { return json.NewEncoder(w).Encode(index) })
+	return err
+}
+
+func partFile(partName string) string {
+	return strings.ReplaceAll(partName, "/", "-") + encryptedSuffix
 }
 
 // newDayIndex returns the backup index of the day whose parts are in partsDir. The file sizes are 0 until backupDay
@@ -172,35 +227,28 @@ func encryptionPurpose(storageName, day, part string) string {
 	return "event store " + storageName + " " + day + " " + part
 }
 
-// writeEncrypted writes an encrypted file atomically.
-func writeEncrypted(
-	path string, vault sealfile.Vault, purpose string, fill func(io.Writer) error,
-) (size int64, err error) {
-	f, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return 0, err
-	}
-	w, err := vault.Create(f, purpose)
-	if err == nil {
-		err = errors.Join(fill(w), w.Close(), f.Sync())
-	}
-	if info, statErr := f.Stat(); statErr == nil {
-		size = info.Size()
-	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return 0, errors.Join(err, os.Remove(path+".new"))
-	}
-	return size, durable.Replace(path+".new", path)
+// writeEncrypted writes the encrypted file of a part, or of the day's index if part is empty.
+func (c *copier) writeEncrypted(path, day, part string, fill func(io.Writer) error) (size int64, err error) {
+	return c.to.Write(path, func(file io.Writer) error {
+		w, err := c.vault.Create(file, encryptionPurpose(c.storageName, day, part))
+		if err != nil {
+			return err
+		}
+		return errors.Join(fill(w), w.Close())
+	})
 }
 
 // packPart writes the files of a part to w as a tar archive.
-func packPart(w io.Writer, partDir string) error {
+func packPart(ctx context.Context, w io.Writer, partDir string) error {
 	names, err := listFiles(partDir)
 	if err != nil {
 		return err
 	}
 	out := tar.NewWriter(w)
 	for _, fileName := range names {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		if err := packFile(out, filepath.Join(partDir, fileName), fileName); err != nil {
 			return err
 		}

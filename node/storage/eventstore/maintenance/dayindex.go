@@ -1,9 +1,11 @@
 package maintenance
 
 import (
+	"bytes"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -24,9 +26,21 @@ type dayIndex struct {
 	Sources []string         `json:"sources"` // IDs of the storages that the events came from; see sourcesOfDay
 }
 
-func readDayIndex(dir, storageName, day string, vault sealfile.Vault) (index dayIndex, err error) {
+func readDayIndex(dir, storageName, day string, vault sealfile.Vault) (dayIndex, error) {
+	encrypted, err := os.ReadFile(filepath.Join(dir, dayIndexFile))
+	if err != nil {
+		return dayIndex{}, err
+	}
+	return decodeDayIndex(encrypted, dir, storageName, day, vault)
+}
+
+func decodeDayIndex(encrypted []byte, dir, storageName, day string, vault sealfile.Vault) (index dayIndex, err error) {
 	// The index belongs to no part, so the part name is empty.
-	text, err := readEncrypted(filepath.Join(dir, dayIndexFile), vault, encryptionPurpose(storageName, day, ""))
+	r, err := vault.Unseal(bytes.NewReader(encrypted), encryptionPurpose(storageName, day, ""))
+	if err != nil {
+		return index, err
+	}
+	text, err := io.ReadAll(r)
 	if err == nil {
 		err = json.Unmarshal(text, &index)
 	}

@@ -77,6 +77,8 @@ func Restore(
 			err = engine.Attach(ctx, day)
 		}
 		if err != nil {
+			// The unpacked parts may be what has filled the disk.
+			err = errors.Join(err, os.RemoveAll(stagingDir))
 			return summary, fmt.Errorf("restore the events of %s: %w", day, err)
 		}
 	}
@@ -179,19 +181,6 @@ func unpackDay(
 		summary.Damaged = append(summary.Damaged, fmt.Sprintf("%s %s: %v", day, partPath, err))
 	}
 	return writeParts(stagingDir, intact)
-}
-
-func readEncrypted(path string, vault sealfile.Vault, purpose string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	r, err := vault.Unseal(bufio.NewReader(f), purpose)
-	if err != nil {
-		return nil, err
-	}
-	return io.ReadAll(r)
 }
 
 // unpackPart extracts the encrypted tar archive at path into destDir, and returns the total size of its files. purpose

@@ -1,0 +1,38 @@
+package eventbackup
+
+import (
+	"fmt"
+	"slices"
+	"syscall"
+)
+
+// Events leave these parts of a volume free, and at least freeBytesMin. On a volume that has other uses, they stop
+// before the event store's alarm begins (victorialogs.DiskAlarm).
+const (
+	freePercentOwnDisk    = 10
+	freePercentSharedDisk = 25
+	freeBytesMin          = 2 << 30
+)
+
+// measureRoom returns how many bytes can be written to the volume of dir before only freePercent of it is free.
+func measureRoom(dir string, freePercent int64) (int64, error) {
+	var volume syscall.Statfs_t
+	if err := syscall.Statfs(dir, &volume); err != nil {
+		return 0, fmt.Errorf("%s: %w", dir, err)
+	}
+	// As in df, blocks reserved for root count toward neither the free space nor the size.
+	free := int64(volume.Bavail) * volume.Bsize
+	used := int64(volume.Blocks-volume.Bfree) * volume.Bsize
+	return free - max((used+free)/100*freePercent, freeBytesMin), nil
+}
+
+// isOnVolumeOf reports whether dir is on the same volume as any of the others. It assumes so if dir cannot be examined.
+func isOnVolumeOf(dir string, others ...string) bool {
+	var own, other syscall.Stat_t
+	if syscall.Stat(dir, &own) != nil {
+		return true
+	}
+	return slices.ContainsFunc(others, func(path string) bool {
+		return syscall.Stat(path, &other) == nil && other.Dev == own.Dev
+	})
+}
