@@ -48,6 +48,7 @@ func New(
 ) *Module {
 	m := &Module{tree: tree, policy: policy, masking: masking, records: records, dispatch: dispatch, triage: triage}
 	m.dispatch.Hooks.Plan = func() *plan.Plan { return m.Engine.Plans.InForce().Plan }
+	m.triage.Hooks.EvidenceCopies = m.readEvidenceCopies
 	return m
 }
 
@@ -89,7 +90,7 @@ func (m *Module) open(h *module.Host) error {
 		// submits records to the intake, so it must stop before they do. The Vault is the archive of cases.
 		Order:   180,
 		Budget:  3 * time.Second,
-		Run:     m.Engine.Run,
+		Run:     m.runWithEvidence,
 		Restart: true,
 		Close:   m.Engine.Vault.Close,
 		Why:     "it proposes, and archives through the intake",

@@ -54,6 +54,8 @@ type Module struct {
 type Hooks struct {
 	// EachCompromised visits the compromised hosts of this site and those below. Package compromisemod sets it.
 	EachCompromised func(visit func(site identity.Site, address netip.Addr, name string)) error
+	// EvidenceCopies returns the evidence that incidents keep of an alert group. Package casesmod sets it.
+	EvidenceCopies func(ctx context.Context, group string) ([]EvidenceCopy, error)
 }
 
 // New returns the module, not yet open. It sets hooks, which are the callbacks through which other modules use triage.
