@@ -255,7 +255,7 @@ func TestARestoreBringsBackWhatTheManualSays(t *testing.T) {
 		missing = append(missing, m[1])
 	}
 	if got, want := strings.Join(missing, ", "),
-		"assets_file, events, passphrase_file, later alerts, later changes"; got != want {
+		"assets_file, passphrase_file, later alerts, later changes"; got != want {
 		t.Errorf("the restore names %s; want %s", got, want)
 	}
 	l.prints("anew",

@@ -12,7 +12,7 @@ import (
 // Each doc is a help text for users. The minimum of 184 days in those texts is HistoryDaysMin, the legally required
 // retention. isFilePath marks a value that is a path, which may be relative to the configuration file.
 func storageKeys() []key[Config] {
-	return []key[Config]{
+	return append([]key[Config]{
 		{
 			path:  "governor.cpu",
 			doc:   "percent of all processors this process may use; 0 = no limit",
@@ -87,6 +87,11 @@ func storageKeys() []key[Config] {
 			field: func(c *Config) any { return &c.UpgradeKeys },
 			check: checkFingerprint,
 		},
+	}, eventStoreKeys()...)
+}
+
+func eventStoreKeys() []key[Config] {
+	return []key[Config]{
 		{
 			path:  "store.off",
 			doc:   "keep no events, only the alerts of the ledger: for a very small machine",

@@ -122,12 +122,15 @@ func withOwnKeys() []Limit {
 			"删除最旧的文件，超过 `files.store_files` 时同样如此。",
 		},
 	}, {
-		Key:         "backup.quota",
-		Bytes:       true,
-		Value:       10 << 30,
-		Metric:      "fengsui_child_backup_bytes",
-		Files:       []string{"backups"},
-		Description: Text{"disk for the last three backups and the events of each child", "每个下级最近三份备份及其事件所用的磁盘空间"},
+		Key:    "backup.quota",
+		Bytes:  true,
+		Value:  10 << 30,
+		Metric: "fengsui_child_backup_bytes",
+		Files:  []string{"backups"},
+		Description: Text{
+			"disk for the last three backups and the events of each child",
+			"每个下级最近三份备份及其事件所用的磁盘空间",
+		},
 		WhenReached: Text{
 			"A backup that does not fit is refused, and the child's health warns.",
 			"放不下的备份被拒绝，该下级的健康检查告警。",

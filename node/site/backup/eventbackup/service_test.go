@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -46,6 +47,7 @@ type county struct {
 func newCounty(t *testing.T) *county {
 	sealer, err := gmcrypto.NewSealer(bytes.Repeat([]byte{7}, gmcrypto.DataKeySize))
 	check(t, err)
+	leaveFree(t, 50)
 	c := &county{t: t, quota: 100 * mib}
 	c.settings = Settings{Plan: backup.Plan{Every: time.Hour, Parent: "440100"}, Events: config.BackupAllEvents}
 	c.city = &backup.Store{Dir: t.TempDir(), Quota: func() int64 { return c.quota }}
@@ -64,6 +66,15 @@ func newCounty(t *testing.T) *county {
 		},
 	}
 	return c
+}
+
+// leaveFree makes every volume have 100 GiB, of which the given percentage is free.
+func leaveFree(t *testing.T, percent uint64) {
+	statVolume = func(_ string, volume *syscall.Statfs_t) error {
+		*volume = syscall.Statfs_t{Bsize: 1 << 30, Blocks: 100, Bfree: percent, Bavail: percent}
+		return nil
+	}
+	t.Cleanup(func() { statVolume = syscall.Statfs })
 }
 
 func nameDay(daysAgo int) string { return time.Now().UTC().AddDate(0, 0, -daysAgo).Format("20060102") }
@@ -185,6 +196,20 @@ func TestTrafficGivesWayToLogsWithinTheQuota(t *testing.T) {
 	}
 	c.settings.Events = config.BackupLogsOnly
 	c.copyExpecting(telemetry.OK, "only logs")
+}
+
+func TestEventsLeaveAQuarterOfASharedVolumeFree(t *testing.T) {
+	for _, dir := range []string{"", t.TempDir()} {
+		c := newCounty(t)
+		c.settings.Dir, c.settings.SharedDisk = dir, true
+		c.storeDay(classLogs, 1, 100)
+		leaveFree(t, 25)
+		c.copyExpecting(telemetry.Degraded, "there is no room")
+		c.checkRestored(classLogs)
+		leaveFree(t, 26)
+		c.copyExpecting(telemetry.OK, "")
+		c.checkRestored(classLogs, 1)
+	}
 }
 
 func TestHealthSaysWhyEventsAreNotBackedUp(t *testing.T) {
