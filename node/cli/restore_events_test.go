@@ -66,7 +66,7 @@ func TestLogsAndEvidenceOutliveTheCountysDisk(t *testing.T) {
 		incidents[node] = regexp.MustCompile(site + `-\d+-\d+`).FindString(opened)
 	}
 	for node, number := range incidents {
-		l.prints(node, "incident show --json "+number, group.ID+`\.evidence`)
+		l.prints(node, "incident show --json "+number, group.ID+`\.evidence","sm3":[^}]*\},"site":"\d+","here":true`)
 	}
 	l.prints("county", "audit list --limit 100", incidents["city"])
 	showEvidence := "triage evidence " + group.ID + " --reason test --json"
@@ -74,7 +74,8 @@ func TestLogsAndEvidenceOutliveTheCountysDisk(t *testing.T) {
 	if digest == "" {
 		t.Fatal("got evidence without a digest, want packets")
 	}
-	const countLogs, countFlows = "query precious --in logs --since 200d --count", "query * --in events --since 3000d --count"
+	const countLogs = "query precious --in logs --since 4800h --count"
+	const countFlows = "query * --in events --since 4800h --count"
 	l.prints("county", countLogs, `(?m)^3$`)
 	l.prints("county", countFlows, `(?m)^[1-9]`)
 

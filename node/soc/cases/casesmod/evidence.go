@@ -27,7 +27,8 @@ const (
 	evidenceBytesMax = 16 << 20
 
 	evidencePollInterval = 5 * time.Second
-	evidenceText         = "证据副本（已加密），在告警的证据页查看 / encrypted copy; open it from the alert's evidence"
+	evidenceText         = "证据副本（已加密），在告警的证据页查看 / " +
+		"encrypted copy; open it from the alert's evidence"
 )
 
 // program is the caller of what this file does.
@@ -60,14 +61,12 @@ func (m *Module) watchIncidents(ctx context.Context) {
 		if !m.Cluster.IsLeader() {
 			continue
 		}
-		// The newest incidents come first, and older ones have had their turn.
-		open, err := m.Engine.List(ctx, program,
-			cases.Filter{Kind: cases.KindIncident, State: "open", Scope: m.Site.String() + "!", Limit: 500})
+		open, err := m.listOwnIncidents(ctx)
 		if err != nil {
 			continue // the engine reports why cases cannot be read
 		}
 		current := map[key]*evidenceJob{}
-		for _, row := range open.Rows {
+		for _, row := range open {
 			for _, group := range row.Groups {
 				job := jobs[key{row.Number, group}]
 				if job == nil {
@@ -89,6 +88,23 @@ func (m *Module) watchIncidents(ctx context.Context) {
 	}
 }
 
+// listOwnIncidents returns the open incidents of this site, and those that it has opened for a site or probe below it.
+func (m *Module) listOwnIncidents(ctx context.Context) (rows []cases.Row, _ error) {
+	filter := cases.Filter{Kind: cases.KindIncident, State: "open", Limit: 500}
+	for {
+		page, err := m.Engine.List(ctx, program, filter)
+		for _, row := range page.Rows {
+			if row.Site == m.Site || strings.HasPrefix(row.Number, m.Site.String()+"-") {
+				rows = append(rows, row)
+			}
+		}
+		if err != nil || page.Next == "" {
+			return rows, err
+		}
+		filter.After = page.Next
+	}
+}
+
 // attachEvidence attaches the evidence of a group to an incident, unless it has been attached before.
 func (m *Module) attachEvidence(ctx context.Context, number, group string) (isDone bool, err error) {
 	view, err := m.Engine.View(ctx, program, number)
@@ -97,12 +113,13 @@ func (m *Module) attachEvidence(ctx context.Context, number, group string) (isDo
 	}
 	name := group + evidenceSuffix
 	// The timeline also names the files that somebody has withdrawn, which must not come back.
-	if slices.ContainsFunc(view.Timeline, func(l cases.Line) bool { return l.Attrs["name"].EN == name }) {
+	isOwnCopy := func(l cases.Line) bool { return l.Site == m.Site && l.Attrs["name"].EN == name }
+	if slices.ContainsFunc(view.Timeline, isOwnCopy) {
 		return true, nil
 	}
 	files, size := 0, int64(0)
 	for _, f := range view.Files {
-		if strings.HasSuffix(f.Name, evidenceSuffix) {
+		if f.StoredHere && strings.HasSuffix(f.Name, evidenceSuffix) {
 			files++
 			size += f.Bytes
 		}
