@@ -273,6 +273,13 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		dirErr = watchStorageDirectory(ctx, *dir)
 	})
 	watching.Go(func() { _ = cfg.Clock.Run(ctx) }) // it ends only with ctx
+	watching.Go(func() {
+		for task.Sleep(ctx, attestInterval) {
+			if err := signStorageNode(ctx, *dir, key, cfg.Clock.Now()); err != nil && ctx.Err() == nil {
+				cfg.Logger.Error("events could not be signed", "error", err)
+			}
+		}
+	})
 	err = store.Serve(ctx, listener, key)
 	cancel()
 	watching.Wait()

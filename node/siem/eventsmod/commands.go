@@ -115,7 +115,7 @@ func appendEvent(dst []byte, e *event.Event) []byte {
 func storeVerifyCommand() command.Command {
 	return command.Command{
 		Name:    "store verify",
-		Args:    "[--mend] [--local] [--strict] [--yes] [--json]",
+		Args:    "[--mend] [--local] [--strict] [--dir DIR [--key FILE]] [--yes] [--json]",
 		Summary: "check this node's stored events for damage",
 		Help: `Verifies the checksum of every batch in the journal, and each finished file of journal and store against the SM3 that the node signed (in the store,
 when the day is over). The node may be running. Exit code 1 when something is damaged or was changed. --mend sets damaged parts of the store aside, so
@@ -125,6 +125,7 @@ On storage nodes the running node counts its events by the hour, and first sends
 always with store.url. --local checks only this node's own files.
 It names the proved files and days, and those that are not signed yet and so not proved.
 With --strict, a finished day or file among those gives exit code 1.
+On a storage node, --dir names its directory, whose files are then checked.
 
     fengsui store verify` + command.NodeFlagsHelp,
 		Run: runStoreVerify,
@@ -138,8 +139,12 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	repair := f.Bool("mend", false, "set damaged parts of the store aside")
 	local := f.Bool("local", false, "leave out storage nodes and store.url")
 	strict := f.Bool("strict", false, "also fail if a finished day or file is not signed yet")
+	storageNode := declareStorageNodeFlags(f)
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
+	}
+	if *storageNode.dir != "" {
+		return storageNode.verify(ctx, f, *repair, *strict)
 	}
 	dir, err := f.DataDir()
 	if err != nil {
@@ -170,7 +175,10 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	progress.Show("%d events of the journal are verified; verifying the store …", journalFindings.Events)
-	storeFindings, storeLines, err := verifyStore(ctx, e, dir, chain[0].PublicKey(), *repair)
+	verify := func(text, signature []byte) error {
+		return chain[0].PublicKey().Verify(maintenance.Label, text, signature)
+	}
+	storeFindings, storeLines, err := verifyStore(ctx, e, filepath.Join(dir, format.StoreDir), verify, *repair)
 	if err != nil {
 		return err
 	}

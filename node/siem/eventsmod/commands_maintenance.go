@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"fengsui/capture/event"
-	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/auth/enrol"
 	"fengsui/node/config"
@@ -37,9 +36,14 @@ type classStorage struct {
 
 // eachStorage calls f for the storage of each event class of a node.
 func eachStorage(dataDir string, f func(s classStorage) error) error {
+	return eachStorageIn(filepath.Join(dataDir, format.StoreDir), f)
+}
+
+// eachStorageIn is like eachStorage, for a node's store directory or the directory of a storage node.
+func eachStorageIn(storeDir string, f func(s classStorage) error) error {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		s := classStorage{class: storeClasses()[class]}
-		s.dir = filepath.Join(dataDir, format.StoreDir, s.class)
+		s.dir = filepath.Join(storeDir, s.class)
 		// OpenDays returns nil if the storage's engine is not running. A nil pointer must not be stored in the
 		// interface s.engine.
 		engine, err := victorialogs.OpenDays(s.dir)
@@ -87,13 +91,11 @@ func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *e
 // directories, called parts, and a manifest holds the digests of one day's parts. If repair is set, damaged parts are
 // quarantined. lines holds alternating labels and values for display.
 func verifyStore(
-	ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, repair bool,
+	ctx context.Context, e command.Env, storeDir string, verify maintenance.VerifyFunc, repair bool,
 ) (all map[string]maintenance.Findings, lines []any, err error) {
 	all = map[string]maintenance.Findings{}
-	err = eachStorage(dir, func(s classStorage) error {
-		found, err := maintenance.Verify(ctx, s.dir, func(text, signature []byte) error {
-			return key.Verify(maintenance.Label, text, signature)
-		})
+	err = eachStorageIn(storeDir, func(s classStorage) error {
+		found, err := maintenance.Verify(ctx, s.dir, verify)
 		if err != nil {
 			return err
 		}
@@ -128,11 +130,12 @@ func verifyStore(
 func storeBackupCommand() command.Command {
 	return command.Command{
 		Name:    "store backup",
-		Args:    "--to DIR [--json]",
+		Args:    "--to DIR [--dir DIR [--key FILE]] [--json]",
 		Summary: "back up this node's events to a directory, encrypted",
 		Help: `Copies flows, transactions, files, logs and alerts, day by day, whether or not the node runs. A second backup into the same directory copies only what is new.
 It is encrypted with the site's data key, which is in the site's own backup: take that too (fengsui node backup). DIR should be on another machine's disk.
 Events on storage nodes or at store.url are not copied: the exit code is then 1.
+On a storage node, --dir names its directory, and its key encrypts.
 
     fengsui store backup --to /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -146,10 +149,11 @@ Events on storage nodes or at store.url are not copied: the exit code is then 1.
 
 func storeRestoreCommand() command.Command {
 	return command.Command{
-		Name: "store restore", Args: "--from DIR [--json]", Summary: "restore events from a backup",
+		Name: "store restore", Args: "--from DIR [--dir DIR [--key FILE]] [--json]",
+		Summary: "restore events from a backup",
 		Help: `While the node runs, days that its store lacks are restored and searchable at once; the other days are listed. While it is stopped, those are filled
 in too, without duplicates. The node must belong to the site that made the backup, or have been restored from that site's backup
-(fengsui node restore).
+(fengsui node restore). On a storage node, --dir names its directory.
 
     fengsui store restore --from /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -175,6 +179,7 @@ func copyStore(
 ) error {
 	flags := command.NewFlags(e).ForNode()
 	backupRoot := flags.String(flagName, "", "directory of the backup")
+	storageNode := declareStorageNodeFlags(flags)
 	// The command takes no positional arguments.
 	if err := flags.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
@@ -183,12 +188,15 @@ func copyStore(
 		return command.Usagef("want --%s DIR", flagName)
 	}
 	if flagName == "to" {
+		if err := storageNode.checkHasStore(); err != nil {
+			return err
+		}
 		_ = os.Mkdir(*backupRoot, 0o700) // a failure is reported by the Stat below
 	}
 	if _, err := os.Stat(*backupRoot); err != nil {
 		return fmt.Errorf("find the backup: %w", err)
 	}
-	dir, cfg, cred, err := loadNodeIdentity(flags)
+	storeDir, settings, sealer, err := storageNode.findStore(flags)
 	if err != nil {
 		return err
 	}
@@ -197,9 +205,9 @@ func copyStore(
 	progress := e.Progress()
 	// A trailing ">" aligns a column to the right.
 	t := terminal.NewTable("class", "days>", "parts copied>", "there already>", "MB>", "left as they are…")
-	err = eachStorage(dir, func(s classStorage) error {
+	err = eachStorageIn(storeDir, func(s classStorage) error {
 		progress.Show("copying %s (%d of %d) …", e.T(s.class), len(all)+1, len(storeClasses()))
-		copied, err := copyClass(s, filepath.Join(*backupRoot, s.class), sealfile.Vault{Sealer: cred.Sealer})
+		copied, err := copyClass(s, filepath.Join(*backupRoot, s.class), sealfile.Vault{Sealer: sealer})
 		progress.Done()
 		all[s.class] = copied
 		t.Row(command.Word(s.class), copied.Days, copied.Parts, copied.AlreadyPresent, copied.Bytes>>20,
@@ -224,8 +232,8 @@ func copyStore(
 		return err
 	}
 	if flagName == "to" {
-		damage = errors.Join(damage, checkBackupCoverage(cfg.Store))
-	} else if cfg.Store.IsExternal() {
+		damage = errors.Join(damage, checkBackupCoverage(settings))
+	} else if settings.IsExternal() {
 		e.Notef("the restored events are in this node's own directory, which is not searched: run fengsui store move\n")
 	}
 	if *flags.JSON {

@@ -176,7 +176,7 @@ func (f *externalFindings) addClassCounts(e command.Env, dataDir string, check S
 func checkBackupCoverage(settings config.Store) error {
 	switch {
 	case len(settings.Nodes) > 0:
-		return errors.New("the events on the storage nodes are not backed up: take snapshots of their volumes, or keep a second copy with store.mirror_nodes")
+		return errors.New("the events on the storage nodes are not backed up: run fengsui store backup --dir on each of them")
 	case settings.URL != "":
 		return errors.New("the events at store.url are not backed up: use that cluster's own tools")
 	}
