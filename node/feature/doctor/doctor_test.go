@@ -185,7 +185,7 @@ func TestOnlyWhatTheProductLacksIsCalledAbsent(t *testing.T) {
 			}
 		}
 	}
-	const want = "8.1.4.2 g; 8.3 f; 8.4 b; 8.4 c; 6.7.3 b; 6.7.6 c"
+	const want = "8.1.4.2 g; 8.3 f; 8.4 b; 8.4 c; 6.7.6 c"
 	if got := strings.Join(numbers, "; "); got != want {
 		t.Errorf("absent: %s; want %s", got, want)
 	}
