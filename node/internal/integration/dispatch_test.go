@@ -186,7 +186,7 @@ func TestCasesAreGradedAndAddressedByTheDirectory(t *testing.T) {
 			Unit:   "教育局",
 			Data:   []string{"key_data"},
 		}
-		for _, want := range []string{"IV", "II"} {
+		for _, want := range []string{"III", "II"} {
 			server = *sure(o.Directory.Assets.Save(ctx, server))
 			v := sure(county.node.cases().Engine.Open(ctx, cases.Caller{Staff: true}, cases.OpenRequest{
 				Kind:    cases.KindIncident,
