@@ -20,7 +20,11 @@ func TestAFurtherSignNeverClearsAMail(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	pick := func() Signs { return rules[random.IntN(len(rules))].sign }
 	for range 2000 {
-		signs, more := pick()|pick()|pick()|pick(), pick()
+		var signs Signs
+		for range 4 {
+			signs |= pick()
+		}
+		more := pick()
 		if signs.Verdict() != "" && (signs|more).Verdict() == "" {
 			t.Fatalf("signs %b with %b: got no verdict, want one", signs, more)
 		}
