@@ -278,11 +278,7 @@ func (m *mail) findLinkSigns(l link, found Signs) Signs {
 	signs |= disguisedLink.when(strings.Contains(target.User.Username(), "."))
 	isDownload := slices.Contains(downloadTypes, extensionOf(target.Path))
 	signs |= programLink.when(isDownload && (!isSenders || signs != 0))
-	// Any service may write about its own accounts, but not about the reader's mailbox. Newsletters link to anything.
-	isInvited := found.has(callToAct|pressure|asksSecrets|senderSigns) || !isSenders
-	isTracker := isTrackingHost(host) && !found.has(senderSigns|qrCode)
-	isUnrelated := found.has(mailboxLure) && isInvited || !isSenders && !isTracker && found.has(accountLure|subsidyLure)
-	signs |= foreignLink.when(isUnrelated && (!m.isBulk || found.has(asksSecrets) || found.has(mailboxLure) && found.has(pressure)))
+	signs |= foreignLink.when(m.isUnrelatedHost(host, found))
 	shown := shownHost.FindStringSubmatch(strings.ToLower(l.text))
 	if shown == nil || registeredDomain(shown[1]) == registeredDomain(host) ||
 		slices.Contains(documentTypes, extensionOf(shown[1])) {
@@ -294,4 +290,17 @@ func (m *mail) findLinkSigns(l link, found Signs) Signs {
 		return signs | disguisedLink
 	}
 	return signs&^foreignLink.when(!m.isBulk && isRedirect && !found.has(outsider|senderSigns&^ownSender)) | linkTextDiffers
+}
+
+// isUnrelatedHost reports whether a link's host has no business with the lure among the found signs. Any service may
+// write about its own accounts, but not about the reader's mailbox.
+func (m *mail) isUnrelatedHost(host string, found Signs) bool {
+	isThreat := found.has(asksSecrets) || found.has(mailboxLure) && found.has(pressure)
+	if m.isBulk && !isThreat {
+		return false // newsletters link to anything
+	}
+	isSenders := registeredDomain(host) == registeredDomain(m.sender)
+	isInvited := found.has(callToAct|pressure|asksSecrets|senderSigns) || !isSenders
+	isTracker := isTrackingHost(host) && !found.has(senderSigns|qrCode)
+	return found.has(mailboxLure) && isInvited || !isSenders && !isTracker && found.has(accountLure|subsidyLure)
 }
