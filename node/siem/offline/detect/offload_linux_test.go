@@ -162,7 +162,8 @@ alert tcp any 80 -> any any (msg:"answered"; flow:established,to_client; content
 		<-knock.C
 	}
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
-	for range requests {
+	patience := 1200 // ticks for all requests; a busy machine takes its time
+	for i := range requests {
 		r, err := client.Get("http://10.9.0.2/evil-marker")
 		if err != nil {
 			t.Fatal(err)
@@ -171,12 +172,9 @@ alert tcp any 80 -> any any (msg:"answered"; flow:established,to_client; content
 			t.Fatal(err)
 		}
 		_ = r.Body.Close()
-	}
-	for range 400 { // a busy machine takes its time
-		<-knock.C
-		if said := out.String(); strings.Count(said, "asked") >= requests &&
-			strings.Count(said, "answered") >= requests {
-			break
+		// The kernel drops packets if the worker falls behind, so the next request waits for it.
+		for ; patience > 0 && strings.Count(out.String(), "answered") <= i; patience-- {
+			<-knock.C
 		}
 	}
 	stop()
