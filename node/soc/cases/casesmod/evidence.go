@@ -27,8 +27,7 @@ const (
 	evidenceBytesMax = 16 << 20
 
 	evidencePollInterval = 5 * time.Second
-	evidenceText         = "证据副本（已加密），在告警的证据页查看 / " +
-		"encrypted copy; open it from the alert's evidence"
+	evidenceText         = "证据副本（已加密），在告警的证据页查看"
 )
 
 // program is the caller of what this file does.
