@@ -55,7 +55,7 @@ func Find(e *event.Event, content Content) Signs {
 	signs |= m.findNameSigns(signs)
 	signs |= m.findFilterSigns()
 	// Many firms take their orders at a public mailbox.
-	signs &^= replyElsewhere.when(!signs.has(fraudLures | phishingLures&^paperLure))
+	signs &^= replyElsewhere.when(!signs.has(fraudLures | phishingLures&^documentLure))
 	isGenuine := m.isTrustedSender() && !signs.has(senderSigns&^ownSender)
 	for _, l := range m.links {
 		signs |= m.findLinkSigns(l, signs)
@@ -195,13 +195,13 @@ func (m *mail) findAddressSigns() Signs {
 	if !m.isForwarded {
 		// A service that sends newsletters has its own envelope, but not at a public mail service.
 		isService := m.isBulk && !isPublicMail(m.envelope) && !isUnderAny(m.envelope, throwawaySuffixes)
-		isVouchedFor := strings.Contains(m.header("authentication-results"), "dmarc=pass")
-		signs |= forgedEnvelope.when(m.isOwn(m.sender) && m.envelope != "" && !m.isOwn(m.envelope) && !isService && !isVouchedFor)
+		passesDMARC := strings.Contains(m.header("authentication-results"), "dmarc=pass")
+		signs |= forgedEnvelope.when(m.isOwn(m.sender) && m.envelope != "" && !m.isOwn(m.envelope) && !isService && !passesDMARC)
 		isDelivery := m.event.Find(event.SMTPMailFrom) != nil && m.event.Find(event.UserName) == nil
 		// Offices of one province share a registered domain, so the whole domain must be the same.
 		isSameDomain := m.sender == domainOf(m.field(event.SMTPRcptTo)) && m.isOwn(m.sender)
 		passesSPF := strings.Contains(m.header("authentication-results"), "spf=pass")
-		isExplained := isService || isVouchedFor || passesSPF || signs.has(forgedEnvelope)
+		isExplained := isService || passesDMARC || passesSPF || signs.has(forgedEnvelope)
 		signs |= ownSender.when(isDelivery && isSameDomain && !isExplained)
 		shown := shownEmail.FindStringSubmatch(m.name)
 		signs |= nameShowsAddress.when(shown != nil && m.isTrusted(shown[1]) && !m.isOwn(m.sender) &&
@@ -223,7 +223,7 @@ func (m *mail) findNameSigns(found Signs) Signs {
 	}
 	isAnonymous := isPublicMail(m.sender) || isUnderAny(m.sender, throwawaySuffixes)
 	// A leader who writes from a public mailbox about money needs no further excuse.
-	isLeader := isAnonymous && !found.has(paperLure) && favourWords.occurIn(m.text) &&
+	isLeader := isAnonymous && !found.has(documentLure) && favourWords.occurIn(m.text) &&
 		(leaderWords.occurIn(m.name) || selfIntroduction.MatchString(m.text))
 	if isLeader {
 		return posesAsStaff | favourLure
@@ -232,7 +232,7 @@ func (m *mail) findNameSigns(found Signs) Signs {
 		found.has(subsidyLure|changedBank.when(isAnonymous)) && payrollWords.occurIn(m.name) ||
 		found.has(favourLure|changedBank.when(isAnonymous)) && leaderWords.occurIn(m.name)
 	isNewsletter := m.isBulk && !isAnonymous && !found.has(asksSecrets)
-	isOutsider := isAnonymous && found.has(phishingLures&^paperLure|fraudLures|advertising|lockedArchive) ||
+	isOutsider := isAnonymous && found.has(phishingLures&^documentLure|fraudLures|advertising|lockedArchive) ||
 		!isNewsletter && found.has(mailboxLure|subsidyLure|favourLure)
 	signs := posesAsStaff.when(isStaff && !isNewsletter)
 	signs |= posesAsOffice.when(officeWords.occurIn(m.name))
@@ -273,7 +273,7 @@ func (m *mail) findLinkSigns(l link, found Signs) Signs {
 	isSenders := registeredDomain(host) == registeredDomain(m.sender)
 	signs := addressLink.when(err == nil || numericHost.MatchString(host))
 	signs |= throwawayLink.when(isUnderAny(host, throwawaySuffixes))
-	signs |= throwawayLink.when(isUnderAny(host, formHosts) && found.has(phishingLures&^paperLure|asksSecrets))
+	signs |= throwawayLink.when(isUnderAny(host, formHosts) && found.has(phishingLures&^documentLure|asksSecrets))
 	signs |= lookalikeLink.when(m.isLookalike(host))
 	signs |= disguisedLink.when(strings.Contains(target.User.Username(), "."))
 	isDownload := slices.Contains(downloadTypes, extensionOf(target.Path))

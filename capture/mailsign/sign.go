@@ -35,7 +35,7 @@ const (
 	mailboxLure
 	accountLure
 	subsidyLure
-	paperLure
+	documentLure
 	changedBank
 	favourLure
 	extortion
@@ -59,7 +59,7 @@ const (
 		forgedEnvelope | ownSender | authenticationFailed
 	linkSigns     = foreignLink | throwawayLink | addressLink | linkTextDiffers | disguisedLink | lookalikeLink
 	programSigns  = lockedArchive | programFile | programLink | disguisedFile
-	phishingLures = mailboxLure | accountLure | subsidyLure | paperLure
+	phishingLures = mailboxLure | accountLure | subsidyLure | documentLure
 	fraudLures    = changedBank | favourLure | extortion
 	// deceptions are what an honest notice lacks, however urgent it is. A hosted mail service delivers the site's own
 	// mail from outside, so that is none.
@@ -101,7 +101,7 @@ var rules = []rule{
 	{mailboxLure, "mailbox-lure", "lure", 2, "it says that the mailbox is at risk", "声称邮箱将停用或需要升级、验证"},
 	{accountLure, "account-lure", "lure", 2, "it says that an account or a password is at risk", "声称账号异常或密码过期"},
 	{subsidyLure, "subsidy-lure", "lure", 2, "it offers a subsidy, pay or a refund", "以补贴、工资或退税为由"},
-	{paperLure, "paper-lure", "lure", 2, "it announces an invoice, a summons or a list", "以发票、传票或名单等材料为由"},
+	{documentLure, "paper-lure", "lure", 2, "it announces an invoice, a summons or a list", "以发票、传票或名单等材料为由"},
 	{changedBank, "changed-bank", "lure", 3, "it announces another bank account", "声称收款账户变更"},
 	{favourLure, "favour-lure", "lure", 3, "it asks a favour: money or a private chat", "要求代为转账或私下联系"},
 	{extortion, "extortion", "lure", 3, "it threatens to publish private material", "以公开隐私相要挟"},

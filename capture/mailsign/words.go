@@ -71,7 +71,7 @@ var (
 		"subsidy|allowance|salary|payroll|bonus|tax refund")
 	claimWords = splitWords("申领|领取|申请|申报|发放|补发|登记|办理|调整|查询|确认|核对|认证|待领|到账|通知|明细",
 		"claim|apply|adjust|increase|review|confirm|eligible")
-	paperWords = splitWords("发票|对账单|账单|汇款单|付款凭证|订单|询价|传票|律师函|立案|稽查|违规|违纪|处罚|举报|名单|简历|快递|包裹|共享文",
+	documentLureWords = splitWords("发票|对账单|账单|汇款单|付款凭证|订单|询价|传票|律师函|立案|稽查|违规|违纪|处罚|举报|名单|简历|快递|包裹|共享文",
 		"invoice|remittance|receipt|purchase order|quotation|payment advice|summons|subpoena|parcel|shipment",
 		"shared a document|shared a file|voicemail")
 	bankWords = splitWords("收款账|收款帐|银行账|银行帐|汇款账|付款账|对公账|结算账|开户行|收款银行|收款信息|工资卡|新账户|新账号",
@@ -126,7 +126,7 @@ func findWordSigns(text string) Signs {
 	signs |= accountLure.when(signs == 0 && accountWords.occurNear(text, riskWords))
 	subject, _, _ := strings.Cut(text, "\n")
 	signs |= subsidyLure.when(moneyWords.occurNear(text, claimWords) || moneyWords.occurIn(subject) && claimWords.occurIn(text))
-	signs |= paperLure.when(paperWords.occurIn(text))
+	signs |= documentLure.when(documentLureWords.occurIn(text))
 	signs |= changedBank.when(bankWords.occurNear(text, changeWords))
 	signs |= favourLure.when(favourWords.occurIn(text) && evasionWords.occurIn(text))
 	signs |= extortion.when(coinWords.occurIn(text) && threatWords.occurIn(text))

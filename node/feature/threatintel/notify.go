@@ -68,9 +68,9 @@ func (svc *Service) draftTickets(ctx context.Context, v *view) (time.Duration, e
 			continue
 		}
 		if unsent >= maxUnsentTickets {
-			const delayUntilRoom = 15 * time.Minute
+			const retryDelay = 15 * time.Minute
 			svc.cfg.Logger.Warn("intelligence concerns further units, but too many of its tickets await a verdict")
-			return delayUntilRoom, err
+			return retryDelay, err
 		}
 		_, openErr := svc.cfg.Cases.Open(ctx, systemCaller, composeTicket(c, claims[c.product]))
 		err = errors.Join(err, openErr)

@@ -78,9 +78,9 @@ func (st *Store) Used() map[string]int64 {
 	return out
 }
 
-// MeasureEventRoom returns the directory for a child's events, and how many more bytes they may take of its quota. They
+// MeasureEventSpace returns the directory for a child's events, and how many more bytes they may take of its quota. They
 // leave the child's other backups room to double, and are not counted when those arrive, so they never displace one.
-func (st *Store) MeasureEventRoom(child identity.Site) (dir string, room int64) {
+func (st *Store) MeasureEventSpace(child identity.Site) (dir string, space int64) {
 	childDir := filepath.Join(st.Dir, child.String())
 	dir = filepath.Join(childDir, EventsDir)
 	total := quotaUsage(childDir)

@@ -124,7 +124,7 @@ type View struct {
 	// site.
 	Attackers []string `json:"attackers,omitempty" doc:"of an exercise; not shown below its site"`
 	Summary   string   `json:"summary,omitempty" doc:"of a period"`
-	// Obligations lists what is not done. Closing the case turns each open one into a missing one.
+	// Obligations lists the unmet duties. Closing the case turns each open one into a missing one.
 	Obligations []Obligation `json:"owed,omitempty" doc:"of an incident or period, for staff: what is open, waived or missing"`
 	// Seal compares this site's copy of a closed case with the copy of the site that closed it.
 	Seal Seal `json:"seal,omitzero" doc:"of a closed incident or ticket"`

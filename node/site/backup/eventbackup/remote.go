@@ -159,7 +159,7 @@ func (r *remote) Remove(path string) error {
 	return err
 }
 
-func (r *remote) Room() (int64, error) {
+func (r *remote) FreeSpace() (int64, error) {
 	answer, err := r.call(request{Op: "room"}, nil)
 	return answer.Bytes, err
 }
@@ -167,11 +167,11 @@ func (r *remote) Room() (int64, error) {
 // NewHandler returns the parent's side, which keeps the events of each child beside its other backups in store.
 func NewHandler(store *backup.Store) backup.Handler {
 	return func(_ context.Context, stream io.ReadWriter, child identity.Site) error {
-		dir, _ := store.MeasureEventRoom(child)
-		defer store.MeasureEventRoom(child) // this also renews the metric of the child's usage
-		return serve(stream, maintenance.Directory{Root: dir, MeasureRoom: func() (int64, error) {
-			_, inQuota := store.MeasureEventRoom(child)
-			onDisk, err := measureRoom(store.Dir, freePercentSharedDisk)
+		dir, _ := store.MeasureEventSpace(child)
+		defer store.MeasureEventSpace(child) // this also renews the metric of the child's usage
+		return serve(stream, maintenance.Directory{Root: dir, MeasureSpace: func() (int64, error) {
+			_, inQuota := store.MeasureEventSpace(child)
+			onDisk, err := measureFreeSpace(store.Dir, freePercentSharedDisk)
 			return min(inQuota, onDisk), err
 		}})
 	}
@@ -198,7 +198,7 @@ func serve(stream io.ReadWriter, dir maintenance.Directory) error {
 type session struct {
 	stream io.ReadWriter
 	dir    maintenance.Directory
-	room   int64 // what the child was last told, less what it has written since
+	space  int64 // what the child was last told, less what it has written since
 }
 
 func (s *session) answer(req request) (answer reply, err error) {
@@ -208,8 +208,8 @@ func (s *session) answer(req request) (answer reply, err error) {
 	}
 	switch req.Op {
 	case "room":
-		s.room, err = s.dir.Room()
-		answer.Bytes = s.room
+		s.space, err = s.dir.FreeSpace()
+		answer.Bytes = s.space
 	case "list":
 		answer.Sizes, err = s.dir.List(req.Path)
 	case "read":
@@ -249,19 +249,19 @@ func (s *session) receiveFile(path string) (int64, error) {
 				return err
 			}
 			size += int64(len(piece))
-			if size > s.room {
-				return maintenance.ErrNoRoom
+			if size > s.space {
+				return maintenance.ErrNoSpace
 			}
 			if _, err := w.Write(piece); err != nil {
 				return err
 			}
 		}
 	}
-	size, failure := int64(0), maintenance.ErrNoRoom
-	if s.room >= backup.FileBytesMin {
+	size, failure := int64(0), maintenance.ErrNoSpace
+	if s.space >= backup.FileBytesMin {
 		size, failure = s.dir.Write(path, receive)
 	}
-	s.room -= max(size, backup.FileBytesMin)
+	s.space -= max(size, backup.FileBytesMin)
 	// The child reads the reply only after its last frame.
 	for !hasEnded {
 		piece, err := readFrame(s.stream)

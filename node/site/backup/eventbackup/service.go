@@ -162,10 +162,10 @@ func (s *Service) copyToDirectory(ctx context.Context, settings Settings) error 
 		freePercent = freePercentSharedDisk
 	}
 	err := s.copyTo(ctx, settings, maintenance.Directory{
-		Root:        filepath.Join(settings.Dir, backup.EventsDir),
-		MeasureRoom: func() (int64, error) { return measureRoom(settings.Dir, freePercent) },
+		Root:         filepath.Join(settings.Dir, backup.EventsDir),
+		MeasureSpace: func() (int64, error) { return measureFreeSpace(settings.Dir, freePercent) },
 	})
-	if errors.Is(err, maintenance.ErrNoRoom) {
+	if errors.Is(err, maintenance.ErrNoSpace) {
 		return fmt.Errorf("%w; events leave %d %% of the volume of backup.dir free: enlarge it, or narrow backup.events",
 			err, freePercent)
 	}
@@ -185,7 +185,7 @@ func (s *Service) copyToParent(ctx context.Context, settings Settings) error {
 	switch {
 	case errors.Is(err, backup.ErrNotOffered):
 		return errOldParent
-	case errors.Is(err, maintenance.ErrNoRoom):
+	case errors.Is(err, maintenance.ErrNoSpace):
 		return fmt.Errorf("%w; raise backup.quota or free the disk at %s, set backup.dir, or narrow backup.events",
 			err, settings.Parent)
 	}
@@ -209,7 +209,7 @@ func (s *Service) copyTo(ctx context.Context, settings Settings, to maintenance.
 	}
 	err = s.copyClass(ctx, to, store, classLogs)
 	for _, day := range slices.Sorted(maps.Keys(trafficDays)) {
-		if !errors.Is(err, maintenance.ErrNoRoom) {
+		if !errors.Is(err, maintenance.ErrNoSpace) {
 			break
 		}
 		s.Logger.Warn("a day of traffic events is removed from the backup, to make room for logs", "day", day)

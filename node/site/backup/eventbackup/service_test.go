@@ -275,7 +275,7 @@ func serveBytes(root string, sent []byte) error {
 		io.Writer
 	}{bytes.NewReader(sent), io.Discard}
 	room := func() (int64, error) { return backup.FileBytesMin, nil }
-	return serve(stream, maintenance.Directory{Root: filepath.Join(root, "store"), MeasureRoom: room})
+	return serve(stream, maintenance.Directory{Root: filepath.Join(root, "store"), MeasureSpace: room})
 }
 
 const validFile = "single/logs/20261217/day.sealed"

@@ -17,8 +17,8 @@ const (
 // statVolume is replaced in tests, which must not depend on how full the machine's disk is.
 var statVolume = syscall.Statfs
 
-// measureRoom returns how many bytes can be written to the volume of dir before only freePercent of it is free.
-func measureRoom(dir string, freePercent int64) (int64, error) {
+// measureFreeSpace returns how many bytes can be written to the volume of dir before only freePercent of it is free.
+func measureFreeSpace(dir string, freePercent int64) (int64, error) {
 	var volume syscall.Statfs_t
 	if err := statVolume(dir, &volume); err != nil {
 		return 0, fmt.Errorf("%s: %w", dir, err)

@@ -196,7 +196,7 @@ func (p printer) deadlines(v *cases.View) *terminal.Table {
 	return t
 }
 
-// obligations lists what is not done. The column "duty" holds the name by which it is waived.
+// obligations lists the unmet duties. The column "duty" holds the name by which it is waived.
 func (p printer) obligations(list []cases.Obligation) *terminal.Table {
 	t := terminal.NewTable("duty", "state", "not done…")
 	for _, o := range list {

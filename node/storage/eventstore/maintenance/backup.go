@@ -54,7 +54,7 @@ func Backup(
 }
 
 // BackupTo is like [Backup], but writes to the directory backupDir of any destination. It copies the newest day first,
-// and stops with [ErrNoRoom] before a day that does not fit.
+// and stops with [ErrNoSpace] before a day that does not fit.
 func BackupTo(
 	ctx context.Context, storageDir string, to Destination, backupDir, storageName string, engine Engine,
 	vault sealfile.Vault,
@@ -174,12 +174,12 @@ func (c *copier) writeDay(ctx context.Context, day, dayBackupDir, partsDir strin
 			needed += size + size/100 + 1024 // encryption and tar add less than this
 		}
 	}
-	room, err := c.to.Room()
+	space, err := c.to.FreeSpace()
 	if err != nil {
 		return err
 	}
-	if room < needed {
-		return fmt.Errorf("%w: %d MiB more are needed", ErrNoRoom, (needed-room-1)>>20+1)
+	if space < needed {
+		return fmt.Errorf("%w: %d MiB more are needed", ErrNoSpace, (needed-space-1)>>20+1)
 	}
 	for _, partName := range missing {
 		size, err := c.writeEncrypted(filepath.Join(dayBackupDir, partFile(partName)), day, partName,

@@ -11,8 +11,8 @@ import (
 	"fengsui/federation/durable"
 )
 
-// ErrNoRoom means that a day was not copied, because the destination has no room for it.
-var ErrNoRoom = errors.New("there is no room")
+// ErrNoSpace means that a day was not copied, because the destination has no room for it.
+var ErrNoSpace = errors.New("there is no room")
 
 // Destination holds the files of a backup. Paths are relative to its root.
 type Destination interface {
@@ -24,14 +24,14 @@ type Destination interface {
 	Move(from, to string) error
 	// Remove removes a file, or a directory with its content.
 	Remove(path string) error
-	// Room returns how many more bytes may be written.
-	Room() (int64, error)
+	// FreeSpace returns how many more bytes may be written.
+	FreeSpace() (int64, error)
 }
 
 // Directory is a Destination on this machine.
 type Directory struct {
-	Root        string
-	MeasureRoom func() (int64, error) // nil = no limit
+	Root         string
+	MeasureSpace func() (int64, error) // nil = no limit
 }
 
 // List implements Destination.
@@ -82,10 +82,10 @@ func (d Directory) Move(from, to string) error {
 // Remove implements Destination.
 func (d Directory) Remove(path string) error { return os.RemoveAll(filepath.Join(d.Root, path)) }
 
-// Room implements Destination.
-func (d Directory) Room() (int64, error) {
-	if d.MeasureRoom == nil {
+// FreeSpace implements Destination.
+func (d Directory) FreeSpace() (int64, error) {
+	if d.MeasureSpace == nil {
 		return math.MaxInt64, nil
 	}
-	return d.MeasureRoom()
+	return d.MeasureSpace()
 }
