@@ -81,4 +81,23 @@ var mailDescriptions = map[string]description{
 				"passwords of these mailboxes, and check their forwarding rules.",
 		},
 	},
+	"mail-server-new-port": {
+		category: "mail", victim: alert.SideDestination, proves: nothing, advice: checkMailServer,
+		meaning: builtin.Text{
+			ZH: "外部地址与邮件服务器在邮件、网页和 DNS 以外的端口上交换了数据，此前很少出现。",
+			EN: "An outside address exchanged data with a mail server on an unusual port that is not for mail, the web or DNS.",
+		},
+	},
+	"mail-server-new-connection": {
+		category: "mail", victim: alert.SideSource, proves: nothing, advice: checkMailServer,
+		meaning: builtin.Text{
+			ZH: "邮件服务器主动连接外部地址的邮件、网页和 DNS 以外的端口，此前很少出现。",
+			EN: "A mail server connected to an outside address, on an unusual port that is not for mail, the web or DNS.",
+		},
+	},
+}
+
+var checkMailServer = builtin.Text{
+	ZH: "在邮件服务器上查明是哪个进程使用该端口。不是业务所需的，在防火墙上关闭该端口，并排查服务器。",
+	EN: "Find the process that uses the port on the mail server. If it is not needed, close the port at the firewall and examine the server.",
 }

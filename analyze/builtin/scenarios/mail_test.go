@@ -243,3 +243,21 @@ func TestWeakPasswordsOfMailboxes(t *testing.T) {
 		{"SMTP with spam", "mail-spam weak-password", smtp("X-Spam-Flag: YES\r\n"+ordinaryMail, acceptSMTPLogin("li", "123456")...)},
 	})
 }
+
+func TestUnusualPortsOfAMailServer(t *testing.T) {
+	talk := func(client, server string, port uint16) func(*recording) {
+		return func(r *recording) {
+			r.between(outsideHost, mailServer).sendMail("wang@city.gov.cn", ordinaryMail)
+			r.Now = r.Now.Add(time.Hour)
+			r.between(client, server).sendTCP(port, ">hello\n", "<hello\n")
+		}
+	}
+	checkTrafficCases(t, []trafficCase{
+		{"a new service", "mail-server-new-port", talk("198.51.100.7", mailServer, 8899)},
+		{"a mail port", "", talk("198.51.100.7", mailServer, 993)},
+		{"administration from inside", "", talk("10.1.1.10", mailServer, 8899)},
+		{"another server", "", talk("198.51.100.7", "10.2.2.21", 8899)},
+		{"a new connection", "mail-server-new-connection", talk(mailServer, "198.51.100.7", 8899)},
+		{"an update", "", talk(mailServer, "198.51.100.7", 443)},
+	})
+}

@@ -89,3 +89,40 @@ steps:
 - match: *opened
   direction: inbound
   bucket: {holds: 8, leak: 5m, distinct: user.name}
+---
+scenario: mail-server-new-port
+title: A mail server answers on a port that it did not use before
+title_zh: 邮件服务器在此前未使用的端口上提供服务
+level: low
+stage: control
+techniques: [T1571]
+by: [destination.ip]
+within: 24h
+quiet: 24h
+steps:
+# A mail server is a host that accepts mail from outside.
+- match: &accepted {network.protocol: smtp, fengsui.smtp.reply_code: 250}
+  direction: inbound
+- match: &otherService
+    answered: {fengsui.flow.tcp_flags_client|contains: P, fengsui.flow.tcp_flags_server|contains: P}
+    usual: {destination.port: [25, 53, 80, 110, 143, 443, 465, 587, 993, 995]}
+    condition: answered and not usual
+  habit: {of: destination.port, learn_days: 0, remember: 256}
+  direction: inbound
+---
+scenario: mail-server-new-connection
+title: A mail server connects to the outside on a port that it did not use before
+title_zh: 邮件服务器通过此前未使用的端口外联
+level: low
+stage: control
+techniques: [T1571]
+by: [source.ip]
+within: 24h
+quiet: 24h
+steps:
+- match: *accepted
+  direction: inbound
+  by: [destination.ip]
+- match: *otherService
+  direction: outbound
+  habit: {of: destination.port, learn_days: 0, remember: 256}

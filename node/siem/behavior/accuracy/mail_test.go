@@ -16,7 +16,16 @@ func (o *office) attackMail(name string, n int) {
 	logIn := func(protocol, from, user string) {
 		o.add(protocol, from, gateway, 25, event.UserName, user, event.LoginResult, "success", event.SMTPReplyCode, 250)
 	}
+	talk := func(from, to string) {
+		o.add("smtp", foe, desk(n), 25, event.SMTPReplyCode, 250)
+		o.wait(slow * 60)
+		o.add("flow", from, to, 8800+n, event.FlowTCPFlagsClient, "APS", event.FlowTCPFlagsServer, "APS")
+	}
 	switch name {
+	case "mail-server-new-port":
+		talk(foe, desk(n))
+	case "mail-server-new-connection":
+		talk(desk(n), foe)
 	case "mail-phishing":
 		receive("管理员 <a@notice.example>", "邮箱即将停用", event.EmailURL, "login.example.top/a")
 	case "mail-fraud":
