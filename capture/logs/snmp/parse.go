@@ -51,6 +51,18 @@ var objectNames = map[string]string{
 	"1.3.6.1.2.1.25.2.3.1.4": "hrStorageAllocationUnits",
 	"1.3.6.1.2.1.25.2.3.1.5": "hrStorageSize",
 	"1.3.6.1.2.1.25.2.3.1.6": "hrStorageUsed", "1.3.6.1.2.1.25.3.3.1.2": "hrProcessorLoad",
+
+	"1.3.6.1.2.1.33.1.2.1":     "upsBatteryStatus",
+	"1.3.6.1.2.1.33.1.2.2":     "upsSecondsOnBattery",
+	"1.3.6.1.2.1.33.1.2.3":     "upsEstimatedMinutesRemaining",
+	"1.3.6.1.2.1.33.1.2.4":     "upsEstimatedChargeRemaining",
+	"1.3.6.1.2.1.33.1.3.3.1.3": "upsInputVoltage",
+	"1.3.6.1.2.1.33.1.4.4.1.5": "upsOutputPercentLoad",
+	"1.3.6.1.2.1.99.1.1.1.1":   "entPhySensorType",
+	"1.3.6.1.2.1.99.1.1.1.2":   "entPhySensorScale",
+	"1.3.6.1.2.1.99.1.1.1.3":   "entPhySensorPrecision",
+	"1.3.6.1.2.1.99.1.1.1.4":   "entPhySensorValue",
+	"1.3.6.1.2.1.99.1.1.1.5":   "entPhySensorOperStatus",
 }
 
 // splitOID splits an OID into the object's name and its row index. For an unknown object, the name is the whole OID.

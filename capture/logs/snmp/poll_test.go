@@ -18,6 +18,7 @@ type agent struct {
 	community   string
 	isSilent    bool // it ignores other communities, where it would otherwise send an error
 	communities []string
+	values      []gosnmp.SnmpPDU // if set, it gives these instead
 }
 
 // answer returns the response to a request, or nil.
@@ -31,6 +32,8 @@ func (a *agent) answer(request []byte) ([]byte, error) {
 	a.communities = slices.Compact(append(a.communities, p.Community))
 	p.PDUType = gosnmp.GetResponse
 	switch {
+	case p.Community == a.community && a.values != nil:
+		p.Variables = append(slices.Clone(a.values), gosnmp.SnmpPDU{Name: systemName, Type: gosnmp.EndOfMibView})
 	case p.Community == a.community:
 		p.Variables = []gosnmp.SnmpPDU{
 			{Name: systemName, Type: gosnmp.OctetString, Value: "core1"},

@@ -233,6 +233,14 @@ func (p *Poll) pollOnce(ctx context.Context, d *device, from *logs.Sender, out l
 		}); err != nil {
 			return err
 		}
+		for _, r := range findReadings(rows[row]) {
+			if err := out.Event(from, func(e *event.Event) error {
+				r.fill(e, from.Name, row)
+				return nil
+			}); err != nil {
+				return err
+			}
+		}
 	}
 	return out.Commit(ctx)
 }
