@@ -61,7 +61,9 @@ func sectionDefinitions() []sectionDefinition {
 		},
 		{
 			id: "risks", zh: "风险与短板", en: "Risks and weak points", forUnit: restrictedToUnit, suggest: suggestRisks,
-			tables: riskTables,
+			tables: func(summary *stats.Summary) []printdoc.Table {
+				return append(riskTables(summary), controlTables(summary)...)
+			},
 		},
 		{
 			id: "fixes", zh: "整改跟踪", en: "Rectification", forUnit: restrictedToUnit, suggest: suggestFixes,
@@ -333,7 +335,7 @@ func suggestRisks(summary *stats.Summary) string {
 	}
 	return currentState + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" +
 		topUnitsSentence("未修复漏洞较多的是", summary, stats.Unfixed) +
-		topUnitsSentence("安全事件较多的是", summary, stats.Incidents)
+		topUnitsSentence("安全事件较多的是", summary, stats.Incidents) + suggestControl(summary)
 }
 
 func suggestFixes(summary *stats.Summary) string {

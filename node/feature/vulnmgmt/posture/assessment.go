@@ -131,8 +131,11 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	// the table plan are number, treatment, measure and owner.
 	risks := &printdoc.Table{Columns: []string{"序号", "资产", "脆弱性", "价值", "威胁", "严重", "风险"}}
 	plan := &printdoc.Table{Columns: []string{"序号", "方式", "措施", "责任"}}
-	add := func(asset, description string, r risk.Rating, treatment, measure, owner string) {
+	details := &printdoc.Table{Columns: []string{"序号", "保密性", "完整性", "可用性", "威胁来源", "已有措施的效果", "可能性", "损失"}}
+	add := func(asset, description, threat string, factors risk.Factors, treatment, measure, owner string) {
 		n := strconv.Itoa(len(risks.Rows) + 1)
+		r := factors.Rate()
+		details.Rows = append(details.Rows, describeFactors(n, threat, factors))
 		risks.Rows = append(risks.Rows, []string{
 			n,
 			asset,
@@ -154,7 +157,7 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 				return nil, err
 			}
 			description, treatment, measure := a.riskTreatment(advice)
-			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+description, a.Rating, treatment, measure, a.Unit)
+			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+description, "people", a.factors, treatment, measure, a.Unit)
 		}
 	}
 	assetRiskCount := len(risks.Rows)
@@ -164,7 +167,7 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 			assets.Grades[r.Rating.Risk.Grade-1]++
 			description := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Vulnerability, wordsZH[e.Threat],
 				cmp.Or(e.Controls, "无"))
-			add(e.Asset, description, r.Rating, e.Treatment, e.Plan, e.Owner)
+			add(e.Asset, description, e.Threat, e.Factors, e.Treatment, e.Plan, e.Owner)
 		}
 	}
 	var gradeCounts []string
@@ -193,8 +196,24 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 			{Table: risks},
 			{Heading: "四、风险处置计划"},
 			{Table: plan},
+			{Heading: "附件：各项风险的赋值"},
+			{Table: details},
 		},
 	}, nil
+}
+
+// describeFactors returns the row that shows how a risk was rated. The controls of a scanned asset are not known.
+func describeFactors(number, threat string, f risk.Factors) []string {
+	grade := func(n int) string { return gradesZH[min(max(n, 1), len(gradesZH))-1] }
+	effect := "未计入"
+	if f.Controls > 0 {
+		effect = fmt.Sprintf("严重程度降低 %d 级", f.Controls)
+	}
+	rating := f.Rate()
+	return []string{
+		number, grade(f.Confidentiality), grade(f.Integrity), grade(f.Availability), wordsZH[threat], effect,
+		grade(rating.Likelihood.Grade), grade(rating.Loss.Grade),
+	}
 }
 
 // findAdvice returns the advice on fixing a vulnerability, which may be nil.

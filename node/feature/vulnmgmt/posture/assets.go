@@ -51,6 +51,8 @@ type Asset struct {
 	Worst    *vulnmgmt.Row    `json:"worst,omitempty" doc:"the most urgent of them"`
 	Alerts   int              `json:"alerts" doc:"groups of the last 7 days"`
 	Services []ExposedService `json:"services,omitempty"`
+
+	factors risk.Factors
 }
 
 // ExposedService is an open port.
@@ -109,7 +111,7 @@ func (s *assetState) matches(text string) bool {
 }
 
 func (sn *snapshot) asset(s *assetState) Asset {
-	a := Asset{AssetRef: s.ref(), Rating: s.rating, Levels: s.levels, Alerts: len(s.alerts)}
+	a := Asset{AssetRef: s.ref(), Rating: s.rating, Levels: s.levels, Alerts: len(s.alerts), factors: s.factors()}
 	// s.mostUrgent is the zero value, without a definition, if the asset has no vulnerability.
 	if s.mostUrgent.EnrichedDefinition != nil {
 		a.Worst = new(sn.ranking.Row(s.mostUrgent))

@@ -57,6 +57,6 @@ func TestTheListAndTheAssessmentGiveTheScannersAdvice(t *testing.T) {
 	}
 
 	blocks := vulnmgmttest.Must(s.Report(t.Context(), Filter{Text: vulnmgmttest.Database})).Blocks
-	treatments := blocks[len(blocks)-1].Table
+	treatments := blocks[len(blocks)-3].Table // the annex follows
 	vulnmgmttest.AssertPrints(t, "安装补丁 KB500", treatments.Rows[0][slices.Index(treatments.Columns, "措施")])
 }

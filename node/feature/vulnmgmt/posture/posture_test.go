@@ -256,6 +256,7 @@ func TestTheReportHasRisksAndTheirTreatment(t *testing.T) {
 			"[[1 门户 10.1.0.1 技术：CVE-2021-44228 2 4 5 23 高] [2 机房 运行：位于地下（自然威胁；已有措施：无） 5 1 4 14 中]]",
 			blocks[6].Table.Rows)
 		vulnmgmttest.AssertPrints(t, "[[1 降低 升级到 2.15.0 或更高版本 教育局] [2 规避 迁入政务云 信息中心]]", blocks[8].Table.Rows)
+		vulnmgmttest.AssertPrints(t, "[[1 低 低 低 人为 未计入 很高 高] [2 很低 很低 很高 自然 未计入 低 很高]]", blocks[10].Table.Rows)
 	})
 }
 
