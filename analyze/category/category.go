@@ -48,7 +48,8 @@ var (
 		"other",
 		"by collection|by asset|by linkage|by weakness|Intelligence source silent|Not Suspicious Traffic|Generic Protocol Command Decode",
 		"other",
-		"Website down|Website down from here|Website slow|Website refuses the probe|Website's certificate|Website's name not resolved|Website has a grave weakness",
+		"Website down|Website still down|Website down from here|Website slow|Website refuses the probe|"+
+			"Website's certificate|Website's name not resolved|Website has a grave weakness",
 		"attack", "",
 	)
 	causes = newClassifier(
