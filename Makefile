@@ -252,6 +252,10 @@ lab-short: ## three scenes of one without move and upgrade, and a small province
 bench-county: build ## what a whole county costs with BENCH_RULES, 48 alerts and 200 lines of logs a second
 	E2E_BINARY=$(CURDIR)/bin/fengsui BENCH_RULES=$(BENCH_RULES) $(AS_SHIPPED) ./node/cli/demo -count 1 -run '^TestWholeCounty$$' -v
 
+.PHONY: bench-storage-return
+bench-storage-return: build ## how long a killed storage node with EVENTS (10,000,000) lines takes to come back, with and without its disk
+	STORAGE_EVENTS=$(or $(EVENTS),10000000) E2E_BINARY=$(CURDIR)/bin/fengsui $(AS_SHIPPED) ./node/siem/collector/e2e -count 1 -timeout 2h -run MeasureReturn -v
+
 .PHONY: bench-hosts
 bench-hosts: build ## what an agent costs its host, and 5 000 of them their node; as root
 	E2E_BINARY=$(CURDIR)/bin/fengsui $(AS_SHIPPED) ./node/feature/agent -run '^$$' -bench . -benchtime 1x -timeout 30m

@@ -123,13 +123,14 @@ func assemble(opt Options) *Node {
 	reports.Hooks.Locate = compromised.PlaceOf
 	reports.Hooks.Risk = vulns
 	addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
-	addModule(n, websitemod.New(n.tree, n.policy, enrichment, n.sensor, intel, vulns))
+	websites := addModule(n, websitemod.New(n.tree, n.policy, enrichment, n.sensor, intel, vulns))
+	cases.MeasureFactsWith(websites.MeasureFacts)
 	fileScan := addModule(n, filescanmod.New(n.policy, n.sensor))
 	dataSecurity := addModule(n, datasecmod.New(n.policy, n.detection, triage, assets, vulns))
 	addModule(n, appauditmod.New(n.policy, masking, n.records, n.detection, search, dispatch, cases, assets,
 		dataSecurity))
 	addModule(n, agentmod.New())
-	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, fileScan))
+	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, fileScan, compromised))
 	devices := addModule(n, responsemod.New(n.tree, n.policy, n.records, n.detection, dispatch, triage, cases, hosts,
 		assets))
 	reports.Hooks.BlocksOnDevices = devices.BlocksOnDevices

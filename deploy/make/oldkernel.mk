@@ -13,3 +13,9 @@ e2e-audit: ## the agent's audit reader with Debian's kernel and auditctl, in QEM
 	@$(MAKE) --no-print-directory debian DEBIAN="qemu-system-x86"
 	deploy/unpack audit-guest
 	AUDIT_GUEST=1 $(AS_SHIPPED) ./node/feature/agent/activity -count 1 -v -run '^TestAuditInAGuest$$'
+
+.PHONY: e2e-luks
+e2e-luks: build ## setup encrypts an empty disk, with Debian's kernel and cryptsetup, in QEMU
+	@$(MAKE) --no-print-directory debian DEBIAN="qemu-system-x86"
+	deploy/unpack luks-guest
+	LUKS_GUEST=1 E2E_BINARY=$(CURDIR)/bin/fengsui $(AS_SHIPPED) ./deploy/luks -count 1 -v -run InAGuest

@@ -78,6 +78,8 @@ func TestNothingTurnsTextIntoCode(t *testing.T) {
 		"capture/logs/sqltable/sqltest",
 		"deploy/benchnode", // a benchmark, not part of the program
 		"deploy/faultnet",
+		"deploy/luks",      // setup starts cryptsetup and its like, with the paths that its operator names
+		"internal/guest",   // starts QEMU for tests, and is not part of the program
 		"deploy/oldkernel", // a tool for tests, not part of the program
 		"deploy/upgrade",
 		"internal/cmd/checkrun", // starts make and git, and is not part of the program

@@ -293,6 +293,8 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 		return nil
 	case c.Session.Locked && !o.AllowLocked:
 		return Problemf(CodeLocked, "enter the password or a one-time code", "the session was idle for too long")
+	case isWallDisplay(c.Session):
+		return refuseWallDisplay(c.Session, o)
 	// An API token has only the rights listed for it, and cannot manage its owner's account.
 	case c.Session.TokenName != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
 		return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", c.Session.TokenName)
@@ -346,4 +348,26 @@ func BodyLimit(r *http.Request, usual int64) int64 {
 		return UploadBytesMax
 	}
 	return usual
+}
+
+// A wall display gets no input, so a person's session would lock there. It has a token instead, which can call only the
+// operations that the display reads, and only as far as its owner may.
+var (
+	wallOperations = []string{
+		"me", "status", "topology", "balance", "map", "posture", "feeds", "log-hosts",
+		"compromised-summary", "attackers", "alert-groups", "waiting-alerts", "cases", "cases-due",
+	}
+	wallRights = []user.Right{user.RightViewSite, user.RightAlerts, user.RightCases}
+)
+
+func isWallDisplay(s *user.Session) bool { return slices.Contains(s.TokenRights, user.RightWall) }
+
+func refuseWallDisplay(s *user.Session, o *Operation) *Problem {
+	// An operation without an ID is a handler's question about a right.
+	isListed := slices.Contains(wallOperations, o.ID) || o.ID == "" && o.Need != ""
+	hasRight := o.Need == "" || slices.Contains(wallRights, o.Need) && s.Account.HasRight(o.Need)
+	if isListed && hasRight {
+		return nil
+	}
+	return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", s.TokenName)
 }

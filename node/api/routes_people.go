@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
@@ -368,7 +369,7 @@ func (ro *Router) me(session *user.Session) Me {
 		out.Todo = []string{}
 	}
 	for _, r := range user.Rights() {
-		if a.HasRight(r) {
+		if a.HasRight(r) && (!isWallDisplay(session) || slices.Contains(wallRights, r)) {
 			out.Rights = append(out.Rights, r)
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/text/width"
 
 	"fengsui/capture/logs/transports"
+	"fengsui/deploy/luks"
 	"fengsui/deploy/systemd"
 	"fengsui/node/api"
 	"fengsui/node/auth/enrol"
@@ -40,7 +41,7 @@ func setupCommand() command.Command {
 	return command.Command{
 		Name: "setup",
 		Args: "[--site CODE --name NAME | --invite FILE] [--data DIR] [--console IP:PORT] [--interface NAME] " +
-			"[--foreground] [--no-service] [--yes] [--json]",
+			"[--encrypt-disk DEVICE [--encrypt-key FILE]] [--foreground] [--no-service] [--yes] [--json]",
 		Summary: "create a site, start it, and print a link to its console",
 		Help: `Does what ` + "`node init`, `node run` and `user add --link`" +
 			` do. At a terminal it asks for what the flags leave open; with --yes, or without a terminal,
@@ -56,6 +57,8 @@ it uses the defaults. A second run changes nothing that exists: it starts a stop
   --user NAME        of the first account, which is system and security administrator, duty officer and analyst. Default: admin
   --separate-duties  three accounts instead: admin (system), security (security, duty, analyst) and auditor
   --interface NAME   capture it at once; --home NETWORKS sets the home networks
+  --encrypt-disk DEVICE  put a new data directory on this empty disk, encrypted with LUKS. Asks you to confirm, and for a passphrase
+                     that is needed at each boot; with --encrypt-key FILE, that file opens it instead
   --foreground       run the node in this process. Otherwise root installs and enables a systemd service, if the
                      data directory is the default. It takes over a node that an earlier run left in the background
   --no-service       install and enable nothing: run the node in the background, as happens without systemd
@@ -85,6 +88,7 @@ type setup struct {
 	foreground, separateDuties, acceptDefaults           bool
 	builtinDetection, noService                          bool
 
+	volume  luks.Volume // its Device is empty unless a disk is to be encrypted
 	machine systemd.Machine
 	unit    string // that is to run the node; "" if it is to run without systemd
 
@@ -120,6 +124,9 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	s.machine = thisMachine()
+	if err := s.createVolume(ctx); err != nil {
+		return err
+	}
 	s.unit = s.chooseUnit(os.Geteuid())
 	client := api.NewClient(filepath.Join(s.dataDir, api.SocketName))
 	defer func() { _ = client.Close() }() // closes only idle connections
@@ -160,6 +167,8 @@ func (s *setup) parse(args []string) error {
 	f.BoolVar(&s.separateDuties, "separate-duties", false, "three accounts")
 	f.Var(&s.interfaces, "interface", "to capture")
 	f.StringVar(&s.homeNetworks, "home", "", "home networks")
+	f.StringVar(&s.volume.Device, "encrypt-disk", "", "an empty disk for the data directory")
+	f.StringVar(&s.volume.KeyFile, "encrypt-key", "", "the file that opens that disk")
 	f.BoolVar(&s.foreground, "foreground", false, "run the node in this process")
 	f.BoolVar(&s.noService, "no-service", false, "install no systemd service")
 	f.BoolVar(&s.builtinDetection, "builtin", true, "a new site has built-in detection on")

@@ -23,6 +23,9 @@ const (
 	// RightCases allows work on incidents, warnings and tickets. It covers all of them if the user also has
 	// RightAlerts, and otherwise only those of the user's unit (organization).
 	RightCases Right = "cases"
+
+	// RightWall makes a token that of a wall display. No role grants it, and the token has no other right.
+	RightWall Right = "wall"
 )
 
 // Rights lists all rights.

@@ -441,7 +441,14 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 	}
 	// A token cannot have a right that its owner lacks. granted holds the rights from roles that the site has defined.
 	owner := Account{Roles: a.roles(), granted: svc.siteRoleRights(a.roles())}
-	for _, r := range t.Rights {
+	needed := t.Rights
+	if slices.Contains(t.Rights, RightWall) {
+		if len(t.Rights) > 1 {
+			return invalidf("a token for a wall display can have no other permission")
+		}
+		needed = []Right{RightViewSite}
+	}
+	for _, r := range needed {
 		if !owner.HasRight(r) {
 			return &ledger.Refusal{Code: codeConflict, Text: "the account has no right " + string(r) + " to give"}
 		}

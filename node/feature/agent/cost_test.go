@@ -97,6 +97,12 @@ while True:
     due += 0.02; time.sleep(max(0, due - time.time())); os.waitpid(os.posix_spawn("/bin/true", ["true", "--at", str(due)], {}), 0)' &
 exec "$0" agent run --data data --system "$1/system" --hear ebpf`
 
+// countLoopbackBytes counts what agent and node have sent each other, as long as the machine is otherwise idle.
+func countLoopbackBytes() float64 {
+	text := must(os.ReadFile("/sys/class/net/lo/statistics/tx_bytes"))
+	return must(strconv.ParseFloat(strings.TrimSpace(string(text)), 64))
+}
+
 func BenchmarkAgent(b *testing.B) {
 	n := startNode(b)
 	host := exec.CommandContext(b.Context(), "sh", "-c", busyHost, n.program, b.TempDir(), n.token)
@@ -117,8 +123,10 @@ func BenchmarkAgent(b *testing.B) {
 	events, cpu, began := taken(), cpuSeconds(pid), time.Now()
 	b.ReportMetric(megabytes(pid, "VmHWM"), "MB-at-start")
 	must(0, os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte("5"), 0)) // the peak begins anew
+	sent := countLoopbackBytes()
 	<-time.After(2 * time.Minute)
 	seconds := time.Since(began).Seconds()
+	b.ReportMetric((countLoopbackBytes()-sent)*8/1000/seconds, "kbit/s")
 	b.ReportMetric(100*(cpuSeconds(pid)-cpu)/seconds, "%-of-a-core")
 	b.ReportMetric((taken()-events)/seconds, "events/s")
 	b.ReportMetric(megabytes(pid, "VmHWM"), "MB-at-most")

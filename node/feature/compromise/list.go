@@ -225,6 +225,18 @@ func (svc *Service) EachCompromised(scope string, visit func(site identity.Site,
 	})
 }
 
+// EachOpenVerdict calls visit for every host of this site whose verdict is not closed. visit must not call the Service.
+func (svc *Service) EachOpenVerdict(visit func(address netip.Addr, name, certainty string)) error {
+	return svc.read(func(ix *index) {
+		for _, h := range ix.hosts {
+			isRelay := h.entries[0].record().BehindRelay
+			if h.site == svc.cfg.Site && !h.verdict.state.IsClosed() && !isRelay {
+				visit(h.address(), h.loggedName(), string(h.verdict.certainty))
+			}
+		}
+	})
+}
+
 func (svc *Service) isOwned(h *host, owns Owns) bool {
 	return owns == nil || h.site == svc.cfg.Site && h.address().IsValid() && owns(h.address())
 }

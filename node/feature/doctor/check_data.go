@@ -9,7 +9,6 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/feature/doctor/coverage"
-	"fengsui/node/site/policy"
 )
 
 // checkAlgorithms reports the result of comparing the SM algorithms with a second implementation.
@@ -213,24 +212,6 @@ func checkPolicies(f *facts) finding {
 			"policies signed with SM2: %d; refused by a node: %d", len(f.Policies), refused).
 		withAdvice("下发策略；被拒绝的原因见 fengsui policy status",
 			"issue policies; fengsui policy status says why one is refused")
-}
-
-func checkRuleFreshness(f *facts) finding {
-	var newestRuleset api.Policy
-	for _, p := range f.Policies {
-		if p.Kind == policy.KindRuleset && !p.Withdrawn && p.Created.After(newestRuleset.Created) {
-			newestRuleset = p
-		}
-	}
-	result := newFinding("fresh-rules", "规则每月更新", "Rules renewed monthly").
-		metIf(f.now.Sub(newestRuleset.Created) <= 31*day, "上次 %s，规则集 %s v%d", "last at %s: rule set %s v%d",
-			formatMinute(newestRuleset.Created), newestRuleset.Name, newestRuleset.Version)
-	if newestRuleset.Name == "" {
-		result = result.notMet("尚未下发规则集；内置检测只随程序升级而更新",
-			"no rule set has been issued; built-in detection changes only with the program")
-	}
-	return result.withAdvice("启用更新源（fengsui updates enable），或导入离线更新包（fengsui updates import）",
-		"turn a source on (fengsui updates enable), or import an offline package (fengsui updates import)")
 }
 
 // checkOnSite returns a check for a requirement that must be inspected on site. zh and en name the evidence to show.

@@ -221,7 +221,7 @@ func (f *facts) dsagClauses() []api.Clause {
 		f.clause("6.7.6 a", "可配置账号策略", "Account rules can be set", checkLockout, checkPasswordRules),
 		f.clause("6.7.6 b", "各模块每天至少对时一次", "Clocks are set daily", checkNTP, checkClockOffset),
 		f.clause("6.7.6 c", "特征库每月至少升级一次", "Signatures are renewed monthly", checkRuleFreshness,
-			notImplemented("恶意代码规则的每月更新检查", "monthly check of the rules for malware")),
+			checkLogRuleFreshness, checkMalwareRuleFreshness),
 		f.clause("6.7.7", "监控自身的运行状态", "The system watches itself", checkHealth, checkDisk, checkQuorum),
 	}
 }

@@ -27,6 +27,7 @@ func sound() *facts {
 		free:             1 << 40,
 		volume:           volumeState{device: "dm-0", encrypted: true},
 		keyEncrypted:     true,
+		programTime:      now,
 		ntpKnown:         true,
 		clockSynced:      true,
 		receiveBufferMax: 8 << 20,
@@ -129,8 +130,12 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"collection":       func(f *facts) { f.Status.Inputs = nil },
 		"policies":         func(f *facts) { f.Policies[0].States = map[string]int{"refused": 1} },
 		"fresh-rules":      func(f *facts) { f.now = f.now.Add(32 * day) },
-		"areas":            func(f *facts) { f.Areas["n1/eth1"] = []string{"wan", "man"} },
-		"module-intel":     func(f *facts) { f.IntelFailing = []string{"cert"} },
+		"fresh-sigma":      func(f *facts) { f.programTime = f.now.Add(-32 * day) },
+		"fresh-traits": func(f *facts) {
+			f.Policies = append(f.Policies, api.Policy{Kind: "traits", Name: "old", Created: f.now.Add(-32 * day)})
+		},
+		"areas":        func(f *facts) { f.Areas["n1/eth1"] = []string{"wan", "man"} },
+		"module-intel": func(f *facts) { f.IntelFailing = []string{"cert"} },
 	}
 	for module, name := range map[string]string{
 		"collection": "inputs",
@@ -185,7 +190,7 @@ func TestOnlyWhatTheProductLacksIsCalledAbsent(t *testing.T) {
 			}
 		}
 	}
-	const want = "8.1.4.2 g; 8.3 f; 8.4 b; 8.4 c; 6.7.6 c"
+	const want = "8.1.4.2 g; 8.3 f; 8.4 b; 8.4 c"
 	if got := strings.Join(numbers, "; "); got != want {
 		t.Errorf("absent: %s; want %s", got, want)
 	}

@@ -17,6 +17,7 @@ type machine struct {
 	volume       volumeState
 	exposedPath  string // dataDir, or a key file in it, if other users can access it; otherwise ""
 	keyEncrypted bool
+	programTime  time.Time
 
 	// ntpKnown is set if the kernel reported the clock's state. Only then are clockSynced and clockError valid.
 	ntpKnown, clockSynced bool
@@ -43,6 +44,7 @@ func readMachine(dataDir string) machine {
 	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
 	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dataDir), "node.key"), "ENCRYPTED PRIVATE KEY")
 	m.volume = inspectVolumes(dataDir)
+	m.programTime = readProgramTime()
 	m.askKernel()
 	return m
 }

@@ -144,6 +144,7 @@ const (
 	Releasing     = "releasing"
 	IsolationLost = "loose" // should be isolated, but isolation failed or was ended on the host
 	Revoked       = "revoked"
+	Agentless     = "agentless" // a Windows host, known from logs, alerts and scans
 )
 
 // stateOf derives a host's state from the isolation that is ordered and the status that the host last reported.

@@ -12,6 +12,7 @@ import (
 	"fengsui/node/feature/agent/inventory"
 	"fengsui/node/feature/agent/protocol"
 	"fengsui/node/infra/paging"
+	"fengsui/node/storage/docstore"
 )
 
 // Row is the summary of a host in a list. The state "waiting" means that its agent has not reported yet. "loose" means
@@ -20,7 +21,7 @@ import (
 type Row struct {
 	Name  string `json:"name"`
 	Group string `json:"group,omitempty"`
-	State string `json:"state" enum:"waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
+	State string `json:"state" enum:"waiting,online,silent,isolating,isolated,releasing,loose,revoked,agentless"`
 	// Address is the address that the host connects from or, behind NAT, the first one that it reports.
 	Address string    `json:"address,omitempty" doc:"the one it comes from or, behind a translator, the first it says it has"`
 	OS      string    `json:"os,omitempty"`
@@ -37,6 +38,8 @@ type Row struct {
 	FailedChecks      int     `json:"failed" doc:"checks of the baseline"`
 	UnreviewedChanges int     `json:"changed" doc:"changes of files that nobody has accepted"`
 	Trend             []Point `json:"trend,omitempty"`
+
+	Unknown []string `json:"unknown,omitempty" enum:"updates,baseline,files,logs" doc:"what the score cannot count"`
 }
 
 // rowOf summarizes a host from its enrolment record m and its reported status s. In each of s.MissingUpdates,
@@ -78,7 +81,7 @@ func rowOf(m *Member, s *Status) Row {
 // Filter selects hosts.
 type Filter struct {
 	Text          string `query:"q" maxLength:"100" doc:"part of the name, group, address or system"`
-	State         string `query:"state" enum:",waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
+	State         string `query:"state" enum:",waiting,online,silent,isolating,isolated,releasing,loose,revoked,agentless"`
 	MissingUpdate string `query:"lacks" maxLength:"64" doc:"the ID of an update"`
 	FailedCheck   string `query:"fails" maxLength:"64" doc:"the ID of a check"`
 	Offset        int    `query:"offset" minimum:"0"`
@@ -117,6 +120,12 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 			rows = append(rows, r)
 		}
 	}
+	agentless, agentlessErr := svc.listAgentless()
+	for _, r := range agentless {
+		if filter.matches(&r, &Status{}) {
+			rows = append(rows, r)
+		}
+	}
 	sortKey := func(r Row) int {
 		if !r.Scored {
 			// Hosts without a score sort after the best score, 100.
@@ -128,7 +137,7 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 		return cmp.Or(cmp.Compare(sortKey(a), sortKey(b)), cmp.Compare(a.Name, b.Name))
 	})
 	page, total := paging.Slice(rows, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
-	return Page{total, page}, err
+	return Page{total, page}, errors.Join(err, agentlessErr)
 }
 
 // Host holds all details of one host. From is the address from which the site sees the host connect. Revoked is the
@@ -184,6 +193,11 @@ type Checked struct {
 // Host returns the details of the host with the given name or address.
 func (svc *Service) Host(host string) (*Host, error) {
 	m, err := svc.findMember(host)
+	if errors.Is(err, docstore.ErrUnknown) {
+		if h, agentlessErr := svc.findAgentless(host); h != nil || agentlessErr != nil {
+			return h, agentlessErr
+		}
+	}
 	if err != nil {
 		return nil, err
 	}

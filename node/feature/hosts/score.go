@@ -27,9 +27,10 @@ type Costs struct {
 	Baseline int `json:"baseline" doc:"at most 45"`
 	Files    int `json:"files" doc:"at most 15"`
 	Silence  int `json:"silence" doc:"0 or 20"`
+	Threats  int `json:"threats,omitempty" doc:"at most 60; only of a host without an agent"`
 }
 
-func (c Costs) score() int { return max(0, 100-c.Updates-c.Baseline-c.Files-c.Silence) }
+func (c Costs) score() int { return max(0, 100-c.Updates-c.Baseline-c.Files-c.Silence-c.Threats) }
 
 // costs returns the deductions for the enrolled host m: for missing updates, failed baseline checks and unreviewed file
 // changes. Each cause is capped, so that many small problems of one kind do not hide the others. Silence is not set

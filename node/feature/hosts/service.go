@@ -53,6 +53,9 @@ type Config struct {
 	AddSurvey     vuln.Intake
 	AddSightings  func(...asset.Sighting) error
 	Sample        func(host string, s *protocol.Sample)
+
+	// Agentless lists the site's Windows hosts. It may be nil.
+	Agentless func() ([]AgentlessHost, error)
 }
 
 // Detector is the detector name in this package's alerts.
@@ -88,6 +91,7 @@ type Service struct {
 	wakeup            chan struct{}
 	enrolMu           sync.Mutex // avoids repeated write conflicts between hosts that share a token
 	checkIns, refused atomic.Uint64
+	agentless         agentlessCache
 
 	mu                 sync.Mutex
 	statusCache        map[string]*Status // values are immutable, and are replaced on change
@@ -187,6 +191,8 @@ func (svc *Service) Run(ctx context.Context) error {
 		// unreadable store recovers.
 		if all, _ := svc.members.All(); len(all) > 0 {
 			periodic = time.After(time.Minute)
+		} else if svc.cfg.Agentless != nil {
+			periodic = time.After(10 * time.Minute)
 		}
 		select {
 		case <-ctx.Done():

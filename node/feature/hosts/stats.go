@@ -1,6 +1,7 @@
 package hosts
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -19,6 +20,8 @@ type Tally struct {
 	Hosts    int `json:"hosts"`
 	Silent   int `json:"silent"`
 	Isolated int `json:"isolated"`
+
+	Agentless int `json:"agentless,omitempty" doc:"Windows hosts, which are among hosts"`
 	// RunningVulnerable counts the hosts that run a program with a known vulnerability.
 	RunningVulnerable int `json:"in_use" doc:"with a weakness in a running program"`
 	// Good, Fair and Poor count the hosts whose score is at least 85, from 60 to 84, and below 60.
@@ -52,7 +55,7 @@ func (svc *Service) Overview() (o Overview, err error) {
 	if err != nil {
 		return o, err
 	}
-	o.CheckInInterval, o.Events = CheckInInterval(o.Here.Hosts), svc.acceptsEvents()
+	o.CheckInInterval, o.Events = CheckInInterval(o.Here.Hosts-o.Here.Agentless), svc.acceptsEvents()
 	// "" selects the stored statistics of all sites.
 	err = svc.stats.Each("", siteStatsKey, func(it lwwstore.Item[SiteStats]) bool {
 		if v := it.Value; it.Origin != svc.cfg.Site && v.Hosts > 0 {
@@ -76,10 +79,17 @@ func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 	}
 	stored, _, err = svc.stats.Get(svc.cfg.Site, siteStatsKey)
 	current = SiteStats{Site: svc.cfg.Site.String(), At: time.Now(), Trend: stored.Trend}
-	var scores []int
+	agentless, agentlessErr := svc.listAgentless()
+	err = errors.Join(err, agentlessErr)
+	rows := slices.Clone(agentless)
 	for _, m := range members {
-		summary := rowOf(m, svc.statusOf(m))
+		rows = append(rows, rowOf(m, svc.statusOf(m)))
+	}
+	var scores []int
+	for _, summary := range rows {
 		switch summary.State {
+		case Agentless:
+			current.Agentless++
 		case Revoked:
 			continue
 		case Silent:

@@ -21,6 +21,9 @@ import (
 const (
 	kindVulnerability webpage.Kind = "weakness"
 	kindDownHere      webpage.Kind = "down-here" // down from one of several probe sites
+
+	kindDownLong    webpage.Kind = "down-long"    // an outage nears the duty to report
+	kindDefacedLong webpage.Kind = "defaced-long" // a defacement nears the duty to report
 )
 
 // alertKind describes the alert for one kind of finding: its level, its English and Chinese titles, and its attack
@@ -37,6 +40,7 @@ type alertKind struct {
 func alertKinds() []alertKind {
 	return []alertKind{
 		{webpage.Defaced, alert.Critical, "Website defaced", "网页被篡改", correlate.Impact, "T1491.002"},
+		{kindDefacedLong, alert.Critical, "Website still defaced", "网页篡改即将达到报告时长", correlate.Impact, "T1491.002"},
 		{webpage.Trojan, alert.Critical, "Website attacks its visitors", "网页被挂马", correlate.Impact, "T1189"},
 		{checks.DNSHijack, alert.Critical, "Website's name hijacked", "域名被劫持", correlate.Impact, "T1584.001"},
 		{webpage.Mining, alert.High, "Website mines coins", "网页被植入挖矿脚本", correlate.Impact, "T1496"},
@@ -44,6 +48,7 @@ func alertKinds() []alertKind {
 		{webpage.Injected, alert.High, "Unknown script in website", "网页出现可疑脚本", correlate.Execution, "T1059.007"},
 		{webpage.Leak, alert.High, "Website leaks personal data", "网站泄露个人信息", "", ""},
 		{checks.Down, alert.High, "Website down", "网站无法访问", "", ""},
+		{kindDownLong, alert.High, "Website still down", "网站无法访问即将达到报告时长", "", ""},
 		{kindVulnerability, alert.High, "Website has a grave weakness", "网站存在高危漏洞", "", ""},
 		{kindDownHere, alert.Medium, "Website down from here", "网站从本监测点无法访问", "", ""},
 		{checks.DNSFailure, alert.Medium, "Website's name not resolved", "域名解析失败", "", ""},
@@ -142,7 +147,7 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 		Class:    spec.en,
 		Grade:    spec.level,
 		Severity: int(spec.level),
-		Entity:   "website:" + key.ID,
+		Entity:   entityPrefix + key.ID,
 		Msg:      fmt.Sprintf("%s: %s (%s)", spec.en, name, s.Entry.URL),
 		Proto:    "TCP",
 		AppProto: "http",

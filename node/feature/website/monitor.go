@@ -189,6 +189,7 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
 		mo.watcher.Late.Add(1)
 	}
+	previousRound := mo.At
 	mo.At = time.Now()
 	mo.urgent[checkPage] = false
 	mo.pageDigest = 0
@@ -257,6 +258,7 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	if changed := mo.evaluate(checkPage, &mo.baselines.Page, view, complete); changed {
 		mo.markExpensiveChecksUrgent()
 	}
+	mo.warnOfDurations(previousRound)
 	return nil
 }
 

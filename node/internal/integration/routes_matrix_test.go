@@ -95,6 +95,10 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 			token := session(user.Roles()...)
 			token.Session.TokenName, token.Session.TokenRights = "x", []user.Right{"another"}
 			check("a token of another right", token, false)
+			if method != "get" {
+				token.Session.TokenRights = []user.Right{user.RightWall}
+				check("a wall display", token, false)
+			}
 		}
 	}
 	if calls < 50 {

@@ -84,7 +84,13 @@ func sampleLines(n int) []byte {
 
 // BenchmarkSyslogToJournal sends syslog over two TCP connections, to be read, normalized, written to disk, and judged
 // by 300 Sigma rules. The senders share the cores.
-func BenchmarkSyslogToJournal(b *testing.B) {
+func BenchmarkSyslogToJournal(b *testing.B) { measureSyslog(b, 2, 20000) }
+
+// BenchmarkThousandSenders does the same over 1,000 connections at once.
+func BenchmarkThousandSenders(b *testing.B) { measureSyslog(b, 1000, 100) }
+
+// measureSyslog has each sender write block lines at a time.
+func measureSyslog(b *testing.B, senders, block int) {
 	rules := sigmaRules(b, 300)
 	set, err := normalize.CompileOverBuiltin(nil)
 	if err != nil {
@@ -110,7 +116,6 @@ func BenchmarkSyslogToJournal(b *testing.B) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- c.Run(ctx) }()
-	const senders, block = 2, 20000
 	lines := sampleLines(block)
 	per := (b.N/senders + block - 1) / block
 	b.SetBytes(int64(len(lines) / block))

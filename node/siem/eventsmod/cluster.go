@@ -188,11 +188,13 @@ func storeKeyCommand() command.Command {
 
 func storeServeCommand() command.Command {
 	return command.Command{
-		Name:    "store serve",
-		Args:    "--dir DIR [--listen ADDRESS:PORT] [--key FILE] [--events DAYS] [--logs DAYS] [--alerts DAYS] [--json]",
+		Name: "store serve",
+		Args: "--dir DIR [--listen ADDRESS:PORT] [--key FILE] [--events DAYS] [--logs DAYS] [--alerts DAYS] " +
+			"[--backup-to DIR] [--backup-every 24h] [--json]",
 		Summary: "run a storage node",
 		Help: `Keeps a share of a site's events in DIR, for the nodes that list it in store.nodes. It listens at TCP port 7410, and the key is DIR/store.key.
 Events and logs are kept for 184 days and alerts for 366; the site's own settings may not ask for more.
+With --backup-to, it copies its new events to that directory on a schedule, as store backup does.
 
     fengsui store serve --dir /var/lib/fengsui-store`,
 		Run: runStoreServe,
@@ -204,6 +206,8 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	dir := f.String("dir", "", "where events are kept")
 	listen := f.String("listen", ":7410", "TCP address")
 	keyFile := f.String("key", "", "file from fengsui store key")
+	backupRoot := f.String("backup-to", "", "directory of the backup")
+	backupInterval := f.Duration("backup-every", 24*time.Hour, "time between two backups")
 	// These are the retention periods, indexed by event class.
 	retentionDays := []*int{f.Int("events", 184, "days"), f.Int("logs", 184, "days"), f.Int("alerts", 366, "days")}
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
@@ -211,6 +215,9 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	}
 	if *dir == "" {
 		return command.Usagef("want --dir")
+	}
+	if *backupInterval < time.Second {
+		return command.Usagef("--backup-every must be at least 1s")
 	}
 	if *keyFile == "" {
 		*keyFile = filepath.Join(*dir, "store.key")
@@ -280,6 +287,11 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 			}
 		}
 	})
+	if *backupRoot != "" {
+		watching.Go(func() {
+			runStorageBackups(ctx, *backupInterval, cfg.Logger, func() error { return backUpStorageNode(ctx, *dir, *backupRoot, key) })
+		})
+	}
 	err = store.Serve(ctx, listener, key)
 	cancel()
 	watching.Wait()

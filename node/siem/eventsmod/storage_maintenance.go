@@ -8,11 +8,14 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"time"
 
+	"fengsui/federation/task"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/config"
 	"fengsui/node/module/command"
 	"fengsui/node/storage/eventstore/maintenance"
@@ -40,6 +43,45 @@ func (k storageKey) verify(text, signature []byte) error {
 		return errors.New("the signature was not made with this key")
 	}
 	return err
+}
+
+func (k storageKey) newBackupSealer() (*gmcrypto.Sealer, error) {
+	dataKey := gmcrypto.HMACSM3(k, []byte("backup"))
+	return gmcrypto.NewSealer(dataKey[:gmcrypto.DataKeySize])
+}
+
+// backUpStorageNode copies the new events of the storage node in dir, as store backup does. It does not create
+// backupRoot, which may be a share that is not mounted.
+func backUpStorageNode(ctx context.Context, dir, backupRoot string, keyFile *tls.Config) error {
+	key, err := extractStorageKey(keyFile)
+	if err != nil {
+		return err
+	}
+	sealer, err := key.newBackupSealer()
+	if err != nil {
+		return err
+	}
+	if _, err := os.Stat(backupRoot); err != nil {
+		return fmt.Errorf("find the backup: %w", err)
+	}
+	return eachStorageIn(dir, func(s classStorage) error {
+		backupDir := filepath.Join(backupRoot, s.class)
+		_, err := maintenance.Backup(ctx, s.dir, backupDir, s.class, s.engine, sealfile.Vault{Sealer: sealer})
+		return err
+	})
+}
+
+// runStorageBackups backs a storage node up soon after its start, and then at an interval. It retries within the hour.
+func runStorageBackups(ctx context.Context, every time.Duration, log *slog.Logger, backUp func() error) {
+	for delay := min(every, time.Minute); task.Sleep(ctx, delay); {
+		delay = every
+		if err := backUp(); err == nil {
+			log.Info("the events are backed up")
+		} else if ctx.Err() == nil {
+			log.Error("the events could not be backed up", "error", err)
+			delay = min(every, time.Hour)
+		}
+	}
 }
 
 // signStorageNode signs the finished days of the storage node in dir, as a node does for its own store.
@@ -93,8 +135,7 @@ func (s storageNodeFlags) findStore(f *command.Flags) (string, config.Store, *gm
 	if err != nil {
 		return "", config.Store{}, nil, err
 	}
-	dataKey := gmcrypto.HMACSM3(key, []byte("backup"))
-	sealer, err := gmcrypto.NewSealer(dataKey[:gmcrypto.DataKeySize])
+	sealer, err := key.newBackupSealer()
 	return *s.dir, config.Store{}, sealer, err
 }
 

@@ -2,10 +2,14 @@ package eventsmod
 
 import (
 	"bytes"
+	"context"
+	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fengsui/node/module/command"
@@ -56,6 +60,15 @@ func TestAStorageNodeIsVerifiedBackedUpAndRestored(t *testing.T) {
 	run(storeBackupCommand(), "--dir @typo --key @old/store.key --to @copy", false, "not the directory of a storage node")
 	run(storeBackupCommand(), "--dir @old --to @copy", true, "logs")
 
+	write("scheduled/mounted", "")
+	if err := backUpStorageNode(t.Context(), root+"/old", root+"/scheduled", key); err != nil {
+		t.Fatal(err)
+	}
+	run(storeRestoreCommand(), "--dir @other --key @old/store.key --from @scheduled", true, "logs")
+	if got, err := os.ReadFile(filepath.Join(root, "other"+day+"0A/values.bin")); string(got) != "a line" {
+		t.Errorf("the scheduled backup gives %q, %v, want the line", got, err)
+	}
+
 	write("old"+day+"0A/values.bin", "a lime")
 	run(storeVerifyCommand(), "--dir @old", false, "damaged")
 
@@ -64,4 +77,23 @@ func TestAStorageNodeIsVerifiedBackedUpAndRestored(t *testing.T) {
 	if got, err := os.ReadFile(filepath.Join(root, "new"+day+"0A/values.bin")); string(got) != "a line" {
 		t.Errorf("got %q, %v, want the content from before the change", got, err)
 	}
+}
+
+func TestAStorageNodeIsBackedUpDailyAndRetriesWithinTheHour(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Hour)
+		defer cancel()
+		began := time.Now()
+		var times []time.Duration
+		runStorageBackups(ctx, 24*time.Hour, slog.New(slog.DiscardHandler), func() error {
+			times = append(times, time.Since(began))
+			if len(times) == 1 {
+				return os.ErrNotExist
+			}
+			return nil
+		})
+		if got, want := fmt.Sprint(times), "[1m0s 1h1m0s 25h1m0s]"; got != want {
+			t.Errorf("backups ran after %s, want %s", got, want)
+		}
+	})
 }

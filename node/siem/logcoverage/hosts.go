@@ -275,6 +275,16 @@ func (s *Service) Hosts(filter LogHostFilter) (LogHostList, error) {
 	return list, nil
 }
 
+// ListPlatform returns the hosts of a platform, without the counts of their detections.
+func (s *Service) ListPlatform(platform string) (list []LogHost) {
+	for _, h := range s.mergeHosts(anyHost) {
+		if h.Platform == platform {
+			list = append(list, h.LogHost)
+		}
+	}
+	return list
+}
+
 // Host describes the logs of the host with a name.
 func (s *Service) Host(name string) (LogHostDetail, error) {
 	name = cmp.Or(hostmap.HostName(name), name)

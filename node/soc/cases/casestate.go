@@ -310,6 +310,7 @@ func (c *caseState) toEvalEvent(e *event) eval.Event {
 	// r.Done lists the events that fulfil the register. A record that was made for a unit counts as that unit's action.
 	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == RegisterEntryAdded {
 		out.By = cmp.Or(e.Attrs["unit"], e.By)
+		out.At = c.recordTime(r, e).In(c.plan.Zone)
 		if len(r.Done) > 0 {
 			out.Kind = r.Done[0].Event
 		}

@@ -269,6 +269,11 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	v := c.show(who, tree.Sites)
+	if who.Staff {
+		if err := e.adviseFromMeasurements(ctx, c, &v); err != nil { // the case must be shown anyway
+			e.Log.Logger.Warn("cannot read the measurements for an incident", "case", number, "error", err)
+		}
+	}
 	// For a case from a site below, show whether its plan conflicts with this site's rules for plans.
 	if who.Staff && c.wasAbove(c.localSite, c.Site) {
 		if err := e.Plans.Check(c.edition); err != nil {

@@ -134,8 +134,9 @@ func (c *caseState) supportsEvent(eventKind string) bool {
 	switch {
 	case !isKnown:
 		return false
-	// A register is a list of records that the plan requires the site to keep. Any case accepts such records if the
-	// plan has registers, and a register case accepts nothing else.
+	case eventKind == FileWithdrawn:
+		return true
+	// Any case accepts records if the plan has registers, and a register's case accepts nothing else.
 	case eventKind == RegisterEntryAdded || c.Kind == KindRegister:
 		return eventKind == RegisterEntryAdded && len(c.plan.Registers) > 0
 	case eventKind == warningProposed || isAnnouncement(eventKind):

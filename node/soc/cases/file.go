@@ -89,18 +89,14 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 			File:       f,
 			eventTexts: eventTexts{Text: u.Text, Attrs: map[string]string{"name": u.Name, "sm3": f.SM3}},
 		}
-		// refuse returns the reason why the caller may not add this event, or nil.
+		if err := ch.linkFileToRecord(ev, u.Record); err != nil {
+			return err
+		}
 		if r := ch.refuse(who, ev); r != nil {
 			return r
 		}
-		// Files are counted separately for each unit (an organization that the site serves) and for the site's staff,
-		// whose events have no unit. A register, which is a list of records that the site must keep, takes no files.
-		isFromOtherUnit := func(other *event) bool { return other.Unit != ev.Unit }
-		fileCount := len(slices.DeleteFunc(ch.ownFiles(), isFromOtherUnit))
-		unitLimitReached := ev.Unit != "" && fileCount >= unitFilesMax
-		if ch.Kind == KindRegister || fileCount >= filesMax || unitLimitReached {
-			return invalidf("a site's staff add at most %d files to a case, a unit %d, and nobody any to a register",
-				filesMax, unitFilesMax)
+		if err := ch.checkFileLimits(ev); err != nil {
+			return err
 		}
 		ch.add(ev)
 		alreadyStored, err := e.Log.Holds(ch.contentKey(f.SM3))
@@ -119,6 +115,18 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		}
 		return nil
 	})
+}
+
+// checkFileLimits refuses a file beyond the limits of a case. Each unit and the staff are counted separately.
+func (c *caseState) checkFileLimits(added *event) error {
+	earlier := slices.DeleteFunc(c.ownFiles(), func(other *event) bool { return other.Unit != added.Unit })
+	if c.Kind == KindRegister {
+		return checkRegisterFileLimits(append(earlier, added))
+	}
+	if len(earlier) >= filesMax || added.Unit != "" && len(earlier) >= unitFilesMax {
+		return invalidf("a site's staff add at most %d files to a case, and a unit %d", filesMax, unitFilesMax)
+	}
+	return nil
 }
 
 // ownFiles returns the events that attached files at this site.
@@ -144,7 +152,11 @@ func (c *caseState) files(who Caller) (list []File) {
 		}
 		// Both kinds of event remove an earlier listing of the same file. Only a fileAdded event has a File, and it
 		// adds the file to the list again.
-		list = slices.DeleteFunc(list, func(f File) bool { return f.Site == e.origin() && f.SM3 == e.Attrs["sm3"] })
+		list = slices.DeleteFunc(list, func(f File) bool {
+			// The same file may belong to several records. A withdrawal removes it from all of them.
+			isSameListing := e.File == nil || f.record == e.Attrs[attrRecord]
+			return f.Site == e.origin() && f.SM3 == e.Attrs["sm3"] && isSameListing
+		})
 		if f := e.File; f != nil {
 			list = append(list, File{
 				Name:       e.Attrs["name"],
@@ -155,6 +167,7 @@ func (c *caseState) files(who Caller) (list []File) {
 				Who:        e.Who,
 				Site:       e.origin(),
 				StoredHere: f.StoredHere && e.origin() == c.localSite,
+				record:     e.Attrs[attrRecord],
 			})
 		}
 	}
@@ -207,4 +220,51 @@ func (e *Engine) File(ctx context.Context, who Caller, number, sm3 string) (Uplo
 		}, nil
 	}
 	return Upload{}, fmt.Errorf("%w: this site keeps no file %q of %s", ErrUnknown, sm3, number)
+}
+
+// attrRecord is the attribute by which a file names the first version of its record, so that it stays with corrections.
+const attrRecord = "record"
+
+// A register is never archived, so its files stay in the ledger.
+const (
+	maxRegisterFiles     = 1000
+	maxRegisterFileBytes = 128 << 20
+)
+
+// linkFileToRecord notes the record that a file belongs to. Every file of a register needs one.
+func (c *caseState) linkFileToRecord(added *event, id string) error {
+	if id == "" && c.Kind != KindRegister {
+		return nil
+	}
+	record := c.byID[id]
+	if record == nil || record.What != RegisterEntryAdded || record.origin() != c.localSite {
+		return invalidf("this site has made no record %q", id)
+	}
+	added.setAttr(attrRecord, c.firstVersion(record).id())
+	return nil
+}
+
+func checkRegisterFileLimits(files []*event) error {
+	var storedBytes int64
+	for _, e := range files {
+		if e.File.StoredHere {
+			storedBytes += e.File.Bytes
+		}
+	}
+	if len(files) > maxRegisterFiles || storedBytes > maxRegisterFileBytes {
+		return invalidf("a register keeps at most %d files and %d MiB", maxRegisterFiles, maxRegisterFileBytes>>20)
+	}
+	return nil
+}
+
+// addFiles adds to each record the files that are attached to any of its versions.
+func (c *caseState) addFiles(who Caller, records []Record) {
+	files := c.files(who)
+	if len(files) == 0 {
+		return
+	}
+	for i := range records {
+		id := c.firstVersion(c.byID[records[i].ID]).id()
+		records[i].Files = slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.record != id })
+	}
 }

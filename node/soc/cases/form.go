@@ -497,6 +497,10 @@ func (c *caseState) report(e *event) Report {
 func (c *caseState) document(r Report) Document {
 	doc := Document{Report: r, Case: c.row(c.allDeadlines())}
 	if f := c.form(r.Form.EN); f != nil && matchesEvent(f.For, reviewFinished) {
+		doc.Assets = c.affectedAssets()
+		for _, e := range c.all(systemCleaned) {
+			doc.Cleanups = append(doc.Cleanups, Cleanup{At: e.At, Text: c.maskPersonalData(e.Text)})
+		}
 		doc.Path = c.attackPath()
 		doc.Vulnerabilities = c.vulnerabilities()
 	}

@@ -203,7 +203,12 @@ func TestAnExerciseMarksTheAttackingTeamAndEndsWithASummary(t *testing.T) {
 			above.list(officer, Filter{Group: "g2"}))
 		is(t, "4 [] 2", len(home.view(n).Tasks), home.view(n).Attackers, len(above.view(n).Attackers))
 		above.refuses(officer, n, entry(closed), Summarised)
-		above.enter(officer, n, above.view(n).offered(Summarised).Entry, entry(closed))
-		is(t, "攻防演习：送达 5 家，确认 0 家，完成全部任务 0 家，收到反馈 0 条。发现攻击队告警 2 组，涉及目标 1 个。", above.view(n).Summary)
+		summary := above.view(n).offered(Summarised).Entry
+		above.refuses(officer, n, summary, "组织能力, 监测预警, 联动防护, 人员技术能力")
+		above.refuses(officer, n, entry(Summarised).saying("组织能力：有序。监测预警：及时。联动防护：\n人员技术能力：-"), "联动防护, 人员技术能力")
+		summary.Text = strings.ReplaceAll(summary.Text+"\n", "：\n", "：良好\n")
+		above.enter(officer, n, summary, entry(closed))
+		is(t, "攻防演习：送达 5 家，确认 0 家，完成全部任务 0 家，收到反馈 0 条。发现攻击队告警 2 组，涉及目标 1 个。\n"+
+			"组织能力：良好\n监测预警：良好\n联动防护：良好\n人员技术能力：良好", above.view(n).Summary)
 	})
 }

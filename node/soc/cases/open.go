@@ -285,6 +285,12 @@ func assetFacts(p *plan.Plan, a Asset) map[string]string {
 			facts[f.EN] = f.Values[i].EN
 		}
 	}
+	// Other facts have a value "general" too, so it is not in applies.
+	if _, asksImportance := p.Fact("importance"); asksImportance && a.Name != "" && !a.Important {
+		if general, err := p.Answer("importance", "general"); err == nil {
+			facts["importance"] = general
+		}
+	}
 	return facts
 }
 

@@ -114,6 +114,33 @@ func (c *caseState) needsSummary() bool {
 		slices.ContainsFunc(c.plan.Tasks, func(t plan.Task) bool { return t.During == c.Mode })
 }
 
+// summaryHeadings returns the subjects that the plan prescribes for the summary of an exercise.
+func (c *caseState) summaryHeadings() []string {
+	i := slices.IndexFunc(c.plan.Forms, func(f plan.Form) bool { return f.EN == "summary of an exercise" })
+	if i < 0 || c.Mode != modeExercise {
+		return nil
+	}
+	return fieldNames(&c.plan.Forms[i])
+}
+
+// refuseIncompleteSummary refuses a summary that lacks a heading, or has no text under one.
+func (c *caseState) refuseIncompleteSummary(text string) *Refusal {
+	headings := c.summaryHeadings()
+	var missing []string
+	for _, heading := range headings {
+		_, section, _ := strings.Cut(text, heading)
+		section = strings.TrimLeft(section, "：: \n")
+		startsNextSection := slices.ContainsFunc(headings, func(next string) bool { return strings.HasPrefix(section, next) })
+		if startsNextSection || !plan.HasContent(section) {
+			missing = append(missing, heading)
+		}
+	}
+	if missing == nil {
+		return nil
+	}
+	return &Refusal{Message: Word{"总结缺少这些方面", "the summary says nothing on these subjects"}, Missing: missing}
+}
+
 // summaryOffer returns a prefilled summary entry (an Offer) that the caller can submit for a period. It repeats the
 // last summary if there is one, and otherwise drafts one in Chinese from the period's statistics. It returns nil unless
 // the caller is staff at the period's site or at a site above it.
@@ -151,6 +178,9 @@ func (c *caseState) summaryOffer(who Caller) *Offer {
 			targets[hop.Target] = true
 		}
 		text += fmt.Sprintf("发现攻击队告警 %d 组，涉及目标 %d 个。", len(path), len(targets))
+	}
+	for _, heading := range c.summaryHeadings() {
+		text += "\n" + heading + "："
 	}
 	return c.offer(who, Entry{What: Summarised, Text: text})
 }

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -58,6 +60,8 @@ type HopEvidence struct {
 	Techniques string // ATT&CK IDs, separated by spaces
 	Blocked    string // the address whose block is ordered
 	Isolated   bool   // the isolation of the victim is ordered
+	// Measure returns facts for grading that a monitor has measured, such as the length of an outage. It may be nil.
+	Measure func() map[string]string
 }
 
 // Propose returns the title, class, assets and timeline that an incident about some alert groups would get.
@@ -530,4 +534,64 @@ func (c *caseState) placeName() string {
 		return ""
 	}
 	return c.siteName(c.Site)
+}
+
+// measureFacts returns the answers to the plan's questions that monitors have measured for an open incident. It omits
+// those that the case has already, unless the measured number is larger.
+func (e *Engine) measureFacts(ctx context.Context, c *caseState) (map[string]string, error) {
+	asksForNumbers := slices.ContainsFunc(c.plan.Facts, func(f plan.Fact) bool { return f.Kind == plan.FactNumber })
+	if c.Kind != KindIncident || c.closingEvent() != nil || !asksForNumbers {
+		return nil, nil
+	}
+	hops, err := e.refreshEvidence(ctx, c.attackPath())
+	if err != nil {
+		return nil, err
+	}
+	known := c.facts()
+	measured := map[string]string{}
+	for _, hop := range hops {
+		if hop.Evidence.Measure == nil {
+			continue
+		}
+		for name, value := range hop.Evidence.Measure() {
+			if _, isAsked := c.plan.Fact(name); isAsked && (known[name] == "" || isLarger(value, known[name])) {
+				known[name] = value
+				measured[name] = value
+			}
+		}
+	}
+	return measured, nil
+}
+
+func isLarger(a, b string) bool {
+	x, errA := strconv.Atoi(a)
+	y, errB := strconv.Atoi(b)
+	return errA == nil && errB == nil && x > y
+}
+
+// addMeasuredFacts adds the measured facts to an entry that grades an incident. What the entry states wins.
+func (e *Engine) addMeasuredFacts(ctx context.Context, c *caseState, in Entry) (Entry, error) {
+	if !oneOf(c.plan.StoredName("event", in.What), verified, graded, regraded) {
+		return in, nil
+	}
+	measured, err := e.measureFacts(ctx, c)
+	if len(measured) == 0 {
+		return in, err
+	}
+	for name := range in.Attrs {
+		delete(measured, c.plan.StoredName("fact", name))
+	}
+	maps.Copy(measured, in.Attrs)
+	in.Attrs = measured
+	return in, nil
+}
+
+// adviseFromMeasurements lets the measured facts count for the level that a view advises.
+func (e *Engine) adviseFromMeasurements(ctx context.Context, c *caseState, v *View) error {
+	measured, err := e.measureFacts(ctx, c)
+	if len(measured) > 0 {
+		maps.Copy(v.Facts, measured)
+		v.Advice = advise(c.plan, c.levelTables(), v.Facts)
+	}
+	return err
 }

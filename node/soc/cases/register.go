@@ -168,6 +168,8 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 		}
 	}
 	if who.Staff {
+		out.Case = c.number
+		c.addFiles(who, out.Records)
 		if err := e.addTickets(ctx, c, out.Records); err != nil {
 			return RecordList{}, err
 		}
@@ -304,6 +306,9 @@ func (e *Engine) checkRecord(ctx context.Context, c *caseState, record *event) e
 	if err := e.checkTickets(ctx, record); err != nil {
 		return err
 	}
+	if err := e.checkIncidentNumber(ctx, record); err != nil {
+		return err
+	}
 	return e.checkReferences(ctx, r, record)
 }
 
@@ -353,6 +358,28 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	return c.applyRules(r, e)
 }
 
+// dateField is the field that says on which day the subject of a record, such as a meeting, took place.
+const dateField = "日期"
+
+// recordTime returns the time from which a register's interval counts: the date in the newest version of a record, or
+// else the time at which the record was entered.
+func (c *caseState) recordTime(r *plan.RecordList, first *event) time.Time {
+	if r.Every.IsZero() || !slices.Contains(r.Past, dateField) {
+		return first.At
+	}
+	newest := first
+	for _, e := range c.events {
+		if e.What == RegisterEntryAdded && e.Attrs["replaces"] == newest.id() {
+			newest = e
+		}
+	}
+	date, ok := parseDueTime(storedDate(newest.Fields[dateField], c.plan.Zone), c.plan.Zone)
+	if !ok || !isPlausibleTime(date.At) {
+		return first.At
+	}
+	return earliest(date.At, first.At)
+}
+
 // maxExpiryNotice limits how early people are reminded that a record expires. A reminder normally comes when half of
 // the time is left, which for a certificate would be years too early.
 const maxExpiryNotice = 30 * 24 * time.Hour
@@ -374,14 +401,23 @@ func (c *caseState) expiry(r *plan.RecordList, e *event) plan.Due {
 
 // deadline returns the start and due time of one of a record's deadlines. The deadline counts from the time in the
 // field that d.After names. If that field holds no time, it counts from the record's first version, so that correcting
-// the record does not extend the deadline.
-func (c *caseState) deadline(d plan.Deadline, e *event) (start time.Time, due plan.Due) {
+// the record does not extend the deadline. A record of a failed test renews nothing.
+func (c *caseState) deadline(r *plan.RecordList, d plan.Deadline, e *event) (start time.Time, due plan.Due) {
 	if from, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok {
 		start = from.At
 	} else {
 		start = c.firstVersion(e).At.In(c.plan.Zone)
 	}
+	if d.Fill == "" && hasFailed(r, e) {
+		return start, plan.Due{At: start}
+	}
 	return start, c.calendar.After(start, d.Within)
+}
+
+func hasFailed(r *plan.RecordList, record *event) bool {
+	return slices.ContainsFunc(r.Columns, func(column plan.Column) bool {
+		return column.Kind == plan.ColumnChoice && record.Fields[column.Field] == "失败"
+	})
 }
 
 func (c *caseState) firstVersion(e *event) *event {
@@ -396,7 +432,7 @@ func (c *caseState) firstVersion(e *event) *event {
 func (c *caseState) missedDeadline(r *plan.RecordList, e *event) bool {
 	for _, d := range r.Deadlines {
 		if done, ok := parseDueTime(e.Fields[d.Fill], c.plan.Zone); ok {
-			if _, due := c.deadline(d, e); done.At.After(due.LastInstant()) {
+			if _, due := c.deadline(r, d, e); done.At.After(due.LastInstant()) {
 				return true
 			}
 		}
@@ -439,7 +475,7 @@ func (c *caseState) recordClocks() (list []clock) {
 		for i, d := range r.Deadlines {
 			// A deadline is open until the field that d.Fill names has been filled in.
 			if e.Fields[d.Fill] == "" {
-				start, due := c.deadline(d, e)
+				start, due := c.deadline(r, d, e)
 				add("."+strconv.Itoa(i), recordName(r, e)+" "+cmp.Or(d.Fill, d.After), start, due)
 			}
 		}

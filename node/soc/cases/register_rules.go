@@ -360,6 +360,24 @@ func (e *Engine) checkTickets(ctx context.Context, record *event) error {
 	return nil
 }
 
+// checkIncidentNumber refuses a record about an incident that does not exist.
+func (e *Engine) checkIncidentNumber(ctx context.Context, record *event) error {
+	const field = "事件编号"
+	number := strings.TrimSpace(usertext.Fold(record.Fields[field]))
+	if number == "" {
+		return nil
+	}
+	c, err := e.load(ctx, Caller{Staff: true}, number)
+	if err != nil && !errors.Is(err, ErrUnknown) {
+		return err
+	}
+	if err != nil || c.Kind != KindIncident {
+		return invalidf("%.40q is not the number of an incident", number)
+	}
+	record.Fields[field] = number
+	return nil
+}
+
 // OnboardingRegister is the ID of the checklist that a provider goes through for each new customer.
 const OnboardingRegister = "onboarding"
 

@@ -190,7 +190,8 @@ func TestBackupTargetsShowDistanceAndLastRestoreTest(t *testing.T) {
 		is(t, "学籍 true 档案 false [上次恢复测试 测试结果]", rows[0].Value, rows[0].BelowThreshold, rows[1].Value,
 			rows[1].BelowThreshold,
 			r.Records[0].Missing)
-		is(t, "[学籍 上次恢复测试:running 档案 上次恢复测试:overdue 档案 上次恢复测试:running]", clocksText(r))
+		is(t, "[学籍 上次恢复测试:running 学籍 上次成功:running 档案 上次恢复测试:overdue 档案 上次恢复测试:running "+
+			"档案 上次成功:running 档案 上次成功:running]", clocksText(r))
 	})
 }
 

@@ -17,6 +17,7 @@ import (
 // RecordListDetails holds the data derived from the rules of a register, which is a list of records that the emergency
 // plan requires a site to keep. It is filled only when a single register is requested.
 type RecordListDetails struct {
+	Case    string         `json:"case,omitempty" doc:"the case that keeps the records' files"`
 	Columns []RecordColumn `json:"columns,omitempty" doc:"the fields that the caller may write"`
 	Sums    []RecordSums   `json:"sums,omitempty"`
 	// Approval means that a second person must approve each record. They do so by posting an entry with the attributes
@@ -81,6 +82,7 @@ type RecordDetails struct {
 	// Offline is set if the approval was given on paper or by telephone. Approver is then the person who recorded it.
 	Offline *approval.OfflineApproval `json:"offline,omitempty"`
 
+	Files    []File         `json:"files,omitempty"`
 	Tickets  []RecordTicket `json:"tickets,omitempty" doc:"for its findings: post their numbers as said.tickets"`
 	Observed []Observation  `json:"observed,omitempty" doc:"what the node knows now about items of the checklist"`
 }

@@ -142,6 +142,7 @@ type Upload struct {
 	SM3     string `json:"sm3,omitempty" pattern:"^([0-9a-f]{64})?$" doc:"compared with the content, if both are given"`
 	Bytes   int64  `json:"bytes,omitempty" minimum:"0"`
 	Text    string `json:"text,omitempty" maxLength:"1000" doc:"what it is, and where the original is kept"`
+	Record  string `json:"record,omitempty" maxLength:"100" doc:"in a register, the ID of the record that it belongs to"`
 }
 
 // Filter selects cases.

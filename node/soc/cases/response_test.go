@@ -174,6 +174,16 @@ func TestEachVulnerabilityOfAnIncidentIsRetested(t *testing.T) {
 	})
 }
 
+func TestAnInvestigationReportListsAssetsAndCleanups(t *testing.T) {
+	inTree(t, func(t *testing.T, _, home *site) {
+		n := home.incident()
+		home.enter(officer, n, entry("evidence taken"), entry(systemCleaned).saying("删除 shell.jsp"), entry(disposed))
+		report := must(home.Document(t.Context(), officer, n, "investigation report"))
+		is(t, "1 删除 shell.jsp", len(report.Cleanups), report.Cleanups[0].Text)
+		is(t, report.Path[0].Target, report.Assets[0].Address)
+	})
+}
+
 func TestTheCityChecksItsArchiveAgainstTheCountysDigest(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.open(ticket())

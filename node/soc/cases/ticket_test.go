@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -160,9 +161,18 @@ func TestARecordRunsOutUnlessItIsRenewedOrSettled(t *testing.T) {
 		{"aftermath", "事件编号", "完成期限", "完成情况"},
 	} {
 		inTree(t, func(t *testing.T, above, home *site) {
+			names := map[string]string{"甲": "甲", "乙": "乙", "丙": "丙"}
+			for name := range names {
+				if c.register == "aftermath" {
+					names[name] = home.incident()
+				}
+			}
 			record := func(name, until string) (RecordList, error) {
-				return home.Record(t.Context(), officer, c.register,
-					Entry{Fields: map[string]string{c.name: name, c.expires: until}})
+				in := withFields(c.name, names[name], c.expires, until)
+				if c.register == "compliance" {
+					maps.Copy(in.Fields, withFields("测评种类", "等保", "日期", "2000-01-01", "结论", "符合").Fields)
+				}
+				return home.Record(t.Context(), officer, c.register, in)
 			}
 			_, err := record("甲", "明年")
 			is(t, c.expires+" takes a day such as 2027-03-31, or nothing", err)
@@ -178,7 +188,7 @@ func TestARecordRunsOutUnlessItIsRenewedOrSettled(t *testing.T) {
 			must(home.Record(t.Context(), officer, c.register, mended))
 			pass(16 * time.Hour)
 			r := must(above.Register(t.Context(), officer, county, c.register))
-			is(t, "3 乙 overdue 1", r.Count, r.Clocks[0].Period, r.Clocks[0].State, len(home.told("due/record")))
+			is(t, "3 "+names["乙"]+" overdue 1", r.Count, r.Clocks[0].Period, r.Clocks[0].State, len(home.told("due/record")))
 		})
 	}
 }

@@ -394,9 +394,17 @@ type Document struct {
 	Template string // the plan's text for the form, if it has one
 	Draft    bool
 
-	// Path and Vulnerabilities form the annex of an investigation report.
+	// These form the annex of an investigation report.
+	Assets          []AffectedAsset
+	Cleanups        []Cleanup
 	Path            []Hop
 	Vulnerabilities []Vulnerability
+}
+
+// Cleanup is an entry that says what was removed from a system.
+type Cleanup struct {
+	At   time.Time
+	Text string
 }
 
 // Member is a member of a working group.
@@ -417,6 +425,8 @@ type File struct {
 	Who        Person        `json:"who"`
 	Site       identity.Site `json:"site"`
 	StoredHere bool          `json:"here,omitempty" doc:"it can be fetched from this site"`
+
+	record string // in a register, the ID of the first version of its record
 }
 
 // Receiver is a site or unit that a warning or period is addressed to. Unit is zero if the receiver is the site itself.

@@ -79,6 +79,7 @@ const (
 	extended              = "extended" // a deadline was extended
 	responseStarted       = "response started"
 	disposed              = "disposal finished" // the handling of the incident is complete
+	systemCleaned         = "system cleaned"
 	responseEnded         = "response ended"
 	reviewFinished        = "review finished" // the post-incident review is complete; unrelated to reviewed
 	noticeSent            = "notice sent"     // a ticket was sent to its unit

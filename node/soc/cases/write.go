@@ -187,10 +187,19 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 		return View{}, err
 	}
 	return e.amend(ctx, who, number, in.What, func(ch *change) error {
-		// admit checks the entry against the plan and converts it to an event.
+		in, err := e.addMeasuredFacts(ctx, ch.caseState, in)
+		if err != nil {
+			return err
+		}
 		ev, err := ch.admit(who, in)
 		if err != nil {
 			return err
+		}
+		// This is no part of admit, which also tries the unfinished summary that a view offers.
+		if ev.What == Summarised {
+			if r := ch.refuseIncompleteSummary(ev.Text); r != nil {
+				return r
+			}
 		}
 		if ev.What == RegisterEntryAdded {
 			if err := e.checkRecord(ctx, ch.caseState, ev); err != nil {

@@ -16,13 +16,18 @@ func TestEveryBuiltInRuleFitsItsShippedRegister(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	j2, err := Load("j2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	registers := slices.Concat(p.Registers, j2.Registers)
 	for id, x := range all {
-		i := slices.IndexFunc(p.Registers, func(r RecordList) bool { return r.ID == id })
-		if i < 0 || !reflect.DeepEqual(p.Registers[i].RecordRules, x.rules) {
-			t.Errorf("the default plan has no register %s with the fields of its rules", id)
+		i := slices.IndexFunc(registers, func(r RecordList) bool { return r.ID == id })
+		if i < 0 || !reflect.DeepEqual(registers[i].RecordRules, x.rules) {
+			t.Errorf("no shipped plan has a register %s with the fields of its rules", id)
 		}
 	}
-	for _, r := range p.Registers {
+	for _, r := range registers {
 		if r.at.get("rules") != nil {
 			t.Errorf("%s has rules in the plan's text, which release e345e9c0 cannot read", r.ID)
 		}

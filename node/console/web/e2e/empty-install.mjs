@@ -103,7 +103,13 @@ export async function onEmptyInstall(test) {
       sees: (within, text) => page.locator(within).getByText(text).first().waitFor(),
       /** Waits until a step of the checklist is done. */
       done: (id) => page.waitForSelector(`#${id}.done`),
-      picture: (name) => pictures && settled(page).then(() => page.screenshot({ path: join(pictures, `${name}.png`), style: '.toasts { opacity: 0 }' })),
+      picture: async (name) => {
+        if (!pictures) return
+        await settled(page)
+        // The console's content security policy refuses a style sheet for this.
+        await page.locator('.toasts').evaluateAll((all) => all.forEach((toasts) => (toasts.style.opacity = '0')))
+        await page.screenshot({ path: join(pictures, `${name}.png`) })
+      },
     })
     await step('no restart, no edited file, no fault of a page', async () => {
       assert.equal((await call(page, 'GET', '/status')).pid, pid)

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { join } from 'node:path'
+import { testAcceptance } from './acceptance.mjs'
 import { until } from './browser.mjs'
 import { attack, client, onEmptyInstall, server } from './empty-install.mjs'
 import { testTakeover } from './takeover.mjs'
@@ -104,6 +105,8 @@ await onEmptyInstall(async ({ page, folder, step, logIn, visit, inServerNetwork,
   })
 
   await testTakeover({ page, step, visit, press, sees, picture, server, client })
+
+  await testAcceptance({ page, step, press, sees, picture })
 
   await step('the Sensors page changes and removes them', async () => {
     await page.goto('/sensors?view=settings')

@@ -10,7 +10,17 @@ const views = (path, ...names) => names.map((name) => `${path}${name}`)
 /** An address, or a function that finds one with `get`, which asks the API. */
 const byRole = {
   main: ['/setup', '/inbox', '/me', '/help', ...views('/sensors?view=', 'zones', 'list', 'coverage', 'hosts', 'attack', 'stores', 'settings', 'test')],
-  system: ['/admin/users', '/admin/system', '/admin/notify', '/admin/compliance', '/sites', '/sites/440106', '/sites/health', '/assets/tenants'],
+  system: [
+    '/admin/users',
+    '/admin/system',
+    '/admin/notify',
+    '/admin/compliance',
+    '/admin/acceptance',
+    '/sites',
+    '/sites/440106',
+    '/sites/health',
+    '/assets/tenants',
+  ],
   security: [
     ...views('/policies', '', '/ruleset/day', '/builtin', '/devices', '/updates', '/overrides', '/rules', '/rules/sid/9100009', '/rules/sid/sigma'),
     ...views('/watch/hosts?view=', 'hosts', 'updates', 'baseline'),

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, defineAsyncComponent } from 'vue'
 import { useRoute } from 'vue-router'
+import { wallToken } from './api/client'
 import AppLayout from './frame/AppLayout.vue'
 import LockScreen from './frame/LockScreen.vue'
 import { hasRight, session } from './session'
@@ -8,10 +9,10 @@ import { hasRight, session } from './session'
 const NotFound = defineAsyncComponent(() => import('./pages/NotFound.vue'))
 const route = useRoute()
 /**
- * The frame is the navigation around a page. It is left out before login, and on pages that need no login
- * (`meta.open`).
+ * The frame is the navigation around a page. It is left out before login, on pages that need no login
+ * (`meta.open`), and on a wall display.
  */
-const withoutFrame = computed(() => route.meta.open || !session.me)
+const withoutFrame = computed(() => route.meta.open || !session.me || wallToken !== '')
 const missingRight = computed(() => (route.meta.right && !hasRight(route.meta.right) ? route.meta.right : undefined))
 </script>
 

@@ -1,5 +1,5 @@
 import { createRouter, createWebHistory, type RouteRecordRaw } from 'vue-router'
-import { client, unwrap } from './api/client'
+import { client, unwrap, wallToken } from './api/client'
 import { casePath } from './cases'
 import { refreshSession, hasRight, session } from './session'
 
@@ -392,7 +392,13 @@ const routes: RouteRecordRaw[] = [
     path: '/admin/compliance',
     name: 'compliance',
     component: () => import('./pages/Compliance.vue'),
-    meta: { right: 'system', rail: 'compliance' },
+    meta: { right: 'system', rail: 'compliance', tab: 'acceptance.self_check' },
+  },
+  {
+    path: '/admin/acceptance',
+    name: 'acceptance',
+    component: () => import('./pages/system/Acceptance.vue'),
+    meta: { right: 'system', rail: 'compliance', tab: 'acceptance.title' },
   },
   {
     path: '/assets',
@@ -500,6 +506,7 @@ export function homePath(): string {
 router.beforeEach(async (to) => {
   if (!session.known) await refreshSession()
   const isAccountReady = !!session.me && !session.me.todo.length
+  if (wallToken && session.me) return to.name === 'wall'
   if (to.meta.open) return to.name === 'login' && isAccountReady ? homePath() : true
   if (!session.me) return { name: 'login', query: { back: to.fullPath } }
   if (session.me.todo.length) return { name: 'welcome' }

@@ -1,42 +1,33 @@
 package activity
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"fmt"
-	"maps"
 	"net"
 	"net/netip"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"fengsui/capture/logs/auditcall"
+	"fengsui/internal/guest"
 	"fengsui/internal/testenv"
 )
-
-// guestMarker is on the command line of the guest's kernel. Only there may the test change audit rules.
-const guestMarker = "audit_test_guest=1"
 
 // The audit subsystem has no namespaces, so the test boots Debian's kernel in QEMU and is the first process there.
 // If AUDIT_RECORDINGS names a folder, the test writes there what auditd has logged in the scenes of checkFiles.
 func TestAuditInAGuest(t *testing.T) {
-	if os.Getpid() == 1 && slices.Contains(os.Environ(), guestMarker) {
+	if guest.IsInside() {
 		checkAudit(t)
 		return
 	}
-	if address := os.Getenv("AUDIT_CONNECT"); address != "" && slices.Contains(os.Environ(), guestMarker) {
+	if address := os.Getenv("AUDIT_CONNECT"); address != "" && slices.Contains(os.Environ(), guest.Marker) {
 		// The guest has no network, but audit reports the attempt.
 		if _, err := new(net.Dialer).DialContext(t.Context(), "tcp", address); err == nil {
 			t.Errorf("%s has answered", address)
@@ -46,93 +37,28 @@ func TestAuditInAGuest(t *testing.T) {
 	if os.Getenv("AUDIT_GUEST") == "" || runtime.GOARCH != "amd64" {
 		t.Skip("boots a virtual machine on x86-64 (make e2e-audit)")
 	}
-	testenv.Programs(t, "qemu-system-x86_64", "ldd", "perl")
-	unpacked := testenv.Unpacked(t, "audit-guest")
-	kernels, err := filepath.Glob(filepath.Join(string(unpacked), "boot", "vmlinuz-*"))
-	if err != nil || len(kernels) == 0 {
-		t.Fatalf("no kernel in %s: %v", unpacked, err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
-	defer cancel()
-	// When the first process ends, the kernel panics, and QEMU exits instead of rebooting.
-	out, err := exec.CommandContext(ctx, "qemu-system-x86_64", "-m", "512", "-nographic", "-no-reboot", "-nic", "none",
-		"-kernel", kernels[0], "-initrd", writeInitramfs(t, unpacked),
-		"-append", "console=ttyS0 quiet panic=-1 "+guestMarker+" -- -test.v -test.run ^"+t.Name()+"$").CombinedOutput()
-	if err != nil || !bytes.Contains(out, []byte("--- PASS: "+t.Name()+" ")) {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	if folder := os.Getenv("AUDIT_RECORDINGS"); folder != "" {
-		saveRecordings(t, out, folder)
-	}
-	t.Logf("passed on %s", filepath.Base(kernels[0]))
-}
-
-// writeInitramfs packs this program, the guest's other programs, their libraries and testdata. It returns the archive's path.
-func writeInitramfs(t *testing.T, unpacked testenv.Server) string {
-	files := map[string]string{}
-	for _, name := range []string{"auditctl", "auditd"} {
-		files["usr/bin/"+name] = filepath.Join(string(unpacked), "sbin", name)
-	}
-	for _, name := range guestPrograms {
-		files["usr/bin/"+name] = "/bin/" + name
-	}
-	libraries, err := unpacked.Command("ldd", slices.Collect(maps.Values(files))...).Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	files["init"] = os.Args[0]
+	testenv.Programs(t, "perl")
 	scripts, err := filepath.Glob("testdata/*")
 	if err != nil {
 		t.Fatal(err)
 	}
+	machine := guest.Machine{
+		Unpacked: testenv.Unpacked(t, "audit-guest"),
+		Programs: append([]string{"auditctl", "auditd"}, guestPrograms...),
+		Files:    map[string]string{},
+	}
 	for _, name := range scripts {
-		files[name] = name
+		machine.Files[name] = name
 	}
-	for _, match := range regexp.MustCompile(`(/\S+) \(0x`).FindAllStringSubmatch(string(libraries), -1) {
-		files["lib/"+path.Base(match[1])] = match[1]
-	}
-	var archive bytes.Buffer
-	for _, dir := range []string{"usr", "usr/bin", "lib", "proc", "dev", "testdata"} {
-		writeCpioEntry(&archive, dir, unix.S_IFDIR, nil)
-	}
-	for link, target := range map[string]string{"lib64": "lib", "bin": "usr/bin", "usr/bin/sh": "dash"} {
-		writeCpioEntry(&archive, link, unix.S_IFLNK, []byte(target))
-	}
-	for name, source := range files {
-		content, err := os.ReadFile(source)
-		if err != nil {
-			t.Fatal(err)
-		}
-		writeCpioEntry(&archive, name, unix.S_IFREG, content)
-	}
-	writeCpioEntry(&archive, "TRAILER!!!", 0, nil)
-	name := filepath.Join(t.TempDir(), "initramfs")
-	if err := os.WriteFile(name, archive.Bytes(), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return name
-}
-
-// writeCpioEntry appends an entry in the format "newc".
-func writeCpioEntry(archive *bytes.Buffer, name string, kind int, content []byte) {
-	archive.WriteString("070701")
-	// Inode, mode, owner, group, links, time, size, four device numbers, length of the name, checksum.
-	for _, field := range []int{0, kind | 0o755, 0, 0, 1, 0, len(content), 0, 0, 0, 0, len(name) + 1, 0} {
-		fmt.Fprintf(archive, "%08x", field)
-	}
-	for _, part := range [][]byte{[]byte(name + "\x00"), content} {
-		archive.Write(part)
-		archive.Write(make([]byte, -archive.Len()&3))
+	out := guest.Run(t, machine)
+	if folder := os.Getenv("AUDIT_RECORDINGS"); folder != "" {
+		saveRecordings(t, out, folder)
 	}
 }
 
 // checkAudit runs in the guest.
 func checkAudit(t *testing.T) {
-	for dir, kind := range map[string]string{"/proc": "proc", "/dev": "devtmpfs"} {
-		if err := unix.Mount(kind, dir, kind, 0, ""); err != nil {
-			t.Fatal(err)
-		}
-	}
+	guest.Prepare(t)
 	source, err := Open(Audit)
 	if err != nil {
 		t.Fatal(err)
@@ -228,7 +154,7 @@ func checkProcess(t *testing.T, heard <-chan Activity) {
 func checkConnections(t *testing.T, heard <-chan Activity) {
 	for _, address := range []string{"127.0.0.9:9", "[::1]:4444"} {
 		child := exec.CommandContext(t.Context(), "/init", "-test.run", "^TestAuditInAGuest$")
-		child.Env = []string{guestMarker, "AUDIT_CONNECT=" + address}
+		child.Env = []string{guest.Marker, "AUDIT_CONNECT=" + address}
 		if out, err := child.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}

@@ -80,7 +80,7 @@ func hostCommands() []command.Command {
 		// A host is "loose" if it should be isolated, but the isolation failed or was ended on the host.
 		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]",
 			"list hosts, the worst first",
-			"States are waiting, online, silent, isolating, isolated, releasing, loose and revoked.\n\n    fengsui host list --fails ssh-root",
+			"States are waiting, online, silent, isolating, isolated, releasing, loose, revoked and agentless (Windows).\n\n    fengsui host list --fails ssh-root",
 			listHosts),
 		hostCommand("show", "HOST [--json]", "show a host's problems",
 			"HOST is a name or an address. --json has its packages and programs too.\n\n    fengsui host show web01",
@@ -252,7 +252,13 @@ func showHost(f *command.Flags) hostAction {
 			"hears", h.Agent.ActivitySource,
 		}
 		addLine := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
-		if h.Scored {
+		for _, subject := range h.Unknown {
+			addLine("not known", "%s", describeUnknown(f, subject))
+		}
+		if h.Scored && h.State == hosts.Agentless {
+			addLine("score", "%d: vulnerabilities cost %d, its verdict %d, silence %d", h.Score, h.Penalties.Updates,
+				h.Penalties.Threats, h.Penalties.Silence)
+		} else if h.Scored {
 			addLine("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Penalties.Updates,
 				h.Penalties.Baseline, h.Penalties.Files, h.Penalties.Silence)
 		}
@@ -290,6 +296,15 @@ func showHost(f *command.Flags) hostAction {
 		}
 		return command.PrintPairs(f.Env.Stdout, append(lines, changeLines(f.Env, h)...)...)
 	}
+}
+
+func describeUnknown(f *command.Flags, subject string) string {
+	return map[string]string{
+		"updates":  f.T("missing updates: import a scan of it"),
+		"baseline": f.T("its configuration"),
+		"files":    f.T("changes to its files"),
+		"logs":     f.T("what happens on it: it sends no logs"),
+	}[subject]
 }
 
 const maxChangesShown = 10

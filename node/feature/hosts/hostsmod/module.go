@@ -12,6 +12,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/feature/agent/protocol"
 	"fengsui/node/feature/assets/assetsmod"
+	"fengsui/node/feature/compromise/compromisemod"
 	"fengsui/node/feature/filescan"
 	"fengsui/node/feature/filescan/filescanmod"
 	"fengsui/node/feature/hosts"
@@ -36,13 +37,15 @@ type Module struct {
 	vulns     *vulnmgmtmod.Module
 	files     *filescanmod.Module
 
+	compromised *compromisemod.Module
+
 	Service *hosts.Service
 }
 
 // New returns the module, not yet open.
 func New(
 	mesh *mesh.Mesh, tree *tree.Tree, collector *collectormod.Module,
-	assets *assetsmod.Module, vulns *vulnmgmtmod.Module, files *filescanmod.Module,
+	assets *assetsmod.Module, vulns *vulnmgmtmod.Module, files *filescanmod.Module, compromised *compromisemod.Module,
 ) *Module {
 	return &Module{
 		mesh:      mesh,
@@ -51,6 +54,8 @@ func New(
 		assets:    assets,
 		vulns:     vulns,
 		files:     files,
+
+		compromised: compromised,
 	}
 }
 
@@ -74,6 +79,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		// for the asset inventory.
 		AddSurvey:    m.vulns.Survey,
 		AddSightings: m.assets.Service.AddSightings,
+		Agentless:    m.listWindowsHosts,
 		Logger:       log,
 		// Nodes returns the addresses at which hosts reach the site.
 		Nodes: func() (list []string) {

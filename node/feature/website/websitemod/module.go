@@ -59,6 +59,11 @@ func New(
 	return m
 }
 
+// MeasureFacts returns how long the website that an alert names was down or defaced, as facts of the national plan.
+func (m *Module) MeasureFacts(entity string, at time.Time) map[string]string {
+	return m.Service.MeasureFacts(entity, at)
+}
+
 // registeredWebsites tells vulnerability management which unit is responsible for each website.
 func (m *Module) registeredWebsites() (list []vulnmgmt.Website) {
 	for key, e := range m.Service.Entries() {

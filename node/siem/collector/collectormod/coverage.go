@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"fengsui/analyze/coverage"
 	"fengsui/capture/event"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -71,6 +72,11 @@ func (m *Module) openCoverage() (err error) {
 		Why:     "it stores which hosts sent the last logs",
 	})
 	return nil
+}
+
+// ListWindowsHosts returns the hosts that have sent Windows events in the last 30 days.
+func (m *Module) ListWindowsHosts() []logcoverage.LogHost {
+	return m.coverage.ListPlatform(coverage.Windows)
 }
 
 // countCapturedPackets returns the number of packets captured on network interfaces. Capture files do not count,

@@ -3,6 +3,7 @@ package collectormod
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"strings"
 	"time"
 
@@ -132,8 +133,12 @@ func settingsRoutes(r *api.Router, settings settingsHandler) {
 		Summary: "Say that a step does not apply at this node",
 	},
 		func(ctx context.Context, in *skipInput) (api.Setup, error) {
-			if err := auditChange(ctx, r, "skip-setup-step", in.Step, in.Body,
-				settings.Skip(ctx, in.Step, in.Body.Skipped)); err != nil {
+			description := fmt.Sprintf("setup step %v is skipped", in.Step)
+			if !in.Body.Skipped {
+				description = fmt.Sprintf("setup step %v is open again", in.Step)
+			}
+			err := settings.Skip(ctx, in.Step, in.Body.Skipped)
+			if err := auditChange(ctx, r, "skip-setup-step", description, nil, err); err != nil {
 				return api.Setup{}, err
 			}
 			return settings.Setup()

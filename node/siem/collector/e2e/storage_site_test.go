@@ -106,7 +106,11 @@ func (s *storageSite) awaitComplete(want int) {
 // post sends numbered lines with a word, in batches that the storage nodes share.
 func (s *storageSite) post(word string, lines int) {
 	s.t.Helper()
-	const batch = 250
+	s.postInBatches(word, lines, 250)
+}
+
+func (s *storageSite) postInBatches(word string, lines, batch int) {
+	s.t.Helper()
 	for first := 0; first < lines; first += batch {
 		var body bytes.Buffer
 		for i := first; i < min(first+batch, lines); i++ {

@@ -399,29 +399,33 @@ func (k caseKind) attach() command.Command {
 			if err != nil {
 				return err
 			}
-			progress := e.Progress()
-			progress.Show("computing the SM3 of %s …", f.Args[1])
-			u, err := readUpload(f.Args[1])
-			progress.Done()
-			if err != nil {
-				return fmt.Errorf("read the file: %w", err)
-			}
-			u.Text = *note
-			v, err = AddCaseFile.Call(ctx, c, ChangeInput[cases.Upload]{Number: v.Number, Body: u})
-			if err != nil {
-				return err
-			}
-			if u.Bytes > cases.FileBytesMax {
-				e.Notef("too large to be kept: only digest and size are entered, so keep the original\n")
-			}
-			// Print only the file that was just added.
-			added := slices.DeleteFunc(v.Files, func(file cases.File) bool { return file.SM3 != u.SM3 })
-			// A trailing ">" aligns a column to the right.
-			return command.PrintAll(f, added, []string{"file", "bytes>", "SM3"}, func(file cases.File) []any {
-				return []any{file.Name, file.Bytes, file.SM3}
-			})
+			return attachFile(ctx, f, c, v.Number, cases.Upload{Text: *note})
 		},
 	}, exampleCase+` disk.img --text "原件在机房保险柜"`)
+}
+
+// attachFile adds the file that the second argument names to a case, with the text and the record of details.
+func attachFile(ctx context.Context, f *command.Flags, c *api.Client, number string, details cases.Upload) error {
+	progress := f.Env.Progress()
+	progress.Show("computing the SM3 of %s …", f.Args[1])
+	u, err := readUpload(f.Args[1])
+	progress.Done()
+	if err != nil {
+		return fmt.Errorf("read the file: %w", err)
+	}
+	u.Text = details.Text
+	u.Record = details.Record
+	v, err := AddCaseFile.Call(ctx, c, ChangeInput[cases.Upload]{Number: number, Body: u})
+	if err != nil {
+		return err
+	}
+	if u.Bytes > cases.FileBytesMax {
+		f.Notef("too large to be kept: only digest and size are entered, so keep the original\n")
+	}
+	added := slices.DeleteFunc(v.Files, func(file cases.File) bool { return file.SM3 != u.SM3 })
+	return command.PrintAll(f, added, []string{"file", "bytes>", "SM3"}, func(file cases.File) []any {
+		return []any{file.Name, file.Bytes, file.SM3}
+	})
 }
 
 // readUpload hashes the whole file. It includes the content only if the file is small enough for the site to keep.

@@ -171,7 +171,7 @@ func registerAddCommand() command.Command {
 
 func registerExportCommand() command.Command {
 	return command.ForNode("register export", "REGISTER FILE [--site SITE] [--yes]", 2, 2,
-		"export a register as a table", `FILE ends in .xlsx or .csv.
+		"export a register as a table", `FILE ends in .xlsx or .csv. A .zip holds the table and the records' files.
 
     fengsui register export training 培训.xlsx`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "")
@@ -179,7 +179,7 @@ func registerExportCommand() command.Command {
 				// PrintRegister fetches the register from the node as a file in the given format.
 				return SaveDocument(f,
 					func(format string) ([]byte, error) { return PrintRegister(ctx, c, *site, f.Args[0], format) },
-					"xlsx", "csv")
+					"xlsx", "csv", "zip")
 			}
 		})
 }

@@ -37,6 +37,7 @@ type Module struct {
 	opened   time.Time
 
 	observeUnits func() (map[string][]cases.Observation, error)
+	measureFacts func(entity string, at time.Time) map[string]string
 
 	Engine *cases.Engine
 }
@@ -55,6 +56,12 @@ func New(
 // ObserveUnitsWith sets the source from which the onboarding checklist is filled. Call it before the module opens.
 func (m *Module) ObserveUnitsWith(observe func() (map[string][]cases.Observation, error)) {
 	m.observeUnits = observe
+}
+
+// MeasureFactsWith sets the source of measured facts about an alert's entity at the time of the alert. Call it before
+// the module opens.
+func (m *Module) MeasureFactsWith(measure func(entity string, at time.Time) map[string]string) {
+	m.measureFacts = measure
 }
 
 // Spec implements module.Module.
@@ -109,7 +116,7 @@ func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(120, planExportCommand(), planEvaluateCommand()),
 		command.WithOrder(140, registerListCommand(), registerShowCommand(), registerAddCommand(),
-			registerApproveCommand(), registerExportCommand()),
+			registerApproveCommand(), registerAttachCommand(), registerExportCommand()),
 		command.WithOrder(250, incidents.list(), incidents.show(), incidents.open(), incidents.enter(),
 			incidents.form(), incidents.attach(), incidents.lateness(),
 			tickets.list(), tickets.show(), tickets.open(), tickets.enter(), tickets.form(), tickets.attach(),

@@ -90,7 +90,7 @@ func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 		registerInput struct {
 			ID     string        `path:"id" maxLength:"64"`
 			Site   identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
-			Format string        `query:"format" enum:"xlsx,csv" default:"xlsx"`
+			Format string        `query:"format" enum:"xlsx,csv,zip" default:"xlsx" doc:"zip: the table and the files"`
 		}
 	)
 	HandleFile(router, engine, api.Operation{
@@ -130,7 +130,12 @@ func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 		func(ctx context.Context, caller cases.Caller, in *registerInput) (string, []byte, error) {
 			var file bytes.Buffer
 			r, err := engine.Register(ctx, caller, in.Site, in.ID)
-			if err == nil {
+			switch {
+			case err != nil:
+				return "", nil, err
+			case in.Format == "zip":
+				err = writeRegisterArchive(ctx, &file, engine, caller, &r)
+			default:
 				err = spreadsheet.Write(&file, in.Format, render.Register(&r))
 			}
 			// The file is named after the register's Chinese name.

@@ -183,7 +183,11 @@ func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.S
 	if errors.Is(err, triage.ErrUnknown) || errors.Is(err, triage.ErrInvalid) {
 		err = fmt.Errorf("%w: %w", cases.ErrInvalid, err)
 	}
-	return asHop(g), g.Origin, err
+	hop := asHop(g)
+	if m.measureFacts != nil {
+		hop.Evidence.Measure = func() map[string]string { return m.measureFacts(g.Entity, g.First) }
+	}
+	return hop, g.Origin, err
 }
 
 // groupsMax is the maximum number of alert groups that one call of groups considers. The newest groups are taken.

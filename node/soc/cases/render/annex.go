@@ -11,9 +11,16 @@ import (
 
 const minuteLayout = "2006-01-02 15:04"
 
-// annex returns the attack path and the retests that follow an investigation report. They reflect the current state of
-// the case, and are not signed.
+// annex returns the assets, the attack path, the cleanups and the retests that follow an investigation report. They
+// reflect the current state of the case, and are not signed.
 func annex(doc *cases.Document) (blocks []printdoc.Block) {
+	if len(doc.Assets) > 0 {
+		assets := &printdoc.Table{Columns: []string{"地址", "资产名称", "业务系统", "部署位置"}}
+		for _, a := range doc.Assets {
+			assets.Rows = append(assets.Rows, []string{a.Address, a.Name, a.System, a.Place})
+		}
+		blocks = append(blocks, printdoc.Block{Heading: "附件：涉及资产"}, printdoc.Block{Table: assets})
+	}
 	if len(doc.Path) > 0 {
 		// The columns are the step's number, time, source, target and technique.
 		steps := &printdoc.Table{Columns: []string{"序号", "时间", "来源", "目标", "手法"}}
@@ -28,6 +35,13 @@ func annex(doc *cases.Document) (blocks []printdoc.Block) {
 		}
 		blocks = append(blocks, printdoc.Block{Heading: "附件：攻击路径"}, printdoc.Block{Text: formatAttackPath(doc.Path)},
 			printdoc.Block{Table: steps})
+	}
+	if len(doc.Cleanups) > 0 {
+		cleanups := &printdoc.Table{Columns: []string{"时间", "清理的文件和内容"}}
+		for _, c := range doc.Cleanups {
+			cleanups.Rows = append(cleanups.Rows, []string{c.At.In(stats.Beijing()).Format(minuteLayout), c.Text})
+		}
+		blocks = append(blocks, printdoc.Block{Heading: "附件：清理记录"}, printdoc.Block{Table: cleanups})
 	}
 	if len(doc.Vulnerabilities) > 0 {
 		// The columns are the vulnerability, the time of the retest, its result and a note.

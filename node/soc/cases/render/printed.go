@@ -236,6 +236,10 @@ func Register(r *cases.RecordList) spreadsheet.Table {
 	if hasTickets {
 		t.Columns = append(t.Columns, "工单")
 	}
+	hasFiles := slices.ContainsFunc(r.Records, func(record cases.Record) bool { return len(record.Files) > 0 })
+	if hasFiles {
+		t.Columns = append(t.Columns, "附件")
+	}
 	for _, record := range r.Records {
 		row := []string{record.At.In(stats.Beijing()).Format("2006-01-02 15:04")}
 		for _, name := range r.Fields {
@@ -252,6 +256,9 @@ func Register(r *cases.RecordList) spreadsheet.Table {
 		}
 		if hasTickets {
 			row = append(row, listTickets(record.Tickets))
+		}
+		if hasFiles {
+			row = append(row, listFiles(record.Files))
 		}
 		t.Rows = append(t.Rows, row)
 	}
@@ -275,4 +282,15 @@ func listTickets(tickets []cases.RecordTicket) string {
 		names = append(names, ticket.Number+state)
 	}
 	return strings.Join(names, " ")
+}
+
+// FileName returns the name of a record's file in an exported register. The digest tells files of one name apart.
+func FileName(f cases.File) string { return f.SM3[:min(8, len(f.SM3))] + "-" + f.Name }
+
+func listFiles(files []cases.File) string {
+	var names []string
+	for _, f := range files {
+		names = append(names, FileName(f))
+	}
+	return strings.Join(names, "；")
 }

@@ -49,6 +49,19 @@ func TestAPaperShowsOnlySignaturesThatFit(t *testing.T) {
 	}
 }
 
+func TestAnInvestigationReportPrintsAssetsAndCleanups(t *testing.T) {
+	d := Document(&cases.Document{
+		Case:     cases.Row{Kind: cases.KindIncident},
+		Assets:   []cases.AffectedAsset{{Address: "10.0.0.8", Asset: cases.Asset{Name: "门户"}}},
+		Cleanups: []cases.Cleanup{{At: time.Unix(0, 0), Text: "删除 shell.jsp"}},
+	}, Sender{}, nil)
+	blocks := d.Blocks[len(d.Blocks)-4:]
+	got := fmt.Sprint(blocks[1].Table.Rows, blocks[3].Table.Rows)
+	if want := "[[10.0.0.8 门户  ]] [[1970-01-01 08:00 删除 shell.jsp]]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestAnInvestigationReportDrawsThePathAndListsTheRetests(t *testing.T) {
 	p := &cases.Document{
 		Case: cases.Row{Kind: cases.KindIncident},

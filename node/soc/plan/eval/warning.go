@@ -102,6 +102,11 @@ func (ev *evaluator) warningRefusals(i int) (roleRefusal, orderRefusal *Refusal)
 	if chain == nil {
 		return nil, nil
 	}
+	// A gate that names who clears warnings takes the place of the chain.
+	namesWhoClears := func(gate plan.Gate) bool { return len(gate.By) > 0 && ev.matchesAny(gate.For, i) }
+	if e.Kind == warningCleared && slices.ContainsFunc(ev.Gates, namesWhoClears) {
+		return nil, nil
+	}
 	// Changing or clearing a warning needs the same role as issuing one.
 	eventKind, reason := warningIssued, WrongIssuer
 	if e.Kind == warningProposed {

@@ -119,7 +119,9 @@ func TestEveryRuleIsGuarded(t *testing.T) {
 		without("the procedure "+procedure.ID, func(p *plan.Plan) { p.Procedures = but(p.Procedures, i) })
 	}
 	for i, f := range whole.Forms {
-		without("the form "+f.EN, func(p *plan.Plan) { p.Forms = but(p.Forms, i) })
+		if len(f.For) > 0 { // no event sends the summary of an exercise, which package cases checks
+			without("the form "+f.EN, func(p *plan.Plan) { p.Forms = but(p.Forms, i) })
+		}
 	}
 	for i, s := range whole.Flow {
 		without("the state "+s.State.EN, func(p *plan.Plan) { p.Flow = but(p.Flow, i) })

@@ -19,7 +19,7 @@ registers:
   # 每年
   - {id: plan-evaluation, what: 预案评估 | plan evaluation, done: 评估预案, from: 县委网信办, every: 1年, clause: C-7.3}
   - {id: kpi, what: 考核 | performance assessment, done: 考核, from: 县委网信办, every: 1年, clause: D-7.6-b, fields: [安全管理指标, 安全建设指标, 运行能力指标, 安全态势指标]}
-  - {id: drill, what: 应急演练 | emergency drill, done: 演练, every: 1年, clause: D-7.7-c, fields: [组织能力, 监测预警, 联动防护, 人员技术能力]}
+  - {id: drill, what: 应急演练 | emergency drill, done: 演练, every: 1年, clause: D-7.7-c, fields: [日期, 组织能力, 监测预警, 联动防护, 人员技术能力, 预案修订情况]}
   - {id: drill-report, what: 演练情况报送 | drill report, done: 报送演练情况, from: 成员单位, to: 县委网信办, each: 年, before: 11-30, clause: C-7.1, reading: 12月之前就是11月30日以前}
   - {id: drill-check, what: 演练抽查 | spot checks of drills, fields: [单位, 日期, 发现的问题, 预案修订期限, 修订情况], expires: 预案修订期限, settled: 修订情况, clause: C-7.1}
   - {id: prevention, what: 日常预防 | prevention, from: 成员单位, each: 年, fields: [安全检查, 隐患排查, 风险评估, 容灾备份], clause: C-3.1.1, product: 没有印周期}
@@ -28,7 +28,8 @@ registers:
   # 重保期
   - {id: key-day, what: 日重保情况 | daily report, done: 报送日重保情况, each: 日, during: 重保期, clause: D-7.5-b}
   # 没有周期，一变就要更新
-  - {id: holders, what: 责任人 | duty holders, from: 成员单位, fields: [第一责任人, 直接责任人, 职能部门, 技术机构, 产品和服务提供者, 合作单位], clause: C-2.3 (4)}
+  - {id: holders, what: 责任人 | duty holders, from: 成员单位, fields: [第一责任人, 直接责任人, 职能部门, 技术机构, 产品和服务提供者, 合作单位, 岗位职责, 联系方式, 变更日期, 备案日期],
+     clause: C-2.3 (4)}
   - {id: staff, what: 运营人员 | staff, fields: [姓名, 岗位, 专职, 证书, 证书有效期, 保密协议], expires: 证书有效期, clause: D-7.2}
   - {id: teams, what: 队伍和专家 | teams and experts, fields: [名称, 专长, 联系人, 电话], clause: "C-6.2, C-6.3, C-6.4, C-6.7"}
   - {id: equipment, what: 应急物资 | equipment, every: 6个月, fields: [名称, 数量, 存放地点, 负责人, 有效期], expires: 有效期, clause: C-6.8, product: 没有印周期}
@@ -42,7 +43,7 @@ registers:
   - {id: policies, what: 单位制度备案 | policies by unit, fields: [单位, 机房管理, 设备管理, 病毒防治, 数据备份与恢复, 网站管理, 值班, 安全审计, 应急响应], clause: J2-4.2}
   - {id: product, what: 安全产品 | security products, fields: [产品, 厂商, 部署位置, 库, 库版本, 库更新日期], clause: L-10}
   - {id: backup, what: 数据备份 | backup targets, fields: [数据, 单位, 方式, 备份地点, 距离公里, 上次成功, 上次恢复测试, 测试结果], clause: "J2-4.4, J2-4.5", product: 没有印恢复测试的周期}
-  - {id: zone, what: 监测范围 | monitored zones, fields: [区域, 网段, 监测方式, 负责人], clause: D-5.2}
+  - {id: zone, what: 监测范围 | monitored zones, every: 1年, fields: [区域, 网段, 监测方式, 负责人], clause: "D-5.2, D-7.3.1-a", product: 没有印周期；网络拓扑图作为附件}
   - {id: zone-log, what: 区域配置记录 | configured zones, fields: [区域, 节点, 种类, 成员], clause: D-5.2}
   - {id: boundary, what: 责任边界 | boundaries of duty, fields: [落地路由器, 对方, 分界接口, 本级负责, 对方负责, 依据], clause: D-5.2}
   - {id: plan-filing, what: 预案备案 | plan filing, fields: [修订说明, 批准人, 发布日期], every: 1年, clause: "D-7.7-a, C-7.3, J1-8.5"}

@@ -3,9 +3,25 @@
 kpi:
   required: [安全管理指标, 安全建设指标, 运行能力指标, 安全态势指标]
 meeting:
+  required: [日期, 决定]
   past: 日期
+drill:
+  columns: {日期: 日期}
+  past: 日期
+  deadlines: {after: 日期, fill: 预案修订情况, within: 30天}
+holders:
+  columns: {变更日期: 日期, 备案日期: 日期}
+  past: [变更日期, 备案日期]
+  order: {start: 变更日期, end: 备案日期}
+  deadlines: {after: 变更日期, fill: 备案日期, within: 3个工作日}
+rules:
+  columns: {变更日期: 日期, 备案日期: 日期}
+  past: [变更日期, 备案日期]
+  order: {start: 变更日期, end: 备案日期}
+  deadlines: {after: 变更日期, fill: 备案日期, within: 3个工作日}
 risk:
   required: 风险描述
+  columns: {类别: [运行支持, 应用操作, 人力资源成本, 项目实施时间, 技术使用], 风险优先级: [低, 中, 高]}
   past: 关闭日期
   limits: [{field: 潜在的和可能的风险成本, words: true}, {field: 风险可能性, max: 100, words: true}]
 follow-up:
@@ -15,7 +31,7 @@ drill-check:
   past: 日期
   order: {start: 日期, end: 预案修订期限}
 compliance:
-  required: 系统
+  required: [系统, 测评种类, 日期, 结论]
   limits: {field: 等级, min: 1, max: 5, whole: true, words: true}
   past: 日期
   order: {start: 日期, end: 下次测评}
@@ -87,7 +103,7 @@ backup:
   required: [方式, 距离公里]
   columns: {单位: 单位, 方式: [实时, 定时], 距离公里: 数, 上次成功: 日期, 上次恢复测试: 日期, 测试结果: [成功, 失败]}
   checklist: [上次成功, 上次恢复测试, 测试结果]
-  deadlines: {after: 上次恢复测试, within: 6个月}
+  deadlines: [{after: 上次恢复测试, within: 6个月}, {after: 上次成功, within: 1个月}]
   sums: [{by: 数据, of: 距离公里, above: 100}, {by: 单位}]
   limits: {field: 距离公里, max: 20040}      # half the equator
   past: 上次成功

@@ -24,8 +24,16 @@ const client = createClient<paths>({ baseUrl: '/', fetch: fetchWithRetry })
 /** For Accept-Language: the language chosen in the console, which need not be the browser's. */
 export const language = () => document.documentElement.lang
 
+/** The token in the address of a wall display, or ''. With it, the console shows only the wall and needs no login. */
+export const wallToken = typeof location === 'undefined' ? '' : findWallToken(location.pathname + location.hash)
+
+function findWallToken(address: string): string {
+  return /^\/situation\/wall#(fst_[\w-]+)$/.exec(address)?.[1] ?? ''
+}
+
 client.use({
   onRequest({ request }) {
+    if (wallToken) request.headers.set('Authorization', `Bearer ${wallToken}`)
     if (!request.headers.has('Accept-Language')) request.headers.set('Accept-Language', language())
   },
 })

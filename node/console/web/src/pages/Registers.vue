@@ -1,8 +1,9 @@
 <script setup lang="ts">
-import { Plus, Table } from '@lucide/vue'
+import { Plus, Table, X } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { rethrowLocalized } from './cases/case-details'
+import { downloadCaseFile, uploadCaseFile } from './cases/case-files'
 import { describeOfflineApproval, type OfflineApproval } from './cases/offline-approval'
 import OfflineApprovalDialog from './cases/OfflineApprovalDialog.vue'
 import { formatList } from './dispatch/dispatch'
@@ -14,6 +15,7 @@ import { useAction, useLoad } from '../load'
 import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import DataTable from '../parts/DataTable.vue'
 import EmptyState from '../parts/EmptyState.vue'
+import FilePicker from '../parts/FilePicker.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight, session } from '../session'
@@ -54,7 +56,11 @@ const registersByDueTime = computed(() =>
   [...(registersRequest.data.value ?? [])].sort((a, b) => nextDueTimeOf(a) - nextDueTimeOf(b)),
 )
 const chosenId = computed(() => props.id || registersRequest.data.value?.[0]?.id)
-const { data: register, error } = useLoad(
+const {
+  data: register,
+  error,
+  refresh: refreshRegister,
+} = useLoad(
   async (o) =>
     chosenId.value
       ? unwrap(
@@ -115,6 +121,23 @@ async function approve(r: Schemas['CaseRecord'], offline?: OfflineApproval) {
     client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body }),
   ).catch(rethrowLocalized)
 }
+const { run: runFileAction, error: fileError } = useAction()
+const attach = (r: Schemas['CaseRecord'], file: File) =>
+  runFileAction(async () => {
+    await uploadCaseFile(register.value!.case!, file, r.id).catch(rethrowLocalized)
+    await refreshRegister()
+  })
+const withdraw = (sm3: string) =>
+  runFileAction(async () => {
+    const params = { path: { number: register.value!.case! } }
+    await unwrap(
+      client.POST('/api/v1/cases/{number}/events', { params, body: { what: 'file withdrawn', said: { sm3 } } }),
+    )
+    await refreshRegister()
+  })
+const exportFormats = computed(() =>
+  register.value?.records?.some((r) => r.files?.some((f) => f.here)) ? ['xlsx', 'csv', 'zip'] : ['xlsx', 'csv'],
+)
 /** A user cannot approve their own record. */
 const mayApprove = (r: Schemas['CaseRecord']) =>
   isOwnSite.value && hasRight('alerts') && r.who?.name !== session.me?.name
@@ -134,7 +157,7 @@ const columns = computed(() => [
 <template>
   <div class="registers">
     <Tabs />
-    <ErrorMessage :text="registersRequest.error.value || error || approvalError" />
+    <ErrorMessage :text="registersRequest.error.value || error || approvalError || fileError" />
     <div class="columns">
       <nav :aria-label="t('register.title')">
         <RouterLink
@@ -163,7 +186,7 @@ const columns = computed(() => [
           </div>
           <p class="inline">
             <a
-              v-for="f in ['xlsx', 'csv']"
+              v-for="f in exportFormats"
               :key="f"
               class="button"
               :href="`/api/v1/registers/${register.id}/print?format=${f}&site=${site}`"
@@ -216,6 +239,20 @@ const columns = computed(() => [
               <span :class="ticket.open ? 'warn' : 'note'">
                 {{ t(ticket.open ? 'register.ticket_open' : 'register.ticket_closed') }}
               </span>
+            </p>
+            <p v-for="file in r.files" :key="file.sm3" class="inline">
+              <template v-if="file.here">
+                <button class="link" @click="runFileAction(() => downloadCaseFile(register!.case!, file.sm3))">
+                  {{ file.name }}
+                </button>
+                <button class="tool second" :aria-label="t('cases.action.file withdrawn')" @click="withdraw(file.sm3)">
+                  <X :size="14" />
+                </button>
+              </template>
+              <span v-else :title="`SM3 ${file.sm3}`">{{ file.name }}</span>
+            </p>
+            <p v-if="isOwnSite && register.case">
+              <FilePicker @picked="attach(r, $event)">{{ t('register.attach') }}</FilePicker>
             </p>
           </td>
           <td v-if="showsStateColumn" class="words">

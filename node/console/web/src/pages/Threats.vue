@@ -15,6 +15,7 @@ import { formatAge, toBeijingTime, formatCount, alertTitle } from '../words/form
 import { formatMinute } from '../words/time'
 import { useAlertFilter } from './alerts/filter'
 import AlertsBySystem from './situation/AlertsBySystem.vue'
+import MachineRoom from './situation/MachineRoom.vue'
 
 /**
  * Counts the alert groups for each of five kinds of monitoring (`watch` in the API) and four kinds of threat. Each
@@ -104,6 +105,7 @@ const title = (g: Schemas['TriageGroup']) =>
       </section>
     </div>
     <AlertsBySystem :limit="20" />
+    <MachineRoom />
   </div>
 </template>
 

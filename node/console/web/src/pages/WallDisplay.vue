@@ -1,6 +1,8 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import PostureRadar from './risk/PostureRadar.vue'
+import { usePosture } from './risk/risk'
 import Coverage from './situation/Coverage.vue'
 import GroupTrend from './situation/GroupTrend.vue'
 import HostTrend from './situation/HostTrend.vue'
@@ -8,17 +10,16 @@ import KeyNumbers from './situation/KeyNumbers.vue'
 import LandMap from './situation/LandMap.vue'
 import LatestHosts from './situation/LatestHosts.vue'
 import Ranking from './situation/Ranking.vue'
+import SiteTopology from './situation/SiteTopology.vue'
 import { useOpenIncidents, useSituation } from './situation/situation'
 import { sum } from '../alert-stats'
-import { client } from '../api/client'
 import { warningsInForce } from '../cases'
 import { now } from '../clock'
 import Logo from '../frame/Logo.vue'
 import { live } from '../live'
-import { useLoad } from '../load'
 import LevelFlag from '../parts/LevelFlag.vue'
 import RankedBars from '../parts/RankedBars.vue'
-import { hasRight, session } from '../session'
+import { hasRight } from '../session'
 import { useDark } from '../theme'
 import { disconnectedSince, nameOf, tree } from '../tree'
 import { useSharedPolling } from '../polling'
@@ -38,6 +39,7 @@ useSharedPolling() // keeps the tree of sites and other shared data current, whi
  */
 const situation = useSituation()
 const { data: incidents, error: incidentsError } = useOpenIncidents()
+const { data: posture } = usePosture()
 
 /** The reason why the numbers are not current, or ''. */
 const failure = computed(() => {
@@ -80,11 +82,6 @@ onBeforeUnmount(() => removeEventListener('resize', resize))
 
 // To prevent burn-in, the content moves around a square, one step every ten minutes.
 const shift = computed(() => ['0 0', '2px 0', '2px 2px', '0 2px'][Math.floor(now.value / 600_000) % 4])
-
-// A wall display gets no input, so it keeps its session active with a periodic request.
-// It does so only for a read-only account, whose sole role is "leader".
-const isReadOnlyAccount = session.me?.roles.join() === 'leader'
-if (isReadOnlyAccount) useLoad(({ signal }) => client.GET('/api/v1/status', { signal }), { every: 30_000 })
 </script>
 
 <template>
@@ -120,7 +117,7 @@ if (isReadOnlyAccount) useLoad(({ signal }) => client.GET('/api/v1/status', { si
             <p v-else class="second">{{ t(origins ? 'top_attackers.none' : 'situation.loading') }}</p>
           </section>
         </div>
-        <!-- The map's places have no links (`to`). Without a map, the alert groups of the last 24 hours are shown. -->
+        <!-- The map's places have no links (`to`). Without a map, the site's own score and links are drawn. -->
         <div class="middle">
           <LandMap
             v-if="situation.land"
@@ -129,11 +126,11 @@ if (isReadOnlyAccount) useLoad(({ signal }) => client.GET('/api/v1/status', { si
             :places="situation.places.map((place) => ({ ...place, to: undefined }))"
             :pulses="situation.pulses"
           />
-          <GroupTrend
-            v-else-if="situation.land === null && hasRight('alerts')"
-            :groups="situation.groups"
-            :height="270"
-          />
+          <div v-else-if="situation.land === null" class="own">
+            <PostureRadar v-if="posture" :posture />
+            <SiteTopology v-if="situation.own" />
+            <GroupTrend v-if="hasRight('alerts')" class="trend" :groups="situation.groups" :height="64" />
+          </div>
         </div>
         <div class="column">
           <section>
@@ -231,6 +228,18 @@ h2 .note {
 .middle {
   display: grid;
   padding: 10px 40px 4px;
+}
+.own {
+  display: grid;
+  grid: 190px auto / 1fr 1fr;
+  gap: 0 20px;
+}
+.own > svg {
+  width: 100%;
+  height: 100%;
+}
+.trend {
+  grid-area: 2 / 1 / auto / -1;
 }
 .bottom {
   padding-top: 8px;

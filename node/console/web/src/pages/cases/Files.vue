@@ -2,9 +2,9 @@
 import { FileDigit, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import { displayName, useCaseDetails, type CaseView } from './case-details'
-import { client, Problem, unwrap } from '../../api/client'
+import { downloadCaseFile, uploadCaseFile } from './case-files'
 import { joinParts } from '../../cases'
-import { download, readAsBase64, useAction } from '../../load'
+import { useAction } from '../../load'
 import FilePicker from '../../parts/FilePicker.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -20,36 +20,12 @@ const { view } = defineProps<{ view: CaseView; title: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
-const bytesMax = 8 << 20
 
 const uploadFiles = (files: Iterable<File> = []) =>
   run(async () => {
-    const params = { path: { number: view.number } }
-    for (const file of [...files]) {
-      if (file.size > bytesMax)
-        throw new Problem('refused', t('cases.file.too_large', { name: file.name, size: formatBytes(file.size) }))
-      // The upload returns the updated case, which `change` puts on the page.
-      await caseDetails.change(
-        unwrap(
-          client.POST('/api/v1/cases/{number}/files', {
-            params,
-            body: { name: file.name, content: await readAsBase64(file) },
-          }),
-        ),
-      )
-    }
+    for (const file of [...files]) await caseDetails.change(uploadCaseFile(view.number, file))
   })
-
-const downloadFile = (sm3: string) =>
-  run(async () => {
-    const { name, content } = await unwrap(
-      client.GET('/api/v1/cases/{number}/files/{sm3}', { params: { path: { number: view.number, sm3 } } }),
-    )
-    download(
-      name,
-      new Blob([Uint8Array.from(atob(content ?? ''), (c) => c.charCodeAt(0))], { type: 'application/octet-stream' }),
-    )
-  })
+const downloadFile = (sm3: string) => run(() => downloadCaseFile(view.number, sm3))
 
 /**
  * Opens a dialog that asks for a reason, and then adds the built-in event "file withdrawn" to the case. `said` holds

@@ -93,7 +93,7 @@ const columns = computed(() => [
     <td>
       <b v-if="h.scored" :class="scoreTone(h.score)">{{ h.score }}</b>
     </td>
-    <td><ScoreTrend v-if="h.scored" :points="h.trend" small /></td>
+    <td><ScoreTrend v-if="h.scored && h.trend" :points="h.trend" small /></td>
     <td>
       <b v-if="h.in_use" class="bad">{{ t('hosts.finding_count.in_use', { n: h.in_use }) }}</b>
       <span v-else-if="h.lacks">{{ t('hosts.finding_count.lacks', { n: h.lacks }) }}</span>

@@ -46,6 +46,7 @@ const {
   error,
   reload,
 } = useLoad((o) => unwrap(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
+const hasAgent = computed(() => host.value?.state !== 'agentless')
 const checksInState = (state: string) =>
   (host.value?.checks ?? [])
     .filter((c) => c.state === state)
@@ -100,8 +101,9 @@ const acceptChanges = (counted: number) =>
         </span>
       </p>
       <p v-if="host.isolation?.allow" class="note">{{ t('hosts.allow') }} {{ host.isolation.allow.join(', ') }}</p>
+      <p v-for="subject in host.unknown" :key="subject" class="note">{{ t(`hosts.unknown.${subject}`) }}</p>
       <HostActions
-        v-if="hasRight('issue')"
+        v-if="hasRight('issue') && hasAgent"
         :host="host"
         :interval-seconds="Math.round(fleet.pace_ns / 1e9)"
         @changed="reload"
@@ -111,8 +113,13 @@ const acceptChanges = (counted: number) =>
   </ContentSection>
   <template v-if="host">
     <ContentSection v-if="host.scored" :title="`${t('hosts.column.score')} ${host.score}`">
-      <p class="note">{{ t('hosts.score_breakdown', { ...host.costs }) }}</p>
-      <ScoreTrend :points="host.trend" />
+      <p v-if="!hasAgent" class="note">
+        {{ t('hosts.agentless_breakdown', { threats: 0, ...host.costs }) }}
+      </p>
+      <template v-else>
+        <p class="note">{{ t('hosts.score_breakdown', { ...host.costs }) }}</p>
+        <ScoreTrend :points="host.trend" />
+      </template>
     </ContentSection>
     <ContentSection v-if="host.missing" class="missing" :title="t('hosts.missing')">
       <div v-for="m in host.missing" :key="m.update" class="item">
@@ -145,7 +152,11 @@ const acceptChanges = (counted: number) =>
         </div>
       </div>
     </ContentSection>
-    <ContentSection :title="t('hosts.files')" :note="t('hosts.watched', { n: formatCount(host.agent.watched) })">
+    <ContentSection
+      v-if="hasAgent"
+      :title="t('hosts.files')"
+      :note="t('hosts.watched', { n: formatCount(host.agent.watched) })"
+    >
       <template v-if="host.changed && hasRight('triage')" #end>
         <button class="button small" @click="acceptChanges(host.counted)">
           {{ t('hosts.accept', { n: host.changed }) }}
@@ -190,7 +201,7 @@ const acceptChanges = (counted: number) =>
         <span class="second">{{ p.version }}</span>
       </p>
     </ContentSection>
-    <ContentSection :title="t('hosts.agent')" :note="host.agent.version">
+    <ContentSection v-if="hasAgent" :title="t('hosts.agent')" :note="host.agent.version">
       <template #end>
         <RouterLink :to="{ path: '/search', query: { in: 'logs', q: `host.name:=${JSON.stringify(host.name)}` } }">
           {{ t('hosts.events') }}

@@ -25,6 +25,7 @@ export const stateTone: Record<Schemas['FleetRow']['state'], string> = {
   loose: 'bad',
   waiting: 'second',
   revoked: 'second',
+  agentless: 'second',
 }
 
 /** Splits typed text into a list. */

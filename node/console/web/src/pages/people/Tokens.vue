@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ref } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { client, unwrap } from '../../api/client'
 import { download, useAction, useLoad } from '../../load'
@@ -22,11 +22,12 @@ const { data: tokens, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/to
  * certificate request. If it is given, the node issues a certificate instead of a secret token.
  */
 const form = ref<{ name: string; rights: string[]; days: number; request?: string }>()
+const isForWall = computed(() => form.value?.rights[0] === 'wall')
 
 const createToken = () =>
   run(async () => {
     const { token, certificate } = await unwrap(client.POST('/api/v1/me/tokens', { body: form.value! }))
-    if (token) emit('created', token)
+    if (token) emit('created', isForWall.value ? `${location.origin}/situation/wall#${token}` : token)
     if (certificate) download(`${form.value!.name}.pem`, new Blob([certificate]))
     form.value = undefined
     await reload()
@@ -39,7 +40,12 @@ const revokeToken = (id: string) =>
   <header class="head">
     <h2 class="region">{{ t('me.tokens') }}</h2>
     <span class="note clip">{{ t('me.tokens_help') }}</span>
-    <button class="link end" @click="form = { name: '', rights: [], days: 30 }">{{ t('me.create_token') }}…</button>
+    <span class="end inline">
+      <button v-if="rights.includes('look')" class="link" @click="form = { name: '', rights: ['wall'], days: 365 }">
+        {{ t('me.create_wall_link') }}…
+      </button>
+      <button class="link" @click="form = { name: '', rights: [], days: 30 }">{{ t('me.create_token') }}…</button>
+    </span>
   </header>
   <DataTable v-if="tokens?.length" v-slot="{ row: token }" :rows="tokens" row-key="id">
     <td>
@@ -66,6 +72,7 @@ const revokeToken = (id: string) =>
       <input v-model.trim="form.name" maxlength="64" required />
     </label>
     <CheckboxGroup
+      v-if="!isForWall"
       v-model="form.rights"
       :title="t('me.token_permissions')"
       :values="rights"
@@ -75,7 +82,7 @@ const revokeToken = (id: string) =>
       {{ t('me.token_days') }}
       <input v-model.number="form.days" type="number" min="1" max="365" required />
     </label>
-    <label class="labelled">
+    <label v-if="!isForWall" class="labelled">
       {{ t('me.certificate_request') }}
       <textarea v-model.trim="form.request" class="mono" />
     </label>

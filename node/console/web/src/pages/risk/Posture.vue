@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RouteLocationRaw } from 'vue-router'
 import PostureBreakdown from './PostureBreakdown.vue'
+import PostureRadar from './PostureRadar.vue'
 import { scoreTone, usePosture, type Overview } from './risk'
 import RiskSummary from './RiskSummary.vue'
 import Threats from './Threats.vue'
@@ -108,6 +109,7 @@ const columns = computed(() => [
             </span>
           </p>
           <PostureBreakdown :posture="data" />
+          <PostureRadar :posture="data" />
         </div>
       </ContentSection>
       <ContentSection v-if="trendBars.length > 1">
@@ -182,6 +184,11 @@ const columns = computed(() => [
   grid-template-columns: 220px 1fr;
   align-items: center;
   font-size: 14px;
+}
+.radar {
+  grid-column: 1 / -1;
+  justify-self: center;
+  width: min(100%, 340px);
 }
 .score > p > b {
   margin-right: 8px;

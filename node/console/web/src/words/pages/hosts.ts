@@ -60,7 +60,18 @@ export default {
       releasing: ['正在恢复', 'Releasing'],
       loose: ['隔离失效', 'Isolation lost'],
       revoked: ['已吊销', 'Revoked'],
+      agentless: ['无代理', 'No agent'],
     },
+    unknown: {
+      updates: ['未掌握缺少的更新，请导入扫描结果', 'Missing updates are unknown: import a scan'],
+      baseline: ['未掌握配置基线', 'Its configuration is unknown'],
+      files: ['未掌握文件改动', 'Changes to its files are unknown'],
+      logs: ['未发送日志', 'It sends no logs'],
+    },
+    agentless_breakdown: [
+      '100 − 漏洞 {updates} − 失陷研判 {threats} − 失联 {silence}',
+      '100 − vulnerabilities {updates} − verdict {threats} − offline {silence}',
+    ],
     // `in_use` counts vulnerabilities in running software, and `lacks` missing updates.
     finding_count: {
       in_use: ['运行中漏洞 {n} 个', 'Vulnerabilities in running software: {n}'],

@@ -39,6 +39,7 @@ export default {
     tokens_help: ['供脚本和远程命令行以本人身份操作', 'let scripts and the remote command line act as you'],
     no_tokens: ['暂无令牌。', 'No tokens yet.'],
     create_token: ['创建令牌', 'Create token'],
+    create_wall_link: ['生成大屏链接', 'Link for a wall display'],
     token_purpose: ['用途', 'Purpose'],
     token_permissions: ['权限', 'Permissions'],
     token_days: ['有效天数', 'Valid for (days)'],

@@ -11,6 +11,7 @@ export default {
     add: ['登记', 'Add a record'],
     record_item: ['登记这一项', 'Record this item'],
     added: ['已登记', 'Recorded'],
+    attach: ['添加附件', 'Attach a file'],
     correct: ['更正', 'Correct'],
     recorded_at: ['登记时间', 'Recorded at'],
     note: ['说明', 'Note'],

@@ -197,6 +197,10 @@ export default {
     origins: ['攻击来源', 'Attack origins'],
     origins_note: ['24 小时，地址数', 'addresses, 24 h'],
     other_kinds: ['其他', 'Others'],
+    traffic: ['流量采集', 'Traffic'],
+    no_traffic: ['流量待接入', 'Traffic not captured'],
+    logs: ['日志接入', 'Logs'],
+    no_logs: ['日志待接入', 'Logs not collected'],
   },
   map: {
     label: ['{site}地图', 'Map of {site}'],

@@ -61,6 +61,7 @@ export default {
       people: ['查看用户', 'View users'],
       cases: ['办理事件、预警和工单', 'Manage cases'],
       own: ['仅看本单位的告警', 'View own unit’s alerts only'],
+      wall: ['仅显示大屏', 'Wall display only'],
     },
     role_permissions: ['角色权限', 'Role permissions'],
     separated_roles_note: ['前三种为三员，每人只能担任一种', 'a user can hold only one of the first three roles'],

@@ -14,6 +14,7 @@ events:
   - {at: "2026-02-01 10:00", what: registered, register: training}
   - {at: "2026-02-01 10:00", what: registered, register: equipment}
   - {at: "2026-02-01 10:00", what: registered, register: budget}
+  - {at: "2026-02-01 10:00", what: registered, register: zone}
 expect:
   clocks:
     - {what: intelligence update, start: "2026-02-01 10:00", due: "2026-02-02 10:00", clause: "D-6.6.2-b"}
@@ -29,3 +30,4 @@ expect:
     - {what: training, start: "2026-02-01 10:00", due: "2027-02-01", clause: "D-7.6-a, C-7.2"}
     - {what: equipment, start: "2026-02-01 10:00", due: "2026-08-01", clause: "C-6.8"}
     - {what: budget, start: "2026-02-01 10:00", due: "2027-02-01", clause: "C-6.9"}
+    - {what: monitored zones, start: "2026-02-01 10:00", due: "2027-02-01", clause: "D-5.2, D-7.3.1-a"}
