@@ -22,6 +22,8 @@ type manifest struct {
 	Series  string `json:"series"` // random; a sender begins a new series each time it starts
 	Number  uint64 `json:"number"` // counts the files of the series from 1
 	Listens bool   `json:"listens,omitempty"`
+	// HasCheckpoints says that the sender can write everything since a given time again.
+	HasCheckpoints bool `json:"has_checkpoints,omitempty"`
 
 	Feeds map[string]announcement `json:"feeds,omitempty"`
 	Parts []part                  `json:"parts,omitempty"`

@@ -288,6 +288,7 @@ func (r *runner) applyManifest(ctx context.Context, l *link, peer identity.Peer,
 	}
 	if errs == nil {
 		l.In.markTaken(m, written)
+		l.In.recordIfComplete()
 	}
 	return errs
 }

@@ -205,6 +205,8 @@ func (r *runner) writeNextFile(ctx context.Context, l *link, dir string) (more b
 		Parts:       parts,
 		AckedSeries: l.In.Series,
 		Acks:        l.In.Feeds,
+
+		HasCheckpoints: !r.expectsAcks(l),
 	}
 	for name, f := range l.Out.Feeds {
 		m.Feeds[name] = f.announcement
@@ -230,6 +232,11 @@ func (r *runner) writeNextFile(ctx context.Context, l *link, dir string) (more b
 		f := l.Out.Feeds[p.Feed]
 		f.End = max(f.End, p.Last)
 		f.Again = f.Again.without(p.Range)
+	}
+	if m.HasCheckpoints {
+		for _, f := range l.Out.Feeds {
+			f.addCheckpoint(time.Now())
+		}
 	}
 	return len(parts) > 0, readErr
 }

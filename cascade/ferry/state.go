@@ -46,6 +46,9 @@ type inbound struct {
 	Key     []byte                   `json:"key,omitempty"` // the neighbour's site key
 	Feeds   map[string]*receivedFeed `json:"feeds,omitempty"`
 
+	HasCheckpoints bool  `json:"has_checkpoints,omitempty"`
+	Complete       int64 `json:"complete,omitempty"` // Written, when nothing was last missing
+
 	Notes     map[string]int64 `json:"notes,omitempty"`     // when the applied version of each note was written
 	Taken     []takenSeries    `json:"taken,omitempty"`     // the most recently begun last
 	Forgotten int64            `json:"forgotten,omitempty"` // newest time of a series that has left Taken
@@ -97,6 +100,8 @@ type sentFeed struct {
 	Repeated [repeats]uint64 `json:"repeated"`
 	Marked   [repeats]uint64 `json:"marked"`
 
+	Checkpoints []checkpoint `json:"checkpoints,omitempty"` // oldest first; only on a one-way link
+
 	available uint64 // the source's newest position
 	scanned   uint64 // the positions after End, up to this one, hold nothing for the neighbour
 	holes     Ranges // what the last acknowledgement lacked
@@ -122,6 +127,7 @@ func (f *sentFeed) cutBack(last uint64) {
 	f.Confirmed = min(f.Confirmed, last)
 	f.Acked = f.Acked.upTo(last)
 	f.Again = f.Again.upTo(last)
+	f.Checkpoints = slices.DeleteFunc(f.Checkpoints, func(c checkpoint) bool { return c.End > last })
 	for i := range repeats {
 		f.Repeated[i] = min(f.Repeated[i], last)
 		f.Marked[i] = min(f.Marked[i], last)
@@ -176,6 +182,7 @@ func (in *inbound) adoptAnnouncements(m *manifest) {
 	in.Series = m.Series
 	in.Number = m.Number
 	in.Listens = m.Listens
+	in.HasCheckpoints = m.HasCheckpoints
 }
 
 // markStored counts a part of a file as received.

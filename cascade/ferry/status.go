@@ -52,6 +52,11 @@ type LinkStatus struct {
 	LyingFiles            int // written files that are still in the outbox
 	LyingBytes            int64
 	Missing, WaitsToWrite map[string]Ranges // by feed
+
+	// CompleteAsOf is a time, by the neighbour's clock, until which nothing is missing. If CanResendSince is set, the
+	// neighbour's ResendSince with that time covers all that is.
+	CompleteAsOf   time.Time
+	CanResendSince bool
 }
 
 // Status returns the state that the running node has last stored.
@@ -90,6 +95,10 @@ func (f *Ferry) describeLink(l *link) LinkStatus {
 	if l.In.Written > 0 {
 		s.NewestReceived = time.Unix(0, l.In.Written)
 	}
+	if l.In.Complete > 0 {
+		s.CompleteAsOf = time.Unix(0, l.In.Complete)
+	}
+	s.CanResendSince = l.In.HasCheckpoints
 	for name, received := range l.In.Feeds {
 		if missing := received.missing(); len(missing) > 0 {
 			s.Missing[name] = missing
@@ -117,13 +126,12 @@ var ErrCannotResend = errors.New("it cannot be written again")
 // Resend has ranges of feeds written again for a neighbour. Without ranges, it has everything written again that was
 // ever written for it.
 func (f *Ferry) Resend(to identity.Site, ranges map[string]Ranges) error {
-	links, _, err := loadState(f.cfg.Store)
+	if len(ranges) == 0 {
+		return f.ResendSince(to, time.Time{})
+	}
+	l, err := f.findWrittenLink(to)
 	if err != nil {
 		return err
-	}
-	l := links[to]
-	if l == nil || l.Out.Files == 0 {
-		return fmt.Errorf("%w: this site writes no files for %s", ErrCannotResend, to)
 	}
 	for name, wanted := range ranges {
 		sent := l.Out.Feeds[name]
@@ -134,12 +142,36 @@ func (f *Ferry) Resend(to identity.Site, ranges map[string]Ranges) error {
 			return fmt.Errorf("%w: %s was written only up to position %d", ErrCannotResend, name, sent.End)
 		}
 	}
-	if len(ranges) == 0 {
-		ranges = map[string]Ranges{}
-		for name, sent := range l.Out.Feeds {
-			ranges[name] = between(sent.Floor, sent.End)
-		}
+	return f.requestResend(to, ranges)
+}
+
+// ResendSince has everything written again that was written for a neighbour after a time, and perhaps somewhat more. On
+// a two-way link, which keeps no checkpoints, that is everything.
+func (f *Ferry) ResendSince(to identity.Site, since time.Time) error {
+	l, err := f.findWrittenLink(to)
+	if err != nil {
+		return err
 	}
+	ranges := map[string]Ranges{}
+	for name, sent := range l.Out.Feeds {
+		ranges[name] = sent.writtenSince(since)
+	}
+	return f.requestResend(to, ranges)
+}
+
+func (f *Ferry) findWrittenLink(to identity.Site) (*link, error) {
+	links, _, err := loadState(f.cfg.Store)
+	if err != nil {
+		return nil, err
+	}
+	l := links[to]
+	if l == nil || l.Out.Files == 0 {
+		return nil, fmt.Errorf("%w: this site writes no files for %s", ErrCannotResend, to)
+	}
+	return l, nil
+}
+
+func (f *Ferry) requestResend(to identity.Site, ranges map[string]Ranges) error {
 	waiting, err := f.cfg.Store.List(prefixResend)
 	if err != nil {
 		return err
