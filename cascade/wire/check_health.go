@@ -5,6 +5,7 @@ const (
 	HealthBytesMax        = 4 << 10
 	HealthProblemsMax     = 10
 	ProblemDetailBytesMax = 200
+	HealthSettingsMax     = 32
 	// HeldStreamsMax limits the alert streams for which a site's answer to a query says how many records it holds.
 	HeldStreamsMax = 32
 )
@@ -17,7 +18,16 @@ func (h *SiteHealth) Check() error {
 	}
 	return firstError(sanitizeField("enforcement", &h.Enforcement, SiteBytesMax),
 		sanitizeField("carrier", &h.Carrier, SiteBytesMax),
-		checkMax("problems", len(h.Problems), HealthProblemsMax), checkEach("problems", h.Problems))
+		checkMax("problems", len(h.Problems), HealthProblemsMax), checkEach("problems", h.Problems),
+		checkMax("settings", len(h.Settings), HealthSettingsMax), checkEach("settings", h.Settings))
+}
+
+// Check implements Checker.
+func (s *NodeSetting) Check() error {
+	if s == nil {
+		return malformed("setting", "missing")
+	}
+	return firstError(checkName("key", s.Key), sanitizeField("value", &s.Value, NameBytesMax))
 }
 
 // Check implements Checker.

@@ -1402,18 +1402,25 @@ func (x *SiteState) GetHealth() []byte {
 
 // SiteHealth is how a site works, over all its nodes.
 type SiteHealth struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Waiting       uint64                 `protobuf:"varint,1,opt,name=waiting,proto3" json:"waiting,omitempty"`   // records outside its ledger
-	Captures      uint32                 `protobuf:"varint,2,opt,name=captures,proto3" json:"captures,omitempty"` // capture sources that run
-	Inputs        uint32                 `protobuf:"varint,3,opt,name=inputs,proto3" json:"inputs,omitempty"`     // log inputs that run
-	Rules         uint32                 `protobuf:"varint,4,opt,name=rules,proto3" json:"rules,omitempty"`       // in force, on the node with the most; likewise the next two
-	Indicators    uint32                 `protobuf:"varint,5,opt,name=indicators,proto3" json:"indicators,omitempty"`
-	Blocked       uint32                 `protobuf:"varint,6,opt,name=blocked,proto3" json:"blocked,omitempty"`
-	Enforcement   string                 `protobuf:"bytes,7,opt,name=enforcement,proto3" json:"enforcement,omitempty"` // on, off, failing
-	Problems      []*SiteProblem         `protobuf:"bytes,8,rep,name=problems,proto3" json:"problems,omitempty"`       // the worst first
-	Carrier       string                 `protobuf:"bytes,15,opt,name=carrier,proto3" json:"carrier,omitempty"`        // of its link to its parent: udp, tcp or proxy
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	Waiting           uint64                 `protobuf:"varint,1,opt,name=waiting,proto3" json:"waiting,omitempty"`   // records outside its ledger
+	Captures          uint32                 `protobuf:"varint,2,opt,name=captures,proto3" json:"captures,omitempty"` // capture sources that run
+	Inputs            uint32                 `protobuf:"varint,3,opt,name=inputs,proto3" json:"inputs,omitempty"`     // log inputs that run
+	Rules             uint32                 `protobuf:"varint,4,opt,name=rules,proto3" json:"rules,omitempty"`       // in force, on the node with the most; likewise the next two
+	Indicators        uint32                 `protobuf:"varint,5,opt,name=indicators,proto3" json:"indicators,omitempty"`
+	Blocked           uint32                 `protobuf:"varint,6,opt,name=blocked,proto3" json:"blocked,omitempty"`
+	Enforcement       string                 `protobuf:"bytes,7,opt,name=enforcement,proto3" json:"enforcement,omitempty"`                                        // on, off, failing
+	Problems          []*SiteProblem         `protobuf:"bytes,8,rep,name=problems,proto3" json:"problems,omitempty"`                                              // the worst first
+	Carrier           string                 `protobuf:"bytes,15,opt,name=carrier,proto3" json:"carrier,omitempty"`                                               // of its link to its parent: udp, tcp, proxy or files
+	OneWay            bool                   `protobuf:"varint,16,opt,name=one_way,json=oneWay,proto3" json:"one_way,omitempty"`                                  // nothing comes down that link
+	Delay             uint32                 `protobuf:"varint,17,opt,name=delay,proto3" json:"delay,omitempty"`                                                  // seconds that a link of files may be silent
+	DeclinesBlocking  bool                   `protobuf:"varint,18,opt,name=declines_blocking,json=declinesBlocking,proto3" json:"declines_blocking,omitempty"`    // it has chosen not to block
+	LastBackup        *int64                 `protobuf:"varint,19,opt,name=last_backup,json=lastBackup,proto3,oneof" json:"last_backup,omitempty"`                // unix seconds, like the next two; 0: it has made none
+	RulesIssued       int64                  `protobuf:"varint,20,opt,name=rules_issued,json=rulesIssued,proto3" json:"rules_issued,omitempty"`                   // of the newest rule set in force; 0: it has none
+	CertificateExpiry int64                  `protobuf:"varint,21,opt,name=certificate_expiry,json=certificateExpiry,proto3" json:"certificate_expiry,omitempty"` // the first of those that renew only with help
+	Settings          []*NodeSetting         `protobuf:"bytes,22,rep,name=settings,proto3" json:"settings,omitempty"`                                             // only between the nodes of a site
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *SiteHealth) Reset() {
@@ -1509,19 +1516,122 @@ func (x *SiteHealth) GetCarrier() string {
 	return ""
 }
 
+func (x *SiteHealth) GetOneWay() bool {
+	if x != nil {
+		return x.OneWay
+	}
+	return false
+}
+
+func (x *SiteHealth) GetDelay() uint32 {
+	if x != nil {
+		return x.Delay
+	}
+	return 0
+}
+
+func (x *SiteHealth) GetDeclinesBlocking() bool {
+	if x != nil {
+		return x.DeclinesBlocking
+	}
+	return false
+}
+
+func (x *SiteHealth) GetLastBackup() int64 {
+	if x != nil && x.LastBackup != nil {
+		return *x.LastBackup
+	}
+	return 0
+}
+
+func (x *SiteHealth) GetRulesIssued() int64 {
+	if x != nil {
+		return x.RulesIssued
+	}
+	return 0
+}
+
+func (x *SiteHealth) GetCertificateExpiry() int64 {
+	if x != nil {
+		return x.CertificateExpiry
+	}
+	return 0
+}
+
+func (x *SiteHealth) GetSettings() []*NodeSetting {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
+}
+
+// NodeSetting is a setting that all nodes of a site must share.
+type NodeSetting struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Value         string                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"` // empty: not set
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NodeSetting) Reset() {
+	*x = NodeSetting{}
+	mi := &file_register_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NodeSetting) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NodeSetting) ProtoMessage() {}
+
+func (x *NodeSetting) ProtoReflect() protoreflect.Message {
+	mi := &file_register_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NodeSetting.ProtoReflect.Descriptor instead.
+func (*NodeSetting) Descriptor() ([]byte, []int) {
+	return file_register_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *NodeSetting) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *NodeSetting) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
 type SiteProblem struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`       // of a health check or a blind spot
 	Level         string                 `protobuf:"bytes,2,opt,name=level,proto3" json:"level,omitempty"` // stuck, blind, degraded, unknown, warning
 	Node          string                 `protobuf:"bytes,3,opt,name=node,proto3" json:"node,omitempty"`
 	Detail        string                 `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
+	Since         int64                  `protobuf:"varint,5,opt,name=since,proto3" json:"since,omitempty"` // unix seconds
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SiteProblem) Reset() {
 	*x = SiteProblem{}
-	mi := &file_register_proto_msgTypes[16]
+	mi := &file_register_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1533,7 +1643,7 @@ func (x *SiteProblem) String() string {
 func (*SiteProblem) ProtoMessage() {}
 
 func (x *SiteProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_register_proto_msgTypes[16]
+	mi := &file_register_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1546,7 +1656,7 @@ func (x *SiteProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SiteProblem.ProtoReflect.Descriptor instead.
 func (*SiteProblem) Descriptor() ([]byte, []int) {
-	return file_register_proto_rawDescGZIP(), []int{16}
+	return file_register_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *SiteProblem) GetId() string {
@@ -1577,6 +1687,13 @@ func (x *SiteProblem) GetDetail() string {
 	return ""
 }
 
+func (x *SiteProblem) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
 type NodeState struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
@@ -1590,7 +1707,7 @@ type NodeState struct {
 
 func (x *NodeState) Reset() {
 	*x = NodeState{}
-	mi := &file_register_proto_msgTypes[17]
+	mi := &file_register_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1602,7 +1719,7 @@ func (x *NodeState) String() string {
 func (*NodeState) ProtoMessage() {}
 
 func (x *NodeState) ProtoReflect() protoreflect.Message {
-	mi := &file_register_proto_msgTypes[17]
+	mi := &file_register_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1615,7 +1732,7 @@ func (x *NodeState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeState.ProtoReflect.Descriptor instead.
 func (*NodeState) Descriptor() ([]byte, []int) {
-	return file_register_proto_rawDescGZIP(), []int{17}
+	return file_register_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *NodeState) GetNode() string {
@@ -1666,7 +1783,7 @@ type ClassCount struct {
 
 func (x *ClassCount) Reset() {
 	*x = ClassCount{}
-	mi := &file_register_proto_msgTypes[18]
+	mi := &file_register_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1678,7 +1795,7 @@ func (x *ClassCount) String() string {
 func (*ClassCount) ProtoMessage() {}
 
 func (x *ClassCount) ProtoReflect() protoreflect.Message {
-	mi := &file_register_proto_msgTypes[18]
+	mi := &file_register_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1691,7 +1808,7 @@ func (x *ClassCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClassCount.ProtoReflect.Descriptor instead.
 func (*ClassCount) Descriptor() ([]byte, []int) {
-	return file_register_proto_rawDescGZIP(), []int{18}
+	return file_register_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ClassCount) GetClass() Class {
@@ -1827,7 +1944,7 @@ const file_register_proto_rawDesc = "" +
 	"\atrouble\x18\x10 \x01(\tR\atrouble\x12\x14\n" +
 	"\x05probe\x18\x11 \x01(\bR\x05probe\x12\x16\n" +
 	"\x06health\x18\x12 \x01(\fR\x06healthB\t\n" +
-	"\a_offset\"\xa3\x02\n" +
+	"\a_offset\"\xc4\x04\n" +
 	"\n" +
 	"SiteHealth\x12\x18\n" +
 	"\awaiting\x18\x01 \x01(\x04R\awaiting\x12\x1a\n" +
@@ -1840,12 +1957,25 @@ const file_register_proto_rawDesc = "" +
 	"\ablocked\x18\x06 \x01(\rR\ablocked\x12 \n" +
 	"\venforcement\x18\a \x01(\tR\venforcement\x12;\n" +
 	"\bproblems\x18\b \x03(\v2\x1f.fengsui.cascade.v1.SiteProblemR\bproblems\x12\x18\n" +
-	"\acarrier\x18\x0f \x01(\tR\acarrier\"_\n" +
+	"\acarrier\x18\x0f \x01(\tR\acarrier\x12\x17\n" +
+	"\aone_way\x18\x10 \x01(\bR\x06oneWay\x12\x14\n" +
+	"\x05delay\x18\x11 \x01(\rR\x05delay\x12+\n" +
+	"\x11declines_blocking\x18\x12 \x01(\bR\x10declinesBlocking\x12$\n" +
+	"\vlast_backup\x18\x13 \x01(\x03H\x00R\n" +
+	"lastBackup\x88\x01\x01\x12!\n" +
+	"\frules_issued\x18\x14 \x01(\x03R\vrulesIssued\x12-\n" +
+	"\x12certificate_expiry\x18\x15 \x01(\x03R\x11certificateExpiry\x12;\n" +
+	"\bsettings\x18\x16 \x03(\v2\x1f.fengsui.cascade.v1.NodeSettingR\bsettingsB\x0e\n" +
+	"\f_last_backup\"5\n" +
+	"\vNodeSetting\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"u\n" +
 	"\vSiteProblem\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05level\x18\x02 \x01(\tR\x05level\x12\x12\n" +
 	"\x04node\x18\x03 \x01(\tR\x04node\x12\x16\n" +
-	"\x06detail\x18\x04 \x01(\tR\x06detail\"\x81\x01\n" +
+	"\x06detail\x18\x04 \x01(\tR\x06detail\x12\x14\n" +
+	"\x05since\x18\x05 \x01(\x03R\x05since\"\x81\x01\n" +
 	"\tNodeState\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x14\n" +
@@ -1884,7 +2014,7 @@ func file_register_proto_rawDescGZIP() []byte {
 }
 
 var file_register_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_register_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_register_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_register_proto_goTypes = []any{
 	(Purpose)(0),           // 0: fengsui.cascade.v1.Purpose
 	(EnrolState)(0),        // 1: fengsui.cascade.v1.EnrolState
@@ -1904,12 +2034,13 @@ var file_register_proto_goTypes = []any{
 	(*Summary)(nil),        // 15: fengsui.cascade.v1.Summary
 	(*SiteState)(nil),      // 16: fengsui.cascade.v1.SiteState
 	(*SiteHealth)(nil),     // 17: fengsui.cascade.v1.SiteHealth
-	(*SiteProblem)(nil),    // 18: fengsui.cascade.v1.SiteProblem
-	(*NodeState)(nil),      // 19: fengsui.cascade.v1.NodeState
-	(*ClassCount)(nil),     // 20: fengsui.cascade.v1.ClassCount
-	(*Status)(nil),         // 21: fengsui.cascade.v1.Status
-	(Code)(0),              // 22: fengsui.cascade.v1.Code
-	(Class)(0),             // 23: fengsui.cascade.v1.Class
+	(*NodeSetting)(nil),    // 18: fengsui.cascade.v1.NodeSetting
+	(*SiteProblem)(nil),    // 19: fengsui.cascade.v1.SiteProblem
+	(*NodeState)(nil),      // 20: fengsui.cascade.v1.NodeState
+	(*ClassCount)(nil),     // 21: fengsui.cascade.v1.ClassCount
+	(*Status)(nil),         // 22: fengsui.cascade.v1.Status
+	(Code)(0),              // 23: fengsui.cascade.v1.Code
+	(Class)(0),             // 24: fengsui.cascade.v1.Class
 }
 var file_register_proto_depIdxs = []int32{
 	5,  // 0: fengsui.cascade.v1.RegisterUp.enrol:type_name -> fengsui.cascade.v1.EnrolRequest
@@ -1919,26 +2050,27 @@ var file_register_proto_depIdxs = []int32{
 	10, // 4: fengsui.cascade.v1.RegisterUp.chart:type_name -> fengsui.cascade.v1.ChartOffer
 	6,  // 5: fengsui.cascade.v1.RegisterDown.enrol:type_name -> fengsui.cascade.v1.EnrolReply
 	13, // 6: fengsui.cascade.v1.RegisterDown.heartbeat:type_name -> fengsui.cascade.v1.HeartbeatReply
-	21, // 7: fengsui.cascade.v1.RegisterDown.end:type_name -> fengsui.cascade.v1.Status
+	22, // 7: fengsui.cascade.v1.RegisterDown.end:type_name -> fengsui.cascade.v1.Status
 	11, // 8: fengsui.cascade.v1.RegisterDown.renew:type_name -> fengsui.cascade.v1.RenewReply
 	10, // 9: fengsui.cascade.v1.RegisterDown.chart:type_name -> fengsui.cascade.v1.ChartOffer
 	0,  // 10: fengsui.cascade.v1.Token.purpose:type_name -> fengsui.cascade.v1.Purpose
 	0,  // 11: fengsui.cascade.v1.EnrolRequest.purpose:type_name -> fengsui.cascade.v1.Purpose
-	22, // 12: fengsui.cascade.v1.EnrolReply.code:type_name -> fengsui.cascade.v1.Code
+	23, // 12: fengsui.cascade.v1.EnrolReply.code:type_name -> fengsui.cascade.v1.Code
 	1,  // 13: fengsui.cascade.v1.EnrolReply.state:type_name -> fengsui.cascade.v1.EnrolState
 	9,  // 14: fengsui.cascade.v1.ChartOffer.chart:type_name -> fengsui.cascade.v1.SignedChart
 	15, // 15: fengsui.cascade.v1.Heartbeat.summary:type_name -> fengsui.cascade.v1.Summary
 	14, // 16: fengsui.cascade.v1.HeartbeatReply.nodes:type_name -> fengsui.cascade.v1.NodeAddress
 	16, // 17: fengsui.cascade.v1.Summary.sites:type_name -> fengsui.cascade.v1.SiteState
-	19, // 18: fengsui.cascade.v1.SiteState.nodes:type_name -> fengsui.cascade.v1.NodeState
-	20, // 19: fengsui.cascade.v1.SiteState.counts:type_name -> fengsui.cascade.v1.ClassCount
-	18, // 20: fengsui.cascade.v1.SiteHealth.problems:type_name -> fengsui.cascade.v1.SiteProblem
-	23, // 21: fengsui.cascade.v1.ClassCount.class:type_name -> fengsui.cascade.v1.Class
-	22, // [22:22] is the sub-list for method output_type
-	22, // [22:22] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	20, // 18: fengsui.cascade.v1.SiteState.nodes:type_name -> fengsui.cascade.v1.NodeState
+	21, // 19: fengsui.cascade.v1.SiteState.counts:type_name -> fengsui.cascade.v1.ClassCount
+	19, // 20: fengsui.cascade.v1.SiteHealth.problems:type_name -> fengsui.cascade.v1.SiteProblem
+	18, // 21: fengsui.cascade.v1.SiteHealth.settings:type_name -> fengsui.cascade.v1.NodeSetting
+	24, // 22: fengsui.cascade.v1.ClassCount.class:type_name -> fengsui.cascade.v1.Class
+	23, // [23:23] is the sub-list for method output_type
+	23, // [23:23] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_register_proto_init() }
@@ -1963,13 +2095,14 @@ func file_register_proto_init() {
 		(*RegisterDown_Chart)(nil),
 	}
 	file_register_proto_msgTypes[14].OneofWrappers = []any{}
+	file_register_proto_msgTypes[15].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_register_proto_rawDesc), len(file_register_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

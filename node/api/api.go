@@ -327,7 +327,7 @@ type PolicyState struct {
 	Site    string    `json:"site"`
 	Node    string    `json:"node"`
 	Version uint64    `json:"version"`
-	State   string    `json:"state"` // received, waiting, applied, refused, held, ended
+	State   string    `json:"state"` // received, waiting, applied, refused, held, ended, declined
 	Reason  string    `json:"reason,omitempty"`
 	At      time.Time `json:"at"`
 }

@@ -34,10 +34,14 @@ type Client struct {
 // NewClient returns a client for the API socket with the given path (see SocketName). Nothing is dialled before the
 // first call.
 func NewClient(socket string) *Client {
-	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
+	return NewClientWithDialer(socket, func(ctx context.Context, _, _ string) (net.Conn, error) {
 		var d net.Dialer
 		return d.DialContext(ctx, "unix", socket)
-	}
+	})
+}
+
+// NewClientWithDialer is like NewClient, but gets its connections from dial. socket appears only in errors.
+func NewClientWithDialer(socket string, dial func(ctx context.Context, network, address string) (net.Conn, error)) *Client {
 	return &Client{
 		socket: socket,
 		base:   "http://node",
@@ -475,10 +479,14 @@ func (c *Client) DownloadWithHeader(
 	if _, err := io.Copy(w, res.Body); err != nil {
 		return fmt.Errorf("read the answer of %s: %w", route, err)
 	}
-	if reason := res.Trailer.Get(trailerEnd); reason != "" {
+	switch reason := res.Trailer.Get(trailerEnd); {
+	case reason == "":
+		return nil
+	case res.Trailer.Get(trailerPartial) != "":
+		return PartialError(reason)
+	default:
 		return fmt.Errorf("it ends early: %s", reason)
 	}
-	return nil
 }
 
 // Do makes a call whose response has no content.

@@ -19,7 +19,7 @@ const CodeShrinks Code = "shrinks"
 // site's general condition, as shown in the topology.
 type PolicySite struct {
 	Site  string `json:"site"`
-	State string `json:"state" enum:"issued,received,waiting,applied,refused,held,ended,unknown" doc:"applied: by every node of it that runs"`
+	State string `json:"state" enum:"issued,received,waiting,applied,refused,held,ended,unknown,declined" doc:"applied: by every node of it that runs"` //nolint:lll // a tag cannot be wrapped
 	// VersionInForce is the version that the site last reported as in force.
 	VersionInForce uint64 `json:"holds,omitempty" doc:"the version that it last told was in force"`
 	Reason         string `json:"reason,omitempty"`
@@ -31,7 +31,12 @@ type PolicySite struct {
 	Wave     int       `json:"wave,omitempty" doc:"from 1"`
 	Received time.Time `json:"received,omitzero"`
 	Health   string    `json:"health,omitempty" doc:"the site's state, as in the topology"`
+
+	Limits SiteLimits `json:"limits,omitzero"`
 }
+
+// PolicyDeclined is the state of a block list at a node or site that has chosen not to block.
+const PolicyDeclined = "declined"
 
 // PolicyChanges is the difference between two versions of a policy, or between a version and a draft that has not been
 // issued. From is 0 if there is no earlier version, and To is 0 for a draft. Title is the comment in the policy's first

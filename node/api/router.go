@@ -379,12 +379,23 @@ func Stream(w http.ResponseWriter, contentType string, write func() error) {
 	end := ""
 	if err := write(); err != nil {
 		end = strings.Join(strings.Fields(err.Error()), " ")
+		if _, isPartial := errors.AsType[PartialError](err); isPartial {
+			w.Header().Set(http.TrailerPrefix+trailerPartial, "true")
+		}
 	}
 	w.Header().Set(trailerEnd, end)
 }
 
 // trailerEnd is the HTTP trailer that gives the reason why a stream ended early. It is empty for a complete stream.
 const trailerEnd = "Fengsui-End"
+
+// trailerPartial is the HTTP trailer that marks the reason in trailerEnd as a PartialError.
+const trailerPartial = "Fengsui-Partial"
+
+// PartialError says what is missing from a stream that was written to its end, and is well-formed.
+type PartialError string
+
+func (e PartialError) Error() string { return string(e) }
 
 // EndedEarly reports whether a response that has been written is incomplete.
 func EndedEarly(w http.ResponseWriter) bool { return w.Header().Get(trailerEnd) != "" }

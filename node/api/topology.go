@@ -1,7 +1,9 @@
 package api
 
 import (
+	"fmt"
 	"iter"
+	"math"
 	"time"
 
 	"fengsui/federation/topology"
@@ -28,6 +30,7 @@ type TopologySite struct {
 	Alerts uint64 `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
 
 	Health SiteHealth `json:"health"`
+	Limits SiteLimits `json:"limits,omitzero" doc:"what it cannot do, or has chosen not to do"`
 
 	// Carrier is empty while the site is not reachable, and for a release that does not report it.
 	Carrier string `json:"carrier,omitempty" doc:"how the link to its parent travels: udp, tcp, proxy for TCP through an HTTP proxy, or files"`
@@ -82,6 +85,12 @@ type SiteHealth struct {
 	Blocked     int           `json:"blocked"`                                   // entries of the block lists in force
 	Enforcement string        `json:"enforcement" enum:"on,off,failing,unknown"` // of those block lists
 	Problems    []SiteProblem `json:"problems" doc:"the worst first"`
+
+	// Releases before 0.5.0 report none of these.
+	NoBackup          bool      `json:"no_backup,omitempty" doc:"none of its running nodes has made a backup"`
+	LastBackup        time.Time `json:"last_backup,omitzero"`
+	RulesIssued       time.Time `json:"rules_issued,omitzero" doc:"when the newest rule set in force there was issued"`
+	CertificateExpiry time.Time `json:"certificate_expiry,omitzero" doc:"the first of the site's, the root's and the console's"`
 }
 
 // SiteProblem is one problem at a site.
@@ -91,6 +100,27 @@ type SiteProblem struct {
 	Node   string  `json:"node,omitempty"`
 	Title  Wording `json:"title"`
 	Detail string  `json:"detail,omitempty"`
+
+	Since time.Time `json:"since,omitzero" doc:"when the site first saw it; a restart of the site forgets that"`
+}
+
+// SiteAction is one cause that needs a person, with all the sites that have it.
+type SiteAction struct {
+	ID     string         `json:"id"`
+	Level  string         `json:"level" enum:"stuck,blind,degraded,unknown,warning" doc:"the worst at any of its sites"`
+	Title  Wording        `json:"title"`
+	Remedy Wording        `json:"remedy"`
+	Since  time.Time      `json:"since,omitzero" doc:"the earliest that is known of its sites"`
+	Sites  []AffectedSite `json:"sites"`
+}
+
+// AffectedSite is a site that has the cause of a SiteAction.
+type AffectedSite struct {
+	Site   string    `json:"site"`
+	Name   string    `json:"name,omitempty"`
+	Node   string    `json:"node,omitempty"`
+	Since  time.Time `json:"since,omitzero"`
+	Detail string    `json:"detail,omitempty"`
 }
 
 // TopologyNode is one node of a site, as last reported by the site.
@@ -127,6 +157,62 @@ func (s TopologySite) Find(code string) TopologySite {
 		}
 	}
 	return TopologySite{}
+}
+
+// SiteLimits says what a site cannot do, or has chosen not to do, for the answering site. It covers every link between
+// the two, and is kept while the site is offline. The zero value is a site without limits.
+//
+// Whatever waits for another site, or sends something to it, asks this description.
+type SiteLimits struct {
+	ByFiles bool          `json:"by_files,omitempty" doc:"a link on the way is made of files, so it answers no queries"`
+	OneWay  bool          `json:"one_way,omitempty" doc:"nothing reaches it from here"`
+	Delay   time.Duration `json:"delay_ns,omitempty" doc:"how long the links of files on the way may be silent"`
+
+	DeclinesBlocking bool `json:"declines_blocking,omitempty" doc:"it has chosen not to block"`
+}
+
+// AwaitedDelayMax is the longest delay of a site that a command still waits for.
+const AwaitedDelayMax = 15 * time.Minute
+
+// Behind returns the limits of a site whose parent has the given limits. Those of links are inherited, choices are not.
+func (l SiteLimits) Behind(parent SiteLimits) SiteLimits {
+	l.ByFiles = l.ByFiles || parent.ByFiles
+	l.OneWay = l.OneWay || parent.OneWay
+	l.Delay += parent.Delay
+	return l
+}
+
+// AnswersWithin reports whether the site, if it is online, can confirm what it is sent within the given time.
+func (l SiteLimits) AnswersWithin(d time.Duration) bool { return !l.OneWay && l.Delay <= d }
+
+// CanBeAsked reports whether a query reaches the site now.
+func (s TopologySite) CanBeAsked() bool { return s.IsReachable() && !s.Limits.ByFiles }
+
+// DescribeDelivery says why a policy, order or decision does not reach the site at once. It returns "" if it does, or if
+// the site is not known.
+func (s TopologySite) DescribeDelivery() string {
+	switch {
+	case s.Site == "":
+		return ""
+	case s.Limits.OneWay:
+		return fmt.Sprintf("%s is behind a one-way link and cannot receive this, so tell it by another way", s.Site)
+	case s.Limits.ByFiles && s.Limits.Delay > time.Hour:
+		hours := int(math.Ceil(s.Limits.Delay.Hours()))
+		return fmt.Sprintf("%s gets this with the next files, which may take %d hours", s.Site, hours)
+	case !s.IsReachable():
+		return fmt.Sprintf("%s is offline, and gets this when it is back", s.Site)
+	case s.Limits.ByFiles:
+		return fmt.Sprintf("%s gets this with the next files", s.Site)
+	}
+	return ""
+}
+
+// DescribeBlockDelivery is like DescribeDelivery, for an order to block.
+func (s TopologySite) DescribeBlockDelivery() string {
+	if s.Limits.DeclinesBlocking {
+		return fmt.Sprintf("%s has chosen not to block, so this has no effect there", s.Site)
+	}
+	return s.DescribeDelivery()
 }
 
 // SignedTopology is a signed topology document as PEM text.
@@ -186,6 +272,10 @@ type FileLink struct {
 	Missing        []string `json:"missing" doc:"what the neighbour has written and this site lacks, as NAME:RANGES"`
 	MissingRecords uint64   `json:"missing_records" doc:"how many records of the ledger that is"`
 	Queued         []string `json:"queued" doc:"what waits here to be written again, as NAME:RANGES"`
+
+	// CanResendSince is set for a one-way child whose release takes ResendRequest.Since.
+	CanResendSince bool      `json:"can_resend_since,omitempty" doc:"the neighbour can write everything since a time again"`
+	CompleteAsOf   time.Time `json:"complete_as_of,omitzero" doc:"nothing is missing that it wrote until then, by its clock"`
 }
 
 // FileNotice names a file that was not taken in.
@@ -202,4 +292,6 @@ type ResendRequest struct {
 	Site   string   `json:"site" maxLength:"32" doc:"the neighbour that lacks it"`
 	Ranges []string `json:"ranges,omitempty" maxItems:"2048" doc:"as the neighbour lists them under missing"`
 	All    bool     `json:"all,omitempty" doc:"everything that was ever written for it, in place of ranges"`
+
+	Since time.Time `json:"since,omitzero" doc:"everything that was written for it since then, in place of ranges"`
 }

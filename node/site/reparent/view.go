@@ -53,6 +53,11 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 		}
 		health := register.DecodeHealth(s.GetHealth())
 		out.Health = sitehealth.View(health, out.IsReachable())
+		// This site's own link to its parent limits nothing that is done here.
+		if parent != nil {
+			out.Limits = sitehealth.LinkLimits(health).Behind(parent.Limits)
+		}
+		out.Limits.DeclinesBlocking = health.GetDeclinesBlocking()
 		if out.IsReachable() {
 			out.Carrier = health.GetCarrier()
 		}

@@ -1,5 +1,5 @@
 // Package sitehealth merges the health of a site's nodes into one report, rate-limits its changes for the heartbeat,
-// and formats the reports of other sites for display.
+// formats the reports of other sites for display, and lists what needs action in a tree.
 //
 // A site that reports nothing, or cannot be reached, is unknown and never healthy. The package does no I/O.
 package sitehealth

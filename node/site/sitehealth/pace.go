@@ -1,6 +1,7 @@
 package sitehealth
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -37,15 +38,18 @@ type seenProblem struct {
 
 // Next takes the current report and returns the one to send. That is the previous report again until statsInterval has
 // passed, unless the set of problems has changed and the rate limit allows an early update. A problem that comes and
-// goes stays in the report.
+// goes stays in the report. Each problem is dated from when it was first seen.
 func (p *Pacer) Next(now time.Time, current *wire.SiteHealth) *wire.SiteHealth {
 	if p.seen == nil {
 		p.seen = map[string]seenProblem{}
 		p.changes = rate.NewLimiter(rate.Every(changeInterval), changesBurst)
 	}
 	next := Merge(current) // merging a single report makes a copy of it
-	for _, problem := range next.Problems {
-		p.seen[keyOf(problem)] = seenProblem{problem, now}
+	for i, problem := range next.Problems {
+		dated := Problem(problem.Id, problem.Level, problem.Node, problem.Detail)
+		dated.Since = cmp.Or(p.seen[keyOf(problem)].problem.GetSince(), now.Unix())
+		next.Problems[i] = dated
+		p.seen[keyOf(problem)] = seenProblem{dated, now}
 	}
 	maps.DeleteFunc(p.seen, func(_ string, s seenProblem) bool { return now.Sub(s.at) >= problemLinger })
 	for _, s := range p.seen {

@@ -19,6 +19,13 @@ const (
 	KeyRefused = "key_refused"
 	NodeDown   = "node_down"
 	NodeSilent = "node_silent"
+	Settings   = "settings"
+)
+
+// These are the details of a Ledger problem that name its cause.
+const (
+	DiskFull = "disk full"
+	NoQuorum = "no quorum"
 )
 
 // These states show whether a site enforces its block lists.
@@ -66,7 +73,8 @@ func worstProblems(list []*wire.SiteProblem) []*wire.SiteProblem {
 
 // Merge combines the health reports of several nodes into a new one. It adds up the records that wait to enter the
 // ledger, the capture sources and the log inputs. For rules, indicators and blocked addresses it takes the largest
-// count. Enforcement is failing if it fails on any node, and otherwise on if it is on at any node.
+// count. Enforcement is failing if it fails on any node, and otherwise on if it is on at any node. It keeps the newest
+// backup and rule set, and the certificate that ends first.
 func Merge(nodes ...*wire.SiteHealth) *wire.SiteHealth {
 	order := []string{EnforcementOff, EnforcementOn, EnforcementFailing}
 	out := &wire.SiteHealth{}
@@ -80,8 +88,17 @@ func Merge(nodes ...*wire.SiteHealth) *wire.SiteHealth {
 		if slices.Index(order, n.Enforcement) > slices.Index(order, out.Enforcement) {
 			out.Enforcement = n.Enforcement
 		}
+		out.DeclinesBlocking = out.DeclinesBlocking || n.DeclinesBlocking
+		if n.LastBackup != nil {
+			out.LastBackup = new(max(out.GetLastBackup(), n.GetLastBackup()))
+		}
+		out.RulesIssued = max(out.RulesIssued, n.RulesIssued)
+		if n.CertificateExpiry != 0 {
+			out.CertificateExpiry = min(cmp.Or(out.CertificateExpiry, n.CertificateExpiry), n.CertificateExpiry)
+		}
 		out.Problems = append(out.Problems, n.Problems...)
 	}
+	out.DeclinesBlocking = out.DeclinesBlocking && out.Enforcement == EnforcementOff
 	out.Problems = worstProblems(out.Problems)
 	return out
 }

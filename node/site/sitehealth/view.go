@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"fengsui/capture/packet"
 	"fengsui/cascade/wire"
@@ -22,6 +23,7 @@ var titles = map[string]api.Wording{
 	KeyRefused:         {ZH: "使用已更换的密钥连接，已被拒绝", EN: "connects with a replaced key"},
 	NodeDown:           {ZH: "节点停机", EN: "node down"},
 	NodeSilent:         {ZH: "节点未上报健康状况", EN: "node reports no health"},
+	Settings:           {ZH: "节点配置不一致", EN: "nodes' settings differ"},
 	"clock jump":       {ZH: "时钟跳变", EN: "clock jump"},
 	"state machine":    {ZH: "记录库状态", EN: "ledger state"},
 	"intake":           {ZH: "告警入库", EN: "alert intake"},
@@ -94,6 +96,11 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 		Blocked:     int(h.GetBlocked()),
 		Enforcement: api.SiteUnknown,
 		Problems:    []api.SiteProblem{},
+
+		NoBackup:          h != nil && h.LastBackup != nil && h.GetLastBackup() == 0,
+		LastBackup:        timeOf(h.GetLastBackup()),
+		RulesIssued:       timeOf(h.GetRulesIssued()),
+		CertificateExpiry: timeOf(h.GetCertificateExpiry()),
 	}
 	if slices.Contains([]string{EnforcementOn, EnforcementOff, EnforcementFailing}, h.GetEnforcement()) {
 		out.Enforcement = h.GetEnforcement()
@@ -105,6 +112,7 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 			Node:   p.Node,
 			Title:  Title(p.Id),
 			Detail: p.Detail,
+			Since:  timeOf(p.Since),
 		})
 	}
 	// The worst problem comes first. Its level becomes the site's state, except that a mere warning leaves the state
@@ -118,6 +126,26 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 		out.State = api.SiteUnknown
 	}
 	return out
+}
+
+// timeOf converts Unix seconds that another site has reported. It returns the zero time for 0, and for a value that JSON
+// could not encode.
+func timeOf(seconds int64) time.Time {
+	const year9000 = 221_845_392_000
+	if seconds <= 0 || seconds > year9000 {
+		return time.Time{}
+	}
+	return time.Unix(seconds, 0)
+}
+
+// LinkLimits returns the limits that a site's own link to its parent has, according to its report, which may be nil.
+func LinkLimits(h *wire.SiteHealth) api.SiteLimits {
+	if h.GetCarrier() != api.CarrierFiles {
+		return api.SiteLimits{}
+	}
+	const delayMax = 366 * 24 * time.Hour // keeps the sum over a path from overflowing
+	delay := min(time.Duration(h.GetDelay())*time.Second, delayMax)
+	return api.SiteLimits{ByFiles: true, OneWay: h.GetOneWay(), Delay: delay}
 }
 
 // HasProblem reports whether a site currently has one of these problems.

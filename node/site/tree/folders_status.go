@@ -22,10 +22,15 @@ const (
 	refusalReportedFor = time.Hour
 )
 
-func (f *folders) isSilent(l ferry.LinkStatus) bool {
+// silenceLimit returns how long a link may bring no file before it counts as offline.
+func (f *folders) silenceLimit() time.Duration {
 	settings := f.tree.Config.Folders
+	return max(settings.Silence, silenceRoundsMin*settings.Every)
+}
+
+func (f *folders) isSilent(l ferry.LinkStatus) bool {
 	expectsFiles := !l.ToParent || !l.OneWay
-	return expectsFiles && time.Since(l.Received) > max(settings.Silence, silenceRoundsMin*settings.Every)
+	return expectsFiles && time.Since(l.Received) > f.silenceLimit()
 }
 
 // Folders describes the links that are made of files. Every node can answer.
@@ -34,6 +39,7 @@ func (t *Tree) Folders() (api.Folders, error) {
 	out.Node, _ = t.Cluster.Leader()
 	out.Site = t.Site.String()
 	if !t.usesFolders() {
+		out.Error = t.describeUnreadFolders()
 		return out, nil
 	}
 	status, err := t.folders.ferry.Status()
@@ -68,6 +74,9 @@ func (f *folders) describeLink(l ferry.LinkStatus) api.FileLink {
 		OutboxBytes: l.LyingBytes,
 		Missing:     formatRanges(l.Missing),
 		Queued:      formatRanges(l.WaitsToWrite),
+
+		CanResendSince: l.CanResendSince,
+		CompleteAsOf:   l.CompleteAsOf,
 	}
 	for name, missing := range l.Missing {
 		if strings.HasPrefix(name, sourceRecords+"/") {
@@ -92,7 +101,11 @@ func (t *Tree) Resend(r api.ResendRequest) (api.FileLink, error) {
 	if err != nil {
 		return api.FileLink{}, api.Problemf(api.CodeBadRequest, hint, "site: %v", err)
 	}
-	if r.All == (len(r.Ranges) > 0) {
+	hasRanges, hasSince := len(r.Ranges) > 0, !r.Since.IsZero()
+	switch {
+	case hasSince && (hasRanges || r.All):
+		return api.FileLink{}, api.Problemf(api.CodeBadRequest, hint, "--since goes with neither ranges nor --all")
+	case !hasSince && r.All == hasRanges:
 		return api.FileLink{}, api.Problemf(api.CodeBadRequest, hint, "give either ranges or --all")
 	}
 	wanted := map[string]ferry.Ranges{}
@@ -110,7 +123,11 @@ func (t *Tree) Resend(r api.ResendRequest) (api.FileLink, error) {
 			return api.FileLink{}, api.Problemf(api.CodeBadRequest, hint, "%v", err)
 		}
 	}
-	err = t.folders.ferry.Resend(to, wanted)
+	if hasSince {
+		err = t.folders.ferry.ResendSince(to, r.Since)
+	} else {
+		err = t.folders.ferry.Resend(to, wanted)
+	}
 	if errors.Is(err, ferry.ErrCannotResend) {
 		return api.FileLink{}, api.Problemf(api.CodeBadRequest, hint, "%v", err)
 	}

@@ -69,6 +69,7 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 		began := time.Now()
 		// For a single report, Merge sorts the problems, removes duplicates and limits their number.
 		own := sitehealth.Merge(t.Hooks.NodeHealth(ctx))
+		own.Settings = listSharedSettings(t.Config)
 		t.health.node.Store(sampleOf(own))
 		// Spend at most a twentieth of the time on checks, within the bounds of the interval.
 		pause = min(max(healthInterval, 20*time.Since(began)), healthIntervalMax)
@@ -121,6 +122,7 @@ func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
 			encoded, _ := membership.AskHealth(ctx, conn) // on error, the node stays marked as silent
 			if h := register.DecodeHealth(encoded); h != nil {
 				list[i] = h
+				t.peerSettings.record(node, h.Settings)
 			}
 		})
 	}

@@ -63,6 +63,7 @@ type Tree struct {
 	formerRoots   *formerRoots
 	moduleUplinks map[link.Kind]Uplink
 	folders       *folders // the links that are made of files
+	peerSettings  peerSettings
 
 	mu      sync.Mutex
 	ctx     context.Context // parent context of the served sessions; nil before and after run
@@ -158,6 +159,7 @@ func (t *Tree) open(h *module.Host) error {
 	t.Health.Add("parent", t.checkParent)
 	t.Health.Add("sites", t.checkSites)
 	t.Health.Add(sitehealth.Keys, t.checkKeys)
+	t.Health.Add(sitehealth.Settings, t.checkSettings)
 	t.Health.Add("clock", t.checkClockOffset)
 	return nil
 }

@@ -132,6 +132,7 @@ func (t *Tree) Subtree() (summary *wire.Summary, err error) {
 	})
 	if err == nil {
 		t.addHealth(summary)
+		t.folders.markChildLinks(summary)
 	}
 	return summary, err
 }
@@ -229,7 +230,10 @@ func (t *Tree) ownState() *wire.SiteState {
 	if s.Parent != "" {
 		uplink := t.Up.State()
 		s.Online = uplink.Connected
-		s.Since = uplink.Since.UnixNano()
+		s.Since = 0
+		if !uplink.Since.IsZero() { // it is zero on a node that has never held the link
+			s.Since = uplink.Since.UnixNano()
+		}
 		s.Health = t.addCarrier(s.Health, uplink)
 	}
 	if t.SendsFiles() {

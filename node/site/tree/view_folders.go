@@ -1,6 +1,8 @@
 package tree
 
 import (
+	"fmt"
+
 	"go.etcd.io/bbolt"
 
 	"fengsui/cascade/register"
@@ -30,4 +32,24 @@ func (t *Tree) isLinkedByFiles(child identity.Site) (byFiles bool) {
 		return err
 	})
 	return byFiles
+}
+
+// describeUnreadFolders names a child whose files this node has no folder for, or returns "". It asks the ledger, so it
+// works also when the node that had the folders is gone.
+func (t *Tree) describeUnreadFolders() (detail string) {
+	if t.Config.Folders.FromChildren != "" {
+		return ""
+	}
+	// An unreadable ledger is reported elsewhere.
+	_ = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
+		children, err := register.Members(b, wire.PurposeSite)
+		for _, c := range children {
+			if c.GetState() == wire.EnrolApproved && register.IsByFiles(c.GetLink()) {
+				detail = fmt.Sprintf("%s sends files, but folders.from_children is not set at %s", c.GetSite(), t.Config.Node)
+				break
+			}
+		}
+		return err
+	})
+	return detail
 }

@@ -16,7 +16,7 @@ prepare() {
 	systemctl start fengsui@county
 
 	fengsui capture replay "$SAMPLES/county.pcap.gz" --wait --data /var/lib/fengsui-county
-	wait_for '^ +missing as of .*records/alert:' carry_small_files
+	wait_for '^ +missing as of .*records/alert' carry_small_files
 }
 
 # carry_small_files acts as a gateway that loses every large file, and prints the parent's status.

@@ -35,6 +35,8 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	if method == blocking.Unset || method == blocking.None {
 		h.Enforcement = sitehealth.EnforcementOff
 	}
+	h.DeclinesBlocking = method == blocking.None
+	m.addDates(h)
 	for _, c := range m.sensor.Service.Sources() {
 		if c.State == "running" {
 			h.Captures++
@@ -53,9 +55,9 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	switch {
 	case refusal == nil:
 	case errors.Is(refusal.Err, cluster.ErrLowSpace):
-		addProblem(sitehealth.Ledger, api.SiteStuck, "disk full")
+		addProblem(sitehealth.Ledger, api.SiteStuck, sitehealth.DiskFull)
 	case errors.Is(refusal.Err, cluster.ErrNoLeader):
-		addProblem(sitehealth.Ledger, api.SiteStuck, "no quorum")
+		addProblem(sitehealth.Ledger, api.SiteStuck, sitehealth.NoQuorum)
 	default:
 		addProblem(sitehealth.Ledger, api.SiteStuck, refusal.Why)
 	}

@@ -148,7 +148,7 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 		list = append(list, rollingupgrade.Progress{
 			Site:    s.Site,
 			Node:    m.Name,
-			Alive:   m.Alive && s.IsReachable(),
+			Alive:   m.Alive && s.CanBeAsked(), // files carry no bundles
 			Version: version,
 		})
 	}
@@ -166,7 +166,7 @@ func (m *Module) trialHealth(ctx context.Context) []telemetry.Finding {
 	checks := slices.DeleteFunc(m.Health.Report(ctx).Findings, func(f telemetry.Finding) bool {
 		return slices.Contains([]string{
 			"backup", "clock", "clock jump", "topology", "sites",
-			"keys", "block lists", "signatures", "copies", "evidence",
+			"keys", "block lists", "signatures", "copies", "evidence", "settings",
 		}, f.Name)
 	})
 	ctx, cancel := context.WithTimeout(ctx, module.WaitAppliedTimeout)

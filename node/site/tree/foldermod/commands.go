@@ -5,8 +5,10 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
 )
 
@@ -53,6 +55,9 @@ func describeLinks(f *command.Flags, status api.Folders) string {
 		lines = []string{f.Sprintf("there is no link of files yet")}
 	}
 	if status.Error != "" {
+		if len(status.Links) == 0 {
+			lines = nil // the fault may be why none is known
+		}
 		lines = append(lines, f.Sprintf("fault: %s", f.Env.Message(status.Error)))
 	}
 	for _, l := range status.Links {
@@ -84,18 +89,39 @@ func describeLink(f *command.Flags, self string, l api.FileLink) []string {
 		lines = append(lines, f.Sprintf("fault: %s", f.Env.Message(l.Error)))
 	}
 	if len(l.Queued) > 0 {
-		lines = append(lines, f.Sprintf("to be written again: %s", strings.Join(l.Queued, " ")))
+		lines = append(lines, f.Sprintf("to be written again: %s", listFeeds(l.Queued)))
 	}
 	switch {
 	case len(l.Missing) > 0:
-		missing := joinArguments(l.Missing)
 		lines = append(lines,
-			f.Sprintf("missing as of %s, with %d records: %s", command.FormatTime(l.AsOf), l.MissingRecords, missing),
-			f.Sprintf("to have it written again, run at %s: fengsui folder resend %s %s", l.Site, self, missing))
+			f.Sprintf("missing as of %s, with %d records: %s", command.FormatTime(l.AsOf), l.MissingRecords, listFeeds(l.Missing)),
+			describeRemedy(f, self, l))
 	case !l.AsOf.IsZero():
 		lines = append(lines, f.Sprintf("nothing is missing as of %s", command.FormatTime(l.AsOf)))
 	}
 	return lines
+}
+
+// listFeeds returns the names in a list of NAME:RANGES.
+func listFeeds(items []string) string {
+	names := make([]string, len(items))
+	for i, item := range items {
+		names[i] = item[:max(strings.LastIndexByte(item, ':'), 0)]
+	}
+	return joinArguments(names)
+}
+
+// describeRemedy says how missing data is written again. A command may have to be typed at the other side of an air gap,
+// so it is as short as that site's release allows.
+func describeRemedy(f *command.Flags, self string, l api.FileLink) string {
+	if !l.OneWay {
+		return f.Sprintf("%s writes it again when this site's next files arrive there", l.Site)
+	}
+	what := joinArguments(l.Missing)
+	if l.CanResendSince && !l.CompleteAsOf.IsZero() {
+		what = "--since " + beijing.Format(l.CompleteAsOf, time.RFC3339)
+	}
+	return f.Sprintf("to have it written again, run at %s: fengsui folder resend %s %s", l.Site, self, what)
 }
 
 // joinArguments quotes the items that need it for a shell, because the names in them come from another site.
@@ -113,14 +139,20 @@ func joinArguments(items []string) string {
 func newResendCommand() command.Command {
 	const help = `Run this at the site that wrote the files. CODE is the site that lacks the data, and ` +
 		"`fengsui folder status`" + ` there prints
-the whole command. --all writes everything again, as for a site that was replaced. Nothing is counted twice.
-    fengsui folder resend 440100 records/alert:121-180`
-	return command.ForNode("folder resend", "CODE [NAME:RANGES …] [--all]", 1, math.MaxInt,
+the whole command. --since writes again what was written after a time, and --all everything, as for a site that was replaced.
+For exact ranges, give the field "missing" of that status with --json. Nothing is counted twice.
+    fengsui folder resend 440100 --since 2026-03-12T10:41:12+08:00`
+	return command.ForNode("folder resend", "CODE [NAME:RANGES …] [--since TIME] [--all]", 1, math.MaxInt,
 		"write missing data to files again", help,
 		func(f *command.Flags) command.Action {
 			all := f.Bool("all", false, "everything that was ever written for the site")
+			var since time.Time
+			f.Func("since", "what was written after this time, or within an age such as 48h", func(text string) (err error) {
+				since, err = command.ParseTime(text)
+				return err
+			})
 			return func(ctx context.Context, c *api.Client) error {
-				request := api.ResendRequest{Site: f.Args[0], Ranges: f.Args[1:], All: *all}
+				request := api.ResendRequest{Site: f.Args[0], Ranges: f.Args[1:], All: *all, Since: since}
 				link, err := ResendFiles.Call(ctx, c, api.BodyOf(request))
 				return command.Present(f, link, err, func(l api.FileLink) string {
 					return f.Sprintf("it will be in the next files for %s", l.Site) + "\n"

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -164,8 +165,11 @@ and the most severe alerts straight to the top site when no other answers. It sw
 				site := tree.Find(o.Site.String())
 				// The order is complete once the site, its children and the backup parent all have the new document.
 				// Sites that are not in the tree (Find returns an empty Site) and other vendors' platforms are not
-				// waited for.
-				for _, s := range append(site.Children, site, tree.Find(o.To.String())) {
+				// waited for. Nor is a child that sends files, which uses no backup parent.
+				children := slices.DeleteFunc(slices.Clone(site.Children), func(s api.TopologySite) bool {
+					return s.Carrier == api.CarrierFiles
+				})
+				for _, s := range append(children, site, tree.Find(o.To.String())) {
 					if s.Site != "" && !s.ThirdParty && s.TopologyVersion < o.result.Version {
 						return s.Site + " has not heard of it yet"
 					}
@@ -318,6 +322,9 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 		if reason == "" {
 			break
 		}
+		if obstacle := o.findObstacle(tree.Find(o.Site.String())); obstacle != "" {
+			return fmt.Errorf("not done: %s. The order stands: see fengsui topology show", obstacle)
+		}
 		if time.Now().After(deadline) {
 			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.timeout, reason)
 		}
@@ -338,6 +345,20 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 	}
 	_, err = fmt.Fprintln(o.Env.Stdout, doneMessage)
 	return err
+}
+
+// findObstacle returns why it is no use waiting for the order's site, or "".
+func (o *treeOrder) findObstacle(site api.TopologySite) string {
+	needsNewLink := o.Verb != topology.Drain && !o.Children && (o.To != "" || o.Direct)
+	switch {
+	case o.Verb == topology.Retire: // only the site's parent has to act
+		return ""
+	case needsNewLink && site.Carrier == api.CarrierFiles:
+		return fmt.Sprintf("%s is linked by files, and cannot connect to another site", site.Site)
+	case !site.Limits.AnswersWithin(max(*o.timeout, api.AwaitedDelayMax)):
+		return site.DescribeDelivery()
+	}
+	return ""
 }
 
 func topologyExportCommand() command.Command {

@@ -27,6 +27,7 @@ func (m *Module) routes(r *api.Router) {
 	SiteRoutes(r, m.tree)
 	TopologyRoutes(r, m.tree.Topology)
 	treeRoutes(r, m.tree.Steering())
+	api.Handle(r, "sites", ListActions, m.listActions)
 	m.addressRoutes(r)
 }
 
@@ -37,7 +38,7 @@ func commands() []command.Command {
 		command.WithOrder(80, nodeRemoveCommand(), nodeReplaceCommand(), nodeLeaveCommand(), siteInviteCommand(),
 			siteApproveCommand(), siteRejectCommand(),
 			siteRevokeCommand(), siteRenewRootCommand(), siteListCommand(), siteShowCommand()),
-		command.WithOrder(100, topologyShowCommand(), topologyMoveCommand(), topologyBackupCommand(),
+		command.WithOrder(100, topologyShowCommand(), topologyActionsCommand(), topologyMoveCommand(), topologyBackupCommand(),
 			topologyDrainCommand(), topologyRetireCommand(),
 			topologyExportCommand(), topologyImportCommand(), uplinkAddressCommand()),
 	)

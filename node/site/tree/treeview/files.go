@@ -1,23 +1,28 @@
 package treeview
 
 import (
+	"math"
+	"time"
+
 	"fengsui/node/api"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/i18n"
 )
 
-// fileLinkNotes describes a link that is made of files. Only its two ends know more than the carrier.
+// fileLinkNotes describes the links of files on the way to a site. Only the two ends of a link know about its files.
 func fileLinkNotes(tr i18n.Printer, s api.TopologySite) []string {
-	if s.Carrier != api.CarrierFiles {
+	if s.Carrier != api.CarrierFiles && !s.Limits.ByFiles {
 		return nil
 	}
 	notes := []string{tr.Sprintf("by files")}
 	l := s.Files
+	if s.Limits.OneWay || (l != nil && l.OneWay) {
+		notes[0] = tr.Sprintf("by files, one-way")
+	} else if s.Limits.Delay > time.Hour {
+		notes[0] = tr.Sprintf("by files, within %d hours", int(math.Ceil(s.Limits.Delay.Hours())))
+	}
 	if l == nil {
 		return notes
-	}
-	if l.OneWay {
-		notes[0] = tr.Sprintf("by files, one-way")
 	}
 	last := l.Received
 	if l.Parent && l.OneWay {

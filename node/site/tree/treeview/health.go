@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/site/sitehealth"
@@ -19,12 +21,12 @@ func PrintHealth(w io.Writer, root api.TopologySite) error {
 	// A heading that ends in ">" aligns its column to the right, and one that ends in "…" may be truncated. "waiting"
 	// counts the records that are not in the site's ledger yet. "blocks" is the state of block list enforcement.
 	t := terminal.NewTable("site", "name", "link", "health", "waiting>", "captures>", "inputs>", "rules>",
-		"indicators>", "blocks", "blocked>", "problems…")
+		"indicators>", "blocks", "blocked>", "last backup", "problems…")
 	for _, s := range sites {
 		h := s.Health
 		t.Row(s.Site, s.Name, terminal.Word(s.Link), terminal.Word(h.State), statOrDash(h, h.Waiting),
 			statOrDash(h, h.Captures), statOrDash(h, h.Inputs), statOrDash(h, h.Rules), statOrDash(h, h.Indicators),
-			terminal.Word(h.Enforcement), statOrDash(h, h.Blocked),
+			terminal.Word(h.Enforcement), statOrDash(h, h.Blocked), formatLastBackup(tr, h),
 			problems(tr, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown, api.SiteWarning))
 	}
 	if err := t.Print(w); err != nil {
@@ -32,6 +34,20 @@ func PrintHealth(w io.Writer, root api.TopologySite) error {
 	}
 	_, err := fmt.Fprintf(w, "\n%s\n", healthSummary(tr, sites))
 	return err
+}
+
+func formatLastBackup(tr i18n.Printer, h api.SiteHealth) string {
+	if h.NoBackup {
+		return tr.T("no backup")
+	}
+	return formatMinute(h.LastBackup)
+}
+
+func formatMinute(t time.Time) string {
+	if t.IsZero() {
+		return "-"
+	}
+	return beijing.Format(t, "2006-01-02 15:04")
 }
 
 // statOrDash returns n, or "-" for a site that reports nothing, which would otherwise show zeros.

@@ -164,6 +164,7 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 	addIf(s.Carrier == "proxy", "over TCP, through a proxy")
 	addIf(s.Probe, "probe") // a site of one node that can have no children
 	list = append(list, fileLinkNotes(tr, s)...)
+	addIf(s.Limits.DeclinesBlocking, "does not block, by choice")
 	addIf(s.ThirdParty, "third-party")
 	// During a move, Next is the future parent. Former is the previous parent, which is still forwarding the site's
 	// data ("hands over"). Direct allows the site to send urgent data to the top site when no parent answers. A drained

@@ -1,0 +1,139 @@
+package sitehealth
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"fengsui/node/api"
+)
+
+// These limits say when an age needs action.
+const (
+	BackupAgeMax           = 7 * 24 * time.Hour
+	RulesAgeMax            = 31 * 24 * time.Hour
+	CertificateValidityMin = 14 * 24 * time.Hour // certificates that renew automatically do so much earlier
+)
+
+// These are the IDs of causes that are not simply those of a reported problem.
+const (
+	causeOffline     = "offline"
+	causeOldRelease  = "old_release"
+	causeClock       = "clock"
+	causeNoQuorum    = "no_quorum"
+	causeDisk        = "disk"
+	causeOldBackup   = "old_backup"
+	causeOldRules    = "old_rules"
+	causeCertificate = "certificate"
+)
+
+// explainedBy lists, for a cause, those that make it redundant at the same site.
+var explainedBy = map[string][]string{
+	causeOffline:   {causeNoQuorum, causeDisk, Ledger, KeyRefused},
+	NodeDown:       {causeNoQuorum},
+	BlockLists:     {Firewall},
+	causeOldBackup: {"backup"},
+	causeOldRules:  {"no_rules"},
+}
+
+// ListActions returns what needs action in a tree: each cause once, with its sites. The worst comes first, and among
+// equals the oldest.
+func ListActions(tree api.TopologySite, now time.Time) []api.SiteAction {
+	actions := []api.SiteAction{}
+	indexByID := map[string]int{}
+	for site := range tree.All() {
+		for _, cause := range listCauses(site, now) {
+			i, isListed := indexByID[cause.ID]
+			if !isListed {
+				i = len(actions)
+				indexByID[cause.ID] = i
+				actions = append(actions, api.SiteAction{
+					ID: cause.ID, Level: cause.Level, Title: titleOfCause(cause.ID), Remedy: remedyFor(cause.ID),
+				})
+			}
+			addSite(&actions[i], site, cause)
+		}
+	}
+	slices.SortFunc(actions, func(a, b api.SiteAction) int {
+		return cmp.Or(cmp.Compare(rank(a.Level), rank(b.Level)), compareStarts(a.Since, b.Since), cmp.Compare(a.ID, b.ID))
+	})
+	return actions
+}
+
+func addSite(action *api.SiteAction, site api.TopologySite, cause api.SiteProblem) {
+	if rank(cause.Level) < rank(action.Level) {
+		action.Level = cause.Level
+	}
+	if compareStarts(cause.Since, action.Since) < 0 {
+		action.Since = cause.Since
+	}
+	// A site may report one cause at two levels. The worse one comes first.
+	if n := len(action.Sites); n > 0 && action.Sites[n-1].Site == site.Site {
+		return
+	}
+	action.Sites = append(action.Sites, api.AffectedSite{
+		Site: site.Site, Name: site.Name, Node: cause.Node, Since: cause.Since, Detail: cause.Detail,
+	})
+}
+
+// compareStarts orders times, with an unknown one last.
+func compareStarts(a, b time.Time) int {
+	if a.IsZero() || b.IsZero() {
+		return b.Compare(a)
+	}
+	return a.Compare(b)
+}
+
+// listCauses returns what needs action at one site. Of an offline site it takes only what that site still reports, and
+// of the sites behind it nothing, because their last reports may be out of date.
+func listCauses(site api.TopologySite, now time.Time) (causes []api.SiteProblem) {
+	if site.Link == "unknown" {
+		return nil
+	}
+	for _, p := range site.Health.Problems {
+		if site.IsReachable() || p.Level == api.SiteStuck {
+			p.ID = causeOf(p)
+			causes = append(causes, p)
+		}
+	}
+	if site.IsReachable() {
+		causes = append(causes, listUnreportedCauses(site, now)...)
+	} else {
+		causes = append(causes, api.SiteProblem{ID: causeOffline, Level: api.SiteUnknown, Since: site.Since})
+	}
+	present := map[string]bool{}
+	for _, c := range causes {
+		present[c.ID] = true
+	}
+	return slices.DeleteFunc(causes, func(c api.SiteProblem) bool {
+		return slices.ContainsFunc(explainedBy[c.ID], func(id string) bool { return present[id] })
+	})
+}
+
+func causeOf(p api.SiteProblem) string {
+	switch {
+	case p.ID == Ledger && p.Detail == DiskFull:
+		return causeDisk
+	case p.ID == Ledger && p.Detail == NoQuorum:
+		return causeNoQuorum
+	}
+	return p.ID
+}
+
+// listUnreportedCauses returns the causes that follow from a site's dates and its link, and not from its problems.
+func listUnreportedCauses(site api.TopologySite, now time.Time) (causes []api.SiteProblem) {
+	addIf := func(applies bool, id, level string, since time.Time) {
+		if applies {
+			causes = append(causes, api.SiteProblem{ID: id, Level: level, Since: since})
+		}
+	}
+	isPast := func(t time.Time, by time.Duration) bool { return !t.IsZero() && now.Sub(t) > by }
+	h := site.Health
+	addIf(site.TooOld, causeOldRelease, api.SiteStuck, time.Time{})
+	addIf(site.ClockSkewed, causeClock, api.SiteDegraded, time.Time{})
+	addIf(h.NoBackup || isPast(h.LastBackup, BackupAgeMax), causeOldBackup, api.SiteWarning, h.LastBackup)
+	addIf(isPast(h.RulesIssued, RulesAgeMax), causeOldRules, api.SiteWarning, h.RulesIssued)
+	addIf(isPast(h.CertificateExpiry, -CertificateValidityMin), causeCertificate, api.SiteWarning,
+		h.CertificateExpiry.Add(-CertificateValidityMin))
+	return causes
+}

@@ -1,0 +1,91 @@
+package sitehealth
+
+import (
+	"cmp"
+
+	"fengsui/node/api"
+)
+
+var causeTitles = map[string]api.Wording{
+	causeOffline:     {ZH: "站点失联", EN: "offline"},
+	causeOldRelease:  {ZH: "版本过旧", EN: "release too old"},
+	causeClock:       {ZH: "时钟偏差过大", EN: "clock is off"},
+	causeNoQuorum:    {ZH: "多数节点不可用", EN: "no quorum"},
+	causeDisk:        {ZH: "磁盘空间不足", EN: "disk nearly full"},
+	causeOldBackup:   {ZH: "7 天内没有备份", EN: "no backup in 7 days"},
+	causeOldRules:    {ZH: "规则超过一个月未更新", EN: "rules older than a month"},
+	causeCertificate: {ZH: "证书即将到期", EN: "a certificate ends soon"},
+}
+
+func titleOfCause(id string) api.Wording { return cmp.Or(causeTitles[id], Title(id)) }
+
+var remedies = map[string]api.Wording{
+	causeOffline: {
+		ZH: "检查该站点的主机及其到上级的链路；告警暂存于该站点",
+		EN: "check the site's machine and its link to its parent; its alerts wait there",
+	},
+	causeOldRelease: {ZH: "升级该站点；告警暂存于该站点", EN: "upgrade the site; its alerts wait there"},
+	causeClock:      {ZH: "在该站点及其上级启用 NTP 校时", EN: "run NTP at the site and at its parent"},
+	causeNoQuorum:   {ZH: api.QuorumAdviceZH, EN: api.QuorumAdvice},
+	causeDisk: {
+		ZH: "清理或扩容数据盘，或缩短留存时间",
+		EN: "free or enlarge the data volume, or shorten the retention",
+	},
+	causeOldBackup: {
+		ZH: "在该站点设置 backup.dir 和 backup.every，再执行 fengsui node backup",
+		EN: "set backup.dir and backup.every there, and run fengsui node backup",
+	},
+	causeOldRules: {
+		ZH: "在顶级站点执行 fengsui updates enable；单向链路的站点用 fengsui updates import 导入离线包",
+		EN: "run fengsui updates enable at the top site, or fengsui updates import behind a one-way link",
+	},
+	causeCertificate: {
+		ZH: "在该站点执行 fengsui node doctor，查看是哪张证书并更换；单向链路须临时改为双向",
+		EN: "renew the one that fengsui node doctor names there; a one-way link must carry files back for that",
+	},
+	Settings: {
+		ZH: "在该站点所有节点的 fengsui.yaml 中使用相同的设置，然后重启修改过的节点",
+		EN: "give the key the same value in every node's fengsui.yaml, and restart the changed nodes",
+	},
+	BlockLists: {
+		ZH: "在该站点用 fengsui enforce method 选择封禁方式（可选 none）；其他原因见 fengsui policy status",
+		EN: "choose a method there with fengsui enforce method, which may be none; fengsui policy status gives other reasons",
+	},
+	Firewall: {
+		ZH: "在该站点执行 fengsui enforce show 查看原因，修复后用 fengsui enforce method 重新测试",
+		EN: "see why with fengsui enforce show there, and test again with fengsui enforce method",
+	},
+	NodeDown: {
+		ZH: "启动该节点，或用 fengsui node replace 替换",
+		EN: "start the node, or replace it with fengsui node replace",
+	},
+	KeyRefused: {
+		ZH: "在其上级执行 fengsui site revoke，再重新邀请该站点",
+		EN: "run fengsui site revoke at its parent, and invite the site again",
+	},
+	"folders": {
+		ZH: "在链路两端执行 fengsui folder status",
+		EN: "run fengsui folder status at both ends of the link",
+	},
+	"no_source": {
+		ZH: "在该站点用 fengsui capture add 接入镜像口，或添加日志输入",
+		EN: "add a mirror port there with fengsui capture add, or a log input",
+	},
+	"no_traffic": {
+		ZH: "检查交换机的镜像配置、网线和日志发送方",
+		EN: "check the switch's mirror session, the cable and the senders of logs",
+	},
+	"no_rules": {
+		ZH: "开启内置检测（fengsui builtin on），或下发规则集",
+		EN: "turn on built-in detection with fengsui builtin on, or issue a rule set",
+	},
+	"no_notification": {ZH: "在该站点添加通知通道和接收人", EN: "add a notification channel and its recipients there"},
+	"nobody_on_duty":  {ZH: "在该站点排定值班表", EN: "fill in the duty roster there"},
+}
+
+func remedyFor(id string) api.Wording {
+	return cmp.Or(remedies[id], api.Wording{
+		ZH: "在该站点执行 fengsui node doctor，按其建议处理",
+		EN: "follow the advice of fengsui node doctor there",
+	})
+}
