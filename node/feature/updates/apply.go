@@ -274,9 +274,8 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	}
 	if hasSitesBelow, err := s.cfg.Policies.HasSitesBelow(ctx); err != nil {
 		return err
-	} else if hasSitesBelow && r.Rollout == nil {
-		// By default, roll out to 25% of the sites first.
-		r.Rollout = &api.RolloutPlan{Shares: []int{25}}
+	} else if hasSitesBelow {
+		r.Rollout = withDefaultWaves(r.Rollout)
 	}
 	if u.SkipRollout {
 		r.Rollout = nil
@@ -292,4 +291,17 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 		u.Digest = digest
 	}
 	return err
+}
+
+// withDefaultWaves returns a copy of plan, which may be nil. Unless the plan names its own waves, a quarter of the sites
+// comes first.
+func withDefaultWaves(plan *api.RolloutPlan) *api.RolloutPlan {
+	var out api.RolloutPlan
+	if plan != nil {
+		out = *plan
+	}
+	if len(out.Canaries) == 0 && len(out.Shares) == 0 {
+		out.Shares = []int{25}
+	}
+	return &out
 }

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -322,5 +323,21 @@ func TestOfflinePackages(t *testing.T) {
 	s.pulled("et-open", false)
 	if results, err = s.Import(ctx, UpdatePackage{Content: good}); err != nil || results[0].Failure != failOlder {
 		t.Errorf("a package from before the last fetch: %+v, %v", results, err)
+	}
+}
+
+func TestAnotherWatchPeriodKeepsTheDefaultWaves(t *testing.T) {
+	for name, c := range map[string]struct {
+		plan api.RolloutPlan
+		want []int
+	}{
+		"only a period": {api.RolloutPlan{ObservationPeriod: 5 * time.Second}, []int{25}},
+		"a canary":      {api.RolloutPlan{Canaries: []string{"440106"}}, nil},
+		"shares":        {api.RolloutPlan{Shares: []int{50}}, []int{50}},
+	} {
+		got := withDefaultWaves(&c.plan)
+		if !slices.Equal(got.Shares, c.want) || got.ObservationPeriod != c.plan.ObservationPeriod {
+			t.Errorf("%s: the plan is %+v, want the shares %v and the same period", name, got, c.want)
+		}
 	}
 }

@@ -189,7 +189,7 @@ func (s *session) readOutcome(ctx context.Context, p AcceptedPolicy) (thirdparty
 	switch here.State {
 	case stateApplied:
 		outcome.State = stateApplied
-	case stateRefused, "held", "ended":
+	case stateRefused, "held", "ended", api.PolicyDeclined:
 		outcome.Reason = platformdata.Clip(cmp.Or(here.Reason, here.State), maxReasonLength)
 	default:
 		outcome.State = ""

@@ -153,13 +153,25 @@ func (s *Service) Apply(ctx context.Context, blocks []policy.Block) error {
 	s.blocks = blocks
 	s.hasBlocks = s.choice.Method != ""
 	s.mu.Unlock()
-	if s.Method() != Device {
-		return s.cfg.Firewall.Apply(ctx, blocks)
+	method := s.Method()
+	if method == Device {
+		list, _ := s.DeviceList()
+		_, err := s.cfg.Devices.CheckList(list)
+		return err
 	}
-	list, _ := s.DeviceList()
-	_, err := s.cfg.Devices.CheckList(list)
+	err := s.cfg.Firewall.Apply(ctx, blocks)
+	if method == None && errors.Is(err, enforce.ErrOff) {
+		return declinedError{err}
+	}
 	return err
 }
+
+// declinedError replaces the firewall's refusal, whose advice is to make the choice that has been made.
+type declinedError struct{ refusal error }
+
+func (declinedError) Error() string { return policy.ReasonDeclined }
+
+func (e declinedError) Unwrap() error { return e.refusal }
 
 // Status returns the state of the blocks, wherever they are enforced. With a device, its Mode is "device".
 func (s *Service) Status() enforce.Status {

@@ -24,6 +24,10 @@ const (
 	PrefixesMax     = 1 << 20
 )
 
+// ReasonDeclined is why a site that has chosen not to block refuses a block list. The sites above recognise the choice by
+// this text, so it must not change.
+const ReasonDeclined = "not enforced here, by choice"
+
 // Block is one entry of a block list.
 type Block struct {
 	Prefix netip.Prefix

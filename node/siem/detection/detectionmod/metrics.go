@@ -6,6 +6,7 @@ import (
 
 	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
+	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
 )
@@ -18,8 +19,12 @@ func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
 }
 
 // checkBlockLists reports a degraded state while a block list is refused. It ignores a harmless refusal: the firewall
-// itself cannot enforce, for example because enforcement is off, but no address needs to be blocked.
+// itself cannot enforce, for example because enforcement is off, but no address needs to be blocked. A site that has
+// chosen not to block is healthy whatever lists there are.
 func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
+	if m.Blocking.Method() == blocking.None {
+		return telemetry.OK, ""
+	}
 	// Each verdict is the result of applying the newest version of one policy on this node.
 	for _, verdict := range m.policy.Applier.Summary().Verdicts {
 		// Wanted counts the entries to be blocked. The refusal comes from the firewall if its reason equals the

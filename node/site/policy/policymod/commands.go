@@ -303,24 +303,27 @@ func policyListCommand() command.Command {
 						p.Issuer,
 						command.FormatTime(p.Created),
 						cmp.Or(rollouttext.Terms(e.Printer(), p), e.T("all below")),
-						stateText(e, p.States),
+						stateText(e, p),
 					}
 				})
 		},
 	}
 }
 
-// stateText formats the number of nodes in each state, in a fixed order.
+// stateText formats the number of sites in each state, in a fixed order.
 //
 // "waiting" means that the version waits for its roll-out wave, its start time or another policy. "held" means that a
 // user has pinned the site to another version. "ended" means that the policy was withdrawn, has expired, or is
 // overridden by a nearer site. A node is "ahead" if it has reported a newer version of the policy than this site has.
-func stateText(e command.Env, states map[string]int) string {
+func stateText(e command.Env, p api.Policy) string {
 	var out []string
-	for _, s := range []string{"applied", "refused", "received", "waiting", "held", "ended", "ahead"} {
-		if n := states[s]; n > 0 {
+	for _, s := range []string{"applied", "refused", api.PolicyDeclined, "issued", "received", "waiting", "held", "ended", "unknown"} {
+		if n := p.Sites[s]; n > 0 {
 			out = append(out, e.Sprintf("%d %s", n, command.Word(s)))
 		}
+	}
+	if n := p.States["ahead"]; n > 0 {
+		out = append(out, e.Sprintf("nodes ahead: %d", n))
 	}
 	return strings.Join(out, e.T(", "))
 }

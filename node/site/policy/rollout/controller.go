@@ -169,6 +169,7 @@ func (svc *Service) readGate(
 	}
 	newest := history.Newest()
 	g := gate{
+		kind:     newest.Kind,
 		version:  newest.Version,
 		plan:     issue.TermsOf(newest).Rollout,
 		progress: history.Current(),

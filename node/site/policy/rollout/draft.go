@@ -68,7 +68,7 @@ func (svc *Service) buildDraft(
 			svc.Site)
 	}
 	if r.Rollout != nil {
-		draft.Terms.Rollout, err = svc.planWaves(r.Rollout, sites, labels)
+		draft.Terms.Rollout, err = svc.planWaves(r.Kind, r.Rollout, sites, labels)
 		if err != nil {
 			return draft, nil, err
 		}
@@ -236,7 +236,7 @@ func (svc *Service) checkDependencies(key issue.Key, t *wire.Terms) error {
 // together. They are observed for a period (Watch) before the next wave starts. The canary sites, if there are any,
 // form the first wave.
 func (svc *Service) planWaves(
-	r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string,
+	kind string, r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string,
 ) (*wire.Rollout, error) {
 	plan := &wire.Rollout{
 		// The low bit keeps the ID from being zero.
@@ -257,26 +257,14 @@ func (svc *Service) planWaves(
 		}
 		plan.Limits[measure] = limit
 	}
-	var canaries []string
-	// Each name is a site code or a label, and must select at least one target site.
-	for _, name := range r.Canaries {
-		countBefore := len(canaries)
-		for _, s := range sites {
-			if !s.ThirdParty && (s.Site == name || slices.Contains(labels[name], s.Site)) {
-				canaries = append(canaries, s.Site)
-			}
-		}
-		if len(canaries) == countBefore {
-			return nil, badRequestf(
-				"canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one",
-				name, svc.Site)
-		}
+	canaries, err := svc.selectCanaries(kind, r.Canaries, sites, labels)
+	if err != nil {
+		return nil, err
 	}
-	canaries = sortedUnique(canaries)
 	if len(canaries) > 0 {
 		plan.Waves = append(plan.Waves, &wire.Wave{Sites: canaries})
 	}
-	queue := svc.waveOrder(sites, canaries)
+	queue := svc.waveOrder(kind, sites, canaries)
 	assigned := len(canaries)
 	previousPercent := 0
 	for _, percent := range r.Shares {
@@ -299,15 +287,44 @@ func (svc *Service) planWaves(
 	return plan, nil
 }
 
+// selectCanaries returns the sites of the first wave. Each name is a site code or a label, and must select at least one
+// target site. A site that cannot be watched is left for the last wave.
+func (svc *Service) selectCanaries(
+	kind string, names []string, sites []api.TopologySite, labels map[string][]string,
+) (canaries []string, _ error) {
+	for _, name := range names {
+		isFound := false
+		for _, s := range sites {
+			if s.ThirdParty || (s.Site != name && !slices.Contains(labels[name], s.Site)) {
+				continue
+			}
+			isFound = true
+			if canBeWatched(s.Limits, kind) {
+				canaries = append(canaries, s.Site)
+			}
+		}
+		if !isFound {
+			return nil, badRequestf(
+				"canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one",
+				name, svc.Site)
+		}
+	}
+	if len(names) > 0 && len(canaries) == 0 {
+		return nil, api.Problemf(api.CodeBadRequest, "choose another one: see fengsui topology show",
+			"no canary can be watched, because each is linked by files or has chosen not to block")
+	}
+	return sortedUnique(canaries), nil
+}
+
 // waveOrder returns the order in which sites are assigned to waves. Sorting by a hash of the site code spreads each
 // wave across the tree, and gives the same order every time.
 //
-// The result omits the canaries, and the sites that are left for the last wave. These are unreachable sites and
-// third-party platforms, which cannot be monitored, and the issuing site, which must remain able to roll the version
-// back.
-func (svc *Service) waveOrder(sites []api.TopologySite, canaries []string) (queue []string) {
+// The result omits the canaries, and the sites that are left for the last wave. These are the sites that cannot be
+// watched now, and the issuing site, which must remain able to roll the version back.
+func (svc *Service) waveOrder(kind string, sites []api.TopologySite, canaries []string) (queue []string) {
 	for _, s := range sites {
-		if isReachable(s) && !s.ThirdParty && s.Site != svc.Site.String() && !slices.Contains(canaries, s.Site) {
+		isWatchable := isReachable(s) && !s.ThirdParty && canBeWatched(s.Limits, kind)
+		if isWatchable && s.Site != svc.Site.String() && !slices.Contains(canaries, s.Site) {
 			queue = append(queue, s.Site)
 		}
 	}

@@ -112,7 +112,7 @@ func findDrift(
 		reported.State == "ended" && running.Version > 0:
 		return "untrue", fmt.Sprintf("reported version %d as %s, and %s", newest, reported.State, runsText)
 	// The state "waiting" means that the node is not meant to apply the newest version yet.
-	case running.Version != newest && reported.State != "ended" && reported.State != "waiting":
+	case running.Version != newest && !slices.Contains([]string{"ended", "waiting", api.PolicyDeclined}, reported.State):
 		return "behind", strings.TrimSuffix(fmt.Sprintf("%s; version %d is %s: %s", runsText, newest,
 			cmp.Or(reported.State, "on its way"), reported.Reason), ": ")
 	}

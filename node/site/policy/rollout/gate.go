@@ -66,6 +66,7 @@ func excuseFailures(p *wire.Progress) {
 
 // gate holds the inputs from which the health of a wave is evaluated.
 type gate struct {
+	kind     string
 	version  uint64
 	plan     *wire.Rollout
 	progress *wire.Progress
@@ -201,7 +202,7 @@ func (g *gate) isUnhealthy(s api.PolicySite) bool {
 			applied++
 		}
 	}
-	if g.isInLatestWave(s) && len(vitals) < applied {
+	if g.isInLatestWave(s) && canBeWatched(s.Limits, g.kind) && len(vitals) < applied {
 		return true // a node that applied the version did not reply
 	}
 	newlyFailing := func(v reconciler.Vitals) bool { return v.Now.GetFailing() && !v.Usual.GetFailing() }
@@ -210,7 +211,7 @@ func (g *gate) isUnhealthy(s api.PolicySite) bool {
 
 // pendingSites returns a reading that lists the sites for which the latest wave is still waiting. The wave waits for a
 // site that has not reported its final state, or has run the version for less than the watch period. It does not wait
-// for a site that is offline or pinned to an earlier version.
+// for a site that is offline, is pinned to an earlier version, or cannot be watched.
 func (g *gate) pendingSites() *wire.Reading {
 	watchedTooBriefly := func(v reconciler.Vitals) bool { return v.For < time.Duration(g.plan.Watch) }
 	// There is one exception: until the version has been tried, the wave waits for all its sites. The version counts as
@@ -221,7 +222,7 @@ func (g *gate) pendingSites() *wire.Reading {
 		return g.isInLatestWave(s) && (len(g.nodeVitals(s.Site)) > 0 || g.isExcused("", s.Site))
 	})
 	return g.countSites(measureStalled, func(s api.PolicySite) bool {
-		return g.isInLatestWave(s) &&
-			(!tried || isPending(s.State) || slices.ContainsFunc(g.nodeVitals(s.Site), watchedTooBriefly))
+		isAwaited := isPending(s.State) || slices.ContainsFunc(g.nodeVitals(s.Site), watchedTooBriefly)
+		return g.isInLatestWave(s) && (!tried || (isAwaited && canBeWatched(s.Limits, g.kind)))
 	})
 }

@@ -10,6 +10,8 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
+const reasonUnwatched = "a site that is linked by files cannot be watched, so no wave waits for it"
+
 func isExpired(d *wire.Document) bool {
 	end := issue.TermsOf(d).NotAfter
 	return end != 0 && end <= time.Now().UnixNano()
@@ -21,11 +23,22 @@ func canReportPolicies(s api.TopologySite) bool {
 	return isReachable(s) && s.Health.State != api.SiteStuck
 }
 
-// addHealth copies a site's health into out, which is that site's state for the policy document d. If the health
-// explains the state, it also sets out.Reason.
+// canBeWatched reports whether the gate can measure a policy of the given kind at a site. It cannot if queries do not
+// reach the site, or if the site has chosen not to apply such policies.
+func canBeWatched(limits api.SiteLimits, kind string) bool {
+	return !limits.ByFiles && !declines(limits, kind)
+}
+
+func declines(limits api.SiteLimits, kind string) bool {
+	return kind == policy.KindBlocklist && limits.DeclinesBlocking
+}
+
+// addHealth copies a site's health into out, which is that site's state for the policy document d. If the health or the
+// site's limits explain the state, it also sets out.Reason.
 func addHealth(out *api.PolicySite, site api.TopologySite, d *wire.Document) {
 	h := site.Health
 	out.Health = h.State
+	isBlockList := d.GetKind() == policy.KindBlocklist && !issue.TermsOf(d).Withdrawn
 	switch {
 	case out.State == "applied" && isExpired(d) && !canReportPolicies(site):
 		// The site ends an expired policy by itself, but it cannot report that now, so "applied" may be outdated.
@@ -34,12 +47,21 @@ func addHealth(out *api.PolicySite, site api.TopologySite, d *wire.Document) {
 		if !isReachable(site) {
 			out.At = site.Since
 		}
-	// The state already has a reason, or is final and needs none.
-	case out.Reason != "", !isPending(out.State) && out.State != "unknown":
+	case !isPending(out.State) && out.State != "unknown": // the state is final
+	case site.Limits.OneWay:
+		out.Reason = site.DescribeDelivery()
+	case site.Limits.ByFiles && out.State == "waiting" && out.Wave > 1:
+		out.Reason += "; " + reasonUnwatched
+	case out.Reason != "":
 	case h.State == api.SiteStuck:
 		out.Reason = sitehealth.Describe(h, sitehealth.AtLevel(api.SiteStuck)).EN
-	case d.GetKind() == policy.KindBlocklist && h.Enforcement == sitehealth.EnforcementOff &&
-		!issue.TermsOf(d).Withdrawn:
+	case isBlockList && site.Limits.DeclinesBlocking:
+		out.Reason = policy.ReasonDeclined
+	case isBlockList && h.Enforcement == sitehealth.EnforcementOff:
 		out.Reason = "cannot block: enforcement is off there"
+	case site.Limits.ByFiles && out.Wave > 0:
+		out.Reason = site.DescribeDelivery() + "; " + reasonUnwatched
+	case site.Limits.ByFiles:
+		out.Reason = site.DescribeDelivery()
 	}
 }

@@ -119,7 +119,7 @@ func TestSharesOfAProvince(t *testing.T) {
 		sites = append(sites, api.TopologySite{Site: fmt.Sprintf("44%02d%02d", i/7, i%7), Link: "online"})
 	}
 	desk := &Service{Site: "440000"}
-	plan, err := desk.planWaves(&api.RolloutPlan{
+	plan, err := desk.planWaves("ruleset", &api.RolloutPlan{
 		Canaries: []string{"440106", "pilot"},
 		Shares:   []int{1, 25, 100},
 	}, sites, map[string][]string{"pilot": {"440106", "440305", "440402"}})

@@ -14,6 +14,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/site/policy"
 	"fengsui/node/site/thirdparty"
 )
 
@@ -26,6 +27,15 @@ func timeOf(ns int64) time.Time {
 }
 
 func stateName(s wire.State) string { return strings.ToLower(strings.TrimPrefix(s.String(), "STATE_")) }
+
+// reportedState returns the state in a node's report. A site's choice not to block travels as a refusal, which is how
+// earlier releases show it.
+func reportedState(report *wire.DocumentState) string {
+	if report.State == wire.StateRefused && report.Reason == policy.ReasonDeclined {
+		return api.PolicyDeclined
+	}
+	return stateName(report.State)
+}
 
 // PolicyOf converts a version of a policy to its API form. A policy is a document that a site issues to itself and the
 // sites below it. Its terms say where and when it applies.
@@ -263,7 +273,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 		if superseded || s.isDeparted(st.Site, st.Node) {
 			continue
 		}
-		state := stateName(st.State)
+		state := reportedState(st)
 		// The policy has expired, but the site cannot report whether it has stopped applying it.
 		if st.State == wire.StateApplied && st.Version == newest.Version && isExpired(newest) &&
 			s.nonReporting[st.Site] {
@@ -298,12 +308,11 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 			slices.DeleteFunc(reportsBySite[site.Site], func(st *wire.DocumentState) bool {
 				return s.isDeparted(st.Site, st.Node)
 			}))
-		// Copy the site's health into its status. If the health explains the state, it also supplies the reason.
-		addHealth(&siteStatus, site, newest)
 		if plan != nil {
 			// The API numbers the waves of a roll-out from 1.
 			siteStatus.Wave = issue.WaveOf(plan, identity.Site(site.Site)) + 1
 		}
+		addHealth(&siteStatus, site, newest)
 		out.Sites = append(out.Sites, siteStatus)
 		out.Policy.Sites[siteStatus.State]++
 	}
@@ -315,13 +324,17 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 // furthest behind. Without any report the state is "issued", or "received" if only the site's receipt of the version is
 // known.
 func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentState) api.PolicySite {
-	out := api.PolicySite{Site: site.Site, Name: site.Name, State: "issued"}
+	out := api.PolicySite{Site: site.Site, Name: site.Name, State: "issued", Limits: site.Limits}
 	// statesWorstFirst lists the states from the furthest behind to the furthest ahead. StateHeld means that the site
 	// has pinned another version.
 	statesWorstFirst := []wire.State{
 		wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied,
 	}
 	isWorse := func(a, b *wire.DocumentState) bool {
+		// A real refusal must not hide behind the choice of another node.
+		if a.State == b.State && reportedState(a) != reportedState(b) {
+			return reportedState(b) == api.PolicyDeclined
+		}
 		if a.State == b.State {
 			return a.At > b.At
 		}
@@ -360,7 +373,7 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 	}
 	out.At = out.Received
 	if worst != nil {
-		out.State = stateName(worst.State)
+		out.State = reportedState(worst)
 		out.Reason = worst.Reason
 		out.At = timeOf(worst.At)
 		out.VersionInForce = cmp.Or(worst.InForce, out.VersionInForce)

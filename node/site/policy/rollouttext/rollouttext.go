@@ -142,8 +142,14 @@ func Pending(s api.PolicyStatus) string {
 	if running || aboutToRollBack {
 		return fmt.Sprintf("%s, applied at %d of %d sites", describeStage(r), s.Policy.Sites["applied"], len(s.Sites))
 	}
-	if n := s.Policy.Sites["issued"] + s.Policy.Sites["received"]; n > 0 {
-		return fmt.Sprintf("%d of %d sites to go", n, len(s.Sites))
+	awaited := 0
+	for _, site := range s.Sites {
+		if (site.State == "issued" || site.State == "received") && site.Limits.AnswersWithin(api.AwaitedDelayMax) {
+			awaited++
+		}
+	}
+	if awaited > 0 {
+		return fmt.Sprintf("%d of %d sites to go", awaited, len(s.Sites))
 	}
 	return ""
 }
