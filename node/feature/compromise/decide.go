@@ -32,6 +32,8 @@ type HostDecisionResult struct {
 	// Settled and Unsettled count alert groups.
 	Settled   int `json:"settled" doc:"alert groups that were closed, marked as false positives or reopened with it"`
 	Unsettled int `json:"unsettled" doc:"alert groups that stay open: somebody else has them, or they concern another open host"`
+
+	Notice string `json:"notice,omitempty" doc:"why the decision reaches the host's site late or never"`
 }
 
 // Decide records a decision about a host, and settles or reopens its alert groups. ref is the host's ID, address or

@@ -33,6 +33,7 @@ type RetractionResult struct {
 	Open      int    `json:"open" doc:"hosts with evidence from the sender that are open or contained now"`
 	Settled   int    `json:"settled" doc:"alert groups that were marked as false positives, or reopened by undo"`
 	Unsettled int    `json:"unsettled" doc:"alert groups left alone: they have other senders, a confirmed host or a holder"`
+	Notice    string `json:"notice,omitempty" doc:"why the decision reaches the sender's site late or never"`
 }
 
 func senderID(site identity.Site, sender string) ID {

@@ -31,6 +31,7 @@ type HostStory struct {
 	Addresses []string           `json:"addresses"`
 	Links     []hostmap.HostLink `json:"links,omitempty" doc:"why its addresses and names belong together; only at its own site"`
 	History   []HostDecision     `json:"history" doc:"people's decisions at every tier, the oldest first"`
+	Notice    string             `json:"notice,omitempty" doc:"why the host's site does not know what was decided above it"`
 }
 
 // Reason is one reason for a verdict.

@@ -62,6 +62,8 @@ const (
 type Outcome struct {
 	Done    []Receipt `json:"done"`
 	Refused []Refusal `json:"refused"`
+
+	Notices []string `json:"notices,omitempty" doc:"for each site at which this takes effect late or never, why"`
 }
 
 // Receipt identifies an act (a recorded action on one group), so that it can be undone.

@@ -154,6 +154,9 @@ func (id ID) asCase() acts.Case {
 	return acts.Case{Topic: topic, Home: identity.Site(home), Key: key}
 }
 
+// Site returns the site that raised the group's alerts.
+func (id ID) Site() identity.Site { return id.asCase().Home }
+
 func idOf(c acts.Case) ID { return ID(c.Home.String() + "-" + c.Key) }
 
 // dayStart returns the start of the group's day, or false if id is malformed.

@@ -109,6 +109,7 @@ func (p printer) hostStory(s compromise.HostStory) string {
 	b.WriteString(p.headline(&s.Host))
 	// Unit is the organization that owns the host.
 	fmt.Fprintf(&b, "%s\n%s\n", strings.TrimSpace(string(s.Host.ID)+" "+command.OneLine(s.Host.Unit)), p.text(s.Summary))
+	b.WriteString(p.formatNotice(s.Notice))
 	b.WriteString(p.answers(s.Answers))
 	b.WriteString(p.Sprintf("\nEvidence\n"))
 	for _, reason := range s.Reasons {
@@ -187,8 +188,16 @@ func (p printer) parties(step *compromise.StoryStep) string {
 	return cmp.Or(step.Attacker.Address, step.Attacker.Name) + " → " + strings.Join(victims, " ")
 }
 
+// formatNotice returns a warning line, or "" without a notice.
+func (p printer) formatNotice(notice string) string {
+	if notice == "" {
+		return ""
+	}
+	return p.Sprintf("warning: %s\n", command.OneLine(p.Env.Message(notice)))
+}
+
 func (p printer) decision(result compromise.HostDecisionResult) string {
-	text := p.headline(&result.Host)
+	text := p.headline(&result.Host) + p.formatNotice(result.Notice)
 	if result.Settled > 0 {
 		text += p.Sprintf("alert groups changed with it: %d\n", result.Settled)
 	}
@@ -201,7 +210,7 @@ func (p printer) decision(result compromise.HostDecisionResult) string {
 
 func (p printer) retraction(r compromise.RetractionResult, isUndo bool) string {
 	if isUndo {
-		return p.Sprintf("hosts reopened: %d; alert groups reopened: %d\n", r.Hosts, r.Settled)
+		return p.Sprintf("hosts reopened: %d; alert groups reopened: %d\n", r.Hosts, r.Settled) + p.formatNotice(r.Notice)
 	}
 	text := p.Sprintf("hosts taken back: %d; alert groups marked as false positives: %d\n", r.Hosts, r.Settled)
 	if r.Open > 0 {
@@ -211,7 +220,7 @@ func (p printer) retraction(r compromise.RetractionResult, isUndo bool) string {
 		text += p.Sprintf("alert groups left alone, because they have other senders, a confirmed host or a holder: %d\n",
 			r.Unsettled)
 	}
-	return text
+	return text + p.formatNotice(r.Notice)
 }
 
 func (p printer) counts(c compromise.HostCounts) string {
@@ -224,8 +233,12 @@ func (p printer) summary(s compromise.HostSummary) string {
 	b.WriteString(p.counts(s.Counts) + "\n")
 	for _, region := range s.Regions {
 		fmt.Fprintf(&b, "  %s  %s", region.Site, p.counts(region.Counts))
-		if region.ContainmentSeconds > 0 {
-			hours := (time.Duration(region.ContainmentSeconds) * time.Second).Hours()
+		hours := (time.Duration(region.ContainmentSeconds) * time.Second).Hours()
+		switch {
+		case region.ContainmentSeconds == 0:
+		case region.Counts.Unhandled > 0:
+			b.WriteString(p.Sprintf("; median time to containment at least %.1f h so far", hours))
+		default:
 			b.WriteString(p.Sprintf("; median time to containment %.1f h", hours))
 		}
 		b.WriteString("\n")

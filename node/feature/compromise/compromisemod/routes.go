@@ -8,6 +8,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/compromise"
+	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/triagemod"
 )
 
@@ -21,13 +22,23 @@ func (m *Module) routes(r *api.Router) {
 		return mapError(m.Service.List(ctx, *in, nil /* owns: all hosts */))
 	})
 	api.Handle(r, tag, HostStory, func(ctx context.Context, in *HostInput) (compromise.HostStory, error) {
-		return mapError(m.Service.HostStory(ctx, in.ID, nil /* owns: all hosts */))
+		story, err := m.Service.HostStory(ctx, in.ID, nil /* owns: all hosts */)
+		var deciders []triage.Person
+		for _, decision := range story.History {
+			deciders = append(deciders, decision.By)
+		}
+		story.Notice = m.triage.Service.DescribeUndelivered(story.Host.Site, deciders)
+		return mapError(story, err)
 	})
 	api.Handle(r, tag, Decide, func(ctx context.Context, in *DecisionInput) (compromise.HostDecisionResult, error) {
-		return mapError(m.Service.Decide(ctx, m.triage.Service.Caller(ctx), in.ID, in.Body))
+		result, err := m.Service.Decide(ctx, m.triage.Service.Caller(ctx), in.ID, in.Body)
+		result.Notice = m.triage.Service.DescribeDelivery(result.Host.Site)
+		return mapError(result, err)
 	})
 	api.Handle(r, tag, Retract, func(ctx context.Context, in *RetractionInput) (compromise.RetractionResult, error) {
-		return mapError(m.Service.Retract(ctx, m.triage.Service.Caller(ctx), in.Body))
+		result, err := m.Service.Retract(ctx, m.triage.Service.Caller(ctx), in.Body)
+		result.Notice = m.triage.Service.DescribeDelivery(in.Body.Site)
+		return mapError(result, err)
 	})
 	api.Handle(r, tag, Check, m.checkUpload)
 	api.Handle(r, tag, Summary, m.summarize)

@@ -217,6 +217,9 @@ func triageShowCommand() command.Command {
 			} else if d != nil {
 				fmt.Fprintf(e.Stdout, "\n%s\n%s\n\n%s\n%s\n", d.Meaning.ZH, d.Advice.ZH, d.Meaning.EN, d.Advice.EN)
 			}
+			if found.Notice != "" {
+				fmt.Fprintf(e.Stdout, "\n%s\n", terminal.Clean(e.Message(found.Notice)))
+			}
 			fmt.Fprintln(e.Stdout)
 			return command.PrintAll(f, found.Acts, []string{"act", "at", "by", "what…"}, func(a triage.Act) []any {
 				return []any{
@@ -321,8 +324,8 @@ func describeAction(e command.Env, a *triage.Act) string {
 	return s
 }
 
-// blockRefusalNote returns a note if a node has refused to enforce the block of an action, as far as this site knows.
-// Otherwise it returns "".
+// blockRefusalNote returns a note if the block of an action is refused, cannot reach its site or is slow to, as far as
+// this site knows. Otherwise it returns "".
 func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *triage.Group, a *triage.Act) string {
 	if a.Verb != triage.Block || a.Undone {
 		return ""
@@ -332,8 +335,17 @@ func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *tria
 	// does not know that policy and the call fails. The error is therefore ignored, and no note is shown.
 	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin))
 	for _, n := range st.Nodes {
-		if n.State == "refused" && n.Site == string(g.Origin) {
+		if (n.State == "refused" || n.State == api.PolicyDeclined) && n.Site == string(g.Origin) {
 			return e.Sprintf(" (NOT IN FORCE: %s)", e.Message(n.Reason))
+		}
+	}
+	for _, s := range st.Sites {
+		switch {
+		case s.Site != string(g.Origin) || s.State == "applied" || s.Reason == "":
+		case s.Limits.OneWay:
+			return e.Sprintf(" (NOT IN FORCE: %s)", e.Message(s.Reason))
+		default:
+			return e.Sprintf(" (not confirmed: %s)", e.Message(s.Reason))
 		}
 	}
 	return ""
@@ -393,7 +405,8 @@ On a terminal, a block, an isolation and a suppression are described and must be
 			if err != nil {
 				return err
 			}
-			if blocked := addressesOf(out.Done); blocked != "" {
+			// Notices say more exactly what becomes of the block.
+			if blocked := addressesOf(out.Done); blocked != "" && len(out.Notices) == 0 {
 				e.Notef("the block is ordered for %s; a site that does not enforce refuses it, which `fengsui triage show` tells\n", terminal.Clean(blocked))
 			}
 			return printDecisionResult(e, f, out)
@@ -426,6 +439,9 @@ func triageUndoCommand() command.Command {
 // printDecisionResult prints the actions that were recorded and the groups for which the action was refused. It returns
 // an error if there was a refusal.
 func printDecisionResult(e command.Env, f *command.Flags, out triage.Outcome) error {
+	for _, notice := range out.Notices {
+		e.Notef("warning: %s\n", terminal.Clean(e.Message(notice)))
+	}
 	for _, r := range out.Refused {
 		r.Text = e.Message(r.Text)
 		// Blocking one of the site's own addresses needs confirmation, so show the flag that gives it.

@@ -49,6 +49,7 @@ type AlertGroup struct {
 	Alert *api.PlacedAlert `json:"alert,omitempty" doc:"the one that was asked for, or the newest; absent when the ledger keeps it no longer"`
 	// Parent is the code of this site's parent site.
 	Parent string `json:"parent,omitempty" doc:"of this site"`
+	Notice string `json:"notice,omitempty" doc:"why the group's site does not know what was decided above it"`
 
 	// Builtin explains the detection and how to respond to it. It is set only if a built-in detection raised the group.
 	Builtin *api.BuiltinDetection `json:"builtin,omitempty" doc:"what it means and what to do, if a built-in detection has raised it"`
@@ -143,6 +144,11 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 			found, err := MapError(adapter.Open(ctx, in.ID))
 			if err == nil {
 				found.Builtin = builtinOf(router, builtins, &found.Group)
+				var deciders []triage.Person
+				for _, act := range found.Acts {
+					deciders = append(deciders, act.By)
+				}
+				found.Notice = adapter.DescribeUndelivered(found.Group.Origin, deciders)
 			}
 			return found, err
 		})
@@ -179,14 +185,18 @@ func decisionRoutes(router *api.Router, adapter *Adapter) {
 				return triage.Outcome{}, api.Problemf(api.CodeBadRequest,
 					"", "blocks, isolations and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
 			}
-			return MapError(adapter.Decide(ctx, adapter.Caller(ctx), in.Body))
+			outcome, err := adapter.Decide(ctx, adapter.Caller(ctx), in.Body)
+			adapter.addNotices(&outcome, in.Body.Verb == triage.Block || in.Body.Verb == triage.Isolate)
+			return MapError(outcome, err)
 		}
 	}
 	api.Handle(router, tag, Triage, decide(false))
 	api.Handle(router, tag, OrderTriage, decide(true))
 	api.Handle(router, tag, UndoTriage,
 		func(ctx context.Context, in *api.Body[UndoRequest]) (triage.Outcome, error) {
-			return MapError(adapter.Undo(ctx, adapter.Caller(ctx), in.Body.Acts))
+			outcome, err := adapter.Undo(ctx, adapter.Caller(ctx), in.Body.Acts)
+			adapter.addNotices(&outcome, false /* ordersBlock */)
+			return MapError(outcome, err)
 		})
 }
 
