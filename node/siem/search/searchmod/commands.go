@@ -328,14 +328,13 @@ func showSites(e command.Env, request *api.QueryRequest, result *api.QueryResult
 	return err
 }
 
-// export writes rows for other programs. A site that did not answer is an error, because the list of sites is not
-// shown.
+// export writes rows for other programs. It then names the sites that did not answer in full.
 func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.QueryRequest) error {
 	if !slices.Contains(eventexport.Formats(), *f.format) {
 		return command.Usagef("--format %s: want %s", *f.format, strings.Join(eventexport.Formats(), ", "))
 	}
 	warn := func(text string) { f.Notef("warning: %s\n", f.Env.Message(text)) }
-	return ExportEvents(ctx, c, ExportEventsRequest{
+	err := ExportEvents(ctx, c, ExportEventsRequest{
 		QueryRequest: request,
 		Format:       *f.format,
 		All:          *f.all,
@@ -343,6 +342,11 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 		Excel:        *f.excel,
 		Warn:         warn,
 	}, f.Env.Stdout)
+	if partial, isPartial := errors.AsType[api.PartialError](err); isPartial && !*f.strict {
+		warn(partial.Error())
+		return nil
+	}
+	return err
 }
 
 // unmaskBatchSize is how many events are requested at once.

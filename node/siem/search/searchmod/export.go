@@ -136,6 +136,7 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	return func(w io.Writer) error { return m.writeExport(ctx, w, r, firstPage) }, nil
 }
 
+// writeExport writes every page that can be had, and then names the sites that did not answer in full.
 func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsRequest, page api.QueryResult) error {
 	out, err := eventexport.New(r.Format, w)
 	if err != nil {
@@ -144,10 +145,20 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 	if r.Excel && r.Format == "csv" {
 		out = eventexport.NewForExcel(w)
 	}
+	gaps := exportGaps{}
 	// Alerts need their own paging: a query over several sites has no next page, so each site is queried separately.
 	if r.Store == search.Alerts && !search.HasPipes(r.Store, r.Expr) {
-		return m.writeAlerts(ctx, out, r, page)
+		err = m.writeAlerts(ctx, out, r, page, gaps)
+	} else {
+		err = m.writeEvents(ctx, out, r, page, gaps)
 	}
+	// The file is closed after an error too, so that it does not end in the middle of a row.
+	return cmp.Or(err, out.Close(), gaps.err(r.AcceptMissing))
+}
+
+func (m *Module) writeEvents(
+	ctx context.Context, out eventexport.Writer, r ExportEventsRequest, page api.QueryResult, gaps exportGaps,
+) error {
 	seals := m.masking.Seals
 	// For a caller who may not see raw data, passwords and excerpts stay hidden when values are decrypted.
 	if !api.CallerOf(ctx).HasRight(user.RightRaw) {
@@ -172,12 +183,13 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 				rows[i] = m.masking.Exports().MaskMap(m.Unseal(e, seals))
 			}
 		}
-		if err := cmp.Or(out.Write(rows), checkComplete(&page)); err != nil {
+		gaps.add(page.Sites...)
+		if err := out.Write(rows); err != nil {
 			return err
 		}
 		r.After = page.Next
 		if !r.All || r.After == "" {
-			return out.Close()
+			return nil
 		}
 		page, err = m.NextPage(ctx, r.QueryRequest)
 		if err != nil {

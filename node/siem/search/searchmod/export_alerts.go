@@ -3,7 +3,6 @@ package searchmod
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -16,7 +15,7 @@ import (
 // cannot be continued on a next page, so if more alerts are needed, writeAlerts discards first and queries each site
 // separately.
 func (m *Module) writeAlerts(
-	ctx context.Context, out eventexport.Writer, r ExportEventsRequest, first api.QueryResult,
+	ctx context.Context, out eventexport.Writer, r ExportEventsRequest, first api.QueryResult, gaps exportGaps,
 ) error {
 	write := func(page api.QueryResult) error {
 		rows := make([]map[string]string, len(page.Rows))
@@ -26,22 +25,21 @@ func (m *Module) writeAlerts(
 				rows[i] = m.masking.Exports().MaskMap(rows[i])
 			}
 		}
-		return cmp.Or(out.Write(rows), checkComplete(&page))
+		gaps.add(page.Sites...)
+		return out.Write(rows)
 	}
-	// Write only the first page in three cases: only the newest rows are wanted, the page holds every match, or a site
-	// did not answer in full. In the last case, write returns an error.
-	if !r.All || !first.Truncated || checkComplete(&first) != nil {
-		if err := write(first); err != nil {
-			return err
-		}
-		return out.Close()
+	if !r.All || !first.Truncated {
+		return write(first)
 	}
 	for _, s := range first.Sites {
+		if s.Rows == 0 {
+			gaps.add(s)
+			continue
+		}
 		// The "!" limits the scope to that site, without the sites below it.
 		r.Scope = s.Site + "!"
 		r.After = ""
-		// If the site has matching alerts, fetch its pages until there is no next one.
-		for more := s.Rows > 0; more; more = r.After != "" {
+		for more := true; more; more = r.After != "" {
 			page, err := m.NextPage(ctx, r.QueryRequest)
 			if err == nil {
 				err = write(page)
@@ -50,16 +48,6 @@ func (m *Module) writeAlerts(
 				return err
 			}
 			r.After = page.Next
-		}
-	}
-	return out.Close()
-}
-
-// checkComplete returns an error that names the first site that did not answer in full.
-func checkComplete(page *api.QueryResult) error {
-	for _, s := range page.Sites {
-		if s.Status != "answered" {
-			return fmt.Errorf("the export is not complete: %s is %s: %s", s.Site, s.Status, s.Reason)
 		}
 	}
 	return nil

@@ -40,6 +40,8 @@ type ExportEventsRequest struct {
 	Unmasked bool `json:"clear,omitempty" doc:"without masks: takes the right raw, and a reason"`
 	Excel    bool `json:"excel,omitempty" doc:"csv only: with a byte order mark and Beijing time, for a spreadsheet"`
 
+	AcceptMissing []string `json:"accept_missing,omitempty" maxItems:"4096" doc:"sites that need not answer in full"`
+
 	Warn func(text string) `json:"-"` // gets each warning about the query before the file begins; optional
 }
 
@@ -57,7 +59,8 @@ anything is shown; without a ledger that takes the line nothing is. Events of si
 
 // exportText is the OpenAPI description of the export operation.
 const exportText = `The answer is the file. Personal data in it is masked as the site's rules for exports say (policy document of kind masking). The audit names who took
-what, and why. A site that does not answer in full ends the file early; the trailer Fengsui-End then says why, and is empty behind a whole file.
+what, and why. The trailer Fengsui-End is empty behind a complete file, and otherwise says what is missing.
+If a site does not answer in full, all other rows are still written, and the trailer Fengsui-Partial is set.
 Each warning about the query is a percent-encoded header Fengsui-Warning.`
 
 // QueryService runs queries on this site and the sites below it.
