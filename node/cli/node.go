@@ -10,7 +10,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
 
@@ -50,7 +49,7 @@ A new site has built-in detection on; --builtin=false leaves it to be switched o
 			"`fengsui builtin on`" + `).
 
 Flags of a new configuration: --site, --name, --node, --listen, --advertise, --enforce off|nftables, --probe, and --set KEY=VALUE for any
-other key (` + "`fengsui help config`" + `).
+other key (` + "`fengsui help config`" + `). Until the node is enrolled, they also change the file that an earlier attempt has written.
 
     fengsui node init --data /var/lib/fengsui --site 440000 --name 广东省 --node n1 --listen 10.20.0.11:7400`,
 		Run: runNodeInit,
@@ -75,6 +74,9 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	}
 	token, defaults, err := readInvite(e, *invitePath)
 	if err != nil {
+		return err
+	}
+	if err := amendUnusedConfig(e, *dataDir, configFlags.Values); err != nil {
 		return err
 	}
 	cfg, err := initConfig(e, *dataDir, configFlags.Values, defaults)
@@ -226,7 +228,7 @@ func withAbsolutePaths(values map[string]string) (map[string]string, error) {
 // writeConfig writes the initial configuration of a node.
 func writeConfig(e command.Env, dir, path string, values map[string]string) error {
 	var b strings.Builder
-	b.WriteString("# Written by `fengsui node init`. `fengsui help config` shows every key with its meaning and default.\n")
+	b.WriteString(configHeader)
 	// unwritten holds the settings that are still to be written. By default, the data directory is the directory of the
 	// configuration file.
 	unwritten := map[string]string{"data": "."}
@@ -253,17 +255,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 			}
 			section, name = s, "  "+rest
 		}
-		if config.IsList(k.Path) {
-			var items []string
-			for _, item := range strings.Split(v, ",") {
-				items = append(items, strconv.Quote(strings.TrimSpace(item)))
-			}
-			v = "[" + strings.Join(items, ", ") + "]"
-		} else if strings.Trim(v, "0123456789") != "" && v != "true" && v != "false" {
-			// Quote everything except whole numbers and booleans.
-			v = strconv.Quote(v)
-		}
-		fmt.Fprintf(&b, "%s: %s\n", name, v)
+		fmt.Fprintf(&b, "%s: %s\n", name, formatConfigValue(k.Path, v))
 	}
 	// Any key that is still left is unknown. Report one of them.
 	for k := range unwritten {

@@ -258,3 +258,10 @@ func (s store) certificates(name string) ([]*identity.Certificate, error) {
 	}
 	return certs, nil
 }
+
+// HasIdentity reports whether a data directory has a root of trust or a node certificate. Until then, nothing in it is
+// bound to a site or a node.
+func HasIdentity(dir string) bool {
+	s := store{dir}
+	return s.has(trustFile) || s.has(nodeCrtFile)
+}
