@@ -6,6 +6,7 @@ import { useRoute } from 'vue-router'
 import Reconciliation from './sites/Reconciliation.vue'
 import { cablesOf } from './sites/cables'
 import Cables from './sites/Cables.vue'
+import SiteActions from './sites/SiteActions.vue'
 import SiteDecisionDialog from './sites/SiteDecisionDialog.vue'
 import {
   approveSiteDecision,
@@ -194,6 +195,7 @@ const linkStatusText = computed(() => describeRerouting(site.value!) ?? describe
         <PlaceTable v-if="showsTable" :places="diagramParts" />
         <TierDiagram v-else class="drawing" :site="site" :places="diagramParts" />
         <Cables v-if="cables.length" class="cables" :cables />
+        <SiteActions :code />
         <Reconciliation :site="site" />
       </template>
       <EmptyState v-else :title="t('sites.unknown', { code })" />

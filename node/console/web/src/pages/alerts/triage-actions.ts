@@ -140,8 +140,14 @@ export function useTriageActions(list: {
   /** Explains why blocking these groups may have no effect, according to their sites' reports. */
   function describeBlockDoubts(ids: string[]) {
     const sites = [...new Set(ids.map(originOf))]
-    const stateOf = (code: string) => (isUnreachable(siteOf(code)) ? 'offline' : enforcementAt(code))
-    const reasons = ['off', 'failing', 'offline', 'unknown'].map((state) => ({
+    function stateOf(code: string) {
+      const site = siteOf(code)
+      if (site?.limits?.one_way) return 'one_way'
+      if (isUnreachable(site)) return 'offline'
+      const enforcement = enforcementAt(code)
+      return enforcement === 'on' && site?.limits?.by_files ? 'by_files' : enforcement
+    }
+    const reasons = ['one_way', 'off', 'failing', 'offline', 'by_files', 'unknown'].map((state) => ({
       state,
       places: sites.filter((s) => stateOf(s) === state).map(nameOf),
     }))

@@ -12,6 +12,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { useParam } from '../../url-state'
+import { translateServerText } from '../../words/server-text'
 import { localizedWording } from '../../words/wording'
 import type { Group } from '../alerts/group'
 import NewCaseDialog from '../cases/NewCaseDialog.vue'
@@ -67,11 +68,12 @@ const decide = (verb: HostVerb, text?: string) =>
     const before = host.value
     // `settled` counts the host's alert groups that the decision also changed. `unsettled` counts those that it left
     // alone, because a colleague handles them or they involve another host.
-    const { settled, unsettled } = await sendDecision(before.id, verb, text)
+    const { settled, unsettled, notice } = await sendDecision(before.id, verb, text)
     const parts = [
       t(`compromised.decided.${verb}`, { name: name.value }),
       settled && t('compromised.decided.settled', { n: settled }),
       unsettled && t('compromised.decided.unsettled', { n: unsettled }),
+      notice && translateServerText(notice),
     ]
     // The toast offers an undo. The server cannot undo a reopening, so the host is closed again instead.
     const closeAgain = before.state === 'false' ? 'false' : 'clean'

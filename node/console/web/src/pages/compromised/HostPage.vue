@@ -26,6 +26,7 @@ import { siteOnly } from '../../scope'
 import { hasRight } from '../../session'
 import { isUnreachable, nameOf, siteOf, tree } from '../../tree'
 import { useEnumParam } from '../../url-state'
+import { translateServerText } from '../../words/server-text'
 import { formatDateTime } from '../../words/time'
 import { localizedWording } from '../../words/wording'
 import { formatPerson } from '../alerts/group'
@@ -103,6 +104,7 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
           <p v-if="isUnreachable(siteOf(story.host.site))" class="bad">
             {{ t('compromised.site_offline', { site: nameOf(story.host.site) }) }}
           </p>
+          <p v-if="story.notice" class="bad">{{ translateServerText(story.notice) }}</p>
           <OrderDialog :orders />
           <nav class="views" :aria-label="t('compromised.view.title')">
             <button v-for="name in views" :key="name" :aria-current="view === name" @click="view = name">

@@ -20,10 +20,10 @@ const showsTable = useParam('table')
  * The sites that have not applied the newest version. The version is 'issued' until it reaches a site, and then
  * 'received'. 'waiting' means that the site is not meant to apply it yet, and 'held' that a user has pinned the site to
  * an earlier version. 'ended' means that the policy has ceased to be in force there, and 'unknown' that the site cannot
- * report its state.
+ * report its state. 'declined' means that it has chosen not to block.
  */
 const lagging = computed(() =>
-  sitesInStates(sites, 'refused', 'held', 'unknown', 'issued', 'received', 'waiting', 'ended'),
+  sitesInStates(sites, 'refused', 'held', 'unknown', 'issued', 'received', 'waiting', 'ended', 'declined'),
 )
 /**
  * The lagging sites, grouped by status. `holds` is the version that a site still runs. For an unknown state, `at` is

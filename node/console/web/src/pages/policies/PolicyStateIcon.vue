@@ -24,6 +24,7 @@ defineProps<{ state: PolicySiteStatus['state']; wide?: boolean }>()
 }
 .waiting,
 .ended,
+.declined,
 .issued {
   border: 1px solid var(--edge);
   background: var(--surface);
@@ -31,7 +32,8 @@ defineProps<{ state: PolicySiteStatus['state']; wide?: boolean }>()
 .issued {
   border: 1.5px dashed var(--accent);
 }
-.ended {
+.ended,
+.declined {
   background: linear-gradient(var(--edge) 0 0) center / 60% 2px no-repeat;
 }
 .held {

@@ -14,7 +14,17 @@ export type PolicySiteStatus = Schemas['PolicySite']
 export type Rollout = Schemas['Rollout']
 export type PolicyRef = Pick<Policy, 'issuer' | 'kind' | 'name'>
 
-export const policyStates = ['applied', 'issued', 'received', 'waiting', 'held', 'ended', 'refused', 'unknown'] as const
+export const policyStates = [
+  'applied',
+  'issued',
+  'received',
+  'waiting',
+  'held',
+  'ended',
+  'declined',
+  'refused',
+  'unknown',
+] as const
 
 /**
  * Returns a label with a policy's kind and name. Two names that the server generates are not shown as they are: "site"

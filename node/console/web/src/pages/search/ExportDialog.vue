@@ -28,18 +28,27 @@ const formats = [
 /** `clear` leaves personal data unmasked, and `why` is the reason for the export. */
 const options = reactive({ format: 'csv' as (typeof formats)[number]['value'], clear: false, why: '' })
 /** `search.missing` lists the sites that did not answer in full. */
-const missingSitesError = computed(() =>
-  search.missing.length
-    ? t('search.export.incomplete', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) })
-    : '',
-)
+const missingSites = computed(() => search.missing.map((s) => s.site))
+const consequences = computed(() => [
+  t('search.export.audited'),
+  ...(missingSites.value.length
+    ? [t('search.export.incomplete', { sites: formatNames(missingSites.value.map((code) => nameOf(code))) })]
+    : []),
+])
 const controller = new AbortController()
 onBeforeUnmount(() => controller.abort())
 
 async function exportResults() {
   const name = `${search.store}.${options.format}`
   // `all` ignores the query's row limit. `excel` adds a byte order mark to a CSV file, and writes Beijing time.
-  const body = { ...search.lastRequest!, ...options, all: true, excel: options.format === 'csv' }
+  // The download fails if a site is missing that the dialog has not named.
+  const body = {
+    ...search.lastRequest!,
+    ...options,
+    all: true,
+    excel: options.format === 'csv',
+    accept_missing: missingSites.value,
+  }
   download(
     name,
     (await unwrap(client.POST('/api/v1/events/export', { body, parseAs: 'blob', signal: controller.signal }))) as Blob,
@@ -52,10 +61,9 @@ async function exportResults() {
 <template>
   <ConfirmDialog
     :title="t('search.export.title', { n: formatCount(search.result?.matched) })"
-    :consequences="[t('search.export.audited')]"
+    :consequences
     :confirm-label="t('search.export.confirm')"
-    :error="missingSitesError || error"
-    :ready="!missingSitesError"
+    :error
     @confirmed="run(exportResults)"
     @cancel="emit('close')"
   >

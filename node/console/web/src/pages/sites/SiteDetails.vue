@@ -35,7 +35,8 @@ function nodeStateKey(node: Schemas['TopologyNode']) {
 function describeCarrier() {
   if (site.carrier === 'proxy') return t('sites.link_details.carrier_proxy')
   if (site.carrier !== 'files') return site.carrier?.toUpperCase()
-  return t(site.files?.one_way ? 'sites.link_details.carrier_one_way' : 'sites.link_details.carrier_files')
+  const isOneWay = site.limits?.one_way || site.files?.one_way
+  return t(isOneWay ? 'sites.link_details.carrier_one_way' : 'sites.link_details.carrier_files')
 }
 
 const describeMissingData = (files: Schemas['FileLink']) =>

@@ -75,6 +75,11 @@ export default {
         'blocking is failing in {places}, so traffic may still get through',
       ],
       offline: ['{places}失联，恢复后才能收到', '{places} is offline and will receive the block when it reconnects'],
+      one_way: [
+        '{places}是单向链路，收不到封禁指令，请通过其他途径告知',
+        '{places} is behind a one-way link and cannot receive the block, so tell it by another way',
+      ],
+      by_files: ['{places}将随下一批摆渡文件收到', '{places} will receive the block with the next files'],
       unknown: ['无法确认{places}是否已开启封禁', 'cannot confirm that blocking is enabled in {places}'],
     },
   },

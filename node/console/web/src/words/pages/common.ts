@@ -119,6 +119,7 @@ export default {
     inputs: ['日志输入', 'Log inputs'],
     keys: ['站点密钥', 'Site keys'],
     restore: ['恢复', 'Restore'],
+    settings: ['节点配置', 'Node settings'],
     shelves: ['观测数据', 'Observations'],
     signatures: ['数据签名', 'Data signatures'],
     sites: ['下级站点', 'Child sites'],

@@ -69,6 +69,7 @@ export default {
       waiting: ['等待', 'waiting'],
       held: ['暂缓', 'on hold'],
       ended: ['已停用', 'inactive'],
+      declined: ['选择不封禁', 'not blocking, by choice'],
     },
     not_active: ['未生效站点', 'Not active'],
     whole: ['每个站点都已生效。', 'Active at every site.'],

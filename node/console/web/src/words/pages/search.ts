@@ -162,8 +162,8 @@ export default {
       audited: ['导出操作将记入审计', 'The export is recorded in the audit log'],
       unmasked: ['本站的个人信息不脱敏（需填写理由）', "Do not mask this site's personal data (reason required)"],
       incomplete: [
-        '{sites}响应不完整。请等待其恢复连接，或将范围缩小至已响应的站点。',
-        'Partial or no response from {sites}. Wait for them to reconnect, or narrow the scope to sites that responded.',
+        '{sites}响应不完整，导出文件可能缺少这些站点的数据',
+        'The file may lack rows of {sites}, whose response was partial or missing',
       ],
       generating: ['正在生成文件', 'Generating file'],
       done: ['已导出 {name}', 'Exported {name}'],

@@ -27,6 +27,12 @@ export default {
       failing: ['故障', 'failing'],
       unknown: ['未知', 'unknown'],
     },
+    actions: {
+      title: ['需要处理', 'Needs action'],
+      sites: ['{n} 个站点', '{n} site | {n} sites'],
+      age: ['已持续 {age}', 'for {age}'],
+      cause_at: ['{cause}：{sites}', '{cause}: {sites}'],
+    },
     problems: ['问题', 'Issues'],
     stale: ['站点不在线，以下是最后一次上报', 'Site offline. Showing its last report'],
     silent: ['未上报：失联、版本较旧或是第三方平台', 'No report: offline, an older release or a third-party platform'],
