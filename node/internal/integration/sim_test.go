@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"net/http"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -45,6 +46,8 @@ type simNode struct {
 	cfg    config.Config
 	node   *Node // nil while it is off
 	socket *linktest.Socket
+
+	handler http.Handler // of node, made when the first command is run
 }
 
 func newSim(t *testing.T, seed uint64) *sim {
@@ -132,6 +135,7 @@ func (n *simNode) on(more ...lifecycle.Service) {
 	opened.Lifecycle.Add(more...)
 	opened.Start()
 	n.node = opened
+	n.handler = nil
 }
 
 // inMemory makes Raft cheaper to simulate: an idle leader repeats itself less often, and files that lie in memory are

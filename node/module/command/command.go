@@ -48,6 +48,8 @@ type Env struct {
 
 	Terminal bool // for tests: treat all three streams as a terminal
 
+	TestClient *api.Client // for tests: the node that commands call, in place of the one that their flags name
+
 	session *session // state shared by all copies of one command's Env
 }
 

@@ -134,6 +134,9 @@ func (f *Flags) dataDirFromConfig(path string) (string, error) {
 
 // Client returns a client for the target node.
 func (f *Flags) Client() (*api.Client, error) {
+	if f.Env.TestClient != nil {
+		return f.Env.TestClient, nil
+	}
 	if url, _ := f.remoteNode(); url != "" { // on an error, url is empty and DataDir below returns that error
 		return remoteClient(f.Env, url)
 	}
