@@ -69,17 +69,16 @@ async function blockAttacker({ page, step, reachesServer, inServerNetwork, cli, 
     await picture('attacker-blocked')
   })
 
-  await step('without a method the block ends and gives one chore; with one it is back', async () => {
+  await step('the choice not to block ends the block and gives no chore; with a method it is back', async () => {
     await cli('enforce', 'method', 'none', '--yes')
     assert.ok(await reachesServer())
-    await until('the list is refused', async () => (await call(page, 'GET', '/policies')).some((policy) => policy.states?.refused))
+    await until('the list is declined', async () => (await call(page, 'GET', '/policies')).some((policy) => policy.states?.declined))
     await page.goto('/situation')
-    await page.waitForSelector('.needs li')
+    await page.waitForSelector('.needs')
     await settled(page)
     const more = page.locator('.needs .more')
     if (await more.count()) await more.click()
-    await sees('.needs', '封禁未生效')
-    assert.equal(await page.locator('.needs li', { hasText: '封禁' }).count(), 1)
+    assert.equal(await page.locator('.needs li', { hasText: '封禁' }).count(), 0)
     await cli('enforce', 'method', 'machine')
     await until('nftables holds the address again', firewallHoldsClient)
   })

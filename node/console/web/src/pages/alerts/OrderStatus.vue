@@ -37,7 +37,12 @@ const originNodes = computed(() => {
   if (!status || Date.parse(status.policy.created) < Date.parse(act.at)) return []
   return status.nodes.filter((n) => n.site === origin && n.version === status.policy.version)
 })
-const refusal = computed(() => originNodes.value.find((n) => n.state === 'refused'))
+/** The report of a node that will not enforce the order, or the status of a site that the order cannot reach. */
+const refusal = computed(
+  () =>
+    originNodes.value.find((n) => n.state === 'refused' || n.state === 'declined') ??
+    data.value?.sites.find((s) => s.site === origin && s.limits?.one_way && s.state !== 'applied'),
+)
 const state = computed(() => {
   if (refusal.value) return 'refused'
   return originNodes.value.some((n) => n.state === 'applied') ? 'applied' : 'pending'
