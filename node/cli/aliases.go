@@ -25,6 +25,32 @@ var listedNames = map[string]string{
 	"website judge":    "analyse",
 }
 
+// shortForms maps a single word to the command that it stands for.
+var shortForms = map[string]string{
+	"backup": "node backup",
+	"block":  "response block",
+	"doctor": "node doctor",
+	"status": "node status",
+}
+
+// expandShortForm replaces a short form at the start of args with the words of its command.
+func expandShortForm(args []string) []string {
+	if len(args) == 0 || shortForms[args[0]] == "" {
+		return args
+	}
+	return append(strings.Fields(shortForms[args[0]]), args[1:]...)
+}
+
+// shortFormsOf returns the short forms of a command.
+func shortFormsOf(name string) (words []string) {
+	for _, word := range slices.Sorted(maps.Keys(shortForms)) {
+		if shortForms[word] == name {
+			words = append(words, word)
+		}
+	}
+	return words
+}
+
 // listedName returns the name that help lists for a noun or a command, given any of its spellings.
 func listedName(name string) string {
 	noun, verb, hasVerb := strings.Cut(name, " ")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"io"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -71,6 +72,7 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	// args[0] is the hidden command by which cobra's script requests completions. The words after it are those already
 	// typed. Flags that precede the command name are split off.
 	globalFlags, typedWords := leadingFlags(args[1 : len(args)-1])
+	typedWords = expandShortForm(typedWords)
 	e.Terminal = true // the shell displays the output, so use the locale's language
 	// Begin sets up the language and output of a command. The command's name is empty, because none is run.
 	e = e.Begin(ctx, "")
@@ -92,7 +94,7 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	}
 	t.root.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		if len(args) == 0 && !strings.HasPrefix(word, "-") {
-			return nil, cobra.ShellCompDirectiveNoFileComp
+			return filterCompletions(slices.Sorted(maps.Keys(shortForms)), word), cobra.ShellCompDirectiveNoFileComp
 		}
 		// No command has been typed yet. Complete the flags of a dummy command. It has only the flags that are common
 		// to all commands that call a node (a Fengsui server).
@@ -122,7 +124,7 @@ func (t commandTree) setSummaries(lang string) {
 func (t commandTree) helpTopics(args []string, word string) (candidates []string) {
 	cobraCmd, _, rest := t.find(args)
 	if len(args) == 0 {
-		candidates = []string{"--all", "exit-codes", "output", "remote"}
+		candidates = []string{"--all", "commands", "exit-codes", "output", "remote"}
 	}
 	for _, sub := range cobraCmd.Commands() {
 		if !sub.Hidden && len(rest) == 0 {

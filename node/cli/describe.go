@@ -31,7 +31,7 @@ func Describe(ctx context.Context) []Description {
 		if c.Hidden {
 			continue
 		}
-		d := Description{Name: c.Name, Spellings: spellings(c.Name)}
+		d := Description{Name: c.Name, Spellings: append(shortFormsOf(c.Name), spellings(c.Name)...)}
 		run := runtime.FuncForPC(reflect.ValueOf(c.Run).Pointer())
 		d.File, d.Line = run.FileLine(run.Entry())
 		if f := declaredFlags(ctx, c, nil); f != nil {

@@ -63,6 +63,7 @@ func (t commandTree) find(args []string) (node *cobra.Command, typed string, res
 	if len(args) > 0 && strings.Count(args[0], " ") == 1 { // both words in one argument
 		args = append(strings.Split(args[0], " "), args[1:]...)
 	}
+	args = expandShortForm(args)
 	for node, c := range t.commandOf {
 		if c.Hidden && len(args) > 0 && args[0] == c.Name { // a hidden command's name may look like a flag
 			return node, c.Name, args[1:]
@@ -76,24 +77,6 @@ func (t commandTree) find(args []string) (node *cobra.Command, typed string, res
 	node, unmatched, _ := t.root.Find(slices.Clone(args[:n])) // cannot fail, because the root accepts any arguments
 	n -= len(unmatched)
 	return node, strings.Join(args[:n], " "), args[n:]
-}
-
-// unknownCommandError returns the usage error for an unknown word after a noun, or at the root.
-func (t commandTree) unknownCommandError(node *cobra.Command, word string) error {
-	suggestions := node.SuggestionsFor(word)
-	slices.Sort(suggestions)
-	suggestionList := strings.Join(suggestions[:min(len(suggestions), 4)], ", ")
-	switch {
-	case word != "" && suggestionList != "":
-		return command.Usagef("unknown command %q; did you mean %s?", word, suggestionList)
-	case node == t.root:
-		return command.Usagef("unknown command %q; `fengsui help` lists the commands", word)
-	}
-	var verbs []string
-	for _, c := range commandsOf(node.Name()) {
-		verbs = append(verbs, strings.TrimPrefix(c.Name, node.Name()+" "))
-	}
-	return command.Usagef("unknown command %q; commands here are %s", word, strings.Join(verbs, ", "))
 }
 
 // leadingFlags splits off the flags that may precede a command.

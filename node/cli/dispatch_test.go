@@ -35,7 +35,7 @@ func typeLine(t *testing.T, line string) (code int, stdout, stderr string) {
 func TestHelpFitsAScreenAndHasEveryNoun(t *testing.T) {
 	t.Parallel()
 	for _, lang := range []string{"en", "zh"} {
-		_, page, _ := typeLine(t, "help --lang "+lang)
+		_, page, _ := typeLine(t, "help commands --lang "+lang)
 		_, all, _ := typeLine(t, "help --all --lang "+lang)
 		lines := slices.Collect(strings.Lines(page))
 		if len(lines) > 60 || slices.ContainsFunc(lines, func(l string) bool { return terminal.Width(l) > 80 }) {
@@ -58,6 +58,31 @@ func TestHelpFitsAScreenAndHasEveryNoun(t *testing.T) {
 	}
 }
 
+func TestFirstScreenHasOnlyEverydayCommands(t *testing.T) {
+	t.Parallel()
+	if len(everydayCommands) > 20 {
+		t.Errorf("the first screen has %d commands, want at most 20", len(everydayCommands))
+	}
+	tree := newCommandTree()
+	for _, c := range everydayCommands {
+		if node, _, rest := tree.find(strings.Fields(c.name)); tree.commandOf[node] == nil || len(rest) > 0 {
+			t.Errorf("there is no command %q", c.name)
+		}
+	}
+	for word := range shortForms {
+		if nounSummary(word, "en") != "" {
+			t.Errorf("the short form %q hides a first word", word)
+		}
+	}
+	for _, lang := range []string{"en", "zh"} {
+		_, page, _ := typeLine(t, "help --lang "+lang)
+		lines := strings.Split(strings.TrimSpace(page), "\n")
+		if len(lines) > 26 || slices.ContainsFunc(lines, func(l string) bool { return terminal.Width(l) > 80 }) {
+			t.Errorf("the first screen has more than 26 lines of 80 columns:\n%s", page)
+		}
+	}
+}
+
 func TestLinesAreDispatched(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -65,9 +90,25 @@ func TestLinesAreDispatched(t *testing.T) {
 		code           int
 		stdout, stderr string // a part of each; "" for nothing
 	}{
-		{"", 2, "", "Set up and run"},
-		{"-h", 0, "Set up and run", ""},
-		{"--lang zh --help", 0, "部署与运行", ""},
+		{"", 2, "", "create and start a site"},
+		{"-h", 0, "create and start a site", ""},
+		{"--lang zh --help", 0, "创建并启动站点", ""},
+		{"help commands", 0, "Set up and run", ""},
+		{"status", 1, "", "fengsui: node status: no node is running"},
+		{"--data @/c status --json", 1, "", "no node is running on @/c/"},
+		{"help backup", 0, "The short form is `fengsui backup`", ""},
+		{"doctor --help", 0, "usage: fengsui node doctor", ""},
+		{"block --help", 0, "usage: fengsui response block", ""},
+		{"move", 2, "", "did you mean topology move, store move"},
+		{"doctr", 2, "", "node doctor"},
+		{"logs", 2, "", "query"},
+		{"alerts", 2, "", "did you mean alert, "},
+		{"list", 2, "", "`fengsui help list` lists all"},
+		{"备份", 2, "", "did you mean node backup"},
+		{"help 封禁 --lang zh", 0, "  response block  ", ""},
+		{"help qqqqqq", 2, "", "unknown command"},
+		{"site move", 2, "", "; elsewhere there is topology move"},
+		{"site 吊销", 2, "", "did you mean revoke?"},
 		{"--version", 0, "fengsui " + thisBuild().Version, ""},
 		{"node", 2, "", "  node status  "},
 		{"node --json", 2, "", "  node status  "},
@@ -146,6 +187,8 @@ func TestCompletionWithoutANode(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
 		"ho":                         "honeypot host :4",
+		"doct":                       "doctor :4",
+		"doctor --comp":              "--compliance :4",
 		"decoy c":                    "connections :4",
 		"help honeypot re":           "remove report :4",
 		"--data @ node sta":          "status :4",

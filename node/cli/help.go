@@ -21,10 +21,12 @@ import (
 func helpCommand() command.Command {
 	return command.Command{
 		Name:    "help",
-		Args:    "[NOUN | COMMAND | config | remote | output | exit-codes] [--all]",
+		Args:    "[WORD | COMMAND | commands | config | remote | output | exit-codes] [--all]",
 		Summary: "list the commands, explain one, or show the configuration file",
-		Help: `Without an argument it lists the kinds of commands by task, and with --all every command. With a first word it lists that word's commands; with a
-command it shows what that does, its flags, and an example. "config" prints the whole configuration file with comments and defaults, "remote" explains
+		Help: `Without an argument it lists the everyday commands. "commands" lists all first words by task, and --all every command. With a first word it lists
+that word's commands; with a command it shows what that does, its flags, and an example. Any other word, English or Chinese, is looked up in the
+names and summaries of all commands.
+"config" prints the whole configuration file with comments and defaults, "remote" explains
 how to reach a node on another machine, "output" the formats and languages, and "exit-codes" the exit codes.
 
     fengsui help node init
@@ -61,11 +63,14 @@ func runHelp(_ context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, 2, "at most one command"); err != nil {
 		return err
 	}
-	switch topic := strings.Join(f.Args, " "); {
+	topic := strings.Join(f.Args, " ")
+	switch {
 	case topic == "" && *all:
 		return printText(e, commandList(e.Lang(), commands()))
 	case topic == "":
 		return printText(e, rootHelp(e))
+	case topic == "commands":
+		return printText(e, nounList(e))
 	case topic == "config":
 		return printConfigHelp(e)
 	case topics[topic] != "":
@@ -74,6 +79,8 @@ func runHelp(_ context.Context, e command.Env, args []string) error {
 	t := newCommandTree()
 	// node is the noun or command that the arguments begin with, and rest holds the remaining arguments.
 	switch node, _, rest := t.find(f.Args); {
+	case node == t.root && len(lookUpCommands(topic)) > 0:
+		return printText(e, commandList(e.Lang(), lookUpCommands(topic)))
 	case len(rest) > 0 && node.HasSubCommands():
 		return t.unknownCommandError(node, rest[0])
 	case len(rest) > 0:
@@ -98,10 +105,26 @@ func printText(e command.Env, text string) error {
 	return err
 }
 
-// rootHelp lists the nouns by task, two per 80-column line.
+func usageHeader(e command.Env) string {
+	return e.T("Fengsui 烽燧: security monitoring for government networks.\n\n" +
+		"usage: fengsui [--data DIR | --server URL] [--lang zh|en] [-o FORMAT] COMMAND …\n\n")
+}
+
+// rootHelp returns the first screen of help.
 func rootHelp(e command.Env) string {
+	const nameWidth = 18
 	var b strings.Builder
-	b.WriteString(e.T("Fengsui 烽燧: security monitoring for government networks.\n\nusage: fengsui [--data DIR | --server URL] [--lang zh|en] [-o FORMAT] COMMAND …\n\n"))
+	b.WriteString(usageHeader(e))
+	for _, c := range everydayCommands {
+		b.WriteString("  " + terminal.Pad(c.name, nameWidth) + noun(c).in(e.Lang()) + "\n")
+	}
+	b.WriteString(e.T("\n`fengsui help commands` lists the rest, and `fengsui help WORD` looks a word up.\n"))
+	return b.String()
+}
+
+// nounList lists the nouns by task, two per 80-column line.
+func nounList(e command.Env) string {
+	var b strings.Builder
 	for _, g := range nounGroups {
 		b.WriteString(g.title.In(e.Lang()) + "\n")
 		for pair := range slices.Chunk(g.nouns, 2) {
@@ -114,8 +137,8 @@ func rootHelp(e command.Env) string {
 			b.WriteString(strings.TrimRight(line, " ") + "\n")
 		}
 	}
-	b.WriteString(e.T("\nStart with `fengsui setup`, or see `fengsui demo`.\n`fengsui help node` lists the commands of " +
-		"one kind, `fengsui help --all` all.\nMore topics: fengsui help config, remote, output, exit-codes.\n"))
+	b.WriteString(e.T("\n`fengsui help node` lists the commands of one kind, `fengsui help --all` all.\n" +
+		"More topics: fengsui help config, remote, output, exit-codes.\n"))
 	return b.String()
 }
 
@@ -185,6 +208,9 @@ func printCommandHelp(e command.Env, c command.Command, suffix string) error {
 	text := commandHelp(e, c)
 	if others := commandsOf(c.Name); len(others) > 0 {
 		text += e.T("\nRelated commands:\n") + commandList(e.Lang(), others)
+	}
+	for _, word := range shortFormsOf(c.Name) {
+		text += e.Sprintf("\nThe short form is `fengsui %s`.\n", word)
 	}
 	return printText(e, text+olderNamesNote(e, c.Name)+suffix)
 }

@@ -48,7 +48,7 @@ func manPages(e command.Env) (map[string]string, error) {
 	t.setSummaries(e.Lang())
 	t.root.Use = "fengsui COMMAND …"
 	t.root.Short = e.T("security monitoring for government networks")
-	t.root.Long = rootHelp(e)
+	t.root.Long = usageHeader(e) + nounList(e)
 	for node, c := range t.commandOf {
 		node.Use = strings.TrimSpace(node.Use + " " + c.Args)
 		node.Long = bodyIn(*c, e.Lang()) + "\n\n"

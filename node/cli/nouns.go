@@ -7,7 +7,29 @@ type noun struct{ name, en, zh string }
 
 func (n noun) in(lang string) string { return api.Wording{EN: n.en, ZH: n.zh}.In(lang) }
 
-// nounGroups is the list that `fengsui help` prints.
+// everydayCommands is the first screen of help. It has at most 20 entries.
+var everydayCommands = []struct{ name, en, zh string }{
+	{"setup", "create and start a site", "创建并启动站点"},
+	{"demo", "try a three-tier demo", "运行三级级联演示"},
+	{"status", "show how this node and its site are doing", "查看本节点和本站点的状态"},
+	{"doctor", "find what is wrong, here or at a site below", "诊断本节点或下级站点"},
+	{"backup", "back up the site", "备份站点"},
+	{"topology show", "show the sites below", "查看下级站点"},
+	{"site invite", "let a site below join", "邀请下级站点加入"},
+	{"capture add", "capture an interface", "采集网卡流量"},
+	{"input add", "receive logs", "接入日志"},
+	{"compromised list", "list compromised hosts", "列出失陷主机"},
+	{"triage list", "list the alerts to work on", "列出待研判的告警"},
+	{"query", "search alerts, flows and logs", "查询告警、流量和日志"},
+	{"block", "have devices block an attacker", "联动设备封禁攻击者"},
+	{"policy issue", "send rules or a block list to the sites", "下发规则或封禁名单"},
+	{"incident list", "list incidents and what is due", "列出安全事件及待办事项"},
+	{"report new", "draft a weekly or monthly report", "起草周报或月报"},
+	{"user add", "create a console account", "创建控制台账号"},
+	{"upgrade", "upgrade the program", "升级程序"},
+}
+
+// nounGroups is the list that `fengsui help commands` prints.
 var nounGroups = []struct {
 	title api.Wording
 	nouns []noun

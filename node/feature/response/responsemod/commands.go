@@ -187,6 +187,7 @@ func responseActCommand(act, summary string) command.Command {
 	return command.ForNode("response "+act,
 		"ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
 		`It waits for the devices to answer, and fails if one does not comply. --dry logs in, queries the device, and shows what would be sent; anything else needs a reason.
+Without such a device, block an address with fengsui policy issue blocklist, and block or isolate from an alert with fengsui triage act.
 
     fengsui response `+act+` 203.0.113.9 --duration 24h --reason 'notice 2026-118'`,
 		func(f *command.Flags) command.Action {
