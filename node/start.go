@@ -207,6 +207,7 @@ func shrinkAfterStart(ctx context.Context) error {
 func (n *Node) Handler(log *slog.Logger) http.Handler {
 	core := api.Core{
 		Node:            nodeStatusAPI{n},
+		NodeName:        n.Config.Node,
 		Site:            n.SiteName(),
 		Users:           n.Users,
 		Requests:        n.approvalService(),

@@ -56,34 +56,33 @@ type Remark struct {
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o := OperationOf(ctx)
 	caller := CallerOf(ctx.Context())
-	// o.Approval is the class of the route's action. The site's rules say which classes need an approval.
-	routeNeedsNone := o.Approval == ""
-	isOperator := caller.Session == nil
-	noApprovalService := ro.Core.Requests == nil
-	if routeNeedsNone || isOperator || noApprovalService {
-		next(ctx)
-		return
-	}
-	// A call from executeApproved must use up its approval even if the site's rules no longer require one.
-	if !ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
+	if o.Approval == "" || caller.Session == nil || ro.Core.Requests == nil {
 		next(ctx)
 		return
 	}
 	r, w := humago.Unwrap(ctx)
 	body, _ := r.Body.(bufferedBody)
-	// RequesterRepeats means that only the requester may see the response, and so must repeat the call once approved.
+	// A call from executeApproved must use up its approval even if the site's rules no longer require one.
+	if !isApprovedCall(ctx.Context()) && !ro.needsApproval(o, caller, body.content) {
+		next(ctx)
+		return
+	}
 	call := approval.Call{
 		Operation:        o.ID,
 		Method:           r.Method,
 		Target:           r.URL.RequestURI(),
 		Body:             body.content,
 		From:             caller.From.String(),
-		RequesterRepeats: o.RequesterRepeats,
+		RequesterRepeats: o.RequesterRepeats || o.NodeLocal,
+		BodyVaries:       o.BodyVaries,
+	}
+	if o.NodeLocal {
+		call.Node = ro.Core.NodeName
 	}
 	// If this call has been approved, use up the approval. Otherwise file a request for it.
 	number, agreed, err := ro.Core.Requests.ClaimOrRequest(ctx.Context(), caller.Session.Account.Number, call)
 	if err == nil && !agreed {
-		err = Problemf(CodeApprovalPending, "wait for a security administrator to approve or decline within a day",
+		err = Problemf(CodeApprovalPending, "wait for a security administrator to approve or reject it within a day",
 			"request %d waits for approval", number)
 	}
 	if err != nil {
@@ -99,6 +98,17 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 				"error", err)
 		}
 	}
+}
+
+func (ro *Router) needsApproval(o *Operation, caller *Caller, body []byte) bool {
+	if !ro.Core.Users.Rules().NeedsApprovalFor(&caller.Session.Account, o.Approval) {
+		return false
+	}
+	if o.ApprovalIf == nil {
+		return true
+	}
+	holds, err := o.ApprovalIf.Holds(body)
+	return holds || err != nil // a call whose effect is unknown may have the one in question
 }
 
 // callAndCaptureProblem runs next and returns the problem that it responded with, or nil.
@@ -150,17 +160,21 @@ type approvedCallKey struct{}
 
 func isApprovedCall(ctx context.Context) bool { return ctx.Value(approvedCallKey{}) != nil }
 
-// executeApproved makes an approved call on behalf of its requester. The call passes through the normal middleware, so
-// rights that the requester has since lost no longer apply.
+// executeApproved makes an approved call on behalf of its requester, unless the requester has to repeat it. The call
+// passes through the normal middleware, so rights that the requester has since lost no longer apply.
 func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
-	session, err := ro.Core.Users.OnBehalf(r.Requested.Number, r.Call.From)
+	stored, err := ro.Core.Requests.Call(r.Number) // r.Call lacks the secrets
+	if err != nil || !stored.IsAutomaticAt(ro.Core.NodeName) {
+		return err
+	}
+	session, err := ro.Core.Users.OnBehalf(r.Requested.Number, stored.From)
 	if err != nil {
 		return err
 	}
-	from, _ := netip.ParseAddr(r.Call.From) // a missing address gives the zero Addr
+	from, _ := netip.ParseAddr(stored.From) // a missing address gives the zero Addr
 	ctx = context.WithValue(context.WithoutCancel(ctx), approvedCallKey{}, true)
 	ctx = ro.Core.Recorder.WithUserActor(WithCaller(ctx, &Caller{Session: session, From: from}), session)
-	call, err := http.NewRequestWithContext(ctx, r.Call.Method, r.Call.Target, bytes.NewReader(r.Call.Body))
+	call, err := http.NewRequestWithContext(ctx, stored.Method, stored.Target, bytes.NewReader(stored.Body))
 	if err != nil {
 		return fmt.Errorf("carry out request %d: %w", r.Number, err)
 	}
@@ -255,9 +269,7 @@ func requestRoutes(router *Router) {
 			if err == nil {
 				err = router.Core.Requests.Transition(ctx, in.Number, transition.to, in.Body.Text)
 			}
-			// The node makes the approved call now, unless the requester has to repeat it. That is the case if the
-			// response is meant only for the requester, or if the call's body was not stored in full.
-			if err == nil && transition.to == approval.Agreed && r.Call.Automatic() {
+			if err == nil && transition.to == approval.Agreed {
 				err = router.executeApproved(ctx, &r)
 			}
 			if err != nil {
@@ -286,6 +298,10 @@ func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, erro
 		return Request{}, accountProblem(err)
 	}
 	call, err := ro.Core.Requests.Call(number)
+	session := CallerOf(ctx).Session
+	if err == nil && (session == nil || session.Account.Number != r.Requester) {
+		call, err = call.WithoutSecrets()
+	}
 	// If the call concerns an account, find the account's name. The resolver expects the form "user NUMBER", as in the
 	// audit log, so the prefix of the call's path is replaced with "user ".
 	auditObject := strings.Replace(call.Target, RouteUsers+"/", "user ", 1)
@@ -376,9 +392,6 @@ func (ro *Router) recordOfflineApproval(ctx context.Context, r *Request, given a
 		return err
 	}
 	ro.Core.Recorder.RecordApproval(ctx, approval.AuditObject(r.Number), given)
-	if !r.Call.Automatic() {
-		return nil
-	}
 	return ro.executeApproved(ctx, r)
 }
 

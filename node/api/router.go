@@ -166,6 +166,12 @@ type Operation struct {
 	// Approval is the class of this action. The call waits for a second person's approval if the site's rules require
 	// one for that class.
 	Approval user.ApprovalClass
+	// ApprovalIf, if set, limits Approval to the calls that have the effect in question.
+	ApprovalIf BodyCondition
+	// NodeLocal marks a call that acts on the answering node alone. Its approval is valid only on that node.
+	NodeLocal bool
+	// BodyVaries marks a call whose body differs each time, so that an approval covers any body.
+	BodyVaries bool
 	// Validator, if set, checks the JSON body before the call waits for an approval.
 	Validator BodyValidator
 	// RequesterRepeats makes the requester repeat the call once it is approved, because only that person may see the
@@ -191,6 +197,11 @@ type Operation struct {
 // BodyValidator checks the JSON body of a call, and changes nothing. It is no function, so that operations stay
 // comparable.
 type BodyValidator interface{ Validate(body []byte) error }
+
+// BodyCondition examines the JSON body of a call, and changes nothing.
+type BodyCondition interface {
+	Holds(body []byte) (bool, error)
+}
 
 // MetaOperation is the key of the *Operation in a huma operation's metadata.
 const MetaOperation = "operation"
@@ -428,6 +439,7 @@ type PathName struct {
 // If a dependency returns a *Problem, it is sent unchanged. An unrecognized error becomes CodeInternal and is logged.
 type Core struct {
 	Node            Node
+	NodeName        string
 	Site            string // display name
 	Users           *user.Service
 	Requests        *approval.Service

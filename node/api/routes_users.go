@@ -310,11 +310,12 @@ func accessRoutes(r *Router) {
 	}
 	// End an admission before it expires.
 	Handle(r, tag, Operation{
-		Method:  "DELETE",
-		Path:    RouteAdmission,
-		ID:      "end-admission",
-		Need:    user.RightUsers,
-		Summary: "End that before its time",
+		Method:   "DELETE",
+		Path:     RouteAdmission,
+		ID:       "end-admission",
+		Approval: user.ApproveUsers,
+		Need:     user.RightUsers,
+		Summary:  "End that before its time",
 	}, func(ctx context.Context, in *admission) (struct{}, error) {
 		return struct{}{}, accountProblem(users.EndAdmission(ctx, in.ID))
 	})

@@ -81,7 +81,8 @@ func userRulesCommand() command.Command {
 		Summary: "show or change the password and login rules",
 		Help: `Passwords: --length, --classes of characters, --past passwords that cannot be reused, --days until expiry. Logins: --failures before a lockout,
 minutes --locked, --idle minutes, --hours of a session, days --unused. No value can be weaker than compliance allows.
---second names the actions that need two-person approval: policies, sites, system, users, raw.
+--second names the actions that need two-person approval: policies (issuing policies, and whatever ends blocks), sites (admitting, moving and
+revoking sites), system (upgrades, removing nodes, and whatever can blind a sensor), users (accounts) and raw (packets and unmasked data).
 
     fengsui user rules --length 14 --second policies,sites`,
 	}, "", func(f *command.Flags) command.Action {
@@ -325,94 +326,6 @@ func visitorEndCommand() command.Command {
 				return err
 			}
 			return c.EndAdmission(ctx, f.Args[0])
-		}
-	})
-}
-
-// printRequests prints approval requests as a table. A request is an API call that needs the approval of a second
-// person.
-func printRequests(f *command.Flags, all ...api.Request) error {
-	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "approver", "why"},
-		func(r api.Request) []any {
-			approver := "-"
-			if r.Decided != nil {
-				approver = r.Decided.Name
-			}
-			return []any{
-				r.Number,
-				command.FormatTime(r.Requested.At),
-				r.Requested.Name,
-				r.Operation,
-				command.Word(r.State),
-				approver,
-				// Remark says why the request was declined or failed. Reason is the requester's own justification.
-				cmp.Or(r.Remark, r.Reason),
-			}
-		})
-}
-
-func requestListCommand() command.Command {
-	return command.AtNode(command.Command{
-		Name:    "request list",
-		Args:    "[--json]",
-		Summary: "list pending and past requests for two-person approval",
-		Help: `To see which actions need approval, run fengsui user rules.
-
-    fengsui request list`,
-	}, "", func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			all, err := c.Requests(ctx)
-			if err != nil {
-				return err
-			}
-			return printRequests(f, all...)
-		}
-	})
-}
-
-func requestShowCommand() command.Command {
-	return command.AtNode(command.Command{
-		Name:    "request show",
-		Args:    "NUMBER [--json]",
-		Summary: "show the details of an approval request",
-		Help: `Only the beginning of a long request body is kept.
-
-    fengsui request show 7`,
-	}, "the number of one request", func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error {
-			r, err := c.Request(ctx, f.Args[0])
-			if err != nil {
-				return err
-			}
-			if *f.JSON {
-				return command.PrintJSON(f.Env.Stdout, r)
-			}
-			return command.PrintPairs(f.Env.Stdout, "by", r.Requested.Name, "why", r.Reason,
-				"state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest,
-				"body", string(r.Call.Body))
-		}
-	})
-}
-
-// requestDecideCommand returns the command "request VERB". action is the API's name for the same decision.
-func requestDecideCommand(verb, action, summary string) command.Command {
-	return command.AtNode(command.Command{
-		Name:    "request " + verb,
-		Args:    "NUMBER [--reason TEXT] [--json]",
-		Summary: summary,
-		Help: `Use it when the site's security administrator is away. The audit log names the node's operator.
-
-    fengsui request ` + verb + ` 7`,
-	}, "the number of one request", func(f *command.Flags) command.Action {
-		// The reason is shown to the requester.
-		why := f.String("why", "", "for who asked")
-		f.Alias("reason", "why")
-		return func(ctx context.Context, c *api.Client) error {
-			r, err := c.DecideRequest(ctx, f.Args[0], action, *why)
-			if err != nil {
-				return err
-			}
-			return printRequests(f, r)
 		}
 	})
 }

@@ -38,10 +38,35 @@ type Call struct {
 	// RequesterRepeats is set if only the requester may see the response. The requester must then repeat the call after
 	// it is approved.
 	RequesterRepeats bool `json:"fetch"`
+	// Node is set if the call acts on one node alone, which is then the only one that may make it. RequesterRepeats is set
+	// too, so that a node of an earlier release does not make the call.
+	Node string `json:"node,omitempty"`
+	// BodyVaries is set if the approval covers the call with any body, because the requester cannot send the same again.
+	BodyVaries bool `json:"body_varies,omitempty"`
 }
 
-// Automatic reports whether the node can make the call itself as soon as it is approved.
-func (c *Call) Automatic() bool { return !c.RequesterRepeats && c.Bytes == len(c.Body) }
+// IsAutomaticAt reports whether the node can make the call itself as soon as it is approved.
+func (c *Call) IsAutomaticAt(node string) bool {
+	if c.BodyVaries || c.Bytes != len(c.Body) {
+		return false
+	}
+	if c.Node != "" {
+		return c.Node == node
+	}
+	return !c.RequesterRepeats
+}
+
+// identity returns the text that two calls share if one approval covers both.
+func (c *Call) identity() string {
+	text := c.Method + " " + c.Target
+	if !c.BodyVaries {
+		text += " " + c.Digest
+	}
+	if c.Node != "" {
+		text += " at " + c.Node
+	}
+	return text
+}
 
 // Request is the approval state of one call.
 type Request struct {
@@ -74,7 +99,7 @@ func (svc *Service) ClaimOrRequest(
 	c.Digest = fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
 	// Calls are stored encrypted. The blind index, a keyed hash, allows the same call to be recognized without
 	// decrypting it. A stored request holds this index in its Digest field.
-	callIndex := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
+	callIndex := svc.Sealer.BlindIndex("call", []byte(c.identity()))
 	all, err := svc.loadRequests()
 	if err != nil {
 		return 0, false, err

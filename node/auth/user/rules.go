@@ -73,9 +73,9 @@ type ApprovalClass string
 
 // The approval classes.
 const (
-	ApprovePolicies ApprovalClass = "policies" // rules, indicators and blocks issued to the sites below
-	ApproveSites    ApprovalClass = "sites"    // revoking a site, a new root of trust
-	ApproveSystem   ApprovalClass = "system"   // the site's nodes
+	ApprovePolicies ApprovalClass = "policies" // issuing rules, indicators and blocks, and whatever ends blocks
+	ApproveSites    ApprovalClass = "sites"    // admitting, moving or revoking a site; a new root of trust
+	ApproveSystem   ApprovalClass = "system"   // removing a node, replacing the program, and whatever can blind a sensor
 	ApproveUsers    ApprovalClass = "users"    // accounts, groups, logins of users from a site above
 	ApproveRaw      ApprovalClass = "raw"      // access to packets, masked values and files of events
 	ApproveRules    ApprovalClass = "rules"    // the login rules themselves; see NeedsApproval
@@ -91,6 +91,15 @@ func ApprovalClasses() []ApprovalClass {
 // any class does, because one person could otherwise lift the requirement and then act alone.
 func (r Rules) NeedsApproval(class ApprovalClass) bool {
 	return slices.Contains(r.RequireApproval, class) || class == ApproveRules && len(r.RequireApproval) > 0
+}
+
+// NeedsApprovalFor is like NeedsApproval, for an action of one account. Somebody who can record an approval when no
+// colleague is left must not be able to disable that colleague, or to create another one, alone. Such a person's changes
+// to accounts therefore need approval even if the class ApproveUsers is not chosen.
+func (r Rules) NeedsApprovalFor(a *Account, class ApprovalClass) bool {
+	approvesRequests := a.HasRight(RightRoles) && r.NeedsApproval(ApproveRules)
+	approvesIsolations := a.HasRight(RightCases) && r.NeedsApproval(ApprovePolicies)
+	return r.NeedsApproval(class) || class == ApproveUsers && (approvesRequests || approvesIsolations)
 }
 
 // InvalidError reports an invalid request.

@@ -84,9 +84,14 @@ func (d *simDesk) call(want api.Code, route string, in, out any) {
 // hire makes an account and takes its owner through the first login.
 func (d *simDesk) hire(name string, role user.Role, groups ...string) *simDesk {
 	d.n.s.t.Helper()
+	return d.hireAs(api.NewUser{Name: name, Roles: []user.Role{role}, Groups: groups})
+}
+
+func (d *simDesk) hireAs(account api.NewUser) *simDesk {
+	d.n.s.t.Helper()
 	var made api.FirstPassword
-	d.call("", "POST /users", api.NewUser{Name: name, Roles: []user.Role{role}, Groups: groups}, &made)
-	p := &simDesk{n: d.n, api: d.api, number: made.User.Number, name: name, password: made.Password}
+	d.call("", "POST /users", account, &made)
+	p := &simDesk{n: d.n, api: d.api, number: made.User.Number, name: account.Name, password: made.Password}
 	p.login()
 	p.changePassword("", "Lan tai 7 Feng")
 	var offer api.FactorOffer

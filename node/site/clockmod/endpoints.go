@@ -17,9 +17,12 @@ var GetClock = api.Endpoint[api.NoInput, clockguard.ClockStatus]{
 
 // ConfirmClock confirms this node's clock after a jump.
 var ConfirmClock = api.Endpoint[api.Body[ClockConfirmation], clockguard.ClockStatus]{
-	Method:  "POST",
-	Path:    RouteConfirmations,
-	ID:      "confirm-clock",
-	Need:    user.RightSystem,
-	Summary: "Confirm this node's clock after a jump, so that what has expired is deleted",
+	Method:     "POST",
+	Path:       RouteConfirmations,
+	ID:         "confirm-clock",
+	Approval:   user.ApprovePolicies,
+	NodeLocal:  true,
+	BodyVaries: true,
+	Need:       user.RightSystem,
+	Summary:    "Confirm this node's clock after a jump, so that what has expired is deleted",
 }

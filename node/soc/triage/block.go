@@ -145,3 +145,17 @@ func (svc *Service) checkConfirmation(decision *Decision, g *Group, address stri
 	r.Asset = asset
 	return r
 }
+
+// IncludesBlock reports whether any of the acts blocks or isolates an address.
+func (svc *Service) IncludesBlock(receipts []Receipt) (bool, error) {
+	for _, r := range receipts {
+		actLists, err := svc.cfg.Log.Read(r.Group.asCase())
+		if err != nil {
+			return false, err
+		}
+		if act := deriveHistory(actLists[0]).find(r.Act); act != nil && act.Verb.blocksAddress() {
+			return true, nil
+		}
+	}
+	return false, nil
+}

@@ -26,18 +26,20 @@ var Tenants = api.Endpoint[api.NoInput, []cloud.TenantStatus]{
 
 // SaveTenant creates or changes a tenant.
 var SaveTenant = api.Endpoint[api.Body[cloud.Tenant], struct{}]{
-	Method:  "POST",
-	Path:    RouteTenants,
-	ID:      "save-cloud-tenant",
-	Need:    user.RightSystem,
-	Summary: "Enter a tenant, or with its version change it",
+	Method:   "POST",
+	Path:     RouteTenants,
+	ID:       "save-cloud-tenant",
+	Approval: user.ApproveSystem,
+	Need:     user.RightSystem,
+	Summary:  "Enter a tenant, or with its version change it",
 }
 
 // RemoveTenant deletes a tenant.
 var RemoveTenant = api.Endpoint[api.PathID, struct{}]{
-	Method:  "DELETE",
-	Path:    RouteTenants + "/{id}",
-	ID:      "remove-cloud-tenant",
-	Need:    user.RightSystem,
-	Summary: "Forget a tenant and its key",
+	Method:   "DELETE",
+	Path:     RouteTenants + "/{id}",
+	ID:       "remove-cloud-tenant",
+	Approval: user.ApproveSystem,
+	Need:     user.RightSystem,
+	Summary:  "Forget a tenant and its key",
 }

@@ -20,6 +20,7 @@ var SetHoneypot = api.Endpoint[api.Body[honeypot.Honeypot], struct{}]{
 	Method:          "POST",
 	Path:            RouteHoneypots,
 	ID:              "set-decoy",
+	Approval:        user.ApproveSystem,
 	Need:            user.RightIssue,
 	NeedsRecentAuth: true,
 	Summary:         "Set a decoy out, or change it",
@@ -27,11 +28,12 @@ var SetHoneypot = api.Endpoint[api.Body[honeypot.Honeypot], struct{}]{
 
 // RemoveHoneypot deletes a honeypot.
 var RemoveHoneypot = api.Endpoint[api.PathName, struct{}]{
-	Method:  "DELETE",
-	Path:    RouteHoneypot,
-	ID:      "remove-decoy",
-	Need:    user.RightIssue,
-	Summary: "Take a decoy in",
+	Method:   "DELETE",
+	Path:     RouteHoneypot,
+	ID:       "remove-decoy",
+	Approval: user.ApproveSystem,
+	Need:     user.RightIssue,
+	Summary:  "Take a decoy in",
 }
 
 // HoneypotConnections lists the newest connections to honeypots that match the filter.

@@ -45,11 +45,12 @@ var IsolateHost = api.Endpoint[hostBodyInput[HostIsolate], struct{}]{
 
 // ReleaseHost ends a host's isolation, which restores its network access.
 var ReleaseHost = api.Endpoint[HostInput, struct{}]{
-	Method:  "DELETE",
-	Path:    routeHost + "/isolation",
-	ID:      "release-host",
-	Need:    user.RightIssue,
-	Summary: "Let an isolated host back",
+	Method:   "DELETE",
+	Path:     routeHost + "/isolation",
+	ID:       "release-host",
+	Approval: user.ApprovePolicies,
+	Need:     user.RightIssue,
+	Summary:  "Let an isolated host back",
 }
 
 // AcceptHostChanges accepts the file changes of a host that the user has reviewed. The request carries the number of
@@ -64,11 +65,12 @@ var AcceptHostChanges = api.Endpoint[hostBodyInput[HostAccept], struct{}]{
 
 // RevokeHost revokes a host's enrolment, so that the site no longer admits its agent.
 var RevokeHost = api.Endpoint[hostBodyInput[HostRevoke], struct{}]{
-	Method:  "POST",
-	Path:    routeHost + "/revoke",
-	ID:      "revoke-host",
-	Need:    user.RightIssue,
-	Summary: "Shut a host out",
+	Method:   "POST",
+	Path:     routeHost + "/revoke",
+	ID:       "revoke-host",
+	Approval: user.ApproveSystem,
+	Need:     user.RightIssue,
+	Summary:  "Shut a host out",
 }
 
 // RemoveHost deletes a revoked host.

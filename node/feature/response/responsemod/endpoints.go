@@ -21,6 +21,7 @@ var SetDevice = api.Endpoint[api.Body[response.Device], response.Device]{
 	Method:          "POST",
 	Path:            RouteDevices,
 	ID:              "set-linkage-device",
+	Approval:        user.ApprovePolicies,
 	Need:            user.RightIssue,
 	NeedsRecentAuth: true,
 	Summary:         "Add or change a device",
@@ -28,11 +29,12 @@ var SetDevice = api.Endpoint[api.Body[response.Device], response.Device]{
 
 // RemoveDevice deletes a device.
 var RemoveDevice = api.Endpoint[api.PathName, struct{}]{
-	Method:  "DELETE",
-	Path:    RouteDevice,
-	ID:      "remove-linkage-device",
-	Need:    user.RightIssue,
-	Summary: "Forget a device without open orders",
+	Method:   "DELETE",
+	Path:     RouteDevice,
+	ID:       "remove-linkage-device",
+	Approval: user.ApprovePolicies,
+	Need:     user.RightIssue,
+	Summary:  "Forget a device without open orders",
 }
 
 // SubmitOrders gives an order to each applicable device.
@@ -72,11 +74,12 @@ type LiftInput struct {
 
 // LiftOrder ends or withdraws an order.
 var LiftOrder = api.Endpoint[LiftInput, *response.Order]{
-	Method:  "POST",
-	Path:    RouteOrder + "/lift",
-	ID:      "lift-linkage-order",
-	Need:    user.RightTriage,
-	Summary: "End an order before its time",
+	Method:   "POST",
+	Path:     RouteOrder + "/lift",
+	ID:       "lift-linkage-order",
+	Approval: user.ApprovePolicies,
+	Need:     user.RightTriage,
+	Summary:  "End an order before its time",
 }
 
 // GetCoverageInput is the input of [GetCoverage].

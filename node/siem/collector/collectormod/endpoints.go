@@ -25,11 +25,13 @@ var Interfaces = api.Endpoint[api.NoInput, []api.NetworkInterface]{
 
 // SetHomeNetworks sets the networks whose addresses count as internal.
 var SetHomeNetworks = api.Endpoint[api.Body[HomeNetworksRequest], api.HomeNetworks]{
-	Method:  "PUT",
-	Path:    RouteHomeNetworks,
-	ID:      "set-home-networks",
-	Need:    user.RightSystem,
-	Summary: "Say which addresses are inside",
+	Method:    "PUT",
+	Path:      RouteHomeNetworks,
+	ID:        "set-home-networks",
+	Approval:  user.ApproveSystem,
+	NodeLocal: true,
+	Need:      user.RightSystem,
+	Summary:   "Say which addresses are inside",
 }
 
 // KeepEvidence sets whether the packets that cause alerts are kept.
@@ -105,16 +107,20 @@ func newCollectionEndpoints(path, idSuffix, noun string) CollectionEndpoints {
 			Method:      "PUT",
 			Path:        path + "/{name}",
 			ID:          "change-" + idSuffix,
+			Approval:    user.ApproveSystem,
+			NodeLocal:   true,
 			Need:        user.RightSystem,
 			Summary:     "Replace the settings of " + noun,
 			Description: description,
 		},
 		Remove: api.Endpoint[nameInput, struct{}]{
-			Method:  "DELETE",
-			Path:    path + "/{name}",
-			ID:      "remove-" + idSuffix,
-			Need:    user.RightSystem,
-			Summary: "Remove " + noun + "; what it has collected stays",
+			Method:    "DELETE",
+			Path:      path + "/{name}",
+			ID:        "remove-" + idSuffix,
+			Approval:  user.ApproveSystem,
+			NodeLocal: true,
+			Need:      user.RightSystem,
+			Summary:   "Remove " + noun + "; what it has collected stays",
 		},
 	}
 }

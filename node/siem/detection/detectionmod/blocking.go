@@ -25,11 +25,12 @@ var GetBlocking = api.Endpoint[api.NoInput, blocking.Setting]{
 
 // SetBlocking tests a blocking method and makes it the site's.
 var SetBlocking = api.Endpoint[api.Body[blocking.Choice], blocking.Setting]{
-	Method:  "PUT",
-	Path:    RouteBlocking,
-	ID:      "set-blocking-method",
-	Need:    user.RightSystem,
-	Summary: "Test a way of blocking, and make it this site's",
+	Method:   "PUT",
+	Path:     RouteBlocking,
+	ID:       "set-blocking-method",
+	Approval: user.ApprovePolicies,
+	Need:     user.RightSystem,
+	Summary:  "Test a way of blocking, and make it this site's",
 }
 
 // fileMode returns enforce.mode if the configuration sets it, and "" if it leaves the choice to the site.
@@ -90,7 +91,7 @@ A choice is tested first, and needs no restart. Blocks that were ordered earlier
 					return err
 				}
 				if choice.Method == blocking.None {
-					if err := f.Confirm("This site will stop blocking, and its present blocks will end."); err != nil {
+					if err := f.Confirm("%s", PreviewChoice(f, choice)); err != nil {
 						return err
 					}
 				}
@@ -98,6 +99,14 @@ A choice is tested first, and needs no restart. Blocks that were ordered earlier
 				return command.Present(f, setting, err, describe)
 			}
 		})
+}
+
+// PreviewChoice says what choosing a blocking method will do.
+func PreviewChoice(f *command.Flags, choice blocking.Choice) string {
+	if choice.Method == blocking.None {
+		return f.T("This site will stop blocking, and its present blocks will end.")
+	}
+	return f.T("The present blocks will end where they are, and will be made again in the new way.")
 }
 
 func parseChoice(args []string) (blocking.Choice, error) {

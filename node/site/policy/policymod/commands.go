@@ -262,14 +262,7 @@ func policyDiffCommand() command.Command {
 				return command.PrintJSON(e.Stdout, d)
 			}
 			e.Notef("version %d to %d: %d added, %d changed, %d removed\n", d.From, d.To, d.Added, d.Changed, d.Removed)
-			for _, change := range d.Changes {
-				if change.Old != "" {
-					fmt.Fprintln(e.Stdout, "-", terminal.Clean(change.Old))
-				}
-				if change.New != "" {
-					fmt.Fprintln(e.Stdout, "+", terminal.Clean(change.New))
-				}
-			}
+			printChanges(e, d.Changes)
 			return nil
 		},
 	}

@@ -162,6 +162,7 @@ func actionEndpoint(verb string) api.Endpoint[ActionInput, api.Policy] {
 		endpoint.Approval = user.ApprovePolicies
 		endpoint.Summary = "Keep this site on one version of a document"
 	case "release":
+		endpoint.Approval = user.ApprovePolicies
 		endpoint.Summary = "End a hold"
 	}
 	return endpoint

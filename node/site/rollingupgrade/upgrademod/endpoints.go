@@ -18,11 +18,13 @@ var SendBundlePiece = api.Endpoint[api.Body[rollingupgrade.Piece], rollingupgrad
 
 // Upgrade orders an upgrade.
 var Upgrade = api.Endpoint[api.Body[rollingupgrade.Request], rollingupgrade.Status]{
-	Method:  "POST",
-	Path:    RouteUpgrade,
-	ID:      "upgrade",
-	Need:    user.RightSystem,
-	Summary: "Order an upgrade, one node of a site at a time",
+	Method:    "POST",
+	Path:      RouteUpgrade,
+	ID:        "upgrade",
+	Approval:  user.ApproveSystem,
+	NodeLocal: true,
+	Need:      user.RightSystem,
+	Summary:   "Order an upgrade, one node of a site at a time",
 }
 
 // UpgradeStatus returns the progress of the current upgrade.

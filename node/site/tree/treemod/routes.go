@@ -40,11 +40,14 @@ func TopologyRoutes(r *api.Router, topologyOf func(context.Context) (api.Topolog
 func SiteRoutes(r *api.Router, sites SiteService) {
 	const tag = "sites"
 	api.Handle(r, tag, api.Operation{
-		Method:  "POST",
-		Path:    api.RouteInvites,
-		ID:      "invite",
-		Need:    user.RightSites,
-		Summary: "Make a one-time enrolment token",
+		Method:           "POST",
+		Path:             api.RouteInvites,
+		ID:               "invite",
+		Approval:         user.ApproveSites,
+		ApprovalIf:       admitsSite{},
+		RequesterRepeats: true,
+		Need:             user.RightSites,
+		Summary:          "Make a one-time enrolment token",
 	}, func(ctx context.Context, in *api.Body[api.InviteRequest]) (api.Invite, error) {
 		if err := in.Body.Normalize(); err != nil {
 			return api.Invite{}, err
@@ -85,7 +88,7 @@ func SiteRoutes(r *api.Router, sites SiteService) {
 		{api.RouteSiteRevoke, "revoke-site", "revoked", "End the membership of a site"},
 	} {
 		o := api.Operation{Method: "POST", Path: d.path, ID: d.id, Need: user.RightSites, Summary: d.summary}
-		if d.state == "revoked" {
+		if d.state != "rejected" {
 			o.Approval = user.ApproveSites
 		}
 		api.Handle(r, tag, o, func(ctx context.Context, in *decision) (api.Site, error) {

@@ -73,11 +73,12 @@ var Triage = api.Endpoint[api.Body[triage.Decision], triage.Outcome]{
 
 // UndoTriage undoes triage actions.
 var UndoTriage = api.Endpoint[api.Body[UndoRequest], triage.Outcome]{
-	Method:  "POST",
-	Path:    RouteUndo,
-	ID:      "undo-triage",
-	Need:    user.RightTriage,
-	Summary: "Take acts back",
+	Method:   "POST",
+	Path:     RouteUndo,
+	ID:       "undo-triage",
+	Approval: user.ApprovePolicies,
+	Need:     user.RightTriage,
+	Summary:  "Take acts back",
 }
 
 // Decide applies a decision to alert groups. A decision that also covers future alerts has an endpoint of its own.

@@ -192,7 +192,9 @@ func decisionRoutes(router *api.Router, adapter *Adapter) {
 	}
 	api.Handle(router, tag, Triage, decide(false))
 	api.Handle(router, tag, OrderTriage, decide(true))
-	api.Handle(router, tag, UndoTriage,
+	undo := UndoTriage
+	undo.ApprovalIf = undoesBlock{adapter}
+	api.Handle(router, tag, undo,
 		func(ctx context.Context, in *api.Body[UndoRequest]) (triage.Outcome, error) {
 			outcome, err := adapter.Undo(ctx, adapter.Caller(ctx), in.Body.Acts)
 			adapter.addNotices(&outcome, false /* ordersBlock */)

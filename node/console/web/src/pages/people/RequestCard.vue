@@ -137,7 +137,12 @@ const steps = computed((): Step[] => [
     <button v-if="request.state === 'waiting'" class="button" @click="openDialog = 'explain'">
       {{ t('requests.explain') }}…
     </button>
-    <button v-else-if="call && hasCompleteBody(call)" class="button main" :disabled="busy" @click="carryOut">
+    <button
+      v-else-if="call && hasCompleteBody(call) && !call.body_varies"
+      class="button main"
+      :disabled="busy"
+      @click="carryOut"
+    >
       {{ t('requests.run_now') }}
     </button>
     <span v-else class="second">{{ t('requests.resubmit_help') }}</span>

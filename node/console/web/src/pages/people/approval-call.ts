@@ -46,8 +46,8 @@ export function listCallFields(call: Call): [name: string, value: string][] {
 }
 
 /**
- * Repeats an approved call, so that the requester gets its response. A password or link in the response is returned;
- * any other response is downloaded as a file.
+ * Repeats an approved call, so that the requester gets its response. A password, link or invitation in the response is
+ * returned. The response to a change of one node is dropped, and any other is downloaded as a file.
  */
 export async function repeatApprovedCall(call: Call): Promise<string> {
   const pendingResponse = fetch(call.target, {
@@ -69,6 +69,11 @@ export async function repeatApprovedCall(call: Call): Promise<string> {
     const { password, link } = JSON.parse(await content.text()) as { password: string; link?: string }
     return link ? `${location.origin}/welcome#${link}` : password
   }
+  if (call.operation.startsWith('invite')) {
+    const { token, invitation } = JSON.parse(await content.text()) as { token: string; invitation?: string }
+    return invitation ?? token
+  }
+  if (call.node) return ''
   const fileName = /filename="(.+)"/.exec(answer.headers.get('Content-Disposition') ?? '')?.[1]
   download(fileName ?? call.operation, content)
   return ''

@@ -162,9 +162,9 @@ export default {
     },
     // Keyed by the API's values of the actions that need two-person approval.
     approval_category: {
-      policies: ['下发规则和封禁', 'Issuing rules and blocks'],
-      sites: ['吊销站点', 'Revoking sites'],
-      system: ['移除节点', 'Removing nodes'],
+      policies: ['下发规则、封禁和解封', 'Issuing rules, and starting or ending blocks'],
+      sites: ['接纳和吊销站点', 'Admitting and revoking sites'],
+      system: ['升级、移除节点和改动采集', 'Upgrades, removing nodes and changing sensors'],
       users: ['修改用户', 'Editing users'],
       raw: ['取原始数据', 'Retrieving raw data'],
       none: ['无', 'none'],
