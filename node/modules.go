@@ -16,6 +16,7 @@ import (
 	"fengsui/node/feature/honeypot/honeypotmod"
 	"fengsui/node/feature/hosts/hostsmod"
 	"fengsui/node/feature/platformdata/platformdatamod"
+	"fengsui/node/feature/remotemgmt/remotemgmtmod"
 	"fengsui/node/feature/response/responsemod"
 	"fengsui/node/feature/retrohunt/retrohuntmod"
 	"fengsui/node/feature/storecatalog/storecatalogmod"
@@ -139,9 +140,11 @@ func assemble(opt Options) *Node {
 	addModule(n, upstreammod.New(n.policy, n.records, search, cases, platformData))
 	// This module recovers lost data from the parent site, and returns such data to child sites.
 	addModule(n, handbackmod.New(n.tree, n.backups, n.records, dispatch, assets, hosts))
+	remote := addModule(n, remotemgmtmod.New(n.tree, n.policy, n.settings, n.detection, n.sensor, nodeStatusAPI{n}))
 	n.doctor = addModule(n,
 		doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, enrichment, n.detection, n.sensor,
 			n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))
+	remote.Hooks.Diagnose = n.doctor.Diagnose
 	addModule(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
 	return n
 }

@@ -45,12 +45,15 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	if opt.Logger == nil {
 		opt.Logger = slog.New(slog.DiscardHandler)
 	}
+	recentLog := &telemetry.RecentLog{}
+	opt.Logger = recentLog.Tee(opt.Logger)
 	// assemble creates the modules, and Host holds the resources that they share. Engine is the command line that runs
 	// the event store's engine. opt.Process is nil if the node is embedded in another program.
 	n := assemble(opt)
 	n.Host = &module.Host{
 		Config:     cfg,
 		Log:        opt.Logger,
+		RecentLog:  recentLog,
 		Site:       identity.Site(cfg.Site),
 		Version:    opt.Version,
 		Started:    time.Now(),

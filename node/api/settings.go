@@ -11,6 +11,7 @@ const (
 	OriginDefault = "default"
 	OriginFile    = "file" // the configuration file: it cannot be changed by a call
 	OriginAPI     = "api"
+	OriginPolicy  = "policy" // a policy of a site above: it cannot be changed by a call
 )
 
 // Settings describes a node's data collection: capture sources, log inputs and related options.
@@ -26,7 +27,8 @@ type Settings struct {
 // CollectorItem is one capture source or log input.
 type CollectorItem struct {
 	Name     string        `json:"name"`
-	Origin   string        `json:"origin" enum:"file,api"`
+	Origin   string        `json:"origin" enum:"file,api,policy"`
+	Policy   string        `json:"policy,omitempty" doc:"the policy that sets it"`
 	Settings config.Values `json:"settings" doc:"the keys of the configuration file, with their defaults"`
 	State    string        `json:"state" doc:"as in the node's status; unused: it is stored, and the error says why it does not run"`
 	Error    string        `json:"error,omitempty"`
@@ -43,13 +45,13 @@ type CollectRequest struct {
 // HomeNetworks lists the internal networks: HOME_NET in rules.
 type HomeNetworks struct {
 	Networks []string `json:"networks"`
-	Origin   string   `json:"origin" enum:"default,file,api"`
+	Origin   string   `json:"origin" enum:"default,file,api,policy"`
 }
 
 // EvidenceSetting controls whether the packets behind alerts are stored.
 type EvidenceSetting struct {
 	Keep   bool   `json:"keep"`
-	Origin string `json:"origin" enum:"default,file,api"`
+	Origin string `json:"origin" enum:"default,file,api,policy"`
 }
 
 // NetworkInterface is one of the machine's network interfaces.

@@ -108,6 +108,7 @@ func TestLinesAreDispatched(t *testing.T) {
 		{"help 封禁 --lang zh", 0, "  response block  ", ""},
 		{"help qqqqqq", 2, "", "unknown command"},
 		{"site move", 2, "", "; elsewhere there is topology move"},
+		{"search 10.0.0.1", 2, "", "; elsewhere there is query"},
 		{"site 吊销", 2, "", "did you mean revoke?"},
 		{"--version", 0, "fengsui " + thisBuild().Version, ""},
 		{"node", 2, "", "  node status  "},

@@ -88,6 +88,9 @@ func (t commandTree) unknownCommandError(node *cobra.Command, word string) error
 	prefix := node.Name() + " "
 	suggestions := similarWords(node, word)
 	var elsewhere []string
+	if node.Name() == "search" && len(suggestions) == 0 { // it only saves searches, but people expect it to run one
+		elsewhere = []string{"query"}
+	}
 	for _, c := range lookUpCommands(word) {
 		verb, isHere := strings.CutPrefix(c.Name, prefix)
 		switch match := matchCommand(c, word); {

@@ -27,6 +27,7 @@ var everydayCommands = []struct{ name, en, zh string }{
 	{"report new", "draft a weekly or monthly report", "起草周报或月报"},
 	{"user add", "create a console account", "创建控制台账号"},
 	{"upgrade", "upgrade the program", "升级程序"},
+	{"node support", "collect what support needs", "收集技术支持所需的信息"},
 }
 
 // nounGroups is the list that `fengsui help commands` prints.

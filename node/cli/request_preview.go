@@ -87,6 +87,7 @@ var commandLines = map[string]string{
 	"set-linkage-device":     "response set {id}",
 	"set-login-rules":        "user rules",
 	"set-parent-addresses":   "uplink address",
+	"set-remote-access":      "uplink allow {access}",
 	"set-role":               "role set {role}",
 	"set-update-source":      "updates enable|disable {2}",
 	"share-intel":            "intel share|unshare",

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/feature/remotemgmt"
+	"fengsui/node/feature/remotemgmt/remotemgmtmod"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/detection/detectionmod"
@@ -17,9 +19,9 @@ import (
 
 func nodeStatusCommand() command.Command {
 	return command.Command{
-		Name: "node status", Args: "[--watch] [--json]", Summary: "show the status of a running node and its site",
+		Name: "node status", Args: "[--site SITE] [--watch] [--json]", Summary: "show the status of a running node and its site",
 		Help: `Shows the site's members and leader, the link to the parent, capture, detection and backlogs, as this node sees them.
---watch prints it again whenever it changes, until Ctrl-C.
+--watch prints it again whenever it changes, until Ctrl-C. --site shows every node of a site below, if that site allows it (fengsui uplink allow).
 
     fengsui node status` + command.NodeFlagsHelp,
 		Run: runNodeStatus,
@@ -29,11 +31,18 @@ func nodeStatusCommand() command.Command {
 func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	watch := f.Bool("watch", false, "go on until interrupted")
+	site := remotemgmtmod.SiteFlag(f)
 	// Declare that with --watch the command prints until it is interrupted. That affects the output formats it accepts.
 	f.Stream("watch")
 	c, err := f.ParseAndDial(args, 0 /* minArgs */, 0 /* maxArgs */, "" /* argsUsage */)
 	if err != nil {
 		return err
+	}
+	if *site != "" {
+		if *watch {
+			return command.Usagef("--site does not go with --watch")
+		}
+		return printSiteStatus(ctx, f, c, *site)
 	}
 	show := func(w io.Writer) error {
 		s, err := c.Status(ctx)
@@ -49,6 +58,17 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 		return treemod.Watch(ctx, f, time.Second, show)
 	}
 	return show(e.Stdout)
+}
+
+func printSiteStatus(ctx context.Context, f *command.Flags, c *api.Client, site string) error {
+	in := remotemgmtmod.SiteReportInput{Site: site, Part: remotemgmt.PartStatus}
+	_, err := remotemgmtmod.PrintReports(ctx, f, c, in, func(r remotemgmt.NodeReport) error {
+		if r.Status == nil {
+			return nil
+		}
+		return printStatus(f.Env, f.Env.Stdout, *r.Status)
+	})
+	return err
 }
 
 // alertsLine formats the alert counters. "folded" counts the repeats that were aggregated, and "shed" counts the alerts

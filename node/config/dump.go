@@ -50,7 +50,7 @@ func (c *Config) Dump(w io.Writer) error {
 	c.dumpInputs(&b)
 	c.dumpShares(&b)
 	c.dumpZones(&b)
-	_, err := io.WriteString(w, replaceQuoted(b.String(), hideSecrets))
+	_, err := io.WriteString(w, replaceQuoted(b.String(), HideSecrets))
 	return err
 }
 

@@ -20,9 +20,9 @@ var (
 	yamlExcerpt = regexp.MustCompile(`(?s)".{2,}"|(invalid header option: ).+`)
 )
 
-// hideSecrets returns a setting's value without the secrets that it may hold. Of a URL it hides the login, the query
+// HideSecrets returns a setting's value without the secrets that it may hold. Of a URL it hides the login, the query
 // and long parts of the path, because services put keys there under any name.
-func hideSecrets(value string) string {
+func HideSecrets(value string) string {
 	scheme := urlScheme.FindString(value)
 	if scheme == "" {
 		return privacy.HideSecrets(value)

@@ -215,7 +215,7 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 		return in, false
 	}
 	if reason := in.Run.Check(); reason != "" {
-		r.addProblem(item, path, replaceQuoted(reason, hideSecrets), "")
+		r.addProblem(item, path, replaceQuoted(reason, HideSecrets), "")
 	}
 	if in.Name == "" {
 		in.Name = in.Type

@@ -303,7 +303,7 @@ func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
 			"put it into a file of mode 0600 and use "+instead)
 		return
 	}
-	path = hideSecrets(hideLogin(path)) // a line with a missing or misplaced colon makes a key of its value
+	path = HideSecrets(hideLogin(path)) // a line with a missing or misplaced colon makes a key of its value
 	hint := "remove it; keys here are " + strings.Join(known, ", ")
 	if near := Nearest(keyName, known); near != "" {
 		hint = "did you mean " + near + "?"

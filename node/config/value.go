@@ -313,7 +313,7 @@ func formatSize(n int64) string {
 // quote quotes and truncates an untrusted value for an error message. It hides secrets.
 func quote(s string) string {
 	const longest = 60
-	s = hideSecrets(hideLogin(s))
+	s = HideSecrets(hideLogin(s))
 	if len(s) > longest {
 		s = strings.ToValidUTF8(s[:longest], "") + "…"
 	}

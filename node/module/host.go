@@ -53,6 +53,7 @@ type Host struct {
 	Limits     *limits.Set
 	Metrics    *telemetry.Registry
 	Health     *telemetry.Health
+	RecentLog  *telemetry.RecentLog
 	Lifecycle  *lifecycle.Runner
 	Inventory  *datadir.Inventory // lists the data directory's files; damaged files are reported to it
 

@@ -25,8 +25,8 @@ func (f *facts) childSiteFindings() []api.Finding {
 			named := sitehealth.ListSites(affected, includeProblem)
 			result.State = state
 			result.Evidence = api.Wording{ZH: zh + "：" + named.ZH, EN: en + ": " + named.EN}
-			result = result.withAdvice("查看 fengsui topology show --health，并在该站点执行 fengsui node doctor",
-				"see fengsui topology show --health, and run fengsui node doctor there")
+			result = result.withAdvice("查看 fengsui topology show --health，并执行 fengsui doctor --site 站点代码",
+				"see fengsui topology show --health, and run fengsui doctor --site CODE")
 		}
 		return func(*facts) finding { return result }
 	}

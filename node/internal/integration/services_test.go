@@ -52,7 +52,8 @@ func TestServicesStartInThisOrder(t *testing.T) {
 		"priority of the store, manifests of the store, way to the store, log copies, cases, weaknesses, " +
 		"posture, reports, orders, office, compromised hosts, unit alerts, linkage, roll-outs, questions, " +
 		"share, upstream, firewall, blocking method, documents, built-in detection, device alerts, " +
-		"library, updates, files, assets, hosts, clouds, data, log coverage, logs, capture, audit, people, decoys, availability, " +
+		"library, updates, files, assets, hosts, clouds, data, log coverage, logs, capture, remote management, " +
+		"audit, people, decoys, availability, " +
 		"business systems, websites, baselines, addresses, relays, backup, upgrade, " +
 		"reload, memory, metrics page, feeds, disk alarm, capture alarm, site health, console, api"
 	var names []string

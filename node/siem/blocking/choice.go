@@ -58,6 +58,16 @@ func (s *Service) readChoice() (storedChoice, error) {
 	return storedChoice{Head: docstore.Head{ID: choiceID}, Choice: Choice{Method: Unset}}, err
 }
 
+// effectiveChoice is like readChoice, but a method that a site above has issued comes first.
+func (s *Service) effectiveChoice() (storedChoice, error) {
+	stored, err := s.readChoice()
+	if issued := s.override.Load(); issued != nil {
+		stored.Choice = issued.Choice
+		stored.Changed = issued.since
+	}
+	return stored, err
+}
+
 // resolveMethod returns the method at this node, where the configuration file comes before the site's choice.
 func (s *Service) resolveMethod(chosen Method) Method {
 	switch {
@@ -71,7 +81,7 @@ func (s *Service) resolveMethod(chosen Method) Method {
 
 // Setting returns how the site blocks.
 func (s *Service) Setting() (Setting, error) {
-	stored, err := s.readChoice()
+	stored, err := s.effectiveChoice()
 	if err != nil {
 		return Setting{}, err
 	}
@@ -94,10 +104,10 @@ func (s *Service) Setting() (Setting, error) {
 // Choose tests a method and makes it the site's. The blocks that were ordered earlier then take effect there. If the
 // test fails, nothing changes. Choosing the present method again repeats its test.
 func (s *Service) Choose(ctx context.Context, choice Choice) (Setting, error) {
-	if err := s.checkChoice(choice); err != nil {
+	if err := s.checkNotOverridden(); err != nil {
 		return Setting{}, err
 	}
-	if err := s.testChoice(ctx, choice); err != nil {
+	if err := s.Test(ctx, choice); err != nil {
 		return Setting{}, err
 	}
 	err := docstore.Retry(func() error {
@@ -130,7 +140,8 @@ func describeChoice(choice Choice) string {
 	}
 }
 
-func (s *Service) checkChoice(choice Choice) error {
+// Check returns the reason why a method cannot be chosen, without testing it.
+func (s *Service) Check(choice Choice) error {
 	switch {
 	case choice.Method != Machine && choice.Method != Device && choice.Method != None:
 		return api.Problemf(api.CodeBadRequest, "", "%.32q is no blocking method: choose machine, device or none",

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fengsui/node/siem/enforce"
@@ -51,8 +52,9 @@ type Config struct {
 
 // Service follows the site's choice on one node. It is the [policy.Enforcer] of the node's block lists.
 type Service struct {
-	cfg     Config
-	choices *docstore.Collection[*storedChoice]
+	cfg      Config
+	choices  *docstore.Collection[*storedChoice]
+	override atomic.Pointer[override]
 
 	mu     sync.Mutex
 	choice storedChoice // the choice that this node follows; its Method is "" until it was first read
@@ -105,11 +107,11 @@ func (s *Service) Run(ctx context.Context) error {
 func (s *Service) followChoice() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	stored, err := s.readChoice()
+	stored, err := s.effectiveChoice()
 	if err != nil {
 		return err
 	}
-	if stored.Method == s.choice.Method && stored.Version == s.choice.Version {
+	if stored.Choice == s.choice.Choice && stored.Version == s.choice.Version {
 		return nil
 	}
 	if err := s.switchFirewallLocked(stored); err != nil {

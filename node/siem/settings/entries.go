@@ -142,6 +142,8 @@ func checkChangeable(list []item, kind, name string) error {
 	switch {
 	case slices.ContainsFunc(list, func(it item) bool { return it.name == name && it.origin == api.OriginAPI }):
 		return nil
+	case slices.ContainsFunc(list, func(it item) bool { return it.name == name && it.origin == api.OriginPolicy }):
+		return errFromPolicy()
 	case slices.ContainsFunc(list, func(it item) bool { return it.name == name }):
 		return errFromFile(kind + " " + name)
 	}

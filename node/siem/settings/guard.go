@@ -172,13 +172,16 @@ func checkCanOpen(path string) error {
 // checkPortFree returns an error if an input's UDP port is in use. Inputs open their ports as shareable, so two on one
 // port would each get only some of the datagrams.
 func checkPortFree(in config.Input) error {
-	values := in.Values()
-	if in.Type != "netflow" && in.Type != "snmptrap" && values.Text("protocol") != "udp" {
+	if !listensOnUDP(in) {
 		return nil
 	}
-	socket, err := net.ListenPacket("udp", values.Text("listen"))
+	socket, err := net.ListenPacket("udp", in.Values().Text("listen"))
 	if err != nil {
 		return collector.Explain(err) // adds a suggested remedy
 	}
 	return socket.Close()
+}
+
+func listensOnUDP(in config.Input) bool {
+	return in.Type == "netflow" || in.Type == "snmptrap" || in.Values().Text("protocol") == "udp"
 }

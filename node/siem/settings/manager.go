@@ -254,6 +254,9 @@ func (m *Manager) SetHomeNetworks(ctx context.Context, networks []string) (api.H
 		if previous.homeNetworks().Origin == api.OriginFile {
 			return "", errFromFile("capture.home_net")
 		}
+		if previous.homeNetworks().Origin == api.OriginPolicy {
+			return "", errFromPolicy()
+		}
 		s.HomeNetworks = list
 		return "", nil
 	})
@@ -266,6 +269,9 @@ func (m *Manager) KeepEvidence(ctx context.Context, keep bool) (api.EvidenceSett
 		if previous.evidence().Origin == api.OriginFile {
 			return "", api.Problemf(api.CodeConflict, "change it there, and restart the node",
 				"evidence.dir is set in the configuration file")
+		}
+		if previous.evidence().Origin == api.OriginPolicy {
+			return "", errFromPolicy()
 		}
 		s.Evidence = &keep
 		return "", nil

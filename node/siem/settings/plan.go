@@ -27,10 +27,11 @@ const (
 )
 
 // item is a source, which captures packets, or an input, which receives logs. origin shows whether it was defined in
-// the configuration file or through the API. values holds its settings as keys and values. Their parsed form is in
-// source or in input, depending on kind.
+// the configuration file, by a policy or through the API. values holds its settings as keys and values. Their parsed
+// form is in source or in input, depending on kind.
 type item struct {
 	kind, name, origin string
+	policy             string // for the origin api.OriginPolicy
 	values             config.Values
 	source             config.Capture
 	input              config.Input
@@ -48,7 +49,7 @@ func (it item) sameConfig(other item) bool {
 // toAPI converts the item for the API. The state of an enabled item is "starting" until the caller replaces it with the
 // live status.
 func (it item) toAPI() api.CollectorItem {
-	c := api.CollectorItem{Name: it.name, Origin: it.origin, Settings: it.values, State: "starting"}
+	c := api.CollectorItem{Name: it.name, Origin: it.origin, Policy: it.policy, Settings: it.values, State: "starting"}
 	if it.disabledErr != nil {
 		c.State = "unused"
 		c.Error = it.disabledErr.Error()
@@ -84,30 +85,50 @@ func inputItem(origin string, in config.Input) item {
 	return it
 }
 
-// buildState merges the configuration file with the stored settings. The items of the file come first, so a stored item
-// that conflicts with one of them is disabled.
+// buildState merges the configuration file, the policies and the stored settings, in this order. An item that conflicts
+// with an earlier one is disabled.
 func (m *Manager) buildState(file *config.Config, s stored) *state {
 	out := &state{file: file, stored: s}
 	for _, c := range file.Capture {
 		out.sources = append(out.sources, sourceItem(api.OriginFile, c))
 	}
-	for _, e := range s.Sources {
-		it := item{kind: kindSource, name: e.Name, origin: api.OriginAPI, values: e.Settings}
-		c, err := config.ParseInterface(e.Settings)
-		if err == nil {
-			it = sourceItem(api.OriginAPI, c)
-			err = checkConflict(out.sources, it)
-		}
-		it.disabledErr = err
-		out.sources = append(out.sources, it)
-	}
 	for _, in := range file.Inputs {
 		out.inputs = append(out.inputs, inputItem(api.OriginFile, in))
+	}
+	for _, p := range s.inForce {
+		for _, values := range p.Sources {
+			it := storedSource(entry{Name: values.Text("name"), Settings: values}, out.sources)
+			out.sources = append(out.sources, it.issuedBy(p.Policy))
+		}
+		for _, values := range p.Inputs {
+			it := m.storedInput(file, entry{Name: values.Text("name"), Settings: values, Confined: true}, out.inputs)
+			out.inputs = append(out.inputs, it.issuedBy(p.Policy))
+		}
+	}
+	for _, e := range s.Sources {
+		out.sources = append(out.sources, storedSource(e, out.sources))
 	}
 	for _, e := range s.Inputs {
 		out.inputs = append(out.inputs, m.storedInput(file, e, out.inputs))
 	}
 	return out
+}
+
+func (it item) issuedBy(policy string) item {
+	it.origin = api.OriginPolicy
+	it.policy = policy
+	return it
+}
+
+// storedSource is like storedInput, for a source.
+func storedSource(e entry, earlier []item) item {
+	c, err := config.ParseInterface(e.Settings)
+	if err != nil {
+		return item{kind: kindSource, name: e.Name, origin: api.OriginAPI, values: e.Settings, disabledErr: err}
+	}
+	it := sourceItem(api.OriginAPI, c)
+	it.disabledErr = checkConflict(earlier, it)
+	return it
 }
 
 // storedInput builds the item for an input that was set through the API. The item is disabled if it is invalid or
@@ -148,6 +169,9 @@ func checkConflict(earlier []item, it item) error {
 		if other.origin == api.OriginFile {
 			where += " of the configuration file"
 		}
+		if other.policy != "" {
+			where += " (" + other.policy + ")"
+		}
 		switch {
 		case it.isSource() && other.source.Interface == it.source.Interface:
 			return fmt.Errorf("interface %s is already captured by %s", it.source.Interface, where)
@@ -162,8 +186,8 @@ func checkConflict(earlier []item, it item) error {
 
 // homeNet returns the home networks in the syntax of the rule variable HOME_NET.
 func (s *state) homeNet() string {
-	if s.homeNetworks().Origin == api.OriginAPI {
-		return "[" + strings.Join(s.stored.HomeNetworks, ",") + "]"
+	if home := s.homeNetworks(); home.Origin == api.OriginAPI || home.Origin == api.OriginPolicy {
+		return "[" + strings.Join(home.Networks, ",") + "]"
 	}
 	return s.file.HomeNet
 }
@@ -182,9 +206,13 @@ func (s *state) homeNetworks() api.HomeNetworks {
 	// The file can set the home networks as the rule variable HOME_NET or as capture.home_net. Any value other than
 	// the default also counts as set there.
 	setInFile := setAsVariable || s.file.IsSet("capture.home_net") || text != config.Default().HomeNet
+	issued := slices.IndexFunc(s.stored.inForce, func(p Issued) bool { return p.HomeNetworks != nil })
 	switch {
 	case setInFile:
 		out.Origin = api.OriginFile
+	case issued >= 0:
+		out.Networks = s.stored.inForce[issued].HomeNetworks
+		out.Origin = api.OriginPolicy
 	case len(s.stored.HomeNetworks) > 0:
 		out.Networks = s.stored.HomeNetworks
 		out.Origin = api.OriginAPI
@@ -195,9 +223,12 @@ func (s *state) homeNetworks() api.HomeNetworks {
 // evidence returns whether the packets around alerts are kept, and the origin of that setting. The configuration file
 // takes precedence over the API.
 func (s *state) evidence() api.EvidenceSetting {
+	issued := slices.IndexFunc(s.stored.inForce, func(p Issued) bool { return p.Evidence != nil })
 	switch {
 	case s.file.Evidence.Dir != "":
 		return api.EvidenceSetting{Keep: true, Origin: api.OriginFile}
+	case issued >= 0:
+		return api.EvidenceSetting{Keep: *s.stored.inForce[issued].Evidence, Origin: api.OriginPolicy}
 	case s.stored.Evidence != nil:
 		return api.EvidenceSetting{Keep: *s.stored.Evidence, Origin: api.OriginAPI}
 	}

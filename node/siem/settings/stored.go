@@ -27,6 +27,10 @@ type stored struct {
 	HomeNetworks []string `json:"home_networks,omitempty"`
 	Evidence     *bool    `json:"evidence,omitempty"` // whether to keep the packets behind alerts; nil = not set
 	Skipped      []string `json:"skipped,omitempty"`  // skipped setup steps
+
+	Issued []Issued `json:"issued,omitempty"`
+	// inForce differs from Issued only while new policies are on trial.
+	inForce []Issued
 }
 
 // entry is one capture source or log input.
@@ -65,6 +69,7 @@ func readStored(dir string) (s stored, err error) {
 		return s, fmt.Errorf("%s is damaged: %w; correct it, or remove it and add the interfaces and inputs again",
 			path, err)
 	}
+	s.inForce = s.Issued
 	return s, nil
 }
 

@@ -39,4 +39,5 @@
 //   - websites: YAML of node/feature/website.
 //   - builtin: switches of analyze/builtin, one per line.
 //   - overrides: local changes to rules; see analyze/override.
+//   - settings: one setting per line; see node/feature/remotemgmt.
 package policy

@@ -36,6 +36,7 @@ const (
 	KindCalendar   = "calendar" // working days and holidays
 	KindCatalog    = "catalog"  // the catalogue of vulnerabilities
 	KindBuiltin    = "builtin"  // switches for the built-in detections
+	KindSettings   = "settings" // inputs, capture sources and the other run-time settings of nodes
 )
 
 const (
@@ -52,6 +53,7 @@ func Kinds() []string {
 		KindBlocklist, KindBuiltin, KindOverrides, KindRuleset, KindSigma, KindModel, KindScenario, KindTraits,
 		KindBusiness, KindWebsites, KindPacks, KindIndicators, KindMasking,
 		KindClasses, KindSuppress, KindPlan, KindCalendar, KindCatalog,
+		KindSettings,
 	}
 }
 

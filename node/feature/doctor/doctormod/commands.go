@@ -12,6 +12,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/feature/doctor"
+	"fengsui/node/feature/remotemgmt/remotemgmtmod"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/storage/format"
@@ -22,13 +23,14 @@ const reportBytesMax = 16 << 20
 func nodeDoctorCommand() command.Command {
 	return command.Command{
 		Name:    "node doctor",
-		Args:    "[--modules] [--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]",
+		Args:    "[--site SITE] [--modules] [--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]",
 		Summary: "diagnose a node, or check it for compliance",
 		Help: `Checks disk, clock, time service, buffers, privileges, volume encryption, certificates, links and backups, and blind spots in sources, rules, traffic,
 mirroring, notification and duty. At a parent it names the sites below that are stuck, blind, cannot block or report nothing. Each problem comes with
 a remedy.
 If the node is not running, only the machine is checked. The exit code is 1 when something is missing.
 
+--site runs the checks on every node of a site below, if that site allows it (fengsui uplink allow).
 --modules sums the node up as seven modules: collection, storage, bus, analysis, display, intelligence and management.
 --compliance lists the clauses of 等保 level 3, 密评 and T/DSAG 003 with their live evidence. --export writes them for the assessor,
 as FILE.html or FILE.csv with the site's signature; --verify checks such a file, without a node.
@@ -41,6 +43,7 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			export := f.String("export", "", "file for the inspector")
 			verify := f.String("verify", "", "exported file to check")
 			lang := f.String("lang", "", "zh or en")
+			site := remotemgmtmod.SiteFlag(f)
 			// The command takes no positional arguments.
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
@@ -48,6 +51,9 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			*lang = cmp.Or(*lang, e.Lang())
 			if *lang != "zh" && *lang != "en" {
 				return command.Usagef("--lang %s: want zh or en", *lang)
+			}
+			if *site != "" && (*compliance || *export != "" || *verify != "") {
+				return command.Usagef("--site does not go with --compliance, --export or --verify")
 			}
 			run := doctorRun{e, f, *lang}
 			if *verify != "" {
@@ -57,6 +63,8 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			switch {
 			case err != nil:
 				return err
+			case *site != "":
+				return run.diagnoseSite(ctx, c, *site, *modules)
 			case *export != "":
 				return run.export(ctx, c, *export)
 			case *compliance:

@@ -201,7 +201,7 @@ func (m *Module) routes(r *api.Router) {
 // commands returns the module's CLI commands. The numbers are their positions in the help text.
 func commands() []command.Command {
 	return slices.Concat(
-		command.WithOrder(20, nodeDoctorCommand()),
+		command.WithOrder(20, nodeDoctorCommand(), nodeSupportCommand()),
 		command.WithOrder(340, selfTestCommand()),
 		command.WithOrder(485, rulesVerifyCommand()),
 	)

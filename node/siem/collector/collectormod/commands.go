@@ -167,27 +167,32 @@ func (k collectionKind) printAll(ctx context.Context, f *command.Flags, c *api.C
 func (k collectionKind) printItems(f *command.Flags, list ...api.CollectorItem) error {
 	return command.PrintAll(f, list, []string{"name", "set by", "state", k.countHeading + ">", "settings"},
 		func(c api.CollectorItem) []any {
-			var settings []string
-			for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
-				value := fmt.Sprint(c.Settings[key])
-				// Join the items of a list with commas. Sprintln separates them with spaces, which are then replaced.
-				if items, ok := c.Settings[key].([]any); ok {
-					value = strings.ReplaceAll(strings.TrimSpace(fmt.Sprintln(items...)), " ", ",")
-				}
-				// The name has its own column. Numbers and sizes of zero are left out.
-				if key != "name" && !slices.Contains([]string{"0", "0B"}, value) {
-					settings = append(settings, key+"="+value)
-				}
-			}
 			return []any{
 				c.Name,
 				command.Word(c.Origin),
 				// This column shows the translated state, followed by the error if there is one.
 				strings.TrimSuffix(f.T(c.State)+": "+f.Env.Message(c.Error), ": "),
 				c.Count,
-				strings.Join(settings, " "),
+				FormatSettings(c),
 			}
 		})
+}
+
+// FormatSettings returns the settings of a source or input as KEY=VALUE pairs.
+func FormatSettings(c api.CollectorItem) string {
+	var settings []string
+	for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
+		value := fmt.Sprint(c.Settings[key])
+		// Join the items of a list with commas. Sprintln separates them with spaces, which are then replaced.
+		if items, ok := c.Settings[key].([]any); ok {
+			value = strings.ReplaceAll(strings.TrimSpace(fmt.Sprintln(items...)), " ", ",")
+		}
+		// The name has its own column. Numbers and sizes of zero are left out.
+		if key != "name" && !slices.Contains([]string{"0", "0B"}, value) {
+			settings = append(settings, key+"="+value)
+		}
+	}
+	return strings.Join(settings, " ")
 }
 
 func (k collectionKind) add(ctx context.Context, f *command.Flags, c *api.Client) error {

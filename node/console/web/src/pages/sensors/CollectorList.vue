@@ -90,6 +90,7 @@ const remove = () =>
           <span v-if="c.origin === 'file'" class="tag" :title="t('collection.from_file_help')">
             {{ t('collection.from_file') }}
           </span>
+          <span v-if="c.origin === 'policy'" class="tag" :title="c.policy">{{ t('collection.from_policy') }}</span>
           <button
             v-if="c.state !== 'unused'"
             class="button small"
@@ -101,7 +102,7 @@ const remove = () =>
           <button v-if="c.state !== 'unused' && windowsSender(c)" class="button small" @click="bundledInput = c">
             {{ t('collection.bundle.title') }}
           </button>
-          <template v-if="c.origin !== 'file'">
+          <template v-if="c.origin === 'api'">
             <button v-if="isEditable(c)" class="button small" @click="editing = { collector: c }">
               {{ t('editing.edit') }}
             </button>

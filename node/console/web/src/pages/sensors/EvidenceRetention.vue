@@ -37,6 +37,10 @@ const saveChoice = (choice: string) =>
       {{ t('collection.evidence.on') }}
       <span class="tag" :title="t('collection.from_file_help')">{{ t('collection.from_file') }}</span>
     </p>
+    <p v-else-if="evidence.origin === 'policy'" class="inline">
+      {{ t(evidence.keep ? 'collection.evidence.on' : 'collection.evidence.off') }}
+      <span class="tag">{{ t('collection.from_policy') }}</span>
+    </p>
     <p v-else-if="evidence.origin === 'default'" class="inline">
       <button class="button main" @click="saveChoice('on')">{{ t('collection.evidence.on') }}</button>
       <button class="button" @click="saveChoice('off')">{{ t('collection.evidence.off') }}</button>

@@ -30,6 +30,11 @@ const save = () =>
     {{ ' ' }}
     <span class="tag" :title="t('collection.from_file_help')">{{ t('collection.from_file') }}</span>
   </p>
+  <p v-else-if="home.origin === 'policy'">
+    <span class="mono">{{ home.networks.join(', ') }}</span>
+    {{ ' ' }}
+    <span class="tag">{{ t('collection.from_policy') }}</span>
+  </p>
   <form v-else class="home" @submit.prevent="save">
     <div class="line">
       <textarea

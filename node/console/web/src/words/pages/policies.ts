@@ -23,6 +23,7 @@ export default {
       plan: ['应急预案', 'Emergency plan'],
       catalog: ['漏洞库或预警包', 'Vulnerability data'],
       calendar: ['工作日历', 'Working calendar'],
+      settings: ['站点设置', 'Site settings'],
       masking: ['脱敏规则', 'Masking rules'],
       dataclasses: ['数据分类分级', 'Data classification'],
       suppress: ['误报抑制', 'Suppressions'],

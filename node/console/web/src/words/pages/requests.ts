@@ -137,6 +137,7 @@ export default {
     'remove-cloud-tenant': ['删除云租户', 'remove a cloud tenant'],
     'set-decoy': ['设置蜜罐', 'configure a honeypot'],
     'remove-decoy': ['删除蜜罐', 'remove a honeypot'],
+    'set-remote-access': ['设置上级的管理权限', 'choose what the sites above may do'],
     'confirm-clock': ['确认时钟', 'confirm the clock'],
     'end-admission': ['收回上级人员的访问权限', 'end visitor access'],
     upgrade: ['升级程序', 'upgrade the program'],

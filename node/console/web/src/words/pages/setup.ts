@@ -109,6 +109,7 @@ export default {
   collection: {
     node_note: ['节点 {node}，保存后立即生效', 'node {node}; changes take effect immediately'],
     from_file: ['来自配置文件', 'from the configuration file'],
+    from_policy: ['来自上级策略', 'from a site above'],
     from_file_help: [
       '由运维人员在节点的配置文件中修改。',
       "An operator can change this in the node's configuration file.",

@@ -1,0 +1,123 @@
+package remotemgmt
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"fengsui/capture/logs/transports"
+	"fengsui/node/config"
+	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/settings"
+)
+
+const policyBytesMax = 64 << 10
+
+// wordPattern matches a word, in which double quotes may enclose spaces.
+var wordPattern = regexp.MustCompile(`(?:[^\s"]|"[^"]*")+`)
+
+// Parse reads a policy of settings. Each line is a comment or one of:
+//
+//	input TYPE KEY=VALUE…
+//	capture INTERFACE KEY=VALUE…
+//	home NETWORK…
+//	evidence on|off
+//	blocking machine|none|device NAME
+func Parse(body []byte) (out settings.Issued, err error) {
+	if len(body) > policyBytesMax {
+		return out, fmt.Errorf("a policy of settings has at most %d KiB", policyBytesMax>>10)
+	}
+	for i, line := range strings.Split(strings.TrimPrefix(string(body), "\ufeff"), "\n") {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
+			continue
+		}
+		if err := parseLine(&out, line); err != nil {
+			return settings.Issued{}, fmt.Errorf("line %d: %w", i+1, err)
+		}
+	}
+	return out, nil
+}
+
+func parseLine(into *settings.Issued, line string) (err error) {
+	if strings.Count(line, `"`)%2 != 0 {
+		return errors.New("a double quote is not closed")
+	}
+	words := wordPattern.FindAllString(line, -1)
+	for i := range words {
+		words[i] = strings.ReplaceAll(words[i], `"`, "")
+	}
+	if len(words) < 2 {
+		return errUnknownSetting(line)
+	}
+	setting, args := words[0], words[1:]
+	switch {
+	case setting == "input":
+		return parseInput(into, args)
+	case setting == "capture":
+		return parseSource(into, args)
+	case setting == "home" && into.HomeNetworks == nil:
+		into.HomeNetworks, err = settings.ParseNetworks(args)
+		if err == nil && into.HomeNetworks == nil {
+			return errUnknownSetting(line)
+		}
+		return err
+	case setting == "evidence" && into.Evidence == nil && len(args) == 1 && (args[0] == "on" || args[0] == "off"):
+		into.Evidence = new(args[0] == "on")
+		return nil
+	case setting == "blocking" && into.BlockingMethod == "" && isBlockingChoice(args):
+		into.BlockingMethod = args[0]
+		into.BlockingDevice = strings.Join(args[1:], "")
+		return nil
+	}
+	return errUnknownSetting(line)
+}
+
+func errUnknownSetting(line string) error {
+	return fmt.Errorf("%.60q is no setting, or repeats one: see fengsui help site configure", line)
+}
+
+func isBlockingChoice(args []string) bool {
+	method := blocking.Method(args[0])
+	if method == blocking.Device {
+		return len(args) == 2 && args[1] != ""
+	}
+	return len(args) == 1 && (method == blocking.Machine || method == blocking.None)
+}
+
+func parseInput(into *settings.Issued, args []string) error {
+	values, err := parseValues("type", args)
+	if err != nil {
+		return err
+	}
+	into.Inputs = append(into.Inputs, values)
+	_, err = config.ParseInput(values, "/", transports.All())
+	return err
+}
+
+func parseSource(into *settings.Issued, args []string) error {
+	values, err := parseValues("interface", args)
+	if err != nil {
+		return err
+	}
+	into.Sources = append(into.Sources, values)
+	_, err = config.ParseInterface(values)
+	return err
+}
+
+// parseValues reads the value of firstKey, followed by KEY=VALUE pairs.
+func parseValues(firstKey string, args []string) (config.Values, error) {
+	values := config.Values{firstKey: args[0]}
+	for _, arg := range args[1:] {
+		key, value, ok := strings.Cut(arg, "=")
+		if !ok {
+			return nil, fmt.Errorf("%q is not KEY=VALUE", arg)
+		}
+		if _, repeated := values[key]; repeated {
+			return nil, fmt.Errorf("the key %.40q is given twice", key)
+		}
+		values[key] = value
+	}
+	return values, nil
+}

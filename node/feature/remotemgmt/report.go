@@ -1,0 +1,102 @@
+package remotemgmt
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"fengsui/capture/event"
+	"fengsui/node/api"
+	"fengsui/node/config"
+	"fengsui/node/infra/privacy"
+	"fengsui/node/siem/blocking"
+)
+
+// Part names what a report contains. The names travel between sites.
+type Part string
+
+// These are the parts. PartSupport is all the others, with the configuration and the latest warnings of the log.
+const (
+	PartStatus   Part = "status"
+	PartDoctor   Part = "doctor"
+	PartSettings Part = "settings"
+	PartSupport  Part = "support"
+)
+
+// Includes reports whether a report of the part p contains other.
+func (p Part) Includes(other Part) bool { return p == other || p == PartSupport }
+
+// SiteReport holds the reports of a site's nodes.
+type SiteReport struct {
+	Site    string       `json:"site"`
+	Reports []NodeReport `json:"reports" doc:"one for each node that answered"`
+	Missing string       `json:"missing,omitempty" doc:"why not every live node has answered"`
+}
+
+// NodeReport is what one node says about itself. It travels between sites, so fields may only be added.
+type NodeReport struct {
+	Node          string            `json:"node"`
+	Version       string            `json:"version"`
+	Status        *api.Status       `json:"status,omitempty"`
+	Diagnosis     *api.Diagnosis    `json:"diagnosis,omitempty"`
+	Settings      *api.Settings     `json:"settings,omitempty"`
+	Blocking      *blocking.Setting `json:"blocking,omitempty"`
+	Access        Access            `json:"access,omitempty" doc:"what the site allows the sites above: none, read or change"`
+	Configuration []string          `json:"configuration,omitempty" doc:"the effective configuration, by line"`
+	Log           []string          `json:"log,omitempty" doc:"the latest warnings and errors since the start"`
+	Errors        []string          `json:"errors,omitempty" doc:"why a part is missing"`
+}
+
+// hidingRules does not depend on the site's masking policy, because a report may leave the organisation.
+const hidingRules = "credential hide\nphone hide\nidentity hide\ncard hide\nemail hide\n"
+
+var urlInText = regexp.MustCompile(`[A-Za-z][A-Za-z0-9+.:-]*://[^\s"，。；）]+`)
+
+// Encode returns the report as JSON, without the secrets and the personal data that its texts may hold.
+func (r NodeReport) Encode() ([]byte, error) {
+	rules, err := privacy.Parse("report", hidingRules)
+	if err != nil {
+		return nil, err
+	}
+	plain, err := json.Marshal(r)
+	if err != nil {
+		return nil, fmt.Errorf("encode a report: %w", err)
+	}
+	var tree any
+	decoder := json.NewDecoder(bytes.NewReader(plain))
+	decoder.UseNumber()
+	if err := decoder.Decode(&tree); err != nil {
+		return nil, fmt.Errorf("encode a report: %w", err)
+	}
+	masker := privacy.NewMasker(rules.Transforms(privacy.Exports, nil))
+	return json.Marshal(replaceTexts(tree, func(text string) string {
+		text = urlInText.ReplaceAllStringFunc(text, config.HideSecrets)
+		return string(masker.Text(nil, event.EventOriginal, []byte(text)))
+	}))
+}
+
+// replaceTexts applies replace to every string in a decoded JSON value.
+func replaceTexts(value any, replace func(string) string) any {
+	switch v := value.(type) {
+	case string:
+		return replace(v)
+	case []any:
+		for i := range v {
+			v[i] = replaceTexts(v[i], replace)
+		}
+	case map[string]any:
+		for name := range v {
+			v[name] = replaceTexts(v[name], replace)
+		}
+	}
+	return value
+}
+
+// ConfigurationLines returns the effective configuration, for a report.
+func ConfigurationLines(cfg *config.Config) ([]string, error) {
+	var text strings.Builder
+	err := cfg.Dump(&text)
+	return strings.Split(strings.TrimSpace(text.String()), "\n"), err
+}
