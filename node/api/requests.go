@@ -101,7 +101,8 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 }
 
 func (ro *Router) needsApproval(o *Operation, caller *Caller, body []byte) bool {
-	if !ro.Core.Users.Rules().NeedsApprovalFor(&caller.Session.Account, o.Approval) {
+	rules := ro.Core.Users.Rules()
+	if !rules.NeedsApprovalFor(&caller.Session.Account, o.Approval) && !rules.NeedsApproval(o.OrApproval) {
 		return false
 	}
 	if o.ApprovalIf == nil {

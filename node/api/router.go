@@ -166,6 +166,8 @@ type Operation struct {
 	// Approval is the class of this action. The call waits for a second person's approval if the site's rules require
 	// one for that class.
 	Approval user.ApprovalClass
+	// OrApproval is a second class, for an action that has the effects of both.
+	OrApproval user.ApprovalClass
 	// ApprovalIf, if set, limits Approval to the calls that have the effect in question.
 	ApprovalIf BodyCondition
 	// NodeLocal marks a call that acts on the answering node alone. Its approval is valid only on that node.

@@ -23,9 +23,9 @@ func helpCommand() command.Command {
 		Name:    "help",
 		Args:    "[WORD | COMMAND | commands | config | remote | output | exit-codes] [--all]",
 		Summary: "list the commands, explain one, or show the configuration file",
-		Help: `Without an argument it lists the everyday commands. "commands" lists all first words by task, and --all every command. With a first word it lists
-that word's commands; with a command it shows what that does, its flags, and an example. Any other word, English or Chinese, is looked up in the
-names and summaries of all commands.
+		Help: `Without an argument it lists the everyday commands. "commands" lists all first words by task, and --all every command.
+With a first word it lists that word's commands; with a command it shows what that does, its flags, and an example.
+Any other word, English or Chinese, is looked up in the names and summaries of all commands.
 "config" prints the whole configuration file with comments and defaults, "remote" explains
 how to reach a node on another machine, "output" the formats and languages, and "exit-codes" the exit codes.
 

@@ -66,7 +66,8 @@ func requestShowCommand() command.Command {
 		Name:    "request show",
 		Args:    "NUMBER [--json]",
 		Summary: "show the details of an approval request",
-		Help: `Prints the command, all its values except secrets, and what it would change in a policy. Only the beginning of a long policy is kept.
+		Help: `Prints the command, all its values except secrets, and what it would change in a policy.
+Only the beginning of a long policy is kept.
 
     fengsui request show 7`,
 	}, "the number of one request", func(f *command.Flags) command.Action {

@@ -21,7 +21,8 @@ func nodeStatusCommand() command.Command {
 	return command.Command{
 		Name: "node status", Args: "[--site SITE] [--watch] [--json]", Summary: "show the status of a running node and its site",
 		Help: `Shows the site's members and leader, the link to the parent, capture, detection and backlogs, as this node sees them.
---watch prints it again whenever it changes, until Ctrl-C. --site shows every node of a site below, if that site allows it (fengsui uplink allow).
+--watch prints it again whenever it changes, until Ctrl-C.
+--site shows every node of a site below, if that site allows it (fengsui uplink allow).
 
     fengsui node status` + command.NodeFlagsHelp,
 		Run: runNodeStatus,
@@ -61,7 +62,7 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 }
 
 func printSiteStatus(ctx context.Context, f *command.Flags, c *api.Client, site string) error {
-	in := remotemgmtmod.SiteReportInput{Site: site, Part: remotemgmt.PartStatus}
+	in := remotemgmtmod.SiteReportInput{Site: site, Section: remotemgmt.SectionStatus}
 	_, err := remotemgmtmod.PrintReports(ctx, f, c, in, func(r remotemgmt.NodeReport) error {
 		if r.Status == nil {
 			return nil

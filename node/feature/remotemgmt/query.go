@@ -24,8 +24,8 @@ const (
 
 // request is the expression of a query for reports. A node of an earlier release refuses an Ask that it does not know.
 type request struct {
-	Ask  string `json:"ask"`
-	Part Part   `json:"part"`
+	Ask     string  `json:"ask"`
+	Section Section `json:"section"`
 }
 
 // Searcher answers queries for this node's report, and passes all other queries to Next.
@@ -33,9 +33,9 @@ type Searcher struct {
 	Site    identity.Site
 	Tree    *topology.Lineage
 	Access  func() (Access, error)
-	Collect func(context.Context, Part) NodeReport
+	Collect func(context.Context, Section) NodeReport
 	// Audit records a request from above. refused is the reason why it gets no report, or "".
-	Audit func(ctx context.Context, user string, part Part, refused string)
+	Audit func(ctx context.Context, user string, section Section, refused string)
 	Next  query.Searcher
 }
 
@@ -46,13 +46,13 @@ func (s Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Ro
 	if !isReport {
 		return s.Next.Search(ctx, q, found)
 	}
-	if !slices.Contains([]Part{PartStatus, PartDoctor, PartSettings, PartSupport}, r.Part) {
-		return 0, nil, wire.Refuse(wire.CodeVersion, "it does not know the question %.40q: upgrade it", r.Part)
+	if !slices.Contains([]Section{SectionStatus, SectionDoctor, SectionSettings, SectionSupport}, r.Section) {
+		return 0, nil, wire.Refuse(wire.CodeVersion, "it does not know the question %.40q: upgrade it", r.Section)
 	}
-	if err := s.authorize(ctx, q, r.Part); err != nil {
+	if err := s.authorize(ctx, q, r.Section); err != nil {
 		return 0, nil, err
 	}
-	report := s.Collect(ctx, r.Part)
+	report := s.Collect(ctx, r.Section)
 	payload, err := report.Encode()
 	if err != nil {
 		return 0, nil, err
@@ -66,7 +66,7 @@ func (s Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Ro
 	return 1, nil, nil
 }
 
-func (s Searcher) authorize(ctx context.Context, q *wire.Query, part Part) error {
+func (s Searcher) authorize(ctx context.Context, q *wire.Query, section Section) error {
 	asker := identity.Site(q.GetAsker())
 	if asker == s.Site {
 		return nil // the API has checked and audited the call
@@ -76,16 +76,16 @@ func (s Searcher) authorize(ctx context.Context, q *wire.Query, part Part) error
 		return err
 	}
 	if !s.Tree.Above(asker, s.Site) || access != AccessRead && access != AccessChange {
-		s.Audit(ctx, q.GetUser(), part, string(api.CodeNotAllowed))
+		s.Audit(ctx, q.GetUser(), section, string(api.CodeNotAllowed))
 		return wire.Refuse(wire.CodeForbidden, "it does not allow this; its operator can, with: fengsui uplink allow read")
 	}
-	s.Audit(ctx, q.GetUser(), part, "")
+	s.Audit(ctx, q.GetUser(), section, "")
 	return nil
 }
 
 // Fetch asks every live node of a site for its report. user is for the audit of that site.
-func Fetch(ctx context.Context, hub *query.Hub, asker identity.Site, user, site string, part Part) (SiteReport, error) {
-	expr, err := json.Marshal(request{Ask: askReport, Part: part})
+func Fetch(ctx context.Context, hub *query.Hub, asker identity.Site, user, site string, section Section) (SiteReport, error) {
+	expr, err := json.Marshal(request{Ask: askReport, Section: section})
 	if err != nil {
 		return SiteReport{}, err
 	}

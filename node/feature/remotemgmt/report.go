@@ -14,19 +14,19 @@ import (
 	"fengsui/node/siem/blocking"
 )
 
-// Part names what a report contains. The names travel between sites.
-type Part string
+// Section names what a report contains. The names travel between sites.
+type Section string
 
-// These are the parts. PartSupport is all the others, with the configuration and the latest warnings of the log.
+// These are the sections. SectionSupport is all the others, with the configuration and the latest warnings of the log.
 const (
-	PartStatus   Part = "status"
-	PartDoctor   Part = "doctor"
-	PartSettings Part = "settings"
-	PartSupport  Part = "support"
+	SectionStatus   Section = "status"
+	SectionDoctor   Section = "doctor"
+	SectionSettings Section = "settings"
+	SectionSupport  Section = "support"
 )
 
-// Includes reports whether a report of the part p contains other.
-func (p Part) Includes(other Part) bool { return p == other || p == PartSupport }
+// Includes reports whether a report of the section s contains other.
+func (s Section) Includes(other Section) bool { return s == other || s == SectionSupport }
 
 // SiteReport holds the reports of a site's nodes.
 type SiteReport struct {
@@ -46,7 +46,7 @@ type NodeReport struct {
 	Access        Access            `json:"access,omitempty" doc:"what the site allows the sites above: none, read or change"`
 	Configuration []string          `json:"configuration,omitempty" doc:"the effective configuration, by line"`
 	Log           []string          `json:"log,omitempty" doc:"the latest warnings and errors since the start"`
-	Errors        []string          `json:"errors,omitempty" doc:"why a part is missing"`
+	Errors        []string          `json:"errors,omitempty" doc:"why a section is missing"`
 }
 
 // hidingRules does not depend on the site's masking policy, because a report may leave the organisation.

@@ -188,6 +188,10 @@ func TestUndoingABlockNeedsApproval(t *testing.T) {
 		analyst.call("", "POST /triage/undo", triagemod.UndoRequest{Acts: taken.Done}, nil)
 		analyst.call(api.CodeApprovalPending, "POST /triage/undo", triagemod.UndoRequest{Acts: blocked.Done}, nil)
 		operator.approve("1", approval.Done)
+
+		// Ending the settings from above may end blocks too.
+		system := operator.hire("liu", user.RoleSystem)
+		system.call(api.CodeApprovalPending, "PUT /remote-access", map[string]any{"access": "read"}, nil)
 	})
 }
 

@@ -22,7 +22,7 @@ func (d *simDesk) allowAbove(access remotemgmt.Access) {
 func (n *simNode) waitForReport(site string, nodeCount int) {
 	n.s.t.Helper()
 	n.s.until(site+" reports", func() error {
-		report, err := remotemgmt.Fetch(n.s.t.Context(), n.node.tree.Hub, n.node.Site, "test", site, remotemgmt.PartSettings)
+		report, err := remotemgmt.Fetch(n.s.t.Context(), n.node.tree.Hub, n.node.Site, "test", site, remotemgmt.SectionSettings)
 		return sameText(len(report.Reports), fmt.Sprint(nodeCount), err)
 	})
 }
@@ -37,11 +37,11 @@ func TestTheProvinceReadsACountyOnItsTerms(t *testing.T) {
 		province.waitForReport("440106", 2)
 
 		var report remotemgmt.SiteReport
-		above.call("", "GET /site-report?site=440106&part=support", nil, &report)
+		above.call("", "GET /site-report?site=440106&section=support", nil, &report)
 		for i, r := range report.Reports {
-			hasAllParts := r.Status != nil && r.Diagnosis != nil && r.Settings != nil && len(r.Configuration) > 0
-			if !hasAllParts || r.Node != fmt.Sprint("n", i+1) || r.Status.Site != "440106" || r.Access != remotemgmt.AccessRead {
-				s.t.Errorf("report %d is %+v, want all parts of the county's node", i, r)
+			hasAllSections := r.Status != nil && r.Diagnosis != nil && r.Settings != nil && len(r.Configuration) > 0
+			if !hasAllSections || r.Node != fmt.Sprint("n", i+1) || r.Status.Site != "440106" || r.Access != remotemgmt.AccessRead {
+				s.t.Errorf("report %d is %+v, want all sections of the county's node", i, r)
 			}
 		}
 		s.until("both ends have audited it", func() error {
@@ -51,16 +51,16 @@ func TestTheProvinceReadsACountyOnItsTerms(t *testing.T) {
 			return auditHas(county.auditOf("440106", time.Time{}), "|440106/n2|call: read-site-support")
 		})
 
-		below.call(api.CodeRefused, "GET /site-report?site=440100&part=status", nil, nil)
-		below.call(api.CodeRefused, "GET /site-report?site=440111&part=status", nil, nil)
+		below.call(api.CodeRefused, "GET /site-report?site=440100&section=status", nil, nil)
+		below.call(api.CodeRefused, "GET /site-report?site=440111&section=status", nil, nil)
 		below.allowAbove(remotemgmt.AccessNone)
 		s.pass(time.Second)
-		above.call(api.CodeRefused, "GET /site-report?site=440106&part=doctor", nil, nil)
-		below.call("", "GET /site-report?part=doctor", nil, nil)
+		above.call(api.CodeRefused, "GET /site-report?site=440106&section=doctor", nil, nil)
+		below.call("", "GET /site-report?section=doctor", nil, nil)
 
 		sibling.off()
 		s.pass(time.Minute)
-		above.call(api.CodeUnavailable, "GET /site-report?site=440111&part=status", nil, nil)
+		above.call(api.CodeUnavailable, "GET /site-report?site=440111&section=status", nil, nil)
 	})
 }
 
@@ -95,7 +95,10 @@ func TestSettingsFromAboveApplyOnlyWhereTheyAreAllowed(t *testing.T) {
 
 		above.call(api.CodeBadRequest, "POST /policies", api.PolicyRequest{Kind: "settings", Name: "base", Body: []byte("reboot now")}, nil)
 		above.call("", "POST /policies", api.PolicyRequest{
-			Kind: "settings", Name: "base", Body: []byte("home 10.1.0.0/16\nblocking none\n"), Terms: api.PolicyTerms{Tiers: []string{"county"}},
+			Kind:  "settings",
+			Name:  "base",
+			Body:  []byte("home 10.1.0.0/16\nblocking none\n"),
+			Terms: api.PolicyTerms{Tiers: []string{"county"}},
 		}, nil)
 		waitForState("440106", "refused", "uplink allow change")
 		expect(below, api.OriginDefault, blocking.Unset)

@@ -13,7 +13,8 @@ import (
 )
 
 func issuedInput(name, listen string) Issued {
-	return Issued{Policy: "440000/settings/a", Inputs: []config.Values{{"type": "syslog", "protocol": "tcp", "name": name, "listen": listen}}}
+	input := config.Values{"type": "syslog", "protocol": "tcp", "name": name, "listen": listen}
+	return Issued{Policy: "440000/settings/a", Inputs: []config.Values{input}}
 }
 
 func TestIssuedSettingsReplaceLocalOnesUntilTheyEnd(t *testing.T) {

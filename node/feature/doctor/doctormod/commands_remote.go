@@ -31,7 +31,7 @@ func (r doctorRun) diagnoseSite(ctx context.Context, c *api.Client, site string,
 		}
 		return report.Diagnosis.Findings
 	}
-	in := remotemgmtmod.SiteReportInput{Site: site, Part: remotemgmt.PartDoctor}
+	in := remotemgmtmod.SiteReportInput{Site: site, Section: remotemgmt.SectionDoctor}
 	all, err := remotemgmtmod.PrintReports(ctx, r.flags, c, in, func(report remotemgmt.NodeReport) error {
 		for _, f := range findingsOf(report) {
 			r.printLine(f.State, f.ID, f.Evidence)
@@ -50,16 +50,17 @@ func (r doctorRun) diagnoseSite(ctx context.Context, c *api.Client, site string,
 func nodeSupportCommand() command.Command {
 	return command.ForNode("node support", "[FILE] [--site SITE]", 0, 1,
 		"collect what support needs, here or from a site below",
-		`Writes one JSON file with the version, status, diagnosis, settings, configuration and last 100 logged warnings of each live node of the site.
-If the node is not running, the file has the checks of the machine and the configuration. FILE "-" is standard output; no file is overwritten.
-It has no alerts, events, accounts or keys. Passwords, tokens, mail addresses, and phone, identity and card numbers are removed from its texts.
-The names and addresses of machines stay, so read it before you send it.
+		`Writes one JSON file with the version, status, diagnosis, settings, configuration and last 100 logged warnings of each live node
+of the site. If the node is not running, the file has the checks of the machine and the configuration.
+FILE "-" is standard output; no file is overwritten.
+It has no alerts, events, accounts or keys. Passwords, tokens, mail addresses, and phone, identity and card numbers are removed
+from its texts. The names and addresses of machines stay, so read it before you send it.
 
     fengsui node support --site 440106`,
 		func(f *command.Flags) command.Action {
 			site := remotemgmtmod.SiteFlag(f)
 			return func(ctx context.Context, c *api.Client) error {
-				in := remotemgmtmod.SiteReportInput{Site: *site, Part: remotemgmt.PartSupport}
+				in := remotemgmtmod.SiteReportInput{Site: *site, Section: remotemgmt.SectionSupport}
 				report, err := remotemgmtmod.GetSiteReport.Call(ctx, c, in)
 				if api.CodeOf(err) == api.CodeNotRunning && *site == "" {
 					report, err = reportStoppedNode(f, err)

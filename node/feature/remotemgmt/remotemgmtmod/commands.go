@@ -25,8 +25,8 @@ func SiteFlag(f *command.Flags) *string {
 	return site
 }
 
-// PrintReports fetches a part of the reports of a site's nodes, and prints each with printNode. With --json it prints
-// them all instead. It fails after printing if a live node or a part of a report is missing.
+// PrintReports fetches a section of the reports of a site's nodes, and prints each with printNode. With --json it prints
+// them all instead. It fails after printing if a live node or a section of a report is missing.
 func PrintReports(
 	ctx context.Context, f *command.Flags, c *api.Client, in SiteReportInput, printNode func(remotemgmt.NodeReport) error,
 ) (remotemgmt.SiteReport, error) {
@@ -75,7 +75,7 @@ func nodeSettingsCommand() command.Command {
 		func(f *command.Flags) command.Action {
 			site := SiteFlag(f)
 			return func(ctx context.Context, c *api.Client) error {
-				in := SiteReportInput{Site: *site, Part: remotemgmt.PartSettings}
+				in := SiteReportInput{Site: *site, Section: remotemgmt.SectionSettings}
 				_, err := PrintReports(ctx, f, c, in, func(r remotemgmt.NodeReport) error { return printSettings(f, r) })
 				return err
 			}

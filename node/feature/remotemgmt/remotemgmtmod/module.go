@@ -161,14 +161,14 @@ func (m *Module) lastPackets() (all []api.LastPacket) {
 }
 
 // auditRequest also works while the ledger takes no writes, which is when a diagnosis is needed most.
-func (m *Module) auditRequest(ctx context.Context, user string, part remotemgmt.Part, refused string) {
+func (m *Module) auditRequest(ctx context.Context, user string, section remotemgmt.Section, refused string) {
 	ctx = m.Recorder.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite}, user)
-	m.Recorder.RecordCall(ctx, auditedCall(part), m.Site.String()+"/"+m.Config.Node, refused)
+	m.Recorder.RecordCall(ctx, auditedCall(section), m.Site.String()+"/"+m.Config.Node, refused)
 }
 
-func auditedCall(part remotemgmt.Part) string { return "read-site-" + string(part) }
+func auditedCall(section remotemgmt.Section) string { return "read-site-" + string(section) }
 
-func (m *Module) collect(ctx context.Context, part remotemgmt.Part) remotemgmt.NodeReport {
+func (m *Module) collect(ctx context.Context, section remotemgmt.Section) remotemgmt.NodeReport {
 	report := remotemgmt.NodeReport{Node: m.Config.Node, Version: m.Version}
 	succeeded := func(err error) bool {
 		if err != nil {
@@ -176,7 +176,7 @@ func (m *Module) collect(ctx context.Context, part remotemgmt.Part) remotemgmt.N
 		}
 		return err == nil
 	}
-	if part.Includes(remotemgmt.PartStatus) {
+	if section.Includes(remotemgmt.SectionStatus) {
 		if status, err := m.node.Status(ctx); succeeded(err) {
 			for i := range status.Inputs {
 				status.Inputs[i].Senders = nil // they may be people's own machines, and would fill the report
@@ -184,12 +184,12 @@ func (m *Module) collect(ctx context.Context, part remotemgmt.Part) remotemgmt.N
 			report.Status = &status
 		}
 	}
-	if part.Includes(remotemgmt.PartDoctor) {
+	if section.Includes(remotemgmt.SectionDoctor) {
 		if diagnosis, err := m.Hooks.Diagnose(ctx); succeeded(err) {
 			report.Diagnosis = &diagnosis
 		}
 	}
-	if part.Includes(remotemgmt.PartSettings) {
+	if section.Includes(remotemgmt.SectionSettings) {
 		report.Settings = new(m.settings.Manager.Settings())
 		if setting, err := m.detection.Blocking.Setting(); succeeded(err) {
 			report.Blocking = &setting
@@ -198,7 +198,7 @@ func (m *Module) collect(ctx context.Context, part remotemgmt.Part) remotemgmt.N
 			report.Access = access
 		}
 	}
-	if part == remotemgmt.PartSupport {
+	if section == remotemgmt.SectionSupport {
 		var err error
 		report.Configuration, err = remotemgmt.ConfigurationLines(m.Live.Load())
 		succeeded(err)

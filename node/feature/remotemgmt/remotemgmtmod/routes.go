@@ -17,8 +17,8 @@ const (
 
 // SiteReportInput is the input of [GetSiteReport].
 type SiteReportInput struct {
-	Site string          `query:"site" pattern:"^[0-9]{6,18}$" doc:"this site or one below it; absent: this site"`
-	Part remotemgmt.Part `query:"part" required:"true" enum:"status,doctor,settings,support"`
+	Site    string             `query:"site" pattern:"^[0-9]{6,18}$" doc:"this site or one below it; absent: this site"`
+	Section remotemgmt.Section `query:"section" required:"true" enum:"status,doctor,settings,support"`
 }
 
 // GetSiteReport asks the nodes of a site for their reports.
@@ -46,12 +46,13 @@ var GetRemoteAccess = api.Endpoint[api.NoInput, RemoteAccess]{
 
 // SetRemoteAccess changes what this site allows the sites above.
 var SetRemoteAccess = api.Endpoint[api.Body[RemoteAccess], RemoteAccess]{
-	Method:   "PUT",
-	Path:     RouteRemoteAccess,
-	ID:       "set-remote-access",
-	Need:     user.RightSystem,
-	Approval: user.ApproveSystem,
-	Summary:  "Allow the sites above to read or to change this site's settings, or neither",
+	Method:     "PUT",
+	Path:       RouteRemoteAccess,
+	ID:         "set-remote-access",
+	Need:       user.RightSystem,
+	Approval:   user.ApproveSystem,
+	OrApproval: user.ApprovePolicies, // the blocking method may come from above
+	Summary:    "Allow the sites above to read or to change this site's settings, or neither",
 }
 
 func (m *Module) routes(r *api.Router) {
@@ -72,11 +73,11 @@ func (m *Module) routes(r *api.Router) {
 
 func (m *Module) fetchReport(ctx context.Context, in *SiteReportInput) (remotemgmt.SiteReport, error) {
 	site := cmp.Or(in.Site, m.Site.String())
-	report, err := remotemgmt.Fetch(ctx, m.tree.Hub, m.Site, m.ActorName(ctx), site, in.Part)
+	report, err := remotemgmt.Fetch(ctx, m.tree.Hub, m.Site, m.ActorName(ctx), site, in.Section)
 	refused := ""
 	if err != nil {
 		refused = string(api.CodeOf(err))
 	}
-	m.Recorder.RecordCall(ctx, auditedCall(in.Part), site, refused)
+	m.Recorder.RecordCall(ctx, auditedCall(in.Section), site, refused)
 	return report, err
 }
