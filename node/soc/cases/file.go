@@ -240,6 +240,9 @@ func (c *caseState) linkFileToRecord(added *event, id string) error {
 	if record == nil || record.What != RegisterEntryAdded || record.origin() != c.localSite {
 		return invalidf("this site has made no record %q", id)
 	}
+	if added.File.SM3 == sm3Of(nil) {
+		return invalidf("%s is an empty file", added.Attrs["name"])
+	}
 	added.setAttr(attrRecord, c.firstVersion(record).id())
 	return nil
 }

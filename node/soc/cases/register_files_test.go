@@ -33,6 +33,10 @@ func TestARecordKeepsItsFilesThroughCorrections(t *testing.T) {
 		listed := above.countyRegister("compliance").Records[1].Files[0]
 		is(t, digest+" false", listed.SM3, listed.StoredHere)
 
+		empty := Upload{Name: "空.docx", SM3: sm3Of(nil), Record: report.Record}
+		if _, err := home.Attach(t.Context(), officer, r.Case, empty); !strings.Contains(fmt.Sprint(err), "an empty file") {
+			t.Errorf("Attach(an empty file) = %v, want a refusal", err)
+		}
 		for _, id := range []string{"", "none"} {
 			report.Record = id
 			if _, err := home.Attach(t.Context(), officer, r.Case, report); !strings.Contains(fmt.Sprint(err), "no record") {

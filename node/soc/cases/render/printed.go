@@ -290,7 +290,11 @@ func FileName(f cases.File) string { return f.SM3[:min(8, len(f.SM3))] + "-" + f
 func listFiles(files []cases.File) string {
 	var names []string
 	for _, f := range files {
-		names = append(names, FileName(f))
+		name := FileName(f)
+		if !f.StoredHere {
+			name += "（本站点未保存原件）"
+		}
+		names = append(names, name)
 	}
 	return strings.Join(names, "；")
 }

@@ -79,3 +79,10 @@ func TestAnInvestigationReportDrawsThePathAndListsTheRetests(t *testing.T) {
 		t.Errorf("got %swant %s", got, want)
 	}
 }
+
+func TestAnExportedRegisterMarksFilesThatAreNotStored(t *testing.T) {
+	got := listFiles([]cases.File{{Name: "甲.pdf", SM3: "01", StoredHere: true}, {Name: "乙.pdf", SM3: "02"}})
+	if want := "01-甲.pdf；02-乙.pdf（本站点未保存原件）"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
