@@ -121,11 +121,13 @@ func measureSyslog(b *testing.B, senders, block int) {
 	b.SetBytes(int64(len(lines) / block))
 	b.ResetTimer()
 	var all sync.WaitGroup
-	for range senders {
+	for i := range senders {
 		all.Go(func() {
+			// An input limits the connections from one address.
+			dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, byte(i/250), byte(1+i%250))}}
 			var conn net.Conn
 			for conn == nil {
-				conn, _ = net.Dial("tcp", addr)
+				conn, _ = dialer.DialContext(ctx, "tcp", addr)
 			}
 			defer conn.Close()
 			for range per {
