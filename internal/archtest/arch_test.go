@@ -32,6 +32,7 @@ var rooms = []room{
 	{"internal/testenv", nil, "tests of every level say with it what they need of the machine"},
 	{"internal/intrusiontest", []string{"capture/packet", "capture/packettest"}, "tests of a node and of the check replay its intrusions"},
 	{"internal/guest", []string{"internal/testenv"}, "tests of the agent and of setup boot a virtual machine with it"},
+	{"internal/limitedsitestest", nil, "a simulated tree and one of processes run its commands"},
 	{"internal/evtxtest", nil, "tests of every level write Windows event logs with it"},
 	{"internal/tampertest", nil, "tests of every level edit signed data with it"},
 	{"internal/chinatime", nil, "every level reads and writes times in China's zone"},

@@ -169,6 +169,7 @@ type SiteLimits struct {
 	Delay   time.Duration `json:"delay_ns,omitempty" doc:"how long the links of files on the way may be silent"`
 
 	DeclinesBlocking bool `json:"declines_blocking,omitempty" doc:"it has chosen not to block"`
+	IgnoresSettings  bool `json:"ignores_settings,omitempty" doc:"its release takes no settings from above"`
 }
 
 // AwaitedDelayMax is the longest delay of a site that a command still waits for.

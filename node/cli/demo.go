@@ -17,7 +17,7 @@ import (
 func demoCommand() command.Command {
 	return command.Command{
 		Name:    "demo",
-		Args:    "[--once | --small] [--bare] [--cities N | --shape 1,21,122] [--pcap FILE] [--rules FILE…] [--keep] [--json]",
+		Args:    "[--once | --small] [--bare] [--cities N | --shape 1,21,122 [--stores]] [--pcap FILE] [--rules FILE…] [--keep] [--json]",
 		Summary: "run a three-tier demo on this machine, with real traffic",
 		Help: `Starts eight processes of this program in a temporary directory: a province of three nodes, a city of three, and two counties. In the scripted tour
 they enrol, the province issues rules, attacks in a county's traffic reach the province, block lists are enforced, a link fails and is restored, and a
@@ -33,7 +33,8 @@ password, and open on this machine only. It fills the pages with sample data in 
 host agents are the demo's own, on loopback. --bare leaves out the samples and the accounts for the roles.
 
 --shape starts a whole province instead, with that many cities and counties, each a process with its own ledger. All get rules and a block list, every
-county is attacked, some are killed, and the ledgers are reconciled record by record.
+county is attacked, some are killed, and the ledgers are reconciled record by record. The counties accept ` + "`fengsui site configure`" + `.
+They take logs only with --stores, which gives each an event store and needs more memory.
 
 --pcap and --rules use other traffic and rules. --keep keeps the directory. Nothing else on the machine is changed. Root is not needed, but without it
 (or user namespaces) the county cannot enforce its block list and says so.
@@ -54,6 +55,7 @@ func runDemo(ctx context.Context, e command.Env, args []string) error {
 	f.BoolVar(&o.Bare, "bare", false, "no sample data but traffic and cases, and one account")
 	f.IntVar(&o.Cities, "cities", 6, "cities of the province after the story")
 	f.Var(&o.Shape, "shape", "a province of so many cities and counties")
+	f.BoolVar(&o.Stores, "stores", false, "with --shape, give every county an event store")
 	f.BoolVar(&o.Keep, "keep", false, "leave the directory")
 	f.StringVar(&o.Pcap, "pcap", "", "capture file to replay")
 	f.Var(&rules, "rules", "rule file")
@@ -61,6 +63,9 @@ func runDemo(ctx context.Context, e command.Env, args []string) error {
 	// The command takes no positional arguments.
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
+	}
+	if o.Stores && o.Shape == (demo.Shape{}) {
+		return command.Usagef("want %s", "--shape")
 	}
 	// Warn if this binary was built without the web console.
 	if !console.Built() {

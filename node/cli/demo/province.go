@@ -14,6 +14,8 @@ import (
 
 	"fengsui/federation/task"
 	"fengsui/node/api"
+	"fengsui/node/feature/remotemgmt"
+	"fengsui/node/feature/remotemgmt/remotemgmtmod"
 	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/sampledata"
 )
@@ -27,7 +29,8 @@ const (
 )
 
 // provinceScenario is the scenario for --shape. It runs as many sites as a real province has, each as a process with
-// its own ledger, the store for the site's alerts and state. Only the province has an event store.
+// its own ledger, the store for the site's alerts and state. Unless the option Stores is set, only the province
+// has an event store.
 //
 // The scenario's lab holds these processes. The reconciler counts the alerts that the sites raise, and checks that they
 // reach the ledgers of the sites above.
@@ -106,12 +109,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 			if n == p.provinceNode {
 				return l.startFirstNode(ctx, n, nil /* parent */)
 			}
-			// enforcementSettings lets the node enforce block lists in a network namespace of its own.
-			if err := l.enrol(ctx, n, l.RunningNode(parentOf(n.Site)),
-				append(enforcementSettings(n), smallReserve, "store.off=true")...); err != nil {
-				return err
-			}
-			return n.Start(ctx)
+			return p.startSite(ctx, n, tierNames[i] == "counties")
 		})
 		if err != nil {
 			return err
@@ -133,6 +131,22 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 	}
 	p.out.endStep(map[string]any{"sites": len(l.Nodes), "dir": l.Dir})
 	return nil
+}
+
+// startSite enrols and starts a site below the province. A county then lets the sites above change its settings.
+func (p *provinceScenario) startSite(ctx context.Context, n *Node, isCounty bool) error {
+	settings := append(enforcementSettings(n), smallReserve)
+	if !isCounty || !p.opts.Stores {
+		settings = append(settings, "store.off=true")
+	}
+	if err := p.lab.enrol(ctx, n, p.lab.RunningNode(parentOf(n.Site)), settings...); err != nil {
+		return err
+	}
+	if err := n.Start(ctx); err != nil || !isCounty {
+		return err
+	}
+	_, err := remotemgmtmod.SetRemoteAccess.Call(ctx, n.Client(), api.BodyOf(remotemgmtmod.RemoteAccess{Access: remotemgmt.AccessChange}))
+	return err
 }
 
 // awaitOnlineSites waits until the province's topology shows want sites online.

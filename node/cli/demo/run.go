@@ -25,6 +25,7 @@ type Options struct {
 	// in interactive mode, create only traffic and cases, and omit the other sample data and the account for each role
 	Bare    bool
 	Shape   Shape    // if not zero, run the scenario for a whole province with this many cities and counties
+	Stores  bool     // with Shape, give every county an event store
 	Cities  int      // number of cities in interactive mode; 0 = 1
 	JSON    bool     // print one JSON object per step instead of text
 	Keep    bool     // keep the directory for inspection

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fengsui/analyze/evidence"
+	"fengsui/internal/limitedsitestest"
 	"fengsui/node/api"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/blocking"
@@ -21,15 +22,15 @@ import (
 // These are the counties of a mixedTree.
 const (
 	ordinaryCounty    = "440106"
-	offlineCounty     = "440111"
-	oneWayCounty      = "440112"
-	weeklyCounty      = "440113"
-	nonBlockingCounty = "440114"
+	offlineCounty     = limitedsitestest.Offline
+	oneWayCounty      = limitedsitestest.OneWay
+	weeklyCounty      = limitedsitestest.Weekly
+	nonBlockingCounty = limitedsitestest.NonBlocking
 )
 
 const (
-	cannotReceive = oneWayCounty + " is behind a one-way link and cannot receive this"
-	arrivesInWeek = weeklyCounty + " gets this with the next files, which may take 192 hours"
+	cannotReceive = limitedsitestest.CannotReceive
+	arrivesInWeek = limitedsitestest.ArrivesInWeek
 )
 
 // mixedTree is a province with one city, whose counties each have another limit. Every county has delivered one alert

@@ -83,6 +83,11 @@ func (r commandResult) String() string {
 
 // runCommand runs a command of a module as the node's operator. args are separated by spaces.
 func (n *simNode) runCommand(name, args, stdin string) commandResult {
+	n.s.t.Helper()
+	return n.runCommandWithArgs(name, strings.Fields(args), stdin)
+}
+
+func (n *simNode) runCommandWithArgs(name string, args []string, stdin string) commandResult {
 	t := n.s.t
 	t.Helper()
 	c, isKnown := commandsByName()[name]
@@ -114,7 +119,7 @@ func (n *simNode) runCommand(name, args, stdin string) commandResult {
 	var stdout, stderr strings.Builder
 	env := command.Env{Stdin: strings.NewReader(stdin), Stdout: &stdout, Stderr: &stderr, TestClient: client}
 	env = env.Begin(ctx, name)
-	err := env.End(c.Run(ctx, env, strings.Fields(args)))
+	err := env.End(c.Run(ctx, env, args))
 	if ctx.Err() != nil {
 		t.Errorf("%s %s did not end within %s", name, args, commandTimeMax)
 	}

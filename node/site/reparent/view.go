@@ -9,6 +9,7 @@ import (
 
 	"fengsui/cascade/register"
 	"fengsui/cascade/wire"
+	"fengsui/deploy/release"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
@@ -58,6 +59,7 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 			out.Limits = sitehealth.LinkLimits(health).Behind(parent.Limits)
 		}
 		out.Limits.DeclinesBlocking = health.GetDeclinesBlocking()
+		out.Limits.IgnoresSettings = release.IsBefore(out.Version, "0.5")
 		if out.IsReachable() {
 			out.Carrier = health.GetCarrier()
 		}

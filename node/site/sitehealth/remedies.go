@@ -40,8 +40,8 @@ var remedies = map[string]api.Wording{
 		EN: "run fengsui updates enable at the top site, or fengsui updates import behind a one-way link",
 	},
 	causeCertificate: {
-		ZH: "在该站点执行 fengsui node doctor，查看是哪张证书并更换；单向链路须临时改为双向",
-		EN: "renew the one that fengsui node doctor names there; a one-way link must carry files back for that",
+		ZH: "执行 fengsui doctor --site 站点代码，查看是哪张证书并更换；单向链路须临时改为双向",
+		EN: "renew the one that fengsui doctor --site CODE names; a one-way link must carry files back for that",
 	},
 	Settings: {
 		ZH: "在该站点所有节点的 fengsui.yaml 中使用相同的设置，然后重启修改过的节点",
@@ -68,8 +68,8 @@ var remedies = map[string]api.Wording{
 		EN: "run fengsui folder status at both ends of the link",
 	},
 	"no_source": {
-		ZH: "在该站点用 fengsui capture add 接入镜像口，或添加日志输入",
-		EN: "add a mirror port there with fengsui capture add, or a log input",
+		ZH: "用 fengsui site configure 接入镜像口或日志，也可在该站点用 fengsui capture add",
+		EN: "add a mirror port or a log input with fengsui site configure, or there with fengsui capture add",
 	},
 	"no_traffic": {
 		ZH: "检查交换机的镜像配置、网线和日志发送方",
@@ -85,7 +85,7 @@ var remedies = map[string]api.Wording{
 
 func remedyFor(id string) api.Wording {
 	return cmp.Or(remedies[id], api.Wording{
-		ZH: "在该站点执行 fengsui node doctor，按其建议处理",
-		EN: "follow the advice of fengsui node doctor there",
+		ZH: "执行 fengsui doctor --site 站点代码，按其建议处理",
+		EN: "follow the advice of fengsui doctor --site CODE",
 	})
 }

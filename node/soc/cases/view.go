@@ -84,6 +84,8 @@ type View struct {
 	Row
 	Now  time.Time `json:"now"`
 	Text string    `json:"text,omitempty"`
+	// Notice is set only when a case is opened or read.
+	Notice string `json:"notice,omitempty" doc:"why what is done here reaches the case's site late or never"`
 	// Informant names the person who reported the matter.
 	Informant string   `json:"informant,omitempty"`
 	Asset     Asset    `json:"asset,omitzero"`

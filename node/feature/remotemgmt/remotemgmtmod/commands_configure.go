@@ -173,7 +173,7 @@ func printOutcome(f *command.Flags, status api.PolicyStatus, preview api.PolicyC
 		reasons[s.Site] = s.Reason
 	}
 	for i, s := range status.Sites {
-		if s.State != "applied" {
+		if s.State != "applied" && !s.Limits.IgnoresSettings {
 			status.Sites[i].Reason = cmp.Or(reasons[s.Site], s.Reason)
 		}
 	}

@@ -24,13 +24,13 @@ func canReportPolicies(s api.TopologySite) bool {
 }
 
 // canBeWatched reports whether the gate can measure a policy of the given kind at a site. It cannot if queries do not
-// reach the site, or if the site has chosen not to apply such policies.
+// reach the site, or if the site does not apply such policies.
 func canBeWatched(limits api.SiteLimits, kind string) bool {
 	return !limits.ByFiles && !declines(limits, kind)
 }
 
 func declines(limits api.SiteLimits, kind string) bool {
-	return kind == policy.KindBlocklist && limits.DeclinesBlocking
+	return kind == policy.KindBlocklist && limits.DeclinesBlocking || kind == policy.KindSettings && limits.IgnoresSettings
 }
 
 // addHealth copies a site's health into out, which is that site's state for the policy document d. If the health or the
@@ -50,6 +50,8 @@ func addHealth(out *api.PolicySite, site api.TopologySite, d *wire.Document) {
 	case !isPending(out.State) && out.State != "unknown": // the state is final
 	case site.Limits.OneWay:
 		out.Reason = site.DescribeDelivery()
+	case site.Limits.IgnoresSettings && d.GetKind() == policy.KindSettings:
+		out.Reason = "its release takes no settings from above: upgrade it"
 	case site.Limits.ByFiles && out.State == "waiting" && out.Wave > 1:
 		out.Reason += "; " + reasonUnwatched
 	case out.Reason != "":

@@ -12,6 +12,7 @@ import (
 	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
+	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/reconciler"
 )
 
@@ -144,7 +145,8 @@ func Pending(s api.PolicyStatus) string {
 	}
 	awaited := 0
 	for _, site := range s.Sites {
-		if (site.State == "issued" || site.State == "received") && site.Limits.AnswersWithin(api.AwaitedDelayMax) {
+		isIgnored := site.Limits.IgnoresSettings && s.Policy.Kind == policy.KindSettings
+		if (site.State == "issued" || site.State == "received") && site.Limits.AnswersWithin(api.AwaitedDelayMax) && !isIgnored {
 			awaited++
 		}
 	}

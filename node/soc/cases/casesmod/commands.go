@@ -475,6 +475,9 @@ func printCase(f *command.Flags, v *cases.View, write func(io.Writer, *cases.Vie
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, v)
 	}
+	if v.Notice != "" {
+		f.Env.Notef("warning: %s\n", f.Env.Message(v.Notice))
+	}
 	return write(f.Env.Stdout, v)
 }
 

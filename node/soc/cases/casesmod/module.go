@@ -106,7 +106,7 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
-	caseRoutes(r, m.Port())
+	caseRoutes(r, m.Port(), m)
 	recordRegisterRoutes(r, m.Port())
 	documentRoutes(r, m.Port(), m)
 }

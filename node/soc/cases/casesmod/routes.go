@@ -86,7 +86,13 @@ func CaseProblem(err error) error {
 	return err
 }
 
-func caseRoutes(router *api.Router, engine CasesPort) {
+func caseRoutes(router *api.Router, engine CasesPort, m *Module) {
+	addNotice := func(v cases.View, err error) (cases.View, error) {
+		if err == nil && v.Site != m.Site {
+			v.Notice = m.triage.Service.DescribeDelivery(v.Site)
+		}
+		return v, err
+	}
 	type (
 		// vocabularyInput selects the plan attached to Case, or the plan in force if Case is empty.
 		vocabularyInput struct {
@@ -145,11 +151,11 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 		})
 	HandleCase(router, engine, OpenCase,
 		func(ctx context.Context, caller cases.Caller, in *api.Body[cases.OpenRequest]) (cases.View, error) {
-			return engine.Open(ctx, caller, in.Body)
+			return addNotice(engine.Open(ctx, caller, in.Body))
 		})
 	HandleCase(router, engine, Case,
 		func(ctx context.Context, caller cases.Caller, in *CaseInput) (cases.View, error) {
-			return engine.View(ctx, caller, in.Number)
+			return addNotice(engine.View(ctx, caller, in.Number))
 		})
 	// EnterCase records a new entry in a case.
 	HandleCase(router, engine, EnterCase,
