@@ -113,8 +113,10 @@ var commands = map[string]command{
 		OneWay:  "error: not done: " + CannotReceive,
 		Weekly:  "error: not done: " + ArrivesInWeek,
 	}},
-	"topology move":   {args: "SITE --to 440000 --yes --timeout 5s", want: notConnectable},
-	"topology retire": {args: "SITE --yes --timeout 5s", want: wantedTexts{NonBlocking: "is retired", Earlier: "is retired", "": "error: SITE is at work"}},
+	"topology move": {args: "SITE --to 440000 --yes --timeout 5s", want: notConnectable},
+	"topology retire": {args: "SITE --yes --timeout 5s", want: wantedTexts{
+		NonBlocking: "is retired", Earlier: "is retired", "": "error: SITE is at work",
+	}},
 	"topology show": {args: "SITE", want: wantedTexts{
 		Offline: "offline", OneWay: "one-way", Weekly: "within 192 hours", NonBlocking: "by choice", Earlier: "0.4.0",
 	}},

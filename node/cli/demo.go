@@ -33,7 +33,7 @@ password, and open on this machine only. It fills the pages with sample data in 
 host agents are the demo's own, on loopback. --bare leaves out the samples and the accounts for the roles.
 
 --shape starts a whole province instead, with that many cities and counties, each a process with its own ledger. All get rules and a block list, every
-county is attacked, some are killed, and the ledgers are reconciled record by record. The counties accept ` + "`fengsui site configure`" + `.
+county is attacked, some are killed, and the ledgers are reconciled record by record. The counties accept settings from above.
 They take logs only with --stores, which gives each an event store and needs more memory.
 
 --pcap and --rules use other traffic and rules. --keep keeps the directory. Nothing else on the machine is changed. Root is not needed, but without it

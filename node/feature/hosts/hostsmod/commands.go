@@ -80,7 +80,8 @@ func hostCommands() []command.Command {
 		// A host is "loose" if it should be isolated, but the isolation failed or was ended on the host.
 		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]",
 			"list hosts, the worst first",
-			"States are waiting, online, silent, isolating, isolated, releasing, loose, revoked and agentless (Windows).\n\n    fengsui host list --fails ssh-root",
+			"States are waiting, online, silent, isolating, isolated, releasing, loose, revoked and agentless (Windows).\n\n"+
+				"    fengsui host list --fails ssh-root",
 			listHosts),
 		hostCommand("show", "HOST [--json]", "show a host's problems",
 			"HOST is a name or an address. --json has its packages and programs too.\n\n    fengsui host show web01",
