@@ -58,7 +58,10 @@ func (s *scenario) provinceSteps() []step {
 	// Wrap each step to give it a timeout and to sample the memory in use.
 	for i, st := range steps {
 		steps[i].run = func(ctx context.Context) error {
-			const extraTimePerCounty = 3 * time.Second
+			extraTimePerCounty := 3 * time.Second
+			if s.opts.Stores {
+				extraTimePerCounty *= 3
+			}
 			ctx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(s.opts.Shape.Counties)*extraTimePerCounty)
 			defer cancel()
 			// proportional is the PSS: resident memory, with shared pages counted once across all processes.
