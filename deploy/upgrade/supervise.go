@@ -33,7 +33,7 @@ const (
 	maxTrialStarts = 3 // starts per trial, so that a release that crashes the machine is not restarted forever
 	// StopBudget is how long a node may take to stop. It is longer than the stop timeouts of all its services together,
 	// and shorter than TimeoutStopSec in the systemd unit.
-	StopBudget = 280 * time.Second
+	StopBudget = 285 * time.Second
 )
 
 // ErrSwitch means that a different program must run next.
