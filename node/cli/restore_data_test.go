@@ -76,11 +76,11 @@ func dataKinds() []dataKind {
 	}
 }
 
-// notOfASite are the list commands that show what comes with the program or the machine.
+// notOfASite are the list commands that show what comes with the program or the machine, or follows from the present state.
 func notOfASite() []string {
 	return []string{
 		"plan list", "linkage profiles", "normalize packs",
-		"rules profile", "capture interfaces", "store nodes", "help", "hunt list",
+		"rules profile", "capture interfaces", "store nodes", "help", "hunt list", "topology actions",
 	}
 }
 
