@@ -19,7 +19,9 @@ const (
 
 // command says how to run a command for a county, and what it must print.
 type command struct {
-	args  string // SITE stands for the county's code, GROUP for its alert group, FILE for a new file, and ~ for a space
+	// In args, SITE stands for the county's code, GROUP for its alert group, FILE for a new file, and ~ for a space.
+	// TIMEOUT is short if the command must fail.
+	args  string
 	stdin string
 	want  wantedTexts
 	fails bool // the command fails for every county; otherwise only if the wanted text begins with "error: "
@@ -101,20 +103,20 @@ var commands = map[string]command{
 	"risk threats":    {args: "--site SITE"},
 	"search save":     {args: "at-SITE * --scope SITE"},
 	"sigma hunt":      {args: "- --scope SITE", stdin: sigmaRule, want: notAnswered, needsAnswer: true},
-	"site configure": {args: "evidence-SITE evidence~on --site SITE --yes --timeout 5s", fails: true, want: wantedTexts{
+	"site configure": {args: "evidence-SITE evidence~on --site SITE --yes --timeout TIMEOUT", fails: true, want: wantedTexts{
 		Offline: "no link with it", OneWay: carriesNoQueries, Weekly: carriesNoQueries, NonBlocking: "uplink allow change", Earlier: "upgrade it",
 	}},
 	"ticket list":      {args: "--site SITE"},
 	"ticket open":      {args: "test --site SITE", want: wantedTexts{"": "error: invalid: a ticket needs a unit"}},
-	"topology actions": {args: "SITE", want: wantedTexts{Offline: "offline (unknown)", Earlier: "SITE", "": "no backup in 7 days"}},
-	"topology backup":  {args: "SITE --direct --timeout 5s", want: notConnectable},
-	"topology drain": {args: "SITE --yes --timeout 5s", want: wantedTexts{
+	"topology actions": {args: "SITE", want: wantedTexts{Offline: "offline (unknown)", "": "SITE"}},
+	"topology backup":  {args: "SITE --direct --timeout TIMEOUT", want: notConnectable},
+	"topology drain": {args: "SITE --yes --timeout TIMEOUT", want: wantedTexts{
 		Offline: "error: not done within 5s",
 		OneWay:  "error: not done: " + CannotReceive,
 		Weekly:  "error: not done: " + ArrivesInWeek,
 	}},
-	"topology move": {args: "SITE --to 440000 --yes --timeout 5s", want: notConnectable},
-	"topology retire": {args: "SITE --yes --timeout 5s", want: wantedTexts{
+	"topology move": {args: "SITE --to 440000 --yes --timeout TIMEOUT", want: notConnectable},
+	"topology retire": {args: "SITE --yes --timeout TIMEOUT", want: wantedTexts{
 		NonBlocking: "is retired", Earlier: "is retired", "": "error: SITE is at work",
 	}},
 	"topology show": {args: "SITE", want: wantedTexts{

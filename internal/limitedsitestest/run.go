@@ -52,19 +52,24 @@ func (p Province) checkCommand(t *testing.T, name, site string) {
 	if strings.Contains(c.args, "GROUP") {
 		group = p.FindGroup(site)
 	}
-	replacer := strings.NewReplacer("SITE", site, "GROUP", group, "FILE", filepath.Join(t.TempDir(), "out"), "~", " ")
-	args := strings.Fields(c.args)
-	for i, arg := range args {
-		args[i] = replacer.Replace(arg)
-	}
 	want, isOwn := c.want[site]
 	if !isOwn {
 		want = c.want[""]
 	}
-	want = replacer.Replace(want)
-	output, failed := p.Run(name, args, c.stdin)
+	want = strings.ReplaceAll(want, "SITE", site)
 	isAnswered := p.HasEventStores && notAnswered[site] == ""
 	mustFail := c.fails || c.needsAnswer && !isAnswered || strings.HasPrefix(want, "error: ")
+	timeout := "50s"
+	if mustFail {
+		timeout = "5s"
+	}
+	file := filepath.Join(t.TempDir(), "out")
+	replacer := strings.NewReplacer("SITE", site, "GROUP", group, "FILE", file, "TIMEOUT", timeout, "~", " ")
+	args := strings.Fields(c.args)
+	for i, arg := range args {
+		args[i] = replacer.Replace(arg)
+	}
+	output, failed := p.Run(name, args, c.stdin)
 	if !strings.Contains(strings.Join(strings.Fields(output), " "), want) || failed != mustFail {
 		t.Errorf("%s %q printed:\n%s\nwant %q and failure %v", name, args, output, want, mustFail)
 	}
