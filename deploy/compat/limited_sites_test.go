@@ -56,7 +56,8 @@ func (n *node) childByFiles(name, site string, more ...string) *node {
 	enrolment := c.command(n.Context(), c.initArgs(append(more, "--invite", token,
 		"--set", "folders.every=1s", "--set", "folders.to_parent="+filepath.Join(n.dir, "up"))...)...)
 	n.check(enrolment.Start())
-	if len(more) == 0 {
+	isOneWay := len(more) == 0
+	if isOneWay {
 		n.until(func() string {
 			answerName := "440100-" + site + "-answer.fsx"
 			answer, err := os.ReadFile(filepath.Join(n.dir, "down", site, answerName))

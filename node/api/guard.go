@@ -363,7 +363,7 @@ var (
 func isWallDisplay(s *user.Session) bool { return slices.Contains(s.TokenRights, user.RightWall) }
 
 func refuseWallDisplay(s *user.Session, o *Operation) *Problem {
-	// An operation without an ID is a handler's question about a right.
+	// An operation without an ID is a permission check that a handler makes.
 	isListed := slices.Contains(wallOperations, o.ID) || o.ID == "" && o.Need != ""
 	hasRight := o.Need == "" || slices.Contains(wallRights, o.Need) && s.Account.HasRight(o.Need)
 	if isListed && hasRight {

@@ -405,7 +405,7 @@ const trailerEnd = "Fengsui-End"
 // trailerPartial is the HTTP trailer that marks the reason in trailerEnd as a PartialError.
 const trailerPartial = "Fengsui-Partial"
 
-// PartialError says what is missing from a stream that was written to its end, and is well-formed.
+// PartialError is the error of a well-formed stream that lacks some rows. Its text names them.
 type PartialError string
 
 func (e PartialError) Error() string { return string(e) }

@@ -37,7 +37,7 @@ func formatConfigValue(key, value string) string {
 }
 
 // amendUnusedConfig writes values into the configuration that a failed enrolment has left in dir, and keeps its other
-// lines. It leaves any other file alone. initConfig then reports what is wrong with the file or the values.
+// lines. It leaves any other file alone. initConfig then reports an invalid file or value.
 func amendUnusedConfig(e command.Env, dir string, values map[string]string) error {
 	values, err := withAbsolutePaths(values)
 	if err != nil {

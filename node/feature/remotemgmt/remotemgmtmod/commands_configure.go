@@ -150,7 +150,7 @@ func planWaves(plan api.RolloutPlan, accepting []string, siteCount int) *api.Rol
 	return &plan
 }
 
-// describePending returns what is still awaited, or "". A site that has not accepted the preview is not waited for.
+// describePending returns a count of the pending sites, or "". A site that has not accepted the preview is not waited for.
 func describePending(status api.PolicyStatus, accepting []string) string {
 	rollout := status.Policy.Rollout
 	isStopped := rollout != nil && rollout.State != "running" && rollout.State != "finished"
