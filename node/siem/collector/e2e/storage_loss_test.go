@@ -77,6 +77,8 @@ func TestStorageNodeLossUnderLoadWithTwoCopies(t *testing.T) {
 	s.awaitComplete(3)
 	s.stop(storageName(2), syscall.SIGKILL)
 	checkEachOnce("the refilled copy alone")
+	// Until the node has noticed the kill, its old state would pass for the return of the storage node.
+	s.awaitComplete(2)
 	s.startStorage(2)
 	s.awaitComplete(3)
 	s.checkVerified(sent)
@@ -210,6 +212,7 @@ func TestStorageNodeLossIsCoveredByACopyThatWasAddedLater(t *testing.T) {
 	s.awaitStored(3000)
 	s.checkEachOnce("during", 1000)
 
+	s.awaitComplete(1)
 	s.startStorage(0)
 	s.awaitComplete(2)
 	s.stop(storageName(1), syscall.SIGKILL)
@@ -266,6 +269,8 @@ func TestStorageNodeLossInASiteOfTwoNodes(t *testing.T) {
 	s.stop(storageName(0), syscall.SIGKILL)
 	s.deleteDir(s.storageDir(0))
 	s.checkEachOnce("second", 1500)
+	s.awaitComplete(1)
+	other.awaitComplete(1)
 	s.startStorage(0)
 	s.awaitComplete(2)
 	other.awaitComplete(2)
