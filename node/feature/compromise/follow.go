@@ -36,7 +36,9 @@ const (
 	// recheckInterval is how long the alerts of a site below are skipped once that site is known to keep its own
 	// records.
 	recheckInterval = time.Minute
-	// maxBatchSize limits the alerts in one update and the records in one write, because both hold locks.
+	// maxAlertsPerUpdate keeps an update short, because queries and a node that is stopping wait for its end.
+	maxAlertsPerUpdate = 250
+	// maxBatchSize limits the records in one write, which holds the store's lock.
 	maxBatchSize = 2000
 	// maxHeldExecutions limits the remote executions that are held in case their source turns out to be compromised.
 	maxHeldExecutions = 10_000
@@ -163,7 +165,7 @@ func (f *follower) pass(ctx context.Context) error {
 	if len(groups) > 0 {
 		_ = f.cfg.FlushHosts() // the claims are applied even if they cannot be stored
 	}
-	for chunk := range slices.Chunk(groups, maxBatchSize) {
+	for chunk := range slices.Chunk(groups, maxAlertsPerUpdate) {
 		var linked []ID
 		if err := f.update(ctx, func(b *batch) { linked = b.addGroups(chunk) }); err != nil {
 			return err
