@@ -3,6 +3,8 @@ package sitehealth
 import (
 	"cmp"
 	"slices"
+	"strings"
+	"syscall"
 	"time"
 
 	"fengsui/node/api"
@@ -112,12 +114,24 @@ func listCauses(site api.TopologySite, now time.Time) (causes []api.SiteProblem)
 
 func causeOf(p api.SiteProblem) string {
 	switch {
-	case p.ID == Ledger && p.Detail == DiskFull:
+	case isLackOfSpace(p):
 		return causeDisk
 	case p.ID == Ledger && p.Detail == NoQuorum:
 		return causeNoQuorum
 	}
 	return p.ID
+}
+
+// isLackOfSpace reports whether a problem only says that the data volume is full. Each part that writes there notices
+// that by itself, and reports it under the same ID as its other problems, such as a loss.
+func isLackOfSpace(p api.SiteProblem) bool {
+	switch p.ID {
+	case "backup", "folders": // these write to other volumes
+		return false
+	case Ledger:
+		return p.Detail == DiskFull
+	}
+	return strings.HasPrefix(p.Detail, "the volume of the event store is ") || strings.Contains(p.Detail, syscall.ENOSPC.Error())
 }
 
 // listUnreportedCauses returns the causes that follow from a site's dates and its link, and not from its problems.

@@ -73,6 +73,26 @@ func TestEachCauseInAProvinceIsListedOnce(t *testing.T) {
 	}
 }
 
+func TestAFullDiskIsOneCauseButHidesNoOther(t *testing.T) {
+	for _, tc := range []struct {
+		id, detail string
+		wantRows   int
+	}{
+		{"events", "the volume of the event store is 100 % full: give it room; nothing is deleted before its time", 1},
+		{"events", "write /var/lib/fengsui/events/1.events: no space left on device", 1},
+		{"evidence", "write /var/lib/fengsui/evidence/1: no space left on device", 1},
+		{"events", "the storage nodes have lost 2000 logs", 2},
+		{"backup", "write /mnt/backup/1: no space left on device", 2},
+	} {
+		h := well()
+		h.Problems = append(h.Problems, Problem(Ledger, api.SiteStuck, "n1", DiskFull), Problem(tc.id, api.SiteDegraded, "n1", tc.detail))
+		rows := summarizeActions(ListActions(api.TopologySite{Site: "440106", Link: "self", Health: View(h, true)}, time.Now()))
+		if len(rows) != tc.wantRows || rows[0] != "stuck disk 440106" {
+			t.Errorf("%s: %s: got the rows %q, want %d with the disk first", tc.id, tc.detail, rows, tc.wantRows)
+		}
+	}
+}
+
 func TestAnOfflineSiteIsOneCause(t *testing.T) {
 	blind := View(Merge(well(), SingleProblem("no_source", api.SiteBlind, "n1")), false)
 	noQuorum := View(&wire.SiteHealth{Problems: []*wire.SiteProblem{
