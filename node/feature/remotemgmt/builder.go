@@ -38,6 +38,8 @@ type Builder struct {
 	LastPackets func() []api.LastPacket
 	// WaitRunning returns once the node's sources and inputs run, or an error if it cannot wait for that.
 	WaitRunning func(context.Context) error
+	// IsLinkUp reports whether the site has its link to its parent.
+	IsLinkUp func() bool
 	// Rebuild has the policies applied again. It must not block.
 	Rebuild func()
 
@@ -169,6 +171,11 @@ func (b *Builder) install(ctx context.Context, policies []settings.Issued) error
 	if err := b.WaitRunning(ctx); err != nil {
 		return err
 	}
+	riskyPolicy := findLinkRisk(earlier, policies)
+	if riskyPolicy != "" && !b.waitForLink(ctx, 0) {
+		b.Rebuild()
+		return errLinkDown
+	}
 	earlierChoice, _ := BlockingChoice(earlier)
 	choice, policyName := BlockingChoice(policies)
 	if choice != earlierChoice && policyName != "" {
@@ -176,10 +183,23 @@ func (b *Builder) install(ctx context.Context, policies []settings.Issued) error
 			return &settings.IssuedError{Policy: policyName, Err: errors.New(describe(err))}
 		}
 	}
-	if err := b.Settings.ApplyIssued(ctx, policies); err != nil || choice == earlierChoice {
-		return err
+	isOverridden := false
+	err := b.Settings.ApplyIssued(ctx, policies, func() error {
+		if choice != earlierChoice {
+			isOverridden = true
+			if err := b.Blocker.Override(choice); err != nil {
+				return err
+			}
+		}
+		if riskyPolicy != "" && !b.waitForLink(ctx, linkStablePeriod) {
+			return &settings.IssuedError{Policy: riskyPolicy, Err: errLinkCut}
+		}
+		return nil
+	})
+	if err != nil && isOverridden {
+		return errors.Join(err, b.Blocker.Override(earlierChoice))
 	}
-	return b.Blocker.Override(choice)
+	return err
 }
 
 // takeBack makes the next Build refuse the version that has failed, so that the other policies are applied without it.

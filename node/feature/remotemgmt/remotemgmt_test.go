@@ -103,7 +103,8 @@ func (b *fakeBlocker) Override(choice blocking.Choice) error {
 	return nil
 }
 
-func TestARefusedVersionLeavesTheOlderOneInForce(t *testing.T) {
+func newTestBuilder(t *testing.T) (*Builder, *fakeBlocker) {
+	t.Helper()
 	cfg := config.Default()
 	cfg.Data = t.TempDir()
 	manager, err := settings.Open(cfg, slog.New(slog.DiscardHandler))
@@ -125,11 +126,18 @@ func TestARefusedVersionLeavesTheOlderOneInForce(t *testing.T) {
 		Settings:    manager,
 		Blocker:     blocker,
 		WaitRunning: func(context.Context) error { return nil },
+		IsLinkUp:    func() bool { return true },
 		Rebuild:     func() {},
 		LastPackets: func() []api.LastPacket {
 			return slices.Repeat([]api.LastPacket{{SrcIP: "203.0.113.9", DestIP: "10.1.0.5"}}, minSampledPackets)
 		},
 	}
+	return builder, blocker
+}
+
+func TestARefusedVersionLeavesTheOlderOneInForce(t *testing.T) {
+	builder, blocker := newTestBuilder(t)
+	manager := builder.Settings
 	applier := policy.New(map[string]policy.Builder{policy.KindSettings: builder}, nil)
 	doc := policy.DocumentVersions{Key: policy.Key{Issuer: "440000", Kind: policy.KindSettings, Name: "a"}}
 	var bodies []string

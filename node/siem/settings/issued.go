@@ -144,7 +144,9 @@ func stoppedItems(current, next *state) []item {
 // ApplyIssued replaces the settings of all policies, each of which must have passed CheckIssued. If a source or input
 // cannot be opened, or receives nothing although the one that it replaces did, the earlier settings are put back and the
 // error is an *IssuedError. Finding that out can take minutes. Calls must not overlap.
-func (m *Manager) ApplyIssued(ctx context.Context, policies []Issued) error {
+//
+// verify, if it is not nil, is called while the new settings are on trial. Its error puts the earlier ones back too.
+func (m *Manager) ApplyIssued(ctx context.Context, policies []Issued, verify func() error) error {
 	current := m.current.Load()
 	earlier := current.stored.Issued
 	if len(earlier)+len(policies) == 0 || reflect.DeepEqual(earlier, policies) {
@@ -162,6 +164,9 @@ func (m *Manager) ApplyIssued(ctx context.Context, policies []Issued) error {
 			err = &IssuedError{silent[0].policy, fmt.Errorf(
 				"%s was taken back: it received nothing in %v, unlike the one that it replaced", silent[0].label(), trialPeriod)}
 		}
+	}
+	if err == nil && verify != nil {
+		err = verify()
 	}
 	if err == nil {
 		// Only now are the settings stored, so that a restart during the trial takes them back too.

@@ -25,7 +25,7 @@ func TestIssuedSettingsReplaceLocalOnesUntilTheyEnd(t *testing.T) {
 	b.was("[10.1.0.0/16]")
 	policy := issuedInput("devices", "127.0.0.1:5514")
 	policy.HomeNetworks = []string{"10.2.0.0/16"}
-	if err := b.ApplyIssued(t.Context(), []Issued{policy}); err != nil {
+	if err := b.ApplyIssued(t.Context(), []Issued{policy}, nil); err != nil {
 		t.Fatal(err)
 	}
 	b.was("[10.2.0.0/16] +devices")
@@ -38,11 +38,11 @@ func TestIssuedSettingsReplaceLocalOnesUntilTheyEnd(t *testing.T) {
 
 	b = newBench(t, b.dir, "")
 	b.was("+devices")
-	if err := b.ApplyIssued(t.Context(), []Issued{policy}); err != nil || b.HomeNet() != "[10.2.0.0/16]" {
+	if err := b.ApplyIssued(t.Context(), []Issued{policy}, nil); err != nil || b.HomeNet() != "[10.2.0.0/16]" {
 		t.Fatalf("after a restart, ApplyIssued = %v with the home networks %s", err, b.HomeNet())
 	}
 	b.was("")
-	if err := b.ApplyIssued(t.Context(), nil); err != nil {
+	if err := b.ApplyIssued(t.Context(), nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	b.was("-devices [10.1.0.0/16]")
@@ -72,7 +72,7 @@ func TestIssuedSettingsAreRefusedWithAReason(t *testing.T) {
 	}
 	b.was("")
 
-	err = b.ApplyIssued(t.Context(), []Issued{issuedInput("bad", "127.0.0.1:5516")})
+	err = b.ApplyIssued(t.Context(), []Issued{issuedInput("bad", "127.0.0.1:5516")}, nil)
 	if failure, ok := errors.AsType[*IssuedError](err); !ok || failure.Policy != "440000/settings/a" || b.Issued() != nil {
 		t.Errorf("ApplyIssued = %v and stores %v, want an IssuedError and nothing", err, b.Issued())
 	}
@@ -104,7 +104,7 @@ func TestIssuedSourceIsTakenBackIfItBlindsTheNode(t *testing.T) {
 					return []api.CaptureStatus{status}
 				}
 				issued := config.Values{"interface": "eth1", "name": "mirror", "filter": "tcp"}
-				err := b.ApplyIssued(t.Context(), []Issued{{Policy: "440000/settings/a", Sources: []config.Values{issued}}})
+				err := b.ApplyIssued(t.Context(), []Issued{{Policy: "440000/settings/a", Sources: []config.Values{issued}}}, nil)
 
 				isRunning := b.current.Load().enabledItems()[0].name == "mirror"
 				isStored := newBench(t, b.dir, "").Issued() != nil

@@ -38,7 +38,7 @@ func siteConfigureCommand() command.Command {
 The sites must have chosen fengsui uplink allow change. Each first says whether it would accept the settings; --check stops there.
 A tenth of them then get the settings for a minute before the rest; --canary, --share, --observe, --limit and --on-failure change
 that, as in policy issue. A site that cannot apply them keeps its old ones. It takes them back if a replaced source or input
-receives nothing for two minutes, though the old one did.
+receives nothing for two minutes, though the old one did, or if they cut its link.
 The command waits up to --timeout (10m), lists the sites where the settings are not in force, and fails if there are any.
 Sites that join a --tier later get the settings too. fengsui policy withdraw settings NAME brings the sites' own settings back.
 

@@ -81,6 +81,7 @@ func (m *Module) open(h *module.Host) error {
 		Blocker:     m.detection.Blocking,
 		LastPackets: m.lastPackets,
 		WaitRunning: m.waitRunning,
+		IsLinkUp:    m.isLinkUp,
 		Rebuild:     m.rebuild,
 	})
 	m.policy.Check(policy.KindSettings, checkSyntax)
@@ -126,6 +127,12 @@ func checkSyntax(_ string, body []byte) error {
 }
 
 func (m *Module) rebuild() { m.policy.Reconciler.Rebuild(policy.KindSettings) }
+
+// isLinkUp counts a link of files as up, because a trial is too short to watch one.
+func (m *Module) isLinkUp() bool {
+	parent := m.tree.ParentStatus()
+	return parent == nil || m.tree.SendsFiles() || parent.DisconnectedSince.IsZero()
+}
 
 // waitRunning fails while the node opens, because nothing runs before that is over. The policies are applied again then.
 func (m *Module) waitRunning(ctx context.Context) error {
