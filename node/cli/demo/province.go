@@ -139,7 +139,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 // startSite enrols and starts a site below the province. A county then lets the sites above change its settings.
 func (p *provinceScenario) startSite(ctx context.Context, n *Node, isCounty bool) error {
 	settings := append(enforcementSettings(n), smallReserve)
-	if !isCounty || !p.opts.Stores {
+	if !p.opts.Stores || p.hasCounties(n.Site) {
 		settings = append(settings, "store.off=true")
 	}
 	if err := p.lab.enrol(ctx, n, p.lab.RunningNode(parentOf(n.Site)), settings...); err != nil {
@@ -150,6 +150,12 @@ func (p *provinceScenario) startSite(ctx context.Context, n *Node, isCounty bool
 	}
 	_, err := remotemgmtmod.SetRemoteAccess.Call(ctx, n.Client(), api.BodyOf(remotemgmtmod.RemoteAccess{Access: remotemgmt.AccessChange}))
 	return err
+}
+
+// hasCounties reports whether counties report to a site. A city without any, such as Dongguan, collects logs itself.
+func (p *provinceScenario) hasCounties(site string) bool {
+	codes := counties(p.opts.Shape.Cities)[:p.opts.Shape.Counties]
+	return slices.ContainsFunc(codes, func(code string) bool { return parentOf(code) == site })
 }
 
 // awaitOnlineSites waits until the province's topology shows want sites online.

@@ -68,10 +68,17 @@ func (s *scenario) addCity(ctx context.Context, code string) error {
 func (s *scenario) setUpSite(ctx context.Context, n *Node) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	if err := errors.Join(setUpCollection(ctx, n), setUpBlocking(ctx, n), s.setUpStaff(ctx, n)); err != nil {
+	if err := errors.Join(setUpCollection(ctx, n), setUpBlocking(ctx, n), addAdmin(ctx, n), s.setUpStaff(ctx, n)); err != nil {
 		return fmt.Errorf("set up the demo's site %s: %w", siteLabel(n.Site), err)
 	}
 	return nil
+}
+
+func addAdmin(ctx context.Context, n *Node) error {
+	if n.Site == province {
+		return nil // openConsole creates the province's administrator
+	}
+	return errorOnly(n.Client().AddUser(ctx, adminAccount()))
 }
 
 // setUpBlocking chooses not to block at a site that has no private network namespace for it. The demo must leave the

@@ -68,15 +68,10 @@ const personsCSVFormat = `name,unit,title,phone,filed,deputy,account
 郭颖,finance,网管,10000000702,responder,,
 `
 
-// setUpStaff gives a node's site an administrator, a directory, a duty roster and a notification channel that writes
+// setUpStaff gives a node's site a directory, a duty roster and a notification channel that writes
 // files. The scenario's counties also get a scan report.
 func (s *scenario) setUpStaff(ctx context.Context, n *Node) error {
 	c := n.Client()
-	if n.Site != province { // openConsole creates the province's administrator
-		if _, err := c.AddUser(ctx, adminAccount()); err != nil {
-			return err
-		}
-	}
 	linkRoleAccounts := !s.opts.Bare // a bare demo has no example accounts for the user roles
 	if err := importDirectory(ctx, c, n.Site, linkRoleAccounts); err != nil {
 		return err
