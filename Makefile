@@ -85,14 +85,24 @@ test-skipped: debian-tools
 	@$(TESTRUN) -system $(PACKAGES)
 
 # The checks of .ci/checks.txt. AFFECTED lists the packages that the change can affect.
-.PHONY: check-all check-change test-with-race test-system-with-race debian-tools
+.PHONY: check-all check-change race-libraries race-services race-commands race-integration test-system-with-race debian-tools
 CHECKRUN = CGO_ENABLED=0 go build -trimpath -o $(TOOLS)/checkrun ./internal/cmd/checkrun && CI=true exec checkrun $(if $(LIST),-list)
 check-all: ## every check, also the long ones (as root, well over an hour); a stopped run continues, and AGAIN=1 starts anew
 	@$(CHECKRUN) -all $(if $(AGAIN),-again)
-check-change: ## what .ci/run runs: the checks that the change since CI_BASE can affect; LIST=1 only names them
-	@$(CHECKRUN) -base '$(CI_BASE)'
-test-with-race:
-	@$(MAKE) --no-print-directory test RACE_PACKAGES='$(AFFECTED)'
+check-change: ## what .ci/run runs: the checks that the change since CI_BASE can affect; LIST=1 only names them, CI_CUTOFF=0 defers none
+	@$(CHECKRUN) -base '$(CI_BASE)' $(if $(CI_CUTOFF),-cutoff $(CI_CUTOFF))
+# The race detector runs in four parts, so that a run can end and continue between them.
+AFFECTED ?= ./...
+AFFECTED_PATHS = $(shell go list $(AFFECTED))
+RACE_ONLY = $(GO_RUN) ./internal/cmd/testrun -only-race -race
+race-libraries:
+	@$(RACE_ONLY) '$(filter-out fengsui/node%,$(AFFECTED_PATHS))'
+race-services:
+	@$(RACE_ONLY) '$(filter-out fengsui/node/cli% fengsui/node/internal/%,$(filter fengsui/node%,$(AFFECTED_PATHS)))'
+race-commands:
+	@$(RACE_ONLY) '$(filter fengsui/node/cli%,$(AFFECTED_PATHS))'
+race-integration:
+	@$(RACE_ONLY) '$(filter fengsui/node/internal/%,$(AFFECTED_PATHS))'
 test-system-with-race:
 	@$(MAKE) --no-print-directory test-skipped PACKAGES='$(AFFECTED)' RACE=1
 debian-tools:
@@ -248,6 +258,11 @@ lab: build ## a story of the simulation (SEED, SCENES) with real processes in ne
 lab-short: ## three scenes of one without move and upgrade, and a small province
 	@$(MAKE) --no-print-directory lab SEED=7 SCENES=3 LAB=-short
 	bin/fengsui demo --shape 1,2,4 --once --json
+
+.PHONY: e2e-province
+SHAPE ?= 1,2,8
+e2e-province: build ## a province (SHAPE, 1,2,8) is run from above: one command configures all counties, and five faults are five rows; as root
+	E2E_BINARY=$(CURDIR)/bin/fengsui FENGSUI_SHAPE=$(SHAPE) $(AS_SHIPPED) -exec 'unshare -m' ./node/cli/demo -count 1 -timeout 30m -run '^TestProvinceIsRunFromAbove$$' -v
 
 bench-county: build ## what a whole county costs with BENCH_RULES, 48 alerts and 200 lines of logs a second
 	E2E_BINARY=$(CURDIR)/bin/fengsui BENCH_RULES=$(BENCH_RULES) $(AS_SHIPPED) ./node/cli/demo -count 1 -run '^TestWholeCounty$$' -v

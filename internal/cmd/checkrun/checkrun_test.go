@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 const exampleChecks = `# stage queue target when subjects
@@ -119,6 +121,43 @@ func TestRunContinuesWithWhatHasNotPassed(t *testing.T) {
 		if ran, err := runAllWithFailure(t, dir, run.failing); ran != run.wantRan || !errors.Is(err, run.wantErr) {
 			t.Errorf("run %d: got %q and the error %v, want %q and %v", i+1, ran, err, run.wantRan, run.wantErr)
 		}
+	}
+}
+
+func TestLateChecksAreNamedAndLeftToCheckAll(t *testing.T) {
+	checks, err := parseChecks("1 main logs affected node\n1 main browser affected node\n2 main test always")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tc := range []struct {
+		cutoff              time.Duration
+		failing, wantPassed string
+		wantErr             error
+	}{
+		{0, "", "logs browser test", nil},
+		{2 * time.Hour, "", "logs browser test", nil},
+		{time.Minute, "", "logs test", nil},
+		{time.Minute, "logs", "test", errIncomplete},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var out strings.Builder
+			dir := t.TempDir()
+			r := &runner{out: &out, logDir: dir, passed: &progress{file: filepath.Join(dir, "passed.txt")}, cutoff: tc.cutoff}
+			r.runMake = func(_ context.Context, c check, _ []string, _ io.Writer) error {
+				<-time.After(time.Hour) // on the simulated clock
+				if c.target == tc.failing {
+					return errors.New("exit status 2")
+				}
+				return nil
+			}
+			err := r.runChecks(t.Context(), checks, wholeTree())
+			if passed := strings.Join(r.passed.targets, " "); passed != tc.wantPassed || !errors.Is(err, tc.wantErr) {
+				t.Errorf("cutoff %v: %q passed with the error %v, want %q and %v", tc.cutoff, passed, err, tc.wantPassed, tc.wantErr)
+			}
+			if isNamed := strings.Contains(out.String(), "runs them: browser\n"); isNamed == r.passed.has("browser") {
+				t.Errorf("cutoff %v: got %q, want the browser check either run or named", tc.cutoff, out.String())
+			}
+		})
 	}
 }
 

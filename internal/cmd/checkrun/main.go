@@ -3,6 +3,7 @@
 //	checkrun [-list] [-base COMMIT]   runs the checks that a change can affect, and those that always run
 //	checkrun [-list] -all [-again]    runs every check; a stopped run continues, unless -again is given
 //
+// After -cutoff, the first form starts only the checks that always run. It names the others, and -all continues with them.
 // The output of each check is kept in .cache/checks, and is printed if the check fails.
 package main
 
@@ -15,12 +16,16 @@ import (
 	"os/signal"
 	"slices"
 	"syscall"
+	"time"
 )
 
 const (
 	checksFile = ".ci/checks.txt"
 	stateDir   = ".cache/checks"
 )
+
+// defaultCutoff leaves the running checks a quarter of an hour, so that .ci/run ends within 45 minutes.
+const defaultCutoff = 30 * time.Minute
 
 var errIncomplete = errors.New("not every check has passed")
 
@@ -38,6 +43,7 @@ func run() error {
 	again := flag.Bool("again", false, "forget which checks have passed")
 	base := flag.String("base", "", "the `commit` from which the change is counted")
 	list := flag.Bool("list", false, "only name the checks that would run")
+	cutoff := flag.Duration("cutoff", defaultCutoff, "when to stop starting the checks that do not always run; 0 = never")
 	flag.Parse()
 
 	text, err := os.ReadFile(checksFile)
@@ -58,6 +64,7 @@ func run() error {
 	if *all {
 		return r.runAllChecks(ctx, checks, *again, *list)
 	}
+	r.cutoff = *cutoff
 	return r.runAffectedChecks(ctx, checks, *base, *list)
 }
 
@@ -100,6 +107,9 @@ func (r *runner) runAffectedChecks(ctx context.Context, checks []check, base str
 	}
 	if base != "" {
 		return nil // nothing says that this base has passed
+	}
+	if len(r.deferred) > 0 {
+		return nil // the next run must select the deferred checks again
 	}
 	return rememberPassedCommit()
 }

@@ -26,11 +26,15 @@ const maxFailureLines = 300
 type runner struct {
 	logDir  string
 	runMake func(ctx context.Context, c check, args []string, log io.Writer) error
+	// cutoff is the time into a run after which affected checks are deferred to make check-all. 0 defers none.
+	cutoff  time.Duration
+	started time.Time
 
-	mu      sync.Mutex
-	out     io.Writer
-	passed  *progress
-	results map[string]bool // by target: whether the check has passed in this run
+	mu       sync.Mutex
+	out      io.Writer
+	passed   *progress
+	results  map[string]bool // by target: whether the check has passed in this run
+	deferred []string
 }
 
 func (r *runner) listChecks(checks []check) {
@@ -45,7 +49,7 @@ func (r *runner) runChecks(ctx context.Context, checks []check, ch change) error
 	if err := os.MkdirAll(r.logDir, 0o755); err != nil {
 		return err
 	}
-	started := time.Now()
+	r.started = time.Now()
 	r.results = map[string]bool{}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -59,7 +63,7 @@ func (r *runner) runChecks(ctx context.Context, checks []check, ch change) error
 		running.Wait()
 		errs = append(errs, queueErrs...)
 	}
-	return errors.Join(errors.Join(errs...), r.printTotals(checks, time.Since(started)))
+	return errors.Join(errors.Join(errs...), r.printTotals(checks, time.Since(r.started)))
 }
 
 func groupByStageAndQueue(checks []check) (stages [][][]check) {
@@ -83,6 +87,9 @@ func (r *runner) runQueue(ctx context.Context, endRun func(), queue []check, ch 
 		if ctx.Err() != nil {
 			return nil
 		}
+		if r.deferIfLate(c) {
+			continue
+		}
 		passed, err := r.runCheck(ctx, c, ch)
 		if err != nil {
 			return err
@@ -92,6 +99,17 @@ func (r *runner) runQueue(ctx context.Context, endRun func(), queue []check, ch 
 		}
 	}
 	return nil
+}
+
+// deferIfLate reports whether a check is left to make check-all. A check that has started always runs to its end.
+func (r *runner) deferIfLate(c check) bool {
+	if c.when != affected || r.cutoff == 0 || time.Since(r.started) < r.cutoff {
+		return false
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.deferred = append(r.deferred, c.target)
+	return true
 }
 
 // runCheck runs one check. The error is about its log or the progress file, and not about the check.
@@ -155,9 +173,12 @@ func (r *runner) printTotals(checks []check, took time.Duration) error {
 			fmt.Fprintf(r.out, "failed: make %s (its output is in %s)\n", c.target, r.logDir)
 		}
 	}
+	if len(r.deferred) > 0 {
+		fmt.Fprintf(r.out, "NOT RUN, because %s had passed; make check-all runs them: %s\n", r.cutoff, strings.Join(r.deferred, " "))
+	}
 	fmt.Fprintf(r.out, "%d of %d checks passed in %s, %d failed, %d are left\n", passed, len(checks),
 		took.Round(time.Second), failed, len(checks)-passed-failed)
-	if passed < len(checks) {
+	if passed+len(r.deferred) < len(checks) {
 		return errIncomplete
 	}
 	return nil

@@ -3,6 +3,7 @@
 //
 //	testrun [-race PACKAGES] [-count N] PACKAGE...   runs every test that needs only Go, and records the skipped ones
 //	testrun [-race PACKAGES] -system [PACKAGE...]    runs the recorded tests; here a skip is a failure
+//	testrun -race PACKAGES -only-race                runs those that need the race detector, and records nothing
 //
 // The first form uses the results that Go has cached, unless -count is given. A test may be skipped in both runs only
 // if it is listed in .ci/skips.txt.
@@ -13,6 +14,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,6 +27,7 @@ const (
 	allowedSkipsFile = ".ci/skips.txt"
 	skippedFile      = ".cache/skipped-tests.txt"
 	reportFile       = ".cache/test-report.txt"
+	raceReportFile   = ".cache/test-race-report.txt"
 	systemReportFile = ".cache/test-system-report.txt"
 )
 
@@ -41,6 +44,7 @@ var slowPackages = []string{
 // runner holds the options for calling go test.
 type runner struct {
 	racePatterns []string // the packages that get the race detector, if they can run several goroutines
+	onlyRace     bool
 	system       bool
 	count        int // if positive, each test runs so many times, in shuffled order
 	out          io.Writer
@@ -52,6 +56,7 @@ func main() {
 		r.racePatterns = strings.Fields(patterns)
 		return nil
 	})
+	flag.BoolVar(&r.onlyRace, "only-race", false, "run only the packages that get the race detector")
 	flag.BoolVar(&r.system, "system", false, "run what the last run skipped")
 	flag.IntVar(&r.count, "count", 0, "run each test so many times, in shuffled order and without cached results")
 	flag.Parse()
@@ -87,10 +92,14 @@ func (r runner) main(patterns []string) error {
 	}
 	res := newResults(r.out)
 	report := reportFile
-	if r.system {
+	switch {
+	case r.system:
 		report = systemReportFile
 		err = r.runSkipped(res, packages, needsRace, allowed)
-	} else {
+	case r.onlyRace:
+		report = raceReportFile
+		err = r.runOnlyRace(res, needsRace)
+	default:
 		err = r.runAll(res, packages, needsRace)
 	}
 	if err != nil {
@@ -156,6 +165,14 @@ func (r runner) runAll(res *results, packages []string, needsRace map[string]boo
 		fmt.Fprintln(&skipped, t.pkg, t.name)
 	}
 	return os.WriteFile(skippedFile, []byte(skipped.String()), 0o644)
+}
+
+// runOnlyRace leaves the record of skipped tests alone, because the system tests need that of the whole run.
+func (r runner) runOnlyRace(res *results, needsRace map[string]bool) error {
+	packages := slices.DeleteFunc(slices.Sorted(maps.Keys(needsRace)), func(p string) bool { return !needsRace[p] })
+	fmt.Fprintf(r.out, "Testing %d packages with the race detector\n", len(packages))
+	res.progress.total = len(packages)
+	return r.run(res, true /* race */, packages)
 }
 
 // runSkipped runs the tests of the packages that the last run skipped, except those that are allowed to skip. Tests
