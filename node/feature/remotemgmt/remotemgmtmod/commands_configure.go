@@ -21,6 +21,8 @@ const (
 	defaultObservationPeriod = time.Minute
 	defaultWait              = 10 * time.Minute
 	sitesPerCanary           = 10
+	// reconnectWait is how long the command waits for a site that has accepted the preview and then lost its link.
+	reconnectWait = 2 * time.Minute
 )
 
 func siteConfigureCommand() command.Command {
@@ -120,13 +122,17 @@ func issueSettings(
 	f.Env.Notef("%s %s version %d issued by %s\n", issued.Kind, issued.Name, issued.Version, issued.Issuer)
 
 	var status api.PolicyStatus
+	awaitedSites := lastSeen{}
+	for _, site := range accepting {
+		awaitedSites[site] = time.Now()
+	}
 	deadline := time.Now().Add(timeout)
 	err = command.Poll(ctx, f.Env, true /* wait */, func() (awaited string, err error) {
 		status, err = c.PolicyStatus(ctx, issued.Issuer, issued.Kind, issued.Name)
 		if time.Now().After(deadline) {
 			return "", err
 		}
-		return describePending(status, accepting), err
+		return awaitedSites.describePending(status, time.Now()), err
 	})
 	if err != nil {
 		return err
@@ -150,14 +156,27 @@ func planWaves(plan api.RolloutPlan, accepting []string, siteCount int) *api.Rol
 	return &plan
 }
 
-// describePending returns a count of the pending sites, or "". A site that has not accepted the preview is not waited for.
-func describePending(status api.PolicyStatus, accepting []string) string {
+// lastSeen holds when each site that has accepted the preview was last reachable. No other site is waited for.
+type lastSeen map[string]time.Time
+
+// describePending notes which sites are reachable, and returns a count of the pending ones, or "".
+func (l lastSeen) describePending(status api.PolicyStatus, now time.Time) string {
 	rollout := status.Policy.Rollout
 	isStopped := rollout != nil && rollout.State != "running" && rollout.State != "finished"
 	pending := 0
 	for _, s := range status.Sites {
-		if slices.Contains(accepting, s.Site) && slices.Contains([]string{"issued", "received", "waiting"}, s.State) {
+		seenAt, isAwaited := l[s.Site]
+		if !isAwaited {
+			continue
+		}
+		switch s.State {
+		case "issued", "received", "waiting":
+			l[s.Site] = now
 			pending++
+		case "unknown":
+			if now.Sub(seenAt) < reconnectWait {
+				pending++
+			}
 		}
 	}
 	if pending == 0 || isStopped {
@@ -175,6 +194,9 @@ func printOutcome(f *command.Flags, status api.PolicyStatus, preview api.PolicyC
 	for i, s := range status.Sites {
 		if s.State != "applied" && !s.Limits.IgnoresSettings {
 			status.Sites[i].Reason = cmp.Or(reasons[s.Site], s.Reason)
+		}
+		if s.State == "unknown" && status.Sites[i].Reason == "" {
+			status.Sites[i].Reason = "no link with it"
 		}
 	}
 	failed := slices.DeleteFunc(slices.Clone(status.Sites), func(s api.PolicySite) bool { return s.State == "applied" })
