@@ -3,6 +3,8 @@ package compat
 import (
 	"context"
 	"encoding/json"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,7 +16,13 @@ import (
 func TestEveryCommandTellsTheTruthAboutLimitedCounties(t *testing.T) {
 	t.Parallel()
 	current := program(t, "COMPAT_CURRENT")
-	province := newTree(t).top(current, "province", "440000")
+	province := newTree(t).node(current, "province")
+	releaseKey := strings.TrimSpace(province.run("bundle", "key", "release.key"))
+	province.run("bundle", "make", "--key", "release.key", "--program", "/bin/true", "--version", "9.0.0", "--out", "next.tar.zst")
+	province.run(province.initArgs("--site", "440000", "--node", "n1", "--set", "upgrade.keys="+releaseKey)...)
+	province.start()
+	rules := httptest.NewServer(http.HandlerFunc(limitedsitestest.ServeRules))
+	defer rules.Close()
 	province.check(os.Mkdir(filepath.Join(province.dir, "up"), 0o700))
 	province.check(os.Mkdir(filepath.Join(province.dir, "down"), 0o700))
 	city := province.child(current, "city", "440100", "--set", "folders.every=1s",
@@ -44,7 +52,13 @@ func TestEveryCommandTellsTheTruthAboutLimitedCounties(t *testing.T) {
 	stop(offline, weekly)
 	province.shows("offline", "topology", "show", limitedsitestest.Offline)
 
-	tester := limitedsitestest.Province{Run: province.runForUser, FindGroup: province.findAlertGroup, HasEventStores: true}
+	tester := limitedsitestest.Province{
+		Run:            province.runForUser,
+		FindGroup:      province.findAlertGroup,
+		HasEventStores: true,
+		Bundle:         "next.tar.zst",
+		RulesURL:       rules.URL,
+	}
 	tester.CheckCommands(t, limitedsitestest.ListNames(), counties...)
 }
 

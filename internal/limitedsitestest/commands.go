@@ -20,7 +20,7 @@ const (
 // command says how to run a command for a county, and what it must print.
 type command struct {
 	// In args, SITE stands for the county's code, GROUP for its alert group, FILE for a new file, and ~ for a space.
-	// TIMEOUT is short if the command must fail.
+	// TIMEOUT is short if the command must fail. BUNDLE and URL come from the [Province].
 	args  string
 	stdin string
 	want  wantedTexts
@@ -36,6 +36,8 @@ const (
 	carriesNoQueries = "it is linked by files, which carry no queries"
 	incomplete       = "not every event store has answered"
 	noReport         = "error: site SITE gives no report: "
+	noCanary         = "error: no canary can be watched"
+	notUpgraded      = "error: the sites that are linked by files are not upgraded"
 	sigmaRule        = "title: t\nlogsource: {product: linux}\ndetection: {s: {message: x}, condition: s}\n"
 	draftRule        = `alert tcp any any -> any any (msg:"quiet"; content:"never seen"; sid:1;)` + "\n"
 )
@@ -86,7 +88,7 @@ var commands = map[string]command{
 	"node status":           {args: "--site SITE", want: notReported},
 	"node support":          {args: "FILE.json --site SITE", want: notReported},
 	"policy check":          {args: "ruleset draft - --site SITE", stdin: draftRule, want: notAnswered},
-	"policy issue":          {args: "ruleset for-SITE - --site SITE", stdin: draftRule},
+	"policy issue":          {args: "ruleset for-SITE - --site SITE", stdin: draftRule, want: notDelivered},
 	"policy label":          {args: "pilot SITE"},
 	"policy status": {args: "ruleset for-SITE --wait", want: wantedTexts{
 		Offline: "SITE - - unknown", OneWay: CannotReceive, Weekly: ArrivesInWeek, "": "SITE - 1 applied",
@@ -122,13 +124,21 @@ var commands = map[string]command{
 	"topology show": {args: "SITE", want: wantedTexts{
 		Offline: "offline", OneWay: "one-way", Weekly: "within 192 hours", NonBlocking: "by choice", Earlier: "0.4.0",
 	}},
-	"triage act":         {args: "hand GROUP --to SITE", want: notDelivered},
-	"triage attacks":     {args: "--site SITE"},
-	"triage list":        {args: "--site SITE", want: wantedTexts{"": "SITE-"}},
-	"triage noisy":       {args: "--site SITE"},
+	"triage act":     {args: "hand GROUP --to SITE", want: notDelivered},
+	"triage attacks": {args: "--site SITE"},
+	"triage list":    {args: "--site SITE", want: wantedTexts{"": "SITE-"}},
+	"triage noisy":   {args: "--site SITE"},
+	"updates enable": {args: "feed-SITE --kind sigma --url URL/SITE.yml --local --canary SITE --observe 1s", want: wantedTexts{
+		Offline: "SITE is offline", OneWay: noCanary, Weekly: noCanary, "": "feed-SITE",
+	}},
+	// The counties do not trust the bundle's key.
+	"upgrade": {args: "BUNDLE --site SITE --yes --wait --timeout 30s", fails: true, want: wantedTexts{
+		Offline: "SITE n1 no unknown", OneWay: notUpgraded, Weekly: notUpgraded, "": "SITE n1 yes failed",
+	}},
 	"vulnerability list": {args: "--site SITE"},
 	"warning list":       {args: "--site SITE"},
 	"warning open":       {args: "test --colour yellow --site SITE"},
+	"website add":        {args: "w-SITE http://localhost/SITE --inside --paused --from SITE", want: notDelivered},
 	"website evidence":   {args: "SITE none", want: wantedTexts{"": "error: not found"}},
 	"website list":       {args: "--site SITE"},
 	"website show":       {args: "none --site SITE", want: wantedTexts{"": "error: not found"}},
@@ -144,8 +154,5 @@ var notForCounties = map[string]string{
 	"policy diff":    "the site is an issuer above",
 	"policy hold":    "the site is an issuer above",
 	"policy show":    "the site is an issuer above",
-	"updates enable": "it downloads a file, and then plans its waves as policy issue does",
-	"upgrade":        "it needs a signed bundle",
 	"uplink address": "the site is a parent",
-	"website add":    "it makes the site call a website",
 }

@@ -1,7 +1,9 @@
 package limitedsitestest
 
 import (
+	"fmt"
 	"maps"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,7 +18,12 @@ type Province struct {
 	FindGroup func(site string) string
 
 	HasEventStores bool
+	Bundle         string // a signed bundle
+	RulesURL       string // of a server with the handler ServeRules
 }
+
+// ServeRules answers every request with a Sigma rule.
+func ServeRules(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, sigmaRule) }
 
 // orders change the tree, and so run last.
 var orders = []string{"topology backup", "topology move", "topology drain", "topology retire"}
@@ -64,7 +71,8 @@ func (p Province) checkCommand(t *testing.T, name, site string) {
 		timeout = "5s"
 	}
 	file := filepath.Join(t.TempDir(), "out")
-	replacer := strings.NewReplacer("SITE", site, "GROUP", group, "FILE", file, "TIMEOUT", timeout, "~", " ")
+	replacer := strings.NewReplacer("SITE", site, "GROUP", group, "FILE", file, "TIMEOUT", timeout,
+		"BUNDLE", p.Bundle, "URL", p.RulesURL, "~", " ")
 	args := strings.Fields(c.args)
 	for i, arg := range args {
 		args[i] = replacer.Replace(arg)

@@ -16,8 +16,10 @@ func TestEveryCommandEndsAndTellsTheTruthAboutEachCounty(t *testing.T) {
 				return result.String(), result.err != nil
 			},
 		}
-		// Only make compat can run the commands that belong to no module.
-		names := slices.DeleteFunc(limitedsitestest.ListNames(), func(name string) bool { return commandsByName()[name].Run == nil })
+		// Only make compat can run the commands that belong to no module, or that need a real program or server.
+		names := slices.DeleteFunc(limitedsitestest.ListNames(), func(name string) bool {
+			return commandsByName()[name].Run == nil || name == "upgrade" || name == "updates enable"
+		})
 		province.CheckCommands(m.t, names, offlineCounty, oneWayCounty, weeklyCounty, nonBlockingCounty)
 	})
 }

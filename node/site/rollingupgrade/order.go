@@ -73,6 +73,7 @@ type Progress struct {
 	// Overtaken is set if the node has ignored the order, because its program was installed after the order was issued.
 	// Its stage is then Done.
 	Overtaken bool `json:"overtaken,omitempty" doc:"with the stage done: the node keeps a program that was installed after the order"`
+	ByFiles   bool `json:"by_files,omitempty" doc:"a link on the way is made of files, so the bundle cannot reach the node"`
 }
 
 // waitReason returns why the node self must wait for the other nodes of its site, or "" if it may upgrade now. No node

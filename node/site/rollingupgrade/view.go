@@ -123,6 +123,9 @@ func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
 			if !slices.Contains([]string{Fetching, Ready, Trying, Done, Failed}, p.Stage) {
 				p.Stage = Unknown
 			}
+			if p.NeedsLocalUpgrade() {
+				p.Detail = "it is linked by files, which carry no bundles: upgrade it there"
+			}
 			// A node is overtaken if it is done with the order, yet runs a version other than the ordered one.
 			p.Overtaken = isOvertaken(o, *p)
 		}
@@ -174,13 +177,20 @@ type Status struct {
 	Nodes   []Progress `json:"nodes"`
 }
 
-// Ended reports whether every site is done, or has stopped at a failure.
+// NeedsLocalUpgrade reports whether the node lacks a bundle that cannot reach it.
+func (p Progress) NeedsLocalUpgrade() bool {
+	return p.ByFiles && (p.Stage == Unknown || p.Stage == Fetching)
+}
+
+// Ended reports whether every site is done, has stopped at a failure, or cannot get the bundle.
 func (s Status) Ended() bool {
 	failedSites := map[string]bool{}
 	for _, p := range s.Nodes {
 		failedSites[p.Site] = failedSites[p.Site] || p.Stage == Failed
 	}
-	return !slices.ContainsFunc(s.Nodes, func(p Progress) bool { return p.Stage != Done && !failedSites[p.Site] })
+	return !slices.ContainsFunc(s.Nodes, func(p Progress) bool {
+		return p.Stage != Done && !failedSites[p.Site] && !p.NeedsLocalUpgrade()
+	})
 }
 
 // Status returns the progress of every node, at this site and below, to which the effective order applies. It considers

@@ -154,6 +154,9 @@ func setUpdateSource(ctx context.Context, c *api.Client, f *command.Flags, s upd
 	if err := SetUpdateSource.Do(ctx, c, SetSourceInput{Name: f.Args[0], Body: s}); err != nil {
 		return err
 	}
+	if s.Rollout != nil {
+		f.Env.WarnOfDelivery(ctx, c, s.Rollout.Canaries)
+	}
 	all, err := Updates.Call(ctx, c, api.NoInput{})
 	var current updates.UpdateSource
 	if i := slices.IndexFunc(all.Sources, func(s updates.UpdateSource) bool { return s.Name == f.Args[0] }); i >= 0 {

@@ -68,8 +68,11 @@ func websiteAddCommand() command.Command {
 			for _, site := range split(from) {
 				entry.ProbeFrom = append(entry.ProbeFrom, identity.Site(site))
 			}
-			return reportDone(f,
-				"is saved", SaveWebsites.Do(ctx, c, api.BodyOf(WebsiteList{Websites: []website.Entry{entry}})))
+			err = SaveWebsites.Do(ctx, c, api.BodyOf(WebsiteList{Websites: []website.Entry{entry}}))
+			if err == nil {
+				f.Env.WarnOfDelivery(ctx, c, split(from))
+			}
+			return reportDone(f, "is saved", err)
 		},
 	}
 }

@@ -61,10 +61,14 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 			if err := confirmBlocks(ctx, f, c, r); err != nil {
 				return err
 			}
-			return issueWithShrinkPrompt(e, f, r.Shrink, func(shrink bool) (api.Policy, error) {
+			err = issueWithShrinkPrompt(e, f, r.Shrink, func(shrink bool) (api.Policy, error) {
 				r.Shrink = shrink
 				return c.IssuePolicy(ctx, r)
 			})
+			if err == nil {
+				f.Env.WarnOfDelivery(ctx, c, r.Targets)
+			}
+			return err
 		},
 	}
 }

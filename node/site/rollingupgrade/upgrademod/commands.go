@@ -165,6 +165,8 @@ func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *ap
 			return errors.New("some nodes were installed after this order, or their clocks are ahead; check the clocks and order it again")
 		case *wait && !s.Ended():
 			return errors.New("the upgrade is still in progress; see `fengsui upgrade status`")
+		case *wait && slices.ContainsFunc(s.Nodes, rollingupgrade.Progress.NeedsLocalUpgrade):
+			return errors.New("the sites that are linked by files are not upgraded: take the bundle there")
 		}
 		return nil
 	}

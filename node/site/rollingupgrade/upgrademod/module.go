@@ -150,6 +150,7 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 			Node:    m.Name,
 			Alive:   m.Alive && s.CanBeAsked(), // files carry no bundles
 			Version: version,
+			ByFiles: s.Limits.ByFiles,
 		})
 	}
 	slices.SortFunc(list, func(a, b rollingupgrade.Progress) int { return strings.Compare(a.Node, b.Node) })
