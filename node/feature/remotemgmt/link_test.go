@@ -33,7 +33,9 @@ func TestSettingsThatCutTheLinkAreTakenBack(t *testing.T) {
 				docs := []policy.DocumentVersions{{
 					Key:      policy.Key{Issuer: "440000", Kind: policy.KindSettings, Name: "a"},
 					Versions: []uint64{1},
-					Load:     func(context.Context, uint64) ([]byte, error) { return []byte("home 10.1.0.0/16\nblocking machine"), nil },
+					Load: func(context.Context, uint64) ([]byte, error) {
+						return []byte("home 10.1.0.0/16\nblocking machine"), nil
+					},
 				}}
 				for pass, want := range tc.wantReasons {
 					verdicts, err := applier.ApplyKind(t.Context(), policy.KindSettings, docs)
