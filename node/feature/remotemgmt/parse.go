@@ -14,8 +14,8 @@ import (
 
 const policyBytesMax = 64 << 10
 
-// wordPattern matches a word, in which double quotes may enclose spaces.
-var wordPattern = regexp.MustCompile(`(?:[^\s"]|"[^"]*")+`)
+// wordPattern matches a word, in which double quotes may enclose spaces. Chinese input methods type wide spaces.
+var wordPattern = regexp.MustCompile(`(?:[^\s\p{Zs}"]|"[^"]*")+`)
 
 // Parse reads a policy of settings. Each line is a comment or one of:
 //

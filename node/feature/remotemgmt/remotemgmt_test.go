@@ -58,6 +58,13 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
+func TestWideSpacesSeparateWords(t *testing.T) {
+	got, err := Parse([]byte("home\u300010.1.0.0/16\u00a010.2.0.0/16"))
+	if want := []string{"10.1.0.0/16", "10.2.0.0/16"}; err != nil || !slices.Equal(got.HomeNetworks, want) {
+		t.Errorf("got the home networks %q and %v, want %q", got.HomeNetworks, err, want)
+	}
+}
+
 func TestReportHasNoSecretsOrPersonalData(t *testing.T) {
 	secrets := []string{"hunter2secret", "0123456789abcdefghij", "13812345678", "11010519491231002X", "chenzhiyuan"}
 	report := NodeReport{

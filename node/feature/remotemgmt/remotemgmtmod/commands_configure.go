@@ -76,14 +76,20 @@ Sites that join a --tier later get the settings too. fengsui policy withdraw set
 }
 
 func previewSettings(ctx context.Context, c *api.Client, r api.PolicyRequest) (api.PolicyCheck, error) {
-	status, err := c.Status(ctx)
+	tree, err := c.Topology(ctx)
 	if err != nil {
 		return api.PolicyCheck{}, err
 	}
+	// A mistyped code would select no site, and so nothing would fail.
+	for _, target := range r.Targets {
+		if tree.Find(target).Site == "" {
+			return api.PolicyCheck{}, command.Usagef("no site %q is known here", target)
+		}
+	}
 	r.Rollout = nil // the waves depend on the answers
 	preview, err := policymod.CheckPolicy.Call(ctx, c, api.BodyOf(api.PolicyCheckRequest{PolicyRequest: r}))
-	if err == nil && slices.ContainsFunc(preview.Sites, func(s api.SiteCheck) bool { return s.Site == status.Site }) {
-		err = command.Usagef("the targets include this site, %s: name sites below it, or add a --tier", status.Site)
+	if err == nil && slices.ContainsFunc(preview.Sites, func(s api.SiteCheck) bool { return s.Site == tree.Site }) {
+		err = command.Usagef("the targets include this site, %s: name sites below it, or add a --tier", tree.Site)
 	}
 	return preview, err
 }
