@@ -3,6 +3,7 @@ package compat
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -21,7 +22,9 @@ func TestEveryCommandTellsTheTruthAboutLimitedCounties(t *testing.T) {
 	province.run("bundle", "make", "--key", "release.key", "--program", "/bin/true", "--version", "9.0.0", "--out", "next.tar.zst")
 	province.run(province.initArgs("--site", "440000", "--node", "n1", "--set", "upgrade.keys="+releaseKey)...)
 	province.start()
-	rules := httptest.NewServer(http.HandlerFunc(limitedsitestest.ServeRules))
+	rules := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, limitedsitestest.SigmaRule)
+	}))
 	defer rules.Close()
 	province.check(os.Mkdir(filepath.Join(province.dir, "up"), 0o700))
 	province.check(os.Mkdir(filepath.Join(province.dir, "down"), 0o700))

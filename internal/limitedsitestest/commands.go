@@ -38,7 +38,7 @@ const (
 	noReport         = "error: site SITE gives no report: "
 	noCanary         = "error: no canary can be watched"
 	notUpgraded      = "error: the sites that are linked by files are not upgraded"
-	sigmaRule        = "title: t\nlogsource: {product: linux}\ndetection: {s: {message: x}, condition: s}\n"
+	SigmaRule        = "title: t\nlogsource: {product: linux}\ndetection: {s: {message: x}, condition: s}\n"
 	draftRule        = `alert tcp any any -> any any (msg:"quiet"; content:"never seen"; sid:1;)` + "\n"
 )
 
@@ -104,7 +104,7 @@ var commands = map[string]command{
 	"risk posture":    {args: "--site SITE"},
 	"risk threats":    {args: "--site SITE"},
 	"search save":     {args: "at-SITE * --scope SITE"},
-	"sigma hunt":      {args: "- --scope SITE", stdin: sigmaRule, want: notAnswered, needsAnswer: true},
+	"sigma hunt":      {args: "- --scope SITE", stdin: SigmaRule, want: notAnswered, needsAnswer: true},
 	"site configure": {args: "evidence-SITE evidence~on --site SITE --yes --timeout TIMEOUT", fails: true, want: wantedTexts{
 		Offline: "no link with it", OneWay: carriesNoQueries, Weekly: carriesNoQueries, NonBlocking: "uplink allow change", Earlier: "upgrade it",
 	}},

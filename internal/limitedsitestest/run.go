@@ -1,9 +1,7 @@
 package limitedsitestest
 
 import (
-	"fmt"
 	"maps"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,11 +17,8 @@ type Province struct {
 
 	HasEventStores bool
 	Bundle         string // a signed bundle
-	RulesURL       string // of a server with the handler ServeRules
+	RulesURL       string // of a server that answers every request with SigmaRule
 }
-
-// ServeRules answers every request with a Sigma rule.
-func ServeRules(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, sigmaRule) }
 
 // orders change the tree, and so run last.
 var orders = []string{"topology backup", "topology move", "topology drain", "topology retire"}
