@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 // patience is for one command.
@@ -24,6 +26,7 @@ type step struct {
 var (
 	prompt     = regexp.MustCompile(`^([a-z])# (.*)`)
 	repeatable = regexp.MustCompile(`^(fengsui[ -]\w+ (status|show|list|nodes|reconcile|doctor|backup)|journalctl)`)
+	caseNumber = regexp.MustCompile(`\b(\d{6})-20\d\d-(\d{4})\b`)
 	varies     = regexp.MustCompile(
 		`\d{4}-\d\d-\d\d[ T][\d:.]+|(\d\d-\d\d )?\d\d:\d\d:\d\d|\d{8}T\d{6}Z|` +
 			`[0-9a-f]{64}|([A-Z2-7]{5}-){10}[A-Z2-7]{5}`)
@@ -61,7 +64,7 @@ func missing(printed []string, output string) string {
 	plain := func(s string) string { return strings.Join(strings.Fields(varies.ReplaceAllString(s, "*")), " ") }
 	lines := strings.Split(output, "\n")
 	for _, want := range printed {
-		form := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(plain(want)), "…", ".*") + "$")
+		form := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(plain(updateCaseYears(want))), "…", ".*") + "$")
 		i := slices.IndexFunc(lines, func(line string) bool { return form.MatchString(plain(line)) })
 		if i < 0 {
 			return want
@@ -85,10 +88,16 @@ func (r *room) play(page string, fill ...string) string {
 	return all.String()
 }
 
+// updateCaseYears gives the case numbers of a page the year in which the test opens its cases.
+func updateCaseYears(text string) string {
+	year := time.Now().In(chinatime.Zone()).Format("2006")
+	return caseNumber.ReplaceAllString(text, "${1}-"+year+"-${2}")
+}
+
 // runStep runs the shell code of a step, compares the result with the page, and returns the output.
 func (r *room) runStep(page string, s step, code string) string {
 	for began := time.Now(); ; <-time.After(300*time.Millisecond + time.Since(began)/20) {
-		out, err := r.machine(s.machine)(code)
+		out, err := r.machine(s.machine)(updateCaseYears(code))
 		lacks := missing(s.printed, out)
 		if lacks == "" && (err != nil) == s.mustFail {
 			r.t.Logf("%.1fs %s# %s\n%s", time.Since(began).Seconds(), s.machine, s.command, out)
