@@ -24,7 +24,7 @@ const (
 	stateDir   = ".cache/checks"
 )
 
-// defaultCutoff leaves the running checks a quarter of an hour, so that .ci/run ends within 45 minutes.
+// defaultCutoff aims at a run of 45 minutes. It is no limit, because a check that has started runs to its end.
 const defaultCutoff = 30 * time.Minute
 
 var errIncomplete = errors.New("not every check has passed")
