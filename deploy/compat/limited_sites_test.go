@@ -3,7 +3,9 @@ package compat
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -89,15 +91,19 @@ func (n *node) childByFiles(name, site string, more ...string) *node {
 	return c.start()
 }
 
-// runForUser returns all that a command prints, with "error: " before the text of an error.
-func (n *node) runForUser(name string, args []string, stdin string) (string, bool) {
-	ctx, cancel := context.WithTimeout(n.Context(), patience)
+// runForUser runs a command until it ends or ctx interrupts it, and reports whether it has failed.
+func (n *node) runForUser(ctx context.Context, name string, args []string, stdin string, output io.Writer) bool {
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	c := n.command(ctx, append(strings.Fields(name), args...)...)
 	c.Stdin = strings.NewReader(stdin)
-	output, err := c.CombinedOutput()
-	n.check(ctx.Err())
-	return strings.ReplaceAll(string(output), "fengsui: "+name+": ", "error: "), err != nil
+	c.Stdout = output
+	c.Stderr = output
+	err := c.Run()
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		n.Fatalf("%s %q did not end within %s", name, args, patience)
+	}
+	return err != nil
 }
 
 func (n *node) findAlertGroup(site string) string {

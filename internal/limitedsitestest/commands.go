@@ -27,6 +27,8 @@ type command struct {
 	fails bool // the command fails for every county; otherwise only if the wanted text begins with "error: "
 	// needsAnswer marks a command that also fails if the county's event store does not answer.
 	needsAnswer bool
+	// interruptAt is the text after which a command that never ends by itself is interrupted. It must be printed.
+	interruptAt string
 }
 
 // wantedTexts holds a text that a command must print for one county, under its code, or for the others, under "".
@@ -48,6 +50,11 @@ var (
 	notReported  = wantedTexts{
 		Offline: noReport, OneWay: noReport + carriesNoQueries, Weekly: noReport + carriesNoQueries, Earlier: noReport,
 	}
+	notArrived = wantedTexts{
+		Offline: "SITE is offline, and its records come when it is back",
+		OneWay:  "the records of SITE come with its next files",
+		Weekly:  "the records of SITE come with its next files, which may take 192 hours",
+	}
 	// notConnectable is what an order prints that gives a county another link.
 	notConnectable = wantedTexts{
 		Offline: "error: not done within 5s: SITE has not",
@@ -59,6 +66,7 @@ var (
 // Most commands read the province's copy of what a county has delivered, and so do not depend on its link.
 var commands = map[string]command{
 	"alert list":            {args: "--site SITE", want: wantedTexts{"": "SITE/n1"}},
+	"alert tail":            {args: "--from-start --site SITE", want: notArrived, interruptAt: "SITE/n1"},
 	"asset list":            {args: "--site SITE"},
 	"asset relations":       {args: "--site SITE", want: wantedTexts{"": "error: not found"}},
 	"asset show":            {args: "10.1.0.1 --site SITE", want: wantedTexts{Offline: incomplete, OneWay: incomplete, Weekly: incomplete}},
@@ -147,7 +155,6 @@ var commands = map[string]command{
 // notForCounties gives the reason why each of these commands is not run, although it names a site.
 var notForCounties = map[string]string{
 	"agent":          "it runs on a host, and names the site that it reports to",
-	"alert tail":     "it runs until it is interrupted, and reads what alert list does",
 	"node init":      "the site is the new node's own",
 	"setup":          "the site is the new node's own",
 	"visitor admit":  "the site is one above",

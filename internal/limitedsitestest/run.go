@@ -1,17 +1,21 @@
 package limitedsitestest
 
 import (
+	"context"
+	"io"
 	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
 // Province is the top of a tree with the counties.
 type Province struct {
-	// Run runs a command, and returns all that it prints. The text of an error follows "error: ".
-	Run func(name string, args []string, stdin string) (output string, failed bool)
+	// Run runs a command until it ends or ctx interrupts it, and writes all that it prints to output. The text of an
+	// error follows "error: " or the command's name.
+	Run func(ctx context.Context, name string, args []string, stdin string, output io.Writer) (failed bool)
 	// FindGroup returns the ID of a county's alert group.
 	FindGroup func(site string) string
 
@@ -72,8 +76,34 @@ func (p Province) checkCommand(t *testing.T, name, site string) {
 	for i, arg := range args {
 		args[i] = replacer.Replace(arg)
 	}
-	output, failed := p.Run(name, args, c.stdin)
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	terminal := &interruptingWriter{trigger: replacer.Replace(c.interruptAt), interrupt: interrupt}
+	failed := p.Run(ctx, name, args, c.stdin, terminal)
+	output := strings.ReplaceAll(terminal.output.String(), "fengsui: "+name+": ", "error: ")
+	if c.interruptAt != "" {
+		failed = ctx.Err() == nil // it has ended without printing the text
+	}
 	if !strings.Contains(strings.Join(strings.Fields(output), " "), want) || failed != mustFail {
 		t.Errorf("%s %q printed:\n%s\nwant %q and failure %v", name, args, output, want, mustFail)
 	}
+}
+
+// interruptingWriter collects a command's output, and interrupts the command once that contains the trigger.
+type interruptingWriter struct {
+	trigger   string // if empty, the command is never interrupted
+	interrupt func()
+
+	mu     sync.Mutex
+	output strings.Builder
+}
+
+func (w *interruptingWriter) Write(p []byte) (int, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.output.Write(p)
+	if w.trigger != "" && strings.Contains(w.output.String(), w.trigger) {
+		w.interrupt()
+	}
+	return len(p), nil
 }

@@ -216,6 +216,23 @@ func (s TopologySite) DescribeBlockDelivery() string {
 	return s.DescribeDelivery()
 }
 
+// DescribeArrival says why the site's new records do not arrive here at once. It returns "" if they do, or if the site
+// is not known.
+func (s TopologySite) DescribeArrival() string {
+	switch {
+	case s.Site == "":
+		return ""
+	case s.Limits.ByFiles && s.Limits.Delay > time.Hour:
+		hours := int(math.Ceil(s.Limits.Delay.Hours()))
+		return fmt.Sprintf("the records of %s come with its next files, which may take %d hours", s.Site, hours)
+	case !s.IsReachable():
+		return fmt.Sprintf("%s is offline, and its records come when it is back", s.Site)
+	case s.Limits.ByFiles:
+		return fmt.Sprintf("the records of %s come with its next files", s.Site)
+	}
+	return ""
+}
+
 // SignedTopology is a signed topology document as PEM text.
 type SignedTopology struct {
 	PEM string `json:"pem" maxLength:"900000"`

@@ -88,6 +88,15 @@ func (n *simNode) runCommand(name, args, stdin string) commandResult {
 }
 
 func (n *simNode) runCommandWithArgs(name string, args []string, stdin string) commandResult {
+	n.s.t.Helper()
+	var stdout, stderr strings.Builder
+	env := command.Env{Stdin: strings.NewReader(stdin), Stdout: &stdout, Stderr: &stderr}
+	err := n.runCommandInEnv(n.s.t.Context(), env, name, args)
+	return commandResult{stdout.String(), stderr.String(), err}
+}
+
+// runCommandInEnv runs a command until it ends or ctx interrupts it.
+func (n *simNode) runCommandInEnv(ctx context.Context, env command.Env, name string, args []string) error {
 	t := n.s.t
 	t.Helper()
 	c, isKnown := commandsByName()[name]
@@ -114,17 +123,16 @@ func (n *simNode) runCommandWithArgs(name string, args []string, stdin string) c
 	})
 	client := api.NewClientWithDialer("pipe", listener.dial)
 
-	ctx, cancel := context.WithTimeout(t.Context(), commandTimeMax)
+	ctx, cancel := context.WithTimeout(ctx, commandTimeMax)
 	defer cancel()
-	var stdout, stderr strings.Builder
-	env := command.Env{Stdin: strings.NewReader(stdin), Stdout: &stdout, Stderr: &stderr, TestClient: client}
+	env.TestClient = client
 	env = env.Begin(ctx, name)
 	err := env.End(c.Run(ctx, env, args))
-	if ctx.Err() != nil {
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		t.Errorf("%s %s did not end within %s", name, args, commandTimeMax)
 	}
 	sure(0, errors.Join(client.Close(), server.Close()))
-	return commandResult{stdout.String(), stderr.String(), err}
+	return err
 }
 
 // wantOutput runs a command that must succeed and print each of the given texts.

@@ -279,6 +279,9 @@ func alertTailCommand() command.Command {
 			if err != nil {
 				return err
 			}
+			if *origin != "" {
+				e.WarnOfArrival(ctx, c, *origin)
+			}
 			request := api.TailRequest{Origin: *origin, Expr: strings.Join(f.Args, " ")}
 			if *fromStart {
 				request.After = api.TailStart
