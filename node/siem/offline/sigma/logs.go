@@ -192,7 +192,13 @@ func (r *reader) readFile(path string, emit func(*event.Event)) error {
 		r.processes.Observe(e)
 		emit(e)
 	}
-	if err := r.readMembers(logfile.NewArchive(f), track); err != nil {
+	read := func(emit func(*event.Event)) error { return r.readMembers(logfile.NewArchive(f), emit) }
+	if info, statErr := f.Stat(); statErr == nil && info.Mode().IsRegular() {
+		err = readAhead(read, track)
+	} else {
+		err = read(track) // the events of a pipe must not wait for a batch to fill
+	}
+	if err != nil {
 		return fmt.Errorf("read logs: %s: %w", path, err)
 	}
 	if r.damagedRecords > damagedBefore {
