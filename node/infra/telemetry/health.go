@@ -99,6 +99,8 @@ type Finding struct {
 	Name   string
 	State  State
 	Detail string
+	// TimedOut is set if the check has not answered in time. The component may then only be slow.
+	TimedOut bool
 }
 
 // Report holds every finding and the worst state among them.
@@ -126,7 +128,7 @@ func (h *Health) report(ctx context.Context) Report {
 	for i, c := range checks {
 		results[i] = make(chan Finding, 1)
 		if c.busy {
-			results[i] <- Finding{c.name, Failing, "the previous check has not returned"}
+			results[i] <- Finding{Name: c.name, State: Failing, Detail: "the previous check has not returned", TimedOut: true}
 			continue
 		}
 		c.busy = true
@@ -141,7 +143,7 @@ func (h *Health) report(ctx context.Context) Report {
 	h.mu.Unlock()
 	var r Report
 	for i, c := range checks {
-		f := Finding{c.name, Failing, fmt.Sprintf("no answer in %s", h.timeout)}
+		f := Finding{Name: c.name, State: Failing, Detail: fmt.Sprintf("no answer in %s", h.timeout), TimedOut: true}
 		select {
 		case f = <-results[i]:
 		case <-ctx.Done():
@@ -158,5 +160,6 @@ func (h *Health) report(ctx context.Context) Report {
 
 func runCheck(ctx context.Context, c *registeredCheck) Finding {
 	s, detail := c.check(ctx)
-	return Finding{c.name, s, detail}
+	// A check that obeys its context fails with that context's error.
+	return Finding{Name: c.name, State: s, Detail: detail, TimedOut: s != OK && ctx.Err() != nil}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"fengsui/cascade/wire"
 	"fengsui/federation/cluster"
@@ -61,7 +62,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	default:
 		addProblem(sitehealth.Ledger, api.SiteStuck, refusal.Why)
 	}
-	for _, f := range m.Health.Report(ctx).Findings {
+	for _, f := range m.timeouts.Filter(time.Now(), m.Health.Report(ctx).Findings) {
 		// The summary that the site sends along with this report already covers links, clocks and the sites below.
 		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name)
 		// Degraded capture is reported by the loop over the blind spots below.

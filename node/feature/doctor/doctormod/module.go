@@ -34,6 +34,7 @@ import (
 	"fengsui/node/site/membership"
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/policy/policymod"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/storagemod"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -63,6 +64,7 @@ type Module struct {
 	tester     *selftest.Tester
 	verifying  sync.Mutex            // held while attack samples are run
 	areas      *coverage.Assignments // the network areas (WAN, MAN, cloud) that each probe is assigned to watch
+	timeouts   sitehealth.TimeoutFilter
 }
 
 // New returns the module, not yet open.
