@@ -20,6 +20,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/enrol"
 	"fengsui/node/config"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/infra/lifecycle"
@@ -62,6 +63,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		Metrics:    telemetry.NewRegistry(),
 		Health:     telemetry.NewHealth(healthOrder...),
 		Lifecycle:  lifecycle.New(opt.Logger),
+		Jobs:       &background.Runner{Logger: opt.Logger},
 	}
 	// Live holds the current configuration, which a reload compares with the file. Store a copy there, because the
 	// settings module later modifies cfg.

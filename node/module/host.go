@@ -23,6 +23,7 @@ import (
 	"fengsui/node/auth/enrol"
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/infra/limits"
@@ -55,6 +56,7 @@ type Host struct {
 	Health     *telemetry.Health
 	RecentLog  *telemetry.RecentLog
 	Lifecycle  *lifecycle.Runner
+	Jobs       *background.Runner // runs recurring work, and reports the jobs that keep failing
 	Inventory  *datadir.Inventory // lists the data directory's files; damaged files are reported to it
 
 	// These fields are set by the mesh module, which connects the site's nodes and opens first. Ledger is the site's

@@ -52,6 +52,7 @@ func (m *Mesh) openComponents() error {
 		// Final is the error after which the cluster is not reopened.
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
+	m.Jobs.Cluster = m.Cluster
 	// The ledger is the site's replicated database. Its commands pass through two wrappers. The first marks each
 	// command that is proposed while this node's clock is not trusted. The second makes retried changes idempotent.
 	// It exempts the commands that only prepare for a change, such as storing one piece of a large policy in advance.
