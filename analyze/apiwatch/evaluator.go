@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/dataclass"
 	"fengsui/analyze/personal"
+	"fengsui/internal/strutil"
 )
 
 // Kinds of vulnerability.
@@ -110,7 +111,7 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	// response with more than three members counts as substantial. Login and captcha paths are exempt, because callers
 	// use them before they have credentials.
 	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.OccurIn(dataclass.NameOf(v.Path)) &&
-		!containsAny(strings.ToLower(v.Path), "login", "captcha")
+		!strutil.ContainsAny(strings.ToLower(v.Path), "login", "captcha")
 	disclosesData := len(hits) > 0 || disclosedGrade >= dataclass.Sensitive
 	if v.Anonymous && (disclosesData || modifies || privatePath) {
 		v.addVulnerability(NoLogin, "")

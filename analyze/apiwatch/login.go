@@ -8,11 +8,8 @@ import (
 
 	"fengsui/analyze/dataclass"
 	"fengsui/capture/password"
+	"fengsui/internal/strutil"
 )
-
-func containsAny(text string, parts ...string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
-}
 
 // credentials returns all values in the request that may authenticate the caller, or "" if there are none.
 func (pc *parsedCall) credentials() string {
@@ -24,7 +21,7 @@ func (pc *parsedCall) credentials() string {
 		// Skip placeholders and CSRF tokens. Unless anyName is set, the name must contain a credential word or end in a
 		// password word.
 		isPlaceholder := value == "" || value == "null" || value == "undefined"
-		if isPlaceholder || containsAny(string(words), "csrf", "xsrf") {
+		if isPlaceholder || strutil.ContainsAny(string(words), "csrf", "xsrf") {
 			return
 		}
 		if anyName || pc.vocabulary.Credentials.OccurIn(words) || pc.vocabulary.Passwords.MatchEnd(words) {
@@ -42,7 +39,8 @@ func (pc *parsedCall) credentials() string {
 		name, value, _ := strings.Cut(strings.TrimSpace(cookie), "=")
 		// A session cookie may have any name, so every long value counts, except in the cookies of analytics services
 		// and load balancers.
-		mayBeSession := len(value) >= 16 && !containsAny(name, "_ga", "_gid", "Hm_", "CNZZ", "UM_", "BIGip", "SERVERID")
+		mayBeSession := len(value) >= 16 &&
+			!strutil.ContainsAny(name, "_ga", "_gid", "Hm_", "CNZZ", "UM_", "BIGip", "SERVERID")
 		collect(name, value, mayBeSession)
 	}
 	for _, p := range pc.parameters {
@@ -58,7 +56,7 @@ func (pc *parsedCall) failed() bool {
 	if pc.status >= 300 {
 		// A redirect is a failure only if it leads to a login or an error page.
 		return pc.status >= 400 ||
-			containsAny(strings.ToLower(pc.response.headers["location"]), "login", "signin", "error", "fail")
+			strutil.ContainsAny(strings.ToLower(pc.response.headers["location"]), "login", "signin", "error", "fail")
 	}
 	// A member is a named value in the response body. Only top-level members describe the result of the call.
 	for _, m := range pc.members {
@@ -86,7 +84,8 @@ func (pc *parsedCall) failed() bool {
 }
 
 func hasErrorText(text string) bool {
-	return containsAny(text, "错误", "失败", "不正确", "不存在", "未登录", "无权", "fail", "error", "invalid", "incorrect", "wrong",
+	return strutil.ContainsAny(text, "错误", "失败", "不正确", "不存在", "未登录", "无权", "fail", "error", "invalid",
+		"incorrect", "wrong",
 		"denied", "unauthor")
 }
 
@@ -101,7 +100,7 @@ func (pc *parsedCall) loginSucceeded() bool {
 	page := bytes.ToLower(decodeBody(pc.response.body))
 	// The page must set a cookie, have no password field and, if it is short, contain no error text.
 	return pc.response.headers["set-cookie"] != "" &&
-		!containsAny(string(page), "type=password", `type="password`, "type='password") &&
+		!strutil.ContainsAny(string(page), "type=password", `type="password`, "type='password") &&
 		(len(page) > 1024 || !hasErrorText(string(page)))
 }
 
@@ -126,7 +125,7 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 		// The name is that of a password. Skip flags such as "remember password", and the old password of a change. In
 		// p.words, a space precedes each word, so " old" matches only at the start of a word.
 		case len(p.value) > 2 && p.value != "true" && p.value != "false" &&
-			!containsAny(string(p.words), " old", " current", " remember"):
+			!strutil.ContainsAny(string(p.words), " old", " current", " remember"):
 			secret = p
 		}
 	}

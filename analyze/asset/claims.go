@@ -36,9 +36,9 @@ func (l *Listener) addTrafficClaims(e *event.Event, summary *eventSummary) {
 	case "krb5":
 		l.addMachineAccount(e, summary.client)
 	case "smb":
-		if string(rawValue(e, event.SMBStatusCode)) == "0x0" {
-			l.addName(e, hostmap.SourceNTLM, summary.client, rawValue(e, event.SMBNtlmsspHost))
-			l.addName(e, hostmap.SourceNTLM, summary.server, rawValue(e, event.SMBNtlmsspServer))
+		if string(e.FindRaw(event.SMBStatusCode)) == "0x0" {
+			l.addName(e, hostmap.SourceNTLM, summary.client, e.FindRaw(event.SMBNtlmsspHost))
+			l.addName(e, hostmap.SourceNTLM, summary.server, e.FindRaw(event.SMBNtlmsspServer))
 		}
 	case event.KindDNS:
 		// Use only the answers of a DNS server inside the site's networks.
@@ -50,8 +50,8 @@ func (l *Listener) addTrafficClaims(e *event.Event, summary *eventSummary) {
 
 // addMachineAccount records the name of a client that has got a Kerberos ticket for a machine's account, such as PC1$.
 func (l *Listener) addMachineAccount(e *event.Event, client netip.Addr) {
-	account, _, _ := bytes.Cut(rawValue(e, event.UserName), []byte("@"))
-	if bytes.HasSuffix(account, []byte("$")) && string(rawValue(e, event.EventOutcome)) == "success" {
+	account, _, _ := bytes.Cut(e.FindRaw(event.UserName), []byte("@"))
+	if bytes.HasSuffix(account, []byte("$")) && string(e.FindRaw(event.EventOutcome)) == "success" {
 		l.addName(e, hostmap.SourceKerberos, client, account)
 	}
 }
@@ -72,7 +72,7 @@ func (l *Listener) addDNSAnswer(e *event.Event) {
 			answers++
 		}
 	}
-	recordType := string(rawValue(e, event.DNSAnswersType))
+	recordType := string(e.FindRaw(event.DNSAnswersType))
 	if answers != 1 || (recordType != "A" && recordType != "AAAA") || bytes.Count(name, []byte(".")) < minDots {
 		return
 	}
@@ -84,15 +84,15 @@ func (l *Listener) addDNSAnswer(e *event.Event) {
 // addLogClaims records the names and addresses that a log shows for its own host, and those that a domain controller, a
 // DHCP server or a VPN server logs for its clients.
 func (l *Listener) addLogClaims(e *event.Event, summary *eventSummary) {
-	switch string(rawValue(e, event.EventAction)) {
+	switch string(e.FindRaw(event.EventAction)) {
 	case "dhcpack", "dhcpreply":
-		l.addLeaseClaim(e, addressValue(e, event.DHCPAssignedIP))
+		l.addLeaseClaim(e, e.FindAddress(event.DHCPAssignedIP))
 	case "vpn_address_assigned":
 		l.addVPNClaims(e, summary.client)
 	}
-	host := rawValue(e, event.WinlogComputerName)
+	host := e.FindRaw(event.WinlogComputerName)
 	if host == nil {
-		host = rawValue(e, event.HostName)
+		host = e.FindRaw(event.HostName)
 	}
 	if bytes.IndexByte(host, '.') > 0 {
 		l.addClaim(e, hostmap.SourceDomain, netip.Addr{}, maphash.Bytes(l.seed, host), func() hostmap.Claim {
@@ -106,7 +106,7 @@ func (l *Listener) addLogClaims(e *event.Event, summary *eventSummary) {
 	if rename, ok := hostmap.RenameOf(e); ok {
 		l.addDistinctClaim(e, rename)
 	}
-	sender := addressValue(e, event.Sender)
+	sender := e.FindAddress(event.Sender)
 	l.addName(e, hostmap.SourceSender, sender, host)
 	l.addName(e, hostmap.SourceLog, l.statedAddress(e, host, sender), host)
 
@@ -138,7 +138,7 @@ func (l *Listener) statedAddress(e *event.Event, host []byte, sender netip.Addr)
 		return netip.Addr{}
 	}
 	// If the shipper forwards the events of another host, host.ip holds the shipper's own addresses.
-	shipper := rawValue(e, event.HostHostname)
+	shipper := e.FindRaw(event.HostHostname)
 	if shipper != nil && !bytes.EqualFold(firstLabel(shipper), firstLabel(host)) {
 		return netip.Addr{}
 	}
@@ -215,22 +215,6 @@ func (l *Listener) addClaim(
 func firstLabel(name []byte) []byte {
 	label, _, _ := bytes.Cut(name, []byte("."))
 	return label
-}
-
-// rawValue returns the text of a field without copying it, or nil.
-func rawValue(e *event.Event, name event.Name) []byte {
-	if f := e.Find(name); f != nil {
-		return e.Raw(f)
-	}
-	return nil
-}
-
-// addressValue returns the zero address if the field is absent or is not an address.
-func addressValue(e *event.Event, name event.Name) netip.Addr {
-	if f := e.Find(name); f != nil {
-		return e.Address(f).Unmap()
-	}
-	return netip.Addr{}
 }
 
 // hasCustomValue reports whether the named field, which is not in the event dictionary, equals value, ignoring case.

@@ -17,7 +17,7 @@ import (
 // addDHCPMessage records the name in a client's message, and a lease of DHCPv6. addLease records those of IPv4.
 func (l *Listener) addDHCPMessage(e *event.Event) {
 	if e.Text(event.DHCPDHCPType) == "reply" {
-		l.addLeaseClaim(e, addressValue(e, event.DHCPAssignedIP))
+		l.addLeaseClaim(e, e.FindAddress(event.DHCPAssignedIP))
 	}
 	request := hostmap.Claim{Source: hostmap.SourceRequest, Mark: leaseMarkOf(e)}.WithName(leaseNameOf(e))
 	if e.Text(event.DHCPType) == "request" && request.Mark != "" && request.Name != "" {
@@ -40,7 +40,7 @@ func (l *Listener) addLeaseClaim(e *event.Event, a netip.Addr) {
 
 // leaseNameOf returns the client's name. Chinese Windows sends it in GBK.
 func leaseNameOf(e *event.Event) string {
-	name := rawValue(e, event.DHCPHostname)
+	name := e.FindRaw(event.DHCPHostname)
 	if !utf8.Valid(name) {
 		name = usertext.PlainText(name)
 	}

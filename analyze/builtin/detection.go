@@ -8,6 +8,7 @@ package builtin
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
+	"fengsui/internal/bilingual"
 )
 
 // Part is a group of detections that one engine runs.
@@ -22,10 +23,7 @@ const (
 )
 
 // Text is one text in both languages.
-type Text struct {
-	ZH string `json:"zh"`
-	EN string `json:"en"`
-}
+type Text bilingual.Text
 
 // Detection describes one built-in rule.
 type Detection struct {

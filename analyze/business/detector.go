@@ -155,7 +155,7 @@ func (ev *evaluator) Event(e *event.Event) {
 // matchByServer finds the systems whose server is the event's destination. If the destination machine belongs to some
 // systems but none of them lists the port, it runs their OddPort check, which reports unexpected open ports.
 func (ev *evaluator) matchByServer(e *event.Event) {
-	candidates := ev.servers[addressOf(e, event.DestinationIP)]
+	candidates := ev.servers[e.FindAddress(event.DestinationIP)]
 	if len(candidates) == 0 {
 		return
 	}
@@ -168,7 +168,7 @@ func (ev *evaluator) matchByServer(e *event.Event) {
 	if len(ev.matched) == 0 && PortAnswered(e) {
 		for _, system := range candidates {
 			if a := system.checkOddPort(server, timeOf(e)); a != nil {
-				ev.raise(a, e, addressOf(e, event.SourceIP))
+				ev.raise(a, e, e.FindAddress(event.SourceIP))
 			}
 		}
 	}
@@ -197,17 +197,10 @@ func (ev *evaluator) raise(a *alert.Alert, e *event.Event, source netip.Addr) {
 	ev.emit(a)
 }
 
-func addressOf(e *event.Event, name event.Name) netip.Addr {
-	if f := e.Find(name); f != nil {
-		return e.Address(f).Unmap()
-	}
-	return netip.Addr{}
-}
-
 // ServerOf returns the destination address and port of an event.
 func ServerOf(e *event.Event) netip.AddrPort {
 	port, _ := strconv.ParseUint(e.Text(event.DestinationPort), 10, 16) // 0 if missing
-	return netip.AddrPortFrom(addressOf(e, event.DestinationIP), uint16(port))
+	return netip.AddrPortFrom(e.FindAddress(event.DestinationIP), uint16(port))
 }
 
 // PortAnswered reports whether a TCP port was open, or a firewall allowed a connection to it. Attempts on closed ports

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"fengsui/internal/strutil"
 )
 
 const (
@@ -136,7 +138,7 @@ func truncate(text string) string {
 
 // replaceTypography replaces the dashes, quotes and spaces of Unicode, which PowerShell accepts, by those of ASCII.
 func replaceTypography(text string) string {
-	if isASCII(text) {
+	if strutil.IsASCII(text) {
 		return text
 	}
 	return strings.Map(func(r rune) rune {
@@ -223,13 +225,4 @@ func leadingWord(text string) string {
 		end++
 	}
 	return text[:end]
-}
-
-func isASCII(text string) bool {
-	for i := range len(text) {
-		if text[i] >= utf8.RuneSelf {
-			return false
-		}
-	}
-	return true
 }

@@ -5,11 +5,11 @@ import (
 	"compress/flate"
 	"compress/gzip"
 	"encoding/base64"
-	"encoding/binary"
 	"io"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"fengsui/internal/strutil"
 )
 
 const (
@@ -97,11 +97,7 @@ func decodePlainText(data []byte) string {
 
 // decodeUTF16 returns the text in little-endian data, or "" if it is not text.
 func decodeUTF16(data []byte) string {
-	units := make([]uint16, len(data)/2)
-	for i := range units {
-		units[i] = binary.LittleEndian.Uint16(data[2*i:])
-	}
-	if text := string(utf16.Decode(units)); isText(text) {
+	if text := strutil.DecodeUTF16LE(data); isText(text) {
 		return text
 	}
 	return ""

@@ -106,7 +106,7 @@ func findAct(candidates []*act, texts []string, fallback *act) *act {
 	for _, text := range texts {
 		words := splitWords(text)
 		for _, candidate := range candidates {
-			if containsAny(words, candidate.keywords) {
+			if hasKeyword(words, candidate.keywords) {
 				return candidate
 			}
 		}
@@ -138,7 +138,7 @@ func splitWords(text string) string {
 	return string(append(words, ' '))
 }
 
-func containsAny(words, keywords string) bool {
+func hasKeyword(words, keywords string) bool {
 	for keyword := range strings.SplitSeq(keywords, "|") {
 		if strings.Contains(words, keyword) {
 			return true

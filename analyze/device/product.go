@@ -101,7 +101,7 @@ func guessKind(e *event.Event, productName string) string {
 	declared := e.Text(event.ObserverType)
 	hasFile := e.Find(event.FilePath) != nil || e.Find(event.FileName) != nil
 	hasConnection := e.Find(event.SourceIP) != nil && e.Find(event.DestinationIP) != nil
-	// words is the name in lower case, with a space around each word. containsAny takes alternatives separated by "|",
+	// words is the name in lower case, with a space around each word. hasKeyword takes alternatives separated by "|",
 	// so an alternative with spaces around it matches only a whole word.
 	words := splitWords(productName)
 	switch {
@@ -109,11 +109,11 @@ func guessKind(e *event.Event, productName string) string {
 		return declared
 	case isMalware(e) && hasFile && !hasConnection:
 		return KindAntivirus
-	case containsAny(words, " waf | asm |web application firewall"):
+	case hasKeyword(words, " waf | asm |web application firewall"):
 		return KindWAF
-	case containsAny(words, " ips | ids | zeek "):
+	case hasKeyword(words, " ips | ids | zeek "):
 		return KindIPS
-	case containsAny(words, "firewall|防火墙"):
+	case hasKeyword(words, "firewall|防火墙"):
 		return KindFirewall
 	}
 	return KindPlatform

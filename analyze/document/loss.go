@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/document/table/outline"
+	"fengsui/internal/strutil"
 )
 
 const (
@@ -48,12 +49,7 @@ func (l *Losses) add(loss Loss) {
 	l.kinds[key] = Loss{What: key[0], Why: key[1], Count: old.Count + loss.Count, Example: cmp.Or(old.Example, shorten(loss.Example))}
 }
 
-func shorten(s string) string {
-	if len(s) <= lossBytesMax {
-		return s
-	}
-	return strings.ToValidUTF8(s[:lossBytesMax], "") + "…"
-}
+func shorten(s string) string { return strutil.Shorten(s, lossBytesMax) }
 
 // List returns the losses in a fixed order, with the unread fields last.
 func (l *Losses) List() []Loss {

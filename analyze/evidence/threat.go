@@ -4,13 +4,12 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"fengsui/internal/bilingual"
 )
 
 // Text is one text in both languages.
-type Text struct {
-	ZH string `json:"zh"`
-	EN string `json:"en"`
-}
+type Text bilingual.Text
 
 // Kind is a kind of threat.
 type Kind string

@@ -34,7 +34,7 @@ func (r *Rewriter) Rewrite(e *event.Event) *event.Event {
 	if r.Table.IsEmpty() {
 		return e
 	}
-	peer := addressIn(e, event.SourceIP)
+	peer := e.FindAddress(event.SourceIP)
 	if !r.Table.KindOf(peer).IsRelay() {
 		return e
 	}
@@ -60,7 +60,7 @@ func (r *Rewriter) Rewrite(e *event.Event) *event.Event {
 // Describe fills in a.Via, the relay information of an alert that e has raised. e is the result of the latest call of
 // Rewrite.
 func (r *Rewriter) Describe(a *alert.Alert, e *event.Event) {
-	source := addressIn(e, event.SourceIP)
+	source := e.FindAddress(event.SourceIP)
 	if !source.IsValid() || a.Src.Addr().Unmap() != source {
 		return // the alert is not about this event's client
 	}
@@ -78,20 +78,6 @@ func (r *Rewriter) Describe(a *alert.Alert, e *event.Event) {
 	if r.Table.KindOf(source) == DNSForwarder && e.Find(event.DNSQuestionName) != nil {
 		a.AppProto = cmp.Or(a.AppProto, "dns")
 	}
-}
-
-func addressIn(e *event.Event, name event.Name) netip.Addr {
-	if f := e.Find(name); f != nil {
-		return e.Address(f).Unmap()
-	}
-	return netip.Addr{}
-}
-
-func bytesIn(e *event.Event, name event.Name) []byte {
-	if f := e.Find(name); f != nil {
-		return e.Raw(f)
-	}
-	return nil
 }
 
 func numberIn(e *event.Event, name event.Name) uint64 {
@@ -118,13 +104,13 @@ func forwardedIn(e *event.Event) (hops []netip.Addr) {
 // the destination address.
 func requestIn(e *event.Event) Request {
 	for _, field := range []event.Name{event.DNSQuestionName, event.URLDomain, event.TLSClientServerName} {
-		if name := bytesIn(e, field); len(name) > 0 {
+		if name := e.FindRaw(field); len(name) > 0 {
 			return Request{Name: name, IsDNS: field == event.DNSQuestionName}
 		}
 	}
-	return Request{Name: addressIn(e, event.DestinationIP).AppendTo(nil)}
+	return Request{Name: e.FindAddress(event.DestinationIP).AppendTo(nil)}
 }
 
 func proxyTargetIn(e *event.Event) (http.ProxyTarget, bool) {
-	return http.ParseProxyTarget(bytesIn(e, event.HTTPRequestMethod), bytesIn(e, event.URLOriginal))
+	return http.ParseProxyTarget(e.FindRaw(event.HTTPRequestMethod), e.FindRaw(event.URLOriginal))
 }

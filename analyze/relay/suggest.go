@@ -87,8 +87,8 @@ func (s *Suggester) Event(e *event.Event) {
 // observeClaim records that the event's sender claims to forward for the client claimed. An outside sender is taken for
 // a CDN. An inside sender is taken for a proxy if the server is outside, and otherwise for a load balancer.
 func (s *Suggester) observeClaim(e *event.Event, claimed netip.Addr) {
-	peer := addressIn(e, event.SourceIP)
-	server := addressIn(e, event.DestinationIP)
+	peer := e.FindAddress(event.SourceIP)
+	server := e.FindAddress(event.DestinationIP)
 	kind := LoadBalancer
 	switch {
 	case !peer.IsValid():
@@ -106,8 +106,8 @@ func (s *Suggester) observeHTTP(e *event.Event) {
 	if !ok {
 		return
 	}
-	client := addressIn(e, event.SourceIP)
-	server := netip.AddrPortFrom(addressIn(e, event.DestinationIP), uint16(numberIn(e, event.DestinationPort)))
+	client := e.FindAddress(event.SourceIP)
+	server := netip.AddrPortFrom(e.FindAddress(event.DestinationIP), uint16(numberIn(e, event.DestinationPort)))
 	status := numberIn(e, event.HTTPResponseStatusCode)
 	isServed := status >= 200 && status < 300
 	// IsBeyond reports whether the requested target is evidently another server than the one that got the request.
@@ -123,8 +123,8 @@ func (s *Suggester) observeDNS(e *event.Event) {
 	if numberIn(e, event.DestinationPort) != dnsPort || e.Find(event.DNSResponseCode) == nil {
 		return
 	}
-	client := addressIn(e, event.SourceIP)
-	server := addressIn(e, event.DestinationIP)
+	client := e.FindAddress(event.SourceIP)
+	server := e.FindAddress(event.DestinationIP)
 	if !s.isInside(client) {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/webattack"
 	"fengsui/capture/event"
+	"fengsui/internal/strutil"
 )
 
 // requestFilters holds the values of a step's key "request". Each tests what a selection cannot say about an HTTP
@@ -63,7 +64,7 @@ func (v *eventView) decodedPath() string {
 func (v *eventView) mayBeGuess() bool {
 	urlPath := v.decodedPath()
 	isWebDAV := slices.Contains(webDAVMethods, v.Text(event.HTTPRequestMethod))
-	isInShare := containsAny(urlPath, webDAVFolders)
+	isInShare := strutil.ContainsAny(urlPath, webDAVFolders...)
 	name := path.Base(urlPath)
 	isDesktopFile := slices.Contains(desktopFiles, name) || strings.HasPrefix(name, "._")
 	switch {
@@ -81,11 +82,8 @@ func (v *eventView) mayBeGuess() bool {
 		// A word list holds the names of folders at the top of a site.
 		return path.Ext(urlPath) == ""
 	}
-	return !isInShare && !containsAny(urlPath, pictureMarks) && !isMapTile(urlPath) && !v.asksForPackage(urlPath)
-}
-
-func containsAny(text string, parts []string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+	return !isInShare && !strutil.ContainsAny(urlPath, pictureMarks...) && !isMapTile(urlPath) &&
+		!v.asksForPackage(urlPath)
 }
 
 func namesScriptOrHiddenFile(urlPath string) bool {
@@ -119,7 +117,7 @@ func isMapTile(urlPath string) bool {
 }
 
 func (v *eventView) asksForPackage(urlPath string) bool {
-	if containsAny(urlPath, mirrorMarks) {
+	if strutil.ContainsAny(urlPath, mirrorMarks...) {
 		return true
 	}
 	agent := strings.ToLower(v.Text(event.UserAgentOriginal))

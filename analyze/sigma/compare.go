@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/internal/strutil"
 )
 
 // matchesAnyValue reports whether an atom, a single comparison of a rule, holds for any value of its field in the event
@@ -60,7 +61,7 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 	case rule.Regex:
 		// Every matching value contains one of a.literals. Searching for them is much faster than running the
 		// expression, and rules out most values.
-		if a.literals != nil && !containsAny(ev.lowercaseValue(i), a.literals) {
+		if a.literals != nil && !strutil.ContainsAny(unsafeString(ev.lowercaseValue(i)), a.literals...) {
 			return false
 		}
 		return t.Regex.Match(&ev.scratch, ev.text(i))
@@ -81,15 +82,6 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 			if ev.compareFields(t, i, ev.fieldNodes[link].field) {
 				return true
 			}
-		}
-	}
-	return false
-}
-
-func containsAny(value []byte, texts []string) bool {
-	for _, text := range texts {
-		if strings.Contains(unsafeString(value), text) {
-			return true
 		}
 	}
 	return false

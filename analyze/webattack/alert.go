@@ -10,6 +10,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/webattack/syntax"
+	"fengsui/internal/strutil"
 )
 
 // These limit how many characters an alert quotes.
@@ -33,7 +34,7 @@ func isSecretName(name string) bool {
 			low[i] = c + ('a' - 'A')
 		}
 	}
-	return containsAny(unsafeString(low[:n]), secretWords)
+	return strutil.ContainsAny(unsafeString(low[:n]), secretWords...)
 }
 
 // excerpt returns the text of an attack from offset start. It omits the text before start, which is the user's own

@@ -7,6 +7,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"fengsui/analyze/webattack/syntax"
+	"fengsui/internal/strutil"
 )
 
 const (
@@ -74,7 +75,7 @@ func (s *scanner) checkPlainCommand(value string) {
 	// lists the encodings around the value, outermost first.
 	isCommonWord := value == "id" || value == "ls" || value == "dir" || value == "pwd"
 	inDocument := len(s.layers) > 0 && (s.layers[0] == layerJSON || s.layers[0] == layerXML)
-	if isCommonWord && (inDocument || containsAny(s.name, fieldSelectors)) {
+	if isCommonWord && (inDocument || strutil.ContainsAny(s.name, fieldSelectors...)) {
 		return
 	}
 	s.recordHit(syntax.Hit{Class: syntax.Command, Form: formPlainCommand, Doubtful: true}, value)

@@ -8,6 +8,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
+	"fengsui/internal/chinatime"
 )
 
 func TestAccessLogs(t *testing.T) {
@@ -33,7 +34,7 @@ func TestAccessLogs(t *testing.T) {
 	} {
 		var h logs.Header
 		var e event.Event
-		h.Read([]byte(line), now, logs.China())
+		h.Read([]byte(line), now, chinatime.Zone())
 		e.Reset("", now)
 		reader.Line([]byte(line), &h, normalize.Hints{Received: now}, &e)
 		e.Sequence = 7

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/webattack/syntax"
+	"fengsui/internal/strutil"
 )
 
 // This file decides whether a message is opaque: whether its content is ciphertext or encoded data rather than a page,
@@ -56,19 +57,10 @@ var encodedFileMagics = []string{"/9j/", "iVBORw", "R0lGOD", "JVBER", "UEsDB", "
 // stateFields hold opaque data in the forms of ordinary frameworks.
 var stateFields = []string{"__VIEWSTATE", "faces.ViewState", "SAMLRe"}
 
-func hasAnyPrefix(s string, prefixes []string) bool {
-	for _, prefix := range prefixes {
-		if strings.HasPrefix(s, prefix) {
-			return true
-		}
-	}
-	return false
-}
-
 // findInRequest returns the opaque data in the body of a request.
 func (o *opaqueFinder) findInRequest(body, contentType string) opaqueData {
 	sample := body[:min(len(body), opaqueSampleBytes)]
-	if containsAny(sample, stateFields) {
+	if strutil.ContainsAny(sample, stateFields...) {
 		return opaqueData{}
 	}
 	if hasPrefixFold(contentType, "multipart/") {
@@ -121,10 +113,10 @@ func largestPart(body string) (largest string) {
 // findOpaque returns the opaque data in a body.
 func findOpaque(body, contentType string) opaqueData {
 	body = trimBOMAndSpace(body)
-	if len(body) < minOpaqueBytes || hasAnyPrefix(body, fileMagics) {
+	if len(body) < minOpaqueBytes || strutil.HasAnyPrefix(body, fileMagics...) {
 		return opaqueData{}
 	}
-	if hasAnyPrefix(body, imageMagics) {
+	if strutil.HasAnyPrefix(body, imageMagics...) {
 		return findInImage(body, contentType)
 	}
 	sample := body[:min(len(body), opaqueSampleBytes)]
@@ -235,7 +227,7 @@ func longestEncodedRun(s string) (run string, isEncoded bool) {
 	run = strings.TrimSpace(run)
 	value, _ := cutFieldName(run)
 	isWebToken := strings.HasPrefix(value, "eyJ") && strings.HasPrefix(s[runEnd:], ".")
-	if isWebToken || isHexDigest(value) || isFieldList(run) || hasAnyPrefix(value, encodedFileMagics) {
+	if isWebToken || isHexDigest(value) || isFieldList(run) || strutil.HasAnyPrefix(value, encodedFileMagics...) {
 		return run, false
 	}
 	return run, looksEncoded(run)

@@ -6,6 +6,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/webattack/syntax"
+	"fengsui/internal/strutil"
 )
 
 // verdict is the outcome of an attack and the evidence for it.
@@ -69,20 +70,11 @@ var reasonCommandOutput = text{ZH: "响应中有系统命令的输出", EN: "the
 // findProofs returns a bit set of the entries of successProofs that apply to class and occur in s.
 func findProofs(s string, class syntax.Class) (set uint32) {
 	for i := range successProofs {
-		if p := &successProofs[i]; p.classes.Has(class) && containsAny(s, p.signs) {
+		if p := &successProofs[i]; p.classes.Has(class) && strutil.ContainsAny(s, p.signs...) {
 			set |= 1 << i
 		}
 	}
 	return set
-}
-
-func containsAny(s string, substrings []string) bool {
-	for _, substring := range substrings {
-		if strings.Contains(s, substring) {
-			return true
-		}
-	}
-	return false
 }
 
 // blockPageMarkers are phrases from the block pages of web application firewalls, which often have status 200.
@@ -163,7 +155,7 @@ func (f *finding) evaluateResponse(r *response) verdict {
 	case refused:
 		return verdict{alert.OutcomeFailed, text{ZH: "请求被拒绝", EN: "the request was refused"}}
 	// Only a complete body of less than 8 KiB can count as a block page.
-	case r.complete && len(r.body) < 8<<10 && containsAny(r.body, blockPageMarkers):
+	case r.complete && len(r.body) < 8<<10 && strutil.ContainsAny(r.body, blockPageMarkers...):
 		return verdict{alert.OutcomeFailed, text{ZH: "响应是防火墙的拦截页面", EN: "the response is a firewall's block page"}}
 	}
 	return verdict{outcome: alert.OutcomeAttempt}

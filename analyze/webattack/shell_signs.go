@@ -7,6 +7,7 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto/http"
+	"fengsui/internal/strutil"
 )
 
 // A sign is an observation that speaks for or against a web shell. No sign is enough alone: encrypted APIs show several
@@ -178,23 +179,24 @@ func pathSigns(r *http.Request) (signs signSet) {
 	isScript := isScriptPath(p)
 	signs.addIf(isScript, signScript)
 	signs.addIf(string(r.Method) == "POST" && hasSuffixIn(p, staticSuffixes), signStaticFile)
-	signs.addIf(isScript && containsAny(path.Dir(p), uploadDirectories), signUploadDirectory)
+	signs.addIf(isScript && strutil.ContainsAny(path.Dir(p), uploadDirectories...), signUploadDirectory)
 	return signs
 }
 
 // clientSigns returns the signs in the headers of a request. fromPage is set if a web page has made the request.
 func clientSigns(r *http.Request, fromPage bool) (signs signSet) {
 	agent := headerValue(&r.Message, "user-agent")
-	claimsBrowser := containsAny(agent, browserEngines) || strings.HasPrefix(agent, "Opera/") || agent == "Mozilla/5.0"
-	claimsBrowser = claimsBrowser && !containsAny(agent, browserLikePrograms)
-	signs.addIf(!claimsBrowser && agent != "" && !hasAnyPrefix(agent, libraryAgents), signNamedProgram)
+	claimsBrowser := strutil.ContainsAny(agent, browserEngines...) || strings.HasPrefix(agent, "Opera/") ||
+		agent == "Mozilla/5.0"
+	claimsBrowser = claimsBrowser && !strutil.ContainsAny(agent, browserLikePrograms...)
+	signs.addIf(!claimsBrowser && agent != "" && !strutil.HasAnyPrefix(agent, libraryAgents...), signNamedProgram)
 	cookie := unsafeString(r.Cookie)
-	signs.addIf(strings.HasSuffix(cookie, ";") || containsAny(cookie, cookieAttributes), signMalformedCookie)
+	signs.addIf(strings.HasSuffix(cookie, ";") || strutil.ContainsAny(cookie, cookieAttributes...), signMalformedCookie)
 	if fromPage {
 		signs.addIf(true, signPage)
 		return signs
 	}
-	signs.addIf(containsAny(cookie, sessionCookies), signSessionCookie)
+	signs.addIf(strutil.ContainsAny(cookie, sessionCookies...), signSessionCookie)
 	signs.addIf(claimsBrowser, signBrowserName)
 	// Desktop programs borrow a browser's name, but do not copy its other headers. A real browser sends a request
 	// that no page has made only as a GET, which has no body.

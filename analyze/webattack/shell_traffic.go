@@ -12,6 +12,7 @@ import (
 	"fengsui/capture/flow"
 	"fengsui/capture/packet"
 	"fengsui/capture/proto/http"
+	"fengsui/internal/strutil"
 )
 
 // messageStartBytes is how many leading bytes of a message are hashed, to detect messages that begin alike.
@@ -150,7 +151,7 @@ func (in *inspector) findOpaqueHeaders(r *http.Request) (longest opaqueData, has
 		}
 		for value := range strings.SplitSeq(unsafeString(h.Value), ";") {
 			run, isEncoded := longestEncodedRun(firstBytes(value, opaqueSampleBytes))
-			if !isEncoded || containsAny(value, sessionCookies) {
+			if !isEncoded || strutil.ContainsAny(value, sessionCookies...) {
 				continue
 			}
 			hash += in.detector.shells.hash(run)

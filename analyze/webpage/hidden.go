@@ -7,6 +7,8 @@ import (
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"fengsui/internal/strutil"
 )
 
 // isWellKnownDomain reports whether u is on a domain that link spam does not advertise, and that legitimate pages hide
@@ -30,7 +32,7 @@ func (r Ref) isBenignHiddenLink() bool {
 	// Otherwise the link must be one that a click may reveal, and its text must not be advertising. r.Hidden is the
 	// method by which the link is hidden, and r.collapsed is set by markCollapsed.
 	mayBeRevealed := isCollapsingMethod(r.Hidden) && (r.collapsed || isPublicBody)
-	return mayBeRevealed && !containsAny(strings.ToLower(r.Text), benignWords().Adverts...)
+	return mayBeRevealed && !strutil.ContainsAny(strings.ToLower(r.Text), benignWords().Adverts...)
 }
 
 // isCollapsingMethod reports whether pages use this hiding method for content that a click reveals. Such content never
@@ -48,7 +50,7 @@ func isWidget(n *html.Node) bool {
 			break
 		}
 		if n.DataAtom == atom.Dialog ||
-			containsAny(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")),
+			strutil.ContainsAny(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")),
 				benignWords().Widgets...) {
 			return true
 		}
@@ -127,7 +129,8 @@ func scriptShowsElement(code, id string) bool {
 	const nearBytes = 80
 	for _, quotedID := range []string{"'" + id + "'", `"` + id + `"`, "#" + id + "'", "#" + id + `"`} {
 		if at := strings.Index(code, quotedID); at >= 0 &&
-			containsAny(strings.ToLower(code[max(0, at-nearBytes):min(len(code), at+nearBytes)]), "block", "show",
+			strutil.ContainsAny(strings.ToLower(code[max(0, at-nearBytes):min(len(code), at+nearBytes)]), "block",
+				"show",
 				"toggle",
 				"fadein", "slidedown", "open") {
 			return true

@@ -11,6 +11,8 @@ import (
 	"github.com/goccy/go-yaml"
 	"golang.org/x/net/publicsuffix"
 	"golang.org/x/text/unicode/norm"
+
+	"fengsui/internal/strutil"
 )
 
 // Lexicon holds the phrases and script patterns that indicate a compromised page. Use Builtin and With to get the
@@ -172,7 +174,7 @@ func (l Lexicon) countMatches(normalized string, words []string) (n int) {
 		return 0
 	}
 	onlyAmbiguousMatch := n == 1 && len(normalized) > 3*len(lastMatch) && slices.Contains(l.Doubtful, lastMatch)
-	if onlyAmbiguousMatch || containsAny(normalized, l.Reporting...) {
+	if onlyAmbiguousMatch || strutil.ContainsAny(normalized, l.Reporting...) {
 		return 0
 	}
 	return n
@@ -189,7 +191,8 @@ func (p Pattern) find(code string) (excerpt string, found bool) {
 				break
 			}
 			at += i
-			if len(p.Near) == 0 || containsAny(code[max(0, at-nearBytes):min(len(code), at+nearBytes)], p.Near...) {
+			if len(p.Near) == 0 ||
+				strutil.ContainsAny(code[max(0, at-nearBytes):min(len(code), at+nearBytes)], p.Near...) {
 				return code[at:min(len(code), at+excerptBytes)], true
 			}
 			at += len(word)

@@ -16,6 +16,8 @@ import (
 	"golang.org/x/net/html/atom"
 	"golang.org/x/net/html/charset"
 	"golang.org/x/text/encoding/simplifiedchinese"
+
+	"fengsui/internal/strutil"
 )
 
 // These limits bound the memory used by a parsed page, which can be far larger than its source. A three-byte tag takes
@@ -242,7 +244,7 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	case atom.Title:
 		e.Title = cmp.Or(e.Title, textOf(n))
 	case atom.Script:
-		if n.FirstChild != nil && !containsAny(attr(n, "type"), "json", "template", "html") {
+		if n.FirstChild != nil && !strutil.ContainsAny(attr(n, "type"), "json", "template", "html") {
 			e.Code = append(e.Code, n.FirstChild.Data)
 		}
 	case atom.Td, atom.Th:
@@ -343,7 +345,7 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 		// The content of a refresh has the form "5; url=address".
 		if _, to, ok := strings.Cut(content, "="); ok && strings.EqualFold(attr(n, "http-equiv"), "refresh") {
 			add(Redirect, strings.Trim(to, `'" `), "")
-		} else if containsAny(strings.ToLower(attr(n, "name")), "keywords", "description") {
+		} else if strutil.ContainsAny(strings.ToLower(attr(n, "name")), "keywords", "description") {
 			e.Meta = append(e.Meta, content)
 		}
 	}
@@ -357,7 +359,7 @@ func isMenu(n *html.Node) bool {
 	// "table" is removed so that it does not match "tab".
 	names := strings.ReplaceAll(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")), "table", "")
 	return n.DataAtom == atom.Nav || n.DataAtom == atom.Details ||
-		containsAny(names, "menu", "nav", "drop", "tab", "slide", "swiper", "carousel", "collaps", "select")
+		strutil.ContainsAny(names, "menu", "nav", "drop", "tab", "slide", "swiper", "carousel", "collaps", "select")
 }
 
 func attr(n *html.Node, key string) string {
@@ -388,10 +390,7 @@ func textOf(n *html.Node) string {
 // Clip truncates untrusted text to a length that fits in a message.
 func Clip(s string) string {
 	const maxBytes = 300
-	if len(s) <= maxBytes {
-		return s
-	}
-	return strings.ToValidUTF8(s[:maxBytes], "") + "…"
+	return strutil.Shorten(s, maxBytes)
 }
 
 func collapseSpaces(s string) string { return strings.Join(strings.Fields(s), " ") }
@@ -406,8 +405,4 @@ func removeRunes(s string, drop func(rune) bool) string {
 		}
 		return r
 	}, s)
-}
-
-func containsAny(s string, parts ...string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(s, part) })
 }

@@ -10,6 +10,8 @@ import (
 	"unicode"
 
 	"github.com/goccy/go-yaml"
+
+	"fengsui/internal/strutil"
 )
 
 // benignLists holds the word lists of ordinary.yaml, which identify harmless content.
@@ -63,8 +65,8 @@ func (b *Baseline) DetectPlaceholder(lexicon Lexicon, home *url.URL, p *Page) (n
 	text := strings.ToLower(strings.Join(newLines, "\n"))
 	words := benignWords()
 	letters, _ := countLetters(newLines)
-	isShortNotice := letters <= lettersMax && containsAny(text, words.Closed...)
-	if !isShortNotice || containsAny(text, words.Taunts...) {
+	isShortNotice := letters <= lettersMax && strutil.ContainsAny(text, words.Closed...)
+	if !isShortNotice || strutil.ContainsAny(text, words.Taunts...) {
 		return "", false
 	}
 	previousText := strings.ToLower(previous.Title + "\n" + strings.Join(previous.Lines, "\n"))

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"golang.org/x/net/publicsuffix"
+
+	"fengsui/internal/strutil"
 )
 
 // Kind is the type of compromise that a Sign indicates.
@@ -169,7 +171,7 @@ var downloadAction = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`
 // MayHaveSideEffects reports whether following the link u may change something, such as deleting or logging out. Any
 // action= or do= parameter counts, unless it requests a download.
 func MayHaveSideEffects(u *url.URL) bool {
-	return containsAny(downloadAction.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove",
+	return strutil.ContainsAny(downloadAction.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove",
 		"logout", "vote", "action=", "do=")
 }
 
@@ -207,7 +209,7 @@ func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 		to := &url.URL{Host: code[match[0]+len("//") : match[1]]}
 		// A host counts only if the preceding code loads from it or sends to it. "n.replace(" and "n.assign(" match the
 		// methods of location.
-		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(",
+		loads := strutil.ContainsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(",
 			"fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
 		// The "//" must follow a scheme's colon, a quote or an equals sign, and so begin a URL.
 		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.IsThirdParty(home, to) {

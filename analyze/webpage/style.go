@@ -11,6 +11,8 @@ import (
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"fengsui/internal/strutil"
 )
 
 // Attribute is the name of an HTML attribute that the rendering browser adds to suspicious elements. Its value is one
@@ -59,7 +61,7 @@ func (s style) pixels(name string) float64 {
 	switch {
 	case err != nil:
 		return math.NaN()
-	case containsAny(s[name], "em", "vw", "vh"):
+	case strutil.ContainsAny(s[name], "em", "vw", "vh"):
 		// Relative units are approximated as 16 pixels each.
 		return 16 * v
 	}
@@ -133,7 +135,7 @@ func (ss styleSheet) appearance(n *html.Node) string {
 		return slices.ContainsFunc(names, func(name string) bool { return s.pixels(name) < limit })
 	}
 	background := cmp.Or(s["background-color"], s["background"])
-	fullSize := containsAny(s["width"], "100%", "100vw") && containsAny(s["height"], "100%", "100vh")
+	fullSize := strutil.ContainsAny(s["width"], "100%", "100vw") && strutil.ContainsAny(s["height"], "100%", "100vh")
 	fullWindow := s["inset"] == "0" || fullSize
 	clipped := clipsContent || s["overflow"] == "hidden"
 	// An element with vertical padding is visible even if its height is zero.

@@ -80,6 +80,22 @@ func (e *Event) Find(name Name) *Field {
 	return nil
 }
 
+// FindRaw returns the bytes of a field as [Event.Raw] does, or nil if the event has no such field.
+func (e *Event) FindRaw(name Name) []byte {
+	if f := e.Find(name); f != nil {
+		return e.Raw(f)
+	}
+	return nil
+}
+
+// FindAddress returns the address in a field, with IPv4 unmapped, or the zero address if the event has no such field.
+func (e *Event) FindAddress(name Name) netip.Addr {
+	if f := e.Find(name); f != nil {
+		return e.Address(f).Unmap()
+	}
+	return netip.Addr{}
+}
+
 // End returns the index after the value that begins at field i: i+1 for a scalar, or the end of its list.
 func (e *Event) End(i int) int {
 	i++

@@ -3,6 +3,8 @@ package filter
 import (
 	"fmt"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 const textBytesMax = 16 << 10
@@ -20,11 +22,8 @@ func (e *Error) Error() string {
 }
 
 func clip(s string) string {
-	const longest = 120
-	if len(s) > longest {
-		return strings.ToValidUTF8(s[:longest], "") + "…"
-	}
-	return s
+	const maxBytes = 120
+	return strutil.Shorten(s, maxBytes)
 }
 
 type tokenKind uint8

@@ -4,7 +4,8 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/binary"
-	"unicode/utf16"
+
+	"fengsui/internal/strutil"
 )
 
 const (
@@ -27,7 +28,7 @@ func FromNTLM(token []byte) (attempt Attempt, ok bool) {
 	flags := binary.LittleEndian.Uint32(message[flagsOffset:])
 	user := readNTLMField(message, userOffset)
 	if flags&flagUnicode != 0 {
-		attempt.User = decodeUTF16(user)
+		attempt.User = []byte(strutil.DecodeUTF16LE(user))
 	} else {
 		attempt.User = bytes.Clone(user)
 	}
@@ -48,14 +49,6 @@ func readNTLMField(message []byte, descriptor int) []byte {
 		return nil
 	}
 	return message[offset : offset+min(size, maxUserBytes)]
-}
-
-func decodeUTF16(b []byte) []byte {
-	units := make([]uint16, len(b)/2)
-	for i := range units {
-		units[i] = binary.LittleEndian.Uint16(b[2*i:])
-	}
-	return []byte(string(utf16.Decode(units)))
 }
 
 // FromHeader extracts a login attempt from an Authorization header of HTTP or SIP, and leaves its Result empty. ok is

@@ -20,9 +20,9 @@ const kindAgent = "agent"
 // prependEnvelopeHeader gives a bare message a syslog-style header, "host program[pid]: ", and returns the line to
 // parse. The values come from the envelope, the metadata that a wrapper or transport supplied with the line.
 func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
-	header, program := &r.header, rawField(&r.envelope, event.LogSyslogAppname)
+	header, program := &r.header, r.envelope.FindRaw(event.LogSyslogAppname)
 	if program == nil {
-		program = rawField(&r.envelope, event.ProcessName)
+		program = r.envelope.FindRaw(event.ProcessName)
 	}
 	// Keep the line if the envelope names no program, or if the line has its own header. A line has its own header if
 	// it has a syslog priority (Priority is -1 otherwise). It also has one if it has a program tag that either comes
@@ -78,7 +78,7 @@ func (r *Reader) addEnvelope(e *event.Event) {
 	}
 	isAgent := r.sender.Kind == kindAgent
 	// If the envelope has no host.name, use its host.hostname.
-	if name := rawField(envelope, event.HostHostname); envelope.Find(event.HostName) == nil {
+	if name := envelope.FindRaw(event.HostHostname); envelope.Find(event.HostName) == nil {
 		envelope.Bytes(event.HostName, name)
 	}
 	// Winlogbeat's members become the envelope of its XML if the whole document is too long for a field.
@@ -91,7 +91,7 @@ func (r *Reader) addEnvelope(e *event.Event) {
 	// device that reported the event). An agent's host name always stays, because it is authenticated.
 	if !isAgent {
 		hasOwnHost := lineNamesHost && e.Find(event.HostName) != nil
-		if hasOwnHost || bytes.Equal(rawField(e, event.ObserverHostname), rawField(envelope, event.HostName)) {
+		if hasOwnHost || bytes.Equal(e.FindRaw(event.ObserverHostname), envelope.FindRaw(event.HostName)) {
 			envelope.Remove(event.HostName)
 		}
 	}
@@ -128,13 +128,6 @@ func removeWindowsValues(envelope, e *event.Event) {
 			i++
 		}
 	}
-}
-
-func rawField(e *event.Event, name event.Name) []byte {
-	if f := e.Find(name); f != nil {
-		return e.Raw(f)
-	}
-	return nil
 }
 
 // findField returns the first field with the given name. Unlike Event.Find, it also finds names that are not in the

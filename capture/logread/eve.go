@@ -69,7 +69,7 @@ func (r *Reader) parseEVE(doc []byte, e *event.Event) bool {
 	if !r.isEVE(doc) {
 		return false
 	}
-	r.original = append(r.original[:0], rawField(e, event.EventOriginal)...)
+	r.original = append(r.original[:0], e.FindRaw(event.EventOriginal)...)
 	if r.readEVE(doc, e) != nil {
 		return false // not expected: isEVE has parsed the document
 	}

@@ -63,8 +63,8 @@ func (r *Reader) hostKey() uint64 {
 	parts := [4][]byte{r.header.Host}
 	// If a log shipper wrapped the line in metadata, the host, sender and file named there are part of the key too.
 	if r.wrapped {
-		parts[1], parts[2], parts[3] = rawField(&r.envelope, event.HostName), rawField(&r.envelope, event.Sender),
-			rawField(&r.envelope, event.LogFilePath)
+		parts[1], parts[2], parts[3] = r.envelope.FindRaw(event.HostName), r.envelope.FindRaw(event.Sender),
+			r.envelope.FindRaw(event.LogFilePath)
 	}
 	for _, part := range parts {
 		key *= 31

@@ -10,6 +10,7 @@ import (
 	"fengsui/capture/logs"
 	"fengsui/capture/logs/suricata"
 	"fengsui/capture/normalize"
+	"fengsui/internal/chinatime"
 )
 
 // Result is the outcome of parsing a line.
@@ -167,7 +168,7 @@ func (r *Reader) convertOriginal(e *event.Event) []byte {
 	return text
 }
 
-func (r *Reader) zone() *time.Location { return cmp.Or(r.sender.Zone, logs.China()) }
+func (r *Reader) zone() *time.Location { return cmp.Or(r.sender.Zone, chinatime.Zone()) }
 
 // parseText parses a line whose wrappers have been removed.
 func (r *Reader) parseText(line []byte, e *event.Event) Result {

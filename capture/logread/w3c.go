@@ -344,8 +344,8 @@ func (l *layout) addWebFields(e *event.Event) {
 		}
 		e.Str(event.EventOutcome, outcome)
 	}
-	path := rawField(e, event.URLPath)
-	if url := rawField(e, event.URLOriginal); url == nil {
+	path := e.FindRaw(event.URLPath)
+	if url := e.FindRaw(event.URLOriginal); url == nil {
 		e.Bytes(event.URLOriginal, path)
 	} else if path == nil {
 		var query []byte

@@ -158,7 +158,7 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	// An entry of the systemd journal wraps its MESSAGE.
 	if v.Exists("MESSAGE") && hasAny(v, journalMarkers) {
 		logs.JournalEntry(members, v)
-		line = rawField(members, event.EventOriginal)
+		line = members.FindRaw(event.EventOriginal)
 		if line != nil {
 			r.mergeIntoEnvelope(v)
 			return line, false, true
@@ -179,7 +179,7 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 		return nil, false, false
 	}
 	removeField(members, name)
-	if bytes.Equal(rawField(members, event.Message), line) { // Logstash sends it twice
+	if bytes.Equal(members.FindRaw(event.Message), line) { // Logstash sends it twice
 		members.Remove(event.Message)
 	}
 	normalizeEnvelope(members)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/internal/chinatime"
 )
 
 // Taker is the earlier name of [DatagramHandler].
@@ -102,3 +103,8 @@ func (s *Sender) Back() bool {
 func (s *Sender) Forget() {
 	s.DecayLongestGap()
 }
+
+// China returns the zone assumed for times that specify none, unless the sender is configured otherwise.
+//
+// Deprecated: Use [time.FixedZone] with an offset of eight hours.
+func China() *time.Location { return fixedZone(chinatime.OffsetSeconds) }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/internal/chinatime"
 )
 
 // lineNames lists the members of a JSON document in which log shippers put the log line, in order of preference. It is
@@ -64,7 +65,7 @@ func timeOf(e *event.Event) int64 {
 		case "timestamp", "time", "date", "timereported":
 			// Accept only a time that states its zone. The input's default zone is not known here, so other times are
 			// left to the log reader. ReadTime needs a default zone, China(), but a result that uses it is discarded.
-			if at, zoned, _ := ReadTime(e.AppendValue(nil, &fields[i]), time.Now(), China()); zoned {
+			if at, zoned, _ := ReadTime(e.AppendValue(nil, &fields[i]), time.Now(), chinatime.Zone()); zoned {
 				return at.UnixNano()
 			}
 		}

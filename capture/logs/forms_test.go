@@ -3,6 +3,8 @@ package logs
 import (
 	"testing"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 func TestTimes(t *testing.T) {
@@ -32,10 +34,10 @@ func TestTimes(t *testing.T) {
 		{"99999999999999", "", "99999999999999"},
 		{"200.1.2.3 host", "", "200.1.2.3 host"},
 	} {
-		at, _, n := ReadTime([]byte(c.text), now, China())
+		at, _, n := ReadTime([]byte(c.text), now, chinatime.Zone())
 		got := ""
 		if n > 0 {
-			got = at.In(China()).Format(time.RFC3339Nano)
+			got = at.In(chinatime.Zone()).Format(time.RFC3339Nano)
 		}
 		if got != c.want || c.text[n:] != c.rest {
 			t.Errorf("%q: got %s and the rest %q, want %s and %q", c.text, got, c.text[n:], c.want, c.rest)

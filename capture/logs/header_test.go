@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 func TestHeaders(t *testing.T) {
@@ -11,7 +13,7 @@ func TestHeaders(t *testing.T) {
 	f := func(line, want string) {
 		t.Helper()
 		var h Header
-		h.Read([]byte(line), now, China())
+		h.Read([]byte(line), now, chinatime.Zone())
 		at := "-"
 		if !h.Time.IsZero() {
 			at = h.Time.UTC().Format("20060102T150405.999")
@@ -86,7 +88,7 @@ func FuzzHeader(f *testing.F) {
 	now := time.Date(2026, 12, 17, 12, 0, 0, 0, time.UTC)
 	f.Fuzz(func(t *testing.T, line []byte) {
 		var h Header
-		h.Read(line, now, China())
+		h.Read(line, now, chinatime.Zone())
 		if len(h.Message) > len(h.Body) || len(h.Body) > len(line) {
 			t.Errorf("%q: the message is longer than its line", line)
 		}
@@ -102,6 +104,6 @@ func BenchmarkHeader(b *testing.B) {
 	var h Header
 	b.ReportAllocs()
 	for b.Loop() {
-		h.Read(line, now, China())
+		h.Read(line, now, chinatime.Zone())
 	}
 }

@@ -3,6 +3,8 @@ package logs
 import (
 	"bytes"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 // parseInlineTime parses a time at the start of an application's line. The time must be in brackets or quotes, or be
@@ -21,7 +23,7 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	s.at += n
 	if bracketed {
 		if s.skipWord(" Asia/Shanghai", " Asia/Chongqing", " PRC") >= 0 {
-			t, _, _ = ReadTime(b[from:], now, China())
+			t, _, _ = ReadTime(b[from:], now, chinatime.Zone())
 			zoned = true
 		}
 		if s.skipWord("]", ")", `"`, "】") < 0 {

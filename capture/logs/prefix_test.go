@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 func TestTimesBehindAPrefix(t *testing.T) {
@@ -25,13 +27,13 @@ func TestTimesBehindAPrefix(t *testing.T) {
 		{"I20261220 10:00:05.123456 811 main.cc:3] ready", ""},
 	} {
 		var h Header
-		h.Read([]byte(c.line), now, China())
+		h.Read([]byte(c.line), now, chinatime.Zone())
 		if !h.Time.Truncate(time.Second).Equal(want) || h.Host != nil || c.level != "" && string(h.Level) != c.level ||
 			string(h.Body) != strings.TrimSpace(c.line) {
 			t.Errorf("%s: time %s, host %q, level %q, body %q", c.line, h.Time, h.Host, h.Level, h.Body)
 		}
 		for n := range len(c.line) { // a line may be cut anywhere
-			if h.Read([]byte(c.line)[:n:n], now, China()); len(h.Line) != n {
+			if h.Read([]byte(c.line)[:n:n], now, chinatime.Zone()); len(h.Line) != n {
 				t.Errorf("%q: the line is %q", c.line[:n], h.Line)
 			}
 		}
@@ -46,7 +48,7 @@ func TestTimesBehindAPrefix(t *testing.T) {
 		"到期 2026-12-20 10:00:05",
 	} {
 		var h Header
-		if h.Read([]byte(line), now, China()); !h.Time.IsZero() {
+		if h.Read([]byte(line), now, chinatime.Zone()); !h.Time.IsZero() {
 			t.Errorf("%s: has the time %s", line, h.Time)
 		}
 	}

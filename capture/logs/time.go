@@ -404,9 +404,6 @@ var wholeHourZones = func() (out [29]*time.Location) {
 	return out
 }()
 
-// China returns the zone assumed for times that specify none, unless the sender is configured otherwise.
-func China() *time.Location { return fixedZone(chinatime.OffsetSeconds) }
-
 // maxClockAhead is how far a sender's clock may be ahead. Events are counted in time windows, and a timestamp further
 // in the future would close the windows of other events too early.
 const maxClockAhead = time.Minute

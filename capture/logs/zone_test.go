@@ -3,6 +3,8 @@ package logs
 import (
 	"testing"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 func TestOffsetsBehindGMTAndUTC(t *testing.T) {
@@ -17,12 +19,12 @@ func TestOffsetsBehindGMTAndUTC(t *testing.T) {
 		"UTC":       "12:00",
 	} {
 		text := "Nov 12 2026 12:00:00 " + zone
-		at, zoned, n := ReadTime([]byte(text+" rest"), now, China())
+		at, zoned, n := ReadTime([]byte(text+" rest"), now, chinatime.Zone())
 		if got := at.UTC().Format("15:04"); got != want || !zoned || n != len(text) {
 			t.Errorf("%s: %s, zoned %t, %d bytes; want %s", text, got, zoned, n, want)
 		}
 	}
-	if _, zoned, _ := ReadTime([]byte("Nov 12 2026 12:00:00 UTC-gateway up"), now, China()); zoned {
+	if _, zoned, _ := ReadTime([]byte("Nov 12 2026 12:00:00 UTC-gateway up"), now, chinatime.Zone()); zoned {
 		t.Error("a host name was taken for a zone")
 	}
 }

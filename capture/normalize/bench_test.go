@@ -6,6 +6,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/internal/chinatime"
 )
 
 // lines are what the benchmarks read, by the names of docs/en/normalize.md.
@@ -39,7 +40,7 @@ func BenchmarkLine(b *testing.B) {
 	for _, name := range names {
 		line := []byte(lines[name])
 		var h logs.Header
-		h.Read(line, received, logs.China())
+		h.Read(line, received, chinatime.Zone())
 		var e event.Event
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
@@ -62,7 +63,7 @@ func TestNothingIsAllocated(t *testing.T) {
 	for name, text := range lines {
 		line := []byte(text)
 		var h logs.Header
-		h.Read(line, received, logs.China())
+		h.Read(line, received, chinatime.Zone())
 		var e event.Event
 		if n := testing.AllocsPerRun(100, func() {
 			e.Reset("", received)

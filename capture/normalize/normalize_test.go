@@ -7,6 +7,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/internal/chinatime"
 )
 
 // received is when the lines of the tests came in.
@@ -29,7 +30,7 @@ func set(t testing.TB, texts ...string) *Set {
 // fields reads a line and returns the fields as "name=value name=value", without those of the header.
 func fields(r *Reader, line string, hints Hints) string {
 	var h logs.Header
-	h.Read([]byte(line), received, logs.China())
+	h.Read([]byte(line), received, chinatime.Zone())
 	hints.Received = received
 	var e event.Event
 	e.Reset("", received)
@@ -197,7 +198,7 @@ func TestFates(t *testing.T) {
 	} {
 		var e event.Event
 		var h logs.Header
-		h.Read([]byte(c.line), received, logs.China())
+		h.Read([]byte(c.line), received, chinatime.Zone())
 		if fate := r.Line([]byte(c.line), &h, Hints{}, &e); fate != c.fate || e.Class != c.class || e.Kind != c.kind {
 			t.Errorf("%s: fate %d, class %d, kind %s", c.line, fate, e.Class, e.Kind)
 		}

@@ -26,7 +26,7 @@ type room struct {
 	why  string
 }
 
-// rooms are matched by longest path first; a package may always import below its own room, and internal/chinatime.
+// rooms are matched by longest path first; a package may always import below its own room, and the leaves.
 var rooms = []room{
 	{"federation/task", nil, "every room has goroutines that somebody waits for"},
 	{"internal/testenv", nil, "tests of every level say with it what they need of the machine"},
@@ -36,6 +36,9 @@ var rooms = []room{
 	{"internal/evtxtest", nil, "tests of every level write Windows event logs with it"},
 	{"internal/tampertest", nil, "tests of every level edit signed data with it"},
 	{"internal/chinatime", nil, "every level reads and writes times in China's zone"},
+	{"internal/bilingual", nil, "every level has texts in Chinese and English"},
+	{"internal/strutil", nil, "every level searches and decodes text"},
+	{"internal/netrange", nil, "every level handles networks"},
 	{"internal/archtest", nil, "it reads the source as text"},
 	{"internal/doctest", nil, "it reads the manual as text"},
 	{
@@ -89,6 +92,9 @@ var rooms = []room{
 	},
 	{"", []string{"node/cli"}, "main is a door: it calls the CLI and exits"},
 }
+
+// leaves import nothing of the project, and every package may use them.
+var leaves = []string{"internal/bilingual", "internal/chinatime", "internal/netrange", "internal/strutil"}
 
 // fences say where a library may be imported; everywhere else it would leak into the design.
 var fences = []struct {
@@ -300,7 +306,7 @@ func TestImportsPointDownward(t *testing.T) {
 		}
 		for _, imp := range p.Imports {
 			target, ours := strings.CutPrefix(imp, module+"/")
-			if !ours || target == "internal/chinatime" || r.path != "" && within(target, r.path) {
+			if !ours || slices.Contains(leaves, target) || r.path != "" && within(target, r.path) {
 				continue
 			}
 			if !slices.ContainsFunc(r.may, func(dir string) bool { return within(target, dir) }) {

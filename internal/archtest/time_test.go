@@ -32,7 +32,7 @@ func TestPeopleReadOneTimeZone(t *testing.T) {
 		}
 		for n := range ast.Preorder(s.file) {
 			if sel, ok := n.(*ast.SelectorExpr); ok && sel.Sel.Name == "Local" && types.ExprString(sel.X) == "time" {
-				t.Errorf("%s: the machine's zone is not the reader's: use beijing.Zone", s.fset.Position(n.Pos()))
+				t.Errorf("%s: the machine's zone is not the reader's: use chinatime.Zone", s.fset.Position(n.Pos()))
 			}
 			call, ok := n.(*ast.CallExpr)
 			if !ok {

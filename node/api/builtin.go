@@ -2,7 +2,7 @@ package api
 
 import (
 	"fengsui/analyze/evidence"
-	"fengsui/node/infra/bilingual"
+	"fengsui/internal/bilingual"
 )
 
 // These are the states of built-in detection at a site. BuiltinOffered means that the detections are available, but no

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"fengsui/node/infra/bilingual"
+	"fengsui/internal/bilingual"
 	"fengsui/node/infra/i18n"
 )
 
@@ -206,6 +206,14 @@ type LimitStatus struct {
 	Used  int64  `json:"used"`
 	Max   int64  `json:"max"`
 	Lost  uint64 `json:"lost" doc:"items that were dropped or refused since the node started"`
+}
+
+// FailingJob is a background job of which every pass has failed for at least a minute.
+type FailingJob struct {
+	Name     string    `json:"name"`
+	Failures int       `json:"failures" doc:"passes in a row that failed"`
+	Since    time.Time `json:"since"`
+	Error    string    `json:"error" doc:"of the last pass"`
 }
 
 // Restart describes a service that has panicked since the node started. Only that service's work in progress is lost;

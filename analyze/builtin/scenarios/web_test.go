@@ -15,6 +15,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
+	"fengsui/internal/chinatime"
 )
 
 // webCase describes 40 requests of one client. In target, NUMBER, HASH and WORD differ in each request.
@@ -51,13 +52,13 @@ func (c webCase) replayLog(t *testing.T, reader *normalize.Reader) string {
 	var names []string
 	detector := scenario.NewDetector(List(nil), scenario.Site{Inside: netip.Addr.IsPrivate}, model, &scenario.Memory{})
 	evaluator := detector.NewJudge(func(a *alert.Alert) { names = append(names, a.Rule) })
-	now := time.Date(2026, 12, 7, 10, 0, 0, 0, logs.China())
+	now := time.Date(2026, 12, 7, 10, 0, 0, 0, chinatime.Zone())
 	for i := range webRequests {
 		line := fmt.Appendf(nil, `10.1.1.10 - - [07/Dec/2026:10:00:00 +0800] "%s %s HTTP/1.1" %d 5 "%s" "%s"`,
 			c.method, c.expandTarget(i), c.status, c.referrer, c.agent)
 		var header logs.Header
 		var e event.Event
-		header.Read(line, now, logs.China())
+		header.Read(line, now, chinatime.Zone())
 		e.Reset("", now)
 		reader.Line(line, &header, normalize.Hints{Received: now}, &e)
 		evaluator.Event(&e)

@@ -5,11 +5,9 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
-)
 
-func isASCII(s string) bool {
-	return !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
-}
+	"fengsui/internal/strutil"
+)
 
 // normalizeInvisible drops the invisible marks that copying and pasting introduces, and maps every kind of space to an
 // ordinary one.
@@ -30,7 +28,7 @@ const fullWidthOffset = '！' - '!'
 // Fold normalizes a value for matching: it converts full-width forms and dashes to ASCII, and removes invisible marks
 // and outer spaces. It leaves "。" and "、" alone.
 func Fold(s string) string {
-	if isASCII(s) {
+	if strutil.IsASCII(s) {
 		return strings.TrimSpace(s)
 	}
 	return strings.TrimSpace(strings.Map(func(r rune) rune {

@@ -5,6 +5,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/strutil"
 )
 
 // faultsMax bounds the faults listed in an Account. Further faults are still counted in Reader.losses.
@@ -60,7 +61,7 @@ func (r *Reader) ReadTitle(text string) {
 	tlp := threat.MarkInText(text)
 	// A short Chinese line may consist of nothing but a mark, so match the whole line in the same way as a tag.
 	const tagBytesLimit = 40
-	if tlp == "" && len(text) < tagBytesLimit && !isASCII(text) {
+	if tlp == "" && len(text) < tagBytesLimit && !strutil.IsASCII(text) {
 		tlp = threat.MarkOfTag(text)
 	}
 	if threat.Stricter(r.tlp, tlp) != r.tlp {
@@ -137,7 +138,7 @@ func marksBeside(text string, p phrase) []sharingMark {
 	}
 	marks := []sharingMark{{tlp: threat.MarkInText(text), text: text}}
 	for _, word := range p.remarks {
-		if !isASCII(word) {
+		if !strutil.IsASCII(word) {
 			marks = append(marks, sharingMark{tlp: threat.MarkOfTag(word), text: word})
 		}
 	}

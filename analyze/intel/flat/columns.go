@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/strutil"
 )
 
 // Each constant lists the headings that are accepted for one field of an indicator, separated by "|". The first heading
@@ -63,7 +64,7 @@ func matchesHeading(heading, names string) bool {
 	}
 	// A Chinese heading is tried again in its normalized form, which has no separators and no marks such as "*" or
 	// （必填） ("required").
-	return !isASCII(heading) && document.NameMatches(usertext.Heading(heading), names)
+	return !strutil.IsASCII(heading) && document.NameMatches(usertext.Heading(heading), names)
 }
 
 func hasHeading(header document.Header, names string) bool {
@@ -109,7 +110,7 @@ func IsHeader(header document.Header) bool {
 
 // cannotBeHeading reports whether a cell holds a value, even a mistyped one, or ends like a sentence.
 func cannotBeHeading(cell string) bool {
-	if _, isValue := threat.ParseObservable("", cell); isValue && isASCII(cell) {
+	if _, isValue := threat.ParseObservable("", cell); isValue && strutil.IsASCII(cell) {
 		return true
 	}
 	// 如下 means "as follows".

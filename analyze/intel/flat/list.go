@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/strutil"
 )
 
 const (
@@ -142,7 +143,7 @@ func (r *Reader) ReadTitles(text string) {
 // mayHoldSharingMark is a quick test that rules out most lines. A sharing mark either contains "TLP" or is written in
 // Chinese.
 func mayHoldSharingMark(line string) bool {
-	return !isASCII(line) || strings.Contains(strings.ToLower(line), "tlp")
+	return !strutil.IsASCII(line) || strings.Contains(strings.ToLower(line), "tlp")
 }
 
 // listReader reads a list line by line.
@@ -262,7 +263,7 @@ func (l *listReader) readHeading(line string, p phrase) {
 		l.skip("line", reasonInvalidValue, line)
 		return
 	// The name of a kind is followed by a word that did not parse.
-	case !announcesValue && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
+	case !announcesValue && len(words) > 1 && threat.IsKind(words[0]) && strutil.IsASCII(words[1]):
 		l.skip("line", reasonInvalidValue, line)
 		return
 	case nameLabel.role == bystander && len(name) <= headingBytesMax:
@@ -288,7 +289,7 @@ func (l *listReader) readHeading(line string, p phrase) {
 
 // isLoneWord reports whether a line is a single ASCII word that is neither a horizontal rule nor a heading.
 func isLoneWord(line string) bool {
-	if !isASCII(line) || strings.Contains(line, " ") {
+	if !strutil.IsASCII(line) || strings.Contains(line, " ") {
 		return false
 	}
 	isRule := strings.Trim(line, "-=*_,") == ""

@@ -16,6 +16,8 @@ import (
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/chinatime"
+	"fengsui/internal/strutil"
 )
 
 // certificatesMax limits the certificates that are read from one list. Each certificate becomes a STIX pattern, and a
@@ -339,7 +341,7 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 	switch {
 	case word == "", l.role == neutral, l.role == hostile, l.role == bystander:
 		return l, text, true // the word is absent or understood
-	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "":
+	case strutil.IsASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "":
 		// An unknown English word is an unsupported kind. So is a Chinese word with a character of file name (文件名),
 		// path (路径), registry (注册表) or vulnerability ID (漏洞编号).
 		r.skip("value", reasonInvalidValue, word+" "+text)
@@ -385,7 +387,7 @@ func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 	}); ok {
 		o["id"] = "indicator--" + id
 	}
-	until := timeIn(row, untilColumns, threat.China)
+	until := timeIn(row, untilColumns, chinatime.Zone())
 	// A blank cell, or a word for "permanent", means that the indicator does not expire.
 	if text := row.Text(untilColumns); until.IsZero() && !isBlank(text) &&
 		!document.NameMatches(text, "永久|永久有效|长期|长期有效|never|permanent|0") {
@@ -397,9 +399,9 @@ func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 	o.Set("name", cellText(row, nameColumns))
 	o.Set("description", cellText(row, descriptionColumns))
 	o.Set(threat.Source, cellText(row, sourceColumns))
-	o.SetTime("created", timeIn(row, "created", threat.China))
-	o.SetTime("modified", timeIn(row, "modified|更新时间", threat.China))
-	o.SetTime("valid_from", cmp.Or(timeIn(row, fromColumns, threat.China), timeIn(row, utcColumns, time.UTC)))
+	o.SetTime("created", timeIn(row, "created", chinatime.Zone()))
+	o.SetTime("modified", timeIn(row, "modified|更新时间", chinatime.Zone()))
+	o.SetTime("valid_from", cmp.Or(timeIn(row, fromColumns, chinatime.Zone()), timeIn(row, utcColumns, time.UTC)))
 	if n, ok := document.Take(row, confidenceColumns, withFoldedInput(threat.ParseConfidence)); ok {
 		o.SetInt("confidence", n)
 	}
@@ -457,12 +459,12 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 		// TLP, and those that already are labels of o. readRow has stored the tags as labels, where marks count too.
 		case document.NameMatches(n.Name, tagColumns):
 			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
-				if !isASCII(tag) && !strings.Contains(strings.ToLower(usertext.Fold(tag)), "tlp") &&
+				if !strutil.IsASCII(tag) && !strings.Contains(strings.ToLower(usertext.Fold(tag)), "tlp") &&
 					!slices.Contains(o.Texts("labels"), tag) {
 					o.Mark(threat.MarkOfTag(tag), tag, r.losses)
 				}
 			}
-		case document.NameMatches(n.Name, descriptionColumns) && !isASCII(text):
+		case document.NameMatches(n.Name, descriptionColumns) && !strutil.IsASCII(text):
 			o.Mark(threat.MarkOfTag(text), text, r.losses)
 		default:
 			o.Mark(threat.MarkInText(text), text, r.losses)

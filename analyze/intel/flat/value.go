@@ -11,6 +11,8 @@ import (
 	"golang.org/x/net/publicsuffix"
 
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/netrange"
+	"fengsui/internal/strutil"
 )
 
 var (
@@ -65,7 +67,7 @@ func parseValue(kind, word string) []threat.Observable {
 		return nil
 	}
 	// Reject a non-ASCII name without a known top-level domain.
-	if !isASCII(word) && observable.Kind != threat.URL && !hasKnownTLD(observable) {
+	if !strutil.IsASCII(word) && observable.Kind != threat.URL && !hasKnownTLD(observable) {
 		return nil
 	}
 	return []threat.Observable{observable}
@@ -83,14 +85,10 @@ func hasKnownTLD(observable threat.Observable) bool {
 	return icann || slices.Contains(privateEndings, lastLabel(observable.Value))
 }
 
-func isASCII(s string) bool {
-	return !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
-}
-
 // isBare reports whether text is a single value that needs no tokenizing, as nearly every line of a feed is.
 func isBare(text string) bool {
 	// A URL may have commas and brackets of its own, so it counts as bare unless a separator or another URL follows it.
-	if strings.Contains(text, "://") && isASCII(text) && !strings.ContainsAny(text, " \t\n\"") {
+	if strings.Contains(text, "://") && strutil.IsASCII(text) && !strings.ContainsAny(text, " \t\n\"") {
 		if nextURL.MatchString(text) {
 			return false // a second URL follows the first
 		}
@@ -137,7 +135,7 @@ func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
 		// Widen p to the largest network that starts at first and ends no later than last.
 		for p.Bits() > 0 {
 			wider := netip.PrefixFrom(first, p.Bits()-1)
-			if wider.Masked().Addr() != first || last.Less(lastAddress(wider)) {
+			if wider.Masked().Addr() != first || last.Less(netrange.Last(wider)) {
 				break
 			}
 			p = wider
@@ -147,16 +145,7 @@ func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
 		if len(all) > 1 && !isSmall {
 			return nil
 		}
-		first = lastAddress(p).Next()
+		first = netrange.Last(p).Next()
 	}
 	return all
-}
-
-func lastAddress(p netip.Prefix) netip.Addr {
-	raw := p.Addr().AsSlice()
-	for bit := p.Bits(); bit < 8*len(raw); bit++ {
-		raw[bit/8] |= 0x80 >> (bit % 8)
-	}
-	last, _ := netip.AddrFromSlice(raw)
-	return last
 }

@@ -10,6 +10,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/chinatime"
 )
 
 // node is a parsed JSON value. Its methods take paths, in which "|" separates alternatives, "/" descends, "*" matches
@@ -182,7 +183,7 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 		case timestamp:
 			// Take returns the first value that parses, and marks it as read.
 			t, _ := document.Take(n, f.names, func(s string) (time.Time, bool) {
-				return threat.ParseTime(s, threat.China)
+				return threat.ParseTime(s, chinatime.Zone())
 			})
 			o.SetTime(property, t)
 		case percent:

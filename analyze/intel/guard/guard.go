@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/intel/pattern"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/netrange"
 )
 
 // Guard identifies threat indicators that must be suppressed because they would match harmless traffic. It holds the
@@ -181,11 +182,8 @@ func mustNetworks(texts ...string) (all networks) {
 
 // parseNetwork parses a network, or an address as a network of that one address.
 func parseNetwork(text string) (netip.Prefix, bool) {
-	if a, err := netip.ParseAddr(text); err == nil {
-		return netip.PrefixFrom(a, a.BitLen()), true
-	}
-	p, err := netip.ParsePrefix(text)
-	return p.Masked(), err == nil
+	network := netrange.Parse(text).Masked()
+	return network, network.IsValid()
 }
 
 func byAddress(a, b netip.Prefix) int { return cmp.Or(a.Addr().Compare(b.Addr()), a.Bits()-b.Bits()) }

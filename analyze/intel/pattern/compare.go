@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"fengsui/internal/netrange"
 )
 
 // instructionsMax limits the size of a regular expression: "(.*){1000}" is short, but costs a thousand steps per byte.
@@ -35,11 +37,11 @@ func (c Comparison) predicate() (func(string) bool, error) {
 	case "MATCHES":
 		return regexpPredicate(flags + c.Values[0].Text)
 	case "ISSUBSET":
-		outer := parseNetwork(c.Values[0].Text)
-		return func(v string) bool { return containsNetwork(outer, parseNetwork(v)) }, nil
+		outer := netrange.Parse(c.Values[0].Text)
+		return func(v string) bool { return containsNetwork(outer, netrange.Parse(v)) }, nil
 	case "ISSUPERSET":
-		inner := parseNetwork(c.Values[0].Text)
-		return func(v string) bool { return containsNetwork(parseNetwork(v), inner) }, nil
+		inner := netrange.Parse(c.Values[0].Text)
+		return func(v string) bool { return containsNetwork(netrange.Parse(v), inner) }, nil
 	}
 	// acceptedResults lists the results of a three-way comparison that satisfy the operator.
 	acceptedResults := map[string][]int{
@@ -93,7 +95,7 @@ func (l Literal) comparator(fold func(string) string) func(string) int {
 	literalText := fold(string(raw))
 	network, _ := netip.ParsePrefix(literalText) // a feed may write addr = '198.51.100.0/24' to mean any address in it
 	return func(v string) int {
-		if network.IsValid() && containsNetwork(network, parseNetwork(v)) {
+		if network.IsValid() && containsNetwork(network, netrange.Parse(v)) {
 			return 0
 		}
 		return strings.Compare(fold(v), literalText)
@@ -155,15 +157,6 @@ func countInstructions(e *syntax.Regexp) (n int) {
 		// Any other operator takes about one instruction for each operand, and at least one.
 		return n + max(len(e.Sub), 1)
 	}
-}
-
-// parseNetwork parses an address or a network. For any other text, it returns an invalid prefix.
-func parseNetwork(s string) netip.Prefix {
-	if a, err := netip.ParseAddr(s); err == nil {
-		return netip.PrefixFrom(a, a.BitLen())
-	}
-	p, _ := netip.ParsePrefix(s)
-	return p
 }
 
 func containsNetwork(outer, inner netip.Prefix) bool {

@@ -2,6 +2,7 @@ package threat
 
 import (
 	"fengsui/analyze/document"
+	"fengsui/internal/chinatime"
 )
 
 // Miss is the earlier name of [Collection.CountSkipped].
@@ -38,3 +39,8 @@ func (c *Collection) SettleMarks(objects []Object, losses *document.Losses) {
 func Brief(text string) string {
 	return Truncate(text)
 }
+
+// China is the zone of times that are written without one in tables and notices.
+//
+// Deprecated: Use [time.FixedZone] with an offset of eight hours.
+var China = chinatime.Zone()

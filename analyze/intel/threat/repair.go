@@ -11,7 +11,6 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/usertext"
-	"fengsui/internal/chinatime"
 )
 
 // defanged matches a separator in brackets, such as [.] or (at). Its group captures the separator.
@@ -106,9 +105,6 @@ func foldValue(value string) string {
 func isPunctuation(r rune) bool {
 	return r >= utf8.RuneSelf && (unicode.IsPunct(r) || unicode.IsSpace(r) || unicode.Is(unicode.Sm, r))
 }
-
-// China is the zone of times that are written without one in tables and notices.
-var China = chinatime.Zone()
 
 // hasExplicitZone matches a Unix timestamp, or a time that ends in a zone.
 var hasExplicitZone = regexp.MustCompile(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:?\d\d|UTC|GMT)$`)

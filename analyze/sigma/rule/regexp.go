@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"fengsui/analyze/signature/pcre"
+	"fengsui/internal/strutil"
 )
 
 // Regexp is a regular expression over one value, with the semantics of Go's package regexp. ASCII values, which are
@@ -65,20 +66,11 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 
 // Match reports whether there is a match anywhere in v.
 func (r *Regexp) Match(s *Scratch, v []byte) bool {
-	if r.goRegexp != nil && (r.pcreRegexp == nil || !isASCII(v)) {
+	if r.goRegexp != nil && (r.pcreRegexp == nil || !strutil.IsASCII(v)) {
 		return r.goRegexp.compile().Match(v)
 	}
 	s.Reset(len(v)) // sets the step budget, which grows with the length of the value
 	return r.pcreRegexp.Match(s, v)
-}
-
-func isASCII(v []byte) bool {
-	for _, c := range v {
-		if c >= 0x80 {
-			return false
-		}
-	}
-	return true
 }
 
 // requiredLiteral returns the longest text that occurs in every match.

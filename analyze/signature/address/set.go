@@ -5,6 +5,8 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+
+	"fengsui/internal/netrange"
 )
 
 // span is an inclusive range; both ends are of one family and IPv4 is never mapped into IPv6.
@@ -159,16 +161,7 @@ func parseNetwork(text, base, mask string) ([]span, error) {
 		return nil, fmt.Errorf("%q is not a network", text)
 	}
 	p = p.Masked()
-	return []span{{p.Addr(), lastAddr(p)}}, nil
-}
-
-func lastAddr(p netip.Prefix) netip.Addr {
-	b := p.Addr().AsSlice()
-	for i := p.Bits(); i < len(b)*8; i++ {
-		b[i/8] |= 0x80 >> (i % 8)
-	}
-	a, _ := netip.AddrFromSlice(b)
-	return a
+	return []span{{p.Addr(), netrange.Last(p)}}, nil
 }
 
 // merge sorts spans and joins those that overlap or are adjacent.

@@ -16,6 +16,7 @@ import (
 
 	"fengsui/analyze/signature/inspect"
 	"fengsui/analyze/signature/pcre"
+	"fengsui/internal/strutil"
 )
 
 // Func appends the transformed bytes of in to dst, and returns the extended slice.
@@ -126,26 +127,14 @@ func toUpper(dst, in []byte) []byte {
 	return dst
 }
 
-func hexDigit(c byte) (byte, bool) {
-	switch {
-	case c >= '0' && c <= '9':
-		return c - '0', true
-	case c >= 'a' && c <= 'f':
-		return c - 'a' + 10, true
-	case c >= 'A' && c <= 'F':
-		return c - 'A' + 10, true
-	}
-	return 0, false
-}
-
 func urlDecode(dst, in []byte) []byte {
 	for i := 0; i < len(in); i++ {
 		c := in[i]
 		if c == '+' {
 			c = ' '
 		} else if c == '%' && i+2 < len(in) {
-			high, ok1 := hexDigit(in[i+1])
-			low, ok2 := hexDigit(in[i+2])
+			high, ok1 := strutil.HexDigit(in[i+1])
+			low, ok2 := strutil.HexDigit(in[i+2])
 			if ok1 && ok2 {
 				c = high<<4 | low
 				i += 2
@@ -196,8 +185,8 @@ func parseXor(argument string) (Func, error) {
 	}
 	key := make([]byte, len(argument)/2)
 	for i := range key {
-		high, ok1 := hexDigit(argument[2*i])
-		low, ok2 := hexDigit(argument[2*i+1])
+		high, ok1 := strutil.HexDigit(argument[2*i])
+		low, ok2 := strutil.HexDigit(argument[2*i+1])
 		if !ok1 || !ok2 {
 			return nil, fmt.Errorf("xor key %q is not hexadecimal", argument)
 		}

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 	"unsafe"
+
+	"fengsui/internal/strutil"
 )
 
 // Class is a kind of attack.
@@ -189,7 +191,7 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 	// and "Class".
 	const plainMarks = Dot | High | Other | Equals | Plus | Percent
 	if v.Marks&^plainMarks == 0 && !isCommandParam(v.Name) {
-		mayBePropertyPath := v.Marks&(Dot|Other) != 0 && containsAny(v.Text, "lass", "proto")
+		mayBePropertyPath := v.Marks&(Dot|Other) != 0 && strutil.ContainsAny(v.Text, "lass", "proto")
 		if !mayBePropertyPath {
 			return nil
 		}
@@ -278,17 +280,6 @@ func indexAny(s string, needles []string) int {
 		}
 	}
 	return -1
-}
-
-func containsAny(s string, needles ...string) bool { return indexAny(s, needles) >= 0 }
-
-func hasAnyPrefix(s string, prefixes ...string) bool {
-	for _, p := range prefixes {
-		if strings.HasPrefix(s, p) {
-			return true
-		}
-	}
-	return false
 }
 
 func wordSet(list string) map[string]bool {

@@ -1,6 +1,10 @@
 package syntax
 
-import "strings"
+import (
+	"strings"
+
+	"fengsui/internal/strutil"
+)
 
 var (
 	formCall       = Form{"a call that runs code or commands, or reads files", "执行代码、命令或读写文件的函数调用"}
@@ -36,15 +40,15 @@ func (c *Checker) checkCode() Hit {
 		// A ThinkPHP route names a class of the framework near the start of the value, and then one of its methods.
 		const routeOffsetLimit = 24
 		if i := strings.Index(s, `think\`); i >= 0 && i < routeOffsetLimit &&
-			containsAny(s[i:], "/invoke", "/input", "/write", "/display", "/get", "/load") {
+			strutil.ContainsAny(s[i:], "/invoke", "/input", "/write", "/display", "/get", "/load") {
 			return Hit{Form: formInvoke, At: i}
 		}
 	}
-	if hasAnyPrefix(s, "__proto__[", "__proto__.", "constructor[prototype]", "constructor.prototype.") &&
+	if strutil.HasAnyPrefix(s, "__proto__[", "__proto__.", "constructor[prototype]", "constructor.prototype.") &&
 		!isNameIn(c.Name, freeTextParams) {
 		return Hit{Form: formPrototype}
 	}
-	if c.Place == Query && c.Name == "" && containsAny(s, "allow_url_include=", "auto_prepend_file=") {
+	if c.Place == Query && c.Name == "" && strutil.ContainsAny(s, "allow_url_include=", "auto_prepend_file=") {
 		return Hit{Form: formCGIOptions}
 	}
 	if i := strings.Index(s, "{php}"); i >= 0 && strings.Contains(s[i:], "{/php}") {
@@ -55,7 +59,8 @@ func (c *Checker) checkCode() Hit {
 		// value, any PHP code is reported. In other values, only a web shell is reported.
 		isShortValue := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2)
 		if i := indexServerTag(s); i >= 0 {
-			isPHPInShortValue := isShortValue && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'")
+			isPHPInShortValue := isShortValue && s[i+1] == '?' &&
+				strutil.ContainsAny(s[i:], "(", "`", ";", "$", `"`, "'")
 			if isPHPInShortValue || isWebShell(s[i:]) {
 				// Expect is the output by which a response would prove that the server ran the payload. It is known if
 				// the payload prints the MD5 of a constant.
@@ -206,7 +211,8 @@ func (c *functionCall) isProbe(s string) bool {
 	switch c.name {
 	case "require":
 		// Node.js loads the module for running commands or for accessing files.
-		return containsAny(substring(c.argument, 0, 20), "child_process") || hasAnyPrefix(c.argument, `'fs').`, `"fs").`)
+		return strutil.ContainsAny(substring(c.argument, 0, 20), "child_process") ||
+			strutil.HasAnyPrefix(c.argument, `'fs').`, `"fs").`)
 	case "phpinfo":
 		return firstByte == ')' || isDigit(firstByte) || firstByte == '-'
 	}
@@ -234,13 +240,14 @@ func (c *functionCall) findDangerousMethod(s string) (begin int, certain bool) {
 func (c *functionCall) checkDangerousFunction() (begin int, certain bool) {
 	byteAfterFirstWord := byteAt(c.argument, len(c.firstWord))
 	argumentIsCall := c.firstWord != "" && byteAfterFirstWord == '(' && c.parenFollowsName
-	argumentIsRequestData := hasAnyPrefix(c.argument, "request.", "system.text.", "system.convert.")
+	argumentIsRequestData := strutil.HasAnyPrefix(c.argument, "request.", "system.text.", "system.convert.")
 	if c.hasVariableOrStringArgument() || argumentIsCall || argumentIsRequestData {
 		// These names are also ordinary words, and functions of query languages. A call to one of them is certain only
 		// if its argument looks like a payload.
 		isCommonWord := c.name == "include" || c.name == "execute" || c.name == "assert" ||
 			(c.name == "system" && !c.parenFollowsName)
-		looksLikePayload := containsAny(c.argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
+		looksLikePayload := strutil.ContainsAny(c.argument, "$_", "request", "response.", "://", "/etc/", "base64",
+			"chr(")
 		return c.nameStart, !isCommonWord || looksLikePayload
 	}
 	// The argument may be an unquoted command, as in system(id). It must be a known program that is useful without
@@ -257,7 +264,7 @@ func (c *functionCall) checkDangerousFunction() (begin int, certain bool) {
 func findIndirectCall(s string, open int) int {
 	searchStart := max(0, open-calleeLookbackBytes)
 	// A variable is called with request data, as in $f($_POST['x']).
-	if hasAnyPrefix(s[open+1:], "$_post[", "$_get[", "$_request[", "$_cookie[") {
+	if strutil.HasAnyPrefix(s[open+1:], "$_post[", "$_get[", "$_request[", "$_cookie[") {
 		if i := strings.LastIndexByte(s[searchStart:open], '$'); i >= 0 && allOf(s[searchStart+i+1:open], isWordByte) {
 			return searchStart + i
 		}
@@ -267,7 +274,7 @@ func findIndirectCall(s string, open int) int {
 	}
 	// The function's name comes from the request, as in $_GET['f']($x).
 	if i := strings.LastIndex(s[searchStart:open], "$_"); i >= 0 && s[open-1] == ']' &&
-		hasAnyPrefix(s[searchStart+i+2:], "get[", "post[", "request[", "cookie[") {
+		strutil.HasAnyPrefix(s[searchStart+i+2:], "get[", "post[", "request[", "cookie[") {
 		return searchStart + i
 	}
 	// The name may be split, as in ('sys'.'tem'). Collect its letters backwards into the end of name, skipping the
@@ -313,7 +320,7 @@ func indexServerTag(s string) int {
 		case 's':
 			tag, _, _ := strings.Cut(substring(s, i, 80), ">")
 			isScript := strings.EqualFold(substring(rest, 0, len("script")), "script")
-			if !isScript || !containsAny(tag, "runat", "RUNAT", `"php"`, "=php", "'php'") {
+			if !isScript || !strutil.ContainsAny(tag, "runat", "RUNAT", `"php"`, "=php", "'php'") {
 				continue
 			}
 		default:

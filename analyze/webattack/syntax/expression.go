@@ -3,6 +3,8 @@ package syntax
 import (
 	"strconv"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 var (
@@ -75,7 +77,8 @@ func (c *Checker) checkExpression() Hit {
 	// This is a cheap test for fragments of javaCalls, made before the costly search. c.Marks holds the classes of
 	// special characters that occur in the value, such as Paren for parentheses and Sigil for any of "@#$!*".
 	if c.Marks&(Paren|Sigil) != 0 &&
-		containsAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(", "mvel") {
+		strutil.ContainsAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(",
+			"mvel") {
 		i := c.indexIgnoringSpace(javaCalls)
 		hasCallOrAssignment := c.Marks&(Paren|Equals) != 0
 		// ".java:" marks a pasted stack trace, which names the same classes.
@@ -130,7 +133,8 @@ func (c *Checker) findTemplateExpression() Hit {
 			}
 			// A single brace must begin a known template tag.
 			if isSingleBrace &&
-				!hasAnyPrefix(bodyPrefix, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
+				!strutil.HasAnyPrefix(bodyPrefix, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:",
+					"literal") {
 				break
 			}
 			expression := substring(s, i, expressionBytesMax)

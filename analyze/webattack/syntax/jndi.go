@@ -1,6 +1,10 @@
 package syntax
 
-import "strings"
+import (
+	"strings"
+
+	"fengsui/internal/strutil"
+)
 
 var (
 	formJNDI   = Form{"a JNDI lookup", "JNDI 查找表达式"}
@@ -65,7 +69,7 @@ func (c *Checker) checkJNDI() Hit {
 			lookup := substring(unsafeString(resolved), open[depth-1].resolved, lookupPrefixBytes)
 			isJNDI := strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[len("jndi:"):], ":")
 			// The word "jndi" before the scheme is missing if it came from a lookup that only the server can resolve.
-			if isJNDI || hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") {
+			if isJNDI || strutil.HasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") {
 				return Hit{Form: formJNDI, At: open[0].at}
 			}
 		}

@@ -3,6 +3,8 @@ package syntax
 import (
 	"regexp"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 // Editors post HTML, and statistics report the HTML of the element that a visitor has clicked. Such HTML has small
@@ -65,13 +67,16 @@ func (c *Checker) isAttackInAttribute(a attribute, script string, threshold scri
 }
 
 // leavesPage reports whether a script may take the visitor elsewhere, which is an attack if it runs without a click.
-func leavesPage(script string) bool { return containsAny(script, "location", "open(", "submit(") }
+func leavesPage(script string) bool {
+	return strutil.ContainsAny(script, "location", "open(", "submit(")
+}
 
 // adjustsOwnElement reports whether a handler looks like those that resize a picture or clear a field. They
 // refer to their element, or call one of the page's functions without arguments.
 func adjustsOwnElement(script string, isQuoted bool) bool {
 	script = strings.TrimSpace(strings.TrimPrefix(script, "javascript:"))
-	if strings.HasPrefix(script, "this.") || containsAny(script, "(this", ",this)", ", this)", ";this.", "(value==") {
+	if strings.HasPrefix(script, "this.") ||
+		strutil.ContainsAny(script, "(this", ",this)", ", this)", ";this.", "(value==") {
 		return true
 	}
 	call := strings.TrimSuffix(script, ";")
@@ -93,7 +98,7 @@ func beginsOutsideTags(s string) bool {
 func staysOnSite(attributes string) bool {
 	for a, end := readAttribute(attributes, 0); a.name != ""; a, end = readAttribute(attributes, end) {
 		// Browsers drop tabs and line breaks from a URL, and read a backslash as a slash.
-		mayNameSite := containsAny(a.value, "//", ":", `\`, "&#", "&sol", "&bsol", "&colon", "\t", "\n", "\r")
+		mayNameSite := strutil.ContainsAny(a.value, "//", ":", `\`, "&#", "&sol", "&bsol", "&colon", "\t", "\n", "\r")
 		if (a.hasValue && !a.isQuoted) || (mayNameSite && urlAttributes[a.name]) {
 			return false
 		}
@@ -107,6 +112,6 @@ func isEditorHTML(s string) bool {
 	rest, hasTag := strings.CutPrefix(strings.TrimSpace(s), "<")
 	beginsAsArticle := hasTag && articleElements[rest[:skipWhile(rest, 0, isWordByte)]]
 	// Some editors write no paragraphs, but only line breaks. A whole page is a template, which has scripts by design.
-	return (beginsAsArticle || containsAny(s, "<br />", "<br/>")) &&
-		!containsAny(s, "</html>", "```", "</syntaxhighlight>", "</nowiki>", "[/code]")
+	return (beginsAsArticle || strutil.ContainsAny(s, "<br />", "<br/>")) &&
+		!strutil.ContainsAny(s, "</html>", "```", "</syntaxhighlight>", "</nowiki>", "[/code]")
 }

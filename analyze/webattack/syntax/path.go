@@ -1,6 +1,10 @@
 package syntax
 
-import "strings"
+import (
+	"strings"
+
+	"fengsui/internal/strutil"
+)
 
 var (
 	// A Form describes a detected construct, in English and Chinese.
@@ -54,11 +58,12 @@ func (c *Checker) checkTraversal() Hit {
 	if c.Marks&Colon != 0 && c.Place != Path {
 		// A data URL counts if it holds PHP code. "pd9" begins "<?" in base64, in lower case. A hit is Doubtful if
 		// harmless requests look the same; it then counts only if the response shows that the attack succeeded.
-		if hasAnyPrefix(s, wrapperSchemes...) ||
-			(strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9")) {
+		if strutil.HasAnyPrefix(s, wrapperSchemes...) ||
+			(strings.HasPrefix(s, "data:text/plain") && strutil.ContainsAny(s, "<?", "base64,pd9")) {
 			// Free text may merely mention a scheme. A working URL is recognized by the "resource=" of php://filter, or
 			// by the comma that precedes the content of a data URL.
-			return Hit{Form: formWrapper, At: trimmedStart, Doubtful: isFreeText && !containsAny(s, "resource=", ",")}
+			return Hit{Form: formWrapper, At: trimmedStart, Doubtful: isFreeText &&
+				!strutil.ContainsAny(s, "resource=", ",")}
 		}
 		if c.isRemoteInclude(s) {
 			return Hit{Form: formRemoteInclude, At: trimmedStart}
@@ -71,7 +76,7 @@ func (c *Checker) checkTraversal() Hit {
 	if c.Marks&(Slash|Backslash) == 0 {
 		return Hit{}
 	}
-	if c.Marks&Dot == 0 && !containsAny(s, "etc", "proc", "system32", "windows") {
+	if c.Marks&Dot == 0 && !strutil.ContainsAny(s, "etc", "proc", "system32", "windows") {
 		return Hit{}
 	}
 	// Without "..", only a directly named system file can be an attack. Rule out headers, URLs, and request paths that
@@ -80,7 +85,7 @@ func (c *Checker) checkTraversal() Hit {
 		if c.Place == Header || strings.HasPrefix(s, "http") {
 			return Hit{}
 		}
-		if c.Place == Path && !containsAny(s, "etc/", "web-inf", "proc/", ".ini", "/.") {
+		if c.Place == Path && !strutil.ContainsAny(s, "etc/", "web-inf", "proc/", ".ini", "/.") {
 			return Hit{}
 		}
 	}
@@ -124,7 +129,7 @@ func (c *Checker) checkTraversal() Hit {
 		return h
 	case c.isReturnLink(clean, levelsUp):
 		return Hit{Form: formTraversal, At: h.At, Doubtful: true}
-	case !isStaticFile && containsAny(s, "../../../", `..\..\..\`):
+	case !isStaticFile && strutil.ContainsAny(s, "../../../", `..\..\..\`):
 		return h
 	// The path rises far above its start.
 	case levelsUp >= 4, levelsUp >= 2 && !isStaticFile, levelsUp >= 3 && c.Place != Body:
@@ -176,13 +181,13 @@ func (c *Checker) checkDirectPath(s string) Hit {
 		}
 	// In the next case, a query parameter names a file in a system directory. File managers legitimately send such
 	// paths, so parameters named like path or dir are exempt. "ath" matches both "path" and "Path".
-	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 &&
-		!containsAny(c.Name, "ath", "dir", "Dir"):
+	case c.Place == Query && strutil.HasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 &&
+		!strutil.ContainsAny(c.Name, "ath", "dir", "Dir"):
 		return Hit{Form: formSystemFile, Doubtful: isNameIn(c.Name, freeTextParams)}
 	// The remaining cases apply only to parameters that select a page to include.
 	case !isNameIn(c.Name, pageParamNames):
 		return Hit{}
-	case hasAnyPrefix(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
+	case strutil.HasAnyPrefix(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
 		return Hit{Form: formSystemFile}
 	case strings.HasPrefix(s, `\\`) && scriptTypes[s[strings.LastIndexByte(s, '.')+1:]]:
 		// The value is the UNC path of a script on another host.
@@ -258,7 +263,7 @@ func (c *Checker) cutsOffExtension(s string) bool {
 // script file, and cuts off any suffix that the application would append.
 func (c *Checker) isRemoteInclude(s string) bool {
 	isParameter := c.Place == Query || c.Place == Body
-	if !isParameter || !hasAnyPrefix(s, "http://", "https://", "ftp://") {
+	if !isParameter || !strutil.HasAnyPrefix(s, "http://", "https://", "ftp://") {
 		return false
 	}
 	trimmedURL := strings.TrimRight(s, "?\x00#")

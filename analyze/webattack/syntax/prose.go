@@ -3,6 +3,8 @@ package syntax
 import (
 	"strings"
 	"unicode/utf8"
+
+	"fengsui/internal/strutil"
 )
 
 // An article that quotes an attack contains the same bytes as the attack. Only the context differs: sentences, or the
@@ -114,7 +116,7 @@ func inCodeSample(lowered string, pos int) (in, provesProse bool) {
 // displayed.
 func IsProse(text string) bool {
 	return proseScore(text) >= sentenceScore ||
-		containsAny(text, "```", "</syntaxhighlight>", "</nowiki>", "</code>", "</pre>")
+		strutil.ContainsAny(text, "```", "</syntaxhighlight>", "</nowiki>", "</code>", "</pre>")
 }
 
 // isQuotedInProse reports whether a hit, an apparent attack in the value, is merely quoted in text for human readers.
@@ -176,7 +178,7 @@ func isAppended(prefix string) bool {
 	if last >= utf8.RuneSelf {
 		return true
 	}
-	if containsAny(prefix, ": ", "：", "，", ", ") {
+	if strutil.ContainsAny(prefix, ": ", "：", "，", ", ") {
 		return false
 	}
 	const clauseSpaces = 6

@@ -1,6 +1,10 @@
 package syntax
 
-import "strings"
+import (
+	"strings"
+
+	"fengsui/internal/strutil"
+)
 
 // This file parses JavaScript far enough to follow a function from its name to its call. It finds the calls that no
 // search for words finds, such as top['al'+'ert'](1), alert/**/(1) and [1].map(alert).
@@ -326,7 +330,7 @@ func (p *scriptParser) parseLiteral() operand {
 		switch c := p.s[i]; {
 		case c == '\\':
 			// Only a script that hides something writes ASCII as escapes.
-			literal.isBuilt = literal.isBuilt || hasAnyPrefix(p.s[i+1:], "x", "u00", "u{", "1")
+			literal.isBuilt = literal.isBuilt || strutil.HasAnyPrefix(p.s[i+1:], "x", "u00", "u{", "1")
 			i++
 		case c == '$' && quote == '`' && byteAt(p.s, i+1) == '{':
 			literal.isBuilt = true
@@ -405,7 +409,7 @@ func (p *scriptParser) checkCall(callee, arguments operand, start int, isAdjacen
 		getsCode := callee.kind == operandEval || arguments.hasText
 		isAssembled := arguments.hasText && arguments.isBuilt && !arguments.hasVariable
 		isDisguised = getsCode && (callee.isDisguised || isAssembled)
-		isPlain = getsCode && (p.isBreakout || containsAny(arguments.name, "alert(", "document.cookie"))
+		isPlain = getsCode && (p.isBreakout || strutil.ContainsAny(arguments.name, "alert(", "document.cookie"))
 	}
 	passesPayload := arguments.kind == operandDialog || arguments.name == "eval"
 	if passesPayload && !callee.hasVariable && callbackMethods[callee.name] {

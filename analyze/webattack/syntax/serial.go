@@ -3,6 +3,8 @@ package syntax
 import (
 	"strconv"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 var (
@@ -73,7 +75,7 @@ const (
 func IsSerializedObject(b string) bool {
 	// "\xff\x01" begins a .NET ViewState, "\x80" and a protocol version a Python pickle, and the last three prefixes a
 	// Hessian message.
-	return hasAnyPrefix(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05",
+	return strutil.HasAnyPrefix(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05",
 		"c\x02\x00", "c\x01\x00", "H\x02\x00")
 }
 
@@ -104,7 +106,7 @@ func (c *Checker) checkBinaryObject() Hit {
 		// module therefore extends four bytes into the match, where it finds "subp".
 		const callOffsetLimit = 64
 		i := indexAny(s, []string{"system", "popen", "subprocess", "eval", "exec"})
-		if i >= 0 && i < callOffsetLimit && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
+		if i >= 0 && i < callOffsetLimit && strutil.ContainsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
 	// The remaining formats, Java serialization and Hessian, both name Java classes.
@@ -138,7 +140,7 @@ func (c *Checker) checkDeserialization() Hit {
 		}
 	}
 	if c.Marks&Angle != 0 &&
-		containsAny(s, "java", "sun.", "jdk.", "system.", "provider", "oracle.", "springframework") {
+		strutil.ContainsAny(s, "java", "sun.", "jdk.", "system.", "provider", "oracle.", "springframework") {
 		// The class counts only inside a tag.
 		if i := indexAny(s, xmlGadgets); i >= 0 &&
 			strings.LastIndexByte(s[:i], '<') > strings.LastIndexByte(s[:i], '>') {
@@ -146,7 +148,7 @@ func (c *Checker) checkDeserialization() Hit {
 		}
 	}
 	// These are cheap tests for a YAML tag, a node-serialize function and a text pickle.
-	if containsAny(s, "!!", "!ruby", "_$$") || (s[0] == 'c' && strings.Contains(substring(s, 0, 16), "\n")) {
+	if strutil.ContainsAny(s, "!!", "!ruby", "_$$") || (s[0] == 'c' && strings.Contains(substring(s, 0, 16), "\n")) {
 		if i := indexAny(s, callOnLoadMarkers); i >= 0 {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
@@ -204,7 +206,7 @@ func (c *Checker) CheckTypeHint(class string, hinted bool) (h Hit, found bool) {
 		found = true
 	// A fully qualified name counts with these fragments even without a hint.
 	case strings.Count(s, ".") > 1:
-		found = containsAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
+		found = strutil.ContainsAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
 	}
 	return Hit{Class: Deserialization, Form: formAutoType}, found
 }

@@ -3,6 +3,8 @@ package syntax
 import (
 	"strings"
 	"unicode/utf8"
+
+	"fengsui/internal/strutil"
 )
 
 // Each Form describes a detected construct in English and Chinese.
@@ -109,7 +111,7 @@ func (c *Checker) checkCommand() Hit {
 		return Hit{Form: formWholeCommand, At: i}
 	}
 	// The later prefixes are options that make git, ssh and tar run a command.
-	if hasAnyPrefix(s, "$shell -c", "${shell} -c", "$0 -c", "--upload-pack=",
+	if strutil.HasAnyPrefix(s, "$shell -c", "${shell} -c", "$0 -c", "--upload-pack=",
 		"-oproxycommand=", "--checkpoint-action=exec", "--open-files-in-pager=", "ext::sh ") {
 		return Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
@@ -159,7 +161,7 @@ func (c *Checker) findChainedCommand() Hit {
 			// The program is unknown, but these arguments are hostile with any program. "}/etc/" matches a path that
 			// follows ${IFS}.
 			if call.name != "" && shellSpaceLen(call.rest) > 0 &&
-				containsAny(substring(call.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh",
+				strutil.ContainsAny(substring(call.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh",
 					" /bin/bash") {
 				return Hit{Form: formChained, At: separatorAt}
 			}
@@ -219,11 +221,11 @@ func (c *Checker) checkWholeCommand(call shellCall) (h Hit, decided bool) {
 // one.
 func (s *shellCall) runsInterpreter() bool {
 	name := s.name[strings.LastIndexByte(s.name, '/')+1:]
-	if hasAnyPrefix(name, "iex", "invoke-") {
+	if strutil.HasAnyPrefix(name, "iex", "invoke-") {
 		return true
 	}
-	isInterpreter := strings.HasSuffix(name, "sh") || hasAnyPrefix(name, "python", "perl", "php", "ruby")
-	return isInterpreter && hasAnyPrefix(s.rest, " -c ", " -i", " -e ", " -r ")
+	isInterpreter := strings.HasSuffix(name, "sh") || strutil.HasAnyPrefix(name, "python", "perl", "php", "ruby")
+	return isInterpreter && strutil.HasAnyPrefix(s.rest, " -c ", " -i", " -e ", " -r ")
 }
 
 // checkChainedCommand checks a command that follows the separator at index separatorAt. The command counts as an attack
@@ -291,7 +293,7 @@ func hasQuotedArgument(call shellCall) bool {
 
 // resemblesQuotedSQLName reports whether a command in backquotes may instead be a name in SQL, as in `id`.
 func (c *Checker) resemblesQuotedSQLName(call shellCall) bool {
-	return !call.hasCommandArgs && containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ")
+	return !call.hasCommandArgs && strutil.ContainsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ")
 }
 
 // echoesScannerMarker reports whether a call to echo or printf prints a scanner's marker. prefix is the value before
@@ -493,7 +495,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	case byteAt(args, 0) == '/':
 		// A lone slash counts only at the end of the value.
 		return wordEnd > 1 || afterWord == ""
-	case hasAnyPrefix(args, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%",
+	case strutil.HasAnyPrefix(args, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%",
 		"%systemroot%",
 		"http://", "https://", "ftp://"):
 		// These all count, except for an HTTP URL that echo or printf merely prints.
@@ -518,10 +520,10 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	case s.traits&takesAnyWord != 0:
 		// echo and printf count if their output is redirected, piped or computed, or if they print a variable.
 		head := substring(args, 0, 200)
-		if containsAny(head, ">/", "> /") {
+		if strutil.ContainsAny(head, ">/", "> /") {
 			return true
 		}
-		if (quoted || noWordFollows) && containsAny(head, ">", "|base64", "| base64", "|sh", "|md5sum", "$((") {
+		if (quoted || noWordFollows) && strutil.ContainsAny(head, ">", "|base64", "| base64", "|sh", "|md5sum", "$((") {
 			return true
 		}
 		return byteAt(args, 0) == '$' && isLetter(byteAt(args, 1))

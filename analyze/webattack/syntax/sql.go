@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	libinjection "github.com/corazawaf/libinjection-go"
+
+	"fengsui/internal/strutil"
 )
 
 var (
@@ -117,7 +119,7 @@ func (c *Checker) checkUnquotedSQL() Hit {
 		}
 		const shortQueryBytes = 120
 		isAboutServer := p.features.hasAny(featureAbusableCall | featureCatalog | featureServerInfo)
-		if isAboutServer || (len(c.lower) < shortQueryBytes && containsAny(c.lower, "password", "passwd")) {
+		if isAboutServer || (len(c.lower) < shortQueryBytes && strutil.ContainsAny(c.lower, "password", "passwd")) {
 			return Hit{Form: formStatement, Delay: p.delay, Doubtful: isNameIn(c.Name, freeTextParams)}
 		}
 		return Hit{}
@@ -165,7 +167,7 @@ func (c *Checker) classifyUnquoted(p *sqlParser, firstKind byte, firstText strin
 		// This is not an attack: clients of map servers begin their filters this way.
 	// A logical operator counts together with a comparison, a call, a truncating comment or a Boolean constant.
 	case numericContext && hasLogic &&
-		(hasCompare || hasCall || c.endsInTruncatingComment(p) || containsAny(c.lower, " true", " false")):
+		(hasCompare || hasCall || c.endsInTruncatingComment(p) || strutil.ContainsAny(c.lower, " true", " false")):
 		h.Form = formCondition
 	case numericContext && features&featureOrder != 0:
 		h.Form = formOrder
@@ -232,14 +234,14 @@ func (c *Checker) classifyQuoted(p *sqlParser, quoteAt int) Hit {
 		h.Form = formOrder
 	// A comparison of constants without a logical operator, as in '='.
 	case features.hasAny(featureCompare) && p.lastWasConstant && (truncated || endsInShortString) &&
-		!containsAny(beforeQuote, " ", "="):
+		!strutil.ContainsAny(beforeQuote, " ", "="):
 		h.Form = formCondition
 	// A truncating comment counts after a plain word, or after the value has closed a parenthesis and continued a list.
-	case truncated && !containsAny(beforeQuote, " ", "=", "(", ":", "{", "["),
+	case truncated && !strutil.ContainsAny(beforeQuote, " ", "=", "(", ":", "{", "["),
 		truncated && features.hasAny(featureClosesParen) && extendsList:
 		// The hit is doubtful in a password parameter. Real passwords can look like this, and an attacker would put the
 		// comment in an earlier parameter, to cut off the password check.
-		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
+		h.Form, h.Doubtful = formCutOff, strutil.ContainsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	// A number followed only by quotes, as in 1', probes for an error.
 	case allOf(beforeQuote, isDigit) && strings.Trim(afterQuote, `'")\`) == "":
 		h.Form = formLoneQuote
@@ -293,7 +295,7 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 // checkSQLDepth returns a hit if nesting has kept the parser from the rest of the value, which began at offset from.
 func (c *Checker) checkSQLDepth(p *sqlParser, from int) Hit {
 	// Parentheses that never close are no SQL.
-	if !p.isTooDeep || !containsAny(substring(c.lower, p.pos, len(c.lower)), ")", "}", "end") {
+	if !p.isTooDeep || !strutil.ContainsAny(substring(c.lower, p.pos, len(c.lower)), ")", "}", "end") {
 		return Hit{}
 	}
 	// Programs that build a filter from a long list nest it like this: (((a or b) or c) or d).
@@ -317,7 +319,7 @@ func (c *Checker) checkSQLFingerprint() Hit {
 		return Hit{}
 	}
 	switch {
-	case containsAny(fingerprint, "UE", "U(E"):
+	case strutil.ContainsAny(fingerprint, "UE", "U(E"):
 		return Hit{Form: formUnion, At: max(0, strings.IndexAny(c.lower[:i], `'"`))}
 	case strings.Contains(fingerprint, "(E"):
 		return Hit{Form: formSubquery, At: max(0, strings.IndexAny(c.lower[:i], `'"`))}

@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"fengsui/internal/strutil"
 )
 
 // sqlFeatures is a bit set of the constructs found in a piece of SQL.
@@ -242,7 +244,7 @@ func (p *sqlParser) parseName() bool {
 	switch {
 	case lastPart == "sleep" && (firstArgument == ")" || qualified):
 		// Without an argument or with a qualifier, sleep is a method in another language, so no feature is recorded.
-	case sqlAbusableFuncs[lastPart] || hasAnyPrefix(firstPart, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
+	case sqlAbusableFuncs[lastPart] || strutil.HasAnyPrefix(firstPart, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
 		p.features |= featureAbusableCall
 		if strings.HasSuffix(lastPart, "sleep") {
 			p.delay = parseSeconds(firstArgument)
@@ -466,7 +468,7 @@ func (p *sqlParser) parseStatement() bool {
 	case "exec", "execute", "call", "begin":
 		// The statement must call a system procedure, or run SQL from a variable or a string. substring returns the 48
 		// bytes that begin at the current token, and these are searched for the prefix of a system procedure.
-		if containsAny(substring(p.s, p.pos-len(secondWord), 48), "xp_", "sp_", "dbms_", "utl_") {
+		if strutil.ContainsAny(substring(p.s, p.pos-len(secondWord), 48), "xp_", "sp_", "dbms_", "utl_") {
 			p.features |= featureAbusableCall
 		}
 		ok = p.features&featureAbusableCall != 0

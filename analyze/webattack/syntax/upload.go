@@ -1,6 +1,10 @@
 package syntax
 
-import "strings"
+import (
+	"strings"
+
+	"fengsui/internal/strutil"
+)
 
 var (
 	formShellContent = Form{"script that runs what a request gives it", "执行请求内容的脚本"}
@@ -53,7 +57,7 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 		(strings.HasPrefix(c.lower[codeStart:], "<?php") || strings.HasPrefix(c.lower[codeStart:], "<%@ page")):
 		h.Form = formHiddenScript
 	case isServerConfig &&
-		containsAny(c.lower, "x-httpd-php", "sethandler", "addhandler", "auto_prepend_file", "auto_append_file",
+		strutil.ContainsAny(c.lower, "x-httpd-php", "sethandler", "addhandler", "auto_prepend_file", "auto_append_file",
 			"scriptprocessor"):
 		h.Form = formServerConfig
 	}
@@ -71,7 +75,7 @@ func hiddenScriptExtension(base string) (hidden, double bool) {
 		end := skipWhile(base, i+1, isWordByte)
 		if rest := base[end:]; rest != "" && scriptTypes[base[i+1:end]] {
 			hidden = hidden || strings.Trim(rest, ". \t\r\n") == "" ||
-				hasAnyPrefix(rest, ";", "\x00", "%00", "::$", "%20", "%0a", ":")
+				strutil.HasAnyPrefix(rest, ";", "\x00", "%00", "::$", "%20", "%0a", ":")
 			double = true
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	libinjection "github.com/corazawaf/libinjection-go"
+
+	"fengsui/internal/strutil"
 )
 
 var (
@@ -83,7 +85,7 @@ func (c *Checker) checkXSS() Hit {
 	}
 	// The whole value is a script URL. In a query string, an assignment or "//" in the script is enough.
 	if script, isScriptURL := parseScriptURL(c.lower); isScriptURL && c.Marks&Colon != 0 {
-		if hostileScript.isMetBy(script) || (c.Place == Query && containsAny(script, "=", "//")) {
+		if hostileScript.isMetBy(script) || (c.Place == Query && strutil.ContainsAny(script, "=", "//")) {
 			return Hit{Form: formScriptURL}
 		}
 	}
@@ -113,7 +115,8 @@ func (c *Checker) checkPlainScript() Hit {
 			return Hit{Form: formScriptURL, At: i}
 		}
 	}
-	if hasAnyPrefix(c.lower, "window[", "self[", "top[", "this[", "document.location", "document.write(", "new image",
+	if strutil.HasAnyPrefix(c.lower, "window[", "self[", "top[", "this[", "document.location", "document.write(",
+		"new image",
 		"[].", "[][", "(![]") && hostileScript.isMetBy(c.lower) {
 		// The value is a script without any tag. If the parameter's name (c.Name) suggests free text, the hit is
 		// doubtful: it counts only if the response shows that the attack succeeded.
@@ -147,7 +150,7 @@ func (c *Checker) checkXSSInProse(original Hit) Hit {
 	// "//" (as in a URL) follows nearby. proseScore is 0 for a text without natural language.
 	const shortTextBytes, longTextBytes, nearbyBytes = 400, 2000, 300
 	if h.found() && (len(text) > longTextBytes || proseScore(text[h.At:]) == 0 ||
-		containsAny(substring(text, h.At, nearbyBytes), "//")) {
+		strutil.ContainsAny(substring(text, h.At, nearbyBytes), "//")) {
 		h.Class = XSS
 		return h
 	}
@@ -246,7 +249,7 @@ func hasDataType(attributes string) bool {
 		// Only the first type counts, even if it has no value.
 		if a.name == "type" {
 			mediaType, _, _ := strings.Cut(a.value, ";")
-			return containsAny(mediaType, "json", "template") || mediaType == "text/plain"
+			return strutil.ContainsAny(mediaType, "json", "template") || mediaType == "text/plain"
 		}
 	}
 	return false
@@ -255,7 +258,7 @@ func hasDataType(attributes string) bool {
 // isEmptyScript reports whether a script element has nothing that would run. before is the text before it.
 func isEmptyScript(before, attributes, body string) bool {
 	hasSource := strings.Contains(attributes, "src") || strings.Contains(attributes, "href")
-	return !hasSource && !containsAny(body, "(", "=", "`") && !closesEnclosingTag(before)
+	return !hasSource && !strutil.ContainsAny(body, "(", "=", "`") && !closesEnclosingTag(before)
 }
 
 // redirectsOrImports reports whether an element redirects the page or loads foreign content without a script.
@@ -338,12 +341,12 @@ func (c *Checker) checkAttribute(a attribute, threshold scriptThreshold) Form {
 	if !isHandler && !urlAttributes[name] && name != "srcdoc" && name != "style" {
 		return Form{}
 	}
-	if containsAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;", "&quot;", "&apos;") {
+	if strutil.ContainsAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;", "&quot;", "&apos;") {
 		value = strings.ToLower(html.UnescapeString(strings.NewReplacer("&tab;", "", "&newline;", "").Replace(value)))
 	}
 	switch {
 	case isHandler:
-		if containsAny(value, "(", "`", "=", "alert", "eval") && c.isAttackInAttribute(a, value, threshold) {
+		if strutil.ContainsAny(value, "(", "`", "=", "alert", "eval") && c.isAttackInAttribute(a, value, threshold) {
 			return formHandler
 		}
 	case name == "srcdoc":
@@ -351,7 +354,7 @@ func (c *Checker) checkAttribute(a attribute, threshold scriptThreshold) Form {
 			return formScript
 		}
 	case name == "style":
-		hasScript := containsAny(value, "expression(", "javascript:", "-moz-binding")
+		hasScript := strutil.ContainsAny(value, "expression(", "javascript:", "-moz-binding")
 		if hasScript && c.isAttackInAttribute(a, value, threshold) {
 			return formScriptURL
 		}
@@ -383,19 +386,19 @@ func parseScriptURL(url string) (script string, runsScript bool) {
 				}
 				// The URL must run something, and must be neither void(0) nor a sentence about JavaScript.
 				isVoid := strings.HasPrefix(script, "void") && len(script) <= 10
-				if isVoid || !containsAny(script, "(", "`", "=") {
+				if isVoid || !strutil.ContainsAny(script, "(", "`", "=") {
 					return script, false
 				}
 				isSentence := byteAt(script, 0) == ' ' && proseScore(script) > 0
 				return script, !isSentence
 			case "data":
-				if hasAnyPrefix(script, "text/html;base64", "text/javascript", "application/javascript",
+				if strutil.HasAnyPrefix(script, "text/html;base64", "text/javascript", "application/javascript",
 					"application/x-javascript") {
 					// The content of this data URL is not inspected. Adding "eval(", one of stealingMarkers, makes it
 					// meet every scriptThreshold.
 					return "eval(" + substring(script, 0, 64), true
 				}
-				return script, hasAnyPrefix(script, "text/html", ",") && containsAny(script, "<", "(")
+				return script, strutil.HasAnyPrefix(script, "text/html", ",") && strutil.ContainsAny(script, "<", "(")
 			}
 			return "", false
 		case c < ' ':
@@ -441,7 +444,7 @@ func (c *Checker) checkTagBreakout() Hit {
 			text = substring(text, 0, equals+shortValueBytes)
 		}
 		value, _ := attributeValue(text, equals+1)
-		if !containsAny(value, "(", "`", "=") {
+		if !strutil.ContainsAny(value, "(", "`", "=") {
 			continue // the handler runs nothing
 		}
 		followsQuote := firstQuote >= 0 && firstQuote < i
@@ -506,7 +509,7 @@ func isScriptPayload(path, name, rest string, breaksOutOfString bool) bool {
 	// Without a breakout, only eval and fetch count, and only with an argument that decodes or steals something.
 	case !breaksOutOfString:
 		return (name == "eval" || name == "fetch") &&
-			containsAny(rest, "atob(", ".cookie", "fromcharcode", "location.hash")
+			strutil.ContainsAny(rest, "atob(", ".cookie", "fromcharcode", "location.hash")
 	case name == "log":
 		return path == "console.log"
 	}

@@ -1,6 +1,10 @@
 package syntax
 
-import "strings"
+import (
+	"strings"
+
+	"fengsui/internal/strutil"
+)
 
 // Each Form describes one detected construct, in English and Chinese.
 var (
@@ -22,7 +26,8 @@ func (c *Checker) checkXXE() Hit {
 		return Hit{Form: formUTF7}
 	}
 	if i := strings.Index(s, "<xsl:"); i >= 0 &&
-		containsAny(s[i:], "document('/", "document('file:", "unparsed-text('/", "php:function(", "java.lang.runtime") {
+		strutil.ContainsAny(s[i:], "document('/", "document('file:", "unparsed-text('/", "php:function(",
+			"java.lang.runtime") {
 		return Hit{Form: formXSLT, At: i}
 	}
 	for i := 0; i < len(s); i++ {
@@ -37,7 +42,7 @@ func (c *Checker) checkXXE() Hit {
 			if strings.HasPrefix(s[prefixEnd:], ":include") {
 				tag, _, _ := strings.Cut(substring(s, i, 400), ">")
 				_, target, hasTarget := strings.Cut(tag, "href=")
-				if hasTarget && containsAny(substring(target, 0, 10), ":/", `"/`, "'/", "../") {
+				if hasTarget && strutil.ContainsAny(substring(target, 0, 10), ":/", `"/`, "'/", "../") {
 					return Hit{Form: formInclude, At: i}
 				}
 			}
@@ -53,11 +58,11 @@ func (c *Checker) checkXXE() Hit {
 		from = skipWhile(s, from, func(c byte) bool { return !isBlank(c) && c != '>' && c != '[' && c != '<' })
 		from = skipWhile(s, from, isBlank)
 		rest, _, _ := strings.Cut(substring(s, from, 600), ">")
-		external := hasAnyPrefix(rest, "system", "public") && strings.ContainsAny(rest, `"'`)
+		external := strutil.HasAnyPrefix(rest, "system", "public") && strings.ContainsAny(rest, `"'`)
 		switch {
 		// The entity is external, or its value declares another entity that is.
 		case entity && external,
-			entity && containsAny(rest, "!entity") && containsAny(rest, "system", "public"):
+			entity && strutil.ContainsAny(rest, "!entity") && strutil.ContainsAny(rest, "system", "public"):
 			return Hit{Form: formEntity, At: i}
 		case external && isUnpublishedDTD(rest):
 			return Hit{Form: formDTD, At: i}

@@ -17,6 +17,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/internal/chinatime"
 )
 
 // Intake implements logs.Intake in memory. An intake is the interface through which a log input, such as a syslog
@@ -172,7 +173,7 @@ func (in *Intake) Sender(name string, addr netip.Addr) *logs.Sender {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.senders[name] == nil {
-		in.senders[name] = &logs.Sender{Input: "test", Kind: "test", Name: name, Addr: addr, Zone: logs.China()}
+		in.senders[name] = &logs.Sender{Input: "test", Kind: "test", Name: name, Addr: addr, Zone: chinatime.Zone()}
 	}
 	return in.senders[name]
 }

@@ -13,6 +13,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/internal/chinatime"
 )
 
 const (
@@ -38,8 +39,9 @@ const positionKey = "row" // the key under which the Intake stores the position
 // been committed.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	sender := in.Sender(c.Table, netip.Addr{})
-	// The time zone is the one configured for the sender, and defaults to China's.
-	db, err := c.open(cmp.Or(sender.Zone, logs.China()))
+	// The time zone is the one configured for the sender, and defaults to China's. The default has no name, because
+	// the MySQL driver would look that up in the time zone database.
+	db, err := c.open(cmp.Or(sender.Zone, time.FixedZone("", chinatime.OffsetSeconds)))
 	if err != nil {
 		return fmt.Errorf("open %s: %w", c.Address, err)
 	}

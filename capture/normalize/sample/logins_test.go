@@ -15,12 +15,13 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
+	"fengsui/internal/chinatime"
 )
 
 // read makes an event of a line.
 func read(r *normalize.Reader, line, program string, e *event.Event) bool {
 	var h logs.Header
-	h.Read([]byte(line), received, logs.China())
+	h.Read([]byte(line), received, chinatime.Zone())
 	e.Reset("", received)
 	return r.Line([]byte(line), &h, normalize.Hints{Program: program, Received: received}, e) != normalize.Unread
 }

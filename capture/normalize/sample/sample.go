@@ -22,6 +22,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
+	"fengsui/internal/chinatime"
 )
 
 // Line is a sample log line with its expected fields and severity.
@@ -99,7 +100,7 @@ func Check(r *normalize.Reader, l Line, received time.Time) Result {
 	text := Text(l.Bytes)
 	// Parse the part of the line before its message, such as a syslog header. Times without a zone are in China's.
 	var h logs.Header
-	h.Read(text, received, logs.China())
+	h.Read(text, received, chinatime.Zone())
 	var e event.Event
 	e.Reset("", received)
 	res := Result{Line: l, Fields: len(l.Expect)}
@@ -122,7 +123,7 @@ func Check(r *normalize.Reader, l Line, received time.Time) Result {
 			if at, err := time.Parse(time.RFC3339Nano, want[0]); err == nil && at.UnixNano() == e.Time {
 				continue
 			}
-			have = []string{e.When().In(logs.China()).Format(time.RFC3339Nano)}
+			have = []string{e.When().In(chinatime.Zone()).Format(time.RFC3339Nano)}
 		} else if slices.Equal(want, have) {
 			continue
 		}

@@ -10,6 +10,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
+	"fengsui/internal/chinatime"
 )
 
 // shared holds samples that do not belong to this repository.
@@ -138,7 +139,7 @@ func TestCutLines(t *testing.T) {
 	for _, l := range append(list, services...) {
 		for n := range l.Bytes {
 			line := l.Bytes[:n:n]
-			h.Read(line, received, logs.China())
+			h.Read(line, received, chinatime.Zone())
 			e.Reset("", received)
 			r.Line(line, &h, normalize.Hints{Received: received}, &e)
 			if !json.Valid(e.AppendJSON(nil)) {

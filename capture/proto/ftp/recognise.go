@@ -16,7 +16,7 @@ const greetingBytesMax = 512
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
-		m := matchPrefix(b, "220 ", "220-")
+		m := line.MatchPrefix(b, "220 ", "220-")
 		if m != proto.Yes {
 			return m
 		}
@@ -33,17 +33,17 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Port(110) || p.Port(143) {
 		return proto.No
 	}
-	if m := matchPrefix(b, "AUTH TLS", "AUTH SSL", "EPSV", "EPRT |", "PASV\r\n"); m == proto.Yes {
+	if m := line.MatchPrefix(b, "AUTH TLS", "AUTH SSL", "EPSV", "EPRT |", "PASV\r\n"); m == proto.Yes {
 		return m
 	}
 	if p.Port(21) {
-		if m := matchPrefix(b, "USER ", "PASS ", "PORT ", "AUTH ", "EPRT ", "EPSV", "PASV", "FEAT", "SYST", "OPTS ",
+		if m := line.MatchPrefix(b, "USER ", "PASS ", "PORT ", "AUTH ", "EPRT ", "EPSV", "PASV", "FEAT", "SYST", "OPTS ",
 			"QUIT", "HELP", "HOST "); m != proto.No {
 			return m
 		}
 		return proto.No
 	}
-	m := matchPrefix(b, "USER ", "EPRT |", "AUTH TLS", "AUTH SSL", "PASV\r\n")
+	m := line.MatchPrefix(b, "USER ", "EPRT |", "AUTH TLS", "AUTH SSL", "PASV\r\n")
 	if m != proto.Yes {
 		return m
 	}
@@ -62,20 +62,4 @@ func Recognise(p *proto.Probe) proto.Match {
 func firstLine(b []byte) (first []byte, complete bool) {
 	first, _, complete = bytes.Cut(b[:min(len(b), greetingBytesMax)], []byte{'\n'})
 	return first, complete || len(b) >= greetingBytesMax
-}
-
-// matchPrefix returns Yes if b begins with one of the words, ignoring case, and Maybe if b is a prefix of one.
-func matchPrefix(b []byte, words ...string) proto.Match {
-	best := proto.No
-	for _, w := range words {
-		n := min(len(b), len(w))
-		if !line.HasFold(b[:n], w[:n]) {
-			continue
-		}
-		if n == len(w) {
-			return proto.Yes
-		}
-		best = proto.Maybe
-	}
-	return best
 }

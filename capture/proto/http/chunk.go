@@ -6,6 +6,7 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/internal/strutil"
 )
 
 // chunkSize parses a chunk-size line (RFC 9112 7.1) as leniently as servers and clients do: white space and empty lines
@@ -55,7 +56,7 @@ func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int,
 // chunkNumber parses the hexadecimal digits at the start of b. The value saturates at math.MaxInt32+1.
 func chunkNumber(b []byte) (n int64, digits int) {
 	for _, c := range b {
-		d, ok := hexDigit(c)
+		d, ok := strutil.HexDigit(c)
 		if !ok {
 			break
 		}

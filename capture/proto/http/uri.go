@@ -3,6 +3,8 @@ package http
 import (
 	"bytes"
 	"net/netip"
+
+	"fengsui/internal/strutil"
 )
 
 // splitURI splits a request target into its parts. Only an absolute URI or the target of CONNECT has an authority.
@@ -146,21 +148,9 @@ func hexByte(b []byte, i int) (byte, bool) {
 	if i+1 >= len(b) {
 		return 0, false
 	}
-	h, ok1 := hexDigit(b[i])
-	l, ok2 := hexDigit(b[i+1])
+	h, ok1 := strutil.HexDigit(b[i])
+	l, ok2 := strutil.HexDigit(b[i+1])
 	return h<<4 | l, ok1 && ok2
-}
-
-func hexDigit(c byte) (byte, bool) {
-	switch {
-	case c >= '0' && c <= '9':
-		return c - '0', true
-	case c >= 'a' && c <= 'f':
-		return c - 'a' + 10, true
-	case c >= 'A' && c <= 'F':
-		return c - 'A' + 10, true
-	}
-	return 0, false
 }
 
 // cleanPath removes dot segments in place (RFC 3986 5.2.4) and returns the new length.

@@ -1,6 +1,10 @@
 package line
 
-import "bytes"
+import (
+	"bytes"
+
+	"fengsui/capture/proto"
+)
 
 // Line is one line.
 type Line struct {
@@ -102,3 +106,19 @@ func Clip(b []byte, max int) (clipped []byte, cut bool) {
 
 // Pending reports whether the remainder of a truncated line is still to be skipped.
 func (c *Cutter) Pending() bool { return c.skipping }
+
+// MatchPrefix returns Yes if b begins with one of the words, ignoring case, and Maybe if b is a prefix of one.
+func MatchPrefix(b []byte, words ...string) proto.Match {
+	best := proto.No
+	for _, w := range words {
+		n := min(len(b), len(w))
+		if !HasFold(b[:n], w[:n]) {
+			continue
+		}
+		if n == len(w) {
+			return proto.Yes
+		}
+		best = proto.Maybe
+	}
+	return best
+}

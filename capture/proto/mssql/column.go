@@ -2,7 +2,6 @@ package mssql
 
 import (
 	"slices"
-	"unicode/utf16"
 
 	"fengsui/capture/proto/wire"
 )
@@ -178,13 +177,4 @@ func (c column) isUTF16() bool {
 func (c column) isCodePageText() bool {
 	return c.kind == typeBigVarC || c.kind == typeBigChar || c.kind == typeText || c.kind == typeVarChar8 ||
 		c.kind == typeChar8
-}
-
-// utf16ToUTF8 converts little-endian UTF-16 to UTF-8.
-func utf16ToUTF8(b []byte) []byte {
-	units := make([]uint16, len(b)/2)
-	for i := range units {
-		units[i] = uint16(b[2*i]) | uint16(b[2*i+1])<<8
-	}
-	return []byte(string(utf16.Decode(units)))
 }

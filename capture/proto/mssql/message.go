@@ -1,11 +1,11 @@
 package mssql
 
 import (
-	"bytes"
 	"encoding/binary"
 	"strconv"
 
 	"fengsui/capture/proto/wire"
+	"fengsui/internal/strutil"
 )
 
 // Message types ([MS-TDS] 2.2.3.1.1).
@@ -121,7 +121,7 @@ func parseLogin(b []byte) (l login7, ok bool) {
 			ok = false
 			return ""
 		}
-		return string(utf16ToUTF8(b[from : from+min(n, 2*textMax)]))
+		return strutil.DecodeUTF16LE(b[from : from+min(n, 2*textMax)])
 	}
 	// Each number is the position of that text's offset and length in the fixed part.
 	l.host = field(36)
@@ -164,7 +164,7 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 			procedure = "procedure " + strconv.Itoa(int(id))
 		}
 	} else {
-		procedure = string(utf16ToUTF8(r.Bytes(2 * int(n))))
+		procedure = strutil.DecodeUTF16LE(r.Bytes(2 * int(n)))
 	}
 	r.Skip(2) // the option flags
 	// Short reports whether a read has run past the end of the data.
@@ -202,7 +202,7 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 		textParamsToSkip--
 		if textParamsToSkip < 0 {
 			if paramType.isUTF16() {
-				value = utf16ToUTF8(value)
+				value = []byte(strutil.DecodeUTF16LE(value))
 			}
 			return procedure, value, true
 		}
@@ -213,5 +213,3 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 // isTLS reports whether b begins with a TLS record, as a pre-login message does during the handshake. A record begins
 // with a type from 0x14 to 0x17 and the major version 3.
 func isTLS(b []byte) bool { return len(b) > 2 && b[0] >= 0x14 && b[0] <= 0x17 && b[1] == 3 }
-
-func trimNULs(b []byte) []byte { return bytes.TrimRight(b, "\x00") }

@@ -7,6 +7,7 @@ import (
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/database"
 	"fengsui/capture/proto/wire"
+	"fengsui/internal/strutil"
 )
 
 // messageBuffer reassembles the current message of one direction.
@@ -264,7 +265,7 @@ func (p *Parser) handleClientMessage(c *proto.Context, msg *messageBuffer) {
 		rest, hasHeaders := skipHeaders(msg.body)
 		p.tds72 = hasHeaders
 		t := p.begin(c)
-		t.Text = utf16ToUTF8(rest)
+		t.Text = []byte(strutil.DecodeUTF16LE(rest))
 		t.SetStatement(t.Text)
 		t.Cut = t.Cut || msg.truncated
 	case msgRPC:

@@ -3,8 +3,10 @@ package mssql
 import (
 	"encoding/binary"
 	"strconv"
+	"strings"
 
 	"fengsui/capture/proto/wire"
+	"fengsui/internal/strutil"
 )
 
 // Tokens of a response ([MS-TDS] 2.2.4).
@@ -195,7 +197,7 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 	case tokError:
 		number := r.LE32()
 		r.Skip(2) // the state and the class
-		text := utf16ToUTF8(r.Bytes(2 * int(r.LE16())))
+		text := []byte(strutil.DecodeUTF16LE(r.Bytes(2 * int(r.LE16()))))
 		if !r.Short() && !re.failed {
 			re.failed = true
 			re.errCode = strconv.FormatUint(uint64(number), 10)
@@ -205,7 +207,7 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 		r.Skip(1)
 		// The interface byte is followed by the TDS version, the product name and the product version.
 		tdsVersion := r.Bytes(4)
-		productName := utf16ToUTF8(r.Bytes(2 * int(r.U8())))
+		productName := strutil.DecodeUTF16LE(r.Bytes(2 * int(r.U8())))
 		productVersion := r.Bytes(4)
 		if r.Short() {
 			return
@@ -213,13 +215,13 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 		re.loginAccepted = true
 		// The first byte of the version has the major and minor version in its two halves, so 0x72 is 7.2.
 		re.tds72 = tdsVersion[0] >= 0x72 && tdsVersion[0] < 0x80
-		re.server = string(trimNULs(productName)) + " " + strconv.Itoa(int(productVersion[0])) +
+		re.server = strings.TrimRight(productName, "\x00") + " " + strconv.Itoa(int(productVersion[0])) +
 			"." + strconv.Itoa(int(productVersion[1])) +
 			"." + strconv.Itoa(int(binary.BigEndian.Uint16(productVersion[2:])))
 	case tokEnvironment:
 		if r.U8() == envChangeDatabase {
-			if databaseName := utf16ToUTF8(r.Bytes(2 * int(r.U8()))); !r.Short() {
-				re.database = string(databaseName)
+			if databaseName := strutil.DecodeUTF16LE(r.Bytes(2 * int(r.U8()))); !r.Short() {
+				re.database = databaseName
 			}
 		}
 	}

@@ -2,10 +2,11 @@ package rdp
 
 import (
 	"bytes"
-	"unicode/utf16"
+	"strings"
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto/wire"
+	"fengsui/internal/strutil"
 )
 
 // Blocks of settings ([MS-RDPBCGR] 2.2.1.3.1).
@@ -119,13 +120,6 @@ func (t *Transaction) parseClientNet(b []byte) {
 
 // utf16Text decodes little-endian UTF-16 up to its NUL.
 func utf16Text(b []byte) string {
-	var units []uint16
-	for ; len(b) >= 2; b = b[2:] {
-		u := uint16(b[0]) | uint16(b[1])<<8
-		if u == 0 {
-			break
-		}
-		units = append(units, u)
-	}
-	return string(utf16.Decode(units))
+	text, _, _ := strings.Cut(strutil.DecodeUTF16LE(b), "\x00")
+	return text
 }

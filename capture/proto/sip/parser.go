@@ -108,10 +108,10 @@ func canBeStartLine(b []byte) bool {
 	if len(b) > headerBytesMax {
 		return false
 	}
-	if matchPrefix(b, "SIP/2.0 ") != proto.No {
+	if line.MatchPrefix(b, "SIP/2.0 ") != proto.No {
 		return true
 	}
-	return matchPrefix(b, methods[:]...) != proto.No
+	return line.MatchPrefix(b, methods[:]...) != proto.No
 }
 
 // beginMessage parses the start line and headers, and reports whether they are a valid SIP message.
@@ -271,30 +271,13 @@ var methods = [...]string{
 	"UPDATE ", "INFO ", "PUBLISH ",
 }
 
-// matchPrefix checks whether b starts with one of the words, ignoring case. It returns proto.Maybe if b is too short to
-// decide.
-func matchPrefix(b []byte, words ...string) proto.Match {
-	best := proto.No
-	for _, w := range words {
-		n := min(len(b), len(w))
-		if !line.HasFold(b[:n], w[:n]) {
-			continue
-		}
-		if n == len(w) {
-			return proto.Yes
-		}
-		best = proto.Maybe
-	}
-	return best
-}
-
 // Recognise is the proto.Recogniser of SIP: a response, or a request whose method, URI or version are SIP's.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if m := matchPrefix(b, "SIP/2.0 "); m != proto.No {
+	if m := line.MatchPrefix(b, "SIP/2.0 "); m != proto.No {
 		return m
 	}
-	m := matchPrefix(b, methods[:]...)
+	m := line.MatchPrefix(b, methods[:]...)
 	if m != proto.Yes {
 		return m
 	}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"fengsui/capture/packet"
-	"fengsui/node/infra/bilingual"
+	"fengsui/internal/bilingual"
 )
 
 // Text is one text in both languages.

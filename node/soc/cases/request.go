@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/infra/bilingual"
+	"fengsui/internal/bilingual"
 )
 
 // Kind is the kind of a case. A case is a matter that a site handles under its emergency plan, which defines the roles,

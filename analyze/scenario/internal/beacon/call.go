@@ -90,7 +90,7 @@ func (r *Reader) Read(call *Call, e *event.Event, at time.Time, isOutside bool) 
 	switch {
 	case e.Find(event.SourcePackets) != nil: // a flow's event
 		// The call of an encrypted flow was already read from its handshake, so the flow only adds the sizes.
-		if slices.Contains([]string{"tls", "tlcp", "quic"}, string(readBytes(e, event.NetworkProtocol))) {
+		if slices.Contains([]string{"tls", "tlcp", "quic"}, string(e.FindRaw(event.NetworkProtocol))) {
 			return r.closeHandshake(call, connection, e)
 		}
 		call.readFlow(e)
@@ -101,7 +101,7 @@ func (r *Reader) Read(call *Call, e *event.Event, at time.Time, isOutside bool) 
 	case e.Find(event.HTTPRequestMethod) != nil:
 		name = call.readRequest(e)
 		// A name is called on the port that the request gives, whichever port the proxy listens on.
-		target, isForProxy := http.ParseProxyTarget(readBytes(e, event.HTTPRequestMethod), readBytes(e, event.URLOriginal))
+		target, isForProxy := http.ParseProxyTarget(e.FindRaw(event.HTTPRequestMethod), e.FindRaw(event.URLOriginal))
 		if isForProxy && call.isOutside && !isOutside {
 			server = netip.AddrPortFrom(server.Addr(), target.Port)
 		}
@@ -273,14 +273,6 @@ func readTime(e *event.Event, name event.Name) time.Time {
 		return time.UnixMicro(int64(f.Number()))
 	}
 	return time.Time{}
-}
-
-// readBytes returns a field's text without copying it.
-func readBytes(e *event.Event, name event.Name) []byte {
-	if f := e.Find(name); f != nil {
-		return e.Raw(f)
-	}
-	return nil
 }
 
 // The hash is FNV-1a, written out because hash/fnv allocates. Its values are saved with the census.

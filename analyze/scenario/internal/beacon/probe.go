@@ -21,7 +21,7 @@ type probe struct {
 // isProbe reports whether a flow is a TCP connection that the server did not accept: its flags include no SYN ('S').
 func isProbe(flow *event.Event) bool {
 	isTCP := flow.Find(event.FlowTCPFlagsClient) != nil
-	return isTCP && !slices.Contains(readBytes(flow, event.FlowTCPFlagsServer), 'S')
+	return isTCP && !slices.Contains(flow.FindRaw(event.FlowTCPFlagsServer), 'S')
 }
 
 // isFruitlessFlow reports whether a flow did not reach its server, or only checked that the port is open.
@@ -29,11 +29,11 @@ func isFruitlessFlow(flow *event.Event) bool {
 	if flow.Find(event.DestinationPackets) != nil && readNumber(flow, event.DestinationPackets) == 0 || isProbe(flow) {
 		return true
 	}
-	switch string(readBytes(flow, event.FlowState)) {
+	switch string(flow.FindRaw(event.FlowState)) {
 	case "S0", "REJ", "RSTOS0", "SH": // Zeek's states of a connection that was not accepted
 		return true
 	}
-	hasFlag := func(side event.Name, flag byte) bool { return slices.Contains(readBytes(flow, side), flag) }
+	hasFlag := func(side event.Name, flag byte) bool { return slices.Contains(flow.FindRaw(side), flag) }
 	// The sensor counts headers too, so a flow without data has few bytes rather than none.
 	const maxHeaderBytes = 80
 	packets := readNumber(flow, event.SourcePackets) + readNumber(flow, event.DestinationPackets)

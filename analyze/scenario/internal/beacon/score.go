@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"fengsui/internal/bilingual"
 )
 
 // Text is one text in English and Chinese.
-type Text struct{ EN, ZH string }
+type Text bilingual.Text
 
 // Finding describes a series that looks like a beacon of malware. A series is the recent calls (connections or
 // requests) of one host to one server. It is steady if the calls come at regular intervals.
@@ -61,7 +63,7 @@ type scorecard struct {
 
 func (s *scorecard) addReason(points int, en, zh string) {
 	s.points += points
-	s.reasons = append(s.reasons, Text{en, zh})
+	s.reasons = append(s.reasons, Text{ZH: zh, EN: en})
 }
 
 // weighSigns returns the points for a set of signs. A sign is an oddity in a call's handshake or request, such as a
@@ -270,7 +272,7 @@ func describeSeries(m measurement, card scorecard, grade Grade) *Finding {
 		chinese = append(chinese, reason.ZH)
 	}
 	finding := &Finding{
-		Reason: Text{strings.Join(english, "; "), strings.Join(chinese, "；")},
+		Reason: Text{ZH: strings.Join(chinese, "；"), EN: strings.Join(english, "; ")},
 		Grade:  grade,
 	}
 	for _, s := range m.samples {

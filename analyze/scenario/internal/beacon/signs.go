@@ -39,17 +39,17 @@ var signWeights = []struct {
 	inside, outside int
 	Text
 }{
-	{signNoServerName, 1, 1, Text{"the handshake names no server", "握手中没有服务器名称"}},
-	{signSelfSigned, 1, 1, Text{"the certificate is self-signed", "证书为自签名"}},
-	{signFreshCertificate, 2, 2, Text{"the certificate is less than three days old", "证书签发不足三天"}},
-	{signOddSubject, 2, 2, Text{"the certificate's subject is empty or random", "证书主题为空或像是随机生成的"}},
-	{signWrongName, 1, 2, Text{"the certificate is for another name", "证书与所访问的名称不符"}},
-	{signFalseBrowser, 2, 1, Text{"the requests claim a browser, but come from no page", "请求自称来自浏览器，却没有来源页面"}},
-	{signEmptyAnswer, 1, 1, Text{"the answers are empty", "应答没有内容"}},
-	{signOpaqueCookie, 1, 1, Text{"the only cookie is encoded data", "唯一的 Cookie 是一段编码数据"}},
-	{signOpaqueBody, 2, 1, Text{"the requests carry encoded or encrypted data", "请求体是编码或加密的数据"}},
-	{signChangingPaths, 1, 1, Text{"the paths change, but the answer's size does not", "路径不断变化，应答大小却不变"}},
-	{signUnanswered, 1, 1, Text{"the server does not accept the connections", "对端不接受连接，主机仍不断重试"}},
+	{signNoServerName, 1, 1, Text{"握手中没有服务器名称", "the handshake names no server"}},
+	{signSelfSigned, 1, 1, Text{"证书为自签名", "the certificate is self-signed"}},
+	{signFreshCertificate, 2, 2, Text{"证书签发不足三天", "the certificate is less than three days old"}},
+	{signOddSubject, 2, 2, Text{"证书主题为空或像是随机生成的", "the certificate's subject is empty or random"}},
+	{signWrongName, 1, 2, Text{"证书与所访问的名称不符", "the certificate is for another name"}},
+	{signFalseBrowser, 2, 1, Text{"请求自称来自浏览器，却没有来源页面", "the requests claim a browser, but come from no page"}},
+	{signEmptyAnswer, 1, 1, Text{"应答没有内容", "the answers are empty"}},
+	{signOpaqueCookie, 1, 1, Text{"唯一的 Cookie 是一段编码数据", "the only cookie is encoded data"}},
+	{signOpaqueBody, 2, 1, Text{"请求体是编码或加密的数据", "the requests carry encoded or encrypted data"}},
+	{signChangingPaths, 1, 1, Text{"路径不断变化，应答大小却不变", "the paths change, but the answer's size does not"}},
+	{signUnanswered, 1, 1, Text{"对端不接受连接，主机仍不断重试", "the server does not accept the connections"}},
 }
 
 // readRequest records the signs of an HTTP transaction in c, and returns the requested host name.
@@ -58,28 +58,28 @@ func (c *Call) readRequest(e *event.Event) string {
 	// A proxy or gateway answers with these codes if the server is down.
 	status := readNumber(e, event.HTTPResponseStatusCode)
 	c.isFruitless = status >= 502 && status <= 504
-	if string(readBytes(e, event.HTTPRequestMethod)) == "CONNECT" {
+	if string(e.FindRaw(event.HTTPRequestMethod)) == "CONNECT" {
 		// CONNECT reveals only the tunnel's target. A domain reached through a proxy counts as an outside server.
 		c.isOutside = c.isOutside || IsDomain(name)
 		return name
 	}
 	// A request for a whole URL goes through a proxy.
-	if bytes.HasPrefix(readBytes(e, event.URLOriginal), []byte("http://")) {
+	if bytes.HasPrefix(e.FindRaw(event.URLOriginal), []byte("http://")) {
 		c.isOutside = c.isOutside || IsDomain(name)
 	}
 	c.readSizes(e, event.HTTPRequestBodyBytes, event.HTTPResponseBodyBytes)
 	if c.isRecognised { // the application's protocol explains its encrypted bodies and changing paths
 		return name
 	}
-	c.pathHash = hashBytes(hashSeed, readBytes(e, event.URLPath))
+	c.pathHash = hashBytes(hashSeed, e.FindRaw(event.URLPath))
 	// A real browser usually sends a referrer. A forwarded request is exempt too, because a reverse proxy passes on the
 	// user agents of real browsers.
 	isFromPage := e.Find(event.HTTPRequestReferrer) != nil || e.Find(event.NetworkForwardedIP) != nil
-	if !isFromPage && claimsBrowser(readBytes(e, event.UserAgentOriginal)) {
+	if !isFromPage && claimsBrowser(e.FindRaw(event.UserAgentOriginal)) {
 		c.signs |= signFalseBrowser
 	}
 	// An empty 200 response is odd, because 204 and 304 are the proper ways to say that there is nothing new.
-	isHead := string(readBytes(e, event.HTTPRequestMethod)) == "HEAD"
+	isHead := string(e.FindRaw(event.HTTPRequestMethod)) == "HEAD"
 	if status == 200 && c.received == 0 && !isHead {
 		c.signs |= signEmptyAnswer
 	}
@@ -116,7 +116,7 @@ func (c *Call) readHandshake(e *event.Event, at time.Time, model *dnswatch.Model
 	if IsDomain(name) && !certifiesName(subject, e.Text(event.TLSServerX509AlternativeNames), name) {
 		c.signs |= signWrongName
 	}
-	if subject != string(readBytes(e, event.TLSServerIssuer)) {
+	if subject != string(e.FindRaw(event.TLSServerIssuer)) {
 		// The remaining signs apply only to self-signed certificates. Authorities renew certificates all the time, and
 		// may leave the subject empty.
 		c.isVouched = IsDomain(strings.TrimPrefix(strings.ToLower(readAttribute(subject, "CN=")), "*."))

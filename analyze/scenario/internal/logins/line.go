@@ -157,8 +157,8 @@ func textOf(e *event.Event) (pack string, text []byte) {
 		}
 		return windowsPack, e.AppendText(nil, event.WinlogEventID)
 	}
-	if text = rawField(e, event.EventOriginal); text == nil {
-		text = rawField(e, event.Message)
+	if text = e.FindRaw(event.EventOriginal); text == nil {
+		text = e.FindRaw(event.Message)
 	}
 	return e.Kind, text
 }
@@ -189,7 +189,7 @@ func countMoreFailures(text []byte) int {
 
 // accountOf returns the account that an event names, or "" in place of a program's word for none.
 func accountOf(e *event.Event) string {
-	name := rawField(e, event.UserName)
+	name := e.FindRaw(event.UserName)
 	switch string(name) {
 	case "<>", "?", "(unknown)", "(unknown user)", "(invalid user)":
 		return ""
@@ -215,19 +215,12 @@ func clip(name string) string {
 
 // IsSuccess reports whether an event shows that a login has succeeded.
 func IsSuccess(e *event.Event) bool {
-	category := rawField(e, event.EventCategory)
+	category := e.FindRaw(event.EventCategory)
 	if string(category) == "session" {
-		return string(rawField(e, event.EventType)) == "start"
+		return string(e.FindRaw(event.EventType)) == "start"
 	}
-	isLogin := string(category) == "authentication" || string(rawField(e, event.LoginResult)) == "success"
-	return isLogin && string(rawField(e, event.EventOutcome)) == "success"
-}
-
-func rawField(e *event.Event, name event.Name) []byte {
-	if f := e.Find(name); f != nil {
-		return e.Raw(f)
-	}
-	return nil
+	isLogin := string(category) == "authentication" || string(e.FindRaw(event.LoginResult)) == "success"
+	return isLogin && string(e.FindRaw(event.EventOutcome)) == "success"
 }
 
 // isSameAccount reports whether two names are one account. One of them may lack the domain that the other has.

@@ -47,7 +47,7 @@ func allowanceFor(e *event.Event, c *Context, user string, isKnown bool) allowan
 	isDatabaseLog := e.Text(event.LogsourceCategory) == "database" || e.Text(event.LogsourceProduct) == "mssql"
 	// A password that was changed leaves a client with neither an unknown account nor an empty password.
 	isOtherFault := e.Text(event.EventReason) == "unknown account" ||
-		bytes.Contains(rawField(e, event.EventOriginal), []byte("(using password: NO)"))
+		bytes.Contains(e.FindRaw(event.EventOriginal), []byte("(using password: NO)"))
 	switch {
 	case c.IsOutside, c.Address == "" && workstationOf(e) == "" && !isTaskOrService:
 		return allowance{}

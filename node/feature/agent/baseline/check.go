@@ -14,7 +14,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"fengsui/capture/yamltext"
-	"fengsui/node/infra/bilingual"
+	"fengsui/internal/bilingual"
 )
 
 //go:embed shipped.yaml

@@ -10,7 +10,7 @@ import (
 	"fmt"
 	"slices"
 
-	"fengsui/node/infra/bilingual"
+	"fengsui/internal/bilingual"
 	"fengsui/node/soc/plan"
 )
 

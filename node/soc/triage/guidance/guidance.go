@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"fengsui/node/infra/bilingual"
+	"fengsui/internal/bilingual"
 )
 
 // Text is one text in Chinese and English.
