@@ -27,6 +27,7 @@ import (
 	"fengsui/node/feature/website/websitemod"
 	"fengsui/node/module"
 	"fengsui/node/siem/collector/collectormod"
+	"fengsui/node/siem/detection/alerting/alertingmod"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/eventsmod"
@@ -89,9 +90,10 @@ func assemble(opt Options) *Node {
 	n.events = addModule(n, eventsmod.New(n.mesh, masking, n.records))
 	n.detection = addModule(n, detectionmod.New(n.mesh, n.tree, n.policy, n.settings, enrichment))
 	addModule(n, relaysmod.New(enrichment, n.detection))
-	n.sensor = addModule(n, sensormod.New(n.tree, n.policy, masking, n.settings, enrichment, n.events, n.detection))
+	n.alerting = addModule(n, alertingmod.New(masking, enrichment, n.detection))
+	n.sensor = addModule(n, sensormod.New(n.policy, n.settings, enrichment, n.events, n.detection, n.alerting))
 	n.collector = addModule(n,
-		collectormod.New(n.mesh, n.policy, masking, n.settings, enrichment, n.events, n.detection, n.sensor))
+		collectormod.New(n.mesh, n.policy, masking, n.settings, enrichment, n.events, n.detection, n.alerting, n.sensor))
 	search := addModule(n, searchmod.New(n.tree, n.policy, masking, n.records, n.events))
 	addModule(n, huntingmod.New(search))
 	n.forward = addModule(n, forwardmod.New(masking, n.records, n.events))
@@ -124,7 +126,7 @@ func assemble(opt Options) *Node {
 	reports.Hooks.Locate = compromised.PlaceOf
 	reports.Hooks.Risk = vulns
 	addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
-	websites := addModule(n, websitemod.New(n.tree, n.policy, enrichment, n.sensor, intel, vulns))
+	websites := addModule(n, websitemod.New(n.tree, n.policy, enrichment, n.alerting, n.sensor, intel, vulns))
 	cases.MeasureFactsWith(websites.MeasureFacts)
 	fileScan := addModule(n, filescanmod.New(n.policy, n.sensor))
 	dataSecurity := addModule(n, datasecmod.New(n.policy, n.detection, triage, assets, vulns))

@@ -1,8 +1,7 @@
 // Package node assembles the modules into one node of a site, and starts and stops it.
 //
 // modules.go lists the modules, and start.go opens them. The other files handle the node as a whole: status, reload,
-// accounts, the console's listener, setting up and restoring a data directory, and the benchmark of the ledger. The
-// ledger is the state that the nodes of a site replicate with Raft.
+// accounts, the console's listener, and setting up and restoring a data directory.
 //
 // Concurrency: Run owns all goroutines of a node, and returns when they have all ended.
 package node
@@ -24,6 +23,7 @@ import (
 	"fengsui/node/feature/doctor/doctormod"
 	"fengsui/node/module"
 	"fengsui/node/siem/collector/collectormod"
+	"fengsui/node/siem/detection/alerting/alertingmod"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/siem/forward/forwardmod"
@@ -68,7 +68,7 @@ type Node struct {
 	reloading sync.Mutex
 	console   *console.Server // nil when not configured
 
-	// The modules that status, reload and the benchmark use.
+	// The modules that status and reload use.
 	mesh      *mesh.Mesh // joins the nodes of the site
 	storage   *storagemod.Module
 	damage    *damagemod.Module     // watches the data directory for lost and damaged files
@@ -80,6 +80,7 @@ type Node struct {
 	settings  *settingsmod.Module
 	events    *eventsmod.Module
 	detection *detectionmod.Module
+	alerting  *alertingmod.Module
 	sensor    *sensormod.Module
 	collector *collectormod.Module
 	forward   *forwardmod.Module

@@ -11,12 +11,12 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/limits"
+	"fengsui/node/infra/resources"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/collector/collectormod"
 	"fengsui/node/siem/enrich"
 	"fengsui/node/siem/masking"
 	"fengsui/node/siem/offline/sigma"
-	"fengsui/node/siem/sensor/governor"
 	"fengsui/node/storage/format"
 )
 
@@ -86,11 +86,9 @@ func (n *Node) reload() (config.Reloaded, error) {
 	}
 	n.Log.Info("the configuration was read again", "applied", strings.Join(result.Applied, ","),
 		"needs_restart", strings.Join(result.Restart, ","))
-	// The governor limits uploads to the parent site to a percentage (Upward) of the link's bandwidth (Link). Reset its
-	// rate only if these settings have changed, so that a limit set with the command `uplink limit` survives other
-	// reloads.
-	if g := updated.Governor; g != previous.Governor {
-		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, UploadPercent: g.Upward}.Rate())
+	// A limit that was set with `uplink limit` survives a reload that does not change these settings.
+	if updated.Governor != previous.Governor {
+		n.tree.Bandwidth.Set(updated.Governor.UploadRate())
 	}
 	return result, n.opt.Process.Level.UnmarshalText([]byte(updated.Log.Level))
 }
@@ -134,12 +132,9 @@ func (n *Node) registerMachineMetrics() {
 // initLimits computes the capacity limits, whose defaults depend on this machine's memory and disk size. It registers
 // metrics that show how much of each limit is used.
 func (n *Node) initLimits() error {
-	// Self returns a function that measures this process's resources, including the memory available to it.
-	sampleResources := governor.Self()
-	resources, _ := sampleResources() // unreadable values are 0, which gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)
 	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{
-		Memory: int64(resources.Memory),
+		Memory: int64(resources.MachineMemory()), // unreadable values are 0, which gives the largest defaults
 		Volume: int64(volume),
 	})
 	publish := func(f telemetry.Family, value func(limits.Use) float64) {

@@ -23,11 +23,14 @@ import (
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/clockguard"
+	"fengsui/node/infra/gctune"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/infra/resident"
+	"fengsui/node/infra/resources"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module"
 	"fengsui/node/site/damagemod"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/format"
 )
 
@@ -48,8 +51,6 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	}
 	recentLog := &telemetry.RecentLog{}
 	opt.Logger = recentLog.Tee(opt.Logger)
-	// assemble creates the modules, and Host holds the resources that they share. Engine is the command line that runs
-	// the event store's engine. opt.Process is nil if the node is embedded in another program.
 	n := assemble(opt)
 	n.Host = &module.Host{
 		Config:     cfg,
@@ -78,7 +79,6 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		// Check the format before locking, so that a directory of a newer release is left entirely untouched.
 		{"read the data's format", n.checkFormat},
 		{"lock the data directory", n.lockDataDirectory}, // a second start must not touch a file
-		// Inventory lists the data directory's files. Inspect checks them for damage before anything is opened.
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
 		// Check the clock before migrating, because the check may use the modification times of files, which a
 		// migration changes.
@@ -88,7 +88,6 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		{"fit the limits to the machine", n.initLimits},
 		{"watch the node", n.openMonitor},
 	}
-	// specs has one description for each module. Every module is opened before any module's Ready function runs.
 	var readySteps []step
 	for _, s := range n.specs() {
 		if s.Open != nil {
@@ -98,7 +97,6 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 			readySteps = append(readySteps, step{"prepare the " + s.Name, s.Ready})
 		}
 	}
-	// A hook is a dependency that a later module must fill in. CheckHooks fails if one is still nil.
 	steps = append(steps, step{"connect the modules", func() error { return module.CheckHooks(n.specs()) }})
 	listeners := []step{{"open the console", n.openConsole}, {"open the local API", n.openAPI}}
 	for _, s := range slices.Concat(steps, readySteps, listeners) {
@@ -142,13 +140,17 @@ func (n *Node) openClockGuard() error {
 // openMonitor registers the node's own metrics, health checks and housekeeping services, and opens the metrics page if
 // one is configured.
 //
-// Services start in ascending Order and stop in reverse. Budget limits the time that a service may take to stop. Why
-// gives the reason for its Order, mostly in terms of shutdown. Certificate renewal stops late, because handshakes need
-// a valid certificate until the end. Reloading stops early, so that the configuration does not change during shutdown.
-// The metrics page also stops early, so that it never shows a partly stopped node.
+// Certificate renewal stops late, because handshakes need a valid certificate until the end. Reloading and the metrics
+// page stop early, so that the configuration does not change during shutdown, and the page never shows half a node.
 func (n *Node) openMonitor() error {
+	// Leave the garbage collector alone if the operator has set a memory limit or GOGC.
+	if n.Config.Governor.Memory == 0 && os.Getenv("GOGC") == "" {
+		installGCPace()
+	}
 	n.registerMachineMetrics()
 	n.registerPanicMetric()
+	n.registerJobMetrics()
+	n.Health.Add(sitehealth.Jobs, n.checkJobs)
 	n.Health.Add("parts", n.checkServicePanics)
 	n.Health.Add("certificate", n.checkCertificate)
 	n.Health.Add("disk", n.checkDisk)
@@ -195,6 +197,15 @@ func (n *Node) openMonitor() error {
 	}
 	return err
 }
+
+// installGCPace lets garbage accumulate up to 60% of the live heap. A busy node may keep more, because every collection
+// scans all rules and flows.
+var installGCPace = sync.OnceFunc(func() {
+	gctune.Adaptive{
+		Quiet: gctune.Pace{Percent: 60},
+		Busy:  gctune.Pace{Percent: 60, Bytes: resources.GarbageAllowance()},
+	}.Install()
+})
 
 // shrinkAfterStart releases the memory that was needed only during startup, which includes the first election and the
 // replay of the log.

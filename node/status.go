@@ -23,8 +23,6 @@ type nodeStatusAPI struct{ *Node }
 // Status returns the node's status.
 func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	cert := s.Cred.Certificate()
-	// The intake queues records and commits them to the ledger, the site's replicated store. Its spool holds
-	// waiting records on disk. Records are shed (dropped) when both its memory and its spool are full.
 	intake := s.Intake.Stats()
 	out := api.Status{
 		Version:   s.Version,
@@ -64,13 +62,15 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 		}
 	}
 	out.Load = s.sensor.LoadStatus()
+	out.Load.UploadedBytes = s.tree.Bandwidth.Taken()
+	out.Load.UploadWaitSeconds = s.tree.Bandwidth.Waited().Seconds()
 	out.Evidence = s.sensor.EvidenceStatus() // the store of the packets behind alerts
 	out.History = s.storage.HistoryStatus()
 	out.Events = s.events.EventsStatus()
 	out.Events.BackedUp, out.Events.BackupMissing = s.backups.EventStatus()
 	out.Forwarding = s.forward.ShareStatus()
 	out.BlindSpots = s.doctor.BlindSpots(ctx) // the reasons why this node may miss attacks
-	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
+	out.Pipeline.Alerts, out.Pipeline.Records = s.alerting.Service.Counts()
 	// Aggregated counts the alerts that were merged into another alert's record.
 	out.Pipeline.Aggregated = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
 	// Without a quorum the node accepts no writes. That is normal for a short time at every start and change of leader,
@@ -78,16 +78,15 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	if !out.Cluster.Quorum {
 		out.State = "read-only"
 	}
-	// Refusal returns the reason why the storage rejects writes, if it does.
 	if reason := storagemod.DescribeReadOnly(s.storage.Refusal(), intake); reason != "" {
 		out.State = "read-only"
 		out.ReadOnly = reason
 	}
 	out.Restarts = s.restarts()
+	out.FailingJobs = s.listFailingJobs()
 	out.Limits = s.limitsStatus()
 	out.Damage = s.damage.Losses() // damaged or missing files in the data directory
 	out.KeyProblem = s.tree.Keys.LastError()
-	// A stream is the hash chain of one site's records of one class. It is halted while its content is disputed.
 	out.HaltedStreams = s.mesh.Halted()
 	// Revoked describes the last time that a site rejected this node as revoked, and By is that site. Report the
 	// rejection only if it came from this node's own site or from the parent site.

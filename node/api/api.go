@@ -26,9 +26,10 @@ type Status struct {
 	ConsoleNote string `json:"console_note,omitempty"` // why the console's address serves the API but no pages
 	// HaltedStreams lists the record streams that accept no more records until an operator resumes them. A stream is
 	// the sequence of one site's records of one class, such as alerts.
-	HaltedStreams []string  `json:"halted,omitempty"`
-	Restarts      []Restart `json:"restarts,omitempty"`  // services that panicked and were restarted
-	ReadOnly      string    `json:"read_only,omitempty"` // why the ledger accepts no commands, and since when
+	HaltedStreams []string     `json:"halted,omitempty"`
+	Restarts      []Restart    `json:"restarts,omitempty"` // services that panicked and were restarted
+	FailingJobs   []FailingJob `json:"failing_jobs,omitempty"`
+	ReadOnly      string       `json:"read_only,omitempty"` // why the ledger accepts no commands, and since when
 	// why the site's keys are not yet in their intended state
 	KeyProblem   string          `json:"keys,omitempty"`
 	Revoked      string          `json:"revoked,omitempty"` // which site no longer admits this node, and since when

@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"fengsui/node"
+	"fengsui/node/cli/nodebench"
 	"fengsui/node/infra/sampledata"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -57,7 +57,7 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 		return fmt.Errorf("make a directory for the site: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	b := node.LedgerBenchmark{
+	b := nodebench.Ledger{
 		Records: *records,
 		Dir:     dir,
 		// The demo's rules and capture are used unless --rules and --pcap are given.
@@ -76,7 +76,7 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 	} else if b.Capture, err = unpackSample(dir); err != nil {
 		return err
 	}
-	r, err := node.BenchLedger(ctx, b)
+	r, err := nodebench.RunLedger(ctx, b)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 
 	"fengsui/capture/packettest/officelink"
 	"fengsui/capture/source"
-	"fengsui/node"
+	"fengsui/node/cli/nodebench"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/eventsmod"
@@ -56,7 +56,7 @@ func runBenchNode(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return fmt.Errorf("find this program: %w", err)
 	}
-	b := node.CapacityBenchmark{
+	b := nodebench.Capacity{
 		Lines:    *lines,
 		Engine:   []string{self, eventsmod.EngineSubcommand},
 		Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) },
@@ -76,7 +76,7 @@ func runBenchNode(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return err
 	}
-	r, err := node.BenchCapacity(ctx, b)
+	r, err := nodebench.RunCapacity(ctx, b)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"fengsui/analyze/document/usertext"
-	"fengsui/node/soc/duty"
+	"fengsui/internal/chinatime"
 )
 
 // spreadsheet FILE CELL… checks that an export opens safely in a Chinese Excel, and has these cells as texts. NOW is a
@@ -37,7 +37,8 @@ func checkSpreadsheet(ts *testscript.TestScript, _ bool, args []string) {
 
 func isRecent(cell string) bool {
 	const layout = "2006-01-02 15:04"
-	t, err := time.ParseInLocation(layout, strings.Replace(cell[:min(len(cell), len(layout))], "T", " ", 1), duty.Zone)
+	t, err := time.ParseInLocation(layout, strings.Replace(cell[:min(len(cell), len(layout))], "T", " ", 1),
+		chinatime.Zone())
 	return err == nil && time.Since(t).Abs() < time.Hour
 }
 

@@ -151,6 +151,10 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 			"panicked",
 			e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Service, p.Times, p.Reason))
 	}
+	for _, j := range s.FailingJobs {
+		lines = append(lines, "failing job", e.Sprintf("%s: %d failures since %s: %s",
+			e.Message(j.Name), j.Failures, command.FormatTime(j.Since), e.Message(j.Error)))
+	}
 	for _, l := range s.HaltedStreams {
 		lines = append(lines,
 			"halted", e.Sprintf("%s: its records were changed on the way here (fengsui help ledger resume)", l))

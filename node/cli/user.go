@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/beijing"
@@ -55,7 +56,7 @@ officer: system, security, duty and analyst in one account, which the compliance
 				return command.Usagef("want --role or --group")
 			}
 			if *until != "" {
-				day, err := time.ParseInLocation(time.DateOnly, *until, beijing.Zone())
+				day, err := time.ParseInLocation(time.DateOnly, *until, chinatime.Zone())
 				if err != nil {
 					return command.Usagef("--until %s is not a date: write 2027-01-31", *until)
 				}

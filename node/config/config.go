@@ -138,6 +138,9 @@ type Governor struct {
 	Upward float64 // governor.upward: percent of that link that uploads may use
 }
 
+// UploadRate returns how many bytes a second may be sent to the parent site, or 0 for no limit.
+func (g Governor) UploadRate() int64 { return int64(float64(g.Link) * 1e6 / 8 * g.Upward / 100) }
+
 // Store configures where events are stored, and for how many days. A number of days below HistoryDaysMin is rejected.
 type Store struct {
 	Off       bool     // store.off: no events are kept; the ledger still has every alert

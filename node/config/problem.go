@@ -3,6 +3,8 @@ package config
 import (
 	"fmt"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 // Problem is one thing wrong with a configuration.
@@ -50,38 +52,9 @@ func (ps Problems) Error() string {
 func Nearest(name string, candidates []string) string {
 	best, bestDistance := "", 1+len(name)/3
 	for _, c := range candidates {
-		if d := editDistance(name, c); d <= bestDistance && (best == "" || d < bestDistance) {
+		if d := strutil.EditDistance(name, c); d <= bestDistance && (best == "" || d < bestDistance) {
 			best, bestDistance = c, d
 		}
 	}
 	return best
-}
-
-// editDistance counts the insertions, deletions, substitutions and adjacent transpositions between two names. Long
-// names are truncated, because they are not typos.
-func editDistance(a, b string) int {
-	const longest = 64
-	a = a[:min(len(a), longest)]
-	b = b[:min(len(b), longest)]
-	prevPrev := make([]int, len(b)+1)
-	prev := make([]int, len(b)+1)
-	row := make([]int, len(b)+1)
-	for j := range prev {
-		prev[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		row[0] = i
-		for j := 1; j <= len(b); j++ {
-			cost := 1
-			if a[i-1] == b[j-1] {
-				cost = 0
-			}
-			row[j] = min(prev[j]+1, row[j-1]+1, prev[j-1]+cost)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				row[j] = min(row[j], prevPrev[j-2]+1)
-			}
-		}
-		prevPrev, prev, row = prev, row, prevPrev
-	}
-	return prev[len(b)]
 }

@@ -78,7 +78,7 @@ type Host struct {
 	// the restored one.
 	TakeOver []func(ctx context.Context, from, to string) error
 
-	// Alerts is set by the sensor module. Modules that open earlier may use it once their services run.
+	// Alerts is set by the alerting module. Modules that open earlier may use it once their services run.
 	Alerts AlertSink
 
 	// These fields are set by the accounts module, which opens after the modules that manage the site (such as tree and

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"fengsui/federation/ledger"
+	"fengsui/internal/strutil"
 )
 
 // KindDisclosure is the command that records that restricted data was shown to a person. A command is an entry in the
@@ -72,20 +72,13 @@ const queryBytesMax = 2000
 // Encode returns the body of a KindSearch command.
 func (s Search) Encode() ([]byte, error) {
 	short := s
-	short.Query = clip(s.Query, queryBytesMax)
-	short.Why = clip(s.Why, reasonBytesMax)
+	short.Query = strutil.Shorten(s.Query, queryBytesMax)
+	short.Why = strutil.Shorten(s.Why, reasonBytesMax)
 	b, err := json.Marshal(short)
 	if err != nil {
 		return nil, fmt.Errorf("a search: %w", err)
 	}
 	return b, nil
-}
-
-func clip(s string, limit int) string {
-	if len(s) <= limit {
-		return s
-	}
-	return strings.ToValidUTF8(s[:limit], "") + "…"
 }
 
 func (s *Search) check() error {

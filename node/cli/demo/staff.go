@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/cli/demo/day"
@@ -172,7 +173,7 @@ func setUpRoster(ctx context.Context, c *api.Client) error {
 	return errors.Join(
 		dispatchmod.SetRoster.Do(ctx, c,
 			api.BodyOf(duty.Roster{
-				From: time.Now().In(duty.Zone).AddDate(0, 0, -14).Format(time.DateOnly),
+				From: time.Now().In(chinatime.Zone()).AddDate(0, 0, -14).Format(time.DateOnly),
 				Shifts: []duty.Shift{
 					shift("白班", "08:00", "罗文斌,许静", "陈志远,江晨", "方慧,韩雪", "郑凯"),
 					shift("夜班", "20:00", "罗文斌,许静", "马骏,吴绍华", "苏晴,,苏晴,丁宁,苏晴,丁宁,丁宁", "郑凯"),

@@ -19,9 +19,8 @@ import (
 // A claim is one observation that an address belongs to a name or to a mark. A mark is a machine's unique identifier,
 // such as a MAC address or an agent's ID. A link is the stored form of equal claims.
 const (
-	linksPerMachine    = 2                      // the limit on links, as a multiple of that on machines
-	claimFlushDelay    = 200 * time.Millisecond // how long claims are collected for one write
-	decisionRetryDelay = 5 * time.Second
+	linksPerMachine = 2                      // the limit on links, as a multiple of that on machines
+	claimFlushDelay = 200 * time.Millisecond // how long claims are collected for one write
 )
 
 // Hosts implements hostmap.Model for this site. It keeps the links between addresses and names in the observation
@@ -198,24 +197,6 @@ func (h *Hosts) recordClaims(ctx context.Context) {
 		if err := h.Flush(); err != nil && time.Since(lastWarning) > time.Hour {
 			lastWarning = time.Now()
 			h.service.cfg.Logger.Warn("some links between addresses and names were not saved", "error", err)
-		}
-	}
-}
-
-// followDecisions applies the changes of the directory and of the separations until ctx ends.
-func (h *Hosts) followDecisions(ctx context.Context) {
-	for ctx.Err() == nil {
-		assetsChanged := h.service.cfg.Directory.WatchAssets()
-		separationsChanged := h.separations.Watch()
-		var retry <-chan time.Time
-		if err := h.applyDecisions(); err != nil {
-			retry = time.After(decisionRetryDelay)
-		}
-		select {
-		case <-ctx.Done():
-		case <-assetsChanged:
-		case <-separationsChanged:
-		case <-retry:
 		}
 	}
 }

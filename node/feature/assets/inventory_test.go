@@ -19,6 +19,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/portscan/portscantest"
 	"fengsui/node/feature/scanpermit"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/directory/directorytest"
 	"fengsui/node/soc/triage"
@@ -55,7 +56,7 @@ func newSite(t testing.TB, store *lwwstore.Store) *site {
 		Docs:          cards,
 		Directory:     directorytest.Empty(cards, store.Site()),
 		BelongsToSite: netip.Addr.IsPrivate,
-		IsLeader:      func() bool { return true },
+		Jobs:          &background.Runner{},
 		Logger:        slog.New(slog.DiscardHandler),
 		Raise: func(a *alert.Alert) {
 			s.alerts = append(s.alerts, fmt.Sprint(a.Msg, a.Metadata["business_system"]))

@@ -16,6 +16,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/node/feature/assets/portscan"
 	"fengsui/node/feature/scanpermit"
+	"fengsui/node/infra/background"
 )
 
 const (
@@ -28,45 +29,35 @@ const (
 	scanPollInterval     = 15 * time.Second
 )
 
-// errSuperseded aborts a batch that this node should no longer scan.
-var errSuperseded = errors.New("the scan was changed, or the leader has changed")
+// errSuperseded aborts a batch of a scan that was changed or removed.
+var errSuperseded = errors.New("the scan was changed")
 
-// run executes scans while this node is the leader. A round is one run of a scan over all its addresses, and is carried
-// out in batches. The scans take turns by batch, so that a small scan does not wait for a large one.
-func (s *Scans) run(ctx context.Context) {
-	for ctx.Err() == nil {
-		changed := s.scanDocs.Watch()
-		list, err := s.List()
-		busy := false
-		for _, progress := range list {
-			// Next is the time at which a recurring scan is due again, or zero if no further round is scheduled. A scan
-			// that is due starts a new round.
-			if !progress.Next.IsZero() && !progress.Next.After(time.Now()) {
-				progress.Round = Round{ScanVersion: progress.Scan.Version, State: Queued}
-			}
-			if progress.Round.Ended.IsZero() && s.service.cfg.IsLeader() {
-				if hasMore := s.advance(ctx, progress.Scan, progress.Round); hasMore {
-					busy = true
-				}
-			}
+// advanceAll scans one batch of each scan that is due. A round is one run of a scan over all its addresses. The scans
+// take turns by batch, so that a small scan does not wait for a large one.
+func (s *Scans) advanceAll(ctx context.Context) (next time.Duration, err error) {
+	list, err := s.List()
+	if len(list) > 0 {
+		next = scanPollInterval
+	}
+	for _, progress := range list {
+		// A recurring scan that is due starts a new round.
+		if !progress.Next.IsZero() && !progress.Next.After(time.Now()) {
+			progress.Round = Round{ScanVersion: progress.Scan.Version, State: Queued}
 		}
-		if busy {
+		if !progress.Round.Ended.IsZero() || ctx.Err() != nil {
 			continue
 		}
-		var pollTimer <-chan time.Time
-		if len(list) > 0 || err != nil {
-			pollTimer = time.After(scanPollInterval)
-		}
-		select {
-		case <-ctx.Done():
-		case <-changed:
-		case <-pollTimer:
+		hasMore, advanceErr := s.advance(ctx, progress.Scan, progress.Round)
+		err = errors.Join(err, advanceErr)
+		if hasMore {
+			next = background.AtOnce
 		}
 	}
+	return next, err
 }
 
 // advance scans one batch of a round, and reports whether the next can follow at once.
-func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
+func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) (hasMore bool, err error) {
 	before := r
 	if r.State == Queued {
 		allAddrs, _ := scan.addresses() // the targets were validated when the scan was created
@@ -77,11 +68,10 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 		err := s.scanBatch(ctx, scan, &r)
 		switch {
 		case ctx.Err() != nil:
-			return false
-		// The scan, the leader or an exclusion changed during the batch. Discard the batch, and let run read the new
-		// state.
+			return false, nil
+		// The scan or an exclusion changed during the batch. Discard the batch; the next pass reads the new state.
 		case errors.Is(err, errSuperseded) || errors.Is(err, scanpermit.ErrExcluded):
-			return true
+			return true, nil
 		// The scan is permitted only at other times, so the round waits.
 		case errors.Is(err, scanpermit.ErrNotNow):
 			r.State, r.Reason = Waiting, err.Error()
@@ -99,13 +89,9 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 	}
 	// Nothing needs to be saved, for example because the round is still waiting.
 	if r == before {
-		return false
+		return false, nil
 	}
-	err := s.rounds.Put(scan.ID, r)
-	if err != nil {
-		s.service.cfg.Logger.Error("scan progress cannot be saved", "scan", scan.ID, "error", err)
-	}
-	return err == nil && r.State == Running
+	return r.State == Running, s.rounds.Put(scan.ID, r)
 }
 
 // alertScanFailed raises an alert for a failed recurring scan, whose result no user is waiting for.
@@ -203,8 +189,7 @@ func (s *Scans) runWhileAllowed(
 	watch.Go(func() {
 		for task.Sleep(ctx, time.Second) {
 			current, err := s.scanDocs.Get(scan.ID)
-			scanChanged := err != nil || current.Version != scan.Version
-			if scanChanged || !s.service.cfg.IsLeader() {
+			if err != nil || current.Version != scan.Version {
 				stop(errSuperseded)
 			}
 			for _, a := range addrs {

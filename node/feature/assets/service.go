@@ -22,6 +22,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/scanpermit"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/docstore"
@@ -48,7 +49,7 @@ type Config struct {
 	Docs          *docstore.Store
 	Directory     *directory.Service
 	BelongsToSite func(netip.Addr) bool
-	IsLeader      func() bool
+	Jobs          *background.Runner
 	Logger        *slog.Logger
 
 	MachinesMax, ExternalAddressesMax int // 0 = the maximum that a site supports
@@ -332,14 +333,12 @@ func (svc *Service) Forget(a netip.Addr) error {
 // network zones into their logbook once (runZoneLog). It sleeps while there is no work.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	background := task.Group{Stop: cancel}
-	defer background.Wait()
+	tasks := task.Group{Stop: cancel}
+	defer tasks.Wait()
 	defer cancel()
-	background.Go(func() { svc.Scans.run(ctx) })
-	background.Go(func() { svc.runZoneLog(ctx) })
-	background.Go(func() { svc.Hosts.recordClaims(ctx) })
-	// followDecisions applies the names that users give to addresses or remove from them.
-	background.Go(func() { svc.Hosts.followDecisions(ctx) })
+	tasks.Go(func() { svc.cfg.Jobs.Run(ctx, svc.listJobs()...) })
+	tasks.Go(func() { svc.runZoneLog(ctx) })
+	tasks.Go(func() { svc.Hosts.recordClaims(ctx) })
 	var lastWarning time.Time
 	for ctx.Err() == nil {
 		select {
@@ -353,6 +352,18 @@ func (svc *Service) Run(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+func (svc *Service) listJobs() []background.Job {
+	return []background.Job{
+		{Name: "scan for assets", Pass: svc.Scans.advanceAll, Watch: []background.Watch{svc.Scans.scanDocs.Watch}},
+		{
+			Name:      "apply the names of hosts",
+			Pass:      func(context.Context) (time.Duration, error) { return 0, svc.Hosts.applyDecisions() },
+			EveryNode: true,
+			Watch:     []background.Watch{svc.cfg.Directory.WatchAssets, svc.Hosts.separations.Watch},
+		},
+	}
 }
 
 // Flush records the sightings that the Listener has collected so far.

@@ -51,32 +51,20 @@ type Reading struct {
 	Failures int `json:"failures,omitempty" doc:"readings in a row that had any"`
 }
 
-// syncAll syncs each tenant's cloud whenever that is due, until ctx ends.
-func (svc *Service) syncAll(ctx context.Context) {
-	for ctx.Err() == nil {
-		changed := svc.tenants.Watch()
-		tenants, err := svc.tenants.All()
-		var group errgroup.Group
-		group.SetLimit(maxConcurrentTenants)
-		for _, t := range tenants {
-			group.Go(func() error {
-				return task.Catch(func() error { return svc.syncTenant(ctx, t, svc.cfg.Docs.Clock.Now()) })
-			})
-		}
-		if err := group.Wait(); err != nil && ctx.Err() == nil {
-			svc.cfg.Logger.Error("data read from a cloud cannot be saved", "error", err)
-		}
-		// Poll only if there are tenants, or if listing them failed. Otherwise just wait for the tenants to change.
-		var nextPoll <-chan time.Time
-		if len(tenants) > 0 || err != nil {
-			nextPoll = time.After(pollInterval)
-		}
-		select {
-		case <-ctx.Done():
-		case <-changed:
-		case <-nextPoll:
-		}
+// syncAll syncs the clouds that are due. Without tenants, it asks for no further pass.
+func (svc *Service) syncAll(ctx context.Context) (next time.Duration, err error) {
+	tenants, err := svc.tenants.All()
+	if len(tenants) == 0 {
+		return 0, err
 	}
+	var group errgroup.Group
+	group.SetLimit(maxConcurrentTenants)
+	for _, t := range tenants {
+		group.Go(func() error {
+			return task.Catch(func() error { return svc.syncTenant(ctx, t, svc.cfg.Docs.Clock.Now()) })
+		})
+	}
+	return pollInterval, errors.Join(err, group.Wait())
 }
 
 // tenantSyncer performs one sync with a tenant's cloud.
@@ -93,9 +81,8 @@ type tenantSyncer struct {
 func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (err error) {
 	syncer := tenantSyncer{Service: svc, tenant: t, now: now}
 	syncer.status, _, err = svc.syncStatuses.Get(svc.cfg.Site, t.ID)
-	// Only the leader syncs, and only if the tenant has changed or syncInterval has passed.
 	upToDate := syncer.status.TenantVersion == t.Version && now.Sub(syncer.status.At) < syncInterval
-	if err != nil || !svc.cfg.IsLeader() || upToDate {
+	if err != nil || upToDate {
 		return err
 	}
 	syncer.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)

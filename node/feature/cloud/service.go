@@ -22,6 +22,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/cloud/provider"
 	"fengsui/node/feature/scanpermit"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/directory"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
@@ -65,7 +66,7 @@ type Config struct {
 	Observations *lwwstore.Store
 	Directory    func() (*directory.View, error)
 	Zones        *zone.Table // the configured zones; VPCs are added to them
-	IsLeader     func() bool
+	Jobs         *background.Runner
 	Logger       *slog.Logger
 
 	SetDetector func(engine.Detector) // installs a detector that sees all events; nil removes it

@@ -18,6 +18,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/zone"
 	"fengsui/node/feature/cloud/provider/providertest"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/directory/directorytest"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/docstore/docstoretest"
@@ -53,7 +54,7 @@ func newSite(t *testing.T) *site {
 		Observations:  lwwstoretest.New(t, county),
 		Directory:     directorytest.County(t, cards).View,
 		Zones:         must(zone.New(nil)),
-		IsLeader:      func() bool { return true },
+		Jobs:          &background.Runner{},
 		Logger:        slog.New(slog.DiscardHandler),
 		SetDetector:   func(engine.Detector) {},
 		Raise:         func(a *alert.Alert) { s.alerts = append(s.alerts, a) },

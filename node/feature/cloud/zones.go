@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/node/feature/cloud/provider"
 	"fengsui/node/feature/scanpermit"
+	"fengsui/node/infra/background"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -166,22 +167,16 @@ func (svc *Service) Run(ctx context.Context) error {
 	tasks := task.Group{Stop: cancel}
 	defer tasks.Wait()
 	defer cancel()
-	tasks.Go(func() { svc.syncAll(ctx) })
 	tasks.Go(func() { svc.runTrafficWriter(ctx) })
-	for ctx.Err() == nil {
-		changed := svc.tenants.Watch()
-		var retry <-chan time.Time
-		if err := svc.updateZones(); err != nil {
-			svc.cfg.Logger.Warn("cloud traffic is still classified by the previous zones", "error", err)
-			retry = time.After(time.Minute)
-		}
-		select {
-		case <-ctx.Done():
-		case <-changed:
-		case <-resourcesChanged:
-		case <-retry:
-		}
-	}
+	svc.cfg.Jobs.Run(ctx,
+		background.Job{Name: "read clouds", Pass: svc.syncAll, Watch: []background.Watch{svc.tenants.Watch}},
+		background.Job{
+			Name:      "update the zones of clouds",
+			Pass:      func(context.Context) (time.Duration, error) { return 0, svc.updateZones() },
+			EveryNode: true,
+			Watch:     []background.Watch{svc.tenants.Watch, background.OnSignal(resourcesChanged)},
+		},
+	)
 	return nil
 }
 

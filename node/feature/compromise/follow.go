@@ -6,13 +6,13 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/lwwstore"
 )
@@ -52,53 +52,45 @@ const (
 // Run turns alerts into records while this node is the leader, until ctx ends. A record holds the findings about one
 // address or name of a host. A finding summarises the alerts of one detection that indicate a compromise.
 func (svc *Service) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	var running sync.WaitGroup
-	defer running.Wait()
-	defer cancel()
-	running.Go(func() { svc.keepStoriesReady(ctx) })
-
 	var f *follower
-	idle := time.NewTicker(idleInterval)
-	defer idle.Stop()
-	for {
-		ledgerChanged := svc.cfg.WatchLedger()
-		pause := passInterval
-		if !svc.cfg.IsLeader() {
-			f = nil
-		} else {
-			if f == nil {
-				f = svc.newFollower()
-			}
-			if err := f.pass(ctx); err != nil && ctx.Err() == nil {
-				svc.cfg.Logger.Warn("the list of compromised hosts could not be updated", "error", err)
-				f = nil // the next follower reads the same alerts again
-				// Retry at the next idle tick, and not at every change of the ledger.
-				ledgerChanged = nil
-			} else if f.alertsInPass >= stormAlerts {
-				pause = stormInterval
-			}
+	followAlerts := func(ctx context.Context) error {
+		if f == nil {
+			f = svc.newFollower()
 		}
-		if !task.Sleep(ctx, pause) {
-			return nil
+		if err := f.pass(ctx); err != nil {
+			f = nil // the next follower reads the same alerts again
+			return err
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ledgerChanged:
-		case <-idle.C:
+		if f.alertsInPass >= stormAlerts {
+			task.Sleep(ctx, stormInterval-passInterval)
 		}
+		return nil
 	}
+	svc.cfg.Jobs.Run(ctx,
+		background.Job{
+			Name:  "update compromised hosts",
+			Pass:  background.Every(idleInterval, followAlerts),
+			Begin: func(context.Context) { f = nil },
+			Watch: []background.Watch{svc.cfg.WatchLedger},
+			Pause: passInterval,
+		},
+		background.Job{
+			Name:      "load the timelines of hosts",
+			Pass:      background.Every(idleInterval, svc.loadStories),
+			EveryNode: true,
+			Delay:     idleInterval,
+		},
+	)
+	return nil
 }
 
-// keepStoriesReady makes the triage service load new alerts in the background, so that a host's timeline in the console
-// need not wait for them. A site without records skips this, to save memory.
-func (svc *Service) keepStoriesReady(ctx context.Context) {
-	for task.Sleep(ctx, idleInterval) {
-		if svc.index.hasRecords.Load() {
-			_ = svc.cfg.Triage.CatchUp(ctx) // the next query reports the same error
-		}
+// loadStories makes the triage service load new alerts, so that a host's timeline in the console need not wait for
+// them. A site without records skips this, to save memory.
+func (svc *Service) loadStories(ctx context.Context) error {
+	if !svc.index.hasRecords.Load() {
+		return nil
 	}
+	return svc.cfg.Triage.CatchUp(ctx)
 }
 
 // follower follows the feed of alerts during one term as leader. It is not a follower in the sense of Raft.

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/cmdline"
 	"fengsui/analyze/process"
+	"fengsui/internal/strutil"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/soc/triage"
 )
@@ -138,5 +139,5 @@ func decodeCommand(name, command string) string {
 	}
 	text := encodedPayload.ReplaceAllString(cmp.Or(script.LoadedText, script.Text), "…")
 	// Masking has not seen the secrets inside the encoding.
-	return truncateTo(privacy.HideSecrets(text), maxDecodedBytes)
+	return strutil.Shorten(privacy.HideSecrets(text), maxDecodedBytes)
 }

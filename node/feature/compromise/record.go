@@ -16,6 +16,7 @@ import (
 	"fengsui/analyze/process"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/strutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -174,14 +175,7 @@ func titleOf(g *triage.Group) Text {
 	return Text{ZH: truncate(cmp.Or(g.TitleZH, g.Msg)), EN: truncate(g.Msg)}
 }
 
-func truncate(text string) string { return truncateTo(text, maxTextSize) }
-
-func truncateTo(text string, maxBytes int) string {
-	if len(text) <= maxBytes {
-		return text
-	}
-	return strings.ToValidUTF8(text[:maxBytes], "") + "…"
-}
+func truncate(text string) string { return strutil.Shorten(text, maxTextSize) }
 
 // newFinding returns the finding that a group's alerts make about their victim or their attacker. g.Proof states how
 // strongly the alerts indicate that each of the two is compromised, and by which kind of threat.

@@ -15,6 +15,7 @@ import (
 	"fengsui/cascade/acts"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
@@ -72,7 +73,7 @@ type Config struct {
 	Triage       Triage
 	Hosts        hostmap.Model
 	Notifier     Notifier
-	IsLeader     func() bool
+	Jobs         *background.Runner
 	Raise        func(*alert.Alert)
 	// FlushHosts makes Hosts apply the leases and names that this node has seen so far.
 	FlushHosts func() error

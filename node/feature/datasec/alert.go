@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/dataclass"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/vuln"
+	"fengsui/internal/bilingual"
 )
 
 // Detector is this package's name in alerts.
@@ -27,52 +28,52 @@ const (
 
 const criticalLeakPeople = 100 // a leak to an unauthenticated client is critical if it concerns this many people
 
-type bilingual struct{ en, zh string }
+type wording bilingual.Text
 
 // alertTypes gives, for each alert type, its severity, CWE ID (if any), title and advice, in this order. It is
 // read-only.
 var alertTypes = map[string]struct {
 	level         alert.Level
 	cwe           string
-	title, advice bilingual
+	title, advice wording
 }{
 	apiwatch.Enumerable: {
 		alert.High, "CWE-639",
-		bilingual{"A parameter of an API can be enumerated", "接口参数可遍历"},
-		bilingual{
-			"Check for each record that the caller may see it, and use identifiers that cannot be guessed.",
+		wording{"接口参数可遍历", "A parameter of an API can be enumerated"},
+		wording{
 			"逐条校验调用者是否有权查看，并改用不可猜测的标识。",
+			"Check for each record that the caller may see it, and use identifiers that cannot be guessed.",
 		},
 	},
 	apiwatch.NoLogin: {
 		alert.High, "CWE-306",
-		bilingual{"An API serves callers without a login", "接口未鉴权"},
-		bilingual{"Answer 401 to calls without a valid session or token.", "对没有有效会话或令牌的调用返回 401。"},
+		wording{"接口未鉴权", "An API serves callers without a login"},
+		wording{"对没有有效会话或令牌的调用返回 401。", "Answer 401 to calls without a valid session or token."},
 	},
 	apiwatch.WeakPassword: {
 		alert.High, "CWE-521",
-		bilingual{"An API accepted a weak password", "接口登录弱口令"},
-		bilingual{"Change the password, and refuse short and common ones.", "更换该口令，并拒绝过短或常见的口令。"},
+		wording{"接口登录弱口令", "An API accepted a weak password"},
+		wording{"更换该口令，并拒绝过短或常见的口令。", "Change the password, and refuse short and common ones."},
 	},
 	apiwatch.PlainPassword: {
 		alert.Medium, "CWE-319",
-		bilingual{"An API carries passwords in clear", "接口口令明文传输"},
-		bilingual{"Use TLS or TLCP, and put no password into a URL or a response.", "改用 TLS 或 TLCP，口令不要出现在网址和响应中。"},
+		wording{"接口口令明文传输", "An API carries passwords in clear"},
+		wording{"改用 TLS 或 TLCP，口令不要出现在网址和响应中。", "Use TLS or TLCP, and put no password into a URL or a response."},
 	},
 	apiwatch.Unmasked: {
 		alert.Low, "CWE-359",
-		bilingual{"An API lists people's numbers unmasked", "接口返回的个人信息未脱敏"},
-		bilingual{"Mask the numbers in lists on the server.", "在服务端对列表中的号码脱敏。"},
+		wording{"接口返回的个人信息未脱敏", "An API lists people's numbers unmasked"},
+		wording{"在服务端对列表中的号码脱敏。", "Mask the numbers in lists on the server."},
 	},
 	Leak: {
 		alert.High, "",
-		bilingual{"Personal data leaks in a response", "响应中泄露个人信息"},
-		bilingual{"Find out who the client is and what else it has fetched.", "查明访问者是谁、还取走了什么。"},
+		wording{"响应中泄露个人信息", "Personal data leaks in a response"},
+		wording{"查明访问者是谁、还取走了什么。", "Find out who the client is and what else it has fetched."},
 	},
 	Misplaced: {
 		alert.Medium, "",
-		bilingual{"Data lies where its grade may not", "数据存放位置超出允许级别"},
-		bilingual{"Move or mask the data, or correct its grade.", "迁走或脱敏这些数据，或者更正其级别。"},
+		wording{"数据存放位置超出允许级别", "Data lies where its grade may not"},
+		wording{"迁走或脱敏这些数据，或者更正其级别。", "Move or mask the data, or correct its grade."},
 	},
 }
 
@@ -81,15 +82,15 @@ var alertTypes = map[string]struct {
 //
 // A grade in this package is the sensitivity of data, and assetGrade is that of the asset. The field Grade of an alert
 // is unrelated: it holds the alert's severity level. If the caller has not set it, the type's level applies.
-func (c *Catalog) raise(a alert.Alert, asset string, assetGrade int, reason bilingual) {
+func (c *Catalog) raise(a alert.Alert, asset string, assetGrade int, reason wording) {
 	t := alertTypes[a.Rule]
 	a.Detector = Detector
-	a.Msg = t.title.en
+	a.Msg = t.title.EN
 	a.Grade = cmp.Or(a.Grade, t.level)
 	a.Metadata = map[string][]string{
-		"title_zh":          {t.title.zh},
-		scenario.LabelWhy:   {reason.en, t.advice.en},
-		scenario.LabelWhyZH: {reason.zh, t.advice.zh},
+		"title_zh":          {t.title.ZH},
+		scenario.LabelWhy:   {reason.EN, t.advice.EN},
+		scenario.LabelWhyZH: {reason.ZH, t.advice.ZH},
 	}
 	// Stamp checks that the alert is complete, and records the asset and its grade in it.
 	if err := dataalert.Stamp(&a, asset, assetGrade); err != nil {
@@ -126,7 +127,7 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 		// Smaller levels are more severe, so this leaves out vulnerabilities of low severity.
 		if before.findVulnerability(vulnerability.Type) == nil && alertTypes[vulnerability.Type].level < alert.Low {
 			where := strings.TrimSuffix(after.Name+", "+vulnerability.Parameter, ", ")
-			c.raise(a, after.Title(), graded.Grade, bilingual{"Seen at " + where, "见于 " + where})
+			c.raise(a, after.Title(), graded.Grade, wording{ZH: "见于 " + where, EN: "Seen at " + where})
 		}
 	}
 	// An endpoint that a user has graded as public cannot leak.
@@ -141,17 +142,17 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 		en = append(en, fmt.Sprintf("%s × %d", class.Name, label.Matched))
 		zh = append(zh, fmt.Sprintf("%s %d 个", class.NameZH, label.Matched))
 	}
-	loginState := bilingual{"with a login", "已登录"}
+	loginState := wording{"已登录", "with a login"}
 	a.Rule = Leak
 	if verdict.Anonymous {
-		loginState = bilingual{"without a login", "未登录"}
+		loginState = wording{"未登录", "without a login"}
 		if verdict.Leaked.People() >= criticalLeakPeople {
 			a.Grade = alert.Critical
 		}
 	}
-	c.raise(a, after.Title(), graded.Grade, bilingual{
-		fmt.Sprintf("%s gave a caller %s: %s", after.Name, loginState.en, strings.Join(en, ", ")),
-		fmt.Sprintf("%s 向%s的访问者返回了%s", after.Name, loginState.zh, strings.Join(zh, "、")),
+	c.raise(a, after.Title(), graded.Grade, wording{
+		ZH: fmt.Sprintf("%s 向%s的访问者返回了%s", after.Name, loginState.ZH, strings.Join(zh, "、")),
+		EN: fmt.Sprintf("%s gave a caller %s: %s", after.Name, loginState.EN, strings.Join(en, ", ")),
 	})
 }
 
@@ -181,10 +182,10 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 	if highestGrade == dataclass.HighlySensitive { // the highest data grade raises the severity
 		a.Grade = alert.High
 	}
-	c.raise(a, s.ID, highestGrade, bilingual{
-		fmt.Sprintf("%s may hold grade %d; assets above that: %d, up to grade %d", s.ID, s.MaxGrade, count,
+	c.raise(a, s.ID, highestGrade, wording{
+		ZH: fmt.Sprintf("%s 最高允许存放 %d 级数据，有 %d 项超出，最高 %d 级", s.ID, s.MaxGrade, count, highestGrade),
+		EN: fmt.Sprintf("%s may hold grade %d; assets above that: %d, up to grade %d", s.ID, s.MaxGrade, count,
 			highestGrade),
-		fmt.Sprintf("%s 最高允许存放 %d 级数据，有 %d 项超出，最高 %d 级", s.ID, s.MaxGrade, count, highestGrade),
 	})
 	return nil
 }
@@ -201,8 +202,8 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 		list = append(list, vuln.Finding{
 			Tool:    "apis",
 			Check:   vulnerability.Type,
-			Title:   t.title.en + ": " + where,
-			TitleZH: t.title.zh + "：" + where,
+			Title:   t.title.EN + ": " + where,
+			TitleZH: t.title.ZH + "：" + where,
 			// A more severe alert has a smaller level, but a more severe finding has a larger severity. Convert by the
 			// distance from critical.
 			Severity:  vuln.Critical - vuln.Severity(t.level-alert.Critical),
@@ -214,7 +215,7 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 			Path:      before.path(),
 			Component: vulnerability.Parameter,
 			CWEs:      []string{t.cwe},
-			Solution:  t.advice.zh + "\n" + t.advice.en,
+			Solution:  t.advice.ZH + "\n" + t.advice.EN,
 			FirstSeen: vulnerability.Since,
 		})
 	}

@@ -18,6 +18,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/scanpermit"
+	"fengsui/node/infra/background"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
@@ -36,7 +37,7 @@ type Config struct {
 	Observations *lwwstore.Store
 	Tree         *topology.Lineage
 	Mounts       []string // only local folders below these may be scanned
-	IsLeader     func() bool
+	Jobs         *background.Runner
 	SetDetector  func(engine.Detector) // installs the detector that observes API traffic; nil removes it
 	Raise        func(*alert.Alert)
 	// SubmitFindings submits findings to vulnerability management.
@@ -221,30 +222,26 @@ func (c *Catalog) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	workers := task.Group{Stop: stop}
-	workers.Go(func() { c.runPeriodically(ctx, "search the sources", nil, (&scanner{Catalog: c}).scanDue) })
-	workers.Go(func() { c.runPeriodically(ctx, "sum up the sources", c.summariesStale, c.updateSummaries) })
+	workers.Go(func() {
+		c.cfg.Jobs.Run(ctx,
+			background.Job{
+				Name:  "scan data sources",
+				Pass:  background.Every(pollInterval, (&scanner{Catalog: c}).scanDue),
+				Watch: []background.Watch{c.sources.Watch, c.corrections.Watch},
+			},
+			background.Job{
+				Name:      "sum up data sources",
+				Pass:      background.Every(pollInterval, c.updateSummaries),
+				EveryNode: true,
+				Watch: []background.Watch{
+					c.sources.Watch, c.corrections.Watch, background.OnSignal(c.summariesStale),
+				},
+			},
+		)
+	})
 	workers.Go(func() { (&listener{Catalog: c}).run(ctx) })
 	workers.Wait()
 	return nil
-}
-
-// runPeriodically calls work every pollInterval, and also when sources or corrections change or wake fires. action
-// describes the work in the log message of a failure.
-func (c *Catalog) runPeriodically(
-	ctx context.Context, action string, wake <-chan struct{}, work func(context.Context) error,
-) {
-	for ctx.Err() == nil {
-		sources := c.sources.Watch()
-		corrections := c.corrections.Watch()
-		c.logFailure(ctx, action, work(ctx))
-		select {
-		case <-sources:
-		case <-corrections:
-		case <-wake:
-		case <-time.After(pollInterval):
-		case <-ctx.Done():
-		}
-	}
 }
 
 func (c *Catalog) logFailure(ctx context.Context, action string, err error) {

@@ -16,6 +16,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/scanpermit"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/docstore/docstoretest"
 	"fengsui/node/storage/lwwstore/lwwstoretest"
@@ -68,7 +69,7 @@ func start(t *testing.T, code identity.Site, changes ...func(*Config)) *site {
 		Observations: lwwstoretest.New(t, code),
 		Tree:         new(topology.Lineage),
 		Mounts:       []string{t.TempDir()},
-		IsLeader:     func() bool { return true },
+		Jobs:         &background.Runner{},
 		Logger:       slog.New(slog.NewTextHandler(t.Output(), nil)),
 		SetDetector:  func(d engine.Detector) { s.locked(func() { s.tap = d }) },
 		Raise:        func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a) }) },

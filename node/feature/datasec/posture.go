@@ -120,7 +120,7 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 func (c *Catalog) updateSummaries(ctx context.Context) error {
 	began := time.Now()
 	all, err := c.summarise()
-	if err != nil || !c.cfg.IsLeader() {
+	if err != nil || !c.cfg.Jobs.IsLeader() {
 		return err
 	}
 	// Assume at first that every summary has changed. Then compare with this site's stored summaries, and remove those

@@ -106,8 +106,8 @@ type scanner struct {
 // scan that is permitted only at night can therefore finish over several nights.
 type fileCache map[string][]dataclass.Label
 
-// errOutdated ends a scan early. Only the leader of the site's cluster of nodes runs scans.
-var errOutdated = errors.New("the source has changed, or the leader has changed")
+// errOutdated ends a scan early.
+var errOutdated = errors.New("the source has changed during the scan")
 
 func (s *scanner) scanDue(ctx context.Context) error {
 	sources, err := s.sources.All()
@@ -117,7 +117,7 @@ func (s *scanner) scanDue(ctx context.Context) error {
 	maps.DeleteFunc(s.fileCaches, func(name string, _ fileCache) bool { return sources[name] == nil })
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		lastScan, scanErr := s.lastScan(sources[name])
-		if scanErr == nil && lastScan.isDue(sources[name]) && s.cfg.IsLeader() {
+		if scanErr == nil && lastScan.isDue(sources[name]) && ctx.Err() == nil {
 			scan := &sourceScan{scanner: s, source: sources[name], scheme: s.Scheme(), progress: lastScan}
 			scanErr = scan.run(ctx)
 		}
@@ -212,8 +212,8 @@ func (s *sourceScan) checkAddresses(ctx context.Context) error {
 // beforeItem is called at the start of a scan and before each table or file. It checks that the scan may continue,
 // flushes if that is due, and applies the rate limit.
 func (s *sourceScan) beforeItem(ctx context.Context) error {
-	// Stop if the source was removed or changed (Head includes its version), or if this node is no longer the leader.
-	if current, err := s.sources.Get(s.source.ID); err != nil || current.Head != s.source.Head || !s.cfg.IsLeader() {
+	// Stop if the source was removed or changed (Head includes its version).
+	if current, err := s.sources.Get(s.source.ID); err != nil || current.Head != s.source.Head {
 		return errOutdated
 	}
 	pause, err := s.checkAuthorised(s.source)

@@ -25,6 +25,7 @@ import (
 	"fengsui/internal/testenv"
 	"fengsui/node/feature/honeypot/child"
 	"fengsui/node/feature/honeypot/emulator"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/printdoc"
 	"fengsui/node/infra/sandbox"
 	"fengsui/node/soc/notify"
@@ -63,7 +64,7 @@ func newSite(t *testing.T, decoys ...Honeypot) *site {
 		Docs:         docstoretest.New(t),
 		Observations: lwwstoretest.New(t, "440106"),
 		Logger:       slog.New(slog.DiscardHandler),
-		IsLeader:     func() bool { return true },
+		Jobs:         &background.Runner{},
 		LookupAsset:  func(a netip.Addr) (string, bool) { return "", a.IsPrivate() },
 		Nodes:        func() map[string]bool { return map[string]bool{"n1": true, "n2": true} },
 		Raise:        func(a *alert.Alert) { s.mu.Lock(); defer s.mu.Unlock(); s.alerts = append(s.alerts, a) },

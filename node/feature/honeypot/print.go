@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/infra/printdoc"
-	"fengsui/node/soc/duty"
 )
 
 // summary returns a Chinese sentence with the numbers of connections, source addresses and internal addresses.
@@ -35,7 +35,7 @@ func (r *Report) advice() string {
 // ReportDocument lays out a report for printing. The report on the period in progress, whose ID is Current, is marked
 // as a draft.
 func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
-	from := r.From.In(duty.Zone) // Beijing time
+	from := r.From.In(chinatime.Zone()) // Beijing time
 	lastDay := printdoc.Date(from.AddDate(0, 0, reportDays-1))
 	dailyConnections := &printdoc.Chart{Caption: "每日触碰次数"}
 	for i, n := range r.Days {
@@ -61,7 +61,7 @@ func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 			s.Address,
 			where,
 			printdoc.Count(int64(s.Connections)),
-			s.First.In(duty.Zone).Format("01-02 15:04"),
+			s.First.In(chinatime.Zone()).Format("01-02 15:04"),
 			infoForAction(s.Action).zh,
 		})
 		// List the methods only of sources that did more than connect.

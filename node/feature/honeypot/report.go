@@ -9,7 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/federation/task"
+	"fengsui/internal/chinatime"
+	"fengsui/internal/netrange"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
 	"fengsui/node/storage/docstore"
@@ -42,7 +43,7 @@ type Report struct {
 	Sources []Source `json:"sources,omitempty" doc:"the site's own first, then by how far they went"`
 }
 
-func dateOf(t time.Time) string { return t.In(duty.Zone).Format(time.DateOnly) }
+func dateOf(t time.Time) string { return t.In(chinatime.Zone()).Format(time.DateOnly) }
 
 // Reports lists the finished reports, newest first, without their sources.
 func (svc *Service) Reports() ([]Report, error) {
@@ -93,8 +94,8 @@ func (svc *Service) nextReport() (r *Report, finished []Report, err error) {
 		}
 	}
 	// The period begins at midnight, in the duty roster's time zone, but never overlaps the previous report.
-	year, month, date := earliestEnabled.In(duty.Zone).Date()
-	r.From = time.Date(year, month, date, 0, 0, 0, 0, duty.Zone)
+	year, month, date := earliestEnabled.In(chinatime.Zone()).Date()
+	r.From = time.Date(year, month, date, 0, 0, 0, 0, chinatime.Zone())
 	if r.From.Before(reportedUntil) {
 		r.From = reportedUntil
 	}
@@ -124,7 +125,7 @@ func (svc *Service) fillReport(r *Report) error {
 	for _, s := range slices.SortedFunc(maps.Values(sources), func(a, b Source) int {
 		return cmp.Or(b.Action.Rank()-a.Action.Rank(), b.Connections-a.Connections, cmp.Compare(a.Address, b.Address))
 	}) {
-		s.Asset, s.Inside = svc.cfg.LookupAsset(parseNetwork(s.Address).Addr())
+		s.Asset, s.Inside = svc.cfg.LookupAsset(netrange.Parse(s.Address).Addr())
 		if s.Inside {
 			inside = append(inside, s)
 		} else {
@@ -135,18 +136,6 @@ func (svc *Service) fillReport(r *Report) error {
 	r.Inside = len(inside)
 	r.Sources = append(inside, outside...)[:min(len(sources), sourcesMax)]
 	return nil
-}
-
-// writeReports checks periodically whether a report is due, and writes it if this node is the leader.
-func (svc *Service) writeReports(ctx context.Context) {
-	for task.Sleep(ctx, maxSessionDuration) {
-		if !svc.cfg.IsLeader() {
-			continue
-		}
-		if err := svc.writeReport(ctx); err != nil && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("the honeypot report is delayed and will be retried", "error", err)
-		}
-	}
 }
 
 // writeReport stores the next report once its period is over, and notifies the duty officer.

@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"fengsui/federation/task"
+	"fengsui/internal/netrange"
 	"fengsui/node/feature/honeypot/child"
 	"fengsui/node/feature/honeypot/emulator"
+	"fengsui/node/infra/background"
 )
 
 const (
@@ -49,8 +51,13 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 		}
 	}
 	if len(honeypots) > 0 {
-		// writeReports runs on every node, but writes only while the node is the leader.
-		tasks.Go(func() { svc.writeReports(ctx) })
+		tasks.Go(func() {
+			svc.cfg.Jobs.Run(ctx, background.Job{
+				Name:  "write honeypot reports",
+				Pass:  background.Every(maxSessionDuration, svc.writeReport),
+				Delay: maxSessionDuration,
+			})
+		})
 	}
 	if len(local) > 0 {
 		tasks.Go(func() {
@@ -157,7 +164,7 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 		}
 		sess := newSession(honeypot, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr()))
 		ignored := slices.ContainsFunc(honeypot.Ignore, func(text string) bool {
-			return parseNetwork(text).Contains(sess.from.Addr())
+			return netrange.Parse(text).Contains(sess.from.Addr())
 		})
 		switch {
 		case ignored:

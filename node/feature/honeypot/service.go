@@ -17,7 +17,9 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/netrange"
 	"fengsui/node/feature/honeypot/emulator"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/notify"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
@@ -38,7 +40,7 @@ type Config struct {
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Memory       int64 // memory limit in bytes of the process that runs the honeypots; 0: no limit
-	IsLeader     func() bool
+	Jobs         *background.Runner
 	Nodes        func() map[string]bool // the site's nodes, and whether each is alive
 	LookupAsset  func(netip.Addr) (asset string, inside bool)
 	Raise        func(*alert.Alert)
@@ -135,19 +137,11 @@ func (h *Honeypot) check() error {
 		return docstore.Invalidf("%q is not an address with a port, such as 10.0.0.99:22 or 0.0.0.0:6379", h.Listen)
 	}
 	for _, text := range h.Ignore {
-		if !parseNetwork(text).IsValid() {
+		if !netrange.Parse(text).IsValid() {
 			return docstore.Invalidf("%.64q is neither an address nor a network", text)
 		}
 	}
 	return nil
-}
-
-func parseNetwork(text string) netip.Prefix {
-	if a, err := netip.ParseAddr(text); err == nil {
-		return netip.PrefixFrom(a, a.BitLen())
-	}
-	p, _ := netip.ParsePrefix(text) // the caller checks IsValid
-	return p
 }
 
 // Set adds or updates a honeypot.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"fengsui/analyze/vuln"
-	"fengsui/capture/logs"
+	"fengsui/internal/chinatime"
 )
 
 const (
@@ -67,7 +67,7 @@ func extendTrend(trend []Point, now time.Time, score int) []Point {
 	if n := len(trend); n > 0 && trend[n-1].Score == score {
 		return trend
 	}
-	date := func(t time.Time) string { return t.In(logs.China()).Format(time.DateOnly) }
+	date := func(t time.Time) string { return t.In(chinatime.Zone()).Format(time.DateOnly) }
 	all := slices.Concat(trend, []Point{{At: now.Truncate(time.Second), Score: score}})
 	var kept []Point
 	for i, p := range trend {

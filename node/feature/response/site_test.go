@@ -20,6 +20,7 @@ import (
 	"fengsui/federation/fsm/fsmtest"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/response/driver"
+	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/activeplan"
@@ -110,7 +111,7 @@ func newSite(t testing.TB) *site {
 		Vault:       archive.New(filepath.Join(t.TempDir(), "cases.db"), s, cards.Sealer),
 		Plans:       library(),
 		Directory:   s,
-		IsLeader:    leads,
+		Jobs:        &background.Runner{},
 		WaitApplied: cards.WaitApplied,
 		ClockOffset: func() time.Duration { return 0 },
 		Mask:        strings.Clone,

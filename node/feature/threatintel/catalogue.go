@@ -130,12 +130,8 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 	return list, nil
 }
 
-// publishCatalogue signs the catalogue if this node is the leader and the catalogue has changed. It is a
-// backgroundTask, and returns a delay of 0 because it needs no timed rerun.
+// publishCatalogue signs the catalogue if it has changed. It is a backgroundTask.
 func (svc *Service) publishCatalogue(ctx context.Context, _ *view) (time.Duration, error) {
-	if !svc.cfg.IsLeader() {
-		return 0, nil
-	}
 	return 0, svc.signCatalogue(ctx, false /* force */)
 }
 

@@ -47,7 +47,7 @@ func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
 // when the intelligence store or the leader changes.
 func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, error) {
 	sources, errs := svc.sources.All()
-	if len(sources) == 0 || !svc.cfg.IsLeader() {
+	if len(sources) == 0 {
 		return 0, errs
 	}
 	for name, doc := range sources {

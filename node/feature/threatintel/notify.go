@@ -44,7 +44,7 @@ type concern struct {
 // The unit learns of it when an analyst has verified and sent it. draftTickets is a backgroundTask.
 func (svc *Service) draftTickets(ctx context.Context, v *view) (time.Duration, error) {
 	products := v.affectedProducts()
-	if len(products) == 0 || !svc.cfg.IsLeader() {
+	if len(products) == 0 {
 		return 0, nil
 	}
 	dir, err := svc.cfg.Directory()

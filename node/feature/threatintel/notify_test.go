@@ -42,7 +42,7 @@ func newSiteWithCases(t *testing.T, assets ...*directory.Asset) *site {
 		Vault:       archive.New(filepath.Join(t.TempDir(), "cases.db"), emptySurroundings{}, sealer),
 		Plans:       must(activeplan.Open("")),
 		Directory:   emptySurroundings{},
-		IsLeader:    s.cfg.IsLeader,
+		Jobs:        s.cfg.Jobs,
 		WaitApplied: s.cfg.Docs.WaitApplied,
 		ClockOffset: func() time.Duration { return 0 },
 		Mask:        strings.Clone,

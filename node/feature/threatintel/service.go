@@ -19,6 +19,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/threatintel/hunt"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
 	"fengsui/node/storage/docstore"
@@ -46,8 +47,7 @@ type Config struct {
 	BytesMax  int        // memory limit for all claims; 0 means the maximum, 800 MiB
 	Logger    *slog.Logger
 
-	IsLeader      func() bool
-	LeaderChanged func() <-chan struct{}
+	Jobs *background.Runner
 	// Issue signs a document and issues it to the sites below.
 	Issue func(context.Context, issue.Draft) (*wire.Document, error)
 	// Report sends this node's status for a document to the document's issuer.
@@ -120,87 +120,50 @@ func (svc *Service) Run(ctx context.Context) error {
 	defer workers.Wait()
 	defer cancel()
 	startWorkers := sync.OnceFunc(func() {
-		// The keys name the tasks in log messages.
-		for name, work := range map[string]backgroundTask{
-			"fetch parts":           svc.fetchMissingParts,
-			"fetch statements":      svc.fetchMissingStatements,
-			"sign the catalogue":    svc.publishCatalogue,
-			"report":                svc.newReportTask(),
-			"pull feeds":            svc.pullDueFeeds,
-			"tell who is concerned": svc.draftTickets,
-			"hunt for entries":      svc.newHuntTask(true /* manual */),
-			"hunt for parts":        svc.newHuntTask(false /* manual */),
-			"count":                 svc.recount,
-		} {
-			workers.Go(func() { svc.runTask(ctx, name, work) })
-		}
+		workers.Go(func() { svc.cfg.Jobs.Run(ctx, svc.listJobs()...) })
 		workers.Go(func() { svc.sightings.run(ctx) })
 	})
-	for ctx.Err() == nil {
-		// Start watching before refresh rebuilds the view, so that no change is missed.
-		sourcesChanged := svc.sources.Watch()
-		manualEntriesChanged := svc.manualEntries.Watch()
-		documentsChanged := svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
-		treeChanged := svc.cfg.Tree.Changed()
-		adoptedChanged := svc.watchAdopted()
-		var retryTimer <-chan time.Time
-		if err := svc.refresh(); err != nil {
-			svc.cfg.Logger.Warn("the intelligence store could not be refreshed and is unchanged", "error", err)
-			retryTimer = time.After(maxRetryDelay)
-		}
-		// The workers are needed once there is a source, or a catalogue from a higher site whose status must be
-		// reported to that site.
-		if v := svc.view.Load(); len(v.sources)+len(v.catalogueReports) > 0 {
-			startWorkers()
-		}
-		select {
-		case <-ctx.Done():
-		case <-sourcesChanged:
-		case <-manualEntriesChanged:
-		case <-adoptedChanged:
-		case <-documentsChanged:
-		case <-treeChanged:
-		case <-retryTimer:
-		}
-	}
+	svc.cfg.Jobs.Run(ctx, background.Job{
+		Name:      "load intelligence",
+		EveryNode: true,
+		Watch: []background.Watch{
+			svc.sources.Watch, svc.manualEntries.Watch, svc.cfg.Tree.Changed, svc.watchAdopted,
+			func() <-chan struct{} { return svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments) },
+		},
+		Pass: func(context.Context) (time.Duration, error) {
+			err := svc.refresh()
+			// The workers are needed once there is a source, or a catalogue from a higher site whose status must be
+			// reported to that site.
+			if v := svc.view.Load(); len(v.sources)+len(v.catalogueReports) > 0 {
+				startWorkers()
+			}
+			return 0, err
+		},
+	})
 	return nil
 }
 
-// backgroundTask is a function that runTask calls for each new view and each change of leader. If it returns a positive
+// backgroundTask is a function that is called for each new view and each change of leader. If it returns a positive
 // delay, it is also called again after that delay.
 type backgroundTask func(context.Context, *view) (again time.Duration, err error)
 
-const maxRetryDelay = time.Minute
-
-func (svc *Service) runTask(ctx context.Context, name string, work backgroundTask) {
-	// The backoff yields 2, 4, 8 s and so on. The loop subtracts one second from each, so retries wait 1, 3, 7 s and so
-	// on, up to maxRetryDelay.
-	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay + time.Second}
-	failing := false // only the first failure of a series is logged
-	for ctx.Err() == nil {
-		v := svc.view.Load()
-		leaderChanged := svc.cfg.LeaderChanged()
-		rerunDelay, err := work(ctx, v)
-		if err != nil && !failing && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("a threat intelligence background task failed and will be retried", "chore", name,
-				"error", err)
-		}
-		failing = err != nil
-		if failing {
-			rerunDelay = retry.Next() - time.Second
-		} else {
-			retry.Reset()
-		}
-		var rerunTimer <-chan time.Time
-		if rerunDelay > 0 {
-			rerunTimer = time.After(rerunDelay)
-		}
-		select {
-		case <-ctx.Done():
-		case <-v.replaced:
-		case <-leaderChanged:
-		case <-rerunTimer:
-		}
+func (svc *Service) listJobs() []background.Job {
+	with := func(job background.Job, work backgroundTask) background.Job {
+		job.Watch = []background.Watch{func() <-chan struct{} { return svc.view.Load().replaced }}
+		job.Pass = func(ctx context.Context) (time.Duration, error) { return work(ctx, svc.view.Load()) }
+		return job
+	}
+	return []background.Job{
+		with(background.Job{Name: "sign the intelligence catalogue"}, svc.publishCatalogue),
+		with(background.Job{Name: "pull intelligence feeds"}, svc.pullDueFeeds),
+		with(background.Job{Name: "draft intelligence tickets"}, svc.draftTickets),
+		// Downloads fail for as long as the parent is away, which the check of the link reports.
+		with(background.Job{Name: "fetch intelligence", EveryNode: true, NoAlarm: true}, svc.fetchMissingParts),
+		with(background.Job{Name: "fetch statements", EveryNode: true, NoAlarm: true}, svc.fetchMissingStatements),
+		with(background.Job{Name: "report applied intelligence", EveryNode: true}, svc.newReportTask()),
+		with(background.Job{Name: "hunt for entered indicators", EveryNode: true}, svc.newHuntTask(true /* manual */)),
+		with(background.Job{Name: "hunt for imported indicators", EveryNode: true}, svc.newHuntTask(false /* manual */)),
+		with(background.Job{Name: "count indicators", EveryNode: true}, svc.recount),
 	}
 }
 

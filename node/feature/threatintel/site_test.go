@@ -20,6 +20,7 @@ import (
 	"fengsui/cascade/issue"
 	"fengsui/federation/fsm"
 	"fengsui/federation/fsm/fsmtest"
+	"fengsui/node/infra/background"
 	"fengsui/node/storage/docstore/docstoretest"
 	"fengsui/node/storage/lwwstore/lwwstoretest"
 )
@@ -43,7 +44,7 @@ func newSite(t testing.TB) *site {
 		Observations: lwwstoretest.New(t, "440000"),
 		Logger:       slog.New(slog.DiscardHandler),
 		Documents:    issue.Store{Ledger: documents.Handle, Sealer: cards.Sealer},
-		IsLeader:     func() bool { return true },
+		Jobs:         &background.Runner{},
 		Raise:        s.raise,
 		SetDetector:  func(d engine.Detector) { s.engine.Swap(&engine.Ruleset{Detectors: []engine.Detector{d}}) },
 		OwnHosts:     func() []string { return []string{"192.0.2.80"} },

@@ -11,9 +11,11 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/feature/threatintel/client"
+	"fengsui/node/infra/background"
 	"fengsui/node/storage/docstore"
 )
 
@@ -65,7 +67,7 @@ type Config struct {
 	Docs     *docstore.Store
 	Policies Policies
 	Import   func(context.Context, threatintel.Import) (threatintel.Update, error)
-	IsLeader func() bool
+	Jobs     *background.Runner
 	Raise    func(*alert.Alert)
 	Logger   *slog.Logger
 }
@@ -95,30 +97,26 @@ func New(cfg Config) *Service {
 
 // Run fetches enabled sources when they are due and this node is the leader, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
-	for ctx.Err() == nil {
-		changed := s.sources.Watch()
-		all, err := s.sources.All()
-		// While no source is enabled, timer stays nil, so the loop waits only for a change to the sources.
-		var timer <-chan time.Time
-		for _, name := range slices.Sorted(maps.Keys(all)) {
-			if all[name].Enabled {
-				timer = time.After(pollInterval)
-				err = errors.Join(err, s.pullIfDue(ctx, name))
-			}
-		}
-		if err != nil && ctx.Err() == nil {
-			s.cfg.Logger.Warn("rule updates wait for the ledger", "error", err)
-			// After an error, ignore changes to the sources and wait for the timer.
-			changed = nil
-			timer = time.After(retryAfter / 4)
-		}
-		select {
-		case <-ctx.Done():
-		case <-changed:
-		case <-timer:
+	s.cfg.Jobs.Run(ctx, background.Job{
+		Name:  "fetch rule updates",
+		Pass:  s.pullAllDue,
+		Watch: []background.Watch{s.sources.Watch},
+		// A pass fails if a result cannot be recorded, and the next one then downloads the source again.
+		Retry: task.Backoff{First: retryAfter / 4, Max: retryAfter / 4},
+	})
+	return nil
+}
+
+// pullAllDue pulls the sources that are due. While none is enabled, it asks for no further pass.
+func (s *Service) pullAllDue(ctx context.Context) (next time.Duration, err error) {
+	all, err := s.sources.All()
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if all[name].Enabled {
+			next = pollInterval
+			err = errors.Join(err, s.pullIfDue(ctx, name))
 		}
 	}
-	return nil
+	return next, err
 }
 
 // lock waits until no other update is running, and returns the function that releases the lock.
@@ -138,7 +136,7 @@ func (s *Service) pullIfDue(ctx context.Context, name string) error {
 	}
 	defer unlock()
 	src, err := s.loadSource(name)
-	if err == nil && src.Enabled && s.cfg.IsLeader() && !src.nextFetch().After(time.Now()) {
+	if err == nil && src.Enabled && !src.nextFetch().After(time.Now()) {
 		_, err = s.pull(ctx, &update{source: src, scheduled: true})
 	}
 	return err

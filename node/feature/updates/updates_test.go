@@ -21,6 +21,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/feature/threatintel/client"
+	"fengsui/node/infra/background"
 	"fengsui/node/storage/docstore/docstoretest"
 )
 
@@ -38,7 +39,6 @@ type site struct {
 	newest   api.Policy
 	imported []threatintel.Import
 	alerts   []*alert.Alert
-	leads    bool
 }
 
 func (s *site) Newest(context.Context, string, string) (api.Policy, error)        { return s.newest, nil }
@@ -59,7 +59,7 @@ func (s *site) Issue(_ context.Context, r api.PolicyRequest) (api.Policy, error)
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{t: t, leads: true}
+	s := &site{t: t}
 	s.mirror = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -70,7 +70,7 @@ func newSite(t *testing.T) *site {
 	s.Service = New(Config{
 		Docs:     docstoretest.New(t),
 		Policies: s,
-		IsLeader: func() bool { return s.leads },
+		Jobs:     &background.Runner{},
 		Raise:    func(a *alert.Alert) { s.alerts = append(s.alerts, a) },
 		Logger:   slog.New(slog.DiscardHandler),
 		Import: func(_ context.Context, in threatintel.Import) (threatintel.Update, error) {
@@ -153,10 +153,10 @@ func TestOnlyTheLeaderFetchesAndOnlyWhatIsTurnedOn(t *testing.T) {
 		t.Errorf("turned off: %v", err)
 	}
 	s.set("et-open", true)
-	if s.leads = false; s.schedule("et-open", false) != nil || s.fetches() != 0 {
-		t.Fatalf("%d fetches so far", s.fetches())
+	s.runOnFollower()
+	if s.fetches() != 0 {
+		t.Fatalf("a follower fetched %d times, want 0", s.fetches())
 	}
-	s.leads = true
 	if r := s.schedule("et-open", false); r == nil || r.State != stateUpdated || r.Entries != 8 || !r.Staged ||
 		s.issued[0].Rollout == nil {
 		t.Fatalf("the first fetch: %+v", r)
@@ -340,4 +340,25 @@ func TestAnotherWatchPeriodKeepsTheDefaultWaves(t *testing.T) {
 			t.Errorf("%s: the plan is %+v, want the shares %v and the same period", name, got, c.want)
 		}
 	}
+}
+
+// follower is the cluster as a node sees it that does not lead. asked is called when the node has learnt that.
+type follower struct{ asked func() }
+
+func (f follower) IsLeader() bool {
+	f.asked()
+	return false
+}
+func (follower) Leader() (string, bool)       { return "n2", true }
+func (follower) LeaderWatch() <-chan struct{} { return nil }
+
+// runOnFollower runs the service until it has found that another node leads.
+func (s *site) runOnFollower() {
+	ctx, cancel := context.WithCancel(s.t.Context())
+	defer cancel()
+	s.cfg.Jobs.Cluster = follower{asked: cancel}
+	if err := s.Run(ctx); err != nil {
+		s.t.Fatal(err)
+	}
+	s.cfg.Jobs.Cluster = nil
 }

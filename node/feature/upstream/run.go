@@ -2,12 +2,14 @@ package upstream
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
 
 	"fengsui/federation/task"
 	"fengsui/node/feature/platformdata"
+	"fengsui/node/infra/background"
 	"fengsui/node/site/thirdparty"
 )
 
@@ -17,8 +19,6 @@ const (
 	recordInterval = 30 * time.Second
 	pollInterval   = 100 * time.Millisecond // keeps a platform that never waits from being flooded
 	policyInterval = time.Second
-	minRetryDelay  = time.Second
-	maxRetryDelay  = time.Minute
 )
 
 const maxErrorLength = 500
@@ -38,33 +38,29 @@ type session struct {
 
 // Run exchanges data with the platform while this node is the leader, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
-	for ctx.Err() == nil {
-		if err := s.runUntilChange(ctx); err != nil {
-			s.cfg.Logger.Warn("the link to the platform above cannot be opened", "error", err)
-			task.Sleep(ctx, recordInterval)
-		}
-	}
+	s.cfg.Jobs.Run(ctx, background.Job{
+		Name:       "open the link to the platform above",
+		Pass:       background.Every(background.AtOnce, s.runUntilChange),
+		Continuous: true,
+	})
 	return nil
 }
 
-// runUntilChange runs the tasks until the link or the leader changes.
+// runUntilChange runs the tasks until the link changes.
 func (s *Service) runUntilChange(ctx context.Context) error {
-	linkChanged, leaderChanged := s.links.Watch(), s.cfg.LeaderChanged()
+	linkChanged := s.links.Watch()
+	current, err := s.openSession()
+	if err != nil {
+		return err
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	tasks := task.Group{Stop: cancel}
 	defer tasks.Wait()
 	defer cancel()
-	if s.cfg.IsLeader() {
-		current, err := s.openSession()
-		if err != nil {
-			return err
-		}
-		tasks.Go(func() { current.run(ctx) })
-	}
+	tasks.Go(func() { current.run(ctx) })
 	select {
 	case <-ctx.Done():
 	case <-linkChanged:
-	case <-leaderChanged:
 	}
 	return nil
 }
@@ -80,53 +76,37 @@ func (s *Service) openSession() (*session, error) {
 
 func (s *session) run(ctx context.Context) {
 	if s.client == nil {
-		retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
-		for s.withdrawForbiddenPolicies(ctx) != nil && retry.Wait(ctx) {
-			s.cfg.Logger.Warn("the policies of the platform that this site has left are not withdrawn yet")
-		}
+		s.cfg.Jobs.Run(ctx, background.Job{
+			Name: "withdraw the policies of a former platform",
+			Pass: background.Every(0, s.withdrawForbiddenPolicies),
+		})
 		return
 	}
 	defer s.client.close()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	tasks := task.Group{Stop: cancel}
-	start := func(name string, interval time.Duration, round func(context.Context) error) {
-		tasks.Go(func() { s.repeat(ctx, name, interval, round) })
-	}
+	var jobs []background.Job
 	if slices.Contains(s.link.Upload, kindAlert) {
-		start("alerts", alertInterval, s.uploadAlerts)
+		jobs = append(jobs, s.newJob("alerts", alertInterval, s.uploadAlerts))
 	}
 	if slices.Contains(s.link.Accept, acceptWarnings) || slices.Contains(s.link.Accept, acceptRecords) {
-		start("downloads", recordInterval, s.download)
+		jobs = append(jobs, s.newJob("downloads", recordInterval, s.download))
 	}
-	start("records", recordInterval, s.uploadRecords)
+	jobs = append(jobs, s.newJob("records", recordInterval, s.uploadRecords))
 	// These two run without any permission, so that the platform sees the site online, and learns of each refusal.
-	start("policies", policyInterval, s.syncPolicies)
-	start("queries", pollInterval, s.answerQueries)
-	tasks.Wait()
+	jobs = append(jobs, s.newJob("policies", policyInterval, s.syncPolicies))
+	jobs = append(jobs, s.newJob("queries", pollInterval, s.answerQueries))
+	s.cfg.Jobs.Run(ctx, jobs...)
 }
 
-// repeat runs the rounds of a task until ctx ends.
-func (s *session) repeat(ctx context.Context, name string, interval time.Duration, round func(context.Context) error) {
-	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
-	for {
+// newJob returns the job for a task. Its failures are stored, and reported by the health check of the link.
+func (s *session) newJob(name string, interval time.Duration, round func(context.Context) error) background.Job {
+	runRound := func(ctx context.Context) error {
 		err := round(ctx)
 		if ctx.Err() != nil {
-			return
+			return err
 		}
-		if err := s.recordOutcome(name, err); err != nil {
-			s.cfg.Logger.Warn("the state of the link to the platform above cannot be stored", "error", err)
-		}
-		delay := interval
-		if err != nil {
-			delay = retry.Next()
-		} else {
-			retry.Reset()
-		}
-		if !task.Sleep(ctx, delay) {
-			return
-		}
+		return errors.Join(err, s.recordOutcome(name, err))
 	}
+	return background.Job{Name: "upstream " + name, Pass: background.Every(interval, runRound), NoAlarm: true}
 }
 
 // failure is a task's current error under one version of the link. It is stored so that every node can show it.

@@ -25,6 +25,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/feature/platformdata"
+	"fengsui/node/infra/background"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/thirdparty"
 	"fengsui/node/soc/exchange"
@@ -57,14 +58,13 @@ type AlertLog interface {
 
 // Config configures a Service. All fields are required.
 type Config struct {
-	Site          identity.Site
-	Product       string // the program's name and version
-	Docs          *docstore.Store
-	Observations  *lwwstore.Store
-	Logger        *slog.Logger
-	IsLeader      func() bool
-	LeaderChanged func() <-chan struct{}
-	Mask          platformdata.MaskFunc
+	Site         identity.Site
+	Product      string // the program's name and version
+	Docs         *docstore.Store
+	Observations *lwwstore.Store
+	Logger       *slog.Logger
+	Jobs         *background.Runner
+	Mask         platformdata.MaskFunc
 
 	Alerts AlertLog
 	// Items lists the site's records of one kind. since is when the site joined.

@@ -16,6 +16,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/feature/platformdata"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/exchange"
 	"fengsui/node/storage/docstore/docstoretest"
 	"fengsui/node/storage/lwwstore"
@@ -79,7 +80,7 @@ func newTestSite(t *testing.T) *testSite {
 	s.cfg = Config{
 		Site: "440100", Product: "fengsui test", Docs: docs, Observations: observations,
 		Logger: slog.New(slog.DiscardHandler), Mask: maskForTest, Alerts: s,
-		IsLeader: func() bool { return true }, LeaderChanged: func() <-chan struct{} { return nil },
+		Jobs: &background.Runner{},
 		Items: func(_ context.Context, kind string, _ time.Time) ([]platformdata.Item, error) {
 			return s.items[kind], nil
 		},

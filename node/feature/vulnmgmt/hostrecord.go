@@ -11,6 +11,7 @@ import (
 
 	"fengsui/analyze/vuln"
 	"fengsui/analyze/vuln/catalog"
+	"fengsui/internal/strutil"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -175,22 +176,22 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 // entryOf builds the entry of a merged vulnerability, whose Findings are indexes into findings.
 func entryOf(vulnerability vuln.Vulnerability, findings []vuln.Finding) entry {
 	e := entry{Definition: Definition{
-		Number:    truncate(vulnerability.ID, 40),
-		Title:     truncate(vulnerability.Title, 200),
+		Number:    strutil.Shorten(vulnerability.ID, 40),
+		Title:     strutil.Shorten(vulnerability.Title, 200),
 		Kind:      KindSoftware,
 		Severity:  vulnerability.Severity,
 		Website:   vulnerability.Website,
 		Port:      vulnerability.Port,
 		Protocol:  vulnerability.Protocol,
-		Tools:     truncate(strings.Join(vulnerability.Tools, " "), 200),
+		Tools:     strutil.Shorten(strings.Join(vulnerability.Tools, " "), 200),
 		Potential: vulnerability.Status == vuln.Potential,
 		Exploit:   vulnerability.Exploit,
 	}}
 	for _, i := range vulnerability.Findings {
 		f := &findings[i]
-		e.TitleZH = cmp.Or(e.TitleZH, truncate(f.TitleZH, 200))
-		e.FixedIn = cmp.Or(e.FixedIn, truncate(f.FixedIn, 100))
-		e.Component = cmp.Or(e.Component, truncate(strings.TrimSpace(f.Component+" "+f.Version), 100))
+		e.TitleZH = cmp.Or(e.TitleZH, strutil.Shorten(f.TitleZH, 200))
+		e.FixedIn = cmp.Or(e.FixedIn, strutil.Shorten(f.FixedIn, 100))
+		e.Component = cmp.Or(e.Component, strutil.Shorten(strings.TrimSpace(f.Component+" "+f.Version), 100))
 		e.Local = e.Local || givesNoFoothold(f.Vector)
 		// Use Seen if FirstSeen is unset or later than Seen.
 		first := clampTime(f.FirstSeen, f.Seen).UnixMilli()

@@ -11,6 +11,7 @@ import (
 
 	"fengsui/analyze/vuln"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/strutil"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -144,9 +145,9 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	h := &Host{
 		Site:        it.Origin,
 		Host:        it.Key,
-		Zone:        truncate(record.Zone, 200),
+		Zone:        strutil.Shorten(record.Zone, 200),
 		LastScanned: timeFromMillis(record.LastScanned),
-		hostname:    truncate(record.Name, 255),
+		hostname:    strutil.Shorten(record.Name, 255),
 		items:       make([]item, 0, limit),
 	}
 	h.Addr, _ = netip.ParseAddr(it.Key) // fails for a host name, leaving Addr invalid

@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/vuln"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/strutil"
 	"fengsui/node/feature/assets/lookup"
 )
 
@@ -101,7 +102,7 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	def.Local = def.Local || givesNoFoothold(catalogEntry.Vector)
 	// Number is a CVE, CNVD or CNNVD identifier. Replace a title that only repeats it.
 	if def.Title == def.Number {
-		def.Title = cmp.Or(catalogEntry.Title, truncate(catalogEntry.Description, 120), def.Title)
+		def.Title = cmp.Or(catalogEntry.Title, strutil.Shorten(catalogEntry.Description, 120), def.Title)
 	}
 	// Precompute the priority for each combination of exposed and important.
 	for _, exposed := range []bool{false, true} {

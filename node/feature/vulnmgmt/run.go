@@ -6,14 +6,15 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/cases"
 )
 
 const (
 	// debounceDelay lets changes accumulate between passes of Run.
 	debounceDelay = 500 * time.Millisecond
-	// leaderPollInterval is how soon a node with vulnerabilities notices that it has become the leader.
-	leaderPollInterval = time.Minute
+	// pollInterval is the longest time between passes on a node with vulnerabilities.
+	pollInterval = time.Minute
 	// expireInterval is how often the leader removes vanished hosts: hosts that are not known assets, and that no
 	// source has reported for a long time.
 	expireInterval = 6 * time.Hour
@@ -57,43 +58,39 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 	tickets := map[string]*ticketState{}
 	lastExpiry := time.Now() // delay the first expiry, because the site's list of machines may not be loaded yet
-	for {
-		var errs []error
+	pass := func(ctx context.Context) (next time.Duration, err error) {
 		if s := svc.Traffic.Collect(); len(s.Findings) > 0 {
-			_, err := svc.Ingest(ctx, s)
-			errs = append(errs, err)
+			_, err = svc.Ingest(ctx, s)
 		}
-		// Without hosts, both channels stay nil, so that the select below ignores them.
-		var changed <-chan struct{}
-		var poll <-chan time.Time
-		if len(svc.index.localHosts()) > 0 {
-			// Tickets are stored in this ledger, so wake up when it changes.
-			changed = svc.cfg.Cases.Log.Ledger.Watch()
-			poll = time.After(leaderPollInterval)
-			errs = append(errs, svc.rebuildIfDue(ctx))
-			if svc.cfg.IsLeader() {
-				errs = append(errs, svc.syncTickets(ctx, tickets))
-				if now := time.Now(); now.Sub(lastExpiry) > expireInterval {
-					lastExpiry = now
-					errs = append(errs, svc.expireVanished(svc.cfg.Docs.Clock.Now()))
-				}
+		if len(svc.index.localHosts()) == 0 {
+			return 0, err
+		}
+		err = errors.Join(err, svc.rebuildIfDue(ctx))
+		if svc.cfg.Jobs.IsLeader() {
+			err = errors.Join(err, svc.syncTickets(ctx, tickets))
+			if time.Since(lastExpiry) > expireInterval {
+				lastExpiry = time.Now()
+				err = errors.Join(err, svc.expireVanished(svc.cfg.Docs.Clock.Now()))
 			}
 		}
-		if err := errors.Join(errs...); err != nil && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("vulnerabilities or their tickets are not up to date", "error", err)
-		}
-		select {
-		case <-ctx.Done():
-		case <-svc.wake:
-		case <-changed:
-		case <-poll:
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(debounceDelay):
-		}
+		return pollInterval, err
 	}
+	svc.cfg.Jobs.Run(ctx, background.Job{
+		Name:      "update vulnerabilities",
+		Pass:      pass,
+		EveryNode: true,
+		Watch:     []background.Watch{background.OnSignal(svc.wake), svc.watchTickets},
+		Pause:     debounceDelay,
+	})
+	return nil
+}
+
+// watchTickets returns a channel that is closed when a ticket may have changed, or nil while the site has no hosts.
+func (svc *Service) watchTickets() <-chan struct{} {
+	if len(svc.index.localHosts()) == 0 {
+		return nil
+	}
+	return svc.cfg.Cases.Log.Ledger.Watch()
 }
 
 // rebuildStamp holds when all host records were last rebuilt, and with which catalogue edition.
@@ -111,7 +108,7 @@ func (svc *Service) rebuildIfDue(ctx context.Context) error {
 		return nil // the catalogue is not in force yet
 	}
 	// A follower rebuilds only if it wrote a record before the catalogue was in force.
-	if !svc.cfg.IsLeader() && !svc.writtenWithoutCatalog.Load() {
+	if !svc.cfg.Jobs.IsLeader() && !svc.writtenWithoutCatalog.Load() {
 		return nil
 	}
 	cycle, errCycle := svc.Cycle(ctx)

@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/vuln/traffic"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/lookup"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/cases"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
@@ -44,7 +45,7 @@ type Config struct {
 	Rescan func(ctx context.Context, addr netip.Addr, ports []uint16) error
 	// Websites lists the websites that are registered here and below. It may be nil.
 	Websites func() []Website
-	IsLeader func() bool
+	Jobs     *background.Runner
 	Logger   *slog.Logger
 }
 

@@ -11,8 +11,9 @@ import (
 	"fengsui/analyze/vuln"
 	"fengsui/analyze/vuln/catalog"
 	"fengsui/analyze/vuln/traffic"
+	"fengsui/internal/chinatime"
+	"fengsui/internal/strutil"
 	"fengsui/node/infra/spreadsheet"
-	"fengsui/node/soc/duty"
 	"fengsui/node/storage/docstore"
 )
 
@@ -191,7 +192,7 @@ func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 			row.Tools,
 			statesZH[row.State],
 			row.Ticket,
-			row.First.In(duty.Zone).Format(time.DateOnly), // duty.Zone is Beijing time
+			row.First.In(chinatime.Zone()).Format(time.DateOnly), // chinatime.Zone() is Beijing time
 			row.Website,
 		})
 	}
@@ -204,5 +205,5 @@ func (d *Definition) Advice(solution string) string {
 		// The text means "upgrade to VERSION or later".
 		return "升级到 " + d.FixedIn + " 或更高版本"
 	}
-	return truncate(strings.Join(strings.Fields(solution), " "), 200)
+	return strutil.Shorten(strings.Join(strings.Fields(solution), " "), 200)
 }

@@ -13,6 +13,7 @@ import (
 	"unicode"
 
 	"fengsui/analyze/vuln"
+	"fengsui/internal/strutil"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -123,7 +124,7 @@ func (sp *surveySplitter) updateFor(h vuln.Host) *reportUpdate {
 	update := sp.existingUpdateFor(sp.names.resolve(reportedHost), reportedHost)
 	if update.onlyIfStored {
 		update.onlyIfStored = false
-		update.Name = truncate(normalizeHost(h.Name), 255)
+		update.Name = strutil.Shorten(normalizeHost(h.Name), 255)
 	}
 	return update
 }
@@ -188,12 +189,12 @@ func (svc *Service) splitSurvey(
 		if report := sp.updateFor(p.Host); !seenProducts[p] {
 			seenProducts[p] = true
 			report.Products = append(report.Products, vuln.Product{
-				Website:  truncate(p.Website, 255),
+				Website:  strutil.Shorten(p.Website, 255),
 				Port:     p.Port,
 				Protocol: normalizeProtocol(p.Port, p.Protocol),
-				Name:     truncate(p.Name, 100),
-				Version:  truncate(p.Version, 100),
-				CPE:      truncate(p.CPE, 200),
+				Name:     strutil.Shorten(p.Name, 100),
+				Version:  strutil.Shorten(p.Version, 100),
+				CPE:      strutil.Shorten(p.CPE, 200),
 			})
 		}
 	}
@@ -215,14 +216,7 @@ func normalizeProtocol(port uint16, protocol string) string {
 	if port == 0 {
 		return ""
 	}
-	return cmp.Or(truncate(strings.ToLower(protocol), 8), "tcp")
-}
-
-func truncate(s string, bytes int) string {
-	if len(s) <= bytes {
-		return s
-	}
-	return strings.ToValidUTF8(s[:bytes], "") + "…"
+	return cmp.Or(strutil.Shorten(strings.ToLower(protocol), 8), "tcp")
 }
 
 // trimFinding prepares a finding for storage, and limits the size of its texts and lists. It clears the host and the
@@ -230,13 +224,13 @@ func truncate(s string, bytes int) string {
 func trimFinding(f vuln.Finding) vuln.Finding {
 	f.Host = vuln.Host{}
 	f.CPEs = nil
-	f.Website = truncate(f.Website, 255)
+	f.Website = strutil.Shorten(f.Website, 255)
 	f.Protocol = normalizeProtocol(f.Port, f.Protocol)
 	f.Severity = min(max(f.Severity, vuln.Unrated), vuln.Critical)
-	f.Title = truncate(f.Title, 1000)
-	f.Description = truncate(f.Description, 2000)
-	f.Solution = truncate(f.Solution, 1000)
-	f.Evidence = truncate(f.Evidence, 1000)
+	f.Title = strutil.Shorten(f.Title, 1000)
+	f.Description = strutil.Shorten(f.Description, 2000)
+	f.Solution = strutil.Shorten(f.Solution, 1000)
+	f.Evidence = strutil.Shorten(f.Evidence, 1000)
 	f.URLs = f.URLs[:min(len(f.URLs), 10)]
 	f.References = f.References[:min(len(f.References), 5)]
 	return f
@@ -385,7 +379,7 @@ func (st *sourceReport) trimToFit() (dropped int) {
 		f.Description = ""
 		f.Evidence = ""
 		f.References = nil
-		f.Solution = truncate(f.Solution, 200)
+		f.Solution = strutil.Shorten(f.Solution, 200)
 	}
 	slices.SortStableFunc(st.Findings, func(a, b storedFinding) int { return cmp.Compare(b.Severity, a.Severity) })
 	// Findings may take five eighths of the limit and products a quarter, which leaves an eighth for the other fields.

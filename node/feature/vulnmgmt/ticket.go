@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"fengsui/analyze/vuln/catalog"
+	"fengsui/internal/strutil"
 	"fengsui/node/soc/cases"
 	"fengsui/node/storage/docstore"
 )
@@ -107,7 +108,7 @@ func (svc *Service) draftTicket(list []Detail) cases.OpenRequest {
 	var lines []string
 	for _, d := range list {
 		// A vulnerability's Number is its CVE, CNVD or CNNVD number, if it has one.
-		name := cmp.Or(d.Number, truncate(cmp.Or(d.TitleZH, d.Title), 90))
+		name := cmp.Or(d.Number, strutil.Shorten(cmp.Or(d.TitleZH, d.Title), 90))
 		where := d.Place()
 		if d.Port != 0 {
 			where += fmt.Sprintf(" 的 %d 端口", d.Port)
@@ -289,7 +290,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 			continue
 		}
 		def := vulnerability.definition.Value() // definition is a unique.Handle, because many hosts share it
-		switch name := cmp.Or(def.Number, truncate(cmp.Or(def.TitleZH, def.Title), 90)); {
+		switch name := cmp.Or(def.Number, strutil.Shorten(cmp.Or(def.TitleZH, def.Title), 90)); {
 		case vulnerability.Ticket == "":
 			// The vulnerabilities are not linked to the ticket yet. Link them, and leave the rest to the next call.
 			return svc.linkTicket(t.row.Number, h.Host, t.vulnIDs)

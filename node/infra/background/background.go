@@ -20,6 +20,11 @@ type Job struct {
 	Pass Pass
 	// EveryNode runs the job on followers too. Such a job also gets a pass whenever the leader changes.
 	EveryNode bool
+	// Continuous means that a pass normally does not return, because it holds a connection, for example. Such a job
+	// has recovered once a pass has lasted for a minute.
+	Continuous bool
+	// NoAlarm keeps the job from counting as failing, because another health check reports its faults.
+	NoAlarm bool
 	// Begin, if set, is called before the first pass, and so again each time that this node becomes the leader.
 	Begin func(context.Context)
 	// Watch lists the sources of channels that start the next pass. They are called before each pass, so that no change
@@ -45,6 +50,9 @@ func Every(interval time.Duration, work func(context.Context) error) Pass {
 
 // Watch returns a channel that is closed or sent on at the next change.
 type Watch func() <-chan struct{}
+
+// OnSignal returns a Watch for a channel on which each change is sent.
+func OnSignal(signal <-chan struct{}) Watch { return func() <-chan struct{} { return signal } }
 
 // Cluster tells who leads the site.
 type Cluster interface {
@@ -90,7 +98,7 @@ func (r *Runner) Run(ctx context.Context, jobs ...Job) {
 }
 
 // WhileLeader calls run each time that this node becomes the leader, until ctx ends. The context of run ends with the
-// leadership. It is for work that has no passes, such as holding a connection.
+// leadership. It is for jobs that share what is set up once for a term.
 func (r *Runner) WhileLeader(ctx context.Context, run func(context.Context)) {
 	for r.awaitRole(ctx, true /* leader */) {
 		r.runTerm(ctx, run)
@@ -132,20 +140,30 @@ func (r *Runner) repeat(ctx context.Context, job Job) {
 		for _, watch := range job.Watch {
 			changes = append(changes, watch())
 		}
-		next, err := job.Pass(ctx)
+		began := time.Now()
+		next, err := r.runPass(ctx, job)
 		if ctx.Err() != nil {
 			return // an interrupted pass has not failed
 		}
-		r.recordPass(job.Name, err)
-		pause := job.Pause
-		if err == nil {
+		r.recordPass(job, err)
+		if err == nil || job.Continuous && time.Since(began) >= recoveredAfter {
 			retry.Reset()
-		} else {
+		}
+		pause := job.Pause
+		if err != nil {
 			next = retry.Next()
 			pause = max(pause, retry.First, next/10)
 		}
 		awaitNextPass(ctx, pause, next, changes)
 	}
+}
+
+func (r *Runner) runPass(ctx context.Context, job Job) (next time.Duration, err error) {
+	if job.Continuous {
+		recovered := time.AfterFunc(recoveredAfter, func() { r.forgetFailures(job.Name) })
+		defer recovered.Stop()
+	}
+	return job.Pass(ctx)
 }
 
 // awaitNextPass waits for at least pause, and then until there is a change or, unless it is 0, next has passed.

@@ -14,6 +14,9 @@ const (
 	failingAfter       = time.Minute
 )
 
+// recoveredAfter is how long a pass of a continuous job must last to end a series of failures.
+const recoveredAfter = time.Minute
+
 // Status describes the passes of one job on this node.
 type Status struct {
 	Name             string
@@ -33,7 +36,8 @@ func (r *Runner) Statuses() []Status {
 }
 
 // recordPass counts a pass. It logs the first failure of a series, and when the job becomes failing or recovers.
-func (r *Runner) recordPass(name string, err error) {
+func (r *Runner) recordPass(job Job, err error) {
+	name := job.Name
 	hasLeader := true
 	if r.Cluster != nil {
 		_, hasLeader = r.Cluster.Leader()
@@ -51,7 +55,7 @@ func (r *Runner) recordPass(name string, err error) {
 		}
 		s.FailuresInRow++
 		s.LastError = err.Error()
-		s.IsFailing = s.FailuresInRow >= failingAfterPasses && time.Since(s.Since) >= failingAfter
+		s.IsFailing = !job.NoAlarm && s.FailuresInRow >= failingAfterPasses && time.Since(s.Since) >= failingAfter
 	})
 	switch {
 	case r.Logger == nil:
@@ -64,7 +68,7 @@ func (r *Runner) recordPass(name string, err error) {
 	}
 }
 
-// forgetFailures is called when a job stops on this node. If its fault remains, the next leader reports it.
+// forgetFailures ends a job's series of failures. A fault that outlasts a leader is reported by the next one.
 func (r *Runner) forgetFailures(name string) { r.update(name, (*Status).endSeries) }
 
 func (s *Status) endSeries() { *s = Status{Name: s.Name, Passes: s.Passes, Failures: s.Failures} }

@@ -10,11 +10,8 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// Zone returns the Beijing time zone. It also applies to times that users enter without a zone.
-func Zone() *time.Location { return chinatime.Zone() }
-
 // Format formats t in Beijing time, for a command's tables and text.
-func Format(t time.Time, layout string) string { return t.In(Zone()).Format(layout) }
+func Format(t time.Time, layout string) string { return t.In(chinatime.Zone()).Format(layout) }
 
 // Stamp formats t in Beijing time with its UTC offset, for a message that may be read anywhere.
 func Stamp(t time.Time) string { return Format(t, time.RFC3339) }

@@ -1,10 +1,7 @@
 package telemetry
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"regexp"
 
@@ -73,56 +70,6 @@ func (r *Registry) Add(f Family) error {
 	return nil
 }
 
-// AddCounter registers a single counter.
-func (r *Registry) AddCounter(name, help string, read func() float64) error {
-	return r.Add(Family{
-		Name: name,
-		Help: help,
-		Kind: Counter,
-		Read: func(emit func(float64, ...string)) { emit(read()) },
-	})
-}
-
-// AddGauge registers a single gauge.
-func (r *Registry) AddGauge(name, help string, read func() float64) error {
-	return r.Add(Family{
-		Name: name,
-		Help: help,
-		Kind: Gauge,
-		Read: func(emit func(float64, ...string)) { emit(read()) },
-	})
-}
-
-// Histogram counts observed values in buckets. Safe for concurrent use.
-type Histogram struct{ h prometheus.Histogram }
-
-// AddHistogram registers a histogram with the given upper bounds, ascending.
-func (r *Registry) AddHistogram(name, help string, buckets []float64) (*Histogram, error) {
-	h := prometheus.NewHistogram(prometheus.HistogramOpts{Name: name, Help: help, Buckets: buckets})
-	if err := r.prom.Register(h); err != nil {
-		return nil, fmt.Errorf("metric %s: %w", name, err)
-	}
-	return &Histogram{h}, nil
-}
-
-// Observe counts one value, in the unit of the metric name's suffix.
-func (h *Histogram) Observe(v float64) { h.h.Observe(v) }
-
-// Text renders all metrics in the Prometheus text format. Even with an error, it returns the metrics that could be
-// read.
-func (r *Registry) Text() ([]byte, error) {
-	w := &responseBuffer{header: http.Header{}}
-	req, err := http.NewRequest(http.MethodGet, "/metrics", nil)
-	if err != nil {
-		return nil, fmt.Errorf("render metrics: %w", err)
-	}
-	r.Handler().ServeHTTP(w, req)
-	if w.status >= http.StatusBadRequest {
-		return w.body.Bytes(), errors.New("render metrics: " + http.StatusText(w.status))
-	}
-	return w.body.Bytes(), nil
-}
-
 // Handler serves the metrics page.
 func (r *Registry) Handler() http.Handler {
 	return promhttp.HandlerFor(r.prom, promhttp.HandlerOpts{
@@ -130,19 +77,6 @@ func (r *Registry) Handler() http.Handler {
 		DisableCompression: true,
 	})
 }
-
-// responseBuffer is an in-memory http.ResponseWriter.
-type responseBuffer struct {
-	header http.Header
-	body   bytes.Buffer
-	status int
-}
-
-var _ io.Writer = (*responseBuffer)(nil)
-
-func (r *responseBuffer) Header() http.Header         { return r.header }
-func (r *responseBuffer) WriteHeader(status int)      { r.status = status }
-func (r *responseBuffer) Write(b []byte) (int, error) { return r.body.Write(b) }
 
 // collector adapts one family to Prometheus.
 type collector struct {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -65,12 +66,27 @@ func TestLogLevelAndFormat(t *testing.T) {
 	}
 }
 
+func addSingle(r *Registry, kind Kind, name, help string, read func() float64) error {
+	return r.Add(Family{Name: name, Help: help, Kind: kind, Read: func(emit func(float64, ...string)) { emit(read()) }})
+}
+
+// scrape returns the metrics page.
+func scrape(t *testing.T, r *Registry) string {
+	t.Helper()
+	w := httptest.NewRecorder()
+	r.Handler().ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/metrics", nil))
+	if w.Code != http.StatusOK {
+		t.Fatalf("the metrics page: got status %d, want 200", w.Code)
+	}
+	return w.Body.String()
+}
+
 func TestMetricsAreReadWhenAsked(t *testing.T) {
 	r := NewRegistry()
 	n := 1.0
 	if err := errors.Join(
-		r.AddCounter("fengsui_test_total", "Test.", func() float64 { return n }),
-		r.AddGauge("fengsui_test_bytes", "Test.", func() float64 { return -n }),
+		addSingle(r, Counter, "fengsui_test_total", "Test.", func() float64 { return n }),
+		addSingle(r, Gauge, "fengsui_test_bytes", "Test.", func() float64 { return -n }),
 		r.Add(Family{
 			Name:   "fengsui_lanes",
 			Help:   "Test.",
@@ -84,26 +100,15 @@ func TestMetricsAreReadWhenAsked(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
-	h, err := r.AddHistogram("fengsui_test_seconds", "Test.", []float64{0.1, 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	h.Observe(0.05)
-	h.Observe(5)
 	n = 2
-	text, err := r.Text()
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := scrape(t, r)
 	for _, want := range []string{
 		"\nfengsui_test_total 2\n", "\nfengsui_test_bytes -2\n", `fengsui_lanes{class="alert",origin="440106"} 3`,
 		`fengsui_lanes{class="alert",origin="440111"} 4`,
-		`fengsui_test_seconds_bucket{le="1"} 1`,
-		"fengsui_test_seconds_count 2",
 		"go_goroutines ",
 		"process_open_fds ",
 	} {
-		if !strings.Contains(string(text), want) {
+		if !strings.Contains(text, want) {
 			t.Errorf("page lacks %q", want)
 		}
 	}
@@ -112,17 +117,16 @@ func TestMetricsAreReadWhenAsked(t *testing.T) {
 func TestMetricsRefuseWhatTheyCannotPublish(t *testing.T) {
 	r := NewRegistry()
 	read := func() float64 { return 0 }
-	if err := r.AddGauge("a", "A.", read); err != nil {
+	if err := addSingle(r, Gauge, "a", "A.", read); err != nil {
 		t.Fatal(err)
 	}
 	none := func(emit func(float64, ...string)) {}
 	for name, err := range map[string]error{
-		"name taken":      r.AddGauge("a", "A.", read),
-		"bad name":        r.AddGauge("a b", "A.", read),
-		"no help":         r.AddGauge("b", "", read),
-		"no kind":         r.Add(Family{Name: "c", Help: "C.", Read: none}),
-		"no reader":       r.Add(Family{Name: "d", Help: "D.", Kind: Gauge}),
-		"histogram taken": func() error { _, err := r.AddHistogram("a", "A.", nil); return err }(),
+		"name taken": addSingle(r, Gauge, "a", "A.", read),
+		"bad name":   addSingle(r, Gauge, "a b", "A.", read),
+		"no help":    addSingle(r, Gauge, "b", "", read),
+		"no kind":    r.Add(Family{Name: "c", Help: "C.", Read: none}),
+		"no reader":  r.Add(Family{Name: "d", Help: "D.", Kind: Gauge}),
 	} {
 		if err == nil {
 			t.Errorf("%s: accepted", name)
@@ -138,8 +142,8 @@ func TestMetricsRefuseWhatTheyCannotPublish(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	text, _ := r.Text()
-	if !strings.Contains(string(text), "\na 0\n") {
+	text := scrape(t, r)
+	if !strings.Contains(text, "\na 0\n") {
 		t.Errorf("a good family is missing:\n%.300s", text)
 	}
 }

@@ -9,9 +9,10 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"unicode/utf16"
 
 	"golang.org/x/text/encoding/charmap"
+
+	"fengsui/internal/strutil"
 )
 
 // storage holds the streams of one folder of a compound file, by lower-case name.
@@ -140,11 +141,7 @@ func decodeOfficeText(data []byte, wide bool) string {
 		text, _ := charmap.Windows1252.NewDecoder().Bytes(data) // the decoder replaces invalid bytes
 		return string(text)
 	}
-	units := make([]uint16, len(data)/2)
-	for i := range units {
-		units[i] = uint16(u16(data, 2*i))
-	}
-	return string(utf16.Decode(units))
+	return strutil.DecodeUTF16LE(data)
 }
 
 // metafileMin is the size from which a vector image may hold a table rather than an icon.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"fengsui/cascade/wire"
-	"fengsui/node"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
+	"fengsui/node/cli/nodebench"
 	"fengsui/node/infra/sampledata"
 	"fengsui/node/storage/ingest"
 )
@@ -26,7 +26,7 @@ func BenchmarkNewestAlertsUnderLoad(b *testing.B) {
 	const requestEvery, alertEvery = time.Second / 200, time.Second / 5000
 	w := newWorld(b)
 	p := planPortal(w)
-	alerts := sure(node.NewAlertSource(b.Context(), node.LedgerBenchmark{
+	alerts := sure(nodebench.NewAlertSource(b.Context(), nodebench.Ledger{
 		Dir:     w.dir,
 		Capture: w.pcap,
 		Rules:   sampledata.Rules(),

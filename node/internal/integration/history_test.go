@@ -10,6 +10,7 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/node"
 	"fengsui/node/api"
+	"fengsui/node/cli/nodebench"
 	"fengsui/node/infra/sampledata"
 	"fengsui/node/site/tree"
 	"fengsui/node/storage/schema"
@@ -38,7 +39,7 @@ func held(t *testing.T, n *Node) (ids []string) {
 func TestHistoryOutlivesTheMachine(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	alerts := sure(node.NewAlertSource(t.Context(), node.LedgerBenchmark{
+	alerts := sure(nodebench.NewAlertSource(t.Context(), nodebench.Ledger{
 		Dir:      t.TempDir(),
 		Capture:  w.pcap,
 		Rules:    sampledata.Rules(),

@@ -17,7 +17,7 @@ func TestRepeatsOfThePartsThatStopLastAreCounted(t *testing.T) {
 		const linkage = 240 // its place in the order: it stops after capture
 		n.on(lifecycle.Service{Name: "late", Order: linkage, Budget: time.Second, Close: func() error {
 			for range 3 {
-				n.node.sensor.Raise(&alert.Alert{Detector: "linkage", Rule: "failed", Msg: "late", Severity: 2})
+				n.node.Alerts.Raise(&alert.Alert{Detector: "linkage", Rule: "failed", Msg: "late", Severity: 2})
 			}
 			return nil
 		}})

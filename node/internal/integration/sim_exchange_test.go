@@ -192,7 +192,7 @@ func TestTenKindsOfDataAreStoredAndShownAbove(t *testing.T) {
 		book := county.node.dispatch().Service.Directory
 		sure(book.Units.Save(ctx, directory.Unit{Name: "档案馆"}))
 		sure(book.Assets.Save(ctx, directory.Asset{Name: "门户", IP: "10.1.0.8", System: "政务服务"}))
-		county.node.sensor.Raise(&alert.Alert{
+		county.node.Alerts.Raise(&alert.Alert{
 			Time:     time.Now(),
 			Count:    1,
 			Detector: alert.Sigma,

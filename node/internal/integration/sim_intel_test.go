@@ -234,7 +234,7 @@ func TestIntelOfFindingsAndImportsGoesUp(t *testing.T) {
 			Share:   true,
 		}))
 		raise := func(detector, source string, severity int, indicator string) {
-			county.node.sensor.Raise(&alert.Alert{
+			county.node.Alerts.Raise(&alert.Alert{
 				Detector:  detector,
 				Rule:      "r",
 				Msg:       "attack",

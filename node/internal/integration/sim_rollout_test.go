@@ -12,6 +12,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
 	"fengsui/node/infra/sampledata"
+	"fengsui/node/siem/detection/alerting/alertingmod"
 	"fengsui/node/siem/search/searchmod"
 )
 
@@ -140,7 +141,8 @@ func TestANoisyRuleIsForeseenAndRolledBack(t *testing.T) {
 		city.seesBase("running waiting:1 applied:2 unknown:1")
 		canary.replaySample()
 		// the sample need not be all of the traffic
-		if raised, _ := canary.node.sensor.Service.Counts(); raised < run.After || raised > run.After*11/10 {
+		raised, _ := moduleOf[*alertingmod.Module](canary.node).Service.Counts()
+		if raised < run.After || raised > run.After*11/10 {
 			t.Errorf("%d alerts were foreseen, %d came", run.After, raised)
 		}
 		city.seesBase("rolled-back alerts[440106] applied:3 applied:3 unknown:1")

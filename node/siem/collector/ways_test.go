@@ -21,6 +21,7 @@ import (
 	"fengsui/capture/logs/push"
 	"fengsui/capture/logs/syslog"
 	"fengsui/capture/logs/tail"
+	"fengsui/internal/chinatime"
 	offline "fengsui/node/siem/offline/sigma"
 )
 
@@ -62,7 +63,7 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 	for i := range 1000 {
 		fill := strings.NewReplacer("USER=", "USER=", "USER", []string{"root", "张伟", "José"}[rnd.IntN(3)],
 			"IP", fmt.Sprint("203.0.113.", rnd.IntN(250)))
-		line := time.Unix(1600000000+int64(i), 0).In(logs.China()).Format(time.RFC3339) +
+		line := time.Unix(1600000000+int64(i), 0).In(chinatime.Zone()).Format(time.RFC3339) +
 			" gw " + fill.Replace(forms[rnd.IntN(len(forms))])
 		lines, quoted = append(lines, line), append(quoted, fmt.Sprintf("%q", line))
 	}

@@ -54,9 +54,6 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	err := m.openEvents()
 	// Register the journal even if openEvents has failed to open the store, so that the journal gets closed.
-	//
-	// Services start in ascending Order and stop in reverse, and Why gives the reason for a service's Order. Budget is
-	// the time that a service may take to stop. Restart means that Run may be called again after a panic.
 	if m.Journal != nil {
 		m.Lifecycle.Add(lifecycle.Service{
 			Name: "events", Order: 120, Budget: 3 * time.Second, Run: m.Journal.Run, Close: m.Journal.Close,

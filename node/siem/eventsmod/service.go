@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/federation/task"
 	"fengsui/node/api"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/alertindex"
 	"fengsui/node/storage/eventstore"
@@ -115,19 +117,21 @@ func (m *Module) attestStore(ctx context.Context) error {
 	verify := func(text, signature []byte) error {
 		return m.Cred.NodeKey.Public().Verify(maintenance.Label, text, signature)
 	}
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(attestInterval):
-		}
+	signAll := func(ctx context.Context) (err error) {
 		for _, s := range m.Store.States() {
-			if err := maintenance.SignDays(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), m.Clock.Now(),
-				sign, verify); err != nil && ctx.Err() == nil {
-				m.Log.Error("events could not be signed", "class", s.Class, "error", err)
-			}
+			dir := filepath.Join(m.Config.Data, format.StoreDir, s.Class)
+			err = errors.Join(err, maintenance.SignDays(ctx, dir, m.Clock.Now(), sign, verify))
 		}
+		return err
 	}
+	m.Jobs.Run(ctx, background.Job{
+		Name:      "sign stored events",
+		Pass:      background.Every(attestInterval, signAll),
+		EveryNode: true,
+		Delay:     attestInterval,
+		Retry:     task.Backoff{First: attestInterval, Max: attestInterval},
+	})
+	return nil
 }
 
 // EventsStatus accounts for the events that the journal has accepted (Taken). For each class, it counts how many are

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/internal/netrange"
 	"fengsui/node/api"
 	"fengsui/node/storage/eventstore/logsql/syntax"
 )
@@ -335,20 +336,11 @@ func translateAddresses(f *filter) *condition {
 	leaf := newLeaf(f.field, "|cidr")
 	for first.IsValid() && !last.Less(first) {
 		network := netip.PrefixFrom(first, 0)
-		for network.Masked() != network || last.Less(lastAddress(network)) {
+		for network.Masked() != network || last.Less(netrange.Last(network)) {
 			network = netip.PrefixFrom(first, network.Bits()+1)
 		}
 		leaf.values = append(leaf.values, network.String())
-		first = lastAddress(network).Next()
+		first = netrange.Last(network).Next()
 	}
 	return leaf
-}
-
-func lastAddress(network netip.Prefix) netip.Addr {
-	bytes := network.Addr().AsSlice()
-	for bit := network.Bits(); bit < 8*len(bytes); bit++ {
-		bytes[bit/8] |= 0x80 >> (bit % 8)
-	}
-	last, _ := netip.AddrFromSlice(bytes)
-	return last
 }

@@ -8,6 +8,13 @@ import (
 	"fengsui/node/api"
 )
 
+// These are the limits of a batch in package alerting.
+const (
+	batchAgeMax     = 200 * time.Millisecond
+	liveBatchAgeMax = 50 * time.Millisecond
+	batchRecordsMax = 1024
+)
+
 func TestAlertsOfAnUnpacedReplayAreGrouped(t *testing.T) {
 	for _, c := range []struct {
 		name          string

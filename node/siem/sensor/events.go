@@ -30,7 +30,6 @@ type Events interface {
 
 // Evaluator runs detection on events that have their sequence number. It is used by one goroutine.
 type Evaluator interface {
-	Event(e *event.Event)
 	Batch(b *event.Batch)
 }
 

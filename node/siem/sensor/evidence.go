@@ -9,15 +9,39 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/capture/evidence"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/siem/detection/alerting"
 )
+
+// raisedAlert is an alert and its packets.
+type raisedAlert struct {
+	*alert.Alert
+	packets *pendingEvidence // nil if no evidence is stored
+}
+
+// addTo stores the alert's packets, and adds the alert to a sink.
+func (a raisedAlert) addTo(sink *alerting.Sink) {
+	if a.packets == nil {
+		sink.Add(a.Alert, nil)
+		return
+	}
+	sink.Add(a.Alert, func(previous *alert.Alert) { a.packets.attach(a.Alert, previous) })
+}
+
+// grouping holds what decides the triage group of an alert, besides the alert itself.
+type grouping struct {
+	site    identity.Site
+	groupOf func(*api.Alert) string // may be nil
+	source  alerting.Source
+}
 
 // pendingEvidence refers to the packets of an alert that has not yet been aggregated with its repeats. Its methods are
 // called on the goroutine of the packet worker that raised the alert.
 type pendingEvidence struct {
-	rec    *evidence.Recorder
-	sink   *alertSink
-	flowID uint64
+	rec      *evidence.Recorder
+	grouping *grouping
+	flowID   uint64
 	// draft is a copy of the packets. It is set for an alert that is delayed until the server's response is seen,
 	// because the recorder's ring buffer may overwrite the packets in the meantime.
 	draft *evidence.Draft
@@ -58,7 +82,7 @@ func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 		Comment: captureComment(a),
 		// Early makes the recorder also write the file one second after the alert, for a user who may be waiting. This
 		// is skipped while a capture file is being read at full speed (batching).
-		Early: !e.sink.batching,
+		Early: !e.grouping.source.Batching,
 		Level: evidence.Level(a.Level()),
 		Kind:  fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
 	}
@@ -69,15 +93,15 @@ func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 	if sender.IsValid() {
 		req.Source = sender.Addr().String()
 	}
-	if e.sink.groupOf != nil {
-		req.Group = e.sink.groupOf(e.sink.groupFields(a))
+	if e.grouping.groupOf != nil {
+		req.Group = e.grouping.groupOf(e.grouping.groupFields(a))
 	}
 	return req
 }
 
 // groupFields returns the fields of an alert's record that determine its group, the set of related alerts that are
 // triaged together.
-func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
+func (g *grouping) groupFields(a *alert.Alert) *api.Alert {
 	address := func(end netip.AddrPort) string {
 		if !end.IsValid() {
 			return ""
@@ -85,7 +109,7 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 		return end.Addr().Unmap().String()
 	}
 	fields := &api.Alert{
-		Origin:    s.site.String(),
+		Origin:    g.site.String(),
 		Detector:  a.Detector,
 		SID:       a.SID,
 		Rule:      a.Rule,
@@ -96,7 +120,7 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 		Detected:  time.Now(),
 	}
 	fields.Time = cmp.Or(a.Time, fields.Detected)
-	if s.replayName != "" {
+	if g.source.ReplayName != "" {
 		fields.Time = fields.Detected // a replayed alert is filed under the time of its detection; see api.Alert.When
 	}
 	return fields

@@ -14,6 +14,7 @@ import (
 	"fengsui/capture/pipeline"
 	"fengsui/cascade/journal"
 	"fengsui/node/api"
+	"fengsui/node/siem/detection/alerting"
 )
 
 // accuser raises on each packet the alert that it was given.
@@ -49,19 +50,19 @@ func newFolding(t *testing.T, cfg evidence.StoreConfig) *folding {
 	s := &Sensor{workers: map[*worker]bool{}, cfg: Config{Evidence: store}}
 	s.cfg.Inspector = func(emit func(*alert.Alert)) pipeline.Inspector { f.judge.emit = emit; return &f.judge }
 	s.recording.Store(true)
-	out := &alertSink{
-		total:   &s.total,
-		groupOf: func(a *api.Alert) string { return fmt.Sprint(a.SID, a.SrcIP, a.DestIP) },
-	}
-	out.fold = alert.NewFold(time.Minute, func() [16]byte { return ids.Next() }, func(a *alert.Alert) {
+	s.cfg.GroupOf = func(a *api.Alert) string { return fmt.Sprint(a.SID, a.SrcIP, a.DestIP) }
+	s.cfg.Alerts = start(t, time.Minute, nil, nil).sensor.cfg.Alerts
+	s.cfg.Alerts.Admit = func(a *alert.Alert) bool {
 		f.records = append(f.records, a)
-	})
+		return false
+	}
+	out := s.cfg.Alerts.NewSink(t.Context(), alerting.Source{})
 	f.worker = s.newWorker("eth0", out)
 	f.annotator.newID = ids.Next
 	f.end = func() {
 		f.pipe.Flush()
 		s.retire(f.worker)
-		out.flush()
+		out.Close()
 		if err := store.Close(); err != nil {
 			t.Error(err)
 		}

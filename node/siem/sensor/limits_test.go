@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/node/siem/detection/alerting"
 )
 
 func TestFlowsBeyondTheLimitAreEndedAndCounted(t *testing.T) {
 	b := startWith(t, time.Hour, nil, nil, func(c *Config) { c.Pipeline.Flow.FlowsMax = 10 })
 	s := b.sensor
-	w := s.newWorker("eth0", newAlertSink(t.Context(), s, nil))
+	w := s.newWorker("eth0", s.cfg.Alerts.NewSink(t.Context(), alerting.Source{}))
 	for i := range 15 {
 		sendUDP(w, i, fmt.Sprint("10.0.0.1:", 40000+i), "10.0.0.2:9", "x")
 	}
@@ -27,12 +28,12 @@ func TestFlowsBeyondTheLimitAreEndedAndCounted(t *testing.T) {
 }
 
 func TestAlertsBeyondTheLimitAreNotFolded(t *testing.T) {
-	s := startWith(t, time.Hour, nil, nil, func(c *Config) { c.AggregatesMax = 1 }).sensor
+	s := startWith(t, time.Hour, nil, nil, func(c *Config) { c.Alerts.AggregatesMax = 1 }).sensor.cfg.Alerts
+	sink := s.NewSink(t.Context(), alerting.Source{})
 	now := time.Now()
 	for range 2 { // the intake of these tests queues four records
 		for sid := range uint32(2) {
-			s.eventAlerts.raise(&alert.Alert{
-				ID:       alert.NewID(now),
+			sink.Raise(&alert.Alert{
 				Time:     now,
 				Detector: alert.Signature,
 				SID:      sid + 1,
@@ -40,10 +41,11 @@ func TestAlertsBeyondTheLimitAreNotFolded(t *testing.T) {
 			})
 		}
 	}
-	if most, unfolded := s.AggregationUsage(); most != 1 || unfolded != 2 || s.total.emitted.Load() != 1+2 {
-		t.Errorf("%d are folded, %d were not, %d came out", most, unfolded, s.total.emitted.Load())
+	_, emitted := s.Counts()
+	if most, unfolded := s.AggregationUsage(); most != 1 || unfolded != 2 || emitted != 1+2 {
+		t.Errorf("%d are folded, %d were not, %d came out", most, unfolded, emitted)
 	}
-	s.eventAlerts.advance(now.Add(time.Hour))
+	sink.Advance(now.Add(time.Hour))
 	if most, _ := s.AggregationUsage(); most != 0 {
 		t.Errorf("%d are folded after their window", most)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"fengsui/capture/source"
 	"fengsui/node/api"
+	"fengsui/node/siem/detection/alerting"
 	"fengsui/node/storage/ingest"
 )
 
@@ -38,7 +39,7 @@ type replay struct {
 	// src, worker and sink are released when the job ends, because a worker holds memory for flows and evidence.
 	src           source.Source
 	worker        *worker
-	sink          *alertSink
+	sink          *alerting.Sink
 	finalCounters api.Replay // the counters of src, worker and sink at the time of their release
 	state         string
 	err           error
@@ -99,15 +100,15 @@ func (s *Sensor) startReplay(ctx context.Context, req api.ReplayRequest, src sou
 		queuedAlerts: &ingest.Job{},
 		state:        "running",
 	}
-	j.sink = newAlertSink(ctx, s, j.queuedAlerts)
 	// Speed 0 means as fast as possible, in which case alerts are sent in batches.
-	j.sink.batching = req.Speed <= 0
-	// Setting replayName labels the alerts as replayed, and lists them under the current time. That is the default, but
+	from := alerting.Source{Job: j.queuedAlerts, Batching: req.Speed <= 0}
+	// Setting ReplayName labels the alerts as replayed, and lists them under the current time. That is the default, but
 	// two options turn it off. Rebase shifts the packet times to the present. OwnTime lists the alerts under the
 	// capture's own times.
 	if !req.Rebase && !req.OwnTime {
-		j.sink.replayName = filepath.Base(req.Path)
+		from.ReplayName = filepath.Base(req.Path)
 	}
+	j.sink = s.cfg.Alerts.NewSink(ctx, from)
 	j.worker = s.newWorker("replay "+j.id, j.sink)
 	// Keep only the newest jobs. The packets of the dropped jobs still count in ReplayTotals.
 	s.replays = append([]*replay{j}, s.replays...)
@@ -141,7 +142,7 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 	replayWorker := r.worker
 	sink := r.sink
 	err := s.processFrames(ctx, src, replayWorker, sink)
-	sink.flush()
+	sink.Close()
 	state := "done"
 	switch {
 	case ctx.Err() != nil:
@@ -199,12 +200,13 @@ func (r *replay) status() api.Replay {
 // Alerts counts them after it. The caller must hold mu, and the job must not have released its worker yet.
 func (r *replay) counters() api.Replay {
 	c := r.src.Counters()
+	raised, emitted := r.sink.Counts()
 	return api.Replay{
 		Packets:   c.Frames,
 		Bytes:     c.Bytes,
 		Flows:     r.worker.pipe.Stats().Flows.Created,
-		Raised:    r.sink.raised.Load(),
-		Alerts:    r.sink.emitted.Load(),
+		Raised:    raised,
+		Alerts:    emitted,
 		Truncated: c.Truncated > 0,
 	}
 }

@@ -5,14 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/relay"
-	"fengsui/capture/asset"
 	"fengsui/capture/budget"
 	"fengsui/capture/event"
 	"fengsui/capture/evidence"
@@ -21,8 +19,8 @@ import (
 	"fengsui/capture/source"
 	"fengsui/capture/zone"
 	"fengsui/federation/task"
-	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/siem/detection/alerting"
 	"fengsui/node/siem/sensor/governor"
 	"fengsui/node/storage/ingest"
 )
@@ -53,13 +51,9 @@ type Task func(ctx context.Context) error
 
 // Config configures a Sensor.
 type Config struct {
-	Site              identity.Site
-	Node              string
-	Intake            *ingest.Intake // commits alerts to the site's replicated database
-	AggregationWindow time.Duration  // how long the repeats of an alert are aggregated
-	AggregatesMax     int            // alerts per source whose repeats are aggregated at once; 0: the default
-	Pipeline          pipeline.Config
-	Sources           []Source
+	Alerts   *alerting.Service
+	Pipeline pipeline.Config
+	Sources  []Source
 	// Inspector creates the detector of one pipeline. The detector calls emit from the pipeline's goroutine.
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
 	// Suppress wraps emit so that it drops the suppressed alerts of a pipeline. If it is nil, none is dropped.
@@ -74,8 +68,6 @@ type Config struct {
 	DescribeFaults func([]pipeline.Fault) []api.BlindSpot
 	// NewEvaluator creates the detector for events. If it is nil, events are not evaluated.
 	NewEvaluator func(emit func(*alert.Alert)) Evaluator
-	// Admit reports whether an alert is recorded, after its repeats have been aggregated. If it is nil, all are.
-	Admit func(*alert.Alert) bool
 	// OpenFile opens a capture file. If rebase is set, packet times are shifted so that the first packet happens now.
 	OpenFile func(s Source, rebase bool) (source.Source, error)
 	// OpenInterface opens a network interface. It may return several readers, each of which gets a pipeline of its own.
@@ -83,10 +75,6 @@ type Config struct {
 	// returns.
 	OpenInterface func(s Source, notice func(cause error)) ([]source.Source, error)
 	Zones         *zone.Table // nil: alerts get no zone labels
-	// Assets is the asset directory. If it is nil, alerts do not name the affected asset.
-	Assets asset.Directory
-	// Home reports whether an address is in the home network. If it is nil, the private addresses are.
-	Home func(netip.Addr) bool
 	// Enrich adds known data about an event's addresses. It may be nil.
 	Enrich func(e *event.Event)
 	// Evidence stores the packets behind alerts, and is closed when Run ends. If it is nil, no packets are kept.
@@ -107,12 +95,9 @@ type Config struct {
 // Sensor runs detection on the configured capture sources, and on replays: capture files that a user submits.
 //
 // Each Source is opened as one or more readers (source.Source). Each reader feeds a worker, which is a packet pipeline
-// with its detector. The workers of a source pass their alerts to one alertSink, which aggregates repeats and hands the
-// alerts to the intake.
+// with its detector. The workers of a source pass their alerts to one [alerting.Sink].
 type Sensor struct {
-	cfg         Config
-	total       totals
-	eventAlerts *alertSink // for alerts from events that other components collect
+	cfg Config
 
 	recording atomic.Bool // whether new workers keep evidence
 
@@ -139,8 +124,8 @@ type Sensor struct {
 
 // New returns a Sensor. Nothing runs before Run.
 func New(cfg Config) (*Sensor, error) {
-	if cfg.Intake == nil || cfg.Inspector == nil || cfg.OpenFile == nil || cfg.OpenInterface == nil {
-		return nil, errors.New("sensor: intake, inspector and openers are required")
+	if cfg.Alerts == nil || cfg.Inspector == nil || cfg.OpenFile == nil || cfg.OpenInterface == nil {
+		return nil, errors.New("sensor: alerting, inspector and openers are required")
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -149,7 +134,6 @@ func New(cfg Config) (*Sensor, error) {
 		cfg.Pipeline.Budget = budget.New(0) // one memory budget, of the default size, for all sources and replays
 	}
 	s := &Sensor{cfg: cfg, workers: map[*worker]bool{}, started: make(chan struct{})}
-	s.eventAlerts = newAlertSink(context.Background(), s, nil)
 	for _, c := range cfg.Sources {
 		s.sources = append(s.sources, newSupervisedSource(c))
 	}
@@ -187,8 +171,6 @@ func (s *Sensor) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 		case now := <-tick.C:
-			// Close the aggregation windows that have expired.
-			s.eventAlerts.advance(now)
 			s.watchHealth(now)
 		}
 	}
@@ -209,29 +191,6 @@ func (s *Sensor) Run(ctx context.Context) error {
 	return nil
 }
 
-// NewEvaluator creates an evaluator for events that other components collect. Its alerts are aggregated and forwarded
-// like all others. It returns nil if events are not evaluated.
-func (s *Sensor) NewEvaluator() Evaluator { return s.newEvaluator(s.eventAlerts) }
-
-func (s *Sensor) newEvaluator(sink *alertSink) Evaluator {
-	if s.cfg.NewEvaluator == nil {
-		return nil
-	}
-	return s.cfg.NewEvaluator(func(a *alert.Alert) {
-		a.ID = s.cfg.Intake.NewID()
-		sink.raise(a)
-	})
-}
-
-// Raise accepts an alert from a component that monitors something other than packets and events.
-func (s *Sensor) Raise(a *alert.Alert) {
-	a.ID = s.cfg.Intake.NewID()
-	s.eventAlerts.raise(a)
-}
-
-// Flush sends the pending repeat counts of alerts from collected events. Call it after their evaluators have stopped.
-func (s *Sensor) Flush() { s.eventAlerts.flush() }
-
 // supervisedSource is a configured source and its state.
 type supervisedSource struct {
 	Source
@@ -247,12 +206,11 @@ type supervisedSource struct {
 	err           error
 	readers       []source.Source // the readers that are open; an interface may have several
 	endedCounters source.Counters // counters of the readers that have ended
-	sink          *alertSink
 }
 
-// setState changes the source's state, error, alert sink and readers. It adds the counters of the previous readers to
-// endedCounters. A source that is not running has neither a sink nor readers.
-func (s *supervisedSource) setState(state string, err error, sink *alertSink, readers []source.Source) {
+// setState changes the source's state, error and readers. It adds the counters of the previous readers to
+// endedCounters. A source that is not running has no readers.
+func (s *supervisedSource) setState(state string, err error, readers []source.Source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, r := range s.readers {
@@ -260,7 +218,6 @@ func (s *supervisedSource) setState(state string, err error, sink *alertSink, re
 	}
 	s.state = state
 	s.err = err
-	s.sink = sink
 	s.readers = readers
 }
 
@@ -285,14 +242,14 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 		src.reportOpened(err)
 		switch {
 		case ctx.Err() != nil:
-			src.setState("stopped", nil, nil, nil)
+			src.setState("stopped", nil, nil)
 			return
 		case err == nil && src.Path != "":
-			src.setState("done", nil, nil, nil)
+			src.setState("done", nil, nil)
 			s.cfg.Logger.Info("capture file has been read", "source", src.Name)
 			return
 		case src.Path != "":
-			src.setState("failed", err, nil, nil)
+			src.setState("failed", err, nil)
 			s.cfg.Logger.Error("capture file cannot be read", "source", src.Name, "error", err)
 			return
 		}
@@ -301,7 +258,7 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 			retry.Reset()
 		}
 		wait := retry.Next()
-		src.setState("retrying", err, nil, nil)
+		src.setState("retrying", err, nil)
 		s.cfg.Logger.Error("capture has ended: trying again", "source", src.Name, "error", err, "in", wait)
 		if !task.Sleep(ctx, wait) {
 			return
@@ -312,8 +269,7 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 // runSource opens a source and runs one worker for each of its readers. It returns when all of them have ended.
 func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) error {
 	var readers []source.Source
-	// job tracks the outcome of a file's alerts in the intake. It stays nil for live traffic.
-	var job *ingest.Job
+	from := alerting.Source{Live: supervised.Path == ""}
 	if supervised.Path != "" {
 		// A file that is played at a set speed has its packet times shifted to the present.
 		reader, err := s.cfg.OpenFile(supervised.Source, supervised.Speed > 0)
@@ -321,7 +277,12 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 			return err
 		}
 		readers = []source.Source{reader}
-		job = &ingest.Job{}
+		from.Job = &ingest.Job{}
+		// A file that is read at full speed keeps its own packet times, and its alerts are sent in batches.
+		if supervised.Speed <= 0 {
+			from.ReplayName = supervised.Name
+			from.Batching = true
+		}
 	} else {
 		var err error
 		readers, err = s.cfg.OpenInterface(supervised.Source, func(cause error) {
@@ -331,21 +292,14 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 			return err
 		}
 	}
-	sink := newAlertSink(ctx, s, job)
-	sink.live = supervised.Path == ""
-	// A file that is read at full speed keeps its own packet times, and its alerts are sent in batches. Setting
-	// replayName labels them as replayed, and stores them under the time of their detection.
-	if supervised.Path != "" && supervised.Speed <= 0 {
-		sink.replayName = supervised.Name
-		sink.batching = true
-	}
+	sink := s.cfg.Alerts.NewSink(ctx, from)
 	// An interface loses packets until its rings are open, which can take a second. It runs from its first frame on.
 	state := "starting"
 	if supervised.Path != "" {
 		state = "running"
 	}
-	supervised.setState(state, nil, sink, readers)
-	defer sink.flush()
+	supervised.setState(state, nil, readers)
+	defer sink.Close()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	errs := make(chan error, len(readers))
@@ -380,7 +334,7 @@ func (s *Sensor) onInterfaceChange(src *supervisedSource, cause error) {
 }
 
 // processFrames feeds frames from reader to w until the reader or ctx ends, and then ends all flows.
-func (s *Sensor) processFrames(ctx context.Context, reader source.Source, w *worker, sink *alertSink) (err error) {
+func (s *Sensor) processFrames(ctx context.Context, reader source.Source, w *worker, sink *alerting.Sink) (err error) {
 	defer func() {
 		// A packet that causes a panic must stop only its source, not the node. The panic is logged.
 		if r := recover(); r != nil {
@@ -393,17 +347,12 @@ func (s *Sensor) processFrames(ctx context.Context, reader source.Source, w *wor
 		w.frame(f)
 		// An empty frame carries no packet and only advances the time.
 		if len(f.Data) == 0 && f.OrigLen == 0 {
-			sink.advance(f.Time)
+			sink.Advance(f.Time)
 		}
 		return nil
 	})
 	w.pipe.Flush()
 	return err
-}
-
-// Counts returns how many alerts detectors have raised since the start, and how many records aggregation made of them.
-func (s *Sensor) Counts() (raised, emitted uint64) {
-	return s.total.raised.Load(), s.total.emitted.Load()
 }
 
 // Backlog returns how much of the fullest capture ring waits to be read, in percent.

@@ -21,6 +21,7 @@ import (
 	"fengsui/capture/stream"
 	"fengsui/cascade/journal"
 	"fengsui/node/api"
+	"fengsui/node/siem/detection/alerting"
 	"fengsui/node/storage/ingest"
 )
 
@@ -143,7 +144,8 @@ func startWith(
 		return f(), nil
 	}
 	cfg := Config{
-		Site: "440106", Node: "n1", Intake: b.in, AggregationWindow: window, Sources: sources,
+		Alerts:    &alerting.Service{Site: "440106", Node: "n1", Intake: b.in, AggregationWindow: window},
+		Sources:   sources,
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return every{emit} },
 		OpenFile:  func(c Source, _ bool) (source.Source, error) { return open(c.Path) },
 		OpenInterface: func(c Source, _ func(error)) ([]source.Source, error) {

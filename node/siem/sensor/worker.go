@@ -16,6 +16,7 @@ import (
 	"fengsui/capture/stream"
 	"fengsui/capture/zone"
 	"fengsui/cascade/journal"
+	"fengsui/node/siem/detection/alerting"
 	"fengsui/node/siem/sensor/governor"
 )
 
@@ -34,8 +35,7 @@ type worker struct {
 
 // newWorker creates a worker for the named capture source or replay. The caller must pass the worker to retire when it
 // has ended.
-func (s *Sensor) newWorker(name string, out *alertSink) *worker {
-	// The tap contributes this worker's frames to the sample that Recent returns.
+func (s *Sensor) newWorker(name string, out *alerting.Sink) *worker {
 	w := &worker{tap: s.recentTraffic.NewTap()}
 	var inspectors []pipeline.Inspector
 	if s.recording.Load() { // new workers are to keep evidence
@@ -47,9 +47,9 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 		zones:    s.cfg.Zones,
 		relays:   s.cfg.Relays,
 		recorder: w.recorder,
-		newID:    s.cfg.Intake.NewID,
-		sink:     out,
-		raise:    out.addAlert,
+		newID:    s.cfg.Alerts.Intake.NewID,
+		grouping: grouping{s.cfg.Alerts.Site, s.cfg.GroupOf, out.Source},
+		raise:    func(a raisedAlert) { a.addTo(out) },
 
 		labelWebsite: s.cfg.LabelWebsite,
 	}
@@ -62,8 +62,6 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	an.detector = s.cfg.Inspector(an.attribute)
 	w.annotator = an
 	cfg := s.cfg.Pipeline
-	// The governor watches the process's resource usage. Under overload it makes the pipeline shed traffic, that is,
-	// leave some of it uninspected.
 	if s.cfg.Governor != nil {
 		cfg.Load = s.cfg.Governor
 	}
@@ -71,12 +69,16 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	if s.cfg.Events != nil {
 		// Only a replay has a job, which tracks its alerts until they are committed. A file can wait for the event
 		// store, whereas live traffic cannot.
-		fromFile := out.job != nil
-		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, fromFile)
+		fromFile := out.Job != nil
+		var evaluator Evaluator
+		if s.cfg.NewEvaluator != nil {
+			evaluator = s.cfg.NewEvaluator(out.Raise)
+		}
+		w.observer = newObserver(s.cfg.Events, evaluator, name, fromFile)
 		w.observer.enrich = s.cfg.Enrich
-		// A replay has a replayName only if its results are listed under the current time instead of the packets'
+		// A replay has a ReplayName only if its results are listed under the current time instead of the packets'
 		// times. The observer then files its events under their arrival time.
-		w.observer.replayed = out.replayName != ""
+		w.observer.replayed = out.ReplayName != ""
 		sink = zone.NewSink(s.cfg.Zones, w.observer)
 	}
 	w.source = name
@@ -142,20 +144,6 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 	return open, evicted
 }
 
-// AggregationUsage returns the largest number of aggregation windows that any one source has open. Such a window merges
-// repeats of an alert, which is also called folding. AggregationUsage also returns how many alerts have bypassed
-// aggregation for lack of capacity since the start.
-func (s *Sensor) AggregationUsage() (largest int64, bypassed uint64) {
-	s.workersMu.Lock()
-	defer s.workersMu.Unlock()
-	// eventAlerts is the sink for alerts from events that other components collect. It counts as one more source.
-	largest = s.eventAlerts.openWindows.Load()
-	for w := range s.workers {
-		largest = max(largest, w.annotator.sink.openWindows.Load())
-	}
-	return largest, s.total.unaggregated.Load()
-}
-
 // Recent returns a sample of the latest traffic.
 func (s *Sensor) Recent() recent.Traffic { return s.recentTraffic.Traffic() }
 
@@ -212,7 +200,7 @@ type annotator struct {
 	admit    func(*alert.Alert) // calls onAlert, unless the alert is suppressed
 	recorder *evidence.Recorder
 	newID    func() journal.ID // generates the id of the alert's record, which also names its evidence
-	sink     *alertSink
+	grouping grouping
 	raise    func(raisedAlert)
 
 	labelWebsite func(a *alert.Alert, host string, port uint16, uri string) // may be nil
@@ -292,7 +280,7 @@ func (an *annotator) onAlert(a *alert.Alert) {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
-	pending := &pendingEvidence{rec: an.recorder, sink: an.sink, flowID: a.FlowID}
+	pending := &pendingEvidence{rec: an.recorder, grouping: &an.grouping, flowID: a.FlowID}
 	// The current flow is only a fallback, because a delayed alert may be raised during another flow's packet.
 	if pending.flowID == 0 && an.flow != nil {
 		pending.flowID = an.flow.ID

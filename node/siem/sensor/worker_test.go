@@ -19,6 +19,8 @@ import (
 	"fengsui/capture/stream"
 	"fengsui/capture/zone"
 	"fengsui/cascade/journal"
+	"fengsui/node/infra/resources"
+	"fengsui/node/siem/detection/alerting"
 	"fengsui/node/siem/sensor/governor"
 )
 
@@ -65,7 +67,7 @@ func loaded(t *testing.T, level int) *governor.Governor {
 	n := 0
 	g := governor.New(governor.Config{
 		Limits: governor.Limits{CPU: 10},
-		Read:   func() (governor.Reading, error) { return governor.Reading{CPU: used, Processors: 1}, nil },
+		Read:   func() (resources.Reading, error) { return resources.Reading{CPU: used, Processors: 1}, nil },
 		Clock: governor.Clock{Now: func() time.Time { return now }, Sleep: func(_ context.Context, d time.Duration) {
 			now, used = now.Add(d), used+d
 			if n++; n > 2*level {
@@ -84,14 +86,14 @@ func single(cfg Config, alerts *[]*alert.Alert) (*worker, *seer, *Sensor) {
 	s.recording.Store(cfg.Evidence != nil)
 	j := &seer{payload: map[uint16]int{}}
 	s.cfg.Inspector = func(emit func(*alert.Alert)) pipeline.Inspector { j.emit = emit; return j }
-	w := s.newWorker("eth0", &alertSink{})
+	s.cfg.Alerts = &alerting.Service{}
+	w := s.newWorker("eth0", &alerting.Sink{})
 	// The outlet folds and encodes; here the alerts themselves are wanted.
 	g := &annotator{
 		zones:    cfg.Zones,
 		recorder: w.recorder,
 		detector: j,
 		newID:    journal.NewIDs(journal.Process{1}).Next,
-		sink:     &alertSink{},
 	}
 	g.raise = func(a raisedAlert) {
 		if a.packets != nil {

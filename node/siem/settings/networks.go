@@ -8,6 +8,8 @@ import (
 	"unicode"
 
 	"golang.org/x/text/width"
+
+	"fengsui/internal/netrange"
 )
 
 // networksMax limits the number of home networks.
@@ -68,21 +70,11 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix) {
 	for first.IsValid() && !last.Less(first) {
 		// Find the widest network that begins at first and does not extend beyond last.
 		p := netip.PrefixFrom(first, 0)
-		for p.Masked().Addr() != first || last.Less(lastAddr(p)) {
+		for p.Masked().Addr() != first || last.Less(netrange.Last(p)) {
 			p = netip.PrefixFrom(first, p.Bits()+1)
 		}
 		list = append(list, p)
-		first = lastAddr(p).Next()
+		first = netrange.Last(p).Next()
 	}
 	return list
-}
-
-// lastAddr returns the highest address of a network, by setting all of its host bits.
-func lastAddr(p netip.Prefix) netip.Addr {
-	b := p.Addr().AsSlice()
-	for i := p.Bits(); i < len(b)*8; i++ {
-		b[i/8] |= 0x80 >> (i % 8)
-	}
-	a, _ := netip.AddrFromSlice(b)
-	return a
 }

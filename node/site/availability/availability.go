@@ -15,9 +15,9 @@ import (
 	"sync"
 	"time"
 
-	"fengsui/capture/logs"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/chinatime"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -185,8 +185,8 @@ func (s *Service) spans() (all []span, err error) {
 
 // monthOf returns the start of t's month in Beijing time.
 func monthOf(t time.Time) time.Time {
-	year, month, _ := t.In(logs.China()).Date()
-	return time.Date(year, month, 1, 0, 0, 0, 0, logs.China())
+	year, month, _ := t.In(chinatime.Zone()).Date()
+	return time.Date(year, month, 1, 0, 0, 0, 0, chinatime.Zone())
 }
 
 // union sorts spans and merges those that overlap or touch.

@@ -12,20 +12,21 @@ import (
 	"time"
 
 	"fengsui/cascade/register"
+	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/enrol"
+	"fengsui/node/infra/background"
 )
 
 // Config configures a Manager. All fields are required.
 type Config struct {
 	Credentials *enrol.Credentials
 	// Register records the site's nodes and their shared keys in the ledger, the site's replicated store.
-	Register      *register.Server
-	NodeKeys      func() (enrol.NodeKeys, error)
-	IsLeader      func() bool
-	LeaderChanged func() <-chan struct{} // closed when the result of IsLeader may have changed
+	Register *register.Server
+	NodeKeys func() (enrol.NodeKeys, error)
+	Jobs     *background.Runner
 	// Open opens a stream on which this site asks its parent for a certificate. It is not called at the top site.
 	Open func(ctx context.Context) (net.Conn, error)
 	// OnRenewed is called after the site's key, and with it this node's certificate, has changed.
@@ -87,38 +88,33 @@ const (
 
 // Run maintains the keys until ctx ends, and then returns nil.
 func (m *Manager) Run(ctx context.Context) error {
-	for ctx.Err() == nil {
-		changed := m.cfg.Register.Changed()
-		leaderChanged := m.cfg.LeaderChanged()
-		rootsChanged := m.cfg.Roots.Changed()
-		wait := pollInterval
-		more, err := m.step(ctx)
-		m.lastError.Store(nil)
-		if err != nil && ctx.Err() == nil {
-			reason := err.Error()
-			// A certificate that is expired or not yet valid may mean that this machine's clock is wrong, or else the
-			// parent's.
-			if hint := enrol.ClockHint(err, time.Now()); hint != "" {
-				reason += " (" + hint + "; else the parent's clock is)"
-			}
-			m.lastError.Store(&reason)
-			m.cfg.Logger.Warn("the site's keys are not up to date yet", "error", err)
-			wait = retryDelay
-		}
-		if more && err == nil {
-			continue
-		}
-		timer := time.NewTimer(wait)
-		select {
-		case <-ctx.Done():
-		case <-changed:
-		case <-leaderChanged:
-		case <-rootsChanged:
-		case <-timer.C:
-		}
-		timer.Stop()
-	}
+	m.cfg.Jobs.Run(ctx, background.Job{
+		Name:      "maintain the site's keys",
+		Pass:      m.runPass,
+		EveryNode: true,
+		NoAlarm:   true, // see LastError
+		Watch:     []background.Watch{m.cfg.Register.Changed, m.cfg.Roots.Changed},
+		Retry:     task.Backoff{First: retryDelay / 8, Max: retryDelay},
+	})
 	return nil
+}
+
+func (m *Manager) runPass(ctx context.Context) (next time.Duration, err error) {
+	more, err := m.step(ctx)
+	m.lastError.Store(nil)
+	if err != nil && ctx.Err() == nil {
+		reason := err.Error()
+		// A certificate that is expired or not yet valid may mean that this machine's clock is wrong, or else the
+		// parent's.
+		if hint := enrol.ClockHint(err, time.Now()); hint != "" {
+			reason += " (" + hint + "; else the parent's clock is)"
+		}
+		m.lastError.Store(&reason)
+	}
+	if more {
+		return background.AtOnce, err
+	}
+	return pollInterval, err
 }
 
 // step adopts the site's current keys and, on the leader, performs the first maintenance task that is due. more reports
@@ -146,7 +142,7 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	}
 	cred := m.cfg.Credentials
 	// a revoked node must not generate the keys that the others will use
-	if !m.cfg.IsLeader() || !shared.HasNode(cred.Member.Node) {
+	if !m.cfg.Jobs.IsLeader() || !shared.HasNode(cred.Member.Node) {
 		return false, nil
 	}
 	isTop, now := cred.IsTop(), time.Now()

@@ -2,6 +2,7 @@ package mesh
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"fengsui/federation/cluster"
 	"fengsui/federation/task"
 	"fengsui/node/infra/addrcheck"
+	"fengsui/node/infra/background"
 )
 
 // Nodes that have all moved find each other as follows. Gossip calls every address that might lead to a node of the
@@ -105,26 +107,20 @@ func (m *Mesh) appendAnnounced(list []*wire.NodeAddress) []*wire.NodeAddress {
 
 // maintainAddresses keeps the copy of the address store current, and forgets addresses that have served their purpose.
 func (m *Mesh) maintainAddresses(ctx context.Context) {
-	tick := time.NewTicker(addressReloadInterval)
-	defer tick.Stop()
-	for {
-		changed := m.Addresses.entries.Watch()
-		if err := m.Addresses.reload(); err != nil {
-			m.Log.Debug("the address store could not be read", "error", err)
-		}
+	pass := func(ctx context.Context) error {
+		err := m.Addresses.reload()
 		if m.allNodesAlive() {
 			m.givenPeers.Store(nil)
 		}
-		if err := m.endAnnouncement(ctx); err != nil {
-			m.Log.Debug("the announcement of new addresses could not be ended", "error", err)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-changed:
-		case <-tick.C:
-		}
+		return errors.Join(err, m.endAnnouncement(ctx))
 	}
+	m.Jobs.Run(ctx, background.Job{
+		Name:      "maintain the addresses of sites",
+		Pass:      background.Every(addressReloadInterval, pass),
+		EveryNode: true,
+		Watch:     []background.Watch{m.Addresses.entries.Watch},
+		Retry:     task.Backoff{First: addressReloadInterval / 8, Max: addressReloadInterval},
+	})
 }
 
 // endAnnouncement removes the site's announcement once every address in it is recorded as that of a node.

@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
 )
 
 // Planner creates the topology documents of a tree of sites. A topology document lists where the tree differs from the
@@ -29,8 +30,8 @@ type Planner struct {
 	Signer   register.Signer
 	Roots    register.Trust // the trusted root certificates, including earlier ones
 	// Self returns this site's own status report.
-	Self     func() *wire.SiteState
-	IsLeader func() bool
+	Self func() *wire.SiteState
+	Jobs *background.Runner
 	// ChildrenReported reports whether the children have had time to report since this node started.
 	ChildrenReported func() (bool, error)
 	WaitApplied      func(ctx context.Context) // waits until this node has applied committed writes
@@ -135,21 +136,21 @@ func (p *Planner) Check() error {
 // Run advances moves and keeps the topology document up to date while this node is the top site's leader. It returns
 // nil when ctx ends.
 func (p *Planner) Run(ctx context.Context) error {
-	if p.Site != p.Top {
-		// Other sites have nothing to do. Once ctx has ended, the loop below does not run.
-		<-ctx.Done()
+	if p.Site == p.Top {
+		p.Jobs.Run(ctx, background.Job{
+			Name:  "update the topology",
+			Pass:  background.Every(pollInterval, p.step),
+			Delay: pollInterval,
+			Retry: task.Backoff{First: pollInterval, Max: 10 * pollInterval},
+		})
 	}
-	for task.Sleep(ctx, pollInterval) {
-		if err := p.step(ctx); err != nil && ctx.Err() == nil {
-			p.Logger.Warn("the topology document is not up to date yet", "error", err)
-		}
-	}
+	<-ctx.Done()
 	return nil
 }
 
 func (p *Planner) step(ctx context.Context) error {
-	// Only the leader acts, and only once a first order has created a document.
-	if doc, err := p.Document(); err != nil || doc.Version == 0 || !p.IsLeader() {
+	// There is nothing to do until a first order has created a document.
+	if doc, err := p.Document(); err != nil || doc.Version == 0 {
 		return err
 	}
 	p.mu.Lock()

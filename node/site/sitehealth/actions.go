@@ -32,6 +32,7 @@ const (
 // explainedBy lists, for a cause, those that make it redundant at the same site.
 var explainedBy = map[string][]string{
 	causeOffline:   {causeNoQuorum, causeDisk, Ledger, KeyRefused},
+	Jobs:           {causeNoQuorum, causeDisk, Ledger},
 	NodeDown:       {causeNoQuorum},
 	BlockLists:     {Firewall},
 	causeOldBackup: {"backup"},

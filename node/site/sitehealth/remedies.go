@@ -55,6 +55,10 @@ var remedies = map[string]api.Wording{
 		ZH: "在该站点执行 fengsui enforce show 查看原因，修复后用 fengsui enforce method 重新测试",
 		EN: "see why with fengsui enforce show there, and test again with fengsui enforce method",
 	},
+	Jobs: {
+		ZH: "执行 fengsui node status --site 站点代码，查看失败的任务和原因；原因排除后任务会自动恢复",
+		EN: "see the job and its error with fengsui node status --site CODE; it recovers once the cause is removed",
+	},
 	NodeDown: {
 		ZH: "启动该节点，或用 fengsui node replace 替换",
 		EN: "start the node, or replace it with fengsui node replace",

@@ -15,6 +15,7 @@ const (
 	Ledger     = "ledger"
 	BlockLists = "block lists"
 	Firewall   = "enforcement"
+	Jobs       = "jobs"
 	Keys       = "keys"
 	KeyRefused = "key_refused"
 	NodeDown   = "node_down"

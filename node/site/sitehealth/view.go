@@ -19,6 +19,7 @@ var titles = map[string]api.Wording{
 	Ledger:             {ZH: "记录库只读", EN: "read-only"},
 	BlockLists:         {ZH: "无法执行封禁名单", EN: "cannot block"},
 	Firewall:           {ZH: "防火墙故障", EN: "firewall fault"},
+	Jobs:               {ZH: "后台任务持续失败", EN: "a background job keeps failing"},
 	Keys:               {ZH: "站点密钥尚未更换", EN: "site key not replaced yet"},
 	KeyRefused:         {ZH: "使用已更换的密钥连接，已被拒绝", EN: "connects with a replaced key"},
 	NodeDown:           {ZH: "节点停机", EN: "node down"},

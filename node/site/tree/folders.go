@@ -18,6 +18,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/enrol"
+	"fengsui/node/infra/background"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -114,67 +115,40 @@ func (t *Tree) openFolders() error {
 
 func (t *Tree) isParent(site identity.Site) bool { return t.Parent().GetSite() == site.String() }
 
-// runWhileLeader reads and writes files whenever this node is the leader, until ctx ends.
-func (f *folders) runWhileLeader(ctx context.Context) error {
-	t := f.tree
-	for ctx.Err() == nil {
-		leaderChanged := t.Cluster.LeaderWatch()
-		if !t.usesFolders() || !t.Cluster.IsLeader() {
-			select {
-			case <-ctx.Done():
-			case <-leaderChanged:
-			}
-			continue
-		}
-		if err := f.runTerm(ctx, leaderChanged); err != nil && ctx.Err() == nil {
-			t.Log.Warn("a link of files has a fault", "error", err)
-			task.Sleep(ctx, t.Config.Folders.Every)
-		}
+// runFerry reads and writes files until ctx ends.
+func (f *folders) runFerry(ctx context.Context) error {
+	// A ledger that is behind would look as if it had been restored from a backup.
+	if err := f.tree.Cluster.Catchup(ctx); err != nil {
+		return err
 	}
-	return nil
-}
-
-// runTerm runs the ferry until the leader changes.
-func (f *folders) runTerm(ctx context.Context, leaderChanged <-chan struct{}) error {
 	ctx, cancel := context.WithCancel(ctx)
 	group := task.Group{Stop: cancel}
 	defer group.Wait()
 	defer cancel()
 	group.Go(func() {
-		defer cancel()
-		select {
-		case <-ctx.Done():
-		case <-leaderChanged:
-		}
+		f.tree.Jobs.Run(ctx, background.Job{
+			Name: "maintain links of files",
+			Pass: background.Every(f.tree.Config.Folders.Every, f.maintainLinks),
+		})
+		// With no child to keep and a context that has ended, this only closes the sessions.
+		_ = f.sessions.Keep(ctx, nil)
 	})
-	// A ledger that is behind would look as if it had been restored from a backup.
-	if err := f.tree.Cluster.Catchup(ctx); err != nil {
-		return err
-	}
-	group.Go(func() { f.maintainLinks(ctx) })
 	return f.ferry.Run(ctx)
 }
 
 // maintainLinks keeps the children online whose files come, and records the site's key and its parent.
-func (f *folders) maintainLinks(ctx context.Context) {
-	for ctx.Err() == nil {
-		status, err := f.ferry.Status()
-		if err == nil {
-			online := map[identity.Site]bool{}
-			for _, l := range status.Links {
-				if !l.ToParent && !f.isSilent(l) {
-					online[l.Site] = true
-				}
-			}
-			err = errors.Join(f.sessions.Keep(ctx, online), f.recordSiteKey(ctx), f.recordParent(ctx))
-		}
-		if err != nil && ctx.Err() == nil {
-			f.tree.Log.Warn("a link of files has a fault", "error", err)
-		}
-		task.Sleep(ctx, f.tree.Config.Folders.Every)
+func (f *folders) maintainLinks(ctx context.Context) error {
+	status, err := f.ferry.Status()
+	if err != nil {
+		return err
 	}
-	// With no child to keep and a context that has ended, this only closes the sessions.
-	_ = f.sessions.Keep(ctx, nil)
+	online := map[identity.Site]bool{}
+	for _, l := range status.Links {
+		if !l.ToParent && !f.isSilent(l) {
+			online[l.Site] = true
+		}
+	}
+	return errors.Join(f.sessions.Keep(ctx, online), f.recordSiteKey(ctx), f.recordParent(ctx))
 }
 
 func (f *folders) recordSiteKey(ctx context.Context) error {

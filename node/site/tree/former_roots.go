@@ -86,21 +86,6 @@ func (f *formerRoots) load() error {
 	return err
 }
 
-// run reloads the former roots whenever they change in the ledger, until ctx ends.
-func (f *formerRoots) run(ctx context.Context) error {
-	for {
-		changed := f.collection.Watch()
-		if err := f.load(); err != nil {
-			f.tree.Log.Warn("the former roots cannot be read", "error", err)
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-changed:
-		}
-	}
-}
-
 // commitNew commits those former roots in list that are not in the ledger yet. reporter is the site that the list came
 // from. It is an error if a root belongs neither to reporter nor to a site below it.
 func (f *formerRoots) commitNew(ctx context.Context, reporter identity.Site, list []enrol.FormerRoots) error {

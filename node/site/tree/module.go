@@ -27,6 +27,7 @@ import (
 	"fengsui/node/site/reparent"
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/thirdparty"
+	"fengsui/node/site/tree/bandwidth"
 )
 
 // Tree connects this site to the tree of sites. It serves the children and, on the leader, holds the uplink to the
@@ -45,8 +46,9 @@ type Tree struct {
 	Publisher *issue.Publisher
 	Keys      *keyrotation.Manager
 	// Planner creates the topology documents, which assign each site its parent.
-	Planner *reparent.Planner
-	Up      UplinkState
+	Planner   *reparent.Planner
+	Up        UplinkState
+	Bandwidth *bandwidth.Bucket // limits bulk transfers to the parent
 
 	Signatures *attest.Service
 	// SignsEarly is for tests. It lets other sites require this node's signatures at once. Normally they wait until the
@@ -79,9 +81,6 @@ type Hooks struct {
 	Searcher query.Searcher        // answers queries; triagemod and policymod wrap it
 	Holdings func() *wire.Holdings // returns how much of its own alerts this site holds; see query.HubConfig
 
-	// sensormod sets this.
-	Throttle func(context.Context, net.Conn) net.Conn // limits bulk transfers to the parent
-
 	// threatintelmod sets this.
 	ModuleBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
 
@@ -106,6 +105,7 @@ func (t *Tree) Spec() module.Spec {
 
 func (t *Tree) open(h *module.Host) error {
 	t.Host = h
+	t.openBandwidth()
 	t.openSignatures()
 	if err := t.openServers(); err != nil {
 		return err
@@ -123,9 +123,6 @@ func (t *Tree) open(h *module.Host) error {
 			Vitals: t.Hooks.Vitals,
 			Health: encodedNodeHealth,
 		}).Serve)
-	// Services start in ascending Order and stop in reverse. Budget limits the time for stopping, and Why gives the
-	// reason for the Order.
-	//
 	// The service "cascade" runs the connections to the parent and the children. It stops while the ledger can still
 	// commit their last records. The service "line" gossips the state of those connections to the site's other nodes,
 	// so it starts after "cascade". The service "site health" stops early, so that it does not report the other

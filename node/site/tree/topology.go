@@ -36,7 +36,7 @@ func (t *Tree) openTopologyControl() {
 		Signer:           t.Signer(),
 		Roots:            t.Cred.Trust.Present(),
 		Self:             t.ownState,
-		IsLeader:         t.Cluster.IsLeader,
+		Jobs:             t.Jobs,
 		ChildrenReported: t.childrenReported,
 		WaitApplied:      t.WaitApplied,
 		Logger:           log,

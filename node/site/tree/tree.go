@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"time"
 
 	"fengsui/cascade/issue"
 	"fengsui/cascade/query"
@@ -18,6 +19,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/enrol"
+	"fengsui/node/infra/background"
 	"fengsui/node/module"
 	"fengsui/node/site/keyrotation"
 	"fengsui/node/site/membership"
@@ -119,18 +121,17 @@ func (t *Tree) openServers() error {
 		return err
 	}
 	t.Keys = keyrotation.New(keyrotation.Config{
-		Credentials:   t.Cred,
-		Register:      t.Register,
-		NodeKeys:      t.mesh.NodeKeys,
-		IsLeader:      t.Cluster.IsLeader,
-		LeaderChanged: t.Cluster.LeaderWatch,
-		Open:          t.openRenewal,
-		OnRenewed:     t.mesh.Link.Renewed,
-		ParentChain:   t.newestParentChain,
-		Tree:          &t.Lineage,
-		Roots:         rootsPolicy{t},
-		ReSign:        t.resignStalePolicy,
-		Logger:        log,
+		Credentials: t.Cred,
+		Register:    t.Register,
+		NodeKeys:    t.mesh.NodeKeys,
+		Jobs:        t.Jobs,
+		Open:        t.openRenewal,
+		OnRenewed:   t.mesh.Link.Renewed,
+		ParentChain: t.newestParentChain,
+		Tree:        &t.Lineage,
+		Roots:       rootsPolicy{t},
+		ReSign:      t.resignStalePolicy,
+		Logger:      log,
 	})
 	t.openTopologyControl()
 	// Former roots are the root certificates under which sites signed before they joined this tree.
@@ -198,20 +199,45 @@ func (t *Tree) loop(ctx context.Context) error {
 			t.Log.Error("watching the children's links has ended", "error", err)
 		}
 	})
-	// The map keys name the loops in the log. "former" maintains the former roots, "chart" is the topology planner,
-	// "roll" removes revoked nodes from the cluster, and "shelves" synchronizes observations with the site's other
-	// nodes.
-	for loopName, loop := range map[string]func(context.Context) error{
-		"uplink": func(ctx context.Context) error { t.runUplinkWhileLeader(ctx); return nil },
-		"keys":   t.Keys.Run,
-		"former": t.formerRoots.run,
-		"chart":  t.Planner.Run,
-		"roll":   func(ctx context.Context) error { t.removeRevokedNodes(ctx); return nil },
-
+	runJob := func(job background.Job) func(context.Context) error {
+		return func(ctx context.Context) error {
+			t.Jobs.Run(ctx, job)
+			return nil
+		}
+	}
+	// The keys name the loops in the log and in the counts of panics.
+	named := map[string]func(context.Context) error{
+		"keys":      t.Keys.Run,
+		"chart":     t.Planner.Run,
 		"platforms": t.Hooks.Platforms.Run,
 		"shelves":   t.runObservationSync,
-		"folders":   t.folders.runWhileLeader,
-	} {
+		"uplink": runJob(background.Job{
+			Name:       "hold the link to the parent",
+			Pass:       t.holdUplink,
+			Continuous: true,
+			Watch:      []background.Watch{t.Table(schema.TableRegister).Watch},
+			Pause:      uplinkRestartDelay,
+		}),
+		"former": runJob(background.Job{
+			Name:      "load former roots",
+			Pass:      func(context.Context) (time.Duration, error) { return 0, t.formerRoots.load() },
+			EveryNode: true,
+			Watch:     []background.Watch{t.formerRoots.collection.Watch},
+		}),
+		"roll": runJob(background.Job{
+			Name:  "remove revoked nodes",
+			Pass:  background.Every(time.Minute, t.removeRevokedNodes),
+			Watch: []background.Watch{t.Register.Changed},
+		}),
+	}
+	if t.usesFolders() {
+		named["folders"] = runJob(background.Job{
+			Name:       "carry files between sites",
+			Pass:       background.Every(background.AtOnce, t.folders.runFerry),
+			Continuous: true,
+		})
+	}
+	for loopName, loop := range named {
 		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, loopName, loop) }) // the loops return only nil
 	}
 	err := t.announceStartAndWatch(ctx)

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -122,39 +123,19 @@ func (t *Tree) parentChain() []*identity.Certificate {
 	return s.Peer().Chain[1:]
 }
 
-// removeRevokedNodes keeps the Raft cluster in line with the register, the ledger's table of enrolled nodes and sites.
-// While this node is the leader, it removes each node that is revoked in the register, so that the node loses its vote.
-// It runs until ctx ends.
-func (t *Tree) removeRevokedNodes(ctx context.Context) {
-	c := t.Cluster
-	for ctx.Err() == nil {
-		leaderChanged := c.LeaderWatch()
-		registerChanged := t.Register.Changed()
-		retryAfter := time.Minute
-		if c.IsLeader() {
-			for _, s := range c.Servers() {
-				revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site, s.Node)
-				if err != nil || !revoked || s.Node == t.Config.Node {
-					continue
-				}
-				removeCtx, cancel := context.WithTimeout(ctx, mesh.JoinTimeout)
-				err = c.Remove(removeCtx, s.Node)
-				cancel()
-				if err != nil {
-					t.Log.Warn("a revoked node is still in the cluster", "node", s.Node, "error", err)
-					retryAfter = time.Second
-				}
-			}
+// removeRevokedNodes takes the nodes that the register has revoked out of the Raft cluster, and so out of its votes.
+func (t *Tree) removeRevokedNodes(ctx context.Context) error {
+	var errs []error
+	for _, s := range t.Cluster.Servers() {
+		revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site, s.Node)
+		if err == nil && revoked && s.Node != t.Config.Node {
+			removeCtx, cancel := context.WithTimeout(ctx, mesh.JoinTimeout)
+			err = t.Cluster.Remove(removeCtx, s.Node)
+			cancel()
 		}
-		retryTimer := time.NewTimer(retryAfter)
-		select {
-		case <-ctx.Done():
-		case <-leaderChanged:
-		case <-registerChanged:
-		case <-retryTimer.C:
-		}
-		retryTimer.Stop()
+		errs = append(errs, err)
 	}
+	return errors.Join(errs...)
 }
 
 // waitUntilRemoved waits until the node is no longer in the cluster.

@@ -19,6 +19,8 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/federation/uplink"
 	"fengsui/node/auth/enrol"
+	"fengsui/node/infra/telemetry"
+	"fengsui/node/site/tree/bandwidth"
 	"fengsui/node/storage/schema"
 )
 
@@ -126,45 +128,33 @@ func (u *UplinkState) blockedClasses() []string {
 	return u.uploader.RefusalReasons()
 }
 
-// runUplinkWhileLeader holds the uplink while this node is the leader and the site has a parent.
-func (t *Tree) runUplinkWhileLeader(ctx context.Context) {
-	for ctx.Err() == nil {
-		leaderChanged := t.Cluster.LeaderWatch()
-		parentChanged := t.Table(schema.TableRegister).Watch()
-		if t.Cluster.IsLeader() && t.Parent() != nil && !t.SendsFiles() {
-			t.holdUplink(ctx)
-			select { // avoids a busy loop if the uplink fails at once
-			case <-ctx.Done():
-			case <-time.After(uplinkRestartDelay):
-			}
-			continue
-		}
-		select {
-		case <-ctx.Done():
-		case <-leaderChanged:
-		case <-parentChanged:
-		}
-	}
+func (t *Tree) openBandwidth() {
+	t.Bandwidth = bandwidth.NewBucket(t.Config.Governor.UploadRate())
+	t.Counter("fengsui_upward_bytes_total", "Bytes of records sent to the parent site.", t.Bandwidth.Taken)
+	t.AddFamily(telemetry.Family{
+		Name: "fengsui_upward_waited_seconds_total",
+		Help: "Time records waited for their turn upward.",
+		Kind: telemetry.Counter,
+		Read: func(emit func(float64, ...string)) { emit(t.Bandwidth.Waited().Seconds()) },
+	})
 }
 
 // uplinkRestartDelay is the pause before a leader recreates the uplink.
 const uplinkRestartDelay = 100 * time.Millisecond
 
-// holdUplink runs the uplink's loops until this node is no longer the leader, the uplink must move to another site, or
-// ctx ends.
-func (t *Tree) holdUplink(ctx context.Context) {
+// holdUplink runs the uplink's loops until the uplink must move to another site, or ctx ends. It does nothing at a site
+// that has no parent, or sends files to it.
+func (t *Tree) holdUplink(ctx context.Context) (next time.Duration, err error) {
+	if t.Parent() == nil || t.SendsFiles() {
+		return 0, nil
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	// The selector chooses the site to connect to: the parent or, after a failover, another site above.
 	route := t.selector.Current()
 	loops, err := t.uplinkLoops(route, cancel)
 	if err != nil {
-		t.Log.Error("the uplink cannot be made", "error", err)
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Second):
-		}
-		return
+		return 0, err
 	}
 	t.Log.Info("this node holds the uplink", "parent", route.Site)
 	var wg sync.WaitGroup
@@ -176,20 +166,11 @@ func (t *Tree) holdUplink(ctx context.Context) {
 			}
 		})
 	}
-	for ctx.Err() == nil {
-		leaderChanged := t.Cluster.LeaderWatch()
-		if !t.Cluster.IsLeader() {
-			break
-		}
-		select {
-		case <-ctx.Done():
-		case <-leaderChanged:
-		}
-	}
-	cancel()
+	<-ctx.Done()
 	wg.Wait()
 	t.Up.set(nil, nil, nil)
 	t.Up.parentCertStream.set(nil)
+	return uplinkRestartDelay, nil
 }
 
 // uplinkLoops creates the loops that run on the leader: the connection, one client for each kind of stream, and the
@@ -217,7 +198,7 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 				lastUpload.set(s)
 			}
 			if kind == link.KindUpload || kind == link.KindObservations {
-				return t.Hooks.Throttle(ctx, s), nil // only bulk data is throttled
+				return t.Bandwidth.Conn(ctx, s), nil // only bulk data is throttled
 			}
 			return s, nil
 		}

@@ -14,6 +14,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/approval"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/cases/archive"
@@ -71,7 +72,7 @@ type Config struct {
 	Directory   Directory
 	Lineage     *topology.Lineage
 	Tree        func() (Tree, error)
-	IsLeader    func() bool
+	Jobs        *background.Runner
 	Restored    func() (time.Time, error) // when the site was last restored; zero if never
 	WaitApplied func(context.Context)     // blocks until this node has applied all of its site's commits
 	ClockOffset func() time.Duration      // offset of this site's clock from its parent's

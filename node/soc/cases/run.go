@@ -7,6 +7,7 @@ import (
 
 	"fengsui/cascade/acts"
 	goroutines "fengsui/federation/task" // task is a type of this package
+	"fengsui/node/infra/background"
 )
 
 const (
@@ -27,61 +28,74 @@ const (
 // archiving the case. A receipt is an event of the case that records the delivery of an earlier event to its
 // recipients.
 func (e *Engine) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	background := goroutines.Group{Stop: cancel}
-	toArchive := make(chan []*caseState, 1)
-	defer background.Wait()
-	defer cancel()
-	background.Go(func() { e.runBackground(ctx, toArchive) })
-	for {
-		changed := e.Log.Ledger.Watch()
-		wait, err := e.runRound(ctx, toArchive)
-		if err != nil && ctx.Err() == nil {
-			e.Log.Logger.Warn("receipts or reminders are held up, and will be tried again", "error", err)
-			wait = leaderPoll
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-changed:
-			<-time.After(min(wait, debounceDelay))
-		case <-time.After(wait):
-		}
+	toArchive := archiveQueue{cases: make(chan []*caseState, 1), filled: make(chan struct{}, 1)}
+	e.Jobs.Run(ctx,
+		background.Job{
+			Name: "send receipts and reminders",
+			Pass: func(ctx context.Context) (time.Duration, error) {
+				wait, err := e.runRound(ctx, toArchive)
+				return max(wait, background.AtOnce), err
+			},
+			EveryNode: true,
+			Watch:     []background.Watch{e.Log.Ledger.Watch},
+			Pause:     debounceDelay,
+			Retry:     goroutines.Backoff{First: leaderPoll / 8, Max: leaderPoll}, // other cases must not wait long
+		},
+		background.Job{
+			Name: "archive cases and link alerts",
+			Pass: func(ctx context.Context) (time.Duration, error) {
+				return idlePoll, e.readJournal(ctx, toArchive)
+			},
+			EveryNode: true,
+			Watch:     []background.Watch{background.OnSignal(toArchive.filled)},
+		},
+	)
+	return nil
+}
+
+// archiveQueue holds one batch of closed cases, and signals its arrival.
+type archiveQueue struct {
+	cases  chan []*caseState
+	filled chan struct{}
+}
+
+// offer drops the batch if another is waiting. Its cases are then retried later.
+func (q archiveQueue) offer(closed []*caseState) {
+	select {
+	case q.cases <- closed:
+	default:
+	}
+	select {
+	case q.filled <- struct{}{}:
+	default:
 	}
 }
 
-// runBackground does the slow work that reads the journal, so that no reminder has to wait while an archive segment is
-// read. The journal is an append-only log that holds the vault, which is the archive of closed cases.
+// readJournal does the slow work that reads the journal, so that no reminder has to wait while an archive segment is
+// read.
 //
-// Each pass updates the index of the vault. It then archives the cases received on toArchive. If there are none, the
-// leader instead links new alerts to open incidents and exercises, and drafts tickets for unclaimed alerts.
-func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseState) {
-	var casesToArchive []*caseState // the cases to archive in this pass
-	for {
-		err := e.Vault.Update(ctx)
-		if err == nil && len(casesToArchive) > 0 {
-			err = e.archiveCases(ctx, casesToArchive)
-		} else if e.IsLeader() {
-			err = errors.Join(err, e.followAlerts(ctx), e.draftTickets(ctx), e.linkExerciseAlerts(ctx))
-		}
-		if err != nil && ctx.Err() == nil {
-			e.Log.Logger.Warn("the archive or the alerts of cases are not up to date, and will be tried again",
-				"error", err)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case casesToArchive = <-toArchive:
-		case <-time.After(idlePoll):
-			casesToArchive = nil
-		}
+// It updates the index of the vault, and then archives the queued cases. If there are none, the leader instead links
+// new alerts to open incidents and exercises, and drafts tickets for unclaimed alerts.
+func (e *Engine) readJournal(ctx context.Context, toArchive archiveQueue) error {
+	var closed []*caseState
+	select {
+	case closed = <-toArchive.cases:
+	default:
 	}
+	err := e.Vault.Update(ctx)
+	if err == nil && len(closed) > 0 {
+		return e.archiveCases(ctx, closed)
+	}
+	if !e.Jobs.IsLeader() {
+		return err
+	}
+	return errors.Join(err, e.followAlerts(ctx), e.draftTickets(ctx), e.linkExerciseAlerts(ctx))
 }
 
 // runRound runs a batch of due jobs, and returns how long to wait before the next round.
-func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (wait time.Duration, err error) {
+func (e *Engine) runRound(ctx context.Context, toArchive archiveQueue) (wait time.Duration, err error) {
 	wait = idlePoll
-	isLeader := e.IsLeader()
+	isLeader := e.Jobs.IsLeader()
 	selected := map[string][]*event{} // by case number, the events of each case that this round handles
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		// The first case in i.queue is the next whose state changes with time.
@@ -129,10 +143,7 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 		}
 	}
 	if len(batch.closed) > 0 {
-		select {
-		case toArchive <- batch.closed:
-		default: // the archiver is busy; these cases are retried later
-		}
+		toArchive.offer(batch.closed)
 	}
 	return 0, errors.Join(err, batch.err, e.runJobs(ctx, &batch))
 }

@@ -21,6 +21,7 @@ import (
 	"fengsui/federation/fsm/fsmtest"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/cases/archive"
 )
@@ -133,7 +134,7 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 		Plans:       library,
 		Directory:   s,
 		Messenger:   s,
-		IsLeader:    func() bool { return true },
+		Jobs:        &background.Runner{},
 		WaitApplied: func(context.Context) {},
 		ClockOffset: func() time.Duration { return 0 },
 		Mask:        strings.NewReplacer("13812345678", "138****5678").Replace,

@@ -11,6 +11,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/chinatime"
 	"fengsui/node/auth/user"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
@@ -228,7 +229,7 @@ func (c alertClass) groupMessage(g *triage.Group) notify.Message {
 	// body builds the text in one language, from the words for "attacker" and "victim" and the outcome in that
 	// language.
 	body := func(attacker, victim, outcome string) string {
-		words := []string{g.First.In(duty.Zone).Format("01-02 15:04"), g.Origin.String()}
+		words := []string{g.First.In(chinatime.Zone()).Format("01-02 15:04"), g.Origin.String()}
 		if g.Attacker != "" {
 			words = append(words, attacker+" "+g.Attacker)
 		}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/chinatime"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/paging"
 	"fengsui/node/soc/directory"
@@ -118,9 +119,9 @@ type Overview struct {
 // DutyOverview returns the current and the next watch, together with the watches and notes of the week that contains
 // within. A zero time selects the current week.
 func (svc *Service) DutyOverview(within time.Time) (overview Overview, err error) {
-	t := cmp.Or(within, time.Now()).In(duty.Zone)
+	t := cmp.Or(within, time.Now()).In(chinatime.Zone())
 	daysSinceMonday := (int(t.Weekday()) + 6) % 7
-	overview.Monday = time.Date(t.Year(), t.Month(), t.Day()-daysSinceMonday, 0, 0, 0, 0, duty.Zone)
+	overview.Monday = time.Date(t.Year(), t.Month(), t.Day()-daysSinceMonday, 0, 0, 0, 0, chinatime.Zone())
 	nextMonday := overview.Monday.AddDate(0, 0, 7)
 	var errNow, errNext, errWatches, errRoster, errNotes error
 	overview.Now, errNow = svc.Duty.At(time.Now())
@@ -171,7 +172,7 @@ func (svc *Service) notifyFailingChannels(ctx context.Context) error {
 	for _, s := range channels {
 		if name := s.Channel.ID; s.Error != "" && !s.Channel.Off {
 			err = errors.Join(err, svc.Notifier.Send(ctx, notify.Message{
-				Key:   "broken/" + name + time.Now().In(duty.Zone).Format("/20060102"),
+				Key:   "broken/" + name + time.Now().In(chinatime.Zone()).Format("/20060102"),
 				Kind:  notify.KindDuty,
 				To:    []notify.Address{{Post: duty.Officer}},
 				Title: notify.Text{ZH: "通道发不出去：" + name, EN: "The channel " + name + " fails"},

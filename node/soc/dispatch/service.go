@@ -12,6 +12,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/user"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
@@ -29,7 +30,7 @@ type Config struct {
 	Name     string // the site's display name
 	Tree     *topology.Lineage
 	Docs     *docstore.Store
-	IsLeader func() bool
+	Jobs     *background.Runner
 	Plan     func() (*plan.Plan, error)
 	Accounts func() ([]user.Account, error)
 	Logger   *slog.Logger
@@ -112,72 +113,51 @@ func (svc *Service) accountsByGroup() map[string][]string {
 	return members
 }
 
-const tickInterval = time.Second
+const (
+	tickInterval  = time.Second
+	maxRetryDelay = 5 * time.Second // short, because people wait for notices
+)
 
-// Run runs two loops until ctx ends. The first passes the directory's addresses to Config.SetAddresses whenever the
-// directory changes. The second runs the site's background tasks while this node is the leader.
+// Run runs the background jobs until ctx ends. Every node passes the directory's addresses to Config.SetAddresses. The
+// leader delivers notices, notifies the duty officer of unassigned alerts, warns of gaps in the roster and of failing
+// notification channels, and synchronizes the directory with other sites.
 func (svc *Service) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	group := task.Group{Stop: cancel}
 	var lastPublished *directory.View
-	group.Go(func() {
-		svc.runPeriodically(ctx, "read whose addresses are", tickInterval, func(context.Context) error {
-			v, err := svc.Directory.View()
-			if err == nil && v != lastPublished {
-				lastPublished = v
-				svc.cfg.SetAddresses(v.Addresses())
-			}
-			return err
-		})
-	})
-	group.Go(func() {
-		for task.Sleep(ctx, tickInterval) {
-			if svc.cfg.IsLeader() {
-				svc.runLeaderTasks(ctx)
-			}
+	publishAddresses := func(context.Context) error {
+		v, err := svc.Directory.View()
+		if err == nil && v != lastPublished {
+			lastPublished = v
+			svc.cfg.SetAddresses(v.Addresses())
 		}
-	})
-	group.Wait()
+		return err
+	}
+	newJob := func(name string, interval time.Duration, work func(context.Context) error) background.Job {
+		return background.Job{
+			Name:  name,
+			Pass:  background.Every(interval, work),
+			Begin: svc.cfg.Docs.WaitApplied, // avoids resending what the previous leader has sent
+			Retry: task.Backoff{First: tickInterval, Max: maxRetryDelay},
+		}
+	}
+	deliver := newJob("deliver notices", tickInterval, svc.Notifier.Run)
+	deliver.Continuous = true
+	var watcher alertWatcher
+	callOfficer := newJob("notify of unassigned alerts", tickInterval, watcher.poll)
+	callOfficer.Begin = func(ctx context.Context) {
+		watcher = alertWatcher{Service: svc}
+		svc.cfg.Docs.WaitApplied(ctx)
+	}
+	svc.cfg.Jobs.Run(ctx, deliver, callOfficer,
+		newJob("notify of gaps in the roster", time.Minute, svc.notifyRosterGaps),
+		newJob("notify of failing channels", time.Minute, svc.notifyFailingChannels),
+		newJob("synchronize the directory", tickInterval, svc.syncDirectory),
+		background.Job{
+			Name:      "load the addresses of assets",
+			Pass:      background.Every(tickInterval, publishAddresses),
+			EveryNode: true,
+		},
+	)
 	return nil
-}
-
-// runLeaderTasks runs the leader's periodic tasks until this node loses the leadership or ctx ends. The tasks deliver
-// notices, notify the duty officer of unassigned alerts, warn of gaps in the roster and of failing notification
-// channels, and synchronize the directory with other sites.
-func (svc *Service) runLeaderTasks(ctx context.Context) {
-	ctx, cancel := context.WithCancel(ctx)
-	tasks := task.Group{Stop: cancel}
-	defer tasks.Wait()
-	defer cancel()
-	svc.cfg.Docs.WaitApplied(ctx) // avoids resending notices that the previous leader delivered
-	tasks.Go(func() { svc.runPeriodically(ctx, "deliver notices", tickInterval, svc.Notifier.Run) })
-	tasks.Go(func() { svc.runPeriodically(ctx, "call for alerts", tickInterval, (&alertWatcher{Service: svc}).poll) })
-	tasks.Go(func() { svc.runPeriodically(ctx, "tell of gaps in the roster", time.Minute, svc.notifyRosterGaps) })
-	tasks.Go(func() { svc.runPeriodically(ctx, "tell of channels that fail", time.Minute, svc.notifyFailingChannels) })
-	tasks.Go(func() { svc.runPeriodically(ctx, "file the directory", tickInterval, svc.syncDirectory) })
-	for svc.cfg.IsLeader() {
-		if !task.Sleep(ctx, tickInterval) {
-			return
-		}
-	}
-}
-
-// runPeriodically calls fn every interval until ctx ends. It logs a warning for the first of consecutive failures.
-// description completes the warning "cannot … now".
-func (svc *Service) runPeriodically(
-	ctx context.Context, description string, interval time.Duration, fn func(context.Context) error,
-) {
-	for failing := false; ; {
-		err := fn(ctx)
-		if err != nil && !failing && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("cannot "+description+" now, and will go on trying", "error", err)
-		}
-		failing = err != nil
-		if !task.Sleep(ctx, interval) {
-			return
-		}
-	}
 }
 
 // syncDirectory copies the directory entries that the sites below have reported (Collect), and reports this site's

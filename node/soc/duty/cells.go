@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/chinatime"
 	"fengsui/node/soc/directory"
 )
 
@@ -157,8 +158,8 @@ func parseDay(text string, near time.Time, followsDate bool) (time.Time, error) 
 		return time.Time{}, errors.New("write the date like 2027-01-04 or 1月4日")
 	case m == nil:
 		// No short form matched, so parse a complete date. It must not include a time of day.
-		d, err := document.ParseDate(strings.TrimSpace(text), Zone)
-		if err == nil && d.In(Zone).Format("15:04") != "00:00" {
+		d, err := document.ParseDate(strings.TrimSpace(text), chinatime.Zone())
+		if err == nil && d.In(chinatime.Zone()).Format("15:04") != "00:00" {
 			err = errors.New("put the time of day in the column of hours (时间)")
 		}
 		// Return the start of that day in Zone, the time zone of the rosters.
@@ -172,7 +173,7 @@ func parseDay(text string, near time.Time, followsDate bool) (time.Time, error) 
 	// Choose the year that puts the date closest to near.
 	var best time.Time
 	for year := near.Year() - 1; year <= near.Year()+1; year++ {
-		t := time.Date(year, time.Month(month), dayOfMonth, 0, 0, 0, 0, Zone)
+		t := time.Date(year, time.Month(month), dayOfMonth, 0, 0, 0, 0, chinatime.Zone())
 		if best.IsZero() || t.Sub(near).Abs() < best.Sub(near).Abs() {
 			best = t
 		}

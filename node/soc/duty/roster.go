@@ -26,9 +26,6 @@ const (
 // Posts lists the posts in the order in which a roster prints them.
 func Posts() []string { return []string{Leader, Officer, Analyst, Backup} }
 
-// Zone is the time zone of rosters: Beijing time, regardless of the node's own zone.
-var Zone = chinatime.Zone()
-
 const (
 	day        = 24 * time.Hour
 	rostersMax = 1000
@@ -72,7 +69,7 @@ type storedSwap struct {
 }
 
 func swapID(start time.Time, post string) string {
-	return start.In(Zone).Format("2006-01-02 15:04 ") + post
+	return start.In(chinatime.Zone()).Format("2006-01-02 15:04 ") + post
 }
 
 // Watch is one occurrence of a shift, on one day.
@@ -124,11 +121,11 @@ func New(s *docstore.Store, people func() (*directory.View, error)) *Service {
 	}
 }
 
-func formatDate(t time.Time) string { return t.In(Zone).Format(time.DateOnly) }
+func formatDate(t time.Time) string { return t.In(chinatime.Zone()).Format(time.DateOnly) }
 
 // timeAt returns a time of day on a date, or zero if either is invalid.
 func timeAt(date, timeOfDay string) time.Time {
-	t, _ := time.ParseInLocation("2006-01-02 15:04", date+" "+timeOfDay, Zone)
+	t, _ := time.ParseInLocation("2006-01-02 15:04", date+" "+timeOfDay, chinatime.Zone())
 	return t
 }
 

@@ -11,6 +11,7 @@ import (
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/chinatime"
 )
 
 // Fault is an error in a row of a roster table.
@@ -198,12 +199,12 @@ func (r *rowReader) readDays(e *entry) (field string, err error) {
 	if e.weekdays == 0 && weekdayCell != "" {
 		// A spreadsheet may repeat the date in the weekday column, and format it as a weekday. That is accepted in a
 		// row with a single date.
-		d, err := document.ParseDate(weekdayCell, Zone)
+		d, err := document.ParseDate(weekdayCell, chinatime.Zone())
 		singleDate := dates != "" && r.cells["until"] == "" && !strings.ContainsAny(normalizeRange(dates), "~、,")
 		if err != nil || !singleDate {
 			return "weekday", errors.New("write weekdays like 周一, 周一至周五 or 周六、周日")
 		}
-		e.weekdays = weekdayOf(d.In(Zone))
+		e.weekdays = weekdayOf(d.In(chinatime.Zone()))
 	}
 	// The date column may hold weekdays instead of dates.
 	if set := parseNamedWeekdays(dates); set != 0 && weekdayCell == "" {

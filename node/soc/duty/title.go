@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/chinatime"
 )
 
 var (
@@ -62,7 +63,7 @@ func (t *titleMonth) referenceTime(fallback time.Time) time.Time {
 	if t.year == 0 {
 		return fallback
 	}
-	return time.Date(t.year, time.Month(t.month), 1, 0, 0, 0, 0, Zone)
+	return time.Date(t.year, time.Month(t.month), 1, 0, 0, 0, 0, chinatime.Zone())
 }
 
 // addMonth prefixes the month to a cell that has only the day. It fails if the day is lower than the previous one,

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"fengsui/federation/task"
-	"fengsui/node/soc/duty"
+	"fengsui/internal/chinatime"
 	"fengsui/node/soc/notify/gateway"
 )
 
@@ -336,7 +336,7 @@ func (s *snapshot) gatewayMessage(site string, dd dueDelivery) gateway.Message {
 		ID:     fmt.Sprintf("%s-%d-%d", notice.ID, dd.round, dd.delivery),
 		Site:   site,
 		Kind:   notice.Kind,
-		At:     notice.At.In(duty.Zone),
+		At:     notice.At.In(chinatime.Zone()),
 		Urgent: notice.Urgent,
 		Drill:  notice.Drill,
 	}

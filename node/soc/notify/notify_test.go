@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/soc/directory/directorytest"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify/gateway"
@@ -98,7 +99,7 @@ func story(t *testing.T, play func(*room), gateways ...gateway.Gateway) {
 			}
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			r.posted = append(r.posted, time.Now().In(duty.Zone).Format("15:04:05 ")+l.To[0].Name+" "+l.Text)
+			r.posted = append(r.posted, time.Now().In(chinatime.Zone()).Format("15:04:05 ")+l.To[0].Name+" "+l.Text)
 			return nil
 		}
 		r.lead()

@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify/gateway"
 	"fengsui/node/soc/notify/gateway/gatewaytest"
@@ -39,7 +40,7 @@ func inGroup(t *testing.T, kind string, play func(*group)) {
 				g.refused++
 				return fmt.Errorf("%w: errcode %d", gateway.ErrRateLimited, code)
 			}
-			g.posted = append(g.posted, time.Now().In(duty.Zone).Format("15:04:05 ")+l.Text)
+			g.posted = append(g.posted, time.Now().In(chinatime.Zone()).Format("15:04:05 ")+l.Text)
 			return nil
 		}
 		g.lead()

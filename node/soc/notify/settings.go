@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"fengsui/node/soc/duty"
+	"fengsui/internal/chinatime"
 	"fengsui/node/soc/notify/gateway"
 	"fengsui/node/storage/docstore"
 )
@@ -116,7 +116,7 @@ func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	const day = 24 * time.Hour
 	end := sinceMidnight(r.QuietUntil)
 	start := sinceMidnight(r.QuietFrom)
-	timeOfDay := sinceMidnight(now.In(duty.Zone).Format("15:04"))
+	timeOfDay := sinceMidnight(now.In(chinatime.Zone()).Format("15:04"))
 	quietLength := (end - start + day) % day
 	untilEnd := (end - timeOfDay + day) % day
 	// quietLength is the length of the quiet hours, and untilEnd is the time from now until they next end. Both wrap

@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"fengsui/cascade/acts"
+	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
 	"fengsui/node/site/policy"
 )
 
@@ -42,7 +44,7 @@ type Publisher interface {
 type Orders struct {
 	Log       *acts.Log
 	Publisher Publisher
-	IsLeader  func() bool // only the leader issues documents
+	Jobs      *background.Runner
 
 	logPosition     uint64
 	staleGroups     map[ID]bool  // alert groups whose acts must be read again
@@ -53,7 +55,7 @@ type Orders struct {
 	tree            *topology.Document // the hierarchy of sites when the active orders were selected
 }
 
-// ordersPollInterval is how often Run checks for expired orders and for leadership, and retries a failed issue.
+// ordersPollInterval is how often Run checks for expired orders, and the longest delay of a retry.
 const ordersPollInterval = 5 * time.Second
 
 // compareInterval is how often Run reads the issued documents again through Publisher.Issued. After this site was
@@ -69,24 +71,20 @@ func (o *Orders) Run(ctx context.Context) error {
 	o.staleGroups = map[ID]bool{}
 	o.active = map[ID][]Act{}
 	o.issued = map[Document]string{}
-	o.issuedReadAt = time.Time{}
-	for {
-		// The ledger is the site's replicated state, which holds the log. Watch it before reading, so that no change is
-		// missed.
-		changed := o.Log.Ledger.Watch()
-		if !o.IsLeader() {
-			o.issuedReadAt = time.Time{}
-		} else if err := o.publish(ctx); err != nil && ctx.Err() == nil {
-			o.issuedReadAt = time.Time{}
-			o.Log.Logger.Warn("blocks and suppressions wait to be issued", "error", err)
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-changed:
-		case <-time.After(ordersPollInterval):
-		}
-	}
+	o.Jobs.Run(ctx, background.Job{
+		Name: "issue blocks and suppressions",
+		Pass: func(ctx context.Context) (time.Duration, error) {
+			err := o.publish(ctx)
+			if err != nil {
+				o.issuedReadAt = time.Time{}
+			}
+			return ordersPollInterval, err
+		},
+		Begin: func(context.Context) { o.issuedReadAt = time.Time{} },
+		Watch: []background.Watch{o.Log.Ledger.Watch},
+		Retry: task.Backoff{First: 200 * time.Millisecond, Max: ordersPollInterval},
+	})
+	return nil
 }
 
 // publish renders the active orders as documents and issues those that have changed.

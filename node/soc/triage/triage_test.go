@@ -19,6 +19,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
 	"fengsui/node/site/policy"
 )
 
@@ -180,7 +181,7 @@ func TestOrdersComeAndGo(t *testing.T) {
 		o, ctx := newOffice(t), t.Context()
 		var running sync.WaitGroup
 		running.Go(func() {
-			_ = (&Orders{Log: o.cfg.Log, Publisher: o, IsLeader: func() bool { return true }}).Run(ctx)
+			_ = (&Orders{Log: o.cfg.Log, Publisher: o, Jobs: &background.Runner{}}).Run(ctx)
 		})
 		t.Cleanup(running.Wait)
 		expect := func(kind, want string) {
@@ -297,7 +298,7 @@ func TestABlockGoesWithAMovedCounty(t *testing.T) {
 			Logger: o.cfg.Log.Logger,
 		}
 		go func() {
-			_ = (&Orders{Log: other, Publisher: o, IsLeader: func() bool { return true }}).Run(t.Context())
+			_ = (&Orders{Log: other, Publisher: o, Jobs: &background.Runner{}}).Run(t.Context())
 		}()
 		for _, place := range []topology.Place{{Parent: city, Backup: other.Site}, {Parent: other.Site}} {
 			tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{county: place}})

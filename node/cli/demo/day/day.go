@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"time"
 
-	"fengsui/capture/logs"
 	"fengsui/capture/packettest"
+	"fengsui/internal/chinatime"
 )
 
 //go:embed day.rules
@@ -116,7 +116,7 @@ func (s *Site) PastDay(now time.Time) *Traces {
 		// episode's end.
 		t.packets.Now = at
 		s.addEpisode(t, s.pickEpisode(now.Sub(at) < recent))
-		episodesPerHour := s.perHour * activityByHour[at.In(logs.China()).Hour()]
+		episodesPerHour := s.perHour * activityByHour[at.In(chinatime.Zone()).Hour()]
 		jitter := 0.2 + 1.6*s.rng.Float64() // between 0.2 and 1.8, so 1 on average
 		gapHours := jitter / episodesPerHour
 		at = t.packets.Now.Add(time.Duration(gapHours * float64(time.Hour)))

@@ -6,8 +6,8 @@ import (
 	"net/netip"
 	"time"
 
-	"fengsui/capture/logs"
 	"fengsui/capture/packet"
+	"fengsui/internal/chinatime"
 )
 
 // episode is one simulated connection from outside. Those that episodes returns are attacks that fail, which the rules
@@ -125,5 +125,6 @@ func (s *Site) addConnection(t *Traces, from, to netip.Addr, e episode, status s
 		"HTTP/1.1 %s\r\nServer: nginx\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", status, len(page),
 		page))
 	t.Access = fmt.Appendf(t.Access, "%s - - [%s] \"%s HTTP/1.1\" %.3s %d \"-\" %q\n",
-		from, t.packets.Now.In(logs.China()).Format("02/Jan/2006:15:04:05 -0700"), e.request, status, len(page), agent)
+		from, t.packets.Now.In(chinatime.Zone()).Format("02/Jan/2006:15:04:05 -0700"), e.request, status, len(page),
+		agent)
 }

@@ -20,11 +20,11 @@ import (
 	"fengsui/node/feature/agent/integrity"
 	"fengsui/node/feature/agent/protocol"
 	"fengsui/node/infra/resident"
+	"fengsui/node/infra/resources"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/collector"
 	"fengsui/node/siem/enforce"
-	"fengsui/node/siem/sensor/governor"
 )
 
 // These are the shares of its host's resources that an agent may use. They are set by section 6.1 of the LD/T standard,
@@ -117,10 +117,10 @@ func agentInputs(files string, journal bool) (inputs []collector.Input, err erro
 	return inputs, nil
 }
 
-// setMemoryLimit sets the Go runtime's soft memory limit to maxMemoryPercent of the host's memory. governor.Self
+// setMemoryLimit sets the Go runtime's soft memory limit to maxMemoryPercent of the host's memory. resources.Self
 // returns a function that measures this process and its host.
 func setMemoryLimit() {
-	if host, err := governor.Self()(); err == nil { // if the memory size is unknown, there is no limit
+	if host, err := resources.Self()(); err == nil { // if the memory size is unknown, there is no limit
 		debug.SetMemoryLimit(int64(host.Memory / 100 * maxMemoryPercent))
 	}
 }

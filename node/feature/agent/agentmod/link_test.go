@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"fengsui/node/siem/sensor/governor"
+	"fengsui/node/infra/resources"
 )
 
 func TestAgentSendsAtMostATenthOfItsLink(t *testing.T) {
@@ -26,7 +26,7 @@ func TestAgentSendsAtMostATenthOfItsLink(t *testing.T) {
 }
 
 func TestAgentLimitsItselfToATwentiethOfTheMemory(t *testing.T) {
-	host, err := governor.Self()()
+	host, err := resources.Self()()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,6 +18,7 @@ import (
 	"fengsui/analyze/engine"
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/internal/chinatime"
 	"fengsui/node/siem/behavior"
 	"fengsui/node/siem/offline/sigma"
 )
@@ -220,7 +221,7 @@ func parseTime(date, timeOfDay string) (time.Time, error) {
 		if text == "" {
 			continue
 		}
-		d, err := document.ParseDate(text, logs.China())
+		d, err := document.ParseDate(text, chinatime.Zone())
 		// Accept a date with a time of day. Also accept a spreadsheet's five-digit day number, which means midnight.
 		// Any other plain date is refused below.
 		isSerialNumber := len(text) == 5 && !strings.ContainsAny(text, "-/.年")
@@ -232,7 +233,7 @@ func parseTime(date, timeOfDay string) (time.Time, error) {
 		} else {
 			// The text is not a date of a kind that documents use. Try the time formats of log headers, one of which
 			// must match the whole text.
-			at, _, size := logs.ReadTime([]byte(text), time.Now(), logs.China())
+			at, _, size := logs.ReadTime([]byte(text), time.Now(), chinatime.Zone())
 			if size == len(text) && !isAmbiguousDate(text) {
 				return at, nil
 			}
@@ -241,7 +242,7 @@ func parseTime(date, timeOfDay string) (time.Time, error) {
 	}
 	// Both columns are empty, so return the error for an empty date.
 	if firstErr == nil {
-		_, firstErr = document.ParseDate("", logs.China())
+		_, firstErr = document.ParseDate("", chinatime.Zone())
 	}
 	return time.Time{}, firstErr
 }

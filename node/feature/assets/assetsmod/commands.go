@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/analyze/asset"
+	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 	"fengsui/node/feature/assets"
 	"fengsui/node/feature/assets/assettext"
@@ -16,7 +17,6 @@ import (
 	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/directory"
-	"fengsui/node/soc/duty"
 	"fengsui/node/soc/triage"
 )
 
@@ -171,7 +171,7 @@ rate is probes per second.
 			return func(ctx context.Context, c *api.Client) error {
 				// The authorisation lasts until the end of its last day, which defaults to 30 days from now.
 				lastDay, err := time.ParseInLocation(time.DateOnly,
-					cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), duty.Zone)
+					cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), chinatime.Zone())
 				if err != nil {
 					return command.Usagef("--until %q is not a date like 2027-06-30", *until)
 				}

@@ -96,7 +96,7 @@ func (m *Module) open(h *module.Host) error {
 		Tree:         &m.Lineage,
 		Observations: m.Observations, // the store that holds the machines
 		Directory:    m.dispatch.Service.Directory,
-		IsLeader:     m.Cluster.IsLeader,
+		Jobs:         m.Jobs,
 		Logger:       m.Log.With("part", "assets"),
 		Docs:         m.Documents(),
 		// Registers are the logbooks that the emergency plan requires, such as that of network admissions. The case

@@ -74,7 +74,7 @@ func (m *Module) open(h *module.Host) error {
 		Directory:     m.dispatch.Service.Directory.View,
 		Zones:         m.enrich.Zones,
 		Docs:          m.Documents(),
-		IsLeader:      m.Cluster.IsLeader,
+		Jobs:          m.Jobs,
 		Logger:        m.Log.With("part", "clouds"),
 		SetDetector:   func(d engine.Detector) { m.detection.Rules.Use("clouds", d) },
 		AddSightings:  m.assets.Service.AddSightings,

@@ -70,7 +70,7 @@ func (m *Module) open(h *module.Host) error {
 		Hosts:        m.assets.Hosts,
 		FlushHosts:   m.assets.Service.Hosts.Flush,
 		Notifier:     m.dispatch.Service.Notifier,
-		IsLeader:     m.Cluster.IsLeader,
+		Jobs:         m.Jobs,
 		Raise:        m.Alerts.Raise,
 		WaitApplied:  m.WaitApplied,
 		WatchLedger:  m.records.Reader.Watch,
@@ -87,8 +87,6 @@ func (m *Module) open(h *module.Host) error {
 		func() uint64 { return uint64(svc.RecordCount()) })
 	m.Counter("fengsui_compromise_refused_total",
 		"Findings about hosts beyond the site's or their sender's limit, and invalid records from sites below.", svc.Refused)
-	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
-	// time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "compromised hosts",
 		Order:   232,

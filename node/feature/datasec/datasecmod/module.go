@@ -75,9 +75,9 @@ func (m *Module) open(h *module.Host) (err error) {
 		Observations: m.Observations, // the replicated store for the data assets found and the scan results
 		Tree:         &m.Lineage,     // the hierarchy of sites
 		// Local folders may be scanned only below these directories.
-		Mounts:   []string{"/mnt", "/media"},
-		IsLeader: m.Cluster.IsLeader,
-		Logger:   m.Log.With("part", "data"),
+		Mounts: []string{"/mnt", "/media"},
+		Jobs:   m.Jobs,
+		Logger: m.Log.With("part", "data"),
 		// The catalogue observes API traffic through a detector, which is installed under the name datasec.Detector.
 		SetDetector:    func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) },
 		Raise:          m.Alerts.Raise,
@@ -99,8 +99,6 @@ func (m *Module) open(h *module.Host) (err error) {
 		m.Catalog.Unread.Load)
 	// The catalogue applies the policies that define the classes of data.
 	m.policy.Handle(policy.KindClasses, m.Catalog)
-	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
-	// time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "data",
 		Order:   360,

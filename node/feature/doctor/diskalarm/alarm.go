@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/federation/task"
+	"fengsui/internal/chinatime"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
 )
@@ -37,7 +38,7 @@ func (a *Alarm) Run(ctx context.Context) error {
 // message builds the notification. Its key includes the date, and the notifier sends each key only once.
 func message(name string, used float64, now time.Time) notify.Message {
 	return notify.Message{
-		Key:  "disk/" + name + now.In(duty.Zone).Format("/20060102"),
+		Key:  "disk/" + name + now.In(chinatime.Zone()).Format("/20060102"),
 		Kind: notify.KindDuty,
 		To:   []notify.Address{{Post: duty.Officer}},
 		Link: "/situation",

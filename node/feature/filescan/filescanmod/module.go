@@ -62,8 +62,6 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Counter("fengsui_files_missed_total", "Files that were to be judged and were not.", m.Service.Missed.Load)
 	// The service receives its file detection rules as policies of this kind.
 	m.policy.Handle(policy.KindTraits, m.Service)
-	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
-	// time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "files",
 		Order:   320,

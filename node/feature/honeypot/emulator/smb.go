@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf16"
+
+	"fengsui/internal/strutil"
 )
 
 // Constants from [MS-SMB2] and [MS-NLMP].
@@ -95,7 +97,7 @@ func (s *session) smbResponse(request []byte) (status uint32, body []byte) {
 		return s.smbLogin(request)
 	case smbTreeConnect:
 		// The share's path follows the request's fixed part of 8 bytes.
-		s.record(Command, "open "+decodeUTF16(request[min(smbHeaderBytes+8, len(request)):]), "denied")
+		s.record(Command, "open "+strutil.DecodeUTF16LE(request[min(smbHeaderBytes+8, len(request)):]), "denied")
 	}
 	return statusDenied, []byte(smbErrorBody)
 }
@@ -172,15 +174,7 @@ func ntlmField(message []byte, at int) string {
 		return ""
 	}
 	text := message[min(le.Uint32(message[at+4:]), uint32(len(message))):]
-	return decodeUTF16(text[:min(int(le.Uint16(message[at:])), len(text))])
-}
-
-func decodeUTF16(wide []byte) string {
-	units := make([]uint16, len(wide)/2)
-	for i := range units {
-		units[i] = le.Uint16(wide[2*i:])
-	}
-	return string(utf16.Decode(units))
+	return strutil.DecodeUTF16LE(text[:min(int(le.Uint16(message[at:])), len(text))])
 }
 
 // pack concatenates the little-endian encodings of fields.

@@ -46,7 +46,7 @@ func (m *Module) open(h *module.Host) error {
 		Docs:         m.Documents(),
 		Observations: m.Observations,
 		Memory:       childMemoryBytes,
-		IsLeader:     m.Cluster.IsLeader,
+		Jobs:         m.Jobs,
 		LookupAsset:  m.dispatch.LookupAddress,
 		Raise:        m.Alerts.Raise,
 		Notify:       m.dispatch.Service.Notifier.Send,
@@ -66,8 +66,6 @@ func (m *Module) open(h *module.Host) error {
 		m.svc.DroppedCount.Load)
 	// After a restore, Move reassigns the honeypots of the lost node to the restored node.
 	m.TakeOver = append(m.TakeOver, m.svc.Move)
-	// Services start in ascending Order and stop in reverse, and Why gives the reason for this Order. Budget is the
-	// time that Run has to return at shutdown. Restart allows Run to be called again after a panic.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "decoys",
 		Order:   410,

@@ -19,6 +19,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/threatintel"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/docstore"
 )
@@ -89,12 +90,11 @@ type Config struct {
 	Trust  journal.Verifier
 	Logger *slog.Logger
 
-	IsLeader      func() bool
-	LeaderChanged func() <-chan struct{}
-	Parent        func() string                   // "" at the top site
-	Children      func() ([]identity.Site, error) // the approved direct children
-	Mask          func(string) string             // hides personal data in a text that leaves the site
-	Raise         func(*alert.Alert)
+	Jobs     *background.Runner
+	Parent   func() string                   // "" at the top site
+	Children func() ([]identity.Site, error) // the approved direct children
+	Mask     func(string) string             // hides personal data in a text that leaves the site
+	Raise    func(*alert.Alert)
 	// Issue issues a policy to the sites below. Report tells an issuing site whether its policy was applied here.
 	Issue  func(context.Context, issue.Draft) (*wire.Document, error)
 	Report func(context.Context, ...issue.Report) error
@@ -183,10 +183,10 @@ func (l *leader) runIfChanged(step string, inputs any, run func() error) error {
 	return err
 }
 
-// work runs one round. It fills the outbox and sends it upward, and collects the reports from below. It then adopts the
+// runRound fills the outbox and sends it upward, and collects the reports from below. It then adopts the
 // reported items that meet the site's rules, and publishes the result to the sites below.
-func (l *leader) work(ctx context.Context) error {
-	return errors.Join(
+func (l *leader) runRound(ctx context.Context) (next time.Duration, err error) {
+	return expiryCheckInterval, errors.Join(
 		l.gatherMarked(ctx), l.gatherFindings(ctx), l.gatherVerdicts(ctx), l.send(ctx),
 		l.collect(ctx, indicatorKind), l.collect(ctx, lessonKind), l.applyRules(ctx), l.publish(ctx),
 	)
@@ -204,52 +204,29 @@ func expiryCheckTick() int64 { return time.Now().UnixNano() / int64(expiryCheckI
 // Run performs the sharing work until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	l := &leader{Service: s, positions: map[string]uint64{}, lastInputs: map[string]any{}}
-	retry := task.Backoff{First: 200 * time.Millisecond, Max: expiryCheckInterval}
 	// reported holds, for each policy, the last status that was sent to its issuer.
 	reported := map[issue.Key]issue.Report{}
-	failing := false // whether the previous round failed; only the first failure in a row is logged
-	for ctx.Err() == nil {
-		leaderChanged := s.cfg.LeaderChanged()
-		policiesChanged := s.cfg.Policies.Ledger.WatchTopic(issue.TopicDocuments)
-		// These channels stay nil unless this node is the leader, so that they never wake a follower.
-		var recordsChanged, docStoreChanged, intelChanged, verdictsChanged, treeChanged, policyStateChanged <-chan struct{}
-		// Every node tells the issuing sites whether it has applied their policies. The channel policiesChanged is
-		// replaced whenever a policy changes. Passing it as the input therefore repeats the step only after a change.
-		err := l.runIfChanged("acknowledge", policiesChanged, func() error { return s.acknowledge(ctx, reported) })
-		if s.cfg.IsLeader() {
-			// The records, the document store and the policies each have a ledger that is watched separately.
-			recordsChanged = s.cfg.Ledger.Watch()
-			docStoreChanged = s.cfg.Docs.Ledger.Watch()
-			intelChanged = s.cfg.Intel.Changed()
-			verdictsChanged = s.cfg.Triage.Changed()
-			treeChanged = s.cfg.Tree.Changed()
-			// Unlike policiesChanged, this also signals a change in whether a site or node has applied a policy.
-			policyStateChanged = s.cfg.Policies.Ledger.Watch()
-			err = errors.Join(err, l.work(ctx))
-		}
-		// ErrChanged is only a conflict with a concurrent write, so the round is retried without a warning.
-		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, docstore.ErrChanged) {
-			s.cfg.Logger.Warn("intelligence sharing failed and will be retried", "error", err)
-		}
-		pause := expiryCheckInterval
-		failing = err != nil
-		if failing {
-			pause = retry.Next()
-		} else {
-			retry.Reset()
-		}
-		select {
-		case <-ctx.Done():
-		case <-leaderChanged:
-		case <-policiesChanged:
-		case <-recordsChanged:
-		case <-docStoreChanged:
-		case <-intelChanged:
-		case <-verdictsChanged:
-		case <-treeChanged:
-		case <-policyStateChanged:
-		case <-time.After(pause):
-		}
-		task.Sleep(ctx, minRoundInterval)
-	}
+	retry := task.Backoff{First: 200 * time.Millisecond, Max: expiryCheckInterval}
+	s.cfg.Jobs.Run(ctx,
+		background.Job{
+			Name:      "report applied sharing policies",
+			Pass:      func(ctx context.Context) (time.Duration, error) { return 0, s.acknowledge(ctx, reported) },
+			EveryNode: true,
+			Watch: []background.Watch{
+				func() <-chan struct{} { return s.cfg.Policies.Ledger.WatchTopic(issue.TopicDocuments) },
+			},
+			Pause: minRoundInterval,
+			Retry: retry,
+		},
+		background.Job{
+			Name: "share intelligence",
+			Pass: l.runRound,
+			Watch: []background.Watch{
+				s.cfg.Ledger.Watch, s.cfg.Docs.Ledger.Watch, s.cfg.Policies.Ledger.Watch,
+				s.cfg.Intel.Changed, s.cfg.Triage.Changed, s.cfg.Tree.Changed,
+			},
+			Pause: minRoundInterval,
+			Retry: retry,
+		},
+	)
 }

@@ -41,12 +41,10 @@ func (m *Module) open(h *module.Host) error {
 		Docs:     m.Documents(),
 		Policies: policyAdapter{m},
 		Import:   m.intel.Service.Import,
-		IsLeader: m.Cluster.IsLeader,
+		Jobs:     m.Jobs,
 		Raise:    m.Alerts.Raise,
 		Logger:   m.Log.With("part", "updates"),
 	})
-	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
-	// time allowed for stopping. Restart lets Run be called again after a panic.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "updates",
 		Order:   310,

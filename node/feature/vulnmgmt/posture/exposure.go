@@ -120,7 +120,7 @@ func (svc *Service) filterOf(ctx context.Context, q Query) (filter exposureFilte
 	return filter, nil
 }
 
-func containsAny(sorted []string, texts ...string) bool {
+func includesOneOf(sorted []string, texts ...string) bool {
 	return slices.ContainsFunc(texts, func(text string) bool {
 		_, found := slices.BinarySearch(sorted, text)
 		return found && text != ""
@@ -131,8 +131,8 @@ func containsAny(sorted []string, texts ...string) bool {
 // addresses must be among the detectors, or its message must name one of the numbers.
 func (f exposureFilter) matchesAlert(g *triage.Group) bool {
 	const maxNumbersInMessage = 8
-	return containsAny(f.detectors, g.Rule, g.Indicator, g.Source, g.Target) ||
-		containsAny(f.numbers, publicNumber.FindAllString(g.Msg, maxNumbersInMessage)...)
+	return includesOneOf(f.detectors, g.Rule, g.Indicator, g.Source, g.Target) ||
+		includesOneOf(f.numbers, publicNumber.FindAllString(g.Msg, maxNumbersInMessage)...)
 }
 
 // Exposure matches vulnerabilities against the assets of a scope.
@@ -153,7 +153,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	affected := map[*assetState]bool{}
 	for h := range snap.ranking.HostsWith(func(def *vulnmgmt.EnrichedDefinition) bool {
 		// Alias is the number of the same vulnerability in a Chinese national database.
-		return containsAny(filter.numbers, def.Number, def.Alias)
+		return includesOneOf(filter.numbers, def.Number, def.Alias)
 	}) {
 		affected[snap.find(h.Site, h.Host)] = true
 	}
@@ -199,7 +199,7 @@ func (sn *snapshot) timeline(s *assetState, filter exposureFilter) (times Timeli
 	// capped limits a time to that of the snapshot, in case the clock of a site below is ahead.
 	capped := func(t time.Time) time.Time { return earlier(t, sn.at) }
 	for w := range sn.vulnerabilities(s) {
-		if w.State == vulnmgmt.FalsePositive || !containsAny(filter.numbers, w.Number, w.Alias) {
+		if w.State == vulnmgmt.FalsePositive || !includesOneOf(filter.numbers, w.Number, w.Alias) {
 			continue
 		}
 		first, fixed := w.FirstSeenAndFixed()

@@ -55,7 +55,7 @@ func newSite(t testing.TB, code identity.Site) *site {
 		Cases:           cfg.Cases,
 		Observations:    cfg.Observations,
 		Docs:            cfg.Docs,
-		IsLeader:        cfg.IsLeader,
+		Jobs:            cfg.Jobs,
 		Logger:          cfg.Logger,
 		Listed:          func(host string) (string, bool) { return "botnet", host == vulnmgmttest.Printer },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {

@@ -8,9 +8,11 @@ import (
 	"time"
 
 	"fengsui/analyze/risk"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/lookup"
 	"fengsui/node/feature/vulnmgmt"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/triage"
@@ -30,7 +32,7 @@ type Config struct {
 	Listed          func(host string) (name string, listed bool) // looks a host up in threat intelligence
 	Observations    *lwwstore.Store                              // holds the history of asset counts
 	Docs            *docstore.Store                              // holds the risks that assessors have entered
-	IsLeader        func() bool
+	Jobs            *background.Runner
 	Logger          *slog.Logger
 	// EachCompromised calls the function for every compromised host in a scope. Either addr or name may be missing.
 	EachCompromised func(scope string, visit func(site identity.Site, addr netip.Addr, name string)) error
@@ -64,20 +66,13 @@ func New(cfg Config) *Service {
 // Run records a census once a day, or every hour during a key period (a time of heightened protection), while the node
 // is its site's leader. It returns when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
-	hourly := time.Tick(time.Hour)
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-hourly:
-		}
-		if !svc.cfg.IsLeader() {
-			continue
-		}
-		if err := svc.recordCensus(ctx); err != nil && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("the posture was not saved; will retry in an hour", "error", err)
-		}
-	}
+	svc.cfg.Jobs.Run(ctx, background.Job{
+		Name:  "record the security posture",
+		Pass:  background.Every(time.Hour, svc.recordCensus),
+		Delay: time.Hour,
+		Retry: task.Backoff{First: time.Minute, Max: time.Hour},
+	})
+	return nil
 }
 
 func (svc *Service) recordCensus(ctx context.Context) error {

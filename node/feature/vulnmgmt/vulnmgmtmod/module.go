@@ -108,7 +108,7 @@ func (m *Module) open(h *module.Host) error {
 		Mask:          m.cases.Engine.Mask, // masks personal data in text that is sent to the sites above
 		Rescan:        m.rescan,
 		Websites:      m.Hooks.Websites,
-		IsLeader:      m.Cluster.IsLeader,
+		Jobs:          m.Jobs,
 		Logger:        log,
 		IsSiteAddress: m.enrich.BelongsToSite,
 		ZoneOf: func(a netip.Addr) string {
@@ -127,7 +127,7 @@ func (m *Module) open(h *module.Host) error {
 		Cases:           m.cases.Engine,
 		Observations:    m.Observations,
 		Docs:            docs,
-		IsLeader:        m.Cluster.IsLeader,
+		Jobs:            m.Jobs,
 		Logger:          log,
 		Listed:          m.listedByIntel,
 		EachCompromised: m.compromised.Service.EachCompromised,

@@ -21,6 +21,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/lookup"
 	"fengsui/node/feature/vulnmgmt"
+	"fengsui/node/infra/background"
 	"fengsui/node/site/policy"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/activeplan"
@@ -66,7 +67,6 @@ func AssertPrints(t testing.TB, want string, got ...any) {
 func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 	docs := docstoretest.New(t)
 	log := slog.New(slog.DiscardHandler)
-	isLeader := func() bool { return true }
 	dir := directorytest.Empty(docs, site)
 	mask := strings.NewReplacer("13812345678", "138****5678").Replace
 	Must(dir.Units.Import(t.Context(), directorytest.Rows("id,name", "school,教育局"), false /* dryRun */))
@@ -82,7 +82,7 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 		Vault:       archive.New(filepath.Join(t.TempDir(), "cases.db"), noArchive{}, docs.Sealer),
 		Plans:       Must(defaultPlans()),
 		Directory:   &dispatch.Service{Directory: dir},
-		IsLeader:    isLeader,
+		Jobs:        &background.Runner{},
 		WaitApplied: docs.WaitApplied,
 		ClockOffset: func() time.Duration { return 0 },
 		Mask:        mask,
@@ -97,7 +97,7 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 		IsSiteAddress: netip.Addr.IsPrivate,
 		ZoneOf:        func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] },
 		Mask:          mask,
-		IsLeader:      isLeader,
+		Jobs:          &background.Runner{},
 		Logger:        log,
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/detection/alerting/alertingmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy"
@@ -44,8 +45,8 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, policy *policymod.Module, enrich *enrichmod.Module, sensor *sensormod.Module,
-	intel *threatintelmod.Module, vulns *vulnmgmtmod.Module,
+	tree *tree.Tree, policy *policymod.Module, enrich *enrichmod.Module, alerting *alertingmod.Module,
+	sensor *sensormod.Module, intel *threatintelmod.Module, vulns *vulnmgmtmod.Module,
 ) *Module {
 	m := &Module{tree: tree, policy: policy, enrich: enrich, intel: intel, vulns: vulns}
 	// Tell threat intelligence that the monitored URLs belong to this organization. It rejects indicators that would
@@ -55,7 +56,7 @@ func New(
 	sensor.Hooks.LabelWebsite = func(a *alert.Alert, host string, port uint16, uri string) {
 		m.Service.LabelAlert(a, host, port, uri)
 	}
-	sensor.Hooks.LabelWebsiteOfEvent = func(a *alert.Alert, e *event.Event) { m.Service.LabelAlertOfEvent(a, e) }
+	alerting.Hooks.LabelWebsite = func(a *alert.Alert, e *event.Event) { m.Service.LabelAlertOfEvent(a, e) }
 	return m
 }
 

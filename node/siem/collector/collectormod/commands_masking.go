@@ -12,6 +12,7 @@ import (
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
 	"fengsui/capture/normalize/sample"
+	"fengsui/internal/chinatime"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -77,7 +78,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		}
 		var header logs.Header
 		// A timestamp without a time zone is taken to be in China Standard Time.
-		header.Read(line, time.Now(), logs.China())
+		header.Read(line, time.Now(), chinatime.Zone())
 		var ev event.Event
 		ev.Reset("", time.Now()) // the event's kind is not known yet
 		ev.Bytes(event.EventOriginal, line)

@@ -61,8 +61,6 @@ func (m *Module) openCoverage() (err error) {
 	}
 	m.Counter("fengsui_log_hosts_dropped_total", "Hosts that found no room in the table of log coverage.",
 		m.coverage.Dropped)
-	// Services start in ascending Order and stop in reverse. Why gives the reason for this Order, and Budget is the
-	// timeout for stopping. Restart allows Run to be called again after a panic.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "log coverage",
 		Order:   365,

@@ -14,6 +14,7 @@ import (
 	"fengsui/node/module/command"
 	"fengsui/node/siem/collector"
 	"fengsui/node/siem/collector/failover"
+	"fengsui/node/siem/detection/alerting/alertingmod"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/eventsmod"
@@ -36,6 +37,7 @@ type Module struct {
 	enrich    *enrichmod.Module
 	events    *eventsmod.Module
 	detection *detectionmod.Module
+	alerting  *alertingmod.Module
 	sensor    *sensormod.Module
 
 	Hooks Hooks
@@ -56,7 +58,8 @@ type Hooks struct {
 // New returns the module, not yet open.
 func New(
 	mesh *mesh.Mesh, policy *policymod.Module, masking *maskingmod.Module, settings *settingsmod.Module,
-	enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, sensor *sensormod.Module,
+	enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, alerting *alertingmod.Module,
+	sensor *sensormod.Module,
 ) *Module {
 	m := &Module{
 		mesh:      mesh,
@@ -66,9 +69,10 @@ func New(
 		enrich:    enrich,
 		events:    events,
 		detection: detection,
+		alerting:  alerting,
 		sensor:    sensor,
 	}
-	sensor.Hooks.LabelSender = func(a *alert.Alert, e *event.Event) { m.svc.LabelSender(a, e, enrich.Relays) }
+	alerting.Hooks.LabelSender = func(a *alert.Alert, e *event.Event) { m.svc.LabelSender(a, e, enrich.Relays) }
 	return m
 }
 
@@ -98,8 +102,6 @@ func (m *Module) open(h *module.Host) (err error) {
 		return err
 	}
 	m.openFailover()
-	// Services start in ascending Order and stop in reverse. Budget is the time allowed for stopping. Why describes
-	// what happens when this service stops, which is the reason for its place in the order.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "logs",
 		Order:   370,

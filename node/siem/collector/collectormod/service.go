@@ -125,7 +125,7 @@ func (m *Module) addInput(ctx context.Context, in config.Input) error {
 
 // NewLogEvaluator returns an evaluator for collected events. It uses the same rules and the same alert path as traffic
 // does.
-func (m *Module) NewLogEvaluator() collector.Evaluator { return m.sensor.Service.NewEvaluator() }
+func (m *Module) NewLogEvaluator() collector.Evaluator { return m.alerting.NewLogEvaluator() }
 
 // senderSilent raises an alert, because a device that has stopped logging is either broken or has been silenced by an
 // attacker.

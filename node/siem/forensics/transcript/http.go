@@ -11,6 +11,7 @@ import (
 	"fengsui/capture/proto/http"
 	"fengsui/capture/proto/http/coding"
 	"fengsui/capture/proto/http2"
+	"fengsui/internal/strutil"
 )
 
 // httpOf returns the HTTP part of a transaction, or nil if it has neither a request nor a response.
@@ -255,8 +256,5 @@ func (m *message) render(remaining *displayBudget) *Message {
 // clip truncates a value that is copied from a message's header.
 func clip(s string) string {
 	const maxBytes = 2048
-	if len(s) <= maxBytes {
-		return s
-	}
-	return strings.ToValidUTF8(s[:maxBytes], "") + "…"
+	return strutil.Shorten(s, maxBytes)
 }

@@ -15,8 +15,8 @@ import (
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
 	"fengsui/node/infra/gctune"
+	"fengsui/node/infra/resources"
 	"fengsui/node/infra/terminal/localize"
-	"fengsui/node/siem/sensor/governor"
 )
 
 // Exit codes.
@@ -35,7 +35,7 @@ func gcPace() gctune.Pace { return gctune.Pace{Percent: 60, Bytes: 128 << 20} }
 func chooseGCPace(s *settings) gctune.Pace {
 	pace := gcPace()
 	if s.iface != "" {
-		pace.Bytes = max(pace.Bytes, governor.GarbageAllowance())
+		pace.Bytes = max(pace.Bytes, resources.GarbageAllowance())
 	}
 	return pace
 }

@@ -19,8 +19,8 @@ import (
 	"fengsui/capture/source"
 	"fengsui/capture/spread"
 	"fengsui/node/infra/beijing"
+	"fengsui/node/infra/resources"
 	"fengsui/node/infra/terminal/localize"
-	"fengsui/node/siem/sensor/governor"
 )
 
 // processTraffic runs the captures, or the interface's traffic, through the workers.
@@ -122,7 +122,7 @@ func (j *job) runLive(ctx context.Context) error {
 	sources := source.Live(j.opts.iface, rings, source.LiveOptions{
 		Filter:       j.opts.filter,
 		Notice:       j.reportInterfaceState,
-		RingBytes:    cmp.Or(j.opts.ringBytes, source.RingSize(governor.MachineMemory(), rings)),
+		RingBytes:    cmp.Or(j.opts.ringBytes, source.RingSize(resources.MachineMemory(), rings)),
 		BlockTimeout: source.SensorBlockTimeout,
 		HighPriority: true,
 	})

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/api"
-	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/eventexport"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -105,7 +105,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		Rare:     *f.rare != "",
 		Step:     *f.step,
 	}
-	zone = beijing.Zone()
+	zone = chinatime.Zone()
 	if *f.zone != "" {
 		f.Env.MarkCustomZone() // keeps the output's times from being labelled as Beijing time
 		zone, err = time.LoadLocation(*f.zone)
@@ -475,7 +475,7 @@ func deferredShowCommand() command.Command {
 			}); err != nil {
 				return err
 			}
-			return showDeferred(f, q, beijing.Zone())
+			return showDeferred(f, q, chinatime.Zone())
 		},
 	}
 }

@@ -1,10 +1,10 @@
 // Package governor keeps a probe within the resources that its machine can spare. The industry standard LD/T 04-2022
-// allows collection to use 5 % of a monitored host's memory and 10 % of its bandwidth (L-6.1-b3 and L-5.1-g in
-// docs/requirements.md). The host's owner sets the CPU limit.
+// allows collection to use 5 % of a monitored host's memory (L-6.1-b3 in docs/requirements.md). The host's owner sets
+// the CPU limit.
 //
 // The package measures this process's CPU time and resident memory against the machine or its cgroup, and derives a
-// load level. It also sets the Go runtime's soft memory limit, and provides the token bucket for bytes sent to the
-// parent site. It sheds no load itself: packet inspection reads Level and reduces its own work.
+// load level. It also sets the Go runtime's soft memory limit. It sheds no load itself: packet inspection reads Level
+// and reduces its own work.
 //
 // # Levels
 //
@@ -17,10 +17,6 @@
 // raises the level, and makes the runtime release memory. All changes are counted.
 //
 // Even without limits, the level rises every second while a capture ring is at least half full and not getting emptier.
-//
-// # Limits
-//
-// The bucket holds one second's worth of its rate, and at least 16 KiB, so that one batch can pass.
 //
 // Run must be called by only one goroutine. Everything else is safe for concurrent use.
 package governor

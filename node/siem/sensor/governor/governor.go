@@ -4,9 +4,13 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"fengsui/federation/task"
+	"fengsui/node/infra/resources"
 )
 
 // LevelMax is the highest load level, and must equal that of the packet inspection pipeline. The higher the level, the
@@ -15,49 +19,43 @@ const LevelMax = 6
 
 // Limits holds the resource limits of the process. A zero field is no limit.
 type Limits struct {
-	CPU           float64 // percent of all processors
-	Memory        float64 // percent of the machine's memory, or of the cgroup's limit
-	Link          int     // bandwidth of the link to the parent site, Mbit/s
-	UploadPercent float64 // percent of Link that uploads may use
-}
-
-// Rate returns how many bytes a second may be sent to the parent site, or 0 for no limit.
-func (l Limits) Rate() int64 {
-	if l.Link <= 0 || l.UploadPercent <= 0 {
-		return 0
-	}
-	return int64(float64(l.Link) * 1e6 / 8 * l.UploadPercent / 100)
-}
-
-// Reading is one measurement of the process's resource usage and of the available resources.
-type Reading struct {
-	CPU        time.Duration // processor time since the process began
-	Processors float64       // available, according to the machine or cgroup
-	Resident   uint64        // bytes
-	Memory     uint64        // bytes of the machine, or the limit of the cgroup
+	CPU    float64 // percent of all processors
+	Memory float64 // percent of the machine's memory, or of the cgroup's limit
 }
 
 // Status holds the governor's current measurements and counters.
 type Status struct {
-	Level           int     `json:"level"`
-	CPU             float64 `json:"cpu"`     // percent, over the last second
-	Memory          float64 `json:"memory"`  // percent
-	Backlog         float64 `json:"backlog"` // percent of the fullest capture ring that waits to be read
-	CPULimit        float64 `json:"cpu_limit,omitempty"`
-	MemLimit        float64 `json:"memory_limit,omitempty"`
-	Resident        uint64  `json:"resident_bytes"`
-	Raised          uint64  `json:"raised"`  // times the level rose
-	Lowered         uint64  `json:"lowered"` // times it fell
-	Failures        uint64  `json:"failures,omitempty"`
-	UploadedBytes   uint64  `json:"upward_bytes"` // sent to the parent site
-	UploadRateLimit int64   `json:"upward_bytes_per_second,omitempty"`
-	Waited          float64 `json:"upward_waited_seconds"` // time that uploads waited for the rate limit
+	Level    int     `json:"level"`
+	CPU      float64 `json:"cpu"`     // percent, over the last second
+	Memory   float64 `json:"memory"`  // percent
+	Backlog  float64 `json:"backlog"` // percent of the fullest capture ring that waits to be read
+	CPULimit float64 `json:"cpu_limit,omitempty"`
+	MemLimit float64 `json:"memory_limit,omitempty"`
+	Resident uint64  `json:"resident_bytes"`
+	Raised   uint64  `json:"raised"`  // times the level rose
+	Lowered  uint64  `json:"lowered"` // times it fell
+	Failures uint64  `json:"failures,omitempty"`
+}
+
+// Clock is a replaceable source of time. The zero value is real time.
+type Clock struct {
+	Now   func() time.Time
+	Sleep func(ctx context.Context, d time.Duration)
+}
+
+func (c *Clock) setDefaults() {
+	if c.Now == nil {
+		c.Now = time.Now
+	}
+	if c.Sleep == nil {
+		c.Sleep = func(ctx context.Context, d time.Duration) { task.Sleep(ctx, d) }
+	}
 }
 
 // Config configures a Governor.
 type Config struct {
 	Limits Limits
-	Read   func() (Reading, error) // measures resource usage; nil means this process's usage (Self)
+	Read   func() (resources.Reading, error) // measures resource usage; nil means this process's usage
 	// Backlog returns how much of the fullest capture ring waits to be read, in percent. It may be nil.
 	Backlog func() float64
 	// SetMemoryLimit is called once, with the garbage collector's soft memory limit. FreeMemory is called to release
@@ -94,14 +92,13 @@ const (
 
 // Governor monitors this process's resource usage and sets the load level.
 type Governor struct {
-	cfg    Config
-	level  atomic.Int32
-	bucket *Bucket
+	cfg   Config
+	level atomic.Int32
 
 	mu     sync.Mutex
 	status Status
 
-	last             Reading
+	last             resources.Reading
 	lastAt           time.Time
 	lastBacklog      float64
 	samplesAbove     int
@@ -111,25 +108,25 @@ type Governor struct {
 	lastAlarm        time.Time
 }
 
-// New returns a Governor. It takes no measurements until Run is called, but its Bucket limits uploads at once.
+// New returns a Governor. It takes no measurements until Run is called.
 func New(cfg Config) *Governor {
 	if cfg.Read == nil {
-		cfg.Read = Self()
+		cfg.Read = resources.Self()
 	}
 	if cfg.Backlog == nil {
 		cfg.Backlog = func() float64 { return 0 }
 	}
 	if cfg.SetMemoryLimit == nil {
-		cfg.SetMemoryLimit = setMemoryLimit
+		cfg.SetMemoryLimit = func(bytes int64) { debug.SetMemoryLimit(bytes) }
 	}
 	if cfg.FreeMemory == nil {
-		cfg.FreeMemory = freeMemory
+		cfg.FreeMemory = debug.FreeOSMemory
 	}
 	cfg.Clock.setDefaults()
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Governor{cfg: cfg, bucket: NewBucket(cfg.Limits.Rate(), cfg.Clock), samplesSinceFree: freeEverySamples}
+	return &Governor{cfg: cfg, samplesSinceFree: freeEverySamples}
 }
 
 // Level returns the current load level, 0 to LevelMax. It costs one atomic load.
@@ -140,9 +137,6 @@ func (g *Governor) Level() int {
 	return int(g.level.Load())
 }
 
-// Bucket returns the token bucket that limits uploads.
-func (g *Governor) Bucket() *Bucket { return g.bucket }
-
 // Status returns the current resource usage and load level.
 func (g *Governor) Status() Status {
 	g.mu.Lock()
@@ -151,8 +145,6 @@ func (g *Governor) Status() Status {
 	st.Level = g.Level()
 	st.CPULimit = g.cfg.Limits.CPU
 	st.MemLimit = g.cfg.Limits.Memory
-	st.UploadedBytes, st.Waited = g.bucket.counts()
-	st.UploadRateLimit = g.cfg.Limits.Rate()
 	return st
 }
 

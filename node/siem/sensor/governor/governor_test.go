@@ -1,12 +1,12 @@
 package governor
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"net"
 	"testing"
 	"time"
+
+	"fengsui/node/infra/resources"
 )
 
 // stage is a fake machine: time passes when someone sleeps, and readings are what the test says.
@@ -33,8 +33,8 @@ func (s *stage) governor(l Limits) *Governor {
 	s.now = time.Unix(1_700_000_000, 0)
 	return New(Config{
 		Limits: l, Clock: s.clock(), SetMemoryLimit: func(n int64) { s.soft = n }, FreeMemory: func() { s.freed++ },
-		Read: func() (Reading, error) {
-			return Reading{CPU: s.used, Processors: 4, Resident: s.rss, Memory: 1000}, s.fail
+		Read: func() (resources.Reading, error) {
+			return resources.Reading{CPU: s.used, Processors: 4, Resident: s.rss, Memory: 1000}, s.fail
 		},
 	})
 }
@@ -137,116 +137,9 @@ func TestRunEnds(t *testing.T) {
 		if n++; n == 3 {
 			cancel()
 		}
-	}}, Read: func() (Reading, error) { return Reading{}, nil }})
+	}}, Read: func() (resources.Reading, error) { return resources.Reading{}, nil }})
 	if err := g.Run(ctx); err != nil || n != 3 {
 		t.Errorf("%v after %d", err, n)
-	}
-}
-
-// pipeConn records what is written and when.
-type pipeConn struct {
-	net.Conn
-	s    *stage
-	got  bytes.Buffer
-	last time.Time
-}
-
-func (c *pipeConn) Write(b []byte) (int, error) {
-	c.last = c.s.now
-	return c.got.Write(b)
-}
-
-// TestUpwardRate: 100 Mbit/s, of which a tenth is 1.25 MB a second.
-func TestUpwardRate(t *testing.T) {
-	s := &stage{}
-	g := s.governor(Limits{Link: 100, UploadPercent: 10})
-	if g.Status().UploadRateLimit != 1_250_000 {
-		t.Fatalf("rate %d", g.Status().UploadRateLimit)
-	}
-	c := &pipeConn{s: s}
-	conn := g.Bucket().Conn(context.Background(), c)
-	begun := s.now
-	for range 100 {
-		if n, err := conn.Write(make([]byte, 100_000)); n != 100_000 || err != nil {
-			t.Fatal(n, err)
-		}
-	}
-	took := c.last.Sub(begun)
-	// 10 MB, of which one second's worth at once
-	if want := 7 * time.Second; took < want-50*time.Millisecond || took > want+50*time.Millisecond {
-		t.Errorf("10 MB took %v", took)
-	}
-	if st := g.Status(); st.UploadedBytes != 10_000_000 || st.Waited < 6.9 || c.got.Len() != 10_000_000 {
-		t.Errorf("%+v", st)
-	}
-	s.pass(time.Hour) // an idle bucket does not fill beyond a second
-	begun = s.now
-	_, _ = conn.Write(make([]byte, 2_500_000))
-	if took := c.last.Sub(begun); took < 900*time.Millisecond {
-		t.Errorf("after an idle hour 2.5 MB took %v", took)
-	}
-	ended, cancel := context.WithCancel(context.Background())
-	cancel()
-	if _, err := g.Bucket().Conn(ended, c).Write([]byte("x")); !errors.Is(err, context.Canceled) {
-		t.Errorf("a write after the end: %v", err)
-	}
-	free := NewBucket(0, s.clock())
-	begun = s.now
-	_, _ = free.Conn(context.Background(), c).Write(make([]byte, 50_000_000))
-	if n, waited := free.counts(); s.now != begun || n != 50_000_000 || waited != 0 {
-		t.Errorf("without a limit: %d bytes, waited %v", n, waited)
-	}
-}
-
-func TestBucketFollowsSet(t *testing.T) {
-	s := &stage{}
-	b := NewBucket(0, s.clock())
-	for _, c := range []struct {
-		perSecond int64
-		take      int
-		want      time.Duration
-	}{
-		{100_000, burstMin + 300_000, 3 * time.Second}, // more than the burst in one call
-		{1000, 2000, 2 * time.Second},
-		{0, 50_000_000, 0},
-	} {
-		b.Set(c.perSecond)
-		begun := s.now
-		err := b.Take(t.Context(), c.take)
-		if took := s.now.Sub(begun); err != nil || (took-c.want).Abs() > time.Millisecond {
-			t.Errorf("%d bytes at %d a second took %v, want %v: %v", c.take, c.perSecond, took, c.want, err)
-		}
-	}
-}
-
-func TestReadings(t *testing.T) {
-	r, err := Self()()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if r.CPU <= 0 || r.Processors <= 0 || r.Resident < 1<<20 || r.Memory < r.Resident {
-		t.Errorf("%+v", r)
-	}
-	if p, m := cgroupLimits("150000 100000\n", "1073741824\n"); p != 1.5 || m != 1<<30 {
-		t.Errorf("cgroup: %v, %d", p, m)
-	}
-	if p, m := cgroupLimits("max 100000\n", "max\n"); p != 0 || m != 0 {
-		t.Errorf("cgroup without limits: %v, %d", p, m)
-	}
-	if p, m := effectiveLimits("MemTotal:       2048 kB\n", "50000 100000", "1048576"); p != 0.5 || m != 1<<20 {
-		t.Errorf("cgroup below the machine: %v, %d", p, m)
-	}
-	if _, m := effectiveLimits("MemTotal:       2048 kB\n", "", "1073741824"); m != 2<<20 {
-		t.Errorf("machine below the cgroup: %d", m)
-	}
-	if n, ok := parseResident("100 7 3 1 0 9 0"); !ok || n == 0 {
-		t.Error("statm")
-	}
-	if _, ok := parseResident(""); ok {
-		t.Error("an empty statm was read")
-	}
-	if g := cgroupDir("12:cpu:/x\n0::/user.slice/a\n"); g != "/sys/fs/cgroup/user.slice/a" {
-		t.Errorf("group %s", g)
 	}
 }
 

@@ -11,16 +11,14 @@ import (
 func (m *Module) LoadStatus() api.LoadStatus {
 	usage, shed := m.Service.Load()
 	return api.LoadStatus{
-		Level:             usage.Level,
-		CPU:               usage.CPU,
-		CPULimit:          usage.CPULimit,
-		Memory:            usage.Memory,
-		MemoryLimit:       usage.MemLimit,
-		UploadedBytes:     usage.UploadedBytes,
-		UploadWaitSeconds: usage.Waited,  // time spent waiting for the upload rate limit
-		ShedPayloadBytes:  shed.CutBytes, // payload that was not matched against the rules
-		ShedFlows:         shed.Flows,
-		ShedFlowBytes:     shed.FlowBytes,
+		Level:            usage.Level,
+		CPU:              usage.CPU,
+		CPULimit:         usage.CPULimit,
+		Memory:           usage.Memory,
+		MemoryLimit:      usage.MemLimit,
+		ShedPayloadBytes: shed.CutBytes, // payload that was not matched against the rules
+		ShedFlows:        shed.Flows,
+		ShedFlowBytes:    shed.FlowBytes,
 		// shed.Budget has the statistics of the memory for buffered traffic. Total is the memory in use, and Most is
 		// its limit. Times counts how often a flow had to release memory, and Bytes is the total that was released.
 		TrafficMemory:    shed.Budget.Total(),
@@ -31,8 +29,7 @@ func (m *Module) LoadStatus() api.LoadStatus {
 }
 
 // registerLoadMetrics registers the metrics of load and load shedding. At load level 0 all traffic is inspected, and
-// higher levels shed some of it. In the help texts, "upward" means to the parent site, and a flow that is "let go" is
-// no longer inspected.
+// higher levels shed some of it. In the help texts, a flow that is "let go" is no longer inspected.
 func (m *Module) registerLoadMetrics() {
 	addMetric := func(kind telemetry.Kind, name, help string, read func(api.LoadStatus) float64) {
 		m.AddFamily(telemetry.Family{
@@ -48,10 +45,6 @@ func (m *Module) registerLoadMetrics() {
 		func(l api.LoadStatus) float64 { return l.CPU })
 	addMetric(telemetry.Gauge, "fengsui_memory_percent", "Share of the machine's memory this process holds.",
 		func(l api.LoadStatus) float64 { return l.Memory })
-	addMetric(telemetry.Counter, "fengsui_upward_bytes_total", "Bytes of records sent to the parent site.",
-		func(l api.LoadStatus) float64 { return float64(l.UploadedBytes) })
-	addMetric(telemetry.Counter, "fengsui_upward_waited_seconds_total", "Time records waited for their turn upward.",
-		func(l api.LoadStatus) float64 { return l.UploadWaitSeconds })
 	addMetric(telemetry.Counter, "fengsui_shed_payload_bytes_total", "Payload not inspected because of load.",
 		func(l api.LoadStatus) float64 { return float64(l.ShedPayloadBytes) })
 	addMetric(telemetry.Counter, "fengsui_shed_flows_total", "Flows let go because of load.",
@@ -86,24 +79,13 @@ func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 			return telemetry.Degraded, s.Name + ": " + s.Error
 		}
 	}
-	// A blind spot is a reason why the configured sources miss packets.
 	if blindSpots := m.Hooks.CaptureBlindSpots(); len(blindSpots) > 0 {
 		return telemetry.Degraded, blindSpots[0].Title.EN
 	}
 	return telemetry.OK, ""
 }
 
-// registerAlertMetrics registers the counters of alerts and of captured packets. In their help texts, "folding" is the
-// aggregation of alerts into records.
-func (m *Module) registerAlertMetrics() {
-	m.Counter("fengsui_alerts_raised_total", "Alerts raised by detectors, before folding.", func() uint64 {
-		raised, _ := m.Service.Counts()
-		return raised
-	})
-	m.Counter("fengsui_alert_records_total", "Alert records made by folding.", func() uint64 {
-		_, records := m.Service.Counts()
-		return records
-	})
+func (m *Module) registerCaptureMetrics() {
 	m.AddFamily(telemetry.Family{
 		Name:   "fengsui_capture_packets_total",
 		Help:   "Packets read from a configured source.",

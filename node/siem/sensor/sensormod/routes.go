@@ -138,18 +138,3 @@ func ReplayRoutes(
 		return replays.Cancel(ctx, in.ID)
 	})
 }
-
-// upwardRoutes declares the route that limits how much bandwidth records may use on the link to the parent site.
-// api.UplinkLimit holds that limit, and setUpward applies it.
-func upwardRoutes(r *api.Router, setUpward func(context.Context, api.UplinkLimit) (api.UplinkLimit, error)) {
-	api.Handle(r, "node", api.Operation{
-		Method:  "PUT",
-		Path:    api.RouteUplinkBandwidth,
-		ID:      "set-upward",
-		Audited: true,
-		Need:    user.RightSystem,
-		Summary: "Change what records may use of the line upward",
-	}, func(ctx context.Context, in *api.Body[api.UplinkLimit]) (api.UplinkLimit, error) {
-		return setUpward(ctx, in.Body)
-	})
-}

@@ -7,64 +7,24 @@ import (
 	"crypto/sha1"
 	"crypto/sha256"
 	"fmt"
-	"os"
 	"runtime"
-	"sync"
 	"time"
 
 	"fengsui/analyze/alert"
-	"fengsui/analyze/relay"
 	"fengsui/capture/budget"
-	"fengsui/capture/event"
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/sealfile"
-	"fengsui/node/api"
 	"fengsui/node/config"
-	"fengsui/node/infra/gctune"
 	"fengsui/node/infra/limits"
+	"fengsui/node/infra/resources"
 	"fengsui/node/siem/sensor"
 	"fengsui/node/siem/sensor/governor"
 	"fengsui/node/site/policy/reconciler"
 )
-
-// flushRepeats emits the alerts that were passed to Raise and are still waiting to be aggregated with their repeats.
-func (m *Module) flushRepeats() error {
-	m.Service.Flush()
-	return nil
-}
-
-// Raise raises an alert that no packet or event triggered. Like any other alert, it is suppressed, aggregated and
-// labelled. Raise never blocks.
-func (m *Module) Raise(a *alert.Alert) {
-	a.Time = cmp.Or(a.Time, time.Now())
-	a.Action = cmp.Or(a.Action, "allowed")
-	a.Count = max(a.Count, 1)
-	a.First = cmp.Or(a.First, a.Time)
-	a.Last = cmp.Or(a.Last, a.Time)
-	// Gate wraps Raise so that a suppressed alert is dropped.
-	m.detection.Suppressions.Gate(m.Service.Raise)(a)
-}
-
-// SetUpward changes the bandwidth limit for records on the link to the parent, until the node restarts.
-func (m *Module) SetUpward(_ context.Context, u api.UplinkLimit) (api.UplinkLimit, error) {
-	m.Governor.Bucket().Set(u.Limit)
-	m.Log.Info("the uplink bandwidth limit for records was changed", "bytes a second", u.Limit)
-	return u, nil
-}
-
-// tuneGC sets the garbage collector's pace, once per process. Garbage may accumulate up to 60% of the live heap.
-//
-// A busy node may keep more, because every collection scans all rules and flows.
-var tuneGC = sync.OnceFunc(func() {
-	gctune.Adaptive{
-		Quiet: gctune.Pace{Percent: 60},
-		Busy:  gctune.Pace{Percent: 60, Bytes: governor.GarbageAllowance()},
-	}.Install()
-})
 
 // openSensor creates the sensor, which passes the packets of capture sources and replays to detection. The resulting
 // alerts go to the intake, which commits them to the ledger.
@@ -74,32 +34,15 @@ func (m *Module) openSensor() error {
 	if err != nil {
 		return err
 	}
-	governorConfig := m.Config.Governor
-	// Leave the garbage collector alone if the operator has set a memory limit or GOGC.
-	if governorConfig.Memory == 0 && os.Getenv("GOGC") == "" {
-		tuneGC()
-	}
-	// The governor keeps the node within its limits on CPU, memory and bandwidth. Link is the bandwidth of the link to
-	// the parent site, and Upward is the percentage of it that uploads may use.
 	m.Governor = governor.New(governor.Config{
-		Limits: governor.Limits{
-			CPU:           governorConfig.CPU,
-			Memory:        governorConfig.Memory,
-			Link:          governorConfig.Link,
-			UploadPercent: governorConfig.Upward,
-		},
+		Limits:  governor.Limits{CPU: m.Config.Governor.CPU, Memory: m.Config.Governor.Memory},
 		Logger:  m.Log.With("part", "governor"),
 		Alarm:   m.raiseOverloadAlert,
 		Backlog: func() float64 { return m.Service.Backlog() },
 	})
 	cfg := sensor.Config{
-		Site:   m.Site,
-		Node:   m.Config.Node,
-		Intake: m.Intake,
-		// The settings call the aggregation of repeated alerts folding.
-		AggregationWindow: m.Config.FoldWindow,
-		AggregatesMax:     m.Limits.Value(limits.FoldedAlerts),
-		Logger:            log,
+		Alerts: m.alerting.Service,
+		Logger: log,
 		Pipeline: pipeline.Config{
 			IgnoreChecksums: !m.Config.ChecksumValidation,
 			Repairs:         mirrorRepairs(m.Config.Mirror),
@@ -108,28 +51,20 @@ func (m *Module) openSensor() error {
 			Flow:            flow.Config{FlowsMax: m.Limits.Value(limits.Flows)},
 			Frames:          func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
 		},
-		// Inspector creates the packet detector of one worker. Admit decides whether an aggregated alert is recorded.
-		// DescribeFaults turns the faults of a replayed capture into hints for the user. Home reports whether an
-		// address is in the home network. Relays lists the known proxies, load balancers and DNS forwarders.
 		Inspector:      m.detection.Rules.Worker,
 		Suppress:       m.detection.Suppressions.Gate,
-		NewEvaluator:   m.newEvaluator,
+		NewEvaluator:   func(emit func(*alert.Alert)) sensor.Evaluator { return m.alerting.NewEvaluator(emit) },
 		Relays:         m.enrich.Relays,
 		LabelWebsite:   m.Hooks.LabelWebsite,
-		Admit:          m.detection.DeviceDetector.Admit,
 		DescribeFaults: m.Hooks.ReplayBlindSpots,
 		OpenFile:       openFile,
 		OpenInterface:  m.openInterface,
 		Events:         m.events.Journal,
 		Zones:          m.enrich.Zones,
-		Assets:         m.enrich.Assets,
-		Home:           m.enrich.BelongsToSite,
 		Enrich:         m.enrich.TagTraffic,
 		Governor:       m.Governor,
 		Background:     tasks,
 	}
-	// The evidence store keeps the packets behind alerts. GroupOf returns the ID of an alert's group, which the store
-	// uses to protect the alert's packets from eviction.
 	if err := m.openEvidence(); err != nil {
 		return err
 	}
@@ -140,23 +75,6 @@ func (m *Module) openSensor() error {
 	return err
 }
 
-// newEvaluator returns an evaluator of events that passes its alerts to emit, unless they are suppressed.
-func (m *Module) newEvaluator(emit func(*alert.Alert)) sensor.Evaluator {
-	evaluator := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
-	// A relay forwards the traffic of its clients. Rewrite attributes an event to the client instead of the relay. The
-	// Cover hook runs on each alert before it is emitted. It records the relay and the sender of a log in the alert, and
-	// masks the quoted data.
-	relays := &relay.Rewriter{Table: m.enrich.Relays, Enrich: m.enrich.TagTraffic}
-	evaluator.Rewrite = relays.Rewrite
-	evaluator.Cover = func(a *alert.Alert, e *event.Event) {
-		relays.Describe(a, e)
-		m.Hooks.LabelSender(a, e)
-		m.Hooks.LabelWebsiteOfEvent(a, e)
-		m.masking.MaskAlert(a, e)
-	}
-	return evaluator
-}
-
 // trafficMemory returns the memory budget that all sources and replays share.
 func (m *Module) trafficMemory() *budget.Budget {
 	return budget.New(budget.Size(m.Config.Limits.TrafficBytes, m.usableMemory()))
@@ -164,7 +82,7 @@ func (m *Module) trafficMemory() *budget.Budget {
 
 // usableMemory returns the bytes of memory that the node may use.
 func (m *Module) usableMemory() uint64 {
-	memory := governor.MachineMemory()
+	memory := resources.MachineMemory()
 	if percent := m.Config.Governor.Memory; percent > 0 {
 		return uint64(float64(memory) * percent / 100)
 	}
@@ -281,7 +199,7 @@ func openFile(s sensor.Source, rebase bool) (source.Source, error) {
 
 // raiseOverloadAlert raises an alert because an overloaded node inspects less, which may be an attacker's goal.
 func (m *Module) raiseOverloadAlert(s governor.Status) {
-	m.Raise(&alert.Alert{
+	m.Alerts.Raise(&alert.Alert{
 		Detector:  alert.Collection,
 		Rule:      "overloaded",
 		Class:     "Sensor overloaded",
@@ -325,12 +243,12 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 // counters returns the totals of alerts and packets, and the CPU time used per processor.
 func (m *Module) counters() reconciler.Counters {
 	c := reconciler.Counters{At: time.Now()}
-	c.Alerts, _ = m.Service.Counts()
+	c.Alerts, _ = m.alerting.Service.Counts()
 	for _, s := range m.Service.Sources() {
 		c.Packets = c.Packets + s.Packets
 		c.Dropped = c.Dropped + s.Dropped
 	}
-	sampleMachine := governor.Self()
+	sampleMachine := resources.Self()
 	if r, err := sampleMachine(); err == nil && r.Processors > 0 {
 		c.Busy = time.Duration(float64(r.CPU) / r.Processors)
 	}

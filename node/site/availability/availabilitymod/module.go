@@ -45,8 +45,6 @@ func (m *Module) open(h *module.Host) error {
 			return m.Cluster.Catchup(ctx) == nil && m.Cluster.ReadOnly() == nil
 		},
 	})
-	// Services start in ascending Order and stop in reverse, and Why gives the reason for the position. Budget is the
-	// timeout for stopping, and Restart lets Run be called again after a panic.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "availability",
 		Order:   411,

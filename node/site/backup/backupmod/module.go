@@ -55,8 +55,6 @@ func (m *Module) open(h *module.Host) error {
 	m.Health.Add("backup", m.checkBackups)
 	// The backup service runs only on a Standalone node, which is a node that has its process to itself.
 	if m.Standalone {
-		// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the
-		// time allowed for stopping.
 		m.Lifecycle.Add(lifecycle.Service{
 			Name:    "backup",
 			Order:   460,

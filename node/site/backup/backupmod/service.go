@@ -128,7 +128,7 @@ func (m *Module) openBackups() error {
 			if err != nil {
 				return nil, err
 			}
-			return m.tree.Hooks.Throttle(ctx, conn), nil
+			return m.tree.Bandwidth.Conn(ctx, conn), nil
 		},
 	}
 	m.store = &backup.Store{

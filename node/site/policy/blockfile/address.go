@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"fengsui/internal/netrange"
 )
 
 // In general, a range that is not exactly one prefix must lie within one /16 (IPv4) or /64 (IPv6). Two addresses that
@@ -135,11 +137,11 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	}
 	// Take the widest prefix that begins at next and does not go beyond last, and continue after that prefix. next
 	// becomes invalid after the highest possible address.
-	for next := first; next.IsValid() && !last.Less(next); next = lastAddress(list[len(list)-1]).Next() {
+	for next := first; next.IsValid() && !last.Less(next); next = netrange.Last(list[len(list)-1]).Next() {
 		p := netip.PrefixFrom(next, next.BitLen())
 		for p.Bits() > 0 {
 			wider := netip.PrefixFrom(next, p.Bits()-1)
-			if wider.Masked() != wider || last.Less(lastAddress(wider)) {
+			if wider.Masked() != wider || last.Less(netrange.Last(wider)) {
 				break
 			}
 			p = wider
@@ -159,20 +161,6 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 			last)
 	}
 	return list, nil
-}
-
-func lastAddress(p netip.Prefix) netip.Addr {
-	b := p.Addr().As16()
-	// Set the host bits, starting at the last byte.
-	hostBits := p.Addr().BitLen() - p.Bits()
-	for i := len(b) - 1; hostBits > 0; i-- {
-		b[i] |= 0xff >> max(8-hostBits, 0)
-		hostBits -= 8
-	}
-	if p.Addr().Is4() {
-		return netip.AddrFrom16(b).Unmap()
-	}
-	return netip.AddrFrom16(b)
 }
 
 // entryText formats a prefix as a block list entry.

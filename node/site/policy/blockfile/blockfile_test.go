@@ -11,6 +11,7 @@ import (
 
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/table/tabletest"
+	"fengsui/internal/netrange"
 	"fengsui/node/infra/spreadsheet"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/listfile"
@@ -254,7 +255,7 @@ func TestRangesAreCoveredExactly(t *testing.T) {
 			if p.Addr() != next || p.Masked() != p || mergeable {
 				t.Fatalf("%d to %d: %v", x, y, list)
 			}
-			next = lastAddress(p).Next()
+			next = netrange.Last(p).Next()
 		}
 		if err != nil || next != last.Next() {
 			t.Fatalf("%d to %d: %v, %v", x, y, list, err)

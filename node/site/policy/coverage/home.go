@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/signature/address"
+	"fengsui/internal/netrange"
 )
 
 // homeNet is the parsed HOME_NET, the rule variable that lists the site's own addresses. set is the resulting address
@@ -66,24 +67,13 @@ func (h *homeNet) overlappingMember(p netip.Prefix) string {
 	for _, m := range h.members {
 		// If p and the member overlap, then an end of p or the member's first address lies in both. The test of h.set
 		// honours the exclusions in HOME_NET.
-		for _, a := range [...]netip.Addr{p.Addr(), lastAddress(p), m.first} {
+		for _, a := range [...]netip.Addr{p.Addr(), netrange.Last(p).Unmap(), m.first} {
 			if p.Contains(a) && m.set.Contains(a) && h.set.Contains(a) {
 				return m.text
 			}
 		}
 	}
 	return ""
-}
-
-func lastAddress(p netip.Prefix) netip.Addr {
-	b := p.Addr().As16()
-	// Set the host bits, starting at the last byte.
-	hostBits := p.Addr().BitLen() - p.Bits()
-	for i := len(b) - 1; hostBits > 0; i-- {
-		b[i] |= 0xff >> max(8-hostBits, 0)
-		hostBits -= 8
-	}
-	return netip.AddrFrom16(b).Unmap()
 }
 
 var privateNetworks = [...]netip.Prefix{

@@ -146,9 +146,6 @@ func (m *Module) ready() error {
 		Coverage: m.Coverage,
 	}
 	m.rollouts.Reconciler = m.Reconciler
-	// Services start in ascending Order and stop in reverse, and Why gives the reason for that position. Budget is the
-	// time that a service gets to stop.
-	//
 	// The roll-outs must stop before the links to other sites close. They would otherwise mistake the closed links for
 	// failing sites. The reconciler ("documents") must keep the detection rules in force until the last packet is
 	// inspected.
@@ -307,8 +304,7 @@ func (m *Module) newRolloutService() *rollout.Service {
 		Departed:      m.tree.Departed,
 		CheckEditable: m.checkEditable,
 		Committed:     m.FinishProposal,
-		IsLeader:      m.Cluster.IsLeader,
-		LeaderChanged: m.Cluster.LeaderWatch,
+		Jobs:          m.Jobs,
 		Logger:        m.Log.With("part", "roll-outs"),
 	}
 }

@@ -1,13 +1,18 @@
 package rollout
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
+	"fengsui/federation/task"
 	"fengsui/node/api"
+	"fengsui/node/infra/background"
 	"fengsui/node/site/policy/reconciler"
 )
 
@@ -44,31 +49,21 @@ type controller struct {
 // Run drives this site's roll-outs while this node is the leader. It returns nil when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
 	c := controller{Service: svc, unhealthySince: map[issue.Key]time.Time{}}
-	for {
-		changed := svc.Store.Ledger.WatchTopic(issue.TopicDocuments)
-		leaderChanged := svc.LeaderChanged()
-		var nextPoll <-chan time.Time
-		if !svc.IsLeader() {
-			clear(c.unhealthySince)
-		} else if waits := c.stepAll(ctx); len(waits) > 0 {
-			nextPoll = time.After(slices.Min(waits))
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-changed:
-		case <-leaderChanged:
-		case <-nextPoll:
-		}
-	}
+	svc.Jobs.Run(ctx, background.Job{
+		Name:  "advance roll-outs",
+		Pass:  c.stepAll,
+		Begin: func(context.Context) { clear(c.unhealthySince) },
+		Watch: []background.Watch{func() <-chan struct{} { return svc.Store.Ledger.WatchTopic(issue.TopicDocuments) }},
+		Retry: task.Backoff{First: minPollInterval, Max: maxPollInterval},
+	})
+	return nil
 }
 
-// stepAll advances every roll-out once, and returns the delay until each needs its next step.
-func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
+// stepAll advances every roll-out once, and returns the delay until one needs its next step.
+func (c controller) stepAll(ctx context.Context) (next time.Duration, err error) {
 	docs, err := c.Store.Documents()
 	if err != nil {
-		c.Logger.Error("roll-outs cannot be read", "error", err)
-		return []time.Duration{maxPollInterval}
+		return 0, err
 	}
 	for _, doc := range docs {
 		key := issue.KeyOf(doc.GetHeader())
@@ -77,17 +72,17 @@ func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
 			delete(c.unhealthySince, key)
 			continue
 		}
-		running, err := c.step(ctx, key)
-		if err != nil && ctx.Err() == nil {
-			c.Logger.Warn("a roll-out could not take its next step, and will try again", "document", key.String(),
-				"error", err)
+		running, stepErr := c.step(ctx, key)
+		if stepErr != nil {
+			err = errors.Join(err, fmt.Errorf("%s: %w", key, stepErr))
 		}
-		if running || err != nil {
-			// Watch is how long a wave is observed before it may pass. Poll about five times in that interval.
-			waits = append(waits, min(max(time.Duration(plan.Watch)/5, minPollInterval), maxPollInterval))
+		if running {
+			// Poll about five times while a wave is observed.
+			wait := min(max(time.Duration(plan.Watch)/5, minPollInterval), maxPollInterval)
+			next = min(cmp.Or(next, wait), wait)
 		}
 	}
-	return waits
+	return next, err
 }
 
 // step advances one roll-out. It evaluates the gate, and then opens the next wave, pauses the roll-out, or keeps
@@ -97,7 +92,6 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
 		return false, err
 	}
-	// The terms say where and when the version applies, and include the plan of its roll-out.
 	terms := issue.TermsOf(history.Newest())
 	// Current returns a copy of the newest version's progress. Passed holds the time at which each wave passed.
 	progress := history.Current()

@@ -22,6 +22,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/infra/background"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/dryrun"
 	"fengsui/node/site/policy/reconciler"
@@ -44,8 +45,7 @@ type Service struct {
 	// Departed returns a function that reports whether a node has left its site.
 	Departed      func() (func(site, node string) bool, error)
 	CheckEditable func(kind, name string) error // returns an error for policies that only the program itself may issue
-	IsLeader      func() bool
-	LeaderChanged func() <-chan struct{}
+	Jobs          *background.Runner
 	// Committed is called with the error of every write to the ledger. If the write succeeded, it waits until this node
 	// can read the result. Otherwise it converts the error for an API caller.
 	Committed func(context.Context, error) error

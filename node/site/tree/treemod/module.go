@@ -29,6 +29,7 @@ func (m *Module) routes(r *api.Router) {
 	treeRoutes(r, m.tree.Steering())
 	api.Handle(r, "sites", ListActions, m.listActions)
 	m.addressRoutes(r)
+	m.bandwidthRoutes(r)
 }
 
 func commands() []command.Command {
@@ -41,5 +42,6 @@ func commands() []command.Command {
 		command.WithOrder(100, topologyShowCommand(), topologyActionsCommand(), topologyMoveCommand(), topologyBackupCommand(),
 			topologyDrainCommand(), topologyRetireCommand(),
 			topologyExportCommand(), topologyImportCommand(), uplinkAddressCommand()),
+		command.WithOrder(410, uplinkLimitCommand()),
 	)
 }

@@ -11,6 +11,7 @@ import (
 
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/sealfile"
+	"fengsui/node/infra/background"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/triage/triagemod"
 )
@@ -36,12 +37,18 @@ var program = cases.Caller{Staff: true}
 // runWithEvidence runs the engine, and copies evidence beside it.
 func (m *Module) runWithEvidence(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	background := task.Group{Stop: cancel}
-	defer background.Wait()
+	tasks := task.Group{Stop: cancel}
+	defer tasks.Wait()
 	defer cancel()
 	// Like the scheduled backups, this is done only by a node that has its process to itself.
 	if m.Standalone {
-		background.Go(func() { m.watchIncidents(ctx) })
+		tasks.Go(func() {
+			m.Jobs.Run(ctx, background.Job{
+				Name:  "copy evidence into incidents",
+				Pass:  background.Every(evidencePollInterval, m.newEvidenceCopier()),
+				Delay: evidencePollInterval,
+			})
+		})
 	}
 	return m.Engine.Run(ctx)
 }
@@ -53,16 +60,14 @@ type evidenceJob struct {
 	retryAt time.Time
 }
 
-func (m *Module) watchIncidents(ctx context.Context) {
+// newEvidenceCopier returns a function that attempts the copies that are due.
+func (m *Module) newEvidenceCopier() func(context.Context) error {
 	type key struct{ incident, group string }
 	jobs := map[key]*evidenceJob{}
-	for task.Sleep(ctx, evidencePollInterval) {
-		if !m.Cluster.IsLeader() {
-			continue
-		}
+	return func(ctx context.Context) error {
 		open, err := m.listOwnIncidents(ctx)
 		if err != nil {
-			continue // the engine reports why cases cannot be read
+			return err
 		}
 		current := map[key]*evidenceJob{}
 		for _, row := range open {
@@ -84,6 +89,7 @@ func (m *Module) watchIncidents(ctx context.Context) {
 			}
 		}
 		jobs = current
+		return nil
 	}
 }
 

@@ -62,7 +62,7 @@ func (m *Module) openCases() error {
 		Plans:       plans,
 		Lineage:     &m.Lineage,
 		Tree:        m.caseTree,
-		IsLeader:    m.Cluster.IsLeader,
+		Jobs:        m.Jobs,
 		WaitApplied: m.WaitApplied,
 		// Alerts looks up one alert group, and Groups searches for them.
 		Alerts:    m.hopOf,

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 	"fengsui/node/infra/spreadsheet"
 	"fengsui/node/module/command"
@@ -273,7 +274,7 @@ func parseDutyTime(text string) (time.Time, error) {
 	// Append the default time, and cut it off again if text already has a time.
 	withTime := text + " 12:00"
 	withTime = withTime[:min(len(withTime), len(layout))]
-	t, err := time.ParseInLocation(layout, withTime, duty.Zone)
+	t, err := time.ParseInLocation(layout, withTime, chinatime.Zone())
 	if err != nil || len(text) > len(layout) {
 		return t, command.Usagef("%q is not now, or a Beijing time like '2026-12-20 20:00'", text)
 	}

@@ -72,7 +72,7 @@ func (m *Module) open(h *module.Host) error {
 		Site:          m.Site,
 		Name:          m.SiteName(),
 		Tree:          &m.Lineage,
-		IsLeader:      m.Cluster.IsLeader,
+		Jobs:          m.Jobs,
 		Logger:        m.Log.With("part", "office"),
 		Docs:          m.Documents(),
 		Plan:          func() (*plan.Plan, error) { return m.Hooks.Plan(), nil },

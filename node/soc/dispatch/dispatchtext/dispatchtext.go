@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
@@ -161,7 +162,7 @@ func (p Printer) Overview(overview dispatch.Overview) string {
 }
 
 func (p Printer) weekday(t time.Time) string {
-	t = t.In(duty.Zone)
+	t = t.In(chinatime.Zone())
 	if p.Language == i18n.Chinese {
 		return "周" + string([]rune("日一二三四五六")[t.Weekday()])
 	}

@@ -195,7 +195,7 @@ func (ad *Adapter) isRelay(site identity.Site, address string) bool {
 // issueBlocksAndSuppressions runs until ctx ends. It publishes, as policies, the address blocks and alert suppressions
 // that analysts have ordered, and withdraws those that were undone or have expired.
 func (m *Module) issueBlocksAndSuppressions(ctx context.Context) error {
-	orders := triage.Orders{Log: m.Service.actLog, IsLeader: m.Cluster.IsLeader, Publisher: &triage.Policies{
+	orders := triage.Orders{Log: m.Service.actLog, Jobs: m.Jobs, Publisher: &triage.Policies{
 		Site:      m.Site,
 		Ledger:    m.Table(schema.TableIssue),
 		Sealer:    m.Cred.Sealer,

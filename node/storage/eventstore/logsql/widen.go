@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"fengsui/capture/event"
+	"fengsui/internal/strutil"
 )
 
 // maxPrefilterLetters limits the letters in a case-insensitive prefilter. A prefilter is a fast substring search that
@@ -232,31 +233,9 @@ func NearestField(name string) string {
 	best, minDistance := "", len(name)/3+1
 	for i := 1; i < event.Names(); i++ { // the standard fields are numbered from 1
 		known := event.Name(i).String()
-		if d := editDistance(strings.ToLower(name), known); d < minDistance {
+		if d := strutil.EditDistance(strings.ToLower(name), known); d < minDistance {
 			best, minDistance = known, d
 		}
 	}
 	return best
-}
-
-// editDistance returns the Levenshtein distance between a and b, in bytes.
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0]++
-		for j := range len(b) {
-			substitution := diagonal
-			if a[i] != b[j] {
-				substitution++
-			}
-			insertion, deletion := row[j]+1, row[j+1]+1
-			diagonal = row[j+1]
-			row[j+1] = min(substitution, insertion, deletion)
-		}
-	}
-	return row[len(b)]
 }

@@ -1,10 +1,9 @@
-package node
+package nodebench
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"path/filepath"
 	"slices"
@@ -13,22 +12,25 @@ import (
 
 	"fengsui/capture/logs/syslog"
 	"fengsui/deploy/benchlogs"
+	"fengsui/node"
 	"fengsui/node/api"
 	"fengsui/node/config"
-	"fengsui/node/siem/sensor/governor"
+	"fengsui/node/infra/resources"
+	"fengsui/node/siem/collector/collectormod"
+	"fengsui/node/siem/eventsmod"
 )
 
-// CapacityBenchmark configures BenchCapacity.
-type CapacityBenchmark struct {
+// Capacity configures RunCapacity.
+type Capacity struct {
 	Dir      string   // emptied afterwards by the caller
 	Capture  string   // the packet capture to replay
 	Rules    []byte   // signatures besides the built-in detection; may be empty
 	Lines    int      // number of generated log lines
-	Engine   []string // see Options.Engine
+	Engine   []string // see node.Options.Engine
 	Progress func(step string)
 }
 
-// CapacityResults holds the measurements of BenchCapacity, and the estimates that follow from them. Each estimate
+// CapacityResults holds the measurements of RunCapacity, and the estimates that follow from them. Each estimate
 // assumes that the node has no other work.
 type CapacityResults struct {
 	Cores            float64 `json:"cores"`
@@ -55,10 +57,10 @@ const (
 	capacityPollInterval = 500 * time.Millisecond
 )
 
-// BenchCapacity estimates how much traffic and how many logs this machine can carry. It measures the CPU time that a
+// RunCapacity estimates how much traffic and how many logs this machine can carry. It measures the CPU time that a
 // real node with built-in detection and its event store needs for each packet and each line.
-func BenchCapacity(ctx context.Context, b CapacityBenchmark) (*CapacityResults, error) {
-	read := governor.Self()
+func RunCapacity(ctx context.Context, b Capacity) (*CapacityResults, error) {
+	read := resources.Self()
 	machine, err := read()
 	if err != nil {
 		return nil, err
@@ -67,7 +69,7 @@ func BenchCapacity(ctx context.Context, b CapacityBenchmark) (*CapacityResults, 
 	usableMicros := 1e6 * usableCoreShare * r.Cores
 
 	b.Progress("inspecting and storing packets")
-	cpu, err := b.measureCPU(ctx, "packets", b.Rules, func(n *Node) error { return b.replayCapture(ctx, n, r) })
+	cpu, err := b.measureCPU(ctx, "packets", b.Rules, func(n *measuredNode) error { return b.replayCapture(ctx, n, r) })
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +79,7 @@ func BenchCapacity(ctx context.Context, b CapacityBenchmark) (*CapacityResults, 
 
 	b.Progress("inspecting and storing logs")
 	lines := benchlogs.GenerateSyslog(b.Lines, time.Now())
-	cpu, err = b.measureCPU(ctx, "logs", nil, func(n *Node) error { return b.sendLines(ctx, n, lines) })
+	cpu, err = b.measureCPU(ctx, "logs", nil, func(n *measuredNode) error { return b.sendLines(ctx, n, lines) })
 	if err != nil {
 		return nil, err
 	}
@@ -88,8 +90,8 @@ func BenchCapacity(ctx context.Context, b CapacityBenchmark) (*CapacityResults, 
 
 // measureCPU starts a node, calls feed, and returns the CPU time from then until the node has stored everything and
 // stopped. The kernel reports the time of the store's engines only after they have exited.
-func (b CapacityBenchmark) measureCPU(
-	ctx context.Context, name string, rules []byte, feed func(*Node) error,
+func (b Capacity) measureCPU(
+	ctx context.Context, name string, rules []byte, feed func(*measuredNode) error,
 ) (time.Duration, error) {
 	n, err := b.startNode(ctx, name)
 	if err != nil {
@@ -102,32 +104,28 @@ func (b CapacityBenchmark) measureCPU(
 	if err := feed(n); err != nil {
 		return 0, errors.Join(err, n.Stop())
 	}
-	err = pollUntil(ctx, capacityPollInterval, func() (bool, error) { return areEventsStored(n.events.EventsStatus()) })
+	events := moduleOf[*eventsmod.Module](n.Node)
+	err = pollUntil(ctx, capacityPollInterval, func() (bool, error) { return areEventsStored(events.EventsStatus()) })
 	err = errors.Join(err, n.Stop())
 	return cpuTimeWithChildren() - before, err
 }
 
 // startNode starts a node with built-in detection, an event store, and a syslog input on loopback.
-func (b CapacityBenchmark) startNode(ctx context.Context, name string) (*Node, error) {
-	cfg, err := newBenchConfig(filepath.Join(b.Dir, name), "n1")
+func (b Capacity) startNode(ctx context.Context, name string) (*measuredNode, error) {
+	cfg, err := newConfig(filepath.Join(b.Dir, name), "n1")
 	if err != nil {
 		return nil, err
 	}
 	listener := &syslog.Config{Listen: "127.0.0.1:0", Protocol: syslog.TCP}
 	cfg.Inputs = []config.Input{{Name: "bench", Type: "syslog", Run: listener}}
-	if err := Init(ctx, cfg, InitOptions{}); err != nil {
+	if err := node.Init(ctx, cfg, node.InitOptions{}); err != nil {
 		return nil, err
 	}
-	n, err := Open(&cfg, Options{Logger: slog.New(slog.DiscardHandler), Version: "bench", Engine: b.Engine})
-	if err != nil {
-		return nil, errors.Join(err, n.Stop())
-	}
-	n.Start()
-	return n, nil
+	return startNode(cfg, b.Engine)
 }
 
 // loadBenchRules waits for the built-in detection, and then adds the rules to it.
-func loadBenchRules(ctx context.Context, n *Node, rules []byte) error {
+func loadBenchRules(ctx context.Context, n *measuredNode, rules []byte) error {
 	err := pollUntil(ctx, 50*time.Millisecond, func() (bool, error) {
 		status := n.detection.Status()
 		return n.Cluster.IsLeader() && status.Scenarios > 0 && status.Signatures > 0, nil
@@ -135,28 +133,13 @@ func loadBenchRules(ctx context.Context, n *Node, rules []byte) error {
 	if err != nil || len(rules) == 0 {
 		return err
 	}
-	builtin := n.detection.Status().Signatures
-	if _, err := n.policy.Issue(ctx, api.PolicyRequest{Kind: "ruleset", Name: "bench", Body: rules}); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeoutCause(ctx, 5*time.Minute, errors.New("the rules did not come into force"))
-	defer cancel()
-	return pollUntil(ctx, 50*time.Millisecond, func() (bool, error) {
-		return n.detection.Status().Signatures != builtin, nil
-	})
+	return n.loadRules(ctx, rules)
 }
 
-func (b CapacityBenchmark) replayCapture(ctx context.Context, n *Node, r *CapacityResults) error {
-	job, err := n.sensor.Service.Start(ctx, api.ReplayRequest{Path: b.Capture})
+func (b Capacity) replayCapture(ctx context.Context, n *measuredNode, r *CapacityResults) error {
+	job, err := n.replay(ctx, b.Capture)
 	if err != nil {
 		return err
-	}
-	job, err = n.sensor.Service.Wait(ctx, job.ID)
-	if err != nil {
-		return err
-	}
-	if job.State != "done" {
-		return fmt.Errorf("the replay is %s: %s", job.State, job.Error)
 	}
 	if job.Packets < minCapacityPackets {
 		return fmt.Errorf("the capture has %d packets: an estimate needs at least %d", job.Packets, minCapacityPackets)
@@ -168,10 +151,10 @@ func (b CapacityBenchmark) replayCapture(ctx context.Context, n *Node, r *Capaci
 }
 
 // sendLines sends the lines to the node's syslog input, and waits until they are in its journal.
-func (b CapacityBenchmark) sendLines(ctx context.Context, n *Node, lines []byte) error {
+func (b Capacity) sendLines(ctx context.Context, n *measuredNode, lines []byte) error {
 	var address string
 	err := pollUntil(ctx, 50*time.Millisecond, func() (bool, error) {
-		inputs := n.collector.InputsStatus()
+		inputs := moduleOf[*collectormod.Module](n.Node).InputsStatus()
 		if len(inputs) > 0 && len(inputs[0].Listens) > 0 {
 			address = inputs[0].Listens[0]
 		}
@@ -192,7 +175,7 @@ func (b CapacityBenchmark) sendLines(ctx context.Context, n *Node, lines []byte)
 		return err
 	}
 	return pollUntil(ctx, capacityPollInterval, func() (bool, error) {
-		status := n.events.EventsStatus()
+		status := moduleOf[*eventsmod.Module](n.Node).EventsStatus()
 		_, err := areEventsStored(status)
 		return status.Taken >= uint64(b.Lines), err
 	})

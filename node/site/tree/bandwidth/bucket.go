@@ -1,10 +1,13 @@
-package governor
+// Package bandwidth limits the rate at which records are sent to the parent site. The industry standard LD/T 04-2022
+// allows collection to use 10 % of a link (L-5.1-g in docs/requirements.md).
+package bandwidth
 
 import (
 	"context"
 	"math"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -12,38 +15,20 @@ import (
 	"fengsui/federation/task"
 )
 
-// Clock is a replaceable source of time. The zero value is real time.
-type Clock struct {
-	Now   func() time.Time
-	Sleep func(ctx context.Context, d time.Duration)
-}
-
-func (c *Clock) setDefaults() {
-	if c.Now == nil {
-		c.Now = time.Now
-	}
-	if c.Sleep == nil {
-		c.Sleep = func(ctx context.Context, d time.Duration) { task.Sleep(ctx, d) }
-	}
-}
-
 // burstMin lets one batch of records pass at once, however slow the link.
 const burstMin = 16 << 10
 
-// Bucket is a token bucket that limits the bytes per second of all its users together.
+// Bucket is a token bucket that limits the bytes per second of all its users together. It holds one second's worth.
 type Bucket struct {
-	clock Clock
-
 	mu      sync.Mutex // also keeps reservations in time order
 	limiter *rate.Limiter
-	taken   uint64
-	waited  time.Duration
+	taken   atomic.Uint64
+	waited  atomic.Int64 // nanoseconds
 }
 
 // NewBucket returns a bucket of perSecond bytes a second; 0 is no limit.
-func NewBucket(perSecond int64, clock Clock) *Bucket {
-	clock.setDefaults()
-	return &Bucket{clock: clock, limiter: rate.NewLimiter(limitOf(perSecond))}
+func NewBucket(perSecond int64) *Bucket {
+	return &Bucket{limiter: rate.NewLimiter(limitOf(perSecond))}
 }
 
 func limitOf(perSecond int64) (limit rate.Limit, burst int) {
@@ -57,34 +42,31 @@ func limitOf(perSecond int64) (limit rate.Limit, burst int) {
 func (b *Bucket) Set(perSecond int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	now := b.clock.Now()
 	limit, burst := limitOf(perSecond)
-	b.limiter.SetLimitAt(now, limit)
-	b.limiter.SetBurstAt(now, burst)
+	b.limiter.SetLimit(limit)
+	b.limiter.SetBurst(burst)
 }
 
 // Take blocks until n bytes may be sent, or ctx ends.
 func (b *Bucket) Take(ctx context.Context, n int) error {
+	b.taken.Add(uint64(n))
 	b.mu.Lock()
-	b.taken += uint64(n)
 	var wait time.Duration
 	// The limiter refuses a reservation above its burst, so reserve in pieces. The last piece's delay covers them all.
-	for now, burst := b.clock.Now(), b.limiter.Burst(); n > 0; n -= burst {
+	for now, burst := time.Now(), b.limiter.Burst(); n > 0; n -= burst {
 		wait = b.limiter.ReserveN(now, min(n, burst)).DelayFrom(now)
 	}
-	b.waited += wait
 	b.mu.Unlock()
-	if wait > 0 {
-		b.clock.Sleep(ctx, wait)
-	}
+	b.waited.Add(int64(wait))
+	task.Sleep(ctx, wait)
 	return ctx.Err()
 }
 
-func (b *Bucket) counts() (bytes uint64, waited float64) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.taken, b.waited.Seconds()
-}
+// Taken returns the bytes that have passed.
+func (b *Bucket) Taken() uint64 { return b.taken.Load() }
+
+// Waited returns the total time for which writers were held back.
+func (b *Bucket) Waited() time.Duration { return time.Duration(b.waited.Load()) }
 
 // chunkBytesMax is how much of one write is sent at once, so that a batch does not block other writers for seconds.
 const chunkBytesMax = 16 << 10

@@ -1,32 +1,33 @@
-package node
+package nodebench
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"log/slog"
 	"math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"slices"
-	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
+	"fengsui/federation/task"
+	"fengsui/node"
 	"fengsui/node/api"
-	"fengsui/node/config"
 	"fengsui/node/infra/resident"
 	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/records/recordsmod"
+	"fengsui/node/site/tree"
 	"fengsui/node/storage/format"
 )
 
-// LedgerBenchmark configures BenchLedger. The ledger is a site's replicated store, which holds its alerts.
-type LedgerBenchmark struct {
+// Ledger configures RunLedger.
+type Ledger struct {
 	Records  int
 	Dir      string // emptied afterwards by the caller
 	Capture  string // packet capture whose alerts serve as templates
@@ -34,7 +35,7 @@ type LedgerBenchmark struct {
 	Progress func(step string)
 }
 
-// LedgerResults holds the measurements of BenchLedger. Times are in seconds unless a comment says otherwise. A segment
+// LedgerResults holds the measurements of RunLedger. Times are in seconds unless a comment says otherwise. A segment
 // is an archive file to which older records are moved from the state database.
 type LedgerResults struct {
 	Records int `json:"records"`
@@ -62,17 +63,17 @@ type LedgerResults struct {
 
 // bench is a site under measurement.
 type bench struct {
-	LedgerBenchmark
+	Ledger
 	ctx       context.Context
 	templates []journal.Record // kept encoded, because decoded they would use more memory than the node under test
-	node      *Node
+	node      *measuredNode
 	results   LedgerResults
 }
 
-// BenchLedger fills a single-node site with distinct alerts and measures it. It uses a real node, a real disk and the
+// RunLedger fills a single-node site with distinct alerts and measures it. It uses a real node, a real disk and the
 // real write path of the ledger.
-func BenchLedger(ctx context.Context, cfg LedgerBenchmark) (*LedgerResults, error) {
-	be := &bench{LedgerBenchmark: cfg, ctx: ctx}
+func RunLedger(ctx context.Context, cfg Ledger) (*LedgerResults, error) {
+	be := &bench{Ledger: cfg, ctx: ctx}
 	be.results.Records = cfg.Records
 	for _, step := range []struct {
 		name string
@@ -105,40 +106,16 @@ func (be *bench) withPeakMemory(step func() error) func() error {
 
 // initNode sets up and starts a node in its own directory. token is an invitation to an existing site, or "" to create
 // a new site.
-func (be *bench) initNode(dir, name, token string) (*Node, error) {
-	cfg, err := newBenchConfig(filepath.Join(be.Dir, dir), name)
+func (be *bench) initNode(dir, name, token string) (*measuredNode, error) {
+	cfg, err := newConfig(filepath.Join(be.Dir, dir), name)
 	if err != nil {
 		return nil, err
 	}
 	cfg.FoldWindow = 0 // do not aggregate repeated alerts
-	if err := Init(be.ctx, cfg, InitOptions{Token: token, NoBuiltin: true}); err != nil {
+	if err := node.Init(be.ctx, cfg, node.InitOptions{Token: token, NoBuiltin: true}); err != nil {
 		return nil, err
 	}
-	return startBenchNode(cfg)
-}
-
-// newBenchConfig returns the configuration of a node that listens only on loopback.
-func newBenchConfig(dataDir, name string) (config.Config, error) {
-	cfg := *config.Default()
-	// Find a free UDP port by binding one. It is released below, so that the node can listen on it.
-	port, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		return cfg, err
-	}
-	cfg.Site = "440106" // any valid site code will do
-	cfg.Node = name
-	cfg.Data = dataDir
-	cfg.Listen = port.LocalAddr().String()
-	return cfg, port.Close()
-}
-
-func startBenchNode(cfg config.Config) (*Node, error) {
-	n, err := Open(&cfg, Options{Logger: slog.New(slog.DiscardHandler), Version: "bench"})
-	if err != nil {
-		return nil, errors.Join(err, n.Stop())
-	}
-	n.Start()
-	return n, nil
+	return startNode(cfg, nil /* engine */)
 }
 
 func (be *bench) stop() error {
@@ -150,23 +127,9 @@ func (be *bench) stop() error {
 	return n.Stop()
 }
 
-// pollUntil calls f until it returns true or an error.
-func (be *bench) pollUntil(f func() (bool, error)) error {
+// waitFor calls f until it returns true or an error.
+func (be *bench) waitFor(f func() (bool, error)) error {
 	return pollUntil(be.ctx, 10*time.Millisecond, f)
-}
-
-// pollUntil calls f at every interval until it returns true or an error, or ctx ends.
-func pollUntil(ctx context.Context, interval time.Duration, f func() (bool, error)) error {
-	for {
-		if done, err := f(); done || err != nil {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-time.After(interval):
-		}
-	}
 }
 
 // makeTemplates replays the capture in a separate site, so that the rules do not count towards the memory of the
@@ -177,24 +140,14 @@ func (be *bench) makeTemplates() (err error) {
 		return err
 	}
 	n := be.node
-	if err := be.pollUntil(func() (bool, error) { return n.Cluster.IsLeader(), nil }); err != nil {
+	if err := be.waitFor(func() (bool, error) { return n.Cluster.IsLeader(), nil }); err != nil {
 		return err
 	}
-	if _, err := n.policy.Issue(be.ctx, api.PolicyRequest{Kind: "ruleset", Name: "bench", Body: be.Rules}); err != nil {
+	if err := n.loadRules(be.ctx, be.Rules); err != nil {
 		return err
 	}
-	if err := be.pollUntil(func() (bool, error) { return n.detection.Status().Signatures > 0, nil }); err != nil {
+	if _, err := n.replay(be.ctx, be.Capture); err != nil {
 		return err
-	}
-	job, err := n.sensor.Service.Start(be.ctx, api.ReplayRequest{Path: be.Capture})
-	if err == nil {
-		job, err = n.sensor.Service.Wait(be.ctx, job.ID)
-	}
-	if err != nil {
-		return err
-	}
-	if job.State != "done" {
-		return fmt.Errorf("the replay is %s: %s", job.State, job.Error)
 	}
 	// Severe alerts are kept in the journal of ClassAlarm, and all others in that of ClassAlert.
 	for _, class := range []wire.Class{wire.ClassAlert, wire.ClassAlarm} {
@@ -286,8 +239,6 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 		list = append(list, r)
 	}
 	n := p.bench.node
-	// Form packs the records into a batch. The batch is then encrypted and numbered, as a node does with its own
-	// alerts.
 	b, err := n.Codec.Form(list)
 	if err != nil {
 		return nil, err
@@ -312,47 +263,40 @@ const (
 
 // commitRecords commits the given number of records, as fast as the site accepts them.
 func (be *bench) commitRecords(records int, seed uint64) error {
-	var workers sync.WaitGroup
-	errs := make(chan error, benchWorkers)
+	var workers errgroup.Group
 	for w := range benchWorkers {
-		workers.Go(func() {
-			p := be.newProducer(seed + uint64(w))
-			// Divide the records evenly. The first workers each take one record of the remainder.
-			left := records / benchWorkers
-			if w < records%benchWorkers {
-				left++
-			}
-			for left > 0 {
-				var group [][]byte
-				for range benchBatchesPerProposal {
-					if left <= 0 {
-						break
-					}
-					size := min(left, benchRecordsPerBatch)
-					b, err := p.batch(wire.ClassAlert, size)
-					if err != nil {
-						errs <- err
-						return
-					}
-					group = append(group, b)
-					left = left - size
-				}
-				// AppendOwn commits batches of this site's own records. It may accept only the first few, and returns
-				// one answer for each accepted batch.
-				for len(group) > 0 {
-					answers, err := be.node.mesh.AppendOwn(be.ctx, group)
-					if err != nil {
-						errs <- err
-						return
-					}
-					group = group[len(answers):]
-				}
-			}
-		})
+		// Divide the records evenly. The first workers each take one record of the remainder.
+		share := records / benchWorkers
+		if w < records%benchWorkers {
+			share++
+		}
+		workers.Go(func() error { return be.newProducer(seed + uint64(w)).commit(share) })
 	}
-	workers.Wait()
-	close(errs)
-	return <-errs
+	return workers.Wait()
+}
+
+func (p *producer) commit(records int) error {
+	for records > 0 {
+		var group [][]byte
+		for records > 0 && len(group) < benchBatchesPerProposal {
+			size := min(records, benchRecordsPerBatch)
+			b, err := p.batch(wire.ClassAlert, size)
+			if err != nil {
+				return err
+			}
+			group = append(group, b)
+			records -= size
+		}
+		// The ledger may accept only the first few batches.
+		for len(group) > 0 {
+			answers, err := p.bench.node.mesh.AppendOwn(p.bench.ctx, group)
+			if err != nil {
+				return err
+			}
+			group = group[len(answers):]
+		}
+	}
+	return nil
 }
 
 func (be *bench) fillLedger() (err error) {
@@ -360,7 +304,7 @@ func (be *bench) fillLedger() (err error) {
 	if err != nil {
 		return err
 	}
-	if err := be.pollUntil(func() (bool, error) { return be.node.Cluster.IsLeader(), nil }); err != nil {
+	if err := be.waitFor(func() (bool, error) { return be.node.Cluster.IsLeader(), nil }); err != nil {
 		return err
 	}
 	start := time.Now()
@@ -383,7 +327,7 @@ func (be *bench) fillLedger() (err error) {
 // waitForSegments waits until every closed run has been archived. A run is a range of journal entries, and it is closed
 // once it is full. Archiving moves it from the state database to a segment file.
 func (be *bench) waitForSegments() error {
-	return be.pollUntil(func() (bool, error) {
+	return be.waitFor(func() (bool, error) {
 		// Waiting is the archiver's count of closed runs, and ClosedRuns counts them in the state database itself.
 		s := be.node.History.Stats()
 		return s.Waiting == 0 && be.node.ClosedRuns() == 0, nil
@@ -409,10 +353,8 @@ func (be *bench) measureCommits() error {
 				return 0, err
 			}
 			latenciesMs = append(latenciesMs, float64(time.Since(start).Microseconds())/1000)
-			select {
-			case <-be.ctx.Done():
+			if !task.Sleep(be.ctx, 2*time.Millisecond) {
 				return 0, context.Cause(be.ctx)
-			case <-time.After(2 * time.Millisecond):
 			}
 		}
 		slices.Sort(latenciesMs)
@@ -458,7 +400,6 @@ func (be *bench) measureState() error {
 		return err
 	}
 	for _, r := range runs {
-		// A run (a range of journal entries) is Sealed once it has been written to a segment file.
 		if r.Sealed {
 			be.results.Segments++
 			be.results.SegmentRecords += r.Records
@@ -485,8 +426,6 @@ func (c *byteCount) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-var _ io.Writer = (*byteCount)(nil)
-
 // measureRestart stops the node, and measures the time until a new one has committed an alert and listed the newest
 // alerts.
 func (be *bench) measureRestart() error {
@@ -495,7 +434,7 @@ func (be *bench) measureRestart() error {
 		return err
 	}
 	start := time.Now()
-	n, err := startBenchNode(cfg)
+	n, err := startNode(cfg, nil /* engine */)
 	if err != nil {
 		return err
 	}
@@ -505,13 +444,14 @@ func (be *bench) measureRestart() error {
 	if err != nil {
 		return err
 	}
-	if err := be.pollUntil(func() (bool, error) {
+	if err := be.waitFor(func() (bool, error) {
 		_, err := n.mesh.AppendOwn(be.ctx, [][]byte{b})
 		return err == nil, nil
 	}); err != nil {
 		return err
 	}
-	if _, err := n.records.Reader.Alerts(be.ctx, api.AlertFilter{Newest: true, Limit: 10}); err != nil {
+	reader := moduleOf[*recordsmod.Module](n.Node).Reader
+	if _, err := reader.Alerts(be.ctx, api.AlertFilter{Newest: true, Limit: 10}); err != nil {
 		return err
 	}
 	be.results.RestartSeconds = time.Since(start).Seconds()
@@ -520,7 +460,8 @@ func (be *bench) measureRestart() error {
 
 // measureJoin adds a second node, and measures the time until it votes and until it holds all segments.
 func (be *bench) measureJoin() error {
-	invite, err := be.node.tree.Invite(be.ctx, api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour})
+	request := api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour}
+	invite, err := moduleOf[*tree.Tree](be.node.Node).Invite(be.ctx, request)
 	if err != nil {
 		return err
 	}
@@ -529,10 +470,10 @@ func (be *bench) measureJoin() error {
 	if err != nil {
 		return err
 	}
-	err = be.pollUntil(func() (bool, error) { return second.mesh.IsMember(), nil })
+	err = be.waitFor(func() (bool, error) { return second.mesh.IsMember(), nil })
 	be.results.SecondsUntilNewNodeVotes = time.Since(start).Seconds()
 	if err == nil {
-		err = be.pollUntil(func() (bool, error) {
+		err = be.waitFor(func() (bool, error) {
 			runs, err := second.mesh.Runs()
 			if err != nil {
 				return false, err
@@ -549,20 +490,20 @@ func (be *bench) measureJoin() error {
 type AlertSource struct{ bench bench }
 
 // NewAlertSource runs the sensor over the benchmark's capture.
-func NewAlertSource(ctx context.Context, b LedgerBenchmark) (*AlertSource, error) {
-	source := &AlertSource{bench{LedgerBenchmark: b, ctx: ctx}}
+func NewAlertSource(ctx context.Context, b Ledger) (*AlertSource, error) {
+	source := &AlertSource{bench{Ledger: b, ctx: ctx}}
 	return source, source.bench.makeTemplates()
 }
 
 // Fill commits this many alerts to a node's ledger. Each seed gives other alerts.
-func (s *AlertSource) Fill(n *Node, records int, seed uint64) error {
-	s.bench.node = n
+func (s *AlertSource) Fill(n *node.Node, records int, seed uint64) error {
+	s.bench.node = newMeasuredNode(n)
 	return s.bench.commitRecords(records, seed)
 }
 
 // NewGenerator returns a function that makes the next alert record for a node.
-func (s *AlertSource) NewGenerator(n *Node, seed uint64) func() (journal.Record, error) {
-	s.bench.node = n
+func (s *AlertSource) NewGenerator(n *node.Node, seed uint64) func() (journal.Record, error) {
+	s.bench.node = newMeasuredNode(n)
 	p := s.bench.newProducer(seed)
 	templates := s.bench.templates
 	next := 0

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package governor
+package resources
 
 import "errors"
 

@@ -1,4 +1,4 @@
-package governor
+package resources
 
 import (
 	"runtime"
@@ -45,5 +45,36 @@ func TestLimitsOfBothCgroupVersions(t *testing.T) {
 			t.Errorf("%s: %v processors and %d bytes, want %v and %d",
 				c.name, processors, memory, c.processors, c.memory)
 		}
+	}
+}
+
+func TestReadings(t *testing.T) {
+	r, err := Self()()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.CPU <= 0 || r.Processors <= 0 || r.Resident < 1<<20 || r.Memory < r.Resident {
+		t.Errorf("%+v", r)
+	}
+	if p, m := cgroupLimits("150000 100000\n", "1073741824\n"); p != 1.5 || m != 1<<30 {
+		t.Errorf("cgroup: %v, %d", p, m)
+	}
+	if p, m := cgroupLimits("max 100000\n", "max\n"); p != 0 || m != 0 {
+		t.Errorf("cgroup without limits: %v, %d", p, m)
+	}
+	if p, m := effectiveLimits("MemTotal:       2048 kB\n", "50000 100000", "1048576"); p != 0.5 || m != 1<<20 {
+		t.Errorf("cgroup below the machine: %v, %d", p, m)
+	}
+	if _, m := effectiveLimits("MemTotal:       2048 kB\n", "", "1073741824"); m != 2<<20 {
+		t.Errorf("machine below the cgroup: %d", m)
+	}
+	if n, ok := parseResident("100 7 3 1 0 9 0"); !ok || n == 0 {
+		t.Error("statm")
+	}
+	if _, ok := parseResident(""); ok {
+		t.Error("an empty statm was read")
+	}
+	if g := cgroupDir("12:cpu:/x\n0::/user.slice/a\n"); g != "/sys/fs/cgroup/user.slice/a" {
+		t.Errorf("group %s", g)
 	}
 }

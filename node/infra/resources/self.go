@@ -1,15 +1,23 @@
-package governor
+// Package resources measures what this process uses, and what its machine or cgroup offers.
+package resources
 
 import (
 	"cmp"
 	"os"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 )
+
+// Reading is one measurement of the process's resource usage and of the available resources.
+type Reading struct {
+	CPU        time.Duration // processor time since the process began
+	Processors float64       // available, according to the machine or cgroup
+	Resident   uint64        // bytes
+	Memory     uint64        // bytes of the machine, or the limit of the cgroup
+}
 
 // GarbageAllowance returns how much garbage a busy sensor may keep between collections: a 32nd of the machine's memory,
 // between 48 MiB and 1 GiB.
@@ -22,10 +30,6 @@ func MachineMemory() uint64 {
 	machine, _ := read() // The reading is zero after an error.
 	return machine.Memory
 }
-
-func setMemoryLimit(bytes int64) { debug.SetMemoryLimit(bytes) }
-
-func freeMemory() { debug.FreeOSMemory() }
 
 // cgroupLimits parses the limits of a version 2 cgroup: processors and bytes, each 0 if unlimited.
 func cgroupLimits(cpuMax, memoryMax string) (processors float64, bytes uint64) {
