@@ -89,7 +89,7 @@ func (s *site) authorise(p scanpermit.Permit, target fmt.Stringer) *scanpermit.P
 // finish makes strides of the only scan until it has ended or has to wait.
 func (s *site) finish() Round {
 	for {
-		if p := must(s.Scans.List())[0]; !s.Scans.advance(s.t.Context(), p.Scan, p.Round) {
+		if p := must(s.Scans.List())[0]; !must(s.Scans.advance(s.t.Context(), p.Scan, p.Round)) {
 			return must(s.Scans.List())[0].Round
 		}
 	}
