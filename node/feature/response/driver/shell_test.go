@@ -13,7 +13,17 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/crypto/ssh"
+
+	"fengsui/node/feature/response/driver/testdata/shellmodel"
 )
+
+// serveModel starts a model, and returns a device that drives it with a built-in profile.
+func serveModel(t *testing.T, m *shellmodel.Model, profile string) *Device {
+	t.Helper()
+	access := Access{User: "fengsui", Secret: shellmodel.Password}
+	access.Address, access.Fingerprint = m.Serve(t)
+	return &Device{Profile: must(Read([]byte(BuiltinProfiles()[profile]))), Access: access}
+}
 
 func openSession(t *testing.T, d *Device) *Session {
 	t.Helper()
@@ -30,15 +40,15 @@ func blockJob(address string) Job {
 }
 
 // wantBlocked checks both the device's real state and what the session reads from it.
-func wantBlocked(t *testing.T, m *shellModel, s *Session, j Job, want bool) {
+func wantBlocked(t *testing.T, m *shellmodel.Model, s *Session, j Job, want bool) {
 	t.Helper()
 	inForce, err := s.IsInForce(t.Context(), j)
-	if err != nil || inForce != want || m.blocks(j.Target) != want {
-		t.Fatalf("%s: read %v (%v), the device has %v, want %v", j.Target, inForce, err, m.blocks(j.Target), want)
+	if err != nil || inForce != want || m.Blocks(j.Target) != want {
+		t.Fatalf("%s: read %v (%v), the device has %v, want %v", j.Target, inForce, err, m.Blocks(j.Target), want)
 	}
 }
 
-func blockAndLift(t *testing.T, m *shellModel, s *Session, j Job) {
+func blockAndLift(t *testing.T, m *shellmodel.Model, s *Session, j Job) {
 	t.Helper()
 	wantBlocked(t, m, s, j, false)
 	if err := s.Do(t.Context(), j); err != nil {
@@ -52,11 +62,11 @@ func blockAndLift(t *testing.T, m *shellModel, s *Session, j Job) {
 }
 
 // refuseCommands makes a model print response for the commands that match pattern.
-func refuseCommands(pattern, response string) func(*modelSession, string) bool {
-	return func(s *modelSession, command string) bool {
-		_, matches := matchCommand(pattern, command)
+func refuseCommands(pattern, response string) func(*shellmodel.Session, string) bool {
+	return func(s *shellmodel.Session, command string) bool {
+		_, matches := shellmodel.MatchCommand(pattern, command)
 		if matches {
-			s.print(response + "\n")
+			s.Print(response + "\n")
 		}
 		return matches
 	}
@@ -65,14 +75,14 @@ func refuseCommands(pattern, response string) func(*modelSession, string) bool {
 func TestShellProfilesBlockListAndLift(t *testing.T) {
 	t.Parallel()
 	neighbours := []string{"103.0.113.9", "203.0.113.90", "203.0.113.19", "2001:db8::9:1", "2001:db8::90"}
-	for name, dialect := range dialects() {
+	for name, dialect := range shellmodel.Dialects() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			// The account may not turn paging off.
-			m := &shellModel{dialect: dialect, intercept: refuseCommands(dialect.noPaging, dialect.unknownCommand)}
-			d := m.serve(t, name)
+			m := &shellmodel.Model{Dialect: dialect, Intercept: refuseCommands(dialect.NoPaging, dialect.UnknownCommand)}
+			d := serveModel(t, m, name)
 			for _, address := range neighbours {
-				m.entries[address] = true
+				m.Entries[address] = true
 			}
 			s := openSession(t, d)
 			blockAndLift(t, m, s, blockJob("203.0.113.9"))
@@ -85,7 +95,7 @@ func TestShellProfilesBlockListAndLift(t *testing.T) {
 				blockAndLift(t, m, s, blockJob(address))
 			}
 			for _, address := range neighbours {
-				if !m.blocks(netip.MustParseAddr(address)) {
+				if !m.Blocks(netip.MustParseAddr(address)) {
 					t.Errorf("the entry of %s is gone", address)
 				}
 			}
@@ -96,21 +106,21 @@ func TestShellProfilesBlockListAndLift(t *testing.T) {
 func TestARefusedCommandNeverCountsAsBlocked(t *testing.T) {
 	t.Parallel()
 	refusals := map[string][]string{
-		"huawei-switch": {vrpError, "Error: You do not have permission to run the command.", "错误：路由数量已达上限。"},
+		"huawei-switch": {shellmodel.VRPError, "Error: You do not have permission to run the command.", "错误：路由数量已达上限。"},
 		"huawei-ce":     {"Error: The system is busy, 203.0.113.9/32 Static NULL0 was not added."},
 		"huawei-usg":    {"Error: The device is in HRP standby state, so this command can not be executed."},
-		"h3c-switch":    {comwareError, "Permission denied."},
+		"h3c-switch":    {shellmodel.ComwareError, "Permission denied."},
 		"h3c-secpath":   {" % Too many parameters found at '^' position."},
 		"ruijie":        {"% User doesn't have sufficient privilege to execute this command."},
 		"hillstone":     {"         ^-----incomplete command", "Error: 203.0.113.9 is in the allowlist"},
 		"fortigate":     {"Command fail. Return code -37"},
 	}
 	j := blockJob("203.0.113.9")
-	for name, dialect := range dialects() {
+	for name, dialect := range shellmodel.Dialects() {
 		// The last refusal is a silent one, which only the check can notice.
 		for _, refusal := range append(refusals[name], "") {
-			m := &shellModel{dialect: dialect, intercept: refuseCommands(dialect.add, refusal)}
-			s := openSession(t, m.serve(t, name))
+			m := &shellmodel.Model{Dialect: dialect, Intercept: refuseCommands(dialect.Add, refusal)}
+			s := openSession(t, serveModel(t, m, name))
 			err := s.Do(t.Context(), j)
 			if refusal != "" {
 				wantError(t, err, "refused: "+strings.TrimSpace(refusal[strings.LastIndex(refusal, "\n")+1:]))
@@ -126,9 +136,9 @@ func TestARefusedCommandNeverCountsAsBlocked(t *testing.T) {
 func TestARefusedRemovalNeverCountsAsLifted(t *testing.T) {
 	t.Parallel()
 	j := blockJob("203.0.113.9")
-	for name, dialect := range dialects() {
-		m := &shellModel{dialect: dialect, intercept: refuseCommands(dialect.remove, dialect.unknownCommand)}
-		s := openSession(t, m.serve(t, name))
+	for name, dialect := range shellmodel.Dialects() {
+		m := &shellmodel.Model{Dialect: dialect, Intercept: refuseCommands(dialect.Remove, dialect.UnknownCommand)}
+		s := openSession(t, serveModel(t, m, name))
 		if err := errors.Join(s.Do(t.Context(), j), s.Undo(t.Context(), j)); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -138,13 +148,13 @@ func TestARefusedRemovalNeverCountsAsLifted(t *testing.T) {
 
 func TestARefusedCheckIsNoAnswer(t *testing.T) {
 	t.Parallel()
-	for name, dialect := range dialects() {
+	for name, dialect := range shellmodel.Dialects() {
 		refusal := "本命令未获授权" // in words that no profile knows
 		if name == "huawei-usg" || name == "hillstone" {
-			refusal = dialect.unknownCommand // the form of their empty lists is not known
+			refusal = dialect.UnknownCommand // the form of their empty lists is not known
 		}
-		m := &shellModel{dialect: dialect, intercept: refuseCommands(dialect.show, refusal)}
-		_, err := openSession(t, m.serve(t, name)).IsInForce(t.Context(), blockJob("203.0.113.9"))
+		m := &shellmodel.Model{Dialect: dialect, Intercept: refuseCommands(dialect.Show, refusal)}
+		_, err := openSession(t, serveModel(t, m, name)).IsInForce(t.Context(), blockJob("203.0.113.9"))
 		if !errors.Is(err, ErrRefused) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -159,9 +169,9 @@ func TestEntriesThatBlockSomethingElseDoNotCount(t *testing.T) {
 		"huawei-usg":    " %s /80 (src) /tcp/     Manual     2026/03/02 07:19:10    Permanent 0",
 		"h3c-secpath":   "%s     finance        --                   Manual  Never    0",
 	} {
-		m := &shellModel{dialect: dialects()[name], entries: map[string]bool{"203.0.113.9": true}}
-		m.row = row
-		inForce, err := openSession(t, m.serve(t, name)).IsInForce(t.Context(), blockJob("203.0.113.9"))
+		m := &shellmodel.Model{Dialect: shellmodel.Dialects()[name], Entries: map[string]bool{"203.0.113.9": true}}
+		m.Row = row
+		inForce, err := openSession(t, serveModel(t, m, name)).IsInForce(t.Context(), blockJob("203.0.113.9"))
 		if inForce || err != nil {
 			t.Errorf("%s: %v, %v", name, inForce, err)
 		}
@@ -175,11 +185,11 @@ func TestAChangeThatIsNotCommittedIsDiscarded(t *testing.T) {
 		"huawei-ce":     "locked by another user",
 		"huawei-switch": "Uncommitted configurations found", // the wrong profile for this device
 	} {
-		m := &shellModel{
-			dialect:   dialects()["huawei-ce"],
-			intercept: refuseCommands("commit", "Error: The configuration is locked by another user."),
+		m := &shellmodel.Model{
+			Dialect:   shellmodel.Dialects()["huawei-ce"],
+			Intercept: refuseCommands("commit", "Error: The configuration is locked by another user."),
 		}
-		s := openSession(t, m.serve(t, profile))
+		s := openSession(t, serveModel(t, m, profile))
 		wantError(t, s.Do(t.Context(), j), want)
 		if err := s.Undo(t.Context(), j); err != nil {
 			t.Error(err)
@@ -190,15 +200,15 @@ func TestAChangeThatIsNotCommittedIsDiscarded(t *testing.T) {
 
 func TestQuestionsAreDeclinedUnlessTheProfileAnswersThem(t *testing.T) {
 	t.Parallel()
-	m := &shellModel{dialect: dialects()["h3c-switch"]}
-	m.intercept = func(s *modelSession, command string) bool {
-		if _, adds := matchCommand(s.add, command); !adds {
+	m := &shellmodel.Model{Dialect: shellmodel.Dialects()["h3c-switch"]}
+	m.Intercept = func(s *shellmodel.Session, command string) bool {
+		if _, adds := shellmodel.MatchCommand(s.Add, command); !adds {
 			return false
 		}
-		answer, _ := s.ask("此操作可能中断业务，是否继续？[Y/N]:")
+		answer, _ := s.Ask("此操作可能中断业务，是否继续？[Y/N]:")
 		return answer != "Y"
 	}
-	d := m.serve(t, "h3c-switch")
+	d := serveModel(t, m, "h3c-switch")
 	j := blockJob("203.0.113.9")
 	s := openSession(t, d)
 	wantError(t, s.Do(t.Context(), j), "此操作可能中断业务")
@@ -211,50 +221,50 @@ func TestQuestionsAreDeclinedUnlessTheProfileAnswersThem(t *testing.T) {
 
 func TestDialoguesAtLogin(t *testing.T) {
 	t.Parallel()
-	wantAnswer := func(question, want string) func(*modelSession) bool {
-		return func(s *modelSession) bool {
-			answer, _ := s.ask(question)
+	wantAnswer := func(question, want string) func(*shellmodel.Session) bool {
+		return func(s *shellmodel.Session) bool {
+			answer, _ := s.Ask(question)
 			return strings.EqualFold(answer, want)
 		}
 	}
-	for name, login := range map[string]func(*modelSession) bool{
+	for name, login := range map[string]func(*shellmodel.Session) bool{
 		"huawei-switch": wantAnswer("The password needs to be changed. Change now? [Y/N]: ", "N"),
-		"huawei-usg": func(s *modelSession) bool {
+		"huawei-usg": func(s *shellmodel.Session) bool {
 			for _, part := range []string{"[注意]", "\n<仅限授权人员>", "\n"} {
-				s.print(part)
+				s.Print(part)
 			}
 			return wantAnswer("Change now? [Y/N]:", "N")(s)
 		},
 		"huawei-ce":  wantAnswer("Please choose 'YES' or 'NO' [Y/N]:", "N"),
 		"h3c-switch": wantAnswer("Press Y or ENTER to continue, N to exit.", ""),
-		"fortigate": func(s *modelSession) bool {
-			s.print("(Press 'a' to accept):")
-			key, _ := s.keyboard.ReadByte()
-			s.print("\n")
+		"fortigate": func(s *shellmodel.Session) bool {
+			s.Print("(Press 'a' to accept):")
+			key, _ := s.Keyboard.ReadByte()
+			s.Print("\n")
 			return key == 'a'
 		},
 	} {
-		m := &shellModel{dialect: dialects()[name], login: login}
-		blockAndLift(t, m, openSession(t, m.serve(t, name)), blockJob("203.0.113.9"))
+		m := &shellmodel.Model{Dialect: shellmodel.Dialects()[name], Login: login}
+		blockAndLift(t, m, openSession(t, serveModel(t, m, name)), blockJob("203.0.113.9"))
 	}
 	for question, want := range map[string]string{
 		"Please enter old password: ":                           "change the password",
 		"请输入新密码：":                                               "change the password",
 		"The password needs to be changed. Change now? [Y/N]: ": "needs to be changed", // and it hangs up after a no
 	} {
-		m := &shellModel{dialect: dialects()["huawei-usg"], login: wantAnswer(question, "Y")}
-		_, err := m.serve(t, "huawei-usg").Open(t.Context(), func(Exchange) {})
+		m := &shellmodel.Model{Dialect: shellmodel.Dialects()["huawei-usg"], Login: wantAnswer(question, "Y")}
+		_, err := serveModel(t, m, "huawei-usg").Open(t.Context(), func(Exchange) {})
 		wantError(t, err, want)
 	}
 }
 
 func TestAnOldSwitchNeedsLegacyAlgorithms(t *testing.T) {
 	t.Parallel()
-	m := &shellModel{dialect: dialects()["huawei-switch"], algorithms: ssh.Config{
+	m := &shellmodel.Model{Dialect: shellmodel.Dialects()["huawei-switch"], Algorithms: ssh.Config{
 		KeyExchanges: []string{ssh.InsecureKeyExchangeDH1SHA1},
 		Ciphers:      []string{ssh.InsecureCipherAES128CBC},
 	}}
-	d := m.serve(t, "huawei-switch")
+	d := serveModel(t, m, "huawei-switch")
 	_, err := d.Open(t.Context(), func(Exchange) {})
 	wantError(t, err, "--legacy-algorithms")
 	d.LegacyAlgorithms = true
