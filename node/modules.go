@@ -26,6 +26,7 @@ import (
 	"fengsui/node/feature/vulnmgmt/vulnmgmtmod"
 	"fengsui/node/feature/website/websitemod"
 	"fengsui/node/module"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/collector/collectormod"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
@@ -87,7 +88,8 @@ func assemble(opt Options) *Node {
 	n.settings = addModule(n, settingsmod.New())
 	enrichment := addModule(n, enrichmod.New())
 	n.events = addModule(n, eventsmod.New(n.mesh, masking, n.records))
-	n.detection = addModule(n, detectionmod.New(n.mesh, n.tree, n.policy, n.settings, enrichment))
+	n.detection = addModule(n, detectionmod.New(n.tree, n.policy, n.settings, enrichment))
+	blocking := addModule(n, blockingmod.New(n.mesh, n.tree, n.policy))
 	addModule(n, relaysmod.New(enrichment, n.detection))
 	n.sensor = addModule(n, sensormod.New(n.tree, n.policy, masking, n.settings, enrichment, n.events, n.detection))
 	n.collector = addModule(n,
@@ -116,7 +118,7 @@ func assemble(opt Options) *Node {
 	assets := addModule(n, assetsmod.New(n.policy, enrichment, n.events, n.detection, search, dispatch, triage, cases))
 	assets.FillOnboarding(n.collector.ListLiveSenders)
 	n.detection.CountIntelWith(func() int { return intel.Service.CountInForce() })
-	compromised := addModule(n, compromisemod.New(n.records, enrichment, dispatch, triage, cases, assets))
+	compromised := addModule(n, compromisemod.New(n.records, enrichment, blocking, dispatch, triage, cases, assets))
 	vulns := addModule(n,
 		vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets, compromised))
 	// The report module is created earlier, so it receives these dependencies through hooks.
@@ -132,7 +134,7 @@ func assemble(opt Options) *Node {
 		dataSecurity))
 	addModule(n, agentmod.New())
 	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, fileScan, compromised))
-	devices := addModule(n, responsemod.New(n.tree, n.policy, n.records, n.detection, dispatch, triage, cases, hosts,
+	devices := addModule(n, responsemod.New(n.tree, n.policy, n.records, blocking, dispatch, triage, cases, hosts,
 		assets))
 	reports.Hooks.BlocksOnDevices = devices.BlocksOnDevices
 	addModule(n, honeypotmod.New(n.mesh, dispatch, cases))
@@ -140,9 +142,9 @@ func assemble(opt Options) *Node {
 	addModule(n, upstreammod.New(n.policy, n.records, search, cases, platformData))
 	// This module recovers lost data from the parent site, and returns such data to child sites.
 	addModule(n, handbackmod.New(n.tree, n.backups, n.records, dispatch, assets, hosts))
-	remote := addModule(n, remotemgmtmod.New(n.tree, n.policy, n.settings, n.detection, n.sensor, nodeStatusAPI{n}))
+	remote := addModule(n, remotemgmtmod.New(n.tree, n.policy, n.settings, blocking, n.sensor, nodeStatusAPI{n}))
 	n.doctor = addModule(n,
-		doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, enrichment, n.detection, n.sensor,
+		doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, enrichment, n.detection, blocking, n.sensor,
 			n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))
 	remote.Hooks.Diagnose = n.doctor.Diagnose
 	addModule(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))

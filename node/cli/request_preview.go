@@ -15,7 +15,7 @@ import (
 	"fengsui/node/auth/approval"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking"
-	"fengsui/node/siem/detection/detectionmod"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/site/policy/policymod"
 )
 
@@ -39,6 +39,7 @@ var commandLines = map[string]string{
 	"end-admission":          "visitor end {1}",
 	"evidence":               "alert packets|file",
 	"export-events":          "query",
+	"give-linkage-order":     "response {act} {target}",
 	"hold-policy":            "policy hold {1} {2}",
 	"import-chart":           "topology import",
 	"import-update-package":  "updates import",
@@ -94,6 +95,7 @@ var commandLines = map[string]string{
 	"steer":                  "topology {verb} {site} {to}",
 	"switch-builtin":         "builtin on|off",
 	"trace-evidence":         "business trace",
+	"triage":                 "triage act {verb}",
 	"triage-order":           "triage act {verb}",
 	"trust-update-key":       "updates trust",
 	"undo-intel-source":      "intel source {2}",
@@ -217,12 +219,12 @@ func previewEffect(ctx context.Context, f *command.Flags, c *api.Client, call *a
 		return policymod.PreviewIssue(ctx, f, c, draft)
 	case call.Operation == "withdraw-policy" && len(parts) > 2:
 		return policymod.PreviewWithdrawal(ctx, f, c, parts[1], parts[2])
-	case call.Operation == detectionmod.SetBlocking.ID:
+	case call.Operation == blockingmod.SetBlocking.ID:
 		var choice blocking.Choice
 		if err := json.Unmarshal(call.Body, &choice); err != nil {
 			return err
 		}
-		fmt.Fprintln(f.Env.Stdout, detectionmod.PreviewChoice(f, choice))
+		fmt.Fprintln(f.Env.Stdout, blockingmod.PreviewChoice(f, choice))
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ func TestEveryApprovalIsShownAsACommand(t *testing.T) {
 			if o.Approval == "" {
 				continue
 			}
-			line, _, _ := strings.Cut(strings.Replace(commandLines[o.ID], "{verb}", "move", 1), "|")
+			line, _, _ := strings.Cut(strings.NewReplacer("{verb}", "move", "{act}", "isolate").Replace(commandLines[o.ID]), "|")
 			if found, _, _ := tree.find(strings.Fields(line)); tree.commandOf[found] == nil {
 				t.Errorf("commandLines[%q] is %q, want a command", o.ID, commandLines[o.ID])
 			}

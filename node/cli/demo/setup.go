@@ -13,8 +13,8 @@ import (
 	"fengsui/node/config"
 	"fengsui/node/infra/sampledata"
 	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/collector/collectormod"
-	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/site/sitehealth"
 )
 
@@ -84,11 +84,11 @@ func addAdmin(ctx context.Context, n *Node) error {
 // setUpBlocking chooses not to block at a site that has no private network namespace for it. The demo must leave the
 // firewall of this machine alone.
 func setUpBlocking(ctx context.Context, n *Node) error {
-	setting, err := detectionmod.GetBlocking.Call(ctx, n.Client(), api.NoInput{})
+	setting, err := blockingmod.GetBlocking.Call(ctx, n.Client(), api.NoInput{})
 	if err != nil || setting.Method != blocking.Unset {
 		return err
 	}
-	return detectionmod.SetBlocking.Do(ctx, n.Client(), api.BodyOf(blocking.Choice{Method: blocking.None}))
+	return blockingmod.SetBlocking.Do(ctx, n.Client(), api.BodyOf(blocking.Choice{Method: blocking.None}))
 }
 
 // setUpCollection completes the steps of the setup checklist that concern traffic and logs.

@@ -28,10 +28,9 @@ type HostDecisionRequest struct {
 
 // HostDecisionResult is a host after a decision.
 type HostDecisionResult struct {
-	Host Host `json:"host"`
-	// Settled and Unsettled count alert groups.
-	Settled   int `json:"settled" doc:"alert groups that were closed, marked as false positives or reopened with it"`
-	Unsettled int `json:"unsettled" doc:"alert groups that stay open: somebody else has them, or they concern another open host"`
+	Host      Host `json:"host"`
+	Settled   int  `json:"settled" doc:"alert groups that were closed, marked as false positives or reopened with it"`
+	Unsettled int  `json:"unsettled" doc:"alert groups that stay open: somebody else has them, or they concern another open host"`
 
 	Notice string `json:"notice,omitempty" doc:"why the decision reaches the host's site late or never"`
 }
@@ -41,8 +40,6 @@ type HostDecisionResult struct {
 func (svc *Service) Decide(
 	ctx context.Context, by triage.Person, ref string, request HostDecisionRequest,
 ) (HostDecisionResult, error) {
-	// snap is a copy of everything that is known about the host. That includes its findings, each of which summarizes
-	// the alerts of one detection, and the verdict that follows from them.
 	snap, err := svc.findHost(ref, nil /* any host */)
 	if err != nil {
 		return HostDecisionResult{}, err
@@ -129,6 +126,7 @@ func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) er
 		// Clean covers the host's activity until UpTo. The last alert may be later than now if the clock of the host's
 		// site is ahead of this one.
 		a.UpTo = later(now, snap.Last)
+		a.Contained = snap.Contained
 	}
 	if a.Verb == Undo {
 		a.Undoes = snap.lastDecision().At
@@ -183,7 +181,6 @@ func (svc *Service) groupsToSettle(
 	if err != nil {
 		return nil, 0, err
 	}
-	// Of the groups that involve the host, consider those that are relevant to its verdict.
 	for _, g := range snap.selectStory(involved) {
 		// Cleaning a host, or reopening a cleaned one, applies to all of them. A false positive applies only to the
 		// groups that indicate compromise (g.proves), because the other attack attempts were real.
@@ -191,8 +188,6 @@ func (svc *Service) groupsToSettle(
 			groups = append(groups, g.ID)
 		}
 	}
-	// Add the groups of the findings on which the verdict is based (its grounds). Each span holds the ID and the time
-	// range of one group.
 	for _, g := range snap.grounds {
 		for _, span := range g.Groups {
 			groups = append(groups, span.ID)

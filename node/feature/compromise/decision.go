@@ -18,7 +18,7 @@ type Verb string
 
 // Verbs.
 const (
-	Contain   Verb = "contain" // the host has been cut off
+	Contain   Verb = "contain" // a person states that the host is cut off
 	Clean     Verb = "clean"
 	MarkFalse Verb = "false"
 	Confirm   Verb = "confirm" // a person has found that the host is compromised
@@ -43,6 +43,8 @@ type action struct {
 	UpTo time.Time `json:"up_to,omitzero"`
 	// Findings holds the keys of the findings that MarkFalse covers, with their future repeats.
 	Findings []string `json:"findings,omitempty"`
+	// Contained is since when the host was contained, in a Clean. It outlasts the isolation that it comes from.
+	Contained time.Time `json:"contained,omitzero"`
 	// Undoes is the time of the decision that Undo takes back.
 	Undoes time.Time `json:"undoes,omitzero"`
 }
@@ -60,7 +62,7 @@ type HostDecision struct {
 type decisions struct {
 	history     []HostDecision
 	confirmedBy identity.Site
-	isContained bool
+	statement   *HostDecision // the last Contain since the host was last closed, or nil
 	// containedAt is the first containment or cleaning since the host was last closed.
 	containedAt   time.Time
 	closedAt      time.Time
@@ -113,9 +115,12 @@ func (d *decisions) apply(a *action, at time.Time) {
 	switch a.Verb {
 	case Contain:
 		d.noteContainment(at)
-		d.isContained = true
+		d.statement = &HostDecision{At: at, Verb: a.Verb, By: a.By, Text: a.Text}
 	case Clean:
-		d.noteContainment(at)
+		if !arePlausible(a.Contained) {
+			a.Contained = at
+		}
+		d.noteContainment(earlier(at, a.Contained))
 		d.cleanedUpTo = later(d.cleanedUpTo, a.UpTo)
 		d.wasConfirmed = d.confirmedBy != ""
 		d.close(at)
@@ -132,7 +137,7 @@ func (d *decisions) apply(a *action, at time.Time) {
 }
 
 func (d *decisions) noteContainment(at time.Time) {
-	if !d.isContained {
+	if d.statement == nil {
 		d.containedAt = at
 	}
 }
@@ -140,5 +145,5 @@ func (d *decisions) noteContainment(at time.Time) {
 func (d *decisions) close(at time.Time) {
 	d.closedAt = at
 	d.confirmedBy = ""
-	d.isContained = false
+	d.statement = nil
 }

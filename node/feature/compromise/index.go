@@ -2,6 +2,7 @@ package compromise
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/blocking"
 	"fengsui/node/soc/triage"
 )
 
@@ -51,6 +53,8 @@ type change struct {
 type index struct {
 	log    *acts.Log // the replicated log of users' actions (acts), which include their decisions about records
 	alerts Triage
+	// listIsolations is nil in a check of files.
+	listIsolations func() (map[blocking.Key]*blocking.Effect, error)
 
 	// The store calls noteChange while holding its own lock, so noteChange queues changes in pending without taking mu.
 	pendingMu  sync.Mutex
@@ -62,6 +66,7 @@ type index struct {
 	entries     map[ID]*entry
 	hosts       map[hostKey]*host
 	decisions   map[ID]*decisions
+	isolations  map[blocking.Key]*blocking.Effect
 	falseGroups map[triage.ID]bool // alert groups that are marked as false positives
 	// markedSenders holds, for the falseGroups that a retraction has marked, the sender to which the mark is limited.
 	markedSenders map[triage.ID]string
@@ -108,10 +113,7 @@ func (ix *index) read(now time.Time, f func()) error {
 	ix.applyPending()
 	// Most sites have no records for most of the time, and need not read the log of acts.
 	if len(ix.entries) > 0 {
-		if err := ix.readDecisions(); err != nil {
-			return err
-		}
-		if err := ix.readFalseGroups(); err != nil {
+		if err := errors.Join(ix.readDecisions(), ix.readFalseGroups(), ix.readIsolations()); err != nil {
 			return err
 		}
 	}

@@ -59,16 +59,17 @@ type Host struct {
 	FirstLogged time.Time `json:"first_logged,omitzero" doc:"the time of its first finding's event, if that was read from an old log"`
 	LastLogged  time.Time `json:"last_logged,omitzero" doc:"the time of its last finding's event, if that was read from an old log"`
 
-	First     time.Time `json:"first"`
-	Last      time.Time `json:"last"`
-	Active    bool      `json:"active,omitempty" doc:"it had a finding in the last 15 minutes"`
-	Confirmed bool      `json:"confirmed,omitempty" doc:"a person has found it compromised"`
-	Reopened  bool      `json:"reopened,omitempty" doc:"conclusive activity has resumed after it was cleaned"`
-	Contained time.Time `json:"contained,omitzero" doc:"when it was first contained or cleaned"`
-	Closed    time.Time `json:"closed,omitzero"`
-	Case      string    `json:"case,omitempty" doc:"the number of an open incident or ticket about it"`
-	CaseKind  string    `json:"case_kind,omitempty" enum:"incident,ticket"`
-	Derived   bool      `json:"derived,omitempty" doc:"its site keeps no verdicts, so this site has derived it from the alerts"`
+	First     time.Time     `json:"first"`
+	Last      time.Time     `json:"last"`
+	Active    bool          `json:"active,omitempty" doc:"it had a finding in the last 15 minutes"`
+	Confirmed bool          `json:"confirmed,omitempty" doc:"a person has found it compromised"`
+	Reopened  bool          `json:"reopened,omitempty" doc:"conclusive activity has resumed after it was cleaned"`
+	Contained time.Time     `json:"contained,omitzero" doc:"when it was first contained or cleaned"`
+	Closed    time.Time     `json:"closed,omitzero"`
+	Case      string        `json:"case,omitempty" doc:"the number of an open incident or ticket about it"`
+	CaseKind  string        `json:"case_kind,omitempty" enum:"incident,ticket"`
+	Statement *HostDecision `json:"statement,omitempty" doc:"set if it is contained only because a person says so"`
+	Derived   bool          `json:"derived,omitempty" doc:"its site keeps no verdicts, so this site has derived it from the alerts"`
 }
 
 // HostThreat is one threat on a host.
@@ -370,6 +371,7 @@ func (svc *Service) describe(h *host, views directories) Host {
 		Reopened:    v.reopened,
 		Contained:   v.contained,
 		Closed:      v.closed,
+		Statement:   v.statement,
 		Derived:     h.entries[0].reported == nil, // the host's own site has sent no record
 	}
 	if v.firstHappened.Before(v.first) {

@@ -16,6 +16,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/clockguard"
+	"fengsui/node/siem/blocking"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/notify"
@@ -61,7 +62,7 @@ type Notifier interface {
 	Send(ctx context.Context, messages ...notify.Message) error
 }
 
-// Config holds the dependencies of a Service. All are required.
+// Config holds the dependencies of a Service. All but Isolations are required.
 type Config struct {
 	Site         identity.Site
 	Tree         *topology.Lineage
@@ -88,6 +89,8 @@ type Config struct {
 	EachOpenCase func(ctx context.Context, visit func(*cases.Row)) error
 	// Locate returns the location of a public address.
 	Locate func(netip.Addr) (place.Place, bool)
+	// Isolations returns the effect of each isolation at this site and below.
+	Isolations func() (map[blocking.Key]*blocking.Effect, error)
 }
 
 // Service keeps the records of compromised hosts, and answers queries about them.
@@ -109,6 +112,7 @@ type Service struct {
 // New returns a Service that holds the stored records. Call it before the observation store runs.
 func New(cfg Config) (*Service, error) {
 	svc := &Service{cfg: cfg, index: newIndex(cfg.Log, cfg.Triage)}
+	svc.index.listIsolations = cfg.Isolations
 	// The service enforces maxRecords itself, so the store's limit on keys is only a backstop.
 	svc.reported = lwwstore.NewCollection[*record](cfg.Observations,
 		lwwstore.Options{Name: "compromised-hosts", ReplicateUp: true, MaxKeysPerOrigin: 2 * maxRecords})

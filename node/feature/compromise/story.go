@@ -14,6 +14,7 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/blocking"
 	"fengsui/node/soc/triage"
 )
 
@@ -27,6 +28,8 @@ type HostStory struct {
 	Next    []NextAct `json:"next" doc:"what to do, in order; empty for a closed host"`
 	Timeline
 	Processes []StoryProcess `json:"processes,omitempty" doc:"the process tree behind the alerts, each parent before its children"`
+
+	Isolation *blocking.Effect `json:"isolation,omitempty" doc:"where it is cut off, by whom and until when"`
 
 	Addresses []string           `json:"addresses"`
 	Links     []hostmap.HostLink `json:"links,omitempty" doc:"why its addresses and names belong together; only at its own site"`
@@ -52,6 +55,7 @@ type snapshot struct {
 	records     map[ID]*record
 	grounds     []ground // the findings that support the verdict; their entry field must not be used
 	history     []HostDecision
+	isolation   *blocking.Effect
 	confirmedBy identity.Site // the site at which a person has confirmed the compromise
 }
 
@@ -77,6 +81,7 @@ func (svc *Service) findHost(ref string, owns Owns) (*snapshot, error) {
 
 func (svc *Service) newSnapshot(ix *index, h *host, views directories) *snapshot {
 	snap := &snapshot{Host: svc.describe(h, views), records: map[ID]*record{}, grounds: h.verdict.grounds}
+	snap.isolation = ix.findIsolation(h)
 	for _, e := range h.entries {
 		d := ix.decisionsOn(e.id)
 		snap.ids = append(snap.ids, e.id)
@@ -165,6 +170,9 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 		return HostStory{}, err
 	}
 	out := svc.buildStory(snap, involved)
+	if owns == nil { // a unit does not learn of the site's devices
+		out.Isolation = snap.isolation
+	}
 	if err := svc.addVerdicts(out.Steps, owns); err != nil {
 		return HostStory{}, err
 	}

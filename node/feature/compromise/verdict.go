@@ -55,6 +55,7 @@ type verdict struct {
 	// firstHappened and lastHappened are earlier than first and last if old logs have been read.
 	firstHappened, lastHappened time.Time
 
+	statement *HostDecision // set if the host is contained only because a person says so
 	contained time.Time
 	closed    time.Time
 	expires   time.Time // when the first of the grounds stops counting; zero for never
@@ -104,7 +105,6 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 	wasConfirmed := false // the compromise had been confirmed when the host was marked as cleaned
 	v.confirmed = slices.ContainsFunc(h.entries, func(e *entry) bool { return ix.decisionsOn(e.id).confirmedBy != "" })
 	for _, e := range h.entries {
-		// d holds the users' decisions on this entry. Marking it as cleaned covers its activity until d.cleanedUpTo.
 		d := ix.decisionsOn(e.id)
 		wasConfirmed = wasConfirmed || d.wasConfirmed
 		for i := range e.record().Findings {
@@ -121,8 +121,9 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 		}
 	}
 	current = slices.DeleteFunc(current, func(g ground) bool { return g.isBrokenChain(dismissed) })
+	v.contained, v.statement = ix.findContainment(h, current)
 	// Findings do not expire while the host is confirmed, is contained or has conclusive evidence against it.
-	isKept := v.confirmed || ix.areAllContained(current) || slices.ContainsFunc(current, isConclusive)
+	isKept := v.confirmed || !v.contained.IsZero() || slices.ContainsFunc(current, isConclusive)
 	if !isKept {
 		current = slices.DeleteFunc(current, func(g ground) bool { return now.Sub(g.Last) >= suspicionTTL })
 		for _, g := range current {
@@ -130,7 +131,7 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 		}
 	}
 	switch {
-	case len(current) > 0 && ix.areAllContained(current):
+	case len(current) > 0 && !v.contained.IsZero():
 		v.state, v.grounds = Contained, current
 	case len(current) > 0:
 		v.state, v.grounds = Open, current
@@ -215,7 +216,7 @@ func (ix *index) setTimes(v *verdict) {
 		v.last = later(v.last, g.Last)
 		v.firstHappened = earlier(v.firstHappened, cmp.Or(g.FirstLogged, first))
 		v.lastHappened = later(v.lastHappened, g.lastHappened())
-		if v.state == Contained || v.state == Cleaned {
+		if v.state == Cleaned {
 			v.contained = later(v.contained, d.containedAt)
 		}
 		if v.state.IsClosed() {
@@ -244,10 +245,6 @@ func (ix *index) areAllFalse(groups []groupSpan, sender string) bool {
 		limitedTo := ix.markedSenders[g.ID]
 		return !ix.falseGroups[g.ID] || limitedTo != "" && limitedTo != sender
 	})
-}
-
-func (ix *index) areAllContained(grounds []ground) bool {
-	return !slices.ContainsFunc(grounds, func(g ground) bool { return !ix.decisionsOn(g.entry.id).isContained })
 }
 
 // wasCompromised reports whether a host is known to be compromised, and had not been cleaned by the given time.

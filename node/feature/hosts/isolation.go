@@ -1,13 +1,18 @@
 package hosts
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
+	"fengsui/analyze/hostmap"
 	"fengsui/node/feature/agent/protocol"
+	"fengsui/node/siem/blocking"
 	"fengsui/node/storage/docstore"
 )
 
@@ -19,6 +24,7 @@ type Isolation struct {
 	Since  time.Time      `json:"since"` // set by the Service
 	Until  time.Time      `json:"until"`
 	Reason string         `json:"reason"`
+	By     string         `json:"by,omitempty" doc:"who has ordered it; absent for a response order"`
 	Allow  []netip.Prefix `json:"allow,omitempty" doc:"networks that it may still speak with"`
 }
 
@@ -30,8 +36,6 @@ func (i *Isolation) orderID() string { return "isolation/" + i.Since.UTC().Forma
 // Isolate orders a host to be isolated at its next check-in, on behalf of a user. It replaces any earlier isolation.
 func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error {
 	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
-		// m.Hold records whether a response action, such as blocking from an alert, has asked for the isolation; see
-		// responseHold. If such an isolation is active, the user and the action now share it.
 		if m.Hold != holdNone && m.Isolation.isActive() {
 			m.Hold = holdShared
 		} else {
@@ -59,7 +63,6 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, apply
 		if m.RevokeReason != "" {
 			return docstore.Invalidf("%s is revoked and takes no orders", m.ID)
 		}
-		// Condition is the state that the host's agent last reported. Allows lists the orders that the agent accepts.
 		if !slices.Contains(svc.statusOf(m).Condition.Allows, protocol.DoIsolate) {
 			return docstore.Invalidf(
 				"the owner of %s does not allow that: its agent would have to run with --allow isolate", m.ID)
@@ -113,7 +116,6 @@ func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
 
 // ReleaseHold undoes Hold. An isolation ordered with Isolate stays in place.
 func (svc *Service) ReleaseHold(ctx context.Context, host string) error {
-	// "let go by linkage" is the description of the change. "Linkage" is the product's term for response actions.
 	return svc.updateMember(ctx, host, "let go by linkage", func(m *Member) error {
 		if m.Hold == holdExclusive {
 			m.endIsolation()
@@ -168,4 +170,55 @@ func stateOf(m *Member, s *Status) string {
 		return Releasing
 	}
 	return Online
+}
+
+// ListPlaces returns the state of the agents that are told to isolate their hosts, or could do so for the given orders.
+func (svc *Service) ListPlaces(orders []blocking.Order) (places []blocking.Place, err error) {
+	members, err := svc.members.All()
+	for _, name := range slices.Sorted(maps.Keys(members)) {
+		m := members[name]
+		s := svc.statusOf(m)
+		p := blocking.Place{Target: cmp.Or(s.Address, hostmap.HostName(name), name), Kind: blocking.OnAgent, Name: name}
+		p.Reach = blocking.ReachAll
+		i := slices.IndexFunc(orders, func(o blocking.Order) bool { return o.Target == s.Address })
+		switch {
+		case m.Isolation.isActive():
+			svc.describeIsolation(&p, m, s)
+		case i >= 0 && m.RevokeReason == "" && slices.Contains(s.Condition.Allows, protocol.DoIsolate):
+			p.State, p.Until = blocking.Unused, orders[i].Until
+			p.Detail = "no response device with the profile agent covers this host; a security administrator can add one"
+		default:
+			continue
+		}
+		places = append(places, p)
+	}
+	return places, err
+}
+
+// describeIsolation fills in what the agent of a host that is to be isolated has last reported.
+func (svc *Service) describeIsolation(p *blocking.Place, m *Member, s *Status) {
+	p.Until = m.Isolation.Until
+	if m.Isolation.By != "" {
+		p.By = blocking.Person{Site: svc.cfg.Site, Name: m.Isolation.By}
+	}
+	outcome := s.outcome(m.Isolation.orderID())
+	switch state := stateOf(m, s); {
+	case state == Isolated:
+		p.State = blocking.InForce
+		if len(m.Isolation.Allow) > 0 {
+			p.Detail = fmt.Sprintf("stops all traffic except with %s", m.Isolation.Allow)
+		}
+		address, _ := netip.ParseAddr(s.Address) // no network contains an invalid address
+		if slices.ContainsFunc(m.Isolation.Allow, func(open netip.Prefix) bool { return open.Contains(address) }) {
+			p.Reach = blocking.ReachRouted
+		}
+	case state == Isolating && !s.ignoresIsolation():
+		p.State = blocking.Pending
+	case outcome == nil:
+		p.State, p.Detail = blocking.Failed, "the agent has not answered the order"
+	case s.Condition.Isolated:
+		p.State, p.Detail = blocking.Unconfirmed, "its last report is too old"
+	default:
+		p.State, p.Detail = blocking.Failed, cmp.Or(outcome.Error, "the isolation was ended at the host")
+	}
 }

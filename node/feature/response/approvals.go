@@ -22,8 +22,6 @@ var (
 const operator = "(operator)"
 
 // manualRule returns the rule of the emergency plan that limits manual orders with o's action on o's device, or nil.
-// Linkage is the plan's list of response rules. A rule's field Do and an order's field Action both name the action:
-// block or isolate.
 func (s *Service) manualRule(o *Order) *plan.Act {
 	rules := s.cfg.Plan().Linkage
 	for i := range rules {
@@ -43,26 +41,30 @@ func (o *Order) requireApproval(role cases.Word) {
 	}
 }
 
-// requireSecondApprover makes an order wait for a second person if its device acts through host agents and the site
-// requires two-person approval. The command `host isolate` needs that approval, and one person could otherwise bypass
-// it by ordering the same isolation through such a device.
+// NeedsSecondPerson reports whether a request falls under two-person approval, as `host isolate` does: it reaches a
+// host's agent, and the plan names no approver of its own.
+func (s *Service) NeedsSecondPerson(r Request) (bool, error) {
+	devices, err := s.devices.All()
+	for name, device := range devices {
+		isChosen := len(r.Devices) == 0 || slices.Contains(r.Devices, name)
+		rule := s.manualRule(&Order{Action: r.Action, Device: name})
+		isLeftToPlan := rule != nil && (rule.Dry || len(rule.Approve) > 0)
+		if isChosen && !isLeftToPlan && !r.DryRun && !device.DryRun && slices.Contains(device.Actions, r.Action) &&
+			device.usesAgents() {
+			return true, nil
+		}
+	}
+	return false, err
+}
+
+// requireSecondApprover does the same for an order without a call at this site that could be held for approval: one
+// from a procedure's step, a block list or a site above. Any approval that it already needs is a second person's.
 func (s *Service) requireSecondApprover(o *Order) error {
-	// An order cannot be approved by its requester, so any approval that it already needs is that of a second person.
-	if len(o.Approvals) > 0 || o.By.Name == operator || !s.cfg.NeedsTwoPersons() {
-		return nil
-	}
 	device, err := s.devices.Get(o.Device)
-	if err != nil {
-		return err
-	}
-	deviceDriver, err := s.driverOf(device)
-	if err != nil {
-		return err
-	}
-	if deviceDriver.UsesAgents() {
+	if err == nil && len(o.Approvals) == 0 && o.By.Name != operator && s.cfg.NeedsTwoPersons() && device.usesAgents() {
 		o.requireApproval(secondApprover)
 	}
-	return nil
+	return err
 }
 
 // applyRestrictions adds approvals and duration limits to new orders. trigger is the rule of the emergency plan that
@@ -89,7 +91,8 @@ func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, 
 		if c.Case == "" {
 			continue
 		}
-		if err := f.restrictAsManual(o); err != nil {
+		f.restrictAsManual(o)
+		if err := f.requireSecondApprover(o); err != nil {
 			return err
 		}
 	}

@@ -82,12 +82,12 @@ func (s *Service) TestBlocker(ctx context.Context, name string, address netip.Ad
 	return err
 }
 
-// listOrdersByAddress returns the orders that block lists have caused on a device, the oldest first.
-func (s *Service) listOrdersByAddress(device string) (map[string][]*Order, error) {
+// listOrdersByAddress returns the orders of a rule on a device, the oldest first.
+func (s *Service) listOrdersByAddress(rule, device string) (map[string][]*Order, error) {
 	all, err := s.orders.All()
 	listed := map[string]*Order{}
 	for id, o := range all {
-		if o.Rule == listRule && o.Device == device {
+		if o.Rule == rule && o.Device == device {
 			listed[id] = o
 		}
 	}
@@ -116,7 +116,7 @@ func (s *Service) CheckList(list blocking.DeviceList) (confirmed []netip.Prefix,
 	if _, err := s.findBlocker(list.Device); err != nil {
 		return nil, err
 	}
-	byAddress, err := s.listOrdersByAddress(list.Device)
+	byAddress, err := s.listOrdersByAddress(listRule, list.Device)
 	if err != nil {
 		return nil, err
 	}
@@ -175,7 +175,7 @@ func (f *planFollower) followBlockLists(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	byAddress, err := f.listOrdersByAddress(list.Device)
+	byAddress, err := f.listOrdersByAddress(listRule, list.Device)
 	if err != nil {
 		return err
 	}
@@ -183,7 +183,8 @@ func (f *planFollower) followBlockLists(ctx context.Context) error {
 		if f.hasExpired(block) || !needsNewOrder(findOrderFor(block, byAddress), device, list.Chosen) {
 			continue
 		}
-		if err := f.orderListedBlock(ctx, list.Device, block); err != nil {
+		template := Order{Action: plan.Block, Device: list.Device, Rule: listRule, Reason: listedReason}
+		if err := f.orderListed(ctx, template, block, false /* isApproved */); err != nil {
 			return err
 		}
 	}
@@ -204,19 +205,18 @@ func needsNewOrder(last *Order, device *Device, chosen time.Time) bool {
 	return last.Changed.Before(device.Changed) || last.Changed.Before(chosen)
 }
 
-// orderListedBlock stores the order for one entry. It has the restrictions of a manual order.
-func (s *Service) orderListedBlock(ctx context.Context, device string, block policy.Block) error {
-	rule := plan.Act{ID: listRule, Do: plan.Block, For: plan.MaxActDuration, On: []string{device}}
+// orderListed stores the order for an entry of a block list or for an isolation. It has the restrictions of a manual
+// order. isApproved means that it has already passed this site's two-person approval.
+func (s *Service) orderListed(ctx context.Context, template Order, block policy.Block, isApproved bool) error {
+	rule := plan.Act{ID: template.Rule, Do: template.Action, For: plan.MaxActDuration, On: []string{template.Device}}
 	if !block.Until.IsZero() {
 		rule.For = min(rule.For, block.Until.Sub(s.cfg.Docs.Clock.Now()).Round(time.Second))
 	}
-	template := Order{Target: block.Prefix.Addr().String(), Reason: listedReason, ListedUntil: block.Until}
+	template.Target, template.ListedUntil = block.Prefix.Addr().String(), block.Until
 	orders, err := s.draftOrders(ctx, rule, template, time.Now())
 	if errors.Is(err, docstore.ErrInvalid) {
 		// The address is exempt. A failed order shows that on every node, and keeps the entry from being tried again.
 		template.ID = docstore.NewID()
-		template.Action = plan.Block
-		template.Device = device
 		template.Duration = rule.For
 		template.Requested = time.Now()
 		template.applyRule(rule)
@@ -227,8 +227,9 @@ func (s *Service) orderListedBlock(ctx context.Context, device string, block pol
 	if err != nil {
 		return err
 	}
-	for _, o := range orders {
-		if err := s.restrictAsManual(o); err != nil {
+	s.restrictAsManual(orders[0])
+	if !isApproved {
+		if err := s.requireSecondApprover(orders[0]); err != nil {
 			return err
 		}
 	}
@@ -236,7 +237,7 @@ func (s *Service) orderListedBlock(ctx context.Context, device string, block pol
 }
 
 // restrictAsManual gives a new order the approvals and the duration limit that a manual order would have.
-func (s *Service) restrictAsManual(o *Order) error {
+func (s *Service) restrictAsManual(o *Order) {
 	if rule := s.manualRule(o); rule != nil {
 		o.Duration = min(o.Duration, rule.For)
 		for _, role := range rule.Approve {
@@ -245,5 +246,4 @@ func (s *Service) restrictAsManual(o *Order) error {
 		// Recompute the order's end from its new duration, even if no approval was added.
 		o.updateApprovalState()
 	}
-	return s.requireSecondApprover(o)
 }

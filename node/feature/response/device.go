@@ -14,6 +14,7 @@ import (
 
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/soc/notify"
+	"fengsui/node/soc/plan"
 	"fengsui/node/storage/docstore"
 )
 
@@ -31,15 +32,10 @@ type Device struct {
 	// an earlier action is undone.
 	Text     string   `json:"text,omitempty" maxLength:"32768" doc:"the profile as YAML. A shipped one is copied, so that no upgrade changes how an act is undone"`
 	Networks []string `json:"networks,omitempty" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
-	// Exempt lists the addresses and networks that the device never blocks or isolates.
-	Exempt []string `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
-	// DryRun makes every new order a dry run, which only shows the commands that it would send.
-	DryRun bool `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
-	// Actions lists the actions that the profile supports: block, isolate or both.
-	Actions []string `json:"acts,omitempty" readOnly:"true"`
-	// Leased is set if the device's actions expire unless this site keeps renewing them. The device thus undoes them by
-	// itself when it loses contact with the site.
-	Leased bool `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
+	Exempt   []string `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
+	DryRun   bool     `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
+	Actions  []string `json:"acts,omitempty" readOnly:"true"`
+	Leased   bool     `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
 	// Since is when the device was added, or when DryRun last changed. The site's emergency plan creates orders
 	// automatically, in response to alerts and to completed steps of a procedure. Alerts and steps from before Since
 	// cause no orders on this device.
@@ -49,6 +45,22 @@ type Device struct {
 func (d Device) withoutSecret() Device {
 	d.Secret = ""
 	return d
+}
+
+// canActOn reports whether the device may carry out an action. It blocks any address that is not exempt, but isolates
+// only hosts in its networks, if it lists any.
+func (d *Device) canActOn(action string, target netip.Addr) bool {
+	isCovered := action == plan.Block || len(d.Networks) == 0 || containsAddr(d.Networks, target)
+	return isCovered && slices.Contains(d.Actions, action) && !containsAddr(d.Exempt, target)
+}
+
+// usesAgents reports whether the device stands for the agents on the site's hosts.
+func (d *Device) usesAgents() bool {
+	if d.Profile != "" {
+		return d.Profile == driver.ViaAgent
+	}
+	p, err := driver.Read([]byte(d.Text))
+	return err == nil && p.Via == driver.ViaAgent
 }
 
 // Profile describes a built-in profile. Via names the way in which the device is reached, such as over HTTP, by a
@@ -114,7 +126,6 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 	if err != nil {
 		return Device{}, docstore.Invalidf("%v", err)
 	}
-	// Privileged means that the device is controlled by a script or over plain HTTP.
 	if deviceDriver.Privileged() && !isMachineOwner {
 		return Device{}, fmt.Errorf("%w: scripts and plain HTTP are set up at the node's command line", ErrNotAllowed)
 	}
@@ -126,7 +137,6 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 			"%w: use the profile agent; other agent profiles are set up at the node's command line",
 			ErrNotAllowed)
 	}
-	// A cloud may isolate a machine by moving it into a quarantine security group, which must let no traffic pass.
 	if err := s.verifyQuarantineGroup(ctx, &device, deviceDriver); err != nil {
 		return Device{}, err
 	}

@@ -56,21 +56,16 @@ type cause struct {
 // followAlerts applies the plan's alert rules to this site's recent alert groups. The scope suffix "!" excludes the
 // sites below.
 func (f *planFollower) followAlerts(ctx context.Context) error {
-	// Of the plan's response rules, keep those that alerts trigger. In a rule, Do is the action (block or isolate), and
-	// For is its duration. Whom selects the attacker or the attacked host (plan.Target). Most is the maximum number of
-	// addresses per hour.
 	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(rule plan.Act) bool {
 		return rule.Alert == nil
 	})
 	latestAlert, err := f.cfg.LastAlert()
 	isRetryDue := !f.retryAt.IsZero() && !time.Now().Before(f.retryAt)
-	// There is nothing to do without rules, without a new alert, or too soon after the last listing.
 	if err != nil || len(rules) == 0 || latestAlert == f.lastAlert && !isRetryDue || time.Now().Before(f.nextListAt) {
 		return err
 	}
 	f.nextListAt = time.Now().Add(pollInterval)
 	f.retryAt = time.Time{}
-	// The Person is the user for whom the list is made, and there is none here.
 	list, err := f.cfg.Alerts.List(ctx, triage.Person{}, triage.Filter{
 		Scope: triage.Scope(f.cfg.Site + "!"),
 		From:  time.Now().Add(-maxAlertAge),
@@ -273,13 +268,10 @@ func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []
 		case err == nil && len(addressesThisHour) >= rule.Most && !addressesThisHour[address]:
 			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, rule.Most)
 		case err == nil:
-			// applyRestrictions adds the approvals and duration limits that the orders need.
 			if err = f.applyRestrictions(ctx, rule, c, orders); err == nil {
 				err = f.commitOrders(ctx, orders)
 			}
 		}
-		// ErrFull means that the rule's hourly limit, or the limit on stored orders, is reached. Raise an alert, and
-		// skip the remaining causes.
 		if errors.Is(err, docstore.ErrFull) {
 			f.alertLimitReached(rule, err)
 			return nil

@@ -142,24 +142,28 @@ func TestAnAgentDeviceNeedsTwoPersonsWhereTheSiteDoes(t *testing.T) {
 	withFirewall(t, func(t *testing.T, s *site) {
 		ctx := t.Context()
 		s.restartWith(func(cfg *Config) { cfg.NeedsTwoPersons = func() bool { return true } })
-		id := s.ask(plan.Isolate, server, time.Hour)
-		s.after(2*time.Second, "")
-		refused(t, second(s.Approve(ctx, officer, id)), "neither requested nor approved")
-		must(s.Approve(ctx, colleague, id))
-		s.after(time.Second, isolated)
-		s.lift(id)
-		s.after(time.Second, "")
+		for name, c := range map[string]struct {
+			request Request
+			want    bool
+		}{
+			"all devices":    {Request{Action: plan.Isolate}, true},
+			"this device":    {Request{Action: plan.Isolate, Devices: []string{"border"}}, true},
+			"another device": {Request{Action: plan.Isolate, Devices: []string{"core"}}, false},
+			"a dry run":      {Request{Action: plan.Isolate, DryRun: true}, false},
+		} {
+			if got := must(s.NeedsSecondPerson(c.request)); got != c.want {
+				t.Errorf("NeedsSecondPerson(%s) = %v, want %v", name, got, c.want)
+			}
+		}
 
+		// A step has no call that could be held. Its order waits as those of earlier releases do.
 		_, tick := s.incident("后门植入事件", false)
 		must(0, tick(1, 2))
 		s.after(2*time.Second, "")
-		s.reaches("", Waiting)
-
-		must(s.Submit(ctx, cases.Caller{Person: cases.Person{Name: operator}}, Request{
-			Action:   plan.Isolate,
-			Target:   server,
-			Duration: time.Hour,
-		}))
+		waiting := s.reaches("", Waiting)
+		ticker := cases.Caller{Person: waiting.By, Staff: true}
+		refused(t, second(s.Approve(ctx, ticker, waiting.ID)), "neither requested nor approved")
+		must(s.Approve(ctx, colleague, waiting.ID))
 		s.after(time.Second, isolated)
 
 		// A dry run needs no approval, and would send whatever a description calls a check.

@@ -18,23 +18,12 @@ func (s *Service) RecordApproval(
 	if err := given.Normalize(time.Now(), who.Name, who.FullName); err != nil {
 		return nil, given, docstore.Invalidf("%v", err)
 	}
-	o, err := s.amend(ctx, id, "approved", func(o *Order) error {
+	o, err := s.grantApproval(ctx, who, id, &given, func(o *Order) error {
 		if o.State != Waiting || s.mustEnd(o) {
 			return docstore.Invalidf("the order is not awaiting approval")
 		}
-		next := o.nextApproval()
-		if err := checkOnlyOfficer(who, next.Role.EN); err != nil {
-			return err
-		}
-		next.Who = who.Person
-		next.At = time.Now()
-		next.Offline = &given
-		o.updateApprovalState()
-		return nil
+		return checkOnlyOfficer(who, o.nextApproval().Role.EN)
 	})
-	if err == nil {
-		s.notifyApprover(ctx, o)
-	}
 	return o, given, err
 }
 

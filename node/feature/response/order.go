@@ -1,7 +1,6 @@
 package response
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,32 +51,26 @@ type Order struct {
 	Duration time.Duration `json:"for_ns"`
 	DryRun   bool          `json:"dry,omitempty"`
 
-	Reason    string       `json:"reason"`
-	By        cases.Person `json:"by,omitzero" doc:"absent: the plan"`
-	Rule      string       `json:"rule,omitempty" doc:"of the plan, or (block list)"`
-	Group     string       `json:"group,omitempty" doc:"of alerts"`
-	Case      string       `json:"case,omitempty"`
-	Approvals []Approval   `json:"approvals,omitempty"`
-	// ListedUntil is when the entry of a block list that caused the order ends. It is zero for an entry without an end.
-	ListedUntil time.Time `json:"listed_until,omitzero" doc:"of an order from a block list: when the entry ends"`
+	Reason      string       `json:"reason"`
+	By          cases.Person `json:"by,omitzero" doc:"absent: the plan"`
+	Rule        string       `json:"rule,omitempty" doc:"of the plan, or (block list) or (isolation)"`
+	Group       string       `json:"group,omitempty" doc:"of alerts"`
+	Case        string       `json:"case,omitempty"`
+	Approvals   []Approval   `json:"approvals,omitempty"`
+	ListedUntil time.Time    `json:"listed_until,omitzero" doc:"of an order from a block list or an isolation: when that ends"`
 	// Lifted is set once somebody has asked to end the order early, or has declined it.
 	Lifted *Lifting `json:"lifted,omitempty"`
 
 	State     State     `json:"state" enum:"waiting,ordered,doing,active,undoing,ended,failed,declined,tried"`
 	Requested time.Time `json:"asked"`
 	Decided   time.Time `json:"decided,omitzero"` // when it became Ordered, which starts its duration
-	// Began is when a check confirmed that the action was in force.
-	Began time.Time `json:"began,omitzero" doc:"when the device, asked again, showed it"`
-	// Until is when the action ends or, while the order waits for approval, when the request lapses.
-	Until time.Time `json:"until" doc:"of one that waits: when it lapses"`
-	Ended time.Time `json:"ended,omitzero"`
+	Began     time.Time `json:"began,omitzero" doc:"when the device, asked again, showed it"`
+	Until     time.Time `json:"until" doc:"of one that waits: when it lapses"`
+	Ended     time.Time `json:"ended,omitzero"`
 
-	LastError string `json:"trouble,omitempty"`
-	// Warning explains why the action may not be fully effective.
-	Warning string `json:"warning,omitempty" doc:"why the act may not do all that it should"`
-	// Preexisting means that the device already had an equivalent rule from somebody else, which is never undone.
-	Preexisting bool `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
-	// SavedValues holds the values that the device's driver needs to undo the action.
+	LastError   string        `json:"trouble,omitempty"`
+	Warning     string        `json:"warning,omitempty" doc:"why the act may not do all that it should"`
+	Preexisting bool          `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
 	SavedValues driver.Values `json:"kept,omitempty" doc:"what undoing needs to know"`
 	// Exchanges records the requests to the device and its responses.
 	Exchanges []driver.Exchange `json:"said,omitempty"`
@@ -94,8 +87,7 @@ type Approval struct {
 
 // Lifting is a request to end an order early.
 type Lifting struct {
-	Reason string `json:"reason" minLength:"1" maxLength:"500"`
-	// Abandon gives up an undo that keeps failing. A person must then clean up the device.
+	Reason  string       `json:"reason" minLength:"1" maxLength:"500"`
 	Abandon bool         `json:"forget,omitempty" doc:"give up an undoing that keeps failing: somebody sees to the device"`
 	Who     cases.Person `json:"who,omitzero" readOnly:"true"`
 }
@@ -151,16 +143,16 @@ func (o *Order) updateApprovalState() {
 
 // Request is a person's request to block or isolate an address.
 type Request struct {
-	Action string `json:"act" enum:"block,isolate"`
-	Target string `json:"target" maxLength:"64" doc:"one address"`
-	// Devices names the devices to use. The default is every device that can carry out the action.
+	Action   string        `json:"act" enum:"block,isolate"`
+	Target   string        `json:"target" maxLength:"64" doc:"one address"`
 	Devices  []string      `json:"devices,omitempty" maxItems:"64" doc:"default: all that can"`
 	Duration time.Duration `json:"for_ns"`
 	Reason   string        `json:"reason" minLength:"1" maxLength:"500"`
 	DryRun   bool          `json:"dry,omitempty" doc:"ask the devices, show what would be sent, change nothing"`
 }
 
-// Submit gives an order to each applicable device, under the plan's rules for manual orders.
+// Submit gives an order to each applicable device, under the plan's rules for manual orders. The caller
+// obtains a second person's approval first; see [Service.NeedsSecondPerson].
 func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*Order, error) {
 	if r.Duration < time.Second || r.Duration > plan.MaxActDuration {
 		return nil, docstore.Invalidf("an action must last from one second to %v", plan.MaxActDuration)
@@ -176,16 +168,13 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 		return nil, err
 	}
 	for _, o := range orders {
-		// The plan may have a rule that limits manual orders with this action on this device.
 		if rule := s.manualRule(o); rule != nil {
 			o.applyRule(*rule)
 			if o.Duration > rule.For {
 				return nil, docstore.Invalidf("the plan's rule %s allows %v at most", o.Rule, rule.For)
 			}
 		}
-		// checkAuthorised fails, with ErrInvalid, if the order affects a customer who has not authorised such actions.
-		// requireSecondApprover adds an approval by a second person where the site demands one.
-		if err := cmp.Or(s.checkAuthorised(ctx, o, docstore.ErrInvalid), s.requireSecondApprover(o)); err != nil {
+		if err := s.checkAuthorised(ctx, o, docstore.ErrInvalid); err != nil {
 			return nil, err
 		}
 	}
@@ -229,15 +218,7 @@ func (s *Service) draftOrders(
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		device := devices[name]
-		if !rule.AppliesTo(name) || !slices.Contains(device.Actions, rule.Do) {
-			continue
-		}
-		addedAfterCause := causedAt.Before(device.Since)
-		if addedAfterCause || containsAddr(device.Exempt, target) {
-			continue
-		}
-		// A device blocks any address, but isolates only hosts in its networks, if it lists any.
-		if rule.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target) {
+		if rule.AppliesTo(name) && device.canActOn(rule.Do, target) && !causedAt.Before(device.Since) {
 			o := template
 			o.ID = docstore.NewID()
 			o.Action = rule.Do
@@ -276,7 +257,6 @@ func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 		changes...); err != nil {
 		return err
 	}
-	// Update the statistics counter of orders that wait for an approval beyond those that the plan requires.
 	s.countExtraApprovals(orders)
 	for _, o := range orders {
 		s.notifyApprover(ctx, o)
@@ -357,11 +337,19 @@ func (s *Service) checkApprover(who cases.Caller, o *Order) error {
 
 // Approve gives the approval that an order is waiting for.
 func (s *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Order, error) {
+	return s.grantApproval(ctx, who, id, nil, func(o *Order) error { return s.checkApprover(who, o) })
+}
+
+// grantApproval records the next approval of a waiting order if check allows that, and notifies the following approver.
+func (s *Service) grantApproval(
+	ctx context.Context, who cases.Caller, id string, offline *approval.OfflineApproval, check func(*Order) error,
+) (*Order, error) {
 	o, err := s.amend(ctx, id, "approved", func(o *Order) error {
-		if err := s.checkApprover(who, o); err != nil {
+		if err := check(o); err != nil {
 			return err
 		}
 		next := o.nextApproval()
+		next.Offline = offline
 		next.Who = who.Person
 		next.At = time.Now()
 		o.updateApprovalState()

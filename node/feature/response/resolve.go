@@ -37,7 +37,6 @@ func (s *Service) deviceAt(
 ) string {
 	known := s.resolveHosts(ctx, devices, refreshHost)
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		// parsePrefix also accepts a single address. For a host name it returns an invalid prefix.
 		if host := devices[name].Host(); parsePrefix(host).Contains(target) ||
 			slices.Contains(known[host].addrs, target) {
 			return name

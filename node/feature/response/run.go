@@ -50,12 +50,13 @@ func (s *Service) runAsLeader(ctx context.Context) {
 	follower := &planFollower{Service: s, lastLimitAlert: map[string]time.Time{}}
 	group.Go(func() {
 		s.repeat(ctx, "follow the plan", func() error {
-			// prune deletes the oldest ended orders if there are too many.
 			return errors.Join(follower.followAlerts(ctx), follower.followIncidents(ctx), s.prune(ctx))
 		})
 	})
 	group.Go(func() {
-		s.repeat(ctx, "follow the block lists", func() error { return follower.followBlockLists(ctx) })
+		s.repeat(ctx, "follow the block lists", func() error {
+			return errors.Join(follower.followBlockLists(ctx), follower.followIsolations(ctx))
+		})
 	})
 	workers := map[string]*worker{}
 	s.repeat(ctx, "read the orders", func() error {

@@ -65,6 +65,8 @@ type Config struct {
 	// DeviceList returns the addresses of the site's block lists, if the site blocks on a device. It returns false
 	// while that is not known.
 	DeviceList func() (blocking.DeviceList, bool)
+	// Isolations returns the isolations that people have ordered for alerts. It returns false while they are not known.
+	Isolations func() ([]blocking.Order, bool)
 
 	// HasHolder reports whether anyone holds a role of the emergency plan.
 	HasHolder func(role string) bool
@@ -120,15 +122,11 @@ type Filter struct {
 
 // Overview lists the devices, rules and orders.
 type Overview struct {
-	Devices []Device `json:"devices"`
-	// Rules lists the response rules of the current emergency plan.
-	Rules []Rule `json:"rules" doc:"of the plan in force"`
-	// Orders lists the open orders and then the ended ones, each newest first. It omits the exchanges with the devices.
-	Orders []Order `json:"orders" doc:"open ones first, then the newest; without what was said"`
-	// States counts all orders by state, regardless of the filter.
-	States map[State]int `json:"states" doc:"of all orders"`
-	// Failing counts the open orders whose last attempt failed.
-	Failing int `json:"troubled" doc:"open orders that a device does not follow"`
+	Devices []Device      `json:"devices"`
+	Rules   []Rule        `json:"rules" doc:"of the plan in force"`
+	Orders  []Order       `json:"orders" doc:"open ones first, then the newest; without what was said"`
+	States  map[State]int `json:"states" doc:"of all orders"`
+	Failing int           `json:"troubled" doc:"open orders that a device does not follow"`
 }
 
 // Overview returns the devices, the rules, and the orders that match f.

@@ -176,8 +176,6 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		}
 	}
 	if err == nil {
-		// If the action isolates a cloud machine in a quarantine security group, Verify checks that the group lets no
-		// traffic pass. It gives only a warning if it cannot read the group's rules.
 		warning, err = w.session.Verify(ctx, job)
 	}
 	switch {
@@ -189,7 +187,6 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		w.session.DryRun(job)
 		return w.save(ctx, o, func(o *Order) {
 			o.Warning = warning
-			// Tried is the final state of a dry run.
 			o.end(Tried)
 		})
 	}
@@ -239,7 +236,6 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, stepErr 
 		}
 	}
 	if stepErr == nil {
-		// Done counts the actions that have been carried out.
 		w.Done.Add(1)
 		return w.save(ctx, o, func(o *Order) {
 			o.State = Active
@@ -430,7 +426,6 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		return err
 	}
 	var before Order
-	// "carried on" is the action that the audit trail shows for this commit.
 	o, err := w.amend(ctx, o.ID, "carried on", func(o *Order) error {
 		before = *o
 		change(o)
@@ -459,7 +454,6 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		}
 		w.raiseAlert(rule, "device:"+o.Device, title, o.LastError)
 	}
-	// Raise an alert the first time that the order is active with a warning.
 	if o.State == Active && o.Warning != "" && (before.State != Active || before.Warning == "") {
 		w.raiseAlert("not-verified", "device:"+o.Device,
 			notify.Text{ZH: "联动效果未能核实：" + o.stringZH(), EN: "Not verified: " + o.String()}, o.Warning)

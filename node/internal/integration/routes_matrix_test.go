@@ -14,7 +14,6 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/siem/records/recordsmod"
-	"fengsui/node/soc/triage/triagemod"
 )
 
 // TestEveryCallAsEveryRole makes every call of the document as every role, as a new account, as a token of another
@@ -103,23 +102,6 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 	}
 	if calls < 50 {
 		t.Errorf("only %d calls", calls)
-	}
-}
-
-// The call that asks no second person must not be a way to what does.
-func TestOrdersAreNotTakenAsPlainActs(t *testing.T) {
-	handler := api.Handler(api.Core{}, slog.New(slog.DiscardHandler), node.Routes)
-	for _, body := range []string{
-		`{"verb":"block","groups":["g"]}`,
-		`{"verb":"false","text":"x","suppress":"pair","groups":["g"]}`,
-	} {
-		r, w := httptest.NewRequestWithContext(api.WithCaller(t.Context(), &api.Caller{}), "POST", triagemod.RouteActs,
-			strings.NewReader(body)), httptest.NewRecorder()
-		r.Header.Set("Content-Type", "application/json")
-		if handler.ServeHTTP(w, r); w.Code != http.StatusBadRequest ||
-			!strings.Contains(w.Body.String(), triagemod.RouteOrders) {
-			t.Errorf("%s: %d %s", body, w.Code, w.Body)
-		}
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"fengsui/node/api"
-	"fengsui/node/siem/detection/detectionmod"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/siem/sensor/sensormod"
@@ -461,7 +461,7 @@ func (f *fake) routes(r *api.Router) {
 	policymod.PolicyRoutes(r, nil, f, nil)
 	recordsmod.AlertRoutes(r, f)
 	recordsmod.LedgerRoutes(r, f.Balance, f, nil)
-	detectionmod.EnforcementRoutes(r, f.Enforcement)
+	blockingmod.EnforcementRoutes(r, f.Enforcement)
 	sensormod.ReplayRoutes(r, nil, f)
 	sensormod.EvidenceRoutes(r, f)
 	searchmod.QueryRoutes(r, nil, f, f)

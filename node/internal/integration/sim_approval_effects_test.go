@@ -14,6 +14,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/approval"
 	"fengsui/node/auth/user"
+	"fengsui/node/feature/response"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/triagemod"
@@ -28,8 +29,8 @@ var operationsWithoutApproval = strings.Fields(`
 	resume-lane save-authorisation save-channel selftest send-bundle set-host-baseline set-notify-rules set-probe-areas
 	set-relay set-upward skip-setup-step start-replay start-storage-check try-linkage-device uninvite-hosts
 	upload-capture withdraw-authorisation withdraw-host-update
-	accept-host-changes approve-linkage-order decline-linkage-order give-linkage-order preview-false-alarm
-	record-linkage-order-approval triage
+	accept-host-changes approve-linkage-order decline-linkage-order preview-false-alarm
+	record-linkage-order-approval
 `)
 
 func TestEveryAdministrativeChangeIsClassifiedForApproval(t *testing.T) {
@@ -189,6 +190,21 @@ func TestUndoingABlockNeedsApproval(t *testing.T) {
 		analyst.call(api.CodeApprovalPending, "POST /triage/undo", triagemod.UndoRequest{Acts: blocked.Done}, nil)
 		operator.approve("1", approval.Done)
 
+		// The server decides what needs approval, on either route.
+		analyst.call("", "POST /triage/acts", triage.Decision{Verb: triage.Note, Text: "seen", Groups: groups}, nil)
+		suppress := triage.Decision{Verb: triage.MarkFalsePositive, Text: "x", Suppress: "pair", Groups: groups}
+		isolate := triage.Decision{Verb: triage.Isolate, Groups: groups, Confirm: []string{"10.1.0.5"}}
+		for _, route := range []string{"POST /triage/acts", "POST /triage/orders"} {
+			for _, order := range []triage.Decision{block, suppress, isolate} {
+				analyst.call(api.CodeApprovalPending, route, order, nil)
+			}
+		}
+		operator.approve("2", approval.Done)
+		analyst.call("", "GET /triage/groups", nil, &list)
+		if got := list.Groups[0].BlockedAddress; got != block.Address {
+			s.t.Errorf("the blocked address is %q after the approval, want %s", got, block.Address)
+		}
+
 		// Ending the settings from above may end blocks too.
 		system := operator.hire("liu", user.RoleSystem)
 		system.call(api.CodeApprovalPending, "PUT /remote-access", map[string]any{"access": "read"}, nil)
@@ -216,5 +232,30 @@ func TestAnApproverCannotRemoveTheOtherApproverAlone(t *testing.T) {
 		// Somebody who cannot approve manages accounts as before, except those of approvers.
 		system.call("", "POST /users", api.NewUser{Name: "wu", Roles: []user.Role{user.RoleDuty}}, nil)
 		system.call(api.CodeNotAllowed, "PATCH /users/1", api.UserChange{DisabledReason: new("away")}, nil)
+	})
+}
+
+func TestAnOrderToAgentsIsApprovedLikeAnyOtherCall(t *testing.T) {
+	bubble(t, func(s *sim) {
+		city := s.add("440100", "n1", "")
+		operator := city.operatorDesk()
+		officer, security := operator.hire("zhou", user.RoleDuty), operator.hire("liang", user.RoleSecurity)
+		city.wantOutput("response set", "agents --profile agent")
+		operator.requireApproval(user.ApprovePolicies)
+
+		request := response.Request{Action: "isolate", Target: "10.1.0.5", Duration: time.Hour, Reason: "web shell"}
+		officer.call(api.CodeApprovalPending, "POST /linkage/orders", request, nil)
+		var overview response.Overview
+		officer.call("", "GET /linkage", nil, &overview)
+		if len(overview.Orders) != 0 {
+			s.t.Errorf("got the orders %+v before the approval, want none", overview.Orders)
+		}
+		security.approve("1", approval.Done)
+		officer.call("", "GET /linkage", nil, &overview)
+		if len(overview.Orders) != 1 || overview.Orders[0].By.Name != "zhou" || len(overview.Orders[0].Approvals) > 0 {
+			s.t.Errorf("got the orders %+v, want one by zhou that needs no further approval", overview.Orders)
+		}
+		request.DryRun = true
+		officer.call("", "POST /linkage/orders", request, nil)
 	})
 }

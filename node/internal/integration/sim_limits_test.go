@@ -15,6 +15,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/soc/triage"
 )
@@ -159,7 +160,8 @@ func (m *mixedTree) checkBlockListAtNonBlockingCounty() {
 	sure(0, p.runCommand("policy issue", "blocklist other - --yes --site "+ordinaryCounty, "192.0.2.0/24\n").err)
 	p.healthSays("sites", "degraded", "cannot block: "+ordinaryCounty+";")
 	p.wantOutput("topology actions", "", "cannot block (degraded); sites: 1\n"+ordinaryCounty+"/n1 since ")
-	sure(m.counties[ordinaryCounty].node.detection.Blocking.Choose(m.t.Context(), blocking.Choice{Method: blocking.None}))
+	blocks := moduleOf[*blockingmod.Module](m.counties[ordinaryCounty].node).Service
+	sure(blocks.Choose(m.t.Context(), blocking.Choice{Method: blocking.None}))
 	p.healthSays("sites", "ok", "")
 }
 

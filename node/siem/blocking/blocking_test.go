@@ -15,6 +15,7 @@ import (
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/docstore/docstoretest"
+	"fengsui/node/storage/lwwstore/lwwstoretest"
 )
 
 const testSite = "440106"
@@ -54,18 +55,24 @@ func (f fakeFirewall) SelfTest(context.Context) error { return f.testErr }
 func (*fakeNode) ListBlockers() ([]string, error)                         { return []string{"border"}, nil }
 func (n *fakeNode) TestBlocker(context.Context, string, netip.Addr) error { return n.testErr }
 func (n *fakeNode) CheckList(DeviceList) ([]netip.Prefix, error)          { return nil, n.deviceErr }
+func (*fakeNode) ListPlaces(Action, []Order) ([]Place, error)             { return nil, nil }
 
-func newNode(docs *docstore.Store, fileMode string) *fakeNode {
+func newNode(t *testing.T, docs *docstore.Store, fileMode string) *fakeNode {
 	n := &fakeNode{on: fileMode == config.EnforceNftables}
-	n.Service = New(Config{
-		Site:     testSite,
-		Docs:     docs,
-		FileMode: fileMode,
-		Firewall: fakeFirewall{n},
-		Devices:  n,
-		Reapply:  func() { n.reapplied++ },
-		Logger:   slog.New(slog.DiscardHandler),
+	var err error
+	n.Service, err = New(Config{
+		Observations: lwwstoretest.New(t, testSite),
+		Site:         testSite,
+		Docs:         docs,
+		FileMode:     fileMode,
+		Firewall:     fakeFirewall{n},
+		Sources:      Sources{Devices: func() Devices { return n }},
+		Reapply:      func() { n.reapplied++ },
+		Logger:       slog.New(slog.DiscardHandler),
 	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	return n
 }
 
@@ -94,7 +101,7 @@ func (n *fakeNode) applyList(t *testing.T, body string) error {
 
 func TestEarlierBlocksFollowTheChoiceOnEveryNode(t *testing.T) {
 	docs := docstoretest.New(t)
-	first, second := newNode(docs, ""), newNode(docs, "")
+	first, second := newNode(t, docs, ""), newNode(t, docs, "")
 	if err := first.applyList(t, "203.0.113.9"); !errors.Is(err, enforce.ErrOff) || first.Method() != Unset {
 		t.Fatalf("before the choice: got %v with the method %s", err, first.Method())
 	}
@@ -125,7 +132,7 @@ func TestEarlierBlocksFollowTheChoiceOnEveryNode(t *testing.T) {
 	}
 
 	// The second node was down during the change, and its table has outlived it.
-	restarted := newNode(docs, "")
+	restarted := newNode(t, docs, "")
 	restarted.table = second.table
 	if err := restarted.applyList(t, ""); err != nil || restarted.table != nil {
 		t.Errorf("after a restart: got %v, and the table %v", err, restarted.table)
@@ -133,7 +140,7 @@ func TestEarlierBlocksFollowTheChoiceOnEveryNode(t *testing.T) {
 }
 
 func TestAFailedTestChangesNothingAndNamesTheRemedy(t *testing.T) {
-	n := newNode(docstoretest.New(t), "")
+	n := newNode(t, docstoretest.New(t), "")
 	for _, test := range []struct {
 		choice Choice
 		cause  error
@@ -163,14 +170,14 @@ func TestAFailedTestChangesNothingAndNamesTheRemedy(t *testing.T) {
 
 func TestTheConfigurationFileDecidesForItsNode(t *testing.T) {
 	docs := docstoretest.New(t)
-	on, off := newNode(docs, config.EnforceNftables), newNode(docs, config.EnforceOff)
+	on, off := newNode(t, docs, config.EnforceNftables), newNode(t, docs, config.EnforceOff)
 	for n, method := range map[*fakeNode]Method{on: None, off: Machine} {
 		if _, err := n.Choose(t.Context(), Choice{Method: method}); api.CodeOf(err) != api.CodeConflict {
 			t.Errorf("%s against the file: got %v", method, err)
 		}
 	}
 	for _, method := range []Method{Machine, None} {
-		newNode(docs, "").mustChoose(t, method, "")
+		newNode(t, docs, "").mustChoose(t, method, "")
 		if err := on.applyList(t, "203.0.113.9"); err != nil {
 			t.Errorf("%s, and nftables in the file: got %v", method, err)
 		}

@@ -85,7 +85,7 @@ func (s *Service) Setting() (Setting, error) {
 	if err != nil {
 		return Setting{}, err
 	}
-	devices, err := s.cfg.Devices.ListBlockers()
+	devices, err := s.cfg.Devices().ListBlockers()
 	if err != nil {
 		return Setting{}, err
 	}
@@ -164,7 +164,7 @@ func (s *Service) testChoice(ctx context.Context, choice Choice) error {
 			return explainFirewallError(err)
 		}
 	case Device:
-		if err := s.cfg.Devices.TestBlocker(ctx, choice.Device, enforce.TestAddress()); err != nil {
+		if err := s.cfg.Devices().TestBlocker(ctx, choice.Device, enforce.TestAddress()); err != nil {
 			return api.Problemf(api.CodeRefused, "correct the device's settings, and test again",
 				"the device %s failed the test: %v", choice.Device, err)
 		}

@@ -1,5 +1,8 @@
-// Package blocking holds a site's choice of how it blocks addresses, and sends the block lists there: to the firewall
-// of each node's own machine, to a response device, or nowhere.
+// Package blocking blocks attackers and isolates hosts, and knows where each order is in force.
+//
+// A [Service] holds the site's choice of how it blocks, and sends the block lists there: to the firewall of each node's
+// own machine, to a response device, or nowhere. It also passes isolations to agents and devices, collects the state at
+// each of these places, and reports it to the sites above.
 //
 // The choice is a document in the site's ledger, so it holds for every node, is audited, and is part of the backup. A
 // choice is tested before it is stored. Every node follows it without a restart, and applies its block lists again.

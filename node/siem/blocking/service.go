@@ -9,12 +9,14 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/lwwstore"
 )
 
-// checkInterval is how often Run looks at the device's orders, or retries after an error.
+// checkInterval is how often Run looks at the device's orders and at isolations, or retries after an error.
 const checkInterval = time.Second
 
 // Firewall is the firewall of the node's own machine. [enforce.Enforcer] implements it.
@@ -26,7 +28,8 @@ type Firewall interface {
 	SelfTest(context.Context) error
 }
 
-// Devices are the site's response devices. They fetch their work with [Service.DeviceList].
+// Devices are the site's response devices. They fetch their work with [Service.DeviceList] and
+// [Service.DeviceOrders].
 type Devices interface {
 	// ListBlockers returns the names of the devices that can block.
 	ListBlockers() ([]string, error)
@@ -34,23 +37,38 @@ type Devices interface {
 	TestBlocker(ctx context.Context, device string, address netip.Addr) error
 	// CheckList returns the addresses of the list that the device has confirmed, and why it does not block another.
 	CheckList(DeviceList) ([]netip.Prefix, error)
+	// ListPlaces returns the state on each device of the given orders, and of those that the device was given directly.
+	ListPlaces(Action, []Order) ([]Place, error)
+}
+
+// Sources connects the Service to the parts of the node that open after it.
+type Sources struct {
+	// Orders returns the unexpired orders that people have given for alerts of this site and of those below. The
+	// channel is closed when they may have changed.
+	Orders func(Action) ([]Order, <-chan struct{}, error)
+	// Agents returns the state of the agents that are told to isolate their hosts, or could do so for the given orders.
+	Agents  func([]Order) ([]Place, error)
+	Devices func() Devices
 }
 
 // Config configures a Service. All fields but FileMode are required.
 type Config struct {
-	Site string
-	Docs *docstore.Store
+	Sources
+	Site         identity.Site
+	Node         string
+	Observations *lwwstore.Store
+	Docs         *docstore.Store
 	// FileMode is the value of enforce.mode if the configuration sets it, and "" otherwise. Firewall starts in that
 	// mode, or in the mode off.
 	FileMode string
 	Firewall Firewall
-	Devices  Devices
+	IsLeader func() bool
 	// Reapply has the block lists applied again. It must not block.
 	Reapply func()
 	Logger  *slog.Logger
 }
 
-// Service follows the site's choice on one node. It is the [policy.Enforcer] of the node's block lists.
+// Service carries out the site's blocks and isolations. It is the [policy.Enforcer] of the node's block lists.
 type Service struct {
 	cfg      Config
 	choices  *docstore.Collection[*storedChoice]
@@ -61,22 +79,41 @@ type Service struct {
 	// blocks is the list of the last Apply. It counts only if hasBlocks is set, which a change of the choice clears.
 	blocks    []policy.Block
 	hasBlocks bool
+
+	hasApplied     atomic.Bool // since firewallStatus was read
+	firewallMu     sync.Mutex
+	firewallStatus enforce.Status
+	firewallReadAt time.Time
+
+	deviceOrders  atomic.Pointer[[]Order]
+	storedReports *lwwstore.Collection[report]
+	reportsMu     sync.Mutex
+	reports       map[Key]report // by site and key of the report; only those with places
 }
 
-// New returns a Service, which reads the site's choice when it is first used.
-func New(cfg Config) *Service {
-	return &Service{cfg: cfg, choices: docstore.Open[*storedChoice](cfg.Docs, "blocking methods", 1)}
+// New returns a Service, which reads the site's choice when it is first used. Call it before the observation store runs.
+func New(cfg Config) (*Service, error) {
+	s := &Service{cfg: cfg, choices: docstore.Open[*storedChoice](cfg.Docs, "blocking methods", 1), reports: map[Key]report{}}
+	s.storedReports = lwwstore.NewCollection[report](cfg.Observations,
+		lwwstore.Options{Name: "isolations", ReplicateUp: true, MaxKeysPerOrigin: 64, TTL: 7 * 24 * time.Hour})
+	return s, s.storedReports.Watch(s.noteReport)
 }
 
-// Run follows changes of the choice and of the device's orders until ctx ends.
+// Run follows the choice and the orders, and reports the state of isolations, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
 	var lastProblem string
 	failing := false
 	for ctx.Err() == nil {
-		changed := s.choices.Watch()
-		err := s.followChoice()
+		changed := s.cfg.Docs.Ledger.Watch()
+		errChoice := s.followChoice()
+		orders, ordersChanged, err := s.cfg.Orders(Isolate)
+		isIsolating := false
+		if err == nil {
+			isIsolating, err = s.updateReports(s.selectOwn(orders))
+		}
+		err = errors.Join(errChoice, err)
 		if err != nil && !failing {
-			s.cfg.Logger.Warn("the site's blocking method cannot be followed now", "error", err)
+			s.cfg.Logger.Warn("the site's blocking method or its isolations cannot be followed now", "error", err)
 		}
 		failing = err != nil
 
@@ -91,12 +128,14 @@ func (s *Service) Run(ctx context.Context) error {
 			s.cfg.Reapply()
 		}
 		var later <-chan time.Time
-		if failing || usesDevice {
+		if failing || usesDevice || isIsolating {
 			later = time.After(checkInterval)
+			changed = s.choices.Watch() // the timer covers the other documents
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
+		case <-ordersChanged:
 		case <-later:
 		}
 	}
@@ -158,10 +197,11 @@ func (s *Service) Apply(ctx context.Context, blocks []policy.Block) error {
 	method := s.Method()
 	if method == Device {
 		list, _ := s.DeviceList()
-		_, err := s.cfg.Devices.CheckList(list)
+		_, err := s.cfg.Devices().CheckList(list)
 		return err
 	}
 	err := s.cfg.Firewall.Apply(ctx, blocks)
+	s.hasApplied.Store(true)
 	if method == None && errors.Is(err, enforce.ErrOff) {
 		return declinedError{err}
 	}
@@ -181,7 +221,7 @@ func (s *Service) Status() enforce.Status {
 		return s.cfg.Firewall.Status()
 	}
 	list, _ := s.DeviceList()
-	confirmed, err := s.cfg.Devices.CheckList(list)
+	confirmed, err := s.cfg.Devices().CheckList(list)
 	status := enforce.Status{Mode: string(Device), State: enforce.StateInForce, Entries: confirmed, Since: list.Chosen}
 	if err != nil {
 		status.State = enforce.StateFailed
@@ -204,7 +244,7 @@ func (b builder) Build(docs []policy.Document) (func(context.Context) (int, erro
 	followErr := b.service.followChoice()
 	install, refused := b.lists.Build(docs)
 	if len(refused) == 0 && b.service.Method() == Device {
-		refused = checkListsForDevice(docs, b.service.cfg.Site)
+		refused = checkListsForDevice(docs, b.service.cfg.Site.String())
 	}
 	return func(ctx context.Context) (int, error) {
 		size, err := install(ctx)

@@ -66,6 +66,10 @@ type Service struct {
 	// faster than the map when a full list is read. An entry is valid only if its id matches the group's.
 	statusByIndex []cachedStatus
 	logPosition   uint64 // the caches are valid up to this position in the log
+
+	blocksMu       sync.Mutex
+	blocks         map[ID][]Act // the unexpired blocks and isolations, up to blocksPosition in the log
+	blocksPosition uint64
 }
 
 type cachedStatus struct {
@@ -79,6 +83,7 @@ func New(cfg Config) *Service {
 		cfg:    cfg,
 		recent: recentGroups{alerts: cfg.Alerts, maxGroups: cmp.Or(cfg.GroupsMax, groupsMax), groups: map[ID]*Group{}},
 		older:  storeCache{alerts: cfg.Alerts},
+		blocks: map[ID][]Act{},
 	}
 }
 

@@ -1,10 +1,12 @@
 package triage
 
 import (
+	"slices"
 	"time"
 
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/blocking"
 )
 
 // Verdict is the analysts' current assessment of a group of similar alerts. It is derived from the group's acts, the
@@ -15,6 +17,7 @@ type Verdict struct {
 	FalsePositive bool
 	Sender        string // the retracted sender of logs for whose alerts alone FalsePositive holds; "" = for all
 	Blocked       string // the address that this site blocked for the group, unless that was undone
+	blocks        []Act  // the blocks and isolations of all sites, unless they were undone
 }
 
 // Changed returns a channel that is closed at the next act.
@@ -38,7 +41,6 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 		if err != nil {
 			return nil, after, err
 		}
-		// Read returns one list of acts for each case that it is given.
 		hist := deriveHistory(actsByCase[0])
 		v := Verdict{Group: idOf(c), FalsePositive: hist.status != nil && hist.status.State == StateFalsePositive}
 		for _, a := range hist.acts {
@@ -46,13 +48,39 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 			if v.FalsePositive && a.Verb == MarkFalsePositive && !a.Undone {
 				v.Sender = a.Sender
 			}
-			// a.Order is the instruction that is enforced for the act. Its Source is the address to block.
-			blocksAddress := a.Verb == Block && !a.Isolate && !a.Undone && a.Order != nil
-			if blocksAddress && a.By.Site == svc.cfg.Log.Site {
+			if a.Verb != Block || a.Undone || a.Order == nil {
+				continue
+			}
+			v.blocks = append(v.blocks, a)
+			if !a.Isolate && a.By.Site == svc.cfg.Log.Site {
 				v.Blocked = a.Order.Source
 			}
 		}
 		list = append(list, v)
 	}
 	return list, next, nil
+}
+
+// ListOrders returns the blocks or the isolations that last beyond now, at this site and below.
+func (svc *Service) ListOrders(action blocking.Action, now time.Time) (orders []blocking.Order, err error) {
+	svc.blocksMu.Lock()
+	defer svc.blocksMu.Unlock()
+	changed, position, err := svc.Verdicts(svc.blocksPosition)
+	svc.blocksPosition = position
+	for _, v := range changed {
+		svc.blocks[v.Group] = v.blocks
+	}
+	for id, list := range svc.blocks {
+		for _, a := range list {
+			if a.Isolate != (action == blocking.Isolate) || !a.Order.Until.After(now) {
+				continue
+			}
+			by := blocking.Person{Site: a.By.Site, Name: a.By.Name}
+			orders = append(orders, blocking.Order{Site: id.Site(), Target: a.Order.Source, By: by, At: a.At, Until: a.Order.Until})
+		}
+		if !slices.ContainsFunc(list, func(a Act) bool { return a.Order.Until.After(now) }) {
+			delete(svc.blocks, id)
+		}
+	}
+	return orders, err
 }

@@ -109,7 +109,7 @@ func showCommand() command.Command {
 }
 
 func actCommand() command.Command {
-	const help = `contain records that the host is cut off; to cut it off, use "triage act isolate".
+	const help = `contain states that you have cut the host off by hand. To have the platform do it, use "triage act isolate".
 clean closes the host and its alert groups; new conclusive activity reopens it.
 false marks its findings, and their future repeats, as false positives.
 confirm makes a suspect host compromised. reopen takes all of these back, and undo only your last one.

@@ -14,6 +14,7 @@ import (
 	"fengsui/node/feature/compromise"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/soc/cases"
@@ -30,6 +31,7 @@ type Module struct {
 	*module.Host
 	records  *recordsmod.Module
 	enrich   *enrichmod.Module
+	blocks   *blockingmod.Module
 	dispatch *dispatchmod.Module
 	triage   *triagemod.Module
 	cases    *casesmod.Module
@@ -42,10 +44,12 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	records *recordsmod.Module, enrich *enrichmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module,
-	cases *casesmod.Module, assets *assetsmod.Module,
+	records *recordsmod.Module, enrich *enrichmod.Module, blocks *blockingmod.Module, dispatch *dispatchmod.Module,
+	triage *triagemod.Module, cases *casesmod.Module, assets *assetsmod.Module,
 ) *Module {
-	m := &Module{records: records, enrich: enrich, dispatch: dispatch, triage: triage, cases: cases, assets: assets}
+	m := &Module{
+		records: records, enrich: enrich, blocks: blocks, dispatch: dispatch, triage: triage, cases: cases, assets: assets,
+	}
 	triage.Hooks.EachCompromised = func(visit func(identity.Site, netip.Addr, string)) error {
 		return m.Service.EachCompromised("", visit)
 	}
@@ -78,6 +82,7 @@ func (m *Module) open(h *module.Host) error {
 		Directories:  m.dispatch.Service.Directory.Views, // each site's register of organizations, people and assets
 		EachOpenCase: m.eachOpenCase,
 		Locate:       m.locate,
+		Isolations:   m.blocks.Service.Isolations,
 	})
 	if err != nil {
 		return err
@@ -87,8 +92,6 @@ func (m *Module) open(h *module.Host) error {
 		func() uint64 { return uint64(svc.RecordCount()) })
 	m.Counter("fengsui_compromise_refused_total",
 		"Findings about hosts beyond the site's or their sender's limit, and invalid records from sites below.", svc.Refused)
-	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
-	// time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "compromised hosts",
 		Order:   232,

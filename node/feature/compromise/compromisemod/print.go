@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/blocking/blockingmod"
 )
 
 // printer formats API responses about compromised hosts for a terminal, in the user's language.
@@ -107,10 +108,15 @@ func (p printer) nextSteps(steps []compromise.NextAct) string {
 func (p printer) hostStory(s compromise.HostStory) string {
 	var b strings.Builder
 	b.WriteString(p.headline(&s.Host))
-	// Unit is the organization that owns the host.
 	fmt.Fprintf(&b, "%s\n%s\n", strings.TrimSpace(string(s.Host.ID)+" "+command.OneLine(s.Host.Unit)), p.text(s.Summary))
 	b.WriteString(p.formatNotice(s.Notice))
 	b.WriteString(p.answers(s.Answers))
+	if d := s.Host.Statement; d != nil {
+		b.WriteString(p.Sprintf("\n%s states that it is cut off; the platform has not checked that\n", command.OneLine(d.By.String())))
+	}
+	if s.Isolation != nil {
+		b.WriteString("\n" + blockingmod.FormatEffect(p.Flags, *s.Isolation))
+	}
 	b.WriteString(p.Sprintf("\nEvidence\n"))
 	for _, reason := range s.Reasons {
 		mark := compromise.Text{ZH: "佐证", EN: "supporting"}
@@ -163,7 +169,6 @@ func (p printer) timeline(t *compromise.Timeline) string {
 		details = append(details, step.Accounts...)
 		fmt.Fprintf(&b, "      %s\n", command.OneLine(strings.Join(details, " · ")))
 	}
-	// Partial is the time before which the timeline is incomplete.
 	if !t.Partial.IsZero() {
 		b.WriteString(p.Sprintf("  steps before %s may be missing\n", command.FormatTime(t.Partial)))
 	}
@@ -246,8 +251,6 @@ func (p printer) summary(s compromise.HostSummary) string {
 	if len(s.Campaigns) > 0 {
 		b.WriteString(p.Sprintf("\nCampaigns\n"))
 	}
-	// A campaign is the same malware or controller on hosts of several sites. Controllers lists the public addresses
-	// that those hosts contact.
 	for _, c := range s.Campaigns {
 		spread := p.Sprintf("%d hosts at %d sites", c.Hosts, len(c.Sites))
 		fmt.Fprintf(&b, "  %s\n", strings.TrimSpace(p.text(c.Threat)+"  "+spread+"  "+strings.Join(c.Controllers, " ")))

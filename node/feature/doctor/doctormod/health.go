@@ -31,7 +31,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	if intake.Waiting {
 		h.Waiting += uint64(intake.Queued)
 	}
-	method := m.detection.Blocking.Method()
+	method := m.blocks.Service.Method()
 	if method == blocking.Unset || method == blocking.None {
 		h.Enforcement = sitehealth.EnforcementOff
 	}

@@ -23,6 +23,7 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/collector/collectormod"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich"
@@ -50,6 +51,7 @@ type Module struct {
 	records   *recordsmod.Module
 	enrich    *enrichmod.Module
 	detection *detectionmod.Module
+	blocks    *blockingmod.Module
 	sensor    *sensormod.Module
 	collector *collectormod.Module
 	dispatch  *dispatchmod.Module
@@ -68,8 +70,9 @@ type Module struct {
 // New returns the module, not yet open.
 func New(
 	mesh *mesh.Mesh, storage *storagemod.Module, tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module,
-	enrich *enrichmod.Module, detection *detectionmod.Module, sensor *sensormod.Module, collector *collectormod.Module,
-	dispatch *dispatchmod.Module, intel *threatintelmod.Module, events *eventsmod.Module, node api.Node,
+	enrich *enrichmod.Module, detection *detectionmod.Module, blocks *blockingmod.Module, sensor *sensormod.Module,
+	collector *collectormod.Module, dispatch *dispatchmod.Module, intel *threatintelmod.Module, events *eventsmod.Module,
+	node api.Node,
 ) *Module {
 	m := &Module{
 		mesh:      mesh,
@@ -79,6 +82,7 @@ func New(
 		records:   records,
 		enrich:    enrich,
 		detection: detection,
+		blocks:    blocks,
 		sensor:    sensor,
 		collector: collector,
 		dispatch:  dispatch,
@@ -94,6 +98,7 @@ func New(
 	m.tree.Hooks.NodeHealth = m.nodeHealth
 	m.sensor.Hooks.ReplayBlindSpots = m.replayHints // the blind spots in the replay of a capture file
 	m.collector.Hooks.CanNotify = m.dispatch.CanNotify
+	m.collector.Hooks.HasBlocking = func() bool { return blocks.Service.Method() != blocking.Unset }
 	m.sensor.Hooks.CaptureBlindSpots = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
 	return m
 }
@@ -210,7 +215,7 @@ func commands() []command.Command {
 func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out := doctor.Node{
 		Rules:           m.Users.Rules(), // the site's password and login requirements
-		BlocksOnMachine: m.detection.Blocking.Method() == blocking.Machine,
+		BlocksOnMachine: m.blocks.Service.Method() == blocking.Machine,
 		// CryptoModule names the cryptographic module that holds the site's key. It is "" for a key in software.
 		CryptoModule: m.Cred.SiteKey().Holder().Module(),
 		Certificates: []api.Expiry{
@@ -219,7 +224,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 			{Kind: "root", Until: m.Cred.Root().NotAfter()},
 		},
 	}
-	out.BlockingFallback = m.detection.Blocking.Status().Fallback
+	out.BlockingFallback = m.blocks.Service.Status().Fallback
 	out.TCP = m.mesh.Link.TCPStatus()
 	live := m.Live.Load()
 	out.TCPDecided = live.ListenTCP || live.IsSet(config.ListenTCPKey)

@@ -101,7 +101,10 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 		func(_ context.Context, in *HostInput) (*hosts.Host, error) { return svc.Host(in.Host) })
 	handleNoResult(router, IsolateHost,
 		func(ctx context.Context, in *hostBodyInput[HostIsolate]) error {
-			isolation := hosts.Isolation{Until: time.Now().Add(in.Body.Duration), Reason: in.Body.Reason}
+			isolation := hosts.Isolation{Until: time.Now().Add(in.Body.Duration), Reason: in.Body.Reason, By: "(operator)"}
+			if session := api.CallerOf(ctx).Session; session != nil {
+				isolation.By = session.Account.Name
+			}
 			for _, text := range in.Body.Allow {
 				// An entry is either a network or a single address. An address becomes a network of that one address.
 				p, err := netip.ParsePrefix(text)

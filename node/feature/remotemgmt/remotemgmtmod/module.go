@@ -13,7 +13,7 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
-	"fengsui/node/siem/detection/detectionmod"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/siem/settings/settingsmod"
 	"fengsui/node/site/policy"
@@ -24,12 +24,12 @@ import (
 // Module implements module.Module.
 type Module struct {
 	*module.Host
-	tree      *tree.Tree
-	policy    *policymod.Module
-	settings  *settingsmod.Module
-	detection *detectionmod.Module
-	sensor    *sensormod.Module
-	node      api.Node
+	tree     *tree.Tree
+	policy   *policymod.Module
+	settings *settingsmod.Module
+	blocking *blockingmod.Module
+	sensor   *sensormod.Module
+	node     api.Node
 
 	Hooks Hooks
 
@@ -46,10 +46,10 @@ type Hooks struct {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, policy *policymod.Module, settings *settingsmod.Module, detection *detectionmod.Module,
+	tree *tree.Tree, policy *policymod.Module, settings *settingsmod.Module, blocking *blockingmod.Module,
 	sensor *sensormod.Module, node api.Node,
 ) *Module {
-	return &Module{tree: tree, policy: policy, settings: settings, detection: detection, sensor: sensor, node: node}
+	return &Module{tree: tree, policy: policy, settings: settings, blocking: blocking, sensor: sensor, node: node}
 }
 
 // Spec implements module.Module.
@@ -73,12 +73,12 @@ func (m *Module) open(h *module.Host) error {
 	m.access = remotemgmt.OpenAccess(m.Documents())
 	// The first block lists are applied before any policy of settings.
 	choice, _ := remotemgmt.BlockingChoice(m.settings.Manager.Issued())
-	m.detection.Blocking.Preset(choice)
+	m.blocking.Service.Preset(choice)
 	m.policy.Handle(policy.KindSettings, &remotemgmt.Builder{
 		Site:        m.Config.Site,
 		Access:      m.access.Get,
 		Settings:    m.settings.Manager,
-		Blocker:     m.detection.Blocking,
+		Blocker:     m.blocking.Service,
 		LastPackets: m.lastPackets,
 		WaitRunning: m.waitRunning,
 		IsLinkUp:    m.isLinkUp,
@@ -198,7 +198,7 @@ func (m *Module) collect(ctx context.Context, section remotemgmt.Section) remote
 	}
 	if section.Includes(remotemgmt.SectionSettings) {
 		report.Settings = new(m.settings.Manager.Settings())
-		if setting, err := m.detection.Blocking.Setting(); succeeded(err) {
+		if setting, err := m.blocking.Service.Setting(); succeeded(err) {
 			report.Blocking = &setting
 		}
 		if access, err := m.access.Get(); succeeded(err) {

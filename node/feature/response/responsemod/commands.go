@@ -14,8 +14,6 @@ import (
 	"fengsui/node/module/command"
 )
 
-// profilesCommand lists the built-in profiles. A profile describes how one kind of device blocks or isolates an
-// address. Its Via is the way in which the device is controlled, and its Actions are block, isolate or both.
 func profilesCommand() command.Command {
 	return command.Command{
 		Name: "response profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
@@ -24,7 +22,6 @@ func profilesCommand() command.Command {
     fengsui response profiles ios > ours.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			// Accept at most one positional argument, the profile's name.
 			if err := f.ParseArgs(args, 0, 1, ""); err != nil {
 				return err
 			}
@@ -53,10 +50,6 @@ func profilesCommand() command.Command {
 	}
 }
 
-// setCommand returns the command that adds or changes a response device, such as a firewall.
-//
-// Here and below, the two numbers passed to command.ForNode are the minimum and maximum number of arguments. A maximum
-// of -1 means no limit.
 func setCommand() command.Command {
 	return command.ForNode("response set",
 		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret "+
@@ -68,15 +61,11 @@ fingerprint to compare. --legacy-algorithms allows the weak SSH algorithms of an
 
     fengsui response set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`,
 		func(f *command.Flags) command.Action {
-			// --at is the device's address, and --login is the user name on the device. --spare lists the addresses
-			// that the device must never block or isolate.
 			for _, name := range []string{"profile", "at", "login", "fingerprint", "networks", "spare"} {
 				f.String(name, "", "of the device")
 			}
-			// An order is one action on one device. --dry makes every new order on this device a dry run.
 			f.Bool("dry", false, "on trial")
 			f.Bool("legacy-algorithms", false, "allow weak SSH algorithms")
-			// --described names a file with a custom profile, which replaces the built-in one.
 			profileFile := f.String("described", "", "a profile of your own")
 			secretFile := f.String("secret", "", "a file")
 			return func(ctx context.Context, c *api.Client) error {
@@ -118,7 +107,6 @@ fingerprint to compare. --legacy-algorithms allows the weak SSH algorithms of an
 				if *profileFile != "" {
 					d.Profile = ""
 				}
-				// Read the profile's text and the secret from their files, if those were given.
 				for field, file := range map[*string]string{&d.Text: *profileFile, &d.Secret: *secretFile} {
 					if file == "" {
 						continue
@@ -138,9 +126,6 @@ fingerprint to compare. --legacy-algorithms allows the weak SSH algorithms of an
 		})
 }
 
-// devicesCommand returns the command that lists the devices. It needs only the devices of the overview, so it limits
-// the overview's orders to one. The column "lease" indicates whether the device undoes its actions by itself when this
-// site stops renewing them.
 func devicesCommand() command.Command {
 	return command.ForNode("response devices", "[--json]", 0, 0, "list this site's response devices",
 		`A device with a lease undoes its actions by itself when the connection to it is lost.
@@ -287,9 +272,6 @@ func orderText(f *command.Flags, o *response.Order) string {
 		s += command.Labelled(f.T("approval"),
 			api.Wording{ZH: a.Role.ZH, EN: a.Role.EN}.In(f.Env.Lang())+": "+cmp.Or(a.Who.Name, f.T("awaited")))
 	}
-	// Print each request to the device and its response. Phase is the purpose of the request, such as "do", "check" or
-	// "undo". For a check, Shows is "present" if the response shows that the action is in force, and "absent" if it
-	// shows that it is not.
 	for _, e := range o.Exchanges {
 		if e.Dry {
 			e.Phase = "would " + e.Phase
@@ -308,7 +290,6 @@ func listCommand() command.Command {
     fengsui response list 203.0.113.9`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
 			return func(ctx context.Context, c *api.Client) error {
-				// There is at most one argument, so cmp.Or yields that argument or "".
 				overview, err := GetOverview.Call(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
 				if err != nil {
 					return err

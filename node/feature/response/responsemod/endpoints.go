@@ -7,7 +7,6 @@ import (
 )
 
 // GetOverview returns the response devices, such as firewalls, the emergency plan's rules for them, and their orders.
-// An order tells one device to block or isolate an address. Operation IDs call this feature "linkage".
 var GetOverview = api.Endpoint[response.Filter, response.Overview]{
 	Method:  "GET",
 	Path:    RouteResponse,
@@ -39,11 +38,12 @@ var RemoveDevice = api.Endpoint[api.PathName, struct{}]{
 
 // SubmitOrders gives an order to each applicable device.
 var SubmitOrders = api.Endpoint[api.Body[response.Request], []*response.Order]{
-	Method:  "POST",
-	Path:    RouteOrders,
-	ID:      "give-linkage-order",
-	Need:    user.RightTriage,
-	Summary: "Have devices block or isolate an address",
+	Method:   "POST",
+	Path:     RouteOrders,
+	ID:       "give-linkage-order",
+	Approval: user.ApprovePolicies,
+	Need:     user.RightTriage,
+	Summary:  "Have devices block or isolate an address; only an order to agents can need two-person approval",
 }
 
 // GetOrder returns one order.

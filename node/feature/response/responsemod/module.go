@@ -24,7 +24,8 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
-	"fengsui/node/siem/detection/detectionmod"
+	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
@@ -40,37 +41,45 @@ import (
 // Module implements module.Module.
 type Module struct {
 	*module.Host
-	tree      *tree.Tree
-	policy    *policymod.Module
-	records   *recordsmod.Module
-	detection *detectionmod.Module
-	dispatch  *dispatchmod.Module
-	triage    *triagemod.Module
-	cases     *casesmod.Module
-	hosts     *hostsmod.Module
-	assets    *assetsmod.Module
+	tree     *tree.Tree
+	policy   *policymod.Module
+	records  *recordsmod.Module
+	blocks   *blockingmod.Module
+	dispatch *dispatchmod.Module
+	triage   *triagemod.Module
+	cases    *casesmod.Module
+	hosts    *hostsmod.Module
+	assets   *assetsmod.Module
 
 	svc *response.Service
 }
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, detection *detectionmod.Module,
+	tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, blocks *blockingmod.Module,
 	dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module, hosts *hostsmod.Module,
 	assets *assetsmod.Module,
 ) *Module {
 	m := &Module{
-		tree:      tree,
-		policy:    policy,
-		records:   records,
-		detection: detection,
-		dispatch:  dispatch,
-		triage:    triage,
-		cases:     cases,
-		hosts:     hosts,
-		assets:    assets,
+		tree:     tree,
+		policy:   policy,
+		records:  records,
+		blocks:   blocks,
+		dispatch: dispatch,
+		triage:   triage,
+		cases:    cases,
+		hosts:    hosts,
+		assets:   assets,
 	}
-	detection.Hooks.ResponseDevices = blockers{m}
+	blocks.Hooks = blocking.Sources{
+		Orders: func(action blocking.Action) ([]blocking.Order, <-chan struct{}, error) {
+			changed := triage.Service.Changed()
+			orders, err := triage.Service.ListOrders(action, m.Clock.Now())
+			return orders, changed, err
+		},
+		Agents:  func(orders []blocking.Order) ([]blocking.Place, error) { return hosts.Service.ListPlaces(orders) },
+		Devices: func() blocking.Devices { return m.svc },
+	}
 	return m
 }
 
@@ -79,8 +88,6 @@ func (m *Module) Spec() module.Spec {
 	return module.Spec{Name: "response", Routes: m.routes, Commands: commands, Open: m.open}
 }
 
-// open creates the response service. In its configuration, Plan returns the site's emergency plan, which holds the
-// rules for responding to alerts. Inside reports whether an address belongs to the site.
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = response.New(response.Config{
@@ -92,7 +99,6 @@ func (m *Module) open(h *module.Host) error {
 		Plan:      func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan },
 		Incidents: m.cases.Engine,
 		Alerts:    m.triage.Service.Service,
-		// End returns the position after the newest alert, so it changes with every alert.
 		LastAlert: m.records.Reader.End,
 		Inside:    func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
 		AddressOf: func(name string) netip.Addr {
@@ -103,17 +109,14 @@ func (m *Module) open(h *module.Host) error {
 			}
 			return host.Address
 		},
-		// Protected lists the addresses whose blocking would disconnect this site, such as those of its nodes and its
-		// parent.
 		Blockable:       func(a netip.Addr) error { return policy.CheckBlockable(a.String(), m.tree.Protected()) },
 		NeedsTwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
 		FromLogs:        m.fromLogs,
-		DeviceList:      m.detection.Blocking.DeviceList,
+		DeviceList:      m.blocks.Service.DeviceList,
+		Isolations:      m.blocks.Service.DeviceOrders,
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		},
-		// Records reads a list that the emergency plan requires the site to keep. UnitAt returns the organization that
-		// owns an address. HasHolder reports whether anyone holds a given role of the plan.
 		Records:   m.cases.Engine.KeyedRecords,
 		UnitAt:    func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
 		HasHolder: m.dispatch.Service.HasHolder,
@@ -121,17 +124,12 @@ func (m *Module) open(h *module.Host) error {
 		Raise:     m.Alerts.Raise,
 		Notify:    m.dispatch.Service.Notifier.Send,
 	})
-	// In metric and log names, "linkage" is this module, and an "act" is an action on a device. An order is the request
-	// for one such action.
 	m.Counter("fengsui_linkage_acts_total", "Acts that a device has shown to be in force.", m.svc.Done.Load)
 	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.",
 		m.svc.Failures.Load)
 	m.Counter("fengsui_linkage_orders_held_total",
 		"Orders that had to wait because their alert came from logs, or for two-person approval.",
 		m.svc.HeldOrders.Load)
-	// Services start in ascending Order and stop in reverse. Why gives the reason for the position: this service
-	// depends on the ledger, to which it proposes commands, and on the incident cases, to which it writes. Budget is
-	// its shutdown timeout. Restart allows Run to be called again after a panic.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "linkage",
 		Order:   240,
@@ -158,14 +156,11 @@ func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 }
 
 func (m *Module) routes(r *api.Router) {
-	// Port returns the case engine, and a function that identifies the caller and their roles in the emergency plan.
 	registerRoutes(r, m.cases.Port(), m.svc)
-	// Coverage returns an index of the addresses that belong to the site.
 	registerCoverageRoute(r, m.policy.Coverage)
 }
 
 func commands() []command.Command {
-	// 430 is the position of these commands in the help text.
 	return command.WithOrder(430, profilesCommand(), setCommand(), devicesCommand(), removeCommand(),
 		responseActCommand("block", "have devices block an attacker"),
 		responseActCommand("isolate", "have devices cut a host off"),

@@ -51,8 +51,7 @@ func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *respo
 			return svc.Overview(*in)
 		})
 	api.Handle(router, tag, api.Operation{
-		Method: "GET",
-		// A profile describes one supported kind of device.
+		Method:  "GET",
 		Path:    RouteProfiles,
 		ID:      "linkage-profiles",
 		Need:    user.RightAlerts,
@@ -71,8 +70,7 @@ func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *respo
 			return struct{}{}, svc.RemoveDevice(ctx, in.ID)
 		})
 	handleAsMember(router, casesPort, tag, api.Operation{
-		Method: "POST",
-		// This route tests one device with a dry run, which shows the commands that would be sent and changes nothing.
+		Method:  "POST",
 		Path:    RouteDevice + "/trials",
 		ID:      "try-linkage-device",
 		Need:    user.RightIssue,
@@ -83,7 +81,9 @@ func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *respo
 			in.Body.Devices = []string{in.ID}
 			return svc.Submit(ctx, caller, in.Body)
 		})
-	handleAsMember(router, casesPort, tag, SubmitOrders,
+	submit := SubmitOrders
+	submit.ApprovalIf = reachesAgents{svc}
+	handleAsMember(router, casesPort, tag, submit,
 		func(ctx context.Context, caller cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
 			return svc.Submit(ctx, caller, in.Body)
 		})
@@ -107,7 +107,6 @@ func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *respo
 			// Declining shares its input type with lifting, but uses only the reason.
 			return svc.Decline(ctx, caller, in.ID, in.Body.Reason)
 		})
-	// Lifting an order ends it now, which undoes its effect.
 	handleAsMember(router, casesPort, tag, LiftOrder,
 		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
 			// Who records the person who lifts the order. It comes from the caller, never from the request.
@@ -118,7 +117,6 @@ func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *respo
 
 // TargetCoverage lists the site's own assets and networks that an order against the target address would cut off.
 type TargetCoverage struct {
-	// Covers is nil if the address is not known to belong to the site.
 	Covers *api.Coverage `json:"covers,omitempty" doc:"absent: the address is not known as the site's own"`
 }
 
@@ -126,7 +124,6 @@ func registerCoverageRoute(router *api.Router, loadIndex func() (*coverage.Index
 	api.Handle(router, "linkage", GetCoverage,
 		func(_ context.Context, in *GetCoverageInput) (out TargetCoverage, err error) {
 			a, err := netip.ParseAddr(in.Target)
-			// An IPv6 zone, as in fe80::1%eth0, is not accepted.
 			if err != nil || a.Zone() != "" {
 				return out, api.Problemf(api.CodeBadRequest, "", "%.64q is not the address of one host", in.Target)
 			}

@@ -2,6 +2,7 @@ package responsemod
 
 import (
 	"context"
+	"encoding/json"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/approval"
@@ -10,6 +11,18 @@ import (
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
 )
+
+// reachesAgents holds for a request that falls under two-person approval.
+type reachesAgents struct{ svc *response.Service }
+
+// Holds implements api.BodyCondition.
+func (c reachesAgents) Holds(body []byte) (bool, error) {
+	var r response.Request
+	if err := json.Unmarshal(body, &r); err != nil {
+		return false, err
+	}
+	return c.svc.NeedsSecondPerson(r)
+}
 
 // recordApprovalRoute lets a site's only officer record an approval that was given on paper or by telephone.
 func recordApprovalRoute(router *api.Router, casesPort casesmod.CasesPort, tag string, svc *response.Service) {

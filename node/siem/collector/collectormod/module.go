@@ -49,8 +49,9 @@ type Module struct {
 
 // Hooks holds the dependencies on modules that are created after this one.
 type Hooks struct {
-	// CanNotify is set by package doctormod.
-	CanNotify func() (bool, error) // reports whether an alert would notify any person
+	// Package doctormod sets these.
+	CanNotify   func() (bool, error) // reports whether an alert would notify any person
+	HasBlocking func() bool          // reports whether the site has chosen how it blocks
 }
 
 // New returns the module, not yet open.

@@ -12,7 +12,6 @@ import (
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
 	"fengsui/node/infra/privacy"
-	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/search"
 	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/siem/settings"
@@ -133,6 +132,5 @@ func (h settingsHandler) Setup() (api.Setup, error) {
 	if err != nil {
 		return api.Setup{}, err
 	}
-	hasBlocking := h.m.detection.Blocking.Method() != blocking.Unset
-	return h.Manager.Setup(hasRequiredStaff, canNotify, hasBlocking), nil
+	return h.Manager.Setup(hasRequiredStaff, canNotify, h.m.Hooks.HasBlocking()), nil
 }

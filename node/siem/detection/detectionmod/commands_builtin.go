@@ -3,14 +3,12 @@ package detectionmod
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
 	"fengsui/node/api"
-	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	builtinsvc "fengsui/node/siem/builtin"
 )
@@ -189,43 +187,6 @@ A detection runs when some policy switches it on and none switches it off.
 			if len(unchanged) > 0 {
 				e.Printf("still off: %d, such as %s by the policy %s\n", len(unchanged), unchanged[0].ID,
 					unchanged[0].OffBy)
-			}
-			return nil
-		},
-	}
-}
-
-func enforceShowCommand() command.Command {
-	return command.Command{
-		Name: "enforce show", Args: "[--json]", Summary: "show what this node blocks in the kernel",
-		Help: `Entries are read back from nftables, so they show what is really enforced.
-A gap is a time in which another program had removed or changed the blocks. The last 20 since the node started are listed.
-
-    fengsui enforce show` + command.NodeFlagsHelp,
-		Run: func(ctx context.Context, e command.Env, args []string) error {
-			f := command.NewFlags(e).ForNode()
-			c, err := f.ParseAndDial(args, 0, 0, "")
-			if err != nil {
-				return err
-			}
-			s, err := c.Enforcement(ctx)
-			if err != nil {
-				return err
-			}
-			if *f.JSON {
-				return command.PrintJSON(e.Stdout, s)
-			}
-			e.Notef("mode %s, %s since %s, %d packets (%d bytes) dropped\n", command.Word(s.Mode),
-				command.Word(s.State), command.FormatTime(s.Since), s.Packets, s.Bytes)
-			if s.Reason != "" {
-				e.Notef("%s\n", terminal.Clean(e.Message(s.Reason)))
-			}
-			// A gap is a time during which another program had removed or changed the blocks.
-			printGaps(e, s.Gaps)
-			for _, entry := range s.Entries {
-				if _, err := fmt.Fprintln(e.Stdout, terminal.Clean(entry)); err != nil {
-					return err
-				}
 			}
 			return nil
 		},

@@ -1,57 +1,18 @@
 package detectionmod
 
-import (
-	"context"
-	"fmt"
-
-	"fengsui/node/infra/limits"
-	"fengsui/node/infra/telemetry"
-	"fengsui/node/siem/blocking"
-	"fengsui/node/siem/enforce"
-	"fengsui/node/site/policy"
-)
-
-func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
-	if st := m.Blocking.Status(); st.State == enforce.StateFailed || st.State == enforce.StateRefused {
-		return telemetry.Degraded, st.Reason
-	}
-	return telemetry.OK, ""
-}
-
-// checkBlockLists reports a degraded state while a block list is refused. It ignores a harmless refusal: the firewall
-// itself cannot enforce, for example because enforcement is off, but no address needs to be blocked. A site that has
-// chosen not to block is healthy whatever lists there are.
-func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
-	if m.Blocking.Method() == blocking.None {
-		return telemetry.OK, ""
-	}
-	// Each verdict is the result of applying the newest version of one policy on this node.
-	for _, verdict := range m.policy.Applier.Summary().Verdicts {
-		// Wanted counts the entries to be blocked. The refusal comes from the firewall if its reason equals the
-		// enforcer's.
-		if verdict.Kind == policy.KindBlocklist && !verdict.Applied &&
-			(m.blocklists.Wanted() > 0 || verdict.Reason != m.Blocking.Status().Reason) {
-			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer,
-				verdict.Reason)
-		}
-	}
-	return telemetry.OK, ""
-}
+import "fengsui/node/infra/limits"
 
 // applyLimits sets the memory limits of the detectors. It must run before any detector is built.
 //
 // m.Watch is the service that runs the behaviour scenarios. m.Limits.Watch is unrelated: it registers the function that
 // reports the usage of a limit.
 func (m *Module) applyLimits() {
-	// A scenario's keys are the addresses, accounts and names for which it keeps counts.
 	m.Watch.SetMaxKeys(m.Limits.Value(limits.ScenarioKeys))
 	m.Limits.Watch(limits.ScenarioKeys, m.Watch.Keys)
-	// A Sigma correlation rule counts events in groups, and this limit applies to each such rule.
 	m.Rules.SigmaGroupsMax = m.Limits.Value(limits.SigmaGroups)
 	m.Limits.Watch(limits.SigmaGroups, m.Rules.SigmaGroups)
 	m.Rules.WebAttacksMax = m.Limits.Value(limits.PendingWebAttacks)
 	m.Limits.Watch(limits.PendingWebAttacks, m.Rules.WebAttacks)
-	// Shared holds the thresholds, rate filters and host bits that all signature workers have in common.
 	shared := m.Rules.Shared
 	shared.SetLimit(m.Limits.Value(limits.RuleCounters))
 	m.Limits.Watch(limits.RuleCounters, func() (int64, uint64) { return int64(shared.Held()), shared.Evicted() })
@@ -69,10 +30,8 @@ func (m *Module) registerMetrics() {
 	m.Counter("fengsui_scenario_backdated_total",
 		"Times that a scenario counted a log event apart, because it was dated long before the newest of its key.",
 		m.Watch.Backdated)
-	// Partly counts the requests that were only partly scanned.
 	m.Counter("fengsui_web_requests_cut_total", "HTTP requests too large for the web attack detector to read whole.",
 		func() uint64 { return m.Rules.WebStats().Partly })
-	// Hurried counts the attacks that were reported without waiting for the response.
 	m.Counter("fengsui_web_attacks_unawaited_total",
 		"Web attacks reported without their response, since too many were waiting.", func() uint64 {
 			return m.Rules.WebStats().Hurried
@@ -83,5 +42,4 @@ func (m *Module) registerMetrics() {
 	m.Counter("fengsui_rule_memory_lost_total",
 		"Counts and bits of hosts forgotten early because there were too many.", m.Rules.Shared.Evicted)
 	m.Gauge("fengsui_indicators", "Indicators in force.", func() uint64 { return uint64(m.Status().Indicators) })
-	m.Gauge("fengsui_blocked", "Block list entries in force.", func() uint64 { return uint64(m.Status().Blocked) })
 }

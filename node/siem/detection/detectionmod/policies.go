@@ -7,7 +7,6 @@ import (
 	"fengsui/analyze/override"
 	"fengsui/node/siem/builtin"
 	"fengsui/node/siem/detection"
-	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/dryrun"
 	"fengsui/node/site/policy/edit"
@@ -51,20 +50,6 @@ func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (
 	}, detection.JoinReasons(reasons)
 }
 
-// enforcementProblem returns the reason why policies of a kind are not in effect, or "". It checks only block lists.
-// They are installed in the kernel's firewall, which can change without the node's knowledge. All other policies are
-// under the node's own control.
-func (m *Module) enforcementProblem(kind string) string {
-	if kind == policy.KindBlocklist {
-		// Report the enforcer's reason, with one exception. If the latest list was refused and an earlier list still
-		// blocks something, enforcement itself works, so there is no problem.
-		if st := m.Blocking.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 {
-			return st.Reason
-		}
-	}
-	return ""
-}
-
 // dryRunnerFor returns the runner for dry runs of a policy kind. Rule sets, indicators and block lists are installed in
 // a separate engine or firewall, so that a dry run does not affect live traffic. For other kinds the runner has no
 // NewInspector. Such a runner builds a draft but never installs it, so the live builder can be used.
@@ -74,7 +59,6 @@ func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
 	rules.HomeNet.Store(m.Rules.HomeNet.Load())
 	switch kind {
 	case policy.KindRuleset:
-		// Copy the overrides that are in force. The first result of Layers, the built-in rules, is not needed.
 		_, rules.SignatureSet.Overrides = m.Rules.SignatureSet.Layers()
 		// Cost reads rules.Rules when it is called. That field holds the compiled set that Builder has installed.
 		return reconciler.Runner{
@@ -85,7 +69,6 @@ func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
 	case policy.KindIndicators:
 		return reconciler.Runner{Builder: rules.Indicators(), NewInspector: rules.Worker}
 	case policy.KindBlocklist:
-		// Protected returns the addresses that must never be blocked.
 		return reconciler.Runner{
 			Builder:      &policy.Blocklists{Site: m.Config.Site, Enforcer: firewall, Protected: m.tree.Protected},
 			NewInspector: firewall.Worker,

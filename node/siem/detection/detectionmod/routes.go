@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/siem/builtin"
 )
 
@@ -28,17 +27,4 @@ func builtinRoutes(r *api.Router, builtins *builtin.Service) {
 		func(ctx context.Context, in *api.Body[api.BuiltinSwitch]) (api.Builtin, error) {
 			return builtins.Switch(ctx, in.Body)
 		})
-}
-
-// EnforcementRoutes declares the route that shows the blocked addresses.
-func EnforcementRoutes(r *api.Router, enforcement func(context.Context) (api.Enforcement, error)) {
-	api.Handle(r, "node", api.Operation{
-		Method:  "GET",
-		Path:    api.RouteEnforcement,
-		ID:      "enforcement",
-		Need:    user.RightPolicies, // the right that the caller must have
-		Summary: "What the block lists do on this node",
-	}, func(ctx context.Context, _ *api.NoInput) (api.Enforcement, error) {
-		return enforcement(ctx)
-	})
 }

@@ -54,8 +54,10 @@ type Module struct {
 
 // Hooks holds the dependencies that other modules provide after this one was created.
 type Hooks struct {
-	// detectionmod sets these.
+	// blockingmod sets this.
 	EnforcementProblem func(kind string) string // why this node does not enforce policies of a kind, or ""
+
+	// detectionmod sets these.
 	// creates the runner that tries a kind of policy without applying it
 	NewRunner    func(kind string) reconciler.Runner
 	Trials       *dryrun.Runner // tests drafts of rules

@@ -1,6 +1,20 @@
 package triagemod
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"fengsui/node/soc/triage"
+)
+
+// createsOrder holds for a decision that blocks, isolates or suppresses.
+type createsOrder struct{}
+
+// Holds implements api.BodyCondition.
+func (createsOrder) Holds(body []byte) (bool, error) {
+	var decision triage.Decision
+	err := json.Unmarshal(body, &decision)
+	return decision.CreatesOrder(), err
+}
 
 // undoesBlock holds for a request that undoes a block or an isolation. Undoing any other act needs no approval.
 type undoesBlock struct{ adapter *Adapter }

@@ -51,8 +51,7 @@ var GetAlertGroup = api.Endpoint[IDInput, AlertGroup]{
 	Summary: "One group, and who did what about it",
 }
 
-// OrderTriage records an order, which is a decision that also applies to future alerts: a block, an isolation or a
-// suppression. Approval makes the call wait for a second person, if the site's rules require that for policy changes.
+// OrderTriage is the older route of [Triage] for a block, an isolation or a suppression.
 var OrderTriage = api.Endpoint[api.Body[triage.Decision], triage.Outcome]{
 	Method:   "POST",
 	Path:     RouteOrders,
@@ -64,11 +63,13 @@ var OrderTriage = api.Endpoint[api.Body[triage.Decision], triage.Outcome]{
 
 // Triage applies a decision to alert groups.
 var Triage = api.Endpoint[api.Body[triage.Decision], triage.Outcome]{
-	Method:  "POST",
-	Path:    RouteActs,
-	ID:      "triage",
-	Need:    user.RightTriage,
-	Summary: "Take groups, mark them false, hand them on, write a note",
+	Method:     "POST",
+	Path:       RouteActs,
+	ID:         "triage",
+	Approval:   user.ApprovePolicies,
+	ApprovalIf: createsOrder{},
+	Need:       user.RightTriage,
+	Summary:    "Decide on groups; only a block, an isolation or a suppression can need approval",
 }
 
 // UndoTriage undoes triage actions.
@@ -81,7 +82,7 @@ var UndoTriage = api.Endpoint[api.Body[UndoRequest], triage.Outcome]{
 	Summary:  "Take acts back",
 }
 
-// Decide applies a decision to alert groups. A decision that also covers future alerts has an endpoint of its own.
+// Decide applies a decision to alert groups. It sends an order to the route that earlier releases require.
 func Decide(ctx context.Context, c *api.Client, decision triage.Decision) (triage.Outcome, error) {
 	if decision.CreatesOrder() {
 		return OrderTriage.Call(ctx, c, api.BodyOf(decision))

@@ -43,21 +43,18 @@ const (
 // AlertGroup is a group of similar alerts, with the actions taken on it.
 type AlertGroup struct {
 	Group triage.Group `json:"group"`
-	// Acts are the analysts' triage decisions on the group, from sites at every level of the tree, oldest first.
-	Acts []triage.Act `json:"acts" doc:"of all tiers, the oldest first"`
+	Acts  []triage.Act `json:"acts" doc:"of all tiers, the oldest first"`
 	// Alert is the requested alert, or else the group's newest. It is nil if the ledger no longer has it.
 	Alert *api.PlacedAlert `json:"alert,omitempty" doc:"the one that was asked for, or the newest; absent when the ledger keeps it no longer"`
 	// Parent is the code of this site's parent site.
 	Parent string `json:"parent,omitempty" doc:"of this site"`
 	Notice string `json:"notice,omitempty" doc:"why the group's site does not know what was decided above it"`
 
-	// Builtin explains the detection and how to respond to it. It is set only if a built-in detection raised the group.
 	Builtin *api.BuiltinDetection `json:"builtin,omitempty" doc:"what it means and what to do, if a built-in detection has raised it"`
 }
 
 // AlertRule is the current text of the rule that raised an alert.
 type AlertRule struct {
-	// Text is empty if no policy of this site contains the rule.
 	Text string `json:"text" doc:"empty when no policy of this site has it"`
 }
 
@@ -70,7 +67,6 @@ type UndoRequest struct {
 // endpoints.go.
 func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapter) {
 	const tag = "triage"
-	// A scope is a site code. It includes the sites below, unless it ends in "!".
 	type scopeParam struct {
 		Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 	}
@@ -101,7 +97,6 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 		func(ctx context.Context, f *triage.Filter) (triage.Distribution, error) {
 			return MapError(adapter.BySystem(ctx, adapter.Caller(ctx), *f))
 		})
-	// This route returns the IDs of all matching groups, so that the client can apply one decision to all of them.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertMatches,
@@ -112,16 +107,12 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 		func(ctx context.Context, f *triage.Filter) (triage.Matches, error) {
 			return MapError(adapter.Matches(ctx, adapter.Caller(ctx), *f))
 		})
-	// Guidance explains the rule that raised a group. It is empty for built-in detections, which have their own texts.
-	// The callback reports whether a group comes from such a detection.
 	api.Handle(router, tag, Guidance,
 		func(ctx context.Context, in *IDInput) (guidance.Guidance, error) {
 			return MapError(adapter.guidance(ctx, in.ID, func(g *triage.Group) bool {
 				return builtinOf(router, builtins, g) != nil
 			}))
 		})
-	// This route summarizes the groups that need attention: urgent ones that are unassigned, and those that were handed
-	// over to the caller or the caller's site.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteWaiting,
@@ -132,15 +123,12 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 		func(ctx context.Context, in *scopeParam) (triage.Waiting, error) {
 			waiting, err := adapter.Waiting(ctx, adapter.Caller(ctx), in.Scope)
 			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
-				// A caller who may not read alerts gets only the counts. Clear First, which lists the most urgent
-				// groups.
 				waiting.First = []triage.Group{}
 			}
 			return waiting, err
 		})
 	api.Handle(router, tag, GetAlertGroup,
 		func(ctx context.Context, in *IDInput) (AlertGroup, error) {
-			// Open reads a group together with one of its alerts. The ID may be that of a group or of an alert.
 			found, err := MapError(adapter.Open(ctx, in.ID))
 			if err == nil {
 				found.Builtin = builtinOf(router, builtins, &found.Group)
@@ -152,7 +140,6 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 			}
 			return found, err
 		})
-	// This route returns the text of the rule that raised a group.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertRule,
@@ -161,7 +148,6 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 		Summary: "The rule that raised it",
 	},
 		func(ctx context.Context, in *IDInput) (AlertRule, error) { return MapError(adapter.Rule(ctx, in.ID)) })
-	// This route lists the users of this site to whom a group can be assigned.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteColleagues,
@@ -176,22 +162,13 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 // decisionRoutes registers the routes that record and undo triage decisions.
 func decisionRoutes(router *api.Router, adapter *Adapter) {
 	const tag = "triage"
-	// An order is a decision that blocks an attacker, isolates a victim or suppresses alerts. Orders may need approval,
-	// so they have their own route, RouteOrders. All other decisions use RouteActs. decide returns the handler for
-	// RouteOrders if wantOrder is set, and otherwise the one for RouteActs.
-	decide := func(wantOrder bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {
-		return func(ctx context.Context, in *api.Body[triage.Decision]) (triage.Outcome, error) {
-			if in.Body.CreatesOrder() != wantOrder {
-				return triage.Outcome{}, api.Problemf(api.CodeBadRequest,
-					"", "blocks, isolations and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
-			}
-			outcome, err := adapter.Decide(ctx, adapter.Caller(ctx), in.Body)
-			adapter.addNotices(&outcome, in.Body.Verb == triage.Block || in.Body.Verb == triage.Isolate)
-			return MapError(outcome, err)
-		}
+	decide := func(ctx context.Context, in *api.Body[triage.Decision]) (triage.Outcome, error) {
+		outcome, err := adapter.Decide(ctx, adapter.Caller(ctx), in.Body)
+		adapter.addNotices(&outcome, in.Body.Verb == triage.Block || in.Body.Verb == triage.Isolate)
+		return MapError(outcome, err)
 	}
-	api.Handle(router, tag, Triage, decide(false))
-	api.Handle(router, tag, OrderTriage, decide(true))
+	api.Handle(router, tag, Triage, decide)
+	api.Handle(router, tag, OrderTriage, decide)
 	undo := UndoTriage
 	undo.ApprovalIf = undoesBlock{adapter}
 	api.Handle(router, tag, undo,

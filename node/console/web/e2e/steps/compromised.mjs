@@ -68,7 +68,7 @@ export default async function ({ step, person, open, check, call, until, settled
     await open(page, `/compromised/${host.id}`)
     await page.getByRole('button', { name: '隔离…', exact: true }).click()
     await page.getByRole('button', { name: `隔离 ${host.address}` }).click()
-    await sees(page, '.next-steps', '已下令隔离')
+    await sees(page, '.isolation', '下令')
     await page.keyboard.press('z')
     await sees(page, '.host-actions .main', '隔离…')
   })

@@ -42,7 +42,7 @@ beforeEach(() => void post.mockReset().mockImplementation(accept))
 test('the suppression is ordered once, and the other groups are marked in batches', async () => {
   const progress = newProgress()
   await applyPlan(plan, progress)
-  expect(takeRequests()).toEqual(['orders a', 'acts b c', 'acts d', 'rule-overrides level 7 low # our scanner'])
+  expect(takeRequests()).toEqual(['acts a', 'acts b c', 'acts d', 'rule-overrides level 7 low # our scanner'])
   expect(progress.failures).toEqual([])
 })
 
@@ -50,11 +50,11 @@ test('a failed step stops no other, a retry repeats only that step, and undo tak
   const progress = newProgress()
   post.mockRejectedValueOnce(new Error('busy'))
   await applyPlan(plan, progress)
-  expect(takeRequests()).toEqual(['orders a', 'acts a b', 'acts c d', 'rule-overrides level 7 low # our scanner'])
+  expect(takeRequests()).toEqual(['acts a', 'acts a b', 'acts c d', 'rule-overrides level 7 low # our scanner'])
   expect(progress.failures).toEqual(['false_alarm.failed.suppress'])
 
   await applyPlan(plan, progress)
-  expect(takeRequests()).toEqual(['orders a'])
+  expect(takeRequests()).toEqual(['acts a'])
   expect(progress.failures).toEqual([])
 
   await undoProgress(progress)

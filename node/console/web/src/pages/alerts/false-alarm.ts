@@ -68,7 +68,7 @@ async function orderSuppression({ suppress, reason, overrule }: FalseAlarmPlan, 
     over: overrule,
   }
   try {
-    const { done, refused } = await unwrap(client.POST('/api/v1/triage/orders', { body }))
+    const { done, refused } = await unwrap(client.POST('/api/v1/triage/acts', { body }))
     progress.receipts.push(...done)
     progress.suppressedGroups.push(...done.map((receipt) => receipt.group))
     progress.contested ||= refused.some((r) => r.code === 'held')

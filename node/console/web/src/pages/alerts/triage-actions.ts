@@ -179,9 +179,6 @@ export function useTriageActions(list: {
     // Returns the ref of the submitted dialog, if that dialog is still open.
     const findOpenDialog = () =>
       submittedDialog && [prompt, confirming].find((shown) => shown.value === submittedDialog)
-    // Blocking traffic and suppressing a rule use a separate endpoint, which can require a second person's approval.
-    const mayNeedApproval = blocksTraffic(details.verb) || details.suppress
-    const path = mayNeedApproval ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
     const done = [...doneEarlier]
     const refusals: Refusal[] = []
     let sentCount = 0
@@ -192,7 +189,7 @@ export function useTriageActions(list: {
         if (sentCount && cancelled) break
         if (ids.length > maxBulkGroups)
           progress.value = t('alert_list.bulk.progress', { n: formatCount(sentCount), all: formatCount(ids.length) })
-        const outcome = await unwrap(client.POST(path, { body: { ...details, groups } }))
+        const outcome = await unwrap(client.POST('/api/v1/triage/acts', { body: { ...details, groups } }))
         done.push(...outcome.done)
         refusals.push(...outcome.refused)
         sentCount += groups.length

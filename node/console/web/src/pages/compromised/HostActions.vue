@@ -19,33 +19,21 @@ import NewCaseDialog from '../cases/NewCaseDialog.vue'
 
 type HostVerb = Schemas['CompromiseHostDecisionRequest']['verb']
 
-/**
- * The buttons on the page of a compromised host, with their dialogs. The first prop holds the host, the `steps` of the
- * attack, and the suggested `next` actions. `orders` starts the dialog that orders a device to isolate the host, and
- * `isolationOrdered` is set while such an order is in force.
- */
-const { story, orders, isolationOrdered } = defineProps<{
-  story: HostStory
-  orders: Orders
-  isolationOrdered: boolean
-}>()
+/** The buttons on the page of a compromised host, with their dialogs. */
+const { story, orders } = defineProps<{ story: HostStory; orders: Orders }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const host = computed(() => story.host)
 const name = computed(() => formatHostName(host.value))
 
-/**
- * The suggested isolation, if it can still be ordered. It needs an alert `group` to act on. A host that is known only
- * from logs has no address, and cannot be isolated.
- */
+/** The suggested isolation, if it has an alert group to act on. It is offered again after a failure. */
 const isolation = computed(() =>
-  isolationOrdered ? undefined : story.next.find((next) => next.action === 'isolate' && next.group && !next.done),
+  story.isolation && story.isolation.state !== 'failed'
+    ? undefined
+    : story.next.find((next) => next.action === 'isolate' && next.group && !next.done),
 )
-/**
- * The highlighted button. `certainty` is how sure the verdict is, and `state` is how far the response has come.
- * "isolate" orders a device to cut the host off, whereas "contain" only records that it has been cut off.
- */
+/** The highlighted button. "isolate" has the host cut off, whereas "contain" states that somebody has done so. */
 const mainAction = computed(() => {
   if (host.value.state === 'contained') return 'clean'
   if (host.value.certainty !== 'compromised') return 'confirm'

@@ -6,10 +6,11 @@ import type { RouteLocationRaw } from 'vue-router'
 import HostActions from './HostActions.vue'
 import HostFacts from './HostFacts.vue'
 import HostIdentity from './HostIdentity.vue'
+import HostIsolation from './HostIsolation.vue'
 import HostReasons from './HostReasons.vue'
 import NextSteps from './NextSteps.vue'
 import OrderDialog from './OrderDialog.vue'
-import { loadGroup, useOrders } from './orders'
+import { useOrders } from './orders'
 import SpreadDiagram from './SpreadDiagram.vue'
 import PageLayout from './PageLayout.vue'
 import LoadStatus from './LoadStatus.vue'
@@ -40,23 +41,14 @@ const view = useEnumParam('view', views)
 // Staff may read all alerts. Other users load the host through the restricted "me" API.
 const isStaff = hasRight('alerts')
 
-async function loadHost(o: CallOptions) {
-  const path = isStaff ? '/api/v1/compromised/hosts/{id}' : '/api/v1/me/compromised-hosts/{id}'
-  // The response is everything that is known about the host. Its `next` lists the recommended next steps.
-  const story = await unwrap(client.GET(path, { ...o, params: { path: { id } } }))
-  // The step that isolates the host names an alert group, which records whether isolation was ordered. That group may
-  // have expired, so a failure to load it does not fail the page.
-  const groupId = story.next.find((next) => next.action === 'isolate')?.group
-  const group = isStaff && groupId ? await loadGroup(groupId, o).catch(() => undefined) : undefined
-  return { story, isolationOrdered: !!group?.isolated }
-}
-const { data, rawError, reload } = useLoad(loadHost, { every: 4000, watch: () => id })
+const path = isStaff ? '/api/v1/compromised/hosts/{id}' : '/api/v1/me/compromised-hosts/{id}'
+const loadHost = (o: CallOptions) => unwrap(client.GET(path, { ...o, params: { path: { id } } }))
+const { data: story, rawError, reload } = useLoad(loadHost, { every: 4000, watch: () => id })
 // The buttons must not act on the previous host while the next one loads.
 watch(
   () => id,
-  () => (data.value = undefined),
+  () => (story.value = undefined),
 )
-const story = computed(() => data.value?.story)
 /** The actions that block an attacker or isolate a host. `OrderDialog` shows their confirmation. */
 const orders = useOrders(reload)
 
@@ -82,7 +74,7 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
     <template #header>
       <!-- `verbatim` keeps the browser from translating the host's name. -->
       <PageHeader
-        v-if="data && story"
+        v-if="story"
         class="host-header"
         :title="formatHostName(story.host)"
         :crumbs="[{ text: t('compromised.all_hosts'), to: isStaff ? '/compromised' : '/me/compromised' }]"
@@ -99,7 +91,7 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
           <span v-if="story.host.state === 'contained'" class="tag">{{ formatHostState('contained') }}</span>
         </template>
         <span class="summary">{{ localizedWording(story.summary) }}</span>
-        <template #end><HostActions v-bind="data" :orders @changed="reload" /></template>
+        <template #end><HostActions :story :orders @changed="reload" /></template>
         <template #below>
           <p v-if="isUnreachable(siteOf(story.host.site))" class="bad">
             {{ t('compromised.site_offline', { site: nameOf(story.host.site) }) }}
@@ -138,9 +130,10 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
         <p class="second" translate="no">{{ decision.text }}</p>
       </div>
     </ContentSection>
-    <template v-if="data && story" #side>
+    <template v-if="story" #side>
+      <HostIsolation :story />
       <HostReasons :story />
-      <NextSteps v-if="story.next.length" :steps="story.next" :orders :isolation-ordered="data.isolationOrdered" />
+      <NextSteps v-if="story.next.length" :steps="story.next" :orders />
       <HostFacts :story />
     </template>
   </PageLayout>

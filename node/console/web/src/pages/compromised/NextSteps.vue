@@ -9,16 +9,12 @@ import { localizedWording } from '../../words/wording'
 
 type NextStep = Schemas['CompromiseNextAct']
 
-/**
- * The recommended steps for a compromised host, in order. `orders.begin` starts the confirmation of a block.
- * `isolationOrdered` means that the host's isolation has already been requested.
- */
-const { isolationOrdered } = defineProps<{ steps: NextStep[]; orders: Orders; isolationOrdered: boolean }>()
+/** The recommended steps for a compromised host, in order. */
+defineProps<{ steps: NextStep[]; orders: Orders }>()
 const { t } = useI18n()
 
 function noteOf(step: NextStep) {
   if (step.done) return step.action === 'block' ? t('alerts.blocked') : ''
-  if (step.action === 'isolate' && isolationOrdered) return t('compromised.next.isolation_ordered')
   // The console can isolate a host only through an alert group that has its address.
   if (step.action === 'isolate' && !step.group && hasRight('triage')) return t('compromised.next.isolate_by_hand')
   return ''

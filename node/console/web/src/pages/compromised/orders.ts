@@ -10,8 +10,8 @@ export interface OrderTarget {
 }
 export type Orders = ReturnType<typeof useOrders>
 
-export const loadGroup = async (id: string, options = {}) =>
-  (await unwrap(client.GET('/api/v1/triage/groups/{id}', { ...options, params: { path: { id } } }))).group
+const loadGroup = async (id: string) =>
+  (await unwrap(client.GET('/api/v1/triage/groups/{id}', { params: { path: { id } } }))).group
 
 /** Returns one alert group of an attacker from each site that has seen it in the last seven days. */
 async function loadGroupPerSite(address: string, scope: string) {

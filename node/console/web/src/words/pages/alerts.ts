@@ -66,8 +66,8 @@ export default {
       isolate: ['隔离主机 {what}？', 'Isolate the host {what}?'],
       isolate_verb: ['隔离 {what}', 'Isolate {what}'],
       isolate_then: [
-        '所在站点的节点将丢弃该主机的流量 24 小时，其业务会中断。可随时撤销。要由交换机或防火墙隔离，请使用联动处置。',
-        "The site's nodes will drop this host's traffic for 24 hours, interrupting its services. You can undo this at any time. To isolate it on a switch or firewall, use the Response page.",
+        '所在站点将通过封禁名单和已接入的联动设备隔离该主机 24 小时，其业务会中断。可随时撤销。各处是否生效，见该主机的页面。',
+        "The site's block list and response devices will cut this host off for 24 hours, interrupting its services. You can undo this at any time. The host's page shows where it is in force.",
       ],
       unregistered: ['未登记资产', 'Unregistered host'],
     },

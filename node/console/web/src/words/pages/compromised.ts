@@ -222,14 +222,28 @@ export default {
     },
     next: {
       title: ['下一步', 'Next steps'],
-      isolation_ordered: [
-        '已下令隔离。确认主机已断网后，请标记为已隔离。',
-        'Isolation is ordered. Check that the host is cut off, then mark it as contained.',
-      ],
       isolate_by_hand: [
         '相关告警来自主机日志，不含网络地址，无法在此下令。请在交换机或主机上断网，再标记为已隔离。',
         'Its alerts come from its logs and have no address, so it cannot be isolated here. Disconnect it, then mark it as contained.',
       ],
+    },
+    isolation: {
+      title: ['隔离情况', 'Isolation'],
+      stated: ['{who}声明已人工断网，平台未核实。', '{who} states that it is cut off. The platform has not checked that.'],
+      until: ['{time} 到期', 'Ends {time}'],
+      by: ['{who}下令', 'ordered by {who}'],
+      kind: {
+        node: ['节点 {name} 的防火墙', 'Firewall of node {name}'],
+        agent: ['主机代理 {name}', 'Agent {name}'],
+        device: ['设备 {name}', 'Device {name}'],
+      },
+      state: {
+        in_force: ['生效至 {time}', 'Until {time}'],
+        pending: ['执行中', 'Under way'],
+        failed: ['失败', 'Failed'],
+        unconfirmed: ['未确认', 'Unconfirmed'],
+        unused: ['未使用', 'Not used'],
+      },
     },
     facts: {
       title: ['这台主机', 'This host'],

@@ -123,6 +123,8 @@ export default {
     'remove-intel-source': ['删除情报来源', 'remove an intelligence source'],
     'undo-intel-source': ['回退情报来源', 'roll back an intelligence source'],
     'revoke-platform': ['吊销外部平台', 'revoke a platform'],
+    triage: ['封禁、隔离或抑制', 'block, isolate or suppress'],
+    'give-linkage-order': ['通过主机代理隔离', 'isolate through an agent'],
     'triage-order': ['封禁或抑制', 'block or suppress'],
     'alert-evidence': ['取回告警证据', 'fetch evidence'],
     'export-alert-groups': ['导出告警', 'export alerts'],

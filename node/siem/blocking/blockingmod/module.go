@@ -1,0 +1,183 @@
+// Package blockingmod is the module that blocks attackers and isolates hosts, and knows where that is in force.
+package blockingmod
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/node/config"
+	"fengsui/node/infra/beijing"
+	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/telemetry"
+	"fengsui/node/module"
+	"fengsui/node/module/command"
+	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/enforce"
+	"fengsui/node/site/mesh"
+	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/policymod"
+	"fengsui/node/site/sitehealth"
+	"fengsui/node/site/tree"
+)
+
+// Module implements module.Module.
+type Module struct {
+	*module.Host
+	mesh   *mesh.Mesh
+	tree   *tree.Tree
+	policy *policymod.Module
+
+	Hooks   blocking.Sources // set by package responsemod
+	Service *blocking.Service
+
+	blocklists *policy.Blocklists
+}
+
+// New returns the module, not yet open.
+func New(mesh *mesh.Mesh, tree *tree.Tree, policy *policymod.Module) *Module {
+	m := &Module{mesh: mesh, tree: tree, policy: policy}
+	policy.Hooks.EnforcementProblem = m.enforcementProblem
+	return m
+}
+
+// Spec implements module.Module.
+func (m *Module) Spec() module.Spec {
+	return module.Spec{Name: "blocking", Hooks: &m.Hooks, Routes: m.routes, Commands: commands, Open: m.open}
+}
+
+func commands() []command.Command {
+	return command.WithOrder(420, enforceMethodCommand(), enforceShowCommand(), enforceOrdersCommand(),
+		enforceRemoveCommand())
+}
+
+// fileMode returns enforce.mode if the configuration sets it, and "" if it leaves the choice to the site.
+func fileMode(cfg *config.Config) string {
+	if cfg.IsSet("enforce.mode") || cfg.Enforce.Mode != config.EnforceOff {
+		return cfg.Enforce.Mode
+	}
+	return ""
+}
+
+func (m *Module) open(h *module.Host) error {
+	m.Host = h
+	logger := m.Log.With("part", "enforce")
+	// If the socket to other nodes is not a UDP socket, the address stays zero and nothing is exempt from blocks.
+	meshAddr, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String())
+	firewall, err := enforce.New(enforce.Config{
+		Mode:      m.Config.Enforce.Mode,
+		Namespace: m.Config.Enforce.Namespace,
+		Site:      m.Config.Site,
+		Node:      m.Config.Node,
+		FromFile:  fileMode(m.Config) != "",
+		Mesh:      meshAddr,
+		MeshTCP:   m.mesh.Link.TCPStatus().Listening,
+		Logger:    logger,
+		Now:       m.policy.ExpiryClock,
+		OnGap:     func(gap enforce.Gap) { m.Alerts.Raise(gapAlert(m.Config.Node, gap)) },
+		Reapply:   m.reapplyBlockLists,
+	})
+	if err != nil {
+		return err
+	}
+	m.Service, err = blocking.New(blocking.Config{
+		Site:         m.Site,
+		Node:         m.Config.Node,
+		Observations: m.Observations,
+		Docs:         m.Documents(),
+		FileMode:     fileMode(m.Config),
+		Firewall:     firewall,
+		Sources:      m.Hooks,
+		Reapply:      m.reapplyBlockLists,
+		IsLeader:     m.Cluster.IsLeader,
+		Logger:       logger,
+	})
+	m.blocklists = &policy.Blocklists{Site: m.Config.Site, Enforcer: m.Service, Protected: m.tree.Protected, Logger: m.Log}
+	m.policy.Handle(policy.KindBlocklist, m.Service.Builder(m.blocklists))
+	m.Lifecycle.Add(
+		lifecycle.Service{
+			Name: "firewall", Order: 275, Budget: time.Second, Run: firewall.Run, Restart: true, Close: firewall.Close,
+			Why: "policies write to it",
+		},
+		lifecycle.Service{
+			Name: "blocking method", Order: 276, Budget: time.Second, Run: m.Service.Run, Restart: true,
+			Why: "it switches the firewall on and off, and reads it",
+		},
+	)
+	m.Gauge("fengsui_blocked", "Block list entries in force.",
+		func() uint64 { return uint64(m.policy.Applier.Summary().Sizes[policy.KindBlocklist]) })
+	m.Health.Add(sitehealth.Firewall, m.checkEnforcement)
+	m.Health.Add(sitehealth.BlockLists, m.checkBlockLists)
+	return err
+}
+
+func (m *Module) reapplyBlockLists() {
+	// The first lists are applied while the reconciler is being created, and need no second pass.
+	if m.policy.Reconciler != nil {
+		m.policy.Reconciler.Rebuild(policy.KindBlocklist)
+	}
+}
+
+// enforcementProblem returns why policies of a kind are not in effect, or "". Only block lists can have such a problem,
+// because the kernel's firewall can change without the node's knowledge.
+func (m *Module) enforcementProblem(kind string) string {
+	if kind == policy.KindBlocklist {
+		// If the latest list was refused and an earlier list still blocks something, enforcement itself works.
+		if st := m.Service.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 {
+			return st.Reason
+		}
+	}
+	return ""
+}
+
+func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
+	if st := m.Service.Status(); st.State == enforce.StateFailed || st.State == enforce.StateRefused {
+		return telemetry.Degraded, st.Reason
+	}
+	return telemetry.OK, ""
+}
+
+// checkBlockLists reports a degraded state while a block list is refused. It ignores a harmless refusal: the firewall
+// itself cannot enforce, for example because enforcement is off, but no address needs to be blocked. A site that has
+// chosen not to block is healthy whatever lists there are.
+func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
+	if m.Service.Method() == blocking.None {
+		return telemetry.OK, ""
+	}
+	for _, verdict := range m.policy.Applier.Summary().Verdicts {
+		// Wanted counts the entries to be blocked. The refusal comes from the firewall if its reason equals the
+		// enforcer's.
+		if verdict.Kind == policy.KindBlocklist && !verdict.Applied &&
+			(m.blocklists.Wanted() > 0 || verdict.Reason != m.Service.Status().Reason) {
+			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer,
+				verdict.Reason)
+		}
+	}
+	return telemetry.OK, ""
+}
+
+// gapAlert builds the alert for a gap. gap.Until is zero while the blocks have not been restored. The alert comes from
+// no detector, so it uses alert.Collection, as the alerts about silent log sources do.
+func gapAlert(node string, gap enforce.Gap) *alert.Alert {
+	from := beijing.Stamp(gap.From)
+	a := &alert.Alert{Detector: alert.Collection, Class: "Blocks not in force", Entity: "firewall:" + node}
+	var chinese string
+	if gap.Until.IsZero() {
+		a.Rule = "blocks-lost"
+		a.Grade = alert.High
+		a.Msg = fmt.Sprintf("the blocks of %s have not been in force since %s: %s", node, from, gap.Reason)
+		chinese = fmt.Sprintf("节点 %s 的封禁自 %s 起失效，且无法恢复", node, from)
+	} else {
+		until := beijing.Stamp(gap.Until)
+		a.Rule = "blocks-restored"
+		a.Grade = alert.Medium
+		a.Msg = fmt.Sprintf("the blocks of %s were interrupted between %s and %s, and have been restored: %s", node,
+			from, until, gap.Reason)
+		chinese = fmt.Sprintf("节点 %s 的封禁在 %s 至 %s 之间曾中断，现已恢复", node, from, until)
+	}
+	a.Severity = int(a.Grade)
+	a.Metadata = map[string][]string{"title_zh": {chinese}}
+	return a
+}

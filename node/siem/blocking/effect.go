@@ -1,0 +1,186 @@
+package blocking
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+)
+
+// Action is what an order does to an address.
+type Action string
+
+// These are the actions.
+const (
+	Block   Action = "block"   // shut an attacker out
+	Isolate Action = "isolate" // cut one of the site's hosts off
+)
+
+// Person is an account at a site.
+type Person struct {
+	Site identity.Site `json:"site"`
+	Name string        `json:"name"`
+}
+
+func (p Person) String() string { return p.Name + "@" + p.Site.String() }
+
+// Order is a person's order to block or isolate an address.
+type Order struct {
+	Site      identity.Site // where it is carried out
+	Target    string
+	By        Person
+	At, Until time.Time
+	HasAgent  bool // the host has an agent that allows isolation; set by the Service
+}
+
+// These are the kinds of places.
+const (
+	OnNode   = "node" // nftables on a node's own machine
+	OnAgent  = "agent"
+	OnDevice = "device"
+)
+
+// State is how far an order is carried out.
+type State string
+
+// These are the states.
+const (
+	InForce     State = "in_force"
+	Pending     State = "pending"
+	Failed      State = "failed"
+	Unconfirmed State = "unconfirmed" // there is no recent word
+	Unused      State = "unused"      // by choice, or for want of a setting
+)
+
+// Reach is the traffic that a place can stop.
+type Reach string
+
+// These are the reaches, the narrowest first.
+const (
+	ReachNode   Reach = "node"
+	ReachRouted Reach = "routed"
+	ReachAll    Reach = "all"
+)
+
+func (r Reach) rank() int { return slices.Index([]Reach{ReachNode, ReachRouted, ReachAll}, r) }
+
+func (r Reach) describe() string {
+	switch r {
+	case ReachAll:
+		return "cuts the host off from its neighbours too"
+	case ReachRouted:
+		return "stops only traffic between networks, not within the same one"
+	}
+	return "stops only traffic to or through the node's own machine"
+}
+
+// Place is the state of a block or an isolation at one node, agent or device.
+type Place struct {
+	Target string    `json:"target" doc:"the address, or the name of a host whose agent has no verified address"`
+	Kind   string    `json:"kind" enum:"node,agent,device"`
+	Name   string    `json:"name"`
+	State  State     `json:"state" enum:"in_force,pending,failed,unconfirmed,unused"`
+	Reach  Reach     `json:"reach" enum:"node,routed,all" doc:"the traffic that it stops while it is in force"`
+	Detail string    `json:"detail,omitempty" doc:"what it stops, or why it does not"`
+	By     Person    `json:"by,omitzero"`
+	Since  time.Time `json:"since,omitzero" doc:"of an isolation: when this state began"`
+	Until  time.Time `json:"until"`
+}
+
+// Effect is what the orders to block or to isolate one address achieve at a site.
+type Effect struct {
+	Site    identity.Site `json:"site"`
+	Target  string        `json:"target"`
+	Action  Action        `json:"action" enum:"block,isolate"`
+	State   State         `json:"state" enum:"in_force,pending,failed,unconfirmed,unused" doc:"failed if any place has"`
+	Reach   Reach         `json:"reach,omitempty" enum:"node,routed,all" doc:"the widest among the places in force"`
+	Summary string        `json:"summary"`
+	By      []Person      `json:"by"`
+	Since   time.Time     `json:"since,omitzero" doc:"when a place last failed, or else when its reach came into force"`
+	Until   time.Time     `json:"until" doc:"when its reach ends or, if no place is in force, its last order"`
+	Places  []Place       `json:"places"`
+}
+
+// Contains reports whether the host is cut off from all others, and no place has failed or is still to answer.
+func (e *Effect) Contains() bool { return e != nil && e.State == InForce && e.Reach == ReachAll }
+
+// Key identifies the address that an Effect is about.
+type Key struct {
+	Site   identity.Site
+	Target string
+}
+
+// effects collects the orders and places of one action.
+type effects map[Key]*Effect
+
+func (all effects) add(key Key, by Person, until time.Time) *Effect {
+	if all[key] == nil {
+		all[key] = &Effect{Site: key.Site, Target: key.Target, By: []Person{}, Places: []Place{}}
+	}
+	e := all[key]
+	if by.Name != "" && !slices.Contains(e.By, by) {
+		e.By = append(e.By, by)
+	}
+	if until.After(e.Until) {
+		e.Until = until
+	}
+	return e
+}
+
+// combine returns the effects of orders, given the places that each site has reported.
+func combine(action Action, orders []Order, places map[identity.Site][]Place, now time.Time) effects {
+	all := effects{}
+	for site, list := range places {
+		for _, p := range list {
+			if p.State == InForce && p.Detail == "" {
+				p.Detail = p.Reach.describe()
+			}
+			if p.Until.After(now) {
+				e := all.add(Key{site, p.Target}, p.By, p.Until)
+				e.Places = append(e.Places, p)
+			}
+		}
+	}
+	for _, o := range orders {
+		if e := all.add(Key{o.Site, o.Target}, o.By, o.Until); now.Sub(o.At) < maxReportAge {
+			e.State = Pending // stays only if the site has reported no place
+		}
+	}
+	for _, e := range all {
+		e.Action = action
+		slices.SortFunc(e.By, func(a, b Person) int { return cmp.Compare(a.String(), b.String()) })
+		slices.SortFunc(e.Places, func(a, b Place) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name)) })
+		e.conclude()
+	}
+	return all
+}
+
+// conclude derives the state of an Effect from its places.
+func (e *Effect) conclude() {
+	var failedAt time.Time
+	has := map[State]bool{}
+	for _, p := range e.Places {
+		has[p.State] = true
+		isWidest := p.Reach.rank() > e.Reach.rank() || p.Reach == e.Reach && p.Until.After(e.Until)
+		if p.State == InForce && isWidest {
+			e.Reach, e.Since, e.Until = p.Reach, p.Since, p.Until
+		}
+		if p.State == Failed && p.Since.After(failedAt) {
+			failedAt = p.Since
+		}
+	}
+	switch {
+	case has[Failed]:
+		e.State, e.Summary = Failed, "it has failed in at least one place"
+		e.Since = failedAt
+	case has[Pending], len(has) == 0 && e.State == Pending:
+		e.State, e.Summary = Pending, "it is ordered, and not yet in force everywhere"
+	case len(has) == 0, has[Unconfirmed] && e.Reach != ReachAll:
+		e.State, e.Summary = Unconfirmed, "no recent report confirms it"
+	case has[InForce]:
+		e.State, e.Summary = InForce, e.Reach.describe()
+	default:
+		e.State, e.Summary = Unused, "nothing at the site carries it out"
+	}
+}

@@ -1,0 +1,211 @@
+package blocking
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/enforce"
+	"fengsui/node/storage/lwwstore"
+)
+
+const (
+	firewallInterval = 10 * time.Second // how often the kernel is read while no list is applied
+	reportInterval   = 30 * time.Second // how often an unchanged report is written again
+	maxReportAge     = 2 * time.Minute  // an older report confirms nothing
+	maxPlaces        = 2000             // in one report
+	// siteReport is the key of the leader's report on agents and devices. Each node reports its own firewall by name.
+	siteReport = "/site"
+)
+
+// report is an observation of the places that isolate hosts.
+type report struct {
+	Checked time.Time `json:"checked"`
+	Places  []Place   `json:"places"`
+}
+
+// noteReport keeps a stored report of this site or of one below in memory.
+func (s *Service) noteReport(item lwwstore.Item[report]) {
+	s.reportsMu.Lock()
+	defer s.reportsMu.Unlock()
+	key := Key{item.Origin, item.Key}
+	delete(s.reports, key)
+	// A site below could send a time that can be decoded but not encoded, and so break every answer.
+	_, err := json.Marshal(item.Value)
+	if count := len(item.Value.Places); err == nil && count > 0 && count <= maxPlaces {
+		s.reports[key] = item.Value
+	}
+}
+
+// DeviceOrders returns the isolations that the site's devices and agents are to carry out. ok is false until they have
+// been read. The caller must not lift any isolation then.
+func (s *Service) DeviceOrders() (orders []Order, ok bool) {
+	if known := s.deviceOrders.Load(); known != nil {
+		return *known, true
+	}
+	return nil, false
+}
+
+// Isolations returns the effect of each isolation at this site and below.
+func (s *Service) Isolations() (map[Key]*Effect, error) {
+	orders, _, err := s.cfg.Orders(Isolate)
+	now := s.cfg.Docs.Clock.Now()
+	places := map[identity.Site][]Place{}
+	s.reportsMu.Lock()
+	defer s.reportsMu.Unlock()
+	for key, r := range s.reports {
+		for _, p := range r.Places {
+			if time.Since(r.Checked).Abs() > maxReportAge && (p.State == InForce || p.State == Pending) {
+				p.State, p.Detail = Unconfirmed, "its last report is too old"
+			}
+			places[key.Site] = append(places[key.Site], p)
+		}
+	}
+	return combine(Isolate, orders, places, now), err
+}
+
+// ListEffects returns the isolations, and the blocks at this site as this node sees them, sorted by site and address.
+func (s *Service) ListEffects() ([]Effect, error) {
+	isolations, errIsolations := s.Isolations()
+	all, _, errOrders := s.cfg.Orders(Block)
+	orders := s.selectOwn(all)
+	places, err := s.cfg.Devices().ListPlaces(Block, orders)
+	places = append(places, s.listNodePlaces(orders)...)
+	blocks := combine(Block, orders, map[identity.Site][]Place{s.cfg.Site: places}, s.cfg.Docs.Clock.Now())
+	list := []Effect{}
+	for _, e := range slices.AppendSeq(slices.Collect(maps.Values(isolations)), maps.Values(blocks)) {
+		list = append(list, *e)
+	}
+	slices.SortStableFunc(list, func(a, b Effect) int {
+		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Target, b.Target))
+	})
+	return list, errors.Join(errIsolations, errOrders, err)
+}
+
+// selectOwn returns, for each address at this site, the order that ends last.
+func (s *Service) selectOwn(all []Order) []Order {
+	orders := slices.DeleteFunc(slices.Clone(all), func(o Order) bool {
+		address, err := netip.ParseAddr(o.Target)
+		return o.Site != s.cfg.Site || err != nil || address.Unmap().String() != o.Target
+	})
+	slices.SortFunc(orders, func(a, b Order) int {
+		return cmp.Or(cmp.Compare(a.Target, b.Target), b.Until.Compare(a.Until), cmp.Compare(b.By.Site, a.By.Site))
+	})
+	return slices.CompactFunc(orders, func(a, b Order) bool { return a.Target == b.Target })
+}
+
+// updateReports reads all places and stores the reports that are due. isBusy is false if there is nothing to watch.
+func (s *Service) updateReports(orders []Order) (isBusy bool, err error) {
+	reports := map[string][]Place{s.cfg.Node: s.listNodePlaces(orders)}
+	reports[siteReport], err = s.listSitePlaces(orders)
+	if err != nil {
+		return true, err
+	}
+	due := map[string]report{}
+	for key, places := range reports {
+		s.reportsMu.Lock()
+		last := s.reports[Key{s.cfg.Site, key}]
+		s.reportsMu.Unlock()
+		if len(places) > maxPlaces {
+			return true, fmt.Errorf("hosts are isolated in %d places, and a report holds %d", len(places), maxPlaces)
+		}
+		isBusy = isBusy || len(orders)+len(places)+len(last.Places) > 0
+		stampPlaces(places, last.Places)
+		isDue := !slices.Equal(places, last.Places) || len(places) > 0 && time.Since(last.Checked).Abs() >= reportInterval
+		if isDue && (key != siteReport || s.cfg.IsLeader()) {
+			due[key] = report{Checked: time.Now().UTC(), Places: places}
+		}
+	}
+	if len(due) == 0 {
+		return isBusy, nil
+	}
+	return isBusy, s.storedReports.PutAll(due)
+}
+
+// stampPlaces prepares places for a report. A place keeps the Since of the last report while its state stays the same.
+func stampPlaces(places, last []Place) {
+	for i := range places {
+		p := &places[i]
+		p.Detail = fmt.Sprintf("%.400s", p.Detail)
+		p.Since, p.Until = time.Now().UTC(), p.Until.UTC()
+		for _, old := range last {
+			if old.Target == p.Target && old.Kind == p.Kind && old.Name == p.Name && old.State == p.State {
+				p.Since = old.Since
+			}
+		}
+	}
+}
+
+// listSitePlaces passes the orders on to the devices, and returns the state of the agents and devices.
+func (s *Service) listSitePlaces(orders []Order) ([]Place, error) {
+	choice, err := s.effectiveChoice()
+	if choice.Method == None { // a site that has decided not to block carries out no order from an alert
+		orders = nil
+	}
+	places, errAgents := s.cfg.Agents(orders)
+	if err := errors.Join(err, errAgents); err != nil {
+		return nil, err
+	}
+	findAgent := func(target string) int {
+		return slices.IndexFunc(places, func(p Place) bool { return p.Kind == OnAgent && p.Target == target })
+	}
+	for i := range orders {
+		orders[i].HasAgent = findAgent(orders[i].Target) >= 0
+	}
+	s.deviceOrders.Store(&orders)
+	ordered, err := s.cfg.Devices().ListPlaces(Isolate, orders)
+	for _, p := range ordered {
+		// An agent that has its order knows its state better than the device through which the order went.
+		switch i := findAgent(p.Target); {
+		case p.Kind != OnAgent || i < 0:
+			places = append(places, p)
+		case places[i].State == Unused:
+			p.Name = places[i].Name
+			places[i] = p
+		default:
+			places[i].By = cmp.Or(places[i].By, p.By)
+		}
+	}
+	return places, err
+}
+
+// listNodePlaces returns the state of the orders in this node's firewall. It returns none if a device blocks instead.
+func (s *Service) listNodePlaces(orders []Order) (places []Place) {
+	method := s.Method()
+	if method == Device || len(orders) == 0 {
+		return nil
+	}
+	status := s.readFirewall()
+	for _, o := range orders {
+		p := Place{Target: o.Target, Kind: OnNode, Name: s.cfg.Node, Reach: ReachNode, By: o.By, Until: o.Until}
+		address, _ := netip.ParseAddr(o.Target) // no entry contains an invalid address
+		switch {
+		case method != Machine:
+			p.State, p.Detail = Unused, "this site does not block on its nodes"
+		case slices.ContainsFunc(status.Entries, func(entry netip.Prefix) bool { return entry.Contains(address) }):
+			p.State = InForce
+		case status.Reason != "" || time.Since(o.At) > maxReportAge:
+			p.State, p.Detail = Failed, cmp.Or(status.Reason, "the address is not in the block list that is in force")
+		default:
+			p.State = Pending
+		}
+		places = append(places, p)
+	}
+	return places
+}
+
+// readFirewall returns a recent status of the firewall. Reading a long list back from the kernel is slow.
+func (s *Service) readFirewall() enforce.Status {
+	s.firewallMu.Lock()
+	defer s.firewallMu.Unlock()
+	if s.hasApplied.Swap(false) || time.Since(s.firewallReadAt) >= firewallInterval {
+		s.firewallStatus, s.firewallReadAt = s.cfg.Firewall.Status(), time.Now()
+	}
+	return s.firewallStatus
+}
