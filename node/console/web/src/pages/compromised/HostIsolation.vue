@@ -14,7 +14,11 @@ const tones = { in_force: '', pending: 'second', unused: 'second', unconfirmed: 
 </script>
 
 <template>
-  <SideSection v-if="story.isolation || story.host.statement" class="isolation" :title="t('compromised.isolation.title')">
+  <SideSection
+    v-if="story.isolation || story.host.statement"
+    class="isolation"
+    :title="t('compromised.isolation.title')"
+  >
     <p v-if="story.host.statement">
       {{ t('compromised.isolation.stated', { who: formatPerson(story.host.statement.by) }) }}
     </p>

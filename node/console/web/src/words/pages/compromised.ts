@@ -229,7 +229,10 @@ export default {
     },
     isolation: {
       title: ['隔离情况', 'Isolation'],
-      stated: ['{who}声明已人工断网，平台未核实。', '{who} states that it is cut off. The platform has not checked that.'],
+      stated: [
+        '{who}声明已人工断网，平台未核实。',
+        '{who} states that it is cut off. The platform has not checked that.',
+      ],
       until: ['{time} 到期', 'Ends {time}'],
       by: ['{who}下令', 'ordered by {who}'],
       kind: {
