@@ -230,11 +230,11 @@ export default {
     isolation: {
       title: ['隔离情况', 'Isolation'],
       stated: [
-        '{who}声明已人工断网，平台未核实。',
+        '{who} 声明已人工断网，平台未核实。',
         '{who} states that it is cut off. The platform has not checked that.',
       ],
       until: ['{time} 到期', 'Ends {time}'],
-      by: ['{who}下令', 'ordered by {who}'],
+      by: ['下令人：{who}', 'ordered by {who}'],
       kind: {
         node: ['节点 {name} 的防火墙', 'Firewall of node {name}'],
         agent: ['主机代理 {name}', 'Agent {name}'],
