@@ -46,8 +46,8 @@ type Document struct {
 }
 
 // Block is one element of a document. Only one of its fields should be set, except that a Chart without bars may join a
-// Table. The chart then plots that table's numbers and is printed above it. This needs no field of its own, so earlier
-// releases compute the same digest, and print the table alone.
+// Table. The chart then plots that table's numbers. It is printed above the table or, if the table has no caption, in
+// its place. This needs no field of its own, so earlier releases compute the same digest, and print the table.
 type Block struct {
 	Heading string    `json:"heading,omitempty"`
 	Text    string    `json:"text,omitempty"`   // one paragraph per line
@@ -241,6 +241,9 @@ func (d *Document) render(out renderer) {
 				if p := newPlot(b.Chart.Caption, b.Table); p != nil {
 					out.plot(p)
 					write(b.Chart.Caption, style{size: 11, leading: 24, hei: true, align: centre})
+					if b.Table.Caption == "" {
+						continue
+					}
 				}
 			}
 			write(b.Table.Caption, captionStyle)

@@ -14,6 +14,13 @@ type pdfRenderer struct {
 	pages []*bytes.Buffer
 	y     float64
 	fonts fontSet
+	// waiting holds the headings and captions that are drawn once the height of what follows them is known.
+	waiting []waitingParagraph
+}
+
+type waitingParagraph struct {
+	text  string
+	style style
 }
 
 // draw appends PDF operators to the current page. PDF's y axis points up, so callers negate y.
@@ -53,9 +60,18 @@ func (p *pdfRenderer) newPage() {
 // line to the next page.
 func (p *pdfRenderer) remainingHeight() float64 { return areaHeight - p.y + 0.01 }
 
+// ensureSpace draws the waiting paragraphs, on a new page unless they fit on this one with the given height below them.
 func (p *pdfRenderer) ensureSpace(height float64) {
-	if height > p.remainingHeight() {
+	waiting := p.waiting
+	p.waiting = nil
+	for _, w := range waiting {
+		height += w.style.spaceBefore + float64(len(w.style.wrap(w.text, areaWidth)))*w.style.leading
+	}
+	if height > p.remainingHeight() && p.y > 0 {
 		p.newPage()
+	}
+	for _, w := range waiting {
+		p.drawParagraph(w.text, w.style)
 	}
 }
 
@@ -96,11 +112,18 @@ func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 }
 
 func (p *pdfRenderer) paragraph(text string, s style) {
-	p.y += s.spaceBefore
 	if s.keepWithNext {
-		// Leave space for a few lines of the next paragraph.
-		p.ensureSpace(4 * s.leading)
+		p.waiting = append(p.waiting, waitingParagraph{text, s})
+		return
 	}
+	if len(p.waiting) > 0 {
+		p.ensureSpace(s.spaceBefore + s.leading)
+	}
+	p.drawParagraph(text, s)
+}
+
+func (p *pdfRenderer) drawParagraph(text string, s style) {
+	p.y += s.spaceBefore
 	lines := s.wrap(text, areaWidth)
 	for i, line := range lines {
 		if i == len(lines)-1 && s.align == justified {
@@ -124,6 +147,13 @@ func (p *pdfRenderer) grid(g *grid) {
 	// leading is the line height of a body cell.
 	leading := g.style(0, false /* isHeader */).leading
 	linesThatFit := func() int { return int((p.remainingHeight() - 2*padding) / leading) }
+	// The caption, the header and the first row stay together.
+	_, lineCount := g.wrap(g.headings, true /* isHeader */)
+	if len(g.rows) > 0 {
+		_, firstRowLines := g.wrap(g.rows[0], false /* isHeader */)
+		lineCount += min(firstRowLines, maxUnsplitLines)
+	}
+	p.ensureSpace(float64(lineCount)*leading + 4*padding)
 	p.tableHeader(g)
 	for _, row := range g.rows {
 		cells, lineCount := g.wrap(row, false /* isHeader */)
@@ -156,7 +186,6 @@ func (p *pdfRenderer) tableHeader(g *grid) {
 	if g.headings != nil {
 		const black, thick, thin = 0, 1, 0.5
 		cells, lineCount := g.wrap(g.headings, true /* isHeader */)
-		p.ensureSpace(2 * textLine) // textLine is the height of a line of body text
 		p.horizontalRule(black, thick)
 		p.row(g, cells, 0, lineCount, true /* isHeader */)
 		p.horizontalRule(black, thin)

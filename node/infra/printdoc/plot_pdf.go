@@ -10,8 +10,8 @@ func (p *pdfRenderer) plot(data *plot) {
 
 func (p *pdfRenderer) drawRanking(data *plot) {
 	s := plotLabelStyle
+	p.ensureSpace(padding + float64(len(data.values))*s.leading + textLine)
 	p.y += padding
-	p.ensureSpace(float64(len(data.values))*s.leading + textLine)
 	data.eachRank(func(label, count string, width float64, colour uint32) {
 		p.line(label, 0, p.y, rankLabelWidth, s)
 		p.box(rankLabelWidth, p.y+(s.leading-rankBarHeight)/2, width, rankBarHeight, colour)
@@ -22,8 +22,8 @@ func (p *pdfRenderer) drawRanking(data *plot) {
 
 func (p *pdfRenderer) drawStackedColumns(data *plot) {
 	s := plotLabelStyle
+	p.ensureSpace(padding + chartHeight + 3*s.leading + textLine)
 	p.y += padding
-	p.ensureSpace(chartHeight + 3*s.leading + textLine)
 	p.drawLegend(data.series)
 	slotWidth := areaWidth / float64(len(data.values))
 	baseline := p.y + s.leading + chartHeight
@@ -38,9 +38,13 @@ func (p *pdfRenderer) drawStackedColumns(data *plot) {
 		x := (float64(bar)+0.5)*slotWidth - width/2
 		p.line(text, max(0, min(x, areaWidth-width)), y, width, s)
 	}
-	peak, _ := data.totals.peak()
-	drawLabel(Count(data.totals.Bars[peak].Value), peak, p.y)
 	const labelsMax = 12
+	peak, fullScale := data.totals.peak()
+	for i, bar := range data.totals.Bars {
+		if i == peak || bar.Value > 0 && len(data.values) <= labelsMax {
+			drawLabel(Count(bar.Value), i, baseline-chartHeight*float64(bar.Value)/fullScale-s.leading)
+		}
+	}
 	labelStep := (len(data.values) + labelsMax - 1) / labelsMax
 	for i := 0; i < len(data.values); i += labelStep {
 		drawLabel(data.totals.Bars[i].Label, i, baseline)
