@@ -75,12 +75,13 @@ func (m Marks) ThreatGrade() int {
 // measure is a proportion of assets that lowers the posture score. The score has five parts, such as "threat" and
 // "data", and each measure belongs to one part.
 //
-// The denominator is the number of assets that have all the marks in population. The numerator counts those of them
-// that also have all the marks in required, and none in excluded.
+// The denominator is the number of assets that have one of the marks in population, if it has any, and none in exempt.
+// The numerator counts those of them that also have all the marks in required, and none in excluded.
 type measure struct {
-	part, name                     string
-	population, required, excluded Marks
-	points                         int // the most that it can cost, out of its part's 100
+	part, name         string
+	population, exempt Marks
+	required, excluded Marks
+	points             int // the most that it can cost, out of its part's 100
 }
 
 // measures are deliberately not configurable, because scores are comparable only if they are computed in the same way.
@@ -90,11 +91,12 @@ var measures = []measure{
 	{part: "threat", name: "targeted", required: Attacked | Vulnerable, points: 30},
 	{part: "threat", name: "fallen", required: Compromised, points: 40},
 	{part: "asset", name: "unregistered", required: Unregistered, points: 40},
-	{part: "asset", name: "unowned", required: Unowned, points: 20},
+	{part: "asset", name: "unowned", exempt: Unregistered, required: Unowned, points: 20},
 	{part: "asset", name: "important_reachable", population: Important, required: Reachable, points: 40},
 	{part: "weakness", name: "unsurveyed", excluded: Scanned, points: 40},
-	{part: "weakness", name: "surveyed_weak", population: Scanned, required: Vulnerable, points: 30},
-	{part: "weakness", name: "surveyed_exploitable", population: Scanned, required: Exploitable, points: 30},
+	// Traffic reveals vulnerabilities too, also on assets that nobody has scanned.
+	{part: "weakness", name: "surveyed_weak", population: Scanned | Vulnerable, required: Vulnerable, points: 30},
+	{part: "weakness", name: "surveyed_exploitable", population: Scanned | Exploitable, required: Exploitable, points: 30},
 	{part: "data", name: "data_exposed", population: HoldsData, required: Exposed, points: 30},
 	{part: "data", name: "data_weak", population: HoldsData, required: Vulnerable, points: 40},
 	{part: "data", name: "data_attacked", population: HoldsData, required: Attacked, points: 30},
@@ -105,7 +107,8 @@ var measures = []measure{
 
 // counts reports whether an asset with these marks belongs to the measure's numerator.
 func (m measure) counts(marks Marks) bool {
-	return marks.Has(m.population|m.required) && marks&m.excluded == 0
+	applies := (m.population == 0 || marks&m.population != 0) && marks&m.exempt == 0
+	return applies && marks.Has(m.required) && marks&m.excluded == 0
 }
 
 // Selector returns a predicate for the assets that the named measure counts, or that have the named mark. For "" it
@@ -178,7 +181,8 @@ func (c Census) Posture() Posture {
 		if i == 0 || m.part != measures[i-1].part {
 			p.Parts = append(p.Parts, Part{Name: m.part})
 		}
-		in := Input{Name: m.name, Count: c.count(m), Among: c.Count(m.population), Points: m.points}
+		among := c.count(measure{population: m.population, exempt: m.exempt})
+		in := Input{Name: m.name, Count: c.count(m), Among: among, Points: m.points}
 		if in.Among > 0 {
 			proportion := float64(in.Count) / float64(in.Among)
 			in.Lost = math.Round(10*float64(m.points)*math.Sqrt(proportion)) / 10 // rounded to one decimal

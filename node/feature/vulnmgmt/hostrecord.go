@@ -75,6 +75,8 @@ type tracking struct {
 	AcceptedUntil int64  `json:"accepted,omitempty"` // the risk is accepted until this time
 	FalsePositive bool   `json:"false,omitempty"`
 	Ticket        string `json:"ticket,omitempty"`
+	// RecordedAt is when the site learned of it. FirstSeen is earlier for an old scan report or a replayed capture.
+	RecordedAt int64 `json:"recorded,omitempty"`
 }
 
 // sourceAssets is the source name of findings that asset discovery derives from service banners. It is a passive
@@ -233,7 +235,9 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 			e.FirstSeen = min(prev.FirstSeen, e.FirstSeen)
 			e.FixedAt = prev.FixedAt
 			e.Ticket = prev.Ticket
+			e.RecordedAt = prev.RecordedAt
 		} else {
+			e.RecordedAt = now.UnixMilli()
 			out.New++
 		}
 	}

@@ -93,7 +93,8 @@ func (e *entry) isValid() bool {
 	// An ID is a hash of the site, host and vulnerability, followed by the port. Both are encoded as letters.
 	const idLength = idPrefixLetters + portLetters
 	return len(e.ID) == idLength && textBytes <= maxTextBytes && slices.Contains(kinds, e.Kind) &&
-		len(e.Website) <= maxWebsiteBytes && areValidTimes(e.FirstSeen, e.LastSeen, e.FixedAt, e.AcceptedUntil)
+		len(e.Website) <= maxWebsiteBytes &&
+		areValidTimes(e.FirstSeen, e.LastSeen, e.FixedAt, e.AcceptedUntil, e.RecordedAt)
 }
 
 // index holds the host records of this site and of the sites below in memory.

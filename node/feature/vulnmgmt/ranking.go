@@ -143,6 +143,11 @@ func (r *Ranked) FirstSeenAndFixed() (first, fixed time.Time) {
 	return timeFromMillis(r.tracking.FirstSeen), timeFromMillis(r.tracking.FixedAt)
 }
 
+// KnownSince returns the time from which the site could have acted on the vulnerability.
+func (r *Ranked) KnownSince() time.Time {
+	return timeFromMillis(max(r.tracking.FirstSeen, r.tracking.RecordedAt))
+}
+
 // VulnerabilitiesOf yields the vulnerabilities of host h, ranked in the context of its asset a.
 func (r *Ranking) VulnerabilitiesOf(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 	return func(yield func(Ranked) bool) {

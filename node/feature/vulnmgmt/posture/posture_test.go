@@ -319,3 +319,17 @@ func cpu() time.Duration {
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // cannot fail
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
+
+func TestTheWeekForATicketBeginsWhenTheSiteLearnsOfAVulnerability(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t, county)
+		survey := vulnmgmttest.Scan("nessus", vulnmgmttest.Portal, "CVE-2020-0001")
+		survey.Findings[0].FirstSeen = time.Now().Add(-20 * day)
+		s.take(survey)
+		countUntended := func() int { return vulnmgmttest.Must(s.Assets(t.Context(), Filter{Only: "untended"})).Total }
+		vulnmgmttest.AssertPrints(t, "0", countUntended())
+		vulnmgmttest.AdvanceTime(8 * day)
+		s.take(survey)
+		vulnmgmttest.AssertPrints(t, "1", countUntended())
+	})
+}

@@ -206,12 +206,11 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 			continue
 		}
 		s.levels[vulnmgmt.Level(vulnerability.Severity)-1]++
-		firstSeen, _ := vulnerability.FirstSeenAndFixed()
 		// risk.Vulnerable marks an asset with at least one severe vulnerability.
 		s.marks.Set(risk.Vulnerable, vulnerability.IsSevere())
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
-		s.marks.Set(risk.VulnUnticketed,
-			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(firstSeen) > unticketedAfter)
+		isNeglected := vulnerability.State == vulnmgmt.Open && sn.at.Sub(vulnerability.KnownSince()) > unticketedAfter
+		s.marks.Set(risk.VulnUnticketed, vulnerability.IsSevere() && isNeglected)
 		// If this is the most urgent vulnerability so far, it goes to the front of remoteAccessVulns.
 		insertAt := len(s.remoteAccessVulns)
 		isFirst := s.mostUrgent.EnrichedDefinition == nil

@@ -167,7 +167,7 @@ const columns = computed(() => [
         >
           {{ t(`posture.factor.${input.name}`) }}
           <OptionalLink class="number" :class="{ figure: input.count }" :to="assetsLink(input.name, input.count)">
-            {{ formatCount(input.count) }} / {{ formatCount(input.among) }}
+            {{ input.among ? `${formatCount(input.count)} / ${formatCount(input.among)}` : t('posture.not_applicable') }}
           </OptionalLink>
           <span class="note number">{{ t('posture.points', input) }}</span>
           <span class="number">{{ formatLostPoints(input) }}</span>
