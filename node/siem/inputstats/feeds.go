@@ -30,6 +30,8 @@ type Watch struct {
 	Zones     *zone.Table     // may be nil
 	ZoneNames []string        // zone names, in display order
 	Assets    asset.Directory // may be nil
+	// SilentSources names the capture sources that the node reports as being without traffic. It may be nil.
+	SilentSources func() []string
 
 	mu        sync.Mutex
 	histories map[string]history
@@ -149,6 +151,10 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 
 // Feeds returns the current state of all feeds. The feed with the given id includes its samples.
 func (w *Watch) Feeds(id string) api.Feeds {
+	var silent []string
+	if w.SilentSources != nil {
+		silent = w.SilentSources()
+	}
 	list, omitted := w.currentFeeds()
 	out := api.Feeds{
 		Zones:           append([]string{}, w.ZoneNames...),
@@ -161,6 +167,12 @@ func (w *Watch) Feeds(id string) api.Feeds {
 	for _, f := range list {
 		h := w.histories[f.ID]
 		h.setRateAndState(&f)
+		switch isRunningCapture := f.Input == "" && f.State == "well"; {
+		case isRunningCapture && slices.Contains(silent, f.Name):
+			f.State = "silent"
+		case isRunningCapture && totalItems(f.Total) == 0:
+			f.State = "waiting"
+		}
 		if f.ID == id {
 			for i := 1; i < len(h.totals); i++ {
 				f.Samples = append(f.Samples, sampleDelta(h.totals[i-1], h.totals[i]))

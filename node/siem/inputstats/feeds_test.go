@@ -59,3 +59,26 @@ func TestSendersStandInTheirZoneAlsoWhenSilent(t *testing.T) {
 		t.Errorf("%+v", f)
 	}
 }
+
+func TestAProbeWithoutTrafficIsNotWell(t *testing.T) {
+	for _, c := range []struct {
+		packets uint64
+		silent  []string
+		want    string
+	}{
+		{0, nil, "waiting"},
+		{0, []string{"eth0"}, "silent"},
+		{9, []string{"eth0"}, "silent"},
+		{9, []string{"eth1"}, "well"},
+	} {
+		source := api.CaptureStatus{Name: "eth0", State: "running", Packets: c.packets}
+		w := &Watch{
+			Sources:       func() []api.CaptureStatus { return []api.CaptureStatus{source} },
+			Inputs:        func() []api.InputStatus { return nil },
+			SilentSources: func() []string { return c.silent },
+		}
+		if got := w.Feeds("").Feeds[0].State; got != c.want {
+			t.Errorf("with %d packets and the silent sources %q, eth0 is %s, want %s", c.packets, c.silent, got, c.want)
+		}
+	}
+}

@@ -96,6 +96,16 @@ func (m *Module) replayHints(faults []pipeline.Fault) []api.BlindSpot {
 	return blindspot.OfReplay(faults, m.detection.Status())
 }
 
+// listSilentSources names the capture sources whose lack of traffic is a blind spot.
+func (m *Module) listSilentSources() (names []string) {
+	for _, spot := range blindspot.OfCapture(m.captureFacts()) {
+		if spot.ID == blindspot.NoTraffic && spot.Severity == api.SeverityBlind {
+			names = append(names, spot.Source)
+		}
+	}
+	return names
+}
+
 // publishBlindSpots adds the blind spots to the health report and the metrics. Only blind spots of packet capture
 // change the health status. Others, such as an empty duty roster, are not failures of the node.
 func (m *Module) publishBlindSpots() {

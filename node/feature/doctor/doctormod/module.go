@@ -137,8 +137,9 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	m.inputStats = &inputstats.Watch{
-		Inputs: m.collector.InputsStatus,
-		Assets: m.enrich.Assets,
+		Inputs:        m.collector.InputsStatus,
+		Assets:        m.enrich.Assets,
+		SilentSources: m.listSilentSources,
 		Sources: func() []api.CaptureStatus {
 			return append(m.sensor.Service.Sources(), m.sensor.Service.ReplayTotals()...)
 		},

@@ -86,11 +86,14 @@ const lines = computed<Line[]>(() => {
   if (situation.hasSitesBelow) return countSites()
   if (situation.own) return sources.value ? [...countSources(sources.value.feeds), ...countLogHosts()] : []
   // A site below reports only the sources that run.
-  const { reported, captures, inputs } = site.health
+  const { reported, captures, inputs, problems } = site.health
   if (!reported) return []
+  // It reports a source that runs but gets nothing as a problem. The captures are taken to be the silent ones first.
+  const silent = problems.filter((p) => p.id === 'no_traffic' && p.level === 'blind').length
+  const silentCaptures = Math.min(silent, captures)
   return [
-    { label: t('monitored.capture'), working: captures, all: captures },
-    { label: t('monitored.inputs'), working: inputs, all: inputs },
+    { label: t('monitored.capture'), working: captures - silentCaptures, all: captures },
+    { label: t('monitored.inputs'), working: Math.max(inputs - (silent - silentCaptures), 0), all: inputs },
   ]
 })
 </script>
