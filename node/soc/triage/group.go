@@ -13,6 +13,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/chinatime"
+	"fengsui/node/soc/alertkind"
 )
 
 const (
@@ -93,6 +94,9 @@ type Group struct {
 	activeMinutes minuteBitmap
 	keys          derivedKeys // precomputed values for sorting and folding lists of groups
 }
+
+// Kind returns the kind of the group's alerts, as package alertkind defines it.
+func (g *Group) Kind() string { return alertkind.Of(g.Detector, g.Category, g.Stage, g.Techniques) }
 
 // ID identifies a group by site, day and a digest of its key, as in 440106-20261225-9f2c41d07be3a6558c10.
 type ID string

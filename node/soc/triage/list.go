@@ -36,7 +36,7 @@ func (s Scope) Covers(tree *topology.Lineage, origin identity.Site) bool {
 // matches if any of its values does. Empty fields do not filter.
 //
 // From and To bound the event time. To defaults to now, and From to 24 hours before To. Levels are severities, where 1
-// is critical. Kinds are alert categories, and Sites are the sites at which the alerts were raised. Attack names any
+// is critical. Kinds are those of [Group.Kind], and Sites are the sites at which the alerts were raised. Attack names any
 // one group, and selects all groups of the same attack. Mine selects the groups that the caller has claimed or been
 // assigned. After is the paging cursor from Listing.Next.
 //
@@ -50,7 +50,7 @@ type Filter struct {
 	Text   string    `query:"q" maxLength:"256" doc:"words that must all be in message, rule, addresses, indicator, entity, asset or device"`
 	Levels []string  `query:"level,explode" maxItems:"4" enum:"1,2,3,4"`
 	States []string  `query:"state,explode" maxItems:"5" enum:"open,taken,handed,false,done"`
-	Kinds  []string  `query:"kind,explode" maxItems:"200" doc:"categories"`
+	Kinds  []string  `query:"kind,explode" maxItems:"200" doc:"values of the facet kind, or categories"`
 	Sites  []string  `query:"site,explode" maxItems:"200" doc:"where they were raised"`
 	Zones  []string  `query:"zone,explode" maxItems:"200"`
 	IDs    []string  `query:"id,explode" maxItems:"100" doc:"only these groups"`

@@ -152,6 +152,15 @@ type facet struct {
 
 const firstValuesMax = 8
 
+// accepts reports whether the filter selects a group that has the given value.
+func (f *facet) accepts(value string, g *Group) bool {
+	if len(f.selected) == 0 || slices.Contains(f.selected, value) {
+		return true
+	}
+	// Stored links and scripts may select by the rule's class.
+	return f.name == "kind" && slices.Contains(f.selected, g.Category)
+}
+
 func (f *facet) add(value string) {
 	for i := range f.firstValues {
 		if f.firstValues[i].Value == value {
@@ -193,14 +202,14 @@ func newFacets(f *Filter) *facets {
 // group matches all other facets. A facet's counts thus show how many groups each of its values would select.
 func (f *facets) countAndMatch(g *Group, state State) bool {
 	values := [...]string{
-		strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone,
+		strconv.Itoa(g.Level), string(state), g.Kind(), g.Origin.String(), g.Zone,
 		g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome), g.Detector,
 	}
 	// rejectingFacet is the index of the only facet that rejects the group, or -1. A group that two facets reject is
 	// not counted anywhere.
 	rejectingFacet := -1
 	for i, v := range values {
-		if len(f[i].selected) > 0 && !slices.Contains(f[i].selected, v) {
+		if !f[i].accepts(v, g) {
 			if rejectingFacet >= 0 {
 				return false
 			}

@@ -18,7 +18,7 @@ type Threats struct {
 	Potential []Threat `json:"looming" doc:"flaws under attack elsewhere on assets where no alert names them, and indicators that name an asset"`
 }
 
-// Threat is one of the 20 threats that affect the most assets. Depending on Kind, Value is an alert category, a
+// Threat is one of the 20 threats that affect the most assets. Depending on Kind, Value is a kind of alert, a
 // vulnerability's public number or a host. Assets counts the affected assets, and Important the important ones of them.
 type Threat struct {
 	Kind      string `json:"kind" enum:"category,flaw,indicator"`
@@ -78,7 +78,7 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 	observed, potential := threats{}, threats{}
 	for _, s := range snap.assets {
 		for _, g := range s.alerts {
-			observed.add(s, Threat{Kind: "category", Value: g.Category})
+			observed.add(s, Threat{Kind: "category", Value: g.Kind()})
 		}
 		// Listed looks up the asset's host in threat intelligence.
 		if name, listed := svc.cfg.Listed(s.host()); listed {

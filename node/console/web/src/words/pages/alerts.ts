@@ -18,7 +18,7 @@ export default {
     mine_only: ['仅我认领', 'Assigned to me'],
     clear: ['清除', 'Clear'],
     clear_all: ['清除筛选', 'Clear filters'],
-    rule_class: ['规则分类', 'Rule class'],
+    rule_class: ['告警类型', 'Kind'],
     zone: ['网络区域', 'Zone'],
     pause: ['暂停刷新', 'Pause'],
     resume: ['继续刷新', 'Resume'],
