@@ -105,7 +105,7 @@ func assemble(opt Options) *Node {
 	addModule(n, planmod.New())
 	addModule(n, regionmapmod.New())
 	addModule(n, exchangemod.New(cases))
-	reports := addModule(n, reportmod.New(search, dispatch, triage, cases))
+	reports := addModule(n, reportmod.New(n.tree, search, dispatch, triage, cases))
 	addModule(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
 
 	// The features, which build on the layers above.
@@ -116,7 +116,7 @@ func assemble(opt Options) *Node {
 	assets := addModule(n, assetsmod.New(n.policy, enrichment, n.events, n.detection, search, dispatch, triage, cases))
 	assets.FillOnboarding(n.collector.ListLiveSenders)
 	n.detection.CountIntelWith(func() int { return intel.Service.CountInForce() })
-	compromised := addModule(n, compromisemod.New(n.records, enrichment, dispatch, triage, cases, assets))
+	compromised := addModule(n, compromisemod.New(masking, n.records, enrichment, dispatch, triage, cases, assets))
 	vulns := addModule(n,
 		vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets, compromised))
 	// The report module is created earlier, so it receives these dependencies through hooks.

@@ -445,13 +445,13 @@ func (b *batch) addFinding(g *triage.Group, p party, f finding) {
 		updated = &unchanged
 	}
 	updated.noteReference(g)
-	b.setIdentity(g.Origin, updated)
 	if f.AsAttacker {
 		updated.Asset = truncate(cmp.Or(g.AttackerAsset, r.Asset))
 	} else {
 		updated.Asset = truncate(cmp.Or(g.VictimAsset, r.Asset))
 		updated.Role = r.Role.Graver(roleOfVictim(g))
 	}
+	b.setIdentity(g.Origin, updated)
 	b.changes[id] = updated
 }
 

@@ -172,6 +172,7 @@ func (svc *Service) setIdentity(site identity.Site, r *record) {
 		r.Ambiguity = hostmap.SharedAddress
 	}
 	if r.Subject.Name == "" {
+		r.Name = svc.shareableName(&known, r.Role)
 		return
 	}
 	// The name goes to the sites above, so it is always one that the alerts have given.

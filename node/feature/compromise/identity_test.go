@@ -146,3 +146,25 @@ func TestAnOutgoingConnectionIsAboutTheHostThatLoggedIt(t *testing.T) {
 		s.expectHosts("pc1 compromised open")
 	})
 }
+
+func TestOnlyANameThatNamesNoPersonLeavesTheSite(t *testing.T) {
+	for _, c := range []struct {
+		source   hostmap.Source
+		mayShare bool
+		want     string
+	}{
+		{hostmap.SourceLog, true, "pc5（10.0.0.5）"},
+		{hostmap.SourceLog, false, workstation},
+		{hostmap.SourceDHCP, true, workstation},
+	} {
+		runWithModel(t, func(s *testSite, observe func(hostmap.Claim)) {
+			s.cfg.MayShareHostNames = func() bool { return c.mayShare }
+			observe(hostmap.Claim{Source: c.source, Address: netip.MustParseAddr(workstation), Name: "pc5"})
+			s.raise(checkIn(workstation))
+			host := s.story(workstation).Host
+			if got := host.PublicLabel(); got != c.want || host.Name != "pc5" {
+				t.Errorf("%+v: the host %q has the public label %q, want %q", c, host.Name, got, c.want)
+			}
+		})
+	}
+}

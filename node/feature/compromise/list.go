@@ -69,6 +69,8 @@ type Host struct {
 	Case      string    `json:"case,omitempty" doc:"the number of an open incident or ticket about it"`
 	CaseKind  string    `json:"case_kind,omitempty" enum:"incident,ticket"`
 	Derived   bool      `json:"derived,omitempty" doc:"its site keeps no verdicts, so this site has derived it from the alerts"`
+
+	publicName string // the name under which the sites above know it
 }
 
 // HostThreat is one threat on a host.
@@ -95,14 +97,11 @@ func (h *Host) Label() Text {
 	return label
 }
 
-// PublicLabel returns the Chinese text of Label. If the host has an address but is not in the asset directory, its name
-// is left out, because a discovered host name may name a person and the label is used in reports that leave the site.
+// PublicLabel returns the Chinese text of Label as the sites above see it, for documents that leave the site.
 func (h *Host) PublicLabel() string {
 	public := *h
 	public.User = ""
-	if !h.Registered && h.Address != "" {
-		public.Name = ""
-	}
+	public.Name = h.publicName
 	return public.Label().ZH
 }
 
@@ -330,13 +329,16 @@ func (svc *Service) setLabels(out *Host, h *host, views directories) {
 	}
 	svc.setOwnLabels(out, h)
 	out.Name = cmp.Or(first.Asset, out.HostName) // Asset is the asset name that came with the alerts
+	out.publicName = cmp.Or(first.Asset, h.loggedName())
 	address := h.address()
 	if !address.IsValid() {
+		out.publicName = out.Name
 		return
 	}
 	out.Address = address.String()
 	if asset := h.asset(views); asset != nil {
 		out.Name = cmp.Or(asset.Name, out.Name)
+		out.publicName = out.Name
 		out.Registered = true
 		out.Important = isImportant(asset)
 	}

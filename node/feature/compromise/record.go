@@ -56,7 +56,7 @@ func (id ID) split() (site identity.Site, key string) {
 // may only be added. A stored record is shared among goroutines: modify only a copy.
 //
 // A record holds only data that the sites above have already received in alerts, whose personal data is masked at their
-// origin. In particular, it has no name that was discovered in traffic.
+// origin, and the name that [Service.shareableName] allows.
 type record struct {
 	Subject hostmap.Subject `json:"subject"`
 	// BehindRelay means that the subject is a relay, such as a proxy, and that the findings are about unknown hosts
@@ -65,7 +65,7 @@ type record struct {
 	// HostKey is equal in all records of one host. It is empty if the record is not joined with any other.
 	HostKey  string     `json:"host_key,omitempty"`
 	Address  netip.Addr `json:"address,omitzero"` // the host's latest address
-	Name     string     `json:"name,omitempty"`   // as the host's logs give it
+	Name     string     `json:"name,omitempty"`   // under which the sites above know the host
 	Asset    string     `json:"asset,omitempty"`
 	Findings []finding  `json:"findings"`
 	// Domain is that of a Subject with a short name, once an alert has given it.

@@ -88,6 +88,9 @@ type Config struct {
 	EachOpenCase func(ctx context.Context, visit func(*cases.Row)) error
 	// Locate returns the location of a public address.
 	Locate func(netip.Addr) (place.Place, bool)
+	// MayShareHostNames reports whether the masking rules let host names leave the site. If it is nil, only the names
+	// in alerts do.
+	MayShareHostNames func() bool
 }
 
 // Service keeps the records of compromised hosts, and answers queries about them.

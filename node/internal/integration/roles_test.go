@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -118,7 +119,8 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 			hop.Asset != c.asset {
 			t.Errorf("%s: the incident is about %s, by %+v", c.words, v.Address, v.Path)
 		}
-		if forms := fmt.Sprint(v.Forms); !strings.Contains(forms, "事发原因 "+c.attacker+" → "+c.victim) ||
+		if forms := fmt.Sprint(v.Forms); !regexp.MustCompile(
+			"事发原因 [^。]*"+c.victim+"[^。]*。攻击来自[^。]*"+c.attacker).MatchString(forms) ||
 			!strings.Contains(forms, "地点 site 440106") {
 			t.Errorf("%s: the report says %s", c.words, forms)
 		}

@@ -35,6 +35,8 @@ func (e *Engine) hopsOfGroups(
 		hop.Asset = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset)
 		// The description may leave the site, so personal data in it is masked.
 		hop.Description = e.Mask(hop.Description)
+		hop.Activity = describeActivity(hop).predicate.ZH
+		hop.Proves = hop.Evidence.Strength
 		hops = append(hops, hop)
 		firstSite = cmp.Or(firstSite, site)
 	}

@@ -46,7 +46,7 @@ var requiredAttrs = map[string][]string{
 // person who made the decision, if the caller only records it on that person's behalf.
 func (c *caseState) parseEntry(caller Caller, in Entry) (*event, error) {
 	e := &event{
-		What: c.plan.StoredName("event", in.What),
+		What: c.storedEventName(in.What),
 		By:   c.storedRoleName(in.By),
 		Who:  caller.Person,
 		Unit: c.unitOf(caller),

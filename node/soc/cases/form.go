@@ -185,11 +185,10 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 		if len(parts) == 0 && (isTicketByHand || oneOf(c.Source, "weakness", "check")) {
 			add("无")
 		}
-	case "告警", "经过.攻击路径":
-		for _, hop := range c.attackPath() {
-			// The arrow is trimmed if the hop has no source.
-			add(strings.TrimPrefix(fmt.Sprintf("%s → %s：%s", hop.Source, hop.Target, hop.Description), " → "))
-		}
+	case "告警":
+		add(c.listSteps(c.affectedAssets(), c.attackPath()))
+	case "经过.攻击路径":
+		add(c.narrate())
 	default:
 		// Any other timeline source names a kind of event. Its value is the time of the first such event.
 		if name, ok := strings.CutPrefix(source, "经过."); ok {

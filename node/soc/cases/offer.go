@@ -93,7 +93,47 @@ func (c *caseState) offer(caller Caller, entry Entry, prompts ...string) *Offer 
 	if !oneOf("colour", o.Prompts...) {
 		o.Entry.By = e.By
 	}
+	o.EntryZH = c.translateEntry(o.Entry)
 	return o
+}
+
+// translateEntry returns an entry in Chinese terms. A term stays as it is unless its translation is accepted for it.
+func (c *caseState) translateEntry(entry Entry) *Entry {
+	translateRole := func(role string) string {
+		if zh := c.officeName(role).ZH; c.storedRoleName(zh) == role {
+			return zh
+		}
+		return role
+	}
+	if zh := c.localize("event", entry.What).ZH; c.storedEventName(zh) == entry.What {
+		entry.What = zh
+	}
+	entry.By = translateRole(entry.By)
+	entry.To = slices.Clone(entry.To)
+	for i, role := range entry.To {
+		entry.To[i] = translateRole(role)
+	}
+	entry.Attrs = maps.Clone(entry.Attrs)
+	for key, value := range entry.Attrs {
+		zh := localizeValue(c.plan, key, value).ZH
+		if stored, err := normalizeAttrs(c.plan, map[string]string{key: zh}); err == nil && stored[key] == value {
+			entry.Attrs[key] = zh
+		}
+	}
+	return &entry
+}
+
+// storedEventName returns the name under which a kind of event is stored. It also knows the program's own kinds.
+func (c *caseState) storedEventName(name string) string {
+	if stored := c.plan.StoredName("event", name); stored != name {
+		return stored
+	}
+	for _, stored := range slices.Sorted(maps.Keys(builtinEvents)) {
+		if builtinEvents[stored] == name {
+			return stored
+		}
+	}
+	return name
 }
 
 func appendOffer(list []Offer, o *Offer) []Offer {

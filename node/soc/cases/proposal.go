@@ -16,7 +16,9 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
+	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/alertkind"
 	"fengsui/node/soc/plan"
 )
 
@@ -45,11 +47,49 @@ type AffectedAsset struct {
 }
 
 // Label returns the asset's name and address for people.
-func (a AffectedAsset) Label() Word {
-	if a.Name == "" || a.Name == a.Address {
-		return Word{a.Address, a.Address}
+func (a AffectedAsset) Label() Word { return Host{Address: a.Address, Name: a.Name}.Label() }
+
+// Host is one of a site's machines, by its address, its name or both.
+type Host struct{ Address, Name string }
+
+// Label returns the host's name and address for people.
+func (h Host) Label() Word {
+	if h.Name == "" || h.Name == h.Address || isSameName(h.Name, h.Address) {
+		return Word{h.Address, h.Address}
 	}
-	return Word{a.Name + "（" + a.Address + "）", a.Name + " (" + a.Address + ")"}
+	return Word{h.Name + "（" + h.Address + "）", h.Name + " (" + h.Address + ")"}
+}
+
+// WithHosts returns the hop with its ends named as the given hosts are, so that a machine is one host however its
+// alerts name it. An end whose Host is zero stays as it is.
+func (h Hop) WithHosts(attacker, victim Host) Hop {
+	// A log that tells no roles is about the host that wrote it, which may be the source of a connection.
+	if h.OwnAddress == "" && victim.Address != "" && victim.Address == h.Source {
+		h.OwnAddress = h.Source
+		attacker = victim
+	}
+	isAboutSource := h.OwnAddress != "" && h.OwnAddress == h.Source && h.Source != h.Target
+	if attacker != (Host{}) {
+		h.Source, h.SourceAsset = attacker.splitLabel()
+		if isAboutSource {
+			h.OwnAddress = h.Source
+		}
+	}
+	if victim != (Host{}) && !isAboutSource {
+		target, name := victim.splitLabel()
+		h.Target = target
+		h.Asset = cmp.Or(h.Asset, name)
+		h.OwnAddress = target
+	}
+	return h
+}
+
+// splitLabel returns the text by which hops refer to the host, and its name if that is another text.
+func (h Host) splitLabel() (reference, name string) {
+	if h.Address == "" {
+		return h.Name, ""
+	}
+	return h.Address, h.Name
 }
 
 // HopEvidence is what the alerts of a hop show, and what has been ordered against them. It is not stored.
@@ -81,6 +121,10 @@ func (e *Engine) Propose(ctx context.Context, who Caller, in ProposalRequest) (P
 
 // proposeIncident needs at least one hop, and expects the earliest first. focus is an address to prefer, or "".
 func (e *Engine) proposeIncident(site identity.Site, hops []Hop, focus string) Proposal {
+	// A request may give the name of a host that the hops know by its address.
+	if i := slices.IndexFunc(hops, func(h Hop) bool { return isSameName(focus, h.Asset) }); i >= 0 {
+		focus = hops[i].Target
+	}
 	lead := slices.MinFunc(hops, func(a, b Hop) int { return compareSignificance(a, b, focus) })
 	address := cmp.Or(focus, lead.OwnAddress)
 	assets := affectedAssets(e.Directory, site, address, hops)
@@ -128,7 +172,7 @@ func affectedAssets(d Directory, site identity.Site, address string, hops []Hop)
 		if address == "" {
 			return
 		}
-		i := slices.IndexFunc(assets, func(a AffectedAsset) bool { return a.Address == address })
+		i := findAsset(assets, address)
 		if i < 0 {
 			i = len(assets)
 			assets = append(assets, AffectedAsset{Address: address, Asset: d.Asset(site, address)})
@@ -141,19 +185,38 @@ func affectedAssets(d Directory, site identity.Site, address string, hops []Hop)
 		if own == hop.Target {
 			add(own, hop.Asset)
 		} else {
-			add(own, "")
+			add(own, hop.SourceAsset)
 		}
 		if hop.SourceCompromised {
-			add(hop.Source, "")
+			add(hop.Source, hop.SourceAsset)
 		}
 	}
-	return assets
+	// A step from before a host's address was known names the host a second time.
+	all := slices.Clone(assets)
+	return slices.DeleteFunc(assets, func(a AffectedAsset) bool {
+		return a.Address != address && slices.ContainsFunc(all, func(other AffectedAsset) bool {
+			return other.Address != a.Address && isSameName(a.Address, other.Name)
+		})
+	})
+}
+
+// findAsset returns the index of the host with an address or a name, or -1.
+func findAsset(assets []AffectedAsset, addressOrName string) int {
+	return slices.IndexFunc(assets, func(a AffectedAsset) bool {
+		return a.Address == addressOrName || isSameName(addressOrName, a.Address) || isSameName(addressOrName, a.Name)
+	})
+}
+
+// isSameName reports whether two texts are names of one host, such as PC1 and pc1.corp.example.
+func isSameName(a, b string) bool {
+	name := hostmap.FullName(a)
+	return name != "" && hostmap.MayBeSameName(name, hostmap.FullName(b))
 }
 
 // composeTitle says what happened to the lead hop's host, and counts the other hosts.
 func composeTitle(assets []AffectedAsset, lead Hop, predicate Word) Word {
 	subject := Word{"主机", "A host"}
-	if i := slices.IndexFunc(assets, func(a AffectedAsset) bool { return a.Address == lead.OwnAddress }); i >= 0 {
+	if i := findAsset(assets, lead.OwnAddress); i >= 0 {
 		subject = assets[i].Label()
 	}
 	title := Word{joinChinese(subject.ZH, predicate.ZH), subject.EN + " " + predicate.EN}
@@ -222,7 +285,7 @@ func describeActivity(hop Hop) activity {
 	}
 	found.predicate.EN = strings.Replace(found.predicate.EN, "%s", name.EN, 1)
 	if hop.Evidence.Strength != evidence.Conclusive {
-		found.predicate = Word{"疑似" + found.predicate.ZH, found.predicate.EN + " (suspected)"}
+		found.predicate = Word{suspected + found.predicate.ZH, found.predicate.EN + " (suspected)"}
 	}
 	return found
 }
@@ -233,10 +296,15 @@ func describeAttempt(hop Hop) activity {
 		return slices.ContainsFunc(techniques, func(id string) bool { return strings.Contains(hop.Evidence.Techniques, id) })
 	}
 	stage := hop.Evidence.Stage
+	behaviour := alertkind.OfBehaviour(stage, hop.Evidence.Techniques)
 	var found activity
 	switch {
 	case hop.OwnAddress == hop.Source && hop.Source != hop.Target:
 		return activity{Word{"出现异常外联", "made unusual outbound connections"}, "abnormal access"}
+	case hop.Source == "" && behaviour != "" && stage != correlate.Access:
+		// The host's own log shows what was done on it, and no attack from elsewhere.
+		predicate := Word{"出现" + alertkind.ChineseName(behaviour) + "的迹象", "shows signs of: " + strings.ToLower(behaviour)}
+		return activity{predicate, "other abnormal behaviour"}
 	case uses("T1498", "T1499"):
 		found = activity{Word{"遭到拒绝服务攻击", "was hit by a denial-of-service attack"}, "denial of service"}
 	case uses("T1566"):
@@ -268,7 +336,9 @@ func (c *caseState) affectedAssets() []AffectedAsset {
 	assets := affectedAssets(c.directory, c.Site, c.Address, c.attackPath())
 	// The case's own asset is shown as it was when the case was opened.
 	if c.Address != "" && c.Asset != (Asset{}) {
+		nameInAlerts := assets[0].Name
 		assets[0].Asset = c.Asset
+		assets[0].Name = cmp.Or(c.Asset.Name, nameInAlerts)
 	}
 	return assets
 }
@@ -571,7 +641,7 @@ func isLarger(a, b string) bool {
 
 // addMeasuredFacts adds the measured facts to an entry that grades an incident. What the entry states wins.
 func (e *Engine) addMeasuredFacts(ctx context.Context, c *caseState, in Entry) (Entry, error) {
-	if !oneOf(c.plan.StoredName("event", in.What), verified, graded, regraded) {
+	if !oneOf(c.storedEventName(in.What), verified, graded, regraded) {
 		return in, nil
 	}
 	measured, err := e.measureFacts(ctx, c)

@@ -3,6 +3,7 @@ package cases
 import (
 	"time"
 
+	"fengsui/analyze/evidence"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/approval"
 	"fengsui/node/soc/plan"
@@ -180,6 +181,8 @@ type Phase struct {
 type Offer struct {
 	Name  Word  `json:"name"`
 	Entry Entry `json:"entry"`
+	// EntryZH has the same effect as Entry.
+	EntryZH *Entry `json:"entry_zh,omitempty" doc:"the same entry in Chinese terms"`
 	// Prompts lists the keys of Entry.Attrs that the user must fill in.
 	Prompts []string `json:"ask,omitempty" doc:"keys of said for the person to fill: level, class, facts, reason, result, colour, until, answered, outcome"`
 	// Form names the form whose draft is submitted with the entry.
@@ -289,6 +292,11 @@ type Hop struct {
 	// SourceCompromised is set if the attacker is another of the site's hosts, and the alerts show it as compromised.
 	SourceCompromised bool        `json:"source_compromised,omitempty" doc:"the source is a compromised host of the site"`
 	Evidence          HopEvidence `json:"-"`
+
+	SourceAsset string `json:"source_asset,omitempty" doc:"what stands at the source, if that is a host of the site"`
+	// Activity and Proves keep what Evidence showed when the hop was added, because its alerts expire.
+	Activity string            `json:"activity,omitempty" doc:"what happened to the site's own host, in Chinese"`
+	Proves   evidence.Strength `json:"proves,omitempty" enum:"suspicious,conclusive" doc:"that this host is compromised"`
 }
 
 // Task is a step of a procedure, a duty from the plan, or a task that a user has added.

@@ -132,6 +132,9 @@ func localize(p *plan.Plan, chapter, name string) Word {
 	return Word{cmp.Or(builtinEvents[name], builtinTerms[name], name), name}
 }
 
+// NameEvent returns the name of one of the program's own kinds of event.
+func NameEvent(kind string) Word { return Word{cmp.Or(builtinEvents[kind], kind), kind} }
+
 // localizeValue is like localize, for the value of an event's attribute. The key may name a fact, which is an input
 // that the plan uses to grade an incident.
 func localizeValue(p *plan.Plan, key, value string) Word {

@@ -15,6 +15,7 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/siem/enrich/enrichmod"
+	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
@@ -28,6 +29,7 @@ const maxBacklog = 2_000_000
 // Module implements module.Module.
 type Module struct {
 	*module.Host
+	masking  *maskingmod.Module
 	records  *recordsmod.Module
 	enrich   *enrichmod.Module
 	dispatch *dispatchmod.Module
@@ -42,10 +44,12 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	records *recordsmod.Module, enrich *enrichmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module,
-	cases *casesmod.Module, assets *assetsmod.Module,
+	masking *maskingmod.Module, records *recordsmod.Module, enrich *enrichmod.Module, dispatch *dispatchmod.Module,
+	triage *triagemod.Module, cases *casesmod.Module, assets *assetsmod.Module,
 ) *Module {
 	m := &Module{records: records, enrich: enrich, dispatch: dispatch, triage: triage, cases: cases, assets: assets}
+	m.masking = masking
+	cases.Hooks.IdentifyHosts = m.IdentifyHosts
 	triage.Hooks.EachCompromised = func(visit func(identity.Site, netip.Addr, string)) error {
 		return m.Service.EachCompromised("", visit)
 	}
@@ -78,6 +82,8 @@ func (m *Module) open(h *module.Host) error {
 		Directories:  m.dispatch.Service.Directory.Views, // each site's register of organizations, people and assets
 		EachOpenCase: m.eachOpenCase,
 		Locate:       m.locate,
+
+		MayShareHostNames: m.mayShareHostNames,
 	})
 	if err != nil {
 		return err

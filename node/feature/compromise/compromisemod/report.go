@@ -4,11 +4,15 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
+	"fengsui/capture/event"
 	"fengsui/node/feature/compromise"
+	"fengsui/node/soc/cases"
 	"fengsui/node/soc/stats"
+	"fengsui/node/soc/triage"
 )
 
 const maxHostsInReport = 50
@@ -27,17 +31,21 @@ func (m *Module) HostsInPeriod(
 	}
 	compromised, errCompromised := list(compromise.Compromised, allStates)
 	unhandled, errUnhandled := list(compromise.Compromised, []string{string(compromise.Open)})
+	cleaned, errCleaned := list(compromise.Compromised, []string{string(compromise.Cleaned)})
 	suspect, errSuspect := list(compromise.HighlySuspect, allStates)
+	unverified, errUnverified := list(compromise.HighlySuspect, []string{string(compromise.Open)})
 	out := &stats.CompromisedHosts{
 		Compromised:   int64(compromised.Total),
 		Unhandled:     int64(unhandled.Total),
+		Contained:     int64(compromised.Total - unhandled.Total - cleaned.Total),
+		Cleaned:       int64(cleaned.Total),
 		HighlySuspect: int64(suspect.Total),
+		Unverified:    int64(unverified.Total),
 	}
 	hosts := append(compromised.Hosts, suspect.Hosts...)
 	for _, h := range hosts[:min(len(hosts), maxHostsInReport)] {
 		out.Hosts = append(out.Hosts, stats.CompromisedHost{
-			Site: h.Site.String(),
-			// Use the public label, because a report leaves the site and a discovered host name may name a person.
+			Site:      h.Site.String(),
 			Host:      h.PublicLabel(),
 			Unit:      h.Unit,
 			Certainty: h.Certainty.Name().ZH,
@@ -46,7 +54,17 @@ func (m *Module) HostsInPeriod(
 			First:     h.First,
 		})
 	}
-	return out, errors.Join(errCompromised, errUnhandled, errSuspect)
+	return out, errors.Join(errCompromised, errUnhandled, errCleaned, errSuspect, errUnverified)
+}
+
+// IdentifyHosts is [compromise.Service.IdentifyHosts], for the modules that are created before this one.
+func (m *Module) IdentifyHosts(g *triage.Group) (attacker, victim cases.Host, err error) {
+	return m.Service.IdentifyHosts(g)
+}
+
+func (m *Module) mayShareHostNames() bool {
+	masks := m.masking.Answers()
+	return !slices.ContainsFunc([]event.Name{event.HostName, event.HostHostname, event.WinlogComputerName}, masks.Changes)
 }
 
 // PlaceOf returns, for a report, the country, region and city of an address, or "" if they are unknown.

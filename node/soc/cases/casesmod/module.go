@@ -21,6 +21,7 @@ import (
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/plan"
 	"fengsui/node/soc/plan/calendarfile"
+	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/triagemod"
 	"fengsui/node/storage/schema"
 )
@@ -39,7 +40,14 @@ type Module struct {
 	observeUnits func() (map[string][]cases.Observation, error)
 	measureFacts func(entity string, at time.Time) map[string]string
 
+	Hooks  Hooks
 	Engine *cases.Engine
+}
+
+// Hooks holds the dependencies that are provided by modules that are created after this one.
+type Hooks struct {
+	// compromisemod sets IdentifyHosts. A result is zero if that party is not a host of the group's site.
+	IdentifyHosts func(*triage.Group) (attacker, victim cases.Host, err error)
 }
 
 // New returns the module, not yet open.
@@ -67,7 +75,8 @@ func (m *Module) MeasureFactsWith(measure func(entity string, at time.Time) map[
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
-		Name: "cases",
+		Name:  "cases",
+		Hooks: &m.Hooks,
 		// The "lasting" table is the permanent log of users' actions (acts) on cases.
 		Tables: []module.Table{{Name: schema.TableCases, Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()}},
 		Routes: m.routes, Commands: commands, Open: m.open,

@@ -183,7 +183,11 @@ func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.S
 	if errors.Is(err, triage.ErrUnknown) || errors.Is(err, triage.ErrInvalid) {
 		err = fmt.Errorf("%w: %w", cases.ErrInvalid, err)
 	}
-	hop := asHop(g)
+	if err != nil {
+		return cases.Hop{}, "", err
+	}
+	attacker, victim, err := m.Hooks.IdentifyHosts(&g)
+	hop := asHop(g).WithHosts(attacker, victim)
 	if m.measureFacts != nil {
 		hop.Evidence.Measure = func() map[string]string { return m.measureFacts(g.Entity, g.First) }
 	}

@@ -322,7 +322,7 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 	for _, o := range v.Obligations {
 		add(o.Answer)
 		if o.MayWaive {
-			add(&cases.Offer{Entry: cases.Entry{What: cases.Waived}, Prompts: []string{"duty", "reason"}})
+			add(&cases.Offer{Entry: cases.Entry{What: p.term(cases.NameEvent(cases.Waived))}, Prompts: []string{"duty", "reason"}})
 		}
 	}
 	return t
@@ -330,10 +330,14 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 
 // arguments formats an offered action as command-line arguments. The user must replace each "…".
 func (p printer) arguments(o *cases.Offer) string {
-	args := []string{shellQuote(o.Entry.What)}
-	for _, key := range slices.Sorted(maps.Keys(o.Entry.Attrs)) {
+	entry := &o.Entry
+	if p.Language == i18n.Chinese {
+		entry = cmp.Or(o.EntryZH, entry)
+	}
+	args := []string{shellQuote(entry.What)}
+	for _, key := range slices.Sorted(maps.Keys(entry.Attrs)) {
 		if !slices.Contains(o.Prompts, key) {
-			args = append(args, shellQuote(key)+"="+shellQuote(o.Entry.Attrs[key]))
+			args = append(args, shellQuote(key)+"="+shellQuote(entry.Attrs[key]))
 		}
 	}
 	// Prompts names the values that the user must supply. The key "facts" stands for the facts about the incident, so
@@ -345,10 +349,10 @@ func (p printer) arguments(o *cases.Offer) string {
 			args = append(args, strings.Replace(key, "facts", "FACT", 1)+"=…")
 		}
 	}
-	if o.Entry.By != "" {
-		args = append(args, "--by", shellQuote(o.Entry.By))
+	if entry.By != "" {
+		args = append(args, "--by", shellQuote(entry.By))
 	}
-	for _, to := range o.Entry.To {
+	for _, to := range entry.To {
 		args = append(args, "--to", shellQuote(to))
 	}
 	// The user does not hold the role that this action needs, so --stated must name the holder of the role who decided.

@@ -28,8 +28,8 @@ func annex(doc *cases.Document) (blocks []printdoc.Block) {
 			steps.Rows = append(steps.Rows, []string{
 				strconv.Itoa(i + 1),
 				hop.At.In(stats.Beijing()).Format(minuteLayout),
-				hop.Source,
-				strings.TrimSpace(hop.Target + " " + hop.Asset),
+				cases.Host{Address: hop.Source, Name: hop.SourceAsset}.Label().ZH,
+				cases.Host{Address: hop.Target, Name: hop.Asset}.Label().ZH,
 				hop.Description,
 			})
 		}

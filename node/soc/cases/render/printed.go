@@ -131,7 +131,7 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 	values := map[string]string{
 		"收件":   addressees(doc),
 		"日期":   printed.Date,
-		"填报人":  cmp.Or(doc.Who.FullName, doc.Who.Name),
+		"填报人":  namePerson(doc.Who),
 		"电话":   from.Phone,
 		"发文机关": printed.Issuer,
 		"编号":   doc.Case.Number,
@@ -183,6 +183,14 @@ func fillLine(line string, values map[string]string) (parts []string) {
 	return parts
 }
 
+// namePerson returns a person's name in a Chinese document. The operator on the command line has no account.
+func namePerson(who cases.Person) string {
+	if who.Name == cases.Operator {
+		return "命令行"
+	}
+	return cmp.Or(who.FullName, who.Name)
+}
+
 func addressees(doc *cases.Document) string {
 	if doc.Case.Kind == cases.KindTicket {
 		return doc.Case.Unit.Name
@@ -210,7 +218,7 @@ func describeApproval(doc *cases.Document, step cases.Step, trust assertion.Trus
 	}
 	if step.Signature == nil {
 		// DecidedBy is set if step.Who entered the approval on behalf of another person, whom it names.
-		who = cmp.Or(step.DecidedBy, step.Who.FullName, step.Who.Name) + "（待补签）"
+		who = cmp.Or(step.DecidedBy, namePerson(step.Who)) + "（待补签）"
 		return who, who
 	}
 	claim, err := Verify(doc, step.Role.EN, step.Signature, trust)
@@ -249,7 +257,7 @@ func Register(r *cases.RecordList) spreadsheet.Table {
 		if record.Late {
 			late = "是"
 		}
-		author := cmp.Or(record.Who.FullName, record.Who.Name)
+		author := namePerson(record.Who)
 		row = append(row, record.Text, record.By.ZH, author, late)
 		if r.Approval {
 			row = append(row, record.ApprovalState().ZH, nameApprover(&record))
@@ -269,7 +277,7 @@ func nameApprover(record *cases.Record) string {
 	if record.Offline != nil {
 		return record.Offline.By
 	}
-	return cmp.Or(record.Approver.FullName, record.Approver.Name)
+	return namePerson(record.Approver)
 }
 
 func listTickets(tickets []cases.RecordTicket) string {

@@ -1,0 +1,76 @@
+package compromise
+
+import (
+	"cmp"
+	"slices"
+
+	"fengsui/analyze/hostmap"
+	"fengsui/analyze/process"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/triage"
+)
+
+// shareableName returns the name under which the sites above and documents may know a host, or "". That is a name
+// which the host itself has given in its logs, or that of a domain controller. Any other may name the host's user.
+func (svc *Service) shareableName(known *hostmap.Host, role process.Role) string {
+	if svc.cfg.MayShareHostNames == nil || !svc.cfg.MayShareHostNames() {
+		return ""
+	}
+	isLogged := slices.ContainsFunc(known.Links, func(link hostmap.HostLink) bool {
+		isFromHost := link.Source == string(hostmap.SourceLog) || link.Source == string(hostmap.SourceAgent)
+		return isFromHost && hostmap.HostName(link.Name) == hostmap.HostName(known.Name)
+	})
+	if isLogged || role == process.DomainController {
+		return truncate(known.Name)
+	}
+	return ""
+}
+
+// IdentifyHosts returns the attacker and the victim of an alert group as the list of hosts knows them. The result is
+// zero for a party that is not a host of the group's site.
+func (svc *Service) IdentifyHosts(g *triage.Group) (attacker, victim cases.Host, err error) {
+	views, err := svc.cfg.Directories()
+	if err != nil {
+		return attacker, victim, err
+	}
+	err = svc.read(func(ix *index) {
+		if p, ok := svc.attackerOf(g); ok {
+			attacker = svc.identifyHost(ix, g, p, views)
+		}
+		if p, ok := svc.victimOf(g); ok {
+			victim = svc.identifyHost(ix, g, p, views)
+		}
+	})
+	return attacker, victim, err
+}
+
+func (svc *Service) identifyHost(ix *index, g *triage.Group, p party, views directories) cases.Host {
+	named := cases.Host{Name: p.subject.Name}
+	if p.subject.Address.IsValid() {
+		named.Address = p.subject.Address.String()
+	}
+	if p.behindRelay {
+		return named
+	}
+	listed := ix.hosts[hostKey{g.Origin, svc.identify(g.Origin, p)}]
+	if e := ix.entries[p.id(g.Origin)]; e != nil {
+		listed = e.host
+	}
+	var found Host
+	switch {
+	case listed != nil:
+		svc.setLabels(&found, listed, views)
+	case g.Origin == svc.cfg.Site:
+		known := svc.cfg.Hosts.Identify(p.subject)
+		found.Ambiguity = known.Ambiguity
+		found.publicName = svc.shareableName(&known, "")
+		if known.Address.IsValid() {
+			found.Address = known.Address.String()
+		}
+	}
+	// An ambiguous address would stand for another machine too.
+	if found.Ambiguity != "" {
+		found.Address = ""
+	}
+	return cases.Host{Address: cmp.Or(found.Address, named.Address), Name: cmp.Or(found.publicName, named.Name)}
+}

@@ -1,0 +1,86 @@
+package cases
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
+)
+
+func loggedOn(host, description string, found HopEvidence) Hop {
+	return Hop{Target: host, Description: description, Evidence: found}
+}
+
+// readAccount returns the account of events in an incident's report, without its times.
+func (s *site) readAccount(number string) string {
+	field := find(s.view(number).form(reportForm).Fields, func(f FormItem) bool { return f.Name == "事发原因" })
+	return regexp.MustCompile(`\d+ 月 \d+ 日 \d\d:\d\d`).ReplaceAllString(field.Value, "某时")
+}
+
+func TestAHostCountsOnceUnderAllItsNames(t *testing.T) {
+	workstation := Host{Address: "10.0.0.5", Name: "pc5"}
+	trojan := attackOn("10.0.0.5", "Covenant 默认配置的心跳", proofOf(evidence.Trojan, "Covenant", evidence.Conclusive))
+	discovery := loggedOn("PC5", "查询域管理员", HopEvidence{Stage: correlate.Discovery})
+	inTree(t, func(t *testing.T, _, home *site) {
+		groups := home.withAlerts(
+			loggedOn("PC5.corp.example", "查询本机账号", HopEvidence{Stage: correlate.Discovery}),
+			trojan.WithHosts(Host{}, workstation),
+			discovery.WithHosts(Host{}, workstation),
+			loggedOn("PC6", "转储 LSASS 内存", proofOf(evidence.CredentialTheft, "", evidence.Suspicious)),
+			loggedOn("pc6.corp.example", "导出注册表中的口令", proofOf(evidence.CredentialTheft, "", evidence.Conclusive)),
+		)
+		number := home.incidentOf(groups)
+		v := home.view(number)
+		is(t, "pc5（10.0.0.5）感染 Covenant 远控木马，共涉及 2 台主机 [10.0.0.5 PC6]", v.Title, addressesOf(v.Assets))
+		want := "某时 起，pc5（10.0.0.5）感染 Covenant 远控木马，并出现内网探测的迹象。攻击来自 198.51.100.88。" +
+			"依据是“Covenant 默认配置的心跳”等 3 组告警。某时 起，PC6 发生凭据窃取。依据是“导出注册表中的口令”等 2 组告警。"
+		is(t, want, home.readAccount(number))
+	})
+}
+
+func TestTheAccountOfALargeIncidentFitsItsField(t *testing.T) {
+	var hops []Hop
+	for i := range 50 {
+		hop := attackOn(fmt.Sprint("10.0.1.", i), strings.Repeat("长", 150), HopEvidence{Stage: correlate.Access})
+		hops = append(hops, hop)
+	}
+	inTree(t, func(t *testing.T, _, home *site) {
+		got := home.readAccount(home.incidentOf(home.withAlerts(hops...)))
+		if want := "另有 40 台主机也出现了相关告警。"; !strings.HasSuffix(got, want) {
+			t.Errorf("the account is %q, want it to end in %q", got, want)
+		}
+	})
+}
+
+func TestAnOfferInChineseTermsHasTheSameEffect(t *testing.T) {
+	inTree(t, func(t *testing.T, _, home *site) {
+		number := home.incidentOf(home.withAlerts(attackOn("10.0.0.9", "SQL 注入攻击", HopEvidence{})))
+		v := home.view(number)
+		offers := v.Offers
+		for _, clock := range v.Clocks {
+			offers = appendOffer(offers, clock.Offer)
+		}
+		for _, form := range v.Forms {
+			for _, step := range form.Approvals {
+				offers = appendOffer(offers, step.Offer)
+			}
+		}
+		c := must(home.load(t.Context(), officer, number))
+		for _, o := range offers {
+			zh := o.EntryZH
+			terms := fmt.Sprint(zh.What, zh.By, zh.To, zh.Attrs["via"], zh.Attrs["form"], zh.Attrs["subject"])
+			if regexp.MustCompile(`[a-z]`).MatchString(terms) {
+				t.Errorf("the offer %q has the terms %q, want Chinese", o.Name.EN, terms)
+			}
+			attrs := must(normalizeAttrs(c.plan, zh.Attrs))
+			want := fmt.Sprint(o.Entry.What, " ", o.Entry.By, " ", must(normalizeAttrs(c.plan, o.Entry.Attrs)))
+			is(t, want, c.storedEventName(zh.What), c.storedRoleName(zh.By), attrs)
+		}
+		if len(offers) < 5 {
+			t.Errorf("got %d offers, want at least 5", len(offers))
+		}
+	})
+}
