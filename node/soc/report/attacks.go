@@ -22,6 +22,7 @@ func attackPlaceholders(attacks *stats.Attacks) []Number {
 		{Name: "未封禁攻击源", Value: printdoc.Count(attacks.Unblocked)},
 		{Name: "封禁地址", Value: printdoc.Count(attacks.Blocked)},
 		{Name: "隔离主机", Value: printdoc.Count(attacks.Isolated)},
+		{Name: "未生效指令", Value: printdoc.Count(attacks.Refused)},
 	}
 }
 
@@ -31,7 +32,8 @@ func suggestAttacks(summary *stats.Summary) string {
 		text = "本期发现外部攻击源 {攻击源} 个。"
 	}
 	var classes []string
-	for _, class := range summary.Categories[:min(len(summary.Categories), 3)] {
+	kinds := summary.Attacks.Kinds
+	for _, class := range kinds[:min(len(kinds), 3)] {
 		// A rule's author names its class. Braces in that name would be taken for a placeholder.
 		classes = append(classes, strings.NewReplacer("{", "(", "}", ")").Replace(class.Name))
 	}
@@ -43,20 +45,27 @@ func suggestAttacks(summary *stats.Summary) string {
 
 func suggestBlocks(summary *stats.Summary) string {
 	attacks := summary.Attacks
-	text := "本期没有下令封禁或隔离。"
-	if attacks.Blocked+attacks.Isolated > 0 {
-		text = "本期下令封禁地址 {封禁地址} 个" + textIf(attacks.Isolated, "，隔离主机 {隔离主机} 台") + "。"
+	var text string
+	switch {
+	case attacks.Blocked+attacks.Isolated > 0:
+		orders := textIf(attacks.Blocked, "，封禁地址 {封禁地址} 个") + textIf(attacks.Isolated, "，隔离主机 {隔离主机} 台")
+		text = "本期下令" + strings.TrimPrefix(orders, "，") + "。" +
+			textIf(attacks.Refused, "另有 {未生效指令} 项封禁或隔离因站点未执行而没有生效。")
+	case attacks.Refused > 0:
+		text = "本期下令的 {未生效指令} 项封禁或隔离因站点未执行而没有生效。"
+	default:
+		text = "本期没有下令封禁或隔离。"
 	}
 	return text + textIf(attacks.Unblocked, "统计时有 {未封禁攻击源} 个引发高危以上告警的攻击源未处于封禁中。")
 }
 
-// timelineCharts returns the chart of alerts over time, with its numbers. A period without alerts has none.
+// timelineCharts returns the chart of alerts over time. A period without alerts has none.
 func timelineCharts(summary *stats.Summary) []printdoc.Table {
 	if summary.Attacks == nil {
 		return nil
 	}
 	table := printdoc.Table{
-		Caption: "各级告警走势（条）",
+		Caption: "各级告警走势（合并前，条）",
 		Columns: []string{"时间", levelNames[0], levelNames[1], levelNames[2], levelNames[3], "合计"},
 	}
 	var total int64
@@ -74,9 +83,9 @@ func timelineCharts(summary *stats.Summary) []printdoc.Table {
 	return []printdoc.Table{table}
 }
 
-// attackCharts returns the charts of the classes of attack and of the hosts that were hit most, with their numbers.
+// attackCharts returns the charts of the kinds of alert and of the hosts that were hit most.
 func attackCharts(summary *stats.Summary) []printdoc.Table {
-	victims := printdoc.Table{Caption: "受外部攻击较多的主机", Columns: []string{"主机", "攻击次数", "排名"}}
+	victims := printdoc.Table{Caption: "受外部攻击较多的主机（次）", Columns: []string{"主机", "攻击次数", "排名"}}
 	for i, victim := range summary.Attacks.Victims {
 		victims.Rows = append(victims.Rows, []string{victim.Name, printdoc.Count(victim.Count), fmt.Sprint(i + 1)})
 	}
@@ -110,7 +119,7 @@ func blockTables(summary *stats.Summary) []printdoc.Table {
 	const minute = "01-02 15:04"
 	attacks := summary.Attacks
 	table := printdoc.Table{
-		Caption: "封禁和隔离" + limitNote(attacks.Blocked+attacks.Isolated, len(attacks.Blocks)),
+		Caption: "封禁和隔离" + limitNote(attacks.Blocked+attacks.Isolated+attacks.Refused, len(attacks.Blocks)),
 		Columns: []string{"地址", "归属地", "措施", "站点", "下令时间", "期限", "状态（统计时）"},
 	}
 	for _, b := range attacks.Blocks {
@@ -138,6 +147,8 @@ func blockStateName(state string) string {
 		return "已到期"
 	case stats.BlockLifted:
 		return "已解除"
+	case stats.BlockRefused:
+		return "未生效"
 	}
 	return "未封禁"
 }

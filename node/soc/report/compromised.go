@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/printdoc"
@@ -18,10 +19,16 @@ func suggestCompromised(summary *stats.Summary) string {
 	case hosts == nil: // a summary from an earlier release has no host counts
 		return ""
 	case hosts.Compromised == 0:
-		return "本期未发现失陷主机" + textIf(hosts.HighlySuspect, "，有高可疑主机 {高可疑主机} 台") + "。"
+		return "本期未发现失陷主机" + textIf(hosts.HighlySuspect, "，"+describeSuspects(hosts)) + "。"
 	}
-	return "本期共有失陷主机 {失陷主机} 台" + textIf(hosts.Unhandled, "，其中 {未处置主机} 台尚未处置") +
-		textIf(hosts.HighlySuspect, "；另有高可疑主机 {高可疑主机} 台") + "。"
+	states := textIf(hosts.Unhandled, "，{未处置主机} 台尚未处置") + textIf(hosts.Contained, "，{已隔离主机} 台已隔离") +
+		textIf(hosts.Cleaned, "，{已清除主机} 台已清除")
+	return "本期共有失陷主机 {失陷主机} 台" + strings.Replace(states, "，", "，其中 ", 1) +
+		textIf(hosts.HighlySuspect, "；另"+describeSuspects(hosts)) + "。"
+}
+
+func describeSuspects(hosts *stats.CompromisedHosts) string {
+	return "有高可疑主机 {高可疑主机} 台" + textIf(hosts.Unverified, "，其中 {待核实主机} 台尚待核实")
 }
 
 func compromisedPlaceholders(hosts *stats.CompromisedHosts) []Number {
@@ -31,7 +38,10 @@ func compromisedPlaceholders(hosts *stats.CompromisedHosts) []Number {
 	return []Number{
 		{Name: "失陷主机", Value: printdoc.Count(hosts.Compromised)},
 		{Name: "未处置主机", Value: printdoc.Count(hosts.Unhandled)},
+		{Name: "已隔离主机", Value: printdoc.Count(hosts.Contained)},
+		{Name: "已清除主机", Value: printdoc.Count(hosts.Cleaned)},
 		{Name: "高可疑主机", Value: printdoc.Count(hosts.HighlySuspect)},
+		{Name: "待核实主机", Value: printdoc.Count(hosts.Unverified)},
 	}
 }
 

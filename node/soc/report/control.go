@@ -68,7 +68,7 @@ func controlTables(summary *stats.Summary) []printdoc.Table {
 	if summary.Period.Kind != stats.Month || len(rows) == 0 {
 		return nil
 	}
-	table := printdoc.Table{Columns: []string{"地区或单位", "工单", "办结", "超期", "未修复漏洞", "受控程度"}}
+	table := printdoc.Table{Caption: "风险受控程度", Columns: []string{"地区或单位", "工单", "办结", "超期", "未办结漏洞工单", "受控程度"}}
 	for _, row := range rows {
 		cells := []string{row.Name}
 		for _, measure := range []string{stats.Tickets, stats.Closed, stats.Late, stats.Unfixed} {

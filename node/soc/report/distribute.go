@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -74,7 +75,15 @@ func (svc *Service) send(ctx context.Context, who Caller, id string) error {
 }
 
 func (svc *Service) postEdition(ctx context.Context, r *report) error {
-	packed, err := pack(r)
+	// A site of an earlier release does not know every placeholder, so the texts travel with their numbers filled in.
+	sent := *r
+	sent.Workflow.Texts = maps.Clone(r.Workflow.Texts)
+	numbers := placeholderValues(&r.Content.Stats)
+	for id, text := range sent.Workflow.Texts {
+		text.Body = Fill(text.Body, numbers)
+		sent.Workflow.Texts[id] = text
+	}
+	packed, err := pack(&sent)
 	if err != nil {
 		return err
 	}

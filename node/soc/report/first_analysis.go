@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/hostmap"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/triage"
@@ -111,9 +112,47 @@ func (b specialBuilder) listAttacks(ctx context.Context) ([]triage.Attack, error
 	return b.Correlate(groups)
 }
 
+// labelHosts names the site's hosts in an attack as the rest of the report does, and each of them once.
+func (b specialBuilder) labelHosts(a *triage.Attack) error {
+	labels := map[string]string{} // by address and by short name
+	for i := range a.Steps {
+		attacker, victim, err := b.IdentifyHosts(&a.Steps[i])
+		if err != nil {
+			return err
+		}
+		for _, host := range []cases.Host{attacker, victim} {
+			address, err := netip.ParseAddr(host.Address)
+			// A unit's report hides the address of another unit's host, and must not give its name instead.
+			if b.unit != nil && err == nil && !b.unit.Owns(address) {
+				host.Name = ""
+			}
+			host.Address = cmp.Or(host.Address, host.Name)
+			labels[host.Address] = host.Label().ZH
+			labels[hostmap.HostName(host.Name)] = host.Label().ZH
+		}
+	}
+	relabel := func(names []string) (list []string) {
+		for _, name := range names {
+			label := cmp.Or(labels[cmp.Or(hostmap.HostName(name), name)], name)
+			if !slices.Contains(list, label) {
+				list = append(list, label)
+			}
+		}
+		return list
+	}
+	a.Attackers = relabel(a.Attackers)
+	a.Victims = relabel(a.Victims)
+	return nil
+}
+
 func (b specialBuilder) buildAttackChains(ctx context.Context) (specialSection, error) {
 	const minute = "01-02 15:04"
 	attacks, err := b.listAttacks(ctx)
+	for i := range attacks[:min(len(attacks), maxSpecialRows)] {
+		if err := b.labelHosts(&attacks[i]); err != nil {
+			return specialSection{}, err
+		}
+	}
 	var rows [][]string
 	breaches := 0
 	for _, a := range attacks {
@@ -140,7 +179,7 @@ func (b specialBuilder) buildAttackChains(ctx context.Context) (specialSection, 
 	title := cases.Word{ZH: "攻击链", EN: "Attack chains"}
 	return specialSection{
 		ID: "chains", Title: title, Before: "attacks", Text: b.cleanText(text),
-		Tables: b.buildTables(title, "时间 级别 攻击源 受害主机 阶段 告警", rows),
+		Tables: b.buildTables(title, "时间 级别 攻击源 受害主机 阶段 命中次数", rows),
 	}, err
 }
 

@@ -69,7 +69,7 @@ func TestAReportHasAllOpenVulnerabilitiesAndThePostureScore(t *testing.T) {
 			return map[string]*int{"": new(71), county: new(48)}[scope], nil
 		}
 		v := must(s.Begin(t.Context(), staff("chen"), stats.Month))
-		s.says(v, "待修复漏洞 4 个，其中高危以上 2 个。安全态势得分 71 分。",
+		s.says(v, "待修复漏洞 4 个，其中高危以上 2 个。态势得分为 71 分（满分 100 分）。",
 			"[天河区 2 1 1 0 0 48] [广州市本级 1 0 0 0 1 –] [白云区 1 0 0 1 0 –] [合计 4 1 1 1 1 71]",
 			"[卫健局 2 1 1 0 0] [教育局 1 0 0 1 0] [其他和未登记 1 0 0 0 1] [合计 4 1 1 1 1]")
 		if check := must(s.Check(t.Context(), v.ID)); !check.TotalsAgree || check.Differences != nil {

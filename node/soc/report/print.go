@@ -61,7 +61,7 @@ func coverageNote(summary *stats.Summary) string {
 		note += summary.RetainedSince + " 以前的告警已过保存期限，可能不全。"
 	}
 	if summary.Attacks != nil && summary.Attacks.Partial {
-		note += "部分告警组未能读取，攻击源可能不全。"
+		note += "部分告警组未能读取，告警组和攻击源可能不全。"
 	}
 	if summary.Unit.ID != "" {
 		note += unitNote
@@ -85,9 +85,11 @@ func (r *report) sectionBlocks() (blocks []printdoc.Block) {
 			if withCharts {
 				chartNumber++
 				block.Chart = &printdoc.Chart{Caption: fmt.Sprintf("图 %d　%s", chartNumber, table.Caption)}
+				table.Caption = "" // the chart is printed in the table's place
+			} else {
+				tableNumber++
+				table.Caption = fmt.Sprintf("表 %d　%s", tableNumber, table.Caption)
 			}
-			tableNumber++
-			table.Caption = fmt.Sprintf("表 %d　%s", tableNumber, table.Caption)
 			blocks = append(blocks, block)
 		}
 	}
@@ -145,7 +147,10 @@ func riskTables(summary *stats.Summary) (tables []printdoc.Table) {
 		if withPostureScore {
 			t.Columns = append(t.Columns, "态势得分")
 		}
-		for _, r := range append(slices.Clip(rows), total) {
+		if len(rows) != 1 {
+			rows = append(slices.Clip(rows), total)
+		}
+		for _, r := range rows {
 			cells := []string{cmp.Or(r.Name, "其他和未登记"), printdoc.Count(r.Open)}
 			for _, n := range r.Levels {
 				cells = append(cells, printdoc.Count(n))
@@ -164,24 +169,47 @@ func riskTables(summary *stats.Summary) (tables []printdoc.Table) {
 		return tables
 	}
 	addTable("各地区漏洞和态势（统计时）", "地区", summary.Risk.Regions, true)
-	if len(summary.Risk.Units) > 0 {
+	if slices.ContainsFunc(summary.Risk.Units, func(r stats.RiskRow) bool { return r.Name != "" }) {
 		addTable("各单位漏洞（统计时）", "单位", summary.Risk.Units, false)
 	}
 	return tables
 }
 
-// countsTable returns a table with one column for each measure, one row for each of rows, and a row for the total. A
-// row without a name is labelled "other and unregistered".
-func countsTable(rowHeading string, rows []stats.Row, total stats.Counts) printdoc.Table {
-	measures := []string{
-		stats.Alerts, stats.High, stats.Vulnerabilities, stats.Unfixed,
-		stats.Tickets, stats.Closed, stats.Late, stats.Incidents,
+func regionTables(summary *stats.Summary) []printdoc.Table {
+	alerts := []string{stats.Alerts, stats.High}
+	if hasGroups(summary) {
+		alerts = []string{stats.Groups, stats.Alerts, stats.High}
 	}
+	return []printdoc.Table{countsTable("地区", alerts, summary.Regions, summary)}
+}
+
+func unitTables(summary *stats.Summary) []printdoc.Table {
+	if !hasNamedUnits(summary) {
+		return nil
+	}
+	return []printdoc.Table{countsTable("单位", []string{stats.Alerts, stats.High}, summary.Units, summary)}
+}
+
+// alertColumns holds the headings of the measures of alerts, which say whether they count groups or single alerts.
+var alertColumns = map[string]string{stats.Groups: "告警（组）", stats.Alerts: "告警（条）", stats.High: "高危以上（条）"}
+
+// countsTable returns a table of the given measures of alerts, the vulnerabilities and the cases. Several rows get a
+// total. A row without a name is labelled "other and unregistered".
+func countsTable(rowHeading string, alerts []string, rows []stats.Row, summary *stats.Summary) printdoc.Table {
+	measures := slices.Clone(alerts)
+	// The draft of an earlier release has its vulnerabilities only in Risk.
+	if summary.Risk != nil && summary.Risk.Total.Open == summary.Total[stats.Findings] {
+		measures = append(measures, stats.Findings)
+	}
+	measures = append(measures, stats.Tickets, stats.Closed, stats.Late, stats.Incidents)
 	t := printdoc.Table{Caption: "各" + rowHeading + "情况", Columns: []string{rowHeading}}
 	for _, m := range measures {
-		t.Columns = append(t.Columns, measureName(m))
+		t.Columns = append(t.Columns, cmp.Or(alertColumns[m], measureName(m)))
 	}
-	for _, r := range append(slices.Clip(rows), stats.Row{Name: "合计", Counts: total}) {
+	if len(rows) > 1 {
+		rows = append(slices.Clip(rows), stats.Row{Name: "合计", Counts: summary.Total})
+	}
+	for _, r := range rows {
 		cells := []string{cmp.Or(r.Name, "其他和未登记")}
 		for _, m := range measures {
 			cells = append(cells, printdoc.Count(r.Counts[m]))
@@ -191,12 +219,16 @@ func countsTable(rowHeading string, rows []stats.Row, total stats.Counts) printd
 	return t
 }
 
+// kindsTable returns the alert groups by kind or, in the draft of an earlier release, the alerts by their rules' class.
 func kindsTable(summary *stats.Summary) printdoc.Table {
-	t := printdoc.Table{Caption: "较多的告警类型", Columns: []string{"类型", "告警", "占比"}}
-	for _, k := range summary.Categories {
-		t.Rows = append(t.Rows, []string{
-			k.Name, printdoc.Count(k.Count), percent(k.Count, summary.Total[stats.Alerts]),
-		})
+	t := printdoc.Table{Caption: "较多的告警类型（条）", Columns: []string{"类型", "告警", "排名"}}
+	kinds := summary.Categories
+	if summary.Attacks != nil {
+		t.Caption = "较多的告警类型（组，不含误报）"
+		kinds = summary.Attacks.Kinds
+	}
+	for i, k := range kinds {
+		t.Rows = append(t.Rows, []string{k.Name, printdoc.Count(k.Count), strconv.Itoa(i + 1)})
 	}
 	return t
 }
@@ -285,6 +317,9 @@ func sheets(d *printdoc.Document) (list []spreadsheet.Table) {
 			continue
 		}
 		t := spreadsheet.Table{Name: b.Table.Caption, Columns: b.Table.Columns}
+		if t.Name == "" && b.Chart != nil {
+			t.Name = b.Chart.Caption
+		}
 		for _, row := range b.Table.Rows {
 			row = slices.Clone(row)
 			for i, cell := range row {

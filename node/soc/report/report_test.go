@@ -74,7 +74,7 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 				return nil
 			}))
 		if got := fmt.Sprint(rows[1:]); !strings.HasPrefix(got,
-			"[[天河区 1200 1200 0 0 0 0 0 2] [广州市本级 34 34 1 1 1 0 1 0]") {
+			"[[天河区 1200 1200 0 0 0 0 2] [广州市本级 34 34 0 1 0 1 0]") {
 			t.Errorf("regions: %s", got)
 		}
 		s.rows = append(s.rows, cases.Row{Kind: cases.KindIncident, Site: silent}) // its line is back

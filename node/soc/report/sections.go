@@ -20,7 +20,7 @@ type sectionDefinition struct {
 	id, zh, en string
 	forUnit    unitHandling
 	suggest    func(*stats.Summary) string           // returns the default text
-	charts     func(*stats.Summary) []printdoc.Table // tables that are also drawn as charts; may be nil
+	charts     func(*stats.Summary) []printdoc.Table // the numbers of the charts; may be nil
 	tables     func(*stats.Summary) []printdoc.Table // may be nil
 	// needsText means that the section must not be emptied. needsAttacks means that it shows Summary.Attacks, which
 	// the reports of earlier releases lack.
@@ -44,16 +44,12 @@ func sectionDefinitions() []sectionDefinition {
 		},
 		{
 			id: "regions", zh: "分地区情况", en: "By region", forUnit: leftOutForUnit, suggest: suggestRegions,
-			tables: func(summary *stats.Summary) []printdoc.Table {
-				return []printdoc.Table{countsTable("地区", summary.Regions, summary.Total)}
-			},
+			tables: regionTables,
 		},
 		// A unit is an organisation that owns assets.
 		{
 			id: "units", zh: "分单位情况", en: "By unit", forUnit: leftOutForUnit, suggest: suggestUnits,
-			tables: func(summary *stats.Summary) []printdoc.Table {
-				return []printdoc.Table{countsTable("单位", summary.Units, summary.Total)}
-			},
+			tables: unitTables,
 		},
 		{
 			id: "incidents", zh: "安全事件", en: "Incidents", forUnit: restrictedToUnit, suggest: suggestIncidents,
@@ -140,15 +136,23 @@ type Number struct {
 	Value string `json:"value"`
 	// Measure names the statistic whose underlying records a user can open from this number.
 	Measure string `json:"measure,omitempty" doc:"what opens behind it"`
+	Former  bool   `json:"former,omitempty" doc:"an earlier name of a number, which stored texts may use"`
 }
+
+// formerMeasureNames holds the placeholders of earlier releases. They did not say what they count.
+var formerMeasureNames = map[string]string{stats.High: "高危以上", stats.Vulnerabilities: "漏洞", stats.Unfixed: "未修复"}
 
 // measureName returns the Chinese name of a statistic, which is also the name of its placeholder.
 func measureName(m string) string {
 	return map[string]string{
 		stats.Alerts:          "告警",
-		stats.High:            "高危以上",
-		stats.Vulnerabilities: "漏洞",
-		stats.Unfixed:         "未修复",
+		stats.High:            "高危以上告警",
+		stats.Groups:          "告警组",
+		stats.CriticalGroups:  "危急告警组",
+		stats.HighGroups:      "高危告警组",
+		stats.Findings:        "待修复漏洞",
+		stats.Vulnerabilities: "漏洞工单",
+		stats.Unfixed:         "未办结漏洞工单",
 		stats.Tickets:         "工单",
 		stats.Closed:          "办结",
 		stats.Late:            "超期",
@@ -161,16 +165,30 @@ func measureName(m string) string {
 
 const noValue = "–"
 
+// hasGroups reports whether a summary counts alert groups. That of a unit or of an earlier release does not.
+func hasGroups(summary *stats.Summary) bool {
+	_, isCounted := summary.Total[stats.Groups]
+	return isCounted
+}
+
 // placeholderValues returns the values of all placeholders that a text may use.
 func placeholderValues(summary *stats.Summary) (list []Number) {
-	for _, m := range stats.Measures() {
-		list = append(list, Number{Name: measureName(m), Value: printdoc.Count(summary.Total[m]), Measure: m})
+	measures := stats.Measures()
+	if hasGroups(summary) {
+		measures = append(measures, stats.Groups, stats.CriticalGroups, stats.HighGroups)
+	}
+	for _, m := range measures {
+		number := Number{Name: measureName(m), Value: printdoc.Count(summary.Total[m]), Measure: m}
+		list = append(list, number)
+		if name := formerMeasureNames[m]; name != "" {
+			list = append(list, Number{Name: name, Value: number.Value, Measure: m, Former: true})
+		}
 	}
 	list = append(list, compromisedPlaceholders(summary.CompromisedHosts)...)
 	list = append(list, attackPlaceholders(summary.Attacks)...)
 	// These are the open vulnerabilities, those of them that are high or critical, and the security score.
 	if r := summary.Risk; r != nil {
-		list = append(list, Number{Name: "待修复漏洞", Value: printdoc.Count(r.Total.Open)},
+		list = append(list, Number{Name: measureName(stats.Findings), Value: printdoc.Count(r.Total.Open)},
 			Number{
 				Name: "高危以上漏洞",
 				// The first two levels are critical and high.
@@ -300,21 +318,54 @@ func topUnitsSentence(sentence string, summary *stats.Summary, measure string) s
 // suggestOverview, like the other suggest functions, returns the default text of a section. These texts only state the
 // statistics and the work that is open, and leave any assessment to a person.
 func suggestOverview(summary *stats.Summary) string {
-	return suggestCompromised(summary) + "本期监测到告警 {告警} 条，" + textIf(summary.PreviousAlerts, "比上期{比上期}，") +
-		"其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
-		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + textIf(summary.Total[stats.Warnings], "发布预警 {预警} 次。")
+	total := summary.Total
+	return suggestCompromised(summary) + suggestAlerts(summary) + suggestVulnerabilities(summary) +
+		textIf(total[stats.Tickets], "本期开出工单 {工单} 张，办结 {办结} 张。") +
+		cmp.Or(textIf(total[stats.Incidents], "本期发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。"), "本期没有登记安全事件。") +
+		textIf(total[stats.Warnings], "本期发布预警 {预警} 次。")
+}
+
+// suggestAlerts leads with the alert groups, as the console does, and says how they relate to the single alerts.
+func suggestAlerts(summary *stats.Summary) string {
+	change := textIf(summary.PreviousAlerts, "，比上期{比上期}")
+	if !hasGroups(summary) {
+		return "本期监测到告警 {告警} 条" + change + "，其中高危以上 {高危以上告警} 条。"
+	}
+	atLeast := ""
+	if summary.Attacks != nil && summary.Attacks.Partial {
+		atLeast = "至少"
+	}
+	return "本期监测到告警" + atLeast + " {告警组} 组，其中危急 {危急告警组} 组、高危 {高危告警组} 组。" +
+		"同一天内的同类告警合为一组，合并前共 {告警} 条" + change + "。"
+}
+
+func suggestVulnerabilities(summary *stats.Summary) string {
+	switch {
+	case summary.Risk == nil:
+		return ""
+	case summary.Risk.Total.Open == 0:
+		return "目前没有已知的待修复漏洞。"
+	}
+	return "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"
 }
 
 func suggestRegions(summary *stats.Summary) string {
 	if len(summary.Regions) == 1 {
-		return "" // there are no regions to compare
+		return "本级没有下级站点，本级情况见下表。"
 	}
-	return topRowsSentence("告警较多的是", summary.Regions, stats.Alerts) +
+	return "各地区情况见下表。" + topRowsSentence("告警较多的是", summary.Regions, stats.Alerts) +
 		topRowsSentence("安全事件较多的是", summary.Regions, stats.Incidents)
 }
 
 func suggestUnits(summary *stats.Summary) string {
-	return topRowsSentence("高危以上告警较多的是", summary.Units, stats.High)
+	if !hasNamedUnits(summary) {
+		return "本期没有归属到已登记单位的告警、漏洞、工单或安全事件。"
+	}
+	return "各单位情况见下表。" + topRowsSentence("高危以上告警较多的是", summary.Units, stats.High)
+}
+
+func hasNamedUnits(summary *stats.Summary) bool {
+	return slices.ContainsFunc(summary.Units, func(r stats.Row) bool { return r.Name != "" })
 }
 
 func suggestIncidents(summary *stats.Summary) string {
@@ -326,21 +377,19 @@ func suggestIncidents(summary *stats.Summary) string {
 }
 
 func suggestRisks(summary *stats.Summary) string {
-	currentState := ""
-	if summary.Risk != nil {
-		currentState = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"
-		if summary.Risk.Total.Score != nil {
-			currentState += "安全态势得分 {态势得分} 分。"
-		}
+	text := suggestVulnerabilities(summary)
+	if summary.Risk != nil && summary.Risk.Total.Score != nil {
+		text += "态势得分为 {态势得分} 分（满分 100 分）。"
 	}
-	return currentState + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" +
-		topUnitsSentence("未修复漏洞较多的是", summary, stats.Unfixed) +
+	return text + topUnitsSentence("待修复漏洞较多的是", summary, stats.Findings) +
 		topUnitsSentence("安全事件较多的是", summary, stats.Incidents) + suggestControl(summary)
 }
 
 func suggestFixes(summary *stats.Summary) string {
-	return "本期开出工单 {工单} 张" + textIf(summary.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") +
-		"。" + topUnitsSentence("超期较多的是", summary, stats.Late) +
+	tickets := textIf(summary.Total[stats.Tickets], "本期开出工单 {工单} 张，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张。")
+	return cmp.Or(tickets, "本期没有开出工单。") +
+		textIf(summary.Total[stats.Vulnerabilities], "其中漏洞工单 {漏洞工单} 张，尚有 {未办结漏洞工单} 张未办结。") +
+		topUnitsSentence("超期较多的是", summary, stats.Late) +
 		textIf(summary.TimeToRespond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(summary.Close.Cases, "，{平均办结用时}办结")+"。")
 }
 
@@ -354,9 +403,11 @@ func suggestNext(summary *stats.Summary) string {
 	}
 	if hosts := summary.CompromisedHosts; hosts != nil {
 		propose(hosts.Unhandled, "隔离并清理尚未处置的 {未处置主机} 台失陷主机")
-		propose(hosts.HighlySuspect, "核查 {高可疑主机} 台高可疑主机")
+		propose(hosts.Contained, "清理已隔离的 {已隔离主机} 台失陷主机")
+		propose(hosts.Unverified, "核查尚待核实的 {待核实主机} 台高可疑主机")
 	}
 	if summary.Attacks != nil {
+		propose(summary.Attacks.Refused, "查明 {未生效指令} 项封禁或隔离未生效的原因，并重新处置")
 		propose(summary.Attacks.Unblocked, "研判未处于封禁中的 {未封禁攻击源} 个攻击源，必要时封禁")
 	}
 	if summary.Risk != nil {

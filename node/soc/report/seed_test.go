@@ -89,6 +89,8 @@ func seedUnits(s *site, seed uint64, units ...seededUnit) {
 	s.Directory = contacts.View
 	s.Query = data.query
 	s.Groups = data.listGroups
+	s.Workload = data.countGroups
+	s.IdentifyHosts = func(*triage.Group) (attacker, victim cases.Host, _ error) { return attacker, victim, nil }
 	s.FindCompromised = data.findCompromised
 	s.BlockOrders = func() ([]stats.BlockOrder, error) { return slices.Clone(data.orders), nil }
 	s.Locate = func(address string) string { return "属地" + address[:3] }
@@ -238,6 +240,18 @@ func (s *sources) listGroups(
 		}
 	}
 	return list, partial, nil
+}
+
+func (s *sources) countGroups(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error) {
+	groups, _, err := s.listGroups(ctx, triage.Scope(scope), from, to)
+	all := triage.Workloads{Sites: map[identity.Site]triage.Workload{}}
+	for _, g := range groups {
+		w := all.Sites[g.Origin]
+		w.Groups++
+		w.Levels[g.Level-1]++
+		all.Sites[g.Origin] = w
+	}
+	return all, err
 }
 
 func (s *sources) findCompromised(

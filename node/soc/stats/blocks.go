@@ -16,6 +16,7 @@ const (
 	BlockActive  = "active"
 	BlockExpired = "expired"
 	BlockLifted  = "lifted"
+	BlockRefused = "refused" // the site does not enforce the order
 )
 
 const blocksMax = 100
@@ -28,6 +29,7 @@ type BlockOrder struct {
 	OnDevice  bool // a firewall, switch or cloud has shown it to be in force
 	At, Until time.Time
 	Lifted    bool
+	Refused   bool
 }
 
 // Block sums up a period's orders for one address at one site. It has no reason, because that may name other units.
@@ -39,11 +41,13 @@ type Block struct {
 	OnDevice bool      `json:"on_device,omitempty" doc:"a device has shown it to be in force"`
 	At       time.Time `json:"at" doc:"of the first order"`
 	Until    time.Time `json:"until"`
-	State    string    `json:"state" enum:"active,expired,lifted" doc:"at the time of counting"`
+	State    string    `json:"state" enum:"active,expired,lifted,refused" doc:"at the time of counting"`
 }
 
 func (o *BlockOrder) stateAt(now time.Time) string {
 	switch {
+	case o.Refused:
+		return BlockRefused
 	case o.Lifted:
 		return BlockLifted
 	case o.Until.After(now):
@@ -54,7 +58,7 @@ func (o *BlockOrder) stateAt(now time.Time) string {
 
 // strongerState returns the state of an address that has two orders. An empty state means no order.
 func strongerState(a, b string) string {
-	weakestFirst := []string{"", BlockLifted, BlockExpired, BlockActive}
+	weakestFirst := []string{"", BlockRefused, BlockLifted, BlockExpired, BlockActive}
 	return weakestFirst[max(slices.Index(weakestFirst, a), slices.Index(weakestFirst, b))]
 }
 
@@ -111,9 +115,12 @@ func (t *tally) addBlocks(out *Attacks, orders []BlockOrder) {
 		return cmp.Or(b.At.Compare(a.At), cmp.Compare(a.Address, b.Address), cmp.Compare(a.SiteName, b.SiteName))
 	})
 	for i, b := range newestFirst {
-		if b.Isolate {
+		switch {
+		case b.State == BlockRefused:
+			out.Refused++
+		case b.Isolate:
 			out.Isolated++
-		} else {
+		default:
 			out.Blocked++
 		}
 		if i < blocksMax {

@@ -45,9 +45,11 @@ type Counter struct {
 	// FindCompromised returns the compromised hosts of a period. If it is nil, reports say nothing about hosts.
 	FindCompromised HostFinder
 	// Groups returns the alert groups of a period that are not false positives. Those before partial may be missing.
-	// If it is nil, reports say nothing about attackers and blocks, and BlockOrders and Locate are not needed.
+	// If it is nil, reports say nothing about alert groups, attackers and blocks, and the fields below are not needed.
 	Groups func(ctx context.Context, scope triage.Scope, from, to time.Time) (
 		groups []*triage.Group, partial time.Time, err error)
+	// IdentifyHosts returns the parties of a group as the list of hosts knows them.
+	IdentifyHosts func(*triage.Group) (attacker, victim cases.Host, err error)
 	// BlockOrders returns all known orders to block or isolate an address.
 	BlockOrders func() ([]BlockOrder, error)
 	// Locate returns the place of an address, or "".
@@ -104,13 +106,15 @@ func (c *Counter) Count(ctx context.Context, unit *Unit, p Period, until time.Ti
 			return nil, err
 		}
 	}
+	t.Risk, err = t.risk(ctx)
+	if err != nil {
+		return nil, err
+	}
+	// A unit may have got its row only for its vulnerabilities.
+	t.sortRows()
 	if c.Groups != nil {
 		t.Attacks, err = t.countAttacks(ctx)
-		if err != nil {
-			return nil, err
-		}
 	}
-	t.Risk, err = t.risk(ctx)
 	return &t.Summary, err
 }
 
@@ -422,14 +426,15 @@ func (t *tally) sortRows() {
 		}
 	}
 	delete(t.units, "")
+	t.Units = nil
 	for _, u := range t.units {
 		t.Units = append(t.Units, *u)
 	}
 	slices.Sort(t.Missing)
 	slices.SortFunc(t.Regions, descendingBy(Alerts))
-	slices.SortFunc(t.Units, descendingBy(Unfixed, Incidents, Late, Tickets, Alerts))
+	slices.SortFunc(t.Units, descendingBy(Unfixed, Findings, Incidents, Late, Tickets, Alerts))
 	t.Units = t.Units[:min(len(t.Units), unitsMax)]
-	if !t.addsUp(t.Units) {
-		t.Units = append(t.Units, Row{Counts: t.remainder(t.Units)})
+	if rest := t.remainder(t.Units); len(rest) > 0 {
+		t.Units = append(t.Units, Row{Counts: rest})
 	}
 }

@@ -120,6 +120,8 @@ func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 		w := all.Sites[site]
 		for _, counts := range []Counts{t.Total, t.regionCounts(site)} {
 			counts[Groups] += int64(w.Groups)
+			counts[CriticalGroups] += int64(w.Levels[0])
+			counts[HighGroups] += int64(w.Levels[1])
 			counts[Unassigned] += int64(w.Unassigned)
 			counts[Taken] += int64(w.ActedOn)
 			counts[TakeSeconds] += w.WaitSeconds

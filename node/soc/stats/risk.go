@@ -49,8 +49,10 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 	}); err != nil {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}
-	for key := range found {
-		t.regionCounts(key.site) // adds a row to t.Regions if the site has left the tree of sites and so has none
+	for key, n := range found {
+		for _, counts := range []Counts{t.Total, t.regionCounts(key.site), t.unitRow(key.unit).Counts} {
+			counts[Findings] += n
+		}
 	}
 	out := &Risk{Regions: make([]RiskRow, len(t.Regions))}
 	units := map[string]*RiskRow{}

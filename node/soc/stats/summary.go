@@ -34,15 +34,18 @@ const (
 	Warnings        = "warnings"
 )
 
-// Measures that reports do not print. Incidents also count as level1 (the most severe) to level4, or as Ungraded.
+// Further measures, which [Summary.Compare] leaves out. Incidents also count as level1 (the most severe) to level4, or
+// as Ungraded.
 const (
-	Ungraded    = "ungraded"
-	Findings    = "findings"     // vulnerabilities that are open or ticketed now, whenever they were found
-	Fixed       = "fixed"        // vulnerabilities that are fixed now
-	Groups      = "groups"       // alert groups
-	Unassigned  = "unassigned"   // alert groups without an assignee
-	Taken       = "taken"        // alert groups that a user has acted on
-	TakeSeconds = "take_seconds" // total time that the Taken groups waited for a user to act
+	Ungraded       = "ungraded"
+	Findings       = "findings"        // vulnerabilities that are open or ticketed now, whenever they were found
+	Fixed          = "fixed"           // vulnerabilities that are fixed now
+	Groups         = "groups"          // alert groups
+	CriticalGroups = "critical_groups" // alert groups of the level critical
+	HighGroups     = "high_groups"     // alert groups of the level high, without the critical ones
+	Unassigned     = "unassigned"      // alert groups without an assignee
+	Taken          = "taken"           // alert groups that a user has acted on
+	TakeSeconds    = "take_seconds"    // total time that the Taken groups waited for a user to act
 )
 
 func levelOf(r *cases.Row) string {
@@ -52,7 +55,7 @@ func levelOf(r *cases.Row) string {
 	return "level" + strconv.Itoa(r.Level.Rank)
 }
 
-// Measures lists the measures that a report prints.
+// Measures lists the measures of alerts and cases that every row of a [Summary] has.
 func Measures() []string {
 	return []string{
 		Alerts, High, Vulnerabilities, Unfixed, Tickets, Closed, Late, Incidents, Major, Misreported, Warnings,
@@ -242,7 +245,10 @@ func (s *Summary) Compare(newer *Summary) Check {
 	return c
 }
 
-func (s *Summary) addsUp(rows []Row) bool { return len(s.remainder(rows)) == 0 }
+func (s *Summary) addsUp(rows []Row) bool {
+	rest := s.remainder(rows)
+	return !slices.ContainsFunc(Measures(), func(m string) bool { return rest[m] != 0 })
+}
 
 // remainder returns the difference between the total and the sum of the rows.
 func (s *Summary) remainder(rows []Row) Counts {

@@ -12,8 +12,9 @@ import (
 // Workload holds triage statistics for the alert groups of one site.
 type Workload struct {
 	Groups, Unassigned int
-	ActedOn            int   // groups that an analyst has taken, closed, blocked or marked as a false positive
-	WaitSeconds        int64 // total time that those groups waited, from first alert to first such action
+	Levels             [4]int // Groups by level, critical first
+	ActedOn            int    // groups that an analyst has taken, closed, blocked or marked as a false positive
+	WaitSeconds        int64  // total time that those groups waited, from first alert to first such action
 }
 
 // Workloads holds the workload of each site that has groups.
@@ -39,6 +40,7 @@ func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.T
 	for i, g := range groups {
 		w := out.Sites[g.Origin]
 		w.Groups++
+		w.Levels[g.Level-1]++
 		if statuses[i].current(now, g).State == StateOpen {
 			w.Unassigned++
 		}

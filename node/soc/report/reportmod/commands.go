@@ -209,7 +209,7 @@ A first analysis also has onboarding, chains and vulnerabilities, and an accepta
 {告警}, {事件} and the like are placeholders for numbers. A suggested text is replaced;
 what a person has written stays above the new text, unless you --replace it.
 
-    fengsui report write 440106-2026-12 next '一月底前修复其余 {未修复} 个漏洞。'`, func(f *command.Flags) command.Action {
+    fengsui report write 440106-2026-12 next '一月底前修复其余 {待修复漏洞} 个漏洞。'`, func(f *command.Flags) command.Action {
 			replace := f.Bool("replace", false, "")
 			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
 				v, err := Report.Call(ctx, c, IDInput{ID: f.Args[0]})

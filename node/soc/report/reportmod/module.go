@@ -17,6 +17,8 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/search/searchmod"
+	"fengsui/node/site/sitehealth"
+	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -30,6 +32,7 @@ import (
 // Module implements module.Module.
 type Module struct {
 	*module.Host
+	tree     *tree.Tree
 	search   *searchmod.Module
 	dispatch *dispatchmod.Module
 	triage   *triagemod.Module
@@ -67,9 +70,10 @@ type Risk interface {
 
 // New returns the module, not yet open.
 func New(
-	search *searchmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
+	tree *tree.Tree, search *searchmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module,
+	cases *casesmod.Module,
 ) *Module {
-	return &Module{search: search, dispatch: dispatch, triage: triage, cases: cases}
+	return &Module{tree: tree, search: search, dispatch: dispatch, triage: triage, cases: cases}
 }
 
 // Spec implements module.Module.
@@ -134,6 +138,7 @@ func (m *Module) newService() *report.Service {
 			Score:                 m.Hooks.Risk.Score,
 			FindCompromised:       m.Hooks.CompromisedHosts,
 			Groups:                m.triage.Service.GroupsBetween,
+			IdentifyHosts:         m.cases.Hooks.IdentifyHosts,
 			BlockOrders:           m.listBlockOrders,
 			Locate:                m.Hooks.Locate,
 			Query: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
@@ -174,8 +179,15 @@ func (m *Module) listBlockOrders() ([]stats.BlockOrder, error) {
 	if err != nil {
 		return nil, err
 	}
+	sites, err := m.tree.View()
+	if err != nil {
+		return nil, err
+	}
 	onAlerts, err := m.triage.Service.BlockActs()
 	for _, act := range onAlerts {
+		enforcement := sites.Find(act.Site.String()).Health.Enforcement
+		// A site that fails now may well have enforced an order that has ended.
+		isFailing := enforcement == sitehealth.EnforcementFailing && !act.Undone && act.Until.After(time.Now())
 		orders = append(orders, stats.BlockOrder{
 			Site:    act.Site,
 			Address: act.Address,
@@ -183,6 +195,7 @@ func (m *Module) listBlockOrders() ([]stats.BlockOrder, error) {
 			At:      act.At,
 			Until:   act.Until,
 			Lifted:  act.Undone,
+			Refused: enforcement == sitehealth.EnforcementOff || isFailing,
 		})
 	}
 	return orders, err

@@ -27,8 +27,13 @@ export default async function ({ step, person, open, examine, check, call, settl
     const counts = page.locator('a.counted', { hasNotText: '%' }) // a share leads to its part
     const numbers = await counts.evaluateAll((links) => links.map((a) => [a.href, Number(a.textContent.replaceAll(',', ''))]))
     for (const [href, n] of new Map(numbers)) {
-      const { search, searchParams } = new URL(href)
+      const { pathname, search, searchParams } = new URL(href)
       const { measure, q, from, to, scope = 'subtree' } = Object.fromEntries(searchParams)
+      const list = { '/alerts': '/triage/groups', '/risk/weaknesses': '/weaknesses' }[pathname]
+      if (list) {
+        if ((await call(page, 'GET', list + search.replace('severity=', 'level='))).total !== n) return false
+        continue
+      }
       const question = { expr: q || '*', since: from, until: to, scope, limit: 1 }
       const found = await (measure ? call(page, 'GET', `/statistics/cases${search}`) : call(page, 'POST', '/query', question))
       if ((found.count ?? found.matched) !== n) return false
@@ -99,7 +104,7 @@ export default async function ({ step, person, open, examine, check, call, settl
     })
     const { done } = await call(page, 'POST', '/triage/orders', { verb: 'block', groups: [groups[0].id], hours: 1 })
     const picture = (name) => (name === 'report-issued' ? examine(page, { name }) : check(page, name))
-    const id = await issueWeeklyReport(page, { texts: [groups[0].attacker, '已下令，未到期'], picture })
+    const id = await issueWeeklyReport(page, { texts: [groups[0].attacker, '未生效'], picture })
     await call(page, 'POST', '/triage/undo', { acts: done })
     await clear()
     const city = await person('duty', 'city')

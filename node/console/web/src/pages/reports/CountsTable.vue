@@ -23,11 +23,12 @@ const {
 } = defineProps<{ stats: Stats; of: 'regions' | 'units'; linked?: boolean; live?: boolean; limit?: number }>()
 const { t } = useI18n()
 const measures = computed(() => [
+  ...(of === 'regions' && stats.total['groups'] ? ['groups'] : []),
   'alerts',
   'high', // high and critical alerts
-  ...(live ? ['findings'] : []), // open vulnerabilities
-  'weaknesses', // tickets about vulnerabilities
-  'unfixed', // vulnerability tickets that are still open
+  ...(live || stats.total['findings'] ? ['findings'] : []), // open vulnerabilities
+  // Tickets about vulnerabilities, and those of them that are still open.
+  ...(live || stats.total['weaknesses'] ? ['weaknesses', 'unfixed'] : []),
   'tickets',
   'closed',
   'late', // tickets that missed a deadline

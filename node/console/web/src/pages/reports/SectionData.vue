@@ -40,7 +40,8 @@ const { t } = useI18n()
     <CompromisedTable v-if="stats.compromised_hosts" :found="stats.compromised_hosts" />
   </template>
   <template v-else-if="section.id === 'attacks' && stats.attacks">
-    <RankingChart v-if="stats.kinds" :title="t('report_attacks.classes')" :values="stats.kinds" />
+    <RankingChart v-if="stats.attacks.kinds" :title="t('report_attacks.kinds')" :values="stats.attacks.kinds" />
+    <RankingChart v-else-if="stats.kinds" :title="t('report_attacks.classes')" :values="stats.kinds" />
     <RankingChart v-if="stats.attacks.victims" :title="t('report_attacks.victims')" :values="stats.attacks.victims" />
     <AttackerTable :attacks="stats.attacks" />
   </template>

@@ -28,9 +28,11 @@ export function drillDownLink(stats: Stats, measure?: string, row?: Schemas['Sta
   const scope = row?.scope ?? stats.scope
   // These two measures count vulnerabilities. "mended" is the API's state for a fixed one.
   if (measure === 'findings' || measure === 'fixed')
-    return { path: '/risk/weaknesses', query: { scope, state: measure === 'fixed' ? 'mended' : undefined } }
+    return { path: '/risk/weaknesses', query: { scope, q: unit?.name, state: measure === 'fixed' ? 'mended' : undefined } }
   const query = { from: stats.period.from, to: stats.until, scope }
   if (measure === 'groups') return { path: '/alerts', query }
+  if (measure === 'critical_groups') return { path: '/alerts', query: { ...query, severity: '1' } }
+  if (measure === 'high_groups') return { path: '/alerts', query: { ...query, severity: '2' } }
   if (measure === 'unassigned') return { path: '/alerts', query: { ...query, state: 'open' } }
   // An alert counts as taken once a person has claimed it, marked it as a false alarm or closed it.
   if (measure === 'taken') return { path: '/alerts', query: { ...query, state: ['taken', 'false', 'done'] } }

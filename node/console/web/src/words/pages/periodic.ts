@@ -94,8 +94,9 @@ export default {
     showing_first: ['共 {all} 项，列出前 {n} 项', 'Showing the first {n} of {all}'],
     // Keyed by the API's names of the measures.
     measure: {
+      groups: ['告警（组）', 'Alert groups'],
       alerts: ['告警（条）', 'Alerts'],
-      high: ['高危以上', 'High+'],
+      high: ['高危以上（条）', 'High+'],
       findings: ['待修复漏洞', 'Open vulns'],
       weaknesses: ['漏洞工单', 'Vuln. tickets'],
       unfixed: ['其中未办结', 'Still open'],

@@ -3,14 +3,15 @@ import type { Words } from '..'
 // Texts for the charts, hosts, attackers and blocks of a periodic report.
 export default {
   report_attacks: {
-    timeline: ['各级告警走势（条）', 'Alerts by level'],
+    timeline: ['各级告警走势（合并前，条）', 'Alerts by level'],
+    kinds: ['较多的告警类型（组，不含误报）', 'Most frequent kinds (groups, without false positives)'],
     classes: ['较多的告警类型（条）', 'Most frequent classes (alerts)'],
     victims: ['受外部攻击较多的主机（次）', 'Hosts attacked most from outside (hits)'],
     hosts: ['失陷和高可疑主机', 'Compromised and highly suspect hosts'],
     attackers: ['主要攻击源', 'Top attackers'],
     partial: [
-      '部分告警组未能读取，攻击源可能不全。',
-      'Some alert groups could not be read, so attackers may be missing.',
+      '部分告警组未能读取，告警组和攻击源可能不全。',
+      'Some alert groups could not be read, so groups and attackers may be missing.',
     ],
     column: {
       name: ['名称', 'Name'],
@@ -43,6 +44,7 @@ export default {
       active: ['已下令，未到期', 'Ordered, not expired'],
       expired: ['已到期', 'Expired'],
       lifted: ['已解除', 'Lifted'],
+      refused: ['未生效', 'Not in force'],
     },
   },
 } satisfies Words

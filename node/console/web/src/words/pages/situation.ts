@@ -127,7 +127,7 @@ export default {
     attackers: ['24 小时攻击源', 'Attackers, 24 h'],
     attackers_at_least: ['24 小时攻击源（至少）', 'Attackers, 24 h (at least)'],
     blocked: ['已封禁 {n}', '{n} blocked'],
-    posture: ['安全评分', 'Security score'],
+    posture: ['态势得分', 'Posture score'],
     yesterday: ['昨日 {n}', 'yesterday {n}'],
   },
   ranking: {

@@ -11,7 +11,7 @@ export default {
   },
   by_system: {
     title: ['按业务系统分布', 'By business system'],
-    total: ['共 {n} 条告警', '{n} alerts'],
+    total: ['共命中 {n} 次', '{n} matches'],
     none: ['未关联业务系统', 'No system'],
     rest: ['其他业务系统', 'Other systems'],
   },
