@@ -12,6 +12,7 @@ import (
 
 func levelsTable() *Table {
 	return &Table{
+		Caption: "各级告警",
 		Columns: []string{"时间", "危急", "低危", "合计"},
 		Rows:    [][]string{{"12-01", "1,000", "3,000", "4,000"}, {"12-02", "0", "2,000", "2,000"}},
 	}
@@ -54,6 +55,7 @@ func TestATableWithoutCountsIsNotPlotted(t *testing.T) {
 
 func TestPlotsAreInBothFormats(t *testing.T) {
 	ranking := &Table{
+		Caption: "告警类型",
 		Columns: []string{"类型", "告警", "占比"},
 		Rows:    [][]string{{attack, "3", "75%"}, {"扫描", "1", "25%"}},
 	}

@@ -26,8 +26,8 @@ func TestWorkloadsCountTheWaitToTheFirstAnswer(t *testing.T) {
 		must(o.Undo(ctx, chen, after(time.Minute, Decision{Verb: Take}, undone)))
 
 		want := map[identity.Site]Workload{
-			county:  {Groups: 3, Unassigned: 1, ActedOn: 2, WaitSeconds: 180},
-			sibling: {Groups: 1, Unassigned: 1},
+			county:  {Groups: 3, Unassigned: 1, Levels: [4]int{1, 2}, ActedOn: 2, WaitSeconds: 180},
+			sibling: {Groups: 1, Unassigned: 1, Levels: [4]int{0, 0, 1}},
 		}
 		if got := must(o.Workloads(ctx, "", from, time.Now())); !maps.Equal(got.Sites, want) || got.Partial {
 			t.Errorf("got %+v", got)
