@@ -92,7 +92,9 @@ onBeforeRouteUpdate(mayLeave)
 const typedHashtag = ref<string>()
 const selectedIndex = ref(0)
 const suggestions = computed(() =>
-  report.numbers.filter((n) => !n.former && typedHashtag.value !== undefined && n.name.includes(typedHashtag.value.slice(1))),
+  report.numbers.filter(
+    (n) => !n.former && typedHashtag.value !== undefined && n.name.includes(typedHashtag.value.slice(1)),
+  ),
 )
 let autosaveTimer = 0
 function onInput() {

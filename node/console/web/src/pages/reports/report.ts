@@ -28,7 +28,10 @@ export function drillDownLink(stats: Stats, measure?: string, row?: Schemas['Sta
   const scope = row?.scope ?? stats.scope
   // These two measures count vulnerabilities. "mended" is the API's state for a fixed one.
   if (measure === 'findings' || measure === 'fixed')
-    return { path: '/risk/weaknesses', query: { scope, q: unit?.name, state: measure === 'fixed' ? 'mended' : undefined } }
+    return {
+      path: '/risk/weaknesses',
+      query: { scope, q: unit?.name, state: measure === 'fixed' ? 'mended' : undefined },
+    }
   const query = { from: stats.period.from, to: stats.until, scope }
   if (measure === 'groups') return { path: '/alerts', query }
   if (measure === 'critical_groups') return { path: '/alerts', query: { ...query, severity: '1' } }

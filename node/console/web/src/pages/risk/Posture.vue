@@ -167,7 +167,9 @@ const columns = computed(() => [
         >
           {{ t(`posture.factor.${input.name}`) }}
           <OptionalLink class="number" :class="{ figure: input.count }" :to="assetsLink(input.name, input.count)">
-            {{ input.among ? `${formatCount(input.count)} / ${formatCount(input.among)}` : t('posture.not_applicable') }}
+            {{
+              input.among ? `${formatCount(input.count)} / ${formatCount(input.among)}` : t('posture.not_applicable')
+            }}
           </OptionalLink>
           <span class="note number">{{ t('posture.points', input) }}</span>
           <span class="number">{{ formatLostPoints(input) }}</span>
