@@ -92,6 +92,9 @@ type Config struct {
 	Locate func(netip.Addr) (place.Place, bool)
 	// Isolations returns the effect of each isolation at this site and below.
 	Isolations func() (map[blocking.Key]*blocking.Effect, error)
+	// MayShareHostNames reports whether the masking rules let host names leave the site. If it is nil, only the names
+	// in alerts do.
+	MayShareHostNames func() bool
 }
 
 // Service keeps the records of compromised hosts, and answers queries about them.

@@ -16,6 +16,7 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/enrich/enrichmod"
+	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
@@ -29,6 +30,7 @@ const maxBacklog = 2_000_000
 // Module implements module.Module.
 type Module struct {
 	*module.Host
+	masking  *maskingmod.Module
 	records  *recordsmod.Module
 	enrich   *enrichmod.Module
 	blocks   *blockingmod.Module
@@ -44,12 +46,14 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	records *recordsmod.Module, enrich *enrichmod.Module, blocks *blockingmod.Module, dispatch *dispatchmod.Module,
-	triage *triagemod.Module, cases *casesmod.Module, assets *assetsmod.Module,
+	masking *maskingmod.Module, records *recordsmod.Module, enrich *enrichmod.Module, blocks *blockingmod.Module,
+	dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module, assets *assetsmod.Module,
 ) *Module {
 	m := &Module{
-		records: records, enrich: enrich, blocks: blocks, dispatch: dispatch, triage: triage, cases: cases, assets: assets,
+		masking: masking, records: records, enrich: enrich, blocks: blocks, dispatch: dispatch, triage: triage,
+		cases: cases, assets: assets,
 	}
+	cases.Hooks.IdentifyHosts = m.IdentifyHosts
 	triage.Hooks.EachCompromised = func(visit func(identity.Site, netip.Addr, string)) error {
 		return m.Service.EachCompromised("", visit)
 	}
@@ -83,6 +87,8 @@ func (m *Module) open(h *module.Host) error {
 		EachOpenCase: m.eachOpenCase,
 		Locate:       m.locate,
 		Isolations:   m.blocks.Service.Isolations,
+
+		MayShareHostNames: m.mayShareHostNames,
 	})
 	if err != nil {
 		return err
