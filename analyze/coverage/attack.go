@@ -1,10 +1,15 @@
 package coverage
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"fengsui/analyze/builtin"
 )
+
+// AttackVersion is the version of the Enterprise matrix of MITRE ATT&CK that this package lists.
+const AttackVersion = "16"
 
 // Tactic is a column of the MITRE ATT&CK matrix.
 type Tactic struct {
@@ -39,8 +44,17 @@ type Technique struct {
 	Tactics []string
 }
 
-// LookupTechnique returns the technique with an ID, or the parent of a sub-technique such as T1003.001. It knows the
-// techniques of the built-in detections.
+// Techniques returns all techniques of the matrix, without sub-techniques, in the order of their IDs.
+func Techniques() []Technique {
+	var list []Technique
+	for _, id := range slices.Sorted(maps.Keys(techniques)) {
+		technique, _ := LookupTechnique(id)
+		list = append(list, technique)
+	}
+	return list
+}
+
+// LookupTechnique returns the technique with an ID, or the parent of a sub-technique such as T1003.001.
 func LookupTechnique(id string) (Technique, bool) {
 	id, _, _ = strings.Cut(id, ".")
 	t, ok := techniques[id]
@@ -53,12 +67,19 @@ var techniques = map[string]struct{ zh, en, tactics string }{
 	"T1005": {"收集本地数据", "Data from Local System", "collection"},
 	"T1006": {"直接访问卷", "Direct Volume Access", "defense-evasion"},
 	"T1007": {"系统服务发现", "System Service Discovery", "discovery"},
+	"T1008": {"备用信道", "Fallback Channels", "command-and-control"},
+	"T1010": {"应用窗口发现", "Application Window Discovery", "discovery"},
+	"T1011": {"经其他网络介质外泄", "Exfiltration Over Other Network Medium", "exfiltration"},
 	"T1012": {"查询注册表", "Query Registry", "discovery"},
 	"T1014": {"Rootkit", "Rootkit", "defense-evasion"},
 	"T1016": {"网络配置发现", "System Network Configuration Discovery", "discovery"},
 	"T1018": {"远程系统发现", "Remote System Discovery", "discovery"},
+	"T1020": {"自动外泄", "Automated Exfiltration", "exfiltration"},
 	"T1021": {"远程服务", "Remote Services", "lateral-movement"},
+	"T1025": {"收集移动介质数据", "Data from Removable Media", "collection"},
 	"T1027": {"混淆文件或信息", "Obfuscated Files or Information", "defense-evasion"},
+	"T1029": {"定时传输", "Scheduled Transfer", "exfiltration"},
+	"T1030": {"限制传输大小", "Data Transfer Size Limits", "exfiltration"},
 	"T1033": {"系统用户发现", "System Owner/User Discovery", "discovery"},
 	"T1036": {"伪装", "Masquerading", "defense-evasion"},
 	"T1037": {"启动或登录脚本", "Boot or Logon Initialization Scripts", "persistence privilege-escalation"},
@@ -69,6 +90,7 @@ var techniques = map[string]struct{ zh, en, tactics string }{
 	"T1047": {"WMI", "Windows Management Instrumentation", "execution"},
 	"T1048": {"经其他协议外泄", "Exfiltration Over Alternative Protocol", "exfiltration"},
 	"T1049": {"网络连接发现", "System Network Connections Discovery", "discovery"},
+	"T1052": {"经物理介质外泄", "Exfiltration Over Physical Medium", "exfiltration"},
 	"T1053": {"计划任务", "Scheduled Task/Job", "execution persistence privilege-escalation"},
 	"T1055": {"进程注入", "Process Injection", "defense-evasion privilege-escalation"},
 	"T1056": {"输入捕获", "Input Capture", "collection credential-access"},
@@ -78,6 +100,7 @@ var techniques = map[string]struct{ zh, en, tactics string }{
 	"T1069": {"权限组发现", "Permission Groups Discovery", "discovery"},
 	"T1070": {"清除痕迹", "Indicator Removal", "defense-evasion"},
 	"T1071": {"应用层协议", "Application Layer Protocol", "command-and-control"},
+	"T1072": {"软件部署工具", "Software Deployment Tools", "execution lateral-movement"},
 	"T1074": {"数据暂存", "Data Staged", "collection"},
 	"T1078": {"有效账户", "Valid Accounts", "initial-access persistence privilege-escalation defense-evasion"},
 	"T1080": {"污染共享内容", "Taint Shared Content", "lateral-movement"},
@@ -86,20 +109,27 @@ var techniques = map[string]struct{ zh, en, tactics string }{
 	"T1087": {"账户发现", "Account Discovery", "discovery"},
 	"T1090": {"代理", "Proxy", "command-and-control"},
 	"T1091": {"经移动介质传播", "Replication Through Removable Media", "initial-access lateral-movement"},
+	"T1092": {"经移动介质通信", "Communication Through Removable Media", "command-and-control"},
 	"T1095": {"非应用层协议", "Non-Application Layer Protocol", "command-and-control"},
 	"T1098": {"账户操纵", "Account Manipulation", "persistence privilege-escalation"},
 	"T1102": {"Web 服务", "Web Service", "command-and-control"},
+	"T1104": {"多级信道", "Multi-Stage Channels", "command-and-control"},
 	"T1105": {"传入工具", "Ingress Tool Transfer", "command-and-control"},
 	"T1106": {"原生 API", "Native API", "execution"},
 	"T1110": {"暴力破解", "Brute Force", "credential-access"},
+	"T1111": {"截获多因素认证", "Multi-Factor Authentication Interception", "credential-access"},
 	"T1112": {"修改注册表", "Modify Registry", "defense-evasion"},
 	"T1113": {"屏幕截图", "Screen Capture", "collection"},
 	"T1114": {"收集电子邮件", "Email Collection", "collection"},
 	"T1115": {"剪贴板数据", "Clipboard Data", "collection"},
 	"T1119": {"自动收集", "Automated Collection", "collection"},
+	"T1120": {"外设发现", "Peripheral Device Discovery", "discovery"},
 	"T1123": {"音频捕获", "Audio Capture", "collection"},
+	"T1124": {"系统时间发现", "System Time Discovery", "discovery"},
+	"T1125": {"视频捕获", "Video Capture", "collection"},
 	"T1127": {"借助开发工具执行", "Trusted Developer Utilities Proxy Execution", "defense-evasion"},
 	"T1129": {"共享模块", "Shared Modules", "execution"},
+	"T1132": {"数据编码", "Data Encoding", "command-and-control"},
 	"T1133": {"外部远程服务", "External Remote Services", "initial-access persistence"},
 	"T1134": {"访问令牌操纵", "Access Token Manipulation", "defense-evasion privilege-escalation"},
 	"T1135": {"网络共享发现", "Network Share Discovery", "discovery"},
@@ -107,22 +137,32 @@ var techniques = map[string]struct{ zh, en, tactics string }{
 	"T1137": {"Office 启动项", "Office Application Startup", "persistence"},
 	"T1140": {"解码文件或信息", "Deobfuscate/Decode Files or Information", "defense-evasion"},
 	"T1176": {"浏览器扩展", "Browser Extensions", "persistence"},
+	"T1185": {"劫持浏览器会话", "Browser Session Hijacking", "collection"},
 	"T1187": {"强制认证", "Forced Authentication", "credential-access"},
 	"T1189": {"网页挂马", "Drive-by Compromise", "initial-access"},
 	"T1190": {"利用对外应用的漏洞", "Exploit Public-Facing Application", "initial-access"},
+	"T1195": {"供应链攻击", "Supply Chain Compromise", "initial-access"},
 	"T1197": {"BITS 任务", "BITS Jobs", "defense-evasion persistence"},
+	"T1199": {"利用信任关系", "Trusted Relationship", "initial-access"},
+	"T1200": {"私接硬件", "Hardware Additions", "initial-access"},
 	"T1201": {"口令策略发现", "Password Policy Discovery", "discovery"},
 	"T1202": {"间接执行命令", "Indirect Command Execution", "defense-evasion"},
 	"T1203": {"利用客户端漏洞执行", "Exploitation for Client Execution", "execution"},
 	"T1204": {"用户执行", "User Execution", "execution"},
+	"T1205": {"流量信号触发", "Traffic Signaling", "defense-evasion persistence command-and-control"},
 	"T1207": {"伪造域控制器", "Rogue Domain Controller", "defense-evasion"},
 	"T1210": {"利用远程服务漏洞", "Exploitation of Remote Services", "lateral-movement"},
+	"T1211": {"利用漏洞规避防御", "Exploitation for Defense Evasion", "defense-evasion"},
+	"T1212": {"利用漏洞获取凭据", "Exploitation for Credential Access", "credential-access"},
 	"T1213": {"收集信息库数据", "Data from Information Repositories", "collection"},
 	"T1216": {"借助系统脚本执行", "System Script Proxy Execution", "defense-evasion"},
+	"T1217": {"浏览器信息发现", "Browser Information Discovery", "discovery"},
 	"T1218": {"借助系统程序执行", "System Binary Proxy Execution", "defense-evasion"},
 	"T1219": {"远程控制软件", "Remote Access Software", "command-and-control"},
 	"T1220": {"XSL 脚本处理", "XSL Script Processing", "defense-evasion"},
+	"T1221": {"模板注入", "Template Injection", "defense-evasion"},
 	"T1222": {"修改文件和目录权限", "File and Directory Permissions Modification", "defense-evasion"},
+	"T1480": {"限定执行环境", "Execution Guardrails", "defense-evasion"},
 	"T1482": {"域信任发现", "Domain Trust Discovery", "discovery"},
 	"T1484": {"修改域策略", "Domain or Tenant Policy Modification", "defense-evasion privilege-escalation"},
 	"T1485": {"数据销毁", "Data Destruction", "impact"},
@@ -130,12 +170,25 @@ var techniques = map[string]struct{ zh, en, tactics string }{
 	"T1489": {"停止服务", "Service Stop", "impact"},
 	"T1490": {"阻止系统恢复", "Inhibit System Recovery", "impact"},
 	"T1491": {"页面篡改", "Defacement", "impact"},
+	"T1495": {"破坏固件", "Firmware Corruption", "impact"},
 	"T1496": {"资源劫持", "Resource Hijacking", "impact"},
+	"T1497": {"规避虚拟机和沙箱", "Virtualization/Sandbox Evasion", "defense-evasion discovery"},
 	"T1498": {"网络拒绝服务", "Network Denial of Service", "impact"},
+	"T1499": {"端点拒绝服务", "Endpoint Denial of Service", "impact"},
 	"T1505": {"服务器软件组件", "Server Software Component", "persistence"},
 	"T1518": {"软件发现", "Software Discovery", "discovery"},
+	"T1525": {"植入内部镜像", "Implant Internal Image", "persistence"},
+	"T1526": {"云服务发现", "Cloud Service Discovery", "discovery"},
+	"T1528": {"窃取应用访问令牌", "Steal Application Access Token", "credential-access"},
+	"T1529": {"关机或重启", "System Shutdown/Reboot", "impact"},
+	"T1530": {"收集云存储数据", "Data from Cloud Storage", "collection"},
 	"T1531": {"剥夺账户访问", "Account Access Removal", "impact"},
+	"T1534": {"内部鱼叉式钓鱼", "Internal Spearphishing", "lateral-movement"},
+	"T1535": {"利用闲置的云区域", "Unused/Unsupported Cloud Regions", "defense-evasion"},
+	"T1537": {"转移数据到云账户", "Transfer Data to Cloud Account", "exfiltration"},
+	"T1538": {"云服务控制台", "Cloud Service Dashboard", "discovery"},
 	"T1539": {"窃取会话 Cookie", "Steal Web Session Cookie", "credential-access"},
+	"T1542": {"系统启动前执行", "Pre-OS Boot", "defense-evasion persistence"},
 	"T1543": {"创建或修改系统进程", "Create or Modify System Process", "persistence privilege-escalation"},
 	"T1546": {"事件触发执行", "Event Triggered Execution", "persistence privilege-escalation"},
 	"T1547": {"启动或登录时自动运行", "Boot or Logon Autostart Execution", "persistence privilege-escalation"},
@@ -164,14 +217,52 @@ var techniques = map[string]struct{ zh, en, tactics string }{
 	"T1572": {"协议隧道", "Protocol Tunneling", "command-and-control"},
 	"T1573": {"加密信道", "Encrypted Channel", "command-and-control"},
 	"T1574": {"劫持执行流", "Hijack Execution Flow", "persistence privilege-escalation defense-evasion"},
+	"T1578": {"修改云计算设施", "Modify Cloud Compute Infrastructure", "defense-evasion"},
+	"T1580": {"云基础设施发现", "Cloud Infrastructure Discovery", "discovery"},
+	"T1583": {"获取基础设施", "Acquire Infrastructure", "resource-development"},
 	"T1584": {"控制基础设施", "Compromise Infrastructure", "resource-development"},
+	"T1585": {"注册账户", "Establish Accounts", "resource-development"},
+	"T1586": {"盗用账户", "Compromise Accounts", "resource-development"},
+	"T1587": {"开发攻击能力", "Develop Capabilities", "resource-development"},
+	"T1588": {"获取攻击能力", "Obtain Capabilities", "resource-development"},
+	"T1589": {"收集目标身份信息", "Gather Victim Identity Information", "reconnaissance"},
 	"T1590": {"收集目标网络信息", "Gather Victim Network Information", "reconnaissance"},
+	"T1591": {"收集目标组织信息", "Gather Victim Org Information", "reconnaissance"},
 	"T1592": {"收集目标主机信息", "Gather Victim Host Information", "reconnaissance"},
+	"T1593": {"搜索公开网站", "Search Open Websites/Domains", "reconnaissance"},
+	"T1594": {"搜索目标的网站", "Search Victim-Owned Websites", "reconnaissance"},
 	"T1595": {"主动扫描", "Active Scanning", "reconnaissance"},
+	"T1596": {"搜索公开技术库", "Search Open Technical Databases", "reconnaissance"},
+	"T1597": {"搜索非公开来源", "Search Closed Sources", "reconnaissance"},
+	"T1598": {"钓鱼套取信息", "Phishing for Information", "reconnaissance"},
+	"T1599": {"打通网络边界", "Network Boundary Bridging", "defense-evasion"},
+	"T1600": {"削弱加密", "Weaken Encryption", "defense-evasion"},
+	"T1601": {"修改系统镜像", "Modify System Image", "defense-evasion"},
+	"T1602": {"收集配置库数据", "Data from Configuration Repository", "collection"},
 	"T1606": {"伪造 Web 凭据", "Forge Web Credentials", "credential-access"},
+	"T1608": {"预置攻击能力", "Stage Capabilities", "resource-development"},
+	"T1609": {"容器管理命令", "Container Administration Command", "execution"},
 	"T1610": {"部署容器", "Deploy Container", "execution defense-evasion"},
 	"T1611": {"容器逃逸", "Escape to Host", "privilege-escalation"},
+	"T1612": {"在主机上构建镜像", "Build Image on Host", "defense-evasion"},
+	"T1613": {"容器和资源发现", "Container and Resource Discovery", "discovery"},
+	"T1614": {"系统位置发现", "System Location Discovery", "discovery"},
 	"T1615": {"组策略发现", "Group Policy Discovery", "discovery"},
+	"T1619": {"云存储对象发现", "Cloud Storage Object Discovery", "discovery"},
 	"T1620": {"反射加载代码", "Reflective Code Loading", "defense-evasion"},
+	"T1621": {"多因素认证轰炸", "Multi-Factor Authentication Request Generation", "credential-access"},
+	"T1622": {"规避调试器", "Debugger Evasion", "defense-evasion discovery"},
+	"T1647": {"修改 Plist 文件", "Plist File Modification", "defense-evasion"},
+	"T1648": {"无服务器执行", "Serverless Execution", "execution"},
 	"T1649": {"窃取或伪造证书", "Steal or Forge Authentication Certificates", "credential-access"},
+	"T1650": {"购买访问权限", "Acquire Access", "resource-development"},
+	"T1651": {"云管理命令", "Cloud Administration Command", "execution"},
+	"T1652": {"设备驱动发现", "Device Driver Discovery", "discovery"},
+	"T1653": {"电源设置", "Power Settings", "persistence"},
+	"T1654": {"日志枚举", "Log Enumeration", "discovery"},
+	"T1656": {"冒充身份", "Impersonation", "defense-evasion"},
+	"T1657": {"窃取资金", "Financial Theft", "impact"},
+	"T1659": {"内容注入", "Content Injection", "initial-access command-and-control"},
+	"T1665": {"隐藏基础设施", "Hide Infrastructure", "command-and-control"},
+	"T1666": {"修改云资源层级", "Modify Cloud Resource Hierarchy", "defense-evasion"},
 }

@@ -1,7 +1,6 @@
 package logcoverage
 
 import (
-	"maps"
 	"slices"
 
 	"fengsui/analyze/coverage"
@@ -12,6 +11,8 @@ import (
 type AttackMatrix struct {
 	Tactics    []AttackTactic    `json:"tactics" doc:"in the order of the matrix"`
 	Techniques []AttackTechnique `json:"techniques" doc:"those of the built-in detections that are on"`
+	Undetected []AttackTechnique `json:"undetected" doc:"the rest of the Enterprise matrix"`
+	Version    string            `json:"version" doc:"of ATT&CK"`
 	Hosts      int               `json:"hosts" doc:"that have sent logs in the last 30 days"`
 	Traffic    bool              `json:"traffic" doc:"a node of the site has captured packets in the last hour"`
 }
@@ -45,7 +46,12 @@ func (s *Service) Matrix() (AttackMatrix, error) {
 	if err != nil {
 		return AttackMatrix{}, err
 	}
-	matrix := AttackMatrix{Techniques: []AttackTechnique{}, Traffic: hasTraffic}
+	matrix := AttackMatrix{
+		Techniques: []AttackTechnique{},
+		Undetected: []AttackTechnique{},
+		Version:    coverage.AttackVersion,
+		Traffic:    hasTraffic,
+	}
 	for _, t := range coverage.Tactics() {
 		matrix.Tactics = append(matrix.Tactics, AttackTactic{ID: t.ID, Name: api.Wording(t.Name)})
 	}
@@ -57,16 +63,24 @@ func (s *Service) Matrix() (AttackMatrix, error) {
 		matrix.Hosts++
 	}
 	byTechnique := groupByTechnique(detections)
-	for _, id := range slices.Sorted(maps.Keys(byTechnique)) {
-		technique, _ := coverage.LookupTechnique(id)
-		out := AttackTechnique{ID: id, Name: api.Wording(technique.Name), Tactics: technique.Tactics}
-		for _, d := range byTechnique[id] {
+	for _, technique := range coverage.Techniques() {
+		out := AttackTechnique{
+			ID:         technique.ID,
+			Name:       api.Wording(technique.Name),
+			Tactics:    technique.Tactics,
+			Detections: []DetectionCoverage{},
+		}
+		for _, d := range byTechnique[technique.ID] {
 			// d.need describes the logs or the traffic that the detection requires.
 			out.Traffic = out.Traffic || hasTraffic && d.need.Traffic
 			out.Detections = append(out.Detections, d.describe(d.need.Kinds()))
 		}
-		out.countHosts(byTechnique[id], hostsBySupply)
-		matrix.Techniques = append(matrix.Techniques, out)
+		out.countHosts(byTechnique[technique.ID], hostsBySupply)
+		if len(out.Detections) == 0 {
+			matrix.Undetected = append(matrix.Undetected, out)
+		} else {
+			matrix.Techniques = append(matrix.Techniques, out)
+		}
 	}
 	return matrix, nil
 }

@@ -184,6 +184,38 @@ func TestTheMatrixFollowsTheData(t *testing.T) {
 	want("T1595", "none", false)
 }
 
+func TestTheMatrixListsEveryTechniqueOnce(t *testing.T) {
+	matrix, err := startNode(t, "n1", lwwstoretest.New(t, site)).Matrix()
+	if err != nil {
+		t.Fatal(err)
+	}
+	counts := map[string]int{}
+	all := slices.Concat(matrix.Techniques, matrix.Undetected)
+	for _, technique := range all {
+		for _, tactic := range technique.Tactics {
+			counts[tactic]++
+		}
+	}
+	var got []int
+	for _, tactic := range matrix.Tactics {
+		got = append(got, counts[tactic.ID])
+	}
+	// These are the lengths of the columns in version 16 of the Enterprise matrix.
+	want := []int{10, 8, 10, 14, 20, 14, 44, 17, 32, 9, 17, 18, 9, 14}
+	if len(all) != 203 || !slices.Equal(got, want) {
+		t.Errorf("got %d techniques in columns of %v, want 203 in %v", len(all), got, want)
+	}
+	// Buying access happens outside the monitored network.
+	if !slices.ContainsFunc(matrix.Undetected, func(t AttackTechnique) bool { return t.ID == "T1650" }) {
+		t.Error("T1650 has a detection, want it among the undetected techniques")
+	}
+	for _, technique := range matrix.Techniques {
+		if len(technique.Detections) == 0 {
+			t.Errorf("%s has no detection, want it among the undetected techniques", technique.ID)
+		}
+	}
+}
+
 func TestAKnownHostCostsNoAllocation(t *testing.T) {
 	observer := startNode(t, "n1", lwwstoretest.New(t, site)).NewObserver()
 	e := commandEvent("PC1.corp.example")

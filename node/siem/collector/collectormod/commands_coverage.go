@@ -110,6 +110,8 @@ the necessary logs arrive, and whether it can be detected in the traffic that th
 }
 
 func printAttackMatrix(f *command.Flags, matrix *logcoverage.AttackMatrix) error {
+	defer f.Notef("%d of the %d techniques of ATT&CK have a built-in detection\n", len(matrix.Techniques),
+		len(matrix.Techniques)+len(matrix.Undetected))
 	table := terminal.NewTable("tactic", "id", "hosts", "unconfirmed", "traffic", "technique…")
 	for _, tactic := range matrix.Tactics {
 		for _, t := range matrix.Techniques {

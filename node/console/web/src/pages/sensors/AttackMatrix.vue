@@ -4,7 +4,6 @@ import { useI18n } from 'vue-i18n'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
-import EmptyState from '../../parts/EmptyState.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import PageSummary from '../../parts/PageSummary.vue'
 import TableToggle from '../../parts/TableToggle.vue'
@@ -15,7 +14,7 @@ import { localizedWording } from '../../words/wording'
 type Technique = Schemas['AttackTechnique']
 
 /**
- * The techniques of ATT&CK that this site can detect with the data that it gets.
+ * The whole Enterprise matrix of ATT&CK, and which of its techniques this site can detect with the data that it gets.
  *
  * A technique's `hosts` counts the hosts whose platform has a detection for it, and `covered` those on which a
  * detection works. `reach` says on which hosts it can be detected: 'all', 'some', 'none', or 'unconfirmed' if that
@@ -25,11 +24,26 @@ const { t } = useI18n()
 const table = useParam('table')
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/coverage/attack', o)), { every: 30_000 })
 
-const techniques = computed(() => data.value?.techniques ?? [])
+/** How well a technique is covered, from best to worst. 'partly' means that only some of the hosts send its data. */
+const grades = ['fully', 'partly', 'no_data', 'no_detection'] as const
+function gradeOf(x: Technique): (typeof grades)[number] {
+  if (!x.detections.length) return 'no_detection'
+  if (x.reach === 'some') return 'partly'
+  return isDetectable(x) ? 'fully' : 'no_data'
+}
+const techniques = computed(() =>
+  [...(data.value?.techniques ?? []), ...(data.value?.undetected ?? [])].sort(
+    (a, b) => grades.indexOf(gradeOf(a)) - grades.indexOf(gradeOf(b)),
+  ),
+)
+const countsByGrade = computed(() =>
+  Object.fromEntries(grades.map((grade) => [grade, techniques.value.filter((x) => gradeOf(x) === grade).length])),
+)
 const tactics = computed(() =>
-  (data.value?.tactics ?? [])
-    .map((tactic) => ({ ...tactic, techniques: techniques.value.filter((x) => x.tactics.includes(tactic.id)) }))
-    .filter((tactic) => tactic.techniques.length),
+  (data.value?.tactics ?? []).map((tactic) => ({
+    ...tactic,
+    techniques: techniques.value.filter((x) => x.tactics.includes(tactic.id)),
+  })),
 )
 const isDetectable = (x: Technique) => x.covered > 0 || x.traffic
 const summary = computed(() =>
@@ -39,7 +53,11 @@ const columns = computed(() =>
   ['technique', 'tactics', 'hosts', 'traffic', 'detections'].map((h) => t(`attack_matrix.column.${h}`)),
 )
 
-const formatReach = (x: Technique) => t(`attack_matrix.reach.${x.reach}`, { covered: x.covered, hosts: x.hosts })
+function formatReach(x: Technique) {
+  if (!x.detections.length) return t('attack_matrix.no_detection')
+  if (x.covered) return t('attack_matrix.hosts_with_data', { covered: x.covered, hosts: x.hosts })
+  return t(x.reach === 'unconfirmed' ? 'attack_matrix.unconfirmed' : 'attack_matrix.no_data')
+}
 const formatTactics = (x: Technique) =>
   formatNames(
     tactics.value.filter((tactic) => x.tactics.includes(tactic.id)).map((tactic) => localizedWording(tactic.name)),
@@ -52,8 +70,9 @@ function formatSources(x: Technique) {
   const traffic = t('attack_matrix.column.traffic')
   return x.covered ? `${formatReach(x)} · ${traffic}` : traffic
 }
-/** Returns the CSS class that colours a technique: 'warn' if partly covered, 'bad' if undetectable, else neutral. */
+/** Returns the CSS class that colours a technique: 'warn' if partly covered, 'bad' if its data is missing. */
 function toneOf(x: Technique) {
+  if (!x.detections.length) return 'second'
   if (x.reach === 'some') return 'warn'
   return isDetectable(x) || x.reach === 'unconfirmed' ? 'second' : 'bad'
 }
@@ -61,10 +80,10 @@ function toneOf(x: Technique) {
 
 <template>
   <ErrorMessage :text="error" />
-  <EmptyState v-if="data && !techniques.length" :title="t('attack_matrix.none')" />
-  <template v-else-if="data">
+  <template v-if="data">
     <PageSummary :text="summary">
-      {{ t('attack_matrix.limits', { hosts: formatCount(data.hosts) }) }}
+      {{ t('attack_matrix.gaps', countsByGrade) }}
+      {{ t('attack_matrix.limits', { hosts: formatCount(data.hosts), version: data.version }) }}
       {{ data.traffic ? '' : t('attack_matrix.no_traffic') }}
       <TableToggle />
     </PageSummary>
@@ -78,13 +97,19 @@ function toneOf(x: Technique) {
       <td class="second">{{ x.traffic ? t('attack_matrix.in_traffic') : '—' }}</td>
       <td class="second wrap">{{ formatDetections(x) }}</td>
     </DataTable>
-    <div v-else class="tactics" tabindex="0" role="group" :aria-label="t('sensors.view.attack')">
+    <div v-else class="tactics" role="group" :aria-label="t('sensors.view.attack')">
       <div v-for="tactic in tactics" :key="tactic.id">
         <h3>
           {{ localizedWording(tactic.name) }}
           <span class="note">{{ tactic.techniques.filter(isDetectable).length }}/{{ tactic.techniques.length }}</span>
         </h3>
-        <div v-for="x in tactic.techniques" :key="x.id" class="technique" :title="`${x.id} ${formatDetections(x)}`">
+        <div
+          v-for="x in tactic.techniques"
+          :key="x.id"
+          class="technique"
+          :class="gradeOf(x)"
+          :title="`${x.id} ${formatDetections(x)}`"
+        >
           <p>{{ localizedWording(x.name) }}</p>
           <p :class="toneOf(x)">{{ formatSources(x) }}</p>
         </div>
@@ -96,9 +121,10 @@ function toneOf(x: Technique) {
 <style scoped>
 .tactics {
   display: grid;
-  grid-auto-columns: minmax(94px, 1fr);
-  grid-auto-flow: column;
-  overflow-x: auto;
+  /* All 14 columns fit side by side at 1366 px. On a narrower screen they wrap. */
+  grid-template-columns: repeat(auto-fit, minmax(86px, 1fr));
+  gap: 16px 0;
+  border-top: 1px solid var(--line);
   font-size: 12px;
 }
 .tactics > div + div {
@@ -106,9 +132,13 @@ function toneOf(x: Technique) {
 }
 h3,
 .technique {
-  padding: 6px 8px;
+  padding: 6px;
   border-bottom: 1px solid var(--line);
   overflow-wrap: anywhere;
+}
+.no_detection {
+  background: var(--sunken);
+  color: var(--ink2);
 }
 h3 {
   min-height: 64px;

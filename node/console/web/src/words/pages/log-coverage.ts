@@ -51,15 +51,18 @@ export default {
   },
   attack_matrix: {
     summary: [
-      '按现有数据，可检测 {total} 项攻击技术中的 {n} 项',
-      'With the data that arrives, {n} of {total} techniques can be detected',
+      'ATT&CK 的 {total} 项攻击技术中，按现有数据可检测 {n} 项',
+      'With the data that arrives, {n} of the {total} techniques of ATT&CK can be detected',
+    ],
+    gaps: [
+      '其中 {partly} 项只有部分主机发送所需日志。另有 {no_data} 项缺少数据，{no_detection} 项没有启用的内置检测。',
+      'For {partly} of them, only some hosts send the logs. Another {no_data} lack data, and {no_detection} have no built-in detection that is on.',
     ],
     limits: [
-      '依据已启用的内置检测和 {hosts} 台主机的日志。可检测不代表能发现该技术的所有手法。',
-      'Based on the built-in detections that are on, and the hosts that send logs ({hosts}). Not every form of a technique is detected.',
+      '按企业矩阵第 {version} 版和 {hosts} 台主机的日志统计，不含导入的规则。可检测不代表能发现该技术的所有手法。',
+      'Based on version {version} of the Enterprise matrix and the hosts that send logs ({hosts}), without imported rules. Not every form of a technique is detected.',
     ],
     no_traffic: ['本站点目前没有采集流量。', 'This site captures no traffic now.'],
-    none: ['没有已启用的内置检测', 'No built-in detection is on'],
     column: {
       technique: ['攻击技术', 'Technique'],
       tactics: ['战术', 'Tactics'],
@@ -67,12 +70,10 @@ export default {
       traffic: ['流量', 'Traffic'],
       detections: ['检测项', 'Detections'],
     },
-    reach: {
-      all: ['全部适用主机', 'All relevant hosts'],
-      some: ['{covered}/{hosts} 台主机', '{covered} of {hosts} hosts'],
-      unconfirmed: ['待确认', 'Unconfirmed'],
-      none: ['无数据', 'No data'],
-    },
+    hosts_with_data: ['{covered}/{hosts} 台主机', '{covered} of {hosts} hosts'],
+    unconfirmed: ['待确认', 'Unconfirmed'],
+    no_data: ['无数据', 'No data'],
+    no_detection: ['无检测', 'No detection'],
     in_traffic: ['可检测', 'Detectable'],
   },
 } satisfies Words
