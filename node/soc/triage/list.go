@@ -74,6 +74,8 @@ type Filter struct {
 	Source   string `query:"source" maxLength:"64" doc:"address or network of the source"`
 	Target   string `query:"target" maxLength:"64" doc:"likewise of the target"`
 	System   string `query:"system" maxLength:"256" doc:"the business system concerned, as the directory has it now; - for none"`
+
+	RoundBars bool `query:"round_bars" doc:"bars of a round length, such as 30 minutes, cut at round times in Beijing"`
 }
 
 // SortBy is a field by which groups or buckets can be sorted. A bucket aggregates the groups of one rule, attacker,
@@ -143,9 +145,8 @@ type Bar struct {
 }
 
 const (
-	histogramBars = 60
-	talliesMax    = 200
-	spanMax       = 10 * 366 * day
+	talliesMax = 200
+	spanMax    = 10 * 366 * day
 )
 
 // List returns a page of the groups that match a filter for the user me, newest first.
@@ -206,14 +207,9 @@ func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now ti
 		}
 		groups = correlated.groupsInSameAttack(f.Attack)
 	}
-	span := out.To.Sub(out.From)
-	step := max(span/histogramBars, time.Second)
-	// Create one bar for each step of the period, rounding up.
-	for i := range min(histogramBars, (span+step-1)/step) {
-		out.Bars = append(out.Bars, Bar{At: out.From.Add(i * step)})
-	}
+	start, step := out.createBars(f.RoundBars)
 	// filterGroups also counts the facets, and calls the function to add groups to the histogram.
-	rows, err := svc.filterGroups(matcher, groups, now, func(g *Group) { out.addToHistogram(g, step) })
+	rows, err := svc.filterGroups(matcher, groups, now, func(g *Group) { out.addToHistogram(g, start, step) })
 	out.Total, out.Facets = len(rows), matcher.facets.tallies()
 	return rows, out, err
 }
@@ -301,23 +297,6 @@ func (svc *Service) groupsInPeriod(
 	return slices.DeleteFunc(groups, func(g *Group) bool {
 		return !g.hasAlertsIn(out.From, f.To) || !f.Scope.Covers(svc.cfg.Log.Tree, g.Origin)
 	}), out, err
-}
-
-// addToHistogram counts a group once in each bar in which it had alerts.
-func (l *Listing) addToHistogram(g *Group, step time.Duration) {
-	lastBar := -1
-	from := l.From.UnixNano()
-	to := l.To.UnixNano()
-	for alertTime := range g.alertTimes {
-		if alertTime < from || alertTime > to {
-			continue
-		}
-		// The times come in ascending order, so comparing with lastBar counts each bar once.
-		if bar := min(int((alertTime-from)/int64(step)), len(l.Bars)-1); bar > lastBar {
-			l.Bars[bar].Levels[g.Level-1]++
-			lastBar = bar
-		}
-	}
 }
 
 // hasAlertsIn reports whether a group has alerts in a period. If to is zero, the period has no end, and an older alert
