@@ -15,6 +15,7 @@ import (
 	"fengsui/node/feature/handback/handbackmod"
 	"fengsui/node/feature/honeypot/honeypotmod"
 	"fengsui/node/feature/hosts/hostsmod"
+	"fengsui/node/feature/inuse/inusemod"
 	"fengsui/node/feature/platformdata/platformdatamod"
 	"fengsui/node/feature/remotemgmt/remotemgmtmod"
 	"fengsui/node/feature/response/responsemod"
@@ -88,7 +89,7 @@ func assemble(opt Options) *Node {
 	enrichment := addModule(n, enrichmod.New())
 	n.events = addModule(n, eventsmod.New(n.mesh, masking, n.records))
 	n.detection = addModule(n, detectionmod.New(n.mesh, n.tree, n.policy, n.settings, enrichment))
-	addModule(n, relaysmod.New(enrichment, n.detection))
+	relays := addModule(n, relaysmod.New(enrichment, n.detection))
 	n.sensor = addModule(n, sensormod.New(n.tree, n.policy, masking, n.settings, enrichment, n.events, n.detection))
 	n.collector = addModule(n,
 		collectormod.New(n.mesh, n.policy, masking, n.settings, enrichment, n.events, n.detection, n.sensor))
@@ -116,26 +117,26 @@ func assemble(opt Options) *Node {
 	assets := addModule(n, assetsmod.New(n.policy, enrichment, n.events, n.detection, search, dispatch, triage, cases))
 	assets.FillOnboarding(n.collector.ListLiveSenders)
 	n.detection.CountIntelWith(func() int { return intel.Service.CountInForce() })
-	compromised := addModule(n, compromisemod.New(n.records, enrichment, dispatch, triage, cases, assets))
+	compromised := addModule(n, compromisemod.New(n.tree, n.records, enrichment, dispatch, triage, cases, assets))
 	vulns := addModule(n,
 		vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets, compromised))
 	// The report module is created earlier, so it receives these dependencies through hooks.
 	reports.Hooks.CompromisedHosts = compromised.HostsInPeriod
 	reports.Hooks.Locate = compromised.PlaceOf
 	reports.Hooks.Risk = vulns
-	addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
+	clouds := addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
 	websites := addModule(n, websitemod.New(n.tree, n.policy, enrichment, n.sensor, intel, vulns))
 	cases.MeasureFactsWith(websites.MeasureFacts)
 	fileScan := addModule(n, filescanmod.New(n.policy, n.sensor))
 	dataSecurity := addModule(n, datasecmod.New(n.policy, n.detection, triage, assets, vulns))
-	addModule(n, appauditmod.New(n.policy, masking, n.records, n.detection, search, dispatch, cases, assets,
+	business := addModule(n, appauditmod.New(n.policy, masking, n.records, n.detection, search, dispatch, cases, assets,
 		dataSecurity))
 	addModule(n, agentmod.New())
 	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, fileScan, compromised))
 	devices := addModule(n, responsemod.New(n.tree, n.policy, n.records, n.detection, dispatch, triage, cases, hosts,
 		assets))
 	reports.Hooks.BlocksOnDevices = devices.BlocksOnDevices
-	addModule(n, honeypotmod.New(n.mesh, dispatch, cases))
+	honeypots := addModule(n, honeypotmod.New(n.mesh, dispatch, cases))
 	platformData := addModule(n, platformdatamod.New(masking, cases, reports, intel, vulns))
 	addModule(n, upstreammod.New(n.policy, n.records, search, cases, platformData))
 	// This module recovers lost data from the parent site, and returns such data to child sites.
@@ -146,6 +147,10 @@ func assemble(opt Options) *Node {
 			n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))
 	remote.Hooks.Diagnose = n.doctor.Diagnose
 	addModule(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
+	addModule(n, inusemod.New(inusemod.Sources{
+		Tree: n.tree, Relays: relays, Cases: cases, Intel: intel, Assets: assets, Vulns: vulns, Clouds: clouds,
+		Websites: websites, Files: fileScan, Data: dataSecurity, Business: business, Hosts: hosts, Honeypots: honeypots,
+	}))
 	return n
 }
 

@@ -151,6 +151,17 @@ func (svc *Service) listImportantAssets(site identity.Site, view *directory.View
 	return list
 }
 
+// HasImportantAssets reports whether the directory of this site or of one below has an important asset.
+func (svc *Service) HasImportantAssets() (bool, error) {
+	views, err := svc.cfg.Directory.Views()
+	for _, view := range views {
+		if slices.ContainsFunc(view.Assets, isImportant) {
+			return true, nil
+		}
+	}
+	return false, err
+}
+
 func isImportant(a *directory.Asset) bool {
 	return a != nil && (a.CII || a.Importance == directory.Important || a.Importance == directory.EspeciallyImportant)
 }

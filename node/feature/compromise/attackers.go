@@ -54,6 +54,8 @@ type AttackerList struct {
 	Blocked   int            `json:"blocked"`
 	Origins   map[string]int `json:"origins" doc:"the number of attackers of each origin"`
 	Partial   time.Time      `json:"partial,omitzero" doc:"attackers before this time may be missing"`
+
+	CanLocate bool `json:"can_locate" doc:"this node has a geolocation table (places_file)"`
 }
 
 // AttackerStory is the summary and timeline of one outside address over the last seven days.
@@ -140,7 +142,7 @@ func (svc *Service) Attackers(ctx context.Context, filter RecentFilter) (Attacke
 	for _, g := range groups {
 		byAddress[g.Attacker] = append(byAddress[g.Attacker], g)
 	}
-	out := AttackerList{Origins: map[string]int{}, Partial: partial}
+	out := AttackerList{Origins: map[string]int{}, Partial: partial, CanLocate: svc.cfg.CanLocate}
 	all := make([]*Attacker, 0, len(byAddress))
 	for _, attackerGroups := range byAddress {
 		attacker := svc.describeAttacker(attackerGroups)

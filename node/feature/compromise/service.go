@@ -88,6 +88,10 @@ type Config struct {
 	EachOpenCase func(ctx context.Context, visit func(*cases.Row)) error
 	// Locate returns the location of a public address.
 	Locate func(netip.Addr) (place.Place, bool)
+	// CanLocate is false if the node has no geolocation table, so that Locate finds nothing.
+	CanLocate bool
+	// Sites returns the codes of the sites that exist below this one.
+	Sites func() (map[identity.Site]bool, error)
 }
 
 // Service keeps the records of compromised hosts, and answers queries about them.

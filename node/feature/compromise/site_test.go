@@ -84,6 +84,7 @@ func newTestSite(t *testing.T, site identity.Site) *testSite {
 		Directories:  func() (directories, error) { return nil, nil },
 		EachOpenCase: func(context.Context, func(*cases.Row)) error { return nil },
 		Locate:       func(netip.Addr) (place.Place, bool) { return place.Place{}, false },
+		Sites:        func() (map[identity.Site]bool, error) { return nil, nil },
 	}))
 	s.follower = s.newFollower()
 	return s

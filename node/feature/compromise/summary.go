@@ -111,6 +111,10 @@ func (svc *Service) Summarize(scope triage.Scope) (HostSummary, error) {
 	if err != nil {
 		return HostSummary{}, err
 	}
+	sites, err := svc.cfg.Sites()
+	if err != nil {
+		return HostSummary{}, err
+	}
 	now := time.Now()
 	var out HostSummary
 	err = svc.read(func(ix *index) {
@@ -129,7 +133,7 @@ func (svc *Service) Summarize(scope triage.Scope) (HostSummary, error) {
 			return cmp.Or(b.verdict.first.Compare(a.verdict.first), cmp.Compare(a.id(), b.id()))
 		})
 		out.Kinds = countKinds(serious)
-		out.Regions = svc.countRegions(scope, hosts, now)
+		out.Regions = svc.countRegions(scope, sites, hosts, now)
 		out.Units = countUnits(hosts, views, now)
 		out.Campaigns = findCampaigns(serious)
 		out.Days = countDays(serious, now)
@@ -161,7 +165,9 @@ func countKinds(hosts []*host) []ThreatCount {
 	return list
 }
 
-func (svc *Service) countRegions(scope triage.Scope, hosts []*host, now time.Time) []RegionHosts {
+func (svc *Service) countRegions(
+	scope triage.Scope, sites map[identity.Site]bool, hosts []*host, now time.Time,
+) []RegionHosts {
 	top, _ := scope.Site()
 	top = cmp.Or(top, svc.cfg.Site)
 	regions := map[identity.Site]*RegionHosts{}
@@ -169,7 +175,7 @@ func (svc *Service) countRegions(scope triage.Scope, hosts []*host, now time.Tim
 	for _, h := range hosts {
 		region := bySite[h.site]
 		if region == nil {
-			code := svc.regionOf(h.site, top)
+			code := svc.regionOf(h.site, top, sites)
 			region = cmp.Or(regions[code], &RegionHosts{Site: code})
 			regions[code] = region
 			bySite[h.site] = region
@@ -217,11 +223,12 @@ func countUnits(hosts []*host, views directories, now time.Time) []UnitHosts {
 	return list[:min(len(list), maxUnits)]
 }
 
-// regionOf returns the highest site below top that contains site, or site itself.
-func (svc *Service) regionOf(site, top identity.Site) identity.Site {
+// regionOf returns the highest of sites that is below top and contains site, or site itself. The codes alone do not
+// tell, because a county may report directly to the province while its city has no site.
+func (svc *Service) regionOf(site, top identity.Site, sites map[identity.Site]bool) identity.Site {
 	region := site
 	for _, candidate := range svc.cfg.Tree.Document().Ancestors(site) {
-		if svc.cfg.Tree.Above(top, candidate) && svc.cfg.Tree.Above(candidate, region) {
+		if sites[candidate] && svc.cfg.Tree.Above(top, candidate) && svc.cfg.Tree.Above(candidate, region) {
 			region = candidate
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/records/recordsmod"
+	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -28,6 +29,7 @@ const maxBacklog = 2_000_000
 // Module implements module.Module.
 type Module struct {
 	*module.Host
+	tree     *tree.Tree
 	records  *recordsmod.Module
 	enrich   *enrichmod.Module
 	dispatch *dispatchmod.Module
@@ -42,10 +44,13 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	records *recordsmod.Module, enrich *enrichmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module,
-	cases *casesmod.Module, assets *assetsmod.Module,
+	siteTree *tree.Tree, records *recordsmod.Module, enrich *enrichmod.Module, dispatch *dispatchmod.Module,
+	triage *triagemod.Module, cases *casesmod.Module, assets *assetsmod.Module,
 ) *Module {
-	m := &Module{records: records, enrich: enrich, dispatch: dispatch, triage: triage, cases: cases, assets: assets}
+	m := &Module{
+		tree: siteTree, records: records, enrich: enrich, dispatch: dispatch, triage: triage, cases: cases,
+		assets: assets,
+	}
 	triage.Hooks.EachCompromised = func(visit func(identity.Site, netip.Addr, string)) error {
 		return m.Service.EachCompromised("", visit)
 	}
@@ -78,6 +83,8 @@ func (m *Module) open(h *module.Host) error {
 		Directories:  m.dispatch.Service.Directory.Views, // each site's register of organizations, people and assets
 		EachOpenCase: m.eachOpenCase,
 		Locate:       m.locate,
+		CanLocate:    m.enrich.Places != nil,
+		Sites:        m.listSites,
 	})
 	if err != nil {
 		return err
@@ -118,6 +125,15 @@ func (m *Module) eachOpenCase(ctx context.Context, visit func(*cases.Row)) (err 
 		}))
 	}
 	return err
+}
+
+func (m *Module) listSites() (map[identity.Site]bool, error) {
+	subtree, err := m.tree.Subtree()
+	sites := map[identity.Site]bool{}
+	for _, s := range subtree.GetSites() {
+		sites[identity.Site(s.GetSite())] = true
+	}
+	return sites, err
 }
 
 func (m *Module) locate(address netip.Addr) (place.Place, bool) {
