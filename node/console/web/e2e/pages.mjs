@@ -9,7 +9,14 @@ const views = (path, ...names) => names.map((name) => `${path}${name}`)
 
 /** An address, or a function that finds one with `get`, which asks the API. */
 const byRole = {
-  main: ['/setup', '/inbox', '/me', '/help', ...views('/sensors?view=', 'zones', 'list', 'coverage', 'hosts', 'attack', 'stores', 'settings', 'test')],
+  main: [
+    '/setup',
+    '/inbox',
+    '/me',
+    '/help',
+    '/modules',
+    ...views('/sensors?view=', 'zones', 'list', 'coverage', 'hosts', 'attack', 'stores', 'settings', 'test'),
+  ],
   system: [
     '/admin/users',
     '/admin/system',

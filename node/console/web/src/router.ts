@@ -46,6 +46,7 @@ const routes: RouteRecordRaw[] = [
     meta: { right: 'look', fullScreen: true },
   },
   { path: '/help', name: 'help', component: () => import('./pages/Help.vue') },
+  { path: '/modules', component: () => import('./pages/Modules.vue'), meta: { right: 'look' } },
   {
     path: '/compromised',
     name: 'compromised',

@@ -45,6 +45,13 @@ export function tierOf(code: string) {
   return code.endsWith('00') ? 1 : 2
 }
 
+/** Returns what a site's children are called, by their own codes: a province may have counties directly below it. */
+export function kindOfChildren(site: TreeSite) {
+  const areAllOfTier = (tier: number) => site.children.every((child) => tierOf(child.site) === tier)
+  if (areAllOfTier(1)) return 'cities'
+  return areAllOfTier(2) ? 'counties' : 'sites'
+}
+
 /** Returns the name of a site. Only the names of the sites below are known, so the parent is named by its tier. */
 export const nameOf = (code: string) =>
   siteOf(code)?.name || (code === tree.root?.parent ? i18n.global.t(`tier.platform_name.${tierOf(code)}`) : code)

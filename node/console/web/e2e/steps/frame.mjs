@@ -4,7 +4,10 @@ import { connect, createServer } from 'node:net'
 import { gzipSync } from 'node:zlib'
 import { raise } from '../traffic.mjs'
 
-export const pages = [{ name: 'help', path: '/help', role: 'duty' }]
+export const pages = [
+  { name: 'help', path: '/help', role: 'duty' },
+  { name: 'modules', path: '/modules', role: 'duty' },
+]
 
 export default async function ({ step, person, demo, open, check, call, until }) {
   await step(
@@ -44,8 +47,8 @@ export default async function ({ step, person, demo, open, check, call, until })
     assert.match(await page.innerText('.rail [aria-current=page]'), /资产/)
     assert.equal(await page.locator('.rail a', { hasText: /检索|防护|系统/ }).count(), 0)
     await page.locator('.rail').getByRole('link', { name: '处置' }).click()
-    await page.locator('.sections').getByRole('link', { name: '工单' }).click()
-    await page.waitForURL('/tickets')
+    await page.locator('.sections').getByRole('link', { name: '值班' }).click()
+    await page.waitForURL('/duty')
     await page.context().close()
   })
 

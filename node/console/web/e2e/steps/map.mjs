@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { sees } from '../casework.mjs'
 
 function district(adcode, name, west) {
@@ -15,7 +16,31 @@ const fileOf = (...features) => ({
   buffer: Buffer.from(JSON.stringify({ type: 'FeatureCollection', features })),
 })
 
-export default async function ({ step, person, open, check }) {
+export default async function ({ step, person, open, check, call }) {
+  await step('the map accounts for all compromised hosts, whatever the shape of the tree', async () => {
+    const page = await person('duty')
+    const root = await call(page, 'GET', '/topology')
+    const summary = await call(page, 'GET', '/compromised/summary')
+    const sites = [
+      ['440106', '天河区', 19],
+      ['440304', '福田区', 2],
+      ['440305', '南山区', 3],
+      ['449001', '省直管县', 7],
+    ]
+    const children = sites.map(([site, name]) => ({ ...root.children[0], site, name, children: [] }))
+    const regions = [...sites, [root.site, '', 1]].map(([site, , compromised]) => ({ site, counts: { ...summary.counts, compromised } }))
+    await page.route('**/api/v1/topology', (route) => route.fulfill({ json: { ...root, children } }))
+    await page.route('**/api/v1/compromised/summary*', (route) => route.fulfill({ json: { ...summary, regions } }))
+    for (const path of ['/situation', '/situation/wall']) {
+      await open(page, path, '.place b')
+      const marks = (await page.locator('.land .place, .land .unmapped').allInnerTexts()).map((text) => text.replace(/\s+/g, ' ').trim())
+      assert.deepEqual(marks, ['19 广州 · 天河区', '5 深圳 · 2 个站点', '7 省直管县', '1 广东省本级'])
+      await sees(page, '.coverage', '县区在线')
+      await check(page, `counties below the province at ${path}`)
+    }
+    await page.context().close()
+  })
+
   await step("a city loads its own map, is told of another city's, and removes it", async () => {
     const page = await person('system', 'city')
     async function upload(file) {

@@ -28,6 +28,14 @@ export default async function ({ step, visitor, open, call, until, shot, check, 
     assert.deepEqual([wrong.filter((text) => !faultOf(text)), right.filter(faultOf)], [[], []])
   })
 
+  await step('every module with sample data is in use', async () => {
+    const { in_use: inUse } = await call(await visitor('main'), 'GET', '/modules')
+    assert.deepEqual(
+      Object.keys(inUse).filter((name) => !inUse[name]),
+      [],
+    )
+  })
+
   const seen = []
   for (const role of roles) {
     await step(`no page is empty or in English for ${role}`, async () => {

@@ -8,6 +8,7 @@ import CommandPalette from './CommandPalette.vue'
 import WarningBanner from './WarningBanner.vue'
 import KeyboardShortcuts from './KeyboardShortcuts.vue'
 import DutyIndicator from './DutyIndicator.vue'
+import { watchModuleUsage } from './modules'
 import NavRail from './NavRail.vue'
 import ScopeSelector from './ScopeSelector.vue'
 import SectionBar from './SectionBar.vue'
@@ -42,6 +43,7 @@ const otherTheme = computed(() => (isDark.value ? 'light' : 'dark'))
 const switchLanguage = () => setLanguage(locale.value === 'zh' ? 'en' : 'zh')
 
 useSharedPolling()
+watchModuleUsage()
 watchEffect(() => {
   const pageName = route.meta.rail && t(`rail.${route.meta.rail}`)
   document.title = [pageName, session.me?.site, t('name')].filter(Boolean).join(' · ')

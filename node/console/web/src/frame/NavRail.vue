@@ -1,11 +1,12 @@
 <script setup lang="ts">
-import { ChevronDown, CircleHelp, Ellipsis } from '@lucide/vue'
-import { ref } from 'vue'
+import { ChevronDown, CircleHelp, Ellipsis, Grid2x2Plus } from '@lucide/vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import Logo from './Logo.vue'
-import { findEntry, menuEntries, navSections } from './menu'
+import { findEntry, listOfferedModules, menuEntries, navSections } from './menu'
 import MenuBadge from './MenuBadge.vue'
+import { moduleUsage } from './modules'
 import { useKeys } from '../keys'
 import { homePath } from '../router'
 
@@ -19,6 +20,8 @@ const route = useRoute()
 const router = useRouter()
 const collapsedItemCount = 5
 const open = ref(false)
+const isCollapsed = computed(() => !open.value && menuEntries.value.length > collapsedItemCount)
+const offersModules = computed(() => !!moduleUsage.value && listOfferedModules().length > 0)
 // A section's `key` is its keyboard shortcut, if it has one.
 useKeys(
   navSections.value.flatMap((section) =>
@@ -46,7 +49,11 @@ useKeys(
         <MenuBadge :sections="entry.sections" />
       </RouterLink>
     </template>
-    <RouterLink class="help" :class="{ 'wide-only': !open && menuEntries.length > collapsedItemCount }" to="/help">
+    <RouterLink v-if="offersModules" class="modules" :class="{ 'wide-only': isCollapsed }" to="/modules">
+      <Grid2x2Plus class="icon" aria-hidden="true" />
+      {{ t('modules.title') }}
+    </RouterLink>
+    <RouterLink class="help" :class="{ 'wide-only': isCollapsed }" to="/help">
       <CircleHelp class="icon" aria-hidden="true" />
       {{ t('help.title') }}
     </RouterLink>
@@ -101,8 +108,12 @@ a[aria-current='page'] {
   margin: 2px 0 4px;
   color: var(--ink);
 }
+.modules,
 .help {
   margin-top: auto;
+}
+.modules + .help {
+  margin-top: 0;
 }
 svg.icon {
   width: 18px;
@@ -143,6 +154,7 @@ hr {
     min-width: 0;
     height: 48px;
   }
+  .modules,
   .help {
     margin: 0;
   }

@@ -8,7 +8,7 @@ import { useKeys } from '../keys'
 import DropdownMenu from '../parts/DropdownMenu.vue'
 import SiteStatusBars from '../parts/SiteStatusBars.vue'
 import { siteOnly } from '../scope'
-import { childrenOf, disconnectedSince, nameOf, pathTo, childStatesOf, tierOf, type TreeSite } from '../tree'
+import { childrenOf, disconnectedSince, nameOf, pathTo, childStatesOf, kindOfChildren, type TreeSite } from '../tree'
 
 /**
  * Selects the scope, which is the part of the tree whose data the pages show. It shows the path from this site down to
@@ -64,7 +64,7 @@ useKeys([{ keys: ['[', ']'], labelKey: 'keys.sibling', handler: moveToSibling, w
       </DropdownMenu>
       <RouterLink class="plain inline apart wide-only" :to="`/sites/${currentSite.site}`">
         <SiteStatusBars :sites="childStates" />
-        <i18n-t :keypath="`tier.online.${tierOf(currentSite.site)}`" tag="span" scope="global">
+        <i18n-t :keypath="`tier.online.${kindOfChildren(currentSite)}`" tag="span" scope="global">
           <template #n>
             <b>{{ onlineCount }}</b>
           </template>

@@ -1,6 +1,7 @@
 import { FileText, Flame, Radar, ScrollText, Search, Server, Settings2, ShieldAlert, Siren } from '@lucide/vue'
 import { computed, type Component } from 'vue'
 import type { RouteRecordRaw } from 'vue-router'
+import { isHiddenAsUnused, unusedModules, withoutParams } from './modules'
 import { countWaitingCases } from '../cases'
 import { hostSummary } from '../compromised'
 import { unclaimedGroups, undecidedRequests } from '../polling'
@@ -107,30 +108,51 @@ export function isPageOffered({ meta }: RouteRecordRaw): boolean {
   return (!meta?.right || hasRight(meta.right)) && (!meta?.staff || hasRight('alerts'))
 }
 
-/** Returns the address of the page that has the section's name, or else of the first one that the user may open. */
-function findSectionPath(section: string): string | undefined {
-  const pages = router.options.routes.filter((r) => r.meta?.rail === section && isPageOffered(r))
+const isPageInMenu = (route: RouteRecordRaw) => isPageOffered(route) && !isHiddenAsUnused(route.path)
+
+/** Returns the tabs of a section that the menu shows. */
+export const listTabs = (section?: string) =>
+  router.options.routes.filter((r) => r.meta?.tab && r.meta.rail === section && isPageInMenu(r))
+
+type RouteFilter = (route: RouteRecordRaw) => boolean
+
+/** Returns the address of the page that has the section's name, or else of the first one that `includes` accepts. */
+function findSectionPath(section: string, includes: RouteFilter): string | undefined {
+  const pages = router.options.routes.filter((r) => r.meta?.rail === section && includes(r))
   const page = pages.find((r) => r.name === section) ?? pages[0]
-  return page?.path.replace(/\/:.*$/, '') // without the route's parameters
+  return page && withoutParams(page.path)
 }
 
-/** The entries and their sections, reduced to those with a page that the user may open. */
-const permittedEntries = computed(() =>
-  entries.flatMap((entry) => {
+/** Returns the entries and their sections, reduced to those with a page that `includes` accepts. */
+function listEntries(includes: RouteFilter) {
+  return entries.flatMap((entry) => {
     const sections = entry.sections.flatMap((section) => {
-      const to = findSectionPath(section.name)
+      const to = findSectionPath(section.name, includes)
       return to ? [{ ...section, to, icon: entry.icon, entry: entry.name }] : []
     })
     return sections[0] ? [{ ...entry, sections, to: sections[0].to }] : []
-  }),
-)
+  })
+}
+
+/** The entries with the pages that the user may open, without the modules that the site does not use. */
+const entriesInUse = computed(() => listEntries(isPageInMenu))
 
 /** The entries of the user's menu. */
-export const menuEntries = computed(() => permittedEntries.value.filter((e) => e.usedWith?.some(hasRight) ?? true))
+export const menuEntries = computed(() => entriesInUse.value.filter((e) => e.usedWith?.some(hasRight) ?? true))
 
 /** All sections that the user may open, also those outside the user's menu. */
-export const navSections = computed(() => permittedEntries.value.flatMap((entry) => entry.sections))
+export const navSections = computed(() => listEntries(isPageOffered).flatMap((entry) => entry.sections))
 
-/** Returns the entry that holds a section. */
+/** Returns the entry that holds a section, with the sections that the menu shows. */
 export const findEntry = (section?: string) =>
-  permittedEntries.value.find((entry) => entry.sections.some((s) => s.name === section))
+  entriesInUse.value.find((entry) => entry.sections.some((s) => s.name === section))
+
+/** Returns the unused modules that the user may open, each with its first such page and its entry of the menu. */
+export function listOfferedModules() {
+  const routes = router.options.routes.filter(isPageOffered)
+  return unusedModules.value.flatMap((module) => {
+    const [page] = module.pages.flatMap((path) => routes.filter((r) => withoutParams(r.path) === path))
+    const section = navSections.value.find((s) => s.name === page?.meta?.rail)
+    return page && section ? [{ ...module, to: withoutParams(page.path), entry: section.entry }] : []
+  })
+}

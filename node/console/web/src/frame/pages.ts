@@ -1,5 +1,5 @@
 import { ArrowRight } from '@lucide/vue'
-import { findEntry, isPageOffered, navSections } from './menu'
+import { isPageOffered, navSections } from './menu'
 import { synonyms } from './synonyms'
 import { router } from '../router'
 import { i18n } from '../words'
@@ -13,6 +13,7 @@ const titles: Record<string, string> = {
   '/duty/notices': 'deliveries.title',
   '/inbox': 'inbox.title',
   '/me': 'top_bar.my_account',
+  '/modules': 'modules.title',
   '/help': 'help.title',
 }
 
@@ -40,7 +41,7 @@ export function findPagesByName(text: string) {
     const to = path.replace(/\/:[^/]*\?$/, '') // without an optional last parameter
     const title = meta?.tab ?? titles[to]
     if (!title || !isPageOffered(route)) return []
-    const icon = findEntry(meta?.rail)?.icon ?? ArrowRight
+    const icon = navSections.value.find((section) => section.name === meta?.rail)?.icon ?? ArrowRight
     return { icon, label: t(title), note: meta?.rail && t(`rail.${meta.rail}`), to, name: '' }
   })
   const all = [...sectionLinks, ...pageLinks]

@@ -43,5 +43,6 @@ export const synonyms: Record<string, string> = {
   '/duty/notices': '回执 receipt',
   '/inbox': '消息 收件箱 message',
   '/me': '密码 双因素认证 password profile',
+  '/modules': '更多功能 模块 启用 开通 feature enable',
   '/help': '手册 快捷键 manual',
 }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useEnumParam, useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
@@ -13,12 +13,14 @@ import OfflineNotice from '../parts/OfflineNotice.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
+import { hasRight } from '../session'
 import { nameOf } from '../tree'
 import { formatTime, formatCount } from '../words/format'
 import { useTraceQuery } from './business/trace-query'
 import SystemPanel from './business/SystemPanel.vue'
 import TracePanel from './business/TracePanel.vue'
 import Usage from './business/Usage.vue'
+import IssuePolicyDialog from './policies/IssuePolicyDialog.vue'
 
 /**
  * The business systems of the sites in scope. For the selected system it shows who reads which resource. The side
@@ -26,6 +28,7 @@ import Usage from './business/Usage.vue'
  */
 const { t } = useI18n()
 const { covers } = useScope()
+const importing = ref(false)
 const span = useEnumParam('days', ['7', '1', '30'])
 const days = computed(() => Number(span.value))
 const spans = computed(() =>
@@ -70,7 +73,15 @@ const columns = computed(() => [
   <SplitView :side="t(traceQuery ? 'business.trace.title' : 'business.system')" :width="460">
     <Tabs><SegmentedControl v-model="span" :label="t('business.time_range')" :options="spans" /></Tabs>
     <ErrorMessage :text="error" />
-    <EmptyState v-if="data && !rows.length" :title="t('business.none')" :help="t('business.none_help')" />
+    <IssuePolicyDialog v-if="importing" kind="business" @done="importing = false" />
+    <EmptyState
+      v-if="data && !rows.length"
+      :title="t('business.none')"
+      :help="t('business.none_help')"
+      manual="business-systems"
+    >
+      <button v-if="hasRight('issue')" class="link" @click="importing = true">{{ t('business.import') }}</button>
+    </EmptyState>
     <template v-else-if="chosen">
       <PageSummary
         :text="

@@ -51,7 +51,12 @@ const columns = computed(() => [
       <template #end>
         <AddButton @click="editing = { kind: 'sms' }">{{ t('channels.add') }}</AddButton>
       </template>
-      <EmptyState v-if="data && !data.length" :title="t('channels.none')" :help="t('channels.none_help')" />
+      <EmptyState
+        v-if="data && !data.length"
+        :title="t('channels.none')"
+        :help="t('channels.none_help')"
+        manual="notification"
+      />
       <DataTable
         v-else
         v-slot="{ row: { channel: c, ...s } }"

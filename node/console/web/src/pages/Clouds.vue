@@ -96,7 +96,10 @@ function alertCountClass(count: number, levelIndex: number) {
       v-if="data && !data.tenants.length && !filter.within"
       :title="t('tenants.none')"
       :help="t('tenants.help')"
-    />
+      manual="clouds"
+    >
+      <RouterLink v-if="hasRight('system')" class="figure" to="/assets/tenants">{{ t('tenants.add') }}</RouterLink>
+    </EmptyState>
     <template v-else-if="data">
       <div class="tiles views" role="group" :aria-label="t('clouds.views')">
         <button v-for="v in data.views" :key="v.key" :aria-pressed="filter.view === v.key" @click="toggleView(v.key)">

@@ -204,7 +204,7 @@ const headings = computed(() => [
           {{ r.label }}
           <p class="note">
             {{ formatList(r.persons.slice(0, 4).map((id) => person(id)?.name)) }}
-            {{ r.persons.length > 4 ? t('word.more', { n: r.persons.length - 4 }) : '' }}
+            {{ r.persons.length > 4 ? t('word.more_persons', { n: r.persons.length - 4 }) : '' }}
             <b v-if="r.lack" :class="r.lack === 'nobody' ? 'bad' : 'warn'">{{ t(`contacts.role_gap.${r.lack}`) }}</b>
           </p>
         </div>

@@ -79,6 +79,7 @@ const columns = computed(() => [
       v-if="data && !data.devices.length"
       :title="t('device_alerts.empty')"
       :help="t('device_alerts.empty_help')"
+      manual="device-alerts"
     />
     <DataTable v-else v-slot="{ row: d }" class="list" :columns :rows="data?.devices" row-key="name">
       <td>{{ d.name === others ? t('device_alerts.others') : d.name }}</td>

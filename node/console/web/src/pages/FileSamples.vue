@@ -10,6 +10,7 @@ import SegmentedControl from '../parts/SegmentedControl.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
 import EmptyState from '../parts/EmptyState.vue'
+import ManualLink from '../parts/ManualLink.vue'
 import PageSummary from '../parts/PageSummary.vue'
 import FilePicker from '../parts/FilePicker.vue'
 import SplitView from '../parts/SplitView.vue'
@@ -98,7 +99,10 @@ const columns = computed(() => [
       v-if="data"
       :text="t('file_samples.summary', { all: verdictCount('all'), n: verdictCount('malicious') })"
     >
-      <span v-if="!data.traffic">{{ t('file_samples.analysis_disabled') }}</span>
+      <span v-if="!data.traffic">
+        {{ t('file_samples.analysis_disabled') }}
+        <ManualLink page="files">{{ t('file_samples.how_to_enable') }}</ManualLink>
+      </span>
       <span v-if="data.missed" class="warn">{{ t('file_samples.not_analysed', { n: formatCount(data.missed) }) }}</span>
     </PageSummary>
     <div class="bar">

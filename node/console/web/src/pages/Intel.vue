@@ -183,7 +183,7 @@ const columns = computed(() => [
         :title="t('intel.no_match')"
         :help="t('intel.no_match_help')"
       />
-      <EmptyState v-else :title="t('intel.none')" :help="t('intel.none_help')" />
+      <EmptyState v-else :title="t('intel.none')" :help="t('intel.none_help')" manual="threat-intel" />
       <CloudVerdicts v-if="filter.q" :key="filter.q" :value="filter.q" />
     </template>
     <DataTable v-else v-model="selectedKey" v-slot="{ row: r }" class="list" :columns :rows row-key="key">

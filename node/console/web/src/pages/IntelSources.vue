@@ -149,7 +149,7 @@ const columns = computed(() => [
       </AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <EmptyState v-if="data?.length === 0" :title="t('intel.none')" :help="t('intel.none_help')" />
+    <EmptyState v-if="data?.length === 0" :title="t('intel.none')" :help="t('intel.none_help')" manual="threat-intel" />
     <DataTable
       v-else
       v-slot="{ row: s }"

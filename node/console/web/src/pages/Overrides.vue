@@ -72,7 +72,12 @@ async function importFiles() {
       </template>
     </header>
     <ErrorMessage :text="error || (files.length ? '' : actionError)" />
-    <EmptyState v-if="data?.length === 0" :title="t('overrides.none')" :help="t('overrides.none_help')" />
+    <EmptyState
+      v-if="data?.length === 0"
+      :title="t('overrides.none')"
+      :help="t('overrides.none_help')"
+      manual="rule-updates"
+    />
     <table v-else-if="data" class="list">
       <thead>
         <tr>

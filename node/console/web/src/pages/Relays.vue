@@ -55,7 +55,7 @@ const remove = () => unwrap(client.DELETE('/api/v1/relays/{id}', { params: { pat
       <AddButton v-if="hasRight('issue')" @click="edited = {}">{{ t('relays.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <EmptyState v-if="data?.declared.length === 0" :title="t('relays.none')" :help="t('relays.help')" />
+    <EmptyState v-if="data?.declared.length === 0" :title="t('relays.none')" :help="t('relays.help')" manual="relays" />
     <DataTable v-else v-slot="{ row }" class="list" :columns :rows="data?.declared" row-key="id">
       <td class="mono">
         <button v-if="hasRight('issue')" class="link" @click="edited = row">{{ row.address }}</button>

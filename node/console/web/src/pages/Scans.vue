@@ -89,7 +89,7 @@ const columns = computed(() => [
       <AddButton v-if="hasRight('triage')" @click="editedScan = {}">{{ t('scans.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <EmptyState v-if="scans?.length === 0" :title="t('scans.none')" :help="t('scans.help')" />
+    <EmptyState v-if="scans?.length === 0" :title="t('scans.none')" :help="t('scans.help')" manual="assets" />
     <DataTable
       v-else
       v-slot="{ row: { scan, round, next } }"

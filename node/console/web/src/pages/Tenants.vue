@@ -69,7 +69,9 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
       <AddButton v-if="hasRight('system')" @click="edit({})">{{ t('tenants.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <EmptyState v-if="data?.length === 0" :title="t('tenants.none')" :help="t('tenants.help')" />
+    <EmptyState v-if="data?.length === 0" :title="t('tenants.none')" :help="t('tenants.help')" manual="clouds">
+      <button v-if="hasRight('system')" class="link" @click="edit({})">{{ t('tenants.add') }}</button>
+    </EmptyState>
     <DataTable
       v-else
       v-slot="{ row: { tenant, reading } }"

@@ -32,7 +32,12 @@ const threatKinds = ['malware', 'attack', 'data', 'violation'] as const
 const { data, error } = useLoad(
   async (o) => {
     const list = (query: object) =>
-      unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), ...query, limit: 3 } } }))
+      unwrap(
+        client.GET('/api/v1/triage/groups', {
+          ...o,
+          params: { query: { ...range(), ...query, limit: 3, round_bars: true } },
+        }),
+      )
     return {
       watches: await Promise.all(monitoringKinds.map(async (watch) => ({ watch, ...(await list({ watch })) }))),
       threats: await Promise.all(threatKinds.map(async (threat) => ({ threat, ...(await list({ threat })) }))),
@@ -47,6 +52,7 @@ const levelIndexes = [3, 2, 1, 0]
 const chart = (threat: string, bars: Schemas['TriageBar'][]) => ({
   series: levelIndexes.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
   bars: bars.map((b, k) => ({
+    at: b.at,
     // The label is MM-DD for a week, and otherwise HH:MM.
     label: span.value === '7d' ? toBeijingTime(b.at).slice(5, 10) : toBeijingTime(b.at).slice(11, 16),
     values: levelIndexes.map((i) => b.levels[i] ?? 0),

@@ -11,6 +11,7 @@ import LandMap from './situation/LandMap.vue'
 import LatestHosts from './situation/LatestHosts.vue'
 import Ranking from './situation/Ranking.vue'
 import SiteTopology from './situation/SiteTopology.vue'
+import UnlocatedNotice from './situation/UnlocatedNotice.vue'
 import { useOpenIncidents, useSituation } from './situation/situation'
 import { sum } from '../alert-stats'
 import { warningsInForce } from '../cases'
@@ -115,6 +116,12 @@ const shift = computed(() => ['0 0', '2px 0', '2px 2px', '0 2px'][Math.floor(now
             </h2>
             <RankedBars v-if="origins?.length" :lines="origins" />
             <p v-else class="second">{{ t(origins ? 'top_attackers.none' : 'situation.loading') }}</p>
+            <UnlocatedNotice
+              v-if="!situation.attackers?.can_locate"
+              class="note"
+              :list="situation.attackers"
+              without-link
+            />
           </section>
         </div>
         <!-- The map's places have no links (`to`). Without a map, the site's own score and links are drawn. -->
@@ -224,6 +231,9 @@ h2 .note {
   gap: 10px;
   padding-top: 10px;
   overflow: hidden;
+}
+.unlocated {
+  display: block;
 }
 .middle {
   display: grid;

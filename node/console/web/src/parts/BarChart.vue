@@ -3,6 +3,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter, type RouteLocationRaw } from 'vue-router'
 import TableToggle from './TableToggle.vue'
+import { chooseTicks } from './ticks'
 import { useParam } from '../url-state'
 import { formatCompact, formatCount } from '../words/format'
 import DataTable from './DataTable.vue'
@@ -13,6 +14,8 @@ export interface Series {
 }
 export interface Bar {
   label: string
+  /** When the bar begins. With it, the labels stand at round times. */
+  at?: string
   /** One value for each series. */
   values: number[]
   to?: RouteLocationRaw
@@ -55,9 +58,7 @@ const axisMax = computed(() => {
   const magnitude = 10 ** Math.floor(Math.log10(half))
   return 2 * Math.ceil(half / magnitude) * magnitude
 })
-const tickInterval = computed(() => Math.ceil(bars.length / ticks))
-/** Of each run of `tickInterval` bars, the middle one shows its label. */
-const showsLabel = (index: number) => index % tickInterval.value === Math.floor(tickInterval.value / 2)
+const labelledIndexes = computed(() => chooseTicks(bars, ticks))
 const tooltipOf = (b: Bar) => [b.label, ...series.map((s, i) => `${s.name} ${formatCount(b.values[i])}`)].join('\n')
 
 /** While the pointer is down: the index of the bar where the drag began, and that of the bar under the pointer. */
@@ -146,7 +147,7 @@ const columns = computed(() => [t('word.time'), ...series.map((s) => ({ label: s
           <template v-for="(s, k) in series" :key="s.name">
             <i v-if="b.values[k]" :class="s.tone" :style="{ height: `${(100 * b.values[k]) / axisMax}%` }" />
           </template>
-          <span v-if="showsLabel(i)">{{ b.label }}</span>
+          <span v-if="labelledIndexes.includes(i)">{{ b.label }}</span>
         </div>
       </div>
     </div>

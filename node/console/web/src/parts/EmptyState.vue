@@ -1,6 +1,11 @@
 <script setup lang="ts">
-/** An empty state: names the missing content and how to get it. */
-defineProps<{ title: string; help?: string }>()
+import ManualLink from './ManualLink.vue'
+
+/**
+ * An empty state: names the missing content and how to get it in the console. It gives no command and no key of the
+ * configuration, but may link to the page of the manual that does (`manual`).
+ */
+defineProps<{ title: string; help?: string; manual?: string }>()
 </script>
 
 <template>
@@ -11,6 +16,7 @@ defineProps<{ title: string; help?: string }>()
       <p class="second">
         {{ help }}
         <slot />
+        <ManualLink v-if="manual" :page="manual" />
       </p>
     </div>
   </div>
@@ -25,5 +31,8 @@ defineProps<{ title: string; help?: string }>()
   border-radius: 6px;
   padding: 14px 16px;
   margin: 16px;
+}
+.second > :deep(* + .manual-link) {
+  margin-left: 12px;
 }
 </style>

@@ -34,7 +34,7 @@ const shortList = computed(() => present.value.filter((v, i) => i < 5 || chosen.
       <span class="note">{{ formatCount(v.count) }}</span>
     </label>
     <button v-if="shortList.length < present.length" type="button" class="link" @click="showAll = !showAll">
-      {{ showAll ? t('word.less') : t('word.more', { n: present.length - shortList.length }) }}
+      {{ showAll ? t('word.less') : t('word.show_more', { n: present.length - shortList.length }) }}
     </button>
   </fieldset>
 </template>

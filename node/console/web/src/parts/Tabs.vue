@@ -1,8 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRoute, useRouter } from 'vue-router'
-import { isPageOffered } from '../frame/menu'
+import { useRoute } from 'vue-router'
+import { listTabs } from '../frame/menu'
+import { withoutParams } from '../frame/modules'
 
 /**
  * The title of a navigation section, and a tab for each of its pages. In a route's `meta`, `rail` names the section and
@@ -10,9 +11,7 @@ import { isPageOffered } from '../frame/menu'
  */
 const { t } = useI18n()
 const route = useRoute()
-const { routes } = useRouter().options
-const pages = computed(() => routes.filter((r) => r.meta?.tab && r.meta.rail === route.meta.rail && isPageOffered(r)))
-const withoutParams = (routePath: string) => routePath.replace(/\/:.*$/, '')
+const pages = computed(() => listTabs(route.meta.rail))
 </script>
 
 <template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { useTemplateRef } from 'vue'
+import { computed, ref, useTemplateRef, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useAlertFilter } from './filter'
 import type { Schemas } from '../../api/client'
@@ -7,7 +7,7 @@ import { useKeys } from '../../keys'
 import Facet from '../../parts/Facet.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import { hasRight } from '../../session'
-import { nameOf } from '../../tree'
+import { nameOf, tree } from '../../tree'
 import { categoryLabel, translateValue } from '../../words/node'
 
 /**
@@ -27,6 +27,14 @@ useKeys([{ keys: ['/'], labelKey: 'alerts.shortcuts.filter', handler: () => fiel
  * and the kind of monitoring that raised it ('watch').
  */
 const categoryFacets = ['threat', 'cause', 'device', 'watch'] as const
+/** The facets that triage seldom needs. They are folded until the user opens them, or a link selects a value. */
+const rareFacets = ['zone', 'detector', ...categoryFacets] as const
+const hasRareValues = computed(() => rareFacets.some((name) => counts[name]?.length || filter[name].length))
+const showsRareFacets = ref(false)
+watchEffect(() => {
+  if (rareFacets.some((name) => filter[name].length)) showsRareFacets.value = true
+})
+const rememberToggle = (e: Event) => (showsRareFacets.value = (e.target as HTMLDetailsElement).open)
 /** The filters that are typed into text fields of their own. */
 const criteria = ['source', 'target', 'system', 'min_count'] as const
 const countsInOrder = (name: string, values: string[]) =>
@@ -88,27 +96,36 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
       :label-of="(value) => t(`alerts.outcome.${value}`)"
     />
     <Facet
-      v-model="filter.detector"
-      :title="t('device_alerts.detected_by')"
-      :values="counts.detector ?? []"
-      :label-of="(value) => translateValue('device_alerts.detector', value)"
-    />
-    <Facet
       v-model="filter.kind"
       :title="t('alerts.rule_class')"
       :values="counts.kind ?? []"
       :label-of="categoryLabel"
     />
-    <Facet v-model="filter.site" :title="t('alerts.column.site')" :values="counts.site ?? []" :label-of="nameOf" />
-    <Facet v-model="filter.zone" :title="t('alerts.zone')" :values="counts.zone ?? []" />
     <Facet
-      v-for="by in categoryFacets"
-      :key="by"
-      v-model="filter[by]"
-      :title="t(`category.by.${by}`)"
-      :values="counts[by] ?? []"
-      :label-of="(value) => translateValue(`category.${by}`, value)"
+      v-if="tree.root?.children.length || filter.site.length"
+      v-model="filter.site"
+      :title="t('alerts.column.site')"
+      :values="counts.site ?? []"
+      :label-of="nameOf"
     />
+    <details v-if="hasRareValues" class="rare" :open="showsRareFacets" @toggle="rememberToggle">
+      <summary class="note">{{ t('criteria.more_facets') }}</summary>
+      <Facet v-model="filter.zone" :title="t('alerts.zone')" :values="counts.zone ?? []" />
+      <Facet
+        v-model="filter.detector"
+        :title="t('device_alerts.detected_by')"
+        :values="counts.detector ?? []"
+        :label-of="(value) => translateValue('device_alerts.detector', value)"
+      />
+      <Facet
+        v-for="by in categoryFacets"
+        :key="by"
+        v-model="filter[by]"
+        :title="t(`category.by.${by}`)"
+        :values="counts[by] ?? []"
+        :label-of="(value) => translateValue(`category.${by}`, value)"
+      />
+    </details>
   </aside>
 </template>
 
@@ -135,7 +152,10 @@ header > input {
 summary {
   cursor: pointer;
 }
-details input {
+.rare > summary {
+  padding: 10px 16px;
+}
+header details input {
   width: 100%;
   height: 30px;
   margin-top: 6px;

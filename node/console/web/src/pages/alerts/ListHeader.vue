@@ -58,7 +58,7 @@ const bars = computed(() => {
   const sliceEnd = hours < 0.9 ? 19 : 16 // up to ss, or up to mm
   const label = (at: string) => toBeijingTime(at).slice(sliceStart, sliceEnd).replace('T', ' ')
   // `levels` has the critical count first, whereas `series` has it last.
-  return listing?.bars.map((b) => ({ label: label(b.at), values: [...b.levels].reverse() })) ?? []
+  return listing?.bars.map((b) => ({ at: b.at, label: label(b.at), values: [...b.levels].reverse() })) ?? []
 })
 /** Narrows the time range to the bars from index `first` to `last`. */
 const zoom = (first: number, last: number) =>

@@ -136,7 +136,7 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
           ...(await unwrap(
             client.GET('/api/v1/triage/groups', {
               ...o,
-              params: { query: { ...query(), ...layout.query(), limit: firstPageSize } },
+              params: { query: { ...query(), ...layout.query(), limit: firstPageSize, round_bars: true } },
             }),
           )),
           queryKey,

@@ -56,7 +56,9 @@ const columns = computed(() => [
       <span v-if="data" class="note">{{ t('relations.legend', { site: nameOf(data.site) }) }}</span>
     </div>
     <ErrorMessage :text="error" />
-    <EmptyState v-if="data && !data.assets.length" :title="t('relations.empty')" :help="t('relations.empty_help')" />
+    <EmptyState v-if="data && !data.assets.length" :title="t('relations.empty')" :help="t('relations.empty_help')">
+      <RouterLink class="figure" to="/assets">{{ t('relations.open_assets') }}</RouterLink>
+    </EmptyState>
     <template v-else-if="data">
       <p v-if="data.partial" class="bar warn">{{ t('relations.partial') }}</p>
       <p v-if="data.omitted" class="bar warn">{{ t('relations.omitted', { n: data.omitted }) }}</p>

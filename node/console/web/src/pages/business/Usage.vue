@@ -70,7 +70,12 @@ const columns = computed(() => [
 
 <template>
   <ErrorMessage :text="error" />
-  <EmptyState v-if="data && !data.acts" :title="t('business.idle')" :help="t('business.no_activity_help')" />
+  <EmptyState
+    v-if="data && !data.acts"
+    :title="t('business.idle')"
+    :help="t('business.no_activity_help')"
+    manual="business-systems"
+  />
   <template v-else-if="data">
     <ContentSection
       :title="t('business.graph')"

@@ -61,7 +61,7 @@ const hostsOnLine = (line: Hop[]) => [
       </template>
     </li>
     <li v-if="lines.length > limit">
-      <button class="link" @click="limit = Infinity">{{ t('word.more', { n: lines.length - limit }) }}</button>
+      <button class="link" @click="limit = Infinity">{{ t('word.show_more', { n: lines.length - limit }) }}</button>
     </li>
   </ol>
 </template>

@@ -139,7 +139,7 @@ const beginCorrection = (event: CaseLine) =>
       </li>
     </ol>
     <button v-if="events.length > limit" class="link" @click="limit += 200">
-      {{ t('word.more', { n: events.length - limit }) }}
+      {{ t('word.show_more', { n: events.length - limit }) }}
     </button>
   </ContentSection>
 </template>

@@ -8,6 +8,7 @@ import { useOrders } from './orders'
 import { activityColumns, pageSize, useRecentFilter } from './recent'
 import RecentBar from './RecentBar.vue'
 import LoadStatus from './LoadStatus.vue'
+import UnlocatedNotice from '../situation/UnlocatedNotice.vue'
 import { client, unwrap } from '../../api/client'
 import { joinParts } from '../../cases'
 import { attackerLink, formatOrigin } from '../../compromised'
@@ -60,6 +61,7 @@ const columns = computed(() => [
     <!-- `partial` is a time. Attackers from before it may be missing from the list. -->
     <span v-if="data.partial" class="warn">{{ t('alerts.partial', { at: formatTime(data.partial) }) }}</span>
     <OfflineNotice />
+    <UnlocatedNotice :list="data" />
   </PageSummary>
   <RecentBar v-model:hours="filter.hours" v-model:text="filter.q" :placeholder="t('compromised.attackers.search')" />
   <LoadStatus :loaded="!!data" :error="rawError" />

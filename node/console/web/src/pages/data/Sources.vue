@@ -71,7 +71,7 @@ const columns = computed(() => [
       </AddButton>
     </div>
     <ErrorMessage :text="error || loadError" />
-    <EmptyState v-if="!rows.length" :title="t('data.no_sources')" />
+    <EmptyState v-if="!rows.length" :title="t('data.no_sources')" :help="t('data.no_sources_help')" manual="data" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows :row-key="(s) => s.site + s.name">
       <td>
         <OptionalLink :to="s.settings && viewLink('assets', { q: `${s.name}/` })">{{ s.name }}</OptionalLink>

@@ -113,6 +113,7 @@ const columns = computed(() => [
       v-if="connections && !connections.length"
       :title="t(q ? 'honeypots.no_match' : 'honeypots.none')"
       :help="q ? '' : t('honeypots.none_help')"
+      manual="honeypots"
     />
     <DataTable
       v-else

@@ -105,7 +105,7 @@ const columns = computed(() => [
     </td>
   </DataTable>
   <EmptyState v-else-if="data && (text || state || missingUpdate || failedCheck)" :title="t('hosts.no_match')" />
-  <EmptyState v-else-if="data" :title="t('hosts.none')" :help="t('hosts.none_help')" />
+  <EmptyState v-else-if="data" :title="t('hosts.none')" :help="t('hosts.none_help')" manual="hosts" />
   <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
 </template>
 

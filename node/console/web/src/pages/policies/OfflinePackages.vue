@@ -5,6 +5,7 @@ import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { readAsBase64, useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import FilePicker from '../../parts/FilePicker.vue'
+import ManualLink from '../../parts/ManualLink.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
@@ -75,8 +76,10 @@ const distrust = (fingerprint: string) =>
     <template #end>
       <FilePicker v-if="hasRight('issue')" @picked="file = $event">{{ t('updates.upload') }}</FilePicker>
     </template>
-    <p class="second">{{ t('updates.offline_help') }}</p>
-    <code class="long">fengsui updates pack et-open sigmahq cisa-kev epss --key updates.key --out updates.tar.zst</code>
+    <p class="second">
+      {{ t('updates.offline_help') }}
+      <ManualLink page="rule-updates" :anchor="t('updates.offline_anchor')" />
+    </p>
     <dl v-if="updates.package">
       <dt>{{ t('updates.package_created') }}</dt>
       <dd>{{ formatDateTime(updates.package) }}</dd>

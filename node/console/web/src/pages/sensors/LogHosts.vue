@@ -36,7 +36,12 @@ const note = computed(() => {
 
 <template>
   <ErrorMessage :text="error" />
-  <EmptyState v-if="data && !data.total && !text" :title="t('log_hosts.none')" :help="t('log_hosts.none_help')" />
+  <EmptyState
+    v-if="data && !data.total && !text"
+    :title="t('log_hosts.none')"
+    :help="t('log_hosts.none_help')"
+    manual="senders"
+  />
   <template v-else-if="data">
     <PageSummary :text="t('log_hosts.summary', { windows: data.windows.sending, linux: data.linux.sending })">
       {{ t('log_hosts.limits') }}

@@ -5,6 +5,7 @@ import LandMap from '../situation/LandMap.vue'
 import type { Place } from '../../alert-stats'
 import { client, unwrap } from '../../api/client'
 import { readAsBase64, useAction, useLoad } from '../../load'
+import { findArea } from '../../map-sites'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import FilePicker from '../../parts/FilePicker.vue'
@@ -17,7 +18,7 @@ import { formatNames } from '../../words/format'
 
 /**
  * Shows, uploads and removes the geographic map of this site's region. `places` are the sites below it. A site appears
- * on the map if its code (`key`) is the code of one of the map's areas. The preview has no flashing markers (`pulses`).
+ * on the map if its code (`key`) belongs to one of the map's areas. The preview has no flashing markers (`pulses`).
  */
 const { places } = defineProps<{ site: TreeSite; places: Place[] }>()
 const { t } = useI18n()
@@ -26,7 +27,7 @@ const { data: stored, error: loadError, reload } = useLoad((o) => unwrap(client.
 /** The map in a form that is ready to be drawn. `land.places` are its areas. */
 const land = computed(() => stored.value && drawLoadedMap(stored.value))
 const unmappedNames = computed(() =>
-  places.filter((p) => !stored.value?.areas?.some((area) => area.code === p.key)).map((p) => p.name),
+  places.filter((p) => !findArea(stored.value?.areas ?? [], p.key)).map((p) => p.name),
 )
 
 const file = shallowRef<File>()

@@ -49,7 +49,7 @@ const shown = computed(() => (showsAll.value ? items : items.slice(0, 5)))
     </ul>
     <p v-else class="second none">{{ t(isLoaded ? 'action_items.none' : 'situation.loading') }}</p>
     <button v-if="shown.length < items.length" class="more link" @click="showsAll = true">
-      {{ t('word.more', { n: items.length - shown.length }) }}
+      {{ t('word.show_more', { n: items.length - shown.length }) }}
     </button>
   </div>
 </template>

@@ -5,7 +5,7 @@ import type { Situation } from './situation'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import Meter from '../../parts/Meter.vue'
-import { allSites, childrenOf, tierOf, type TreeSite } from '../../tree'
+import { allSites, childrenOf, kindOfChildren, type TreeSite } from '../../tree'
 import { formatCount } from '../../words/format'
 
 /** Of `all` sites or sources, `working` deliver data. */
@@ -54,8 +54,7 @@ function countSites(): Line[] {
   const isOnline = (s: TreeSite) => s.link === 'online'
   return [
     {
-      // The label depends on the site's administrative tier, such as province or city.
-      label: t(`monitored.online.${tierOf(site.site)}`),
+      label: t(`monitored.online.${kindOfChildren(site)}`),
       working: children.filter(isOnline).length,
       all: children.length,
     },

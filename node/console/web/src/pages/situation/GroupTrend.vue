@@ -7,8 +7,8 @@ import BarChart, { type Series } from '../../parts/BarChart.vue'
 import { toBeijingTime } from '../../words/format'
 
 /**
- * Shows the number of alert groups (sets of related alerts) over 24 hours as stacked bars. The time steps are the same
- * as those of the bars above the alert list.
+ * Shows the number of alert groups (sets of related alerts) over 24 hours as stacked bars of half an hour, like the
+ * bars above the alert list.
  */
 const { groups } = defineProps<{ groups?: Schemas['TriageListing'] }>()
 const { t } = useI18n()
@@ -19,16 +19,13 @@ const series = computed<Series[]>(() => [
 // `levels` holds the counts for critical, high, medium and low. The first two make up the severe series.
 const bars = computed(() =>
   (groups?.bars ?? []).map(({ at, levels }, i, all) => ({
+    at,
     label: toBeijingTime(at).slice(11, 16),
     values: [sum(levels.slice(2)), sum(levels.slice(0, 2))],
     to: alertsLink({ from: at, to: all[i + 1]?.at }),
   })),
 )
-const note = computed(() => {
-  if (!groups) return t('situation.loading')
-  const stepMs = (Date.parse(groups.to) - Date.parse(groups.from)) / groups.bars.length
-  return t('group_trend.note', { minutes: Math.round(stepMs / 60_000) })
-})
+const note = computed(() => t(groups ? 'group_trend.note' : 'situation.loading'))
 </script>
 
 <template>

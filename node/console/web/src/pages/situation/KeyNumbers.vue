@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Situation } from './situation'
-import { usePosture } from '../risk/risk'
+import { scoreTone, usePosture } from '../risk/risk'
 import type { Schemas } from '../../api/client'
 import { capitalize } from '../../cases'
 import OptionalLink from '../../parts/OptionalLink.vue'
@@ -14,8 +14,10 @@ interface KeyNumber {
   name: string
   /** The number to show. It is undefined until it has loaded. */
   n?: number
+  /** The top of its scale, if it has one. */
+  outOf?: number
   note?: string
-  /** The CSS class that colours the number if it is above zero. */
+  /** The CSS class that colours the number. A count of zero has no colour. */
   tone?: string
   to?: string
 }
@@ -71,7 +73,8 @@ const numbers = computed(() => {
   // A site without assets has no score.
   if (posture.value?.score !== undefined) {
     const note = formatNote('yesterday', posture.value.yesterday?.score)
-    list.push({ name: 'posture', n: posture.value.score, note, to: '/risk' })
+    const tone = { critical: 'bad', high: 'high', low: undefined }[scoreTone(posture.value.score)]
+    list.push({ name: 'posture', n: posture.value.score, outOf: 100, note, tone, to: '/risk' })
   }
   return list
 })
@@ -83,8 +86,11 @@ const numbers = computed(() => {
       <dt class="second">{{ t(`key_numbers.${item.name}`) }}</dt>
       <dd>
         <OptionalLink class="plain" :to="linked ? item.to : undefined">
-          <b :class="item.n ? item.tone : undefined">{{ item.n === undefined ? '…' : formatCount(item.n) }}</b>
+          <b :class="item.n || item.outOf ? item.tone : undefined">
+            {{ item.n === undefined ? '…' : formatCount(item.n) }}
+          </b>
         </OptionalLink>
+        <span v-if="item.outOf" class="second">/ {{ item.outOf }}</span>
         <span class="second">{{ item.note }}</span>
       </dd>
     </div>

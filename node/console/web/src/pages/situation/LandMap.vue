@@ -4,6 +4,8 @@ import { useI18n } from 'vue-i18n'
 import { placeLabels, estimateTextWidth } from './labels'
 import type { Land } from '../../land'
 import type { Place } from '../../alert-stats'
+import { joinParts } from '../../cases'
+import { isSiteOfArea, placeSitesOnMap } from '../../map-sites'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import PlaceMarker from '../../parts/PlaceMarker.vue'
 import { nameOf, type TreeSite } from '../../tree'
@@ -15,10 +17,15 @@ type Point = { x: number; y: number }
  *
  * `land` is the geography. `land.places` are its areas, and `land.review` is the map's review number (审图号).
  *
- * The prop `places` holds the child sites. A child's `key` is the code of its area, which is coloured by the child's
- * compromised hosts. An area without a site stays empty. `pulses` holds the codes of the children whose marker flashes.
+ * The prop `places` holds the child sites, each with its code as `key`. An area is coloured by the compromised hosts of
+ * the sites in it, and stays empty without any site. Sites that belong to no area are listed beside the map. `pulses`
+ * holds the codes of the children whose marker flashes.
  */
-const { land, places: childSites } = defineProps<{
+const {
+  land,
+  places: childSites,
+  pulses,
+} = defineProps<{
   land: Land
   site: TreeSite
   places: Place[]
@@ -33,11 +40,9 @@ const resizeObserver = new ResizeObserver(([e]) => (scale.value = e!.contentRect
 onMounted(() => resizeObserver.observe(stage.value!))
 onBeforeUnmount(() => resizeObserver.disconnect())
 
-const areas = computed(() =>
-  land.places.map((area) => ({ ...area, child: childSites.find((p) => p.key === area.code) })),
-)
-const unmapped = computed(() => childSites.filter((p) => !land.places.some((area) => area.code === p.key)))
-const maxHosts = computed(() => Math.max(1, ...childSites.map((p) => p.compromised ?? 0)))
+const placed = computed(() => placeSitesOnMap(land.places, childSites))
+const areas = computed(() => placed.value.marked.map(({ area, sites, marker }) => ({ ...area, sites, marker })))
+const maxHosts = computed(() => Math.max(1, ...areas.value.map((area) => area.marker?.compromised ?? 0)))
 
 /** An offline area is hatched, and one without a site is the palest. */
 function groundFill(p?: Place) {
@@ -47,23 +52,36 @@ function groundFill(p?: Place) {
 /** The red over an area deepens with its compromised hosts, but stays light enough for the labels on it. */
 const redOpacity = (hosts: number) => 0.15 + (0.3 * hosts) / maxHosts.value
 const positionStyle = (p: Point) => ({ left: `${p.x}px`, top: `${p.y}px` })
-const describePlace = (p: Place) => (p.compromised ? t('compromised.answer.compromised', p.compromised) : undefined)
+/** Returns a tooltip with a line for each site. */
+function describeSites(sites: Place[]) {
+  const describeHosts = (p: Place) => !!p.compromised && t('compromised.answer.compromised', p.compromised)
+  return sites.map((p) => joinParts(p.name, describeHosts(p))).join('\n')
+}
+
+/** Returns the name of an area. If the area has no site of its own, it adds the sites that lie in it. */
+function labelArea(area: Land['places'][number], sites: Place[]) {
+  const name = locale.value === 'zh' ? area.name : area.en
+  if (sites.some((site) => isSiteOfArea(site, area))) return name
+  return joinParts(name, sites.length > 1 ? t('map.sites', sites.length) : sites[0]?.name)
+}
 
 /**
- * The marker of each child site, in pixels. `w` and `h` are the size of its label, `r` is its radius, and `labelOffset`
- * is the label's position relative to the marker.
+ * The marker of each area with a site, in pixels. `w` and `h` are the size of its label, `r` is its radius, and
+ * `labelOffset` is the label's position relative to the marker.
  */
 const marks = computed(() => {
-  const list = areas.value.flatMap(({ child, ...area }) => {
-    if (!child) return []
-    const text = locale.value === 'zh' ? area.name : area.en
-    const problem = child.state === 'offline' ? t('action_items.offline') : ''
+  const list = areas.value.flatMap(({ marker, sites, ...area }) => {
+    if (!marker) return []
+    const text = labelArea(area, sites)
+    const problem = marker.state === 'offline' ? t('action_items.offline') : ''
     const size = {
       w: Math.max(estimateTextWidth(text), estimateTextWidth(problem)),
       h: problem ? 32 : 16,
-      r: child.compromised || problem ? 13 : 7,
+      r: marker.compromised || problem ? 13 : 7,
     }
-    return [{ ...child, x: area.x * scale.value, y: area.y * scale.value, ...size, text, problem }]
+    const position = { x: area.x * scale.value, y: area.y * scale.value }
+    const pulse = sites.some((site) => pulses.includes(site.key))
+    return [{ ...marker, ...position, ...size, text, problem, pulse, title: describeSites(sites) }]
   })
   const labelBoxes = placeLabels(list)
   return list.map((mark, i) => ({
@@ -82,12 +100,12 @@ const marks = computed(() => {
           <rect width="1.6" height="12" fill="var(--low)" />
         </pattern>
         <template v-for="a in areas" :key="a.code">
-          <path :d="a.outline" class="area" :fill="groundFill(a.child)" />
+          <path :d="a.outline" class="area" :fill="groundFill(a.marker)" />
           <path
-            v-if="a.child?.compromised"
+            v-if="a.marker?.compromised"
             :d="a.outline"
             class="area red"
-            :fill-opacity="redOpacity(a.child.compromised)"
+            :fill-opacity="redOpacity(a.marker.compromised)"
           />
         </template>
       </svg>
@@ -96,16 +114,10 @@ const marks = computed(() => {
         :key="m.key"
         class="plain place"
         :to="m.to"
-        :title="describePlace(m)"
+        :title="m.title"
         :style="positionStyle(m)"
       >
-        <PlaceMarker
-          class="sign"
-          :class="{ pulse: pulses.includes(m.key) }"
-          :state="m.state"
-          :critical="m.compromised"
-          :size="9"
-        />
+        <PlaceMarker class="sign" :class="{ pulse: m.pulse }" :state="m.state" :critical="m.compromised" :size="9" />
         <span class="name" :class="{ bad: m.problem, grave: m.compromised }" :style="positionStyle(m.labelOffset)">
           {{ m.text }}
           <br />
@@ -122,9 +134,9 @@ const marks = computed(() => {
         <i class="absent" />
         {{ t('map.not_connected', { n: areas.length - marks.length }) }}
       </li>
-      <li v-for="p in unmapped" :key="p.key">
+      <li v-for="p in placed.unmapped" :key="p.key" class="unmapped">
         <PlaceMarker :state="p.state" :critical="p.compromised" :size="9" />
-        <OptionalLink class="plain" :to="p.to" :title="describePlace(p)">{{ p.name }}</OptionalLink>
+        <OptionalLink class="plain" :to="p.to" :title="describeSites([p])">{{ p.name }}</OptionalLink>
       </li>
     </ul>
     <p class="review note">{{ land.review || t('map.no_approval_number') }}</p>

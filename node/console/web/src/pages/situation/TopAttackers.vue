@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
+import UnlocatedNotice from './UnlocatedNotice.vue'
 import type { Schemas } from '../../api/client'
 import { attackerLink } from '../../compromised'
 import { hasRight } from '../../session'
@@ -41,6 +42,7 @@ const describeAttacks = (a: Schemas['CompromiseAttacker']) => a.titles.map(local
       </span>
     </RouterLink>
     <p v-if="list && !list.total" class="second attacker">{{ t('top_attackers.none') }}</p>
+    <UnlocatedNotice v-if="!list?.can_locate" class="note" :list />
   </section>
 </template>
 
@@ -64,6 +66,10 @@ a.attacker:hover {
 .head .note,
 .attacks {
   flex: 1;
+}
+.unlocated {
+  display: block;
+  padding: 0 20px 10px;
 }
 .mono {
   flex: 0 0 110px;

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest'
 import { describeLimits } from './limits'
 import type { Land } from '../../land'
-import { tree, type TreeSite } from '../../tree'
+import { kindOfChildren, tree, type TreeSite } from '../../tree'
 
 await vi.hoisted(async () => {
   await import('vue-i18n') // Vue must load before the stubs, or it takes them for a browser
@@ -59,4 +59,20 @@ test('a province names what is offline or blind, and counts what is not connecte
     '2 个地区尚未接入，未计入统计。',
   ])
   expect(describeLimits(province, false, land)).toEqual([])
+})
+
+test('the area of a county that reports directly to the province is connected', () => {
+  tree.root = newSite('440000', '广东省', { link: 'self', children: [newSite('440106', '天河区')] })
+  const land = { places: [{ code: '440100' }, { code: '440300' }] } as Land
+  expect(describeLimits(tree.root, true, land)).toEqual(['1 个地区尚未接入，未计入统计。'])
+})
+
+test.each([
+  [['440100', '440300'], 'cities'],
+  [['440106'], 'counties'],
+  [['440106', '440300'], 'sites'],
+  [['44010601'], 'sites'],
+])('the children %j are counted as %s', (codes, want) => {
+  const children = codes.map((code) => newSite(code, ''))
+  expect(kindOfChildren(newSite('440000', '广东省', { children }))).toBe(want)
 })

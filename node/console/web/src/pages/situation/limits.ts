@@ -1,5 +1,6 @@
 import { detectionGaps } from '../../blind-spots'
 import type { Land } from '../../land'
+import { findArea } from '../../map-sites'
 import {
   allSites,
   childrenOf,
@@ -50,7 +51,9 @@ function describeSitesBelow(site: TreeSite, land?: Land | null): string[] {
   // A site is 'behind' if it has a backlog of records to upload. The link 'never' means that it has never connected.
   const behind = children.filter((s) => stateOf(s) === 'behind')
   const blind = below.filter((s) => s.link === 'online' && s.health.state === 'blind')
-  const areasWithoutSite = land?.places.filter((area) => !children.some((s) => s.site === area.code)) ?? []
+  const areas = land?.places ?? []
+  const areasWithSite = children.map((s) => findArea(areas, s.site))
+  const areasWithoutSite = areas.filter((area) => !areasWithSite.includes(area))
   const absentCount = areasWithoutSite.length + below.filter((s) => s.link === 'never').length
 
   const limits: string[] = []

@@ -3,10 +3,12 @@ import { describeLimits } from './limits'
 import { useScopedLoad } from './scoped-load'
 import { useScope } from '../../url-state'
 import { client, unwrap, type Schemas } from '../../api/client'
-import { placesBelow } from '../../alert-stats'
+import { placesBelow, type Place } from '../../alert-stats'
+import { siteOnly } from '../../scope'
 import { hasRight } from '../../session'
 import { useLand } from '../../site-map'
-import { tree } from '../../tree'
+import { nameOf, siteOf, tree, type TreeSite } from '../../tree'
+import { i18n } from '../../words'
 
 export type Situation = ReturnType<typeof useSituation>
 
@@ -26,7 +28,7 @@ export function useSituation() {
   // This is the alert list's own request for 24 hours. Only its counts are used, so one group is enough.
   const groups = useScopedLoad(15_000, async (scope, o) =>
     hasRight('alerts')
-      ? unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { scope, limit: 1 } } }))
+      ? unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { scope, limit: 1, round_bars: true } } }))
       : undefined,
   )
 
@@ -34,17 +36,9 @@ export function useSituation() {
   // The "land" is the geographic map of a site. It is shown only if there are sites below.
   const siteMap = useLand(() => site.value?.site)
   const land = computed(() => (hasSitesBelow.value ? siteMap.value : null))
-  // A place describes one child site for display. Its number of compromised hosts is added here, from the region with
-  // the same site code. The second argument of `placesBelow`, the alert statistics, is left out.
-  const places = computed(() => {
-    if (!site.value || !hasSitesBelow.value) return []
-    const regions = summary.data.value?.regions
-    return placesBelow(site.value, undefined, (scope) => ({ path: '/situation', query: { scope } })).map((place) => ({
-      ...place,
-      loading: !regions,
-      compromised: regions?.find((r) => r.site === place.key)?.counts.compromised,
-    }))
-  })
+  const places = computed(() =>
+    site.value && hasSitesBelow.value ? listPlaces(site.value, summary.data.value?.regions) : [],
+  )
 
   return proxyRefs({
     site,
@@ -62,6 +56,27 @@ export function useSituation() {
     places,
     pulses: usePulses(() => summary.data.value?.regions),
   })
+}
+
+/**
+ * Returns the child sites with their compromised hosts. It adds the regions that have such hosts and are no child, so
+ * that a map accounts for all of them: the site itself, or a site that has left.
+ */
+function listPlaces(site: TreeSite, regions?: Schemas['CompromiseRegionHosts'][]): Place[] {
+  const linkTo = (scope: string) => ({ path: '/situation', query: { scope } })
+  const children = placesBelow(site, undefined, linkTo)
+  const others = (regions ?? [])
+    .filter((region) => region.counts.compromised && !children.some((child) => child.key === region.site))
+    .map(({ site: code }): Place => {
+      const place = { key: code, name: nameOf(code), state: 'well' as const, linkProblem: '', load: 0 }
+      if (code !== site.site) return { ...place, to: siteOf(code) && linkTo(code) }
+      return { ...place, name: i18n.global.t('ranking.own', { site: place.name }), to: linkTo(siteOnly(code)) }
+    })
+  return [...children, ...others].map((place) => ({
+    ...place,
+    loading: !regions,
+    compromised: regions?.find((region) => region.site === place.key)?.counts.compromised,
+  }))
 }
 
 /** Returns the codes of the regions whose number of compromised hosts rose with the latest poll. */

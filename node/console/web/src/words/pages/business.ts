@@ -10,9 +10,10 @@ export default {
     summary: ['{n} 个系统，{troubled} 个有异常行为', '{n} monitored, {troubled} with abnormal behaviour'],
     none: ['尚未描述业务系统', 'No business systems defined yet'],
     none_help: [
-      'fengsui business learn 从一周的日志拟出描述；核对后作为策略下发。',
-      'fengsui business learn drafts a definition from a week of logs. Review it, then issue it as a policy.',
+      '有了系统描述，即可从业务系统的日志中发现越权访问和批量读取，并追溯数据由谁取走。描述的写法见手册。',
+      'With its definition, the logs of a system show misuse and bulk reads, and who took data. The manual says how to write one.',
     ],
+    import: ['导入系统描述', 'Import a definition'],
     // Table columns; `acts` counts operations, and `last` is the time of the latest one.
     acts: ['操作次数', 'Operations'],
     reads: ['读取次数', 'Reads'],
@@ -24,8 +25,8 @@ export default {
     no_events: ['无日志', 'no events'],
     idle: ['该时段无日志或流量符合它的描述', 'No logs or traffic match its definition in this time range'],
     no_activity_help: [
-      '请用 fengsui business check 对其日志进行测试。',
-      'Test the definition against its logs with fengsui business check.',
+      '请确认该系统的日志已经接入，且描述与日志的格式一致。',
+      'Check that its logs are collected, and that the definition matches their format.',
     ],
     system_summary: [
       '{acts} 次操作，读取 {rows} 条，其中敏感数据 {sensitive} 条。',

@@ -120,6 +120,10 @@ export default {
     edit: ['修改', 'Edit'],
     scan_now: ['立即检索', 'Scan now'],
     actions: ['操作', 'Actions'],
+    no_sources_help: [
+      '添加数据库或共享目录后，平台抽样识别其中的敏感数据，并分类分级。',
+      'Add a database or a file share. Its sensitive data is then found by sampling, and classified.',
+    ],
     no_sources: ['暂无数据源', 'No data sources yet'],
     source_help: [
       '数据库和共享目录在有授权备案后只读抽样；接口只分析探针看到的流量。',

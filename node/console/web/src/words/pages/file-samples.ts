@@ -32,16 +32,17 @@ export default {
     analysing: ['正在分析…', 'Analysing…'],
     size_error: ['文件不能为空，也不能超过 32 MiB。', 'The file must not be empty or larger than 32 MiB.'],
     analysis_disabled: [
-      '本节点不分析流量和邮件中的文件；管理员可用配置项 files.judge 开启。',
-      'This node does not analyse files from traffic or email. An administrator can enable this with the files.judge setting.',
+      '本节点目前只分析手工提交的文件，不分析流量和邮件中的文件。',
+      'This node analyses only submitted files, not those of traffic or email.',
     ],
+    how_to_enable: ['如何开启', 'How to turn that on'],
     not_analysed: ['本节点启动以来有 {n} 个文件未能分析。', 'Files not analysed since this node started: {n}.'],
     summary: ['{all} 个文件中，{n} 个判为恶意', 'Malicious files: {n} of {all}'],
     none: ['尚未分析过文件', 'No files analysed yet'],
     no_match: ['无匹配的文件', 'No matching files'],
     none_help: [
-      '提交的文件只在本站点拆解，不会运行，也不保存。',
-      'Submitted files are analysed at this site only. They are never run or stored.',
+      '点击“提交文件”，判断可疑的程序、文档或压缩包是否恶意。文件只在本站点拆解，不会运行，也不保存。',
+      'Submit a suspicious program, document or archive to have it judged. It is analysed at this site only, and never run or stored.',
     ],
     score: ['{verdict} · {n} 分', '{verdict} · score {n}'],
     score_help: [

@@ -16,6 +16,7 @@ export default {
     home: ['返回首页', 'Go to home page'],
     open_case: ['打开此编号', 'Open this case'],
     sections: ['{entry}的栏目', 'Sections of {entry}'],
+    read_manual: ['查看手册', 'Read the manual'],
     more: ['更多', 'More'],
     less: ['收起', 'Less'],
   },

@@ -21,6 +21,7 @@ export default {
       flows: ['会话数', 'Flows'],
       bytes: ['流量', 'Bytes'],
     },
+    open_assets: ['打开资产列表', 'Open the list of assets'],
     empty: ['本站点没有重要资产', 'This site has no important assets'],
     empty_help: [
       '在资产列表中将资产设为重要、特别重要或关键信息基础设施后，会显示在这里。',

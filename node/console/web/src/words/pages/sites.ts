@@ -12,10 +12,9 @@ export default {
       '3': ['上级', 'Parent'],
     },
     online: {
-      '0': ['{n}/{of} 地市在线', '{n}/{of} cities online'],
-      '1': ['{n}/{of} 县区在线', '{n}/{of} counties online'],
-      '2': ['{n}/{of} 下级在线', '{n}/{of} online'],
-      '3': ['{n}/{of} 下级在线', '{n}/{of} online'],
+      cities: ['{n}/{of} 地市在线', '{n}/{of} cities online'],
+      counties: ['{n}/{of} 县区在线', '{n}/{of} counties online'],
+      sites: ['{n}/{of} 下级在线', '{n}/{of} online'],
     },
   },
   // The status of a site's link to its parent: `well` is online, `behind` has a backlog, and `none` has never

@@ -68,6 +68,20 @@ export default {
     blocked: ['已封禁', 'Blocked'],
     respond: ['处置', 'Respond'],
   },
+  // Why attackers have no location.
+  unlocated: {
+    no_table: [
+      '尚未导入 IP 地址库，无法显示攻击源的位置。',
+      'No geolocation table is loaded, so attackers have no location.',
+    ],
+    not_in_table: [
+      'IP 地址库中查不到 {n} 个攻击源的位置，可换用更新的地址库。',
+      'The geolocation table does not locate {n} of the attackers. A newer one may.',
+    ],
+    how_to_load: ['如何导入', 'How to load one'],
+    where_to_read: ['导入方法见帮助中手册的“控制台”一页。', 'See “The console” in the manual, under Help.'],
+    anchor: ['攻击源的位置', 'locations-of-attackers'], // the heading in the manual
+  },
   top_vulnerabilities: {
     title: ['优先修复的漏洞', 'Vulnerabilities to fix first'],
     all: ['全部 {n} 个', 'All {n}'],
@@ -76,7 +90,7 @@ export default {
   },
   group_trend: {
     title: ['告警趋势', 'Alert trend'],
-    note: ['组 / {minutes} 分钟，橙色为高危以上', 'groups / {minutes} min; orange: high or worse'],
+    note: ['每半小时的告警组数，橙色为高危以上', 'groups per half hour; orange: high or worse'],
     severe: ['危急、高危', 'Critical and high'],
     minor: ['中危、低危', 'Medium and low'],
   },
@@ -86,12 +100,10 @@ export default {
   },
   monitored: {
     title: ['监测覆盖', 'Coverage'],
-    // Keyed by the tier of the site whose children are counted.
     online: {
-      '0': ['地市在线', 'Cities online'],
-      '1': ['县区在线', 'Counties online'],
-      '2': ['下级在线', 'Sites online'],
-      '3': ['下级在线', 'Sites online'],
+      cities: ['地市在线', 'Cities online'],
+      counties: ['县区在线', 'Counties online'],
+      sites: ['下级在线', 'Sites online'],
     },
     detecting: ['各级站点在监测', 'Sites monitoring, all tiers'],
     capture: ['流量探针', 'Packet probes'],
@@ -127,7 +139,7 @@ export default {
     attackers: ['24 小时攻击源', 'Attackers, 24 h'],
     attackers_at_least: ['24 小时攻击源（至少）', 'Attackers, 24 h (at least)'],
     blocked: ['已封禁 {n}', '{n} blocked'],
-    posture: ['安全评分', 'Security score'],
+    posture: ['安全评分（越高越好）', 'Security score (higher is better)'],
     yesterday: ['昨日 {n}', 'yesterday {n}'],
   },
   ranking: {
@@ -204,6 +216,7 @@ export default {
   },
   map: {
     label: ['{site}地图', 'Map of {site}'],
+    sites: ['{n} 个站点', '{n} sites'],
     not_connected: ['{n} 处未接入', '{n} not connected'],
     no_approval_number: ['示意图，尚无审图号', 'Illustrative map, no approval number'],
   },

@@ -92,9 +92,10 @@ export default {
     },
     offline: ['离线更新包', 'Offline package'],
     offline_help: [
-      '本站无法联网时，在可以联网的计算机上制作更新包，再到这里上传：',
-      'If this site has no Internet access, create a package on a connected machine and upload it here:',
+      '本站无法联网时，在可以联网的计算机上制作更新包，再到这里上传。',
+      'If this site has no Internet access, create a package on a connected machine and upload it here.',
     ],
+    offline_anchor: ['离线更新包', 'offline-packages'], // the heading in the manual
     upload: ['上传更新包', 'Upload a package'],
     confirm_upload: ['导入离线更新包？', 'Import this package?'],
     upload_effect: [

@@ -18,6 +18,7 @@ export default {
   spread: { title: ['扩散路径', 'Spread path'], start: ['起点', 'Origin'] },
   criteria: {
     more: ['地址、业务系统、次数', 'Address, system, count'],
+    more_facets: ['更多筛选条件', 'More filters'],
     any_class: ['全部类型', 'Any type'],
     any_level: ['全部等级', 'Any level'],
     source: ['源 IP 或网段', 'Source IP or network'],
