@@ -82,6 +82,7 @@ function toneOf(x: Technique) {
   <ErrorMessage :text="error" />
   <template v-if="data">
     <PageSummary :text="summary">
+      {{ countsByGrade['partly'] ? t('attack_matrix.partly', countsByGrade) : '' }}
       {{ t('attack_matrix.gaps', countsByGrade) }}
       {{ t('attack_matrix.limits', { hosts: formatCount(data.hosts), version: data.version }) }}
       {{ data.traffic ? '' : t('attack_matrix.no_traffic') }}

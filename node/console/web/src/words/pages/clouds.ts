@@ -47,7 +47,7 @@ export default {
     add: ['接入租户', 'Add a tenant'],
     none: ['暂无云租户', 'No tenants yet'],
     help: [
-      '系统管理员新增租户，填入只读的访问密钥或它的 VPC 后，即可按租户查看云上的资产、流量和告警。',
+      '系统管理员接入租户，填入只读的访问密钥或它的 VPC 后，即可按租户查看云上的资产、流量和告警。',
       "A system administrator adds a tenant, with a read-only access key or its VPCs. The cloud's assets, traffic and alerts are then shown by tenant.",
     ],
     id: ['标识（小写字母、数字）', 'ID (lowercase letters, digits)'],

@@ -54,9 +54,10 @@ export default {
       'ATT&CK 的 {total} 项攻击技术中，按现有数据可检测 {n} 项',
       'With the data that arrives, {n} of the {total} techniques of ATT&CK can be detected',
     ],
+    partly: ['其中 {partly} 项只有部分主机发送所需日志。', 'For {partly} of them, only some hosts send the logs.'],
     gaps: [
-      '其中 {partly} 项只有部分主机发送所需日志。另有 {no_data} 项缺少数据，{no_detection} 项没有启用的内置检测。',
-      'For {partly} of them, only some hosts send the logs. Another {no_data} lack data, and {no_detection} have no built-in detection that is on.',
+      '另有 {no_data} 项缺少数据，{no_detection} 项没有启用的内置检测。',
+      'Another {no_data} lack data, and {no_detection} have no built-in detection that is on.',
     ],
     limits: [
       '按企业矩阵第 {version} 版和 {hosts} 台主机的日志统计，不含导入的规则。可检测不代表能发现该技术的所有手法。',

@@ -126,7 +126,7 @@ export default {
         '按租户和 VPC 查看云上的资产、流量和告警。',
         'See the assets, traffic and alerts of a cloud by tenant and VPC.',
       ],
-      step: ['新增云租户，填入只读的访问密钥或它的 VPC。', 'Add a tenant, with a read-only access key or its VPCs.'],
+      step: ['接入云租户，填入只读的访问密钥或它的 VPC。', 'Add a tenant, with a read-only access key or its VPCs.'],
     },
     risk: {
       title: ['风险评分', 'Risk'],
