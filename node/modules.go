@@ -15,6 +15,7 @@ import (
 	"fengsui/node/feature/handback/handbackmod"
 	"fengsui/node/feature/honeypot/honeypotmod"
 	"fengsui/node/feature/hosts/hostsmod"
+	"fengsui/node/feature/inuse/inusemod"
 	"fengsui/node/feature/platformdata/platformdatamod"
 	"fengsui/node/feature/remotemgmt/remotemgmtmod"
 	"fengsui/node/feature/response/responsemod"
@@ -91,7 +92,7 @@ func assemble(opt Options) *Node {
 	n.events = addModule(n, eventsmod.New(n.mesh, masking, n.records))
 	n.detection = addModule(n, detectionmod.New(n.tree, n.policy, n.settings, enrichment))
 	blocking := addModule(n, blockingmod.New(n.mesh, n.tree, n.policy))
-	addModule(n, relaysmod.New(enrichment, n.detection))
+	relays := addModule(n, relaysmod.New(enrichment, n.detection))
 	n.alerting = addModule(n, alertingmod.New(masking, enrichment, n.detection))
 	n.sensor = addModule(n, sensormod.New(n.policy, n.settings, enrichment, n.events, n.detection, n.alerting))
 	n.collector = addModule(n,
@@ -121,26 +122,26 @@ func assemble(opt Options) *Node {
 	assets.FillOnboarding(n.collector.ListLiveSenders)
 	n.detection.CountIntelWith(func() int { return intel.Service.CountInForce() })
 	compromised := addModule(n,
-		compromisemod.New(masking, n.records, enrichment, blocking, dispatch, triage, cases, assets))
+		compromisemod.New(n.tree, masking, n.records, enrichment, blocking, dispatch, triage, cases, assets))
 	vulns := addModule(n,
 		vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets, compromised))
 	// The report module is created earlier, so it receives these dependencies through hooks.
 	reports.Hooks.CompromisedHosts = compromised.HostsInPeriod
 	reports.Hooks.Locate = compromised.PlaceOf
 	reports.Hooks.Risk = vulns
-	addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
+	clouds := addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
 	websites := addModule(n, websitemod.New(n.tree, n.policy, enrichment, n.alerting, n.sensor, intel, vulns))
 	cases.MeasureFactsWith(websites.MeasureFacts)
 	fileScan := addModule(n, filescanmod.New(n.policy, n.sensor))
 	dataSecurity := addModule(n, datasecmod.New(n.policy, n.detection, triage, assets, vulns))
-	addModule(n, appauditmod.New(n.policy, masking, n.records, n.detection, search, dispatch, cases, assets,
+	business := addModule(n, appauditmod.New(n.policy, masking, n.records, n.detection, search, dispatch, cases, assets,
 		dataSecurity))
 	addModule(n, agentmod.New())
 	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, fileScan, compromised))
 	devices := addModule(n, responsemod.New(n.tree, n.policy, n.records, blocking, dispatch, triage, cases, hosts,
 		assets))
 	reports.Hooks.BlocksOnDevices = devices.BlocksOnDevices
-	addModule(n, honeypotmod.New(n.mesh, dispatch, cases))
+	honeypots := addModule(n, honeypotmod.New(n.mesh, dispatch, cases))
 	platformData := addModule(n, platformdatamod.New(masking, cases, reports, intel, vulns))
 	addModule(n, upstreammod.New(n.policy, n.records, search, cases, platformData))
 	// This module recovers lost data from the parent site, and returns such data to child sites.
@@ -151,6 +152,10 @@ func assemble(opt Options) *Node {
 			n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))
 	remote.Hooks.Diagnose = n.doctor.Diagnose
 	addModule(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
+	addModule(n, inusemod.New(inusemod.Sources{
+		Tree: n.tree, Relays: relays, Cases: cases, Intel: intel, Assets: assets, Vulns: vulns, Clouds: clouds,
+		Websites: websites, Files: fileScan, Data: dataSecurity, Business: business, Hosts: hosts, Honeypots: honeypots,
+	}))
 	return n
 }
 

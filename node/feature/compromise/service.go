@@ -90,6 +90,10 @@ type Config struct {
 	EachOpenCase func(ctx context.Context, visit func(*cases.Row)) error
 	// Locate returns the location of a public address.
 	Locate func(netip.Addr) (place.Place, bool)
+	// CanLocate is false if the node has no geolocation table, so that Locate finds nothing.
+	CanLocate bool
+	// Sites returns the codes of the sites that exist below this one.
+	Sites func() (map[identity.Site]bool, error)
 	// Isolations returns the effect of each isolation at this site and below.
 	Isolations func() (map[blocking.Key]*blocking.Effect, error)
 	// MayShareHostNames reports whether the masking rules let host names leave the site. If it is nil, only the names

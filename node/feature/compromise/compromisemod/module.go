@@ -18,6 +18,7 @@ import (
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
+	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -30,6 +31,7 @@ const maxBacklog = 2_000_000
 // Module implements module.Module.
 type Module struct {
 	*module.Host
+	tree     *tree.Tree
 	masking  *maskingmod.Module
 	records  *recordsmod.Module
 	enrich   *enrichmod.Module
@@ -46,12 +48,13 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	masking *maskingmod.Module, records *recordsmod.Module, enrich *enrichmod.Module, blocks *blockingmod.Module,
-	dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module, assets *assetsmod.Module,
+	siteTree *tree.Tree, masking *maskingmod.Module, records *recordsmod.Module, enrich *enrichmod.Module,
+	blocks *blockingmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
+	assets *assetsmod.Module,
 ) *Module {
 	m := &Module{
-		masking: masking, records: records, enrich: enrich, blocks: blocks, dispatch: dispatch, triage: triage,
-		cases: cases, assets: assets,
+		tree: siteTree, masking: masking, records: records, enrich: enrich, blocks: blocks, dispatch: dispatch,
+		triage: triage, cases: cases, assets: assets,
 	}
 	cases.Hooks.IdentifyHosts = m.IdentifyHosts
 	triage.Hooks.EachCompromised = func(visit func(identity.Site, netip.Addr, string)) error {
@@ -86,6 +89,8 @@ func (m *Module) open(h *module.Host) error {
 		Directories:  m.dispatch.Service.Directory.Views, // each site's register of organizations, people and assets
 		EachOpenCase: m.eachOpenCase,
 		Locate:       m.locate,
+		CanLocate:    m.enrich.Places != nil,
+		Sites:        m.listSites,
 		Isolations:   m.blocks.Service.Isolations,
 
 		MayShareHostNames: m.mayShareHostNames,
@@ -127,6 +132,15 @@ func (m *Module) eachOpenCase(ctx context.Context, visit func(*cases.Row)) (err 
 		}))
 	}
 	return err
+}
+
+func (m *Module) listSites() (map[identity.Site]bool, error) {
+	subtree, err := m.tree.Subtree()
+	sites := map[identity.Site]bool{}
+	for _, s := range subtree.GetSites() {
+		sites[identity.Site(s.GetSite())] = true
+	}
+	return sites, err
 }
 
 func (m *Module) locate(address netip.Addr) (place.Place, bool) {
