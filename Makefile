@@ -24,6 +24,7 @@ WEB := node/console/web
 PAGES := node/console/dist/index.html
 API_TYPES := $(WEB)/src/api/schema.d.ts
 CONSOLE_SOURCES := $(shell find $(WEB)/src $(WEB)/public $(WEB)/*.* -type f -not -name schema.d.ts -not -name openapi.json 2>/dev/null)
+CONSOLE_SOURCES += node/storage/eventstore/logsql/labels.txt
 NODE_MODULES := $(WEB)/node_modules/.package-lock.json
 
 .PHONY: bench-cases help run build test test-short test-tags test-arm64 check lint fmt generate generated cross bench bench-packets bench-burst e2e-logs e2e-logs-short conformance agreement protocols fuzz simulate soak console test-console e2e-console e2e-console-short debian clean

@@ -15,6 +15,7 @@ import (
 	"fengsui/node/api"
 	offline "fengsui/node/siem/offline/sigma"
 	"fengsui/node/siem/searchrule"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 const (
@@ -29,6 +30,10 @@ const (
 	pageRows      = 1000
 	queryTimeout  = 15 * time.Second
 	runTimeout    = 45 * time.Second // no further query is begun after it
+
+	// A rule that tests more fields than maxCheckedFields is meant for several kinds of log, and gets no warnings.
+	maxCheckedFields  = 16
+	fieldCheckTimeout = 2 * time.Second
 
 	// noisyHitsPerDay is about the number of alerts of one rule that a person can still look at.
 	noisyHitsPerDay = 20
@@ -53,6 +58,7 @@ var classes = map[string]event.Class{"events": event.ClassTraffic, "logs": event
 // Target is what a run looks for.
 type Target struct {
 	Searches []Search
+	fields   []string // the stored fields that its rules test
 	// newMatcher returns a matcher for the events of one node. It calls hit with the time of each finding.
 	newMatcher func(hit func(at time.Time)) matcher
 }
@@ -106,6 +112,8 @@ type RetroHunt struct {
 	Samples  []api.Event `json:"samples" doc:"up to 10 of the newest events that matched"`
 	Searches []Search    `json:"searches" doc:"they find every event that may match"`
 	Deferred []string    `json:"deferred,omitempty" doc:"the ids of the deferred queries that wait for missing sites"`
+
+	Warnings []api.QueryWarning `json:"warnings,omitempty" doc:"about fields of the rule that no event in the period has"`
 }
 
 // candidate is a stored event that may match.
@@ -174,7 +182,34 @@ func Run(ctx context.Context, querier Querier, target Target, within HuntRange) 
 	for _, sample := range r.samples {
 		r.result.Samples = append(r.result.Samples, sample.row)
 	}
+	r.result.Warnings = r.warnOfAbsentFields(ctx, cmp.Or(within.Scope, "subtree"))
 	return r.result, nil
+}
+
+// warnOfAbsentFields returns the warnings that a search for the target's fields gets. Fields that the samples have need
+// no search.
+func (r *run) warnOfAbsentFields(ctx context.Context, scope string) []api.QueryWarning {
+	var filters []string
+	for _, field := range r.target.fields {
+		if !slices.ContainsFunc(r.samples, func(c candidate) bool { return c.row[field] != "" }) {
+			filters = append(filters, logsql.HasField(field))
+		}
+	}
+	if len(filters) == 0 || len(filters) > maxCheckedFields {
+		return nil
+	}
+	search := Search{Store: r.target.Searches[0].Store, Expr: strings.Join(filters, " or ")}
+	if slices.ContainsFunc(r.target.Searches, func(other Search) bool { return other.Store != search.Store }) {
+		search.Store = "all"
+	}
+	request := r.result.Request(search, scope)
+	request.Count = true
+	request.Deadline = fieldCheckTimeout
+	answer, err := r.querier.Query(ctx, request)
+	if err != nil { // the hits are right without the warnings
+		return nil
+	}
+	return answer.Warnings
 }
 
 // Request returns the query for a search's candidates in the period of a run.

@@ -2,6 +2,8 @@ package retrohunt
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"fengsui/analyze/sigma"
@@ -45,6 +47,7 @@ func ForRules(set *sigma.Set, wanted []*sigma.Rule) (Target, error) {
 			search := Search{Store: store, Expr: expr}
 			if applies && !slices.Contains(target.Searches, search) {
 				target.Searches = append(target.Searches, search)
+				target.addFields(r.Condition, expr)
 			}
 		}
 	}
@@ -61,6 +64,20 @@ func ForRules(set *sigma.Set, wanted []*sigma.Rule) (Target, error) {
 		return m
 	}
 	return target, nil
+}
+
+// addFields adds the fields that a condition tests, if the query for its candidates names them. Others are derived, or
+// stored under another name.
+func (t *Target) addFields(condition *rule.Expr, query string) {
+	if condition.Op == rule.Is {
+		field := condition.Test.Field
+		if strings.Contains(query, strconv.Quote(field)+":") && !slices.Contains(t.fields, field) {
+			t.fields = append(t.fields, field)
+		}
+	}
+	for _, part := range condition.Of {
+		t.addFields(part, query)
+	}
 }
 
 type ruleMatcher struct {

@@ -53,20 +53,22 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 		return nil
 	})
 	for expr, want := range map[string]int{
-		"登录失败":              1,
-		"登录成功":              0,
-		"root":              1,
-		"mimikatz":          2,
-		"mimi*":             2,
-		`"mimikatz RAN"`:    1,
-		"mimikatz !removed": 1,
-		"【告警】":              1,
-		"172.16.0.0/12":     1,
-		"172.21.0.0/16":     0,
-		"2001:db8::/32":     1,
-		"2001:db9::/32":     0,
-		"host.name=oa":      2,
-		"host.name!=oa":     1,
+		"登录失败":                 1,
+		"登录成功":                 0,
+		"root":                 1,
+		"mimikatz":             2,
+		"mimi*":                2,
+		`"mimikatz RAN"`:       1,
+		"mimikatz !removed":    1,
+		"【告警】":                 1,
+		"172.16.0.0/12":        1,
+		"172.21.0.0/16":        0,
+		"2001:db8::/32":        1,
+		"2001:db9::/32":        0,
+		"host.name=oa":         2,
+		"host.name!=oa":        1,
+		"主机名称：oa　！失败 mimikatz": 1,
+		"主机名称！＝oa":             1,
 		"host.name：oa　（“失败” or 没有）": 1,
 	} {
 		r, err := province.queryInTime(request(expr))
@@ -76,12 +78,17 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 		}
 	}
 	top, each := request("mimikatz"), request("mimikatz")
-	top.Top, each.Step = "host.name", time.Hour
+	top.Top, each.Step = "主机名称", time.Hour
 	if r, err := province.queryInTime(top); err != nil || r.Matched != 2 || len(r.Top) != 2 {
 		t.Errorf("a top list: %+v, %v", r, err)
 	}
 	if r, err := province.queryInTime(each); err != nil || r.Matched != 2 || len(r.Steps) == 0 {
 		t.Errorf("a histogram: %+v, %v", r, err)
+	}
+	grouped := request("主机名称：oa | stats by (主机名称) count() 次数")
+	grouped.Store = "all"
+	if r, err := province.queryInTime(grouped); err != nil || fmt.Sprint(r.Events) != "[map[host.name:oa 次数:2]]" {
+		t.Errorf("statistics with Chinese names: got %+v, %v, want 2 lines of oa", r, err)
 	}
 	top.Top = "host.nme"
 	w.until("the warning of a top list", func() error {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 const defaultDeadline = 10 * time.Second
@@ -73,8 +74,30 @@ func (r *Runner) RunChart(ctx context.Context, c Chart, w Window) (Result, error
 	if err != nil {
 		return Result{}, err
 	}
+	for _, field := range []*string{&c.Field, &c.MeasureField} {
+		*field, err = r.resolveField(ctx, *field, c.Store, w)
+		if err != nil {
+			return Result{}, err
+		}
+	}
 	p := c.plan(w)
 	return r.runPlan(ctx, &p)
+}
+
+// resolveField returns the field that a chart means by a name. A Chinese name stands for a standard field, unless
+// records in the window have a field that is called so.
+func (r *Runner) resolveField(ctx context.Context, name, store string, w Window) (string, error) {
+	field, isLabel := logsql.FieldOfLabel(name)
+	if !isLabel {
+		return name, nil
+	}
+	request := w.request(store, logsql.HasField(name))
+	request.Count = true
+	answer, err := r.runQuery(ctx, request)
+	if answer.Matched > 0 {
+		return name, err
+	}
+	return field, err
 }
 
 // PanelResult is the result of one panel, or the reason why it has none.

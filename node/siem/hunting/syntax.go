@@ -101,7 +101,7 @@ type group struct{ field, bucket string }
 type aggregate struct{ function, field, name string }
 
 func parseOutline(expr string) outline {
-	all := tokenize(expr)
+	all := tokenize(logsql.ReplaceLabels(expr))
 	if all.String() == "" {
 		all = tokens{"*"}
 	}

@@ -174,6 +174,9 @@ func printHunt(f *command.Flags, result retrohunt.RetroHunt) error {
 				f.Notef("%s: %s\n", site.Site, f.Env.Message(site.Reason))
 			}
 		}
+		for _, warning := range result.Warnings {
+			f.Notef("%s\n", f.Env.Message(warning.Text))
+		}
 		for _, id := range result.Deferred {
 			f.Notef("for the missing sites, see later: fengsui deferred show %s\n", id)
 		}

@@ -26,7 +26,21 @@ func expandedExpr(r *api.QueryRequest) string {
 	if expanded := logsql.AlignTimeBuckets(search.Expand(r.Store, r.Expr).Text); len(expanded) <= wire.QueryExprBytesMax {
 		return expanded
 	}
-	return logsql.AlignTimeBuckets(r.Expr)
+	return logsql.AlignTimeBuckets(logsql.ReplaceLabels(r.Expr))
+}
+
+// resolveTopField returns the field whose values a request lists. A Chinese name stands for a standard field, unless
+// records in the time range have a field that is called so.
+func (m *Module) resolveTopField(ctx context.Context, r *api.QueryRequest) string {
+	field, isLabel := logsql.FieldOfLabel(r.Top)
+	if !isLabel {
+		return r.Top
+	}
+	inRange := api.QueryRequest{Store: r.Store, Scope: r.Scope, Since: r.Since, Until: r.Until}
+	if n, _ := m.countMatches(ctx, inRange, logsql.HasField(r.Top), time.Now().Add(fieldProbeTimeout)); n > 0 {
+		return r.Top
+	}
+	return field
 }
 
 // warnings returns the reasons why a result may differ from the one intended.
@@ -77,6 +91,11 @@ func listUnprovenFields(r *api.QueryRequest, result *api.QueryResult, expanded l
 	}
 	if result.Matched == 0 || expanded.MayMatchWithoutFields {
 		names = slices.Clone(expanded.Fields)
+	}
+	for _, name := range logsql.PipeFields(expanded.Text) {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
 	}
 	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(names, r.Top) {
 		names = append(names, search.Expand(r.Store, logsql.HasField(r.Top)).Fields...)

@@ -24,6 +24,8 @@ func TestOnlyFieldsThatTheResultDoesNotProveAreChecked(t *testing.T) {
 		{"!process.name:a", "", found, "process.name"},
 		{"process.name!=a", "", found, "process.name"},
 		{"process.name:a | stats count()", "", api.QueryResult{Matched: 1}, "process.name"},
+		{"* | stats by (host.name, 进程名) sum(file.size) n", "", found, "file.size process.name"},
+		{"进程名：a", "", api.QueryResult{}, "process.name"},
 		{"*", "file.name", api.QueryResult{Matched: 9}, "file.name"},
 	} {
 		r := api.QueryRequest{Expr: c.expr, Top: c.top, Store: search.Logs}

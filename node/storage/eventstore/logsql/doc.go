@@ -13,9 +13,9 @@
 // The rewriting works on the tokens before the first "|"; the rest goes to the engine unchanged. An Error gives the
 // character at which the parser stopped.
 //
-// User input goes through Expand first. It translates Chinese words, case-insensitive words, networks, field=value and
-// full-width punctuation into plain LogsQL. Indexed rewrites an expanded query again for this node's engine, so that
-// case-insensitive words can use its bloom filters.
+// User input goes through Expand first. It translates Chinese words and names of fields, case-insensitive words,
+// networks, field=value and full-width punctuation into plain LogsQL. Indexed rewrites an expanded query again for this
+// node's engine, so that case-insensitive words can use its bloom filters.
 //
 // ParsePlan divides a query with statistics into the part that each site runs and the part that runs on the merged
 // groups. RunPipes evaluates pipes in memory.

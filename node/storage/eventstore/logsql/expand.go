@@ -17,7 +17,7 @@ const typedPrefix = "#typed: "
 // Expansion is a user's query translated into plain LogsQL, which Parse understands in every release.
 type Expansion struct {
 	Text          string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
-	Normalized    string   // the input with full-width punctuation replaced by ASCII
+	Normalized    string   // the input with ASCII punctuation, and without the Chinese names of fields
 	UnknownFields []string // non-standard fields that the query names
 	Fields        []string // all fields that the filters name, without wildcards and those that every record has
 	// MayMatchWithoutFields is set if a result does not prove that a record has all of Fields, as with "or" and "not".
@@ -34,11 +34,42 @@ type Expansion struct {
 // search terms: each gets alternatives that also find it inside longer text or in other spellings. The result matches
 // at least the events that the original text does: every term stays as one alternative, and negated terms are not
 // widened.
+//
+// The Chinese names of fields are replaced first, and the result counts as the user's input. Sites of earlier releases
+// expand that input again for some searches, and do not know those names.
 func Expand(text string) Expansion {
-	x := Expansion{Text: text, Normalized: text}
 	if strings.HasPrefix(text, typedPrefix) {
-		return x
+		return Expansion{Text: text, Normalized: text}
 	}
+	labelFix := replaceLabels(text)
+	x := expandInput(labelFix.out.String())
+	var queryErr *Error
+	if labelFix.out.String() != text && errors.As(x.Err, &queryErr) {
+		// A query that is valid only with a sender's own field of that name, such as 时间:今天, keeps that meaning.
+		if _, err := Parse(text, time.Now(), nil); err == nil {
+			return expandInput(text)
+		}
+		x.Text = text
+		offset := labelFix.sourceOffset(offsetOfColumn(labelFix.out.String(), queryErr.Column))
+		x.Err = &Error{Column: column(text, offset), Reason: queryErr.Reason}
+	}
+	return x
+}
+
+// offsetOfColumn is the inverse of column.
+func offsetOfColumn(s string, column int) int {
+	for offset := range s {
+		column--
+		if column <= 0 {
+			return offset
+		}
+	}
+	return len(s)
+}
+
+// expandInput is Expand for a query without the Chinese names of fields.
+func expandInput(text string) Expansion {
+	x := Expansion{Text: text, Normalized: text}
 	_, x.Err = Parse(text, time.Now(), nil)
 	if len(text) > textMax {
 		return x
@@ -87,9 +118,7 @@ func remainingError(text string, validAsTyped bool, punctuationFix *rewriter) er
 	if !errors.As(err, &queryErr) {
 		return err
 	}
-	runes := []rune(plain)
-	beforeError := string(runes[:min(queryErr.Column-1, len(runes))])
-	inputOffset := punctuationFix.sourceOffset(e.sourceOffset(len(beforeError)))
+	inputOffset := punctuationFix.sourceOffset(e.sourceOffset(offsetOfColumn(plain, queryErr.Column)))
 	return &Error{Column: column(punctuationFix.src, inputOffset), Reason: queryErr.Reason}
 }
 

@@ -209,6 +209,7 @@ func TestExpansionKeepsSealedForms(t *testing.T) {
 func FuzzExpand(f *testing.F) {
 	for _, s := range []string{
 		"登录 a=b", "a：“b” （c）", "fe80::/10 !x*", "a != 1.0.0.0/9", "a:(b", "错误：密码，", "【a】 （一）二 range【1，2）",
+		"源地址：1 | stats by (时间:1h) count() if (结果:a) 次数",
 	} {
 		f.Add(s)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -148,6 +149,21 @@ func inputFields(pipes []string) ([]string, error) {
 		return last.from(1).fieldNames(), nil
 	}
 	return []string{"*"}, nil
+}
+
+// PipeFields returns the stored fields that the pipes of a valid query name, except those that every record has.
+func PipeFields(query string) []string {
+	_, pipes := SplitPipes(query)
+	if len(pipes) == 0 {
+		return nil
+	}
+	names, err := inputFields(pipes)
+	if err != nil { // the pipes have a subquery, whose fields are not known
+		return nil
+	}
+	return slices.DeleteFunc(names, func(name string) bool {
+		return strings.HasSuffix(name, "*") || slices.Contains(builtinFields, name)
+	})
 }
 
 // SplitPipes splits a query into its filter and its pipes.

@@ -65,20 +65,30 @@ func (r *rewriter) attachedToFunctionName() bool {
 // rewriteCurlyQuotes converts a phrase in Chinese quotes to ASCII quotes, and reports whether it found one. An input
 // method alternates opening and closing quotes, so either may come first.
 func (r *rewriter) rewriteCurlyQuotes() bool {
-	open := r.current()
+	end := r.findClosingQuote(r.pos)
+	if end == r.pos {
+		return false
+	}
+	opening, closing := r.current(), r.tokens[end]
+	r.replace(opening.start, closing.end, strconv.Quote(r.src[opening.end:closing.start]))
+	r.pos = end + 1
+	return true
+}
+
+// findClosingQuote returns the index of the token that closes the Chinese quote at start. It returns start if no
+// quoted phrase begins there.
+func (r *rewriter) findClosingQuote(start int) int {
 	for _, pair := range []string{"“”", "‘’", "「」", "＂"} {
-		if !strings.Contains(pair, open.text) {
+		if !strings.Contains(pair, r.tokens[start].text) {
 			continue
 		}
-		for i := r.pos + 1; i < len(r.tokens); i++ {
-			if t := r.tokens[i]; strings.Contains(pair, t.text) {
-				r.replace(open.start, t.end, strconv.Quote(r.src[open.end:t.start]))
-				r.pos = i + 1
-				return true
+		for i := start + 1; i < len(r.tokens); i++ {
+			if strings.Contains(pair, r.tokens[i].text) {
+				return i
 			}
 		}
 	}
-	return false
+	return start
 }
 
 // quoteSentence puts quotes around text with Chinese punctuation, such as text pasted from a log, and reports whether

@@ -228,6 +228,9 @@ func NearestField(name string) string {
 	if len(name) > maxNameBytes {
 		return ""
 	}
+	if hasHan(name) {
+		return nearestLabelledField(name)
+	}
 	// A name is close if at most a third of its bytes need to be edited.
 	best, minDistance := "", len(name)/3+1
 	for i := 1; i < event.Names(); i++ { // the standard fields are numbered from 1

@@ -1,0 +1,224 @@
+package logsql
+
+import (
+	_ "embed"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// The console reads the same file.
+//
+//go:embed labels.txt
+var labelsFile string
+
+// maxLabelTokens is the most tokens that a label has, as in "TLS 服务端证书 SHA-1".
+const maxLabelTokens = 5
+
+// fieldsByLabel maps the Chinese names of fields, as labelKey writes them, to the fields.
+var fieldsByLabel = sync.OnceValue(func() map[string]string {
+	fields := map[string]string{}
+	for line := range strings.Lines(labelsFile) {
+		field, labels, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if field == "#" || field == "" {
+			continue
+		}
+		for label := range strings.SplitSeq(labels, " | ") {
+			fields[labelKey(label)] = field
+		}
+	}
+	return fields
+})
+
+func labelKey(label string) string { return strings.ToLower(strings.Join(strings.Fields(label), "")) }
+
+// FieldOfLabel returns the field that has a Chinese name, such as source.ip for 源地址.
+func FieldOfLabel(label string) (field string, ok bool) {
+	field, ok = fieldsByLabel()[labelKey(label)]
+	return field, ok
+}
+
+// ReplaceLabels returns a query in which fields have their own names instead of their Chinese ones. A quoted name
+// stays, because a sender's own field may be called so.
+func ReplaceLabels(query string) string { return replaceLabels(query).out.String() }
+
+// labelReplacer rewrites a query for ReplaceLabels.
+type labelReplacer struct {
+	rewriter
+	// takesNames is set in a pipe whose words are names of fields. Elsewhere a name needs an operator after it.
+	takesNames bool
+	inPipes    bool
+	// computed holds the names that pipes have given to their own columns, such as 次数 in "count() 次数".
+	computed []string
+}
+
+func replaceLabels(src string) *rewriter {
+	r := &labelReplacer{rewriter: rewriter{src: src}}
+	if len(src) <= textMax && hasHan(src) {
+		r.tokens = tokenize(src)
+	}
+	for r.pos < len(r.tokens) {
+		r.readNext()
+	}
+	r.replace(len(src), len(src), "")
+	return &r.rewriter
+}
+
+// readNext consumes at least one token.
+func (r *labelReplacer) readNext() {
+	switch t := r.current(); {
+	case t.is("|", "｜"):
+		r.inPipes = true
+		r.takesNames = r.peek(1).is("stats", "by", "running_stats", "total_stats", "sort", "order", "top", "uniq",
+			"first", "last", "fields", "keep", "delete", "del", "drop", "rm", "rename", "mv", "copy", "cp", "math",
+			"eval", "unroll", "field_values")
+		r.pos++
+	case t.is("if") && r.takesNames && r.peek(1).is("(", "（"):
+		r.pos++
+		r.readCondition()
+	case t.is(":", "：") && r.peek(1).is("(", "（"): // the brackets hold values
+		r.pos = r.findClosingBracket(r.pos+1) + 1
+	case !r.replaceLabel():
+		r.pos = r.findClosingQuote(r.pos) + 1
+	}
+}
+
+// readCondition consumes the filter in the brackets of "if".
+func (r *labelReplacer) readCondition() {
+	r.takesNames = false
+	for end := r.findClosingBracket(r.pos); r.pos < end; {
+		r.readNext()
+	}
+	r.takesNames = true
+}
+
+// findClosingBracket returns the index of the token that closes the bracket at start, or else that of the last token.
+func (r *labelReplacer) findClosingBracket(start int) int {
+	depth := 0
+	for i := start; i < len(r.tokens); i++ {
+		depth += bracketDepthChange(r.tokens[i])
+		if depth <= 0 {
+			return i
+		}
+	}
+	return len(r.tokens) - 1
+}
+
+func bracketDepthChange(t token) int {
+	switch t.text {
+	case "(", "（", "[", "【":
+		return 1
+	case ")", "）", "]", "】":
+		return -1
+	}
+	return 0
+}
+
+// replaceLabel replaces and consumes a label at the current token, and reports whether there is one.
+func (r *labelReplacer) replaceLabel() bool {
+	if !r.mayBeginName() {
+		return false
+	}
+	field, length := r.matchLabel()
+	if length == 0 {
+		return false
+	}
+	start, end := r.current().start, r.peek(length-1).end
+	label := r.src[start:end]
+	if r.takesNames && r.peek(-1).is("as", ")", "）") {
+		r.computed = append(r.computed, label)
+	}
+	if r.inPipes && (slices.Contains(r.computed, label) || strings.Contains(r.src, "<"+label+">")) {
+		return false
+	}
+	followsKeyword := r.inPipes && r.peek(-1).is("from", "at")
+	if !r.takesNames && !followsKeyword && !r.isCondition(r.pos+length) {
+		return false
+	}
+	if field != "message" || r.inPipes { // a filter may call the message by either name
+		field = Column(field)
+	}
+	r.pos += length
+	// The query may be valid without further corrections, and it would then keep a full-width colon as text.
+	if r.current().is("：") {
+		field += ":"
+		end = r.current().end
+		r.pos++
+	}
+	r.replace(start, end, field)
+	if r.peek(-1).is("：") && r.current().is("(", "（") {
+		r.pos = r.findClosingBracket(r.pos) + 1
+	}
+	return true
+}
+
+// mayBeginName reports whether the current token is a word that is neither a value nor the middle of a text.
+func (r *labelReplacer) mayBeginName() bool {
+	if !r.current().isWord() {
+		return false
+	}
+	if r.pos == 0 {
+		return true
+	}
+	switch before := r.peek(-1); {
+	case before.is(":", "：", "=", "＝", "!=", "~"):
+		return false
+	case r.current().spaceBefore, before.is("|", "｜"):
+		return true
+	case before.is("-", "!", "！", "(", "（"):
+		continuesText := r.pos > 1 && !before.spaceBefore && r.peek(-2).isWord() && !r.peek(-2).is("not", "and", "or", "if")
+		return r.takesNames || !continuesText
+	}
+	return r.takesNames && !r.peek(-1).is(".")
+}
+
+// matchLabel returns the field of the longest label that begins at the current token, and the label's number of tokens.
+// That is 0 if there is none.
+func (r *labelReplacer) matchLabel() (field string, length int) {
+	for length = min(maxLabelTokens, len(r.tokens)-r.pos); length > 0; length-- {
+		field, ok := FieldOfLabel(r.src[r.current().start:r.peek(length-1).end])
+		if ok && !r.peek(length).is(".") {
+			return field, length
+		}
+	}
+	return "", 0
+}
+
+// isCondition reports whether an operator and a value begin at the token start. A sentence from a log, such as
+// "用户名：admin，登录失败", is no condition.
+func (r *labelReplacer) isCondition(start int) bool {
+	if start+1 >= len(r.tokens) {
+		return false
+	}
+	operator := r.tokens[start]
+	isNotEqual := operator.is("!", "！") && r.tokens[start+1].is("=", "＝")
+	if !isNotEqual && !operator.is(":", "：", "=", "＝", "!=", ">", "＞", "<", "＜") {
+		return false
+	}
+	if !operator.is("：") {
+		return true
+	}
+	for i := start + 1; i < len(r.tokens) && !r.tokens[i].spaceBefore; i++ {
+		switch t := r.tokens[i]; {
+		case t.is("，", "；"):
+			return false
+		case bracketDepthChange(t) > 0:
+			return true
+		}
+		i = r.findClosingQuote(i)
+	}
+	return true
+}
+
+// nearestLabelledField returns the field whose Chinese name is closest to name, or "" if none is close.
+func nearestLabelledField(name string) string {
+	// A name is close if at most half of its bytes need to be edited, because 主机 should find 主机名.
+	best, minDistance := "", len(name)/2+1
+	for label, field := range fieldsByLabel() {
+		distance := editDistance(labelKey(name), label)
+		if distance < minDistance || distance == minDistance && field < best {
+			best, minDistance = field, distance
+		}
+	}
+	return best
+}
