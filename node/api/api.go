@@ -152,6 +152,26 @@ type Detection struct {
 	// site was upgraded from an earlier release, and nobody has decided yet whether to use these rules. They do not run
 	// in that state.
 	Builtin string `json:"builtin" enum:"on,off,offered" doc:"built-in detection; its rules are among those counted"`
+
+	HelperSignatures int `json:"helper_signatures,omitempty" doc:"built-in signatures that only serve other rules"`
+	HelperSigma      int `json:"helper_sigma,omitempty" doc:"Sigma rules that raise no alert of their own"`
+	WebRules         int `json:"web_rules,omitempty" doc:"kinds of attack that the web attack detector reports"`
+}
+
+// CountSignatures returns the number of signatures without the helpers.
+func (d *Detection) CountSignatures() int { return d.Signatures - d.HelperSignatures }
+
+// CountSigma returns the number of Sigma rules without the helpers.
+func (d *Detection) CountSigma() int { return d.Sigma - d.HelperSigma }
+
+// CountRules returns the number of detection rules, as it is shown everywhere. Helpers do not count. Nor do indicators,
+// because they find only known threats.
+func (d *Detection) CountRules() int {
+	web := d.WebRules
+	if d.Web {
+		web = max(web, 1) // earlier releases do not report the number
+	}
+	return d.CountSignatures() + d.CountSigma() + d.Scenarios + web
 }
 
 // AppliedDocument is a policy that this node has processed, with the outcome.

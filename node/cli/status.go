@@ -102,7 +102,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		"parent", parentLine(e, s.Parent, s.Node),
 		// Blocked counts the entries of the block lists that are in force.
 		"detection", e.Sprintf("%d signatures, %d Sigma rules, %d indicators, %d blocked, %d scenarios",
-			s.Detection.Signatures, s.Detection.Sigma, s.Detection.Indicators, s.Detection.Blocked,
+			s.Detection.CountSignatures(), s.Detection.CountSigma(), s.Detection.Indicators, s.Detection.Blocked,
 			s.Detection.Scenarios),
 		"built-in", command.Word(detectionmod.BuiltinState(s.Detection.Builtin)),
 		"alerts", alertsLine(e, s),

@@ -38,6 +38,7 @@ func Find(id string) (builtin.Detection, bool) {
 type Set struct {
 	Signatures string               // in Suricata's syntax
 	Web        engine.Detector      // detects web attacks; nil if no such detection is selected
+	WebRules   int                  // the number of detections in Web
 	Scenarios  []*scenario.Scenario // rules about behaviour over time
 	Sigma      []sigma.File
 }
@@ -45,25 +46,26 @@ type Set struct {
 // Select returns the detections for which on is true; nil selects all.
 func Select(on func(*builtin.Detection) bool) (set Set) {
 	chosen := map[string]bool{}
-	parts := map[builtin.Part]bool{}
+	parts := map[builtin.Part]int{}
 	for _, d := range Detections() {
 		if on == nil || on(&d) {
 			chosen[d.ID] = true
-			parts[d.Part] = true
+			parts[d.Part]++
 		}
 	}
-	// parts holds the engines that have a chosen detection. Each leaves out the detections for which off is true.
+	// parts counts the chosen detections of each engine. Each leaves out the detections for which off is true.
 	off := func(id string) bool { return !chosen[id] }
-	if parts[builtin.Signatures] {
+	if parts[builtin.Signatures] > 0 {
 		set.Signatures = signatures.Rules(off)
 	}
-	if parts[builtin.Web] {
+	if parts[builtin.Web] > 0 {
+		set.WebRules = parts[builtin.Web]
 		set.Web = webattack.New(off)
 	}
-	if parts[builtin.Scenarios] {
+	if parts[builtin.Scenarios] > 0 {
 		set.Scenarios = scenarios.List(off)
 	}
-	if parts[builtin.Sigma] {
+	if parts[builtin.Sigma] > 0 {
 		set.Sigma = logrules.Files(off)
 	}
 	return set

@@ -29,8 +29,9 @@ func (f *facts) blindSpotFindings() (list []api.Finding) {
 	for _, healthy := range []finding{
 		newFinding("sources", "流量和日志来源", "Sources").metIf(true, "%d 个流量来源，%d 个日志输入",
 			"capture sources: %d; log inputs: %d", len(f.Status.Capture), len(f.Status.Inputs)),
-		newFinding("rules", "检测规则", "Rules").metIf(true, "%d 条特征规则，%d 条 Sigma 规则，%d 个行为场景",
-			"%d signatures, %d Sigma rules, %d scenarios", d.Signatures, d.Sigma, d.Scenarios),
+		newFinding("rules", "检测规则", "Rules").metIf(true, "共 %d 条，含 %d 条特征规则、%d 条 Sigma 规则、%d 个行为场景",
+			"%d in all, including %d signatures, %d Sigma rules, %d scenarios",
+			d.CountRules(), d.CountSignatures(), d.CountSigma(), d.Scenarios),
 		newFinding("traffic", "流量和日志", "Traffic and logs").metIf(true, "未发现中断的来源", "no source was found silent"),
 		newFinding("mirror", "镜像质量", "Mirror port").metIf(true, "未发现镜像故障", "no fault was found in captured traffic"),
 		newFinding("notification", "告警通知", "Notification").metIf(true, "已配置告警通知通道", "alerts go out on a channel"),

@@ -139,10 +139,10 @@ func checkOffsiteCopy(f *facts) finding {
 
 func checkDetection(f *facts) finding {
 	probes := count(f.coverage().Probes, func(p coverage.ProbeState) bool { return p.State == api.LinkUp })
-	rules := f.Status.Detection.Signatures
+	rules := f.Status.Detection.CountSignatures()
 	return newFinding("detection", "流量检测", "Traffic is inspected").
-		metIf(probes > 0 && rules > 0, "本站 %d 个镜像口或探针在采集，%d 条规则生效",
-			"mirror ports and probes of this site that capture: %d; rules in force: %d", probes, rules).
+		metIf(probes > 0 && rules > 0, "本站 %d 个镜像口或探针在采集，%d 条特征规则生效",
+			"mirror ports and probes of this site that capture: %d; signatures in force: %d", probes, rules).
 		withAdvice("接入镜像口（fengsui capture add）或探针，并启用内置检测或下发规则集",
 			"add a mirror port (fengsui capture add) or a probe, and switch on built-in detection or issue a rule set")
 }

@@ -87,8 +87,8 @@ func busModule(f *facts) finding {
 
 func analysisModule(f *facts) finding {
 	return f.withModuleProblems(
-		"analysis", newFinding("", "数据分析", "Analysis").metIf(true, "%d 条规则和场景生效", "rules and scenarios in force: %d",
-			blindspot.CountRules(f.Status.Detection)))
+		"analysis", newFinding("", "数据分析", "Analysis").metIf(true, "%d 条检测规则生效", "detection rules in force: %d",
+			f.Status.Detection.CountRules()))
 }
 
 func displayModule(f *facts) finding {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/analyze/builtin/catalog"
 	"fengsui/capture/logs/tail"
 	"fengsui/node"
 	"fengsui/node/api"
@@ -91,6 +92,22 @@ func TestANewSiteDetectsWithoutAnyPolicyIssued(t *testing.T) {
 	}
 	if d := n.start().detection(); d.Builtin != api.BuiltinOff || d.Scenarios+d.Sigma+d.Signatures != 0 || d.Web {
 		t.Errorf("after a restart: %+v", d)
+	}
+}
+
+func TestEveryPlaceCountsTheSameRules(t *testing.T) {
+	t.Parallel()
+	n, _ := newWorld(t).fresh("440106", "")
+	status := n.start().detection()
+	if got, want := status.CountRules(), len(catalog.Detections()); got != want {
+		t.Errorf("got %d rules in force (%+v), want the %d of the catalog", got, status, want)
+	}
+	list := sure(n.node.policy.Editor.Rules(t.Context(), api.RuleFilter{}))
+	if want := status.CountSignatures(); list.Total != want || list.On != want {
+		t.Errorf("got %d and %d signatures in the list, want %d", list.Total, list.On, want)
+	}
+	if first := list.Rules[0]; strings.Contains(first.Text, "noalert") {
+		t.Errorf("got %q first, want a rule that raises alerts", first.Text)
 	}
 }
 

@@ -60,6 +60,9 @@ type Rules struct {
 	sigmaEvicted     uint64 // groups that earlier detectors evicted
 	webReportedEarly uint64 // attacks that earlier detectors reported without waiting for the response
 
+	helperSignatures, helperSigmaRules int // see CountHelpers
+	webRules                           atomic.Int64
+
 	alertObserver atomic.Pointer[func(*alert.Alert)]
 
 	otherDetectors map[string]engine.Detector // detectors that other components manage, by name
@@ -96,6 +99,17 @@ func (r *Rules) InForce() (signatures, sigmaRules int, web bool) {
 	return signatures, r.sigmaRuleCount, r.otherDetectors[webDetector] != nil
 }
 
+// CountHelpers returns how many of the rules in force only serve other rules: built-in signatures that set a flowbit,
+// and Sigma rules that raise no alert of their own.
+func (r *Rules) CountHelpers() (signatures, sigmaRules int) {
+	r.Mu.Lock()
+	defer r.Mu.Unlock()
+	return r.helperSignatures, r.helperSigmaRules
+}
+
+// CountWebRules returns the number of kinds of attack that the web attack detector reports.
+func (r *Rules) CountWebRules() int { return int(r.webRules.Load()) }
+
 // webDetector is the key of the web attack detector in Rules.otherDetectors.
 const webDetector = "web"
 
@@ -121,6 +135,7 @@ func (r *Rules) SetBuiltin(set catalog.Set) {
 		d.Limit(r.WebAttacksMax)
 	}
 	r.Use(webDetector, set.Web)
+	r.webRules.Store(int64(set.WebRules))
 }
 
 // WebAttacks returns two counts of detected web attacks. waiting is the highest number that any worker is holding back
@@ -262,6 +277,12 @@ func (r *Rules) installSignatures(set *signature.Set) int {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	r.Rules = set
+	r.helperSignatures = 0
+	set.Rules(func(m *signature.Meta) {
+		if m.NoAlert && m.File == catalog.Source {
+			r.helperSignatures++
+		}
+	})
 	r.swapLocked()
 	return set.Len()
 }
@@ -303,6 +324,12 @@ func (r *Rules) installSigma(set *sigma.Set) int {
 	// Keep the eviction count of the detector that is being replaced.
 	_, r.sigmaEvicted = r.sigmaGroupsLocked()
 	r.sigmaRules = set
+	r.helperSigmaRules = 0
+	for _, sigmaRule := range set.Rules() {
+		if sigmaRule.Silent {
+			r.helperSigmaRules++
+		}
+	}
 	r.sigma, r.sigmaRuleCount = nil, len(set.Rules())
 	if r.sigmaRuleCount > 0 {
 		r.sigma = sigma.NewDetector(set)

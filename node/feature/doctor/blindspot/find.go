@@ -120,17 +120,6 @@ func (f *Facts) sourceSpots() []api.BlindSpot {
 	return []api.BlindSpot{s}
 }
 
-// CountRules counts the rules that evaluate traffic and logs. Indicators do not count, because they find only known
-// threats.
-func CountRules(d api.Detection) int {
-	n := d.Signatures + d.Sigma + d.Scenarios
-	// The web attack detector counts as one rule.
-	if d.Web {
-		n++
-	}
-	return n
-}
-
 // noRules returns the blind spot of a node that has no detection rules at all.
 func noRules(d api.Detection) api.BlindSpot {
 	advice := wordingf("启用内置检测（fengsui builtin on），或下发规则集",
@@ -151,7 +140,7 @@ func (f *Facts) ruleSpots() []api.BlindSpot {
 	d := f.Detection
 	s := noRules(d) // the warnings below reuse its ID and advice
 	switch {
-	case CountRules(d) == 0:
+	case d.CountRules() == 0:
 		onlyReceivesChildAlerts := f.needsNoSource() && !f.SiblingHasSource
 		if onlyReceivesChildAlerts {
 			s.Severity = api.SeverityNote

@@ -46,7 +46,7 @@ func mirrorSpots(name string, faults []pipeline.Fault) (list []api.BlindSpot) {
 
 // OfReplay lists the blind spots that may have hidden attacks in a replayed capture.
 func OfReplay(faults []pipeline.Fault, d api.Detection) (list []api.BlindSpot) {
-	if CountRules(d) == 0 {
+	if d.CountRules() == 0 {
 		list = append(list, noRules(d))
 	}
 	for _, f := range faults {

@@ -22,7 +22,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	// committed yet. Spooled records wait on disk, and OldSpool holds those left by an earlier release.
 	h := &wire.SiteHealth{
 		Waiting:     intake.Spooled + m.storage.OldSpool.Waiting(),
-		Rules:       uint32(d.Signatures + d.Sigma + d.Scenarios),
+		Rules:       uint32(d.CountRules()),
 		Indicators:  uint32(d.Indicators),
 		Blocked:     uint32(d.Blocked),
 		Enforcement: sitehealth.EnforcementOn,

@@ -76,9 +76,9 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	}
 	return &r, outcome{
 		state: api.StagePassed,
-		detail: wordingf("测试请求已解析并命中测试规则；另有 %d 条规则生效",
+		detail: wordingf("测试请求已解析并命中测试规则；另有 %d 条检测规则生效",
 			"the test request was parsed and matched the test rule; rules in force: %d",
-			blindspot.CountRules(status.Detection)),
+			status.Detection.CountRules()),
 	}
 }
 

@@ -104,6 +104,8 @@ func (m *Module) Status() api.Detection {
 	}
 	// InForce returns the numbers of signatures and Sigma rules, and whether the web attack detector is running.
 	out.Signatures, out.Sigma, out.Web = m.Rules.InForce()
+	out.HelperSignatures, out.HelperSigma = m.Rules.CountHelpers()
+	out.WebRules = m.Rules.CountWebRules()
 	// Each verdict indicates whether one policy document, such as a block list, was applied or refused.
 	for _, v := range summary.Verdicts {
 		state := "refused"

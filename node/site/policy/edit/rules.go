@@ -67,8 +67,14 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			} else {
 				row.Off = !l.isActive()
 			}
+			// A built-in helper only marks connections for other rules, so it is neither counted nor listed unless it is
+			// asked for by its ID.
+			isHelper := row.Builtin && strings.Contains(l.text, " noalert;")
+			if isHelper && f.SID == 0 {
+				continue
+			}
 			// Total counts all enabled rules. On and Off count only the rules that match the search.
-			if !row.Off {
+			if !row.Off && !isHelper {
 				out.Total++
 			}
 			text, ok := l.rule()
