@@ -11,10 +11,10 @@ import (
 // Buckets holds an alert's bucket in each classification.
 type Buckets struct {
 	Threat string `json:"threat" doc:"T/DSAG 003 6.4.2 b: malware, attack, data, violation; other for faults and changes"`
-	Cause  string `json:"cause" doc:"LD/T 04 5.5 a: vulnerability, virus, scan, dos, access, suspicious"`
+	Cause  string `json:"cause" doc:"LD/T 04 5.5 a: vulnerability, virus, scan, dos, access, suspicious; other for faults"`
 	Device string `json:"device" doc:"LD/T 04 5.5 a, what it concerns: network, security, host, database, application, management, logs"`
 	// Watch is the kind of monitoring that raised the alert. Its value "weakness" means vulnerability monitoring.
-	Watch string `json:"watch" doc:"LD/T 04 4.2, the kind of monitoring: event, weakness, entity, intel, endpoint"`
+	Watch string `json:"watch" doc:"LD/T 04 4.2, the kind of monitoring: event, weakness, entity, intel, endpoint; other for faults"`
 }
 
 // Signs holds the attributes by which an alert is classified.
@@ -24,35 +24,39 @@ type Signs struct {
 	Stage      string
 	Techniques string // ATT&CK technique IDs, separated by spaces
 	Port       uint16 // the target's port
+	Threat     string // the kind of threat that the alert is evidence of; see package evidence
 }
 
 const (
 	malware = "by file|by yara|Malicious File|A Network Trojan was detected|Malware Command and Control Activity Detected|Possibly Unwanted Program Detected|" +
-		"Domain Observed Used for C2 Detected|Crypto Currency Mining Activity Detected|Known malicious file or file based exploit|antivirus|T1486|T1496|T1505.003|T1568"
+		"Domain Observed Used for C2 Detected|Crypto Currency Mining Activity Detected|" +
+		"Known malicious file or file based exploit|antivirus|T1486|T1496|T1505.003|T1568|" +
+		"proves trojan|proves stealer|proves botnet|proves worm|proves ransomware|proves mining|proves malware"
 	hosts = "by host|windows|linux|macos"
+	// faults are the failures of the platform's own sources and response devices, and of websites. They are no attacks.
+	faults = "by collection|by linkage|Intelligence source silent|Website down|Website still down|" +
+		"Website down from here|Website slow|Website refuses the probe|Website's certificate|Website's name not resolved"
 )
 
 // Each classifier is a list of rows: a bucket, followed by its signs joined by "|". A sign is one attribute of an
-// alert: a class, "by DETECTOR", "in STAGE", ":PORT", an ATT&CK technique or a word of a Sigma log source. STAGE is the
-// stage of an attack, such as "control" for command and control. The first row that has one of the alert's signs
-// decides. The last row is the default. The detector "business" finds abuse of business applications and their
-// databases.
+// alert: a class, "by DETECTOR", "in STAGE", "proves THREAT", ":PORT", an ATT&CK technique or a word of a Sigma log
+// source. STAGE is the stage of an attack, such as "control" for command and control. The first row that has one of the
+// alert's signs decides. The last row is the default. The detector "business" finds abuse of business applications and
+// their databases.
 var (
 	threats = newClassifier(
 		"data", "data-security|Website leaks personal data",
-		"malware", malware,
+		"malware", malware+"|proves tunnel",
 		"violation", "by business|Potential Corporate Privacy Violation|Inappropriate Content was Detected|T1219",
 		"data", "in exfiltration|T1485|T1565",
 		"malware", "in control|Threat Intelligence Match",
-		// These detectors report silent log sources, changed assets, faults of response devices and vulnerabilities.
-		"other",
-		"by collection|by asset|by linkage|by weakness|Intelligence source silent|Not Suspicious Traffic|Generic Protocol Command Decode",
-		"other",
-		"Website down|Website still down|Website down from here|Website slow|Website refuses the probe|"+
-			"Website's certificate|Website's name not resolved|Website has a grave weakness",
+		"other", faults,
+		// These report changed assets and vulnerabilities.
+		"other", "by asset|by weakness|Website has a grave weakness|Not Suspicious Traffic|Generic Protocol Command Decode",
 		"attack", "",
 	)
 	causes = newClassifier(
+		"other", faults,
 		"dos", "Denial of Service|Attempted Denial of Service|Detection of a Denial of Service Attack|T1498|T1499",
 		"virus", malware,
 		"access",
@@ -60,14 +64,17 @@ var (
 			"Successful Credential Theft Detected|T1003|T1078|T1098|T1110|T1550|T1558",
 		"scan", "by decoy|in reconnaissance", // the detector is the honeypot
 		"vulnerability",
-		"by weakness|Web Application Attack|Attempted User Privilege Gain|Attempted Administrator Privilege Gain|Successful User Privilege Gain|"+
+		"by weakness|Website has a grave weakness|Web Application Attack|"+
+			"Attempted User Privilege Gain|Attempted Administrator Privilege Gain|Successful User Privilege Gain|"+
 			"Successful Administrator Privilege Gain|Exploit Kit Activity Detected|Known client side exploit attempt|T1068|T1190|T1203|T1210",
 		"suspicious", "",
 	)
 	devices = newClassifier(
+		"security", "Capture impaired|Capture restored|Sensor overloaded|Blocks not in force|Rule update failed|"+
+			"Intelligence source silent|Intelligence source suppressed|Intelligence report forged",
 		"logs", "by collection",
 		// The two detectors in this row are those of the honeypots and of the response devices.
-		"security", "by decoy|by linkage|Intelligence source silent|firewall|antivirus|fortigate|paloalto",
+		"security", "by decoy|by linkage|firewall|antivirus|fortigate|paloalto",
 		"network", "cisco|huawei|juniper|h3c",
 		"database", "database|mysql|postgresql|:1433|:1521|:3306|:5236|:5432|:6379|:27017|:54321",
 		"application", "by website|by business|data-security|webserver",
@@ -82,9 +89,12 @@ var (
 	)
 	monitoringKinds = newClassifier(
 		"intel", "by intel|Intelligence source silent",
-		"weakness", "by weakness|T1078.001|T1190|T1210",
-		"entity", "by asset|T1078|T1219",
+		"other", faults,
+		"weakness", "by weakness|Website has a grave weakness|T1078.001|T1190|T1210",
 		"endpoint", hosts,
+		// Trojans and attacks on passwords share techniques with the remote control and the logins of the next row.
+		"event", malware+"|proves tunnel|in credentials|T1110",
+		"entity", "by asset|T1078|T1219",
 		"event", "",
 	)
 )
@@ -118,6 +128,7 @@ func (c classifier) bucket(signs []string) string {
 // Of classifies an alert.
 func Of(s Signs) Buckets {
 	signs := append(make([]string, 0, 16), s.Class, "by "+s.Detector, "in "+s.Stage, ":"+strconv.Itoa(int(s.Port)))
+	signs = append(signs, "proves "+s.Threat)
 	if s.Detector == "sigma" {
 		signs = append(signs, strings.Fields(s.Class)...)
 	}

@@ -118,7 +118,7 @@ func Join(findings []Finding) []*Attack {
 		j.assign(key.index, &findings[key.index])
 	}
 	// Findings count as an attack only if they span at least two stages.
-	return slices.DeleteFunc(j.attacks, func(a *Attack) bool { return len(a.Stages) < 2 })
+	return slices.DeleteFunc(j.attacks, func(a *Attack) bool { return countBroad(a.Stages) < 2 })
 }
 
 // ifActiveAt returns a if the attack is still going on at the time of f, and nil otherwise. a may be nil.
@@ -231,7 +231,7 @@ func (a *Attack) add(i int, f *Finding) {
 		a.Stages = appendUnique(a.Stages, f.Stage)
 	}
 	switch {
-	case a.Breached && len(a.Stages) >= criticalStageCount:
+	case a.Breached && countBroad(a.Stages) >= criticalStageCount:
 		a.Level = alert.Critical
 	case a.Breached:
 		a.Level = min(a.Level, alert.High)

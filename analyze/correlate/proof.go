@@ -172,5 +172,5 @@ func kindOf(a *alert.Alert, stage Stage) evidence.Kind {
 			return kind
 		}
 	}
-	return cmp.Or(kindByStage[stage], evidence.Intrusion)
+	return cmp.Or(kindByStage[stage.Broad()], evidence.Intrusion)
 }

@@ -219,7 +219,7 @@ func activityAt(stage Stage, techniques []string) activity {
 			slices.ContainsFunc(techniques, func(t string) bool { return strings.HasPrefix(t, techniqueMining) }):
 		return controlling
 	// A breach stage implies that the attacker has gained access. Lateral movement still counts as attacking.
-	case stage.isBreach() && stage != Movement:
+	case stage.isBreach() && stage.Broad() != Movement:
 		return intruding
 	}
 	return attacking

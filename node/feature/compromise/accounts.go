@@ -23,7 +23,7 @@ type AlertAccount struct {
 	Activity
 }
 
-// AlertAccountList is a page of accounts, those with the strongest evidence first.
+// AlertAccountList is a page of accounts, those with the strongest evidence first. Built-in services come last.
 type AlertAccountList struct {
 	Accounts []AlertAccount `json:"accounts"`
 	Total    int            `json:"total"`
@@ -59,7 +59,12 @@ func (svc *Service) Accounts(ctx context.Context, filter RecentFilter) (AlertAcc
 		all = append(all, describeAccount(accountGroups))
 	}
 	slices.SortFunc(all, func(a, b AlertAccount) int {
-		return cmp.Or(cmp.Compare(strengthRank(a.Proves), strengthRank(b.Proves)), compareActivity(&a.Activity, &b.Activity))
+		return cmp.Or(
+			// Nobody can reset an account such as SYSTEM, so it must not hide those that need a new password.
+			compareTrueFirst(hostmap.HasPassword(a.Name), hostmap.HasPassword(b.Name)),
+			cmp.Compare(strengthRank(a.Proves), strengthRank(b.Proves)),
+			compareActivity(&a.Activity, &b.Activity),
+		)
 	})
 	out := AlertAccountList{Partial: partial}
 	out.Accounts, out.Total = paging.Slice(all, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))

@@ -228,7 +228,7 @@ func planBlocks(s *HostStory, groups []storyGroup) (list []NextAct) {
 	})
 	for _, g := range ordered {
 		worked := g.proves != evidence.None || g.Outcome == alert.OutcomeSucceeded
-		if !worked || !g.victimIsSelf || !hasOutsideAttacker(g.Group) {
+		if !worked || !g.victimIsSelf || !g.HasOutsidePeer() {
 			continue
 		}
 		// The source of a session is not among the group's addresses, so it cannot be blocked through the group.

@@ -122,17 +122,10 @@ func compareActivity(a, b *Activity) int {
 	)
 }
 
-// hasOutsideAttacker reports whether the group's attacker is a known outside address. An address that equals
-// BehindRelay does not count, because it is only a relay, such as a proxy, and the host behind it is unknown.
-func hasOutsideAttacker(g *triage.Group) bool {
-	isLoopback := strings.HasPrefix(g.Attacker, "127.") || g.Attacker == "::1"
-	return g.Attacker != "" && !g.AttackerInside && !isLoopback && g.BehindRelay != g.Attacker
-}
-
 // Attackers returns a page of the outside addresses that have attacked.
 func (svc *Service) Attackers(ctx context.Context, filter RecentFilter) (AttackerList, error) {
 	groups, partial, err := svc.recentGroups(ctx, filter.Scope, hoursAgo(cmp.Or(filter.Hours, 24)),
-		func(g *triage.Group) bool { return hasOutsideAttacker(g) && strings.Contains(g.Attacker, filter.Text) })
+		func(g *triage.Group) bool { return g.HasOutsideAttacker() && strings.Contains(g.Attacker, filter.Text) })
 	if err != nil {
 		return AttackerList{}, err
 	}
@@ -209,7 +202,8 @@ func originOf(where place.Place, siteCode string) string {
 	return "other_province"
 }
 
-// AttackerStory returns the summary and timeline of an outside address.
+// AttackerStory returns the summary and timeline of an outside address. That may also be a service that hosts have
+// called, because their timelines link to it.
 func (svc *Service) AttackerStory(ctx context.Context, scope triage.Scope, text string) (AttackerStory, error) {
 	address, err := netip.ParseAddr(strings.TrimSpace(text))
 	if err != nil {
@@ -217,7 +211,7 @@ func (svc *Service) AttackerStory(ctx context.Context, scope triage.Scope, text 
 	}
 	wanted := address.Unmap().String()
 	groups, partial, err := svc.recentGroups(ctx, scope, time.Now().Add(-lookBack), func(g *triage.Group) bool {
-		return g.Attacker == wanted && hasOutsideAttacker(g)
+		return g.Attacker == wanted && g.HasOutsidePeer()
 	})
 	if err != nil {
 		return AttackerStory{}, err

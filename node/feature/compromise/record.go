@@ -88,7 +88,7 @@ type finding struct {
 	Strength evidence.Strength `json:"strength,omitempty"`
 	Threat   evidence.Threat   `json:"threat"`
 	Title    Text              `json:"title"`
-	Stage    correlate.Stage   `json:"stage,omitempty"` // how far the attack has advanced
+	Stage    correlate.Stage   `json:"stage,omitempty"` // a broad stage, so that all releases count alike
 	Source   string            `json:"source"`          // see sourceOf
 	Level    int               `json:"level"`           // the most severe alert level; a lower number is more severe
 	// AsAttacker is set if the subject is the attacker in the alerts, and not their victim.
@@ -189,7 +189,7 @@ func newFinding(g *triage.Group, asAttacker bool, peerID ID) finding {
 	f := finding{
 		Strength:   g.Proof.Victim,
 		Title:      titleOf(g),
-		Stage:      g.Stage,
+		Stage:      g.Stage.Broad(),
 		Source:     truncate(sourceOf(g)),
 		Level:      g.Level,
 		AsAttacker: asAttacker,

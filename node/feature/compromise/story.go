@@ -370,7 +370,7 @@ func (s *snapshot) olderGroups(present []storyGroup) (list []storyGroup) {
 			Level:    found.Level,
 			Msg:      found.Title.EN,
 			TitleZH:  found.Title.ZH,
-			Stage:    found.Stage,
+			Stage:    found.Stage.Narrow(strings.Fields(found.Techniques)),
 			First:    found.First,
 			Last:     found.Last,
 
@@ -388,6 +388,7 @@ func (s *snapshot) olderGroups(present []storyGroup) (list []storyGroup) {
 			g.Attacker, g.AttackerInside = found.Peer, found.PeerID != ""
 			g.Victim, g.VictimInside = s.Address, true
 			g.Host = s.HostName
+			g.Called = found.guessCalled(g)
 		}
 		list = append(list, storyGroup{
 			Group: g, source: found.Source, proves: found.strength(),
@@ -395,6 +396,17 @@ func (s *snapshot) olderGroups(present []storyGroup) (list []storyGroup) {
 		})
 	}
 	return list
+}
+
+// guessCalled returns what the peer of a finding about a victim is. A finding keeps no ports, so a victim is taken to
+// have called the peer of its traffic. standIn is the group that stands for the finding.
+func (g ground) guessCalled(standIn *triage.Group) triage.Called {
+	if g.Source != sourceTraffic && g.Source != sourceIntel {
+		return ""
+	}
+	call := *standIn
+	call.Source, call.Target = call.Victim, call.Attacker
+	return call.ClassifyCalled()
 }
 
 // describe puts a finding into words.

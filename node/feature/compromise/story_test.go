@@ -193,3 +193,44 @@ func TestOriginOf(t *testing.T) {
 		}
 	}
 }
+
+func TestNarrowStagesAreShownButCountedAndStoredAsBroadOnes(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		s.raise(newLogAlert("Log cleared", "intrusion victim:suspicious", correlate.Evasion, "pc5"))
+		s.raise(newLogAlert("Run key", "intrusion victim:suspicious", correlate.Foothold, "pc5"))
+		s.expectHosts("pc5 suspect open")
+		if got := s.story("pc5").Steps[0].Stage; got != correlate.Evasion {
+			t.Errorf("got the stage %q, want evasion", got)
+		}
+	})
+}
+
+func TestAMiningPoolIsCalledAndIsNoAttacker(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		mining := newAlert("Miner logs in", "mining victim:conclusive", correlate.Impact, outsider, server)
+		mining.Called = mining.ClassifyCalled()
+		s.raise(mining)
+		if got := s.story(server).Steps[0].Called; got != triage.CalledMiningPool {
+			t.Errorf("got a step that calls %q, want a mining pool", got)
+		}
+		if got := must(s.Attackers(t.Context(), RecentFilter{})); got.Total != 0 {
+			t.Errorf("got the attackers %+v, want none", got.Attackers)
+		}
+		if _, err := s.AttackerStory(t.Context(), "", outsider); err != nil {
+			t.Errorf("the pool's page: got %v, want no error", err)
+		}
+	})
+}
+
+func TestAccountsWithoutAPasswordAreListedLast(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		bySystem := newLogAlert("Memory read", "credential_theft victim:conclusive", correlate.Credentials, "pc5")
+		bySystem.Account = `pc5\system`
+		byUser := newLogAlert("Run key", "none", correlate.Foothold, "pc5")
+		byUser.Account = `corp\li`
+		s.raise(bySystem, byUser)
+		if got := must(s.Accounts(t.Context(), RecentFilter{})).Accounts; len(got) != 2 || got[0].Name != byUser.Account {
+			t.Errorf("got %+v, want %s first", got, byUser.Account)
+		}
+	})
+}

@@ -50,6 +50,7 @@ type StoryStep struct {
 	Outcome  alert.Outcome     `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded"`
 	Count    uint64            `json:"count,omitempty" doc:"matches; absent if its alert groups are no longer in memory"`
 	Attacker *StoryParty       `json:"attacker,omitempty" doc:"who attacks, or the controller that the victim calls"`
+	Called   triage.Called     `json:"called,omitempty" enum:"controller,mining_pool,service" doc:"what the victims call"`
 	Victims  []StoryParty      `json:"victims" doc:"the first 16"`
 	// VictimCount counts all victims, listed or not.
 	VictimCount int         `json:"victim_count"`
@@ -226,8 +227,8 @@ func findAct(all []*act, s *sighting) *act {
 		// Several rules match the same packets.
 		func(a *act) bool {
 			isSameMoment := a.attacker == s.attacker && a.victims[s.victim] && s.First.Sub(a.first) <= time.Second
-			stage := a.sightings[0].Stage
-			return isSameMoment && s.attacker != "" && (stage == s.Stage || stage == "" || s.Stage == "")
+			stage := a.sightings[0].Stage.Broad()
+			return isSameMoment && s.attacker != "" && (stage == s.Stage.Broad() || stage == "" || s.Stage == "")
 		},
 	} {
 		for _, a := range slices.Backward(all) {
@@ -254,7 +255,7 @@ func (a *act) isOtherViewOf(s *sighting, techniques []string) bool {
 		return false
 	}
 	if len(techniques) == 0 || len(a.techniques) == 0 {
-		return s.Stage != "" && s.Stage == a.sightings[0].Stage
+		return s.Stage != "" && s.Stage.Broad() == a.sightings[0].Stage.Broad()
 	}
 	return slices.ContainsFunc(relatedTechniques, func(related []string) bool {
 		return haveCommon(related, techniques) && haveCommon(related, a.techniques)
@@ -290,6 +291,7 @@ func (svc *Service) describeAct(a *act) StoryStep {
 		Level:   main.Level,
 		Title:   titleOf(main.Group),
 		Proves:  main.proves,
+		Called:  main.Called,
 		Victims: []StoryParty{},
 		Sources: a.sources,
 	}

@@ -80,10 +80,13 @@ var stageNames = map[correlate.Stage]string{
 	correlate.Access:         "尝试入侵",
 	correlate.Execution:      "执行",
 	correlate.Foothold:       "驻留",
+	correlate.Escalation:     "提升权限",
+	correlate.Evasion:        "规避防御",
 	correlate.Credentials:    "窃取凭据",
 	correlate.Discovery:      "内网探测",
 	correlate.Control:        "远程控制",
 	correlate.Movement:       "横向移动",
+	correlate.Outbound:       "对外攻击",
 	correlate.Exfiltration:   "窃取数据",
 	correlate.Impact:         "破坏",
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/netip"
 	"slices"
 	"time"
 
@@ -95,9 +94,7 @@ func (t *tally) countAttacks(ctx context.Context) (*Attacks, error) {
 
 // isOutsideAttack reports whether a group has an outside attacker and, for a unit, one of its hosts as the victim.
 func (t *tally) isOutsideAttack(g *triage.Group) bool {
-	attacker, err := netip.ParseAddr(g.Attacker)
-	// The address of a relay, such as a proxy, is not that of the attacker behind it.
-	if err != nil || attacker.IsLoopback() || g.AttackerInside || g.BehindRelay == g.Attacker {
+	if !g.HasOutsideAttacker() {
 		return false
 	}
 	if t.unit == nil {

@@ -141,7 +141,7 @@ func likenessOf(report, other *Group) likeness {
 		return differentActs
 	case shareWord(report.Techniques, other.Techniques):
 		return sameTechnique
-	case report.Stage != "" && report.Stage == other.Stage:
+	case report.Stage != "" && report.Stage.Broad() == other.Stage.Broad():
 		return sameStage
 	}
 	return differentActs

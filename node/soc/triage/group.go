@@ -50,6 +50,8 @@ type Group struct {
 	Origin identity.Site `json:"origin"`
 	GroupKey
 	Roles // the attacker, the victim and the outcome of the attack
+
+	Called Called `json:"called,omitempty" enum:"controller,mining_pool,service" doc:"what the victim calls"`
 	// OutcomeFrom is set if another group, with the same attacker and victim, has shown that this attack succeeded. It
 	// is the ID of that group.
 	OutcomeFrom ID     `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
@@ -125,6 +127,7 @@ func mergeGroups(a, b *Group) *Group {
 	// Roles holds the attacker and the victim. If the newer part does not identify them, keep those of the older part.
 	if !b.Known() {
 		merged.Roles = a.Roles
+		merged.Called = a.Called
 	}
 	merged.OtherSenders = a.OtherSenders || b.OtherSenders || a.Sender != b.Sender
 	// Proof is the evidence that a host is compromised, and Proves is its strength. Keep the stronger evidence, even if

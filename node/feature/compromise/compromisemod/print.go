@@ -185,7 +185,11 @@ func (p printer) parties(step *compromise.StoryStep) string {
 	if step.Attacker == nil {
 		return strings.Join(victims, " ")
 	}
-	return cmp.Or(step.Attacker.Address, step.Attacker.Name) + " → " + strings.Join(victims, " ")
+	attacker := cmp.Or(step.Attacker.Address, step.Attacker.Name)
+	if step.Called != "" {
+		return strings.Join(victims, " ") + " → " + attacker
+	}
+	return attacker + " → " + strings.Join(victims, " ")
 }
 
 // formatNotice returns a warning line, or "" without a notice.

@@ -285,7 +285,7 @@ var attackDetectors = []string{alert.Signature, alert.Intel, alert.Sigma, alert.
 
 // sourceIsCompromised reports whether the alert's stage implies that the attacker controls its source machine.
 func sourceIsCompromised(g *triage.Group) bool {
-	return g.Stage == correlate.Control || g.Stage == correlate.Movement || g.Stage == correlate.Exfiltration
+	return g.Stage == correlate.Control || g.Stage.Broad() == correlate.Movement || g.Stage == correlate.Exfiltration
 }
 
 // provesCompromise reports whether an alert group is conclusive evidence that an asset is compromised. g.Proof grades

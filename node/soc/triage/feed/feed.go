@@ -104,7 +104,9 @@ func PartialGroup(a *api.Alert) *triage.Group {
 		Stage:      string(g.Stage),
 		Techniques: g.Techniques,
 		Port:       g.Port,
+		Threat:     string(g.Proof.Kind),
 	})
+	g.Called = g.ClassifyCalled()
 	g.LowConfidence = alert.HasLowConfidence(a.Metadata)
 	if a.SID != 0 {
 		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
@@ -136,7 +138,23 @@ func stageOf(a *api.Alert) correlate.Stage {
 		}
 		return ""
 	}
-	return correlate.StageOf(a.Category, a.Metadata)
+	stage := correlate.StageOf(a.Category, a.Metadata)
+	if stage == correlate.Movement && isOutbound(a) {
+		return correlate.Outbound
+	}
+	return stage
+}
+
+// isOutbound reports whether a host of the site has turned to outside addresses. An alert about a scan of many
+// addresses names none of them, and has the scanning host as its victim.
+func isOutbound(a *api.Alert) bool {
+	if !a.SourceInside || a.TargetInside {
+		return false
+	}
+	if a.DestIP == "" {
+		return a.Victim == a.SrcIP
+	}
+	return a.Attacker == a.SrcIP
 }
 
 // quotaKey identifies a sender, which gets its own share of the backlog. A sender is one county's alerts in one
