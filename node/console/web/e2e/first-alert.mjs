@@ -44,7 +44,7 @@ await onEmptyInstall(async ({ page, folder, step, logIn, visit, inServerNetwork,
     await page.locator('main').getByText('SQL 注入攻击').first().click()
     await sees('.guidance', '参数化查询')
     await page.getByRole('link', { name: '打开规则' }).click()
-    await sees('main', /项内置检测/)
+    await sees('main', /条内置检测规则/)
     await sees('.guidance', 'T1190')
     await picture('builtin')
   })

@@ -10,6 +10,14 @@ type Timed = Pick<Alert, 'time' | 'detected' | 'metadata'>
  */
 export const listedTimeOf = (a: Timed) => (a.metadata?.fengsui_replay ? a.detected : a.time)
 
+/** Returns a note with the event's own time if the alert was raised long after it was logged, and otherwise ''. */
+export function oldLogNote(a: Timed): string {
+  const dayMs = 86_400_000
+  const isOld = a.metadata?.fengsui_host && Date.parse(a.detected) - Date.parse(listedTimeOf(a)) >= dayMs
+  const at = a.metadata?.fengsui_logged_at?.[0] ?? (isOld ? a.time : '')
+  return at && i18n.global.t('alerts.logged_at', { at: formatDateTime(at) })
+}
+
 /** Returns a note with the original time of a replayed capture, or '' for other alerts. `named` adds its name. */
 export function replayNote(a: Timed, named = false): string {
   const name = a.metadata?.fengsui_replay?.[0]

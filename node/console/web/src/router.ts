@@ -181,7 +181,7 @@ const routes: RouteRecordRaw[] = [
     path: '/search',
     name: 'search',
     component: () => import('./pages/Search.vue'),
-    meta: { right: 'alerts', rail: 'search', tab: 'rail.search' },
+    meta: { right: 'alerts', rail: 'search', tab: 'search.tab' },
   },
   {
     path: '/search/hunts',

@@ -132,6 +132,81 @@ export default async function ({ step, person, demo, open, check, examine, call,
     await page.keyboard.press('Escape')
   })
 
+  await step('fields and values are completed by keyboard and by mouse, and an input method is left alone', async () => {
+    const page = await person('analyst')
+    await search(page, 'events', 'event.dataset:=http')
+    const option = (text) => page.getByRole('option').filter({ hasText: text }).first()
+    await page.fill('#query', '')
+    await page.keyboard.type('destination.po')
+    await option('目的端口').waitFor()
+    await page.keyboard.press('ArrowDown')
+    await check(page, 'suggested fields')
+    await page.keyboard.press('Enter')
+    await page.keyboard.type('8')
+    await option(/^80$/).click()
+    assert.equal(await page.inputValue('#query'), 'destination.port:=80 ')
+
+    const inputMethod = await page.context().newCDPSession(page)
+    await inputMethod.send('Input.imeSetComposition', { text: 'sh', selectionStart: 2, selectionEnd: 2 })
+    await page.locator('#query').dispatchEvent('keydown', { key: 'ArrowDown', isComposing: true })
+    assert.equal(await page.getAttribute('#query', 'aria-expanded'), 'false')
+    await inputMethod.send('Input.insertText', { text: '数据类型' })
+    await option('event.dataset').click()
+    await option('HTTP').waitFor()
+    await shot(page, 'search-suggestions')
+    await page.keyboard.press('Escape')
+    assert.equal(await page.getAttribute('#query', 'aria-expanded'), 'false')
+    await page.keyboard.type('http')
+    await page.keyboard.press('Enter')
+    await page.waitForURL((url) => url.searchParams.get('q') === 'destination.port:=80 数据类型:http')
+    await settled(page)
+    const found = await total(page)
+    assert.ok(found > 0)
+    await search(page, 'events', 'destination.port:=80 event.dataset:http')
+    assert.ok((await total(page)) >= found)
+  })
+
+  await step('a field that no record has is named in the search, in a chart and in the trial of a rule', async () => {
+    const page = await person('analyst', 'county')
+    await search(page, 'events', '数据类型：http or 注册表项：x')
+    await page.waitForSelector('.overview .query-warning:has-text("registry.key（注册表项）")')
+    await button(page, '生成图表').click()
+    await page.selectOption('dialog [name=field]', 'cloud.region')
+    await button(page, '最少').click()
+    await page.waitForSelector('dialog .query-warning:has-text("cloud.region")')
+    await page.keyboard.press('Escape')
+    await button(page, '生成规则').click()
+    await page.waitForSelector('dialog .trial .query-warning:has-text("registry.key")')
+    await page.keyboard.press('Escape')
+  })
+
+  await step('at 1366 px hosts, users and commands are told apart, and most of the height shows rows', async () => {
+    const page = await person('analyst', 'county')
+    const desk = page.viewportSize()
+    const start = (n) => ({
+      Channel: 'Microsoft-Windows-Sysmon/Operational',
+      SourceName: 'Microsoft-Windows-Sysmon',
+      EventID: 1,
+      Hostname: `WORKSTATION${n}.office.example`,
+      User: 'NT AUTHORITY\\NETWORK SERVICE',
+      Image: `C:\\Windows\\System32\\WindowsPowerShell\\v1.0\\report${n}.exe`,
+      CommandLine: `"C:\\Windows\\System32\\WindowsPowerShell\\v1.0\\report${n}.exe" -week ${n}`,
+    })
+    await sendWindowsEvents(demo, 'county', [start(5), start(6)])
+    await search(page, 'logs', '进程名：report6.exe')
+    await page.setViewportSize({ width: 1366, height: 680 })
+    await search(page, 'logs', '进程名：report*')
+    const textsOf = async (field) => (await page.locator(`td[data-field="${field}"]`).allInnerTexts()).map((text) => text.trim()).sort()
+    assert.deepEqual(await textsOf('host.name'), ['WORKSTATION5', 'WORKSTATION6'])
+    assert.deepEqual(await textsOf('process.command_line'), ['report5.exe -week 5', 'report6.exe -week 6'])
+    const overflowing = await page
+      .locator('.answer, .found .clip')
+      .evaluateAll((all) => all.filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.textContent))
+    assert.deepEqual(overflowing, [])
+    assert.ok((await page.locator('.answer').boundingBox()).y < 680 * 0.42)
+    await page.setViewportSize(desk)
+  })
+
   await step('a rare value filters the search, and leads to its host at its site', async () => {
     const page = await person('analyst')
     await search(page, 'events', 'event.dataset:=http fengsui.destination.asset:*')

@@ -70,9 +70,6 @@ const rule = computed(() => ruleRequest.data.value?.rules.find((r) => !r.off) ??
 /** The packet capture on which rules are tested. It is kept here so that it outlives the editor of one rule. */
 const capture = shallowRef<File>()
 
-/** A helper rule only marks a connection for other built-in rules, and has no title of its own. */
-const isHelper = (r: { builtin?: boolean; text: string }) => r.builtin && r.text.includes(' noalert;')
-
 const maxCountedRules = 1000
 /**
  * Counts the last day's alerts by rule. `top` lists the rules with the most, and `complete` is false if results are
@@ -156,7 +153,7 @@ useKeys([
         <li v-for="(r, i) in list?.rules" :key="i">
           <RouterLink class="plain" :class="{ chosen: r.sid === Number(sid) }" :to="ruleLink(r.sid)">
             <SeverityIcon :severity="r.level" />
-            <span class="clip name">{{ isHelper(r) ? t('rules.helper') : alertTitle(r) || r.text }}</span>
+            <span class="clip name">{{ alertTitle(r) || r.text }}</span>
             <span>{{ r.off ? t('rules.off') : formatHits(r.sid) }}</span>
             <span class="note clip">{{ r.sid }}:{{ r.rev }} · {{ r.builtin ? t('overrides.builtin') : r.name }}</span>
           </RouterLink>

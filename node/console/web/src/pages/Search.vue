@@ -7,6 +7,7 @@ import ChartBuilder from './hunting/ChartBuilder.vue'
 import RuleFromSearch from './policies/RuleFromSearch.vue'
 import SiteResponses from './search/SiteResponses.vue'
 import QueryInput from './search/QueryInput.vue'
+import QueryWarnings from './search/QueryWarnings.vue'
 import ExportDialog from './search/ExportDialog.vue'
 import ResultTable from './search/ResultTable.vue'
 import FieldList from './search/FieldList.vue'
@@ -42,6 +43,8 @@ const explorer = provideExplorer(search)
 /** A phone has room for only one of the page's two columns. */
 const phoneViews = ['rows', 'fields'] as const
 const phoneView = ref<(typeof phoneViews)[number]>('rows')
+/** A low screen, such as one of 1366×768, needs its height for the rows. */
+const isLowScreen = !isPhone.value && matchMedia('(height < 800px)').matches
 const typedQuery = ref('')
 const exporting = ref(false)
 const charting = ref(false)
@@ -72,6 +75,7 @@ const notes = computed(() =>
     return note.site ? t('search.site_note', { site: nameOf(note.site), text }) : text
   }),
 )
+const lacksField = computed(() => search.result?.warnings?.some((w) => w.code === 'unknown_field'))
 const untick = (field: string, value: string) =>
   search.choose(
     field,
@@ -116,7 +120,7 @@ async function share() {
 </script>
 
 <template>
-  <div class="search" :class="`shows-${phoneView}`">
+  <div class="search" :class="[`shows-${phoneView}`, { low: isLowScreen }]">
     <div class="sheet">
       <Tabs />
       <div class="question">
@@ -125,7 +129,7 @@ async function share() {
           :options="storeChoices.map((value) => ({ value, label: t(`search.store.${value}`) }))"
           :label="t('search.store_label')"
         />
-        <QueryInput v-model="typedQuery" form="question" :invalid="!!syntaxError">
+        <QueryInput v-model="typedQuery" :search form="question" :invalid="!!syntaxError">
           <SavedSearches :search="search" />
         </QueryInput>
         <TimeRangeMenu v-model:span="search.span" v-model:from="search.from" v-model:to="search.to" class="tall" />
@@ -214,22 +218,14 @@ async function share() {
           </div>
         </div>
         <p v-for="note in notes" :key="note" class="warn result-note" role="status">{{ note }}</p>
-        <p
-          v-for="w in syntaxError ? [] : (search.result?.warnings ?? [])"
-          :key="w.code + w.term"
-          class="warn"
-          role="status"
-        >
-          {{ t(`search.warning.${w.code}`, { term: w.term }) }}
-          <template v-if="w.suggestion">{{ t('search.warning.suggestion', { text: w.suggestion }) }}</template>
-        </p>
+        <QueryWarnings v-if="!syntaxError" :warnings="search.result?.warnings" />
         <BarChart
           v-if="search.rows.length && !search.hasPipes"
           :title="t('search.histogram')"
           :note="search.histogram && t('search.histogram_help', { time: formatBarWidth(search.histogram.step) })"
           :series="[{ name: t(`search.store.${search.store}`), tone: 'low' }]"
           :bars="bars"
-          :height="88"
+          :height="isLowScreen ? 40 : 88"
           :ticks="isPhone ? 3 : 7"
           axis
           @range="zoom"
@@ -252,7 +248,11 @@ async function share() {
           <button v-if="search.next" class="button small" @click="search.loadMore">{{ t('search.load_older') }}</button>
         </p>
       </div>
-      <EmptyState v-else-if="search.result && !syntaxError" :title="t('search.none')" :help="t('search.none_help')">
+      <EmptyState
+        v-else-if="search.result && !syntaxError"
+        :title="t('search.none')"
+        :help="t(lacksField ? 'search.none_for_field' : 'search.none_help')"
+      >
         <button v-if="search.expr !== '*'" class="link" @click="clearQuery">
           {{ t('search.clear') }}
         </button>
@@ -304,7 +304,17 @@ async function share() {
 .question :deep(.tall) {
   height: 38px;
 }
+.low .sheet > header {
+  min-height: 42px;
+  padding-block: 4px;
+}
+.low .question {
+  padding-block: 8px 4px;
+}
 @media (width < 1440px) {
+  .search {
+    grid-template-columns: minmax(0, 1fr) 232px;
+  }
   .question kbd {
     display: none;
   }

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import type { RouteLocationRaw } from 'vue-router'
+import ClippedText from './ClippedText.vue'
 import OptionalLink from './OptionalLink.vue'
 import Meter from './Meter.vue'
 import { formatCount } from '../words/format'
@@ -21,7 +22,7 @@ const part = (n: number) => n / Math.max(...lines.map((l) => l.n))
 <template>
   <div class="ranks">
     <OptionalLink v-for="(l, i) in lines" :key="i" class="plain rank" :to="l.to">
-      <span class="clip" :title="l.label">{{ l.label }}</span>
+      <ClippedText :text="l.label" />
       <Meter :fraction="part(l.n)" :tone="l.tone" />
       <b class="number">{{ l.text ?? formatCount(l.n) }}</b>
     </OptionalLink>

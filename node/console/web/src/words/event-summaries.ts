@@ -27,6 +27,16 @@ const connectionSentence: Sentence = [
   '{from} connected to {to}[ ({protocol})][, sent {source.bytes}][, received {destination.bytes}][, for {event.duration}]',
 ]
 
+/** The sentences for DCE/RPC, over TCP or in a named pipe: a known function, any other, and a bind. */
+export const remoteCallSentences: Sentence[] = [
+  ['{user|from} 远程调用 {to} 的 {fengsui.rpc.operation}', '{user|from} called {fengsui.rpc.operation} on {to}'],
+  [
+    '{user|from} 远程调用 {to} 的[ {rpcInterface} 接口]第 {fengsui.dcerpc.opnum|fengsui.smb.dcerpc.opnum} 号函数',
+    '{user|from} called function {fengsui.dcerpc.opnum|fengsui.smb.dcerpc.opnum}[ of {rpcInterface}] on {to}',
+  ],
+  ['{user|from} 连接 {to} 的 {rpcInterface} 接口', '{user|from} bound to {rpcInterface} on {to}'],
+]
+
 /** The sentences for each kind of event, in the order in which they are tried. */
 export const sentencesByKind: Record<string, Sentence[]> = {
   flow: [connectionSentence],

@@ -28,6 +28,7 @@ import type { CaseKind } from '../../cases'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import DropdownMenu from '../../parts/DropdownMenu.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { oldLogNote } from '../../replayed'
 import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { placeOf } from '../../tree'
@@ -156,6 +157,7 @@ async function copyLink() {
         {{ summary }}
         <b v-if="group.state !== 'open'" class="standing">{{ formatTriageState(group) }}</b>
       </p>
+      <p v-if="pinned && oldLogNote(pinned.alert)" class="warn old-log">{{ oldLogNote(pinned.alert) }}</p>
       <p v-if="group.low_confidence" class="second">{{ t('alert_list.low_confidence') }}</p>
       <div v-if="hasRight('triage') || hasRight('cases')" class="actions">
         <template v-if="hasRight('triage')">

@@ -27,7 +27,7 @@ const attackerPage = computed(() =>
 <template>
   <dl class="roles">
     <div class="attacker">
-      <dt class="note">{{ t('alerts.column.attacker') }}</dt>
+      <dt class="note">{{ t(g.called ? `alerts.called.${g.called}` : 'alerts.column.attacker') }}</dt>
       <dd :class="g.attacker ? 'mono' : 'second'">
         <OptionalLink :to="attackerPage">
           {{ g.attacker ? partyText(g.attacker) : t('alerts.roles.unknown') }}

@@ -110,7 +110,8 @@ const lacksExplanation = computed(() => !ruleText.value && !ruleRequest.busy.val
       {{ alert.indicator ? t('alerts.why.indicator', { name: formatIndicator(alert.indicator) }) : alert.msg }}
     </p>
     <IntelVerdict v-if="alert.detector === 'intel' && alert.indicator && hasRight('alerts')" :value="alert.indicator" />
-    <LogLine v-if="alert.line" :line="alert.line" />
+    <!-- EvidenceViewer shows the line of any other alert. -->
+    <LogLine v-if="alert.line && alert.detector === 'website'" :line="alert.line" />
     <component :is="link" v-for="(link, file) in featureLinks" :key="file" :alert="alert" />
     <p v-if="alert.sid && exhibit && !exhibit.hits" class="note after">{{ t('alerts.why.no_bytes') }}</p>
   </section>

@@ -2,14 +2,14 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import PartyLink from './PartyLink.vue'
-import { findAttackers, findTargets, partyKey, type HostStory, type Party } from './story'
+import { findAttackers, findTargets, partyKey, type HostStory, type Neighbour } from './story'
 import { joinParts } from '../../cases'
 import { formatCertainty, formatHostState, isClosed } from '../../compromised'
 import { localizedWording } from '../../words/wording'
 
 /**
  * Draws a host between its attackers (left) and its targets (right). The prop holds the host and its timeline of attack
- * steps, which the page lists in full below the diagram.
+ * steps, which the page lists in full below the diagram. An arrow points at whoever is called, such as a controller.
  *
  * A party is a host that takes part in a step. Its `certainty`, if any, is the verdict on whether it is compromised.
  * Its `site` is set only if it is one of a site's own hosts.
@@ -23,11 +23,11 @@ const sides = computed(() =>
     { name: 'targets', neighbours: findTargets(story.steps) },
   ].filter((side) => side.neighbours.length),
 )
-const describeParty = (p: Party) =>
-  joinParts(
-    p.certainty ? formatCertainty(p.certainty) : t(p.site ? 'compromised.story.inside' : 'compromised.story.outside'),
-    p.blocked && t('alerts.blocked'),
-  )
+function describeParty({ party, step }: Neighbour) {
+  const placeKey = party.site ? 'compromised.story.inside' : 'compromised.story.outside'
+  const role = t(step.called && party === step.attacker ? `alerts.called.${step.called}` : placeKey)
+  return joinParts(party.certainty ? formatCertainty(party.certainty) : role, party.blocked && t('alerts.blocked'))
+}
 </script>
 
 <template>
@@ -38,10 +38,12 @@ const describeParty = (p: Party) =>
     </p>
     <ul v-for="{ name, neighbours } in sides" :key="name" :class="name">
       <li v-for="{ party, step } in neighbours.slice(0, maxPerSide)" :key="partyKey(party)">
-        <p class="arrow note clip" :title="localizedWording(step.title)">{{ localizedWording(step.title) }}</p>
+        <p class="arrow note clip" :class="{ reversed: step.called }" :title="localizedWording(step.title)">
+          {{ localizedWording(step.title) }}
+        </p>
         <p class="box" :class="party.certainty">
           <b class="clip"><PartyLink class="plain" :party :step /></b>
-          {{ describeParty(party) }}
+          {{ describeParty({ party, step }) }}
         </p>
       </li>
       <li v-if="neighbours.length > maxPerSide" class="more note">{{ t('compromised.story.more_in_steps') }}</li>
@@ -121,5 +123,10 @@ li {
   right: 0;
   border-block: 4px solid transparent;
   border-left: 8px solid var(--ink3);
+}
+.reversed::after {
+  right: auto;
+  left: 0;
+  transform: scaleX(-1);
 }
 </style>

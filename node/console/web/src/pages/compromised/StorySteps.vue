@@ -49,7 +49,7 @@ const accountLinkOf = (account: string, step: Step) =>
         </p>
         <p class="note">
           <span>
-            <template v-if="step.attacker">
+            <template v-if="step.attacker && !step.called">
               <PartyLink :party="step.attacker" :step />
               {{ step.victims.length ? '→ ' : '' }}
             </template>
@@ -62,6 +62,10 @@ const accountLinkOf = (account: string, step: Step) =>
             />
             <template v-if="step.victim_count > maxVictims">
               {{ t('compromised.story.more_hosts', { n: step.victim_count, more: step.victim_count - maxVictims }) }}
+            </template>
+            <template v-if="step.attacker && step.called">
+              {{ step.victims.length ? ' → ' : '' }}{{ t(`alerts.called.${step.called}`) }}
+              <PartyLink :party="step.attacker" :step />
             </template>
           </span>
           <OptionalLink

@@ -13,7 +13,11 @@ const why = ref(evidence.reason?.why ?? '')
 // A saved reason applies to one alert group or, if it has no `group`, to the whole shift.
 const forWholeShift = ref(!!evidence.reason && !evidence.reason.group)
 const field = useTemplateRef('field')
-useKeys([{ keys: ['e'], labelKey: 'alerts.shortcuts.evidence', handler: () => field.value?.focus() }])
+function focusField() {
+  field.value?.closest('details')?.setAttribute('open', '')
+  field.value?.focus()
+}
+useKeys([{ keys: ['e'], labelKey: 'alerts.shortcuts.evidence', handler: focusField }])
 
 function submit() {
   field.value?.blur() // re-enables the list's shortcuts

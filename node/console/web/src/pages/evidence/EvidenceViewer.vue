@@ -12,6 +12,7 @@ import AccessReasonForm from './AccessReasonForm.vue'
 import Stream from './Stream.vue'
 import { formatEventLine, formatTranscriptNote, escapeText } from './text'
 import { download } from '../../load'
+import LogLine from '../alerts/LogLine.vue'
 import SegmentedControl from '../../parts/SegmentedControl.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
@@ -107,12 +108,21 @@ onScopeDispose(() => document.removeEventListener('selectionchange', rememberSel
 
 <template>
   <section ref="root" class="viewer" :aria-label="t('evidence.title')">
-    <template v-if="!evidence.fetched">
+    <div v-if="alert.line">
+      <h3>{{ t('evidence.line') }}</h3>
+      <LogLine :line="alert.line" />
+    </div>
+    <template v-if="!evidence.fetched && (evidence.kept || !alert.line)">
       <p v-if="!evidence.kept" class="note">{{ t('evidence.none', { site }) }}</p>
       <p v-else-if="!hasRight('raw')" class="note">{{ t('evidence.role_required', { site }) }}</p>
       <p v-else-if="evidence.busy" class="second" role="status">
         {{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.fetching', { site }) }}
       </p>
+      <!-- The line above is masked, and needs no reason. Only the whole records do. -->
+      <details v-else-if="alert.line && !alert.metadata?.evidence" class="unmask">
+        <summary>{{ t('evidence.unmask') }}</summary>
+        <AccessReasonForm :evidence :site />
+      </details>
       <AccessReasonForm v-else :evidence :site @asked="requestedByUser = true" />
       <ErrorMessage :text="fetchError" />
     </template>
@@ -203,7 +213,13 @@ h3 {
 .digest {
   display: block;
 }
-details {
+.unmask summary {
+  width: fit-content;
+  margin-bottom: 6px;
+  color: var(--accent);
+  cursor: pointer;
+}
+details.captured {
   padding: 6px 12px;
   border: 1px solid var(--line);
   border-radius: 6px;

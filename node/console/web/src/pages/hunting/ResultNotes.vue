@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ChartResult } from './charts'
+import QueryWarnings from '../search/QueryWarnings.vue'
 import { nameOf } from '../../tree'
 import { formatNames } from '../../words/format'
 import { translateServerText } from '../../words/node'
@@ -24,7 +25,6 @@ const estimates = computed(() => {
     return sites.length ? t('charts.site_status', { site: text, status: formatNames(sites) }) : text
   })
 })
-const unknownFields = computed(() => result.answer.warnings?.filter((w) => w.code === 'unknown_field') ?? [])
 </script>
 
 <template>
@@ -37,10 +37,7 @@ const unknownFields = computed(() => result.answer.warnings?.filter((w) => w.cod
       {{ t('charts.approximate') }}
       {{ estimates.join(t('charts.separator')) }}
     </p>
-    <p v-for="w in unknownFields" :key="w.term" class="note">
-      {{ t('charts.unknown_field') }}
-      <code>{{ w.term }}</code>
-    </p>
+    <QueryWarnings :warnings="result.answer.warnings" />
     <p v-if="result.truncated" class="note">{{ t('charts.truncated', { n: result.rows.length }) }}</p>
   </div>
 </template>

@@ -7,6 +7,7 @@ import type { SearchState } from './search'
 import { formatValue } from './values'
 import type { Schemas } from '../../api/client'
 import { useLoad } from '../../load'
+import ClippedText from '../../parts/ClippedText.vue'
 import SegmentedControl from '../../parts/SegmentedControl.vue'
 import { nameOf } from '../../tree'
 import { formatCount, formatNames } from '../../words/format'
@@ -79,9 +80,7 @@ function toggle(value: string) {
       <li v-for="v in values" :key="v.value">
         <label :style="{ '--share': `${(100 * v.count) / maxCount}%` }">
           <input type="checkbox" :checked="search.chosen(field).includes(v.value)" @change="toggle(v.value)" />
-          <span class="clip" translate="no" :title="formatValue(field, v.value)">
-            {{ formatValue(field, v.value) }}
-          </span>
+          <ClippedText translate="no" :text="formatValue(field, v.value)" />
           <span class="note">{{ formatRange(v) }}</span>
         </label>
         <button

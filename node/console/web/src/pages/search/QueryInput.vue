@@ -1,17 +1,79 @@
 <script setup lang="ts">
 import { Search } from '@lucide/vue'
-import { ref } from 'vue'
+import { computed, nextTick, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { applySuggestion, findSlot, suggestFields, suggestValues, type Slot, type Suggestion } from './completion'
+import { useKnownValues } from './known-values'
 import { tokenizeQuery } from './query-syntax'
+import type { SearchState } from './search'
 import { useKeys } from '../../keys'
+import ClippedText from '../../parts/ClippedText.vue'
 
-/** The query field. The visible text is a highlighted copy under a real input with transparent text. */
-defineProps<{ form: string; invalid: boolean }>()
+/**
+ * The query field, which suggests fields and values. The visible text is a highlighted copy under a real input with
+ * transparent text.
+ */
+const { search } = defineProps<{ search: SearchState; form: string; invalid: boolean }>()
 const text = defineModel<string>({ required: true })
 const { t } = useI18n()
 const input = ref<HTMLInputElement>()
 const scrolled = ref(0)
 useKeys([{ keys: ['/'], labelKey: 'keys.filter', handler: () => input.value?.select() }])
+
+/** What is being completed. The list is closed while this is undefined. */
+const slot = shallowRef<Slot>()
+const knownValues = useKnownValues(search, () => slot.value)
+const suggestions = computed(() => {
+  if (!slot.value) return []
+  return slot.value.field ? suggestValues(slot.value, knownValues.value) : suggestFields(slot.value, search.fieldNames)
+})
+/** The text of the suggestion that the arrow keys have chosen. Without one, Enter runs the query as it is typed. */
+const activeText = ref<string>()
+const activeIndex = computed(() => suggestions.value.findIndex((s) => s.text === activeText.value))
+watch(slot, () => (activeText.value = undefined), { flush: 'sync' })
+
+const findCurrentSlot = () => findSlot(input.value!.value, input.value!.selectionStart ?? 0)
+function updateSuggestions() {
+  const found = findCurrentSlot()
+  slot.value = found?.field || found?.prefix ? found : undefined
+}
+function onInput(e: Event) {
+  text.value = input.value!.value
+  // An input method shows its own candidates in the same place.
+  if ((e as InputEvent).isComposing) slot.value = undefined
+  else updateSuggestions()
+}
+
+async function accept(suggestion: Suggestion) {
+  const { query, caret } = applySuggestion(text.value, slot.value!, suggestion)
+  text.value = query
+  await nextTick()
+  input.value!.setSelectionRange(caret, caret)
+  if (suggestion.text.endsWith(':')) updateSuggestions()
+  else slot.value = undefined
+}
+
+function moveActive(by: 1 | -1) {
+  slot.value ??= findCurrentSlot()
+  const from = activeIndex.value < 0 && by < 0 ? 0 : activeIndex.value
+  activeText.value = suggestions.value.at((from + by) % suggestions.value.length)?.text
+}
+
+function onKey(e: KeyboardEvent) {
+  // Safari ends a composition before the key that ends it, and marks that key only by this code.
+  const inputMethodKeyCode = 229
+  if (e.isComposing || e.keyCode === inputMethodKeyCode) return
+  const active = suggestions.value[activeIndex.value]
+  if (e.key === 'ArrowDown' || e.key === 'ArrowUp') moveActive(e.key === 'ArrowDown' ? 1 : -1)
+  else if (active && (e.key === 'Enter' || (e.key === 'Tab' && !e.shiftKey))) void accept(active)
+  else if (e.key === 'Escape' && suggestions.value.length) slot.value = undefined
+  else if (e.key === 'Escape') input.value!.blur()
+  else {
+    if (['Enter', 'ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(e.key)) slot.value = undefined
+    return
+  }
+  e.preventDefault()
+}
 </script>
 
 <template>
@@ -29,20 +91,49 @@ useKeys([{ keys: ['/'], labelKey: 'keys.filter', handler: () => input.value?.sel
         :form="form"
         spellcheck="false"
         autocomplete="off"
+        role="combobox"
+        aria-autocomplete="list"
+        aria-controls="query-suggestions"
+        :aria-expanded="suggestions.length > 0"
+        :aria-activedescendant="activeIndex < 0 ? undefined : `query-suggestion-${activeIndex}`"
         :aria-label="t('search.query')"
         :aria-invalid="invalid"
         :placeholder="t('search.example')"
-        @input="text = input!.value"
+        @input="onInput"
+        @compositionend="updateSuggestions"
+        @blur="slot = undefined"
+        @pointerdown="slot = undefined"
         @scroll="scrolled = input!.scrollLeft"
-        @keydown.esc.prevent="input!.blur()"
+        @keydown="onKey"
       />
     </div>
     <slot />
+    <!-- A press on the list must not take the focus from the input. -->
+    <div v-show="suggestions.length" class="suggestions floating" @mousedown.prevent>
+      <ul id="query-suggestions" role="listbox" translate="no" :aria-label="t('search.suggestions.title')">
+        <li
+          v-for="(s, i) in suggestions"
+          :id="`query-suggestion-${i}`"
+          :key="s.text"
+          role="option"
+          :aria-selected="i === activeIndex"
+          @click="accept(s)"
+        >
+          <ClippedText :text="s.label" />
+          <span v-if="s.note" class="mono second clip">{{ s.note }}</span>
+        </li>
+      </ul>
+      <div class="note wide-only">{{ t('search.suggestions.keys') }}</div>
+    </div>
+    <span class="visually-hidden" aria-live="polite">
+      {{ suggestions.length ? t('search.suggestions.count', { n: suggestions.length }) : '' }}
+    </span>
   </div>
 </template>
 
 <style scoped>
 .box {
+  position: relative;
   flex: 1;
   display: flex;
   align-items: center;
@@ -87,6 +178,32 @@ input {
 input::placeholder {
   -webkit-text-fill-color: var(--ink3);
 }
+.suggestions {
+  position: absolute;
+  inset: calc(100% + 6px) 0 auto;
+  z-index: 50;
+  padding: 6px;
+}
+.suggestions li {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  gap: 16px;
+  min-height: 30px;
+  padding: 0 10px;
+  border-radius: 6px;
+  cursor: pointer;
+}
+.suggestions li:hover {
+  background: var(--hover);
+}
+.suggestions li[aria-selected='true'] {
+  background: var(--soft);
+  box-shadow: inset 2px 0 var(--accent);
+}
+.suggestions .note {
+  padding: 4px 10px 0;
+}
 .field {
   color: var(--accent);
 }
@@ -98,6 +215,9 @@ input::placeholder {
   .letters {
     font-size: 16px;
     line-height: 40px;
+  }
+  .suggestions li {
+    min-height: 40px;
   }
 }
 </style>

@@ -4,13 +4,14 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import RowDetails from './RowDetails.vue'
 import ValueButton from './ValueButton.vue'
+import { chooseCellFormat, isLongField } from './cells'
 import { useExplorer } from './explorer'
-import { columnWidth } from './kinds'
 import type { SearchState } from './search'
-import { baseName, formatValue, hasValue, maskEncrypted } from './values'
+import { formatValue, hasValue, maskEncrypted } from './values'
 import { isPhone } from '../../frame/phone'
 import { useParam } from '../../url-state'
 import { useKeys } from '../../keys'
+import ClippedText from '../../parts/ClippedText.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import { columnLabel, fieldLabel, isStandardField } from '../../words/event-fields'
 import { toBeijingTime, formatTime } from '../../words/format'
@@ -23,8 +24,6 @@ const { search } = defineProps<{ search: SearchState }>()
 const { t } = useI18n()
 const explorer = useExplorer()
 const openRowId = useParam('row')
-const timeWidth = 132
-const minSummaryWidth = 220
 
 const pipeColumns = computed(() => [...new Set(search.rows.flatMap((r) => Object.keys(r.fields)))])
 /** Tells a stored field from a column that a pipe computed, which cannot be searched for. */
@@ -36,13 +35,11 @@ const columns = computed(() => {
   const site = explorer.columns.filter((field) => field === 'fengsui.site')
   return [...new Set([...site, 'event.dataset', ...explorer.addedColumns])]
 })
-const minTableWidth = computed(() =>
-  columns.value.reduce((sum, c) => sum + columnWidth(c), timeWidth + minSummaryWidth),
-)
-
-/** A program's folder would fill its narrow column, so only its name is shown there. */
-const formatCell = (field: string, value = '') =>
-  formatValue(field, field.endsWith('.executable') ? baseName(value) : value)
+const cellFormats = computed(() => {
+  const valuesOf = (field: string) => search.rows.map((row) => row.fields[field]).filter(hasValue)
+  return new Map(columns.value.map((field) => [field, chooseCellFormat(field, valuesOf(field))]))
+})
+const formatCell = (field: string, value = '') => cellFormats.value.get(field)!(value)
 
 function moveSelection(by: number) {
   const row = search.rows[search.rows.findIndex((r) => r.id === openRowId.value) + by]
@@ -73,11 +70,11 @@ useKeys([
       </tr>
     </tbody>
   </table>
-  <table v-else class="found" :style="{ '--min-width': `${minTableWidth}px` }">
+  <table v-else class="found">
     <thead>
       <tr>
-        <th :style="{ width: `${timeWidth}px` }">{{ t('search.result_column.time') }}</th>
-        <th v-for="c in columns" :key="c" :style="{ width: `${columnWidth(c)}px` }" :data-field="c">
+        <th class="short">{{ t('search.result_column.time') }}</th>
+        <th v-for="c in columns" :key="c" :class="isLongField(c) ? 'long' : 'short'" :data-field="c">
           <button
             class="inline"
             translate="no"
@@ -89,7 +86,7 @@ useKeys([
             <ChevronDown :size="12" />
           </button>
         </th>
-        <th>{{ t('search.result_column.summary') }}</th>
+        <th class="long">{{ t('search.result_column.summary') }}</th>
       </tr>
     </thead>
     <tbody>
@@ -110,18 +107,18 @@ useKeys([
             <!-- The keyboard reaches the same menus in the row's details, so that Tab moves from row to row. -->
             <ValueButton
               v-if="hasValue(r.fields[c])"
-              class="clip"
               tabindex="-1"
               :title="formatValue(c, r.fields[c])"
               :field="c"
               :value="r.fields[c]"
               :row="r"
             >
-              {{ formatCell(c, r.fields[c]) }}
+              <span v-if="isLongField(c)" class="two-lines">{{ formatCell(c, r.fields[c]) }}</span>
+              <ClippedText v-else class="one-line" :text="formatCell(c, r.fields[c])" :title="undefined" />
             </ValueButton>
           </td>
           <td class="row-summary">
-            <p>
+            <p class="two-lines">
               <SeverityIcon v-if="r.level" :severity="r.level" />
               <span translate="no">{{ maskEncrypted(r.summary) }}</span>
             </p>
@@ -136,9 +133,23 @@ useKeys([
 </template>
 
 <style scoped>
-.found {
-  min-width: var(--min-width);
-  table-layout: fixed;
+/* A short column is as wide as its values, and the long ones share the rest. */
+th.short {
+  width: 1px;
+}
+th.long {
+  width: 50vw;
+  min-width: 180px;
+}
+.one-line {
+  max-width: 200px;
+}
+.one-line:not(.path) {
+  display: block;
+}
+/* The details of a row must not change the widths of the columns. */
+.opened > td > * {
+  contain: inline-size;
 }
 .computed td {
   white-space: normal;
@@ -167,7 +178,7 @@ th svg {
 .cell button {
   display: block;
 }
-.row-summary p {
+.two-lines {
   display: -webkit-box;
   -webkit-box-orient: vertical;
   -webkit-line-clamp: 2;

@@ -72,25 +72,16 @@ export const kindOf = (e: Fields): Kind => kindTests.find(([, passes]) => passes
 /** A kind gives the table its columns if it has at least this share of the rows. */
 const mainKindShare = 0.8
 
-/** Among mixed kinds, a column must be filled in this share of the rows to be worth the room that the summary loses. */
+/** A column must be filled in this share of the rows to be worth the room that the summary loses. */
 const minFilledShare = 0.3
 
-/** Chooses the columns for some events by their kinds. A column that would be empty is left out. */
+/** Chooses the columns for some events by their kinds. A column that would be mostly empty is left out. */
 export function chooseColumns(events: Fields[]): string[] {
   const kinds = events.map(kindOf)
   const distinctKinds = [...new Set(kinds)]
   const mainKind = distinctKinds.find((kind) => kinds.filter((k) => k === kind).length >= kinds.length * mainKindShare)
   const wanted = [...(distinctKinds.length > 1 ? ['event.dataset'] : []), ...columnsByKind[mainKind ?? 'mixed']]
-  const minFilled = Math.max(1, mainKind ? 0 : events.length * minFilledShare)
+  const minFilled = Math.max(1, events.length * minFilledShare)
   const isFilled = (name: string) => events.filter((e) => hasValue(e[name])).length >= minFilled
   return [...new Set(wanted.flatMap((choices) => choices.split('|').find(isFilled) ?? []))]
 }
-
-const widthsByName: [RegExp, number][] = [
-  [/^fengsui\.site$|port$|\.(method|status_code|event_id|outcome|version|type|size|bytes|duration)$/, 84],
-  [/^(event|network|user)\.|_code$|\.(category|operation|user|result|appname)$|^host\.name$/, 100],
-  [/\.ip$/, 124],
-]
-
-/** Returns the width of a field's column, in pixels. */
-export const columnWidth = (name: string) => widthsByName.find(([pattern]) => pattern.test(name))?.[1] ?? 164

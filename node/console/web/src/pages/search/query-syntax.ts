@@ -1,10 +1,10 @@
 // Just enough LogsQL parsing to highlight a query and add conditions to it. The node validates the query.
 
 // A token is a quoted string (the closing quote may be missing), a word with an optional colon, or any one character.
-const token = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|[\w.@]+:?|[^]/gu
+const token = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|“[^“”]*”?|[\p{L}\p{N}_.@]+[:：]?|[^]/gu
 
 function kindOf(text: string) {
-  if (/^[a-z_@].*:$/i.test(text)) return 'field'
+  if (/^[\p{L}_@].*[:：]$/u.test(text)) return 'field'
   return /^(and|or|not|[|!])$/i.test(text) ? 'joint' : '' // "joint" is the CSS class of an operator
 }
 
@@ -21,19 +21,21 @@ export function splitFilterAndPipes(query: string): [filter: string, pipes: stri
   let depth = 0
   for (const { 0: text, index } of query.matchAll(token)) {
     depth += Number(text === '(') - Number(text === ')')
-    if (text === '|' && depth === 0) return [query.slice(0, index), query.slice(index)]
+    if ((text === '|' || text === '｜') && depth === 0) return [query.slice(0, index), query.slice(index)]
   }
   return [query, '']
 }
 
-const quote = (text: string) => (/^[\w.]+$/.test(text) && !/^(and|or|not)$/i.test(text) ? text : JSON.stringify(text))
+/** Writes a value or the name of a field so that it cannot be read as query syntax. */
+export const quoteValue = (text: string) =>
+  /^[\w.]+$/.test(text) && !/^(and|or|not)$/i.test(text) ? text : JSON.stringify(text)
 
 /**
  * Builds the condition that a field has one of some values. The field and the values come from events, which attackers
  * control, so they are quoted to keep them from being read as query syntax.
  */
 export const buildOneOfCondition = (field: string, values: string[]) =>
-  `${quote(field)}:${values.length === 1 ? `=${quote(values[0]!)}` : `in(${values.map(quote).join(', ')})`}`
+  `${quoteValue(field)}:${values.length === 1 ? `=${quoteValue(values[0]!)}` : `in(${values.map(quoteValue).join(', ')})`}`
 
 /**
  * Builds the condition that a field has one of some values as they are stored. A list is stored as a JSON array and
@@ -41,13 +43,17 @@ export const buildOneOfCondition = (field: string, values: string[]) =>
  */
 export function buildStoredValueCondition(field: string, values: string[]): string {
   if (!values.some((value) => value.startsWith('['))) return buildOneOfCondition(field, values)
-  const conditions = values.map((value) => `${quote(field)}:exact(${JSON.stringify(value)})`)
+  const conditions = values.map((value) => `${quoteValue(field)}:exact(${JSON.stringify(value)})`)
   return conditions.length === 1 ? conditions[0]! : `(${conditions.join(' or ')})`
 }
 
 /** Builds the condition that a list holds an item. */
 export const buildItemCondition = (field: string, item: string) =>
-  `${quote(field)}:json_array_contains_any(${JSON.stringify(item)})`
+  `${quoteValue(field)}:json_array_contains_any(${JSON.stringify(item)})`
+
+/** Builds the condition that a field contains a text, in any case. */
+export const buildContainsCondition = (field: string, text: string) =>
+  `${quoteValue(field)}:~${JSON.stringify(`(?i)${text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}`)}`
 
 /** The query with more conditions, all of which must hold. */
 export function addConditions(query: string, conditions: string[]): string {

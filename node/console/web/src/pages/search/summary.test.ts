@@ -1,4 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
+import { chooseCellFormat } from './cells'
 import { chooseColumns } from './kinds'
 import { toResultRows } from './rows'
 import { summarizeEvent } from './summary'
@@ -221,6 +222,39 @@ test('whichever field is missing, a summary has no gap and no JSON', () => {
     }
 })
 
+test('a remote call is told by its function, or else by its interface', () => {
+  const netlogon = { 'fengsui.dcerpc.interfaces.uuid': '["12345678-1234-abcd-ef00-01234567cffb"]' }
+  const calls: Fields[] = [
+    { ...netlogon, 'fengsui.dcerpc.opnum': '4', 'fengsui.rpc.operation': 'netlogon.NetrServerReqChallenge' },
+    { ...netlogon, 'fengsui.dcerpc.opnum': '0' },
+    netlogon,
+  ]
+  expect(calls.map((fields) => summarizeEvent(traffic('dcerpc', fields)))).toEqual([
+    '10.0.0.7 远程调用 10.0.0.9 的 netlogon.NetrServerReqChallenge',
+    '10.0.0.7 远程调用 10.0.0.9 的 netlogon 接口第 0 号函数',
+    '10.0.0.7 连接 10.0.0.9 的 netlogon 接口',
+  ])
+})
+
+test('cells leave out domains and folders, unless those tell the values apart', () => {
+  const cellsOf = (field: string, ...values: string[]) => values.map(chooseCellFormat(field, values))
+  expect(cellsOf('host.name', 'WS5.a.local', 'WS6.a.local', 'dc.a.local', 'DC.b.local', '10.0.0.7')).toEqual([
+    'WS5',
+    'WS6',
+    'dc.a.local',
+    'DC.b.local',
+    '10.0.0.7',
+  ])
+  expect(cellsOf('user.name', 'NT AUTHORITY\\SYSTEM', 'A\\li', 'B\\li')).toEqual(['SYSTEM', 'A\\li', 'B\\li'])
+  const commands = ['"C:\\A B\\x.exe" -f C:\\y', 'C:\\A B\\x.exe C:\\y.exe', '/usr/bin/id -u', 'cmd /c a/b']
+  expect(cellsOf('process.command_line', ...commands)).toEqual([
+    'x.exe -f C:\\y',
+    'x.exe C:\\y.exe',
+    'id -u',
+    'cmd /c a/b',
+  ])
+})
+
 test('every field that a sentence names exists', () => {
   const text = JSON.stringify(sentences, (_, value: unknown) => (value instanceof Map ? [...value.values()] : value))
   const names = [...text.matchAll(/\{([\w.|]+)\}/g)].flatMap((match) => match[1]!.split('|'))
@@ -254,6 +288,8 @@ test('columns follow the main kind of the result, and empty ones are left out', 
     'host.name',
     'user.name',
   ])
+  const logoff = windows(4634, {})
+  expect(chooseColumns([processStart, ...Array<Fields>(9).fill(logoff)])).toEqual(windowsColumns.slice(0, 3))
   expect(chooseColumns([])).toEqual([])
 })
 

@@ -7,6 +7,7 @@ import {
   loginSentence,
   logonVerbs,
   processSentence,
+  remoteCallSentences,
   sentencesByKind,
   sessionSentences,
   summaryWords,
@@ -15,6 +16,7 @@ import {
   windowsSentences,
   type Sentence,
 } from '../../words/event-summaries'
+import { rpcInterfaceNames } from '../../words/rpc-interfaces'
 import { translateServerText } from '../../words/server-text'
 
 const maxValueLength = 200
@@ -94,6 +96,12 @@ function protocolDetails(e: Fields): string {
   return listFields(e, telling.length ? telling : own)
 }
 
+/** Returns the name of the first interface in a list of UUIDs, or else its UUID. */
+function nameRpcInterface(uuids?: string): string | undefined {
+  const [uuid] = itemsOf(uuids)
+  return uuid && (rpcInterfaceNames.get(uuid) ?? show({ uuid }, 'uuid'))
+}
+
 const userFields = ['user.name', 'fengsui.db.user', 'fengsui.smb.ntlmssp.user', 'fengsui.krb5.cname']
 const hostFields = ['host.name', 'host.hostname', 'winlog.computer_name', 'observer.hostname']
 /** In a Windows event that came by syslog, `process.name` is the program that forwarded it. */
@@ -130,6 +138,8 @@ const roles: Record<string, (e: Fields) => string | undefined> = {
   tlsVersion: (e) => e['tls.version'] && joinPresent([show(e, 'network.protocol'), show(e, 'tls.version')], ' '),
   smbPath: (e) => joinPresent([show(e, 'fengsui.smb.share'), show(e, 'fengsui.smb.filename')], '\\'),
   smbError: (e) => (e['fengsui.smb.status'] === 'STATUS_SUCCESS' ? undefined : show(e, 'fengsui.smb.status')),
+  rpcInterface: (e) =>
+    nameRpcInterface(firstValue(e, 'fengsui.dcerpc.interfaces.uuid', 'fengsui.smb.dcerpc.interfaces.uuid')),
   fileSender: (e) => show(e, isDownload(e) ? 'destination.ip' : 'source.ip'),
   fileReceiver: (e) => show(e, isDownload(e) ? 'source.ip' : 'destination.ip'),
   fileFacts: (e) => joinPresent([show(e, 'file.mime_type'), show(e, 'file.size')], word('comma')),
@@ -171,7 +181,7 @@ function sentencesFor(e: Fields): Sentence[] {
   if (e['fengsui.login.result']) return [loginSentence]
   // A line about authentication that has no outcome is a remark, such as "password will expire", and not a login.
   if (kind === 'login' && !outcomeOf(e)) return []
-  const sentences = [...(sentencesByKind[kind] ?? [])]
+  const sentences = [...remoteCallSentences, ...(sentencesByKind[kind] ?? [])]
   if (kind === 'audit' && e['event.code'] === 'USER_LOGIN') sentences.unshift(loginSentence)
   if (kind === 'audit' && hasCategory(e, 'process')) sentences.unshift(processSentence)
   const sessionStep = ['start', 'end'].find((type) => itemsOf(e['event.type']).includes(type))

@@ -15,7 +15,7 @@ const { data: health } = useLoad((o) => unwrap(client.GET('/api/v1/health', o)),
  * The texts for `ledger` and `disk` show no number.
  */
 const countByCheck = computed(() => ({
-  capture: status.detection.signatures,
+  capture: status.detection.signatures - (status.detection.helper_signatures ?? 0),
   enforcement: status.detection.blocked,
   ledger: 0,
   disk: 0,

@@ -50,6 +50,13 @@ export default {
       likely_succeeded: ['疑似成功', 'Likely succeeded'],
     },
     // Notes on the attacker and the victim of an alert.
+    // Keyed by the API's values of what a victim has called.
+    called: {
+      controller: ['控制端', 'Controller'],
+      mining_pool: ['矿池', 'Mining pool'],
+      service: ['第三方服务', 'Third-party service'],
+    },
+    logged_at: ['来自历史日志，事件发生于 {at}。', 'From an old log. The event happened at {at}.'],
     roles: {
       unknown: ['无法判定', 'Unknown'],
       internal: ['内网地址', 'Internal address'],

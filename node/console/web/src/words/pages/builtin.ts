@@ -5,7 +5,7 @@ export default {
   builtin: {
     title: ['内置检测', 'Built-in detection'],
     detection: ['检测项', 'Detection'],
-    summary: ['共 {all} 项内置检测，已启用 {on} 项', '{on} of {all} built-in detections are enabled'],
+    summary: ['共 {all} 条内置检测规则，已启用 {on} 条', '{on} of {all} built-in detection rules are enabled'],
     not_enabled: [
       '本版本带有内置检测，本站尚未启用',
       'This version includes built-in detections that are not enabled at this site',

@@ -12,6 +12,8 @@ export default {
     unanswered: ['未见响应', 'No response captured'],
     nearest: ['本会话 {n} 个请求中时间最接近的一个', "closest in time of this session's {n} requests"],
 
+    line: ['触发告警的记录', 'The record behind the alert'],
+    unmask: ['查看未脱敏的完整记录（需填写理由）', 'Show the whole records unmasked (needs a reason)'],
     reason: ['查看理由，如：核实攻击是否成功', 'Reason, e.g. check whether the attack succeeded'],
     fetch: ['查看证据', 'Show evidence'],
     reuse_reason: [

@@ -66,7 +66,6 @@ export default {
       per_node: ['各节点分别计算', 'Each node computed its own rows'],
       old_site: ['站点版本较旧', 'A site runs an older release'],
     },
-    unknown_field: ['所查范围内没有此字段：', 'No searched record has this field:'],
     truncated: ['仅显示前 {n} 行。', 'Only the first {n} rows are shown.'],
   },
   activity: {

@@ -4,8 +4,7 @@ import type { Words } from '..'
 export default {
   rules: {
     title: ['规则', 'Rules'],
-    helper: ['辅助规则（不产生告警）', 'Helper rule (raises no alert)'],
-    enabled_count: ['{n} 条启用', '{n} enabled'],
+    enabled_count: ['{n} 条特征规则启用', '{n} signatures on'],
     create: ['新建规则', 'New rule'],
     new_rule_title: ['新建规则', 'New rule'],
     find: ['规则号、名称或内容', 'Rule ID, name or content'],

@@ -3,8 +3,14 @@ import type { Words } from '..'
 // Texts for the Search page, which queries traffic, logs and alerts across sites.
 export default {
   search: {
+    tab: ['数据查询', 'Records'],
     query: ['查询条件', 'Query'],
-    example: ['输入关键词或条件，如 source.ip:=198.51.100.88', 'a word, or source.ip:=198.51.100.88'],
+    example: ['输入关键词或条件，如 源地址：198.51.100.88', 'a word, or source.ip:=198.51.100.88'],
+    suggestions: {
+      title: ['建议的字段和值', 'Suggested fields and values'],
+      count: ['{n} 项建议', 'Suggestions: {n}'],
+      keys: ['↑↓ 选择，Enter 或 Tab 填入，Esc 关闭', '↑↓ to choose, Enter or Tab to insert, Esc to close'],
+    },
     warning: {
       unknown_field: ['所查范围内没有字段 {term}。', 'No searched record has the field {term}.'],
       narrow_negation: ['排除 {term} 时只按完整的词匹配。', 'When negated, {term} matches whole words only.'],
@@ -143,6 +149,7 @@ export default {
     syntax_help: ['查询语法', 'Query syntax'],
     none: ['无匹配结果', 'No results'],
     none_help: ['请扩大时间范围，或减少查询条件。', 'Expand the time range or remove some conditions.'],
+    none_for_field: ['请检查字段名，或改用其他字段。', 'Check the name of the field, or use another.'],
     clear: ['清除条件', 'Clear filters'],
     saved: {
       title: ['保存的检索', 'Saved searches'],

@@ -19,7 +19,7 @@ export default {
     waiting: ['等待入库', 'Ingest backlog'],
     captures: ['流量来源', 'Capture sources'],
     inputs: ['日志接入', 'Log inputs'],
-    rules: ['规则', 'Rules'],
+    rules: ['检测规则', 'Detection rules'],
     blocking: ['封禁', 'Blocking'],
     enforcement: {
       on: ['已开启，{n} 条', 'on, {n} entries'],

@@ -49,7 +49,7 @@ export default {
     needs_attention: ['需要检查', 'Needs attention'],
     by_phone: ['电话报告', 'By phone'],
     help: {
-      capture: ['{n} 条规则，上级可能已有更新', '{n} rules; the parent may have newer ones'],
+      capture: ['{n} 条特征规则，上级可能已有更新', '{n} signatures; the parent may have newer ones'],
       enforcement: ['本节点封禁 {n} 项', '{n} block entries on this node'],
       ledger: ['账号和处置记录都在本站', 'Accounts and actions are stored at this site'],
       disk: ['待上报记录存在本站记录库里', 'Pending records are stored in the ledger'],

@@ -35,6 +35,7 @@ export default {
       scan: ['扫描探测', 'Scan'],
       dos: ['拒绝服务', 'Denial of service'],
       access: ['认证/授权/访问', 'Login and access'],
+      other: ['运行故障', 'Fault'],
     },
     device: {
       network: ['网络设备', 'Network device'],
@@ -51,6 +52,7 @@ export default {
       entity: ['IP 实体', 'IP entities'],
       intel: ['威胁情报', 'Intelligence'],
       endpoint: ['终端安全', 'Endpoints'],
+      other: ['运行故障', 'Faults'],
     },
   },
 } satisfies Words

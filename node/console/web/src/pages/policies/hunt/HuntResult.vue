@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../../api/client'
+import QueryWarnings from '../../search/QueryWarnings.vue'
 import DataTable from '../../../parts/DataTable.vue'
 import { nameOf } from '../../../tree'
 import { fieldLabel } from '../../../words/event-fields'
@@ -62,6 +63,7 @@ function fieldsOf(event: Record<string, string>) {
         }}
       </span>
     </p>
+    <QueryWarnings :warnings="result.warnings" />
     <ul v-if="incompleteSites.length" class="warn">
       <li v-for="s in incompleteSites" :key="s.site">
         <template v-if="s.status !== 'answered'">
