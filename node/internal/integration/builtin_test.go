@@ -16,6 +16,7 @@ import (
 	"fengsui/node/config"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/policymod"
 	"fengsui/node/soc/triage/triagemod"
 )
 
@@ -102,7 +103,7 @@ func TestEveryPlaceCountsTheSameRules(t *testing.T) {
 	if got, want := status.CountRules(), len(catalog.Detections()); got != want {
 		t.Errorf("got %d rules in force (%+v), want the %d of the catalog", got, status, want)
 	}
-	list := sure(n.node.policy.Editor.Rules(t.Context(), api.RuleFilter{}))
+	list := sure(api.Get[api.RuleList](t.Context(), n.Client, policymod.RouteRules, nil))
 	if want := status.CountSignatures(); list.Total != want || list.On != want {
 		t.Errorf("got %d and %d signatures in the list, want %d", list.Total, list.On, want)
 	}

@@ -44,7 +44,7 @@ const explorer = provideExplorer(search)
 const phoneViews = ['rows', 'fields'] as const
 const phoneView = ref<(typeof phoneViews)[number]>('rows')
 /** A low screen, such as one of 1366×768, needs its height for the rows. */
-const isLowScreen = !isPhone.value && matchMedia('(height < 800px)').matches
+const isLowScreen = matchMedia('(height < 800px) and (width >= 1200px)').matches
 const typedQuery = ref('')
 const exporting = ref(false)
 const charting = ref(false)
@@ -122,23 +122,25 @@ async function share() {
 <template>
   <div class="search" :class="[`shows-${phoneView}`, { low: isLowScreen }]">
     <div class="sheet">
-      <Tabs />
-      <div class="question">
-        <SegmentedControl
-          v-model="search.store"
-          :options="storeChoices.map((value) => ({ value, label: t(`search.store.${value}`) }))"
-          :label="t('search.store_label')"
-        />
-        <QueryInput v-model="typedQuery" :search form="question" :invalid="!!syntaxError">
-          <SavedSearches :search="search" />
-        </QueryInput>
-        <TimeRangeMenu v-model:span="search.span" v-model:from="search.from" v-model:to="search.to" class="tall" />
-        <form id="question" @submit.prevent="submit">
-          <button class="button main tall">
-            {{ t('search.submit') }}
-            <kbd aria-hidden="true">Enter</kbd>
-          </button>
-        </form>
+      <div class="top">
+        <Tabs />
+        <div class="question">
+          <SegmentedControl
+            v-model="search.store"
+            :options="storeChoices.map((value) => ({ value, label: t(`search.store.${value}`) }))"
+            :label="t('search.store_label')"
+          />
+          <QueryInput v-model="typedQuery" :search form="question" :invalid="!!syntaxError">
+            <SavedSearches :search="search" />
+          </QueryInput>
+          <TimeRangeMenu v-model:span="search.span" v-model:from="search.from" v-model:to="search.to" class="tall" />
+          <form id="question" @submit.prevent="submit">
+            <button class="button main tall">
+              {{ t('search.submit') }}
+              <kbd aria-hidden="true">Enter</kbd>
+            </button>
+          </form>
+        </div>
       </div>
       <ul v-if="search.filters.length" class="ticked" :aria-label="t('search.ticked')">
         <li v-for="{ field, value } in search.filters" :key="`${field}=${value}`">
@@ -304,12 +306,23 @@ async function share() {
 .question :deep(.tall) {
   height: 38px;
 }
-.low .sheet > header {
-  min-height: 42px;
-  padding-block: 4px;
+/* The tabs share the query's line, and only screen readers get the title, which the bar above repeats. */
+.low .top {
+  display: flex;
+}
+.low .top > header {
+  gap: 0;
+  padding-right: 0;
+  border: 0;
+}
+.low .top :deep(h1) {
+  position: absolute;
+  clip-path: inset(50%);
 }
 .low .question {
-  padding-block: 8px 4px;
+  flex: 1;
+  min-width: 0;
+  padding: 8px 20px 8px 12px;
 }
 @media (width < 1440px) {
   .search {
@@ -381,6 +394,7 @@ async function share() {
     height: auto;
   }
   .question {
+    position: relative;
     flex-wrap: wrap;
     padding: 12px 16px 8px;
   }

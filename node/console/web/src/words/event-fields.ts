@@ -6,19 +6,23 @@ import labelsFile from '../../../../storage/eventstore/logsql/labels.txt?raw'
 const labels = new Map<string, string>()
 /** Shorter labels for the fields that often head a narrow column. */
 const shortLabels = new Map<string, string>()
-for (const [, name, label, shortLabel] of labelsFile.matchAll(/^([^#\s]+) (.+?)(?: \| (.+))?$/gm)) {
-  labels.set(name!, label!)
-  if (shortLabel) shortLabels.set(name!, shortLabel)
+/** Every name of a field that a query accepts, its label first. */
+const namesByField = new Map<string, string[]>()
+for (const [, field = '', label = '', shortLabel] of labelsFile.matchAll(/^([^#\s]+) (.+?)(?: \| (.+))?$/gm)) {
+  if (!labels.has(field)) labels.set(field, label)
+  if (shortLabel) shortLabels.set(field, shortLabel)
+  namesByField.set(field, [...(namesByField.get(field) ?? []), label, ...(shortLabel ? [shortLabel] : [])])
 }
 
 /** Writes a label as queries compare it. */
 export const labelKey = (label: string) => label.replaceAll(' ', '').toLowerCase()
 
 /** Returns the Chinese labels of a field, whatever the user's language. */
-export const chineseLabelsOf = (name: string) =>
-  [labels.get(name), shortLabels.get(name)].filter((l) => l !== undefined)
+export const chineseLabelsOf = (field: string) => namesByField.get(field) ?? []
 
-const fieldsByLabel = new Map([...labels, ...shortLabels].map(([name, label]) => [labelKey(label), name]))
+const fieldsByLabel = new Map(
+  [...namesByField].flatMap(([field, names]) => names.map((name) => [labelKey(name), field])),
+)
 
 /** Returns the field that has a Chinese label, if there is one. */
 export const fieldOfLabel = (label: string) => fieldsByLabel.get(labelKey(label))

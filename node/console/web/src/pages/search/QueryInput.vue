@@ -216,6 +216,13 @@ input::placeholder {
     font-size: 16px;
     line-height: 40px;
   }
+  /* The search button stands below the field, so the list opens below the whole form. */
+  .box {
+    position: static;
+  }
+  .suggestions {
+    inset: 100% 16px auto;
+  }
   .suggestions li {
     min-height: 40px;
   }

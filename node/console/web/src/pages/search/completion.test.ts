@@ -31,6 +31,7 @@ function complete(typed: string): string | undefined {
 test.each([
   ['process.comm', 'process.command_line:'],
   ['a (!源地', 'a (!源地址:'],
+  ['源ip', '源地址:'],
   ['查询域名', 'DNS查询域名:'],
   ['dns 查询域名', 'dns 查询域名:'],
   ['用户名', '"用户名":'],

@@ -114,8 +114,9 @@ const joinPresent = (parts: (string | undefined)[], separator?: string) => parts
 
 /** The values that sentences name without a field. */
 const roles: Record<string, (e: Fields) => string | undefined> = {
-  user: (e) => show(e, ...userFields),
-  host: (e) => show(e, ...hostFields),
+  // Domains would fill a narrow summary. The row's details have them.
+  user: (e) => show(e, ...userFields)?.replace(/^NT AUTHORITY\\/i, ''),
+  host: (e) => show(e, ...hostFields)?.replace(/^([\w-]+)\.[\w.-]*[a-z]$/i, '$1'),
   from: (e) => show(e, 'source.ip', 'source.domain'),
   to: formatDestination,
   url: formatUrl,

@@ -18,6 +18,15 @@ const { data, error } = useScopedLoad(4000, (scope, o) =>
     }),
   ),
 )
+/** Ransomware leaves no time to wait for more evidence, so a mere suspicion of it is shown too. */
+const { data: ransomware } = useScopedLoad(15_000, (scope, o) =>
+  unwrap(
+    client.GET('/api/v1/compromised/hosts', {
+      ...o,
+      params: { query: { scope, certainty: ['suspect'], kind: 'ransomware', limit: 1 } },
+    }),
+  ),
+)
 
 // The list is not refreshed while it is hovered or focused, so that a row cannot move just before it is clicked.
 const hovered = ref(false)
@@ -50,6 +59,9 @@ const others = computed(() => {
     </div>
     <p class="spread others">
       <span class="second">{{ others }}</span>
+      <RouterLink v-if="ransomware?.total" class="bad" :to="{ name: 'compromised', query: { kind: 'ransomware' } }">
+        {{ t('host_list.ransomware', { n: formatCount(ransomware.total) }) }}
+      </RouterLink>
       <RouterLink :to="{ name: 'compromised' }">{{ t('host_list.all') }}</RouterLink>
     </p>
   </section>
@@ -57,6 +69,7 @@ const others = computed(() => {
 
 <style scoped>
 .others {
+  flex-wrap: wrap;
   min-height: 48px;
   padding: 0 20px;
 }

@@ -49,6 +49,7 @@ export default {
     more: ['另有 {n} 台未列出', '{n} more not shown'],
     suspect: ['低可疑 {n} 台', '{n} suspect'],
     cleaned: ['近 7 天已清除 {n} 台', '{n} cleaned in 7 days'],
+    ransomware: ['{n} 台疑似勒索软件，请立即处置', 'Suspected ransomware: {n}. Act at once'],
     all: ['全部失陷主机', 'All hosts'],
   },
   latest_hosts: {
