@@ -9,12 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/analyze/builtin/catalog"
 	"fengsui/capture/logs/tail"
 	"fengsui/node"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/policymod"
 	"fengsui/node/soc/triage/triagemod"
 )
 
@@ -91,6 +93,22 @@ func TestANewSiteDetectsWithoutAnyPolicyIssued(t *testing.T) {
 	}
 	if d := n.start().detection(); d.Builtin != api.BuiltinOff || d.Scenarios+d.Sigma+d.Signatures != 0 || d.Web {
 		t.Errorf("after a restart: %+v", d)
+	}
+}
+
+func TestEveryPlaceCountsTheSameRules(t *testing.T) {
+	t.Parallel()
+	n, _ := newWorld(t).fresh("440106", "")
+	status := n.start().detection()
+	if got, want := status.CountRules(), len(catalog.Detections()); got != want {
+		t.Errorf("got %d rules in force (%+v), want the %d of the catalog", got, status, want)
+	}
+	list := sure(api.Get[api.RuleList](t.Context(), n.Client, policymod.RouteRules, nil))
+	if want := status.CountSignatures(); list.Total != want || list.On != want {
+		t.Errorf("got %d and %d signatures in the list, want %d", list.Total, list.On, want)
+	}
+	if first := list.Rules[0]; strings.Contains(first.Text, "noalert") {
+		t.Errorf("got %q first, want a rule that raises alerts", first.Text)
 	}
 }
 

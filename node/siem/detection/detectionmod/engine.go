@@ -61,6 +61,8 @@ func (m *Module) Status() api.Detection {
 		out.Indicators += m.countIntel()
 	}
 	out.Signatures, out.Sigma, out.Web = m.Rules.InForce()
+	out.HelperSignatures, out.HelperSigma = m.Rules.CountHelpers()
+	out.WebRules = m.Rules.CountWebRules()
 	for _, v := range summary.Verdicts {
 		state := "refused"
 		if v.Applied {

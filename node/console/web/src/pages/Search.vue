@@ -7,6 +7,7 @@ import ChartBuilder from './hunting/ChartBuilder.vue'
 import RuleFromSearch from './policies/RuleFromSearch.vue'
 import SiteResponses from './search/SiteResponses.vue'
 import QueryInput from './search/QueryInput.vue'
+import QueryWarnings from './search/QueryWarnings.vue'
 import ExportDialog from './search/ExportDialog.vue'
 import ResultTable from './search/ResultTable.vue'
 import FieldList from './search/FieldList.vue'
@@ -42,6 +43,8 @@ const explorer = provideExplorer(search)
 /** A phone has room for only one of the page's two columns. */
 const phoneViews = ['rows', 'fields'] as const
 const phoneView = ref<(typeof phoneViews)[number]>('rows')
+/** A low screen, such as one of 1366×768, needs its height for the rows. */
+const isLowScreen = matchMedia('(height < 800px) and (width >= 1200px)').matches
 const typedQuery = ref('')
 const exporting = ref(false)
 const charting = ref(false)
@@ -72,6 +75,7 @@ const notes = computed(() =>
     return note.site ? t('search.site_note', { site: nameOf(note.site), text }) : text
   }),
 )
+const lacksField = computed(() => search.result?.warnings?.some((w) => w.code === 'unknown_field'))
 const untick = (field: string, value: string) =>
   search.choose(
     field,
@@ -116,25 +120,27 @@ async function share() {
 </script>
 
 <template>
-  <div class="search" :class="`shows-${phoneView}`">
+  <div class="search" :class="[`shows-${phoneView}`, { low: isLowScreen }]">
     <div class="sheet">
-      <Tabs />
-      <div class="question">
-        <SegmentedControl
-          v-model="search.store"
-          :options="storeChoices.map((value) => ({ value, label: t(`search.store.${value}`) }))"
-          :label="t('search.store_label')"
-        />
-        <QueryInput v-model="typedQuery" form="question" :invalid="!!syntaxError">
-          <SavedSearches :search="search" />
-        </QueryInput>
-        <TimeRangeMenu v-model:span="search.span" v-model:from="search.from" v-model:to="search.to" class="tall" />
-        <form id="question" @submit.prevent="submit">
-          <button class="button main tall">
-            {{ t('search.submit') }}
-            <kbd aria-hidden="true">Enter</kbd>
-          </button>
-        </form>
+      <div class="top">
+        <Tabs />
+        <div class="question">
+          <SegmentedControl
+            v-model="search.store"
+            :options="storeChoices.map((value) => ({ value, label: t(`search.store.${value}`) }))"
+            :label="t('search.store_label')"
+          />
+          <QueryInput v-model="typedQuery" :search form="question" :invalid="!!syntaxError">
+            <SavedSearches :search="search" />
+          </QueryInput>
+          <TimeRangeMenu v-model:span="search.span" v-model:from="search.from" v-model:to="search.to" class="tall" />
+          <form id="question" @submit.prevent="submit">
+            <button class="button main tall">
+              {{ t('search.submit') }}
+              <kbd aria-hidden="true">Enter</kbd>
+            </button>
+          </form>
+        </div>
       </div>
       <ul v-if="search.filters.length" class="ticked" :aria-label="t('search.ticked')">
         <li v-for="{ field, value } in search.filters" :key="`${field}=${value}`">
@@ -214,22 +220,14 @@ async function share() {
           </div>
         </div>
         <p v-for="note in notes" :key="note" class="warn result-note" role="status">{{ note }}</p>
-        <p
-          v-for="w in syntaxError ? [] : (search.result?.warnings ?? [])"
-          :key="w.code + w.term"
-          class="warn"
-          role="status"
-        >
-          {{ t(`search.warning.${w.code}`, { term: w.term }) }}
-          <template v-if="w.suggestion">{{ t('search.warning.suggestion', { text: w.suggestion }) }}</template>
-        </p>
+        <QueryWarnings v-if="!syntaxError" :warnings="search.result?.warnings" />
         <BarChart
           v-if="search.rows.length && !search.hasPipes"
           :title="t('search.histogram')"
           :note="search.histogram && t('search.histogram_help', { time: formatBarWidth(search.histogram.step) })"
           :series="[{ name: t(`search.store.${search.store}`), tone: 'low' }]"
           :bars="bars"
-          :height="88"
+          :height="isLowScreen ? 40 : 88"
           :ticks="isPhone ? 3 : 7"
           axis
           @range="zoom"
@@ -252,7 +250,11 @@ async function share() {
           <button v-if="search.next" class="button small" @click="search.loadMore">{{ t('search.load_older') }}</button>
         </p>
       </div>
-      <EmptyState v-else-if="search.result && !syntaxError" :title="t('search.none')" :help="t('search.none_help')">
+      <EmptyState
+        v-else-if="search.result && !syntaxError"
+        :title="t('search.none')"
+        :help="t(lacksField ? 'search.none_for_field' : 'search.none_help')"
+      >
         <button v-if="search.expr !== '*'" class="link" @click="clearQuery">
           {{ t('search.clear') }}
         </button>
@@ -304,7 +306,28 @@ async function share() {
 .question :deep(.tall) {
   height: 38px;
 }
+/* The tabs share the query's line, and only screen readers get the title, which the bar above repeats. */
+.low .top {
+  display: flex;
+}
+.low .top > header {
+  gap: 0;
+  padding-right: 0;
+  border: 0;
+}
+.low .top :deep(h1) {
+  position: absolute;
+  clip-path: inset(50%);
+}
+.low .question {
+  flex: 1;
+  min-width: 0;
+  padding: 8px 20px 8px 12px;
+}
 @media (width < 1440px) {
+  .search {
+    grid-template-columns: minmax(0, 1fr) 232px;
+  }
   .question kbd {
     display: none;
   }
@@ -371,6 +394,7 @@ async function share() {
     height: auto;
   }
   .question {
+    position: relative;
     flex-wrap: wrap;
     padding: 12px 16px 8px;
   }
