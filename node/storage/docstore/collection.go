@@ -27,6 +27,9 @@ type Collection[T Document] struct {
 	// Get returns one document, or ErrUnknown.
 	Get func(id string) (T, error)
 
+	// Load is like Get, but reads and decrypts only that document, and caches nothing. It suits large documents.
+	Load func(id string) (T, error)
+
 	// Since returns the changes after the given change number.
 	Since func(change uint64) (Difference, error)
 
@@ -82,6 +85,11 @@ func OpenFunc[T Document](s *Store, name string, maxDocs int, newDoc func() T) *
 				err = c.unknownError(id)
 			}
 			return doc, err
+		},
+		Load: func(id string) (T, error) {
+			doc, err := c.load(id)
+			typed, _ := doc.(T) // the zero value after an error
+			return typed, err
 		},
 		Since: c.since,
 		Len:   c.count,

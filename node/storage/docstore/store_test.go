@@ -108,3 +108,17 @@ func TestLenFollowsPutsAndRemovals(t *testing.T) {
 		t.Errorf("%d documents: %v", cards.Len(), err)
 	}
 }
+
+func TestLoadReadsOneDocument(t *testing.T) {
+	s := docstoretest.New(t)
+	d := docstore.Open[*card](s, "cards", 2)
+	if err := s.Commit(t.Context(), "card a", "add", d.Put(version("a", 0))); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := d.Load("a"); err != nil || got.Version != 1 || got.Text != "after 0" {
+		t.Errorf("Load(a) = %+v, %v, want the first version", got, err)
+	}
+	if got, err := d.Load("b"); got != nil || !errors.Is(err, docstore.ErrUnknown) {
+		t.Errorf("Load(b) = %+v, %v, want ErrUnknown", got, err)
+	}
+}

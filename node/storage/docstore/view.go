@@ -105,6 +105,25 @@ func (co *untypedCollection) read() (docs any, change uint64, err error) {
 	return co.docs, co.lastChange, err
 }
 
+func (co *untypedCollection) load(id string) (Document, error) {
+	var value []byte
+	err := co.store.Ledger.View(func(b *bbolt.Bucket) error {
+		value = bytes.Clone(b.Get([]byte(co.name + keyDoc + id)))
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if value == nil {
+		return nil, co.unknownError(id)
+	}
+	doc, err := co.decrypt(id, value)
+	if err != nil {
+		return nil, fmt.Errorf("read %s of the %s: %w", id, co.name, err)
+	}
+	return doc, nil
+}
+
 func (co *untypedCollection) count() (n uint64) {
 	_ = co.store.Ledger.View(func(b *bbolt.Bucket) error { // reading the documents reports the error
 		counts, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
