@@ -377,6 +377,11 @@ func (c *Client) call(ctx context.Context, method, path string, v url.Values, in
 	if err != nil {
 		return err
 	}
+	return decodeAnswer(ctx, res, path, out)
+}
+
+// decodeAnswer decodes the body of a response into out, and closes it.
+func decodeAnswer(ctx context.Context, res *http.Response, path string, out any) error {
 	defer res.Body.Close()
 	if err := json.NewDecoder(io.LimitReader(res.Body, responseBytesMax)).Decode(out); err != nil {
 		if ctx.Err() != nil {

@@ -335,21 +335,6 @@ func CallerOf(ctx context.Context) *Caller {
 	return c
 }
 
-// RouteReplayUpload takes a capture as the body of the request.
-const RouteReplayUpload = Prefix + "/replay-upload"
-
-// UploadBytesMax bounds an uploaded capture.
-const UploadBytesMax = 1 << 30
-
-// BodyLimit returns the maximum size of a request's body. usual is the server's limit for bodies that are held in
-// memory.
-func BodyLimit(r *http.Request, usual int64) int64 {
-	if r.URL.Path == RouteReplayUpload {
-		return UploadBytesMax
-	}
-	return usual
-}
-
 // A wall display gets no input, so a person's session would lock there. It has a token instead, which can call only the
 // operations that the display reads, and only as far as its owner may.
 var (
