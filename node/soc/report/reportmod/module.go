@@ -37,7 +37,8 @@ type Module struct {
 
 	Hooks Hooks
 
-	svc *report.Service
+	svc       *report.Service
+	scheduler *report.Scheduler
 }
 
 // Hooks holds the dependencies that are provided by modules that are created after this one.
@@ -92,6 +93,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = m.newService()
+	m.openScheduler()
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "reports",
 		// Services start in ascending Order and stop in reverse. Why gives the reason for this Order: the service sends
@@ -110,13 +112,14 @@ func (m *Module) routes(r *api.Router) {
 	// plan.
 	reportRoutes(r, m.cases.Port(), m.svc)
 	assessmentRoutes(r, m.cases.Port(), m.svc)
+	m.scheduleRoutes(r)
 }
 
 func commands() []command.Command {
 	// 130 is the position of these commands in the help.
 	return command.WithOrder(130, reportStatsCommand(), reportListCommand(), reportNewCommand(), reportShowCommand(),
 		reportWriteCommand(), reportCheckCommand(),
-		reportActCommand(), reportPrintCommand(),
+		reportActCommand(), reportPrintCommand(), reportScheduleCommand(),
 		reportTrendCommand(), reportIndicatorsCommand(), reportTargetCommand(), reportAssessCommand())
 }
 
