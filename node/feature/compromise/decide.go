@@ -11,6 +11,7 @@ import (
 
 	"fengsui/cascade/acts"
 	"fengsui/federation/topology"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/triage"
 )
 
@@ -179,9 +180,29 @@ func (svc *Service) groupsToSettle(
 	if verb == Contain || verb == Confirm || verb == Withdraw || reopens && !snap.State.IsClosed() {
 		return nil, 0, nil
 	}
-	involved, _, err := svc.groupsOfHost(ctx, snap)
+	groups, err = svc.listRelevantGroups(ctx, snap, verb)
 	if err != nil {
 		return nil, 0, err
+	}
+	if reopens {
+		return groups, 0, nil
+	}
+	err = svc.read(func(ix *index) {
+		// Leave false positives alone. Closing such a group would replace that mark, and make it count as evidence.
+		groups = slices.DeleteFunc(groups, func(id triage.ID) bool { return ix.falseGroups[id] })
+		needed := ix.groupsOfOpenHosts([]identity.Site{snap.Site}, snap.ids)
+		total := len(groups)
+		groups = slices.DeleteFunc(groups, func(id triage.ID) bool { return needed[id] })
+		shared = total - len(groups)
+	})
+	return groups, shared, err
+}
+
+// listRelevantGroups returns the alert groups of a host that a decision concerns, whatever their state.
+func (svc *Service) listRelevantGroups(ctx context.Context, snap *snapshot, verb Verb) (groups []triage.ID, _ error) {
+	involved, _, err := svc.groupsOfHost(ctx, snap)
+	if err != nil {
+		return nil, err
 	}
 	// Of the groups that involve the host, consider those that are relevant to its verdict.
 	for _, g := range snap.selectStory(involved) {
@@ -198,26 +219,15 @@ func (svc *Service) groupsToSettle(
 			groups = append(groups, span.ID)
 		}
 	}
-	groups = slices.Compact(slices.Sorted(slices.Values(groups)))
-	if reopens {
-		return groups, 0, nil
-	}
-	err = svc.read(func(ix *index) {
-		// Leave false positives alone. Closing such a group would replace that mark, and make it count as evidence.
-		groups = slices.DeleteFunc(groups, func(id triage.ID) bool { return ix.falseGroups[id] })
-		needed := ix.groupsOfOpenHosts(snap)
-		total := len(groups)
-		groups = slices.DeleteFunc(groups, func(id triage.ID) bool { return needed[id] })
-		shared = total - len(groups)
-	})
-	return groups, shared, err
+	return slices.Compact(slices.Sorted(slices.Values(groups))), nil
 }
 
-// groupsOfOpenHosts returns the alert groups that support the verdicts of the other open hosts at the site of except.
-func (ix *index) groupsOfOpenHosts(except *snapshot) map[triage.ID]bool {
+// groupsOfOpenHosts returns the alert groups that support the verdicts of the open hosts at some sites. It leaves out
+// the hosts that have one of the records in except.
+func (ix *index) groupsOfOpenHosts(sites []identity.Site, except []ID) map[triage.ID]bool {
 	groups := map[triage.ID]bool{}
 	for _, h := range ix.hosts {
-		if h.site != except.Site || h.verdict.state.IsClosed() || slices.Contains(except.ids, h.id()) {
+		if !slices.Contains(sites, h.site) || h.verdict.state.IsClosed() || slices.Contains(except, h.id()) {
 			continue
 		}
 		for _, g := range h.verdict.grounds {

@@ -45,6 +45,7 @@ const (
 type Triage interface {
 	CatchUp(ctx context.Context) error
 	Recent(ctx context.Context, keep func(*triage.Group) bool) ([]triage.RecentGroup, time.Time, error)
+	Group(ctx context.Context, id triage.ID) (triage.Group, []triage.Act, error)
 	Verdicts(after uint64) ([]triage.Verdict, uint64, error)
 	Decide(ctx context.Context, by triage.Person, d triage.Decision) (triage.Outcome, error)
 }

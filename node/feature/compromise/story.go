@@ -75,6 +75,16 @@ func (svc *Service) findHost(ref string, owns Owns) (*snapshot, error) {
 	return snap, cmp.Or(err, lookupErr)
 }
 
+// IdentifyHost returns the host that an ID, an address or a name refers to, and the IDs of all its records. Each of
+// them has been, or may become, the host's own ID.
+func (svc *Service) IdentifyHost(ref string) (Host, []ID, error) {
+	snap, err := svc.findHost(ref, nil /* any host */)
+	if err != nil {
+		return Host{}, nil, err
+	}
+	return snap.Host, snap.ids, nil
+}
+
 func (svc *Service) newSnapshot(ix *index, h *host, views directories) *snapshot {
 	snap := &snapshot{Host: svc.describe(h, views), records: map[ID]*record{}, grounds: h.verdict.grounds}
 	for _, e := range h.entries {

@@ -160,8 +160,7 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group, status Status) (*Action, *Refusal) {
 	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To, Sender: decision.Sender}
 	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations.
-	// Holder is the assignee. covers reports whether the assignee is the acting user, or that user's whole site.
-	if status.Holder != nil && !status.Holder.covers(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
+	if status.IsHeldAgainst(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
 		action.Override = decision.Override
 		if !decision.Override {
 			return nil, &Refusal{

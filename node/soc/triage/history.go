@@ -118,6 +118,9 @@ type Status struct {
 	closedCount     uint64
 }
 
+// IsHeldAgainst reports whether the group is assigned to somebody other than by.
+func (s *Status) IsHeldAgainst(by Person) bool { return s.Holder != nil && !s.Holder.covers(by) }
+
 // current returns the status at the time now. It clears the orders that have expired, and reopens a closed group if g
 // has new alerts. A nil status, that of a group without acts, is open.
 func (s *Status) current(now time.Time, g *Group) Status {

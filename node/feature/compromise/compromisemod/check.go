@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/filecheck"
@@ -49,9 +50,8 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return command.Usagef("--host: %v", err)
 	}
-	// Requiring the suffix .html also prevents a mistake such as "--report *.evtx" from overwriting a log.
-	if name := strings.ToLower(*reportPath); name != "" && !strings.HasSuffix(name, ".html") {
-		return command.Usagef("the name of the report must end in .html")
+	if err := checkReportPath(*reportPath); err != nil {
+		return err
 	}
 	cfg := filecheck.Config{HomeNet: *home, Host: hostName, Year: *year, Zone: *zone}
 	if err := cfg.CheckClock(); err != nil {
@@ -65,10 +65,19 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if *reportPath != "" {
-		if err := writeReportFile(*reportPath, &result, e); err != nil {
-			return fmt.Errorf("write the report: %w", err)
+		var page strings.Builder
+		if err := result.WriteReport(&page, e.Lang(), e.Version, time.Now()); err != nil {
+			return err
+		}
+		if err := writeReportFile(*reportPath, page.String()); err != nil {
+			return err
 		}
 	}
+	return explainIncomplete(&result)
+}
+
+// explainIncomplete returns an error if a check could not read all of its input.
+func explainIncomplete(result *filecheck.CheckResult) error {
 	if result.HasOnlyEmptyFiles() {
 		return errors.New("the files hold no events, so there is no verdict")
 	}
@@ -78,13 +87,20 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	return nil
 }
 
-func writeReportFile(path string, result *filecheck.CheckResult, e command.Env) error {
-	var page strings.Builder
-	if err := result.WriteReport(&page, e.Lang(), e.Version); err != nil {
-		return err
+// checkReportPath requires the suffix .html, which prevents a mistake such as "--report *.evtx" from overwriting a log.
+func checkReportPath(path string) error {
+	if path != "" && !strings.HasSuffix(strings.ToLower(path), ".html") {
+		return command.Usagef("the name of the report must end in .html")
 	}
+	return nil
+}
+
+func writeReportFile(path, page string) error {
 	// Only the owner may read the file, because the log excerpts in it may contain passwords.
-	return os.WriteFile(path, []byte(page.String()), 0o600)
+	if err := os.WriteFile(path, []byte(page), 0o600); err != nil {
+		return fmt.Errorf("write the report: %w", err)
+	}
+	return nil
 }
 
 // checkResult formats the result for a terminal. p.text and p.Sprintf produce text in the user's language.

@@ -16,8 +16,10 @@ import (
 
 func commands() []command.Command {
 	// 225 is the position of these commands in the help text.
-	return command.WithOrder(225, listCommand(), showCommand(), actCommand(), retractCommand(), summaryCommand(),
-		attackersCommand(), accountsCommand(), checkCommand(), checkChildCommand())
+	own := command.WithOrder(225, listCommand(), showCommand(), actCommand(), retractCommand(), summaryCommand(),
+		attackersCommand(), accountsCommand(), checkCommand(), checkChildCommand(), keepCommand(), checksCommand(),
+		attachCommand(), discardCommand())
+	return append(own, command.WithOrder(251, closeIncidentCommand())...)
 }
 
 func listCommand() command.Command {

@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"net/netip"
-	"sync"
 	"time"
 
 	"fengsui/capture/place"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/compromise"
+	"fengsui/node/feature/compromise/checkstore"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/siem/enrich/enrichmod"
@@ -37,7 +37,8 @@ type Module struct {
 
 	Service *compromise.Service
 
-	checking sync.Mutex // held while uploaded files are checked for signs of a compromise
+	running runningCheck
+	checks  *checkstore.Store
 }
 
 // New returns the module, not yet open.
@@ -83,6 +84,7 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	m.Service = svc
+	m.checks = checkstore.Open(m.Documents(), m.cases.Engine.Mask)
 	m.Gauge("fengsui_compromise_records", "Addresses and names of this site that have findings.",
 		func() uint64 { return uint64(svc.RecordCount()) })
 	m.Counter("fengsui_compromise_refused_total",

@@ -40,7 +40,9 @@ func (m *Module) routes(r *api.Router) {
 		result.Notice = m.triage.Service.DescribeDelivery(in.Body.Site)
 		return mapError(result, err)
 	})
-	api.Handle(r, tag, Check, m.checkUpload)
+	m.closureRoutes(r)
+	m.uploadRoutes(r)
+	m.keptCheckRoutes(r)
 	api.Handle(r, tag, Summary, m.summarize)
 	api.Handle(r, tag, Attackers, m.listAttackers)
 	api.Handle(r, tag, AttackerStory, func(ctx context.Context, in *AttackerInput) (compromise.AttackerStory, error) {

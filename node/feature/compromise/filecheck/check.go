@@ -100,7 +100,7 @@ func CheckPaths(ctx context.Context, cfg Config, paths []string) (CheckResult, e
 			return CheckResult{}, err
 		}
 	}
-	runs := &runStore{create: createScratchFile}
+	runs := &runStore{}
 	defer runs.close()
 	c, err := newChecker(cfg, runs, min(runtime.GOMAXPROCS(0), maxWorkers))
 	if err != nil {

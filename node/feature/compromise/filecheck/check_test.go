@@ -116,14 +116,14 @@ func TestOldIntrusionInArchive(t *testing.T) {
 	}
 
 	var page strings.Builder
-	if err := result.WriteReport(&page, "zh", "1.0"); err != nil {
+	if err := result.WriteReport(&page, "zh", "1.0", time.Time{}); err != nil {
 		t.Fatal(err)
 	}
 	if strings.Contains(page.String(), "<script") || !strings.Contains(page.String(), "&lt;script&gt;alert(1)") {
 		t.Errorf("the command is not text in the report:\n%s", &page)
 	}
 
-	confined, err := CheckInSandbox(t.Context(), Config{}, Upload{Name: "logs.zip", Content: archive})
+	confined, err := CheckInSandbox(t.Context(), Config{}, Spool{Dir: t.TempDir()}, newUpload("logs.zip", archive))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -206,7 +206,7 @@ func TestUnpackingIsLimited(t *testing.T) {
 }
 
 func TestRunsOnDiskAreMergedInOrder(t *testing.T) {
-	store := &runStore{create: createScratchFile}
+	store := &runStore{}
 	defer store.close()
 	s := sorter{store: store, maxBytes: 100 << 10}
 	const count = 5000

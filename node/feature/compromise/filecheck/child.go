@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"fengsui/federation/durable"
 	"fengsui/node/infra/sandbox"
 )
 
@@ -20,69 +21,133 @@ const ChildCommand = "-check-of-an-upload"
 
 // These are the limits for the check of one upload.
 const (
-	MaxUploadBytes      = 32 << 20
+	MaxUploadBytes int64 = 8 << 30
+
 	maxChildMemory      = 1 << 30
-	maxChildScratch     = 1 << 30
-	maxChildCPU         = 5 * time.Minute
-	childTimeout        = 10 * time.Minute
 	maxChildOutputBytes = 32 << 20
+	// A check may use baseChildCPU, and childCPUPerMiB for each MiB of its upload, which may be highly compressed.
+	baseChildCPU   = 5 * time.Minute
+	childCPUPerMiB = 2 * time.Second
 )
 
-// scratchDescriptor is the child's temporary file. The parent creates it, because the child cannot open files.
-const scratchDescriptor = 3
+// These are the child's files. The parent opens them, because the child cannot.
+const (
+	scratchDescriptor = 3
+	uploadDescriptor  = 4
+)
 
 // Errors of CheckInSandbox that are caused by the upload.
 var (
-	ErrUploadSize = errors.New("a file to check must be 1 byte to 32 MiB")
+	ErrUploadSize = errors.New("a file to check must be 1 byte to 8 GiB")
+	ErrNoRoom     = errors.New("the node's disk has no room for this file")
 	ErrLimits     = errors.New("the check took more time or memory than an upload may")
 )
 
-// childRequest precedes the file's content on the child's standard input.
+// childRequest is the child's standard input.
 type childRequest struct {
-	Config   Config
-	Name     string
-	Modified time.Time
-	Size     int
+	Config          Config
+	Name            string
+	Modified        time.Time
+	Size            int64
+	MaxScratchBytes uint64
 }
 
 // Upload is a file that is checked in a child process.
 type Upload struct {
 	Name     string
 	Modified time.Time // zero if it is not known
-	Content  []byte
+	Size     int64
+	Content  io.Reader
 }
 
-// CheckInSandbox checks one file or archive in a confined child process.
-func CheckInSandbox(ctx context.Context, cfg Config, upload Upload) (CheckResult, error) {
-	content := upload.Content
-	if len(content) == 0 || len(content) > MaxUploadBytes {
-		return CheckResult{}, ErrUploadSize
+// Spool is the folder that holds an upload and its sorted events during a check. Its files have no names, so they
+// disappear when the check ends, however it ends.
+type Spool struct {
+	Dir          string
+	MinFreeBytes uint64 // that a check leaves to the disk's other users
+}
+
+// CheckRoom returns ErrUploadSize or ErrNoRoom if an upload of this size cannot be taken.
+func (s Spool) CheckRoom(size int64) error {
+	if size <= 0 || size > MaxUploadBytes {
+		return ErrUploadSize
 	}
-	header, err := json.Marshal(childRequest{Config: cfg, Name: upload.Name, Modified: upload.Modified, Size: len(content)})
+	if err := durable.CheckFreeSpace(s.Dir, uint64(size)+s.MinFreeBytes); err != nil {
+		return fmt.Errorf("%w: %w", ErrNoRoom, err)
+	}
+	return nil
+}
+
+// receive writes an upload to a new file.
+func (s Spool) receive(upload Upload) (*os.File, error) {
+	if err := s.CheckRoom(upload.Size); err != nil {
+		return nil, err
+	}
+	file, err := createScratchFile(s.Dir)
+	if err != nil {
+		return nil, err
+	}
+	_, err = io.CopyN(file, upload.Content, upload.Size)
+	if errors.Is(err, unix.ENOSPC) {
+		err = ErrNoRoom
+	}
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return file, nil
+}
+
+// CheckInSandbox checks one file or archive in a confined child process. cfg.Progress is told a percentage.
+func CheckInSandbox(ctx context.Context, cfg Config, spool Spool, upload Upload) (CheckResult, error) {
+	content, err := spool.receive(upload)
 	if err != nil {
 		return CheckResult{}, err
 	}
-	scratch, err := createScratchFile()
+	defer content.Close()
+	scratch, err := createScratchFile(spool.Dir)
 	if err != nil {
 		return CheckResult{}, err
 	}
 	defer scratch.Close()
-	limited, cancel := context.WithTimeout(ctx, childTimeout)
+	free, err := durable.FreeSpace(spool.Dir)
+	if err != nil {
+		return CheckResult{}, err
+	}
+	return runChild(ctx, childRequest{
+		Config:          cfg,
+		Name:            upload.Name,
+		Modified:        upload.Modified,
+		Size:            upload.Size,
+		MaxScratchBytes: free - min(free, spool.MinFreeBytes),
+	}, scratch, content)
+}
+
+func (r *childRequest) maxCPU() time.Duration {
+	return baseChildCPU + time.Duration(r.Size>>20)*childCPUPerMiB
+}
+
+func runChild(ctx context.Context, request childRequest, scratch, content *os.File) (CheckResult, error) {
+	encoded, err := json.Marshal(request)
+	if err != nil {
+		return CheckResult{}, err
+	}
+	limited, cancel := context.WithTimeout(ctx, 2*request.maxCPU())
 	defer cancel()
-	var out, stderr boundedBuffer
+	out := childOutput{onProgress: request.Config.Progress}
+	var stderr boundedBuffer
 	child := sandbox.SelfCommand(limited, ChildCommand)
-	child.Stdin = io.MultiReader(bytes.NewReader(header), bytes.NewReader(content))
+	child.Stdin = bytes.NewReader(encoded)
 	child.Stdout = &out
 	child.Stderr = &stderr
-	child.ExtraFiles = []*os.File{scratch}
+	child.ExtraFiles = []*os.File{scratch, content}
 	err = child.Run()
 	var result CheckResult
 	switch {
 	case ctx.Err() != nil:
 		return result, ctx.Err()
-	case len(out) == 0: // the child never signalled that it was ready
+	case len(out.text) == 0: // the child never signalled that it was ready
 		return result, fmt.Errorf("start the file analysis process: %w: %.300s", err, []byte(stderr))
-	case err != nil || json.Unmarshal(out, &result) != nil:
+	case err != nil || json.Unmarshal(out.text, &result) != nil:
 		return CheckResult{}, ErrLimits
 	}
 	return result, nil
@@ -96,22 +161,43 @@ func (b *boundedBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// ServeChild runs the child process. It writes a line feed when it is confined and ready, and then the result.
+// progressMark stands for one percent of the upload in the child's output. JSON ignores it, and never holds one.
+const progressMark = "\t"
+
+// childOutput collects what the child writes, and reports its progress.
+type childOutput struct {
+	text       boundedBuffer
+	percent    int64
+	onProgress func(done, total int64)
+}
+
+func (o *childOutput) Write(p []byte) (int, error) {
+	if marks := bytes.Count(p, []byte(progressMark)); marks > 0 && o.onProgress != nil {
+		o.percent = min(o.percent+int64(marks), 100)
+		o.onProgress(o.percent, 100)
+	}
+	return o.text.Write(p)
+}
+
+// ServeChild runs the child process. It writes a line feed when it is confined and ready, then its progress, and then
+// the result.
 func ServeChild(in io.Reader, out io.Writer) error {
-	if err := unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: maxChildScratch, Max: maxChildScratch}); err != nil {
-		return err
-	}
-	if err := sandbox.Self(sandbox.Limits{Memory: maxChildMemory, CPU: maxChildCPU}); err != nil {
-		return err
-	}
 	var request childRequest
-	decoder := json.NewDecoder(in)
-	if err := decoder.Decode(&request); err != nil {
+	if err := json.NewDecoder(in).Decode(&request); err != nil {
 		return err
 	}
-	content := make([]byte, request.Size)
-	if _, err := io.ReadFull(io.MultiReader(decoder.Buffered(), in), content); err != nil {
+	maxFileBytes := min(request.MaxScratchBytes, maxScratchBytes)
+	if err := unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: maxFileBytes, Max: maxFileBytes}); err != nil {
 		return err
+	}
+	if err := sandbox.Self(sandbox.Limits{Memory: maxChildMemory, CPU: request.maxCPU()}); err != nil {
+		return err
+	}
+	var percent int64
+	request.Config.Progress = func(done, total int64) {
+		for ; percent < 100*done/total; percent++ {
+			_, _ = io.WriteString(out, progressMark) // writing the result reports a failure
+		}
 	}
 	// The checker puts events in time order with an external merge sort, whose runs go into the scratch file.
 	runs := &runStore{file: os.NewFile(scratchDescriptor, "temporary file")}
@@ -124,8 +210,12 @@ func ServeChild(in io.Reader, out io.Writer) error {
 		return err
 	}
 	ctx := context.Background()
+	c.bytesSeen = request.Size
 	upload := &input{
-		name: request.Name, size: int64(len(content)), modified: request.Modified, content: bytes.NewReader(content),
+		name:     request.Name,
+		size:     request.Size,
+		modified: request.Modified,
+		content:  os.NewFile(uploadDescriptor, request.Name),
 	}
 	result, err := c.run(ctx, func() { c.readInputs(ctx, []*input{upload}) })
 	if err != nil {

@@ -160,7 +160,7 @@ func TestRecordsThatAreNotUnderstoodGiveNoVerdict(t *testing.T) {
 		files := map[string][]byte{"secure": []byte(loginLine), "export": []byte(text + "\n")}
 		result := checkPaths(t, writeFiles(t, files))
 		var page strings.Builder
-		if err := result.WriteReport(&page, "en", "1.0"); err != nil {
+		if err := result.WriteReport(&page, "en", "1.0", time.Time{}); err != nil {
 			t.Fatal(err)
 		}
 		if result.Complete || result.Events != 1 || strings.Contains(strings.ToLower(page.String()), "no evidence") {

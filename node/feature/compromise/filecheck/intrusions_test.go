@@ -65,7 +65,7 @@ func TestNoIntrusionDependsOnOneFinding(t *testing.T) {
 func TestReportBeginsWithAnswersAndDecodesCommands(t *testing.T) {
 	result := checkIntrusion(t, intrusiontest.Phishing(), "")
 	var page strings.Builder
-	if err := result.WriteReport(&page, "zh", "1.0"); err != nil {
+	if err := result.WriteReport(&page, "zh", "1.0", time.Time{}); err != nil {
 		t.Fatal(err)
 	}
 	rest := page.String()

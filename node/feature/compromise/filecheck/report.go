@@ -15,8 +15,9 @@ import (
 //go:embed report.html
 var reportTemplate string
 
-// WriteReport writes the result as one HTML file that loads and runs nothing. lang is "zh" or "en".
-func (r *CheckResult) WriteReport(w io.Writer, lang, version string) error {
+// WriteReport writes the result as one HTML file that loads and runs nothing. lang is "zh" or "en". version is that
+// of the program that made the check, and at is when.
+func (r *CheckResult) WriteReport(w io.Writer, lang, version string, at time.Time) error {
 	choose := func(zh, en string) string {
 		if lang == "zh" {
 			return zh
@@ -44,6 +45,6 @@ func (r *CheckResult) WriteReport(w io.Writer, lang, version string) error {
 	return page.Execute(w, struct {
 		*CheckResult
 		Version string
-		Now     time.Time
-	}{r, version, time.Now()})
+		At      time.Time
+	}{r, version, at})
 }

@@ -27,16 +27,15 @@ const (
 
 // runStore keeps runs in one temporary file, which it creates when it is first needed.
 type runStore struct {
-	create func() (*os.File, error)
-
 	mu   sync.Mutex
 	file *os.File
 	size int64
 }
 
-// createScratchFile returns a file without a name, so that nothing is left behind even after a crash.
-func createScratchFile() (*os.File, error) {
-	file, err := os.CreateTemp("", "fengsui-check-")
+// createScratchFile returns a file without a name, so that nothing is left behind even after a crash. An empty dir
+// means the system's folder for temporary files.
+func createScratchFile(dir string) (*os.File, error) {
+	file, err := os.CreateTemp(dir, "fengsui-check-*.tmp")
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +53,7 @@ func (s *runStore) write(run []byte) (io.Reader, error) {
 		return nil, fmt.Errorf("they take more than %d GiB; check fewer files at once", maxScratchBytes>>30)
 	}
 	if s.file == nil {
-		file, err := s.create()
+		file, err := createScratchFile("")
 		if err != nil {
 			return nil, err
 		}

@@ -80,7 +80,7 @@ func TestYearsAndZonesComeFromTheFiles(t *testing.T) {
 			t.Errorf("%s: got %v to %v, want %s to %s", name, h.First, h.Last, c.first, c.last)
 		}
 		var page strings.Builder
-		if err := result.WriteReport(&page, "en", "1.0"); err != nil {
+		if err := result.WriteReport(&page, "en", "1.0", time.Time{}); err != nil {
 			t.Fatal(err)
 		}
 		guesses := fmt.Sprint(result.Files[0].Guesses, result.Files[1].Guesses)

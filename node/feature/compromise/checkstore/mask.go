@@ -1,0 +1,60 @@
+package checkstore
+
+import (
+	"regexp"
+	"slices"
+
+	"fengsui/node/feature/compromise/filecheck"
+)
+
+// word matches a piece of a sentence that may be an account, such as an email address or a telephone number.
+var word = regexp.MustCompile(`[\w.+@-]{6,}`)
+
+// maskResult returns a copy of a result in which what comes from the logs is masked.
+func maskResult(result filecheck.CheckResult, mask func(string) string) filecheck.CheckResult {
+	result.Timeline = slices.Clone(result.Timeline)
+	for i, row := range result.Timeline {
+		result.Timeline[i].Account = mask(row.Account)
+		result.Timeline[i].Excerpt = filecheck.Text{ZH: mask(row.Excerpt.ZH), EN: mask(row.Excerpt.EN)}
+	}
+	result.Hosts = slices.Clone(result.Hosts)
+	for i := range result.Hosts {
+		h := &result.Hosts[i]
+		h.Processes = slices.Clone(h.Processes)
+		for j := range h.Processes {
+			p := &h.Processes[j]
+			p.Account = mask(p.Account)
+			p.Command = mask(p.Command)
+			p.Decoded = mask(p.Decoded)
+		}
+		maskSentences(h, mask)
+	}
+	return result
+}
+
+// maskSentences masks the program's own sentences word by word. As a whole, a phrase such as "change the password:
+// root" would be taken for a password.
+func maskSentences(h *filecheck.CheckedHost, mask func(string) string) {
+	maskWords := func(text *filecheck.Text) {
+		text.ZH = word.ReplaceAllStringFunc(text.ZH, mask)
+		text.EN = word.ReplaceAllStringFunc(text.EN, mask)
+	}
+	maskWords(&h.Label)
+	h.Remarks = slices.Clone(h.Remarks)
+	for i := range h.Remarks {
+		maskWords(&h.Remarks[i])
+	}
+	h.Reasons = slices.Clone(h.Reasons)
+	for i := range h.Reasons {
+		maskWords(&h.Reasons[i].Text)
+	}
+	h.Answers = slices.Clone(h.Answers)
+	for i := range h.Answers {
+		maskWords(&h.Answers[i].Text)
+	}
+	h.Next = slices.Clone(h.Next)
+	for i := range h.Next {
+		maskWords(&h.Next[i].Text)
+		maskWords(&h.Next[i].Note)
+	}
+}
