@@ -60,8 +60,12 @@ export async function closeIncident(page, picture = async () => {}) {
 
   await press(head, '处置完成并结案')
   await page.waitForSelector('dialog [name=groups]:checked')
+  const groupsToClose = /同时办结 (\d+) 组/.exec(await page.innerText('dialog[open]'))[1]
+  const closedBefore = await countClosedGroups(page)
   await show('incident-close')
   await confirm('结案归档')
+  await page.locator('.toast', { hasText: `已结案，办结 ${groupsToClose} 组告警` }).waitFor()
+  assert.equal((await countClosedGroups(page)) - closedBefore, Number(groupsToClose))
   await page.locator(head).getByText('只能查看').waitFor()
   await show('incident-archived')
 
@@ -70,6 +74,8 @@ export async function closeIncident(page, picture = async () => {}) {
   await checkArchivedIncident(page, number)
   return { number, ...effort }
 }
+
+const countClosedGroups = async (page) => (await call(page, 'GET', '/triage/groups?state=done')).groups.length
 
 /** The short way must leave out no duty, and leave nothing open. */
 async function checkArchivedIncident(page, number) {

@@ -1,10 +1,17 @@
 // Compromised hosts as the province sees them. takeover.mjs tests a single site with live traffic.
 import assert from 'node:assert/strict'
+import { answer, press } from '../casework.mjs'
 import { wordingFaults } from '../wording.mjs'
 
 const openFirstRow = async (page) => {
   await page.locator('main tbody a').first().click()
   await page.waitForSelector('.story-steps')
+}
+
+/** A log in which a password is guessed. */
+function guessedLogin() {
+  const line = (i, outcome) => `2026-03-02T10:00:${10 + i}+08:00 web1 sshd[7]: ${outcome} password for root from 203.0.113.9 port ${4000 + i} ssh2\n`
+  return Buffer.from(Array.from({ length: 31 }, (_, i) => line(i, i < 30 ? 'Failed' : 'Accepted')).join(''))
 }
 
 export const pages = [
@@ -71,6 +78,36 @@ export default async function ({ step, person, open, check, call, until, settled
     await sees(page, '.next-steps', '已下令隔离')
     await page.keyboard.press('z')
     await sees(page, '.host-actions .main', '隔离…')
+  })
+
+  await step("a log check is kept from a host's page, shown there and on an incident, and deleted", async () => {
+    const page = await person('duty')
+    const host = await findHost(page)
+    const { number } = await call(page, 'POST', '/cases', { kind: 'incident', title: '服务器口令被猜中' })
+    await open(page, `/compromised/${host.id}`)
+    await press(page, '.kept-checks', '上传日志排查')
+    await page.waitForSelector('.empty')
+    await page.setInputFiles('main input[type=file]', { name: 'auth.log', mimeType: 'text/plain', buffer: guessedLogin() })
+    await page.getByRole('button', { name: '保存结果' }).click({ timeout: 60_000 })
+    await answer(page, { incident: number })
+    await sees(page, '.check-source', number)
+    await settled(page)
+    assert.deepEqual(await wordingFaults(page), [])
+    await check(page, 'a kept check')
+
+    await page.click(`.attachments a[href$="${host.id}"]`)
+    await sees(page, '.kept-checks', 'auth.log')
+    await open(page, `/incidents/${number}`, '.kept-checks')
+    await page.click('.kept-checks a[href*="id="]')
+    await sees(page, '.timeline', '203.0.113.9')
+    await press(page, '.check-source', '已保存的排查')
+    await check(page, 'the kept checks')
+    await press(page, '.checks', 'auth.log')
+    await press(page, 'main header', '删除')
+    await answer(page)
+    await page.waitForSelector('.empty')
+    await open(page, `/incidents/${number}`, '.files')
+    await sees(page, '.files', '日志排查报告')
   })
 
   await step("a unit's user sees the unit's host, but no button and no link to the centre's pages", async () => {

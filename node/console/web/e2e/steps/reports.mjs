@@ -1,5 +1,6 @@
 // A monthly report from its numbers to the county's receipt; the plan; the registers.
 import assert from 'node:assert/strict'
+import { answer } from '../casework.mjs'
 import { draftCurrentReport, issueWeeklyReport } from '../issue-report.mjs'
 import { code } from '../person.mjs'
 
@@ -155,6 +156,30 @@ export default async function ({ step, person, open, examine, check, call, settl
     }
     assert.equal(await page.locator('tbody tr').count(), 1)
     await page.locator('.owed', { hasText: / 前/ }).waitFor()
+  })
+
+  await step('reports are scheduled, and a schedule is changed and stopped', async () => {
+    const page = await person('duty', 'sibling')
+    const row = (text) => page.locator('.schedule', { hasText: text })
+    await open(page, '/reports', '.schedules')
+    await press(page, '添加定时…')
+    await check(page, 'a new schedule')
+    await answer(page)
+    await row(/周报\s*每周一 08:00/).waitFor()
+    await press(page, '添加定时…')
+    await answer(page, { day: '3', time: '09:30' })
+    await row(/月报\s*每月 3 日 09:30\s*下次 \d{4}-\d\d-03 09:30/).waitFor()
+    await press(row('周报'), '修改…')
+    await answer(page, { day: '2' })
+    await row('每周二 08:00').waitFor()
+    await check(page, 'schedules')
+    await press(row('月报'), '停止')
+    await row('月报').waitFor({ state: 'detached' })
+    const schedules = await call(page, 'GET', '/report-schedules')
+    assert.deepEqual(
+      schedules.map(({ every, day }) => [every, day]),
+      [['week', 2]],
+    )
   })
 
   await step('on a phone a register refuses in Chinese, and does not offer its author the approval', async () => {

@@ -20,6 +20,7 @@ import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
 import Undone from './cases/Undone.vue'
 import Vulnerabilities from './cases/Vulnerabilities.vue'
+import KeptChecks from './compromised/KeptChecks.vue'
 import type { Schemas } from '../api/client'
 import {
   casePath,
@@ -202,6 +203,7 @@ useKeys([
         <Vulnerabilities v-if="isStaff()" :view />
         <!-- `seal` compares this site's copy of a closed case with that of the site that closed it. -->
         <SealStatus v-if="view.seal" :seal="view.seal" />
+        <KeptChecks v-if="isStaff()" :target="{ incident: view.number }" :read-only="!!view.closed" />
         <Files :view :title="t('cases.file.evidence')" />
         <ContentSection :title="t('cases.overview')">
           <p v-if="view.text" class="prose">{{ view.text }}</p>

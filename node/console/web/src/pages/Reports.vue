@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import PeriodPicker from './reports/PeriodPicker.vue'
 import { lastCompletePeriod } from './reports/periods'
+import ReportSchedules from './reports/ReportSchedules.vue'
 import { useEnumParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
@@ -67,6 +68,7 @@ const columns = computed(() =>
         </button>
       </template>
     </Tabs>
+    <ReportSchedules v-if="hasRight('alerts')" :units="directory?.units ?? []" />
     <p v-if="tree.root?.children?.length" class="whose">
       <SegmentedControl
         v-model="issuerFilter"

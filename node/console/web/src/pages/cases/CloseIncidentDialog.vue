@@ -2,23 +2,20 @@
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useCaseDetails, type CaseView } from './case-details'
-import { cleanHost, closeGroups, fetchOpenGroups, fetchOpenHosts } from './closing'
+import ClosingHosts from './ClosingHosts.vue'
 import EventTimeInput from './EventTimeInput.vue'
 import { findDisposalOffer, listOpenObligations, listWaivers } from './owed'
-import type { Schemas } from '../../api/client'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { formatTermHeading, formatTerms, joinParts } from '../../cases'
-import { formatHostName } from '../../compromised'
-import { useAction, useLoad } from '../../load'
+import { useAction, useLoad, type CallOptions } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
-import { hasRight } from '../../session'
 import { toast } from '../../toast'
-import { localizedWording } from '../../words/wording'
 import { parseBeijingTime } from '../people/people'
 
 /**
- * Closes an incident, and offers to close its alert groups and compromised hosts with it. If the end of the
- * remediation is still owed, that is recorded first. Each other open duty is waived with a reason, or stays as missing.
- * The dialog stays open to list whatever could not be closed.
+ * Closes an incident with its alert groups and the ticked hosts. The node proposes the hosts and counts the groups.
+ * If the end of the remediation is still owed, that is recorded first. Each other open duty is waived with a reason,
+ * or stays as missing.
  */
 const { offer, view } = defineProps<{ offer: Schemas['CaseOffer']; view: CaseView }>()
 const { t } = useI18n()
@@ -34,101 +31,116 @@ const statedBy = ref('')
 const owed = computed(() => listOpenObligations(view, disposal.value))
 const reasons = reactive<Record<string, string>>({})
 
+const params = { path: { number: view.number } }
+/** The IDs of the ticked hosts. Until the user changes a tick, the node's proposal applies. */
+const chosenHosts = ref<string[]>()
+const closesGroups = ref(true)
+
+async function loadPreview(call: CallOptions) {
+  const preview = (hosts?: string[]) =>
+    unwrap(client.POST('/api/v1/cases/{number}/closure/preview', { ...call, params, body: { hosts } }))
+  try {
+    return await preview(chosenHosts.value)
+  } catch (e) {
+    if (!(e instanceof Problem) || e.code !== 'bad_request' || !chosenHosts.value) throw e
+    // A ticked host has been closed in the meantime.
+    const { hosts } = await preview([])
+    return preview(chosenHosts.value.filter((id) => hosts.some(({ host }) => host.id === id)))
+  }
+}
 const {
-  data: related,
+  data: closure,
   busy: loading,
   error: loadError,
-} = useLoad(async (call) => {
-  if (!hasRight('triage')) return undefined
-  const [groups, hosts] = await Promise.all([fetchOpenGroups(view, call), fetchOpenHosts(view, call)])
-  return { groups, hosts }
+  reload,
+} = useLoad(loadPreview, { watch: () => chosenHosts.value })
+const shownHosts = computed(() => closure.value?.hosts.filter((h) => h.clean).map(({ host }) => host.id) ?? [])
+const tickedHosts = computed({
+  get: () => chosenHosts.value ?? shownHosts.value,
+  set: (ids) => (chosenHosts.value = ids),
 })
-const closesGroups = ref(true)
-const untickedHosts = reactive(new Set<string>())
-const cleanedHosts = reactive(new Set<string>())
-const tickedHosts = computed(() => related.value?.hosts.filter((host) => !untickedHosts.has(host.id)) ?? [])
-const toggleHost = (id: string) => untickedHosts.delete(id) || untickedHosts.add(id)
-const failures = ref<string[]>([])
 
-async function closeIncident() {
+async function recordDuties() {
   if (disposal.value) {
     const at = disposedAt.value ? parseBeijingTime(disposedAt.value) : undefined
     await caseDetails.post({ ...disposal.value.entry, at })
     disposal.value = undefined
   }
   for (const waiver of listWaivers(owed.value, reasons)) await caseDetails.post(waiver)
-  await caseDetails.post({ ...offer.entry, text: remark.value, stated: statedBy.value })
 }
 
-const submit = () =>
-  run(async () => {
-    if (!view.closed) await closeIncident()
-    const text = t('incident_flow.closed_with', { number: view.number })
-    const groups = await closeGroups(closesGroups.value ? (related.value?.groups ?? []) : [], text)
-    const failed = groups.failures
-    for (const host of tickedHosts.value.filter(({ id }) => !cleanedHosts.has(id))) {
-      const failure = await cleanHost(host, text)
-      if (failure) failed.push(failure)
-      else cleanedHosts.add(host.id)
-    }
-    failures.value = failed
-    if (failed.length) return
-    toast(t('incident_flow.closed', { number: view.number, groups: groups.closed, hosts: cleanedHosts.size }))
-    caseDetails.closing = undefined
-  })
+async function closeIncident() {
+  const body = {
+    hosts: shownHosts.value,
+    keep_groups: !closesGroups.value,
+    seen_groups: closesGroups.value ? closure.value!.groups : 0,
+    by: offer.entry.by,
+    stated: statedBy.value,
+    text: remark.value,
+  }
+  if (!view.closed) await recordDuties()
+  const closing = unwrap(client.POST('/api/v1/cases/{number}/closure', { params, body }))
+  await caseDetails.change(closing.then(({ incident }) => incident))
+  const { groups, cleaned, left } = await closing
+  const outcome = t('incident_flow.closed', { number: view.number, groups, hosts: cleaned.length })
+  toast(left ? t('incident_flow.closed_with_rest', { outcome, n: left }) : outcome)
+  caseDetails.closing = undefined
+}
+
+async function submit() {
+  if (await run(closeIncident)) return
+  // The numbers may have changed. The ticks stay as the user has seen them.
+  chosenHosts.value = shownHosts.value
+  await reload()
+}
 </script>
 
 <template>
   <ConfirmDialog
     class="case-dialog"
     :title
-    :confirm-label="t(failures.length ? 'incident_flow.retry' : 'cases.action.closed')"
+    :confirm-label="t('cases.action.closed')"
     :error="error || loadError"
-    :ready="!busy && !loading"
+    :ready="!busy && !loading && !loadError"
     @confirmed="submit"
     @cancel="caseDetails.closing = undefined"
   >
     <p class="second prose">{{ view.title }}</p>
-    <div v-if="failures.length" class="trouble" role="alert">
-      <p>{{ t('incident_flow.leftovers') }}</p>
-      <p v-for="(failure, i) in failures" :key="i">{{ failure }}</p>
-    </div>
-    <template v-else>
-      <p class="warn">{{ t('cases.read_only_warning') }}</p>
-      <fieldset v-if="owed.length">
-        <legend class="warn">{{ t('incident_flow.owed', owed.length) }}</legend>
-        <label v-for="o in owed" :key="o.id" class="labelled" :data-owed="o.id">
-          {{ joinParts(formatTermHeading(o.from), formatTermHeading(o.what), formatTerms(o.to)) }}
-          <input
-            v-model.trim="reasons[o.id]"
-            maxlength="400"
-            autocomplete="off"
-            :disabled="!o.may_waive"
-            :placeholder="t(o.may_waive ? 'incident_flow.waiver_reason' : 'incident_flow.duty_above')"
-          />
-        </label>
-      </fieldset>
-      <EventTimeInput v-if="disposal" v-model="disposedAt" :label="t('incident_flow.finished_at')" />
-      <label v-if="related?.groups.length" class="inline">
+    <p class="warn">{{ t('cases.read_only_warning') }}</p>
+    <p v-if="closure?.open_tasks" class="warn open-tasks">
+      {{ t('incident_flow.open_tasks', { n: closure.open_tasks, all: closure.tasks }) }}
+    </p>
+    <ClosingHosts v-if="closure?.hosts.length" v-model="tickedHosts" :hosts="closure.hosts" />
+    <div v-if="closure && closure.groups + closure.shared + closure.held">
+      <label v-if="closure.groups" class="inline">
         <input v-model="closesGroups" name="groups" type="checkbox" />
-        {{ t('incident_flow.close_groups', related.groups.length) }}
+        {{ t('incident_flow.close_groups', closure.groups) }}
       </label>
-      <fieldset v-if="related?.hosts.length">
-        <legend>{{ t('incident_flow.clean_hosts', tickedHosts.length) }}</legend>
-        <label v-for="host in related.hosts" :key="host.id" class="inline">
-          <input name="hosts" type="checkbox" :checked="!untickedHosts.has(host.id)" @change="toggleHost(host.id)" />
-          {{ joinParts(formatHostName(host), localizedWording(host.threats[0]!.name)) }}
-        </label>
-      </fieldset>
-      <label v-if="offer.foreign" class="labelled">
-        {{ t('cases.field.stated_if') }}
-        <input v-model.trim="statedBy" name="stated" maxlength="100" required />
+      <p v-if="closure.shared" class="note">{{ t('incident_flow.shared_groups', { n: closure.shared }) }}</p>
+      <p v-if="closure.held" class="note">{{ t('incident_flow.held_groups', { n: closure.held }) }}</p>
+    </div>
+    <fieldset v-if="owed.length">
+      <legend class="warn">{{ t('incident_flow.owed', owed.length) }}</legend>
+      <label v-for="o in owed" :key="o.id" class="labelled" :data-owed="o.id">
+        {{ joinParts(formatTermHeading(o.from), formatTermHeading(o.what), formatTerms(o.to)) }}
+        <input
+          v-model.trim="reasons[o.id]"
+          maxlength="400"
+          autocomplete="off"
+          :disabled="!o.may_waive"
+          :placeholder="t(o.may_waive ? 'incident_flow.waiver_reason' : 'incident_flow.duty_above')"
+        />
       </label>
-      <label class="labelled">
-        {{ t('cases.field.remark') }}
-        <input v-model.trim="remark" name="text" maxlength="4000" autocomplete="off" />
-      </label>
-    </template>
+    </fieldset>
+    <EventTimeInput v-if="disposal" v-model="disposedAt" :label="t('incident_flow.finished_at')" />
+    <label v-if="offer.foreign" class="labelled">
+      {{ t('cases.field.stated_if') }}
+      <input v-model.trim="statedBy" name="stated" maxlength="100" required />
+    </label>
+    <label class="labelled">
+      {{ t('cases.field.remark') }}
+      <input v-model.trim="remark" name="text" maxlength="4000" autocomplete="off" />
+    </label>
   </ConfirmDialog>
 </template>
 

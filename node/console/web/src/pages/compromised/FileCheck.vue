@@ -1,177 +1,212 @@
 <script setup lang="ts">
-import { computed, onBeforeUnmount, ref, shallowRef } from 'vue'
+import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import ProcessTree from './ProcessTree.vue'
-import StoryAnswers from './StoryAnswers.vue'
+import { useRoute, useRouter } from 'vue-router'
+import CheckAttachments from './CheckAttachments.vue'
+import CheckResult from './CheckResult.vue'
+import { checkLink, loadKeptChecks, reportLanguage, useCheckUpload } from './checks'
+import type { CheckAnswer, CheckTarget, KeptCheck } from './checks'
+import CheckTargetDialog from './CheckTargetDialog.vue'
 import { client, unwrap } from '../../api/client'
-import { download, readAsBase64, useAction } from '../../load'
-import CertaintyMark from '../../parts/CertaintyMark.vue'
+import { joinParts } from '../../cases'
+import { download, useAction, useLoad, type CallOptions } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import DataTable from '../../parts/DataTable.vue'
 import EmptyState from '../../parts/EmptyState.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import FilePicker from '../../parts/FilePicker.vue'
-import PageSummary from '../../parts/PageSummary.vue'
 import Progress from '../../parts/Progress.vue'
-import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Tabs from '../../parts/Tabs.vue'
-import { formatCount, toBeijingTime } from '../../words/format'
+import { toast } from '../../toast'
+import { useParam } from '../../url-state'
+import { formatBytes } from '../../words/format'
+import { displayName } from '../../words/node'
+import { formatDateTime } from '../../words/time'
 import { localizedWording } from '../../words/wording'
 
-/** Checks the logs or the capture of a suspect machine. The node keeps neither the file nor the result. */
-const { t, locale } = useI18n()
-const { run, busy, error } = useAction()
+/**
+ * Checks the logs or the capture of a suspect machine, and lists the checks that were kept. The URL's `id` opens a kept
+ * check. Its `host` and `incident` name the page from which the user came, and are proposed when a result is kept.
+ */
+const { t } = useI18n()
+const route = useRoute()
+const router = useRouter()
+const id = useParam('id')
+const fromHost = useParam('host')
+const fromIncident = useParam('incident')
+const params = () => ({ path: { id: id.value } })
 
-/** The node's limit for an upload, filecheck.MaxUploadBytes. */
-const maxBytes = 32 << 20
-
-async function upload(file: File, signal: AbortSignal) {
-  const lang = locale.value === 'zh' ? 'zh' : 'en'
-  const content = await readAsBase64(file)
-  const body = { name: file.name, modified: new Date(file.lastModified).toISOString(), content, lang } as const
-  return unwrap(client.POST('/api/v1/compromised/check', { body, signal }))
+const { data: list, error: listError } = useLoad(loadKeptChecks, { every: 30_000, watch: () => id.value })
+async function loadKept(call: CallOptions) {
+  if (!id.value) return undefined
+  const query = { lang: reportLanguage() } as const
+  return unwrap(client.GET('/api/v1/compromised/checks/{id}', { ...call, params: { ...params(), query } }))
 }
+const { data: loaded, error: keptError } = useLoad(loadKept, { watch: () => id.value })
+const kept = computed(() => (loaded.value?.check.id === id.value ? loaded.value : undefined))
 
-const answer = shallowRef<Awaited<ReturnType<typeof upload>>>()
-const result = computed(() => answer.value?.result)
+/** The result of the last upload, until it is kept. */
+const fresh = shallowRef<CheckAnswer>()
+const shown = computed(() => (id.value ? kept.value : fresh.value))
 const fileName = ref('')
-let controller = new AbortController()
-const cancel = () => controller.abort()
-onBeforeUnmount(cancel)
+const upload = useCheckUpload()
+const { run: runUpload, busy: isUploading, error: uploadError } = useAction()
+const { run, busy, error } = useAction()
+watch(
+  () => route.fullPath,
+  () => (error.value = ''),
+)
 
-async function check(file: File) {
-  answer.value = undefined
-  if (!file.size || file.size > maxBytes) {
-    error.value = t('compromised.check.size')
-    return
-  }
+function check(file: File) {
+  id.value = ''
+  fresh.value = undefined
   fileName.value = file.name
-  controller = new AbortController()
-  await run(async () => (answer.value = await upload(file, controller.signal)))
-  if (controller.signal.aborted) error.value = ''
+  if (file.size) void runUpload(async () => (fresh.value = await upload.check(file)))
+  else uploadError.value = t('compromised.check.empty_file', { name: file.name })
 }
 
-const saveReport = () => download(`${fileName.value}.html`, new Blob([answer.value!.report], { type: 'text/html' }))
-/** The node reports 'unnamed-host' for logs that do not name their host, such as an access log. */
-const formatHost = (host: string) => (host || 'unnamed-host').replace(/^unnamed-host/, t('compromised.check.unnamed'))
-const formatNoVerdict = (undecided?: boolean) =>
-  undecided ? t('compromised.check.undecided') : t('compromised.check.no_evidence')
-/** Logs may be years old, so the date is always shown. */
-const formatMoment = (at?: string) =>
-  at && Date.parse(at) > 0 ? toBeijingTime(at).slice(0, 19).replace('T', ' ') : '-'
+function saveReport() {
+  download(`${kept.value?.check.name ?? fileName.value}.html`, new Blob([shown.value!.report], { type: 'text/html' }))
+}
 
-const timelineColumns = computed(() => [
-  { label: t('compromised.check.first'), width: '180px' },
-  { label: t('compromised.check.host'), width: '14%' },
-  t('compromised.check.detection'),
-  { label: t('compromised.column.account'), width: '16%' },
-  { label: t('compromised.check.count'), width: '90px', number: true },
-])
-const fileColumns = computed(() => [
+const dialog = ref<'keep' | 'attach' | 'delete'>()
+const open = ({ id }: KeptCheck) => router.push(checkLink({ id }))
+function showChanged(changed: KeptCheck) {
+  loaded.value = { ...loaded.value!, check: changed }
+  dialog.value = undefined
+}
+async function keep(target: CheckTarget) {
+  const body = { token: fresh.value!.token!, ...target }
+  await open(await unwrap(client.POST('/api/v1/compromised/checks', { body })))
+  fresh.value = dialog.value = undefined
+  toast(t('kept_checks.kept'))
+}
+const attachmentsRoute = '/api/v1/compromised/checks/{id}/attachments'
+async function attach(body: CheckTarget) {
+  showChanged(await unwrap(client.POST(attachmentsRoute, { params: params(), body })))
+}
+const detach = (query: CheckTarget) =>
+  run(async () => showChanged(await unwrap(client.DELETE(attachmentsRoute, { params: { ...params(), query } }))))
+const remove = () =>
+  run(async () => {
+    await unwrap(client.DELETE('/api/v1/compromised/checks/{id}', { params: params() }))
+    dialog.value = undefined
+    id.value = ''
+  })
+
+const columns = computed(() => [
+  { label: t('kept_checks.checked'), width: '160px' },
   t('compromised.check.files'),
-  { label: t('compromised.check.events'), width: '120px', number: true },
+  t('kept_checks.result'),
+  t('kept_checks.attached'),
+  { label: t('kept_checks.who'), width: '120px' },
 ])
 </script>
 
 <template>
   <Tabs>
-    <button v-if="answer" type="button" class="button small" @click="saveReport">
+    <button v-if="shown" type="button" class="button small" @click="saveReport">
       {{ t('compromised.check.report') }}
     </button>
-    <FilePicker v-if="!busy" @picked="check">{{ t('compromised.check.upload') }}</FilePicker>
+    <template v-if="kept">
+      <button type="button" class="button small" @click="dialog = 'attach'">{{ t('kept_checks.attach') }}…</button>
+      <button type="button" class="button small" @click="dialog = 'delete'">{{ t('kept_checks.delete') }}…</button>
+    </template>
+    <FilePicker v-if="!isUploading" @picked="check">{{ t('compromised.check.upload') }}</FilePicker>
+    <button v-if="!id && fresh?.token" type="button" class="button small main" @click="dialog = 'keep'">
+      {{ t('kept_checks.keep') }}…
+    </button>
   </Tabs>
-  <ContentSection v-if="busy || error">
-    <Progress v-if="busy" :title="t('compromised.check.running', { name: fileName })" @cancel="cancel" />
-    <ErrorMessage :text="error" />
+  <ContentSection v-if="isUploading || uploadError || keptError || listError || (error && !dialog)">
+    <Progress
+      v-if="isUploading"
+      :title="t(`compromised.check.${upload.phase.value}`, { name: fileName })"
+      :fraction="upload.fraction.value"
+      @cancel="upload.cancel"
+    />
+    <ErrorMessage :text="uploadError || keptError || listError || error" />
   </ContentSection>
-  <template v-if="result">
-    <PageSummary :text="localizedWording(result.summary)">
-      <!-- The basis says which data was read, and how far the result can be trusted. -->
-      <span :class="{ warn: !result.complete }">{{ localizedWording(result.basis) }}</span>
-      <span v-for="(problem, i) in result.problems" :key="i" class="warn">{{ localizedWording(problem) }}</span>
-    </PageSummary>
-    <ContentSection v-for="host in result.hosts" :key="host.host">
-      <h2 class="region">
-        <span translate="no">{{ localizedWording(host.label) }}</span>
-        <CertaintyMark v-if="host.certainty" :certainty="host.certainty" />
-        <span v-if="host.role" class="tag">{{ t(`compromised.role.${host.role}`) }}</span>
-        <span class="second">
-          {{ host.certainty ? host.threats.map(localizedWording).join(' · ') : formatNoVerdict(host.undecided) }}
-        </span>
-      </h2>
-      <p v-for="(remark, i) in host.remarks" :key="i" class="second">{{ localizedWording(remark) }}</p>
-      <StoryAnswers v-if="host.answers" class="answers" :answers="host.answers" />
-      <p v-for="(reason, i) in host.reasons" :key="i">
-        <span class="tag">{{ t(`compromised.strength.${reason.strength}`) }}</span>
-        {{ localizedWording(reason.text) }}
-      </p>
-      <ProcessTree v-if="host.processes" :processes="host.processes" />
-      <div class="note">
-        <p v-if="host.events">
-          {{ t('compromised.check.read', { n: formatCount(host.events) }) }} · {{ formatMoment(host.first) }} –
-          {{ formatMoment(host.last) }} · {{ host.logs.join(', ') }}
-        </p>
-        <p v-for="(log, i) in host.missing" :key="i">
-          {{ t('compromised.check.missing', { log: localizedWording(log) }) }}
-        </p>
-      </div>
-    </ContentSection>
-    <ContentSection v-if="result.timeline.length" :title="t('compromised.check.timeline')">
-      <DataTable v-slot="{ row }" class="timeline" :columns="timelineColumns" :rows="result.timeline">
-        <td>{{ formatMoment(row.first) }}</td>
-        <td translate="no">{{ formatHost(row.host) }}</td>
-        <td>
-          <SeverityIcon :severity="row.level" />
-          {{ localizedWording(row.title) }}
-          <p class="note mono" translate="no">{{ localizedWording(row.excerpt) }}</p>
-        </td>
-        <td translate="no">
-          {{ row.account }}
-          <p class="note">{{ row.peer }}</p>
-        </td>
-        <td class="number">{{ formatCount(row.count) }}</td>
-      </DataTable>
-    </ContentSection>
-    <ContentSection>
-      <DataTable v-slot="{ row }" :columns="fileColumns" :rows="result.files">
-        <td>
-          <span translate="no">{{ row.name }}</span>
-          <p v-for="(problem, i) in row.problems" :key="i" class="warn">{{ localizedWording(problem) }}</p>
-          <p v-for="guess in row.guesses" :key="guess.en" class="note">{{ localizedWording(guess) }}</p>
-          <p v-if="row.copies" class="note">{{ t('compromised.check.copies', { n: formatCount(row.copies) }) }}</p>
-        </td>
-        <td class="number">{{ formatCount(row.events) }}</td>
-      </DataTable>
-    </ContentSection>
-  </template>
-  <EmptyState v-else-if="!busy" :title="t('compromised.check.empty')" :help="t('compromised.check.help')" />
+  <ContentSection v-if="kept" class="check-source">
+    <p class="spread">
+      <b translate="no">{{ kept.check.name }}</b>
+      <RouterLink :to="checkLink({})">{{ t('kept_checks.all') }}</RouterLink>
+    </p>
+    <p class="note">
+      {{ joinParts(formatDateTime(kept.check.checked), displayName(kept.check.who), formatBytes(kept.check.bytes)) }}
+      ·
+      <span class="mono">SM3 {{ kept.check.sm3 }}</span>
+    </p>
+    <p v-if="kept.check.hosts || kept.check.incidents" class="inline">
+      <span class="second">{{ t('kept_checks.attached') }}</span>
+      <CheckAttachments :check="kept.check" @detach="detach" />
+    </p>
+  </ContentSection>
+  <ContentSection v-else-if="shown">
+    <p class="spread">
+      <span :class="fresh?.token ? 'second' : 'warn'">
+        {{ t(fresh?.token ? 'kept_checks.not_kept' : 'kept_checks.too_large') }}
+      </span>
+      <button type="button" class="link" @click="fresh = undefined">{{ t('kept_checks.discard') }}</button>
+    </p>
+  </ContentSection>
+  <CheckResult v-if="shown" :result="shown.result" />
+  <ContentSection v-else-if="list?.length && (!id || keptError)" :title="t('kept_checks.all')">
+    <p class="second">{{ t('compromised.check.help') }}</p>
+    <DataTable v-slot="{ row }" class="checks" :columns :rows="list" row-key="id" @pick="open">
+      <td>{{ formatDateTime(row.checked) }}</td>
+      <td translate="no">
+        <RouterLink class="plain" :to="checkLink({ id: row.id })" @click.stop>{{ row.name }}</RouterLink>
+      </td>
+      <td>
+        {{ localizedWording(row.summary) }}
+        <span v-if="!row.complete" class="warn">· {{ t('kept_checks.incomplete') }}</span>
+      </td>
+      <td><CheckAttachments :check="row" /></td>
+      <td translate="no">{{ displayName(row.who) }}</td>
+    </DataTable>
+  </ContentSection>
+  <EmptyState
+    v-else-if="list && !isUploading && !id"
+    :title="t('compromised.check.empty')"
+    :help="t('compromised.check.help')"
+  />
+  <CheckTargetDialog
+    v-if="dialog === 'keep' || dialog === 'attach'"
+    :title="t(`kept_checks.${dialog}`)"
+    :initial="{ host: fromHost, incident: fromIncident }"
+    :required="dialog === 'attach'"
+    :save="dialog === 'keep' ? keep : attach"
+    @cancel="dialog = undefined"
+  />
+  <ConfirmDialog
+    v-if="dialog === 'delete'"
+    :title="t('kept_checks.delete_title')"
+    :consequences="[t('kept_checks.delete_help')]"
+    :confirm-label="t('kept_checks.delete')"
+    :error
+    :ready="!busy"
+    danger
+    @confirmed="remove"
+    @cancel="dialog = undefined"
+  />
 </template>
 
 <style scoped>
-h2 {
-  display: flex;
-  flex-wrap: wrap;
-  align-items: center;
-  gap: 4px 10px;
-}
-.answers {
-  margin-block: 8px;
-}
 td {
   padding-block: 8px;
   white-space: normal;
 }
 @media (max-width: 700px) {
-  .timeline :deep(thead) {
+  .checks :deep(thead) {
     display: none;
   }
-  .timeline td {
+  .checks td {
     display: block;
     height: auto;
     padding: 2px 16px;
-    text-align: left;
   }
-  .timeline td:not(:last-child) {
+  .checks td:not(:last-child) {
     border: 0;
   }
 }

@@ -7,6 +7,7 @@ import HostActions from './HostActions.vue'
 import HostFacts from './HostFacts.vue'
 import HostIdentity from './HostIdentity.vue'
 import HostReasons from './HostReasons.vue'
+import KeptChecks from './KeptChecks.vue'
 import NextSteps from './NextSteps.vue'
 import OrderDialog from './OrderDialog.vue'
 import { loadGroup, useOrders } from './orders'
@@ -124,6 +125,7 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
         <StoryAnswers :answers="story.answers" />
         <ProcessTree v-if="story.processes" :processes="story.processes" />
       </ContentSection>
+      <KeptChecks v-if="isStaff" :target="{ host: story.host.id }" />
       <SpreadDiagram :story />
       <StorySteps :timeline="story" />
     </template>

@@ -1,4 +1,4 @@
-import { language } from '../../api/client'
+import { uploadFile } from '../../api/upload'
 
 /** The node's limit for an uploaded capture. It must equal api.UploadBytesMax in the Go code. */
 const bytesMax = 2 ** 30
@@ -22,26 +22,5 @@ export async function checkCaptureFile(file: Blob): Promise<'empty' | 'large' | 
   return archiveMagic.test(head) ? 'archive' : 'format'
 }
 
-/**
- * Uploads the file as it is read from disk, and calls `progress` with the fraction sent. It avoids fetch, which cannot
- * report upload progress. The result has the shape that the API client returns: the body is in both `data` and `error`,
- * and the status decides which applies.
- */
 export const uploadCapture = (file: File, signal: AbortSignal, progress: (part: number) => void) =>
-  new Promise<{ data?: unknown; error?: unknown; response: Response }>((resolve, reject) => {
-    const xhr = new XMLHttpRequest()
-    xhr.open('POST', `/api/v1/replay-upload?${new URLSearchParams({ name: file.name.slice(-200) })}`)
-    xhr.setRequestHeader('Content-Type', 'application/octet-stream')
-    xhr.setRequestHeader('Accept-Language', language())
-    xhr.responseType = 'json'
-    xhr.upload.onprogress = (e) => progress(e.loaded / file.size)
-    xhr.onload = () =>
-      resolve({
-        data: xhr.response,
-        error: xhr.response,
-        response: new Response(null, { status: xhr.status, statusText: xhr.statusText }),
-      })
-    xhr.onerror = xhr.onabort = reject
-    signal.onabort = () => xhr.abort()
-    xhr.send(file)
-  })
+  uploadFile('/api/v1/replay-upload', { name: file.name.slice(-200) }, file, signal, progress)

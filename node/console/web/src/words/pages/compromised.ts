@@ -16,14 +16,12 @@ export default {
         'Upload the logs or a capture of a suspect machine to get a verdict',
       ],
       help: [
-        '支持 EVTX、文本日志和抓包文件，多个文件请打包为 zip、7z、RAR 或 tar.gz，不超过 32 MiB。文件和结果均不保存，也不产生告警。',
-        'EVTX files, text logs and captures, up to 32 MiB. Pack several files as zip, 7z, RAR or tar.gz. Nothing is kept, and no alerts are raised.',
+        '支持 EVTX、文本日志和抓包文件，多个文件请打包为 zip、7z、RAR 或 tar.gz，不超过 8 GiB。排查不产生告警，文件不保存，结果可以保存。',
+        'EVTX files, text logs and captures, up to 8 GiB. Pack several files as zip, 7z, RAR or tar.gz. No alerts are raised. You can keep the result, but not the file.',
       ],
       upload: ['上传文件', 'Upload a file'],
-      size: [
-        '文件不能为空，且不能超过 32 MiB。请压缩后上传，或改用 fengsui compromised check 命令。',
-        'The file is empty or larger than 32 MiB. Compress it, or run fengsui compromised check.',
-      ],
+      empty_file: ['{name} 是空文件。', '{name} is empty.'],
+      uploading: ['正在上传 {name}', 'Uploading {name}'],
       running: ['正在排查 {name}', 'Checking {name}'],
       report: ['下载报告', 'Download the report'],
       unnamed: ['日志未注明名称的主机', 'Unnamed host'],

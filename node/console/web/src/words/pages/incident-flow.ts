@@ -44,18 +44,23 @@ export default {
       answer: ['回答', 'Answer'],
     },
     close_groups: ['同时办结 {n} 组告警', 'Also close its alert group | Also close its {n} alert groups'],
-    clean_hosts: [
-      '同时将 {n} 台失陷或可疑主机标记为已清除，并办结这些主机的告警',
-      'Also mark its compromised or suspect host as cleaned, with that host’s alerts | Also mark its {n} compromised or suspect hosts as cleaned, with their alerts',
+    shared_groups: [
+      '{n} 组告警是未清除主机的证据，暂不办结。',
+      'Alert groups that stay open as evidence against hosts that are not cleaned: {n}.',
     ],
-    closed_with: ['随事件 {number} 结案', 'Closed with incident {number}'],
+    held_groups: ['{n} 组告警由他人处理中，暂不办结。', 'Alert groups that stay open because others have them: {n}.'],
+    open_tasks: ['{all} 项任务中还有 {n} 项未完成。', 'Tasks that are not done: {n} of {all}.'],
+    clean_hosts: ['同时将勾选的主机标记为已清除', 'Also mark the ticked hosts as cleaned'],
+    other_hosts: [
+      '以下主机也与本事件有关，是否已经清除？不勾选的保持不变。',
+      'The incident also concerns these hosts. Have they been cleaned? Those without a tick stay open.',
+    ],
+    subject_host: ['事件主机', 'Subject of the incident'],
     closed: [
-      '{number} 已结案，办结 {groups} 组告警、{hosts} 台主机',
+      '{number} 已结案，办结 {groups} 组告警，{hosts} 台主机标记为已清除',
       'Closed {number}. Alert groups closed: {groups}. Hosts cleaned: {hosts}.',
     ],
-    leftovers: ['事件已结案，但以下各项未能办结：', 'The incident is closed, but these remain open:'],
-    held: ['{who} 正在处理', '{who} is handling it'],
-    retry: ['重试', 'Try again'],
+    closed_with_rest: ['{outcome}；还有 {n} 组告警未办结', '{outcome} Alert groups still open: {n}.'],
   },
   offline_approval: {
     record: ['补录审批', 'Record approval'],
