@@ -5,6 +5,7 @@ import (
 	"os"
 	"testing"
 
+	"fengsui/node/feature/compromise/filecheck"
 	"fengsui/node/feature/filescan"
 	"fengsui/node/infra/sandbox"
 	"fengsui/node/storage/victorialogs/child"
@@ -24,6 +25,10 @@ func TestMain(m *testing.M) {
 	}
 	if len(os.Args) > 1 && os.Args[1] == filescan.ChildCommand {
 		fmt.Fprintln(os.Stderr, filescan.Serve(os.Stdin, os.Stdout))
+		os.Exit(0)
+	}
+	if len(os.Args) > 1 && os.Args[1] == filecheck.ChildCommand {
+		fmt.Fprintln(os.Stderr, filecheck.ServeChild(os.Stdin, os.Stdout))
 		os.Exit(0)
 	}
 	os.Exit(m.Run())

@@ -60,12 +60,17 @@ type Scheduler struct {
 	reports   *Service
 	schedules *docstore.Collection[*Schedule]
 	send      func(context.Context, ...notify.Message) error
+	audit     func(ctx context.Context, call, object, refused string)
 }
 
-// NewScheduler returns the scheduler of a site. send must deduplicate messages by their key.
-func NewScheduler(reports *Service, send func(context.Context, ...notify.Message) error) *Scheduler {
+// NewScheduler returns the scheduler of a site. send must deduplicate messages by their key. audit records each
+// draft, because the ledger audits only the changes that people make.
+func NewScheduler(
+	reports *Service, send func(context.Context, ...notify.Message) error,
+	audit func(ctx context.Context, call, object, refused string),
+) *Scheduler {
 	schedules := docstore.Open[*Schedule](reports.Documents, "report schedules", maxSchedules)
-	return &Scheduler{reports: reports, schedules: schedules, send: send}
+	return &Scheduler{reports: reports, schedules: schedules, send: send, audit: audit}
 }
 
 // List returns the schedules, those of the shortest periods first.
@@ -150,12 +155,14 @@ func (s *Scheduler) Remove(ctx context.Context, id string) error {
 		if err != nil {
 			return err
 		}
-		return s.reports.Documents.Commit(ctx, "report schedule "+id, "remove", s.schedules.Remove(schedule))
+		return s.reports.Documents.Commit(ctx, auditObject(id), "remove", s.schedules.Remove(schedule))
 	})
 }
 
+func auditObject(id string) string { return "report schedule " + id }
+
 func (s *Scheduler) commit(ctx context.Context, schedule *Schedule, action string) error {
-	return s.reports.Documents.Commit(ctx, "report schedule "+schedule.ID, action, s.schedules.Put(schedule))
+	return s.reports.Documents.Commit(ctx, auditObject(schedule.ID), action, s.schedules.Put(schedule))
 }
 
 // periodAt returns the period of the schedule's kind that contains a time.
@@ -222,13 +229,13 @@ func (s *Scheduler) draftPeriod(ctx context.Context, schedule *Schedule, period 
 	}
 	// A report that people have already submitted or issued needs no reminder.
 	if isLasting || view.State == Draft {
-		if err := s.send(ctx, describeDraft(schedule, period, &view, failure)); err != nil {
+		if err := s.notifyIssuers(ctx, describeDraft(schedule, period, &view, failure)); err != nil {
 			return err
 		}
 	}
-	action := "drafted " + period.Name
+	object, refused := "report "+view.ID, ""
 	if isLasting {
-		action = "could not draft " + period.Name
+		object, refused = auditObject(schedule.ID), "refused"
 	}
 	return docstore.Retry(func() error {
 		all, err := s.schedules.All()
@@ -241,7 +248,11 @@ func (s *Scheduler) draftPeriod(ctx context.Context, schedule *Schedule, period 
 		next.Through = period.To
 		next.LastReport = view.ID
 		next.Failure = failure
-		return s.commit(ctx, &next, action)
+		if err := s.commit(ctx, &next, "advance"); err != nil {
+			return err
+		}
+		s.audit(ctx, "draft-scheduled-report", object, refused)
+		return nil
 	})
 }
 
@@ -269,11 +280,27 @@ func describeLastingFailure(err error) (_ cases.Word, isLasting bool) {
 	return cases.Word{}, false
 }
 
+// notifyIssuers sends a message to the duty officer, and to the accounts that can issue a report, because a small site
+// may have no roster. These are the leaders or, if there are none, all staff, who then record an approval.
+func (s *Scheduler) notifyIssuers(ctx context.Context, m notify.Message) error {
+	staff, err := s.reports.Staff()
+	if err != nil {
+		return err
+	}
+	hasLeader := slices.ContainsFunc(staff, func(who Caller) bool { return who.Leader })
+	for _, who := range staff {
+		if who.Leader || !hasLeader {
+			m.To = append(m.To, notify.Address{Account: who.Name})
+		}
+	}
+	m.To = append(m.To, notify.Address{Post: duty.Officer})
+	return s.send(ctx, m)
+}
+
 func describeDraft(schedule *Schedule, period stats.Period, view *View, failure cases.Word) notify.Message {
 	m := notify.Message{
 		Key:   "report/scheduled/" + schedule.ID + "/" + period.Name,
 		Kind:  "report",
-		To:    []notify.Address{{Post: duty.Officer}, {Post: duty.Leader}},
 		Title: notify.Text{ZH: "定期报告已起草，请核对并签发", EN: "A scheduled report is drafted: check and issue it"},
 		Body:  notify.Text(view.Title),
 		Link:  "/reports/" + view.ID,

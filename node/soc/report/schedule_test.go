@@ -21,6 +21,7 @@ import (
 type scheduledSite struct {
 	*site
 	messages []notify.Message
+	audited  []string
 	sendErr  error
 }
 
@@ -38,7 +39,7 @@ func (s *scheduledSite) scheduler() *Scheduler {
 			}
 		}
 		return s.sendErr
-	})
+	}, func(_ context.Context, _, object, _ string) { s.audited = append(s.audited, object) })
 }
 
 func beijingTime(text string) time.Time {
@@ -74,8 +75,8 @@ func TestScheduleDraftsEachPeriodOnce(t *testing.T) {
 		s.expectAt("2000-01-10 08:00", 1, "2000-W01")
 		s.expectAt("2000-01-10 08:01", 1, "2000-W01")
 		view := must(s.View(staff("chen"), city+"-2000-W01"))
-		if m := s.messages[0]; view.State != Draft || m.Link != "/reports/"+view.ID || len(m.To) != 2 {
-			t.Errorf("got a report in state %s and the message %+v, want a draft and a link to it", view.State, m)
+		if m := s.messages[0]; view.State != Draft || m.Link != "/reports/"+view.ID || m.To[0].Account != "leader" {
+			t.Errorf("got a report in state %s and the message %+v, want a draft and a link for the leader", view.State, m)
 		}
 		// A discarded draft does not come back, also not when the schedule moves to a later day.
 		s.act(staff("chen"), view, Discard, "")
@@ -97,6 +98,17 @@ func TestScheduleCatchesUpThreePeriods(t *testing.T) {
 	})
 }
 
+func TestScheduleNotifiesTheOnlyOfficer(t *testing.T) {
+	withSchedules(t, func(t *testing.T, s *scheduledSite) {
+		s.Staff = func() ([]Caller, error) { return []Caller{staff("chen")}, nil }
+		must(s.scheduler().Set(t.Context(), ScheduleRequest{Every: everyDay}))
+		s.expectAt("2000-01-02 08:00", 1, "2000-01-01")
+		if to := s.messages[0].To; !slices.Contains(to, notify.Address{Account: "chen"}) {
+			t.Errorf("got the recipients %+v, want chen among them", to)
+		}
+	})
+}
+
 func TestInterruptedDraftIsCompleted(t *testing.T) {
 	withSchedules(t, func(t *testing.T, s *scheduledSite) {
 		must(s.scheduler().Set(t.Context(), ScheduleRequest{Every: everyDay}))
@@ -113,6 +125,9 @@ func TestInterruptedDraftIsCompleted(t *testing.T) {
 		}
 		s.sendErr = nil
 		s.expectAt("2000-01-02 08:05", 1, "2000-01-01")
+		if want := []string{"report " + city + "-2000-01-01"}; !slices.Equal(s.audited, want) {
+			t.Errorf("got the audit entries %q, want %q", s.audited, want)
+		}
 	})
 }
 

@@ -46,7 +46,7 @@ var RemoveSchedule = api.Endpoint[api.PathID, struct{}]{
 }
 
 func (m *Module) openScheduler() {
-	m.scheduler = report.NewScheduler(m.svc, m.dispatch.Service.Notifier.Send)
+	m.scheduler = report.NewScheduler(m.svc, m.dispatch.Service.Notifier.Send, m.Recorder.RecordCall)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "report schedules",
 		Order:   210,
@@ -86,7 +86,7 @@ func (m *Module) scheduleRoutes(r *api.Router) {
 func reportScheduleCommand() command.Command {
 	const usage = "[day|week|month|half|year] [--day N] [--at HH:MM] [--unit UNIT] [--remove] [--json]"
 	const help = `Without a period, lists the schedules. With one, the site drafts the report of each such period
-once it has ended, and notifies the duty officer and the duty leader. A person still signs it.
+once it has ended, and notifies the duty officer and those who can issue it. A person still signs it.
 --day is the day of the next period: 1 (Monday) to 7 for a week, else 1 to 28. The default is day 1 at 08:00, Beijing time.
 
     fengsui report schedule week
