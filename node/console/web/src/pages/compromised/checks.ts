@@ -13,7 +13,7 @@ const progressIntervalMs = 1000
 
 export const reportLanguage = () => (language().startsWith('zh') ? 'zh' : 'en')
 
-export const checkLink = (query: CheckTarget | { id: string }) => ({ path: '/compromised/check', query })
+export const checkLink = (query: CheckTarget & { id?: string }) => ({ path: '/compromised/check', query })
 
 export const loadKeptChecks = (call: CallOptions, query: CheckTarget = {}) =>
   unwrap(client.GET('/api/v1/compromised/checks', { ...call, params: { query } }))
