@@ -465,6 +465,25 @@ func (c *Client) transportError(ctx context.Context, err error) error {
 	}
 }
 
+// Upload posts the size bytes of file to a [HandleUpload] route, and decodes the answer into out, which is a pointer.
+func (c *Client) Upload(ctx context.Context, route string, v url.Values, file io.Reader, size int64, out any) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.base+route, file)
+	if err != nil {
+		return fmt.Errorf("build request of %s: %w", route, err)
+	}
+	req.URL.RawQuery = v.Encode()
+	req.ContentLength = size
+	req.Header.Set("Content-Type", binaryType)
+	if c.token != "" {
+		req.Header.Set("Authorization", "Bearer "+c.token)
+	}
+	res, err := c.roundTrip(req)
+	if err != nil {
+		return err
+	}
+	return decodeAnswer(ctx, res, route, out)
+}
+
 // Download posts r to route and copies the response body to w. It returns an error if the response's trailer marks the
 // body as incomplete.
 func (c *Client) Download(ctx context.Context, route string, r any, w io.Writer) error {
