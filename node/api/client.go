@@ -377,6 +377,11 @@ func (c *Client) call(ctx context.Context, method, path string, v url.Values, in
 	if err != nil {
 		return err
 	}
+	return decodeAnswer(ctx, res, path, out)
+}
+
+// decodeAnswer decodes the body of a response into out, and closes it.
+func decodeAnswer(ctx context.Context, res *http.Response, path string, out any) error {
 	defer res.Body.Close()
 	if err := json.NewDecoder(io.LimitReader(res.Body, responseBytesMax)).Decode(out); err != nil {
 		if ctx.Err() != nil {
@@ -458,6 +463,25 @@ func (c *Client) transportError(ctx context.Context, err error) error {
 	default:
 		return Problemf(CodeInterrupted, "", "call the node on %s: %v", c.socket, err)
 	}
+}
+
+// Upload posts the size bytes of file to a [HandleUpload] route, and decodes the answer into out, which is a pointer.
+func (c *Client) Upload(ctx context.Context, route string, v url.Values, file io.Reader, size int64, out any) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.base+route, file)
+	if err != nil {
+		return fmt.Errorf("build request of %s: %w", route, err)
+	}
+	req.URL.RawQuery = v.Encode()
+	req.ContentLength = size
+	req.Header.Set("Content-Type", binaryType)
+	if c.token != "" {
+		req.Header.Set("Authorization", "Bearer "+c.token)
+	}
+	res, err := c.roundTrip(req)
+	if err != nil {
+		return err
+	}
+	return decodeAnswer(ctx, res, route, out)
 }
 
 // Download posts r to route and copies the response body to w. It returns an error if the response's trailer marks the

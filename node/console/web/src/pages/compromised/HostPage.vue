@@ -8,6 +8,7 @@ import HostFacts from './HostFacts.vue'
 import HostIdentity from './HostIdentity.vue'
 import HostIsolation from './HostIsolation.vue'
 import HostReasons from './HostReasons.vue'
+import KeptChecks from './KeptChecks.vue'
 import NextSteps from './NextSteps.vue'
 import OrderDialog from './OrderDialog.vue'
 import { useOrders } from './orders'
@@ -116,6 +117,7 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
         <StoryAnswers :answers="story.answers" />
         <ProcessTree v-if="story.processes" :processes="story.processes" />
       </ContentSection>
+      <KeptChecks v-if="isStaff" :target="{ host: story.host.id }" />
       <SpreadDiagram :story />
       <StorySteps :timeline="story" />
     </template>
