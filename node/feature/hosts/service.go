@@ -20,6 +20,7 @@ import (
 	"fengsui/node/feature/agent/baseline"
 	"fengsui/node/feature/agent/integrity"
 	"fengsui/node/feature/agent/protocol"
+	"fengsui/node/infra/background"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -41,7 +42,7 @@ type Config struct {
 	Nodes        func() []string // addresses at which hosts reach the site
 	// AddressWarning says why this node's address seems wrong, or returns "". It may be nil.
 	AddressWarning func(context.Context) string
-	IsLeader       func() bool
+	Jobs           *background.Runner
 	Raise          func(*alert.Alert)
 	Logger         *slog.Logger
 
@@ -184,35 +185,28 @@ func (svc *Service) statusOf(m *Member) *Status {
 // silent hosts and updates the statistics. It is idle while there are no hosts.
 func (svc *Service) Run(ctx context.Context) error {
 	monitor := leaderMonitor{Service: svc, started: time.Now()}
-	for {
-		changed := svc.members.Watch()
-		var periodic <-chan time.Time
-		// The periodic timer runs only if there are hosts. The error is ignored, because changed fires when an
-		// unreadable store recovers.
-		if all, _ := svc.members.All(); len(all) > 0 {
-			periodic = time.After(time.Minute)
-		} else if svc.cfg.Agentless != nil {
-			periodic = time.After(10 * time.Minute)
-		}
-		select {
-		case <-ctx.Done():
-		case <-changed:
-		case <-svc.wakeup:
-		case <-periodic:
-		}
-		select {
-		case <-ctx.Done():
-			return svc.saveStatuses()
-		case <-time.After(batchDelay):
-		}
+	maintain := func(ctx context.Context) (time.Duration, error) {
 		err := svc.saveStatuses()
-		if svc.cfg.IsLeader() {
+		if svc.cfg.Jobs.IsLeader() {
 			err = errors.Join(err, svc.advanceRollouts(ctx), monitor.runOnce())
 		}
-		if err != nil && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("host maintenance failed and will be retried", "error", err)
+		switch {
+		case svc.members.Len() > 0:
+			return time.Minute, err
+		case svc.cfg.Agentless != nil:
+			return 10 * time.Minute, err
 		}
+		return 0, err
 	}
+	svc.cfg.Jobs.Run(ctx, background.Job{
+		Name:      "maintain hosts",
+		Pass:      maintain,
+		EveryNode: true,
+		Watch:     []background.Watch{svc.members.Watch, background.OnSignal(svc.wakeup)},
+		Delay:     batchDelay,
+		Pause:     batchDelay,
+	})
+	return svc.saveStatuses()
 }
 
 // saveStatuses stores the unsaved statuses in one batch. A status that is replaced during the write remains unsaved,

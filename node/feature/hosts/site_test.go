@@ -21,6 +21,7 @@ import (
 	"fengsui/node/feature/agent"
 	"fengsui/node/feature/agent/agenttest"
 	"fengsui/node/feature/agent/protocol"
+	"fengsui/node/infra/background"
 	"fengsui/node/storage/docstore/docstoretest"
 	"fengsui/node/storage/lwwstore/lwwstoretest"
 )
@@ -74,7 +75,7 @@ func play(t *testing.T, story func(*testing.T, *site)) {
 			Docs:         cards,
 			Observations: lwwstoretest.New(t, "440106"),
 			Authority:    s,
-			IsLeader:     leads,
+			Jobs:         &background.Runner{},
 			Logger:       quiet,
 			Nodes:        func() []string { return []string{"192.0.2.1:7400"} },
 			Blobs: must(blob.NewStore(blob.Config{

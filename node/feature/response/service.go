@@ -14,6 +14,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/response/driver"
+	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/notify"
@@ -49,10 +50,10 @@ type Alerts interface {
 
 // Config configures a Service. All fields are required.
 type Config struct {
-	Site     identity.Site
-	Docs     *docstore.Store
-	IsLeader func() bool
-	Logger   *slog.Logger
+	Site   identity.Site
+	Docs   *docstore.Store
+	Jobs   *background.Runner
+	Logger *slog.Logger
 	// Agents executes a command on the site's own hosts.
 	Agents driver.Agents
 

@@ -106,7 +106,6 @@ func (s *site) List(context.Context, triage.Person, triage.Filter) (triage.Listi
 func newSite(t testing.TB) *site {
 	s, cards, quiet := &site{t: t, entries: map[string]time.Time{}}, docstoretest.New(t), slog.New(slog.DiscardHandler)
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
-	leads := func() bool { return true }
 	s.cases = cases.New(cases.Config{
 		Log:         &acts.Log{Site: county, Ledger: table.Handle, Sealer: cards.Sealer, Logger: quiet, Lasting: true},
 		Vault:       archive.New(filepath.Join(t.TempDir(), "cases.db"), s, cards.Sealer),
@@ -131,7 +130,7 @@ func newSite(t testing.TB) *site {
 	s.start(Config{
 		Site:      county,
 		Docs:      cards,
-		IsLeader:  leads,
+		Jobs:      &background.Runner{},
 		Logger:    quiet,
 		Agents:    s.firewall,
 		Incidents: s.cases,

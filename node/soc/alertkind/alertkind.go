@@ -9,11 +9,11 @@ import (
 	"cmp"
 	_ "embed"
 	"encoding/json"
-	"strings"
 	"sync"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/internal/strutil"
 )
 
 // scenario is both the detector and the class of a scenario's alerts.
@@ -68,20 +68,11 @@ func OfBehaviour(stage correlate.Stage, techniques string) string {
 		return ""
 	}
 	for _, row := range kindsByTechnique {
-		if containsAny(techniques, row.techniques) {
+		if strutil.ContainsAny(techniques, row.techniques...) {
 			return row.kind
 		}
 	}
 	return kindsByStage[stage]
-}
-
-func containsAny(techniques string, wanted []string) bool {
-	for _, technique := range wanted {
-		if strings.Contains(techniques, technique) {
-			return true
-		}
-	}
-	return false
 }
 
 // namesFile holds the Chinese and the English name of each kind. The console imports the same file.

@@ -10,36 +10,18 @@ import (
 	"fengsui/node/soc/notify"
 )
 
-const (
-	pollInterval = time.Minute
-	// notifyWindow is how long after a report's last workflow step, such as submitting or issuing it, notifications are
-	// still sent. A report that reaches this site later than that causes no notification, and only appears in the list
-	// as unread.
-	notifyWindow = 7 * 24 * time.Hour
-)
+// notifyWindow is how long after a report's last workflow step, such as submitting or issuing it, notifications are
+// still sent. A report that reaches this site later than that causes no notification, and only appears in the list as
+// unread.
+const notifyWindow = 7 * 24 * time.Hour
 
-// Run notifies users of the reports that wait for them, while this node is the leader, until ctx ends. send must
-// deduplicate messages by their key.
-func (svc *Service) Run(
-	ctx context.Context, isLeader func() bool, send func(context.Context, ...notify.Message) error,
-) error {
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(pollInterval):
-		}
-		if !isLeader() {
-			continue
-		}
-		list, err := svc.pendingNotifications()
-		if len(list) > 0 {
-			err = errors.Join(err, send(ctx, list...))
-		}
-		if err != nil && ctx.Err() == nil {
-			svc.ActLog.Logger.Warn("report notifications are delayed", "error", err)
-		}
+// NotifyWaiting notifies users of the reports that wait for them. send must deduplicate messages by their key.
+func (svc *Service) NotifyWaiting(ctx context.Context, send func(context.Context, ...notify.Message) error) error {
+	list, err := svc.pendingNotifications()
+	if len(list) > 0 {
+		err = errors.Join(err, send(ctx, list...))
 	}
+	return err
 }
 
 // pendingNotifications returns a message for each report that waits for an action. An issued report goes to its

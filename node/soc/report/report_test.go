@@ -181,15 +181,16 @@ func TestAReportTravelsAndItsReceiptsComeBack(t *testing.T) {
 			must(above.Print(unit, v.ID, printdoc.PDF))) {
 			t.Error("county and city print different files")
 		}
-		ctx, stop := context.WithCancel(t.Context())
-		_ = below.Run(ctx, func() bool { return true }, func(_ context.Context, news ...notify.Message) error {
-			if stop(); !slices.ContainsFunc(news, func(m notify.Message) bool {
-				return m.Link == "/reports/"+v.ID && len(m.To) == 1 && m.To[0].Post == "officer"
-			}) {
-				t.Errorf("the county is told %+v", news)
-			}
+		var news []notify.Message
+		err := below.NotifyWaiting(t.Context(), func(_ context.Context, list ...notify.Message) error {
+			news = list
 			return nil
 		})
+		if err != nil || !slices.ContainsFunc(news, func(m notify.Message) bool {
+			return m.Link == "/reports/"+v.ID && len(m.To) == 1 && m.To[0].Post == "officer"
+		}) {
+			t.Errorf("NotifyWaiting() sent %+v and returned %v, want a message to the duty officer", news, err)
+		}
 		below.act(staff("zhou"), v, Correct, "only the staff of 440100")
 		below.act(unit, v, Read, "no such report") // a unit of the same name
 		below.act(staff("zhou"), v, Read, "")

@@ -73,7 +73,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		Observations: m.Observations,
 		Blobs:        m.tree.Blobs, // stores the files of updates for hosts, such as patches
 		Authority:    m.Cred,       // provides the site's signing key and certificates
-		IsLeader:     m.Cluster.IsLeader,
+		Jobs:         m.Jobs,
 		Raise:        m.Alerts.Raise,
 		// A survey is the result of examining a host for vulnerabilities. A sighting is an observation of a machine,
 		// for the asset inventory.

@@ -93,7 +93,7 @@ func (m *Module) open(h *module.Host) error {
 	m.svc = response.New(response.Config{
 		Site:      m.Site,
 		Docs:      m.Documents(),
-		IsLeader:  m.Cluster.IsLeader,
+		Jobs:      m.Jobs,
 		Logger:    m.Log.With("part", "linkage"),
 		Agents:    response.Agents(m.hosts.Service),
 		Plan:      func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan },

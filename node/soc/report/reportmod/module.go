@@ -13,9 +13,12 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/audit"
 	"fengsui/node/auth/user"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/tree"
@@ -33,6 +36,7 @@ import (
 type Module struct {
 	*module.Host
 	tree     *tree.Tree
+	blocks   *blockingmod.Module
 	search   *searchmod.Module
 	dispatch *dispatchmod.Module
 	triage   *triagemod.Module
@@ -71,10 +75,10 @@ type Risk interface {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, search *searchmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module,
-	cases *casesmod.Module,
+	tree *tree.Tree, blocks *blockingmod.Module, search *searchmod.Module, dispatch *dispatchmod.Module,
+	triage *triagemod.Module, cases *casesmod.Module,
 ) *Module {
-	return &Module{tree: tree, search: search, dispatch: dispatch, triage: triage, cases: cases}
+	return &Module{tree: tree, blocks: blocks, search: search, dispatch: dispatch, triage: triage, cases: cases}
 }
 
 // Spec implements module.Module.
@@ -97,7 +101,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = m.newService()
-	m.openScheduler()
+	m.scheduler = report.NewScheduler(m.svc, m.dispatch.Service.Notifier.Send, m.Recorder.RecordCall)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "reports",
 		// Services start in ascending Order and stop in reverse. Why gives the reason for this Order: the service sends
@@ -186,8 +190,15 @@ func (m *Module) listBlockOrders() ([]stats.BlockOrder, error) {
 	if err != nil {
 		return nil, err
 	}
+	isolations, err := m.blocks.Service.Isolations()
+	if err != nil {
+		return nil, err
+	}
 	onAlerts, err := m.triage.Service.BlockActs()
 	for _, act := range onAlerts {
+		// An agent or a device may isolate a host whatever becomes of the site's block lists.
+		effect := isolations[blocking.Key{Site: act.Site, Target: act.Address}]
+		isInForce := act.Isolate && effect != nil && effect.Reach != ""
 		enforcement := sites.Find(act.Site.String()).Health.Enforcement
 		// A site that fails now may well have enforced an order that has ended.
 		isFailing := enforcement == sitehealth.EnforcementFailing && !act.Undone && act.Until.After(time.Now())
@@ -198,7 +209,7 @@ func (m *Module) listBlockOrders() ([]stats.BlockOrder, error) {
 			At:      act.At,
 			Until:   act.Until,
 			Lifted:  act.Undone,
-			Refused: enforcement == sitehealth.EnforcementOff || isFailing,
+			Refused: !isInForce && (enforcement == sitehealth.EnforcementOff || isFailing),
 		})
 	}
 	return orders, err
@@ -220,9 +231,22 @@ func (m *Module) listStaff() (list []report.Caller, _ error) {
 	return list, err
 }
 
-// runReports notifies users of reports until ctx ends.
+// jobInterval also precedes a job's first pass, so that after a restart the sites below can connect before a scheduled
+// report counts their alerts.
+const jobInterval = time.Minute
+
+// runReports drafts the scheduled reports, and notifies users of those that wait for them, until ctx ends.
 func (m *Module) runReports(ctx context.Context) error {
-	return m.svc.Run(ctx, m.Cluster.IsLeader, m.dispatch.Service.Notifier.Send)
+	newJob := func(name string, work func(context.Context) error) background.Job {
+		return background.Job{Name: name, Pass: background.Every(jobInterval, work), Delay: jobInterval}
+	}
+	m.Jobs.Run(ctx,
+		newJob("draft scheduled reports", m.scheduler.DraftDue),
+		newJob("notify of reports", func(ctx context.Context) error {
+			return m.svc.NotifyWaiting(ctx, m.dispatch.Service.Notifier.Send)
+		}),
+	)
+	return nil
 }
 
 // recordInRegister enters an issued report in a register, which is a logbook that the site's emergency plan

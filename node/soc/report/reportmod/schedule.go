@@ -4,11 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
-	"fengsui/federation/task"
 	"fengsui/node/api"
-	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/report"
@@ -16,10 +13,6 @@ import (
 
 // RouteSchedules lists the schedules of reports.
 const RouteSchedules = api.Prefix + "/report-schedules"
-
-// scheduleInterval is the time between two looks at the schedules. It also precedes the first, so that after a restart
-// the sites below can connect before their alerts are counted.
-const scheduleInterval = time.Minute
 
 // Schedules lists the site's schedules.
 var Schedules = api.Endpoint[api.NoInput, []report.Schedule]{
@@ -43,30 +36,6 @@ var RemoveSchedule = api.Endpoint[api.PathID, struct{}]{
 	Path:    RouteSchedules + "/{id}",
 	ID:      "remove-report-schedule",
 	Summary: "Stop drafting a periodic report",
-}
-
-func (m *Module) openScheduler() {
-	m.scheduler = report.NewScheduler(m.svc, m.dispatch.Service.Notifier.Send, m.Recorder.RecordCall)
-	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "report schedules",
-		Order:   210,
-		Budget:  3 * time.Second,
-		Run:     m.runSchedules,
-		Restart: true,
-		Why:     "it hands messages to notification",
-	})
-}
-
-func (m *Module) runSchedules(ctx context.Context) error {
-	for task.Sleep(ctx, scheduleInterval) {
-		if !m.Cluster.IsLeader() {
-			continue
-		}
-		if err := m.scheduler.DraftDue(ctx); err != nil && ctx.Err() == nil {
-			m.Log.Warn("scheduled reports are delayed", "error", err)
-		}
-	}
-	return nil
 }
 
 func (m *Module) scheduleRoutes(r *api.Router) {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"fengsui/internal/strutil"
 )
 
 // The console reads the same file.
@@ -215,7 +217,7 @@ func nearestLabelledField(name string) string {
 	// A name is close if at most half of its bytes need to be edited, because 主机 should find 主机名.
 	best, minDistance := "", len(name)/2+1
 	for label, field := range fieldsByLabel() {
-		distance := editDistance(labelKey(name), label)
+		distance := strutil.EditDistance(labelKey(name), label)
 		if distance < minDistance || distance == minDistance && field < best {
 			best, minDistance = field, distance
 		}
