@@ -64,7 +64,7 @@ func (m *Module) Query(ctx context.Context, r api.QueryRequest) (api.QueryResult
 	if searchesLogs(r.Store) {
 		m.AuditSearch(ctx, "searched for", &r)
 	}
-	r.Top = m.resolveTopField(ctx, &r)
+	m.resolveLabels(ctx, &r)
 	out, err := m.runQuery(ctx, r)
 	if err == nil {
 		out.Warnings = m.warnings(ctx, &r, &out)

@@ -14,8 +14,9 @@ import (
 )
 
 const (
-	fieldProbeTimeout = time.Second // to find out whether the fields of a query exist
-	maxAbsentFields   = 5           // the most warnings about fields that the time range lacks
+	fieldProbeTimeout = time.Second     // to find out whether the fields of a query exist
+	labelProbeTimeout = 5 * time.Second // to find out whether a Chinese name is that of a sender's own field
+	maxAbsentFields   = 5               // the most warnings about fields that the time range lacks
 	everyRecord       = "*"
 )
 
@@ -29,18 +30,19 @@ func expandedExpr(r *api.QueryRequest) string {
 	return logsql.AlignTimeBuckets(logsql.ReplaceLabels(r.Expr))
 }
 
-// resolveTopField returns the field whose values a request lists. A Chinese name stands for a standard field, unless
+// resolveLabels decides which fields the Chinese names in a request mean. A name stands for a standard field, unless
 // records in the time range have a field that is called so.
-func (m *Module) resolveTopField(ctx context.Context, r *api.QueryRequest) string {
-	field, isLabel := logsql.FieldOfLabel(r.Top)
-	if !isLabel {
-		return r.Top
-	}
+func (m *Module) resolveLabels(ctx context.Context, r *api.QueryRequest) {
 	inRange := api.QueryRequest{Store: r.Store, Scope: r.Scope, Since: r.Since, Until: r.Until}
-	if n, _ := m.countMatches(ctx, inRange, logsql.HasField(r.Top), time.Now().Add(fieldProbeTimeout)); n > 0 {
-		return r.Top
+	deadline := time.Now().Add(labelProbeTimeout)
+	isOwnField := func(name string) bool {
+		n, _ := m.countMatches(ctx, inRange, logsql.HasField(name), deadline)
+		return n > 0
 	}
-	return field
+	r.Expr = logsql.QuoteLabels(r.Expr, isOwnField)
+	if field, isLabel := logsql.FieldOfLabel(r.Top); isLabel && !isOwnField(r.Top) {
+		r.Top = field
+	}
 }
 
 // warnings returns the reasons why a result may differ from the one intended.

@@ -3,6 +3,7 @@ package logsql
 import (
 	_ "embed"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -44,9 +45,17 @@ func FieldOfLabel(label string) (field string, ok bool) {
 // stays, because a sender's own field may be called so.
 func ReplaceLabels(query string) string { return replaceLabels(query).out.String() }
 
-// labelReplacer rewrites a query for ReplaceLabels.
+// QuoteLabels returns a query in which the Chinese names that isOwnField accepts are quoted, so that they mean a
+// sender's own fields. The other names stay.
+func QuoteLabels(query string, isOwnField func(name string) bool) string {
+	return rewriteLabels(query, isOwnField).out.String()
+}
+
+// labelReplacer rewrites a query for ReplaceLabels and QuoteLabels.
 type labelReplacer struct {
 	rewriter
+	// isOwnField is nil for ReplaceLabels.
+	isOwnField func(name string) bool
 	// takesNames is set in a pipe whose words are names of fields. Elsewhere a name needs an operator after it.
 	takesNames bool
 	inPipes    bool
@@ -54,8 +63,10 @@ type labelReplacer struct {
 	computed []string
 }
 
-func replaceLabels(src string) *rewriter {
-	r := &labelReplacer{rewriter: rewriter{src: src}}
+func replaceLabels(src string) *rewriter { return rewriteLabels(src, nil /* isOwnField */) }
+
+func rewriteLabels(src string, isOwnField func(name string) bool) *rewriter {
+	r := &labelReplacer{rewriter: rewriter{src: src}, isOwnField: isOwnField}
 	if len(src) <= textMax && hasHan(src) {
 		r.tokens = tokenize(src)
 	}
@@ -137,7 +148,12 @@ func (r *labelReplacer) replaceLabel() bool {
 	if !r.takesNames && !followsKeyword && !r.isCondition(r.pos+length) {
 		return false
 	}
-	if field != "message" || r.inPipes { // a filter may call the message by either name
+	switch {
+	case r.isOwnField != nil && r.isOwnField(label):
+		field = strconv.Quote(label)
+	case r.isOwnField != nil:
+		field = label
+	case field != "message" || r.inPipes: // a filter may call the message by either name
 		field = Column(field)
 	}
 	r.pos += length

@@ -83,3 +83,17 @@ func TestMistakesAfterLabelsKeepTheirColumns(t *testing.T) {
 		t.Errorf("got the nearest field %q, want source.ip", got)
 	}
 }
+
+func TestTheNameOfASendersOwnFieldIsQuoted(t *testing.T) {
+	isOwnField := func(name string) bool { return name == "用户名" }
+	for typed, want := range map[string]string{
+		"用户名:admin 源地址:10.0.0.7":         `"用户名":admin 源地址:10.0.0.7`,
+		"-用户名：(a or b)":                  `-"用户名":(a or b)`,
+		"* | stats by (用户名,源地址) count()": `* | stats by ("用户名",源地址) count()`,
+		"用户名 密码":                         "用户名 密码",
+	} {
+		if got := QuoteLabels(typed, isOwnField); got != want {
+			t.Errorf("%s: got %q, want %q", typed, got, want)
+		}
+	}
+}
