@@ -76,10 +76,7 @@ func (s *Service) openSession() (*session, error) {
 
 func (s *session) run(ctx context.Context) {
 	if s.client == nil {
-		s.cfg.Jobs.Run(ctx, background.Job{
-			Name: "withdraw the policies of a former platform",
-			Pass: background.Every(0, s.withdrawForbiddenPolicies),
-		})
+		s.withdrawPolicies(ctx)
 		return
 	}
 	defer s.client.close()
@@ -95,6 +92,21 @@ func (s *session) run(ctx context.Context) {
 	jobs = append(jobs, s.newJob("policies", policyInterval, s.syncPolicies))
 	jobs = append(jobs, s.newJob("queries", pollInterval, s.answerQueries))
 	s.cfg.Jobs.Run(ctx, jobs...)
+}
+
+// withdrawPolicies withdraws the policies of a platform that the site has left, and returns when that has succeeded.
+func (s *session) withdrawPolicies(ctx context.Context) {
+	ctx, done := context.WithCancel(ctx)
+	defer done()
+	withdraw := func(ctx context.Context) error {
+		err := s.withdrawForbiddenPolicies(ctx)
+		if err == nil {
+			done()
+		}
+		return err
+	}
+	s.cfg.Jobs.Run(ctx,
+		background.Job{Name: "withdraw the policies of a former platform", Pass: background.Every(0, withdraw)})
 }
 
 // newJob returns the job for a task. Its failures are stored, and reported by the health check of the link.
