@@ -138,7 +138,8 @@ type attack struct {
 func sumAttack(groups []triage.Group, address string) attack {
 	a := attack{level: 4, victims: map[string]bool{}}
 	for _, g := range groups {
-		if g.Attacker != address || g.AttackerInside || g.State == triage.StateFalsePositive {
+		isThirdParty := g.Called == triage.CalledMiningPool || g.Called == triage.CalledService
+		if g.Attacker != address || g.AttackerInside || isThirdParty || g.State == triage.StateFalsePositive {
 			continue
 		}
 		a.groups++
