@@ -76,7 +76,7 @@ func (s *Service) openSession() (*session, error) {
 
 func (s *session) run(ctx context.Context) {
 	if s.client == nil {
-		s.withdrawPolicies(ctx)
+		s.leavePlatform(ctx)
 		return
 	}
 	defer s.client.close()
@@ -94,8 +94,8 @@ func (s *session) run(ctx context.Context) {
 	s.cfg.Jobs.Run(ctx, jobs...)
 }
 
-// withdrawPolicies withdraws the policies of a platform that the site has left, and returns when that has succeeded.
-func (s *session) withdrawPolicies(ctx context.Context) {
+// leavePlatform withdraws the policies of a platform that the site has left, and returns when that has succeeded.
+func (s *session) leavePlatform(ctx context.Context) {
 	ctx, done := context.WithCancel(ctx)
 	defer done()
 	withdraw := func(ctx context.Context) error {
