@@ -32,6 +32,7 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 		"oa portal: 【告警】用户Root登录失败，来自172.20.3.4",
 		"oa edr: MimiKatz ran, from 2001:DB8::7 port 22",
 		"db edr: MIMIKATZ was removed",
+		"db edr: 用户名=zhangsan 结果=成功 设备=a",
 	}
 	logs := filepath.Join(t.TempDir(), "oa.log")
 	if err := os.WriteFile(logs, []byte("Dec 17 09:08:00 "+strings.Join(lines, "\nDec 17 09:08:00 ")+"\n"),
@@ -66,9 +67,10 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 		"2001:db8::/32":            1,
 		"2001:db9::/32":            0,
 		"host.name=oa":             2,
-		"host.name!=oa":            1,
+		"host.name!=oa":            2,
 		"主机名：oa　！removed mimikatz": 1,
-		"主机名称！＝oa":                 1,
+		"主机名称！＝oa":                 2,
+		"结果:成功":                    1, // the sender's own field, although 结果 also names event.outcome
 		"host.name：oa　（“失败” or 没有）": 1,
 	} {
 		r, err := province.queryInTime(request(expr))
