@@ -54,7 +54,8 @@ func Of(detector, class string, stage correlate.Stage, techniques string) string
 	case alert.Sigma:
 		return cmp.Or(OfBehaviour(stage, techniques), "Suspicious operation")
 	case scenario:
-		return cmp.Or(OfBehaviour(stage, techniques), scenario)
+		// The kind differs from the class, because a filter on the class finds the alerts of every scenario.
+		return cmp.Or(OfBehaviour(stage, techniques), "Abnormal behaviour")
 	}
 	if class == "" {
 		return cmp.Or(OfBehaviour(stage, techniques), "Unclassified")
