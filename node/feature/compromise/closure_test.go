@@ -149,7 +149,9 @@ func TestClosingRefusesAHostOfNoConcern(t *testing.T) {
 
 func TestClosingCountsOnlyGroupsThatItCanClose(t *testing.T) {
 	runAtSite(t, func(t *testing.T, s *testSite) {
-		attempt := func(title string) triage.Group { return newAlert(title, "none", correlate.Access, outsider, workstation) }
+		attempt := func(title string) triage.Group {
+			return newAlert(title, "none", correlate.Access, outsider, workstation)
+		}
 		incident := s.openIncident(workstation, attempt("held"), attempt("false"), attempt("done"), checkIn(workstation))
 		colleague := triage.Person{Site: county, Name: "colleague"}
 		for i, verb := range []triage.Verb{triage.Take, triage.MarkFalsePositive, triage.Close} {
