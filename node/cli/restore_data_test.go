@@ -35,6 +35,7 @@ func dataKinds() []dataKind {
 		live("sigma list", "", "sigma from-search message:{T}-word --in logs --title {T}-x --issue site"),
 		live("compromised list", "{T}-x"),
 		live("compromised attackers", "{T}-x"),
+		one("compromised checks", "compromised keep @{T}-x.auth"),
 		live("incident list", "", "incident open {T}-x"),
 		live("ticket list", "", "ticket open {T}-x --unit {T}-x"),
 		live("warning list", "", "warning open {T}-x --colour blue"),
@@ -94,10 +95,11 @@ func dataFiles() map[string]string {
 		"{T}.pcap": capture,
 		"{T}.rules": `alert udp any any -> any any (msg:"{T}-x"; content:"{T}-x"; target:dest_ip; ` +
 			`metadata:proves trojan victim:conclusive; sid:900{N}; rev:1;)` + "\n",
-		"{T}.csv":   "Plugin ID,CVE,Risk,Host,Port,Name\n{N},CVE-2021-4422{N},Critical,10.6.9.{N},443,{T}-x\n",
-		"{T}.iocs":  "45.33.32.{N}\n",
-		"{T}-x.txt": "a harmless {T} text\n",
-		"{T}.cloud": `{"id": "{T}-x", "name": "{T}-x", "platform": "zwy", "vpcs": [{"id": "vpc-{N}", "networks": ["10.7.{N}.0/24"]}]}`,
+		"{T}.csv":    "Plugin ID,CVE,Risk,Host,Port,Name\n{N},CVE-2021-4422{N},Critical,10.6.9.{N},443,{T}-x\n",
+		"{T}.iocs":   "45.33.32.{N}\n",
+		"{T}-x.txt":  "a harmless {T} text\n",
+		"{T}-x.auth": "2026-03-02T10:00:00+08:00 web{N} sshd[7]: Accepted password for li from 10.6.9.9 port 4000 ssh2\n",
+		"{T}.cloud":  `{"id": "{T}-x", "name": "{T}-x", "platform": "zwy", "vpcs": [{"id": "vpc-{N}", "networks": ["10.7.{N}.0/24"]}]}`,
 		"{T}.risk": `{"asset": "{T}-x", "threat": "nature", "kind": "operational", "weakness": "in a cellar", "treatment": "avoid",
 			"factors": {"confidentiality": 2, "integrity": 3, "availability": 5, "threat": 1, "weakness": 4}}`,
 	}
