@@ -79,15 +79,7 @@ func TestRulesFromSearchesAtTheProvinceFireAtACounty(t *testing.T) {
 	w.until("the trial", func() error {
 		return wantOneHitAtCounty(huntRule(retrohuntmod.SigmaHuntRequest{Text: texts[0]}))
 	})
-	w.until("the warning of a field that no event has", func() error {
-		request := searchrule.SigmaDraftRequest{Store: "all", Expr: "主机名称：oa 父进程名=cmd.exe"}
-		draft := sure(retrohuntmod.DraftRule.Call(t.Context(), province.Client, api.BodyOf(request)))
-		result, err := huntRule(retrohuntmod.SigmaHuntRequest{Text: draft.Text})
-		if err != nil || len(result.Warnings) != 1 || result.Warnings[0].Term != "process.parent.name" {
-			return fmt.Errorf("got %+v, %w", result, err)
-		}
-		return nil
-	})
+	w.until("the warning of a field that no event has", func() error { return checkTrialWarnsOfAbsentField(t, province) })
 	w.until("the indicator", func() error {
 		request := retrohuntmod.IndicatorHuntRequest{Value: "192.0.2.0/24"}
 		return wantOneHitAtCounty(retrohuntmod.HuntIndicator.Call(t.Context(), province.Client, api.BodyOf(request)))
@@ -156,4 +148,15 @@ func TestRulesFromSearchesAtTheProvinceFireAtACounty(t *testing.T) {
 	if err != nil || !slices.Equal(deferred.Missing, []string{"440106"}) {
 		t.Errorf("%+v, %v", deferred, err)
 	}
+}
+
+func checkTrialWarnsOfAbsentField(t *testing.T, n *testNode) error {
+	request := searchrule.SigmaDraftRequest{Store: "all", Expr: "主机名称：oa 父进程名=cmd.exe"}
+	draft := sure(retrohuntmod.DraftRule.Call(t.Context(), n.Client, api.BodyOf(request)))
+	trial := retrohuntmod.SigmaHuntRequest{Text: draft.Text}
+	result, err := retrohuntmod.HuntRule.Call(t.Context(), n.Client, api.BodyOf(trial))
+	if err != nil || len(result.Warnings) != 1 || result.Warnings[0].Term != "process.parent.name" {
+		return fmt.Errorf("got %+v, %w", result, err)
+	}
+	return nil
 }

@@ -31,13 +31,15 @@ type Attacks struct {
 	Kinds         []Value    `json:"kinds,omitempty" doc:"alert groups by the Chinese name of their kind; at most 8"`
 	AttackerCount int64      `json:"attacker_count" doc:"outside addresses"`
 	Attackers     []Attacker `json:"attackers,omitempty" doc:"those that succeeded first, then by level and hits; at most 10"`
-	Victims       []Value    `json:"victims,omitempty" doc:"the hosts that outside addresses hit most, without calls that the hosts made; at most 10"`
-	Unblocked     int64      `json:"unblocked" doc:"attackers with a high or critical alert that are not blocked"`
-	Blocked       int64      `json:"blocked" doc:"addresses whose block was ordered in the period, and not refused"`
-	Isolated      int64      `json:"isolated" doc:"hosts whose isolation was ordered in the period, and not refused"`
-	Refused       int64      `json:"refused,omitempty" doc:"addresses and hosts whose site does not enforce the order"`
-	Blocks        []Block    `json:"blocks,omitempty" doc:"the newest first; at most 100"`
-	Partial       bool       `json:"partial,omitempty" doc:"some alert groups could not be read, so attackers may be missing"`
+
+	Victims []Value `json:"victims,omitempty" doc:"the hosts that outside addresses hit most, without calls that the hosts made; at most 10"`
+
+	Unblocked int64   `json:"unblocked" doc:"attackers with a high or critical alert that are not blocked"`
+	Blocked   int64   `json:"blocked" doc:"addresses whose block was ordered in the period, and not refused"`
+	Isolated  int64   `json:"isolated" doc:"hosts whose isolation was ordered in the period, and not refused"`
+	Refused   int64   `json:"refused,omitempty" doc:"addresses and hosts whose site does not enforce the order"`
+	Blocks    []Block `json:"blocks,omitempty" doc:"the newest first; at most 100"`
+	Partial   bool    `json:"partial,omitempty" doc:"some alert groups could not be read, so attackers may be missing"`
 }
 
 // Attacker is an outside address that attacked in a period.
