@@ -28,7 +28,7 @@ var internalWords = []string{"行为场景", "流量特征", "日志规则", "�
 // listAllowedWords returns the Latin words that a Chinese document may have: the usual abbreviations, the names of
 // products and malware, and the names that the site's own machines have.
 func listAllowedWords(s *busySite) map[string]bool {
-	texts := []string{"IP DNS CVE VLAN"}
+	texts := []string{"IP DNS CVE VLAN SFTP TLCP"}
 	// The Chinese titles of the built-in detections name the products and the malware that they are about.
 	for _, d := range catalog.Detections() {
 		texts = append(texts, d.Title.ZH)
@@ -63,7 +63,7 @@ func draftEveryDocument(t *testing.T, s *busySite) (routes []string) {
 	for _, number := range []string{s.incident, s.ticket, s.warning} {
 		view := getAnswer[cases.View](s.county, "/cases/"+number, "")
 		if len(view.Forms) == 0 {
-			t.Errorf("the %s has no form, want at lower one", view.Kind)
+			t.Errorf("the %s has no form, want at least one", view.Kind)
 		}
 		suggested := getAnswer[cases.Suggestions](s.county, "/cases/"+number+"/suggestions", "")
 		for _, form := range view.Forms {

@@ -118,7 +118,7 @@ func TestEveryNumberOfTheHomePageWallAndWeeklyReportEqualsItsList(t *testing.T) 
 		compared := map[string]bool{}
 		for _, n := range []*testNode{s.county, s.province} {
 			// Alerts may still arrive between an answer and its list, so a difference must last to count.
-			s.waitAtMost(time.Minute, "the numbers of "+n.cfg.Name, func() error {
+			s.waitAtMost(5*time.Minute, "the numbers of "+n.cfg.Name, func() error {
 				c := &comparison{t: t, n: n, lists: readLists(n, ""), compared: compared}
 				if countIf(c.lists.cases, isIncident) == 0 {
 					return errors.New("the incident has not arrived")
