@@ -62,7 +62,8 @@ const fileColumns = computed(() => [
     <div class="note">
       <p v-if="host.events">
         {{ t('compromised.check.read', { n: formatCount(host.events) }) }} · {{ formatMoment(host.first) }} –
-        {{ formatMoment(host.last) }} · {{ host.logs.join(', ') }}
+        {{ formatMoment(host.last) }} ·
+        <span translate="no">{{ host.logs.join(', ') }}</span>
       </p>
       <p v-for="(log, i) in host.missing" :key="i">
         {{ t('compromised.check.missing', { log: localizedWording(log) }) }}
