@@ -14,7 +14,7 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// ClosureChoice says what is to be closed together with an incident.
+// ClosureChoice selects the hosts and alert groups to close with an incident.
 type ClosureChoice struct {
 	// Hosts holds IDs, addresses or names. An empty list that is not nil chooses no host.
 	Hosts []string `json:"hosts,omitzero" required:"false" maxItems:"1000" doc:"to clean; absent: the proposed ones"`

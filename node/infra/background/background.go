@@ -98,7 +98,7 @@ func (r *Runner) Run(ctx context.Context, jobs ...Job) {
 }
 
 // WhileLeader calls run each time that this node becomes the leader, until ctx ends. The context of run ends with the
-// leadership. It is for jobs that share what is set up once for a term.
+// leadership. Use it for jobs that share state within one term.
 func (r *Runner) WhileLeader(ctx context.Context, run func(context.Context)) {
 	for r.awaitRole(ctx, true /* leader */) {
 		r.runTerm(ctx, run)

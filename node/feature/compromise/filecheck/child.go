@@ -97,7 +97,7 @@ func (s Spool) receive(upload Upload) (*os.File, error) {
 	return file, nil
 }
 
-// CheckInSandbox checks one file or archive in a confined child process. cfg.Progress is told a percentage.
+// CheckInSandbox checks one file or archive in a confined child process. cfg.Progress receives the percentage done.
 func CheckInSandbox(ctx context.Context, cfg Config, spool Spool, upload Upload) (CheckResult, error) {
 	content, err := spool.receive(upload)
 	if err != nil {
