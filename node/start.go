@@ -348,16 +348,10 @@ func (n *Node) checkClock() error {
 // renewLoop keeps the node's certificate valid. It checks often, because the clock may be changed in either direction
 // at any time.
 func (n *Node) renewLoop(ctx context.Context) error {
-	tick := time.NewTicker(time.Minute)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-			n.renewCertificateIfDue(time.Now())
-		}
+	for task.Sleep(ctx, time.Minute) {
+		n.renewCertificateIfDue(time.Now())
 	}
+	return nil
 }
 
 // certificateExpiryWarning is how long before its expiry an unrenewed certificate degrades the node's health.

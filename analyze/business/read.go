@@ -15,6 +15,7 @@ import (
 	"fengsui/analyze/document/usertext"
 	"fengsui/capture/yamltext"
 	"fengsui/capture/yamltext/form"
+	"fengsui/internal/netrange"
 )
 
 const (
@@ -196,11 +197,8 @@ func (r *reader) hours(n form.Node) Hours {
 }
 
 func (r *reader) network(n form.Node) netip.Prefix {
-	if a, err := netip.ParseAddr(r.Text(n)); err == nil {
-		return netip.PrefixFrom(a, a.BitLen())
-	}
-	p, err := netip.ParsePrefix(r.Text(n))
-	r.Need(err == nil, n, "an address or a network is wanted, such as 10.1.0.0/16")
+	p := netrange.Parse(r.Text(n))
+	r.Need(p.IsValid(), n, "an address or a network is wanted, such as 10.1.0.0/16")
 	r.Need(p.Bits() != 0, n, "%s matches every address: for a public system leave networks out", p)
 	return p.Masked()
 }

@@ -3,6 +3,8 @@ package cmdline
 import (
 	"iter"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 // maxArguments limits the arguments that are read for one call.
@@ -103,7 +105,7 @@ func CutProgram(line, fileName string) (program, arguments string) {
 	// be only the start of such a path, so extend it to the end of fileName.
 	if byteAt(line, 1) == ':' && fileName != "" && !strings.Contains(line[:end], ".") {
 		for i := end; i < min(len(line), maxPathBytes) && !isOneOf(line[i], `"/:`); i++ {
-			if line[i] == '\\' && hasPrefixFold(line[i+1:], fileName) {
+			if line[i] == '\\' && strutil.HasPrefixFold(line[i+1:], fileName) {
 				end = i + 1 + len(fileName)
 				break
 			}

@@ -124,17 +124,7 @@ func (n *normalizer) revealLayer(text string, layer int) string {
 	return strings.Join(parts, "\n")
 }
 
-// truncate cuts text to MaxBytes, at the start of a character.
-func truncate(text string) string {
-	if len(text) <= MaxBytes {
-		return text
-	}
-	end := MaxBytes
-	for end > MaxBytes-utf8.UTFMax && !utf8.RuneStart(text[end]) {
-		end--
-	}
-	return text[:end]
-}
+func truncate(text string) string { return strutil.Truncate(text, MaxBytes) }
 
 // replaceTypography replaces the dashes, quotes and spaces of Unicode, which PowerShell accepts, by those of ASCII.
 func replaceTypography(text string) string {
@@ -213,10 +203,6 @@ func isQuote(c byte) bool             { return c == '"' || c == '\'' }
 func isLetter(c byte) bool            { return (c|0x20)-'a' < 26 }
 func isAlphanumeric(c byte) bool      { return isLetter(c) || c-'0' < 10 }
 func isOneOf(c byte, set string) bool { return strings.IndexByte(set, c) >= 0 }
-
-func hasPrefixFold(text, prefix string) bool {
-	return len(text) >= len(prefix) && strings.EqualFold(text[:len(prefix)], prefix)
-}
 
 // leadingWord returns the letters, digits and underscores with which text begins.
 func leadingWord(text string) string {

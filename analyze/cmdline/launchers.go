@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/program"
+	"fengsui/internal/strutil"
 )
 
 // wrapper describes a program that runs the rest of its command line.
@@ -241,7 +242,7 @@ func findShellCall(text string) int {
 			continue
 		}
 		for _, call := range []string{"cmd /", "cmd.exe /", "powershell -", "powershell.exe ", "powershell /", "pwsh -"} {
-			if hasPrefixFold(text[i:], call) {
+			if strutil.HasPrefixFold(text[i:], call) {
 				first = i
 			}
 		}

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 // maxNesting limits the parentheses and casts around a literal.
@@ -76,7 +78,7 @@ type parser struct {
 // accept consumes token, and the white space before it, if it comes next.
 func (p *parser) accept(token string) bool {
 	rest := trimLeadingSpace(p.rest)
-	if !hasPrefixFold(rest, token) {
+	if !strutil.HasPrefixFold(rest, token) {
 		return false
 	}
 	p.rest = rest[len(token):]
@@ -290,7 +292,7 @@ func (p *parser) parseVariable(known map[string]string) (value, bool) {
 // ParseNumber reads a decimal number, or a hexadecimal one that begins with 0x. Leading zeros do not mean octal.
 func ParseNumber(text string) (uint64, bool) {
 	base := 10
-	if hasPrefixFold(text, "0x") {
+	if strutil.HasPrefixFold(text, "0x") {
 		text, base = text[2:], 16
 	}
 	number, err := strconv.ParseUint(text, base, 64)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/program"
+	"fengsui/internal/strutil"
 )
 
 var (
@@ -270,7 +271,7 @@ func (o searchOptions) split(all []word, isJoined bool) (kept, patterns []word) 
 		isOption := isOneOf(byteAt(w.text, 0), o.prefixes) && !strings.Contains(option, " ")
 		hasNext := i+1 < len(all)
 		switch {
-		case hasPrefixFold(w.text, "/c:") && o.prefixes != "-":
+		case strutil.HasPrefixFold(w.text, "/c:") && o.prefixes != "-":
 			patterns = append(patterns, word{text: w.text[len("/c:"):]})
 		case !isOption, isJoined && len(operands)+len(patterns) > 0 && hasNext:
 			operands = append(operands, w)

@@ -41,7 +41,7 @@ func (n *normalizer) decodePayloads(text string) []string {
 				data = decodeBase64(text[i+1+len(option):])
 				payload, disguise = decodeUTF16(data), Encoded
 			}
-		case c|0x20 == 'b' && hasPrefixFold(text[i:], call):
+		case c|0x20 == 'b' && strutil.HasPrefixFold(text[i:], call):
 			data = decodeBase64(text[i+len(call):])
 			payload, disguise = n.decodeText(data), Base64
 		}

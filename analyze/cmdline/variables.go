@@ -3,6 +3,8 @@ package cmdline
 import (
 	"strconv"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 // maxReferenceBytes limits a variable's name together with its modifier, as in "comspec:~-7,3".
@@ -68,7 +70,7 @@ func (n *normalizer) expandVariables(text string) string {
 // readAssignment records the variable of a "set name=value" at the start of text. It returns the statement's length.
 func (n *normalizer) readAssignment(text string, assigned map[string]string) int {
 	const keyword = "set "
-	if !hasPrefixFold(text, keyword) {
+	if !strutil.HasPrefixFold(text, keyword) {
 		return 0
 	}
 	end := strings.IndexAny(text, "&|\r\n")

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -142,7 +141,7 @@ func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction
 // trafficAlert returns the alert for a hit in a packet. f and tx may be nil.
 func (h hit) trafficAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction) *alert.Alert {
 	a := h.Alert(p.Time, h.evidence())
-	a.Proto = protoName(p)
+	a.Proto = p.ProtoName()
 	a.Src = netip.AddrPortFrom(p.Src, p.SrcPort)
 	a.Dst = netip.AddrPortFrom(p.Dst, p.DstPort)
 	a.PacketNumber = p.Number
@@ -192,18 +191,4 @@ func (i *Indicator) Alert(at time.Time, observed string) *alert.Alert {
 		}
 	}
 	return a
-}
-
-func protoName(p *packet.Packet) string {
-	switch p.Kind {
-	case packet.KindTCP:
-		return "TCP"
-	case packet.KindUDP:
-		return "UDP"
-	case packet.KindICMP:
-		return "ICMP"
-	case packet.KindICMPv6:
-		return "IPv6-ICMP"
-	}
-	return strings.ToUpper(strconv.Itoa(int(p.Proto)))
 }

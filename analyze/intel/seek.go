@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"fengsui/capture/proto/http"
+	"fengsui/internal/strutil"
 )
 
 // Finder looks up indicators, in a Set or in the intelligence store. It must be safe for concurrent use.
@@ -180,13 +181,7 @@ func (s *Seeker) File(sum func(name string) []byte) {
 
 // appendNormalized appends a host name or other text in lower case, without a trailing dot.
 func appendNormalized(to, name []byte) []byte {
-	for _, c := range bytes.TrimSuffix(name, []byte(".")) {
-		if c >= 'A' && c <= 'Z' {
-			c |= 0x20
-		}
-		to = append(to, c)
-	}
-	return to
+	return strutil.AppendLower(to, bytes.TrimSuffix(name, []byte(".")))
 }
 
 func appendPort(to []byte, port uint16) []byte {

@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"sync/atomic"
 	"time"
+
+	"fengsui/internal/strutil"
 )
 
 const (
@@ -47,12 +49,8 @@ func (r *recentRequests) hashRequest(relay netip.Prefix, name []byte) uint64 {
 	}
 	var buffer [maxNameBytes]byte
 	// Drop the final dot of a DNS name, and the brackets around an IPv6 address.
-	lower := buffer[:copy(buffer[:], bytes.Trim(name, ".[]"))]
-	for i, c := range lower {
-		if 'A' <= c && c <= 'Z' {
-			lower[i] = c + ('a' - 'A')
-		}
-	}
+	name = bytes.Trim(name, ".[]")
+	lower := strutil.AppendLower(buffer[:0], name[:min(len(name), len(buffer))])
 	return maphash.Comparable(r.seed, requestKey{relay, maphash.Bytes(r.seed, lower)})
 }
 

@@ -241,7 +241,7 @@ func (t *ruleTrace) traceHeader() bool {
 }
 
 func protoText(p *packet.Packet) string {
-	if name := protoName(p); name != "" {
+	if name := p.ProtoName(); name != "" {
 		return name
 	}
 	return "not IP"

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
-	"strconv"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/signature/track"
 	"fengsui/capture/flow"
-	"fengsui/capture/packet"
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/http"
 )
@@ -149,7 +147,7 @@ func (w *Worker) emitAlert(m *match, action Action) {
 	a := &alert.Alert{
 		ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.Signature,
 		GID: s.GID, SID: s.SID, Rev: s.Rev, Msg: s.Msg,
-		Class: s.Category, Severity: s.Priority, Action: "allowed", Proto: protoName(p),
+		Class: s.Category, Severity: s.Priority, Action: "allowed", Proto: p.ProtoName(),
 		Src: netip.AddrPortFrom(p.Src, p.SrcPort), Dst: netip.AddrPortFrom(p.Dst, p.DstPort),
 		Metadata: w.metadata(s), Count: 1, First: p.Time, Last: p.Time, PacketNumber: p.Number,
 	}
@@ -180,27 +178,6 @@ func (w *Worker) metadata(s *sig) map[string][]string {
 		w.metadataCache[s.num] = m
 	}
 	return m
-}
-
-func protoName(p *packet.Packet) string {
-	switch p.Proto {
-	case packet.ProtoTCP:
-		return "TCP"
-	case packet.ProtoUDP:
-		return "UDP"
-	case packet.ProtoICMP:
-		return "ICMP"
-	case packet.ProtoICMPv6:
-		return "IPv6-ICMP"
-	case packet.ProtoSCTP:
-		return "SCTP"
-	case packet.ProtoGRE:
-		return "GRE"
-	}
-	if p.IPVersion == 0 {
-		return ""
-	}
-	return strconv.Itoa(int(p.Proto))
 }
 
 // fillRoles sets the roles of an alert's endpoints and its outcome, from the rule and the flow.

@@ -8,6 +8,7 @@ import (
 	"fengsui/analyze/signature/number"
 	"fengsui/analyze/signature/pcre"
 	"fengsui/analyze/signature/rule"
+	"fengsui/internal/strutil"
 )
 
 // contentBytesMax bounds one content. Real-world rules stay below 600.
@@ -178,20 +179,9 @@ func optNoCase(b *builder, _ rule.Option) error {
 	}
 	if !c.NoCase {
 		c.NoCase = true
-		c.Pattern = toLowerASCII(c.Pattern)
+		c.Pattern = strutil.AppendLower(nil, c.Pattern)
 	}
 	return nil
-}
-
-func toLowerASCII(p []byte) []byte {
-	out := make([]byte, len(p))
-	for i, ch := range p {
-		if ch >= 'A' && ch <= 'Z' {
-			ch |= 0x20
-		}
-		out[i] = ch
-	}
-	return out
 }
 
 func optDepth(b *builder, o rule.Option) error {

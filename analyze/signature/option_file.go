@@ -14,6 +14,7 @@ import (
 	"fengsui/analyze/signature/rule"
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
+	"fengsui/internal/strutil"
 )
 
 func fileKeywords() map[string]keyword {
@@ -45,7 +46,7 @@ func optFileText(bufferName, prefix string, atEnd bool) func(*builder, rule.Opti
 		// Plain makes a constant operand, as opposed to a variable. Zero leaves the position of the match unrestricted.
 		zero := inspect.Plain(0)
 		c := &inspect.Content{
-			Pattern:  toLowerASCII([]byte(prefix + text)),
+			Pattern:  strutil.AppendLower(nil, []byte(prefix+text)),
 			NoCase:   true,
 			Negated:  negated,
 			EndsWith: atEnd,

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/specimen/dissect"
 	"fengsui/capture/yamltext"
+	"fengsui/internal/strutil"
 )
 
 //go:embed traits.yaml
@@ -182,10 +183,7 @@ func normalizeScript(text []byte) []byte {
 			}
 		}
 		afterQuote = false
-		if c >= 'A' && c <= 'Z' {
-			c += 'a' - 'A'
-		}
-		out = append(out, c)
+		out = append(out, strutil.Lower(c))
 	}
 	return out
 }

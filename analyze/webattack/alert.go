@@ -26,15 +26,9 @@ var secretWords = []string{
 
 // isSecretName reports whether a parameter or header name suggests a password or another secret.
 func isSecretName(name string) bool {
-	var low [64]byte
-	n := copy(low[:], name)
-	for i, c := range low[:n] {
-		// Convert ASCII upper case to lower case.
-		if 'A' <= c && c <= 'Z' {
-			low[i] = c + ('a' - 'A')
-		}
-	}
-	return strutil.ContainsAny(unsafeString(low[:n]), secretWords...)
+	var buffer [64]byte
+	lower := strutil.AppendLower(buffer[:0], name[:min(len(name), len(buffer))])
+	return strutil.ContainsAny(unsafeString(lower), secretWords...)
 }
 
 // excerpt returns the text of an attack from offset start. It omits the text before start, which is the user's own

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/webattack/syntax"
+	"fengsui/internal/strutil"
 )
 
 // scanBody scans a request body for attacks. It goes by both the content and the declared type, because not all
@@ -14,10 +15,10 @@ import (
 func (s *scanner) scanBody(body, contentType string) {
 	s.part = partBody
 	s.name = ""
-	if hasPrefixFold(contentType, "multipart/") && s.scanMultipart(body) {
+	if strutil.HasPrefixFold(contentType, "multipart/") && s.scanMultipart(body) {
 		return
 	}
-	isForm := hasPrefixFold(contentType, "application/x-www-form-urlencoded")
+	isForm := strutil.HasPrefixFold(contentType, "application/x-www-form-urlencoded")
 	switch {
 	// These encodings would look binary, but scanValue decodes them and scans the result.
 	case isUTF16(body) || strings.HasPrefix(body, gzipMagic):
@@ -67,7 +68,7 @@ func (s *scanner) scanDocument(text string) bool {
 	case '{', '[':
 		return s.scanContainer(layerJSON, text, (*scanner).scanJSON)
 	case '<':
-		return (strings.HasPrefix(text, "<?xml") || hasPrefixFold(text, "<soap")) &&
+		return (strings.HasPrefix(text, "<?xml") || strutil.HasPrefixFold(text, "<soap")) &&
 			s.scanContainer(layerXML, text, (*scanner).scanXML)
 	}
 	return false
@@ -400,7 +401,7 @@ func parseDisposition(line, name, fileName string) (string, string) {
 		switch {
 		case strings.EqualFold(key, "name"):
 			name = value
-		case hasPrefixFold(key, "filename"):
+		case strutil.HasPrefixFold(key, "filename"):
 			fileName = value
 		}
 	}
@@ -433,7 +434,7 @@ func (s *scanner) scanFile(name, content string) {
 		s.scanBinary(content)
 	case strings.HasPrefix(start, "<?xml"),
 		strings.HasPrefix(start, "<svg"),
-		strings.HasPrefix(start, "<!DOCTYPE") && !hasPrefixFold(start, "<!DOCTYPE html"):
+		strings.HasPrefix(start, "<!DOCTYPE") && !strutil.HasPrefixFold(start, "<!DOCTYPE html"):
 		s.check(start, syntax.Markup, syntax.MarksOf(start),
 			s.detector.enabled&(syntax.XXE.Set()|syntax.XSS.Set()|syntax.Deserialization.Set()))
 		s.checkEncodedSQL(start)

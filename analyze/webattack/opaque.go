@@ -63,7 +63,7 @@ func (o *opaqueFinder) findInRequest(body, contentType string) opaqueData {
 	if strutil.ContainsAny(sample, stateFields...) {
 		return opaqueData{}
 	}
-	if hasPrefixFold(contentType, "multipart/") {
+	if strutil.HasPrefixFold(contentType, "multipart/") {
 		// The part's own type is not examined. It is assumed to be an image type, so that an image in a part counts as
 		// an ordinary upload.
 		body = largestPart(sample)
@@ -150,7 +150,7 @@ func findInImage(body, contentType string) opaqueData {
 		return opaqueData{form: opaqueInImage, data: run, tagged: hasTags(run)}
 	}
 	// A real image would not be declared as text or as a form.
-	if hasPrefixFold(contentType, "text/") || hasPrefixFold(contentType, formType) {
+	if strutil.HasPrefixFold(contentType, "text/") || strutil.HasPrefixFold(contentType, formType) {
 		return opaqueData{form: opaqueBinary, data: sample}
 	}
 	return opaqueData{}

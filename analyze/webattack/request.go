@@ -8,6 +8,7 @@ import (
 	"fengsui/analyze/webattack/syntax"
 	"fengsui/capture/flow"
 	"fengsui/capture/proto/http"
+	"fengsui/internal/strutil"
 )
 
 var (
@@ -60,7 +61,7 @@ func (s *scanner) scanRequest(t *http.Transaction) []finding {
 			// A PUT request uploads its body as a file, whose name is the path.
 			s.scanUpload(strings.TrimRight(unsafeString(path), "/"), body)
 		}
-		if r.Body.Truncated && hasPrefixFold(unsafeString(contentType), "multipart/") {
+		if r.Body.Truncated && strutil.HasPrefixFold(unsafeString(contentType), "multipart/") {
 			for _, f := range t.Files(flow.ToServer) { // includes files beyond the retained part of the body
 				s.scanFile(unsafeString(f.Name), unsafeString(f.Data))
 			}
@@ -93,10 +94,6 @@ func (s *scanner) scanHeaderName(name, value string) {
 	s.inSecret = isSecretName(name)
 	s.scanValue(name + ":" + value)
 	s.inSecret = false
-}
-
-func hasPrefixFold(s, prefix string) bool {
-	return len(s) >= len(prefix) && strings.EqualFold(s[:len(prefix)], prefix)
 }
 
 // scanTarget scans the undecoded target of a request line.

@@ -170,7 +170,7 @@ func isScriptPath(p string) bool {
 
 // namesProtocol reports whether a content type is that of a particular protocol, such as gRPC, OCSP, IPP or git.
 func namesProtocol(contentType string) bool {
-	return contentType != "" && !slices.ContainsFunc(genericTypes, func(t string) bool { return hasPrefixFold(contentType, t) })
+	return contentType != "" && !slices.ContainsFunc(genericTypes, func(t string) bool { return strutil.HasPrefixFold(contentType, t) })
 }
 
 // pathSigns returns the signs in the path of a request.
@@ -214,12 +214,12 @@ func contentSigns(t *http.Transaction, request, response opaqueForm) (signs sign
 	requestBody := unsafeString(t.Request.Body.Data)
 
 	_, isForm := cutFieldName(requestBody)
-	posesAsForm := hasPrefixFold(requestType, formType) && !isForm
-	posesAsPage := hasPrefixFold(requestType, "text/html")
+	posesAsForm := strutil.HasPrefixFold(requestType, formType) && !isForm
+	posesAsPage := strutil.HasPrefixFold(requestType, "text/html")
 	signs.addIf(requestBody != "" && (posesAsForm || posesAsPage), signRequestMislabelled)
 	// A script that only prints its result leaves the server's default type. If the opaque data is only embedded in a
 	// page, that type is correct.
-	hasDefaultType := responseType == "" || hasPrefixFold(responseType, "text/html")
+	hasDefaultType := responseType == "" || strutil.HasPrefixFold(responseType, "text/html")
 	signs.addIf(hasDefaultType && response != opaqueEmbedded, signResponseMislabelled)
 
 	isJSONCall := strings.Contains(requestType, "json") && strings.Contains(responseType, "json")

@@ -146,7 +146,7 @@ func beginsEncoded(body string) bool {
 func (in *inspector) findOpaqueHeaders(r *http.Request) (longest opaqueData, hash uint64) {
 	for _, h := range r.Headers {
 		name := unsafeString(h.Name)
-		if hasPrefixFold(name, "if-") || hasPrefixFold(name, "authorization") || hasPrefixFold(name, "user-agent") {
+		if strutil.HasPrefixFold(name, "if-") || strutil.HasPrefixFold(name, "authorization") || strutil.HasPrefixFold(name, "user-agent") {
 			continue
 		}
 		for value := range strings.SplitSeq(unsafeString(h.Value), ";") {
@@ -172,7 +172,7 @@ func (t *shellTracker) comesFromPage(f *flow.Flow, r *http.Request) bool {
 	_, referrer, _ := strings.Cut(headerValue(&r.Message, "referer"), "://")
 	referrer, _, _ = strings.Cut(referrer, "?")
 	slash := strings.IndexByte(referrer, '/')
-	if slash < 0 || !hasPrefixFold(referrer, unsafeString(r.Host)) {
+	if slash < 0 || !strutil.HasPrefixFold(referrer, unsafeString(r.Host)) {
 		return false
 	}
 	page, target := referrer[slash:], requestPath(r)

@@ -123,7 +123,7 @@ func (l *Logger) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chun
 // early. It ignores frames, which are pieces of protocol data that are passed as transactions only so that rules can
 // match them.
 func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	if _, frame := tx.(*proto.Frame); frame || !isFinished(tx) {
+	if _, frame := tx.(*proto.Frame); frame || !proto.IsFinished(tx) {
 		return
 	}
 	if len(l.writtenEarly) > 0 {
@@ -163,22 +163,6 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 			l.queuedTxs = append(l.queuedTxs, completedTx{tx: tx, dir: dir})
 		}
 	}
-}
-
-// isFinished reports whether both directions are complete and inspected. The pipeline then releases the transaction
-// after the current packet.
-func isFinished(tx proto.Transaction) bool {
-	base := tx.Base()
-	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		// A one-sided transaction has data in a single direction, base.Only.
-		if base.OneSide && dir != base.Only {
-			continue
-		}
-		if !tx.Complete(dir) || base.Changed(dir) {
-			return false
-		}
-	}
-	return true
 }
 
 // Packet implements pipeline.Inspector. It writes the packet's alerts, then the transactions that the packet completed.

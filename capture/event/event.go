@@ -6,7 +6,8 @@ import (
 	"net"
 	"net/netip"
 	"time"
-	"unicode/utf8"
+
+	"fengsui/internal/strutil"
 )
 
 // Kinds of events that capture itself produces. The kind of a transaction is the name of its protocol.
@@ -161,12 +162,7 @@ func (e *Event) Bytes(name Name, v []byte) {
 // addText adds a text value, even an empty one.
 func addText[T string | []byte](e *Event, name Name, position listPosition, v T) {
 	if len(v) > TextMax {
-		// Truncate at the start of a UTF-8 character, if there is one within the last few bytes.
-		end := TextMax
-		for end > TextMax-utf8.UTFMax && !utf8.RuneStart(v[end]) {
-			end--
-		}
-		v = v[:end]
+		v = strutil.Truncate(v, TextMax)
 		e.setFlagOnce(EventTruncated)
 	}
 	e.addField(name, TypeText, position, uint16(len(v)), uint64(len(e.text)))

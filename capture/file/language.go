@@ -1,6 +1,10 @@
 package file
 
-import "bytes"
+import (
+	"bytes"
+
+	"fengsui/internal/strutil"
+)
 
 // textLanguage is the language or markup of a text. Its Type holds the MIME type and the description, in the wording of
 // file(1).
@@ -18,7 +22,7 @@ func detectLanguage(b []byte) textLanguage {
 		if t, ok := parseShebang(b); ok {
 			return t
 		}
-	case hasPrefixFold(trimmed, "<?xml"):
+	case strutil.HasPrefixFold(trimmed, "<?xml"):
 		if bytes.Contains(lowercasePrefix(trimmed, 1024), []byte("<svg")) {
 			return textLanguage{Type: Type{"image/svg+xml", "SVG Scalable Vector Graphics image"}, omitEncoding: true}
 		}
@@ -30,22 +34,22 @@ func detectLanguage(b []byte) textLanguage {
 			version = printable(trimmed[start:end])
 		}
 		return textLanguage{Type: Type{"text/xml", "XML " + version + " document"}}
-	case hasPrefixFold(trimmed, "<svg"):
+	case strutil.HasPrefixFold(trimmed, "<svg"):
 		return textLanguage{Type: Type{"image/svg+xml", "SVG Scalable Vector Graphics image"}, omitEncoding: true}
 	case hasPrefix(trimmed, "<?php"), hasPrefix(trimmed, "<?\n"), hasPrefix(trimmed, "<?="):
 		return textLanguage{Type: Type{"text/x-php", "PHP script"}}
-	case hasPrefix(trimmed, "<%@ "), hasPrefixFold(trimmed, "<%@"):
+	case hasPrefix(trimmed, "<%@ "), strutil.HasPrefixFold(trimmed, "<%@"):
 		return textLanguage{Type: Type{"text/plain", "ASP or JSP page"}}
 	case isHTML(trimmed):
 		return textLanguage{Type: Type{"text/html", "HTML document"}}
 	case isJSON(trimmed):
 		return textLanguage{Type: Type{"application/json", "JSON text data"}, omitEncoding: true}
-	case hasPrefixFold(trimmed, "@echo off"), hasPrefixFold(trimmed, "@echo "), hasPrefixFold(trimmed, "rem "),
-		hasPrefixFold(trimmed, "@rem "), hasPrefixFold(trimmed, "setlocal"):
+	case strutil.HasPrefixFold(trimmed, "@echo off"), strutil.HasPrefixFold(trimmed, "@echo "), strutil.HasPrefixFold(trimmed, "rem "),
+		strutil.HasPrefixFold(trimmed, "@rem "), strutil.HasPrefixFold(trimmed, "setlocal"):
 		return textLanguage{Type: Type{"text/x-msdos-batch", "DOS batch file"}}
 	case hasPrefix(trimmed, "[InternetShortcut]"):
 		return textLanguage{Type: Type{"application/x-mswinurl", "MS Windows 95 Internet shortcut text"}}
-	case hasPrefixFold(trimmed, "[autorun]"):
+	case strutil.HasPrefixFold(trimmed, "[autorun]"):
 		return textLanguage{Type: Type{"application/x-setupscript", "Microsoft Windows Autorun file"}}
 	case hasPrefix(trimmed, "Windows Registry Editor Version 5.00"), hasPrefix(trimmed, "REGEDIT4"):
 		return textLanguage{Type: Type{"text/x-ms-regedit", "Windows Registry text"}}
@@ -105,7 +109,7 @@ func isHTML(b []byte) bool {
 		"<!doctype html", "<html", "<head", "<title", "<body", "<script", "<iframe",
 		"<table", "<h1", "<style", "<div", "<meta", "<br>", "<a href",
 	} {
-		if hasPrefixFold(b, s) {
+		if strutil.HasPrefixFold(b, s) {
 			return true
 		}
 	}
@@ -158,7 +162,7 @@ func isMail(b []byte) bool {
 		"Return-Path:", "Received:", "Delivered-To:", "Message-ID:",
 		"From:", "To: ", "Relay-Version:", "Date: ", "Subject: ",
 	} {
-		if hasPrefixFold(b, lowercaseString(s)) {
+		if strutil.HasPrefixFold(b, lowercaseString(s)) {
 			return bytes.Contains(b, []byte("\n"))
 		}
 	}

@@ -1,9 +1,5 @@
 package file
 
-import (
-	"bytes"
-)
-
 // Type is a file's format, identified from its content.
 type Type struct {
 	MIME string // "application/pdf"
@@ -132,11 +128,6 @@ var magicSignatures = []magicSignature{
 }
 
 func hasPrefix(b []byte, s string) bool { return len(b) >= len(s) && string(b[:len(s)]) == s }
-
-// hasPrefixFold reports whether b begins with s, ignoring case. s is lower case.
-func hasPrefixFold(b []byte, s string) bool {
-	return len(b) >= len(s) && bytes.EqualFold(b[:len(s)], []byte(s))
-}
 
 // window reads integers at byte offsets. Bytes out of range read as zero.
 type window []byte

@@ -11,6 +11,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/internal/strutil"
 )
 
 // valueKind is the type that a value is parsed as.
@@ -463,12 +464,7 @@ var transforms = map[string]transform{
 
 func toLower(ps *parseState, v []byte) []byte {
 	start := len(ps.scratch)
-	for _, c := range v {
-		if c >= 'A' && c <= 'Z' {
-			c += 'a' - 'A'
-		}
-		ps.scratch = append(ps.scratch, c)
-	}
+	ps.scratch = strutil.AppendLower(ps.scratch, v)
 	return ps.scratch[start:]
 }
 

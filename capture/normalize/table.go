@@ -1,6 +1,10 @@
 package normalize
 
-import "strings"
+import (
+	"strings"
+
+	"fengsui/internal/strutil"
+)
 
 // caseSensitiveMap and caseFoldMap normalize bytes for key comparison. Both treat a space as "_". caseFoldMap also
 // treats "-" as "_" and ignores ASCII case. Both are read-only.
@@ -11,12 +15,9 @@ var caseSensitiveMap, caseFoldMap = func() (sensitive, folded [256]byte) {
 			c = '_'
 		}
 		sensitive[i] = c
-		folded[i] = c
+		folded[i] = strutil.Lower(c)
 		if c == '-' {
 			folded[i] = '_'
-		}
-		if c >= 'A' && c <= 'Z' {
-			folded[i] = c + 'a' - 'A'
 		}
 	}
 	return sensitive, folded
@@ -120,12 +121,12 @@ type wildcard struct {
 // matches reports whether value has the pattern's parts in their order, without overlap.
 func (w *wildcard) matches(value []byte) bool {
 	prefixEnd, suffixStart := len(w.prefix), len(value)-len(w.suffix)
-	if suffixStart < prefixEnd || !equalFold(value[:prefixEnd], w.prefix) || !equalFold(value[suffixStart:], w.suffix) {
+	if suffixStart < prefixEnd || !strutil.EqualFold(value[:prefixEnd], w.prefix) || !strutil.EqualFold(value[suffixStart:], w.suffix) {
 		return false
 	}
 	rest := value[prefixEnd:suffixStart]
 	for _, infix := range w.infixes {
-		at := indexFold(rest, infix)
+		at := strutil.IndexFold(rest, infix)
 		if at < 0 {
 			return false
 		}
@@ -177,30 +178,7 @@ func (m *valueMatcher) match(value []byte) int {
 	return m.fallback
 }
 
-// equalFold reports whether a equals lower, ignoring the ASCII case of a. Both must have the same length.
-func equalFold(a []byte, lower string) bool {
-	for i, c := range a {
-		if c >= 'A' && c <= 'Z' {
-			c += 'a' - 'A'
-		}
-		if c != lower[i] {
-			return false
-		}
-	}
-	return true
-}
-
-func containsFold(text []byte, lower string) bool { return indexFold(text, lower) >= 0 }
-
-// indexFold returns the offset of lower in text, ignoring the ASCII case of text, or -1.
-func indexFold(text []byte, lower string) int {
-	for i := 0; i+len(lower) <= len(text); i++ {
-		if equalFold(text[i:i+len(lower)], lower) {
-			return i
-		}
-	}
-	return -1
-}
+func containsFold(text []byte, lower string) bool { return strutil.IndexFold(text, lower) >= 0 }
 
 // table is a lookup table that maps values to strings.
 type table struct {

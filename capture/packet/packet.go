@@ -2,6 +2,7 @@ package packet
 
 import (
 	"net/netip"
+	"strconv"
 	"time"
 )
 
@@ -219,3 +220,25 @@ func (p *Packet) DroppedByHosts() bool { return p.Dubious || p.IPChecksum() == C
 
 // IsICMP reports whether p is an ICMP packet of either version.
 func (p *Packet) IsICMP() bool { return p.Kind == KindICMP || p.Kind == KindICMPv6 }
+
+// ProtoName returns the name that alerts give the transport protocol.
+func (p *Packet) ProtoName() string {
+	switch p.Proto {
+	case ProtoTCP:
+		return "TCP"
+	case ProtoUDP:
+		return "UDP"
+	case ProtoICMP:
+		return "ICMP"
+	case ProtoICMPv6:
+		return "IPv6-ICMP"
+	case ProtoSCTP:
+		return "SCTP"
+	case ProtoGRE:
+		return "GRE"
+	}
+	if p.IPVersion == 0 {
+		return ""
+	}
+	return strconv.Itoa(int(p.Proto))
+}

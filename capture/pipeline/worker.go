@@ -325,7 +325,7 @@ func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, fs *flowState) {
 	fs.txAdvanced = false
 	kept := fs.live.List[:0]
 	for _, tx := range fs.live.List {
-		if pi.isFinished(tx) {
+		if proto.IsFinished(tx) {
 			pi.finishTx(f, tx)
 			continue
 		}
@@ -336,21 +336,6 @@ func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, fs *flowState) {
 	}
 	clear(fs.live.List[len(kept):])
 	fs.live.List = kept
-}
-
-// isFinished reports whether both sides of tx are complete and inspected.
-func (pi *Pipeline) isFinished(tx proto.Transaction) bool {
-	base := tx.Base()
-	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		// A one-sided transaction exists only in the direction Only.
-		if base.OneSide && dir != base.Only {
-			continue
-		}
-		if !tx.Complete(dir) || base.Changed(dir) {
-			return false
-		}
-	}
-	return true
 }
 
 func (pi *Pipeline) finishTx(f *flow.Flow, tx proto.Transaction) {

@@ -66,6 +66,15 @@ func (s *State) Touch(dir flow.Direction) {
 	}
 }
 
+// TouchBoth is [State.Touch] for both sides.
+func (s *State) TouchBoth() {
+	s.Touch(flow.ToServer)
+	s.Touch(flow.ToClient)
+}
+
+// SetOneSide says that the transaction has only the direction dir.
+func (s *State) SetOneSide(dir flow.Direction) { s.OneSide, s.Only = true, dir }
+
 // TakeChange reports whether a side has advanced since the last call. The pipeline calls it before the inspectors.
 func (s *State) TakeChange(dir flow.Direction) bool {
 	if s.changes[dir] == s.seen[dir] {
@@ -116,3 +125,18 @@ func (s *State) Changed(dir flow.Direction) bool { return s.changes[dir] != s.se
 
 // Pending reports whether either side has advanced and has not been inspected yet.
 func (s *State) Pending() bool { return s.Changed(flow.ToServer) || s.Changed(flow.ToClient) }
+
+// IsFinished reports whether both directions are complete and inspected. The pipeline then releases the transaction
+// after the current packet.
+func IsFinished(tx Transaction) bool {
+	base := tx.Base()
+	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
+		if base.OneSide && dir != base.Only {
+			continue
+		}
+		if !tx.Complete(dir) || base.Changed(dir) {
+			return false
+		}
+	}
+	return true
+}

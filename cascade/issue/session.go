@@ -232,10 +232,7 @@ func (s *session) queueResult(d *wire.Document, err error) error {
 		return wire.Refuse(wire.CodeBusy, "the parent sends documents and does not take the results")
 	}
 	s.results = append(s.results, result)
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
+	task.Signal(s.wake)
 	return nil
 }
 

@@ -276,12 +276,7 @@ func (a *ackBatcher) add(stream journal.Stream, delivered journal.Ends, before, 
 	}
 }
 
-func (a *ackBatcher) signal() {
-	select {
-	case a.wake <- struct{}{}:
-	default:
-	}
-}
+func (a *ackBatcher) signal() { task.Signal(a.wake) }
 
 // run proposes the collected acknowledgements at most every AckEvery, or sooner once AckRecords is reached, and once
 // more when ctx ends.

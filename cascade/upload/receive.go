@@ -8,6 +8,7 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
+	"fengsui/federation/task"
 )
 
 // receive handles the parent's replies until the connection ends, and then cancels the session.
@@ -35,11 +36,7 @@ func (s *session) receive() {
 			s.mu.Unlock()
 			return
 		}
-		select {
-		// Wake the sending side, unless a signal is already pending.
-		case s.wake <- struct{}{}:
-		default:
-		}
+		task.Signal(s.wake)
 	}
 }
 

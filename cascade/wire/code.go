@@ -3,6 +3,8 @@ package wire
 import (
 	"errors"
 	"fmt"
+
+	"fengsui/internal/strutil"
 )
 
 // Short names of the generated constants.
@@ -100,17 +102,7 @@ func (s *Status) Err() error {
 	return &Error{Code: s.GetCode(), Text: s.GetText()}
 }
 
-// truncateText shortens s to at most TextBytesMax bytes without splitting a character.
-func truncateText(s string) string {
-	if len(s) <= TextBytesMax {
-		return s
-	}
-	cut := TextBytesMax
-	for cut > 0 && s[cut]&0xC0 == 0x80 {
-		cut--
-	}
-	return s[:cut]
-}
+func truncateText(s string) string { return strutil.Truncate(s, TextBytesMax) }
 
 // Clip turns arbitrary bytes into text that is safe to display and at most TextBytesMax long.
 func Clip(s string) string { return truncateText(sanitize(s)) }

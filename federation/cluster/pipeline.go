@@ -4,6 +4,8 @@ import (
 	"sync"
 
 	"github.com/hashicorp/raft"
+
+	"fengsui/federation/task"
 )
 
 // failFastTransport is raft's transport with pipelines that close at the first failed response.
@@ -75,10 +77,7 @@ func (p *pipeline) relayResponses() {
 			succeeded = answer.Response().Success
 			if succeeded {
 				if advanced := p.progress.recordAck(answer.Request()); advanced {
-					select {
-					case p.stored <- struct{}{}:
-					default:
-					}
+					task.Signal(p.stored)
 				}
 			}
 			select {

@@ -3,9 +3,9 @@ package fsm
 import (
 	"encoding/binary"
 	"fmt"
-	"unicode/utf8"
 
 	"fengsui/federation/ledger"
+	"fengsui/internal/strutil"
 )
 
 // A result is the response of a table, one part of the replicated state, to a command.
@@ -42,25 +42,13 @@ func AppendResults(b []byte, results []ledger.Result) ([]byte, error) {
 			continue
 		}
 		ref := ledger.RefusalOf(r.Err)
-		text := truncateText(ref.Text)
+		text := strutil.Truncate(ref.Text, refusalTextBytesMax)
 		b = append(b, resultRefusal)
 		b = binary.BigEndian.AppendUint32(b, ref.Code)
 		b = binary.BigEndian.AppendUint16(b, uint16(len(text)))
 		b = append(b, text...)
 	}
 	return b, nil
-}
-
-// truncateText shortens s to the wire limit without splitting a character.
-func truncateText(s string) string {
-	if len(s) <= refusalTextBytesMax {
-		return s
-	}
-	n := refusalTextBytesMax
-	for n > 0 && !utf8.RuneStart(s[n]) {
-		n--
-	}
-	return s[:n]
 }
 
 // DecodeResults decodes the output of AppendResults; b must hold nothing else. Values are copied. Errors wrap

@@ -15,6 +15,7 @@ import (
 
 	"github.com/quic-go/quic-go"
 
+	"fengsui/federation/task"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/channel"
 	"fengsui/gmcrypto/identity"
@@ -401,10 +402,7 @@ func (c *conn) handleControlMessage(kind byte, body []byte) error {
 		c.mu.Unlock()
 		c.advanceRetirement()
 	case messagePromote:
-		select {
-		case c.promote <- struct{}{}:
-		default:
-		}
+		task.Signal(c.promote)
 		c.transport.registry.promoteSpare(c)
 	}
 	return nil

@@ -37,7 +37,7 @@ func (t *Transport) GossipTransport() *GossipTransport {
 		streams: make(chan net.Conn),
 		closed:  make(chan struct{}),
 	}
-	t.Handle(KindGossip, g.serve)
+	t.Handle(KindGossip, handOverTo(g.streams, g.closed))
 	t.HandleDatagram(KindGossip, g.handlePacket)
 	return g
 }
@@ -49,21 +49,6 @@ func (g *GossipTransport) handlePacket(_ identity.Peer, from string, p []byte) {
 	case g.packets <- pkt:
 	default:
 		g.t.stats.datagramsDropped.Add(1)
-	}
-}
-
-// serve hands a stream to memberlist and keeps it open until memberlist closes it.
-func (g *GossipTransport) serve(ctx context.Context, s *Stream) {
-	select {
-	case g.streams <- s:
-	case <-ctx.Done():
-		return
-	case <-g.closed:
-		return
-	}
-	select {
-	case <-s.Done():
-	case <-ctx.Done():
 	}
 }
 

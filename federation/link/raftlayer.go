@@ -18,7 +18,7 @@ import (
 type RaftLayer struct {
 	t       *Transport
 	site    identity.Site
-	streams chan *Stream
+	streams chan net.Conn
 	closed  chan struct{}
 	once    sync.Once
 }
@@ -29,8 +29,8 @@ var _ raft.StreamLayer = (*RaftLayer)(nil)
 // at that address must be the named node of this site. Closing the layer unregisters the kind, so that a new layer can
 // be created.
 func (t *Transport) RaftLayer() *RaftLayer {
-	l := &RaftLayer{t: t, site: t.site(), streams: make(chan *Stream), closed: make(chan struct{})}
-	t.Handle(KindRaft, l.serve)
+	l := &RaftLayer{t: t, site: t.site(), streams: make(chan net.Conn), closed: make(chan struct{})}
+	t.Handle(KindRaft, handOverTo(l.streams, l.closed))
 	return l
 }
 
@@ -42,18 +42,20 @@ func (t *Transport) site() identity.Site {
 	return ""
 }
 
-// serve hands a stream to Accept and keeps it open until Raft closes it.
-func (l *RaftLayer) serve(ctx context.Context, s *Stream) {
-	select {
-	case l.streams <- s:
-	case <-ctx.Done():
-		return
-	case <-l.closed:
-		return
-	}
-	select {
-	case <-s.Done():
-	case <-ctx.Done():
+// handOverTo returns a handler that sends each stream to a channel, and keeps it open until its receiver closes it.
+func handOverTo(streams chan<- net.Conn, closed <-chan struct{}) func(context.Context, *Stream) {
+	return func(ctx context.Context, s *Stream) {
+		select {
+		case streams <- s:
+		case <-ctx.Done():
+			return
+		case <-closed:
+			return
+		}
+		select {
+		case <-s.Done():
+		case <-ctx.Done():
+		}
 	}
 }
 

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"fengsui/federation/task"
 )
 
 // tunnelPreamble begins each direction of a tunnel. It is followed by QUIC packets, each after its length in two bytes.
@@ -74,12 +76,7 @@ func (u *tunnel) enqueue(packet []byte) {
 	u.wakeWriter()
 }
 
-func (u *tunnel) wakeWriter() {
-	select {
-	case u.wake <- struct{}{}:
-	default:
-	}
-}
+func (u *tunnel) wakeWriter() { task.Signal(u.wake) }
 
 // finish closes the tunnel gracefully, so that the peer still learns why its QUIC connection was closed.
 func (u *tunnel) finish() {

@@ -12,6 +12,7 @@
 package task
 
 import (
+	"context"
 	"fmt"
 	"runtime/debug"
 	"sync"
@@ -51,6 +52,46 @@ type Group struct {
 	wg    sync.WaitGroup
 	mu    sync.Mutex
 	first *Panic
+}
+
+// WithContext returns a Group, and a context that ends when the group is stopped. The caller must Close the group.
+func WithContext(ctx context.Context) (context.Context, *Group) {
+	ctx, cancel := context.WithCancel(ctx)
+	return ctx, &Group{Stop: cancel}
+}
+
+// Close stops a group that has a Stop function, and waits for it.
+func (g *Group) Close() {
+	g.Stop()
+	g.Wait()
+}
+
+// Alongside runs main, and each of the others in a goroutine that is stopped and awaited when main returns.
+func Alongside(ctx context.Context, main func(context.Context) error, others ...func(context.Context)) error {
+	ctx, group := WithContext(ctx)
+	defer group.Close()
+	for _, run := range others {
+		group.Go(func() { run(ctx) })
+	}
+	return main(ctx)
+}
+
+// Each runs f for all items concurrently, and waits for them. A panic in one ends the context of the others.
+func Each[T any](ctx context.Context, items []T, f func(context.Context, T)) {
+	ctx, group := WithContext(ctx)
+	defer group.Stop()
+	for _, item := range items {
+		group.Go(func() { f(ctx, item) })
+	}
+	group.Wait()
+}
+
+// Signal wakes the receiver of a channel that has room for one value, unless a signal is already pending.
+func Signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
 }
 
 // Go runs f in a goroutine of the group.

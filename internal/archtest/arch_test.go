@@ -38,6 +38,7 @@ var rooms = []room{
 	{"internal/chinatime", nil, "every level reads and writes times in China's zone"},
 	{"internal/bilingual", nil, "every level has texts in Chinese and English"},
 	{"internal/strutil", nil, "every level searches and decodes text"},
+	{"internal/timeutil", nil, "every level compares and stores times"},
 	{"internal/netrange", nil, "every level handles networks"},
 	{"internal/archtest", nil, "it reads the source as text"},
 	{"internal/doctest", nil, "it reads the manual as text"},
@@ -94,7 +95,7 @@ var rooms = []room{
 }
 
 // leaves import nothing of the project, and every package may use them.
-var leaves = []string{"internal/bilingual", "internal/chinatime", "internal/netrange", "internal/strutil"}
+var leaves = []string{"internal/bilingual", "internal/chinatime", "internal/netrange", "internal/strutil", "internal/timeutil"}
 
 // fences say where a library may be imported; everywhere else it would leak into the design.
 var fences = []struct {

@@ -16,6 +16,14 @@ func TestLast(t *testing.T) {
 	}
 }
 
+func TestMappedAddressIsFormattedAsIPv4(t *testing.T) {
+	for text, want := range map[string]string{"::ffff:10.1.2.3": "10.1.2.3", "10.0.0.0/8": "10.0.0.0/8", "::1": "::1"} {
+		if got := Format(ParseUnmapped(text)); got != want {
+			t.Errorf("%q is formatted as %s, want %s", text, got, want)
+		}
+	}
+}
+
 func TestParse(t *testing.T) {
 	for text, want := range map[string]string{
 		"10.1.2.3": "10.1.2.3/32", "10.1.2.3/8": "10.1.2.3/8", "::1": "::1/128", "10.1.2": "invalid Prefix",

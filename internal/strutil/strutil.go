@@ -9,6 +9,9 @@ import (
 	"unicode/utf8"
 )
 
+// Text is a string or its bytes.
+type Text interface{ string | []byte }
+
 // ContainsAny reports whether s contains one of the parts.
 func ContainsAny(s string, parts ...string) bool {
 	for _, part := range parts {
@@ -30,7 +33,7 @@ func HasAnyPrefix(s string, prefixes ...string) bool {
 }
 
 // IsASCII reports whether s has only ASCII characters.
-func IsASCII[T string | []byte](s T) bool {
+func IsASCII[T Text](s T) bool {
 	for i := range len(s) {
 		if s[i] >= utf8.RuneSelf {
 			return false
@@ -57,6 +60,18 @@ func Shorten(s string, maxBytes int) string {
 		return s
 	}
 	return strings.ToValidUTF8(s[:maxBytes], "") + "…"
+}
+
+// Truncate cuts s to at most maxBytes. It splits no character, unless s is not valid UTF-8 there.
+func Truncate[T Text](s T, maxBytes int) T {
+	if len(s) <= maxBytes {
+		return s
+	}
+	end := maxBytes
+	for end > max(maxBytes-utf8.UTFMax+1, 0) && !utf8.RuneStart(s[end]) {
+		end--
+	}
+	return s[:end]
 }
 
 // DecodeUTF16LE converts little-endian UTF-16 to UTF-8. It ignores an odd last byte, and replaces lone surrogates.
@@ -95,4 +110,12 @@ func EditDistance(a, b string) int {
 		prevPrev, prev, row = prev, row, prevPrev
 	}
 	return prev[len(b)]
+}
+
+// ColumnName returns the spreadsheet name of a column: A for 0, and AA for 26.
+func ColumnName(i int) string {
+	if i < 0 {
+		return ""
+	}
+	return ColumnName(i/26-1) + string(rune('A'+i%26))
 }

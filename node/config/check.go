@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -108,10 +109,8 @@ func checkZoneMember(s string) string {
 // oneOf accepts exactly the listed words.
 func oneOf(words ...string) func(string) string {
 	return func(s string) string {
-		for _, w := range words {
-			if s == w {
-				return ""
-			}
+		if slices.Contains(words, s) {
+			return ""
 		}
 		return "is not one of " + strings.Join(words, ", ")
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 
 	"fengsui/capture/logs"
+	"fengsui/internal/netrange"
 )
 
 // Input is one configured source of logs.
@@ -31,10 +32,7 @@ type Input struct {
 func (in Input) AllowedNetworks() (networks []netip.Prefix) {
 	for _, text := range in.Allow {
 		// An invalid network contains no address, so a text that has escaped validation admits nobody.
-		network, _ := netip.ParsePrefix(text)
-		if addr, err := netip.ParseAddr(text); err == nil {
-			network = netip.PrefixFrom(addr, addr.BitLen())
-		}
+		network := netrange.Parse(text)
 		const mappedPrefixBits = 96 // of ::ffff:0:0/96, in which IPv6 embeds the addresses of IPv4
 		if network.Addr().Is4In6() && network.Bits() >= mappedPrefixBits {
 			network = netip.PrefixFrom(network.Addr().Unmap(), network.Bits()-mappedPrefixBits)

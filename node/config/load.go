@@ -15,6 +15,7 @@ import (
 	"fengsui/analyze/document/usertext"
 	"fengsui/capture/logs"
 	"fengsui/capture/yamltext"
+	"fengsui/internal/strutil"
 )
 
 // fileBytesMax bounds a configuration file. The output of `fengsui help config` must fit, plus the operator's zones and
@@ -196,10 +197,7 @@ func (r *reader) addSyntaxError(err *yamltext.Error) {
 // oneLine shortens a library's error message to one line of bounded length.
 func oneLine(s string) string {
 	s, _, _ = strings.Cut(s, "\n")
-	if len(s) > 160 {
-		s = strings.ToValidUTF8(s[:160], "") + "…"
-	}
-	return s
+	return strutil.Shorten(s, 160)
 }
 
 // readSection reads one mapping whose key paths all start with prefix.

@@ -110,6 +110,16 @@ func (h *Host) WaitApplied(ctx context.Context) {
 	}
 }
 
+// OtherNodes lists the other nodes of this site.
+func (h *Host) OtherNodes() (names []string) {
+	for _, s := range h.Cluster.Servers() {
+		if s.Node != h.Config.Node {
+			names = append(names, s.Node)
+		}
+	}
+	return names
+}
+
 // ActorName returns the acting user as "name@site/node". The name is that of the logged-in account, or "operator" for a
 // caller on the local socket.
 func (h *Host) ActorName(ctx context.Context) string {

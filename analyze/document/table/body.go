@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/strutil"
 )
 
 var (
@@ -39,7 +40,7 @@ type layout struct {
 func (sc *scanState) newLayout(headings []string) *layout {
 	named := slices.Clone(headings)
 	for i, heading := range named {
-		named[i] = cmp.Or(heading, "("+columnName(i)+")")
+		named[i] = cmp.Or(heading, "("+strutil.ColumnName(i)+")")
 	}
 	l := &layout{
 		raw:            named,
@@ -170,7 +171,7 @@ func (sc *scanState) addRow(sheet string, l *layout, r record, isCSV bool) error
 			row.Fault = cmp.Or(row.Fault, fmt.Sprintf(
 				"it has more cells than the %d headings: a cell with a separator in it needs quotes", len(l.raw)))
 		case i >= len(l.raw):
-			sc.addExample(sc.addColumn("("+columnName(i)+")", ""), cell)
+			sc.addExample(sc.addColumn("("+strutil.ColumnName(i)+")", ""), cell)
 		default:
 			// A column without a heading enters the summary only when it first has a value.
 			if l.summaryColumns[i] < 0 {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/strutil"
 )
 
 const headingBytesMax = 200
@@ -142,12 +143,12 @@ func (v *vocabulary) assignColumns(headings []string) (columns map[string]int, e
 		a, b := columns[field], ties[field]
 		if headings[a] == headings[b] {
 			err = fmt.Errorf("columns %s and %s are both headed %q: rename one, or put tables that stand side by side below each other",
-				columnName(a), columnName(b), headings[a])
+				strutil.ColumnName(a), strutil.ColumnName(b), headings[a])
 			continue
 		}
 		err = fmt.Errorf(
 			"columns %s (%q) and %s (%q) both stand for %s: rename one, or leave one out with --column HEADING=",
-			columnName(a), headings[a], columnName(b), headings[b], field)
+			strutil.ColumnName(a), headings[a], strutil.ColumnName(b), headings[b], field)
 	}
 	return columns, err
 }

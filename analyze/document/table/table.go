@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/strutil"
 )
 
 // Limits of Read, and of every workbook.
@@ -93,7 +94,7 @@ func Read(data []byte, o Options) (*Table, error) {
 	t.Summary, err = source.Scan(Scanner{Options: o}, func(r Row) error {
 		for i, cell := range r.Cells {
 			if len(cell) > CellBytesMax {
-				return fmt.Errorf("%w: %s, column %s has more than %d KiB", ErrTooLarge, r.Place(), columnName(i),
+				return fmt.Errorf("%w: %s, column %s has more than %d KiB", ErrTooLarge, r.Place(), strutil.ColumnName(i),
 					CellBytesMax>>10)
 			}
 			// The file is CSV, not a workbook. Undo the escaping that keeps exported cells from being run as formulas.
@@ -131,11 +132,3 @@ func Template(fields []Field, zh bool) [][]string {
 }
 
 func isNonEmpty(cell string) bool { return cell != "" }
-
-// columnName returns the spreadsheet name of a column: A for 0, and AA for 26.
-func columnName(i int) string {
-	if i < 0 {
-		return ""
-	}
-	return columnName(i/26-1) + string(rune('A'+i%26))
-}

@@ -1,9 +1,10 @@
 package rule
 
 import (
-	"net/netip"
 	"regexp"
 	"strings"
+
+	"fengsui/internal/netrange"
 )
 
 // comparisonsPerValueMax is the maximum number of comparisons that one value may turn into under the Sigma modifiers
@@ -122,13 +123,9 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 		// The expression sees the value in its original case. Only its own flag i makes it ignore case.
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Regex, Regex: re, Cased: true})}, nil
 	case m.groups&groupNetwork != 0:
-		p, err := netip.ParsePrefix(text)
-		if err != nil {
-			a, addrErr := netip.ParseAddr(text)
-			if addrErr != nil {
-				return nil, n.errorf("%q is no network", text)
-			}
-			p = netip.PrefixFrom(a, a.BitLen())
+		p := netrange.Parse(text)
+		if !p.IsValid() {
+			return nil, n.errorf("%q is no network", text)
 		}
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Network, Network: p.Masked()})}, nil
 	}

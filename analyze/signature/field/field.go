@@ -120,3 +120,11 @@ type Protocol struct {
 	EventNames  map[string]string // maps other spellings to the parser's name
 	EventPrefix string            // "" means the name of App
 }
+
+// findOneSided returns the view's transaction if it is a T, and has the view's direction as its only one.
+func findOneSided[T proto.Transaction](v *View) (none T) {
+	if t, ok := v.Tx.(T); ok && v.Dir == t.Base().Only {
+		return t
+	}
+	return none
+}

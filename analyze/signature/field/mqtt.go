@@ -9,15 +9,6 @@ import (
 	mqttproto "fengsui/capture/proto/mqtt"
 )
 
-// mqttTx returns the view's MQTT transaction. An MQTT transaction can be inspected in only one direction, t.Only, so
-// mqttTx returns nil for a view of the other direction.
-func mqttTx(v *View) *mqttproto.Transaction {
-	if t, ok := v.Tx.(*mqttproto.Transaction); ok && v.Dir == t.Only {
-		return t
-	}
-	return nil
-}
-
 // mqttBytes defines a buffer for one field of the transaction's first message of the given type. Need is how far the
 // transaction must be parsed before a keyword is evaluated: here, it only has to have begun.
 func mqttBytes(name string, msgType uint8, get func(msg *mqttproto.Message) []byte) Buffer {
@@ -272,3 +263,5 @@ func parseMQTTSessionPresent(value string) (func(v *View) bool, error) {
 		return msg != nil && msg.SessionPresent == want
 	}, nil
 }
+
+func mqttTx(v *View) *mqttproto.Transaction { return findOneSided[*mqttproto.Transaction](v) }

@@ -6,15 +6,6 @@ import (
 	tlsproto "fengsui/capture/proto/tls"
 )
 
-// quicTx returns the view's QUIC transaction, which is a single packet. It returns nil unless the view inspects the
-// direction in which that packet was sent (t.Only).
-func quicTx(v *View) *quicproto.Transaction {
-	if t, ok := v.Tx.(*quicproto.Transaction); ok && v.Dir == t.Only {
-		return t
-	}
-	return nil
-}
-
 // quicBytes defines a rule buffer with the given keyword names for a byte field of the packet. The buffer has a single
 // value, so only index 0 exists. Rules can inspect it in both directions, once the packet has been parsed (Done).
 func quicBytes(get func(t *quicproto.Transaction) []byte, names ...string) Buffer {
@@ -89,3 +80,5 @@ func quic() Protocol {
 		},
 	}
 }
+
+func quicTx(v *View) *quicproto.Transaction { return findOneSided[*quicproto.Transaction](v) }

@@ -8,15 +8,6 @@ import (
 	ws "fengsui/capture/proto/websocket"
 )
 
-// wsFrame returns the frame that v inspects, or nil if v is for the opposite direction. Each transaction is one frame,
-// and Only is the direction in which it was sent.
-func wsFrame(v *View) *ws.Transaction {
-	if t, ok := v.Tx.(*ws.Transaction); ok && v.Dir == t.Only {
-		return t
-	}
-	return nil
-}
-
 // webSocket returns the rule keywords of WebSocket. Each is evaluated once the frame is complete. Get returns the
 // keyword's value number i, and a frame has only one value for each keyword.
 func webSocket() Protocol {
@@ -90,3 +81,5 @@ func parseWebSocketFlags(value string) (func(v *View) bool, error) {
 		return t != nil && c.Match(uint64(t.Flags))
 	}, nil
 }
+
+func wsFrame(v *View) *ws.Transaction { return findOneSided[*ws.Transaction](v) }

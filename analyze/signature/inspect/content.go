@@ -1,6 +1,10 @@
 package inspect
 
-import "bytes"
+import (
+	"bytes"
+
+	"fengsui/internal/strutil"
+)
 
 // Content is one content keyword of a Suricata rule, with its modifiers. Each Number is a constant, or a variable that
 // an earlier keyword sets.
@@ -162,7 +166,7 @@ func (c *Content) find(data []byte) int {
 
 func (c *Content) equal(data []byte) bool {
 	if c.NoCase {
-		return equalFold(data, c.Pattern)
+		return strutil.EqualFold(data, c.Pattern)
 	}
 	return bytes.Equal(data, c.Pattern)
 }
@@ -187,40 +191,12 @@ func IndexFold(data, lower []byte) int {
 		} else if data[i]|0x20 != first {
 			continue
 		}
-		if equalFold(data[i:i+len(lower)], lower) {
+		if strutil.EqualFold(data[i:i+len(lower)], lower) {
 			return i
 		}
 	}
 	return -1
 }
 
-// EqualFold reports whether data equals lower, which must be in lower case, ignoring ASCII case.
-func EqualFold(data []byte, lower string) bool {
-	if len(data) != len(lower) {
-		return false
-	}
-	for i, c := range data {
-		if c >= 'A' && c <= 'Z' {
-			c |= 0x20
-		}
-		if c != lower[i] {
-			return false
-		}
-	}
-	return true
-}
-
-func equalFold(data, lower []byte) bool {
-	if len(data) != len(lower) {
-		return false
-	}
-	for i, c := range data {
-		if c >= 'A' && c <= 'Z' {
-			c |= 0x20
-		}
-		if c != lower[i] {
-			return false
-		}
-	}
-	return true
-}
+// EqualFold reports whether data equals lower, ignoring ASCII case.
+func EqualFold(data []byte, lower string) bool { return strutil.EqualFold(data, lower) }

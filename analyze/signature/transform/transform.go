@@ -27,7 +27,7 @@ var withoutArgument = map[string]Func{
 	"dotprefix":            dotPrefix,
 	"strip_whitespace":     stripWhitespace,
 	"compress_whitespace":  compressWhitespace,
-	"to_lowercase":         toLower,
+	"to_lowercase":         strutil.AppendLower[[]byte],
 	"to_uppercase":         toUpper,
 	"to_md5":               func(dst, in []byte) []byte { h := md5.Sum(in); return append(dst, h[:]...) },  //nolint:gosec // see import
 	"to_sha1":              func(dst, in []byte) []byte { h := sha1.Sum(in); return append(dst, h[:]...) }, //nolint:gosec // see import
@@ -103,16 +103,6 @@ func compressWhitespace(dst, in []byte) []byte {
 		if !isSpace(c) || i == 0 || !isSpace(in[i-1]) {
 			dst = append(dst, c)
 		}
-	}
-	return dst
-}
-
-func toLower(dst, in []byte) []byte {
-	for _, c := range in {
-		if c >= 'A' && c <= 'Z' {
-			c |= 0x20
-		}
-		dst = append(dst, c)
 	}
 	return dst
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -40,10 +41,8 @@ func notEmpty(s string) string {
 
 func oneOf(allowed ...string) func(string) string {
 	return func(s string) string {
-		for _, w := range allowed {
-			if s == w {
-				return ""
-			}
+		if slices.Contains(allowed, s) {
+			return ""
 		}
 		return "is not one of " + strings.Join(allowed, ", ")
 	}

@@ -201,9 +201,7 @@ func New(bool) proto.Parser { return Parser{} }
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
-	// Each message is a transaction of its own, with data only in direction dir.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	if !t.parse(b) {
 		parseMessage6(c, dir, b)
 		return len(b), proto.Continue

@@ -64,8 +64,7 @@ func (t *transaction6) Complete(flow.Direction) bool { return true }
 
 func parseMessage6(c *proto.Context, dir flow.Direction, b []byte) {
 	t := &transaction6{}
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	if !t.parse(b) {
 		c.Malformed++
 		return

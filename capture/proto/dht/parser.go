@@ -108,9 +108,7 @@ func New(bool) proto.Parser { return Parser{} }
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
-	// Each message is a transaction of its own, which has only the direction dir.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	if !t.parse(b) {
 		c.Malformed++
 		t.Anomaly("malformed_packet")

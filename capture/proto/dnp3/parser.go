@@ -160,8 +160,7 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 // direction dir, so it does not wait for a response.
 func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{}
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	c.Begin(t)
 	t.Anomaly(anomaly)
 	t.finish(dir)
@@ -232,8 +231,7 @@ func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragmen
 	c.Begin(t)
 	switch {
 	case dir == flow.ToClient || !expectsResponse(f.Function):
-		t.OneSide = true
-		t.Only = dir
+		t.SetOneSide(dir)
 	default:
 		if len(p.waiting) >= waitingMax {
 			p.waiting[0].Anomaly("flooded")

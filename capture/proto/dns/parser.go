@@ -125,9 +125,7 @@ func Carried(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 	c.Frames.Mark("pdu", b, 0, len(b))
 	t := &Transaction{TCP: !p.datagram, MDNS: p.mdns}
-	// Each message is a transaction of its own, with data only in direction dir.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	t.Raw = append([]byte(nil), b...)
 	anomalies, err := t.Parse(t.Raw)
 	if err != nil {

@@ -246,9 +246,7 @@ func (p *Parser) raiseInvalidPDU(c *proto.Context, dir flow.Direction, pdu *PDU)
 	c.Malformed++
 	t := &Transaction{finished: true}
 	t.PDUs[dir] = pdu
-	// The transaction has data only in direction dir.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	t.Anomaly("invalid_pdu")
 	c.Begin(t)
 	// Touch records that a side has advanced, so that it is inspected again.
@@ -290,8 +288,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 // finish marks both sides of t as complete.
 func (p *Parser) finish(t *Transaction) {
 	t.finished = true
-	t.Touch(flow.ToServer)
-	t.Touch(flow.ToClient)
+	t.TouchBoth()
 }
 
 // Gap implements proto.Parser.

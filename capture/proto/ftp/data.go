@@ -72,8 +72,7 @@ func (t *DataTransaction) Event(e *event.Event) {
 
 // touchBothSides marks both directions for inspection.
 func (t *DataTransaction) touchBothSides() {
-	t.Touch(flow.ToServer)
-	t.Touch(flow.ToClient)
+	t.TouchBoth()
 }
 
 // DataParser reads one data connection. It implements proto.Parser.

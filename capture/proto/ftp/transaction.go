@@ -83,8 +83,7 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return t.progress[dir]
 // finish completes both sides. Touch marks a side as changed, so that it is inspected again.
 func (t *Transaction) finish() {
 	t.progress = [2]int{Done, Done}
-	t.Touch(flow.ToServer)
-	t.Touch(flow.ToClient)
+	t.TouchBoth()
 }
 
 // masked replaces a secret in an event.

@@ -6,6 +6,7 @@ import (
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/internal/strutil"
 )
 
 // Files implements proto.FileCarrier. A response body counts as a file, and so does the body of a POST or PUT request
@@ -82,14 +83,14 @@ func DispositionName(v []byte) []byte {
 		key = bytes.TrimSpace(key)
 		value = bytes.TrimSpace(value)
 		switch {
-		case equalFold(key, "filename*"):
+		case strutil.EqualFold(key, "filename*"):
 			// The value has the form charset'language'name, with a percent-encoded name (RFC 8187).
 			if _, rest, ok := bytes.Cut(value, []byte{'\''}); ok {
 				if _, name, ok := bytes.Cut(rest, []byte{'\''}); ok {
 					return decodePercent(nil, name)
 				}
 			}
-		case equalFold(key, "filename") && plainName == nil:
+		case strutil.EqualFold(key, "filename") && plainName == nil:
 			plainName = unquote(value)
 		}
 	}
@@ -141,7 +142,7 @@ func unquote(v []byte) []byte {
 // ContentRange parses "bytes first-last/size" (RFC 9110 14.4). total is 0 if the size is unknown.
 func ContentRange(v []byte) (first, total uint64, ok bool) {
 	v = bytes.TrimSpace(v)
-	if len(v) < 6 || !equalFold(v[:5], "bytes") || v[5] != ' ' {
+	if len(v) < 6 || !strutil.EqualFold(v[:5], "bytes") || v[5] != ' ' {
 		return 0, 0, false
 	}
 	span, size, found := bytes.Cut(bytes.TrimSpace(v[6:]), []byte{'/'})

@@ -5,6 +5,7 @@ import (
 
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
+	"fengsui/internal/strutil"
 )
 
 // formStage is the state of the multipart parser.
@@ -43,15 +44,15 @@ const multipart = "multipart/"
 // multipart/byteranges. It also returns nil, and records an anomaly, if the type has no valid boundary.
 func newForm(parent *body, contentType []byte) *form {
 	mediaType, rest := nextParameter(contentType)
-	if len(mediaType) < len(multipart) || !equalFold(mediaType[:len(multipart)], multipart) ||
-		equalFold(mediaType, "multipart/byteranges") {
+	if len(mediaType) < len(multipart) || !strutil.EqualFold(mediaType[:len(multipart)], multipart) ||
+		strutil.EqualFold(mediaType, "multipart/byteranges") {
 		return nil
 	}
 	for len(rest) > 0 {
 		var item []byte
 		item, rest = nextParameter(rest)
 		key, value, ok := bytes.Cut(item, []byte{'='})
-		if !ok || !equalFold(bytes.TrimSpace(key), "boundary") {
+		if !ok || !strutil.EqualFold(bytes.TrimSpace(key), "boundary") {
 			continue
 		}
 		boundary := unquote(bytes.TrimSpace(value))
@@ -172,7 +173,7 @@ func (f *form) beginPart(head []byte) {
 			f.body.tx.Anomaly("multipart_invalid_header")
 			continue
 		}
-		if !equalFold(bytes.TrimSpace(name), "content-disposition") {
+		if !strutil.EqualFold(bytes.TrimSpace(name), "content-disposition") {
 			continue
 		}
 		hasDisposition = true

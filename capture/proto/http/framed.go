@@ -6,6 +6,7 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/internal/strutil"
 )
 
 // Kit is the exported name of workerState, the state that the parsers of one worker share: limits and a pool of body
@@ -87,7 +88,7 @@ func (t *Transaction) joinField(list []Header, header Header) []Header {
 			continue
 		}
 		sep := ", "
-		if equalFold(header.Name, "cookie") {
+		if strutil.EqualFold(header.Name, "cookie") {
 			sep = "; "
 		}
 		joined := make([]byte, 0, len(list[i].Value)+2+len(header.Value))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"fengsui/capture/flow"
+	"fengsui/internal/strutil"
 )
 
 // headersEnd returns the offset after the blank line that ends a header block, or -1. from is where an earlier search
@@ -153,7 +154,7 @@ func (t *Transaction) addField(list []Header, name, value []byte, side string) [
 			continue
 		}
 		t.Anomaly(side + "_header_repetition")
-		if equalFold(name, "content-length") {
+		if strutil.EqualFold(name, "content-length") {
 			firstLength, _ := contentLength(list[i].Value)
 			if laterLength, _ := contentLength(value); firstLength < 0 || firstLength != laterLength {
 				t.Anomaly("duplicate_content_length_field_in_" + side)
@@ -222,9 +223,9 @@ func (t *Transaction) buildRuleBuffers(dir flow.Direction, m *Message) {
 
 func isCookie(dir flow.Direction, name []byte) bool {
 	if dir == flow.ToServer {
-		return equalFold(name, "cookie")
+		return strutil.EqualFold(name, "cookie")
 	}
-	return equalFold(name, "set-cookie")
+	return strutil.EqualFold(name, "set-cookie")
 }
 
 // parseFraming reads Content-Length and Transfer-Encoding.

@@ -402,9 +402,7 @@ func methodName(b []byte) string {
 
 // advance raises the progress of a direction and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
-	if t.progress[dir] < to {
-		t.progress[dir] = to
-	}
+	t.progress[dir] = max(t.progress[dir], to)
 	t.Touch(dir)
 }
 

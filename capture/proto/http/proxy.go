@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"net/netip"
 	"slices"
+
+	"fengsui/internal/strutil"
 )
 
 // maxForwardedHops limits the addresses that are read from a forwarding header.
@@ -42,7 +44,7 @@ func appendHops(dst []netip.Addr, list []byte, parse func([]byte) netip.Addr) []
 func parseForwardedElement(element []byte) netip.Addr {
 	for pair := range bytes.SplitSeq(element, []byte{';'}) {
 		name, value, _ := bytes.Cut(bytes.TrimSpace(pair), []byte{'='})
-		if equalFold(name, "for") {
+		if strutil.EqualFold(name, "for") {
 			return parseHop(value)
 		}
 	}
@@ -84,9 +86,9 @@ func ParseProxyTarget(method, uri []byte) (ProxyTarget, bool) {
 	scheme, _, _ := bytes.Cut(uri, []byte{':'})
 	switch {
 	case port > 0: // an explicit port takes precedence over the defaults
-	case isConnect || equalFold(scheme, "https"):
+	case isConnect || strutil.EqualFold(scheme, "https"):
 		port = 443
-	case equalFold(scheme, "ftp"):
+	case strutil.EqualFold(scheme, "ftp"):
 		port = 21
 	default:
 		port = 80

@@ -5,6 +5,7 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/internal/strutil"
 )
 
 // parseRequestLine parses a request line: method, target and protocol, separated by white space as leniently as servers
@@ -146,8 +147,8 @@ func (t *Transaction) deferHostAnomaly(name string) { t.hostAnomalies = append(t
 func (t *Transaction) checkAuthScheme(v []byte) {
 	scheme, _, _ := bytes.Cut(v, []byte{' '})
 	switch {
-	case v == nil, equalFold(scheme, "basic"), equalFold(scheme, "digest"), equalFold(scheme, "bearer"),
-		equalFold(scheme, "negotiate"), equalFold(scheme, "ntlm"):
+	case v == nil, strutil.EqualFold(scheme, "basic"), strutil.EqualFold(scheme, "digest"), strutil.EqualFold(scheme, "bearer"),
+		strutil.EqualFold(scheme, "negotiate"), strutil.EqualFold(scheme, "ntlm"):
 		return // the header is absent, or the scheme is known
 	default:
 		t.Anomaly("request_auth_unrecognized")

@@ -5,6 +5,7 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/internal/strutil"
 )
 
 // parseStatusLine parses a status line. line is retained.
@@ -94,7 +95,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	}
 	const byteRanges = "multipart/byteranges"
 	contentType := r.Get("content-type")
-	if len(contentType) >= len(byteRanges) && equalFold(contentType[:len(byteRanges)], byteRanges) {
+	if len(contentType) >= len(byteRanges) && strutil.EqualFold(contentType[:len(byteRanges)], byteRanges) {
 		t.Anomaly("response_multipart_byteranges")
 	}
 	t.advance(flow.ToClient, InBody)

@@ -5,6 +5,7 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/internal/strutil"
 )
 
 // readTrailing handles bytes that directly follow a message (the stage afterMessage). It also handles a body that
@@ -59,7 +60,7 @@ func startsResponse(b []byte) bool {
 		b = b[1:]
 	}
 	n := min(len(b), len("http"))
-	return equalFold(b[:n], "http"[:n])
+	return strutil.EqualFold(b[:n], "http"[:n])
 }
 
 // startsRequest reports whether a line starts a request. The line must either begin with a known method, or begin with
@@ -100,5 +101,5 @@ func (p *Parser) recordExpectRejection(t *Transaction) {
 		return
 	}
 	bodyNotBegun := side.tx == t && side.stage == inSizedBody && side.left == t.Request.ContentLength
-	side.expectRejected = bodyNotBegun && equalFold(t.Request.Get("expect"), "100-continue")
+	side.expectRejected = bodyNotBegun && strutil.EqualFold(t.Request.Get("expect"), "100-continue")
 }

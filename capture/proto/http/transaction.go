@@ -4,6 +4,7 @@ import (
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/internal/strutil"
 )
 
 // Progress of one side of a transaction.
@@ -61,7 +62,7 @@ type Message struct {
 // Get returns the value of the first header of that name (compared without case), nil when absent.
 func (m *Message) Get(name string) []byte {
 	for i := range m.Headers {
-		if equalFold(m.Headers[i].Name, name) {
+		if strutil.EqualFold(m.Headers[i].Name, name) {
 			return m.Headers[i].Value
 		}
 	}
@@ -117,26 +118,6 @@ func (t *Transaction) Side(dir flow.Direction) *Message {
 		return &t.Request.Message
 	}
 	return &t.Response.Message
-}
-
-// equalFold reports whether b equals name, ignoring ASCII case.
-func equalFold(b []byte, name string) bool {
-	if len(b) != len(name) {
-		return false
-	}
-	for i, c := range b {
-		d := name[i]
-		if c >= 'A' && c <= 'Z' {
-			c |= 0x20
-		}
-		if d >= 'A' && d <= 'Z' {
-			d |= 0x20
-		}
-		if c != d {
-			return false
-		}
-	}
-	return true
 }
 
 var _ proto.Transaction = (*Transaction)(nil)

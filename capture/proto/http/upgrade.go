@@ -5,6 +5,7 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
+	"fengsui/internal/strutil"
 )
 
 // Switched is the Context.NextData for the protocol that a connection switches to. It holds the transaction that caused
@@ -27,9 +28,9 @@ func upgradeProtocol(m *Message) flow.App {
 		word, v, _ = bytes.Cut(v, []byte{','})
 		word = bytes.TrimSpace(word)
 		switch {
-		case equalFold(word, "websocket"):
+		case strutil.EqualFold(word, "websocket"):
 			return flow.AppWebSocket
-		case equalFold(word, "h2c"):
+		case strutil.EqualFold(word, "h2c"):
 			return flow.AppHTTP2
 		}
 	}

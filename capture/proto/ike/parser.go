@@ -171,9 +171,7 @@ func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.V
 		return n, proto.Continue // without the marker, a datagram on port 4500 is ESP or a keep-alive
 	}
 	t := &Transaction{}
-	// The transaction is a single message, so it has only this direction.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	if !t.parse(message) {
 		c.Malformed++
 		t.Anomaly("malformed_data")

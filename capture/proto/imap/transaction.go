@@ -87,8 +87,7 @@ func (t *Transaction) markBegun(dir flow.Direction) {
 // finish completes both sides, and marks them to be inspected again.
 func (t *Transaction) finish() {
 	t.progress = [2]int{Done, Done}
-	t.Touch(flow.ToServer)
-	t.Touch(flow.ToClient)
+	t.TouchBoth()
 }
 
 // masked replaces a secret in an event.

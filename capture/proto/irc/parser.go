@@ -134,9 +134,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // parseMessage parses one line.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line) proto.Verdict {
 	t := &Transaction{}
-	// Each message is a transaction of its own, which has only this direction.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	valid := t.parse(l.Text)
 	if !valid {
 		c.Malformed++

@@ -179,8 +179,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // direction dir only, and Touch schedules it for inspection. AP messages get no transaction.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	t := &Transaction{}
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	if err := t.Parse(b); err != nil {
 		c.Malformed++
 		p.reportMalformed(c, dir)
@@ -207,8 +206,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 // reportMalformed creates a transaction that carries only the malformed_data anomaly.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	t.Anomaly("malformed_data")
 	c.Begin(t)
 	t.Touch(dir)

@@ -163,8 +163,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) reportInvalid(c *proto.Context, dir flow.Direction, anomaly string) {
 	c.Malformed++
 	t := &Transaction{done: [2]bool{true, true}}
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	t.Anomaly(anomaly)
 	c.Begin(t)
 	t.Touch(dir)
@@ -221,8 +220,7 @@ func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64,
 	}
 	if t == nil {
 		t = &Transaction{budget: budget{flow: &p.usage}}
-		t.OneSide = true
-		t.Only = dir
+		t.SetOneSide(dir)
 		t.done[dir.Other()] = true
 		if id != 0 && op.Tag != ExtendedResponse { // an unsolicited notification (RFC 4511 4.4) needs no request
 			t.Anomaly("request_not_found")

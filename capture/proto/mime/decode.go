@@ -1,6 +1,10 @@
 package mime
 
-import "bytes"
+import (
+	"bytes"
+
+	"fengsui/internal/strutil"
+)
 
 // base64Decoder decodes a base64 stream incrementally.
 type base64Decoder struct {
@@ -93,7 +97,9 @@ func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool)
 			return dst, ok
 		}
 		if i+2 < len(b) {
-			if hi, lo := unhex(b[i+1]), unhex(b[i+2]); hi < 16 && lo < 16 {
+			hi, isHighDigit := strutil.HexDigit(b[i+1])
+			lo, isLowDigit := strutil.HexDigit(b[i+2])
+			if isHighDigit && isLowDigit {
 				ok = ok && b[i+1] < 'a' && b[i+2] < 'a' // RFC 2045 6.7 requires upper case
 				dst = append(dst, hi<<4|lo)
 				i += 2
@@ -105,19 +111,6 @@ func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool)
 		dst = append(dst, '=')
 	}
 	return append(dst, end...), ok
-}
-
-// unhex returns the value of a hexadecimal digit, or 0xff if c is not one.
-func unhex(c byte) byte {
-	switch {
-	case c >= '0' && c <= '9':
-		return c - '0'
-	case c >= 'A' && c <= 'F':
-		return c - 'A' + 10
-	case c >= 'a' && c <= 'f':
-		return c - 'a' + 10
-	}
-	return 0xff
 }
 
 // parseUUBegin returns the file name in a line "begin 644 name", which starts a uuencoded file. It returns nil for

@@ -5,6 +5,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/mailsign"
+	"fengsui/internal/strutil"
 )
 
 const (
@@ -59,7 +60,7 @@ func (m *Mail) markSigns(e *event.Event) {
 
 func (m *Mail) fieldTexts(name string) (texts []string) {
 	for i := range m.Fields {
-		if equalFold(m.Fields[i].Name, name) {
+		if strutil.EqualFold(m.Fields[i].Name, name) {
 			texts = append(texts, m.Fields[i].Text())
 		}
 	}

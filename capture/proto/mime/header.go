@@ -6,6 +6,8 @@ import (
 	stdmime "mime"
 	"strconv"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 // header collects the fields of one header block.
@@ -100,7 +102,7 @@ func appendWithinFieldLimit(value, more []byte) []byte {
 // parameters.
 func (h *header) get(name string) []byte {
 	for i := range h.fields {
-		if f := &h.fields[i]; equalFold(f.Name, name) {
+		if f := &h.fields[i]; strutil.EqualFold(f.Name, name) {
 			if f.unfolded != nil {
 				return f.unfolded
 			}
@@ -126,7 +128,7 @@ func parameter(value []byte, name string) []byte {
 	for len(rest) > 0 {
 		var key, val []byte
 		key, val, rest = nextParameter(rest)
-		if len(key) < len(name) || !equalFold(key[:len(name)], name) {
+		if len(key) < len(name) || !strutil.EqualFold(key[:len(name)], name) {
 			continue
 		}
 		// RFC 2231 marks an encoded value as name*, and the numbered sections of a long one as name*0 or, if encoded,

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"html"
 	"regexp"
+
+	"fengsui/internal/strutil"
 )
 
 const (
@@ -62,7 +64,7 @@ func findAll(b []byte, text string) func(yield func(int) bool) {
 func schemeBefore(text []byte) (string, bool) {
 	for _, scheme := range schemes {
 		name := scheme[:len(scheme)-len("//")]
-		if len(text) >= len(name) && equalFold(text[len(text)-len(name):], name) {
+		if len(text) >= len(name) && strutil.EqualFold(text[len(text)-len(name):], name) {
 			return scheme, true
 		}
 	}

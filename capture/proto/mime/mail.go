@@ -5,6 +5,7 @@ import (
 
 	"fengsui/capture/file"
 	"fengsui/capture/mailsign"
+	"fengsui/internal/strutil"
 )
 
 const (
@@ -72,7 +73,7 @@ type Mail struct {
 // Field returns the first field of that name (lower case), nil when there is none.
 func (m *Mail) Field(name string) *Field {
 	for i := range m.Fields {
-		if equalFold(m.Fields[i].Name, name) {
+		if strutil.EqualFold(m.Fields[i].Name, name) {
 			return &m.Fields[i]
 		}
 	}
@@ -90,7 +91,7 @@ func (m *Mail) Value(name string) ([]byte, bool) {
 // Nth returns the value of the i-th field with the given name.
 func (m *Mail) Nth(name string, i int) ([]byte, bool) {
 	for k := range m.Fields {
-		if equalFold(m.Fields[k].Name, name) {
+		if strutil.EqualFold(m.Fields[k].Name, name) {
 			if i == 0 {
 				return m.Fields[k].Value, true
 			}
@@ -98,20 +99,4 @@ func (m *Mail) Nth(name string, i int) ([]byte, bool) {
 		}
 	}
 	return nil, false
-}
-
-// equalFold compares b with a lower-case ASCII name.
-func equalFold(b []byte, name string) bool {
-	if len(b) != len(name) {
-		return false
-	}
-	for i, c := range b {
-		if c >= 'A' && c <= 'Z' {
-			c |= 0x20
-		}
-		if c != name[i] {
-			return false
-		}
-	}
-	return true
 }

@@ -168,10 +168,7 @@ func (p *Parser) begin(c *proto.Context, transactionID uint16, unit uint8) *Tran
 
 // finishOneSided ends a transaction that has only one message.
 func (p *Parser) finishOneSided(t *Transaction, dir flow.Direction) {
-	// Mark the transaction as having only the direction dir, so that nothing waits for a message in the other
-	// direction.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	t.finish(dir)
 }
 

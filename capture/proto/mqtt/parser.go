@@ -209,8 +209,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 func (p *Parser) begin(c *proto.Context, dir flow.Direction, m Message) *Transaction {
 	t := &Transaction{Version: p.version}
 	// The whole exchange is reported in the direction of its first packet.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	t.add(m)
 	needsConnection := m.Type != Connect && m.Type != Connack && m.Type != Auth && m.Type != Unassigned
 	if needsConnection && !p.connackSeen {

@@ -234,8 +234,7 @@ func (p *Parser) finish() {
 		// Over marks both sides as complete.
 		t.Over = true
 		p.current = nil
-		t.Touch(flow.ToServer)
-		t.Touch(flow.ToClient)
+		t.TouchBoth()
 	}
 }
 

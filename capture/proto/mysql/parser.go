@@ -170,8 +170,7 @@ func (p *Parser) finish(t *Transaction) {
 	// Over marks both directions as complete. Touch records that a direction has advanced, so that the transaction is
 	// inspected again.
 	t.Over = true
-	t.Touch(flow.ToServer)
-	t.Touch(flow.ToClient)
+	t.TouchBoth()
 }
 
 // handleClientPacket handles one packet from the client.

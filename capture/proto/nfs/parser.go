@@ -298,8 +298,7 @@ func (p *Parser) handleMessage(c *proto.Context, dir flow.Direction, b []byte) {
 // reportMalformed creates a finished transaction that has only the direction dir and the anomaly malformed_data.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	t.Anomaly("malformed_data")
 	c.Begin(t)
 	t.progress[dir.Other()] = Done

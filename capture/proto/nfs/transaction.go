@@ -56,9 +56,7 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return t.progress[dir]
 func (t *Transaction) Files(dir flow.Direction) []*file.File { return t.files[dir] }
 
 func (t *Transaction) advance(dir flow.Direction, to int) {
-	if t.progress[dir] < to {
-		t.progress[dir] = to
-	}
+	t.progress[dir] = max(t.progress[dir], to)
 	t.Touch(dir) // marks the direction as changed, so that it is inspected again
 }
 

@@ -201,8 +201,7 @@ func (p *Parser) finish(t *Transaction) {
 	}
 	// Over marks both sides as complete, so both are inspected again.
 	t.Over = true
-	t.Touch(flow.ToServer)
-	t.Touch(flow.ToClient)
+	t.TouchBoth()
 }
 
 // reportAnomaly creates a transaction for a message that cannot be parsed. The transaction has only the side dir.
@@ -210,8 +209,7 @@ func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly str
 	t := &Transaction{Kind: Broken}
 	t.User = p.user
 	t.Database = p.database
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	t.Anomaly(anomaly)
 	c.Begin(t)
 	p.finish(t)

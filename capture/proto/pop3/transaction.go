@@ -76,8 +76,7 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File {
 func (t *Transaction) finish() {
 	t.progress = [2]int{Done, Done}
 	// Touch records that a side has advanced, so that it is inspected again.
-	t.Touch(flow.ToServer)
-	t.Touch(flow.ToClient)
+	t.TouchBoth()
 }
 
 // masked replaces a secret in an event.

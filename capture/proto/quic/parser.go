@@ -198,8 +198,7 @@ func readVarint(b []byte) (uint64, int) {
 func (p *Parser) beginTransaction(c *proto.Context, dir flow.Direction, version uint32) *Transaction {
 	t := &Transaction{}
 	be.PutUint32(t.Version[:], version)
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	c.Begin(t)
 	t.Touch(dir)
 	return t

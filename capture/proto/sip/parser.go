@@ -137,8 +137,7 @@ func (p *Parser) beginMessage(c *proto.Context, dir flow.Direction, head []byte)
 // is a transaction of its own, so the transaction has only one direction (OneSide), which is recorded in Only.
 func (p *Parser) parseHead(c *proto.Context, dir flow.Direction, head []byte) *Transaction {
 	t := &Transaction{}
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	first, rest, _ := bytes.Cut(head, []byte{'\n'})
 	if !t.parseStartLine(bytes.TrimRight(first, "\r")) {
 		p.reportMalformed(c, dir, "invalid_data")
@@ -171,8 +170,7 @@ func (t *Transaction) markFrames(c *proto.Context, head []byte, bodyLen int) {
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction, anomaly string) {
 	c.Malformed++
 	t := &Transaction{progress: Done}
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	c.Begin(t)
 	t.Anomaly(anomaly)
 	t.Touch(dir)

@@ -146,9 +146,7 @@ func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, vers
 		return
 	}
 	t := &Transaction{Version: version, Command: command, MessageID: id, Dialect: p.dialect}
-	// The transaction has no counterpart in the other direction.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	if dir == flow.ToServer {
 		t.Anomaly("response_to_server")
 	} else {

@@ -190,9 +190,7 @@ func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly str
 	if p.maxRead > 0 {
 		t.Version = 2
 	}
-	// The transaction has only the direction dir, and is complete at once.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	t.Anomaly(anomaly)
 	c.Begin(t)
 	t.advance(dir, Done)

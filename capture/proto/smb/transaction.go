@@ -96,9 +96,7 @@ func (t *Transaction) RPC() *dcerpc.Call { return t.call }
 
 // advance moves a side forward and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
-	if t.progress[dir] < to {
-		t.progress[dir] = to
-	}
+	t.progress[dir] = max(t.progress[dir], to)
 	t.Touch(dir)
 }
 

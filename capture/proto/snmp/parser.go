@@ -156,9 +156,7 @@ func New(bool) proto.Parser { return &Parser{} }
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
-	// Each message is its own transaction, which has only the direction dir.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	t.Readable = t.parse(b)
 	if !t.Readable {
 		c.Malformed++

@@ -383,8 +383,6 @@ func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) { p.endSide
 
 // advance raises a side's progress and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
-	if t.progress[dir] < to {
-		t.progress[dir] = to
-	}
+	t.progress[dir] = max(t.progress[dir], to)
 	t.Touch(dir)
 }

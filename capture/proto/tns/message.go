@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"fengsui/capture/proto/wire"
+	"fengsui/internal/strutil"
 )
 
 // Packet types.
@@ -58,7 +59,7 @@ var verbs = []string{
 // names the service that it wants. It ignores case, and truncates the value to maxTextBytes. It returns "" if the name
 // is absent. If the value is itself in parentheses, the result is "" too.
 func descriptorValue(descriptor, name string) string {
-	at := indexFold(descriptor, "("+name+"=")
+	at := strutil.IndexFold(descriptor, "("+name+"=")
 	if at < 0 {
 		return ""
 	}
@@ -68,24 +69,6 @@ func descriptorValue(descriptor, name string) string {
 		end = len(rest)
 	}
 	return rest[:min(end, maxTextBytes)]
-}
-
-// indexFold is strings.Index ignoring ASCII case. upper, the text to find, must be in upper case.
-func indexFold(s, upper string) int {
-	for at := 0; at+len(upper) <= len(s); at++ {
-		k := 0
-		for k < len(upper) {
-			isLowerCaseForm := upper[k] >= 'A' && s[at+k] == upper[k]|0x20
-			if s[at+k] != upper[k] && !isLowerCaseForm {
-				break
-			}
-			k++
-		}
-		if k == len(upper) {
-			return at
-		}
-	}
-	return -1
 }
 
 // formatVersion converts a VSNNUM, Oracle's packed version number, to a dotted release number.

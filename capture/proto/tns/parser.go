@@ -11,6 +11,7 @@ import (
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/database"
 	"fengsui/capture/proto/wire"
+	"fengsui/internal/strutil"
 )
 
 // Transaction is a connection attempt, the login, or one statement or call.
@@ -172,8 +173,7 @@ func (p *Parser) finish() {
 		}
 		t.Over = true
 		p.current = nil
-		t.Touch(flow.ToServer)
-		t.Touch(flow.ToClient)
+		t.TouchBoth()
 	}
 }
 
@@ -210,7 +210,7 @@ func (p *Parser) applyDescriptor(t *Transaction, descriptor string) {
 		t.Service = descriptorValue(descriptor, "SID")
 	}
 	client := descriptor
-	if at := indexFold(descriptor, "(CID="); at >= 0 {
+	if at := strutil.IndexFold(descriptor, "(CID="); at >= 0 {
 		client = descriptor[at:]
 		t.Host, t.OSUser = descriptorValue(client, "HOST"), descriptorValue(client, "USER")
 	}

@@ -134,9 +134,7 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 	if len(b) < headerSize+n {
 		return 0, true
 	}
-	// Each frame is its own transaction, which has only the direction dir.
-	t.OneSide = true
-	t.Only = dir
+	t.SetOneSide(dir)
 	payload := bytes.Clone(b[headerSize : headerSize+n])
 	for i := range payload {
 		if maskKey != nil {

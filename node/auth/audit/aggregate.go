@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"fengsui/federation/task"
 )
 
 // Intervals and limits of aggregation.
@@ -120,17 +122,10 @@ func (a *aggregator) flush(tracked *trackedAction) bool {
 
 // run flushes repeat counts periodically until ctx ends, and then flushes all that remain.
 func (a *aggregator) run(ctx context.Context) {
-	tick := time.NewTicker(sweepInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			a.sweep(0)
-			return
-		case <-tick.C:
-			a.sweep(aggregationWindow)
-		}
+	for task.Sleep(ctx, sweepInterval) {
+		a.sweep(aggregationWindow)
 	}
+	a.sweep(0)
 }
 
 // sweep flushes and forgets the actions that began at least age ago, and retries unwritten first entries. It stops at

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"fengsui/internal/timeutil"
 )
 
 // AuditProofUsed is the audit text for the use of a one-time proof of identity, such as a login code. In the audit
@@ -142,7 +144,7 @@ func (c *admissionCommand) auditText() string {
 	if a.Name == nil {
 		who = "delegated to"
 	}
-	return fmt.Sprintf("%s %s until %s, roles %s", who, a.Site, timeFromNanos(a.Until).Format(time.RFC3339),
+	return fmt.Sprintf("%s %s until %s, roles %s", who, a.Site, timeutil.FromNanos(a.Until).Format(time.RFC3339),
 		joinWithCommas(a.Roles))
 }
 

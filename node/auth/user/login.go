@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto"
+	"fengsui/internal/timeutil"
 	"fengsui/node/auth/user/assertion"
 )
 
@@ -204,7 +205,7 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 		return failDormant
 	// A password that another person has set expires unless the user changes it in time. a.Set is the time when the
 	// password was set.
-	case a.MustChangePassword && now.Sub(timeFromNanos(a.Set)) > firstPasswordTTL:
+	case a.MustChangePassword && now.Sub(timeutil.FromNanos(a.Set)) > firstPasswordTTL:
 		return failFirstPasswordExpired
 	}
 	return ""
@@ -216,7 +217,7 @@ func isDormant(a *storedAccount, r Rules, now time.Time) bool {
 	if a.Source == SourceAbove {
 		return false
 	}
-	lastActivity := timeFromNanos(max(a.CreatedAt, a.LastLoginAt, a.Set, a.UnlockedAt))
+	lastActivity := timeutil.FromNanos(max(a.CreatedAt, a.LastLoginAt, a.Set, a.UnlockedAt))
 	return now.Sub(lastActivity) > time.Duration(r.DormantDays)*day
 }
 
@@ -372,7 +373,7 @@ func (svc *Service) beginAttempt(
 		return nil, err
 	}
 	now := time.Now()
-	until := svc.throttle.lockedUntil(a.Number, timeFromNanos(a.UnlockedAt), from, now)
+	until := svc.throttle.lockedUntil(a.Number, timeutil.FromNanos(a.UnlockedAt), from, now)
 	if until.IsZero() && a.LockedUntil > now.UnixNano() {
 		until = time.Unix(0, a.LockedUntil)
 	}

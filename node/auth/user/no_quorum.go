@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/federation/ledger"
+	"fengsui/federation/task"
 )
 
 // A site without a quorum cannot commit commands, but users must be able to log in at exactly such times. A node
@@ -58,10 +59,7 @@ func (q *pendingQueue) add(cmd pendingCommand) error {
 		return fmt.Errorf("%w: %d changes are waiting for the site to regain quorum", ErrBusy, maxPendingCommands)
 	}
 	q.list = append(q.list, cmd)
-	select {
-	case q.added <- struct{}{}:
-	default:
-	}
+	task.Signal(q.added)
 	return nil
 }
 

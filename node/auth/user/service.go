@@ -16,6 +16,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/auth/user/assertion"
 	"fengsui/node/storage/docstore"
 )
@@ -170,15 +171,14 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 		Number:   a.Number,
 		Revision: a.Revision,
 		Roles:    a.roles(),
-		Made:     timeFromNanos(a.CreatedAt),
-		Until:    timeFromNanos(a.ExpiresAt),
+		Made:     timeutil.FromNanos(a.CreatedAt),
+		Until:    timeutil.FromNanos(a.ExpiresAt),
 		Stopped:  a.DisabledReason,
-		Locked:   timeFromNanos(a.LockedUntil),
+		Locked:   timeutil.FromNanos(a.LockedUntil),
 		Fresh:    a.MustChangePassword,
-		// a.Set is the time at which the password was set.
-		Password: timeFromNanos(a.Set),
+		Password: timeutil.FromNanos(a.Set),
 		Recovery: len(a.RecoveryCodes),
-		Seen:     timeFromNanos(a.LastLoginAt),
+		Seen:     timeutil.FromNanos(a.LastLoginAt),
 		Own:      a.Roles,
 		Groups:   a.Groups,
 		Source:   a.Source,
@@ -195,16 +195,9 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 		out.From = string(from)
 	}
 	for _, f := range a.Factors {
-		out.Factors = append(out.Factors, Factor{ID: f.ID, Kind: f.Kind, Name: f.Name, Added: timeFromNanos(f.Added)})
+		out.Factors = append(out.Factors, Factor{ID: f.ID, Kind: f.Kind, Name: f.Name, Added: timeutil.FromNanos(f.Added)})
 	}
 	return out, nil
-}
-
-func timeFromNanos(ns int64) time.Time {
-	if ns == 0 {
-		return time.Time{}
-	}
-	return time.Unix(0, ns).UTC()
 }
 
 // Accounts lists the accounts that have not been removed, sorted by number.
@@ -365,11 +358,7 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 		cmd.Profile = svc.encryptProfile(*c.Profile)
 	}
 	if c.Until != nil {
-		// 0 means that the account never expires.
-		ns := int64(0)
-		if !c.Until.IsZero() {
-			ns = c.Until.UnixNano()
-		}
+		ns := timeutil.ToNanos(*c.Until) // 0 means that the account never expires
 		cmd.Until = &ns
 	}
 	if _, err := svc.propose(ctx, KindAccount, cmd); err != nil {

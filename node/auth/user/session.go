@@ -15,6 +15,7 @@ import (
 
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/clockguard"
 )
 
@@ -214,7 +215,7 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 		svc.pending.has(sessionID(digest)) {
 		return nil, ErrNoSession
 	}
-	if timeFromNanos(record.Began).Sub(now) > clockguard.Tolerance {
+	if timeutil.FromNanos(record.Began).Sub(now) > clockguard.Tolerance {
 		// The session began while the clock was ahead, and would outlive its maximum lifetime by that much.
 		return nil, ErrNoSession
 	}
@@ -238,8 +239,8 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 	out := &Session{
 		ID:      sessionID(digest),
 		Account: account,
-		Began:   timeFromNanos(s.Began),
-		Until:   timeFromNanos(s.Until),
+		Began:   timeutil.FromNanos(s.Began),
+		Until:   timeutil.FromNanos(s.Until),
 		Factors: s.Factors,
 		digest:  digest,
 	}
@@ -287,8 +288,8 @@ func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 	return &Session{
 		ID:          sessionID(digest),
 		Account:     account,
-		Began:       timeFromNanos(r.CreatedAt),
-		Until:       timeFromNanos(r.Until),
+		Began:       timeutil.FromNanos(r.CreatedAt),
+		Until:       timeutil.FromNanos(r.Until),
 		TokenName:   r.Name,
 		TokenRights: r.Rights,
 		Factors:     r.credentialKind(),
@@ -385,8 +386,8 @@ func (svc *Service) Tokens(user uint32) ([]Session, error) {
 			ID:          sessionID(t.digest),
 			TokenName:   t.Name,
 			TokenRights: t.Rights,
-			Began:       timeFromNanos(t.CreatedAt),
-			Until:       timeFromNanos(t.Until),
+			Began:       timeutil.FromNanos(t.CreatedAt),
+			Until:       timeutil.FromNanos(t.Until),
 			Factors:     t.credentialKind(),
 		})
 	}

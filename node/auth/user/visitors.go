@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/auth/user/assertion"
 )
 
@@ -79,7 +80,7 @@ func (svc *Service) Admissions() ([]Admission, error) {
 				return nil, fmt.Errorf("read admission %s: %w", r.ID, err)
 			}
 		}
-		if until := timeFromNanos(r.Until); until.After(time.Now()) {
+		if until := timeutil.FromNanos(r.Until); until.After(time.Now()) {
 			out = append(out, Admission{ID: r.ID, Site: r.Site, Name: string(name), Roles: r.Roles, Until: until})
 		}
 	}

@@ -113,13 +113,6 @@ func (w *watcher) alertsFrom(i int) []trackedAlert {
 	return out
 }
 
-// len returns how many records have been seen at any tier.
-func (w *watcher) len() int {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return len(w.order)
-}
-
 // quantile returns the q-quantile (0 to 1) of durations by nearest rank, 0 where there are none.
 func quantile(all []time.Duration, q float64) time.Duration {
 	if len(all) == 0 {

@@ -119,3 +119,10 @@ func TestPrinterForProgramsPrintsObjectsOnly(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+// len returns how many records have been seen at any tier.
+func (w *watcher) len() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return len(w.order)
+}

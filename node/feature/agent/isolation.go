@@ -217,10 +217,7 @@ func (m *isolationManager) resumeLocked() error {
 func (m *isolationManager) setActiveLocked(iso isolation, left time.Duration) {
 	m.active = iso
 	m.deadline = time.Now().Add(left)
-	select {
-	case m.activated <- struct{}{}:
-	default:
-	}
+	task.Signal(m.activated)
 }
 
 // restoreLocked rewrites the firewall table and records the interruption.

@@ -17,6 +17,7 @@ import (
 	"fengsui/analyze/engine"
 	"fengsui/analyze/sigma"
 	"fengsui/federation/durable"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/lwwstore"
@@ -186,11 +187,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	case <-svc.firstSystemSeen:
 	}
 	for stopping := false; !stopping; {
-		select {
-		case <-ctx.Done():
-			stopping = true
-		case <-time.After(saveInterval):
-		}
+		stopping = !task.Sleep(ctx, saveInterval)
 		// Save returns nil if there are no baselines. The existing file is then left as it is.
 		text, err := svc.Memory.Save()
 		if text != nil {

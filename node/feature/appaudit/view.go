@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/business"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -33,9 +34,7 @@ type System struct {
 func (s *System) add(d *business.Day) {
 	s.Title = cmp.Or(s.Title, d.Title)
 	s.Alerts = s.Alerts + d.Alerts
-	if d.Last.After(s.Last) {
-		s.Last = d.Last
-	}
+	s.Last = timeutil.Later(s.Last, d.Last)
 	for _, n := range d.Hours {
 		s.Acts += n
 	}

@@ -2,7 +2,6 @@ package assets
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"net/netip"
 	"sync"
@@ -11,7 +10,6 @@ import (
 
 	"fengsui/analyze/asset"
 	"fengsui/analyze/hostmap"
-	"fengsui/federation/task"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -182,23 +180,6 @@ func agentClaims(sightings []asset.Sighting) []hostmap.Claim {
 		}
 	}
 	return claims
-}
-
-// recordClaims stores, in batches, the claims that the service's Listener collects. It runs until ctx ends.
-func (h *Hosts) recordClaims(ctx context.Context) {
-	listener := h.service.Listener
-	var lastWarning time.Time
-	for ctx.Err() == nil {
-		select {
-		case <-ctx.Done():
-		case <-listener.ClaimsWaiting():
-			task.Sleep(ctx, claimFlushDelay)
-		}
-		if err := h.Flush(); err != nil && time.Since(lastWarning) > time.Hour {
-			lastWarning = time.Now()
-			h.service.cfg.Logger.Warn("some links between addresses and names were not saved", "error", err)
-		}
-	}
 }
 
 // applyDecisions passes the names in the directory and the separations to the table.

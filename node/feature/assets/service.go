@@ -332,26 +332,29 @@ func (svc *Service) Forget(a netip.Addr) error {
 // Run records the Listener's sightings and claims, and executes scans until ctx ends. It also enters the configured
 // network zones into their logbook once (runZoneLog). It sleeps while there is no work.
 func (svc *Service) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	tasks := task.Group{Stop: cancel}
-	defer tasks.Wait()
-	defer cancel()
+	ctx, tasks := task.WithContext(ctx)
+	defer tasks.Close()
 	tasks.Go(func() { svc.cfg.Jobs.Run(ctx, svc.listJobs()...) })
 	tasks.Go(func() { svc.runZoneLog(ctx) })
-	tasks.Go(func() { svc.Hosts.recordClaims(ctx) })
+	tasks.Go(func() { svc.flushWhenWaiting(ctx, svc.Listener.ClaimsWaiting(), claimFlushDelay, svc.Hosts.Flush) })
+	svc.flushWhenWaiting(ctx, svc.Listener.Waiting(), flushDelay, svc.Flush)
+	return nil
+}
+
+// flushWhenWaiting stores what the Listener collects, in batches, and once more when ctx ends.
+func (svc *Service) flushWhenWaiting(ctx context.Context, waiting <-chan struct{}, delay time.Duration, flush func() error) {
 	var lastWarning time.Time
 	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-		case <-svc.Listener.Waiting():
-			task.Sleep(ctx, flushDelay) // on shutdown, the collected sightings are still recorded
+		case <-waiting:
+			task.Sleep(ctx, delay)
 		}
-		if err := svc.Flush(); err != nil && time.Since(lastWarning) > time.Hour {
+		if err := flush(); err != nil && time.Since(lastWarning) > time.Hour {
 			lastWarning = time.Now()
 			svc.cfg.Logger.Warn("some host data discovered in traffic was not saved", "error", err)
 		}
 	}
-	return nil
 }
 
 func (svc *Service) listJobs() []background.Job {

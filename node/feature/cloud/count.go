@@ -12,6 +12,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/zone"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 )
 
@@ -97,7 +98,7 @@ func (m *meter) countFlow(e *event.Event) {
 		m.overflowed = true
 	default:
 		m.volumes[zonePair{string(from), string(to), string(trafficKind)}] = new(flow)
-		signalChange(m.wake)
+		task.Signal(m.wake)
 	}
 }
 
@@ -111,10 +112,7 @@ func (svc *Service) runTrafficWriter(ctx context.Context) {
 		case <-ctx.Done():
 		case <-svc.trafficMeter.wake:
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(max(time.Until(lastWrite.Add(trafficFlushInterval)), time.Second)):
-		}
+		task.Sleep(ctx, max(time.Until(lastWrite.Add(trafficFlushInterval)), time.Second))
 		if err := svc.writeTraffic(time.Now()); err != nil {
 			svc.cfg.Logger.Warn("one minute of cloud traffic is missing from the statistics", "error", err)
 		}

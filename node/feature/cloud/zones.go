@@ -160,13 +160,11 @@ func (svc *Service) updateZones() error {
 // fetches the clouds' resources. It is idle while there are no clouds.
 func (svc *Service) Run(ctx context.Context) error {
 	resourcesChanged := make(chan struct{}, 1)
-	if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { signalChange(resourcesChanged) }); err != nil {
+	if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { task.Signal(resourcesChanged) }); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	tasks := task.Group{Stop: cancel}
-	defer tasks.Wait()
-	defer cancel()
+	ctx, tasks := task.WithContext(ctx)
+	defer tasks.Close()
 	tasks.Go(func() { svc.runTrafficWriter(ctx) })
 	svc.cfg.Jobs.Run(ctx,
 		background.Job{Name: "read clouds", Pass: svc.syncAll, Watch: []background.Watch{svc.tenants.Watch}},
@@ -178,11 +176,4 @@ func (svc *Service) Run(ctx context.Context) error {
 		},
 	)
 	return nil
-}
-
-func signalChange(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }

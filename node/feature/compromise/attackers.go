@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/capture/place"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/paging"
 	"fengsui/node/soc/triage"
 )
@@ -105,8 +106,8 @@ func sumActivity(groups []storyGroup) Activity {
 		out.Outcome = out.Outcome.Graver(g.Outcome)
 		out.Titles = appendLimited(out.Titles, titleOf(g.Group), maxTitles)
 		out.Alerts += g.Count
-		out.First = earlier(out.First, g.First)
-		out.Last = later(out.Last, g.Last)
+		out.First = timeutil.Earlier(out.First, g.First)
+		out.Last = timeutil.Later(out.Last, g.Last)
 		if victim := cmp.Or(g.Victim, hostNameOf(g.Group), g.Host); victim != "" {
 			victims[siteHost{string(g.Origin), victim}] = true
 		}

@@ -11,6 +11,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -124,10 +125,10 @@ func newChainFinding(id string, members []ground) finding {
 	var lastHappened time.Time
 	for _, g := range members {
 		f.Level = min(f.Level, g.Level)
-		f.First = earlier(f.First, g.First)
-		f.Last = later(f.Last, g.Last)
-		f.FirstLogged = earlier(f.FirstLogged, g.FirstLogged)
-		lastHappened = later(lastHappened, g.lastHappened())
+		f.First = timeutil.Earlier(f.First, g.First)
+		f.Last = timeutil.Later(f.Last, g.Last)
+		f.FirstLogged = timeutil.Earlier(f.FirstLogged, g.FirstLogged)
+		lastHappened = timeutil.Later(lastHappened, g.lastHappened())
 		if len(f.Groups) < maxGroups {
 			f.Groups = append(f.Groups, g.Groups[len(g.Groups)-1])
 		}

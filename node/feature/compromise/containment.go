@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/analyze/hostmap"
+	"fengsui/internal/timeutil"
 	"fengsui/node/siem/blocking"
 )
 
@@ -54,7 +55,7 @@ func (ix *index) findIsolation(h *host) *blocking.Effect {
 func (ix *index) findContainment(h *host, grounds []ground) (since time.Time, statement *HostDecision) {
 	for _, g := range grounds {
 		d := ix.decisionsOn(g.entry.id)
-		since, statement = later(since, d.containedAt), d.statement
+		since, statement = timeutil.Later(since, d.containedAt), d.statement
 		if statement == nil {
 			since = time.Time{}
 			break
@@ -62,7 +63,7 @@ func (ix *index) findContainment(h *host, grounds []ground) (since time.Time, st
 	}
 	switch isolation := ix.findIsolation(h); {
 	case isolation.Contains() && len(grounds) > 0:
-		return earlier(since, isolation.Since), nil
+		return timeutil.Earlier(since, isolation.Since), nil
 	case statement != nil && isolation != nil && isolation.State == blocking.Failed && isolation.Since.After(statement.At):
 		return time.Time{}, nil
 	}

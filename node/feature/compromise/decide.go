@@ -12,6 +12,7 @@ import (
 	"fengsui/cascade/acts"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -126,7 +127,7 @@ func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) er
 	if a.Verb == Clean {
 		// Clean covers the host's activity until UpTo. The last alert may be later than now if the clock of the host's
 		// site is ahead of this one.
-		a.UpTo = later(now, snap.Last)
+		a.UpTo = timeutil.Later(now, snap.Last)
 		a.Contained = snap.Contained
 	}
 	if a.Verb == Undo {

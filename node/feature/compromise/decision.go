@@ -7,6 +7,7 @@ import (
 
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -120,13 +121,13 @@ func (d *decisions) apply(a *action, at time.Time) {
 		if !arePlausible(a.Contained) {
 			a.Contained = at
 		}
-		d.noteContainment(earlier(at, a.Contained))
-		d.cleanedUpTo = later(d.cleanedUpTo, a.UpTo)
+		d.noteContainment(timeutil.Earlier(at, a.Contained))
+		d.cleanedUpTo = timeutil.Later(d.cleanedUpTo, a.UpTo)
 		d.wasConfirmed = d.confirmedBy != ""
 		d.close(at)
 	case MarkFalse:
 		d.falseFindings = slices.Concat(d.falseFindings, a.Findings)
-		d.retractedUpTo = later(d.retractedUpTo, a.UpTo)
+		d.retractedUpTo = timeutil.Later(d.retractedUpTo, a.UpTo)
 		d.close(at)
 	case Confirm:
 		d.confirmedBy = a.By.Site

@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/background"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/lwwstore"
@@ -137,7 +138,7 @@ func (svc *Service) newFollower() *follower {
 	}
 	// Without a readable checkpoint, the whole of lookBack is read.
 	if readUntil, ok, _ := svc.progress.Get(svc.cfg.Site, progressKey); ok {
-		f.since = later(f.since, readUntil.Add(-progressMargin))
+		f.since = timeutil.Later(f.since, readUntil.Add(-progressMargin))
 	}
 	// The feed skips the alerts of the sites for which the function returns true.
 	f.feed = svc.cfg.NewFeed(func(site identity.Site) bool {
@@ -215,7 +216,7 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 	repeats := map[repeatKey]*triage.Group{}
 	missed, err := f.feed.ReadNew(ctx, f.since, func(g *triage.Group) {
 		f.alertsRead++
-		readUntil = later(readUntil, g.Received)
+		readUntil = timeutil.Later(readUntil, g.Received)
 		// A site below that puts proofs into its alerts keeps its own records. For an earlier release or a third-party
 		// platform, the proof is inferred here, and this site derives the records.
 		if g.Origin != f.cfg.Site && !g.ProofInferred {
@@ -236,9 +237,9 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 			key.minute = happenedAt(g).UTC().Truncate(time.Minute)
 		}
 		if first := repeats[key]; first != nil {
-			first.First = earlier(first.First, g.First)
-			first.Last = later(first.Last, g.Last)
-			first.Received = later(first.Received, g.Received)
+			first.First = timeutil.Earlier(first.First, g.First)
+			first.Last = timeutil.Later(first.Last, g.Last)
+			first.Received = timeutil.Later(first.Received, g.Received)
 			first.Context = first.Context.Merge(g.Context)
 			return
 		}
@@ -450,7 +451,7 @@ func (b *batch) addFinding(g *triage.Group, p party, f finding) {
 // isActiveSinceDecision reports whether every finding of a record already shows activity after the last decision.
 func (b *batch) isActiveSinceDecision(id ID, r *record) bool {
 	d := b.ix.decisions[id]
-	decidedAt := later(d.cleanedUpTo, d.containedAt)
+	decidedAt := timeutil.Later(d.cleanedUpTo, d.containedAt)
 	return !slices.ContainsFunc(r.Findings, func(f finding) bool { return !f.Last.After(decidedAt) })
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/soc/triage"
 )
@@ -186,7 +187,7 @@ func (ix *index) link(e *entry) {
 
 func (r *record) firstSeen() (first time.Time) {
 	for i := range r.Findings {
-		first = earlier(first, r.Findings[i].First)
+		first = timeutil.Earlier(first, r.Findings[i].First)
 	}
 	return first
 }
@@ -272,7 +273,7 @@ func (ix *index) reevaluate(now time.Time) {
 			if expires := h.verdict.expires; clockWentBack || !expires.IsZero() && !now.Before(expires) {
 				ix.stale[h] = true
 			} else {
-				ix.nextExpiry = earlier(ix.nextExpiry, expires)
+				ix.nextExpiry = timeutil.Earlier(ix.nextExpiry, expires)
 			}
 		}
 	}
@@ -291,7 +292,7 @@ func (ix *index) reevaluate(now time.Time) {
 	// The dependents come last, when it is known which hosts are compromised.
 	for _, h := range slices.AppendSeq(slices.Collect(maps.Keys(ix.stale)), maps.Keys(ix.dependents)) {
 		h.verdict = ix.evaluate(h, now)
-		ix.nextExpiry = earlier(ix.nextExpiry, h.verdict.expires)
+		ix.nextExpiry = timeutil.Earlier(ix.nextExpiry, h.verdict.expires)
 	}
 	ix.stale = map[*host]bool{}
 }

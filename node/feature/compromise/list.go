@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/process"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/paging"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
@@ -399,8 +400,8 @@ func threatsOf(grounds []ground) (list []HostThreat) {
 			i = len(list)
 			list = append(list, HostThreat{Kind: g.Threat.Kind, Name: name, Strength: g.strength()})
 		}
-		list[i].First = earlier(list[i].First, g.First)
-		list[i].Last = later(list[i].Last, g.Last)
+		list[i].First = timeutil.Earlier(list[i].First, g.First)
+		list[i].Last = timeutil.Later(list[i].Last, g.Last)
 	}
 	return list
 }

@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/cmdline"
 	"fengsui/analyze/process"
 	"fengsui/internal/strutil"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/soc/triage"
 )
@@ -81,7 +82,7 @@ func (t *processTree) add(g *triage.Group) {
 		return
 	}
 	last := parent
-	last.At = earlier(last.At, g.First)
+	last.At = timeutil.Earlier(last.At, g.First)
 	last.Level = min(cmp.Or(last.Level, g.Level), g.Level)
 	last.Account = cmp.Or(last.Account, g.Account)
 	last.Findings = appendLimited(last.Findings, titleOf(g), maxStepItems)

@@ -17,6 +17,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/strutil"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -238,7 +239,7 @@ func (f *finding) setContext(c *triage.LogContext) {
 }
 
 // firstHappened and lastHappened return when the finding's events took place.
-func (f *finding) firstHappened() time.Time { return earlier(f.FirstLogged, f.First) }
+func (f *finding) firstHappened() time.Time { return timeutil.Earlier(f.FirstLogged, f.First) }
 func (f *finding) lastHappened() time.Time  { return cmp.Or(f.LastLogged, f.Last) }
 
 func (f *finding) isRemoteExecution() bool { return f.Threat.Kind == evidence.RemoteExecution }
@@ -309,22 +310,22 @@ func mergeFindings(stored, added finding) finding {
 	}
 	merged.Account = cmp.Or(merged.Account, added.Account, stored.Account)
 	merged.Level = min(stored.Level, added.Level)
-	merged.First = earlier(stored.First, added.First)
-	merged.Last = later(stored.Last, added.Last)
+	merged.First = timeutil.Earlier(stored.First, added.First)
+	merged.Last = timeutil.Later(stored.Last, added.Last)
 	merged.Senders = mergeSenders(&stored, &added)
 	merged.Chains = triage.MergeChains(stored.Chains, added.Chains)
 	merged.Commands = triage.MergeCommands(stored.Commands, added.Commands)
 	merged.IsScripted = stored.IsScripted && added.IsScripted
-	merged.FirstLogged = earlier(stored.FirstLogged, added.FirstLogged)
+	merged.FirstLogged = timeutil.Earlier(stored.FirstLogged, added.FirstLogged)
 	merged.LastLogged = time.Time{}
-	if last := later(stored.lastHappened(), added.lastHappened()); last.Before(merged.Last) {
+	if last := timeutil.Later(stored.lastHappened(), added.lastHappened()); last.Before(merged.Last) {
 		merged.LastLogged = last
 	}
 	merged.Groups = slices.Clone(stored.Groups)
 	group := added.Groups[0]
 	if i := slices.IndexFunc(merged.Groups, func(g groupSpan) bool { return g.ID == group.ID }); i >= 0 {
-		merged.Groups[i].First = earlier(merged.Groups[i].First, group.First)
-		merged.Groups[i].Last = later(merged.Groups[i].Last, group.Last)
+		merged.Groups[i].First = timeutil.Earlier(merged.Groups[i].First, group.First)
+		merged.Groups[i].Last = timeutil.Later(merged.Groups[i].Last, group.Last)
 		return merged
 	}
 	if len(merged.Groups) == maxGroups {
@@ -332,21 +333,6 @@ func mergeFindings(stored, added finding) finding {
 	}
 	merged.Groups = append(merged.Groups, group)
 	return merged
-}
-
-// earlier returns the earlier of two times. A zero time counts as missing.
-func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }
 
 // isValid reports whether a stored record, which may come from a site below, has its ID and stays within the limits.

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -98,7 +99,7 @@ func (s *senderEvidence) addFindings(h *host, sender string) (hasAny bool) {
 					continue
 				}
 				hasAny = true
-				s.received = later(s.received, c.Received)
+				s.received = timeutil.Later(s.received, c.Received)
 				for _, span := range f.Groups {
 					s.groups[span.ID] = s.groups[span.ID] || h.verdict.confirmed
 				}
@@ -151,7 +152,7 @@ func (svc *Service) Retract(ctx context.Context, by triage.Person, r Retraction)
 		request.Verb = Reopen
 	}
 	// The newest alert may be later than now if the clock of the sender's site is ahead of this one.
-	a := action{Verb: request.Verb, By: by, Text: r.Text, UpTo: later(time.Now().UTC(), before.received)}
+	a := action{Verb: request.Verb, By: by, Text: r.Text, UpTo: timeutil.Later(time.Now().UTC(), before.received)}
 	if err := svc.appendSenderAct(ctx, &r, a); err != nil {
 		return result, err
 	}

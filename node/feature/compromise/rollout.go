@@ -11,6 +11,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -55,7 +56,7 @@ func (rs *Rollouts) Add(command, host string, at time.Time) *Rollout {
 		return r
 	}
 	maps.DeleteFunc(r.firstSeen, func(_ string, seen time.Time) bool { return at.Sub(seen).Abs() > rolloutWindow })
-	r.firstSeen[host] = earlier(r.firstSeen[host], at)
+	r.firstSeen[host] = timeutil.Earlier(r.firstSeen[host], at)
 	if len(r.firstSeen) == minRolloutHosts {
 		r.start = slices.MinFunc(slices.Collect(maps.Values(r.firstSeen)), time.Time.Compare)
 	}
@@ -87,7 +88,7 @@ func (b *batch) noteRollout(g *triage.Group, victim ID) bool {
 	if commands == nil || g.Proof.Kind == "" && g.Context.RoutineLevel == 0 {
 		return false
 	}
-	at := earlier(g.Context.FirstLogged, g.First)
+	at := timeutil.Earlier(g.Context.FirstLogged, g.First)
 	for _, command := range commands {
 		r := b.rollouts.Add(command, string(victim), at)
 		if _, isAmongFirst := r.firstSeen[string(victim)]; !isAmongFirst || !r.Covers(at) {

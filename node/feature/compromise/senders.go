@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -127,7 +128,7 @@ func mergeSenders(stored, added *finding) []contribution {
 		list[i].Received = c.Received
 	}
 	list[i].Strength = list[i].Strength.Stronger(c.Strength)
-	list[i].Last = later(list[i].Last, c.Last)
+	list[i].Last = timeutil.Later(list[i].Last, c.Last)
 	return list
 }
 
@@ -177,9 +178,9 @@ func (f *finding) restrict(keep func(*contribution) bool) *finding {
 	rest.Last = time.Time{}
 	for _, c := range rest.Senders {
 		rest.Strength = rest.Strength.Stronger(c.Strength)
-		rest.Last = later(rest.Last, c.Last)
+		rest.Last = timeutil.Later(rest.Last, c.Last)
 	}
-	rest.First = earlier(rest.First, rest.Last)
+	rest.First = timeutil.Earlier(rest.First, rest.Last)
 	return &rest
 }
 

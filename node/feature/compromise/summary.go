@@ -11,6 +11,7 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -279,8 +280,8 @@ func findCampaigns(hosts []*host) []Campaign {
 			if len(c.Controllers) < correlate.NamesMax {
 				c.Controllers = appendNew(c.Controllers, controller)
 			}
-			c.First = earlier(c.First, g.First)
-			c.Last = later(c.Last, g.Last)
+			c.First = timeutil.Earlier(c.First, g.First)
+			c.Last = timeutil.Later(c.Last, g.Last)
 		}
 	}
 	list := []Campaign{}

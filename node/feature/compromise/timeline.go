@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -200,8 +201,8 @@ func (a *act) add(s sighting) {
 	for cve := range strings.FieldsSeq(s.CVEs) {
 		a.cves = appendNew(a.cves, cve)
 	}
-	a.first = earlier(a.first, s.First)
-	a.last = later(a.last, s.Last)
+	a.first = timeutil.Earlier(a.first, s.First)
+	a.last = timeutil.Later(a.last, s.Last)
 }
 
 // findAct returns the newest act that a sighting belongs to, or nil. It tries the surest kind of match first.

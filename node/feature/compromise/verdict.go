@@ -7,6 +7,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
+	"fengsui/internal/timeutil"
 )
 
 // Certainty is how sure it is that a host is compromised.
@@ -127,7 +128,7 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 	if !isKept {
 		current = slices.DeleteFunc(current, func(g ground) bool { return now.Sub(g.Last) >= suspicionTTL })
 		for _, g := range current {
-			v.expires = earlier(v.expires, g.Last.Add(suspicionTTL))
+			v.expires = timeutil.Earlier(v.expires, g.Last.Add(suspicionTTL))
 		}
 	}
 	switch {
@@ -212,15 +213,15 @@ func (ix *index) setTimes(v *verdict) {
 			first = g.firstAfter(d.cleanedUpTo)
 		}
 		v.level = min(v.level, g.Level)
-		v.first = earlier(v.first, first)
-		v.last = later(v.last, g.Last)
-		v.firstHappened = earlier(v.firstHappened, cmp.Or(g.FirstLogged, first))
-		v.lastHappened = later(v.lastHappened, g.lastHappened())
+		v.first = timeutil.Earlier(v.first, first)
+		v.last = timeutil.Later(v.last, g.Last)
+		v.firstHappened = timeutil.Earlier(v.firstHappened, cmp.Or(g.FirstLogged, first))
+		v.lastHappened = timeutil.Later(v.lastHappened, g.lastHappened())
 		if v.state == Cleaned {
-			v.contained = later(v.contained, d.containedAt)
+			v.contained = timeutil.Later(v.contained, d.containedAt)
 		}
 		if v.state.IsClosed() {
-			v.closed = later(v.closed, cmp.Or(d.closedAt, g.Last))
+			v.closed = timeutil.Later(v.closed, cmp.Or(d.closedAt, g.Last))
 		}
 	}
 }
@@ -231,7 +232,7 @@ func (f *finding) firstAfter(t time.Time) time.Time {
 	for _, g := range f.Groups {
 		for _, at := range []time.Time{g.First, g.Last} {
 			if at.After(t) {
-				first = earlier(first, at)
+				first = timeutil.Earlier(first, at)
 			}
 		}
 	}

@@ -117,12 +117,7 @@ func New(cfg Config) (*Catalog, error) {
 	})
 }
 
-func (c *Catalog) notifyChanged() {
-	select {
-	case c.summariesStale <- struct{}{}:
-	default:
-	}
-}
+func (c *Catalog) notifyChanged() { task.Signal(c.summariesStale) }
 
 // storedAsset returns an asset as it was scanned, before sensitivity grades are applied, or nil if there is none.
 func (c *Catalog) storedAsset(id string) *Asset {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/internal/timeutil"
 	"fengsui/node/feature/honeypot/emulator"
 	"fengsui/node/storage/lwwstore"
 )
@@ -172,9 +173,7 @@ func (s *Source) merge(other Source) {
 		s.Address = other.Address
 		s.First = other.First
 	}
-	if other.Last.After(s.Last) {
-		s.Last = other.Last
-	}
+	s.Last = timeutil.Later(s.Last, other.Last)
 	moreSevere := other.Action.Rank() > s.Action.Rank()
 	fillsSummary := other.Action == s.Action && s.Summary == ""
 	if moreSevere || fillsSummary {

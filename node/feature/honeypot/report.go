@@ -11,6 +11,7 @@ import (
 
 	"fengsui/internal/chinatime"
 	"fengsui/internal/netrange"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
 	"fengsui/node/storage/docstore"
@@ -96,9 +97,7 @@ func (svc *Service) nextReport() (r *Report, finished []Report, err error) {
 	// The period begins at midnight, in the duty roster's time zone, but never overlaps the previous report.
 	year, month, date := earliestEnabled.In(chinatime.Zone()).Date()
 	r.From = time.Date(year, month, date, 0, 0, 0, 0, chinatime.Zone())
-	if r.From.Before(reportedUntil) {
-		r.From = reportedUntil
-	}
+	r.From = timeutil.Later(r.From, reportedUntil)
 	r.To = r.From.Add(reportDays * day)
 	return r, finished, errors.Join(err, honeypotsErr)
 }

@@ -34,10 +34,8 @@ func (svc *Service) Run(ctx context.Context) error {
 }
 
 func (svc *Service) runUntilChanged(ctx context.Context) {
-	ctx, cancel := context.WithCancel(ctx)
-	tasks := task.Group{Stop: cancel}
-	defer tasks.Wait()
-	defer cancel()
+	ctx, tasks := task.WithContext(ctx)
+	defer tasks.Close()
 	changed := svc.honeypots.Watch()
 	honeypots, err := svc.honeypots.All()
 	if err != nil {
@@ -155,7 +153,6 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 	defer func() { _ = listener.Close() }()
 	// When ctx ends, an expired deadline interrupts AcceptTCP.
 	defer context.AfterFunc(ctx, func() { _ = listener.SetDeadline(time.Now()) })()
-	// Namespaces reports whether the child process is confined by Linux namespaces in addition to seccomp.
 	s.publishState(honeypot, State{Address: listener.Addr().String(), Namespaces: s.process.Namespaces})
 	for {
 		conn, err := listener.AcceptTCP()

@@ -15,6 +15,7 @@ import (
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/vuln"
 	"fengsui/cascade/blob"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/agent/baseline"
@@ -163,12 +164,7 @@ func (svc *Service) Refused() uint64 { return svc.refused.Load() }
 // Preempted returns the number of check-ins that were aborted because they were slow while another host was waiting.
 func (svc *Service) Preempted() uint64 { return svc.checkInSlots.preempted.Load() }
 
-func (svc *Service) wake() {
-	select {
-	case svc.wakeup <- struct{}{}:
-	default:
-	}
-}
+func (svc *Service) wake() { task.Signal(svc.wakeup) }
 
 // statusOf returns the latest status of a host. It is empty before the host's first check-in.
 func (svc *Service) statusOf(m *Member) *Status {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"fengsui/internal/netrange"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/plan"
 )
@@ -109,7 +110,7 @@ func (f *planFollower) needsConfirmation(ctx context.Context, rule plan.Act, c c
 	if c.group == nil || len(rule.Approve) > 0 || rule.Logs == plan.TrustLogs {
 		return false
 	}
-	confirmIfFromLogs := rule.Logs == plan.ConfirmLogs || f.cfg.Inside(parsePrefix(c.Target).Addr())
+	confirmIfFromLogs := rule.Logs == plan.ConfirmLogs || f.cfg.Inside(netrange.ParseUnmapped(c.Target).Addr())
 	return confirmIfFromLogs && f.cfg.FromLogs(ctx, c.group)
 }
 

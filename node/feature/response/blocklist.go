@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/internal/timeutil"
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/site/policy"
@@ -165,7 +166,7 @@ func (f *planFollower) followBlockLists(ctx context.Context) error {
 	err := f.liftAll(ctx, unlistedReason, func(o *Order) bool {
 		until, isListed := listedUntil[o.Target]
 		// An order whose entry was extended runs on beside the new one, so that the block has no gap.
-		outlastsEntry := !policy.EarlierEnd(until, o.ListedUntil).Equal(o.ListedUntil)
+		outlastsEntry := !timeutil.Earlier(until, o.ListedUntil).Equal(o.ListedUntil)
 		return o.Rule == listRule && (o.Device != list.Device || !isListed || outlastsEntry)
 	})
 	if err != nil || len(list.Blocks) == 0 {

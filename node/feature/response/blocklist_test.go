@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/internal/netrange"
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/site/policy"
@@ -15,7 +16,7 @@ func (s *site) setList(until time.Time, addresses ...string) blocking.DeviceList
 	defer s.locked()()
 	s.list = blocking.DeviceList{Device: "border"}
 	for _, address := range addresses {
-		s.list.Blocks = append(s.list.Blocks, policy.Block{Prefix: parsePrefix(address), Until: until})
+		s.list.Blocks = append(s.list.Blocks, policy.Block{Prefix: netrange.ParseUnmapped(address), Until: until})
 	}
 	return s.list
 }

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/internal/netrange"
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/soc/notify"
 	"fengsui/node/soc/plan"
@@ -115,7 +116,7 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 		return Device{}, docstore.Invalidf("a device's name has up to 32 letters, digits and _.-")
 	}
 	for _, text := range slices.Concat(device.Networks, device.Exempt) {
-		if !parsePrefix(text).IsValid() {
+		if !netrange.ParseUnmapped(text).IsValid() {
 			return Device{}, docstore.Invalidf("%.64q is neither an address nor a network", text)
 		}
 	}
@@ -240,15 +241,6 @@ func (s *Service) RemoveDevice(ctx context.Context, name string) error {
 	return s.cfg.Docs.Commit(ctx, "device "+name, "removed", s.devices.Remove(v))
 }
 
-// parsePrefix parses a prefix or an address. Any other text yields an invalid prefix, which contains no address.
-func parsePrefix(text string) netip.Prefix {
-	if a, err := netip.ParseAddr(text); err == nil {
-		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen())
-	}
-	p, _ := netip.ParsePrefix(text)
-	return p
-}
-
 func containsAddr(networks []string, a netip.Addr) bool {
-	return slices.ContainsFunc(networks, func(text string) bool { return parsePrefix(text).Contains(a) })
+	return slices.ContainsFunc(networks, func(text string) bool { return netrange.ParseUnmapped(text).Contains(a) })
 }

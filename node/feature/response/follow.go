@@ -10,6 +10,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/internal/netrange"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/notify"
 	"fengsui/node/soc/plan"
@@ -140,7 +141,7 @@ func addressForGroup(rule plan.Act, g *triage.Group) string {
 // mayActOn reports whether a rule may act on an address. An isolation applies only to the site's own addresses. A block
 // applies to all outside addresses, and to the site's own only if the rule sets Inside.
 func (f *planFollower) mayActOn(rule plan.Act, address string) bool {
-	inside := f.cfg.Inside(parsePrefix(address).Addr())
+	inside := f.cfg.Inside(netrange.ParseUnmapped(address).Addr())
 	if rule.Do == plan.Isolate {
 		return inside
 	}
@@ -254,7 +255,7 @@ func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []
 		}
 	}
 	for _, c := range causes {
-		address := parsePrefix(c.Target).Addr().String()
+		address := netrange.ParseUnmapped(c.Target).Addr().String()
 		if f.hasCoveringOrder(ctx, rule, c, ordersByAddress[address]) {
 			continue
 		}

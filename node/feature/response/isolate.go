@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/internal/netrange"
 	"fengsui/node/soc/notify"
 	"fengsui/node/soc/plan"
 	"fengsui/node/soc/triage"
@@ -24,7 +25,7 @@ func (f *planFollower) isolatesLoggingHost(rule plan.Act, g *triage.Group, addre
 	if rule.Do != plan.Isolate || rule.Whom != plan.Target || g.Host == "" {
 		return false
 	}
-	if parsePrefix(address).Addr().IsLoopback() {
+	if netrange.ParseUnmapped(address).Addr().IsLoopback() {
 		return true
 	}
 	return g.Victim == "" && (address == "" || !f.mayActOn(rule, address))

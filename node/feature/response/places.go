@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/internal/netrange"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/site/policy"
 	"fengsui/node/soc/plan"
@@ -25,7 +26,7 @@ type assignment struct {
 }
 
 func (a *assignment) block() policy.Block {
-	return policy.Block{Prefix: parsePrefix(a.Target), Until: a.Until}
+	return policy.Block{Prefix: netrange.ParseUnmapped(a.Target), Until: a.Until}
 }
 
 // listAssignments returns what each device has to do. The site's chosen device blocks every address through the block lists.
@@ -44,7 +45,7 @@ func (s *Service) listAssignments(action blocking.Action, wanted []blocking.Orde
 		err = errors.Join(err, errListed, errIsolating)
 		for _, order := range wanted {
 			a := assignment{Order: order, device: device, rule: isolationRule, action: plan.Block}
-			address := parsePrefix(order.Target).Addr()
+			address := netrange.ParseUnmapped(order.Target).Addr()
 			if slices.Contains(device.Actions, plan.Isolate) {
 				a.action = plan.Isolate
 			}

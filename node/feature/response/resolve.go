@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/federation/task"
+	"fengsui/internal/netrange"
 	"fengsui/node/feature/response/driver"
 )
 
@@ -37,7 +38,7 @@ func (s *Service) deviceAt(
 ) string {
 	known := s.resolveHosts(ctx, devices, refreshHost)
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		if host := devices[name].Host(); parsePrefix(host).Contains(target) ||
+		if host := devices[name].Host(); netrange.ParseUnmapped(host).Contains(target) ||
 			slices.Contains(known[host].addrs, target) {
 			return name
 		}
@@ -55,7 +56,7 @@ func (s *Service) resolveHosts(
 
 	var hosts []string
 	for _, v := range devices {
-		if host := v.Host(); host != "" && !parsePrefix(host).IsValid() && !slices.Contains(hosts, host) {
+		if host := v.Host(); host != "" && !netrange.ParseUnmapped(host).IsValid() && !slices.Contains(hosts, host) {
 			hosts = append(hosts, host)
 		}
 	}

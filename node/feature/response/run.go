@@ -31,10 +31,8 @@ func (s *Service) hasDevices() bool {
 // runAsLeader creates the orders that the emergency plan, the block lists and isolations require. It also runs a worker
 // for each device that has open orders.
 func (s *Service) runAsLeader(ctx context.Context) {
-	ctx, cancel := context.WithCancel(ctx)
-	group := task.Group{Stop: cancel}
-	defer group.Wait()
-	defer cancel()
+	ctx, group := task.WithContext(ctx)
+	defer group.Close()
 	s.cfg.Docs.WaitApplied(ctx) // wait until the previous leader's orders are visible here
 
 	follower := &planFollower{Service: s, lastLimitAlert: map[string]time.Time{}}
@@ -46,7 +44,7 @@ func (s *Service) runAsLeader(ctx context.Context) {
 		s.newJob("pass blocks to devices", func(ctx context.Context) error {
 			return errors.Join(follower.followBlockLists(ctx), follower.followIsolations(ctx))
 		}),
-		s.newJob("carry out response orders", func(context.Context) error { return s.startWorkers(ctx, &group, workers) }),
+		s.newJob("carry out response orders", func(context.Context) error { return s.startWorkers(ctx, group, workers) }),
 	)
 }
 

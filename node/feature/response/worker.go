@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"fengsui/federation/task"
+	"fengsui/internal/netrange"
+	"fengsui/internal/timeutil"
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/notify"
@@ -330,7 +332,7 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 // jobFor returns the driver job for an order, and another order with the same effect on the device, if any. The job
 // lasts as long as the longest of these orders.
 func (w *worker) jobFor(o *Order) (job driver.Job, equivalentOrder *Order) {
-	job = driver.Job{Act: o.Action, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
+	job = driver.Job{Act: o.Action, Target: netrange.ParseUnmapped(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
 	equivalent, _ := w.openOrders(func(order *Order) bool {
 		sameEffect := order.Device == o.Device && order.Action == o.Action && order.Target == o.Target
 		reachedDevice := order.State != Waiting && order.State != Ordered
@@ -341,9 +343,7 @@ func (w *worker) jobFor(o *Order) (job driver.Job, equivalentOrder *Order) {
 		if equivalentOrder == nil || equivalentOrder.Preexisting {
 			equivalentOrder = p
 		}
-		if p.Until.After(job.Until) {
-			job.Until = p.Until
-		}
+		job.Until = timeutil.Later(job.Until, p.Until)
 	}
 	return job, equivalentOrder
 }

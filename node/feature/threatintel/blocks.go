@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/internal/netrange"
 	"fengsui/node/site/policy"
 )
 
@@ -33,13 +34,7 @@ type blockCache struct {
 }
 
 // parseNetwork parses an address or a network. It returns an invalid prefix for any other text.
-func parseNetwork(text string) netip.Prefix {
-	if a, err := netip.ParseAddr(text); err == nil {
-		return netip.PrefixFrom(a, a.BitLen())
-	}
-	p, _ := netip.ParsePrefix(text)
-	return p.Masked()
-}
+func parseNetwork(text string) netip.Prefix { return netrange.Parse(text).Masked() }
 
 // loadBlockLines returns the lines of all block lists, indexed by network. A list's Versions holds the versions that
 // this site may enforce, in the order in which a node tries them. Only the first is read.

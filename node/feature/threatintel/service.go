@@ -115,10 +115,8 @@ func Open(cfg Config) (svc *Service, err error) {
 
 // Run runs the background tasks until ctx ends. It starts them only once the site has some intelligence.
 func (svc *Service) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	workers := task.Group{Stop: cancel}
-	defer workers.Wait()
-	defer cancel()
+	ctx, workers := task.WithContext(ctx)
+	defer workers.Close()
 	startWorkers := sync.OnceFunc(func() {
 		workers.Go(func() { svc.cfg.Jobs.Run(ctx, svc.listJobs()...) })
 		workers.Go(func() { svc.sightings.run(ctx) })

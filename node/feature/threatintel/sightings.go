@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"fengsui/analyze/intel/claim"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/timeutil"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -36,9 +38,7 @@ type Sighting struct {
 }
 
 func (s *Sighting) add(sighting Sighting) {
-	if s.First.IsZero() || sighting.First.Before(s.First) {
-		s.First = sighting.First
-	}
+	s.First = timeutil.Earlier(s.First, sighting.First)
 	if sighting.Last.After(s.Last) {
 		s.Last = sighting.Last
 		s.Site = sighting.Site
@@ -161,10 +161,7 @@ func (s *sightings) record(e *Entry, seen Sighting) {
 	sighting.Key = e.Key
 	sighting.private = e.isPrivate() || e.Kind == "email"
 	s.pending[e.Key] = sighting
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
+	task.Signal(s.wake)
 }
 
 // run flushes the pending sightings, at most once per flushInterval, until ctx ends.
@@ -176,10 +173,7 @@ func (s *sightings) run(ctx context.Context) {
 		case <-s.wake:
 			s.flush()
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(flushInterval):
-		}
+		task.Sleep(ctx, flushInterval)
 	}
 }
 

@@ -53,10 +53,8 @@ func (s *Service) runUntilChange(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	tasks := task.Group{Stop: cancel}
-	defer tasks.Wait()
-	defer cancel()
+	ctx, tasks := task.WithContext(ctx)
+	defer tasks.Close()
 	tasks.Go(func() { current.run(ctx) })
 	select {
 	case <-ctx.Done():

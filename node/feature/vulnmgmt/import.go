@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/vuln"
 	"fengsui/analyze/vuln/scan"
+	"fengsui/internal/timeutil"
 	"fengsui/node/storage/docstore"
 )
 
@@ -86,7 +87,7 @@ func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, 
 	s = vuln.Survey{Source: cmp.Or(report.Tool, strings.ToLower(u.Tool)), Scope: "report", Findings: report.Findings}
 	hosts = report.Hosts
 	for i := range s.Findings {
-		s.At = later(s.At, s.Findings[i].Seen)
+		s.At = timeutil.Later(s.At, s.Findings[i].Seen)
 	}
 	// A report is unusable if its columns were not understood, or if none of its entries could be read.
 	if err := report.Usable(); err != nil {

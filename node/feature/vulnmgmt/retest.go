@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/vuln"
 	"fengsui/analyze/vuln/scan"
+	"fengsui/internal/timeutil"
 )
 
 // storedFinding is a finding in a source report.
@@ -89,7 +90,7 @@ func (st *sourceReport) recordRetest(update *reportUpdate) {
 			return other.Website == past.Website && slices.Equal(other.Ports, past.Ports)
 		})
 		if same >= 0 {
-			past.At = later(past.At, st.Retests[same].At)
+			past.At = timeutil.Later(past.At, st.Retests[same].At)
 			st.Retests = slices.Delete(st.Retests, same, same+1)
 		}
 		st.Retests = append(st.Retests, past)

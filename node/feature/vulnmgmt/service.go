@@ -10,6 +10,7 @@ import (
 
 	"fengsui/analyze/vuln/catalog"
 	"fengsui/analyze/vuln/traffic"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/lookup"
 	"fengsui/node/infra/background"
@@ -110,9 +111,4 @@ func New(cfg Config) *Service {
 // site below sent them in a malformed record.
 func (svc *Service) Dropped() uint64 { return svc.dropped.Load() + svc.Traffic.Missed.Load() }
 
-func (svc *Service) wakeRun() {
-	select {
-	case svc.wake <- struct{}{}:
-	default:
-	}
-}
+func (svc *Service) wakeRun() { task.Signal(svc.wake) }

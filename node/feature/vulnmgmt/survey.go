@@ -165,7 +165,6 @@ func (svc *Service) splitSurvey(
 	for _, h := range partlyScanned {
 		sp.updateFor(h)
 	}
-	// Covered lists the hosts that the source scanned completely.
 	for _, h := range s.Covered {
 		sp.updateFor(h).LastFullScan = at
 	}
@@ -398,13 +397,6 @@ func shrink[T any](list *[]T, bytes int) (dropped int) {
 		*list = (*list)[:len(*list)*3/4]
 	}
 	return before - len(*list)
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }
 
 // Forget removes all data about a host of this site, such as one that was decommissioned.

@@ -82,19 +82,13 @@ func (r *Runner) watchLeader() <-chan struct{} {
 
 // Run runs the jobs concurrently until ctx ends. If one panics, Run stops the others and panics too.
 func (r *Runner) Run(ctx context.Context, jobs ...Job) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	group := task.Group{Stop: cancel}
-	for _, job := range jobs {
-		group.Go(func() {
-			if job.EveryNode {
-				r.repeat(ctx, job)
-				return
-			}
-			r.WhileLeader(ctx, func(ctx context.Context) { r.repeat(ctx, job) })
-		})
-	}
-	group.Wait()
+	task.Each(ctx, jobs, func(ctx context.Context, job Job) {
+		if job.EveryNode {
+			r.repeat(ctx, job)
+			return
+		}
+		r.WhileLeader(ctx, func(ctx context.Context) { r.repeat(ctx, job) })
+	})
 }
 
 // WhileLeader calls run each time that this node becomes the leader, until ctx ends. The context of run ends with the
@@ -106,13 +100,10 @@ func (r *Runner) WhileLeader(ctx context.Context, run func(context.Context)) {
 }
 
 func (r *Runner) runTerm(ctx context.Context, run func(context.Context)) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	group := task.Group{Stop: cancel}
+	ctx, group := task.WithContext(ctx)
+	defer group.Close()
 	group.Go(func() { run(ctx) })
 	r.awaitRole(ctx, false /* leader */)
-	cancel()
-	group.Wait()
 }
 
 // awaitRole waits until this node is the leader, or until it is not. It returns false if ctx ends first.

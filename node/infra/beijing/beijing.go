@@ -13,6 +13,14 @@ import (
 // Format formats t in Beijing time, for a command's tables and text.
 func Format(t time.Time, layout string) string { return t.In(chinatime.Zone()).Format(layout) }
 
+// FormatMinute formats t to the minute, and returns ifZero for the zero time.
+func FormatMinute(t time.Time, ifZero string) string {
+	if t.IsZero() {
+		return ifZero
+	}
+	return Format(t, "2006-01-02 15:04")
+}
+
 // Stamp formats t in Beijing time with its UTC offset, for a message that may be read anywhere.
 func Stamp(t time.Time) string { return Format(t, time.RFC3339) }
 

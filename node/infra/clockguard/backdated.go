@@ -1,6 +1,10 @@
 package clockguard
 
-import "time"
+import (
+	"time"
+
+	"fengsui/internal/timeutil"
+)
 
 const maxBackdatedPeriods = 16
 
@@ -31,12 +35,8 @@ func (p *backdatedPeriod) extend(other backdatedPeriod) {
 	if other.First.Before(p.First) {
 		p.First = other.First
 	}
-	if other.Last.After(p.Last) {
-		p.Last = other.Last
-	}
-	if other.TrueTime.After(p.TrueTime) {
-		p.TrueTime = other.TrueTime
-	}
+	p.Last = timeutil.Later(p.Last, other.Last)
+	p.TrueTime = timeutil.Later(p.TrueTime, other.TrueTime)
 }
 
 // latestTrueTime returns the latest time at which a timestamp between first and last may really have been written.

@@ -3,6 +3,8 @@ package privacy
 import (
 	"bytes"
 	"unicode/utf8"
+
+	"fengsui/internal/strutil"
 )
 
 // nameContext says how readily a name is taken for that of a secret.
@@ -22,24 +24,24 @@ func isSecretName[T string | []byte](name T, context nameContext) bool {
 	if len(name) == 0 {
 		return false
 	}
-	switch toLower(name[len(name)-1]) {
+	switch strutil.Lower(name[len(name)-1]) {
 	case 'd':
 		return hasAnySuffixFold(name, "password", "passwd", "pwd")
 	case 'e':
-		return hasSuffixFold(name, "passphrase")
+		return strutil.HasSuffixFold(name, "passphrase")
 	case 't':
-		return hasSuffixFold(name, "secret")
+		return strutil.HasSuffixFold(name, "secret")
 	case 'n':
-		if !hasSuffixFold(name, "token") {
+		if !strutil.HasSuffixFold(name, "token") {
 			return false
 		}
 		return context == anyName || context == inField && len(name) == len("token") ||
 			hasAnySuffixFold(name, "_token", "-token", "accesstoken", "refreshtoken", "authtoken")
 	case 'y':
-		return hasSuffixFold(name, "key") && hasAnySuffixFold(trimSeparator(name[:len(name)-len("key")]),
+		return strutil.HasSuffixFold(name, "key") && hasAnySuffixFold(trimSeparator(name[:len(name)-len("key")]),
 			"api", "secret", "access", "account", "private", "shared")
 	case 's':
-		return hasSuffixFold(name, "pass") && isPassName(name, context)
+		return strutil.HasSuffixFold(name, "pass") && isPassName(name, context)
 	case 'w':
 		return hasAnySuffixFold(name, "bindpw", "rootpw")
 	case "码"[2], "令"[2]:
@@ -111,7 +113,7 @@ func findSecretName(text []byte, signAt int) (from, to int) {
 	for from > 0 && to-from < maxNameBytes && isNameByte(text[from-1]) {
 		from--
 	}
-	if !isSecretName(text[from:to], context) && !hasSuffixFold(text[:to], "authorization") {
+	if !isSecretName(text[from:to], context) && !strutil.HasSuffixFold(text[:to], "authorization") {
 		return to, to
 	}
 	return from, to
@@ -119,7 +121,7 @@ func findSecretName(text []byte, signAt int) (from, to int) {
 
 // mayEndSecretName reports whether text ends like a name that findSecretName accepts.
 func mayEndSecretName(text []byte) bool {
-	switch string([]byte{toLower(byteAt(text, len(text)-2)), toLower(text[len(text)-1])}) {
+	switch string([]byte{strutil.Lower(byteAt(text, len(text)-2)), strutil.Lower(text[len(text)-1])}) {
 	case "rd", "wd", "se", "et", "en", "ey", "ss", "pw", "on":
 		return true
 	}
@@ -146,7 +148,7 @@ func (f *finder) matchAssignment(text []byte, signAt int) int {
 	if a.start == len(text) || a.isDirectory() || a.isAboutPasswd() {
 		return 0
 	}
-	if hasSuffixFold(text[:nameTo], "authorization") {
+	if strutil.HasSuffixFold(text[:nameTo], "authorization") {
 		return f.matchAuthorization(text, a.start)
 	}
 	from, to := a.findValue()
@@ -204,7 +206,7 @@ func (a assignment) isDirectory() bool {
 	if !isWorkingDirectory(a.text[a.nameFrom:a.nameTo], value) {
 		return false
 	}
-	isFromSudo := hasSuffixFold(a.text[:a.nameFrom], " ; ")
+	isFromSudo := strutil.HasSuffixFold(a.text[:a.nameFrom], " ; ")
 	return isFromSudo || !isOneOf(a.findSeparator(), ";&")
 }
 

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 // program says where a program takes passwords among its arguments. Options such as --password need no entry, because
@@ -76,7 +78,7 @@ func lookupProgram(word []byte) *program {
 		return nil
 	}
 	for i, c := range word {
-		name[i] = toLower(c)
+		name[i] = strutil.Lower(c)
 	}
 	return programs[string(name[:len(word)])]
 }
@@ -168,7 +170,7 @@ func (f *finder) addArgument(args *arguments, from, to int) int {
 // matchCommand looks for passwords in the arguments of the program whose name is text[from:to].
 func (f *finder) matchCommand(text []byte, from, to int, p *program) {
 	name := text[from:to]
-	if hasSuffixFold(text[:min(len(text), to+len(".exe"))], ".exe") {
+	if strutil.HasSuffixFold(text[:min(len(text), to+len(".exe"))], ".exe") {
 		to += len(".exe")
 	}
 	if isQuote(byteAt(text, to)) {
@@ -237,7 +239,7 @@ func (f *finder) matchOption(args *arguments, from, to int, p *program) bool {
 
 // hasOption reports whether word begins with option. Windows' options, which begin with a slash, ignore case.
 func hasOption(word []byte, option string) bool {
-	return hasPrefix(word, option) || option[0] == '/' && hasSuffixFold(word[:min(len(word), len(option))], option)
+	return hasPrefix(word, option) || option[0] == '/' && strutil.HasSuffixFold(word[:min(len(word), len(option))], option)
 }
 
 // readOptionValue returns the place of the value of option, if the argument text[from:to] is that option.
@@ -278,7 +280,7 @@ func (f *finder) matchOperands(args *arguments, form operandForm) {
 	switch form {
 	case oracleOperand:
 		for _, w := range words {
-			if hasSuffixFold(text[w.from:min(w.to, w.from+len("userid="))], "userid=") {
+			if strutil.HasSuffixFold(text[w.from:min(w.to, w.from+len("userid="))], "userid=") {
 				w.from += len("userid=")
 			}
 			from, to := trimQuotes(text, w.from, w.to)

@@ -1,6 +1,10 @@
 package privacy
 
-import "bytes"
+import (
+	"bytes"
+
+	"fengsui/internal/strutil"
+)
 
 // hostForm says how sure it is that a text names a server.
 type hostForm uint8
@@ -65,7 +69,7 @@ func (f *finder) matchURL(text []byte, schemeEnd int) int {
 	user := schemeEnd + len("://")
 	text = text[:min(len(text), user+maxUserInfoBytes)]
 	colon := skipWhile(text, user, func(c byte) bool { return !isBlank(c) && !isOneOf(c, `:/?#[;"`) })
-	if byteAt(text, colon) != ':' || hasSuffixFold(text[:schemeEnd], "file") {
+	if byteAt(text, colon) != ':' || strutil.HasSuffixFold(text[:schemeEnd], "file") {
 		return user
 	}
 	if bytes.IndexByte(text[colon:], '@') < 0 {

@@ -3,6 +3,8 @@ package privacy
 import (
 	"bytes"
 	"encoding/hex"
+
+	"fengsui/internal/strutil"
 )
 
 // decodedText is a part of a text without its escapes. Arguments of a program are separated by NUL in it.
@@ -63,7 +65,7 @@ func decodeByte(text []byte, used escapes) (c byte, size int) {
 	return text[0], 1
 }
 
-func isHexDigit(c byte) bool { return isDigit(c) || toLower(c) >= 'a' && toLower(c) <= 'f' }
+func isHexDigit(c byte) bool { return isDigit(c) || strutil.Lower(c) >= 'a' && strutil.Lower(c) <= 'f' }
 
 func decodeHexByte(text []byte, i int) (c byte, ok bool) {
 	if !isHexDigit(byteAt(text, i)) || !isHexDigit(byteAt(text, i+1)) {
@@ -200,7 +202,7 @@ func isAuditCommand(text []byte, sign int) bool {
 	if text[sign] != '=' || !isDigit(byteAt(text, sign+1)) { // the code of every ASCII character begins with a digit
 		return false
 	}
-	if hasSuffixFold(text[:sign], " argc") {
+	if strutil.HasSuffixFold(text[:sign], " argc") {
 		return true
 	}
 	const shortest = 8
@@ -213,7 +215,7 @@ func (f *finder) descendIntoAudit(text []byte, sign int) int {
 	if d == nil || !isAuditCommand(text, sign) {
 		return 0
 	}
-	if !hasSuffixFold(text[:sign], "argc") {
+	if !strutil.HasSuffixFold(text[:sign], "argc") {
 		end := d.addHex(text, sign+1)
 		f.descend(d, end)
 		return end
@@ -224,7 +226,7 @@ func (f *finder) descendIntoAudit(text []byte, sign int) int {
 		name, _, _ := bytes.Cut(text[i:end], []byte("="))
 		value := min(i+len(name)+1, end)
 		switch {
-		case hasSuffixFold(name, "_len"):
+		case strutil.HasSuffixFold(name, "_len"):
 		case end-value >= 2 && text[value] == '"':
 			d.addEscaped(text, value+1, end-1, 0)
 			d.add(0, end-1)

@@ -1,6 +1,10 @@
 package privacy
 
-import "bytes"
+import (
+	"bytes"
+
+	"fengsui/internal/strutil"
+)
 
 // phraseWords lists the words, other than names of secrets, that matchPhrase knows. It is read-only.
 var phraseWords = []string{"identified", "masterauth", "rootpw", "bindpw", "pre-shared-key", "community", "thin", "oci"}
@@ -11,7 +15,7 @@ func (f *finder) matchPhrase(text []byte, from, to int) int {
 	word := text[from:to]
 	switch {
 	case equalsAnyFold(word, "thin", "oci"):
-		if !hasSuffixFold(text[:from], "oracle:") || to == len(text) {
+		if !strutil.HasSuffixFold(text[:from], "oracle:") || to == len(text) {
 			return 0
 		}
 		_, end := findWord(text, to+1)
@@ -119,7 +123,7 @@ func (f *finder) matchStatement(text []byte, from, to int) int {
 		hasAnySuffixFold(before, "enable ", "set ") && !equalsAnyFold(next, "for", "to") ||
 		containsAnyFold(before, "mysqladmin") || isUserStatement(before) ||
 		len(bytes.TrimSpace(before)) == 0 && len(next) == 1 && isDigit(next[0])
-	if !isStatement || hasSuffixFold(before, "reset ") || hasSuffixFold(before, "unset ") {
+	if !isStatement || strutil.HasSuffixFold(before, "reset ") || strutil.HasSuffixFold(before, "unset ") {
 		return 0
 	}
 	return f.addWord(text, skipQualifiers(text, to))

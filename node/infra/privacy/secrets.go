@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"slices"
+
+	"fengsui/internal/strutil"
 )
 
 // finder finds sensitive values by pattern. It keeps its buffers, so that a text without secrets costs no allocation.
@@ -70,7 +72,7 @@ func (f *finder) matchString(text []byte, quote int) int {
 	}
 	// The last word may concern what follows the string, as in "C:\bin\mysql.exe" -pSECRET.
 	end := closing
-	if hasSuffixFold(text[:end], ".exe") {
+	if strutil.HasSuffixFold(text[:end], ".exe") {
 		end -= len(".exe")
 	}
 	return max(closing+1, f.matchWord(text, findWordStart(text, end), end))
@@ -267,30 +269,10 @@ func hasPrefix(text []byte, prefix string) bool {
 	return len(text) >= len(prefix) && string(text[:len(prefix)]) == prefix
 }
 
-// hasSuffixFold reports whether text ends in suffix, which is in lower case, whatever the case of its ASCII letters.
-func hasSuffixFold[T string | []byte](text T, suffix string) bool {
-	if len(text) < len(suffix) {
-		return false
-	}
-	for i := 1; i <= len(suffix); i++ {
-		if toLower(text[len(text)-i]) != suffix[len(suffix)-i] {
-			return false
-		}
-	}
-	return true
-}
-
 func hasAnySuffixFold[T string | []byte](text T, suffixes ...string) bool {
-	return slices.ContainsFunc(suffixes, func(suffix string) bool { return hasSuffixFold(text, suffix) })
+	return slices.ContainsFunc(suffixes, func(suffix string) bool { return strutil.HasSuffixFold(text, suffix) })
 }
 
 func equalsAnyFold[T string | []byte](text T, words ...string) bool {
-	return slices.ContainsFunc(words, func(word string) bool { return len(text) == len(word) && hasSuffixFold(text, word) })
-}
-
-func toLower(c byte) byte {
-	if c >= 'A' && c <= 'Z' {
-		return c | 0x20
-	}
-	return c
+	return slices.ContainsFunc(words, func(word string) bool { return len(text) == len(word) && strutil.HasSuffixFold(text, word) })
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"unicode/utf16"
 
+	"fengsui/internal/strutil"
 	"fengsui/node/infra/ooxml"
 )
 
@@ -101,11 +102,11 @@ func (t *Table) worksheet() string {
 				widths[j] = max(widths[j], len(cell))
 			}
 			if i > 0 && plainNumber.MatchString(cell) {
-				fmt.Fprintf(&rows, `<c r="%s%d"><v>%s</v></c>`, columnName(j), i+1, cell)
+				fmt.Fprintf(&rows, `<c r="%s%d"><v>%s</v></c>`, strutil.ColumnName(j), i+1, cell)
 			} else if cell != "" {
 				// The style is 1 in the header row and 2 below it; see styles.
 				fmt.Fprintf(&rows, `<c r="%s%d" s="%d" t="inlineStr"><is><t xml:space="preserve">%s</t></is></c>`,
-					columnName(j), i+1, min(i+1, 2), cellText(cell))
+					strutil.ColumnName(j), i+1, min(i+1, 2), cellText(cell))
 			}
 		}
 		rows.WriteString("</row>")
@@ -134,12 +135,4 @@ func cellText(cell string) string {
 		}
 	}
 	return ooxml.Text(escapeLike.ReplaceAllString(cell, "_x005F_$1"))
-}
-
-// columnName returns the name of a 0-based column: A for 0, AA for 26.
-func columnName(i int) string {
-	if i < 0 {
-		return ""
-	}
-	return columnName(i/26-1) + string(rune('A'+i%26))
 }

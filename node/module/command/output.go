@@ -6,14 +6,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
-	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/analyze/document/table/outline"
 	"fengsui/analyze/document/usertext"
 	"fengsui/federation/task"
+	"fengsui/internal/netrange"
 	"fengsui/node/api"
 	"fengsui/node/api/parties"
 	"fengsui/node/infra/beijing"
@@ -100,14 +99,6 @@ func FormatAge(t time.Time) string {
 	return time.Since(t).Round(time.Second).String()
 }
 
-// Endpoint formats an address with its port, if it has one.
-func Endpoint(ip string, port uint16) string {
-	if port == 0 {
-		return ip
-	}
-	return net.JoinHostPort(ip, strconv.Itoa(int(port)))
-}
-
 // AlertRow returns the table row for an alert.
 func AlertRow(a api.Alert) []any {
 	summary := WithDevice(a.Msg, a.ReportedBy)
@@ -119,7 +110,7 @@ func AlertRow(a api.Alert) []any {
 	}
 	return []any{
 		FormatTime(a.Detected), a.Origin + "/" + a.Sensor, a.Severity,
-		Endpoint(a.SrcIP, a.SrcPort), Endpoint(a.DestIP, a.DestPort), a.Count,
+		netrange.FormatEndpoint(a.SrcIP, a.SrcPort), netrange.FormatEndpoint(a.DestIP, a.DestPort), a.Count,
 		a.Attacker, a.Victim, string(a.Outcome), summary,
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 )
 
@@ -37,11 +38,10 @@ func AlertRecord(
 ) (wire.Class, journal.Record, error) {
 	src := a.Src.Addr().Unmap()
 	dst := a.Dst.Addr().Unmap()
-	// Events holds the sequence numbers of the stored events that caused the alert.
 	detection := &wire.Alert{
 		Id:          a.ID[:],
-		Timestamp:   timeToNanos(a.Time),
-		Detected:    timeToNanos(detected),
+		Timestamp:   timeutil.ToNanos(a.Time),
+		Detected:    timeutil.ToNanos(detected),
 		Detector:    a.Detector,
 		Proto:       wireText(a.Proto),
 		AppProto:    wireText(a.AppProto),
@@ -53,15 +53,14 @@ func AlertRecord(
 		Category:    wireText(a.Class),
 		Severity:    uint32(max(a.Severity, 0)),
 		Count:       a.Count,
-		First:       timeToNanos(a.First),
-		Last:        timeToNanos(a.Last),
+		First:       timeutil.ToNanos(a.First),
+		Last:        timeutil.ToNanos(a.Last),
 		Origin:      origin.String(),
 		Node:        node,
 		Level:       uint32(a.Level()),
 		Rule:        wireText(a.Rule),
 		Events:      a.Events[:min(len(a.Events), wire.AlertEventsMax)],
 	}
-	// Entity is the alert's subject if that is not an address, such as user:root. Line is the text of the last event.
 	parties := &wire.Alert{
 		FlowId:    a.FlowID,
 		SrcIp:     addrBytes(src),
@@ -86,7 +85,7 @@ func AlertRecord(
 			part.Metadata = append(part.Metadata, &wire.Alert_Label{Key: wireText(key), Value: wireText(value)})
 		}
 	}
-	r := journal.Record{ID: a.ID, At: timeToNanos(a.Time), Level: ledgerLevel(a.Level()), Type: TypeAlert}
+	r := journal.Record{ID: a.ID, At: timeutil.ToNanos(a.Time), Level: ledgerLevel(a.Level()), Type: TypeAlert}
 	for _, part := range []struct {
 		tag     journal.Tag
 		message *wire.Alert

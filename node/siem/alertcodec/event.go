@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/capture/event"
 	"fengsui/cascade/wire"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 )
 
@@ -18,7 +19,7 @@ const KindAlert = "alert"
 
 // FillEvent fills e with the alert, in the form in which the event store keeps and searches it. id is the record's ID.
 func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, id []byte) {
-	e.Reset(KindAlert, timeFromNanos(a.Timestamp))
+	e.Reset(KindAlert, timeutil.FromNanos(a.Timestamp))
 	e.Class, e.Ingest, e.Severity = event.ClassAlert, a.Detected, severity(a)
 	// An alert from a replayed capture file is stored at the time of its detection. The packet's original time is kept
 	// in the field TimeClaimed; see api.Alert.When.
@@ -40,15 +41,12 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 	}
 	e.Str(event.RuleID, a.Rule)
 	e.Str(event.RuleCategory, a.Category)
-	// Entity is the subject of the alert if that is not an address, such as "user:root". Events holds the sequence
-	// numbers of the events that caused the alert, and Line is the text of the last of them.
 	e.Str(event.AlertEntity, a.Entity)
 	e.Str(event.EventOriginal, a.Line)
 	for i, n := range a.Events {
 		if i == 0 {
 			e.Uint(event.AlertEvents, n)
 		} else {
-			// AppendListItem adds another value to the preceding field, which makes it a list.
 			e.AppendListItem(strconv.FormatUint(n, 10))
 		}
 	}

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"fengsui/cascade/wire"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 )
 
@@ -48,22 +48,6 @@ func endpoint(ip []byte, port uint32) netip.AddrPort {
 	return netip.AddrPortFrom(a.Unmap(), uint16(port))
 }
 
-// timeFromNanos converts Unix nanoseconds to a time. 0 gives the zero time.
-func timeFromNanos(ns int64) time.Time {
-	if ns == 0 {
-		return time.Time{}
-	}
-	return time.Unix(0, ns).UTC()
-}
-
-// timeToNanos is the inverse of timeFromNanos.
-func timeToNanos(t time.Time) int64 {
-	if t.IsZero() {
-		return 0
-	}
-	return t.UnixNano()
-}
-
 func labels(list []*wire.Alert_Label) map[string][]string {
 	if len(list) == 0 {
 		return nil
@@ -81,12 +65,12 @@ func ToAPI(a *wire.Alert, origin string, id []byte) api.Alert {
 	dst := endpoint(a.DestIp, a.DestPort)
 	out := api.Alert{
 		ID: fmt.Sprintf("%x", id), Origin: origin, Sensor: a.Node,
-		Time: timeFromNanos(a.Timestamp), Detected: timeFromNanos(a.Detected),
+		Time: timeutil.FromNanos(a.Timestamp), Detected: timeutil.FromNanos(a.Detected),
 		Detector: a.Detector, SID: uint32(a.SignatureId), GID: a.Gid,
 		Rev: a.Rev, Msg: a.Signature, Category: a.Category, Severity: int(a.Severity),
 		Proto: a.Proto, AppProto: a.AppProto, SrcPort: src.Port(),
 		DestPort: dst.Port(), FlowID: a.FlowId, Action: a.Action, Indicator: a.Indicator,
-		Count: a.Count, First: timeFromNanos(a.First), Last: timeFromNanos(a.Last), Metadata: labels(a.Metadata),
+		Count: a.Count, First: timeutil.FromNanos(a.First), Last: timeutil.FromNanos(a.Last), Metadata: labels(a.Metadata),
 		Rule: a.Rule, Entity: a.Entity, Events: a.Events, Line: a.Line,
 	}
 	// severity uses the scale of events, from 1 to 4, on which 4 is the worst. The API's level is reversed: 1 is the

@@ -270,10 +270,7 @@ func (m *Mirror) IsUpToDate(ctx context.Context) bool {
 		if sameEngine && caughtUp {
 			return m.store.Flush(ctx, event.ClassAlert) == nil
 		}
-		select {
-		case m.flushNow <- struct{}{}:
-		default:
-		}
+		task.Signal(m.flushNow)
 		select {
 		case <-ctx.Done():
 			return false

@@ -19,6 +19,7 @@ import (
 	"fengsui/analyze/signature/address"
 	"fengsui/capture/place"
 	"fengsui/federation/durable"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto"
 	"fengsui/node/site/policy"
 )
@@ -255,11 +256,7 @@ func (svc *Service) Restore() error {
 // Run saves the baselines periodically, and once more when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
 	for stopping := false; !stopping; {
-		select {
-		case <-ctx.Done():
-			stopping = true
-		case <-time.After(saveInterval):
-		}
+		stopping = !task.Sleep(ctx, saveInterval)
 		// text is nil if there are no baselines to save.
 		text, err := svc.memory.Save()
 		if text != nil {

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/netip"
 	"strings"
 	"testing"
 
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/infra/background"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore"
@@ -68,7 +68,7 @@ func newNode(t *testing.T, docs *docstore.Store, fileMode string) *fakeNode {
 		Firewall:     fakeFirewall{n},
 		Sources:      Sources{Devices: func() Devices { return n }},
 		Reapply:      func() { n.reapplied++ },
-		Logger:       slog.New(slog.DiscardHandler),
+		Jobs:         &background.Runner{},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 )
 
 // Action is what an order does to an address.
@@ -122,9 +123,7 @@ func (all effects) add(key Key, by Person, until time.Time) *Effect {
 	if by.Name != "" && !slices.Contains(e.By, by) {
 		e.By = append(e.By, by)
 	}
-	if until.After(e.Until) {
-		e.Until = until
-	}
+	e.Until = timeutil.Later(e.Until, until)
 	return e
 }
 

@@ -54,7 +54,7 @@ func (s *Service) DeviceOrders() (orders []Order, ok bool) {
 
 // Isolations returns the effect of each isolation at this site and below.
 func (s *Service) Isolations() (map[Key]*Effect, error) {
-	orders, _, err := s.cfg.Orders(Isolate)
+	orders, err := s.cfg.Orders(Isolate)
 	now := s.cfg.Docs.Clock.Now()
 	places := map[identity.Site][]Place{}
 	s.reportsMu.Lock()
@@ -73,7 +73,7 @@ func (s *Service) Isolations() (map[Key]*Effect, error) {
 // ListEffects returns the isolations, and the blocks at this site as this node sees them, sorted by site and address.
 func (s *Service) ListEffects() ([]Effect, error) {
 	isolations, errIsolations := s.Isolations()
-	all, _, errOrders := s.cfg.Orders(Block)
+	all, errOrders := s.cfg.Orders(Block)
 	orders := s.selectOwn(all)
 	places, err := s.cfg.Devices().ListPlaces(Block, orders)
 	places = append(places, s.listNodePlaces(orders)...)
@@ -118,7 +118,7 @@ func (s *Service) updateReports(orders []Order) (isBusy bool, err error) {
 		isBusy = isBusy || len(orders)+len(places)+len(last.Places) > 0
 		stampPlaces(places, last.Places)
 		isDue := !slices.Equal(places, last.Places) || len(places) > 0 && time.Since(last.Checked).Abs() >= reportInterval
-		if isDue && (key != siteReport || s.cfg.IsLeader()) {
+		if isDue && (key != siteReport || s.cfg.Jobs.IsLeader()) {
 			due[key] = report{Checked: time.Now().UTC(), Places: places}
 		}
 	}

@@ -63,8 +63,7 @@ func TestTheServiceReportsWhatItHasRecentlySeen(t *testing.T) {
 		agents := []Place{agent}
 		n.cfg.Node = "n1"
 		n.cfg.Firewall = firewall
-		n.cfg.IsLeader = func() bool { return true }
-		n.cfg.Orders = func(Action) ([]Order, <-chan struct{}, error) { return orders, nil, nil }
+		n.cfg.Orders = func(Action) ([]Order, error) { return orders, nil }
 		n.cfg.Agents = func([]Order) ([]Place, error) { return append([]Place{}, agents...), nil }
 		n.mustChoose(t, Machine, "")
 		update := func() {

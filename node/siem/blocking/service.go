@@ -3,13 +3,14 @@ package blocking
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore"
@@ -43,9 +44,9 @@ type Devices interface {
 
 // Sources connects the Service to the parts of the node that open after it.
 type Sources struct {
-	// Orders returns the unexpired orders that people have given for alerts of this site and of those below. The
-	// channel is closed when they may have changed.
-	Orders func(Action) ([]Order, <-chan struct{}, error)
+	// Orders returns the unexpired orders that people have given for alerts of this site and of those below.
+	Orders      func(Action) ([]Order, error)
+	WatchOrders background.Watch
 	// Agents returns the state of the agents that are told to isolate their hosts, or could do so for the given orders.
 	Agents  func([]Order) ([]Place, error)
 	Devices func() Devices
@@ -62,10 +63,9 @@ type Config struct {
 	// mode, or in the mode off.
 	FileMode string
 	Firewall Firewall
-	IsLeader func() bool
+	Jobs     *background.Runner
 	// Reapply has the block lists applied again. It must not block.
 	Reapply func()
-	Logger  *slog.Logger
 }
 
 // Service carries out the site's blocks and isolations. It is the [policy.Enforcer] of the node's block lists.
@@ -79,6 +79,10 @@ type Service struct {
 	// blocks is the list of the last Apply. It counts only if hasBlocks is set, which a change of the choice clears.
 	blocks    []policy.Block
 	hasBlocks bool
+
+	// Only Run uses these.
+	isPolling     bool
+	deviceProblem string
 
 	hasApplied     atomic.Bool // since firewallStatus was read
 	firewallMu     sync.Mutex
@@ -101,45 +105,44 @@ func New(cfg Config) (*Service, error) {
 
 // Run follows the choice and the orders, and reports the state of isolations, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
-	var lastProblem string
-	failing := false
-	for ctx.Err() == nil {
-		changed := s.cfg.Docs.Ledger.Watch()
-		errChoice := s.followChoice()
-		orders, ordersChanged, err := s.cfg.Orders(Isolate)
-		isIsolating := false
-		if err == nil {
-			isIsolating, err = s.updateReports(s.selectOwn(orders))
+	watchDocuments := func() <-chan struct{} {
+		if s.isPolling {
+			return s.choices.Watch() // the timer covers the other documents
 		}
-		err = errors.Join(errChoice, err)
-		if err != nil && !failing {
-			s.cfg.Logger.Warn("the site's blocking method or its isolations cannot be followed now", "error", err)
-		}
-		failing = err != nil
-
-		// A device answers later than Apply returns, so the lists get their verdicts anew when its state changes.
-		usesDevice := s.Method() == Device
-		problem := ""
-		if usesDevice {
-			problem = s.Status().Reason
-		}
-		if problem != lastProblem {
-			lastProblem = problem
-			s.cfg.Reapply()
-		}
-		var later <-chan time.Time
-		if failing || usesDevice || isIsolating {
-			later = time.After(checkInterval)
-			changed = s.choices.Watch() // the timer covers the other documents
-		}
-		select {
-		case <-ctx.Done():
-		case <-changed:
-		case <-ordersChanged:
-		case <-later:
-		}
+		return s.cfg.Docs.Ledger.Watch()
 	}
+	s.cfg.Jobs.Run(ctx, background.Job{
+		Name:      "follow blocks and isolations",
+		Pass:      s.followOrders,
+		EveryNode: true,
+		Watch:     []background.Watch{watchDocuments, s.cfg.WatchOrders},
+		Retry:     task.Backoff{First: checkInterval, Max: checkInterval},
+	})
 	return nil
+}
+
+func (s *Service) followOrders(context.Context) (next time.Duration, err error) {
+	errChoice := s.followChoice()
+	orders, err := s.cfg.Orders(Isolate)
+	isIsolating := false
+	if err == nil {
+		isIsolating, err = s.updateReports(s.selectOwn(orders))
+	}
+	// A device answers later than Apply returns, so the lists get their verdicts anew when its state changes.
+	usesDevice := s.Method() == Device
+	problem := ""
+	if usesDevice {
+		problem = s.Status().Reason
+	}
+	if problem != s.deviceProblem {
+		s.deviceProblem = problem
+		s.cfg.Reapply()
+	}
+	if s.isPolling || usesDevice || isIsolating {
+		next = checkInterval
+	}
+	s.isPolling = usesDevice || isIsolating
+	return next, errors.Join(errChoice, err)
 }
 
 // followChoice switches this node to the stored choice, if that has changed.

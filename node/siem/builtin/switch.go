@@ -16,6 +16,7 @@ import (
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/federation/durable"
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/site/policy"
 )
@@ -56,10 +57,8 @@ func (s *Service) Run(ctx context.Context) error {
 			break
 		}
 		s.cfg.Logger.Debug("the policy of built-in detection waits for the ledger", "error", err)
-		select {
-		case <-ctx.Done():
+		if !task.Sleep(ctx, retryInterval) {
 			return nil
-		case <-time.After(retryInterval):
 		}
 	}
 	if err := os.Remove(filepath.Join(s.cfg.Data, newSiteMarkerFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -104,7 +103,6 @@ func (s *Service) Switch(ctx context.Context, req api.BuiltinSwitch) (api.Builti
 	ctx, cancel := context.WithTimeout(ctx, installWait)
 	defer cancel()
 	for {
-		// inForce returns the policies that this node runs, and a channel that signals when they change.
 		docs, changed := s.inForce()
 		installed := slices.ContainsFunc(docs, func(d activePolicy) bool {
 			return d.Key == s.key(name) && d.version >= version
@@ -173,6 +171,5 @@ func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.
 		draft.Terms = &wire.Terms{Sites: []string{s.cfg.Site.String()}}
 	}
 	doc, err := policies.Publisher.Issue(ctx, draft)
-	// Committed waits until this node can read the new version, or converts err for an API caller.
 	return doc.GetVersion(), policies.Committed(ctx, err)
 }

@@ -19,6 +19,7 @@ import (
 	"fengsui/capture/place"
 	"fengsui/capture/zone"
 	"fengsui/federation/durable"
+	"fengsui/federation/task"
 	"fengsui/node/config"
 	"fengsui/node/siem/behavior"
 )
@@ -128,18 +129,12 @@ func (ad *Addresses) Tag(e *event.Event) { asset.Tag(e, ad.Assets, ad.seen) }
 
 // Run saves the first-seen times periodically, and when ctx ends. It returns if a save fails.
 func (ad *Addresses) Run(ctx context.Context) error {
-	tick := time.NewTicker(firstSeenSaveInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ad.save()
-		case <-tick.C:
-			if err := ad.save(); err != nil { // the node then restarts Run, which tries again
-				return err
-			}
+	for task.Sleep(ctx, firstSeenSaveInterval) {
+		if err := ad.save(); err != nil { // the node then restarts Run, which tries again
+			return err
 		}
 	}
+	return ad.save()
 }
 
 // save writes the first-seen times to their file.

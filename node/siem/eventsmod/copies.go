@@ -57,7 +57,7 @@ func (m *Module) openCopies() (err error) {
 		Node:    m.Config.Node,
 		Journal: m.Journal,
 		Sealer:  m.Cred.Sealer,
-		Peers:   m.otherNodes,
+		Peers:   m.OtherNodes,
 		Clock:   m.Clock,
 		Dial: func(ctx context.Context, node string) (net.Conn, error) {
 			return m.mesh.OpenNode(ctx, node, link.KindLogCopy)
@@ -70,10 +70,7 @@ func (m *Module) openCopies() (err error) {
 			}
 			return m.Store.ForNode(m.Site.String() + "/" + origin)
 		},
-		// IsRejected reports whether an error means that the store has permanently rejected a batch.
 		IsRejected: isRefusal,
-		// Stored counts the journal's logs and alerts that have been handed to the store or skipped. That is the number
-		// written to the journal minus the number that still wait there.
 		Stored: func() uint64 {
 			accounts := m.Pump.Accounts()
 			logs := accounts[event.ClassLog]
@@ -84,9 +81,8 @@ func (m *Module) openCopies() (err error) {
 		Retention:       m.Store.Retention(event.ClassLog),
 		CopyTimeout:     m.Config.Store.CopyWait,
 		Disabled:        m.Config.Store.CopyOff,
-		// Adopt lists the removed nodes whose logs this node takes over.
-		Adopt:  m.Config.Store.Adopt,
-		Logger: m.Log.With("part", "log copies"),
+		Adopt:           m.Config.Store.Adopt,
+		Logger:          m.Log.With("part", "log copies"),
 	}
 	if m.Config.Store.IsExternal() {
 		cfg.Retention = externalStoreCopyTTL
@@ -133,15 +129,6 @@ func (m *Module) openCopies() (err error) {
 	return nil
 }
 
-func (m *Module) otherNodes() (names []string) {
-	for _, s := range m.Cluster.Servers() {
-		if s.Node != m.Config.Node {
-			names = append(names, s.Node)
-		}
-	}
-	return names
-}
-
 // copyStatus returns the status of the log copies, or nil if there is nothing to show.
 func (m *Module) copyStatus() *api.LogCopyStatus {
 	if m.copies == nil {
@@ -149,7 +136,6 @@ func (m *Module) copyStatus() *api.LogCopyStatus {
 	}
 	s := m.copies.Status()
 	disabledAndEmpty := m.Config.Store.CopyOff && s.Bytes == 0
-	// Active means that the site has other nodes, or that this node holds copies of logs.
 	if !s.Active || disabledAndEmpty {
 		return nil
 	}

@@ -94,10 +94,8 @@ func (m *Module) currentMark(class event.Class) counts.Mark {
 
 // watchStore runs the background tasks that sign and count the store's content.
 func (m *Module) watchStore(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	tasks := task.Group{Stop: cancel}
-	defer tasks.Wait()
-	defer cancel()
+	ctx, tasks := task.WithContext(ctx)
+	defer tasks.Close()
 	tasks.Go(func() { m.watchCounts(ctx, m.Store.States, m.currentMark) })
 	// refill resends the events that storage nodes have lost. It is nil if the site has no storage nodes.
 	if m.refill != nil {

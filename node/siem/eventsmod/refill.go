@@ -32,13 +32,7 @@ type AlertIndex struct {
 
 // Run copies alerts until ctx ends.
 func (a *AlertIndex) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	all := task.Group{Stop: cancel}
-	for _, copier := range a.copiers {
-		all.Go(func() { _ = copier.Run(ctx) }) // it ends only with ctx
-	}
-	all.Wait()
+	task.Each(ctx, a.copiers, func(ctx context.Context, m *alertindex.Mirror) { _ = m.Run(ctx) }) // it never fails
 	return nil
 }
 
@@ -122,7 +116,7 @@ func (m *Module) openRefill(node string) (err error) {
 		Clock:   m.Clock,
 		Members: func() []string {
 			members := []string{node}
-			for _, other := range m.otherNodes() {
+			for _, other := range m.OtherNodes() {
 				members = append(members, m.Site.String()+"/"+other)
 			}
 			return members
@@ -175,7 +169,6 @@ func hourRange(gaps ...counts.Gap) (from, to string) {
 // lostEvents returns how many acknowledged events of a class the store has lost. With storage nodes, problem describes
 // the losses that no operator has accepted yet. It is empty otherwise.
 func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
-	// m.eventCounts holds the counts of a local store, and m.refill those of storage nodes.
 	for _, c := range m.eventCounts {
 		if c.class == class {
 			c.mu.Lock()
@@ -204,7 +197,6 @@ func (m *Module) copyProblems() (problems []string) {
 		var classes []string
 		var cause error
 		for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
-			// Lacking returns the reason why a copy may lack events even if all its storage nodes are up.
 			err := m.nodes.Router(class).Lacking(copyIndex)
 			if err != nil && m.nodes.Pool(copyIndex, class).Unreachable() == nil {
 				classes = append(classes, storeClasses()[class])

@@ -10,6 +10,7 @@ import (
 
 	"fengsui/capture/asset"
 	"fengsui/capture/zone"
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/siem/collector"
 )
@@ -44,14 +45,11 @@ type history struct {
 
 // Run takes samples until ctx ends.
 func (w *Watch) Run(ctx context.Context) error {
-	for {
+	w.sample()
+	for task.Sleep(ctx, sampleInterval) {
 		w.sample()
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(sampleInterval):
-		}
 	}
+	return nil
 }
 
 // sample appends the current counters of each feed to its history, and forgets the feeds that no longer exist.

@@ -11,6 +11,7 @@ import (
 	"fengsui/analyze/coverage"
 	"fengsui/analyze/hostmap"
 	"fengsui/capture/windows"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/infra/paging"
 )
@@ -182,9 +183,7 @@ func (s *Service) mergeHosts(isWanted func(name string) bool) []host {
 			}
 		}
 		for kind, at := range r.Seen {
-			if at.After(seenByHost[r.Host][kind]) {
-				seenByHost[r.Host][kind] = at
-			}
+			seenByHost[r.Host][kind] = timeutil.Later(seenByHost[r.Host][kind], at)
 		}
 	}
 	now := s.now()
@@ -214,9 +213,7 @@ func newHost(name string, seen map[string]time.Time, now time.Time) host {
 	var platformSeen time.Time
 	for _, k := range coverage.Kinds() {
 		at := seen[k.ID]
-		if at.After(h.Last) {
-			h.Last = at
-		}
+		h.Last = timeutil.Later(h.Last, at)
 		// The newest log decides, because a machine may have been installed anew.
 		if k.Platform != "" && at.After(platformSeen) {
 			h.Platform, platformSeen = k.Platform, at

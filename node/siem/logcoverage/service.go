@@ -16,6 +16,7 @@ import (
 
 	"fengsui/analyze/coverage"
 	"fengsui/capture/windows"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/infra/clockguard"
@@ -172,13 +173,8 @@ func (s *Service) addArrival(host string, a arrival) {
 
 // Run periodically stores the pending arrivals, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
-	ticker := time.NewTicker(flushInterval)
-	defer ticker.Stop()
 	for ctx.Err() == nil {
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-		}
+		task.Sleep(ctx, flushInterval)
 		if err := s.flush(); err != nil {
 			s.cfg.Logger.Warn("the kinds of log that hosts send could not be stored", "error", err)
 		}

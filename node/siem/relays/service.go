@@ -15,6 +15,7 @@ import (
 
 	"fengsui/analyze/relay"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/netrange"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -125,7 +126,7 @@ func (s *Service) Set(ctx context.Context, d Declaration) (Relay, error) {
 	if !slices.Contains(relay.Kinds(), d.Kind) {
 		return Relay{}, docstore.Invalidf("%.64q is not a kind of relay", d.Kind)
 	}
-	d.Address = formatNetwork(network)
+	d.Address = netrange.Format(network)
 	d.Note = strings.TrimSpace(d.Note)
 	id := IDOf(d.Address)
 	err = docstore.Retry(func() error {
@@ -180,7 +181,7 @@ func (s *Service) List() (List, error) {
 // IDOf returns the ID under which an address or a network is declared.
 func IDOf(address string) string {
 	if network, err := parseNetwork(address); err == nil {
-		address = formatNetwork(network)
+		address = netrange.Format(network)
 	}
 	return strings.ReplaceAll(address, "/", "_")
 }
@@ -207,13 +208,6 @@ func parseNetwork(text string) (netip.Prefix, error) {
 			text, network.Addr(), network.Masked())
 	}
 	return network, nil
-}
-
-func formatNetwork(network netip.Prefix) string {
-	if network.IsSingleIP() {
-		return network.Addr().String()
-	}
-	return network.String()
 }
 
 func compareAddresses(a, b string) int {

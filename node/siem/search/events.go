@@ -13,6 +13,7 @@ import (
 	"fengsui/capture/jsontext"
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/storage/eventstore/logsql"
 	"fengsui/node/storage/victorialogs"
@@ -86,8 +87,8 @@ func (s *Site) newEventSearch(
 	}
 	storeQuery := victorialogs.Query{
 		Query:        parsed.Text,
-		Start:        timeFromNanos(q.GetSince()),
-		End:          timeFromNanos(q.GetUntil()),
+		Start:        timeutil.FromNanos(q.GetSince()),
+		End:          timeutil.FromNanos(q.GetUntil()),
 		ExtraFilters: extraFilters,
 	}
 	// Prefer a form of the query that uses the store's word index, if there is one.
@@ -177,7 +178,7 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 		// There is one row more if the row after came from another node or store.
 		rows = sameTime[:min(len(sameTime), remaining)]
 		remaining -= len(rows)
-		if end := timeFromNanos(after.GetAt()); storeQuery.End.IsZero() || end.Before(storeQuery.End) {
+		if end := timeutil.FromNanos(after.GetAt()); storeQuery.End.IsZero() || end.Before(storeQuery.End) {
 			storeQuery.End = end
 		}
 	}

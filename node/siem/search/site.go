@@ -8,12 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"fengsui/capture/event"
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/siem/records"
 	"fengsui/node/storage/eventstore/fieldquery"
@@ -169,21 +169,7 @@ func (s *Site) checkBacklog(c event.Class) error {
 	return nil
 }
 
-// timeFromNanos converts a time bound. 0 means no bound, and gives the zero time.
-func timeFromNanos(ns int64) time.Time {
-	if ns == 0 {
-		return time.Time{}
-	}
-	return time.Unix(0, ns)
-}
-
-// compareRows defines the order of rows in an answer: newest first, then by originating site and ID.
-func compareRows(a, b *wire.Row) int {
-	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()),
-		bytes.Compare(a.GetId(), b.GetId()))
-}
-
-// page keeps the first limit rows, in the order of compareRows, of the rows added to it. after is the last row of the
+// page keeps the first limit rows, in the order of query.NewestFirst, of the rows added to it. after is the last row of the
 // previous page, or nil on the first page.
 type page struct {
 	after *wire.Row
@@ -197,11 +183,11 @@ func (p *page) wants(r *wire.Row) bool {
 	if p.limit <= 0 {
 		return false
 	}
-	onEarlierPage := p.after != nil && compareRows(p.after, r) >= 0
+	onEarlierPage := p.after != nil && query.NewestFirst(p.after, r) >= 0
 	if onEarlierPage {
 		return false
 	}
-	return p.last == nil || compareRows(r, p.last) < 0
+	return p.last == nil || query.NewestFirst(r, p.last) < 0
 }
 
 // add adds a row. Surplus rows are trimmed only once there are twice as many as needed, so that sorting is rare.
@@ -213,7 +199,7 @@ func (p *page) add(r *wire.Row) {
 }
 
 func (p *page) sortAndTrim() {
-	slices.SortFunc(p.rows, compareRows)
+	slices.SortFunc(p.rows, query.NewestFirst)
 	if len(p.rows) >= p.limit && p.limit > 0 {
 		p.rows = p.rows[:p.limit]
 		p.last = p.rows[p.limit-1]
@@ -252,8 +238,8 @@ func searchAlerts(
 	countByStep := map[int64]uint64{}
 	recordQuery := records.Query{
 		Expr:  q.GetExpr(),
-		Since: timeFromNanos(q.GetSince()),
-		Until: timeFromNanos(q.GetUntil()),
+		Since: timeutil.FromNanos(q.GetSince()),
+		Until: timeutil.FromNanos(q.GetUntil()),
 	}
 	err := search(recordQuery, func(match *records.Found) {
 		row := &wire.Row{Origin: match.Origin().String(), Id: match.ID[:], Type: match.Type, At: match.At}

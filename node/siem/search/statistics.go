@@ -12,6 +12,7 @@ import (
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/siem/records"
 	"fengsui/node/storage/eventstore/groups"
 	"fengsui/node/storage/eventstore/logsql"
@@ -190,8 +191,8 @@ func (g *groupSearch) collectLedger(ctx context.Context, q *wire.Query, ledger l
 	columns := slices.DeleteFunc(slices.Clone(g.inputFields), func(name string) bool { return isHidden(q, name) })
 	recordQuery := records.Query{
 		Expr:  withoutPipes(q).Expr,
-		Since: timeFromNanos(q.GetSince()),
-		Until: timeFromNanos(q.GetUntil()),
+		Since: timeutil.FromNanos(q.GetSince()),
+		Until: timeutil.FromNanos(q.GetUntil()),
 	}
 	var rows [][]string
 	searchErr := ledger(recordQuery, func(match *records.Found) {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/siem/collector"
@@ -227,15 +228,10 @@ func (m *Manager) findReplacementsOfLiveItems(ctx context.Context, current, next
 func (m *Manager) findSilent(ctx context.Context, items []item, period time.Duration) []item {
 	ctx, cancel := context.WithTimeout(ctx, period)
 	defer cancel()
-	ticker := time.NewTicker(trafficPollPeriod)
-	defer ticker.Stop()
 	silent := slices.Clone(items)
 	before := m.countsByLabel()
 	for len(silent) > 0 && ctx.Err() == nil {
-		select {
-		case <-ctx.Done():
-		case <-ticker.C:
-		}
+		task.Sleep(ctx, trafficPollPeriod)
 		now := m.countsByLabel()
 		silent = slices.DeleteFunc(silent, func(it item) bool { return now[it.label()] > before[it.label()] })
 	}

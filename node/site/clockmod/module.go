@@ -67,12 +67,7 @@ func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 }
 
 func (m *Module) run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	group := task.Group{Stop: cancel}
-	defer group.Wait()
-	defer cancel()
-	group.Go(func() { m.compareWithPeers(ctx) })
-	return m.Clock.Run(ctx)
+	return task.Alongside(ctx, m.Clock.Run, m.compareWithPeers)
 }
 
 // compareWithPeers runs until ctx ends. While this node's clock is not trusted, it compares the clock with those of the

@@ -25,16 +25,7 @@ const (
 // runCluster runs Raft. Meanwhile it keeps asking to join until this node is a member at its current address.
 // keepReady decides, also in the background, whether this node is up to date and may accept child sites.
 func (m *Mesh) runCluster(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	background := task.Group{Stop: cancel}
-	background.Go(func() { m.learnNodeKeys(ctx) })
-	background.Go(func() { m.joinCluster(ctx) })
-	background.Go(func() { m.keepReady(ctx) })
-	background.Go(func() { m.maintainAddresses(ctx) })
-	err := m.Cluster.Run(ctx)
-	cancel()
-	background.Wait()
-	return err
+	return task.Alongside(ctx, m.Cluster.Run, m.learnNodeKeys, m.joinCluster, m.keepReady, m.maintainAddresses)
 }
 
 // IsMember reports whether the cluster knows this node as a voter at its current address.

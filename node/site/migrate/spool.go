@@ -184,16 +184,12 @@ func (s *Spool) deliver(ctx context.Context) error {
 // waitForNewTerm waits until this node has applied an entry of a term later than term. From then on, the node has the
 // state that the site has agreed on, instead of the state that it migrated itself.
 func (s *Spool) waitForNewTerm(ctx context.Context, term uint64) error {
-	tick := time.NewTicker(retryAfter / 5)
-	defer tick.Stop()
 	for {
 		if _, appliedTerm := s.Applied(); appliedTerm > term {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !task.Sleep(ctx, retryAfter/5) {
 			return ctx.Err()
-		case <-tick.C:
 		}
 	}
 }

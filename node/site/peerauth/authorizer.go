@@ -13,6 +13,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
 	"fengsui/federation/link"
+	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
@@ -239,10 +240,8 @@ func (a *Authorizer) Run(ctx context.Context, reauthorize func()) error {
 		began := time.Now()
 		reauthorize()
 		// Pause first, and then wait for a change. A change during the pause is not missed.
-		select {
-		case <-ctx.Done():
+		if !task.Sleep(ctx, min(max(reauthorizePause, reauthorizePauseFactor*time.Since(began)), reauthorizePauseMax)) {
 			return nil
-		case <-time.After(min(max(reauthorizePause, reauthorizePauseFactor*time.Since(began)), reauthorizePauseMax)):
 		}
 		select {
 		case <-ctx.Done():

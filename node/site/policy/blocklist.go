@@ -15,6 +15,7 @@ import (
 	"unicode"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 )
 
 // Limits of a block list: the shortest prefix lengths, and the number of entries.
@@ -75,7 +76,7 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 				block.Until = time.Time{}
 			}
 			// A block ends no later than its document.
-			block.Until = EarlierEnd(block.Until, d.Until)
+			block.Until = timeutil.Earlier(block.Until, d.Until)
 			all = append(all, block)
 		}
 	}
@@ -100,7 +101,7 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 // keepLatestExpiry sorts blocks by prefix, and for each prefix keeps the block that ends last.
 func keepLatestExpiry(blocks []Block) []Block {
 	slices.SortFunc(blocks, func(a, b Block) int {
-		return cmp.Or(a.Prefix.Compare(b.Prefix), compareExpiries(b.Until, a.Until))
+		return cmp.Or(a.Prefix.Compare(b.Prefix), timeutil.Compare(b.Until, a.Until))
 	})
 	return slices.CompactFunc(blocks, func(a, b Block) bool { return a.Prefix == b.Prefix })
 }

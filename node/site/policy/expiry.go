@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"strings"
 	"time"
+
+	"fengsui/internal/timeutil"
 )
 
 // TriagePrefix begins the names of the documents that are generated from triage decisions. Users cannot issue such
@@ -32,23 +34,6 @@ func lineExpiry(line []byte) time.Time {
 	return end
 }
 
-// compareExpiries compares two expiry times. The zero time means never, so it sorts last.
-func compareExpiries(a, b time.Time) int {
-	// The zero time is earlier than any other, so reversing the comparison puts it last.
-	if a.IsZero() || b.IsZero() {
-		return b.Compare(a)
-	}
-	return a.Compare(b)
-}
-
-// EarlierEnd returns the earlier of two expiry times. The zero time means never.
-func EarlierEnd(a, b time.Time) time.Time {
-	if compareExpiries(a, b) <= 0 {
-		return a
-	}
-	return b
-}
-
 // window is a period during which the set of expired lines does not change. A zero bound is open.
 type window struct{ from, until time.Time }
 
@@ -67,9 +52,7 @@ func (w *window) dropExpired(body []byte, now time.Time) []byte {
 		// The window begins at the latest past expiry, and ends at the earliest future one.
 		case !now.Before(end):
 			line = []byte("\n")
-			if end.After(w.from) {
-				w.from = end
-			}
+			w.from = timeutil.Later(w.from, end)
 		case w.until.IsZero() || end.Before(w.until):
 			w.until = end
 		}

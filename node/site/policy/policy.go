@@ -13,6 +13,8 @@ import (
 	"sync"
 	"time"
 	"unicode/utf8"
+
+	"fengsui/internal/strutil"
 )
 
 // Kinds of documents that a node applies. A document is a versioned policy that a site issues, such as a rule set or a
@@ -406,16 +408,7 @@ func JoinReasons(list []string) string {
 	return truncateReason(text)
 }
 
-func truncateReason(s string) string {
-	if len(s) <= reasonBytesMax {
-		return s
-	}
-	cut := reasonBytesMax
-	for cut > 0 && !utf8.RuneStart(s[cut]) {
-		cut--
-	}
-	return s[:cut] + "…"
-}
+func truncateReason(s string) string { return strutil.Shorten(s, reasonBytesMax) }
 
 // RefuseExcessRules refuses the largest rule sets until the rest has no more rules than a node compiles. It only counts
 // lines, because compiling them could take minutes and gigabytes.

@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 )
 
@@ -58,7 +59,7 @@ func ListActions(tree api.TopologySite, now time.Time) []api.SiteAction {
 		}
 	}
 	slices.SortFunc(actions, func(a, b api.SiteAction) int {
-		return cmp.Or(cmp.Compare(rank(a.Level), rank(b.Level)), compareStarts(a.Since, b.Since), cmp.Compare(a.ID, b.ID))
+		return cmp.Or(cmp.Compare(rank(a.Level), rank(b.Level)), timeutil.Compare(a.Since, b.Since), cmp.Compare(a.ID, b.ID))
 	})
 	return actions
 }
@@ -67,7 +68,7 @@ func addSite(action *api.SiteAction, site api.TopologySite, cause api.SiteProble
 	if rank(cause.Level) < rank(action.Level) {
 		action.Level = cause.Level
 	}
-	if compareStarts(cause.Since, action.Since) < 0 {
+	if timeutil.Compare(cause.Since, action.Since) < 0 {
 		action.Since = cause.Since
 	}
 	// A site may report one cause at two levels. The worse one comes first.
@@ -77,14 +78,6 @@ func addSite(action *api.SiteAction, site api.TopologySite, cause api.SiteProble
 	action.Sites = append(action.Sites, api.AffectedSite{
 		Site: site.Site, Name: site.Name, Node: cause.Node, Since: cause.Since, Detail: cause.Detail,
 	})
-}
-
-// compareStarts orders times, with an unknown one last.
-func compareStarts(a, b time.Time) int {
-	if a.IsZero() || b.IsZero() {
-		return b.Compare(a)
-	}
-	return a.Compare(b)
 }
 
 // listCauses returns what needs action at one site. Of an offline site it takes only what that site still reports, and

@@ -78,7 +78,7 @@ func (m *Module) openHistory() (err error) {
 		Archive:     m.Archive,
 		Sealer:      m.Cred.Sealer,
 		Codec:       m.Codec,
-		IsLeader:    m.Cluster.IsLeader,
+		Jobs:        m.Jobs,
 		Voters:      m.mesh.Voters,
 		IsTop:       func() bool { return m.Parent() == nil },
 		Child:       m.mesh.ChildOf,

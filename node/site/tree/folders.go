@@ -121,10 +121,8 @@ func (f *folders) runFerry(ctx context.Context) error {
 	if err := f.tree.Cluster.Catchup(ctx); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	group := task.Group{Stop: cancel}
-	defer group.Wait()
-	defer cancel()
+	ctx, group := task.WithContext(ctx)
+	defer group.Close()
 	group.Go(func() {
 		f.tree.Jobs.Run(ctx, background.Job{
 			Name: "maintain links of files",

@@ -104,7 +104,7 @@ func (t *Tree) isLeaderless() bool { return t.Cluster.ReadOnly() != nil }
 func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
-	nodes := t.otherNodes()
+	nodes := t.OtherNodes()
 	list := make([]*wire.SiteHealth, len(nodes))
 	var requests task.Group
 	for i, node := range nodes {

@@ -72,7 +72,7 @@ func (p *peerSettings) keepOnly(nodes []string) map[string][]*wire.NodeSetting {
 
 // checkSettings is the health check that compares the site's nodes.
 func (t *Tree) checkSettings(context.Context) (telemetry.State, string) {
-	byNode := t.peerSettings.keepOnly(t.otherNodes())
+	byNode := t.peerSettings.keepOnly(t.OtherNodes())
 	byNode[t.Config.Node] = listSharedSettings(t.Config)
 	detail := sitehealth.CompareSettings(byNode)
 	if detail == "" {

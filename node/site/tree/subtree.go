@@ -32,17 +32,7 @@ func (t *Tree) otherEventNodes() []string {
 	if t.Config.Store.IsExternal() {
 		return nil
 	}
-	return t.otherNodes()
-}
-
-// otherNodes lists the other nodes of this site.
-func (t *Tree) otherNodes() (list []string) {
-	for _, s := range t.Cluster.Servers() {
-		if s.Node != t.Config.Node {
-			list = append(list, s.Node)
-		}
-	}
-	return list
+	return t.OtherNodes()
 }
 
 // knownSites lists every site below this one, with the child through which it is reached.
@@ -87,12 +77,12 @@ func (s delegatingSearcher) Search(
 // runObservationSync synchronizes the observation store, a last-writer-wins key-value store, with the site's other
 // nodes until ctx ends.
 func (t *Tree) runObservationSync(ctx context.Context) error {
-	return t.Observations.Run(ctx, t.otherNodes, func(ctx context.Context, node string) (net.Conn, error) {
+	return t.Observations.Run(ctx, t.OtherNodes, func(ctx context.Context, node string) (net.Conn, error) {
 		return t.mesh.OpenNode(ctx, node, link.KindObservations)
 	})
 }
 
 // aliveNodes lists the other nodes of this site that are alive.
 func (t *Tree) aliveNodes() []string {
-	return slices.DeleteFunc(t.otherNodes(), func(node string) bool { return !t.mesh.Alive(node) })
+	return slices.DeleteFunc(t.OtherNodes(), func(node string) bool { return !t.mesh.Alive(node) })
 }

@@ -11,6 +11,7 @@ import (
 	"fengsui/cascade/register"
 	"fengsui/federation/cluster"
 	"fengsui/federation/link"
+	"fengsui/federation/task"
 	"fengsui/federation/uplink"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
@@ -91,8 +92,6 @@ func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 // The stream is of the kind for certificate renewal, because a site whose own certificates have expired may open no
 // other kind.
 func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) error {
-	tick := time.NewTicker(linkCheckInterval)
-	defer tick.Stop()
 	for {
 		// A stream is retired once its connection has ended or accepts no new streams.
 		if last := t.Up.parentCertStream.get(); last == nil || last.Retired() {
@@ -104,10 +103,8 @@ func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) er
 				t.recordParent(ctx, nil)
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !task.Sleep(ctx, linkCheckInterval) {
 			return nil
-		case <-tick.C:
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/cluster"
 	"fengsui/federation/link"
+	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/federation/uplink"
 	"fengsui/node/auth/enrol"
@@ -187,7 +188,6 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		return nil, err
 	}
 	var lastUpload lastStream
-	// openerFor returns a function that opens a stream of the given kind to the site above.
 	openerFor := func(kind link.Kind) func(context.Context) (net.Conn, error) {
 		return func(ctx context.Context) (net.Conn, error) {
 			s, err := connection.Open(ctx, kind)
@@ -208,13 +208,11 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		Ledger: t.Table(schema.TableJournal),
 		Sealer: t.Cred.Sealer,
 		Codec:  t.Codec,
-		// Away holds the records that were archived out of the ledger.
 		Away:   t.History,
 		Signer: t.Signer(),
 		// Present accepts only the current root certificates, and no former ones.
 		Trust: t.Cred.Trust.Present(),
 		Open:  openerFor(link.KindUpload),
-		// Fresh waits until everything committed so far is visible in this node's ledger.
 		Fresh: t.Cluster.Catchup,
 		// Child maps a record's origin to the direct child that it came through, so that the children share the link
 		// fairly.
@@ -283,7 +281,6 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 			}
 			return nil
 		},
-		// Observations are data outside the ledger, such as discovered assets, of which only the newest state is kept.
 		func(ctx context.Context) error { return t.Observations.Uplink(ctx, openerFor(link.KindObservations)) },
 		func(ctx context.Context) error { return t.recordHeartbeatReplies(ctx, replies) },
 		func(ctx context.Context) error { return t.watchParentCertificate(ctx, connection) },
@@ -326,15 +323,8 @@ func (l *lastStream) get() *link.Stream {
 func (t *Tree) watchStuckLink(
 	ctx context.Context, connection *uplink.Uplink, uploader *upload.Client, lastUpload *lastStream,
 ) error {
-	tick := time.NewTicker(linkCheckInterval)
-	defer tick.Stop()
 	baseline, baselineAt := uploader.Stats(), time.Now()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	for task.Sleep(ctx, linkCheckInterval) {
 		current := uploader.Stats()
 		// The link is stuck only if uploads have failed and nothing has been delivered since the baseline. Any delivery
 		// starts a new baseline.
@@ -354,6 +344,7 @@ func (t *Tree) watchStuckLink(
 			baselineAt = time.Now()
 		}
 	}
+	return nil
 }
 
 // uplinkParent returns the site that the uplink should currently go to, with its addresses.
@@ -371,7 +362,6 @@ func nodeAddressesOf(p *wire.Parent) []string {
 // reported, so that the site finds the parent after a restart. It also stores the newest site key that the parent has
 // presented.
 func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
-	// Enrolment returns the stored record of the parent.
 	p := t.Enrolment()
 	if p == nil {
 		return
@@ -412,14 +402,7 @@ const gossipInterval = 2 * time.Second
 // sites may rely on its signatures. On the leader it also holds the time at which the uplink went down. Only the leader
 // holds the uplink, but users may view its status at any node.
 func (t *Tree) gossipNodeState(ctx context.Context) error {
-	tick := time.NewTicker(gossipInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	for task.Sleep(ctx, gossipInterval) {
 		disconnectedSince := ""
 		if t.Cluster.IsLeader() && len(t.mesh.Gossip.Members()) > 1 {
 			if p := t.ParentStatus(); p != nil && !p.DisconnectedSince.IsZero() {
@@ -439,4 +422,5 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 			}
 		}
 	}
+	return nil
 }

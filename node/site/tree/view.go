@@ -57,7 +57,6 @@ func (t *Tree) Sites(context.Context) ([]api.Site, error) {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
 			s := apiSiteOf(m)
-			// KeyRefused marks an offline child that keeps trying to connect with a replaced key.
 			s.KeyRefused = s.State == "approved" && t.isKeyRefused(s.Site, s.Link == "online", s.Since)
 			list = append(list, s)
 		}
@@ -112,7 +111,7 @@ func (t *Tree) locateChild(child identity.Site) []string {
 	if node == "" {
 		return nil
 	}
-	list := t.otherNodes()
+	list := t.OtherNodes()
 	if i := slices.Index(list, node); i > 0 {
 		list[0], list[i] = list[i], list[0]
 	}
@@ -196,16 +195,11 @@ func (t *Tree) ownState() *wire.SiteState {
 		Since:     t.Started.UnixNano(),
 		Key:       key[:],
 		Certified: certificate.NotBefore().Unix(),
-		// Chart is the version of the topology document that this site follows.
-		Chart: topo.Number(),
-		// Probe marks a site that only monitors. Its users and cases are at the parent.
-		Probe: t.Config.Probe,
-		// Refuses is the reason why this site does not accept children that are moved to it. Trouble is the reason why
-		// this site has not yet moved to its own new parent.
-		Refuses: t.adoptionRefusal(),
-		Trouble: t.selector.MoveError(),
-		// Health is the site's latest health sample, or empty if that sample is stale.
-		Health: t.health.site.Load().ifFresh().encoded,
+		Chart:     topo.Number(),
+		Probe:     t.Config.Probe,
+		Refuses:   t.adoptionRefusal(),
+		Trouble:   t.selector.MoveError(),
+		Health:    t.health.site.Load().ifFresh().encoded,
 	}
 	leader, _ := t.Cluster.Leader()
 	for _, srv := range t.Cluster.Servers() {

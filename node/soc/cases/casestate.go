@@ -9,6 +9,7 @@ import (
 
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/plan"
@@ -190,8 +191,8 @@ func (c *caseState) replay() {
 		}
 		evalEvent := c.toEvalEvent(e)
 		// Widen the evaluated span of time to cover this event.
-		c.evalCase.Events[0].At = earliest(c.evalCase.Events[0].At, evalEvent.At)
-		evaluateUntil = latest(evaluateUntil, evalEvent.At)
+		c.evalCase.Events[0].At = timeutil.Earlier(c.evalCase.Events[0].At, evalEvent.At)
+		evaluateUntil = timeutil.Later(evaluateUntil, evalEvent.At)
 		c.evalCase.Events = append(c.evalCase.Events, evalEvent)
 		if class := e.Attrs["class"]; class != "" {
 			c.evalCase.Facts["class"] = class
@@ -204,7 +205,7 @@ func (c *caseState) replay() {
 	// Registers have no deadlines before Since. It is the time of the first event or of this site's installation,
 	// whichever is earlier. The local installation time is also used for the cases of sites below, because their
 	// installation times are not known here.
-	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed)
+	c.evalCase.Since = timeutil.Earlier(c.evalCase.Events[0].At, c.installed)
 	// Collect the units (supervised organizations) that must keep the registers. r.From lists the roles that are
 	// responsible for a register.
 	for _, r := range c.plan.Registers {
@@ -421,18 +422,3 @@ func (c *caseState) facts() map[string]string {
 
 // localize returns the Chinese and English forms of a name from the given section of the plan's vocabulary.
 func (c *caseState) localize(section, name string) Word { return localize(c.plan, section, name) }
-
-// earliest returns the earlier of two times, ignoring a zero time.
-func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
-		return b
-	}
-	return a
-}
-
-func latest(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}

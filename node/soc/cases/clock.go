@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/plan"
 	"fengsui/node/soc/plan/eval"
 )
@@ -100,7 +101,7 @@ func (c *caseState) settleClock(deadline *clock) bool {
 	}
 	derived := &deadline.derived
 	closing := c.closingEvent()
-	ended := earliest(derived.Ended, closing.time())
+	ended := timeutil.Earlier(derived.Ended, closing.time())
 	if deadline.waiver = c.findWaiver(derived); deadline.waiver != nil {
 		deadline.State = Waived
 		deadline.Past = true
@@ -179,7 +180,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 // plan prints no number for them, a longer gap makes the clock late, and overdue for as long as the gap lasts.
 func (c *caseState) evaluateRepeats(deadline *clock) {
 	derived := &deadline.derived
-	ended := earliest(derived.Ended, c.closingEvent().time())
+	ended := timeutil.Earlier(derived.Ended, c.closingEvent().time())
 	lastReport := derived.Start
 	var delay time.Duration
 	for _, e := range c.all(reported) {
@@ -234,7 +235,7 @@ func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
 			clock.Unproven = metBy.Attrs["answered"] == "" && len(c.receipts(metBy)) == 0
 		} else if slices.ContainsFunc(metBy.To, isAboveSender) {
 			for _, r := range c.receipts(metBy) {
-				clock.Received = earliest(clock.Received, r.At)
+				clock.Received = timeutil.Earlier(clock.Received, r.At)
 			}
 			clock.Unproven = clock.Received.IsZero()
 		}
@@ -320,7 +321,6 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 			periodKind := registerOf(c.plan, deadline.ID).Each // day, month or year
 			attrs[string(periodKind)] = deadline.Period
 		}
-		// evalCase is the evaluator's input. Each of its Units has to meet its obligations separately.
 		if oneOf(deadline.derived.From, c.evalCase.Units...) {
 			attrs["unit"] = deadline.derived.From
 		}

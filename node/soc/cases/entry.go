@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/plan"
 )
 
@@ -57,7 +58,6 @@ func (c *caseState) parseEntry(caller Caller, in Entry) (*event, error) {
 	if !c.supportsEvent(e.What) {
 		return nil, invalidf("%q is nothing that can happen in this %s", in.What, c.Kind)
 	}
-	// clockSlack is how far the system clocks of two sites, or of a browser and its node, may differ.
 	if !isPlausibleTime(e.At) || in.At.After(c.now.Add(clockSlack)) {
 		return nil, invalidf("it cannot have happened at %s", in.At.Format(time.RFC3339))
 	}
@@ -122,7 +122,7 @@ func (c *caseState) eventTime(stated time.Time) time.Time {
 	}
 	limit := at.Add(slack)
 	lastKnown := c.lastMatching(func(e *event) bool { return e.At.Before(limit) })
-	return latest(at, lastKnown.time())
+	return timeutil.Later(at, lastKnown.time())
 }
 
 // supportsEvent reports whether an event of the given kind can occur in this kind of case. Two kinds of case are
@@ -297,10 +297,10 @@ func (c *caseState) fillDefaults(caller Caller, e *event) {
 		}
 		if c.first(verificationRequested) != nil {
 			// Do not date an assessment before the request for verification, or before an earlier assessment.
-			e.At = latest(e.At, c.last(assessed, verificationRequested).At)
+			e.At = timeutil.Later(e.At, c.last(assessed, verificationRequested).At)
 		}
 	case closed, Dismissed, retested: // the latest of these decides the case's state, so date it after all other events
-		e.At = latest(e.At, c.evalCase.Events[len(c.evalCase.Events)-1].At)
+		e.At = timeutil.Later(e.At, c.evalCase.Events[len(c.evalCase.Events)-1].At)
 	}
 	if e.By == "" && c.isEvaluated(e) && !oneOf(e.What, reported, RegisterEntryAdded) {
 		e.By = c.roleFor(caller, e)

@@ -11,6 +11,7 @@ import (
 
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/plan"
 	"fengsui/node/soc/plan/eval"
 )
@@ -159,7 +160,7 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 			add(colour.ZH + "色，" + levelOf(c.plan, colour.Level).officialName())
 		}
 	case "预警.起始":
-		add(c.formatMinute(earliest(c.first(warningIssued).time(), c.now)))
+		add(c.formatMinute(timeutil.Earlier(c.first(warningIssued).time(), c.now)))
 	case "预警.发布机关":
 		// issuer returns the role that announces the warning's next colour.
 		add(c.officeName(cmp.Or(sentWith.By, c.issuer())).ZH)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/cascade/acts"
+	"fengsui/internal/timeutil"
 )
 
 // lie sends bodies that the site's engine has not judged.
@@ -28,7 +29,7 @@ func (s *site) lie(number string, bodies ...[]byte) {
 // copies returns so many bodies of an event, each a little different.
 func copies(n int, e event) (bodies [][]byte) {
 	for i := range n {
-		e.At = earliest(e.At, time.Now())
+		e.At = timeutil.Earlier(e.At, time.Now())
 		e.Order = uint32(i)
 		bodies = append(bodies, must(json.Marshal(e)))
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/cascade/acts"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/plan"
 )
 
@@ -195,7 +196,7 @@ func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
 	}
 	due, next := c.dueJobs(deadlines)
 	if len(due) > 0 && entry.retryAt.After(c.now) {
-		next = earliest(next, entry.retryAt)
+		next = timeutil.Earlier(next, entry.retryAt)
 	} else if len(due) > 0 {
 		idx.pending[entry] = true
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/plan"
 )
 
@@ -32,7 +33,7 @@ func (c *caseState) isDue(at time.Time) bool {
 	var lastChanged time.Time
 	// Unlike c.events, allEvents includes the duplicate, untrusted and over-quota events.
 	for _, e := range c.allEvents {
-		lastChanged = latest(lastChanged, e.act.At)
+		lastChanged = timeutil.Later(lastChanged, e.act.At)
 	}
 	return c.clockGuard.HasPassed(lastChanged, at)
 }
@@ -43,7 +44,7 @@ func (c *caseState) isDue(at time.Time) bool {
 func (c *caseState) dueJobs(deadlines []clock) (due []job, next time.Time) {
 	wakeAt := func(t time.Time) {
 		if t.After(c.now) {
-			next = earliest(next, t)
+			next = timeutil.Earlier(next, t)
 		}
 	}
 	done := map[string]bool{}
@@ -145,7 +146,6 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 	if responsibleHere && !deadline.NextReportDue.IsZero() {
 		add("again", deadline.NextReportDue, "：该续报了", "the next one is due", deadline.derived.From)
 		if c.Kind == KindIncident {
-			// c.after adds a span to a time, according to the working calendar.
 			secondReportDue := c.after(deadline.NextReportDue, deadline.derived.Rule.Again)
 			n := add("missed", secondReportDue, "：两次没有续报", "two in a row were missed")
 			n.Leader = true

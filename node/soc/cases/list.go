@@ -15,6 +15,7 @@ import (
 
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/netrange"
 )
 
 const (
@@ -119,8 +120,6 @@ func (f *Filter) matchesScope(r *Row, tree *topology.Lineage) bool {
 	if scope == "" || scope == r.Site {
 		return true
 	}
-	// EverCarried reports whether the data of r.Site may pass through scope on its way up, or once could. Contains,
-	// below, considers only the present hierarchy of sites.
 	if !withoutSubtree && tree.EverCarried(scope, r.Site) {
 		return true
 	}
@@ -144,21 +143,12 @@ func (r *Row) addEndpoints(hop Hop) {
 	r.AssetNames = add(r.AssetNames, hop.Asset)
 }
 
-// networkOf parses an address or a network. Any other text yields an invalid prefix.
-func networkOf(text string) netip.Prefix {
-	if a, err := netip.ParseAddr(text); err == nil {
-		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen())
-	}
-	network, _ := netip.ParsePrefix(text)
-	return network
-}
-
 // containsAny reports whether a network contains one of the addresses. An empty network matches everything.
 func containsAny(network string, addresses []string) bool {
 	if network == "" {
 		return true
 	}
-	prefix := networkOf(network)
+	prefix := netrange.ParseUnmapped(network)
 	return slices.ContainsFunc(addresses, func(text string) bool {
 		a, err := netip.ParseAddr(text)
 		return err == nil && prefix.Contains(a.Unmap())
@@ -174,7 +164,7 @@ func (f *Filter) check(who Caller) error {
 		return staffOnly()
 	}
 	for _, end := range []struct{ name, network string }{{"source", f.Source}, {"target", f.Target}} {
-		if end.network != "" && !networkOf(end.network).IsValid() {
+		if end.network != "" && !netrange.ParseUnmapped(end.network).IsValid() {
 			return invalidf("%s: %q is no address or network", end.name, end.network)
 		}
 	}
@@ -330,7 +320,6 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
 			r := entry.row
-			// Active marks a warning or key period that is in force.
 			mayHaveDeadline := r != nil && (r.NextDeadline != nil || r.Active)
 			if mayHaveDeadline && e.canSee(who, r) && f.matches(r, e.Lineage) {
 				rows = append(rows, r)

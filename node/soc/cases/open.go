@@ -12,6 +12,7 @@ import (
 
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/plan"
 )
@@ -36,8 +37,6 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 	if err := checkVerdict(&in); err != nil {
 		return View{}, err
 	}
-	// in.Groups names the alert groups that the case is about, and site is where they originated. e.Log.Site is this
-	// site. Each hop describes one of the alert groups as a step of the attack.
 	hops, site, err := e.hopsOfGroups(ctx, cmp.Or(in.Site, e.Log.Site), in.Groups)
 	if err != nil {
 		return View{}, err
@@ -53,7 +52,7 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 		first := hops[0]
 		in.Title = cmp.Or(in.Title, first.Description)
 		in.Source = cmp.Or(in.Source, "alert")
-		in.Occurred = cmp.Or(in.Occurred, earliest(first.At, time.Now()))
+		in.Occurred = cmp.Or(in.Occurred, timeutil.Earlier(first.At, time.Now()))
 		// The broadcast kinds, warnings and periods, are announced to the sites below and concern no single address.
 		if !in.Kind.isBroadcast() {
 			in.Address = cmp.Or(in.Address, first.OwnAddress)
@@ -296,7 +295,7 @@ func assetFacts(p *plan.Plan, a Asset) map[string]string {
 
 // addOpeningEvents adds the first events of a case.
 func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error {
-	began := earliest(in.Occurred, ch.Opened)
+	began := timeutil.Earlier(in.Occurred, ch.Opened)
 	unit := ch.unitOf(who) // "" if the caller is on the site's staff
 	if ch.Kind == KindIncident {
 		ch.add(&event{What: occurred, At: began, Who: who.Person, Unit: unit})

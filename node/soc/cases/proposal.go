@@ -18,6 +18,7 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/alertkind"
 	"fengsui/node/soc/plan"
 )
@@ -135,7 +136,7 @@ func (e *Engine) proposeIncident(site identity.Site, hops []Hop, focus string) P
 		Title:    composeTitle(assets, lead, activity.predicate),
 		Class:    findClass(p, activity.class),
 		Address:  address,
-		Occurred: earliest(hops[0].At, time.Now()),
+		Occurred: timeutil.Earlier(hops[0].At, time.Now()),
 		Assets:   assets,
 		Timeline: hops,
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 )
 
 // These quotas limit the events that the sites of one county (the lowest tier of government) may add to one case.
@@ -166,5 +167,5 @@ func (l jobLimiter) delay(site identity.Site) time.Duration {
 // charge deducts jobs from the allowance of a site's county.
 func (l jobLimiter) charge(site identity.Site, jobs int) {
 	county := site[:6]
-	l[county] = latest(l[county], time.Now()).Add(time.Duration(jobs) * jobInterval)
+	l[county] = timeutil.Later(l[county], time.Now()).Add(time.Duration(jobs) * jobInterval)
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/plan"
 	"fengsui/node/soc/plan/eval"
 )
@@ -48,7 +49,6 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 	site = cmp.Or(site, e.Log.Site)
 	r := registerOf(edition.Plan, id)
 	_, siteErr := identity.ParseSite(site.String())
-	// e.Log.Site is this site. Lineage.Contains(a, b) reports whether site b is a or below a.
 	switch {
 	case !who.Staff && (r == nil || !mayAccess(who, r) || site != e.Log.Site):
 		return nil, staffOnly()
@@ -354,7 +354,6 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 			e.Header = old.Header
 		}
 	}
-	// applyRules converts the values to their stored form, and checks them against the register's rules.
 	return c.applyRules(r, e)
 }
 
@@ -377,7 +376,7 @@ func (c *caseState) recordTime(r *plan.RecordList, first *event) time.Time {
 	if !ok || !isPlausibleTime(date.At) {
 		return first.At
 	}
-	return earliest(date.At, first.At)
+	return timeutil.Earlier(date.At, first.At)
 }
 
 // maxExpiryNotice limits how early people are reminded that a record expires. A reminder normally comes when half of

@@ -65,10 +65,7 @@ func (q archiveQueue) offer(closed []*caseState) {
 	case q.cases <- closed:
 	default:
 	}
-	select {
-	case q.filled <- struct{}{}:
-	default:
-	}
+	goroutines.Signal(q.filled)
 }
 
 // readJournal does the slow work that reads the journal, so that no reminder has to wait while an archive segment is

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/plan"
 	"fengsui/node/soc/plan/eval"
 )
@@ -26,7 +27,6 @@ func (c *caseState) level() Level {
 	case c.lastLevelDecision() == nil:
 		return Level{}
 	}
-	// c.evaluated is the result of applying the plan to the case's events.
 	return levelOf(c.plan, c.evaluated.Level)
 }
 
@@ -35,7 +35,6 @@ func (c *caseState) level() Level {
 // A case is an incident, a ticket, a warning or a period. A ticket asks a unit (a monitored organization) to fix a
 // problem. A period is an exercise or a time of heightened protection, and Mode tells the two apart.
 func (c *caseState) row(clocks []clock) Row {
-	// c.evalCase is the case as input for the plan's evaluator. Its facts are the properties that decide the level.
 	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
 		Number:         c.number,
@@ -66,12 +65,12 @@ func (c *caseState) row(clocks []clock) Row {
 		// e.act is the log record that stores the event. Events that stay local to this site, such as drafts, do not
 		// count as changes.
 		if e.act.Case.Topic != topicLocal {
-			r.Changed = latest(r.Changed, e.act.At)
+			r.Changed = timeutil.Later(r.Changed, e.act.At)
 		}
 		// Answered is the time of the first reaction to the case: its verification, the assignment of a level (graded),
 		// a fix or a retest request. In a ticket, any event that a unit's user has entered (e.Unit is set) counts too.
 		if e.Unit != "" && c.Kind == KindTicket {
-			r.Answered = earliest(r.Answered, e.At)
+			r.Answered = timeutil.Earlier(r.Answered, e.At)
 		}
 	}
 	// Collect the addresses and assets from the case itself and from each step (hop) of the attack. hop.Group is the ID
@@ -145,7 +144,6 @@ func (c *caseState) stages() (list []Phase) {
 		add("发现", "discovery", c.first(discovered, opened).time())
 		add("通知", "notice", c.first(noticeSent).time())
 		noticeStage := &list[len(list)-1]
-		// Missed means that the notice was sent, but has reached nobody.
 		noticeStage.Missed = c.deliveryStatus().Missed()
 		add("整改", "fix", cmp.Or(retestRequest, c.retestPassed()).time())
 		add("复测", "retest", c.retestPassed().time())
@@ -279,9 +277,6 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		if shownWithReceivers || isBookkeeping || !c.canRead(who, e) {
 			continue
 		}
-		// At is when the event happened, and Entered is when it was recorded. Who is the user who entered it, DecidedBy
-		// the person on whose behalf it was entered, and By the role that acted. Unsigned means that it arrived without
-		// the signature of its site.
 		l := Line{
 			ID:        e.id(),
 			At:        e.At,
@@ -330,17 +325,15 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 	clocks := c.allDeadlines()
 	tasks := c.tasks(c.unitOf(who))
 	v := View{
-		Row:   c.row(clocks).redactFor(who),
-		Now:   c.now,
-		Asset: c.Asset,
-		// c.edition is the version of the emergency plan that applies to the case.
+		Row:        c.row(clocks).redactFor(who),
+		Now:        c.now,
+		Asset:      c.Asset,
 		Plan:       planNameOf(c.edition),
 		Stages:     c.stages(),
 		Timeline:   c.timeline(who, tasks),
 		Files:      c.files(who),
 		Indicators: c.Indicators,
-		// Offers are the prefilled entries that the caller can submit next.
-		Offers: c.offers(who),
+		Offers:     c.offers(who),
 	}
 	for _, deadline := range c.clocksOf(who, clocks) {
 		v.Clocks = append(v.Clocks, c.showClock(who, deadline))

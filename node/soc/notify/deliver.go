@@ -74,8 +74,6 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 			work.escalations = append(work.escalations, notice.ID)
 		}
 		for index, d := range notice.deliveries {
-			// At is the time of a waiting delivery's next attempt. Once the delivery has ended, it is the time of that
-			// end.
 			if d.State == Waiting && checkDue(d.At) {
 				work.deliveries[d.Channel] = append(work.deliveries[d.Channel],
 					dueDelivery{notice: notice, deliveryIndex: index})
@@ -88,10 +86,8 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 // Run sends deliveries and escalates unconfirmed notices until ctx ends or the ledger cannot be read. Channels are
 // independent: one that hangs does not delay the others.
 func (n *Notifier) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	senders := task.Group{Stop: cancel} // Stop is called if a goroutine of the group panics
-	defer senders.Wait()
-	defer cancel()
+	ctx, senders := task.WithContext(ctx)
+	defer senders.Close()
 	busyQueues := map[string]bool{}
 	finished := make(chan string)
 	robotPacers := pacers{}

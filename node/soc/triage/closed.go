@@ -8,6 +8,7 @@ import (
 
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 )
 
 // closedBatch is how many groups are read from the ledger at once.
@@ -81,7 +82,7 @@ func (h history) closedUpTo(id ID, foldWindow time.Duration) time.Time {
 			// A group covers one day, which its ID specifies. New alerts do not reopen a false positive, so the group
 			// is resolved at least until the end of that day.
 			began, _ := id.dayStart()
-			return later(a.At, began.Add(day))
+			return timeutil.Later(a.At, began.Add(day))
 		}
 	}
 	return time.Time{}

@@ -13,6 +13,7 @@ import (
 	"unique"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 )
 
 // Limits on the data held in memory.
@@ -37,7 +38,6 @@ var ErrNoStore = errors.New("this node keeps no event store")
 // new group.
 func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 	part.ID = part.ComputeID()
-	// activeMinutes marks the minutes of the day in which the group is known to have had an alert.
 	part.activeMinutes.set(part.First)
 	part.activeMinutes.set(part.Last)
 	for _, text := range []*string{
@@ -106,7 +106,6 @@ func (r *recentGroups) readNew(ctx context.Context, afterAlert func()) (time.Tim
 	// The extra hour covers a browser that computes "the last 7 days" with a slower clock.
 	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) {
 		r.since = since
-		// Last is the time of a group's newest alert, and Received is when this site committed that alert.
 		maps.DeleteFunc(r.groups, func(_ ID, g *Group) bool { return g.Last.Before(since) && g.Received.Before(since) })
 		r.rebuildFreeList()
 	} else if since.Before(r.since) { // The clock was set back, so start over.
@@ -137,8 +136,8 @@ func (r *recentGroups) readNew(ctx context.Context, afterAlert func()) (time.Tim
 		afterAlert()
 	})
 	r.size.Store(int64(len(r.groups)))
-	r.missedUpTo = later(r.missedUpTo, missed)
-	return later(r.since, r.missedUpTo), err
+	r.missedUpTo = timeutil.Later(r.missedUpTo, missed)
+	return timeutil.Later(r.since, r.missedUpTo), err
 }
 
 // rebuildFreeList frees the slots of deleted groups. It does not compact the list, because that would change
@@ -151,13 +150,6 @@ func (r *recentGroups) rebuildFreeList() {
 			r.freeSlots = append(r.freeSlots, i+1)
 		}
 	}
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }
 
 // County returns the first six digits of a site code, which identify its county. Eviction counts groups by county, so
@@ -188,7 +180,7 @@ func (r *recentGroups) evict() {
 	for _, g := range slices.Concat(ranks...)[r.maxGroups*9/10:] {
 		delete(r.groups, g.ID)
 		r.evicted.Add(1)
-		r.missedUpTo = later(r.missedUpTo, g.Received)
+		r.missedUpTo = timeutil.Later(r.missedUpTo, g.Received)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api/enum"
 )
 
@@ -304,7 +305,7 @@ func (svc *Service) groupsInPeriod(
 // wrong.
 func (g *Group) hasAlertsIn(from, to time.Time) bool {
 	if to.IsZero() {
-		return !later(g.Last, g.Received).Before(from)
+		return !timeutil.Later(g.Last, g.Received).Before(from)
 	}
 	return !g.Last.Before(from) && g.First.Before(to)
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"fengsui/internal/netrange"
 )
 
 // matcher applies a filter to groups of alerts, and counts facets as it goes. A facet is a field, such as the level,
@@ -45,11 +47,8 @@ func newMatcher(user Person, f *Filter) (m *matcher, err error) {
 
 // parseNetwork parses an address or a network. It returns the zero prefix for "".
 func parseNetwork(name, text string) (netip.Prefix, error) {
-	if a, err := netip.ParseAddr(text); err == nil {
-		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen()), nil
-	}
-	network, err := netip.ParsePrefix(text)
-	if err != nil && text != "" {
+	network := netrange.ParseUnmapped(text)
+	if !network.IsValid() && text != "" {
 		return network, fmt.Errorf("%w: %s: %q is not an address or network", ErrInvalid, name, text)
 	}
 	return network, nil

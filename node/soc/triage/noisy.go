@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 )
 
 // Remedies that are proposed for a noisy rule.
@@ -127,7 +128,7 @@ type sourceTotals struct {
 
 func (s *sourceTotals) add(r row, impact *Impact, now time.Time) {
 	s.impact.add(impact)
-	s.suppressedUntil = later(s.suppressedUntil, r.status.current(now, r.group).SuppressedUntil)
+	s.suppressedUntil = timeutil.Later(s.suppressedUntil, r.status.current(now, r.group).SuppressedUntil)
 	if impact.False == 0 && r.group.Outcome == alert.OutcomeSucceeded {
 		s.likelySucceeded = true
 	}

@@ -6,6 +6,7 @@ import (
 
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/siem/blocking"
 )
 
@@ -44,7 +45,7 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 		hist := deriveHistory(actsByCase[0])
 		v := Verdict{Group: idOf(c), FalsePositive: hist.status != nil && hist.status.State == StateFalsePositive}
 		for _, a := range hist.acts {
-			v.At = later(v.At, a.At)
+			v.At = timeutil.Later(v.At, a.At)
 			if v.FalsePositive && a.Verb == MarkFalsePositive && !a.Undone {
 				v.Sender = a.Sender
 			}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/soc/directory"
 )
@@ -144,10 +145,7 @@ func (in *Index) awaitUpdate(ctx context.Context) bool {
 	in.updateMu.Lock()
 	done := in.nextUpdate
 	in.updateMu.Unlock()
-	select {
-	case in.wake <- struct{}{}:
-	default:
-	}
+	task.Signal(in.wake)
 	ctx, cancel := context.WithTimeout(ctx, maxUpdateWait)
 	defer cancel()
 	select {

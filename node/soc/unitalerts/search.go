@@ -7,6 +7,7 @@ import (
 
 	"fengsui/analyze/document/usertext"
 	"fengsui/cascade/journal"
+	"fengsui/internal/netrange"
 )
 
 // search is a list of terms that must all match an entry, which is the summary of one alert. A search must be used by
@@ -37,10 +38,7 @@ func parseTerm(word string) term {
 	t := term{text: word}
 	// A Chinese input method may type the digits and dots of an address in full width, so convert them to ASCII.
 	word = strings.ReplaceAll(usertext.Fold(word), "。", ".")
-	if addr, err := netip.ParseAddr(word); err == nil {
-		addr = addr.Unmap()
-		t.network = netip.PrefixFrom(addr, addr.BitLen())
-	} else if network, err := netip.ParsePrefix(word); err == nil {
+	if network := netrange.ParseUnmapped(word); network.IsValid() {
 		t.network = network
 	} else if id, err := journal.ParseID(word); err == nil {
 		t.id = &id

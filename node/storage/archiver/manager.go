@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/clockguard"
 )
 
@@ -23,15 +24,15 @@ import (
 // The journal holds a site's records, such as alerts, in the replicated Raft state ("the state"). There is one journal
 // for each class (category) of records. A run is a range of a journal that is archived as one file, called a segment.
 type Config struct {
-	Site     identity.Site
-	Node     string
-	Ledger   *ledger.Handle // the journal's table in the Raft state
-	Archive  *archive.Archive
-	Sealer   journal.Sealer // decrypts records; unrelated to sealing a run, which means writing its segment
-	Codec    *journal.Codec
-	IsLeader func() bool     // reports whether this node leads its site
-	Voters   func() []string // returns the site's voting nodes
-	IsTop    func() bool     // reports whether the site has no parent
+	Site    identity.Site
+	Node    string
+	Ledger  *ledger.Handle // the journal's table in the Raft state
+	Archive *archive.Archive
+	Sealer  journal.Sealer // decrypts records; unrelated to sealing a run, which means writing its segment
+	Codec   *journal.Codec
+	Jobs    *background.Runner
+	Voters  func() []string // returns the site's voting nodes
+	IsTop   func() bool     // reports whether the site has no parent
 	// Child returns the site whose quota the records of an origin site count against: the direct child that the origin
 	// is below, or this site.
 	Child       func(identity.Site) identity.Site
@@ -45,7 +46,7 @@ type Config struct {
 const (
 	pollInterval   = time.Second      // between two checks of the journals
 	idleInterval   = 10 * time.Second // the same, while nothing changes
-	retryDelay     = 5 * time.Second  // after an error
+	retryDelay     = 5 * time.Second  // the longest after an error
 	proposeTimeout = 10 * time.Second // for one command
 
 	// backlogPollInterval replaces pollInterval while records arrive faster than they are archived.
@@ -99,51 +100,39 @@ func (m *Manager) Stats() Stats {
 
 // Run works until ctx ends, and then returns nil. Failed steps are retried, and Stats reports the last error.
 func (m *Manager) Run(ctx context.Context) error {
-	for ctx.Err() == nil {
-		changed := m.cfg.Ledger.Watch()
-		worked, err := m.step(ctx)
-		m.recordError(err)
-		wait := idleInterval
-		switch {
-		case err != nil:
-			wait = retryDelay
-		case worked:
-			wait = 0
-		}
-		minWait := pollInterval
-		waitingRuns := m.Stats().Waiting
-		hasBacklog := waitingRuns > 0 && waitingRuns <= stalledRuns
-		if err == nil && hasBacklog {
-			minWait = backlogPollInterval
-		}
-		// The first minWait of the pause is unconditional. A change in the ledger cuts the rest short.
-		if !task.Sleep(ctx, min(wait, minWait)) {
-			break
-		}
-		if wait > minWait {
-			timer := time.NewTimer(wait - minWait)
-			select {
-			case <-ctx.Done():
-			case <-changed:
-			case <-timer.C:
-			}
-			timer.Stop()
-		}
-	}
+	m.cfg.Jobs.Run(ctx, background.Job{
+		Name:      "archive records",
+		Pass:      m.runPass,
+		EveryNode: true,
+		NoAlarm:   true,
+		Watch:     []background.Watch{m.cfg.Ledger.Watch},
+		Retry:     task.Backoff{First: pollInterval, Max: retryDelay},
+	})
 	return nil
+}
+
+func (m *Manager) runPass(ctx context.Context) (time.Duration, error) {
+	worked, err := m.step(ctx)
+	m.recordError(err)
+	if worked || err != nil {
+		return background.AtOnce, err
+	}
+	// A change in the ledger does not cut this pause short.
+	pause := pollInterval
+	if waiting := m.Stats().Waiting; waiting > 0 && waiting <= stalledRuns {
+		pause = backlogPollInterval
+	}
+	task.Sleep(ctx, pause)
+	return idleInterval - pause, nil
 }
 
 func (m *Manager) recordError(err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	text := ""
+	m.stats.LastError = ""
 	if err != nil {
-		text = err.Error()
+		m.stats.LastError = err.Error()
 	}
-	if text != "" && text != m.stats.LastError {
-		m.cfg.Logger.Warn("history: a step failed and is tried again", "error", err)
-	}
-	m.stats.LastError = text
 }
 
 // step runs the pending jobs, the most urgent first, and reports whether there were any. It returns early after about
@@ -211,7 +200,7 @@ type job struct {
 func (m *Manager) planJobs() (jobs []job, err error) {
 	var inStateJobs, missingSegmentJobs []job
 	var counts Stats
-	isLeader := m.cfg.IsLeader()
+	isLeader := m.cfg.Jobs.IsLeader()
 	m.countedAt = time.Now()
 	if err := m.forEachJournal(m.firstUnsettled, func(state *journal.ClassState, runs []*journal.Run) {
 		olderSettled := true // all older runs are settled

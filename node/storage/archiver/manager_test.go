@@ -23,6 +23,7 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
 )
 
 // site is three nodes that share one ledger; each has an archive of its own and asks the others for what it lacks.
@@ -82,6 +83,16 @@ func newSite(t *testing.T) *site {
 	return s
 }
 
+// member is a node's view of who leads the site.
+type member struct {
+	site *site
+	name string
+}
+
+func (m member) IsLeader() bool             { return m.site.leader == m.name }
+func (m member) Leader() (string, bool)     { return m.site.leader, true }
+func (member) LeaderWatch() <-chan struct{} { return nil }
+
 // start starts a node, or starts it again on the disk it has.
 func (s *site) start(i int) {
 	s.t.Helper()
@@ -98,7 +109,7 @@ func (s *site) start(i int) {
 		Sealer:      s.sealer,
 		Codec:       s.codec,
 		Logger:      slog.New(slog.DiscardHandler),
-		IsLeader:    func() bool { return s.leader == name },
+		Jobs:        &background.Runner{Cluster: member{s, name}},
 		Voters:      func() []string { return []string{"n1", "n2", "n3"} },
 		IsTop:       func() bool { return true },
 		Child:       func(origin identity.Site) identity.Site { return origin[:min(len(origin), 8)] },

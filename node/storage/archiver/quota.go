@@ -34,8 +34,6 @@ func (m *Manager) segmentUsage(ctx context.Context, digest archive.Digest) (map[
 		return nil, err
 	}
 	bytesByChild := map[identity.Site]uint64{}
-	// Shares gives the bytes of each origin, the site that produced the records. cfg.Child maps an origin to the direct
-	// child that it is below, or to this site.
 	for origin, bytes := range segment.Shares() {
 		bytesByChild[m.cfg.Child(identity.Site(origin))] += bytes
 	}
@@ -140,9 +138,6 @@ func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected 
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
 				// The law requires history (log) classes to be retained for at least LegalFloor.
 				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
-				// Dropped means that the records have left the ledger, and exist only in the segment. Expired means
-				// that the segment may be deleted too. Held means that an operator has forbidden the deletion of the
-				// records. Next is a pending replacement of the segment.
 				onlyInArchive := r.Dropped && !r.Expired
 				evictable := onlyInArchive && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0
 				isDelivered := r.End() <= s.parentPosition[class]
@@ -181,7 +176,7 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 		// survey. Evictions stop after an error, or once this call has run for idleInterval. The loop still continues
 		// without evicting, to find all children to throttle.
 		mayEvictNow := next.owner == m.cfg.Site || m.maintenance.throttled[next.owner]
-		if err == nil && m.cfg.IsLeader() && mayEvictNow && time.Since(start) < idleInterval {
+		if err == nil && m.cfg.Jobs.IsLeader() && mayEvictNow && time.Since(start) < idleInterval {
 			if err = m.evict(ctx, next, soleOwner); err == nil {
 				s.usage.Bytes -= min(bytes, s.usage.Bytes)
 			}

@@ -115,7 +115,6 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 				continue
 			}
 			size := r.Size
-			// r.Next is a trimmed segment that is about to replace the current one.
 			if r.Next.Exists() {
 				size = r.Next.Size
 			}
@@ -244,7 +243,7 @@ func (m *Manager) maintain(ctx context.Context) error {
 		return errors.Join(append(errs, err)...)
 	}
 	m.maintenance.surveyed = now
-	if m.cfg.IsLeader() {
+	if m.cfg.Jobs.IsLeader() {
 		errs = append(errs, m.expire(ctx, s))
 	}
 	// Add the usage of each child site to the survey, and let trimmed segments replace the ones they were made from.

@@ -155,7 +155,7 @@ func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 func (m *Manager) replaceTrimmedRun(ctx context.Context, run *journal.Run) error {
 	result, known := m.trims[runRef(run)]
 	switch {
-	case m.cfg.IsLeader() && (!known || result.segment != run.Next.Segment):
+	case m.cfg.Jobs.IsLeader() && (!known || result.segment != run.Next.Segment):
 		// Only the previous leader knew the gaps of this trim, so it cannot be completed. An empty digest cancels it.
 		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(run), journal.Hash{}, 0))
 	case !slices.Contains(run.Next.Holders, m.cfg.Node):
@@ -164,7 +164,7 @@ func (m *Manager) replaceTrimmedRun(ctx context.Context, run *journal.Run) error
 			return err
 		}
 		return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(run)))
-	case m.cfg.IsLeader() && m.hasMajority(run.Next.Holders):
+	case m.cfg.Jobs.IsLeader() && m.hasMajority(run.Next.Holders):
 		// Complete the trim, which makes the trimmed segment replace the old one.
 		voters := len(m.cfg.Voters())
 		if err := m.propose(ctx, journal.KindTrimmed,

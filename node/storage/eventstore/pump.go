@@ -139,13 +139,7 @@ func classNames() [3]string {
 
 // Run delivers events to the store until ctx ends. It may be called again after a panic.
 func (p *Pump) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	tasks := task.Group{Stop: cancel}
-	for _, f := range p.all {
-		tasks.Go(func() { f.run(ctx) })
-	}
-	tasks.Wait()
+	task.Each(ctx, p.all, func(ctx context.Context, f *feeder) { f.run(ctx) })
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 )
 
@@ -196,12 +197,7 @@ func (in *Intake) add(it item) bool {
 	return true
 }
 
-func (in *Intake) wakeRun() {
-	select {
-	case in.wake <- struct{}{}:
-	default:
-	}
-}
+func (in *Intake) wakeRun() { task.Signal(in.wake) }
 
 // Drain waits until all records queued so far are in the ledger or on disk, or until ctx ends. If the ledger is not
 // answering, for example for lack of a quorum, Drain returns immediately. Run then spools the remaining records when

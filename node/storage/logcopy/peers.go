@@ -33,18 +33,16 @@ func (s *Service) setPeers() []*peer {
 		s.peers = peers
 		// Wake the goroutines that wait for a change of peers, and the loops that repair and restore copies.
 		s.broadcastLocked()
-		notify(s.wakeRepair)
-		notify(s.wakeRestore)
+		task.Signal(s.wakeRepair)
+		task.Signal(s.wakeRestore)
 	}
 	return peers
 }
 
 // watchPeers runs pollPeer for every other node of the site.
 func (s *Service) watchPeers(ctx context.Context) {
-	ctx, cancel := context.WithCancel(ctx)
-	pollers := task.Group{Stop: cancel} // if one poller panics, Stop ends the others
-	defer pollers.Wait()
-	defer cancel()
+	ctx, pollers := task.WithContext(ctx)
+	defer pollers.Close()
 	running := map[*peer]context.CancelFunc{}
 	for {
 		peers := s.setPeers()
@@ -103,9 +101,9 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 		}
 		retry.Reset()
 		// The peer is reachable, so wake the loops that send, repair and restore copies.
-		notify(s.wakeShip)
-		notify(s.wakeRepair)
-		notify(s.wakeRestore)
+		task.Signal(s.wakeShip)
+		task.Signal(s.wakeRepair)
+		task.Signal(s.wakeRestore)
 		// Wait until the next listing is due, or until a failed call marks the peer as down.
 		nextListing := time.Now().Add(listInterval)
 		for task.Sleep(ctx, retryInterval) {

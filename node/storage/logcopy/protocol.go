@@ -10,6 +10,8 @@ import (
 	"net"
 	"slices"
 	"time"
+
+	"fengsui/federation/task"
 )
 
 // A request and its response are one frame each. A frame consists of the header's size (4 bytes), the body's size (4
@@ -127,7 +129,7 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 	case opRemove:
 		err = f.remove(h.Name)
 		// Wake the repair loop, which ensures that each of this node's files has a copy on a peer.
-		notify(s.wakeRepair)
+		task.Signal(s.wakeRepair)
 	default:
 		err = fmt.Errorf("unknown request %q", h.Op)
 	}

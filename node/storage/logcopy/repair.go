@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"fengsui/federation/task"
 )
 
 // repair runs until ctx ends. It ensures that each of this node's log files has a complete copy on one peer, which is
@@ -20,7 +22,7 @@ func (s *Service) repair(ctx context.Context) {
 		}
 		s.removeUnneeded(ctx, files)
 		// Wake the loop that sends new data to a peer, because the peer that held the newest file may have lost it.
-		notify(s.wakeShip)
+		task.Signal(s.wakeShip)
 		for _, name := range s.listUncopied(files) {
 			err := s.send(ctx, name, files[name])
 			if errors.Is(err, errNoPeer) || ctx.Err() != nil {

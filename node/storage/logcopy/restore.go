@@ -58,7 +58,7 @@ func (s *Service) StoreLost() {
 	if err := s.markAll(); err != nil {
 		s.cfg.Logger.Error("the event store is empty, and its logs cannot be restored yet", "error", err)
 	}
-	notify(s.wakeRestore)
+	task.Signal(s.wakeRestore)
 }
 
 // markAll marks every file for restore, if StoreLost has requested that.
@@ -187,7 +187,7 @@ func (s *Service) adoptLocal(f *folder) error {
 		if err != nil {
 			return err
 		}
-		notify(s.wakeRepair)
+		task.Signal(s.wakeRepair)
 	}
 	return nil
 }
@@ -236,13 +236,11 @@ func (s *Service) insertMarked(ctx context.Context) (err error) {
 		return err
 	}
 	accepted := s.acceptedLogCount()
-	// Stored counts the journal's logs that the pump has handed to the store or skipped.
 	for s.cfg.Stored() < accepted {
 		if !task.Sleep(ctx, time.Second) {
 			return ctx.Err()
 		}
 	}
-	// cfg.Store returns the event store, for the logs that the named node first received.
 	store := s.cfg.Store(s.cfg.Node)
 	generations := func() [2]uint64 {
 		return [2]uint64{store.Generation(event.ClassLog), store.Generation(event.ClassAlert)}

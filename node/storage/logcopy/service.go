@@ -177,15 +177,10 @@ func (s *Service) addOwner(owner string) {
 
 // Run copies, repairs and restores logs until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	all := task.Group{Stop: cancel}
 	// write moves logs from the journal to files, and ship sends newly written data to a peer. repair gives every file
 	// a complete copy, and restore inserts missing logs into the event store.
-	for _, loop := range []func(context.Context){s.watchPeers, s.write, s.ship, s.repair, s.restore} {
-		all.Go(func() { loop(ctx) })
-	}
-	all.Wait()
+	loops := []func(context.Context){s.watchPeers, s.write, s.ship, s.repair, s.restore}
+	task.Each(ctx, loops, func(ctx context.Context, loop func(context.Context)) { loop(ctx) })
 	return nil
 }
 
@@ -256,13 +251,6 @@ func (s *Service) setCopiedLocked(logCount uint64) {
 func (s *Service) broadcastLocked() {
 	close(s.changed)
 	s.changed = make(chan struct{})
-}
-
-func notify(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }
 
 // sleepOrWake waits for a signal on wake or for d, and returns false if ctx has ended.

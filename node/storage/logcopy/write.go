@@ -205,7 +205,7 @@ func (w *writer) append(record []byte, totalLogs uint64) error {
 	// Set the time by which these logs should be on a peer. After that time, Service.Commit stops waiting for copies.
 	w.startDeadlineLocked(totalLogs)
 	// Wake ship, which sends the new record to a peer.
-	notify(w.wakeShip)
+	task.Signal(w.wakeShip)
 	return nil
 }
 

@@ -52,10 +52,8 @@ func (s *Store) Run(
 	if !s.waitForFile(ctx) {
 		return nil
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	pushers := task.Group{Stop: cancel}
-	defer pushers.Wait()
-	defer cancel()
+	ctx, pushers := task.WithContext(ctx)
+	defer pushers.Close()
 	stopByNode := map[string]context.CancelFunc{}
 	sweep := time.Tick(sweepInterval)
 	for {

@@ -7,22 +7,18 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"fengsui/federation/task"
 )
 
 // watchCluster checks a cluster's retention period at once and then every hour.
 func (s *Store) watchCluster(ctx context.Context) error {
-	tick := time.NewTicker(time.Hour)
-	defer tick.Stop()
-	for {
+	for ; ctx.Err() == nil; task.Sleep(ctx, time.Hour) {
 		if err := s.CheckCluster(ctx); err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Error("the event store's cluster check failed", "url", s.cfg.URL, "error", err)
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
 	}
+	return nil
 }
 
 // CheckCluster checks that a VictoriaLogs cluster is configured to keep events long enough. If the URL points to a

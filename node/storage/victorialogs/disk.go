@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"fengsui/federation/task"
 )
 
 // DiskAlarm is the used fraction of the store's volume at which an alarm begins. The alarm ends 0.05 below it.
@@ -86,8 +88,6 @@ func dirSize(dir string) (sum int64) {
 // watchDisk warns before the volume is full. It deletes nothing, because events must be kept for the legal retention
 // period. The engine stops accepting rows at Config.MinFree, and new events then wait in the on-disk journal.
 func (p *process) watchDisk(ctx context.Context) {
-	tick := time.NewTicker(10 * time.Second)
-	defer tick.Stop()
 	for ticks := 0; ; ticks++ {
 		if p.quota.maxBytes > 0 && ticks%measureIntervalTicks == 0 {
 			// p.usedBytes points to this storage's element of quota.usedBytes.
@@ -111,10 +111,8 @@ func (p *process) watchDisk(ctx context.Context) {
 					"free", usage.free)
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !task.Sleep(ctx, 10*time.Second) {
 			return
-		case <-tick.C:
 		}
 	}
 }

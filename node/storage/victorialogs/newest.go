@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/internal/timeutil"
 )
 
 // samplePages limits how many matches findPageStart samples, in pages of Query.Limit rows. If there are more matches,
@@ -37,9 +38,7 @@ func (s *Store) Newest(ctx context.Context, c event.Class, q Query, yield func(R
 	if err != nil {
 		return err
 	}
-	if start.After(q.Start) {
-		q.Start = start
-	}
+	q.Start = timeutil.Later(q.Start, start)
 	return s.Query(ctx, c, q, yield)
 }
 

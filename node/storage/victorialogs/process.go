@@ -141,10 +141,8 @@ func (p *process) address() string {
 
 // run starts the engine, and restarts it after each exit, until ctx ends.
 func (p *process) run(ctx context.Context) {
-	ctx, cancel := context.WithCancel(ctx)
-	wg := task.Group{Stop: cancel}
-	defer wg.Wait()
-	defer cancel()
+	ctx, wg := task.WithContext(ctx)
+	defer wg.Close()
 	wg.Go(func() { p.watchDisk(ctx) })
 	wg.Go(func() { p.runExpiry(ctx) })
 	retry := task.Backoff{First: minRestartDelay, Max: maxRestartDelay}

@@ -11,6 +11,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/jsontext"
+	"fengsui/internal/strutil"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -269,10 +270,10 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 		name = reservedNamePrefix + name
 	}
 	if fullName := name; len(fullName) > nameBytesMax {
-		name = clip(fullName, nameBytesMax)
+		name = strutil.Truncate(fullName, nameBytesMax)
 		if slices.Contains(r.customNames, name) { // keep long names with a common prefix distinct
 			// The suffix takes 9 bytes: a tilde and 8 hex digits.
-			name = fmt.Sprintf("%s~%08x", clip(fullName, nameBytesMax-9), crc32.ChecksumIEEE([]byte(fullName)))
+			name = fmt.Sprintf("%s~%08x", strutil.Truncate(fullName, nameBytesMax-9), crc32.ChecksumIEEE([]byte(fullName)))
 		}
 	}
 	if slices.Contains(r.customNames, name) {
@@ -293,16 +294,6 @@ func isReservedName(name string) bool {
 		return true
 	}
 	return name[0] == '_'
-}
-
-// clip truncates s, which must be longer than maxBytes, at a character boundary.
-func clip(s string, maxBytes int) string {
-	end := maxBytes
-	earliestEnd := maxBytes - utf8.UTFMax + 1 // bounds the search in invalid UTF-8
-	for end > earliestEnd && !utf8.RuneStart(s[end]) {
-		end--
-	}
-	return s[:end]
 }
 
 // beginField writes a field's name.

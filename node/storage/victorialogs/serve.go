@@ -37,10 +37,8 @@ func (s *Store) Serve(ctx context.Context, listener net.Listener, tlsConfig *tls
 		IdleTimeout:       time.Minute,
 		ErrorLog:          slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug),
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	group := task.Group{Stop: cancel}
-	defer group.Wait()
-	defer cancel()
+	ctx, group := task.WithContext(ctx)
+	defer group.Close()
 	group.Go(func() { _ = s.Run(ctx) }) // Run fails only for an external store, which has Config.URL set
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := server.Serve(tls.NewListener(listener, tlsConfig)); ctx.Err() == nil {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"fengsui/federation/task"
 )
 
 const (
@@ -53,10 +55,7 @@ func (p *Probe) Observe(a Activity) {
 	if !strings.HasSuffix(a.Command, p.marker) {
 		return
 	}
-	select {
-	case p.heard <- struct{}{}:
-	default:
-	}
+	task.Signal(p.heard)
 }
 
 // Check starts a test process, and returns ErrNotHeard if the source does not report it in time. After a success

@@ -41,12 +41,7 @@ func Table[T any](text Text, items []T, header []string, row func(T) []any) stri
 }
 
 // FormatTime formats t in Beijing time, or as "-" if it is zero.
-func FormatTime(t time.Time) string {
-	if t.IsZero() {
-		return "-"
-	}
-	return beijing.Format(t, "2006-01-02 15:04")
-}
+func FormatTime(t time.Time) string { return beijing.FormatMinute(t, "-") }
 
 // severityWord names a severity level from 1 (critical) to 4 (low). It returns "" for 0.
 func severityWord(n int) command.Word {
@@ -177,7 +172,6 @@ func (te Text) internalAsset(r *assets.Row) string {
 		Table(te, m.Services, []string{"port", "protocol", "software", "since", "serves…"},
 			func(port asset.OpenPort) []any {
 				serves := formatList(port.Clients)
-				// Exposed is the time at which the port last served a client on the Internet.
 				if !port.Exposed.IsZero() {
 					serves = te.T("the Internet") + " " + serves
 				}
@@ -201,8 +195,6 @@ func (te Text) Scans(list []assets.Progress) string {
 	return Table(te, list, []string{
 		"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…",
 	}, func(p assets.Progress) []any {
-		// Round is the latest run of the scan. Its Reason explains its state, such as why it is waiting. Answered
-		// counts the addresses that replied to a probe, and New the machines that were not known before.
 		r := p.Round
 		return []any{
 			p.Scan.ID,

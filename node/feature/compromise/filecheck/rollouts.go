@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"fengsui/analyze/evidence"
+	"fengsui/internal/timeutil"
 	"fengsui/node/feature/compromise"
 )
 
@@ -56,7 +57,5 @@ func (d *CheckDetection) addHost(row *CheckDetection) {
 	d.Hosts = append(d.Hosts, row.Host)
 	d.Count += row.Count
 	d.Level = min(d.Level, row.Level)
-	if row.Last.After(d.Last) {
-		d.Last = row.Last
-	}
+	d.Last = timeutil.Later(d.Last, row.Last)
 }

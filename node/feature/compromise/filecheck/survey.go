@@ -13,6 +13,7 @@ import (
 	"fengsui/capture/logs"
 	"fengsui/capture/logs/logfile"
 	"fengsui/capture/windows/textlog"
+	"fengsui/internal/timeutil"
 )
 
 const (
@@ -171,9 +172,7 @@ func (s *survey) addLine(line []byte) {
 // addZonedTime notes a time at the start of text. Unix time and the letter Z do not show the machine's zone, because
 // programs write them in every zone.
 func (s *survey) addZonedTime(at time.Time, text []byte) {
-	if at.After(s.latest) {
-		s.latest = at
-	}
+	s.latest = timeutil.Later(s.latest, at)
 	start := text[:min(len(text), len(time.RFC3339Nano)+8)]
 	name, offset := at.Zone()
 	isWritten := name == "" || offset == 0 && (bytes.Contains(start, []byte("+00")) || bytes.Contains(start, []byte(" UTC")))
@@ -193,9 +192,7 @@ func (s *survey) addAuditRecord(line []byte) bool {
 	if !isZoned {
 		return true
 	}
-	if at.After(s.latest) {
-		s.latest = at
-	}
+	s.latest = timeutil.Later(s.latest, at)
 	// The programs that handle logins also write to syslog, so their records are preferred.
 	if len(s.audits.list) < maxSightings || bytes.Contains(kind, []byte("=USER_")) {
 		if _, rest, found := bytes.Cut(rest, []byte(" pid=")); found {

@@ -3,10 +3,10 @@ package hostsmod
 import (
 	"bytes"
 	"context"
-	"net/netip"
 	"os"
 	"time"
 
+	"fengsui/internal/netrange"
 	"fengsui/node/api"
 	"fengsui/node/feature/hosts"
 )
@@ -106,11 +106,8 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 				isolation.By = session.Account.Name
 			}
 			for _, text := range in.Body.Allow {
-				// An entry is either a network or a single address. An address becomes a network of that one address.
-				p, err := netip.ParsePrefix(text)
-				if a, addrErr := netip.ParseAddr(text); addrErr == nil {
-					p = netip.PrefixFrom(a, a.BitLen())
-				} else if err != nil {
+				p := netrange.Parse(text)
+				if !p.IsValid() {
 					return api.Problemf(api.CodeBadRequest, "", "%.60q is neither an address nor a network", text)
 				}
 				isolation.Allow = append(isolation.Allow, p)

@@ -72,13 +72,12 @@ func New(
 		assets:   assets,
 	}
 	blocks.Hooks = blocking.Sources{
-		Orders: func(action blocking.Action) ([]blocking.Order, <-chan struct{}, error) {
-			changed := triage.Service.Changed()
-			orders, err := triage.Service.ListOrders(action, m.Clock.Now())
-			return orders, changed, err
+		Orders: func(action blocking.Action) ([]blocking.Order, error) {
+			return triage.Service.ListOrders(action, m.Clock.Now())
 		},
-		Agents:  func(orders []blocking.Order) ([]blocking.Place, error) { return hosts.Service.ListPlaces(orders) },
-		Devices: func() blocking.Devices { return m.svc },
+		WatchOrders: func() <-chan struct{} { return triage.Service.Changed() },
+		Agents:      func(orders []blocking.Order) ([]blocking.Place, error) { return hosts.Service.ListPlaces(orders) },
+		Devices:     func() blocking.Devices { return m.svc },
 	}
 	return m
 }

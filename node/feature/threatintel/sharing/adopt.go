@@ -13,6 +13,7 @@ import (
 
 	"fengsui/analyze/intel/claim"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/storage/docstore"
 )
@@ -278,9 +279,7 @@ func (s *snapshot) quota() *quota {
 	q := &quota{used: map[string]int{}, latestAdded: s.now.Truncate(time.Microsecond)}
 	for _, d := range s.decisions {
 		q.count(d, 1)
-		if d.Added.After(q.latestAdded) {
-			q.latestAdded = d.Added
-		}
+		q.latestAdded = timeutil.Later(q.latestAdded, d.Added)
 	}
 	return q
 }

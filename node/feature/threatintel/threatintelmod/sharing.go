@@ -56,12 +56,7 @@ func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Dec
 
 // run runs the intelligence service and the sharing service until ctx ends.
 func (m *Module) run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	workers := task.Group{Stop: cancel}
-	defer workers.Wait()
-	defer cancel()
-	workers.Go(func() { m.Sharing.Run(ctx) })
-	return m.Service.Run(ctx)
+	return task.Alongside(ctx, m.Service.Run, m.Sharing.Run)
 }
 
 // sharingLedger implements sharing.Ledger on top of this site's ledger.
@@ -72,7 +67,6 @@ func (l sharingLedger) Watch() <-chan struct{} { return l.m.records.Reader.Watch
 func (l sharingLedger) Read(
 	ctx context.Context, class wire.Class, from uint64, limit int, emit func(identity.Site, []byte),
 ) (uint64, error) {
-	// TypeReader returns a function that reads only the records of that class and type.
 	return l.m.records.Reader.TypeReader(class, sharing.RecordType)(ctx, from, limit, emit)
 }
 

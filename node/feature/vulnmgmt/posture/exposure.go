@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/analyze/risk"
+	"fengsui/internal/timeutil"
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/docstore"
@@ -105,7 +106,6 @@ func (svc *Service) filterOf(ctx context.Context, q Query) (filter exposureFilte
 		if p.Name == q.Package || belongsToWarning {
 			packageMissing = false
 			filter.detectors = slices.Concat(filter.detectors, p.Rules, p.Indicators)
-			// Flaws lists the package's vulnerabilities.
 			for _, f := range p.Flaws {
 				filter.numbers = append(filter.numbers, f.ID)
 			}
@@ -152,7 +152,6 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	earliestAffected := snap.at.Add(-day)
 	affected := map[*assetState]bool{}
 	for h := range snap.ranking.HostsWith(func(def *vulnmgmt.EnrichedDefinition) bool {
-		// Alias is the number of the same vulnerability in a Chinese national database.
 		return includesOneOf(filter.numbers, def.Number, def.Alias)
 	}) {
 		affected[snap.find(h.Site, h.Host)] = true
@@ -167,7 +166,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 			continue
 		}
 		timelines = append(timelines, timeline)
-		earliestAffected = earlier(earliestAffected, earlier(timeline.Vulnerable, timeline.Attacked))
+		earliestAffected = timeutil.Earlier(earliestAffected, timeutil.Earlier(timeline.Vulnerable, timeline.Attacked))
 		if len(timelines) <= maxListedAssets {
 			e := Exposed{AssetRef: s.ref(), Timeline: timeline}
 			hasVulnerability := worst.EnrichedDefinition != nil // false if the asset was only attacked
@@ -197,13 +196,13 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 // no vulnerability matches.
 func (sn *snapshot) timeline(s *assetState, filter exposureFilter) (times Timeline, worst vulnmgmt.Ranked) {
 	// capped limits a time to that of the snapshot, in case the clock of a site below is ahead.
-	capped := func(t time.Time) time.Time { return earlier(t, sn.at) }
+	capped := func(t time.Time) time.Time { return timeutil.Earlier(t, sn.at) }
 	for w := range sn.vulnerabilities(s) {
 		if w.State == vulnmgmt.FalsePositive || !includesOneOf(filter.numbers, w.Number, w.Alias) {
 			continue
 		}
 		first, fixed := w.FirstSeenAndFixed()
-		times.Vulnerable = earlier(times.Vulnerable, capped(first))
+		times.Vulnerable = timeutil.Earlier(times.Vulnerable, capped(first))
 		if fixed.After(times.Fixed) {
 			times.Fixed = capped(fixed)
 		}
@@ -221,7 +220,7 @@ func (sn *snapshot) timeline(s *assetState, filter exposureFilter) (times Timeli
 	}
 	for _, g := range s.alerts {
 		if filter.matchesAlert(g) {
-			times.Attacked = earlier(times.Attacked, capped(g.First))
+			times.Attacked = timeutil.Earlier(times.Attacked, capped(g.First))
 		}
 	}
 	for _, g := range s.alerts {
@@ -230,18 +229,10 @@ func (sn *snapshot) timeline(s *assetState, filter exposureFilter) (times Timeli
 			continue
 		}
 		if sn.provesCompromise(g, s) {
-			times.Compromised = earlier(times.Compromised, capped(g.First))
+			times.Compromised = timeutil.Earlier(times.Compromised, capped(g.First))
 		}
 	}
 	return times, worst
-}
-
-// earlier returns the earlier of two times, treating a zero time as never.
-func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
-		return b
-	}
-	return a
 }
 
 func countAt(timelines []Timeline, at time.Time) Hour {

@@ -4,12 +4,12 @@ package risktext
 import (
 	"cmp"
 	"fmt"
-	"net"
 	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/analyze/risk"
+	"fengsui/internal/netrange"
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/feature/vulnmgmt/posture"
 	"fengsui/node/infra/beijing"
@@ -32,26 +32,14 @@ func (te Text) render(t *terminal.Table) string {
 	return b.String()
 }
 
-func formatMinute(t time.Time) string {
-	if t.IsZero() {
-		return ""
-	}
-	return beijing.Format(t, "2006-01-02 15:04")
-}
-
-func hostPort(host string, port uint16) string {
-	if port == 0 {
-		return host
-	}
-	return net.JoinHostPort(host, strconv.Itoa(int(port)))
-}
+func formatMinute(t time.Time) string { return beijing.FormatMinute(t, "") }
 
 // Where formats the place of a vulnerability: its website with the host behind it, or only its host.
 func Where(host, website string, port uint16) string {
 	if website == "" {
-		return hostPort(host, port)
+		return netrange.FormatEndpoint(host, port)
 	}
-	return hostPort(website, port) + " (" + host + ")"
+	return netrange.FormatEndpoint(website, port) + " (" + host + ")"
 }
 
 func whereOf(row *vulnmgmt.Row) string { return Where(row.Host, row.Website, row.Port) }
@@ -106,7 +94,6 @@ func (te Text) Vulnerabilities(l vulnmgmt.Listing) string {
 	if l.Groups != nil {
 		t = terminal.NewTable("group…", "hosts>", "critical>", "high>", "medium>", "low>")
 	}
-	// Levels counts a group's vulnerabilities by severity, from critical to low.
 	for _, g := range l.Groups {
 		t.Row(joinWords(g.Site.String(), cmp.Or(g.Value, te.T("(all others)")), g.Name), g.Hosts, g.Levels[0],
 			g.Levels[1], g.Levels[2], g.Levels[3])
@@ -250,7 +237,7 @@ func (te Text) Paths(g posture.Graph) string {
 	for i, path := range g.Paths {
 		// A step need not involve a vulnerability. Its last two cells are empty then.
 		for _, s := range path {
-			t.Row(i+1, s.Site, command.Word(s.How), joinWords(hostPort(s.Host, s.Port), s.Name),
+			t.Row(i+1, s.Site, command.Word(s.How), joinWords(netrange.FormatEndpoint(s.Host, s.Port), s.Name),
 				title(s.Vulnerability), cmp.Or(s.Vulnerability, &vulnmgmt.Row{}).ID)
 		}
 	}

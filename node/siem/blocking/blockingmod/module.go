@@ -91,8 +91,7 @@ func (m *Module) open(h *module.Host) error {
 		Firewall:     firewall,
 		Sources:      m.Hooks,
 		Reapply:      m.reapplyBlockLists,
-		IsLeader:     m.Cluster.IsLeader,
-		Logger:       logger,
+		Jobs:         m.Jobs,
 	})
 	m.blocklists = &policy.Blocklists{Site: m.Config.Site, Enforcer: m.Service, Protected: m.tree.Protected, Logger: m.Log}
 	m.policy.Handle(policy.KindBlocklist, m.Service.Builder(m.blocklists))

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/internal/netrange"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/terminal"
@@ -268,8 +269,8 @@ func lastPackets(ctx context.Context, f *command.Flags, c *api.Client) error {
 			return []any{
 				command.FormatTime(p.Time),
 				p.Protocol,
-				cmp.Or(command.Endpoint(p.SrcIP, p.SrcPort), "-"),
-				cmp.Or(command.Endpoint(p.DestIP, p.DestPort), "-"),
+				cmp.Or(netrange.FormatEndpoint(p.SrcIP, p.SrcPort), "-"),
+				cmp.Or(netrange.FormatEndpoint(p.DestIP, p.DestPort), "-"),
 				p.Length,
 			}
 		})

@@ -38,10 +38,5 @@ func (m *Module) openFailover() {
 
 // run runs the collector, with the failover service in the background.
 func (m *Module) run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	background := task.Group{Stop: cancel}
-	defer background.Wait()
-	defer cancel()
-	background.Go(func() { m.failover.Run(ctx) })
-	return m.svc.Run(ctx)
+	return task.Alongside(ctx, m.svc.Run, m.failover.Run)
 }

@@ -5,6 +5,8 @@ import (
 	"encoding/hex"
 	"slices"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 // field is a run of bytes that is shown as a unit, with the matches marked in it.
@@ -44,7 +46,7 @@ const triesMax = 4096
 // A rule inspects normalised buffers, so the hit's offsets do not apply to the fields. locate therefore searches for
 // the matched bytes, and uses the rest of the excerpt to choose among several occurrences.
 func locate(h Hit, fields []*field) (best location) {
-	excerpt := lowerASCII(h.Data)
+	excerpt := strutil.AppendLower(nil, h.Data)
 	match := excerpt[h.From:h.To]
 	for _, f := range fields {
 		for _, v := range views(f.data, h.Buffer) {
@@ -88,10 +90,10 @@ func (v view) wireOffset(at int) int {
 // views returns the forms in which a rule may have inspected data. The first is data itself, and the others are the
 // normalised forms of the named rule buffer. All are in lower case.
 func views(data []byte, buffer string) []view {
-	list := []view{{data: lowerASCII(data)}}
+	list := []view{{data: strutil.AppendLower(nil, data)}}
 	switch {
 	case strings.HasPrefix(buffer, "dns"): // on the wire a name has lengths in place of its dots
-		dotted := lowerASCII(data)
+		dotted := strutil.AppendLower(nil, data)
 		for i, c := range dotted {
 			if c < '-' { // All characters of a host name are '-' or above, so a lower byte may be a label length.
 				dotted[i] = '.'
@@ -118,19 +120,8 @@ func percentDecodedView(data []byte) (v view) {
 		}
 		v.data = append(v.data, c[0])
 	}
-	v.data = lowerASCII(v.data)
+	v.data = strutil.AppendLower(nil, v.data)
 	return v
-}
-
-// lowerASCII returns a copy with ASCII letters in lower case. bytes.ToLower would change the length of invalid UTF-8.
-func lowerASCII(data []byte) []byte {
-	out := bytes.Clone(data)
-	for i, c := range out {
-		if 'A' <= c && c <= 'Z' {
-			out[i] = c + 'a' - 'A'
-		}
-	}
-	return out
 }
 
 func commonPrefix(a, b []byte) (n int) {

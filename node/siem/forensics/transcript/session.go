@@ -11,6 +11,7 @@ import (
 	"fengsui/capture/proto/http"
 	"fengsui/capture/source"
 	"fengsui/capture/stream"
+	"fengsui/internal/netrange"
 )
 
 // session summarizes a flow at its end. Its arrays are indexed by direction. matchScore says how well the flow matches
@@ -208,12 +209,7 @@ func (r *reader) describe(t *Transcript) {
 	}
 }
 
-func endpoint(a netip.Addr, port uint16) string {
-	if port == 0 {
-		return a.String()
-	}
-	return netip.AddrPortFrom(a, port).String()
-}
+func endpoint(a netip.Addr, port uint16) string { return netrange.FormatEndpoint(a.String(), port) }
 
 func flagNames(flags uint8) string {
 	var set []string

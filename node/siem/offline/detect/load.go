@@ -76,9 +76,6 @@ func (s *settings) ruleFiles() *RuleFiles {
 	}
 }
 
-// load reads everything rules need and compiles them.
-func load(s *settings) (*signature.Set, []signature.Refusal, error) { return loadNamed(s, nil) }
-
 // loadNamed is like load, but reuses the flowbit names of an earlier rule set.
 func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature.Refusal, error) {
 	sources, opt, err := s.ruleFiles().Read(names)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/internal/netrange"
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/infra/terminal/localize"
@@ -240,8 +241,8 @@ func showAlert(e command.Env, a api.Alert) error {
 	if a.Count > 1 {
 		add("repeats", e.Sprintf("%d from %s to %s", a.Count, command.FormatTime(a.First), command.FormatTime(a.Last)))
 	}
-	add("source", command.Endpoint(a.SrcIP, a.SrcPort))
-	add("destination", command.Endpoint(a.DestIP, a.DestPort))
+	add("source", netrange.FormatEndpoint(a.SrcIP, a.SrcPort))
+	add("destination", netrange.FormatEndpoint(a.DestIP, a.DestPort))
 	add("attacker", command.DescribeParty(e, a.Roles, a.Attacker, a.AttackerAsset))
 	add("victim", command.DescribeVictim(e, a.Roles, a.VictimAsset))
 	add("relay", command.DescribeRelay(e, a.Roles))

@@ -14,6 +14,7 @@ import (
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/module"
 	"fengsui/node/siem/alertcodec"
@@ -140,8 +141,8 @@ func (m *Module) runQueryWith(
 		User:        m.ActorName(ctx),
 		RemainingMs: uint32(r.Deadline.Milliseconds()),
 		Store:       r.Store,
-		Since:       unixNanosOrZero(r.Since),
-		Until:       unixNanosOrZero(r.Until),
+		Since:       timeutil.ToNanos(r.Since),
+		Until:       timeutil.ToNanos(r.Until),
 		Figure:      aggregateOf(r),
 		Hidden:      hiddenFields(api.CallerOf(ctx)), // fields that the caller may neither read nor query
 	}
@@ -210,13 +211,6 @@ func (m *Module) runQueryWith(
 	out := resultOf(answer, q)
 	addNotes(&out, statisticsNotes(notes)...)
 	return out, nil
-}
-
-func unixNanosOrZero(t time.Time) int64 {
-	if t.IsZero() {
-		return 0
-	}
-	return t.UnixNano()
 }
 
 // aggregateOf returns the aggregation that a request asks for, or nil if it asks for rows. Step asks for counts per

@@ -11,6 +11,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/capture/evidence"
 	"fengsui/federation/durable"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/api"
 	"fengsui/node/infra/telemetry"
@@ -78,10 +79,8 @@ func (m *Module) decisions() (d evidence.Decisions, err error) {
 
 // watchEvidence periodically refreshes the store's list of incidents, and logs lost evidence.
 func (m *Module) watchEvidence(ctx context.Context) error {
-	tick := time.NewTicker(reviewInterval)
-	defer tick.Stop()
 	var logged evidence.Stats
-	for {
+	for ctx.Err() == nil {
 		if m.Evidence.Stats().Files > 0 {
 			// Review reloads the closed groups and the incidents, and enforces the store's limits.
 			if err := m.Evidence.Review(); err != nil && ctx.Err() == nil {
@@ -89,16 +88,12 @@ func (m *Module) watchEvidence(ctx context.Context) error {
 					"error", err)
 			}
 		}
-		select {
-		case <-ctx.Done():
-			m.logLosses(logged, m.Evidence.Stats())
-			return nil
-		case <-tick.C:
-		}
+		task.Sleep(ctx, reviewInterval)
 		st := m.Evidence.Stats()
 		m.logLosses(logged, st)
 		logged = st
 	}
+	return nil
 }
 
 // logLosses logs the evidence that was lost between two readings of the statistics. Files of open alert groups and of

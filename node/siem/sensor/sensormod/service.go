@@ -16,6 +16,7 @@ import (
 	"fengsui/capture/flow"
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/config"
@@ -218,16 +219,9 @@ const priorityCheckInterval = 2 * time.Second
 // events can wait in the journal, a buffer on disk. If the journal becomes half full, the store gets normal priority
 // until the journal is only a quarter full.
 func (m *Module) prioritizeCapture(ctx context.Context) error {
-	tick := time.NewTicker(priorityCheckInterval)
-	defer tick.Stop()
 	backlogged := false
 	errorLogged := false
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	for task.Sleep(ctx, priorityCheckInterval) {
 		st := m.events.Journal.Stats()
 		// PinnedBytes is the part of the journal that the store still needs. backlogged is set when that exceeds half
 		// of the journal, and stays set until it has fallen to a quarter.
@@ -238,6 +232,7 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 			m.Log.Info("packet processing and the event store run at the same CPU priority", "reason", err)
 		}
 	}
+	return nil
 }
 
 // counters returns the totals of alerts and packets, and the CPU time used per processor.

@@ -77,12 +77,7 @@ func (m *Module) EventStatus() (at time.Time, missing string) { return m.events.
 
 // run follows the schedule. Events are copied beside it, so that a long copy delays no backup of the ledger.
 func (m *Module) run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	background := task.Group{Stop: cancel}
-	defer background.Wait()
-	defer cancel()
-	background.Go(func() { m.events.Run(ctx) })
-	return m.svc.Run(ctx)
+	return task.Alongside(ctx, m.svc.Run, m.events.Run)
 }
 
 func (m *Module) checkBackups(ctx context.Context) (telemetry.State, string) {

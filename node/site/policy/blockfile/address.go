@@ -162,11 +162,3 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	}
 	return list, nil
 }
-
-// entryText formats a prefix as a block list entry.
-func entryText(p netip.Prefix) string {
-	if p.IsSingleIP() {
-		return p.Addr().String()
-	}
-	return p.String()
-}

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/internal/netrange"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/listfile"
 )
@@ -235,7 +236,7 @@ func (l *listBuilder) addEntries(place string, line parsedLine, remark string) {
 		remark = " # " + remark
 	}
 	for _, p := range line.prefixes {
-		text := entryText(p)
+		text := netrange.Format(p)
 		switch err := policy.CheckBlockable(text, nil /* protected addresses */); {
 		case err != nil:
 			l.AddError(place, "%v", err)

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/netrange"
 )
 
 // separators are the characters between the addresses of a line or cell.
@@ -235,7 +236,7 @@ func (l *parsedLine) readWord(precedingSeparators, s string) (rest string, err e
 		// Refuse the line rather than guess.
 		return "", fmt.Errorf(
 			"%.20q after %s is not understood: write each address or prefix in full, and comments after #", word,
-			entryText(l.prefixes[len(l.prefixes)-1]))
+			netrange.Format(l.prefixes[len(l.prefixes)-1]))
 	default:
 		l.words = append(l.words, word)
 		l.looksLikeRecord = true
@@ -272,10 +273,10 @@ func (l *parsedLine) check() error {
 	}
 	if word != "" {
 		return fmt.Errorf("%s is marked %q: remove the line, or the word if it is to be blocked",
-			entryText(l.prefixes[0]), word)
+			netrange.Format(l.prefixes[0]), word)
 	}
 	if word := widerRangeWords.FindString(text); word != "" && len(l.prefixes) == 1 && l.prefixes[0].IsSingleIP() {
-		return fmt.Errorf("%s is one address, but is marked %q: write a network as a prefix", entryText(l.prefixes[0]),
+		return fmt.Errorf("%s is one address, but is marked %q: write a network as a prefix", netrange.Format(l.prefixes[0]),
 			word)
 	}
 	return nil

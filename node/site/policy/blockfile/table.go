@@ -14,6 +14,7 @@ import (
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/netrange"
 	"fengsui/node/site/policy/listfile"
 )
 
@@ -375,20 +376,20 @@ func checkNoVictim(row table.Row, field string, line parsedLine, victims []netip
 	)
 	if word != "" && line.addressCount > 0 {
 		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=",
-			entryText(line.prefixes[0]), word)
+			netrange.Format(line.prefixes[0]), word)
 	}
 	for _, p := range line.prefixes {
 		i, _ := slices.BinarySearchFunc(victims, p.Addr(), netip.Addr.Compare)
 		if i < len(victims) && p.Contains(victims[i]) {
 			return fmt.Errorf(
 				"%s would block the victim %s: remove the row, or leave the victims' column out with --column HEADING=",
-				entryText(p), victims[i])
+				netrange.Format(p), victims[i])
 		}
 		if (field == "source" || field == "ip") && p.Addr().IsPrivate() {
 			for _, to := range addressesIn(listfile.Cell(row, "destination")) {
 				if !to.IsPrivate() {
 					return fmt.Errorf("%s is an internal address that connected to %s, so it may be the victim: %s",
-						entryText(p), to, chooseColumnHint)
+						netrange.Format(p), to, chooseColumnHint)
 				}
 			}
 		}

@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/site/policy"
 )
@@ -108,10 +109,7 @@ type wakeChannels map[string]chan struct{}
 
 func (c wakeChannels) signalAll() {
 	for _, w := range c {
-		select {
-		case w <- struct{}{}:
-		default:
-		}
+		task.Signal(w)
 	}
 }
 
@@ -124,10 +122,8 @@ func (mgr *Manager) Rebuild(kinds ...string) {
 // Run reconciles policies until ctx ends, and then returns nil. Each kind has its own loop, so that a block list does
 // not wait while rules are compiled.
 func (mgr *Manager) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	loops := task.Group{Stop: cancel}
-	defer loops.Wait()
-	defer cancel()
+	ctx, loops := task.WithContext(ctx)
+	defer loops.Close()
 	mgr.countersAtStart = mgr.cfg.Counters()
 	for _, kind := range policy.Kinds() {
 		loops.Go(func() { mgr.reconcileLoop(ctx, kind) })
@@ -267,7 +263,7 @@ func (mgr *Manager) candidateVersions(all []issue.Standing) (candidates []policy
 			notAfter := issue.TermsOf(v.GetHeader()).NotAfter
 			if notAfter != 0 {
 				// Versions are listed newest first. The expiry of a version also ends all earlier versions.
-				until = policy.EarlierEnd(until, time.Unix(0, notAfter))
+				until = timeutil.Earlier(until, time.Unix(0, notAfter))
 			}
 			candidate.Versions = append(candidate.Versions, version)
 			candidate.Until[version] = until

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/cascade/wire"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/site/policy/reconciler"
 )
@@ -110,7 +111,7 @@ func (g *gate) computeReadings() (readings []*wire.Reading, ready bool) {
 	}
 	pending := g.pendingSites()
 	// progress.Changed is when the roll-out was last paused or resumed, or when a wave last passed.
-	waitingSince := timeOf(max(g.progress.Changed, g.plan.Begins))
+	waitingSince := timeutil.FromNanos(max(g.progress.Changed, g.plan.Begins))
 	overdue := g.now.Sub(waitingSince) > time.Duration(g.plan.Watch)+stallTimeout
 	if len(pending.Sites) > 0 && overdue {
 		readings = append(readings, pending)

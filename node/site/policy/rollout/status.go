@@ -13,18 +13,11 @@ import (
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/thirdparty"
 )
-
-// timeOf converts Unix nanoseconds to a time. It returns the zero time for 0.
-func timeOf(ns int64) time.Time {
-	if ns == 0 {
-		return time.Time{}
-	}
-	return time.Unix(0, ns)
-}
 
 func stateName(s wire.State) string { return strings.ToLower(strings.TrimPrefix(s.String(), "STATE_")) }
 
@@ -51,7 +44,7 @@ func PolicyOf(d *wire.Document) api.Policy {
 		Bytes:     int(d.GetBodySize()),
 		Digest:    hex.EncodeToString(d.GetBodyDigest()),
 		Withdrawn: t.Withdrawn,
-		Terms:     api.PolicyTerms{Labels: t.Labels, From: timeOf(t.NotBefore), Until: timeOf(t.NotAfter)},
+		Terms:     api.PolicyTerms{Labels: t.Labels, From: timeutil.FromNanos(t.NotBefore), Until: timeutil.FromNanos(t.NotAfter)},
 	}
 	// The terms number the tiers (province, city, county) from 1.
 	for i, name := range tiers() {
@@ -285,7 +278,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 			Version: st.Version,
 			State:   state,
 			Reason:  st.Reason,
-			At:      timeOf(st.At),
+			At:      timeutil.FromNanos(st.At),
 		})
 		// A site that has moved in the tree may no longer be subject to this policy. It then stops reporting, so count
 		// its last report as ended.
@@ -362,7 +355,7 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 		// This report is the site's receipt of the version, not the state of a node.
 		case report.Node == "" && report.State == wire.StateReceived:
 			out.State = "received"
-			out.Received = timeOf(report.At)
+			out.Received = timeutil.FromNanos(report.At)
 		default:
 			reported[report.Node] = true
 			// The worst report is the one whose state is furthest behind. Among equal states it is the latest.
@@ -375,7 +368,7 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 	if worst != nil {
 		out.State = reportedState(worst)
 		out.Reason = worst.Reason
-		out.At = timeOf(worst.At)
+		out.At = timeutil.FromNanos(worst.At)
 		out.VersionInForce = cmp.Or(worst.InForce, out.VersionInForce)
 		hasUnreportedNode := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool {
 			return n.Alive && !reported[n.Name]
@@ -449,8 +442,8 @@ func rolloutOf(history *issue.DocumentInfo) *api.Rollout {
 	for i, w := range terms.Rollout.Waves {
 		out.Waves = append(out.Waves, api.RolloutWave{
 			Share:  int(w.Share), // percentage of all sites that have the version once this wave is open
-			Opened: timeOf(times[i]),
-			Passed: timeOf(times[i+1]),
+			Opened: timeutil.FromNanos(times[i]),
+			Passed: timeutil.FromNanos(times[i+1]),
 		})
 	}
 	interrupted := rolledOut != history

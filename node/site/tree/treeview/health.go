@@ -43,12 +43,7 @@ func formatLastBackup(tr i18n.Printer, h api.SiteHealth) string {
 	return formatMinute(h.LastBackup)
 }
 
-func formatMinute(t time.Time) string {
-	if t.IsZero() {
-		return "-"
-	}
-	return beijing.Format(t, "2006-01-02 15:04")
-}
+func formatMinute(t time.Time) string { return beijing.FormatMinute(t, "-") }
 
 // statOrDash returns n, or "-" for a site that reports nothing, which would otherwise show zeros.
 func statOrDash(h api.SiteHealth, n any) any {

@@ -48,12 +48,7 @@ func ConfirmOverwrite(f *command.Flags, name string) error {
 	return f.Confirm("The existing file %s will be overwritten by this export.", name)
 }
 
-func formatMinute(t time.Time) string {
-	if t.IsZero() {
-		return "-"
-	}
-	return beijing.Format(t, "2006-01-02 15:04")
-}
+func formatMinute(t time.Time) string { return beijing.FormatMinute(t, "-") }
 
 // printRegisters prints one row for each register, a logbook that the emergency plan requires. Cycle is how often the
 // register must be updated, and Clause cites the regulation behind it. A trailing ">" aligns a column to the right.
@@ -103,7 +98,6 @@ For a register without records, it lists the fields.
 					return err
 				}
 				if *f.JSON {
-					// Rows names the member of the JSON output that holds the list.
 					f.Rows("records")
 					return command.PrintJSON(f.Env.Stdout, r)
 				}
@@ -248,7 +242,6 @@ func printEvaluation(f *command.Flags, export *cases.Export, root gmcrypto.Finge
 			if deadline.LateBy > 0 {
 				verdict = f.Sprintf("%s by %s", verdict, deadline.LateBy.Round(time.Second))
 			}
-			// Unproven means that no receipt confirms the time at which the sender claims to have acted.
 			if deadline.Unproven {
 				verdict += f.T(", by the sender's word")
 			}

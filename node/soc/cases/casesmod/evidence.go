@@ -36,10 +36,8 @@ var program = cases.Caller{Staff: true}
 
 // runWithEvidence runs the engine, and copies evidence beside it.
 func (m *Module) runWithEvidence(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	tasks := task.Group{Stop: cancel}
-	defer tasks.Wait()
-	defer cancel()
+	ctx, tasks := task.WithContext(ctx)
+	defer tasks.Close()
 	// Like the scheduled backups, this is done only by a node that has its process to itself.
 	if m.Standalone {
 		tasks.Go(func() {

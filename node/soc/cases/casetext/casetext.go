@@ -185,7 +185,6 @@ func (p printer) deadlines(v *cases.View) *terminal.Table {
 		if isPastAlarm && slices.Contains([]string{cases.Overdue, cases.Late}, deadline.State) {
 			state += p.T(", by the site's own measure")
 		}
-		// Unproven means that the action was reported as done, but no receipt or answered call confirms that yet.
 		if deadline.Unproven {
 			state += p.T(", no receipt")
 		}
@@ -299,7 +298,6 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 		}
 	}
 	for _, deadline := range v.Clocks {
-		// Offer is the action that meets the deadline, and Extend is the action that extends it.
 		add(deadline.Offer)
 		add(deadline.Extend)
 	}
@@ -390,12 +388,7 @@ func (p printer) due(deadline *cases.Clock) string {
 	return cmp.Or(formatMinute(deadline.Due), p.term(deadline.Within))
 }
 
-func formatMinute(t time.Time) string {
-	if t.IsZero() {
-		return ""
-	}
-	return beijing.Format(t, "2006-01-02 15:04")
-}
+func formatMinute(t time.Time) string { return beijing.FormatMinute(t, "") }
 
 // name returns a person's display name. "(operator)" is a placeholder rather than an account name, so it is translated.
 func (p printer) name(who cases.Person) string {

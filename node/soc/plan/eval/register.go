@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"fengsui/internal/timeutil"
 	"fengsui/node/soc/plan"
 )
 
@@ -155,9 +156,7 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, party string, now time.Time)
 			// This period has no record, but its deadline is waived, because it precedes both the site's installation
 			// and the case's first event. It therefore gets no run. If it is the last period, extend the range to the
 			// next one, so that a new site sees when its first record is due.
-			if next := nextPeriod(r.Each, periodBegin); next.After(lastDay) {
-				lastDay = next
-			}
+			lastDay = timeutil.Later(lastDay, nextPeriod(r.Each, periodBegin))
 			continue
 		} else {
 			// The record is outstanding. All recipients wait for it, or one unnamed recipient if the register lists

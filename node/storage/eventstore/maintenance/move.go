@@ -13,6 +13,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/federation/durable"
+	"fengsui/internal/timeutil"
 	"fengsui/node/storage/victorialogs"
 )
 
@@ -102,9 +103,7 @@ func (m *Move) moveDay(
 	ctx context.Context, class event.Class, className string, day time.Time, checkpoint *moveCheckpoint, dedupe *bool,
 ) (rows uint64, err error) {
 	begin, end := day, day.Add(24*time.Hour)
-	if done := checkpoint.Done[className]; done.After(begin) {
-		begin = done
-	}
+	begin = timeutil.Later(begin, checkpoint.Done[className])
 	if !begin.Before(end) {
 		return 0, nil
 	}

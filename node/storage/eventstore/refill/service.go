@@ -111,13 +111,7 @@ func New(cfg Config) (*Service, error) {
 
 // Run checks and refills until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	tasks := task.Group{Stop: cancel}
-	for _, c := range s.classes {
-		tasks.Go(func() { c.run(ctx) })
-	}
-	tasks.Wait()
+	task.Each(ctx, s.classes, func(ctx context.Context, c *checker) { c.run(ctx) })
 }
 
 // Request schedules a check of all events. State.Pending is true until it has finished.

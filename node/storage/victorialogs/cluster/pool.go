@@ -244,13 +244,7 @@ func (p *Pool) check(ctx context.Context) error {
 	if err := p.readSuspectMarker(); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	all := task.Group{Stop: cancel}
-	for _, m := range p.listMembers() {
-		all.Go(func() { p.checkMember(ctx, m) })
-	}
-	all.Wait()
+	task.Each(ctx, p.listMembers(), p.checkMember)
 	// Generation is called only for its side effect, which is to sync the outboxes.
 	p.Generation()
 	return p.adoptOrphans(ctx)
