@@ -19,7 +19,7 @@ import (
 	"fengsui/node/config"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/storage/ingest"
 	"fengsui/node/storage/schema"
 )
@@ -154,7 +154,7 @@ func (n *Node) approvalService() *approval.Service {
 // The audit entry is not enough for that: it also reaches those sites, but only auditors read it.
 func (n *Node) alertAccountReset(a *user.Account) {
 	now := time.Now()
-	class, r, err := alertcodec.AlertRecord(&alert.Alert{
+	class, r, err := alertrecord.Encode(&alert.Alert{
 		ID:       n.Intake.NewID(),
 		Time:     now,
 		Detector: "audit",

@@ -6,44 +6,27 @@ import (
 	"encoding/hex"
 	"time"
 
+	"fengsui/cascade/acts/actlog"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 )
 
-// Case identifies the subject of acts, the actions that people take. Topic selects the kind of case, and Key the case
-// within that topic. Home is the site that the case belongs to. A Case is stored unencrypted in ledgers and in the
-// audit trail.
-type Case struct {
-	Topic string
-	Home  identity.Site
-	Key   string
-}
-
-// Act is one action taken on a case.
-type Act struct {
-	ID     string // 32 hex digits, the same at every site
-	Case   Case
-	Place  uint64 // position in this site's log; set only by Follow
-	Origin identity.Site
-	At     time.Time // by the origin's clock
-	Body   []byte
-
-	Unsigned bool // received without its origin's signature
-
-	// order is the primary sort key within a case. It is the act's time in Unix nanoseconds, raised if necessary above
-	// the order of every act that the origin had seen.
-	order int64
-	// via is the site that the act was received from. Only Follow sets it.
-	via identity.Site
-}
+// These types are documented in package actlog.
+type (
+	Case  = actlog.Case
+	Act   = actlog.Act
+	Draft = actlog.Draft
+)
 
 // storageKey returns the fields that locate the act: its case and its origin.
-func (a Act) storageKey() *wire.Act {
+func storageKey(a Act) *wire.Act {
 	return &wire.Act{Topic: a.Case.Topic, Home: a.Case.Home.String(), Key: a.Case.Key, Origin: a.Origin.String()}
 }
 
-func caseOf(a *wire.Act) Case { return Case{a.GetTopic(), identity.Site(a.GetHome()), a.GetKey()} }
+func caseOf(a *wire.Act) Case {
+	return Case{Topic: a.GetTopic(), Home: identity.Site(a.GetHome()), Key: a.GetKey()}
+}
 
 func actOf(a *wire.Act, id []byte) Act {
 	return Act{
@@ -52,7 +35,7 @@ func actOf(a *wire.Act, id []byte) Act {
 		Origin: identity.Site(a.GetOrigin()),
 		At:     time.Unix(0, a.GetAt()).UTC(),
 		Body:   a.GetBody(),
-		order:  a.GetOrder(),
+		Order:  a.GetOrder(),
 	}
 }
 
@@ -62,7 +45,7 @@ func actOf(a *wire.Act, id []byte) Act {
 // On a tie, the act of the site that is higher in the tree (the one with the shorter code prefix) sorts later. A lower
 // site therefore cannot make its act the last one by claiming the maximum order.
 func compareActs(a, b Act) int {
-	return cmp.Or(cmp.Compare(a.order, b.order), cmp.Compare(len(b.Origin.Prefix()), len(a.Origin.Prefix())),
+	return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(len(b.Origin.Prefix()), len(a.Origin.Prefix())),
 		a.At.Compare(b.At), cmp.Compare(a.ID, b.ID))
 }
 

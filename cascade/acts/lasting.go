@@ -50,7 +50,7 @@ func (l *Log) Release(ctx context.Context, list []Act) error {
 			return fmt.Errorf("release action record %q: %w", a.ID, err)
 		}
 		// storageKey returns a wire.Act with only the fields that locate the act: its case and the site that made it.
-		command.Acts = append(command.Acts, &wire.StoredAct{Id: id, Act: a.storageKey()})
+		command.Acts = append(command.Acts, &wire.StoredAct{Id: id, Act: storageKey(a)})
 	}
 	return l.propose(ctx, KindRelease, command)
 }
@@ -66,8 +66,8 @@ func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 		s := l.session(nil, peer)
 		for _, a := range list {
 			// a.Place is the act's position in this site's log. The peer lacks an act that lies after its acknowledged
-			// position, unless the act came from that peer (a.via).
-			if a.Place > acked.GetSeq() && a.via != peer && s.shouldSend(a.storageKey()) {
+			// position, unless the act came from that peer (a.Via).
+			if a.Place > acked.GetSeq() && a.Via != peer && s.shouldSend(storageKey(a)) {
 				return false, nil
 			}
 		}

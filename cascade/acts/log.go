@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"fengsui/cascade/acts/actlog"
 	"fengsui/cascade/attest"
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
@@ -21,7 +22,7 @@ import (
 // Append returns these errors without having written anything. ErrChanged means that the case has gained acts since the
 // draft's author read it. ErrFull means that this site has reached the limit on its acts for one case.
 var (
-	ErrChanged = errors.New("somebody else has acted on it meanwhile")
+	ErrChanged = actlog.ErrChanged
 	ErrFull    = errors.New("this site has acted on it as often as it may")
 )
 
@@ -43,18 +44,6 @@ type Log struct {
 	// malformed frames.
 	sessionErrors wire.Endings
 	index         index // finds the acts for a child site without reading the whole log
-}
-
-// Draft is an act to be appended.
-type Draft struct {
-	Case    Case
-	Seen    []Act // the case's acts that the author had read when making the draft
-	Body    []byte
-	Expires time.Time // ignored if Log.Lasting is set
-
-	// Unjudged turns off optimistic locking for this draft. The act is then appended even if the case has gained acts
-	// that are not in Seen.
-	Unjudged bool
 }
 
 // Append commits drafts atomically on behalf of this site and the actor of ctx, and returns their IDs. auditLabel names
@@ -82,7 +71,7 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 		// Order is the key by which all sites sort the acts of a case. The new act must sort after every act in Seen,
 		// even if another site's clock is ahead. The min prevents overflow.
 		for _, seen := range d.Seen {
-			a.Order = max(a.Order, min(seen.order, math.MaxInt64-1)+1)
+			a.Order = max(a.Order, min(seen.Order, math.MaxInt64-1)+1)
 		}
 		if l.Lasting {
 			a.Expires = math.MaxInt64

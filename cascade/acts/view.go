@@ -78,7 +78,7 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 			}
 			a := l.toPublicAct(s)
 			a.Place = seq
-			a.via = identity.Site(s.GetVia())
+			a.Via = identity.Site(s.GetVia())
 			each(a)
 		}
 		after = seq
@@ -103,6 +103,9 @@ func (l *Log) Released(lastCount uint64, inspect func(held func(place uint64) bo
 	})
 	return lastCount, err
 }
+
+// Watch returns a channel that is closed when the log may have changed.
+func (l *Log) Watch() <-chan struct{} { return l.Ledger.Watch() }
 
 // End returns the position of the newest act.
 func (l *Log) End() (uint64, error) {

@@ -43,3 +43,12 @@ func ToNanos(t time.Time) int64 {
 	}
 	return t.UnixNano()
 }
+
+// ParseZone parses the value of time_zone.
+func ParseZone(s string) (*time.Location, error) {
+	if at, err := time.Parse("-07:00", s); err == nil {
+		_, offset := at.Zone()
+		return time.FixedZone(s, offset), nil
+	}
+	return time.LoadLocation(s)
+}

@@ -5,12 +5,12 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/goccy/go-yaml/ast"
 
 	"fengsui/capture/logs"
 	"fengsui/internal/netrange"
+	"fengsui/internal/timeutil"
 )
 
 // Input is one configured source of logs.
@@ -253,17 +253,8 @@ func checkEncoding(s string) string {
 
 // checkTimeZone accepts a UTC offset or a name from the time zone database.
 func checkTimeZone(s string) string {
-	if _, err := ParseZone(s); err != nil {
+	if _, err := timeutil.ParseZone(s); err != nil {
 		return "is no time zone; write such as +08:00 or Asia/Urumqi"
 	}
 	return ""
-}
-
-// ParseZone parses the value of time_zone.
-func ParseZone(s string) (*time.Location, error) {
-	if at, err := time.Parse("-07:00", s); err == nil {
-		_, offset := at.Zone()
-		return time.FixedZone(s, offset), nil
-	}
-	return time.LoadLocation(s)
 }

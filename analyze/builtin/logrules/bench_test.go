@@ -10,14 +10,14 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
-	logs "fengsui/node/siem/offline/sigma"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // BenchmarkOrdinaryEvents evaluates the built-in rules on the events of an office PC, together and by kind.
 func BenchmarkOrdinaryEvents(b *testing.B) {
 	set, _ := sigma.Compile(Files(nil), rule.Options{})
 	var all []*event.Event
-	err := logs.ReadLogsAsNode("testdata/ordinary.jsonl", func(e *event.Event) { all = append(all, e.Clone()) })
+	err := logreader.ReadLogsAsNode("testdata/ordinary.jsonl", func(e *event.Event) { all = append(all, e.Clone()) })
 	if err != nil {
 		b.Fatal(err)
 	}

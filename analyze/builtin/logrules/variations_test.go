@@ -12,7 +12,7 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
-	logs "fengsui/node/siem/offline/sigma"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // commandSample is the event of a test case that a rule matches because of its command line or script.
@@ -46,7 +46,7 @@ func readEvents(t *testing.T, lines []string) (events []*event.Event) {
 	if err := os.WriteFile(file, []byte(strings.Join(lines, "")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	err := logs.ReadLogsAsNode(file, func(e *event.Event) { events = append(events, e.Clone()) })
+	err := logreader.ReadLogsAsNode(file, func(e *event.Event) { events = append(events, e.Clone()) })
 	if err != nil || len(events) != len(lines) {
 		t.Fatalf("%d events of %d lines: %v", len(events), len(lines), err)
 	}

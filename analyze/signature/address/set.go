@@ -1,6 +1,7 @@
 package address
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -210,4 +211,17 @@ func subtract(included, excluded []span) []span {
 		}
 	}
 	return remaining
+}
+
+// HomeNetMatcher parses a home network, and returns a function that reports whether an address belongs to it. If vars
+// defines HOME_NET, that value is used instead of homeNet.
+func HomeNetMatcher(homeNet string, vars map[string]string) (func(netip.Addr) bool, error) {
+	set, err := Parse(cmp.Or(vars["HOME_NET"], homeNet), func(name string) (string, bool) {
+		value, ok := vars[name]
+		return value, ok
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read the home network: %w", err)
+	}
+	return set.Contains, nil
 }

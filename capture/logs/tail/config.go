@@ -185,12 +185,5 @@ func listingError(pattern string) error {
 	return nil
 }
 
-func fileID(path string, info os.FileInfo) string {
-	if st, ok := info.Sys().(*syscall.Stat_t); ok {
-		return fmt.Sprintf("%d:%d", st.Dev, st.Ino)
-	}
-	return path
-}
-
 // Open implements Place.
 func (l localFiles) Open(path string) (File, error) { return os.Open(path) }

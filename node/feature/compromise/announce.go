@@ -5,9 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"fengsui/node/soc/duty"
-	"fengsui/node/soc/notify"
 )
 
 const (
@@ -90,7 +87,7 @@ func (a *announcer) send(ctx context.Context, hosts []Host, keys []string) error
 	if len(a.sent) > maxRecords {
 		clear(a.sent)
 	}
-	var messages []notify.Message
+	var messages []Notice
 	for i := range hosts {
 		if a.sent[keys[i]] {
 			continue
@@ -110,7 +107,7 @@ func (a *announcer) send(ctx context.Context, hosts []Host, keys []string) error
 	return a.notifier.Send(ctx, messages...)
 }
 
-func hostMessage(key string, h *Host) notify.Message {
+func hostMessage(key string, h *Host) Notice {
 	certainty := h.Certainty.Name()
 	if h.Reopened {
 		certainty = Text{ZH: "再次失陷", EN: "compromised again"}
@@ -126,29 +123,25 @@ func hostMessage(key string, h *Host) notify.Message {
 		warning := Text{ZH: forgery.ZH + ambiguity.ZH, EN: forgery.EN + ambiguity.EN}
 		body = Text{ZH: body.ZH + "。" + warning.ZH, EN: body.EN + "." + warning.EN}
 	}
-	return notify.Message{
+	return Notice{
 		Key:    key,
-		Kind:   notify.KindAlert,
-		To:     []notify.Address{{Post: duty.Officer}},
 		Link:   "/compromised/" + string(h.ID),
 		Urgent: h.Certainty == Compromised,
-		Title: notify.Text{
+		Title: Text{
 			ZH: fmt.Sprintf("主机%s：%s，%s", certainty.ZH, label.ZH, h.ThreatZH),
 			EN: fmt.Sprintf("Host %s: %s, %s", certainty.EN, label.EN, h.Threat),
 		},
-		Body: notify.Text{ZH: body.ZH, EN: body.EN},
+		Body: body,
 	}
 }
 
-func overflowMessage(windowStart time.Time) notify.Message {
-	return notify.Message{
+func overflowMessage(windowStart time.Time) Notice {
+	return Notice{
 		Key:    fmt.Sprintf("compromised/more/%d", windowStart.Unix()),
-		Kind:   notify.KindAlert,
-		To:     []notify.Address{{Post: duty.Officer}},
 		Link:   "/compromised",
 		Urgent: true,
-		Title:  notify.Text{ZH: "另有更多主机失陷或高度可疑", EN: "More hosts are compromised or highly suspect"},
-		Body: notify.Text{
+		Title:  Text{ZH: "另有更多主机失陷或高度可疑", EN: "More hosts are compromised or highly suspect"},
+		Body: Text{
 			ZH: fmt.Sprintf("10 分钟内已超过 %d 台，不再逐台通知，请到平台查看。", maxAnnouncements),
 			EN: fmt.Sprintf("There were over %d within ten minutes, so the others are only in the console.", maxAnnouncements),
 		},

@@ -10,7 +10,6 @@ import (
 
 	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/soc/cases"
 	"fengsui/node/soc/triage"
 )
 
@@ -57,7 +56,7 @@ type ClosureResult struct {
 
 // PlanClosure returns what closing an incident with a choice would do. It changes nothing.
 func (svc *Service) PlanClosure(
-	ctx context.Context, by triage.Person, incident *cases.View, choice ClosureChoice,
+	ctx context.Context, by triage.Person, incident *Incident, choice ClosureChoice,
 ) (Closure, error) {
 	hosts, err := svc.listIncidentHosts(ctx, incident, choice.Hosts)
 	if err != nil {
@@ -75,19 +74,8 @@ func (svc *Service) PlanClosure(
 }
 
 // NewClosure returns the closure of an incident alone, without any host or alert group.
-func NewClosure(incident *cases.View) Closure {
-	closure := Closure{Hosts: []ClosureHost{}, Tasks: len(incident.Tasks)}
-	for _, task := range incident.Tasks {
-		if task.Done.IsZero() {
-			closure.OpenTasks++
-		}
-	}
-	for _, duty := range incident.Obligations {
-		if duty.State == cases.StillOpen {
-			closure.Owed++
-		}
-	}
-	return closure
+func NewClosure(incident *Incident) Closure {
+	return Closure{Hosts: []ClosureHost{}, Tasks: incident.Tasks, OpenTasks: incident.OpenTasks, Owed: incident.OpenDuties}
 }
 
 // ApplyClosure cleans the chosen hosts and closes the alert groups that PlanClosure has counted. text is the reason.
@@ -124,7 +112,7 @@ func (svc *Service) ApplyClosure(
 
 // listIncidentHosts returns the open hosts of an incident. It marks the chosen ones for cleaning, or the proposed ones
 // if chosen is nil.
-func (svc *Service) listIncidentHosts(ctx context.Context, incident *cases.View, chosen []string) ([]ClosureHost, error) {
+func (svc *Service) listIncidentHosts(ctx context.Context, incident *Incident, chosen []string) ([]ClosureHost, error) {
 	views, err := svc.cfg.Directories()
 	if err != nil {
 		return nil, err
@@ -152,7 +140,7 @@ func (svc *Service) listIncidentHosts(ctx context.Context, incident *cases.View,
 		otherIncident := findIncidentOpenedFor(others, h.snap)
 		h.Objections = listObjections(h.snap, incident, otherIncident)
 		// A host at the address of an incident that was closed earlier may have been compromised again since.
-		h.Proposed = incident.Closed.IsZero() && (h.Subject || h.Host.State == Contained && otherIncident == "")
+		h.Proposed = !incident.IsClosed && (h.Subject || h.Host.State == Contained && otherIncident == "")
 		if chosen == nil {
 			h.Clean = h.Proposed
 		}
@@ -163,11 +151,11 @@ func (svc *Service) listIncidentHosts(ctx context.Context, incident *cases.View,
 
 // findIncidentHosts returns the open hosts that are among an incident's assets, or against which one of its alert
 // groups is evidence, the most urgent first. subject is the one that the incident was opened for, or nil.
-func (svc *Service) findIncidentHosts(ix *index, incident *cases.View, views directories) (hosts []*host, subject *host) {
+func (svc *Service) findIncidentHosts(ix *index, incident *Incident, views directories) (hosts []*host, subject *host) {
 	isSubject := svc.newAssetMatcher(incident, incident.Address, views)
 	matchers := []func(*host) bool{isSubject}
 	for _, asset := range incident.Assets {
-		matchers = append(matchers, svc.newAssetMatcher(incident, asset.Address, views))
+		matchers = append(matchers, svc.newAssetMatcher(incident, asset, views))
 	}
 	hasEvidence := func(h *host) bool {
 		return slices.ContainsFunc(h.verdict.grounds, func(g ground) bool { return g.isPartOf(incident) })
@@ -197,10 +185,10 @@ func (svc *Service) findIncidentHosts(ix *index, incident *cases.View, views dir
 
 // newAssetMatcher returns a function that reports whether a host is the one that an incident calls by an address or a
 // name. Sites use the same addresses, so it looks only at the sites whose alerts name it, or else at the incident's.
-func (svc *Service) newAssetMatcher(incident *cases.View, asset string, views directories) func(*host) bool {
+func (svc *Service) newAssetMatcher(incident *Incident, asset string, views directories) func(*host) bool {
 	var sites []identity.Site
 	for _, hop := range incident.Path {
-		if hop.Group != "" && slices.Contains([]string{hop.OwnAddress, hop.Source, hop.Target}, asset) {
+		if hop.Group != "" && slices.Contains(hop.Parties, asset) {
 			sites = appendNew(sites, triage.ID(hop.Group).Site())
 		}
 	}
@@ -213,7 +201,7 @@ func (svc *Service) newAssetMatcher(incident *cases.View, asset string, views di
 	return func(h *host) bool { return name != "" && slices.Contains(sites, h.site) && matches(h) }
 }
 
-func (g ground) isPartOf(incident *cases.View) bool {
+func (g ground) isPartOf(incident *Incident) bool {
 	return slices.ContainsFunc(g.Groups, func(span groupSpan) bool {
 		return slices.Contains(incident.Groups, string(span.ID))
 	})
@@ -241,17 +229,17 @@ func (svc *Service) resolveChoice(hosts []*host, refs []string, views directorie
 	return isChosen, nil
 }
 
-func (svc *Service) listOtherIncidents(ctx context.Context, except *cases.View) (list []cases.Row, _ error) {
-	err := svc.cfg.EachOpenCase(ctx, func(row *cases.Row) {
-		if row.Kind == cases.KindIncident && row.Number != except.Number {
-			list = append(list, *row)
+func (svc *Service) listOtherIncidents(ctx context.Context, except *Incident) (list []Case, _ error) {
+	err := svc.cfg.EachOpenCase(ctx, func(row Case) {
+		if row.Kind == kindIncident && row.Number != except.Number {
+			list = append(list, row)
 		}
 	})
 	return list, err
 }
 
 // findIncidentOpenedFor returns the number of the first incident that was opened for a host, or "".
-func findIncidentOpenedFor(incidents []cases.Row, snap *snapshot) string {
+func findIncidentOpenedFor(incidents []Case, snap *snapshot) string {
 	for _, row := range incidents {
 		isAtSite := row.Site == snap.Site ||
 			slices.ContainsFunc(row.Groups, func(id string) bool { return triage.ID(id).Site() == snap.Site })
@@ -265,7 +253,7 @@ func findIncidentOpenedFor(incidents []cases.Row, snap *snapshot) string {
 }
 
 // listObjections returns what speaks against marking a host as cleaned when an incident is closed.
-func listObjections(snap *snapshot, incident *cases.View, otherIncident string) []Text {
+func listObjections(snap *snapshot, incident *Incident, otherIncident string) []Text {
 	objections := []Text{}
 	if snap.State != Contained {
 		objections = append(objections, Text{ZH: "未隔离", EN: "It is not contained"})
@@ -291,7 +279,7 @@ func listObjections(snap *snapshot, incident *cases.View, otherIncident string) 
 }
 
 // listOtherThreats returns the threats that none of an incident's alert groups shows.
-func listOtherThreats(grounds []ground, incident *cases.View) []HostThreat {
+func listOtherThreats(grounds []ground, incident *Incident) []HostThreat {
 	covered := slices.DeleteFunc(slices.Clone(grounds), func(g ground) bool { return !g.isPartOf(incident) })
 	others := slices.DeleteFunc(slices.Clone(grounds), func(g ground) bool {
 		// A finding that names no malware family may well be of the family that the incident is about.
@@ -303,7 +291,7 @@ func listOtherThreats(grounds []ground, incident *cases.View) []HostThreat {
 }
 
 // chooseGroups finds the open alert groups of an incident and of the hosts to clean, and counts them in closure.
-func (svc *Service) chooseGroups(ctx context.Context, by triage.Person, incident *cases.View, closure *Closure) error {
+func (svc *Service) chooseGroups(ctx context.Context, by triage.Person, incident *Incident, closure *Closure) error {
 	candidates := map[triage.ID]bool{}
 	for _, id := range incident.Groups {
 		candidates[triage.ID(id)] = true

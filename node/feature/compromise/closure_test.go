@@ -10,27 +10,26 @@ import (
 	"time"
 
 	"fengsui/analyze/correlate"
-	"fengsui/node/soc/cases"
 	"fengsui/node/soc/triage"
 )
 
 const controller = "10.0.0.2"
 
 // openIncident raises alerts, and returns an incident about them that was opened for the host at address.
-func (s *testSite) openIncident(address string, alerts ...triage.Group) *cases.View {
-	incident := &cases.View{Row: cases.Row{Number: county + "-2000-0001", Site: county, Address: address}}
+func (s *testSite) openIncident(address string, alerts ...triage.Group) *Incident {
+	incident := &Incident{Case: Case{Number: county + "-2000-0001", Site: county, Address: address}}
 	for _, g := range alerts {
 		id := string(s.raise(g))
 		incident.Groups = append(incident.Groups, id)
-		incident.Path = append(incident.Path, cases.Hop{Group: id, Source: g.Attacker, Target: g.Victim})
-		incident.Assets = append(incident.Assets, cases.AffectedAsset{Address: g.Victim})
+		incident.Path = append(incident.Path, Hop{Group: id, Parties: []string{g.Attacker, g.Victim}})
+		incident.Assets = append(incident.Assets, g.Victim)
 	}
 	return incident
 }
 
 // openSpreadIncident returns an incident about a workstation that has moved on to two hosts. The server also has a
 // miner, and the workstation has alerts that are not in the incident.
-func (s *testSite) openSpreadIncident() *cases.View {
+func (s *testSite) openSpreadIncident() *Incident {
 	incident := s.openIncident(workstation,
 		checkIn(workstation), remoteExecution(workstation, server), remoteExecution(workstation, controller))
 	s.raise(tunnel(workstation), newAlert("Pool login", "mining victim:conclusive", correlate.Control, outsider, server))
@@ -38,7 +37,7 @@ func (s *testSite) openSpreadIncident() *cases.View {
 }
 
 // expectClosure compares the hosts of a closure with lines of the form "address clean objections", in any order.
-func (s *testSite) expectClosure(incident *cases.View, choice ClosureChoice, want ...string) Closure {
+func (s *testSite) expectClosure(incident *Incident, choice ClosureChoice, want ...string) Closure {
 	s.t.Helper()
 	closure, err := s.PlanClosure(s.t.Context(), s.officer(), incident, choice)
 	if err != nil {
@@ -82,7 +81,7 @@ func (s *testSite) applyClosure(closure Closure, want int) ClosureResult {
 func TestClosingCleansOnlyTheHostOfTheIncident(t *testing.T) {
 	runAtSite(t, func(t *testing.T, s *testSite) {
 		incident := s.openSpreadIncident()
-		incident.Tasks = []cases.Task{{ID: "1"}, {ID: "2", Done: time.Now()}}
+		incident.Tasks, incident.OpenTasks = 2, 1
 		closure := s.expectClosure(incident, ClosureChoice{}, "10.0.0.2 false 1", "10.0.0.5 true 2", "10.0.0.80 false 2")
 		if closure.Shared != 2 || closure.OpenTasks != 1 || !closure.Hosts[0].Subject {
 			t.Errorf("got %+v, want the subject first, 2 shared groups and 1 open task", closure)
@@ -103,9 +102,9 @@ func TestClosingProposesContainedHostsWithoutAnotherIncident(t *testing.T) {
 		incident := s.openSpreadIncident()
 		s.decide(Contain, controller)
 		s.decide(Contain, server)
-		s.cfg.EachOpenCase = func(_ context.Context, visit func(*cases.Row)) error {
-			visit(&incident.Row)
-			visit(&cases.Row{Number: county + "-2000-0002", Kind: cases.KindIncident, Site: county, Address: server})
+		s.cfg.EachOpenCase = func(_ context.Context, visit func(Case)) error {
+			visit(incident.Case)
+			visit(Case{Number: county + "-2000-0002", Kind: kindIncident, Site: county, Address: server})
 			return nil
 		}
 		closure := s.expectClosure(incident, ClosureChoice{}, "10.0.0.2 true 0", "10.0.0.5 true 2", "10.0.0.80 false 2")

@@ -7,7 +7,7 @@ import (
 
 	"fengsui/analyze/hostmap"
 	"fengsui/internal/timeutil"
-	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 )
 
 // readIsolations updates the isolations, and has the verdicts computed again if that can change one.
@@ -19,7 +19,7 @@ func (ix *index) readIsolations() error {
 	if err != nil {
 		return err
 	}
-	isSame := func(a, b *blocking.Effect) bool {
+	isSame := func(a, b *blockstate.Effect) bool {
 		return a.State == b.State && a.Reach == b.Reach && a.Since.Equal(b.Since)
 	}
 	if !maps.EqualFunc(current, ix.isolations, isSame) {
@@ -33,7 +33,7 @@ func (ix *index) readIsolations() error {
 
 // findIsolation returns the isolation of a host, or nil. That of an address or a name which may mean another machine
 // says nothing about the host.
-func (ix *index) findIsolation(h *host) *blocking.Effect {
+func (ix *index) findIsolation(h *host) *blockstate.Effect {
 	name := h.loggedName()
 	for _, e := range h.entries {
 		switch r := e.record(); {
@@ -46,8 +46,8 @@ func (ix *index) findIsolation(h *host) *blocking.Effect {
 	if len(ix.isolations) == 0 {
 		return nil
 	}
-	return cmp.Or(ix.isolations[blocking.Key{Site: h.site, Target: h.address().String()}],
-		ix.isolations[blocking.Key{Site: h.site, Target: name}])
+	return cmp.Or(ix.isolations[blockstate.Key{Site: h.site, Target: h.address().String()}],
+		ix.isolations[blockstate.Key{Site: h.site, Target: name}])
 }
 
 // findContainment returns since when a host is contained, or the zero time. It is contained by an isolation that cuts
@@ -64,7 +64,7 @@ func (ix *index) findContainment(h *host, grounds []ground) (since time.Time, st
 	switch isolation := ix.findIsolation(h); {
 	case isolation.Contains() && len(grounds) > 0:
 		return timeutil.Earlier(since, isolation.Since), nil
-	case statement != nil && isolation != nil && isolation.State == blocking.Failed && isolation.Since.After(statement.At):
+	case statement != nil && isolation != nil && isolation.State == blockstate.Failed && isolation.Since.After(statement.At):
 		return time.Time{}, nil
 	}
 	return since, statement

@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 )
 
 // reportIsolation makes an isolation of the workstation's address at a site the only one.
-func (s *testSite) reportIsolation(site identity.Site, state blocking.State, reach blocking.Reach) {
+func (s *testSite) reportIsolation(site identity.Site, state blockstate.State, reach blockstate.Reach) {
 	advance(time.Second)
-	effect := &blocking.Effect{State: state, Reach: reach, Since: time.Now().UTC()}
-	s.index.listIsolations = func() (map[blocking.Key]*blocking.Effect, error) {
-		return map[blocking.Key]*blocking.Effect{{Site: site, Target: workstation}: effect}, nil
+	effect := &blockstate.Effect{State: state, Reach: reach, Since: time.Now().UTC()}
+	s.index.listIsolations = func() (map[blockstate.Key]*blockstate.Effect, error) {
+		return map[blockstate.Key]*blockstate.Effect{{Site: site, Target: workstation}: effect}, nil
 	}
 }
 
@@ -24,16 +24,16 @@ func TestAHostIsContainedWhileItsIsolationCutsItOff(t *testing.T) {
 		s.raise(checkIn(workstation))
 		for _, c := range []struct {
 			site  identity.Site
-			state blocking.State
-			reach blocking.Reach
+			state blockstate.State
+			reach blockstate.Reach
 			want  string
 		}{
-			{county, blocking.InForce, blocking.ReachRouted, "open"},
-			{county, blocking.InForce, blocking.ReachAll, "contained"},
-			{county, blocking.Failed, blocking.ReachAll, "open"},
-			{county, blocking.Unconfirmed, "", "open"},
-			{otherCounty, blocking.InForce, blocking.ReachAll, "open"},
-			{county, blocking.InForce, blocking.ReachAll, "contained"},
+			{county, blockstate.InForce, blockstate.ReachRouted, "open"},
+			{county, blockstate.InForce, blockstate.ReachAll, "contained"},
+			{county, blockstate.Failed, blockstate.ReachAll, "open"},
+			{county, blockstate.Unconfirmed, "", "open"},
+			{otherCounty, blockstate.InForce, blockstate.ReachAll, "open"},
+			{county, blockstate.InForce, blockstate.ReachAll, "contained"},
 		} {
 			s.reportIsolation(c.site, c.state, c.reach)
 			s.expectHosts(workstation + " compromised " + c.want)
@@ -42,7 +42,7 @@ func TestAHostIsContainedWhileItsIsolationCutsItOff(t *testing.T) {
 		since := s.story(workstation).Host.Contained
 		advance(time.Hour)
 		s.decide(Clean, workstation)
-		s.reportIsolation(otherCounty, blocking.InForce, blocking.ReachAll)
+		s.reportIsolation(otherCounty, blockstate.InForce, blockstate.ReachAll)
 		if got := s.story(workstation).Host.Contained; !got.Equal(since) {
 			t.Errorf("the cleaned host was contained at %v, want %v", got, since)
 		}
@@ -56,13 +56,13 @@ func TestAStatementDoesNotHideAFailure(t *testing.T) {
 		if got := s.decide(Contain, workstation).Host; got.State != Contained || got.Statement == nil {
 			t.Errorf("got %s with the statement %v, want contained by a statement", got.State, got.Statement)
 		}
-		s.reportIsolation(county, blocking.Failed, "")
+		s.reportIsolation(county, blockstate.Failed, "")
 		s.expectHosts(workstation + " compromised open")
 
 		// Somebody sees the failure, and pulls the cable.
 		s.decide(Contain, workstation)
 		story := s.story(workstation)
-		if story.Host.State != Contained || story.Host.Statement == nil || story.Isolation.State != blocking.Failed {
+		if story.Host.State != Contained || story.Host.Statement == nil || story.Isolation.State != blockstate.Failed {
 			t.Errorf("got %s, %v and %+v, want contained, a statement and the failure", story.Host.State,
 				story.Host.Statement, story.Isolation)
 		}

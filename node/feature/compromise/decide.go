@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
@@ -138,7 +138,7 @@ func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) er
 		a.Verb = MarkFalse
 		a.Text = cmp.Or(a.Text, withdrawalReason)
 	}
-	var drafts []acts.Draft
+	var drafts []actlog.Draft
 	for _, id := range snap.ids {
 		// MarkFalse lists the record's current findings. It covers only these and their future repeats.
 		a.Findings = nil
@@ -159,7 +159,7 @@ func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) er
 		if err != nil {
 			return err
 		}
-		drafts = append(drafts, acts.Draft{Case: id.asCase(), Seen: seen[0], Body: body, Expires: now.Add(decisionRetention)})
+		drafts = append(drafts, actlog.Draft{Case: id.asCase(), Seen: seen[0], Body: body, Expires: now.Add(decisionRetention)})
 	}
 	auditLabel := fmt.Sprintf("%s host %s", a.Verb, cmp.Or(snap.Address, string(snap.ID)))
 	if _, err := svc.cfg.Log.Append(ctx, auditLabel, drafts...); err != nil {

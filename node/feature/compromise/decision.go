@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
@@ -77,14 +77,14 @@ type decisions struct {
 }
 
 // asCase returns the key under which the log stores the acts on the record with this ID.
-func (id ID) asCase() acts.Case {
+func (id ID) asCase() actlog.Case {
 	site, key := id.split()
-	return acts.Case{Topic: topic, Home: site, Key: key}
+	return actlog.Case{Topic: topic, Home: site, Key: key}
 }
 
 // deriveDecisions replays the acts on a record. An act has no effect if it is unreadable, has an implausible time, or
 // has an unknown verb from a later release.
-func deriveDecisions(list []acts.Act) *decisions {
+func deriveDecisions(list []actlog.Act) *decisions {
 	type timedAction struct {
 		action
 		at time.Time

@@ -15,7 +15,7 @@ import (
 	"fengsui/internal/timeutil"
 	"fengsui/node/infra/background"
 	"fengsui/node/soc/triage"
-	"fengsui/node/storage/lwwstore"
+	"fengsui/node/storage/lwwstore/observation"
 )
 
 const (
@@ -95,9 +95,6 @@ func (svc *Service) loadStories(ctx context.Context) error {
 }
 
 // follower follows the feed of alerts during one term as leader. It is not a follower in the sense of Raft.
-//
-// It writes to two collections of the Service. reported holds the records of this site's own hosts, which are sent to
-// the sites above. derived holds the records that this site builds for sites below that keep none themselves.
 type follower struct {
 	*Service
 	feed  AlertFeed
@@ -137,7 +134,7 @@ func (svc *Service) newFollower() *follower {
 		announcer:      announcer{notifier: svc.cfg.Notifier, sent: map[string]bool{}},
 	}
 	// Without a readable checkpoint, the whole of lookBack is read.
-	if readUntil, ok, _ := svc.progress.Get(svc.cfg.Site, progressKey); ok {
+	if readUntil, ok, _ := svc.cfg.Storage.Progress.Get(svc.cfg.Site, progressKey); ok {
 		f.since = timeutil.Later(f.since, readUntil.Add(-progressMargin))
 	}
 	// The feed skips the alerts of the sites for which the function returns true.
@@ -176,8 +173,8 @@ func (f *follower) pass(ctx context.Context) error {
 		return err
 	}
 	// When the table of hosts has changed, assign the records to their hosts again. A site without records of its own
-	// (f.reported) need not load that table.
-	if f.reported.Len() > 0 && f.cfg.Hosts.Version() != f.hostsVersion {
+	// need not load that table.
+	if f.cfg.Storage.Reported.Len() > 0 && f.cfg.Hosts.Version() != f.hostsVersion {
 		f.hostsVersion = f.cfg.Hosts.Version()
 		if err := f.update(ctx, (*batch).rejoin); err != nil {
 			return err
@@ -193,7 +190,7 @@ func (f *follower) pass(ctx context.Context) error {
 		return nil
 	}
 	f.alertsRead = 0
-	return f.progress.Put(progressKey, readUntil)
+	return f.cfg.Storage.Progress.Put(progressKey, readUntil)
 }
 
 // readEvidence returns the new alerts that indicate a compromise and that this site must record, with repeats merged.
@@ -288,7 +285,7 @@ func (f *follower) update(ctx context.Context, edit func(*batch)) error {
 				derived[string(id)] = b.changes[id]
 			}
 		}
-		if err := errors.Join(f.store(f.reported, reported), f.store(f.derived, derived)); err != nil {
+		if err := errors.Join(f.store(f.cfg.Storage.Reported, reported), f.store(f.cfg.Storage.Derived, derived)); err != nil {
 			return err
 		}
 	}
@@ -296,7 +293,7 @@ func (f *follower) update(ctx context.Context, edit func(*batch)) error {
 	return nil
 }
 
-func (f *follower) store(to *lwwstore.Collection[*record], records map[string]*record) error {
+func (f *follower) store(to *observation.Collection[*record], records map[string]*record) error {
 	if len(records) == 0 {
 		return nil
 	}
@@ -310,7 +307,7 @@ func (f *follower) store(to *lwwstore.Collection[*record], records map[string]*r
 	err := errors.Join(to.Delete(deleted...), to.PutAll(records))
 	// A full store counts the records that it refuses, and its health check warns about them. No error is returned,
 	// because reading the alerts again would not help.
-	if errors.Is(err, lwwstore.ErrFull) {
+	if errors.Is(err, observation.ErrFull) {
 		f.refused.Add(1)
 		return nil
 	}
@@ -458,12 +455,12 @@ func (b *batch) isActiveSinceDecision(id ID, r *record) bool {
 // hasSpace reports whether another record may be added. Mere suspicions have a lower limit, so that a flood of them
 // cannot hide a compromised host.
 func (b *batch) hasSpace(site identity.Site, strength evidence.Strength) bool {
-	if b.reported == nil { // the batch is from Assess, which stores nothing
+	if b.cfg.Storage.Reported == nil { // the batch is from Assess, which stores nothing
 		return true
 	}
-	stored := b.derived.Len()
+	stored := b.cfg.Storage.Derived.Len()
 	if site == b.cfg.Site {
-		stored = b.reported.Len()
+		stored = b.cfg.Storage.Reported.Len()
 	}
 	if strength == evidence.Conclusive {
 		return int(stored)+b.added < maxRecords

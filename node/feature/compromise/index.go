@@ -10,10 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
-	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/soc/triage"
 )
 
@@ -52,10 +52,10 @@ type change struct {
 
 // index holds all records and verdicts in memory. It applies changes when it is next read.
 type index struct {
-	log    *acts.Log // the replicated log of users' actions (acts), which include their decisions about records
+	log    actlog.Log // the replicated log of users' actions (acts), which include their decisions about records
 	alerts Triage
 	// listIsolations is nil in a check of files.
-	listIsolations func() (map[blocking.Key]*blocking.Effect, error)
+	listIsolations func() (map[blockstate.Key]*blockstate.Effect, error)
 
 	// The store calls noteChange while holding its own lock, so noteChange queues changes in pending without taking mu.
 	pendingMu  sync.Mutex
@@ -67,7 +67,7 @@ type index struct {
 	entries     map[ID]*entry
 	hosts       map[hostKey]*host
 	decisions   map[ID]*decisions
-	isolations  map[blocking.Key]*blocking.Effect
+	isolations  map[blockstate.Key]*blockstate.Effect
 	falseGroups map[triage.ID]bool // alert groups that are marked as false positives
 	// markedSenders holds, for the falseGroups that a retraction has marked, the sender to which the mark is limited.
 	markedSenders map[triage.ID]string
@@ -81,7 +81,7 @@ type index struct {
 	evaluatedAt, nextExpiry          time.Time
 }
 
-func newIndex(log *acts.Log, alerts Triage) *index {
+func newIndex(log actlog.Log, alerts Triage) *index {
 	return &index{
 		log:           log,
 		alerts:        alerts,
@@ -192,12 +192,12 @@ func (r *record) firstSeen() (first time.Time) {
 	return first
 }
 
-// readDecisions reloads the decisions on the records that have new acts. The log groups acts by acts.Case. Each case
+// readDecisions reloads the decisions on the records that have new acts. The log groups acts by actlog.Case. Each case
 // under this package's topic stands for one record: Home is the record's site, and Key is the rest of its ID. A case
 // may also stand for a sender of logs; see senderID.
 func (ix *index) readDecisions() error {
-	changed := map[acts.Case]bool{}
-	position, err := ix.log.Changes(ix.decisionPosition, func(c acts.Case, _ identity.Site) {
+	changed := map[actlog.Case]bool{}
+	position, err := ix.log.Changes(ix.decisionPosition, func(c actlog.Case, _ identity.Site) {
 		if c.Topic == topic {
 			changed[c] = true
 		}

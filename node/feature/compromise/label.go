@@ -6,7 +6,6 @@ import (
 
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/process"
-	"fengsui/node/soc/cases"
 	"fengsui/node/soc/triage"
 )
 
@@ -28,7 +27,7 @@ func (svc *Service) shareableName(known *hostmap.Host, role process.Role) string
 
 // IdentifyHosts returns the attacker and the victim of an alert group as the list of hosts knows them. The result is
 // zero for a party that is not a host of the group's site.
-func (svc *Service) IdentifyHosts(g *triage.Group) (attacker, victim cases.Host, err error) {
+func (svc *Service) IdentifyHosts(g *triage.Group) (attacker, victim KnownHost, err error) {
 	views, err := svc.cfg.Directories()
 	if err != nil {
 		return attacker, victim, err
@@ -44,8 +43,8 @@ func (svc *Service) IdentifyHosts(g *triage.Group) (attacker, victim cases.Host,
 	return attacker, victim, err
 }
 
-func (svc *Service) identifyHost(ix *index, g *triage.Group, p party, views directories) cases.Host {
-	named := cases.Host{Name: p.subject.Name}
+func (svc *Service) identifyHost(ix *index, g *triage.Group, p party, views directories) KnownHost {
+	named := KnownHost{Name: p.subject.Name}
 	if p.subject.Address.IsValid() {
 		named.Address = p.subject.Address.String()
 	}
@@ -72,5 +71,5 @@ func (svc *Service) identifyHost(ix *index, g *triage.Group, p party, views dire
 	if found.Ambiguity != "" {
 		found.Address = ""
 	}
-	return cases.Host{Address: cmp.Or(found.Address, named.Address), Name: cmp.Or(found.publicName, named.Name)}
+	return KnownHost{Address: cmp.Or(found.Address, named.Address), Name: cmp.Or(found.publicName, named.Name)}
 }

@@ -97,7 +97,7 @@ func TestRecordsFromBelowAreValidated(t *testing.T) {
 			bad.Findings = slices.Clone(good.Findings)
 			damage(&bad)
 			refused := s.Refused()
-			if err := s.reported.Put(key, &bad); err != nil {
+			if err := s.cfg.Storage.Reported.Put(key, &bad); err != nil {
 				t.Fatal(err)
 			}
 			s.expectHosts()

@@ -14,8 +14,6 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/infra/paging"
-	"fengsui/node/soc/cases"
-	"fengsui/node/soc/directory"
 	"fengsui/node/soc/triage"
 )
 
@@ -160,7 +158,7 @@ func (c *HostCounts) add(v *verdict, now time.Time) {
 }
 
 // directories holds the asset directory of each site.
-type directories = map[identity.Site]*directory.View
+type directories = map[identity.Site]Directory
 
 // List returns a page of the hosts that pass a filter.
 func (svc *Service) List(ctx context.Context, filter HostFilter, owns Owns) (HostList, error) {
@@ -273,10 +271,10 @@ func rankOf(h *host, views directories) rank {
 	class := bit(v.state.IsClosed())
 	class = class*len(certainties) + slices.Index(certainties, v.certainty)
 	class = class*2 + bit(v.state != Open)
-	asset := h.asset(views)
+	asset, _ := h.asset(views)
 	class = class*len(process.Roles) + h.role(asset).Rank()
 	class = class*5 + v.level
-	class = class*2 + bit(!isImportant(asset))
+	class = class*2 + bit(!asset.IsImportant)
 	return rank{host: h, class: class, last: v.last.UnixNano()}
 }
 
@@ -306,17 +304,12 @@ func (h *host) loggedName() (name string) {
 	return name
 }
 
-// asset returns the host's entry in its site's directory, or nil.
-func (h *host) asset(views directories) *directory.Asset {
+// asset returns the host's entry in its site's directory, and whether it has one.
+func (h *host) asset(views directories) (Asset, bool) {
 	if view := views[h.site]; view != nil {
-		return view.AssetAt(h.address())
+		return view.FindAsset(h.address())
 	}
-	return nil
-}
-
-// isImportant reports whether an asset is critical information infrastructure (CII) or is rated at least important.
-func isImportant(a *directory.Asset) bool {
-	return a != nil && (a.CII || a.Importance == directory.Important || a.Importance == directory.EspeciallyImportant)
+	return Asset{}, false
 }
 
 // setLabels fills in the address, names and unit of a host.
@@ -338,14 +331,14 @@ func (svc *Service) setLabels(out *Host, h *host, views directories) {
 		return
 	}
 	out.Address = address.String()
-	if asset := h.asset(views); asset != nil {
+	if asset, ok := h.asset(views); ok {
 		out.Name = cmp.Or(asset.Name, out.Name)
 		out.publicName = out.Name
 		out.Registered = true
-		out.Important = isImportant(asset)
+		out.Important = asset.IsImportant
 	}
 	if view := views[h.site]; view != nil {
-		out.Unit = view.UnitName(view.UnitAt(address))
+		out.Unit = view.FindUnit(address)
 	}
 }
 
@@ -353,6 +346,7 @@ func (svc *Service) setLabels(out *Host, h *host, views directories) {
 func (svc *Service) describe(h *host, views directories) Host {
 	v := &h.verdict
 	strongest := v.grounds[0]
+	asset, _ := h.asset(views)
 	out := Host{
 		ID:          h.id(),
 		Site:        h.site,
@@ -366,7 +360,7 @@ func (svc *Service) describe(h *host, views directories) Host {
 		Senders:     listSenders(v.grounds, h.addresses()),
 		Unverified:  v.unverified,
 		Outdated:    v.restsOnOutdated(),
-		Role:        h.role(h.asset(views)),
+		Role:        h.role(asset),
 		First:       v.first,
 		Last:        v.last,
 		Active:      !v.state.IsClosed() && time.Since(v.lastHappened) < activeWindow && v.last.After(v.contained),
@@ -420,7 +414,7 @@ func (svc *Service) addCases(ctx context.Context, hosts []Host) error {
 			byGroup[string(h.Group)] = append(byGroup[string(h.Group)], h)
 		}
 	}
-	return svc.cfg.EachOpenCase(ctx, func(row *cases.Row) {
+	return svc.cfg.EachOpenCase(ctx, func(row Case) {
 		concerned := slices.Clone(byAddress[row.Address])
 		for _, group := range row.Groups {
 			concerned = append(concerned, byGroup[group]...)
@@ -431,9 +425,9 @@ func (svc *Service) addCases(ctx context.Context, hosts []Host) error {
 			isAboutSite := row.Site == h.Site || slices.ContainsFunc(row.Groups, func(group string) bool {
 				return strings.HasPrefix(group, h.Site.String()+"-")
 			})
-			if isAboutSite && h.CaseKind != string(cases.KindIncident) {
+			if isAboutSite && h.CaseKind != kindIncident {
 				h.Case = row.Number
-				h.CaseKind = string(row.Kind)
+				h.CaseKind = row.Kind
 			}
 		}
 	})

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
@@ -222,7 +222,7 @@ func (svc *Service) appendSenderAct(ctx context.Context, r *Retraction, a action
 	if err != nil {
 		return err
 	}
-	draft := acts.Draft{Case: key, Seen: seen[0], Body: body, Expires: time.Now().Add(decisionRetention)}
+	draft := actlog.Draft{Case: key, Seen: seen[0], Body: body, Expires: time.Now().Add(decisionRetention)}
 	if _, err := svc.cfg.Log.Append(ctx, fmt.Sprintf("%s sender %s", a.Verb, r.Sender), draft); err != nil {
 		return err
 	}

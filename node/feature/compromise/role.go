@@ -6,7 +6,6 @@ import (
 
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/process"
-	"fengsui/node/soc/directory"
 	"fengsui/node/soc/triage"
 )
 
@@ -57,9 +56,9 @@ var roleWords = map[process.Role][]string{
 	process.Workstation:      {"终端", "办公电脑", "workstation"},
 }
 
-// roleOfAsset returns the role that the asset directory gives a host, or "". a may be nil.
-func roleOfAsset(a *directory.Asset) process.Role {
-	if a == nil {
+// roleOfAsset returns the role that the asset directory gives a host, or "".
+func roleOfAsset(a Asset) process.Role {
+	if a.Name == "" && a.Type == "" && a.Tags == nil {
 		return ""
 	}
 	// The type comes first, because a workstation may be named after the system that it manages.
@@ -74,8 +73,8 @@ func roleOfAsset(a *directory.Asset) process.Role {
 	return ""
 }
 
-// role returns the host's role with the most at stake, from its records and from its asset, which may be nil.
-func (h *host) role(asset *directory.Asset) process.Role {
+// role returns the host's role with the most at stake, from its records and from its asset.
+func (h *host) role(asset Asset) process.Role {
 	role := roleOfAsset(asset)
 	for _, e := range h.entries {
 		if stored := e.record().Role; slices.Contains(process.Roles, stored) {

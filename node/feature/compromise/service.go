@@ -12,17 +12,13 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/hostmap"
 	"fengsui/capture/place"
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/background"
-	"fengsui/node/infra/clockguard"
-	"fengsui/node/siem/blocking"
-	"fengsui/node/soc/cases"
-	"fengsui/node/soc/directory"
-	"fengsui/node/soc/notify"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/soc/triage"
-	"fengsui/node/storage/lwwstore"
+	"fengsui/node/storage/lwwstore/observation"
 )
 
 // Errors that the API reports as the caller's fault.
@@ -35,7 +31,7 @@ var (
 )
 
 // A record holds the findings (evidence of compromise) about one address or host name. A site keeps at most maxRecords
-// records about its own hosts, and as many derived ones (see Service.derived). The last sixth is reserved for
+// records about its own hosts, and as many derived ones (see Storage.Derived). The last sixth is reserved for
 // conclusive findings, so that a flood of suspicions cannot hide a compromised host.
 const (
 	maxRecords        = 150_000
@@ -58,25 +54,19 @@ type AlertFeed interface {
 	ReadNew(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error)
 }
 
-// Notifier is the part of [notify.Notifier] that tells the duty officer.
-type Notifier interface {
-	IsDutyRoomReachable() bool
-	Send(ctx context.Context, messages ...notify.Message) error
-}
-
 // Config holds the dependencies of a Service. All but Isolations are required.
 type Config struct {
-	Site         identity.Site
-	Tree         *topology.Lineage
-	Clock        *clockguard.Guard
-	Logger       *slog.Logger
-	Observations *lwwstore.Store // the observation store, a replicated key-value store that holds the records
-	Log          *acts.Log       // the replicated log of users' decisions about hosts
-	Triage       Triage
-	Hosts        hostmap.Model
-	Notifier     Notifier
-	Jobs         *background.Runner
-	Raise        func(*alert.Alert)
+	Site     identity.Site
+	Tree     *topology.Lineage
+	Clock    Clock
+	Logger   *slog.Logger
+	Storage  Storage
+	Log      actlog.Log // the replicated log of users' decisions about hosts
+	Triage   Triage
+	Hosts    hostmap.Model
+	Notifier Notifier
+	Jobs     *background.Runner
+	Raise    func(*alert.Alert)
 	// FlushHosts makes Hosts apply the leases and names that this node has seen so far.
 	FlushHosts func() error
 	// WaitApplied waits until this node has applied all commits to the ledger, which is the site's Raft state.
@@ -86,9 +76,9 @@ type Config struct {
 	// NewFeed returns a feed that has read nothing yet. The feed omits the sites for which skip returns true.
 	NewFeed func(skip func(identity.Site) bool) AlertFeed
 	// Directories returns the asset directories of this site and the sites below.
-	Directories func() (map[identity.Site]*directory.View, error)
+	Directories func() (map[identity.Site]Directory, error)
 	// EachOpenCase calls visit for every open incident and ticket.
-	EachOpenCase func(ctx context.Context, visit func(*cases.Row)) error
+	EachOpenCase func(ctx context.Context, visit func(Case)) error
 	// Locate returns the location of a public address.
 	Locate func(netip.Addr) (place.Place, bool)
 	// CanLocate is false if the node has no geolocation table, so that Locate finds nothing.
@@ -96,7 +86,7 @@ type Config struct {
 	// Sites returns the codes of the sites that exist below this one.
 	Sites func() (map[identity.Site]bool, error)
 	// Isolations returns the effect of each isolation at this site and below.
-	Isolations func() (map[blocking.Key]*blocking.Effect, error)
+	Isolations func() (map[blockstate.Key]*blockstate.Effect, error)
 	// MayShareHostNames reports whether the masking rules let host names leave the site. If it is nil, only the names
 	// in alerts do.
 	MayShareHostNames func() bool
@@ -107,14 +97,6 @@ type Service struct {
 	cfg   Config
 	index *index
 
-	// reported holds the records that each site writes about its own hosts, by the key in the record's ID.
-	reported *lwwstore.Collection[*record]
-	// derived holds, by ID, the records that this site builds from the alerts of lower sites that run a release without
-	// records.
-	derived *lwwstore.Collection[*record]
-	// progress holds the time up to which all alerts have been processed.
-	progress *lwwstore.Collection[time.Time]
-
 	refused atomic.Uint64
 }
 
@@ -122,17 +104,10 @@ type Service struct {
 func New(cfg Config) (*Service, error) {
 	svc := &Service{cfg: cfg, index: newIndex(cfg.Log, cfg.Triage)}
 	svc.index.listIsolations = cfg.Isolations
-	// The service enforces maxRecords itself, so the store's limit on keys is only a backstop.
-	svc.reported = lwwstore.NewCollection[*record](cfg.Observations,
-		lwwstore.Options{Name: "compromised-hosts", ReplicateUp: true, MaxKeysPerOrigin: 2 * maxRecords})
-	svc.derived = lwwstore.NewCollection[*record](cfg.Observations,
-		lwwstore.Options{Name: "compromised-hosts-derived", MaxKeysPerOrigin: 2 * maxRecords})
-	svc.progress = lwwstore.NewCollection[time.Time](cfg.Observations,
-		lwwstore.Options{Name: "compromised-hosts-progress", MaxKeysPerOrigin: 1})
-	errReported := svc.reported.Watch(func(item lwwstore.Item[*record]) {
+	errReported := cfg.Storage.Reported.Watch(func(item observation.Item[*record]) {
 		svc.index.noteChange(change{id: ID(item.Origin.String() + "-" + item.Key)}, valueOf(item))
 	})
-	errDerived := svc.derived.Watch(func(item lwwstore.Item[*record]) {
+	errDerived := cfg.Storage.Derived.Watch(func(item observation.Item[*record]) {
 		// Accept only this site's own items. A site below could send some too, and name any site in their keys.
 		if item.Origin == cfg.Site {
 			svc.index.noteChange(change{id: ID(item.Key), derived: true}, valueOf(item))
@@ -141,7 +116,7 @@ func New(cfg Config) (*Service, error) {
 	return svc, errors.Join(errReported, errDerived)
 }
 
-func valueOf(item lwwstore.Item[*record]) *record {
+func valueOf(item observation.Item[*record]) *record {
 	if item.Deleted {
 		return nil
 	}
@@ -149,7 +124,7 @@ func valueOf(item lwwstore.Item[*record]) *record {
 }
 
 // RecordCount returns the number of records about this site's own hosts.
-func (svc *Service) RecordCount() int64 { return svc.reported.Len() }
+func (svc *Service) RecordCount() int64 { return svc.cfg.Storage.Reported.Len() }
 
 // Refused counts the findings for which there was no space, and the invalid records that sites below have sent.
 func (svc *Service) Refused() uint64 { return svc.refused.Load() + svc.index.invalid.Load() }

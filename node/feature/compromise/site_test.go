@@ -21,8 +21,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/soc/cases"
-	"fengsui/node/soc/notify"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/lwwstore"
 	"fengsui/node/storage/lwwstore/lwwstoretest"
@@ -47,7 +46,7 @@ type testSite struct {
 	follower *follower
 	alerts   []triage.Group
 	hosts    fakeHosts
-	messages []notify.Message
+	messages []Notice
 	raised   []*alert.Alert
 }
 
@@ -67,12 +66,19 @@ func newTestSite(t *testing.T, site identity.Site) *testSite {
 	logger := slog.New(slog.DiscardHandler)
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "acts", Kinds: acts.Kinds(), Table: acts.NewTable()})
 	log := &acts.Log{Site: site, Ledger: table.Handle, Sealer: must(gmcrypto.NewSealer(make([]byte, 16))), Logger: logger}
-	s.triage = triage.New(triage.Config{Log: log, Alerts: &fakeFeed{site: s}, WaitApplied: func(context.Context) {}})
+	s.triage = triage.New(triage.Config{
+		Site: site, Logger: logger, Log: log, Alerts: &fakeFeed{site: s}, WaitApplied: func(context.Context) {},
+	})
 	s.Service = must(New(Config{
-		Site:         site,
-		Tree:         &topology.Lineage{},
-		Logger:       logger,
-		Observations: s.store,
+		Site:   site,
+		Tree:   &topology.Lineage{},
+		Logger: logger,
+		Clock:  (*clockguard.Guard)(nil),
+		Storage: Storage{
+			Reported: lwwstore.NewCollection[*record](s.store, lwwstore.Options{Name: "reported", ReplicateUp: true, MaxKeysPerOrigin: MaxStoredKeys}),
+			Derived:  lwwstore.NewCollection[*record](s.store, lwwstore.Options{Name: "derived", MaxKeysPerOrigin: MaxStoredKeys}),
+			Progress: lwwstore.NewCollection[time.Time](s.store, lwwstore.Options{Name: "progress", MaxKeysPerOrigin: 1}),
+		},
 		Log:          log,
 		Triage:       s.triage,
 		Hosts:        &s.hosts,
@@ -82,7 +88,7 @@ func newTestSite(t *testing.T, site identity.Site) *testSite {
 		WaitApplied:  func(context.Context) {},
 		NewFeed:      func(func(identity.Site) bool) AlertFeed { return &fakeFeed{site: s} },
 		Directories:  func() (directories, error) { return nil, nil },
-		EachOpenCase: func(context.Context, func(*cases.Row)) error { return nil },
+		EachOpenCase: func(context.Context, func(Case)) error { return nil },
 		Locate:       func(netip.Addr) (place.Place, bool) { return place.Place{}, false },
 		Sites:        func() (map[identity.Site]bool, error) { return nil, nil },
 	}))
@@ -92,7 +98,7 @@ func newTestSite(t *testing.T, site identity.Site) *testSite {
 
 func (s *testSite) IsDutyRoomReachable() bool { return true }
 
-func (s *testSite) Send(_ context.Context, messages ...notify.Message) error {
+func (s *testSite) Send(_ context.Context, messages ...Notice) error {
 	s.messages = append(s.messages, messages...)
 	return nil
 }

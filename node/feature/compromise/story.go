@@ -14,7 +14,7 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/soc/triage"
 )
 
@@ -29,7 +29,7 @@ type HostStory struct {
 	Timeline
 	Processes []StoryProcess `json:"processes,omitempty" doc:"the process tree behind the alerts, each parent before its children"`
 
-	Isolation *blocking.Effect `json:"isolation,omitempty" doc:"where it is cut off, by whom and until when"`
+	Isolation *blockstate.Effect `json:"isolation,omitempty" doc:"where it is cut off, by whom and until when"`
 
 	Addresses []string           `json:"addresses"`
 	Links     []hostmap.HostLink `json:"links,omitempty" doc:"why its addresses and names belong together; only at its own site"`
@@ -55,7 +55,7 @@ type snapshot struct {
 	records     map[ID]*record
 	grounds     []ground // the findings that support the verdict; their entry field must not be used
 	history     []HostDecision
-	isolation   *blocking.Effect
+	isolation   *blockstate.Effect
 	confirmedBy identity.Site // the site at which a person has confirmed the compromise
 }
 

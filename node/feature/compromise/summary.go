@@ -204,7 +204,7 @@ func countUnits(hosts []*host, views directories, now time.Time) []UnitHosts {
 		if view == nil || !h.address().IsValid() {
 			continue
 		}
-		key := siteUnit{h.site, view.UnitName(view.UnitAt(h.address()))}
+		key := siteUnit{h.site, view.FindUnit(h.address())}
 		if key.name == "" {
 			continue
 		}

@@ -8,9 +8,7 @@ import (
 	"time"
 
 	"fengsui/analyze/correlate"
-	"fengsui/node/soc/directory/directorytest"
 	"fengsui/node/soc/triage"
-	"fengsui/node/storage/docstore/docstoretest"
 	"fengsui/node/storage/lwwstore/lwwstoretest"
 )
 
@@ -200,9 +198,15 @@ func TestUndoTakesBackOnlyOnesOwnLastDecision(t *testing.T) {
 	})
 }
 
+// unitsByAddress is a directory without assets.
+type unitsByAddress map[string]string
+
+func (unitsByAddress) FindAsset(netip.Addr) (Asset, bool)   { return Asset{}, false }
+func (u unitsByAddress) FindUnit(address netip.Addr) string { return u[address.String()] }
+
 func TestSummaryRanksUnits(t *testing.T) {
 	runAtSite(t, func(t *testing.T, s *testSite) {
-		s.cfg.Directories = directorytest.County(t, docstoretest.New(t)).Views
+		s.cfg.Directories = func() (directories, error) { return directories{county: unitsByAddress{"10.1.0.5": "教育局"}}, nil }
 		s.raise(checkIn("10.1.0.5"), checkIn(workstation))
 		advance(time.Hour - time.Second)
 		s.decide(Contain, "10.1.0.5")

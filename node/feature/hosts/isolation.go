@@ -12,7 +12,7 @@ import (
 
 	"fengsui/analyze/hostmap"
 	"fengsui/node/feature/agent/protocol"
-	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/storage/docstore"
 )
 
@@ -173,19 +173,19 @@ func stateOf(m *Member, s *Status) string {
 }
 
 // ListPlaces returns the state of the agents that are told to isolate their hosts, or could do so for the given orders.
-func (svc *Service) ListPlaces(orders []blocking.Order) (places []blocking.Place, err error) {
+func (svc *Service) ListPlaces(orders []blockstate.Order) (places []blockstate.Place, err error) {
 	members, err := svc.members.All()
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		m := members[name]
 		s := svc.statusOf(m)
-		p := blocking.Place{Target: cmp.Or(s.Address, hostmap.HostName(name), name), Kind: blocking.OnAgent, Name: name}
-		p.Reach = blocking.ReachAll
-		i := slices.IndexFunc(orders, func(o blocking.Order) bool { return o.Target == s.Address })
+		p := blockstate.Place{Target: cmp.Or(s.Address, hostmap.HostName(name), name), Kind: blockstate.OnAgent, Name: name}
+		p.Reach = blockstate.ReachAll
+		i := slices.IndexFunc(orders, func(o blockstate.Order) bool { return o.Target == s.Address })
 		switch {
 		case m.Isolation.isActive():
 			svc.describeIsolation(&p, m, s)
 		case i >= 0 && m.RevokeReason == "" && slices.Contains(s.Condition.Allows, protocol.DoIsolate):
-			p.State, p.Until = blocking.Unused, orders[i].Until
+			p.State, p.Until = blockstate.Unused, orders[i].Until
 			p.Detail = "no response device with the profile agent covers this host; a security administrator can add one"
 		default:
 			continue
@@ -196,29 +196,29 @@ func (svc *Service) ListPlaces(orders []blocking.Order) (places []blocking.Place
 }
 
 // describeIsolation fills in what the agent of a host that is to be isolated has last reported.
-func (svc *Service) describeIsolation(p *blocking.Place, m *Member, s *Status) {
+func (svc *Service) describeIsolation(p *blockstate.Place, m *Member, s *Status) {
 	p.Until = m.Isolation.Until
 	if m.Isolation.By != "" {
-		p.By = blocking.Person{Site: svc.cfg.Site, Name: m.Isolation.By}
+		p.By = blockstate.Person{Site: svc.cfg.Site, Name: m.Isolation.By}
 	}
 	outcome := s.outcome(m.Isolation.orderID())
 	switch state := stateOf(m, s); {
 	case state == Isolated:
-		p.State = blocking.InForce
+		p.State = blockstate.InForce
 		if len(m.Isolation.Allow) > 0 {
 			p.Detail = fmt.Sprintf("stops all traffic except with %s", m.Isolation.Allow)
 		}
 		address, _ := netip.ParseAddr(s.Address) // no network contains an invalid address
 		if slices.ContainsFunc(m.Isolation.Allow, func(open netip.Prefix) bool { return open.Contains(address) }) {
-			p.Reach = blocking.ReachRouted
+			p.Reach = blockstate.ReachRouted
 		}
 	case state == Isolating && !s.ignoresIsolation():
-		p.State = blocking.Pending
+		p.State = blockstate.Pending
 	case outcome == nil:
-		p.State, p.Detail = blocking.Failed, "the agent has not answered the order"
+		p.State, p.Detail = blockstate.Failed, "the agent has not answered the order"
 	case s.Condition.Isolated:
-		p.State, p.Detail = blocking.Unconfirmed, "its last report is too old"
+		p.State, p.Detail = blockstate.Unconfirmed, "its last report is too old"
 	default:
-		p.State, p.Detail = blocking.Failed, cmp.Or(outcome.Error, "the isolation was ended at the host")
+		p.State, p.Detail = blockstate.Failed, cmp.Or(outcome.Error, "the isolation was ended at the host")
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"fengsui/internal/netrange"
-	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/site/policy"
 	"fengsui/node/soc/plan"
 )
@@ -19,7 +19,7 @@ const isolationRule, isolationReason = "(isolation)", "隔离主机"
 
 // assignment is the part that one device has in a person's block or isolation.
 type assignment struct {
-	blocking.Order
+	blockstate.Order
 	device       *Device
 	rule, action string
 	last         *Order // the newest order for it, or nil
@@ -31,7 +31,7 @@ func (a *assignment) block() policy.Block {
 
 // listAssignments returns what each device has to do. The site's chosen device blocks every address through the block lists.
 // Every device isolates a host in its networks if it can, and otherwise blocks it.
-func (s *Service) listAssignments(action blocking.Action, wanted []blocking.Order) (all []assignment, err error) {
+func (s *Service) listAssignments(action blockstate.Action, wanted []blockstate.Order) (all []assignment, err error) {
 	devices, err := s.devices.All()
 	if err != nil || len(wanted) == 0 {
 		return nil, err
@@ -51,7 +51,7 @@ func (s *Service) listAssignments(action blocking.Action, wanted []blocking.Orde
 			}
 			rule := s.manualRule(&Order{Action: a.action, Device: name})
 			isInScope := len(device.Networks) == 0 || containsAddr(device.Networks, address)
-			takesPart := action == blocking.Isolate && isInScope && device.canActOn(a.action, address) &&
+			takesPart := action == blockstate.Isolate && isInScope && device.canActOn(a.action, address) &&
 				!device.DryRun && (rule == nil || !rule.Dry) && (order.HasAgent || !usesAgents)
 			switch {
 			case name == list.Device && (!takesPart || a.action == plan.Block):
@@ -71,13 +71,13 @@ func (s *Service) listAssignments(action blocking.Action, wanted []blocking.Orde
 // isolations that were undone.
 func (f *planFollower) followIsolations(ctx context.Context) error {
 	wanted, ok := f.cfg.Isolations()
-	assignments, err := f.listAssignments(blocking.Isolate, wanted)
+	assignments, err := f.listAssignments(blockstate.Isolate, wanted)
 	if !ok || err != nil {
 		return err
 	}
 	err = f.liftAll(ctx, unlistedReason, func(o *Order) bool {
 		// An order whose isolation was extended runs on beside the new one, so that there is no gap.
-		return o.Rule == isolationRule && !slices.ContainsFunc(wanted, func(w blocking.Order) bool {
+		return o.Rule == isolationRule && !slices.ContainsFunc(wanted, func(w blockstate.Order) bool {
 			return w.Target == o.Target && !w.Until.Before(o.ListedUntil)
 		})
 	})
@@ -107,18 +107,18 @@ func (a *assignment) awaitsAgent(assignments []assignment) bool {
 }
 
 // ListPlaces implements [blocking.Devices].
-func (s *Service) ListPlaces(action blocking.Action, wanted []blocking.Order) (places []blocking.Place, err error) {
+func (s *Service) ListPlaces(action blockstate.Action, wanted []blockstate.Order) (places []blockstate.Place, err error) {
 	assignments, errAssignments := s.listAssignments(action, wanted)
 	devices, errDevices := s.devices.All()
 	all, err := s.orders.All()
 	positions := map[[2]string]int{}
 	// A device has one place for an address: that of an order in force, or else of the last one that is added.
-	add := func(p blocking.Place, device string) {
+	add := func(p blockstate.Place, device string) {
 		i, isKnown := positions[[2]string{p.Target, device}]
 		if !isKnown {
 			positions[[2]string{p.Target, device}] = len(places)
 			places = append(places, p)
-		} else if old := places[i]; old.State != blocking.InForce || p.State == old.State && p.Until.After(old.Until) {
+		} else if old := places[i]; old.State != blockstate.InForce || p.State == old.State && p.Until.After(old.Until) {
 			places[i] = p
 		}
 	}
@@ -135,7 +135,7 @@ func (s *Service) ListPlaces(action blocking.Action, wanted []blocking.Order) (p
 		}
 		p := s.describePlace(a.device, order)
 		p.By = a.By
-		if p.State != blocking.InForce || p.Until.After(a.Until) {
+		if p.State != blockstate.InForce || p.Until.After(a.Until) {
 			p.Until = a.Until
 		}
 		add(p, a.device.ID)
@@ -144,31 +144,31 @@ func (s *Service) ListPlaces(action blocking.Action, wanted []blocking.Order) (p
 }
 
 // describePlace returns the state of an order on its device.
-func (s *Service) describePlace(device *Device, o *Order) blocking.Place {
-	p := blocking.Place{Target: o.Target, Kind: blocking.OnDevice, Name: device.ID, Reach: blocking.ReachRouted, Until: o.Until}
+func (s *Service) describePlace(device *Device, o *Order) blockstate.Place {
+	p := blockstate.Place{Target: o.Target, Kind: blockstate.OnDevice, Name: device.ID, Reach: blockstate.ReachRouted, Until: o.Until}
 	if o.By.Name != "" {
-		p.By = blocking.Person{Site: s.cfg.Site, Name: o.By.Name}
+		p.By = blockstate.Person{Site: s.cfg.Site, Name: o.By.Name}
 	}
 	// A block is a route or a firewall's entry, and the profile nftables is for a gateway. Neighbours pass neither.
 	if o.Action == plan.Isolate && device.Profile != "nftables" {
-		p.Reach = blocking.ReachAll
+		p.Reach = blockstate.ReachAll
 	}
 	if device.usesAgents() {
-		p.Kind = blocking.OnAgent
+		p.Kind = blockstate.OnAgent
 	}
 	switch {
 	case o.LastError != "":
-		p.State, p.Detail = blocking.Failed, o.LastError
+		p.State, p.Detail = blockstate.Failed, o.LastError
 	case !o.isOpen() || s.mustEnd(o):
-		p.State, p.Detail = blocking.Unused, "its order was declined, or has ended early"
+		p.State, p.Detail = blockstate.Unused, "its order was declined, or has ended early"
 	case o.State == Waiting:
-		p.State, p.Detail = blocking.Pending, "its order awaits approval"
-	case o.State != Active || p.Kind == blocking.OnAgent: // only the agent's own report confirms it
-		p.State = blocking.Pending
+		p.State, p.Detail = blockstate.Pending, "its order awaits approval"
+	case o.State != Active || p.Kind == blockstate.OnAgent: // only the agent's own report confirms it
+		p.State = blockstate.Pending
 	case o.Warning != "":
-		p.State, p.Detail = blocking.Unconfirmed, o.Warning
+		p.State, p.Detail = blockstate.Unconfirmed, o.Warning
 	default:
-		p.State = blocking.InForce
+		p.State = blockstate.InForce
 	}
 	return p
 }

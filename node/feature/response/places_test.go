@@ -8,15 +8,15 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/soc/plan"
 )
 
 // isolateServer replaces the isolations that people have ordered by one of the server, for an hour.
 func (s *site) isolateServer(from identity.Site, name string, hasAgent bool) {
 	defer s.locked()()
-	s.isolations = []blocking.Order{{
-		Site: county, Target: server, By: blocking.Person{Site: from, Name: name},
+	s.isolations = []blockstate.Order{{
+		Site: county, Target: server, By: blockstate.Person{Site: from, Name: name},
 		At: time.Now(), Until: time.Now().Add(time.Hour), HasAgent: hasAgent,
 	}}
 }
@@ -25,7 +25,7 @@ func (s *site) wantPlaces(want ...string) {
 	s.t.Helper()
 	wanted, _ := s.cfg.Isolations()
 	var got []string
-	for _, p := range must(s.ListPlaces(blocking.Isolate, wanted)) {
+	for _, p := range must(s.ListPlaces(blockstate.Isolate, wanted)) {
 		got = append(got, fmt.Sprint(p.Name, " ", p.State))
 	}
 	if !slices.Equal(got, want) {
@@ -117,14 +117,14 @@ func TestOnlyAnIsolationOffAGatewayReachesNeighbours(t *testing.T) {
 	s := newSite(t)
 	for _, c := range []struct {
 		profile, action string
-		want            blocking.Reach
+		want            blockstate.Reach
 	}{
-		{"h3c-switch", plan.Block, blocking.ReachRouted},
-		{"nftables", plan.Isolate, blocking.ReachRouted},
-		{"alibaba", plan.Isolate, blocking.ReachAll},
+		{"h3c-switch", plan.Block, blockstate.ReachRouted},
+		{"nftables", plan.Isolate, blockstate.ReachRouted},
+		{"alibaba", plan.Isolate, blockstate.ReachAll},
 	} {
 		order := &Order{Action: c.action, State: Active, Until: time.Now().Add(time.Hour)}
-		if got := s.describePlace(&Device{Profile: c.profile}, order); got.Reach != c.want || got.State != blocking.InForce {
+		if got := s.describePlace(&Device{Profile: c.profile}, order); got.Reach != c.want || got.State != blockstate.InForce {
 			t.Errorf("%s by %s: got %+v, want in force with the reach %s", c.action, c.profile, got, c.want)
 		}
 	}

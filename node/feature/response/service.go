@@ -16,6 +16,7 @@ import (
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/notify"
 	"fengsui/node/soc/plan"
@@ -67,7 +68,7 @@ type Config struct {
 	// while that is not known.
 	DeviceList func() (blocking.DeviceList, bool)
 	// Isolations returns the isolations that people have ordered for alerts. It returns false while they are not known.
-	Isolations func() ([]blocking.Order, bool)
+	Isolations func() ([]blockstate.Order, bool)
 
 	// HasHolder reports whether anyone holds a role of the emergency plan.
 	HasHolder func(role string) bool

@@ -22,6 +22,7 @@ import (
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/cases/archive"
@@ -79,7 +80,7 @@ type site struct {
 	entries       map[string]time.Time
 	list          blocking.DeviceList
 	listIsUnknown bool
-	isolations    []blocking.Order
+	isolations    []blockstate.Order
 	addresses     map[string]netip.Addr // by host name
 	fault         func(command string) (skip bool, err error)
 }
@@ -144,7 +145,7 @@ func newSite(t testing.TB) *site {
 			return map[string]error{parent: errors.New("it is the parent")}[a.String()]
 		},
 		DeviceList:      func() (blocking.DeviceList, bool) { defer s.locked()(); return s.list, !s.listIsUnknown },
-		Isolations:      func() ([]blocking.Order, bool) { defer s.locked()(); return s.isolations, true },
+		Isolations:      func() ([]blockstate.Order, bool) { defer s.locked()(); return s.isolations, true },
 		Records:         s.cases.KeyedRecords,
 		UnitAt:          func(address string) string { return map[string]string{server: "档案馆"}[address] },
 		NeedsTwoPersons: func() bool { return false },

@@ -15,6 +15,7 @@ import (
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/compromisemod"
 	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/storage/ingest"
 )
 
@@ -81,7 +82,7 @@ func (s *infestedSite) raiseAlerts() {
 func (s *infestedSite) offerAlert(a *alert.Alert) {
 	const maxUncommitted = 4000
 	a.ID = s.node.Intake.NewID()
-	class, record, err := alertcodec.AlertRecord(alertcodec.Known{}.Label(a), s.node.Site, "n1", time.Now())
+	class, record, err := alertrecord.Encode(alertcodec.Known{}.Label(a), s.node.Site, "n1", time.Now())
 	if err != nil || !s.node.Intake.Offer(ingest.Record{Class: class, Record: record}) {
 		s.t.Fatal("an alert was not taken", err)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/node/auth/user"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/duty"
@@ -53,7 +53,7 @@ func (n *simNode) alarm(level alert.Level, msg string) {
 		Msg:      msg,
 		Grade:    level,
 	}
-	class, r, err := alertcodec.AlertRecord(a, n.node.Site, n.cfg.Node, time.Now())
+	class, r, err := alertrecord.Encode(a, n.node.Site, n.cfg.Node, time.Now())
 	if err != nil || !n.node.Intake.Offer(ingest.Record{Class: class, Record: r}) {
 		n.s.t.Fatalf("the alert was not taken: %v", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"fengsui/node/feature/compromise/filecheck"
 	"fengsui/node/feature/filescan"
 	"fengsui/node/infra/sandbox"
+	"fengsui/node/siem/sensor"
 	"fengsui/node/storage/victorialogs/child"
 )
 
@@ -28,7 +29,7 @@ func TestMain(m *testing.M) {
 		os.Exit(0)
 	}
 	if len(os.Args) > 1 && os.Args[1] == filecheck.ChildCommand {
-		fmt.Fprintln(os.Stderr, filecheck.ServeChild(os.Stdin, os.Stdout))
+		fmt.Fprintln(os.Stderr, filecheck.ServeChild(os.Stdin, os.Stdout, sensor.InspectCapture))
 		os.Exit(0)
 	}
 	os.Exit(m.Run())

@@ -16,7 +16,7 @@ import (
 	"fengsui/federation/durable"
 	"fengsui/node"
 	"fengsui/node/api"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/ingest"
@@ -287,7 +287,7 @@ func TestTimedBlocksEndAtACountyThatIsCutOff(t *testing.T) {
 			ID: [16]byte{1}, Time: time.Now(), Detector: "signature", SID: 1, Msg: "attack", Severity: 1,
 			Src: netip.MustParseAddrPort("203.0.113.9:4000"), Dst: netip.MustParseAddrPort("10.1.0.8:80"),
 		}
-		class, record, err := alertcodec.AlertRecord(a, county.node.Site, "n1", time.Now())
+		class, record, err := alertrecord.Encode(a, county.node.Site, "n1", time.Now())
 		if err != nil || !county.node.Intake.Offer(ingest.Record{Class: class, Record: record}) {
 			t.Fatal(err)
 		}

@@ -17,7 +17,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/approval"
 	"fengsui/node/auth/user"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/storage/ingest"
 )
 
@@ -365,7 +365,7 @@ func TestAUnitSeesOnlyItsOwn(t *testing.T) {
 				Severity: 3,
 				Dst:      netip.MustParseAddrPort(target),
 			}
-			class, r, err := alertcodec.AlertRecord(a, county.node.Site, "n1", time.Now())
+			class, r, err := alertrecord.Encode(a, county.node.Site, "n1", time.Now())
 			if err != nil || !county.node.Intake.Offer(ingest.Record{Class: class, Record: r}) {
 				s.t.Fatal("an alert was not taken: ", err)
 			}

@@ -22,7 +22,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/lifecycle"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/storage/ingest"
 )
 
@@ -236,7 +236,7 @@ func (n *simNode) raiseAlert(a *alert.Alert) {
 	a.SID = uint32(n.s.raised)
 	binary.BigEndian.PutUint64(a.ID[:], n.s.rng.Uint64())
 	binary.BigEndian.PutUint64(a.ID[8:], uint64(n.s.raised))
-	class, r, err := alertcodec.AlertRecord(a, n.node.Site, n.cfg.Node, time.Now())
+	class, r, err := alertrecord.Encode(a, n.node.Site, n.cfg.Node, time.Now())
 	if err != nil {
 		n.s.t.Fatal(err)
 	}

@@ -11,8 +11,9 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/node/api"
+	"fengsui/node/api/alertview"
 	"fengsui/node/auth/user"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/dispatch"
@@ -27,7 +28,7 @@ func offerAlert(t testing.TB, n *Node, a *alert.Alert) {
 	a.ID = n.Intake.NewID()
 	a.Detector = alert.Signature
 	a.Severity = 3
-	class, record, err := alertcodec.AlertRecord(a, n.Site, "n1", time.Now())
+	class, record, err := alertrecord.Encode(a, n.Site, "n1", time.Now())
 	if err != nil || !n.Intake.Offer(ingest.Record{Class: class, Record: record}) {
 		t.Fatal("an alert was not taken: ", err)
 	}
@@ -161,7 +162,7 @@ func TestAUnitSeesTheTimeOfAReplay(t *testing.T) {
 		replayed := time.Now()
 		offerAlert(s.t, county.node, &alert.Alert{
 			Time: replayed.AddDate(-5, 0, 0), Msg: "old capture", Dst: netip.MustParseAddrPort("10.60.1.5:80"),
-			Metadata: map[string][]string{api.LabelReplay: {"old.pcap"}},
+			Metadata: map[string][]string{alertview.LabelReplay: {"old.pcap"}},
 		})
 		s.pass(time.Second)
 

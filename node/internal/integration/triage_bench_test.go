@@ -14,7 +14,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/node/auth/user"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/triagemod"
 	"fengsui/node/storage/ingest"
@@ -126,7 +126,7 @@ func raiseGroups(w *world, n *Node, groups int) {
 				Client:   alert.SideSource,
 				Metadata: map[string][]string{"fengsui_asset": {fmt.Sprint("server ", host)}},
 			}
-			class, r, err := alertcodec.AlertRecord(a, n.Site, "n1", now)
+			class, r, err := alertrecord.Encode(a, n.Site, "n1", now)
 			if err != nil || !n.Intake.Offer(ingest.Record{Class: class, Record: r}) {
 				w.t.Fatal("an alert was not taken", err)
 			}

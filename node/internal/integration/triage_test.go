@@ -25,7 +25,7 @@ import (
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
 	"fengsui/node/infra/sampledata"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/siem/forensics"
 	"fengsui/node/siem/forensics/transcript"
 	"fengsui/node/siem/records/recordsmod"
@@ -293,7 +293,7 @@ func TestTheStoreGathersAsTheLedgerDoes(t *testing.T) {
 			a.Detector, a.SID, a.Rule, a.Entity, a.Src, a.Dst = alert.Signature, 7, "",
 				"", netip.MustParseAddrPort("[2001:db8::1]:9"), netip.MustParseAddrPort("10.0.0.1:80")
 		}
-		class, r, err := alertcodec.AlertRecord(a, n.Site, "n1", a.Time.Add(time.Duration(i%3)*time.Second))
+		class, r, err := alertrecord.Encode(a, n.Site, "n1", a.Time.Add(time.Duration(i%3)*time.Second))
 		if err != nil || !n.Intake.Offer(ingest.Record{Class: class, Record: r}) {
 			t.Fatal("an alert was not taken", err)
 		}

@@ -8,11 +8,10 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
-	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
-	"fengsui/node/api"
+	"fengsui/node/api/alertview"
 )
 
 // textBytesMax bounds a text that comes from a rule or an indicator.
@@ -26,19 +25,13 @@ var partyLabels = []string{
 	alert.LabelWebsiteID, alert.LabelWebsiteURL,
 }
 
-// AlertRecord converts a detector's alert to a journal record, and returns the record's class, which sets its priority
-// on the way to the parent site. origin and node identify where the alert was seen. detected is the time of detection
-// according to this machine's clock.
-//
-// The record has two parts: one describes the detection, and the other the parties involved. A site that forwards the
-// record can thus leave out the parties. Each part is an encoded wire.Alert, so their concatenation decodes as the
-// complete alert.
-func AlertRecord(
-	a *alert.Alert, origin identity.Site, node string, detected time.Time,
-) (wire.Class, journal.Record, error) {
+// ToWire converts a detector's alert to two messages: one describes the detection, and the other the parties involved.
+// Merged, they are the complete alert. origin and node identify where the alert was seen. detected is the time of
+// detection according to this machine's clock.
+func ToWire(a *alert.Alert, origin identity.Site, node string, detected time.Time) (detection, parties *wire.Alert) {
 	src := a.Src.Addr().Unmap()
 	dst := a.Dst.Addr().Unmap()
-	detection := &wire.Alert{
+	detection = &wire.Alert{
 		Id:          a.ID[:],
 		Timestamp:   timeutil.ToNanos(a.Time),
 		Detected:    timeutil.ToNanos(detected),
@@ -61,7 +54,7 @@ func AlertRecord(
 		Rule:        wireText(a.Rule),
 		Events:      a.Events[:min(len(a.Events), wire.AlertEventsMax)],
 	}
-	parties := &wire.Alert{
+	parties = &wire.Alert{
 		FlowId:    a.FlowID,
 		SrcIp:     addrBytes(src),
 		SrcPort:   uint32(a.Src.Port()),
@@ -85,18 +78,7 @@ func AlertRecord(
 			part.Metadata = append(part.Metadata, &wire.Alert_Label{Key: wireText(key), Value: wireText(value)})
 		}
 	}
-	r := journal.Record{ID: a.ID, At: timeutil.ToNanos(a.Time), Level: ledgerLevel(a.Level()), Type: TypeAlert}
-	for _, part := range []struct {
-		tag     journal.Tag
-		message *wire.Alert
-	}{{journal.TagEvent, detection}, {journal.TagParties, parties}} {
-		b, err := EncodeAlert(part.message)
-		if err != nil {
-			return 0, r, err
-		}
-		r.Parts = append(r.Parts, journal.Part{Tag: part.tag, Data: b})
-	}
-	return classOf(a.Level()), r, nil
+	return detection, parties
 }
 
 // compareLabelKeys orders the labels that the origin site adds ("fengsui_...") before all others. They are then kept
@@ -111,33 +93,24 @@ func compareLabelKeys(a, b string) int {
 	return 1
 }
 
-// ledgerLevel converts an alert level, where 1 is the most severe as in GB/T 20986, to the scale of journal records in
-// the ledger, where 4 is the most severe and 0 means none.
-func ledgerLevel(l alert.Level) uint8 {
-	if l < alert.Critical || l > alert.Low {
-		return 0
-	}
-	return uint8(alert.Low + 1 - l)
-}
-
-// classOf returns the class of an alert. Alerts of the two highest levels are alarms, which are sent before all other
+// ClassOf returns the class of an alert. Alerts of the two highest levels are alarms, which are sent before all other
 // alerts.
-func classOf(l alert.Level) wire.Class {
-	if ledgerLevel(l) >= ledgerLevel(alert.High) {
+func ClassOf(l alert.Level) wire.Class {
+	if l == alert.Critical || l == alert.High {
 		return wire.ClassAlarm
 	}
 	return wire.ClassAlert
 }
 
 // QueryRow converts a row of a query result to the local API's form. It returns false if the row cannot be decoded.
-func QueryRow(r *wire.Row) (api.Alert, bool) {
+func QueryRow(r *wire.Row) (alertview.Alert, bool) {
 	a, err := DecodeAlert(r.GetType(), r.GetPayload())
 	if err != nil {
-		return api.Alert{}, false
+		return alertview.Alert{}, false
 	}
 	out := ToAPI(a, r.GetOrigin(), r.GetId())
 	// alert.Level is one byte, so cap the level to keep a large value from wrapping around to a valid one.
-	out.Class = classOf(alert.Level(min(a.GetLevel(), 255))).Word()
+	out.Class = ClassOf(alert.Level(min(a.GetLevel(), 255))).Word()
 	return out, true
 }
 

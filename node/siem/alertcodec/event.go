@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/cascade/wire"
 	"fengsui/internal/timeutil"
-	"fengsui/node/api"
+	"fengsui/node/api/alertview"
 )
 
 // KindAlert is the event kind of alerts.
@@ -22,9 +22,9 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 	e.Reset(KindAlert, timeutil.FromNanos(a.Timestamp))
 	e.Class, e.Ingest, e.Severity = event.ClassAlert, a.Detected, severity(a)
 	// An alert from a replayed capture file is stored at the time of its detection. The packet's original time is kept
-	// in the field TimeClaimed; see api.Alert.When.
+	// in the field TimeClaimed; see alertview.Alert.When.
 	if a.Detected != 0 &&
-		slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == api.LabelReplay }) {
+		slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == alertview.LabelReplay }) {
 		e.At(event.TimeClaimed, e.When())
 		e.Time = a.Detected
 	}

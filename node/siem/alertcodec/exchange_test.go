@@ -1,4 +1,4 @@
-package alertcodec
+package alertcodec_test
 
 import (
 	"net/netip"
@@ -10,6 +10,8 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/capture/event"
 	"fengsui/cascade/wire"
+	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 )
 
 func sample() *alert.Alert {
@@ -45,14 +47,14 @@ func sample() *alert.Alert {
 func TestAnAlertSurvivesTheWay(t *testing.T) {
 	a := sample()
 	detected := time.Date(2026, 11, 21, 0, 0, 0, 1, time.UTC)
-	class, r, err := AlertRecord(a, "440106", "n1", detected)
+	class, r, err := alertrecord.Encode(a, "440106", "n1", detected)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := r.Check(); err != nil {
 		t.Fatal(err)
 	}
-	w, err := DecodeAlert(r.Type, r.Payload())
+	w, err := alertcodec.DecodeAlert(r.Type, r.Payload())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +65,7 @@ func TestAnAlertSurvivesTheWay(t *testing.T) {
 		strings.Contains(string(r.Parts[0].Data), "evil.example") {
 		t.Errorf("class %s, level %d, parts %+v", class.Word(), r.Level, r.Parts)
 	}
-	got := ToAPI(w, "440106", r.ID[:])
+	got := alertcodec.ToAPI(w, "440106", r.ID[:])
 	if got.SrcIP != "10.1.2.3" || got.SrcPort != 44211 || got.DestIP != "2001:db8::7" || got.DestPort != 80 ||
 		got.SID != 2019401 || got.Msg != a.Msg || got.Sensor != "n1" {
 		t.Errorf("%+v", got)
@@ -76,17 +78,17 @@ func TestAnAlertSurvivesTheWay(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	var e event.Event
-	FillEvent(&e, w, "440106", class, r.ID[:])
+	alertcodec.FillEvent(&e, w, "440106", class, r.ID[:])
 	if e.Severity != event.SeverityHigh || e.Text(event.SourceIP) != "10.1.2.3" ||
 		e.Text(event.ThreatIndicatorName) != "evil.example" || e.Text(event.EventKind) != "alarm" ||
 		e.Text(event.EventID) != got.ID || e.TextOf("rule.metadata.cve") != "2020-1,2020-2" {
 		t.Errorf("%s", e.AppendJSON(nil))
 	}
-	q, ok := QueryRow(&wire.Row{Origin: "440106", Id: r.ID[:], Type: r.Type, Payload: r.Payload()})
+	q, ok := alertcodec.QueryRow(&wire.Row{Origin: "440106", Id: r.ID[:], Type: r.Type, Payload: r.Payload()})
 	if !ok || q.Msg != a.Msg || q.Origin != "440106" {
 		t.Errorf("%+v", q)
 	}
-	if _, ok := QueryRow(&wire.Row{Type: "ticket"}); ok {
+	if _, ok := alertcodec.QueryRow(&wire.Row{Type: "ticket"}); ok {
 		t.Error("an unknown type was read")
 	}
 }
@@ -96,33 +98,33 @@ func TestOddTextsFitTheWire(t *testing.T) {
 	a.Msg, a.Indicator = "bad \xff bytes", strings.Repeat("木", 5000)
 	a.Src, a.Dst = netip.AddrPort{}, netip.AddrPort{}
 	a.Metadata = map[string][]string{"k": make([]string, 1000)}
-	_, r, err := AlertRecord(a, "440106", "n1", a.Time)
+	_, r, err := alertrecord.Encode(a, "440106", "n1", a.Time)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, err := DecodeAlert(r.Type, r.Payload())
+	w, err := alertcodec.DecodeAlert(r.Type, r.Payload())
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := w.Check(); err != nil {
 		t.Fatal(err)
 	}
-	if l := ToAPI(w, "440106", r.ID[:]); l.Msg != "bad \uFFFD bytes" || l.SrcIP != "" {
+	if l := alertcodec.ToAPI(w, "440106", r.ID[:]); l.Msg != "bad \uFFFD bytes" || l.SrcIP != "" {
 		t.Errorf("%+v", l)
 	}
 }
 
 func FuzzDecodeAlert(f *testing.F) {
-	_, r, err := AlertRecord(sample(), "440106", "n1", time.Unix(1, 0))
+	_, r, err := alertrecord.Encode(sample(), "440106", "n1", time.Unix(1, 0))
 	if err != nil {
 		f.Fatal(err)
 	}
 	f.Add(r.Payload())
 	f.Fuzz(func(_ *testing.T, b []byte) {
-		if a, err := DecodeAlert(TypeAlert, b); err == nil {
-			ToAPI(a, "440106", nil)
+		if a, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, b); err == nil {
+			alertcodec.ToAPI(a, "440106", nil)
 			var e event.Event
-			FillEvent(&e, a, "440106", 1, nil)
+			alertcodec.FillEvent(&e, a, "440106", 1, nil)
 			e.AppendJSON(nil)
 		}
 	})

@@ -1,4 +1,4 @@
-package alertcodec
+package alertcodec_test
 
 import (
 	"bytes"
@@ -8,6 +8,8 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/capture/asset"
+	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 )
 
 func TestAlertNamesItsOwnEnd(t *testing.T) {
@@ -28,15 +30,15 @@ func TestAlertNamesItsOwnEnd(t *testing.T) {
 			Dst:      ends[1],
 			Metadata: map[string][]string{"signature_severity": {"Minor"}},
 		}
-		_, r, err := AlertRecord(Known{Assets: assets}.Label(a), "440106", "n1", time.Now())
+		_, r, err := alertrecord.Encode(alertcodec.Known{Assets: assets}.Label(a), "440106", "n1", time.Now())
 		if err != nil {
 			t.Fatal(err)
 		}
-		sent, err := DecodeAlert(r.Type, r.Payload())
+		sent, err := alertcodec.DecodeAlert(r.Type, r.Payload())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := ToAPI(sent, "440106", r.ID[:]); got.Asset != "portal" || got.Unit != "archive" || got.Level != 3 {
+		if got := alertcodec.ToAPI(sent, "440106", r.ID[:]); got.Asset != "portal" || got.Unit != "archive" || got.Level != 3 {
 			t.Errorf("%v: %+v", ends, got)
 		}
 		if bytes.Contains(r.Parts[0].Data, []byte("portal")) {

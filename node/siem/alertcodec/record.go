@@ -9,7 +9,7 @@ import (
 
 	"fengsui/cascade/wire"
 	"fengsui/internal/timeutil"
-	"fengsui/node/api"
+	"fengsui/node/api/alertview"
 )
 
 // TypeAlert is the record type of alerts.
@@ -60,10 +60,10 @@ func labels(list []*wire.Alert_Label) map[string][]string {
 }
 
 // ToAPI converts an alert to the local API's form, without its position in the ledger.
-func ToAPI(a *wire.Alert, origin string, id []byte) api.Alert {
+func ToAPI(a *wire.Alert, origin string, id []byte) alertview.Alert {
 	src := endpoint(a.SrcIp, a.SrcPort)
 	dst := endpoint(a.DestIp, a.DestPort)
-	out := api.Alert{
+	out := alertview.Alert{
 		ID: fmt.Sprintf("%x", id), Origin: origin, Sensor: a.Node,
 		Time: timeutil.FromNanos(a.Timestamp), Detected: timeutil.FromNanos(a.Detected),
 		Detector: a.Detector, SID: uint32(a.SignatureId), GID: a.Gid,

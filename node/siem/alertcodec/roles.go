@@ -10,7 +10,7 @@ import (
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
 	"fengsui/capture/zone"
-	"fengsui/node/api"
+	"fengsui/node/api/alertview"
 )
 
 // These are the metadata keys (labels) under which an alert's origin, the site that raised it, records the alert's
@@ -149,7 +149,7 @@ func readProof(a *alert.Alert, r correlate.Roles) (proof evidence.Proof, inferre
 
 // SetRoles fills in an API alert's roles, its proof and the details of DetailLabels, from its metadata and other
 // fields.
-func SetRoles(out *api.Alert) {
+func SetRoles(out *alertview.Alert) {
 	src, _ := netip.ParseAddr(out.SrcIP) // either may be missing
 	dst, _ := netip.ParseAddr(out.DestIP)
 	a := &alert.Alert{

@@ -1,4 +1,4 @@
-package alertcodec
+package alertcodec_test
 
 import (
 	"fmt"
@@ -10,6 +10,8 @@ import (
 	"fengsui/capture/asset"
 	"fengsui/capture/event"
 	"fengsui/cascade/wire"
+	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 )
 
 func TestRolesTravelOrAreDerived(t *testing.T) {
@@ -19,21 +21,21 @@ func TestRolesTravelOrAreDerived(t *testing.T) {
 	}
 	f := func(name string, a *alert.Alert, want string) {
 		t.Helper()
-		_, r, err := AlertRecord(a, "440106", "n1", time.Now())
+		_, r, err := alertrecord.Encode(a, "440106", "n1", time.Now())
 		if err != nil {
 			t.Fatal(err)
 		}
-		sent, err := DecodeAlert(r.Type, r.Payload())
+		sent, err := alertcodec.DecodeAlert(r.Type, r.Payload())
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := ToAPI(sent, "440106", nil)
+		got := alertcodec.ToAPI(sent, "440106", nil)
 		if told := fmt.Sprintf("%s(%s) %s(%s) %s", got.Attacker, got.AttackerAsset, got.Victim, got.VictimAsset,
 			got.Outcome); told != want {
 			t.Errorf("%s: %s, want %s", name, told, want)
 		}
 		var e event.Event
-		FillEvent(&e, sent, "440106", wire.ClassAlert, r.ID[:])
+		alertcodec.FillEvent(&e, sent, "440106", wire.ClassAlert, r.ID[:])
 		if victim := e.Find(event.AlertVictim); victim == nil || e.Address(victim).String() != got.Victim ||
 			e.Text(event.AlertOutcome) != string(got.Outcome) {
 			t.Errorf("%s: as an event %s", name, e.AppendJSON(nil))
@@ -49,7 +51,7 @@ func TestRolesTravelOrAreDerived(t *testing.T) {
 			Dst:      netip.MustParseAddrPort("10.0.0.9:40000"),
 		}
 	}
-	known := Known{Assets: assets}
+	known := alertcodec.Known{Assets: assets}
 	f("only the origin knows its public address", known.Label(answer("59.0.0.7", nil)),
 		"10.0.0.9(gateway) 59.0.0.7(portal) likely_succeeded")
 	f("an unregistered victim", known.Label(answer("10.0.0.1", nil)), "10.0.0.9(gateway) 10.0.0.1() likely_succeeded")

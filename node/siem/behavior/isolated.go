@@ -4,6 +4,7 @@ import (
 	"fengsui/analyze/dnswatch"
 	"fengsui/analyze/engine"
 	"fengsui/analyze/scenario"
+	"fengsui/analyze/signature/address"
 )
 
 // IsolatedDetectors returns a detector of the scenarios in force, or none if no scenario is on. Its counts and
@@ -14,7 +15,7 @@ func (svc *Service) IsolatedDetectors() ([]engine.Detector, error) {
 	if len(svc.running) == 0 {
 		return nil, nil
 	}
-	inside, err := HomeNetMatcher(svc.HomeNet, svc.Vars)
+	inside, err := address.HomeNetMatcher(svc.HomeNet, svc.Vars)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"os"
 	"slices"
 	"sync"
@@ -67,19 +66,6 @@ func (svc *Service) homeNet() string {
 	return svc.HomeNet
 }
 
-// HomeNetMatcher parses a home network, and returns a function that reports whether an address belongs to it. If vars
-// defines HOME_NET, that value is used instead of homeNet.
-func HomeNetMatcher(homeNet string, vars map[string]string) (func(netip.Addr) bool, error) {
-	set, err := address.Parse(cmp.Or(vars["HOME_NET"], homeNet), func(name string) (string, bool) {
-		value, ok := vars[name]
-		return value, ok
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read the home network: %w", err)
-	}
-	return set.Contains, nil
-}
-
 // Read appends the scenarios in files to list. A scenario whose name is already taken is refused.
 func Read(
 	list []*scenario.Scenario, files []sigma.File, options rule.Options,
@@ -114,7 +100,7 @@ type Scenarios struct{ *Service }
 func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*scenario.Scenario
 	refused := map[policy.Key]string{}
-	_, homeNetErr := HomeNetMatcher(s.homeNet(), s.Vars)
+	_, homeNetErr := address.HomeNetMatcher(s.homeNet(), s.Vars)
 	for _, d := range sortHighestFirst(docs) {
 		var reasons []string
 		list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: s.Values})
@@ -210,7 +196,7 @@ func (svc *Service) rebuild(update func()) (err error) {
 		svc.running = nil
 		return nil
 	}
-	inside, err := HomeNetMatcher(svc.HomeNet, svc.Vars)
+	inside, err := address.HomeNetMatcher(svc.HomeNet, svc.Vars)
 	if err != nil {
 		return err
 	}

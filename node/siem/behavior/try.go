@@ -17,9 +17,11 @@ import (
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
+	"fengsui/analyze/signature/address"
 	"fengsui/capture/event"
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
+	"fengsui/node/siem/offline/logreader"
 	files "fengsui/node/siem/offline/sigma"
 )
 
@@ -33,7 +35,7 @@ func Play(ctx context.Context, path string, sink pipeline.Sink, inspectors ...pi
 		if strings.HasSuffix(path, ".pcap") || strings.HasSuffix(path, ".pcapng") {
 			return err
 		}
-		return files.ReadLogs(path, sink.Event)
+		return logreader.ReadLogs(path, sink.Event)
 	}
 	// Repairs compensate for faults that mirror ports and NIC offloading cause. A node enables all of them by default.
 	p := pipeline.New(pipeline.Config{IgnoreChecksums: true, Repairs: pipeline.AllRepairs()}, inspectors, sink)
@@ -47,7 +49,7 @@ func PlayAsNode(ctx context.Context, path string, sink pipeline.Sink) error {
 	if source.CheckPcapFile(path) == nil || strings.Contains(filepath.Ext(path), "pcap") {
 		return Play(ctx, path, sink)
 	}
-	return files.ReadLogsAsNode(path, sink.Event)
+	return logreader.ReadLogsAsNode(path, sink.Event)
 }
 
 // Load reads scenarios, which are rules about behaviour over time, from files and folders. Without paths it returns the
@@ -105,13 +107,13 @@ func (c *countingSink) Event(e *event.Event) {
 
 // Try plays the files at paths one after the other, and evaluates the scenarios in list on their events. It returns the
 // findings and the number of events. If damaged records were left out, it returns these together with an error for
-// which files.IsDamage is true.
+// which logreader.IsDamage is true.
 func Try(
 	ctx context.Context, list []*scenario.Scenario, homeNet string, paths []string,
 ) (found []Finding, events int, err error) {
 	// inside reports whether an address belongs to the home network. The nil argument means that homeNet cannot refer
 	// to rule variables.
-	inside, err := HomeNetMatcher(homeNet, nil)
+	inside, err := address.HomeNetMatcher(homeNet, nil)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -131,7 +133,7 @@ func Try(
 	var damage []error
 	for _, path := range paths {
 		err := Play(ctx, path, &sink)
-		if files.IsDamage(err) {
+		if logreader.IsDamage(err) {
 			damage = append(damage, err)
 			err = nil
 		}

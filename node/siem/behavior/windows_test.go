@@ -12,7 +12,7 @@ import (
 
 	"fengsui/analyze/sigma/rule"
 	"fengsui/internal/evtxtest"
-	files "fengsui/node/siem/offline/sigma"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // repeatEvent returns count events. Each value is "Name=text" or a text without a name, and # stands for a counter.
@@ -133,7 +133,7 @@ func TestPasswordGuessingInWindowsLogs(t *testing.T) {
 func TestTryReturnsItsFindingsDespiteDamage(t *testing.T) {
 	failed := chunkOf(repeatEvent(5, "", 4625, "IpAddress=192.0.2.9"))
 	got, err := tryEventLog(t, evtxtest.File(bytes.Repeat([]byte{7}, evtxtest.ChunkSize), failed))
-	if got != "password-burst" || !files.IsDamage(err) || !strings.Contains(err.Error(), "Security.evtx") {
+	if got != "password-burst" || !logreader.IsDamage(err) || !strings.Contains(err.Error(), "Security.evtx") {
 		t.Errorf("got %q and %v", got, err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/background"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore"
@@ -54,8 +55,11 @@ func (f fakeFirewall) SelfTest(context.Context) error { return f.testErr }
 
 func (*fakeNode) ListBlockers() ([]string, error)                         { return []string{"border"}, nil }
 func (n *fakeNode) TestBlocker(context.Context, string, netip.Addr) error { return n.testErr }
-func (n *fakeNode) CheckList(DeviceList) ([]netip.Prefix, error)          { return nil, n.deviceErr }
-func (*fakeNode) ListPlaces(Action, []Order) ([]Place, error)             { return nil, nil }
+func (n *fakeNode) CheckList(DeviceList) ([]netip.Prefix, error) { return nil, n.deviceErr }
+
+func (*fakeNode) ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error) {
+	return nil, nil
+}
 
 func newNode(t *testing.T, docs *docstore.Store, fileMode string) *fakeNode {
 	n := &fakeNode{on: fileMode == config.EnforceNftables}

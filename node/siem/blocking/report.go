@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/storage/lwwstore"
 )
@@ -18,7 +19,6 @@ import (
 const (
 	firewallInterval = 10 * time.Second // how often the kernel is read while no list is applied
 	reportInterval   = 30 * time.Second // how often an unchanged report is written again
-	maxReportAge     = 2 * time.Minute  // an older report confirms nothing
 	maxPlaces        = 2000             // in one report
 	// siteReport is the key of the leader's report on agents and devices. Each node reports its own firewall by name.
 	siteReport = "/site"
@@ -26,15 +26,15 @@ const (
 
 // report is an observation of the places that isolate hosts.
 type report struct {
-	Checked time.Time `json:"checked"`
-	Places  []Place   `json:"places"`
+	Checked time.Time          `json:"checked"`
+	Places  []blockstate.Place `json:"places"`
 }
 
 // noteReport keeps a stored report of this site or of one below in memory.
 func (s *Service) noteReport(item lwwstore.Item[report]) {
 	s.reportsMu.Lock()
 	defer s.reportsMu.Unlock()
-	key := Key{item.Origin, item.Key}
+	key := blockstate.Key{Site: item.Origin, Target: item.Key}
 	delete(s.reports, key)
 	// A site below could send a time that can be decoded but not encoded, and so break every answer.
 	_, err := json.Marshal(item.Value)
@@ -45,7 +45,7 @@ func (s *Service) noteReport(item lwwstore.Item[report]) {
 
 // DeviceOrders returns the isolations that the site's devices and agents are to carry out. ok is false until they have
 // been read. The caller must not lift any isolation then.
-func (s *Service) DeviceOrders() (orders []Order, ok bool) {
+func (s *Service) DeviceOrders() (orders []blockstate.Order, ok bool) {
 	if known := s.deviceOrders.Load(); known != nil {
 		return *known, true
 	}
@@ -53,56 +53,56 @@ func (s *Service) DeviceOrders() (orders []Order, ok bool) {
 }
 
 // Isolations returns the effect of each isolation at this site and below.
-func (s *Service) Isolations() (map[Key]*Effect, error) {
-	orders, err := s.cfg.Orders(Isolate)
+func (s *Service) Isolations() (map[blockstate.Key]*blockstate.Effect, error) {
+	orders, err := s.cfg.Orders(blockstate.Isolate)
 	now := s.cfg.Docs.Clock.Now()
-	places := map[identity.Site][]Place{}
+	places := map[identity.Site][]blockstate.Place{}
 	s.reportsMu.Lock()
 	defer s.reportsMu.Unlock()
 	for key, r := range s.reports {
 		for _, p := range r.Places {
-			if time.Since(r.Checked).Abs() > maxReportAge && (p.State == InForce || p.State == Pending) {
-				p.State, p.Detail = Unconfirmed, "its last report is too old"
+			if time.Since(r.Checked).Abs() > blockstate.MaxReportAge && (p.State == blockstate.InForce || p.State == blockstate.Pending) {
+				p.State, p.Detail = blockstate.Unconfirmed, "its last report is too old"
 			}
 			places[key.Site] = append(places[key.Site], p)
 		}
 	}
-	return combine(Isolate, orders, places, now), err
+	return blockstate.Combine(blockstate.Isolate, orders, places, now), err
 }
 
 // ListEffects returns the isolations, and the blocks at this site as this node sees them, sorted by site and address.
-func (s *Service) ListEffects() ([]Effect, error) {
+func (s *Service) ListEffects() ([]blockstate.Effect, error) {
 	isolations, errIsolations := s.Isolations()
-	all, errOrders := s.cfg.Orders(Block)
+	all, errOrders := s.cfg.Orders(blockstate.Block)
 	orders := s.selectOwn(all)
-	places, err := s.cfg.Devices().ListPlaces(Block, orders)
+	places, err := s.cfg.Devices().ListPlaces(blockstate.Block, orders)
 	places = append(places, s.listNodePlaces(orders)...)
-	blocks := combine(Block, orders, map[identity.Site][]Place{s.cfg.Site: places}, s.cfg.Docs.Clock.Now())
-	list := []Effect{}
+	blocks := blockstate.Combine(blockstate.Block, orders, map[identity.Site][]blockstate.Place{s.cfg.Site: places}, s.cfg.Docs.Clock.Now())
+	list := []blockstate.Effect{}
 	for _, e := range slices.AppendSeq(slices.Collect(maps.Values(isolations)), maps.Values(blocks)) {
 		list = append(list, *e)
 	}
-	slices.SortStableFunc(list, func(a, b Effect) int {
+	slices.SortStableFunc(list, func(a, b blockstate.Effect) int {
 		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Target, b.Target))
 	})
 	return list, errors.Join(errIsolations, errOrders, err)
 }
 
 // selectOwn returns, for each address at this site, the order that ends last.
-func (s *Service) selectOwn(all []Order) []Order {
-	orders := slices.DeleteFunc(slices.Clone(all), func(o Order) bool {
+func (s *Service) selectOwn(all []blockstate.Order) []blockstate.Order {
+	orders := slices.DeleteFunc(slices.Clone(all), func(o blockstate.Order) bool {
 		address, err := netip.ParseAddr(o.Target)
 		return o.Site != s.cfg.Site || err != nil || address.Unmap().String() != o.Target
 	})
-	slices.SortFunc(orders, func(a, b Order) int {
+	slices.SortFunc(orders, func(a, b blockstate.Order) int {
 		return cmp.Or(cmp.Compare(a.Target, b.Target), b.Until.Compare(a.Until), cmp.Compare(b.By.Site, a.By.Site))
 	})
-	return slices.CompactFunc(orders, func(a, b Order) bool { return a.Target == b.Target })
+	return slices.CompactFunc(orders, func(a, b blockstate.Order) bool { return a.Target == b.Target })
 }
 
 // updateReports reads all places and stores the reports that are due. isBusy is false if there is nothing to watch.
-func (s *Service) updateReports(orders []Order) (isBusy bool, err error) {
-	reports := map[string][]Place{s.cfg.Node: s.listNodePlaces(orders)}
+func (s *Service) updateReports(orders []blockstate.Order) (isBusy bool, err error) {
+	reports := map[string][]blockstate.Place{s.cfg.Node: s.listNodePlaces(orders)}
 	reports[siteReport], err = s.listSitePlaces(orders)
 	if err != nil {
 		return true, err
@@ -110,7 +110,7 @@ func (s *Service) updateReports(orders []Order) (isBusy bool, err error) {
 	due := map[string]report{}
 	for key, places := range reports {
 		s.reportsMu.Lock()
-		last := s.reports[Key{s.cfg.Site, key}]
+		last := s.reports[blockstate.Key{Site: s.cfg.Site, Target: key}]
 		s.reportsMu.Unlock()
 		if len(places) > maxPlaces {
 			return true, fmt.Errorf("hosts are isolated in %d places, and a report holds %d", len(places), maxPlaces)
@@ -129,7 +129,7 @@ func (s *Service) updateReports(orders []Order) (isBusy bool, err error) {
 }
 
 // stampPlaces prepares places for a report. A place keeps the Since of the last report while its state stays the same.
-func stampPlaces(places, last []Place) {
+func stampPlaces(places, last []blockstate.Place) {
 	for i := range places {
 		p := &places[i]
 		p.Detail = fmt.Sprintf("%.400s", p.Detail)
@@ -143,7 +143,7 @@ func stampPlaces(places, last []Place) {
 }
 
 // listSitePlaces passes the orders on to the devices, and returns the state of the agents and devices.
-func (s *Service) listSitePlaces(orders []Order) ([]Place, error) {
+func (s *Service) listSitePlaces(orders []blockstate.Order) ([]blockstate.Place, error) {
 	choice, err := s.effectiveChoice()
 	if choice.Method == None { // a site that has decided not to block carries out no order from an alert
 		orders = nil
@@ -153,19 +153,19 @@ func (s *Service) listSitePlaces(orders []Order) ([]Place, error) {
 		return nil, err
 	}
 	findAgent := func(target string) int {
-		return slices.IndexFunc(places, func(p Place) bool { return p.Kind == OnAgent && p.Target == target })
+		return slices.IndexFunc(places, func(p blockstate.Place) bool { return p.Kind == blockstate.OnAgent && p.Target == target })
 	}
 	for i := range orders {
 		orders[i].HasAgent = findAgent(orders[i].Target) >= 0
 	}
 	s.deviceOrders.Store(&orders)
-	ordered, err := s.cfg.Devices().ListPlaces(Isolate, orders)
+	ordered, err := s.cfg.Devices().ListPlaces(blockstate.Isolate, orders)
 	for _, p := range ordered {
 		// An agent that has its order knows its state better than the device through which the order went.
 		switch i := findAgent(p.Target); {
-		case p.Kind != OnAgent || i < 0:
+		case p.Kind != blockstate.OnAgent || i < 0:
 			places = append(places, p)
-		case places[i].State == Unused:
+		case places[i].State == blockstate.Unused:
 			p.Name = places[i].Name
 			places[i] = p
 		default:
@@ -176,24 +176,24 @@ func (s *Service) listSitePlaces(orders []Order) ([]Place, error) {
 }
 
 // listNodePlaces returns the state of the orders in this node's firewall. It returns none if a device blocks instead.
-func (s *Service) listNodePlaces(orders []Order) (places []Place) {
+func (s *Service) listNodePlaces(orders []blockstate.Order) (places []blockstate.Place) {
 	method := s.Method()
 	if method == Device || len(orders) == 0 {
 		return nil
 	}
 	status := s.readFirewall()
 	for _, o := range orders {
-		p := Place{Target: o.Target, Kind: OnNode, Name: s.cfg.Node, Reach: ReachNode, By: o.By, Until: o.Until}
+		p := blockstate.Place{Target: o.Target, Kind: blockstate.OnNode, Name: s.cfg.Node, Reach: blockstate.ReachNode, By: o.By, Until: o.Until}
 		address, _ := netip.ParseAddr(o.Target) // no entry contains an invalid address
 		switch {
 		case method != Machine:
-			p.State, p.Detail = Unused, "this site does not block on its nodes"
+			p.State, p.Detail = blockstate.Unused, "this site does not block on its nodes"
 		case slices.ContainsFunc(status.Entries, func(entry netip.Prefix) bool { return entry.Contains(address) }):
-			p.State = InForce
-		case status.Reason != "" || time.Since(o.At) > maxReportAge:
-			p.State, p.Detail = Failed, cmp.Or(status.Reason, "the address is not in the block list that is in force")
+			p.State = blockstate.InForce
+		case status.Reason != "" || time.Since(o.At) > blockstate.MaxReportAge:
+			p.State, p.Detail = blockstate.Failed, cmp.Or(status.Reason, "the address is not in the block list that is in force")
 		default:
-			p.State = Pending
+			p.State = blockstate.Pending
 		}
 		places = append(places, p)
 	}

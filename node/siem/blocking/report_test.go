@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/storage/docstore/docstoretest"
 )
@@ -15,31 +16,31 @@ const testHost = "10.0.0.8"
 
 func TestTheStateOfAnIsolationFollowsFromItsPlaces(t *testing.T) {
 	now := time.Now()
-	at := func(state State, reach Reach) Place {
-		return Place{Target: testHost, State: state, Reach: reach, Until: now.Add(time.Hour)}
+	at := func(state blockstate.State, reach blockstate.Reach) blockstate.Place {
+		return blockstate.Place{Target: testHost, State: state, Reach: reach, Until: now.Add(time.Hour)}
 	}
-	ended := at(InForce, ReachAll)
+	ended := at(blockstate.InForce, blockstate.ReachAll)
 	ended.Until = now
 	for name, c := range map[string]struct {
 		age          time.Duration
-		places       []Place
-		want         State
+		places       []blockstate.Place
+		want         blockstate.State
 		wantContains bool
 	}{
-		"just ordered":              {0, nil, Pending, false},
-		"a site that never reports": {time.Hour, nil, Unconfirmed, false},
-		"the node alone":            {0, []Place{at(InForce, ReachNode)}, InForce, false},
-		"a gateway":                 {0, []Place{at(InForce, ReachNode), at(InForce, ReachRouted)}, InForce, false},
-		"an agent":                  {0, []Place{at(InForce, ReachAll), at(Unused, ReachNode)}, InForce, true},
-		"a failure":                 {0, []Place{at(InForce, ReachAll), at(Failed, ReachNode)}, Failed, false},
-		"a place still to answer":   {0, []Place{at(InForce, ReachAll), at(Pending, ReachRouted)}, Pending, false},
-		"a silent agent":            {0, []Place{at(Unconfirmed, ReachAll), at(InForce, ReachRouted)}, Unconfirmed, false},
-		"a silent agent, shut port": {0, []Place{at(Unconfirmed, ReachAll), at(InForce, ReachAll)}, InForce, true},
-		"no means":                  {0, []Place{at(Unused, ReachNode)}, Unused, false},
-		"a place that has ended":    {time.Hour, []Place{ended}, Unconfirmed, false},
+		"just ordered":              {0, nil, blockstate.Pending, false},
+		"a site that never reports": {time.Hour, nil, blockstate.Unconfirmed, false},
+		"the node alone":            {0, []blockstate.Place{at(blockstate.InForce, blockstate.ReachNode)}, blockstate.InForce, false},
+		"a gateway":                 {0, []blockstate.Place{at(blockstate.InForce, blockstate.ReachNode), at(blockstate.InForce, blockstate.ReachRouted)}, blockstate.InForce, false},
+		"an agent":                  {0, []blockstate.Place{at(blockstate.InForce, blockstate.ReachAll), at(blockstate.Unused, blockstate.ReachNode)}, blockstate.InForce, true},
+		"a failure":                 {0, []blockstate.Place{at(blockstate.InForce, blockstate.ReachAll), at(blockstate.Failed, blockstate.ReachNode)}, blockstate.Failed, false},
+		"a place still to answer":   {0, []blockstate.Place{at(blockstate.InForce, blockstate.ReachAll), at(blockstate.Pending, blockstate.ReachRouted)}, blockstate.Pending, false},
+		"a silent agent":            {0, []blockstate.Place{at(blockstate.Unconfirmed, blockstate.ReachAll), at(blockstate.InForce, blockstate.ReachRouted)}, blockstate.Unconfirmed, false},
+		"a silent agent, shut port": {0, []blockstate.Place{at(blockstate.Unconfirmed, blockstate.ReachAll), at(blockstate.InForce, blockstate.ReachAll)}, blockstate.InForce, true},
+		"no means":                  {0, []blockstate.Place{at(blockstate.Unused, blockstate.ReachNode)}, blockstate.Unused, false},
+		"a place that has ended":    {time.Hour, []blockstate.Place{ended}, blockstate.Unconfirmed, false},
 	} {
-		order := Order{Site: testSite, Target: testHost, At: now.Add(-c.age), Until: now.Add(time.Hour)}
-		e := combine(Isolate, []Order{order}, map[identity.Site][]Place{testSite: c.places}, now)[Key{testSite, testHost}]
+		order := blockstate.Order{Site: testSite, Target: testHost, At: now.Add(-c.age), Until: now.Add(time.Hour)}
+		e := blockstate.Combine(blockstate.Isolate, []blockstate.Order{order}, map[identity.Site][]blockstate.Place{testSite: c.places}, now)[blockstate.Key{Site: testSite, Target: testHost}]
 		if e.State != c.want || e.Contains() != c.wantContains {
 			t.Errorf("%s: got %s and contained %v, want %s and %v", name, e.State, e.Contains(), c.want, c.wantContains)
 		}
@@ -58,13 +59,15 @@ func TestTheServiceReportsWhatItHasRecentlySeen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNode(t, docstoretest.New(t), "")
 		firewall := &listingFirewall{fakeFirewall: fakeFirewall{n}}
-		orders := []Order{{Site: testSite, Target: testHost, At: time.Now(), Until: time.Now().Add(time.Hour)}}
-		agent := Place{Target: testHost, Kind: OnAgent, Name: "web", State: InForce, Reach: ReachAll, Until: orders[0].Until}
-		agents := []Place{agent}
+		orders := []blockstate.Order{{Site: testSite, Target: testHost, At: time.Now(), Until: time.Now().Add(time.Hour)}}
+		agent := blockstate.Place{Target: testHost, Kind: blockstate.OnAgent, Name: "web", State: blockstate.InForce, Reach: blockstate.ReachAll, Until: orders[0].Until}
+		agents := []blockstate.Place{agent}
 		n.cfg.Node = "n1"
 		n.cfg.Firewall = firewall
-		n.cfg.Orders = func(Action) ([]Order, error) { return orders, nil }
-		n.cfg.Agents = func([]Order) ([]Place, error) { return append([]Place{}, agents...), nil }
+		n.cfg.Orders = func(blockstate.Action) ([]blockstate.Order, error) { return orders, nil }
+		n.cfg.Agents = func([]blockstate.Order) ([]blockstate.Place, error) {
+			return append([]blockstate.Place{}, agents...), nil
+		}
 		n.mustChoose(t, Machine, "")
 		update := func() {
 			t.Helper()
@@ -73,31 +76,31 @@ func TestTheServiceReportsWhatItHasRecentlySeen(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		wantState := func(want State) *Effect {
+		wantState := func(want blockstate.State) *blockstate.Effect {
 			t.Helper()
 			all, err := n.Isolations()
-			e := all[Key{testSite, testHost}]
+			e := all[blockstate.Key{Site: testSite, Target: testHost}]
 			if err != nil || e == nil || e.State != want {
 				t.Fatalf("got %+v, %v, want the state %s", e, err, want)
 			}
 			return e
 		}
 		update()
-		wantState(Pending)
+		wantState(blockstate.Pending)
 
 		firewall.status.Entries = []netip.Prefix{netip.MustParsePrefix("10.0.0.8/31")}
 		update()
-		since := wantState(InForce).Since
-		<-time.After(maxReportAge + time.Second)
-		wantState(Unconfirmed)
+		since := wantState(blockstate.InForce).Since
+		<-time.After(blockstate.MaxReportAge + time.Second)
+		wantState(blockstate.Unconfirmed)
 		update()
-		if got := wantState(InForce).Since; !got.Equal(since) {
+		if got := wantState(blockstate.InForce).Since; !got.Equal(since) {
 			t.Errorf("got in force since %v, want %v", got, since)
 		}
 
 		firewall.status = enforce.Status{Reason: "the table is gone"}
 		update()
-		if got := wantState(Failed).Places[1]; got.Name != "n1" || got.Detail != "the table is gone" {
+		if got := wantState(blockstate.Failed).Places[1]; got.Name != "n1" || got.Detail != "the table is gone" {
 			t.Errorf("got %+v, want n1 and its reason", got)
 		}
 

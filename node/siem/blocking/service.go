@@ -11,6 +11,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/background"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore"
@@ -39,16 +40,16 @@ type Devices interface {
 	// CheckList returns the addresses of the list that the device has confirmed, and why it does not block another.
 	CheckList(DeviceList) ([]netip.Prefix, error)
 	// ListPlaces returns the state on each device of the given orders, and of those that the device was given directly.
-	ListPlaces(Action, []Order) ([]Place, error)
+	ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error)
 }
 
 // Sources connects the Service to the parts of the node that open after it.
 type Sources struct {
 	// Orders returns the unexpired orders that people have given for alerts of this site and of those below.
-	Orders      func(Action) ([]Order, error)
+	Orders      func(blockstate.Action) ([]blockstate.Order, error)
 	WatchOrders background.Watch
 	// Agents returns the state of the agents that are told to isolate their hosts, or could do so for the given orders.
-	Agents  func([]Order) ([]Place, error)
+	Agents  func([]blockstate.Order) ([]blockstate.Place, error)
 	Devices func() Devices
 }
 
@@ -89,15 +90,15 @@ type Service struct {
 	firewallStatus enforce.Status
 	firewallReadAt time.Time
 
-	deviceOrders  atomic.Pointer[[]Order]
+	deviceOrders  atomic.Pointer[[]blockstate.Order]
 	storedReports *lwwstore.Collection[report]
 	reportsMu     sync.Mutex
-	reports       map[Key]report // by site and key of the report; only those with places
+	reports       map[blockstate.Key]report // by site and key of the report; only those with places
 }
 
 // New returns a Service, which reads the site's choice when it is first used. Call it before the observation store runs.
 func New(cfg Config) (*Service, error) {
-	s := &Service{cfg: cfg, choices: docstore.Open[*storedChoice](cfg.Docs, "blocking methods", 1), reports: map[Key]report{}}
+	s := &Service{cfg: cfg, choices: docstore.Open[*storedChoice](cfg.Docs, "blocking methods", 1), reports: map[blockstate.Key]report{}}
 	s.storedReports = lwwstore.NewCollection[report](cfg.Observations,
 		lwwstore.Options{Name: "isolations", ReplicateUp: true, MaxKeysPerOrigin: 64, TTL: 7 * 24 * time.Hour})
 	return s, s.storedReports.Watch(s.noteReport)
@@ -123,7 +124,7 @@ func (s *Service) Run(ctx context.Context) error {
 
 func (s *Service) followOrders(context.Context) (next time.Duration, err error) {
 	errChoice := s.followChoice()
-	orders, err := s.cfg.Orders(Isolate)
+	orders, err := s.cfg.Orders(blockstate.Isolate)
 	isIsolating := false
 	if err == nil {
 		isIsolating, err = s.updateReports(s.selectOwn(orders))

@@ -22,7 +22,7 @@ import (
 	"fengsui/capture/logs/syslog"
 	"fengsui/capture/logs/tail"
 	"fengsui/internal/chinatime"
-	offline "fengsui/node/siem/offline/sigma"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // ownFields is an event without the fields that name its transport.
@@ -72,7 +72,7 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 	must(os.WriteFile(path, []byte(text), 0o600))
 	must(os.WriteFile(tokens, []byte("secret gw\n"), 0o600))
 	var want []string
-	must(offline.ReadLogs(path, func(e *event.Event) { want = append(want, ownFields(t, e)) }))
+	must(logreader.ReadLogs(path, func(e *event.Event) { want = append(want, ownFields(t, e)) }))
 
 	packs := collector(&memory{}, nil).cfg.Packs
 	way := func(kind string, in logs.Input, forward bool, send func(at string)) []*event.Event {

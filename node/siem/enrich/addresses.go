@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"fengsui/analyze/relay"
+	"fengsui/analyze/signature/address"
 	"fengsui/capture/asset"
 	"fengsui/capture/event"
 	"fengsui/capture/place"
@@ -21,7 +22,6 @@ import (
 	"fengsui/federation/durable"
 	"fengsui/federation/task"
 	"fengsui/node/config"
-	"fengsui/node/siem/behavior"
 )
 
 // ReadZones lists the zones of the configuration and of its file.
@@ -148,7 +148,7 @@ func (ad *Addresses) save() error {
 // SetHome sets the home network, the site's own addresses. homeNet is an address expression like HOME_NET in signature
 // rules, and vars holds the variables that it may use.
 func (ad *Addresses) SetHome(homeNet string, vars map[string]string) error {
-	inside, err := behavior.HomeNetMatcher(homeNet, vars)
+	inside, err := address.HomeNetMatcher(homeNet, vars)
 	if err != nil {
 		return err
 	}

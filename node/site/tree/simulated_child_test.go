@@ -34,7 +34,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/enrol"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/site/mesh"
 	"fengsui/node/storage/schema"
 )
@@ -315,7 +315,7 @@ func (c *child) produce(ctx context.Context, count int) error {
 			Dst:      netip.MustParseAddrPort("10.106.0.80:80"),
 		}
 		rand.Read(a.ID[:])
-		of, r, err := alertcodec.AlertRecord(a, c.site, "n1", now)
+		of, r, err := alertrecord.Encode(a, c.site, "n1", now)
 		if err != nil {
 			return err
 		}

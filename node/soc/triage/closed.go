@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 )
@@ -32,11 +32,11 @@ func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, erro
 	c := &svc.closed
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	// Collect this site's alert groups that have new acts. In the log, each group is an acts.Case, and Home is the site
+	// Collect this site's alert groups that have new acts. In the log, each group is an actlog.Case, and Home is the site
 	// that it belongs to.
-	changed := map[acts.Case]bool{}
-	nextPosition, err := svc.cfg.Log.Changes(c.logPosition, func(changedCase acts.Case, _ identity.Site) {
-		if changedCase.Topic == topic && changedCase.Home == svc.cfg.Log.Site {
+	changed := map[actlog.Case]bool{}
+	nextPosition, err := svc.cfg.Log.Changes(c.logPosition, func(changedCase actlog.Case, _ identity.Site) {
+		if changedCase.Topic == topic && changedCase.Home == svc.cfg.Site {
 			changed[changedCase] = true
 		}
 	})

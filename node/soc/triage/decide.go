@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/beijing"
 )
@@ -145,7 +145,7 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 	if err != nil {
 		return err
 	}
-	recipient := Person{Site: cmp.Or(decision.To.Site, svc.cfg.Log.Site), Name: decision.To.Name}
+	recipient := Person{Site: cmp.Or(decision.To.Site, svc.cfg.Site), Name: decision.To.Name}
 	// Find the user with this site and name.
 	i := slices.IndexFunc(people, recipient.covers)
 	if i < 0 {
@@ -180,7 +180,7 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group
 		decision.Verb == Reopen && status.State == StateOpen,
 		decision.Verb == Close && status.State == StateDone:
 		return nil, nil
-	case decision.Verb == HandOver && !svc.cfg.Log.Tree.Contains(decision.To.Site, group.Origin):
+	case decision.Verb == HandOver && !svc.cfg.Tree.Contains(decision.To.Site, group.Origin):
 		return nil, refuse("site", "%s does not see alerts of %s", decision.To.Site, group.Origin)
 	case decision.Verb == Close:
 		// Record how far the group had got. A later alert or a higher count reopens it.
@@ -254,7 +254,7 @@ func (svc *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Ou
 		case a == nil || a.Verb == Undo:
 			return nil, refuse("unknown", "it has no such act that could be undone")
 		// A site cannot undo the act of a site at a higher tier.
-		case !canUndo(svc.cfg.Log.Site, a):
+		case !canUndo(svc.cfg.Site, a):
 			return nil, refuse("above", "that was done at %s: ask there", a.By.Site)
 		case a.Undone:
 			return nil, nil
@@ -277,7 +277,7 @@ func (svc *Service) commitActions(
 			return out, err
 		}
 		actIDs, err := svc.cfg.Log.Append(ctx, auditText(verb, out.Done), drafts...)
-		if err != nil && !errors.Is(err, acts.ErrChanged) {
+		if err != nil && !errors.Is(err, actlog.ErrChanged) {
 			return Outcome{}, err
 		}
 		// Wait until this node has applied the commit, or the conflicting one, so that the next read includes it.
@@ -290,14 +290,14 @@ func (svc *Service) commitActions(
 		}
 		return out, nil
 	}
-	return Outcome{}, acts.ErrChanged
+	return Outcome{}, actlog.ErrChanged
 }
 
 // draftActs reads the history of each group, evaluates it and returns the acts to commit. out.Done[i] corresponds to
 // drafts[i].
 func (svc *Service) draftActs(
 	ids []ID, evaluate func(i int, h history) (*Action, *Refusal),
-) (out Outcome, drafts []acts.Draft, err error) {
+) (out Outcome, drafts []actlog.Draft, err error) {
 	out = Outcome{Done: []Receipt{}, Refused: []Refusal{}}
 	for i, id := range ids {
 		// The log keeps acts by case, and each group is one case. Read returns one list for each case that it is given.
@@ -334,7 +334,7 @@ func (svc *Service) draftActs(
 			out.Done = append(out.Done, receipt)
 			// Seen lists the acts on which the draft is based. The commit fails with ErrChanged if they have changed
 			// since.
-			drafts = append(drafts, acts.Draft{Case: id.asCase(), Seen: actLists[0], Body: body, Expires: expires})
+			drafts = append(drafts, actlog.Draft{Case: id.asCase(), Seen: actLists[0], Body: body, Expires: expires})
 		}
 	}
 	return out, drafts, nil

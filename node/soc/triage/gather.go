@@ -293,7 +293,7 @@ func (svc *Service) gather(
 	}
 	stored, complete, err := svc.older.load(ctx, scope, from, to)
 	if err != nil && !errors.Is(err, ErrNoStore) && ctx.Err() == nil { // the newest alerts are still shown
-		svc.cfg.Log.Logger.Warn("older alerts could not be read from the event store", "error", err)
+		svc.cfg.Logger.Warn("older alerts could not be read from the event store", "error", err)
 	}
 	if !complete {
 		incompleteBefore = horizon

@@ -9,7 +9,7 @@ import (
 
 	"fengsui/analyze/category"
 	"fengsui/analyze/correlate"
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/chinatime"
@@ -156,15 +156,15 @@ func mergeGroups(a, b *Group) *Group {
 
 // asCase returns the key under which the group's acts (recorded analyst actions) are logged. Its Home is the
 // group's site, and its Key is the rest of the ID.
-func (id ID) asCase() acts.Case {
+func (id ID) asCase() actlog.Case {
 	home, key, _ := strings.Cut(string(id), "-")
-	return acts.Case{Topic: topic, Home: identity.Site(home), Key: key}
+	return actlog.Case{Topic: topic, Home: identity.Site(home), Key: key}
 }
 
 // Site returns the site that raised the group's alerts.
 func (id ID) Site() identity.Site { return id.asCase().Home }
 
-func idOf(c acts.Case) ID { return ID(c.Home.String() + "-" + c.Key) }
+func idOf(c actlog.Case) ID { return ID(c.Home.String() + "-" + c.Key) }
 
 // dayStart returns the start of the group's day, or false if id is malformed.
 func (id ID) dayStart() (time.Time, bool) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 )
@@ -153,7 +153,7 @@ type history struct {
 
 // deriveHistory decodes the acts of a group and computes its status. It is a pure function. Acts that are unreadable or
 // come from a newer version have no effect.
-func deriveHistory(list []acts.Act) (h history) {
+func deriveHistory(list []actlog.Act) (h history) {
 	if len(list) == 0 {
 		return h
 	}

@@ -11,7 +11,6 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
-	"fengsui/node/api/enum"
 )
 
 // Scope selects sites: a site code means that site and its subtree, a code followed by "!" means that site alone, and
@@ -81,17 +80,7 @@ type Filter struct {
 
 // SortBy is a field by which groups or buckets can be sorted. A bucket aggregates the groups of one rule, attacker,
 // victim or asset.
-type SortBy = enum.String[sortByValues]
-
-type sortByValues struct{}
-
-// Values implements enum.List.
-func (sortByValues) Values() []string {
-	return []string{
-		"time", "level", "count", "outcome", "title", "title_zh", "rule", "attacker", "victim", "asset", "site",
-		"state", "urgency", "name", "name_zh", "groups", "open",
-	}
-}
+type SortBy string
 
 // Query is a filter with options for sorting and grouping the result. Fold displays the groups whose newest alerts come
 // from one network request as a single line. By returns buckets instead of groups, and names the attribute by which
@@ -101,7 +90,7 @@ type Query struct {
 	// Sort defaults to time for groups, and to level for buckets. The allowed values are in rowSorts and bucketSorts.
 	// Urgency puts open groups before handled ones, and then compares level, likely success and time.
 	//nolint:lll // a tag cannot be wrapped
-	Sort SortBy `query:"sort" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four. urgency: open and severe first"`
+	Sort SortBy `query:"sort" enum:"time,level,count,outcome,title,title_zh,rule,attacker,victim,asset,site,state,urgency,name,name_zh,groups,open" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four. urgency: open and severe first"`
 	// Order defaults to descending for times, severities and counts, and to ascending for texts and addresses.
 	Order string `query:"order" enum:"asc,desc" doc:"without it, the newest, gravest or most first, and texts and addresses ascending"`
 	Fold  bool   `query:"fold" doc:"groups from one request are one row; a security device's group joins the row of the same act"`
@@ -296,7 +285,7 @@ func (svc *Service) groupsInPeriod(
 	// gather returns a superset, so drop the groups outside the period or the scope. This passes f.To rather than
 	// out.To, because hasAlertsIn treats a period without an end differently.
 	return slices.DeleteFunc(groups, func(g *Group) bool {
-		return !g.hasAlertsIn(out.From, f.To) || !f.Scope.Covers(svc.cfg.Log.Tree, g.Origin)
+		return !g.hasAlertsIn(out.From, f.To) || !f.Scope.Covers(svc.cfg.Tree, g.Origin)
 	}), out, err
 }
 

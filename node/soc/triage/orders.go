@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
@@ -42,7 +42,9 @@ type Publisher interface {
 // An action therefore needs only the one commit that records it, and a crash after that commit leaves nothing half
 // done.
 type Orders struct {
-	Log       *acts.Log
+	Site      identity.Site
+	Tree      *topology.Lineage
+	Log       actlog.Log
 	Publisher Publisher
 	Jobs      *background.Runner
 
@@ -81,7 +83,7 @@ func (o *Orders) Run(ctx context.Context) error {
 			return ordersPollInterval, err
 		},
 		Begin: func(context.Context) { o.issuedReadAt = time.Time{} },
-		Watch: []background.Watch{o.Log.Ledger.Watch},
+		Watch: []background.Watch{o.Log.Watch},
 		Retry: task.Backoff{First: 200 * time.Millisecond, Max: ordersPollInterval},
 	})
 	return nil
@@ -104,7 +106,7 @@ func (o *Orders) publish(ctx context.Context) error {
 	linesByDocument := map[Document][]string{}
 	// Start with the documents already issued, so that one whose orders have all ended is reissued empty.
 	for d := range o.issued {
-		if o.tree.Contains(o.Log.Site, d.Site) {
+		if o.tree.Contains(o.Site, d.Site) {
 			linesByDocument[d] = nil
 		}
 	}
@@ -142,15 +144,15 @@ func (o *Orders) refreshActive() (err error) {
 		o.logPosition = 0
 	}
 	// The hierarchy has changed, so orders for other sites may apply now. Read the log again from its start.
-	if tree := o.Log.Tree.Document(); tree != o.tree {
+	if tree := o.Tree.Document(); tree != o.tree {
 		o.tree = tree
 		o.logPosition = 0
 	}
 	o.lastExpiryCheck = now.Unix()
-	o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {
+	o.logPosition, err = o.Log.Changes(o.logPosition, func(c actlog.Case, origin identity.Site) {
 		// Only the cases of the triage topic are alert groups. Ignore acts from sites of a lower tier, which can
 		// neither give nor undo this site's orders.
-		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) {
+		if c.Topic == topic && !topology.Outranks(o.Site, origin) {
 			o.staleGroups[idOf(c)] = true
 		}
 	})
@@ -166,7 +168,7 @@ func (o *Orders) refreshActive() (err error) {
 			return true
 		}
 		// Prefix is the site code without its trailing pairs of zeros, so its length identifies the tier.
-		sameTier := len(a.By.Site.Prefix()) == len(o.Log.Site.Prefix())
+		sameTier := len(a.By.Site.Prefix()) == len(o.Site.Prefix())
 		return !sameTier || !a.Order.Until.After(now)
 	}
 	for id, list := range o.active {
@@ -183,7 +185,7 @@ func (o *Orders) refreshActive() (err error) {
 	}
 	// Forget the groups without active orders, and the groups of sites outside this site's subtree.
 	maps.DeleteFunc(o.active, func(id ID, list []Act) bool {
-		return len(list) == 0 || !o.tree.Contains(o.Log.Site, id.asCase().Home)
+		return len(list) == 0 || !o.tree.Contains(o.Site, id.asCase().Home)
 	})
 	return nil
 }
@@ -205,3 +207,6 @@ func lineOf(site identity.Site, a *Act) (Document, string) {
 		Until:     order.Until,
 	}.String()
 }
+
+// IsReservedName reports whether name is reserved for the policy documents that hold triage blocks and suppressions.
+func IsReservedName(name string) bool { return strings.HasPrefix(name, DocumentPrefix) }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 )
 
@@ -42,11 +42,11 @@ type BlockAct struct {
 
 // BlockActs returns all blocks and isolations that the log still holds, for this site and the sites below.
 func (svc *Service) BlockActs() ([]BlockAct, error) {
-	var blocked []acts.Case
-	seen := map[acts.Case]bool{}
+	var blocked []actlog.Case
+	seen := map[actlog.Case]bool{}
 	// Searching the bodies for the verb spares decoding the histories of the many groups that have no block.
 	verb := []byte(`"` + Block + `"`)
-	_, err := svc.cfg.Log.Follow(0, func(t string) bool { return t == topic }, func(a acts.Act) {
+	_, err := svc.cfg.Log.Follow(0, func(t string) bool { return t == topic }, func(a actlog.Act) {
 		if !seen[a.Case] && bytes.Contains(a.Body, verb) {
 			seen[a.Case] = true
 			blocked = append(blocked, a.Case)

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log/slog"
 	"net/netip"
 	"sync"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
+	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 )
 
@@ -30,7 +32,10 @@ type Alerts interface {
 // Config holds the dependencies of a Service. Log stores the acts, which are the actions that analysts take on groups
 // of alerts. A field is required unless its comment explains the zero value.
 type Config struct {
-	Log    *acts.Log
+	Site   identity.Site
+	Tree   *topology.Lineage // nil derives the tree from the site codes alone
+	Logger *slog.Logger
+	Log    actlog.Log
 	Alerts Alerts
 	// WaitApplied waits until this node has applied all commits.
 	WaitApplied func(ctx context.Context)
@@ -153,7 +158,7 @@ func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 	}
 	list = make([]*Status, len(groups))
 	var uncached []int
-	var cases []acts.Case
+	var cases []actlog.Case
 	for i, g := range groups {
 		if g.listIndex < len(svc.statusByIndex) && svc.statusByIndex[g.listIndex].id == g.ID {
 			list[i] = svc.statusByIndex[g.listIndex].status
@@ -193,7 +198,7 @@ func (svc *Service) invalidateChanged() (err error) {
 		return err
 	}
 	changed := map[ID]bool{}
-	svc.logPosition, err = svc.cfg.Log.Changes(svc.logPosition, func(c acts.Case, _ identity.Site) {
+	svc.logPosition, err = svc.cfg.Log.Changes(svc.logPosition, func(c actlog.Case, _ identity.Site) {
 		delete(svc.statuses, idOf(c))
 		changed[idOf(c)] = true
 	})

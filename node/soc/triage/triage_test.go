@@ -49,6 +49,8 @@ func newOffice(t testing.TB) *office {
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "acts", Kinds: acts.Kinds(), Table: acts.NewTable()})
 	o := &office{documents: map[Document]string{}}
 	o.Service = New(Config{
+		Site:   city,
+		Logger: slog.New(slog.DiscardHandler),
 		Log: &acts.Log{
 			Site:   city,
 			Ledger: table.Handle,
@@ -181,7 +183,7 @@ func TestOrdersComeAndGo(t *testing.T) {
 		o, ctx := newOffice(t), t.Context()
 		var running sync.WaitGroup
 		running.Go(func() {
-			_ = (&Orders{Log: o.cfg.Log, Publisher: o, Jobs: &background.Runner{}}).Run(ctx)
+			_ = (&Orders{Site: o.cfg.Site, Tree: o.cfg.Tree, Log: o.cfg.Log, Publisher: o, Jobs: &background.Runner{}}).Run(ctx)
 		})
 		t.Cleanup(running.Wait)
 		expect := func(kind, want string) {
@@ -289,16 +291,9 @@ func TestABlockGoesWithAMovedCounty(t *testing.T) {
 			Text:   "why",
 			Hours:  1,
 		}))
-		// it holds the same acts
-		other := &acts.Log{
-			Site:   "440300",
-			Tree:   tree,
-			Ledger: o.cfg.Log.Ledger,
-			Sealer: o.cfg.Log.Sealer,
-			Logger: o.cfg.Log.Logger,
-		}
+		other := &Orders{Site: "440300", Tree: tree, Log: o.cfg.Log, Publisher: o, Jobs: &background.Runner{}} // it holds the same acts
 		go func() {
-			_ = (&Orders{Log: other, Publisher: o, Jobs: &background.Runner{}}).Run(t.Context())
+			_ = other.Run(t.Context())
 		}()
 		for _, place := range []topology.Place{{Parent: city, Backup: other.Site}, {Parent: other.Site}} {
 			tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{county: place}})

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
-	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 )
 
 // Verdict is the analysts' current assessment of a group of similar alerts. It is derived from the group's acts, the
@@ -22,13 +22,13 @@ type Verdict struct {
 }
 
 // Changed returns a channel that is closed at the next act.
-func (svc *Service) Changed() <-chan struct{} { return svc.cfg.Log.Ledger.Watch() }
+func (svc *Service) Changed() <-chan struct{} { return svc.cfg.Log.Watch() }
 
 // Verdicts returns the verdicts of the groups that have a new act after the given position in the log of acts. It also
 // returns the position to resume from.
 func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err error) {
-	changed := map[acts.Case]bool{}
-	next, err = svc.cfg.Log.Changes(after, func(c acts.Case, _ identity.Site) {
+	changed := map[actlog.Case]bool{}
+	next, err = svc.cfg.Log.Changes(after, func(c actlog.Case, _ identity.Site) {
 		// The log also holds acts of other topics. In this package's topic, each case is one group.
 		if c.Topic == topic {
 			changed[c] = true
@@ -53,7 +53,7 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 				continue
 			}
 			v.blocks = append(v.blocks, a)
-			if !a.Isolate && a.By.Site == svc.cfg.Log.Site {
+			if !a.Isolate && a.By.Site == svc.cfg.Site {
 				v.Blocked = a.Order.Source
 			}
 		}
@@ -63,7 +63,7 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 }
 
 // ListOrders returns the blocks or the isolations that last beyond now, at this site and below.
-func (svc *Service) ListOrders(action blocking.Action, now time.Time) (orders []blocking.Order, err error) {
+func (svc *Service) ListOrders(action blockstate.Action, now time.Time) (orders []blockstate.Order, err error) {
 	svc.blocksMu.Lock()
 	defer svc.blocksMu.Unlock()
 	changed, position, err := svc.Verdicts(svc.blocksPosition)
@@ -73,11 +73,11 @@ func (svc *Service) ListOrders(action blocking.Action, now time.Time) (orders []
 	}
 	for id, list := range svc.blocks {
 		for _, a := range list {
-			if a.Isolate != (action == blocking.Isolate) || !a.Order.Until.After(now) {
+			if a.Isolate != (action == blockstate.Isolate) || !a.Order.Until.After(now) {
 				continue
 			}
-			by := blocking.Person{Site: a.By.Site, Name: a.By.Name}
-			orders = append(orders, blocking.Order{Site: id.Site(), Target: a.Order.Source, By: by, At: a.At, Until: a.Order.Until})
+			by := blockstate.Person{Site: a.By.Site, Name: a.By.Name}
+			orders = append(orders, blockstate.Order{Site: id.Site(), Target: a.Order.Source, By: by, At: a.At, Until: a.Order.Until})
 		}
 		if !slices.ContainsFunc(list, func(a Act) bool { return a.Order.Until.After(now) }) {
 			delete(svc.blocks, id)

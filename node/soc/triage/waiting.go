@@ -51,7 +51,7 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 	}
 	// Keep the groups in scope that have alerts in the last seven days. The zero time leaves the range open-ended.
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
-		return !scope.Covers(svc.cfg.Log.Tree, g.Origin) || !g.hasAlertsIn(from, time.Time{})
+		return !scope.Covers(svc.cfg.Tree, g.Origin) || !g.hasAlertsIn(from, time.Time{})
 	})
 	// Mark an attack attempt as successful if another group proves a compromise afterwards. The same list supplies both
 	// the attempts (first argument) and the possible proofs (second argument).

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 )
 
@@ -36,7 +36,7 @@ func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.T
 	}
 	out := Workloads{Sites: map[identity.Site]Workload{}, Partial: !listing.Partial.IsZero()}
 	var actedOn []*Group
-	var cases []acts.Case
+	var cases []actlog.Case
 	for i, g := range groups {
 		w := out.Sites[g.Origin]
 		w.Groups++

@@ -12,9 +12,6 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
-// Priority determines the order in which the items of an evicting collection are evicted.
-type Priority int
-
 // An item is evicted only if evicting those of lower priority frees too little space.
 const (
 	Transient   Priority = iota // evicted first, oldest first

@@ -20,7 +20,7 @@ import (
 	"fengsui/capture/logs"
 	"fengsui/internal/chinatime"
 	"fengsui/node/siem/behavior"
-	"fengsui/node/siem/offline/sigma"
+	"fengsui/node/siem/offline/logreader"
 )
 
 const (
@@ -88,7 +88,7 @@ func (p *player) filesIn(root string) (files []string, err error) {
 		return []string{root}, nil // an error from Stat is reported later, when the file is opened
 	}
 	err = filepath.WalkDir(root+string(filepath.Separator), func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.Type().IsRegular() && (sigma.IsLog(path) || hasTableExtension(path)) {
+		if err == nil && d.Type().IsRegular() && (logreader.IsLog(path) || hasTableExtension(path)) {
 			files = append(files, path)
 		}
 		return err
@@ -142,7 +142,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 		err = behavior.PlayAsNode(ctx, path, engine.Tap(emit))
 	}
 	// A DamageError means that the file was read except for some damaged records, so it is only a warning.
-	if errors.As(err, new(*sigma.DamageError)) {
+	if errors.As(err, new(*logreader.DamageError)) {
 		p.warnings = append(p.warnings, err)
 		err = nil
 	}

@@ -13,6 +13,7 @@ import (
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/filecheck"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/sensor"
 )
 
 func checkCommand() command.Command {
@@ -53,7 +54,7 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	if err := checkReportPath(*reportPath); err != nil {
 		return err
 	}
-	cfg := filecheck.Config{HomeNet: *home, Host: hostName, Year: *year, Zone: *zone}
+	cfg := filecheck.Config{HomeNet: *home, Host: hostName, Year: *year, Zone: *zone, InspectCapture: sensor.InspectCapture}
 	if err := cfg.CheckClock(); err != nil {
 		return command.Usagef("%v", err)
 	}

@@ -83,9 +83,9 @@ func (m *Module) planClosure(
 		if len(choice.Hosts) > 0 {
 			err = api.Problemf(api.CodeNotAllowed, "", "marking hosts as cleaned takes the rights alerts and triage")
 		}
-		return incident, compromise.NewClosure(&incident), err
+		return incident, compromise.NewClosure(toIncident(&incident)), err
 	}
-	closure, err := mapError(m.Service.PlanClosure(ctx, m.triage.Service.Caller(ctx), &incident, choice))
+	closure, err := mapError(m.Service.PlanClosure(ctx, m.triage.Service.Caller(ctx), toIncident(&incident), choice))
 	return incident, closure, err
 }
 

@@ -2,8 +2,6 @@
 package compromisemod
 
 import (
-	"context"
-	"errors"
 	"net/netip"
 	"time"
 
@@ -19,7 +17,6 @@ import (
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/site/tree"
-	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/triage/triagemod"
@@ -76,18 +73,18 @@ func (m *Module) open(h *module.Host) error {
 		Tree:         &m.Lineage, // the current hierarchy of sites
 		Clock:        m.Clock,
 		Logger:       m.Log.With("part", "compromised hosts"),
-		Observations: m.Observations,            // stores observed data, without a quorum
+		Storage:      openStorage(m.Observations),
 		Log:          m.triage.Service.ActLog(), // replicates users' decisions between sites
 		Triage:       m.triage.Service.Service,
 		Hosts:        m.assets.Hosts,
 		FlushHosts:   m.assets.Service.Hosts.Flush,
-		Notifier:     m.dispatch.Service.Notifier,
+		Notifier:     dutyRoom{m.dispatch.Service.Notifier},
 		Jobs:         m.Jobs,
 		Raise:        m.Alerts.Raise,
 		WaitApplied:  m.WaitApplied,
 		WatchLedger:  m.records.Reader.Watch,
 		NewFeed:      m.newFeed,
-		Directories:  m.dispatch.Service.Directory.Views, // each site's register of organizations, people and assets
+		Directories:  m.listDirectories,
 		EachOpenCase: m.eachOpenCase,
 		Locate:       m.locate,
 		CanLocate:    m.enrich.Places != nil,
@@ -122,18 +119,6 @@ func (m *Module) newFeed(skip func(identity.Site) bool) compromise.AlertFeed {
 	feed.BacklogMax = maxBacklog
 	feed.SkipOrigin = skip
 	return feed
-}
-
-// eachOpenCase passes every open incident and ticket to the callback. It reads as staff, who may see all cases.
-func (m *Module) eachOpenCase(ctx context.Context, visit func(*cases.Row)) (err error) {
-	for _, kind := range []cases.Kind{cases.KindIncident, cases.KindTicket} {
-		filter := cases.Filter{Kind: kind, State: "open"}
-		err = errors.Join(err, m.cases.Engine.Each(ctx, cases.Caller{Staff: true}, filter, func(row *cases.Row) bool {
-			visit(row)
-			return true
-		}))
-	}
-	return err
 }
 
 func (m *Module) listSites() (map[identity.Site]bool, error) {

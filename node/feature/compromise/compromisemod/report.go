@@ -59,7 +59,8 @@ func (m *Module) HostsInPeriod(
 
 // IdentifyHosts is [compromise.Service.IdentifyHosts], for the modules that are created before this one.
 func (m *Module) IdentifyHosts(g *triage.Group) (attacker, victim cases.Host, err error) {
-	return m.Service.IdentifyHosts(g)
+	knownAttacker, knownVictim, err := m.Service.IdentifyHosts(g)
+	return cases.Host(knownAttacker), cases.Host(knownVictim), err
 }
 
 func (m *Module) mayShareHostNames() bool {

@@ -16,6 +16,7 @@ import (
 	"fengsui/node/feature/compromise/checkstore"
 	"fengsui/node/feature/compromise/filecheck"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/sensor"
 	"fengsui/node/soc/cases"
 )
 
@@ -211,7 +212,7 @@ func checkChildCommand() command.Command {
 		Name:   filecheck.ChildCommand,
 		Hidden: true,
 		Run: func(_ context.Context, e command.Env, _ []string) error {
-			return filecheck.ServeChild(e.Stdin, e.Stdout)
+			return filecheck.ServeChild(e.Stdin, e.Stdout, sensor.InspectCapture)
 		},
 	}
 }

@@ -32,10 +32,12 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/analyze/signature"
+	"fengsui/analyze/signature/address"
 	"fengsui/capture/event"
+	"fengsui/capture/pipeline"
+	"fengsui/capture/source"
 	"fengsui/node/siem/alertcodec"
-	"fengsui/node/siem/behavior"
-	logreader "fengsui/node/siem/offline/sigma"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // PrivateNetworks is the default home network.
@@ -59,9 +61,14 @@ type Config struct {
 	// "+08:00". If they are not set, they are guessed from the files.
 	Year int
 	Zone string
+	// InspectCapture runs a capture through an engine. If it is nil, captures are not read.
+	InspectCapture CaptureInspector `json:"-"`
 	// Progress, if set, is told how many bytes of the files have been read.
 	Progress func(done, total int64) `json:"-"`
 }
+
+// CaptureInspector is the type of sensor.InspectCapture, which the program that checks a machine does not link.
+type CaptureInspector func(context.Context, source.Source, *engine.Engine, pipeline.Sink, func(*alert.Alert)) error
 
 // checker holds the state of one check.
 type checker struct {
@@ -111,7 +118,7 @@ func CheckPaths(ctx context.Context, cfg Config, paths []string) (CheckResult, e
 
 func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 	cfg.HomeNet = cmp.Or(cfg.HomeNet, PrivateNetworks)
-	isInside, err := behavior.HomeNetMatcher(cfg.HomeNet, cfg.Vars)
+	isInside, err := address.HomeNetMatcher(cfg.HomeNet, cfg.Vars)
 	if err != nil {
 		return nil, err
 	}

@@ -20,12 +20,13 @@ import (
 	"fengsui/internal/evtxtest"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/infra/sandbox"
+	"fengsui/node/siem/sensor"
 )
 
 func TestMain(m *testing.M) {
 	sandbox.Enter()
 	if len(os.Args) > 1 && os.Args[1] == ChildCommand {
-		fmt.Fprintln(os.Stderr, ServeChild(os.Stdin, os.Stdout))
+		fmt.Fprintln(os.Stderr, ServeChild(os.Stdin, os.Stdout, sensor.InspectCapture))
 		os.Exit(0)
 	}
 	os.Exit(m.Run())
@@ -33,7 +34,7 @@ func TestMain(m *testing.M) {
 
 func checkPaths(tb testing.TB, paths ...string) CheckResult {
 	tb.Helper()
-	result, err := CheckPaths(tb.Context(), Config{}, paths)
+	result, err := CheckPaths(tb.Context(), Config{InspectCapture: sensor.InspectCapture}, paths)
 	if err != nil {
 		tb.Fatal(err)
 	}

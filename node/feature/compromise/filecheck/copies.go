@@ -11,7 +11,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/capture/event"
-	logreader "fengsui/node/siem/offline/sigma"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // maxComparedRecords limits the records that are remembered. Each takes up to 40 bytes.

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
@@ -17,7 +19,7 @@ import (
 	"fengsui/node/feature/compromise"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/soc/triage"
-	"fengsui/node/soc/triage/feed"
+	"fengsui/node/soc/triage/grouping"
 )
 
 // The last sixth of each limit is reserved for alerts that conclusively show a compromise, so that a flood of other
@@ -124,14 +126,10 @@ func (f *findings) add(a *alert.Alert, e *event.Event) {
 		named.Str(event.HostName, UnnamedHost)
 		labelled.SetLabel(alert.LabelAccount, hostmap.AccountOf(named))
 	}
-	g, err := groupOf(labelled)
+	g := groupOf(labelled)
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if err != nil {
-		f.dropped++
-		return
-	}
 	if f.held != nil {
 		f.hold(g, a, e)
 	} else {
@@ -237,18 +235,12 @@ func (f *findings) record(g *triage.Group, a *alert.Alert, e *event.Event) {
 	}
 }
 
-// groupOf converts an alert to a group of its own. It encodes and decodes the alert, as a running node does.
-func groupOf(a *alert.Alert) (*triage.Group, error) {
-	_, record, err := alertcodec.AlertRecord(a, localSite, "", a.Time)
-	if err != nil {
-		return nil, err
-	}
-	decoded, err := alertcodec.DecodeAlert(record.Type, record.Payload())
-	if err != nil {
-		return nil, err
-	}
-	converted := alertcodec.ToAPI(decoded, localSite, nil)
-	g := feed.PartialGroup(&converted)
+// groupOf converts an alert to a group of its own, by way of the form in which a running node stores it.
+func groupOf(a *alert.Alert) *triage.Group {
+	stored, parties := alertcodec.ToWire(a, localSite, "", a.Time)
+	proto.Merge(stored, parties)
+	converted := alertcodec.ToAPI(stored, localSite, nil)
+	g := grouping.FromAlert(&converted)
 	// Verdicts accept no time before 1970, so clamp earlier times. An event without a timestamp also gets that time.
 	epoch := time.Unix(0, 0).UTC()
 	g.Last = slices.MaxFunc([]time.Time{epoch, a.Time.UTC()}, time.Time.Compare)
@@ -256,7 +248,7 @@ func groupOf(a *alert.Alert) (*triage.Group, error) {
 	if a.First.After(epoch) && a.First.Before(g.Last) {
 		g.First = a.First.UTC()
 	}
-	return g, nil
+	return g
 }
 
 // hasSpace reports whether a table with used entries may take one more for g. A Proof has a separate strength for the

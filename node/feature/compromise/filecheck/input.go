@@ -25,7 +25,6 @@ import (
 	"fengsui/capture/source"
 	"fengsui/capture/windows/evtx"
 	"fengsui/node/infra/unopened"
-	"fengsui/node/siem/sensor"
 )
 
 const (
@@ -42,6 +41,7 @@ var (
 	errNotRegular   = errors.New("it is not a regular file")
 	errEmptyArchive = errors.New("the archive holds no files")
 	errNoFiles      = errors.New("there are no files to check")
+	errNoCaptures   = errors.New("this program reads no captures: use fengsui compromised check")
 	errCaptureCut   = errors.New("the capture is cut off or damaged")
 )
 
@@ -198,6 +198,9 @@ func (c *checker) readMember(ctx context.Context, f *fileState, member io.Reader
 	sink := &eventSink{checker: c, file: f}
 	defer sink.flush()
 	if source.IsCapture(head) {
+		if c.cfg.InspectCapture == nil {
+			return errNoCaptures
+		}
 		f.kind = kindCapture
 		return c.readCapture(ctx, sink, in)
 	}
@@ -235,7 +238,7 @@ func (c *checker) readCapture(ctx context.Context, sink *eventSink, in io.Reader
 	}
 	defer release()
 	// The second argument of findings.add is the event that caused the alert. An alert on packets is added without one.
-	err = sensor.InspectCapture(ctx, src, c.packetEngine(), sink, func(a *alert.Alert) {
+	err = c.cfg.InspectCapture(ctx, src, c.packetEngine(), sink, func(a *alert.Alert) {
 		if !c.copies.isCopiedAlert(sink.file, a) {
 			c.findings.add(a, nil)
 		}

@@ -6,7 +6,7 @@ import (
 	"fengsui/analyze/process"
 	"fengsui/analyze/sigma"
 	"fengsui/capture/event"
-	logreader "fengsui/node/siem/offline/sigma"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // jobShift is the number of low bits of an event's sequence number that hold its position in its job. The high bits

@@ -13,8 +13,8 @@ import (
 
 	"fengsui/capture/logs"
 	"fengsui/internal/chinatime"
-	"fengsui/node/config"
-	logreader "fengsui/node/siem/offline/sigma"
+	"fengsui/internal/timeutil"
+	"fengsui/node/siem/offline/logreader"
 )
 
 const oneDay = 24 * time.Hour
@@ -124,7 +124,7 @@ func newGuesser(cfg Config) (*guesser, error) {
 	if cfg.Zone == "" {
 		return g, nil
 	}
-	zone, err := config.ParseZone(cfg.Zone)
+	zone, err := timeutil.ParseZone(cfg.Zone)
 	if err != nil {
 		return nil, fmt.Errorf("%q is no time zone; write such as +08:00, UTC or Asia/Urumqi", cfg.Zone)
 	}

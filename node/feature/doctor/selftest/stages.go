@@ -19,7 +19,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
 	"fengsui/node/feature/doctor/blindspot"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/soc/notify"
 	"fengsui/node/soc/notify/gateway"
 	"fengsui/node/storage/ingest"
@@ -54,7 +54,7 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	if err != nil {
 		return nil, internalFailure(err)
 	}
-	_, r, err := alertcodec.AlertRecord(a, t.Site, t.Node, a.Time)
+	_, r, err := alertrecord.Encode(a, t.Site, t.Node, a.Time)
 	if err != nil {
 		return nil, internalFailure(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"fengsui/node/siem/behavior"
+	"fengsui/analyze/signature/address"
 )
 
 // addressPlan holds the addresses of the samples. Rules depend on the home network, so the victim must lie in it.
@@ -17,7 +17,7 @@ type addressPlan struct {
 
 // planAddresses chooses a victim in the home network, and attackers from a range that is reserved for documentation.
 func planAddresses(homeNet string, vars map[string]string) (addressPlan, error) {
-	isHome, err := behavior.HomeNetMatcher(homeNet, vars)
+	isHome, err := address.HomeNetMatcher(homeNet, vars)
 	if err != nil {
 		return addressPlan{}, err
 	}

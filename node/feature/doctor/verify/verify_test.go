@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/engine"
 	"fengsui/analyze/override"
+	"fengsui/analyze/signature/address"
 	"fengsui/capture/normalize"
 	"fengsui/node/config"
 	"fengsui/node/siem/behavior"
@@ -203,7 +204,7 @@ func TestTheVictimLiesInTheHomeNetworkAndTheAttackerOutside(t *testing.T) {
 		privateNetworks, "19.16.0.7", "19.16.0.4/30", "19.16.0.9/32", "$OFFICE", "[19.0.0.0/8,!19.0.0.0/16]",
 		"[2001:db8::/32,19.16.0.0/16]", "2001:db8::/32", "203.0.113.0/24",
 	} {
-		isHome, errHome := behavior.HomeNetMatcher(homeNet, vars)
+		isHome, errHome := address.HomeNetMatcher(homeNet, vars)
 		plan, err := planAddresses(homeNet, vars)
 		if err = errors.Join(err, errHome); err != nil {
 			t.Fatal(err)

@@ -26,6 +26,7 @@ import (
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/blocking/blockingmod"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
@@ -72,11 +73,11 @@ func New(
 		assets:   assets,
 	}
 	blocks.Hooks = blocking.Sources{
-		Orders: func(action blocking.Action) ([]blocking.Order, error) {
+		Orders: func(action blockstate.Action) ([]blockstate.Order, error) {
 			return triage.Service.ListOrders(action, m.Clock.Now())
 		},
 		WatchOrders: func() <-chan struct{} { return triage.Service.Changed() },
-		Agents:      func(orders []blocking.Order) ([]blocking.Place, error) { return hosts.Service.ListPlaces(orders) },
+		Agents:      func(orders []blockstate.Order) ([]blockstate.Place, error) { return hosts.Service.ListPlaces(orders) },
 		Devices:     func() blocking.Devices { return m.svc },
 	}
 	return m

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/infra/privacy"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/records"
-	"fengsui/node/soc/triage/feed"
+	"fengsui/node/soc/triage/grouping"
 	"fengsui/node/storage/ingest"
 )
 
@@ -139,7 +139,7 @@ func (l sharingLedger) decodeFinding(payload []byte) (sharing.Finding, bool) {
 		return sharing.Finding{}, false
 	}
 	// A finding is described as an alert group, here one made from this single alert.
-	finding := sharing.Finding{Group: *feed.PartialGroup(&a)}
+	finding := sharing.Finding{Group: *grouping.FromAlert(&a)}
 	if families := a.Metadata["malware_family"]; len(families) > 0 {
 		finding.Family = families[0]
 	}

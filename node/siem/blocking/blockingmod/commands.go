@@ -9,6 +9,7 @@ import (
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/enforce"
 )
 
@@ -76,7 +77,7 @@ func enforceOrdersCommand() command.Command {
 		help, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				effects, err := ListEffects.Call(ctx, c, EffectFilter{Target: strings.Join(f.Args, "")})
-				return command.Present(f, effects, err, func(effects []blocking.Effect) string {
+				return command.Present(f, effects, err, func(effects []blockstate.Effect) string {
 					text := f.Sprintf("blocks and isolations: %d\n", len(effects))
 					for _, e := range effects {
 						text += fmt.Sprintf("\n%s  %s  %s", e.Site, command.OneLine(e.Target), FormatEffect(f, e))
@@ -88,9 +89,9 @@ func enforceOrdersCommand() command.Command {
 }
 
 // FormatEffect returns a line about a block or an isolation, and one for each of its places.
-func FormatEffect(f *command.Flags, e blocking.Effect) string {
+func FormatEffect(f *command.Flags, e blockstate.Effect) string {
 	heading := "Isolation until %s: %s\n"
-	if e.Action == blocking.Block {
+	if e.Action == blockstate.Block {
 		heading = "Block until %s: %s\n"
 	}
 	text := f.Sprintf(heading, command.FormatTime(e.Until), f.Env.Message(e.Summary))
@@ -98,12 +99,12 @@ func FormatEffect(f *command.Flags, e blocking.Effect) string {
 		text += f.Sprintf("  ordered by %s\n", command.OneLine(by.String()))
 	}
 	for _, p := range e.Places {
-		state := map[blocking.State]string{
-			blocking.InForce:     f.Sprintf("in force until %s", command.FormatTime(p.Until)),
-			blocking.Pending:     f.T("under way"),
-			blocking.Failed:      f.T("has failed"),
-			blocking.Unconfirmed: f.T("not confirmed"),
-			blocking.Unused:      f.T("not used"),
+		state := map[blockstate.State]string{
+			blockstate.InForce:     f.Sprintf("in force until %s", command.FormatTime(p.Until)),
+			blockstate.Pending:     f.T("under way"),
+			blockstate.Failed:      f.T("has failed"),
+			blockstate.Unconfirmed: f.T("not confirmed"),
+			blockstate.Unused:      f.T("not used"),
 		}[p.State]
 		line := fmt.Sprintf("%s %s  %s  %s", f.T(p.Kind), p.Name, state, f.Env.Message(p.Detail))
 		text += "  " + command.OneLine(strings.TrimSpace(line)) + "\n"

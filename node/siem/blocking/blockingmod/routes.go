@@ -7,6 +7,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockstate"
 )
 
 // RouteBlocking is the route of the site's blocking method.
@@ -37,7 +38,7 @@ type EffectFilter struct {
 }
 
 // ListEffects returns where each block and isolation is in force.
-var ListEffects = api.Endpoint[EffectFilter, []blocking.Effect]{
+var ListEffects = api.Endpoint[EffectFilter, []blockstate.Effect]{
 	Method:  "GET",
 	Path:    RouteBlocking + "/orders",
 	ID:      "blocking-orders",
@@ -54,9 +55,9 @@ func (m *Module) routes(r *api.Router) {
 		func(ctx context.Context, in *api.Body[blocking.Choice]) (blocking.Setting, error) {
 			return m.Service.Choose(ctx, in.Body)
 		})
-	api.Handle(r, "triage", ListEffects, func(_ context.Context, in *EffectFilter) ([]blocking.Effect, error) {
+	api.Handle(r, "triage", ListEffects, func(_ context.Context, in *EffectFilter) ([]blockstate.Effect, error) {
 		effects, err := m.Service.ListEffects()
-		return slices.DeleteFunc(effects, func(e blocking.Effect) bool {
+		return slices.DeleteFunc(effects, func(e blockstate.Effect) bool {
 			return in.Target != "" && e.Target != in.Target || !m.Lineage.Contains(m.Site, e.Site)
 		}), err
 	})

@@ -9,7 +9,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/node/module/command"
-	offline "fengsui/node/siem/offline/sigma"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // The collector's tests compare its inputs with the same offline reader.
@@ -28,7 +28,7 @@ func TestNormalizeTestReadsLikeSigma(t *testing.T) {
 	if err := os.WriteFile(path, []byte(text.String()), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := offline.ReadLogs(path, func(e *event.Event) { want.Write(append(e.AppendJSON(nil), '\n')) }); err != nil {
+	if err := logreader.ReadLogs(path, func(e *event.Event) { want.Write(append(e.AppendJSON(nil), '\n')) }); err != nil {
 		t.Fatal(err)
 	}
 	if err := runNormalizeTest(t.Context(), command.Env{Stdin: strings.NewReader(text.String()), Stdout: &got},

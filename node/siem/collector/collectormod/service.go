@@ -14,12 +14,13 @@ import (
 	"fengsui/capture/logs"
 	"fengsui/capture/logs/agent"
 	"fengsui/federation/link"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/siem/collector"
 	"fengsui/node/storage/ingest"
 )
@@ -35,7 +36,7 @@ func inputZone(s string) (*time.Location, error) {
 	if s == "" {
 		return nil, nil
 	}
-	return config.ParseZone(s)
+	return timeutil.ParseZone(s)
 }
 
 // openCollector creates the log collector. It connects the inputs to the mapping packs, which parse log lines into
@@ -154,7 +155,7 @@ func (m *Module) senderSilent(s collector.Silence) {
 		Last:     now,
 	}
 	// Encode the alert as a record, and queue it in the intake, which commits records to the ledger.
-	class, r, err := alertcodec.AlertRecord(a, m.Site, m.Config.Node, now)
+	class, r, err := alertrecord.Encode(a, m.Site, m.Config.Node, now)
 	if err != nil || !m.Intake.Offer(ingest.Record{Class: class, Record: r}) {
 		m.Log.Error("the silence of a sender could not be reported", "input", sender.Input, "error", err)
 	}

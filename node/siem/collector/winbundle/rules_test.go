@@ -17,7 +17,7 @@ import (
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
 	"fengsui/capture/windows/auditing"
-	offline "fengsui/node/siem/offline/sigma"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // Parts of channel names, by what a rule says about its events.
@@ -174,7 +174,7 @@ func TestScriptRaisesNoAlert(t *testing.T) {
 	}
 	judge := sigma.NewDetector(set).NewJudge(func(a *alert.Alert) { t.Errorf("the script raises %q", a.Msg) })
 	var events int
-	err := offline.ReadLogsAsNode(writeFile(t, "script.log", line), func(e *event.Event) {
+	err := logreader.ReadLogsAsNode(writeFile(t, "script.log", line), func(e *event.Event) {
 		if e.Find(event.WinlogEventID) != nil {
 			events++
 		}

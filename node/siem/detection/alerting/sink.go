@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
-	"fengsui/node/api"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/api/alertview"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/storage/ingest"
 )
 
@@ -115,11 +115,11 @@ func (s *Sink) emit(a *alert.Alert) {
 	a = s.svc.Known.Label(a)
 	if s.ReplayName != "" {
 		labelled := *a
-		labelled.Metadata = map[string][]string{api.LabelReplay: {s.ReplayName}}
+		labelled.Metadata = map[string][]string{alertview.LabelReplay: {s.ReplayName}}
 		maps.Copy(labelled.Metadata, a.Metadata)
 		a = &labelled
 	}
-	class, r, err := alertcodec.AlertRecord(a, s.svc.Site, s.svc.Node, now)
+	class, r, err := alertrecord.Encode(a, s.svc.Site, s.svc.Node, now)
 	if err != nil {
 		s.svc.Logger.Error("an alert could not be encoded", "sid", a.SID, "error", err)
 		return

@@ -18,6 +18,7 @@ import (
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/behavior"
+	"fengsui/node/siem/offline/logreader"
 	"fengsui/node/siem/offline/sigma"
 )
 
@@ -214,7 +215,7 @@ func scenarioTryCommand() command.Command {
 			// events is the number of events that were read from the files.
 			findings, events, readErr := behavior.Try(ctx, scenario.Enabled(scenarios), *home, f.Args)
 			// Damaged records fail the command only after the findings in the other records are printed.
-			if readErr != nil && !sigma.IsDamage(readErr) {
+			if readErr != nil && !logreader.IsDamage(readErr) {
 				return readErr
 			}
 			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.Enabled(scenarios)), events,

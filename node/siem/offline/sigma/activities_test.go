@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/node/siem/offline/logreader"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -42,7 +43,7 @@ func TestStoreQueryFindsActivities(t *testing.T) {
 			t.Fatal(err)
 		}
 		passes, matches := false, false
-		err = ReadLogsAsNode(path, func(e *event.Event) {
+		err = logreader.ReadLogsAsNode(path, func(e *event.Event) {
 			var row logsql.Row
 			row.Set(e, "440106/n1")
 			passes = filter.Match(&row)

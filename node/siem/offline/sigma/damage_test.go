@@ -13,6 +13,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/internal/evtxtest"
+	"fengsui/node/siem/offline/logreader"
 )
 
 func failedLogons(count int) []byte {
@@ -46,7 +47,7 @@ func TestDamagedRecordsFailTheRunAfterItsResults(t *testing.T) {
 			!strings.Contains(summary.String(), path+": 1 damaged records") {
 			t.Errorf("%s: %v\n%s%s", name, err, &out, &summary)
 		}
-		if err := ReadLogs(path, func(*event.Event) {}); !IsDamage(err) {
+		if err := logreader.ReadLogs(path, func(*event.Event) {}); !logreader.IsDamage(err) {
 			t.Errorf("%s: ReadLogs returned %v", name, err)
 		}
 	}
@@ -72,7 +73,7 @@ func TestEachFileOfAnArchiveIsReadInItsOwnFormat(t *testing.T) {
 		t.Fatal(err)
 	}
 	var users []string
-	err := ReadLogs(writeFile(t, "a.zip", packed.Bytes()), func(e *event.Event) {
+	err := logreader.ReadLogs(writeFile(t, "a.zip", packed.Bytes()), func(e *event.Event) {
 		users = append(users, e.Text(event.UserName))
 	})
 	if err != nil || !slices.Equal(users, []string{"bo", "bo", "bo", "bo"}) {

@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/node/siem/offline/logreader"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -34,7 +35,7 @@ func TestFiltersMissNothing(t *testing.T) {
 			t.Fatalf("%s: %v\n%s", r.File, err, text)
 		}
 	}
-	logs, err := newReader(logSource{})
+	logs, err := logreader.NewReader(logreader.Source{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +46,7 @@ func TestFiltersMissNothing(t *testing.T) {
 	judge := set.NewEvaluator()
 	matched, passed, all := 0, 0, 0
 	for _, path := range paths {
-		err := logs.readFile(path, func(e *event.Event) {
+		err := logs.ReadFile(path, func(e *event.Event) {
 			var row logsql.Row
 			row.Set(e, "440106/n1")
 			judge.Evaluate(e, func(r *sigma.Rule) {

@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // TestLinesAreJudgedLikeFiles sends Windows events as lines of syslog, which the mapping packs read: rules must find in
@@ -27,7 +28,7 @@ func TestLinesAreJudgedLikeFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	set, _ := sigma.Compile(files, rule.Options{})
-	logs, err := newReader(logSource{})
+	logs, err := logreader.NewReader(logreader.Source{})
 	if err != nil {
 		t.Fatal(err)
 	}

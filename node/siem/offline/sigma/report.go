@@ -132,8 +132,8 @@ func (r *run) report(took time.Duration) error {
 	localize.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.eventCount, where, took.Seconds(),
 		matchedRules)
 	// The "pieces" are damaged records in the log files.
-	if r.logReader.damagedRecords > 0 {
-		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logReader.damagedRecords)
+	if r.logReader.DamagedRecords() > 0 {
+		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logReader.DamagedRecords())
 	}
 	if r.undated > 0 {
 		localize.Fprintf(r.Stderr, "; %d events name no time and were not counted", r.undated)

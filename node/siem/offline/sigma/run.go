@@ -16,6 +16,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/infra/terminal/localize"
+	"fengsui/node/siem/offline/logreader"
 )
 
 // Config selects the rules, the logs and the output of a run.
@@ -53,7 +54,8 @@ type run struct {
 	fileCount       int
 	undated         uint64 // events left out of correlations for lack of a timestamp
 	unreadableFiles int    // files that could not be read completely
-	logReader       *reader
+	logReader       *logreader.Reader
+	storedEvent     event.Event       // is used again for each row
 	hits            []ruleHits        // indexed by Rule.Number
 	routineHits     []ruleHits        // likewise, for the matches that are routine administration
 	file            string            // the file being read, or the node that stored the event
@@ -74,7 +76,7 @@ func Run(ctx context.Context, c Config) error {
 	c.Stdout = localize.WithContext(c.Stdout, "sigma")
 	c.Stderr = localize.WithContext(c.Stderr, "sigma")
 	r := &run{Config: c}
-	source, err := parseSource(c.LogSource)
+	source, err := logreader.ParseSource(c.LogSource)
 	if err != nil {
 		return err
 	}
@@ -100,11 +102,11 @@ func Run(ctx context.Context, c Config) error {
 		}
 		return nil
 	}
-	r.logReader, err = newReader(source)
+	r.logReader, err = logreader.NewReader(source)
 	if err != nil {
 		return err
 	}
-	r.logReader.encoding = c.Encoding
+	r.logReader.Encoding = c.Encoding
 	r.evaluator, r.correlations, r.hits = r.set.NewEvaluator(), r.set.NewCounter(), make([]ruleHits, len(r.set.Rules()))
 	r.routineHits = make([]ruleHits, len(r.hits))
 	if c.Profile {
@@ -136,7 +138,7 @@ func Run(ctx context.Context, c Config) error {
 // evaluateFiles evaluates the rules over the log files. It prints read errors and continues, and returns them only if
 // no file gave any event.
 func (r *run) evaluateFiles(ctx context.Context) error {
-	paths, err := logFiles(r.Logs)
+	paths, err := logreader.ListFiles(r.Logs)
 	if err != nil {
 		return err
 	}
@@ -149,7 +151,7 @@ func (r *run) evaluateFiles(ctx context.Context) error {
 			progress.Count("reading files", int64(r.fileCount), int64(len(paths)))
 		}
 		r.fileCount++
-		if err := r.logReader.readFile(path, r.evaluateEvent); err != nil {
+		if err := r.logReader.ReadFile(path, r.evaluateEvent); err != nil {
 			errs = append(errs, err)
 			progress.Done()
 			localize.Fprintf(r.Stderr, "fengsui sigma: %v\n", err)

@@ -89,7 +89,7 @@ func (r *run) queryRule(ctx context.Context, rule *sigma.Rule, store, filter str
 // evaluateRow evaluates a stored event against the rule that it was fetched for. Matches of other rules are ignored,
 // because those rules fetch the event themselves.
 func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
-	e := &r.logReader.event
+	e := &r.storedEvent
 	FillEvent(e, row)
 	e.Class = classes[store]
 	r.evaluator.Evaluate(e, func(matched *sigma.Rule) {

@@ -10,17 +10,18 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/windows/textlog"
+	"fengsui/node/siem/offline/logreader"
 )
 
-func readTextLog(t *testing.T, text string) ([]*event.Event, Faults, error) {
+func readTextLog(t *testing.T, text string) ([]*event.Event, logreader.Faults, error) {
 	t.Helper()
-	r, err := NewStreamReader()
+	r, err := logreader.NewStreamReader()
 	if err != nil {
 		t.Fatal(err)
 	}
 	var events []*event.Event
 	keep := func(e *event.Event) { events = append(events, e.Clone()) }
-	faults, err := r.ReadLog("export", strings.NewReader(text), Clock{}, keep)
+	faults, err := r.ReadLog("export", strings.NewReader(text), logreader.Clock{}, keep)
 	return events, faults, err
 }
 
@@ -70,7 +71,7 @@ func TestTextExportsOfWindowsLogs(t *testing.T) {
 		},
 	} {
 		events, faults, err := readTextLog(t, c.header+c.record+c.record)
-		if len(events) != 2 || faults != (Faults{}) || err != nil {
+		if len(events) != 2 || faults != (logreader.Faults{}) || err != nil {
 			t.Fatalf("%s: got %d events, %+v, %v, want 2 events and no fault", name, len(events), faults, err)
 		}
 		for _, e := range events {
@@ -100,7 +101,7 @@ func TestFaultsOfTextExports(t *testing.T) {
 
 func TestTheSeparatorsOfAusearchAreNoFaults(t *testing.T) {
 	events, faults, err := readTextLog(t, "----\ntime->Tue Nov 14 22:13:20 2023\ntype=CWD msg=audit(1700000000.123:7): cwd=\"/\"\n")
-	if len(events) != 1 || faults != (Faults{}) || err != nil {
+	if len(events) != 1 || faults != (logreader.Faults{}) || err != nil {
 		t.Errorf("got %d events, %+v, %v, want 1 event and no fault", len(events), faults, err)
 	}
 }
@@ -126,7 +127,7 @@ func TestOtherFormsOfCSV(t *testing.T) {
 			`"4688","` + source + `","Security","pc1","3/22/2026 6:00:00 PM",` + english,
 	} {
 		events, faults, err := readTextLog(t, text)
-		if len(events) != 1 || faults != (Faults{}) || err != nil {
+		if len(events) != 1 || faults != (logreader.Faults{}) || err != nil {
 			t.Fatalf("%s: got %d events, %+v, %v, want 1 event and no fault", name, len(events), faults, err)
 		}
 		e := events[0]
@@ -158,7 +159,7 @@ func TestDatabaseLogsGiveWholeStatements(t *testing.T) {
 			"# Query_time: 2.0  Lock_time: 0.0\nSET timestamp=1772416800;\nSELECT a\nFROM t;\n",
 	} {
 		events, faults, err := readTextLog(t, text)
-		if len(events) == 0 || faults != (Faults{}) || err != nil {
+		if len(events) == 0 || faults != (logreader.Faults{}) || err != nil {
 			t.Errorf("%s: got %d events, %+v, %v, want events and no fault", name, len(events), faults, err)
 			continue
 		}

@@ -8,7 +8,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records"
 	"fengsui/node/site/thirdparty/thirdpartymod"
@@ -27,7 +27,7 @@ type Module struct {
 // New returns the module, not yet open. It also gives platforms, the module for third-party platforms, the function
 // that encodes their alerts as ledger records.
 func New(tree *tree.Tree, masking *maskingmod.Module, platforms *thirdpartymod.Module) *Module {
-	platforms.Hooks.Record = alertcodec.AlertRecord
+	platforms.Hooks.Record = alertrecord.Encode
 	return &Module{tree: tree, masking: masking}
 }
 

@@ -17,8 +17,8 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
-	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/blocking/blockingmod"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/tree"
@@ -197,7 +197,7 @@ func (m *Module) listBlockOrders() ([]stats.BlockOrder, error) {
 	onAlerts, err := m.triage.Service.BlockActs()
 	for _, act := range onAlerts {
 		// An agent or a device may isolate a host whatever becomes of the site's block lists.
-		effect := isolations[blocking.Key{Site: act.Site, Target: act.Address}]
+		effect := isolations[blockstate.Key{Site: act.Site, Target: act.Address}]
 		isInForce := act.Isolate && effect != nil && effect.Reach != ""
 		enforcement := sites.Find(act.Site.String()).Health.Enforcement
 		// A site that fails now may well have enforced an order that has ended.

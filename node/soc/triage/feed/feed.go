@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
-	"fengsui/analyze/category"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/device"
 	"fengsui/capture/event"
@@ -27,6 +26,7 @@ import (
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/records"
 	"fengsui/node/soc/triage"
+	"fengsui/node/soc/triage/grouping"
 	"fengsui/node/storage/victorialogs"
 )
 
@@ -38,9 +38,6 @@ const (
 	// append-only log of alerts in the ledger, the site's replicated state. Older alerts are skipped unread, and are
 	// not included in the statistics of Backlog.
 	countedMax = 3_000_000
-	// maxDetectionDelay is how far an alert's own time may precede its detection and still be trusted. Beyond that, a
-	// device's clock is wrong or an old capture is being replayed.
-	maxDetectionDelay = 7 * 24 * time.Hour
 )
 
 // Feed implements triage.Alerts. It supplies triage with new alerts from the ledger, and with older ones from the event
@@ -62,99 +59,6 @@ type Feed struct {
 
 	alertsBeingRead atomic.Int64
 	alertsSkipped   atomic.Uint64
-}
-
-// PartialGroup converts one alert to a group that holds only that alert. The caller merges it with the other alerts of
-// the same group.
-func PartialGroup(a *api.Alert) *triage.Group {
-	g := &triage.Group{
-		Origin: identity.Site(a.Origin),
-		GroupKey: triage.GroupKey{
-			Detector:  a.Detector,
-			Rule:      a.Rule,
-			Indicator: a.Indicator,
-			Entity:    a.Entity,
-			Source:    a.SrcIP,
-			Target:    a.DestIP,
-		},
-		Level:    min(max(a.Level, 1), 4),
-		Msg:      a.Msg,
-		Category: a.Category,
-		Port:     a.DestPort,
-		Zone:     a.Zone,
-		Asset:    a.Asset,
-		Count:    max(a.Count, 1),
-		TitleZH:  strings.Join(a.Metadata["title_zh"], " "),
-		// Last is the detection time unless it is replaced below. Packet is always the time in the alert itself.
-		Last:       a.Detected,
-		Received:   a.Received,
-		SourcePort: a.SrcPort,
-		Packet:     a.Time,
-		Roles:      a.Roles,
-		Stage:      stageOf(a),
-		Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
-		Payload:    correlate.PayloadOf(a.Detector, a.Metadata, a.Line),
-		Family:     correlate.FamilyOf(a.Metadata),
-		CVEs:       strings.Join(device.FindCVEs(strings.Join(a.Metadata[device.LabelCVE], " ")), " "),
-	}
-	// Buckets are the categories under which the alert is classified.
-	g.Buckets = category.Of(category.Signs{
-		Detector:   g.Detector,
-		Class:      g.Category,
-		Stage:      string(g.Stage),
-		Techniques: g.Techniques,
-		Port:       g.Port,
-		Threat:     string(g.Proof.Kind),
-	})
-	g.Called = g.ClassifyCalled()
-	g.LowConfidence = alert.HasLowConfidence(a.Metadata)
-	if a.SID != 0 {
-		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
-	}
-	// Use the alert's own time if it precedes the detection by a plausible delay. When returns that time, except for an
-	// alert from a replayed capture, for which it returns the detection time.
-	if detectionDelay := a.Detected.Sub(a.When()); detectionDelay > 0 && detectionDelay < maxDetectionDelay {
-		g.Last = a.Time
-	}
-	g.First = g.Last
-	g.Context = readLogContext(a)
-	if !a.Received.IsZero() {
-		g.ReplicationDelay = a.Received.Sub(a.Detected)
-	}
-	return g
-}
-
-// stageOf returns the attack stage of an alert. Besides the stages that rules declare, it treats a host that contacts a
-// listed address or name (a threat intelligence indicator) as command and control.
-func stageOf(a *api.Alert) correlate.Stage {
-	// An indicator in a mail is an attempt to get in, and not a contact with a controller.
-	if a.Detector == alert.Intel && len(a.Metadata[alert.LabelMail]) > 0 {
-		return correlate.Access
-	}
-	if a.SrcIP != "" && a.Detector == alert.Intel {
-		// The host must be the client, which has the higher port, because a server answers listed scanners all day.
-		if a.Victim == a.SrcIP && a.SrcPort > a.DestPort {
-			return correlate.Control
-		}
-		return ""
-	}
-	stage := correlate.StageOf(a.Category, a.Metadata)
-	if stage == correlate.Movement && isOutbound(a) {
-		return correlate.Outbound
-	}
-	return stage
-}
-
-// isOutbound reports whether a host of the site has turned to outside addresses. An alert about a scan of many
-// addresses names none of them, and has the scanning host as its victim.
-func isOutbound(a *api.Alert) bool {
-	if !a.SourceInside || a.TargetInside {
-		return false
-	}
-	if a.DestIP == "" {
-		return a.Victim == a.SrcIP
-	}
-	return a.Attacker == a.SrcIP
 }
 
 // quotaKey identifies a sender, which gets its own share of the backlog. A sender is one county's alerts in one
@@ -268,7 +172,7 @@ func (f *Feed) ReadNew(
 			if a.Detected.IsZero() {
 				a.Detected = entry.IngestTime().UTC()
 			}
-			g := PartialGroup(&a)
+			g := grouping.FromAlert(&a)
 			g.Newest = number
 			emit(g)
 		})
@@ -388,9 +292,9 @@ func (s storedRow) partialGroup() *triage.Group {
 	if a.Detected.IsZero() { // the store omits the detection time if it equals the alert's own time
 		a.Detected = a.Time
 	}
-	g := PartialGroup(&a)
+	g := grouping.FromAlert(&a)
 	g.Newest, g.TitleZH = s.number("event.sequence"), s.label("title_zh")
-	// If PartialGroup has trusted the newest alert's own time, trust that of the oldest alert too.
+	// If grouping.FromAlert has trusted the newest alert's own time, trust that of the oldest alert too.
 	if g.Last.Equal(a.Time) {
 		g.First = s.time("oldest")
 	}

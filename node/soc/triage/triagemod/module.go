@@ -25,7 +25,7 @@ import (
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/triage"
-	"fengsui/node/soc/triage/feed"
+	"fengsui/node/soc/triage/grouping"
 	"fengsui/node/storage/schema"
 )
 
@@ -78,8 +78,8 @@ func New(
 	}
 	// Users may not issue a policy under a name that is reserved for the policies generated from triage decisions.
 	m.policy.Hooks.IsReservedName = triage.IsReservedName
-	// PartialGroup builds a group from this one alert, which is enough to compute the ID of the alert's group.
-	m.sensor.Hooks.GroupOf = func(a *api.Alert) string { return string(feed.PartialGroup(a).ComputeID()) }
+	// grouping.FromAlert builds a group from this one alert, which is enough to compute the ID of the alert's group.
+	m.sensor.Hooks.GroupOf = func(a *api.Alert) string { return string(grouping.FromAlert(a).ComputeID()) }
 	// The dispatch module notifies people, and needs the triage service to find the open alert groups.
 	m.dispatch.Hooks.Alerts = func() *triage.Service { return m.Service.Service }
 	return m

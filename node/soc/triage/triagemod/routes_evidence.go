@@ -8,7 +8,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/siem/forensics"
-	"fengsui/node/soc/triage/feed"
+	"fengsui/node/soc/triage/grouping"
 )
 
 // EvidenceRequest asks for an alert's evidence.
@@ -79,7 +79,7 @@ func (ad *Adapter) CopyEvidence(ctx context.Context, group, incident string) (*E
 // findCopy returns an incident's copy of the evidence that was requested by id, and the alert to which it belongs. a is
 // the alert that id stands for. The returned alert is nil if there is no copy.
 func (ad *Adapter) findCopy(ctx context.Context, id string, a *api.Alert) (*api.Alert, api.AlertEvidence) {
-	group := string(feed.PartialGroup(a).ComputeID())
+	group := string(grouping.FromAlert(a).ComputeID())
 	copies, err := ad.m.Hooks.EvidenceCopies(ctx, group)
 	if err != nil {
 		ad.m.Log.Warn("the evidence that an incident keeps could not be read", "group", group, "error", err)

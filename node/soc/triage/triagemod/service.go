@@ -18,6 +18,7 @@ import (
 	"fengsui/node/site/reparent"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/feed"
+	"fengsui/node/soc/triage/grouping"
 	"fengsui/node/storage/schema"
 )
 
@@ -76,6 +77,9 @@ func (m *Module) openTriage() error {
 	// Watch registers the function that reports the current usage of a limit.
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	adapter.Service = triage.New(triage.Config{
+		Site:        m.Site,
+		Tree:        adapter.actLog.Tree,
+		Logger:      adapter.actLog.Logger,
 		Log:         adapter.actLog,
 		Alerts:      alerts,
 		WaitApplied: m.WaitApplied, // waits until this node has applied all committed ledger entries
@@ -195,13 +199,14 @@ func (ad *Adapter) isRelay(site identity.Site, address string) bool {
 // issueBlocksAndSuppressions runs until ctx ends. It publishes, as policies, the address blocks and alert suppressions
 // that analysts have ordered, and withdraws those that were undone or have expired.
 func (m *Module) issueBlocksAndSuppressions(ctx context.Context) error {
-	orders := triage.Orders{Log: m.Service.actLog, Jobs: m.Jobs, Publisher: &triage.Policies{
+	orders := triage.Orders{Site: m.Site, Tree: &m.Lineage, Log: m.Service.actLog, Jobs: m.Jobs}
+	orders.Publisher = &orderPolicies{
 		Site:      m.Site,
 		Ledger:    m.Table(schema.TableIssue),
 		Sealer:    m.Cred.Sealer,
 		Publisher: m.tree.Publisher,
 		Subtree:   m.tree.Subtree,
-	}}
+	}
 	return orders.Run(ctx)
 }
 
@@ -215,9 +220,9 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 			return out, err
 		}
 		if out.Alert != nil {
-			// Continue with the ID of the alert's group. PartialGroup builds a group that holds only this alert, and
+			// Continue with the ID of the alert's group. grouping.FromAlert builds a group that holds only this alert, and
 			// such a group has the same ID as the complete one.
-			id = string(feed.PartialGroup(&out.Alert.Alert).ComputeID())
+			id = string(grouping.FromAlert(&out.Alert.Alert).ComputeID())
 		}
 	}
 	out.Group, out.Acts, err = ad.Group(ctx, triage.ID(id))
@@ -227,7 +232,7 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 	newest, err := ad.m.records.Reader.ByNumber(ctx, out.Group.Newest)
 	// The group comes from the event store, which may hold record numbers from an earlier ledger. Such a number can now
 	// refer to a different alert, so check that the alert belongs to this group.
-	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID {
+	if newest != nil && grouping.FromAlert(&newest.Alert).ComputeID() == out.Group.ID {
 		out.Alert = newest
 	}
 	return out, err

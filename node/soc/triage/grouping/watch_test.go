@@ -1,22 +1,22 @@
-package feed
+package grouping
 
 import (
 	"testing"
 
 	"fengsui/analyze/correlate"
-	"fengsui/node/api"
+	"fengsui/node/api/alertview"
 	"fengsui/node/soc/triage"
 )
 
 func TestAnAlertOfEachAnalysisReachesItsPanel(t *testing.T) {
-	for want, a := range map[string]api.Alert{
+	for want, a := range map[string]alertview.Alert{
 		"event":    {Detector: "signature", Category: "A Network Trojan was detected"},
 		"weakness": {Detector: "web", Metadata: map[string][]string{correlate.LabelTechnique: {"T1190"}}},
 		"entity":   {Detector: "asset"},
 		"intel":    {Detector: "intel", Category: "Threat Intelligence Match"},
 		"endpoint": {Detector: "sigma", Category: "windows process_creation"},
 	} {
-		if got := PartialGroup(&a).Watch; got != want {
+		if got := FromAlert(&a).Watch; got != want {
 			t.Errorf("an alert of the detector %s is in the panel %q, want %q", a.Detector, got, want)
 		}
 	}
@@ -40,7 +40,7 @@ func TestOnlyAddressesThatAttackOrControlAreAttackers(t *testing.T) {
 		{"stolen data in a chat", "exfiltration", "T1567", "", 49700, 443, triage.CalledService, false},
 		{"a vendor's remote control", "control", "T1219", "", 49700, 443, triage.CalledService, false},
 	} {
-		a := api.Alert{
+		a := alertview.Alert{
 			Detector: "signature", Category: c.class,
 			SrcIP: host, SrcPort: c.hostPort, DestIP: outside, DestPort: c.outsidePort,
 			Metadata: map[string][]string{correlate.LabelStage: {c.stage}, correlate.LabelTechnique: {c.technique}},
@@ -48,7 +48,7 @@ func TestOnlyAddressesThatAttackOrControlAreAttackers(t *testing.T) {
 		}
 		reply := a
 		reply.SrcIP, reply.SrcPort, reply.DestIP, reply.DestPort = a.DestIP, a.DestPort, a.SrcIP, a.SrcPort
-		for _, g := range []*triage.Group{PartialGroup(&a), PartialGroup(&reply)} {
+		for _, g := range []*triage.Group{FromAlert(&a), FromAlert(&reply)} {
 			if g.Called != c.called || g.HasOutsideAttacker() != c.isAttacker {
 				t.Errorf("%s, seen from %s: got called %q and attacker %t, want %q and %t", c.name, g.Source, g.Called,
 					g.HasOutsideAttacker(), c.called, c.isAttacker)
@@ -69,9 +69,9 @@ func TestMovementToOutsideAddressesIsNotLateral(t *testing.T) {
 		{"10.0.0.8", triage.Roles{Attacker: host, SourceInside: true, TargetInside: true}, correlate.Movement},
 		{"", triage.Roles{Attacker: host, SourceInside: true}, correlate.Movement},
 	} {
-		a := api.Alert{SrcIP: host, DestIP: c.target, Roles: c.roles}
+		a := alertview.Alert{SrcIP: host, DestIP: c.target, Roles: c.roles}
 		a.Metadata = map[string][]string{correlate.LabelStage: {string(correlate.Movement)}}
-		if got := PartialGroup(&a).Stage; got != c.want {
+		if got := FromAlert(&a).Stage; got != c.want {
 			t.Errorf("to %q with %+v: got %q, want %q", c.target, c.roles, got, c.want)
 		}
 	}

@@ -1,10 +1,10 @@
-package feed
+package grouping
 
 import (
 	"time"
 
 	"fengsui/analyze/alert"
-	"fengsui/node/api"
+	"fengsui/node/api/alertview"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/soc/triage"
 )
@@ -16,7 +16,7 @@ var routineLevels = map[string]int{
 }
 
 // readLogContext returns what an alert says about its process and session, or nil if it says nothing.
-func readLogContext(a *api.Alert) *triage.LogContext {
+func readLogContext(a *alertview.Alert) *triage.LogContext {
 	label := func(key string) string {
 		if values := a.Metadata[key]; len(values) > 0 {
 			return values[0]
@@ -24,7 +24,7 @@ func readLogContext(a *api.Alert) *triage.LogContext {
 		return ""
 	}
 	loggedAt, _ := time.Parse(time.RFC3339, label(alert.LabelLoggedAt)) // zero if absent
-	if loggedAt.IsZero() && label(alert.LabelHost) != "" && a.Detected.Sub(a.When()) >= maxDetectionDelay {
+	if loggedAt.IsZero() && label(alert.LabelHost) != "" && a.Detected.Sub(a.When()) >= MaxDetectionDelay {
 		loggedAt = a.Time
 	}
 	if loggedAt.IsZero() && label(alert.LabelExecution) == "" && label(alert.LabelChain) == "" {

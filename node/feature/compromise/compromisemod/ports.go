@@ -1,0 +1,108 @@
+package compromisemod
+
+import (
+	"context"
+	"errors"
+	"net/netip"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/feature/compromise"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/directory"
+	"fengsui/node/soc/duty"
+	"fengsui/node/soc/notify"
+	"fengsui/node/storage/lwwstore"
+)
+
+func openStorage(store *lwwstore.Store) compromise.Storage {
+	return compromise.Storage{
+		Reported: lwwstore.NewCollection[*compromise.StoredRecord](store,
+			lwwstore.Options{Name: "compromised-hosts", ReplicateUp: true, MaxKeysPerOrigin: compromise.MaxStoredKeys}),
+		Derived: lwwstore.NewCollection[*compromise.StoredRecord](store,
+			lwwstore.Options{Name: "compromised-hosts-derived", MaxKeysPerOrigin: compromise.MaxStoredKeys}),
+		Progress: lwwstore.NewCollection[time.Time](store,
+			lwwstore.Options{Name: "compromised-hosts-progress", MaxKeysPerOrigin: 1}),
+	}
+}
+
+// dutyRoom implements compromise.Notifier.
+type dutyRoom struct{ *notify.Notifier }
+
+func (d dutyRoom) Send(ctx context.Context, notices ...compromise.Notice) error {
+	var messages []notify.Message
+	for _, n := range notices {
+		messages = append(messages, notify.Message{
+			Key:    n.Key,
+			Kind:   notify.KindAlert,
+			To:     []notify.Address{{Post: duty.Officer}},
+			Link:   n.Link,
+			Urgent: n.Urgent,
+			Title:  notify.Text(n.Title),
+			Body:   notify.Text(n.Body),
+		})
+	}
+	return d.Notifier.Send(ctx, messages...)
+}
+
+// assetDirectory implements compromise.Directory.
+type assetDirectory struct{ view *directory.View }
+
+func (d assetDirectory) FindAsset(address netip.Addr) (compromise.Asset, bool) {
+	a := d.view.AssetAt(address)
+	if a == nil {
+		return compromise.Asset{}, false
+	}
+	isImportant := a.CII || a.Importance == directory.Important || a.Importance == directory.EspeciallyImportant
+	return compromise.Asset{Name: a.Name, Type: a.Type, Tags: a.Tags, IsImportant: isImportant}, true
+}
+
+func (d assetDirectory) FindUnit(address netip.Addr) string {
+	return d.view.UnitName(d.view.UnitAt(address))
+}
+
+func (m *Module) listDirectories() (map[identity.Site]compromise.Directory, error) {
+	views, err := m.dispatch.Service.Directory.Views()
+	directories := make(map[identity.Site]compromise.Directory, len(views))
+	for site, view := range views {
+		directories[site] = assetDirectory{view}
+	}
+	return directories, err
+}
+
+func toCase(row *cases.Row) compromise.Case {
+	return compromise.Case{Number: row.Number, Kind: string(row.Kind), Site: row.Site, Address: row.Address, Groups: row.Groups}
+}
+
+func toIncident(view *cases.View) *compromise.Incident {
+	incident := &compromise.Incident{Case: toCase(&view.Row), IsClosed: !view.Closed.IsZero(), Tasks: len(view.Tasks)}
+	for _, asset := range view.Assets {
+		incident.Assets = append(incident.Assets, asset.Address)
+	}
+	for _, hop := range view.Path {
+		incident.Path = append(incident.Path, compromise.Hop{Group: hop.Group, Parties: []string{hop.OwnAddress, hop.Source, hop.Target}})
+	}
+	for _, task := range view.Tasks {
+		if task.Done.IsZero() {
+			incident.OpenTasks++
+		}
+	}
+	for _, obligation := range view.Obligations {
+		if obligation.State == cases.StillOpen {
+			incident.OpenDuties++
+		}
+	}
+	return incident
+}
+
+// eachOpenCase passes every open incident and ticket to the callback. It reads as staff, who may see all cases.
+func (m *Module) eachOpenCase(ctx context.Context, visit func(compromise.Case)) (err error) {
+	for _, kind := range []cases.Kind{cases.KindIncident, cases.KindTicket} {
+		filter := cases.Filter{Kind: kind, State: "open"}
+		err = errors.Join(err, m.cases.Engine.Each(ctx, cases.Caller{Staff: true}, filter, func(row *cases.Row) bool {
+			visit(toCase(row))
+			return true
+		}))
+	}
+	return err
+}
