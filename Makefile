@@ -301,6 +301,7 @@ $(API_TYPES): $(NODE_MODULES) docs/openapi.json
 e2e-console-whole: build ## what people do with the console, in Debian's Chromium against the demo
 	@$(MAKE) --no-print-directory debian DEBIAN="chromium nftables iproute2 fonts-noto-cjk"
 	deploy/unpack openssh postgresql
+	@$(MAKE) --no-print-directory check-programs CHECK_TARGETS=linux-$$(go env GOARCH)
 	node $(WEB)/e2e/run.mjs --screens .cache/screens
 e2e-console: e2e-console-whole ## the same, and then renews docs/screens
 	@$(MAKE) --no-print-directory debian DEBIAN=pngquant

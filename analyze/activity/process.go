@@ -200,10 +200,15 @@ func (d *deriver) readLinuxCommand() {
 	}
 	d.setLinuxActor()
 	var script cmdline.Script
+	source := "process"
+	service := d.event.Text(event.LogsourceService)
 	switch arguments := d.listArguments(); {
+	case service == "inventory": // the command is set to start by itself, and may never have run
+		source = "autorun"
+		script = cmdline.ParseShell(line)
 	case len(arguments) > 0:
 		script = cmdline.ParseLinuxProcess(d.actor.path, arguments)
-	case d.event.Text(event.LogsourceService) == "cron":
+	case service == "cron":
 		script = cmdline.ParseShell(line)
 	default:
 		script = cmdline.ParseLinuxLine(d.actor.path, line)
@@ -212,7 +217,7 @@ func (d *deriver) readLinuxCommand() {
 		d.actor.program = path.Base(cmdline.NormalizeUnix(script.Calls[0].Path))
 		d.actor.kind = program.KindOf(d.actor.program, "" /* commandLine */)
 	}
-	d.addCommand("process", &script)
+	d.addCommand(source, &script)
 }
 
 // listArguments returns the arguments of the event's process, if the log has kept them apart.

@@ -31,6 +31,12 @@ func TestInferProof(t *testing.T) {
 		"an attempt":       {inbound, alert.Alert{Class: web, Severity: 1}, "exploit attacker:suspicious"},
 		"a listed server":  {outbound, alert.Alert{Detector: alert.Intel, Severity: 1, Indicator: "1.1.1.1"}, "indicator victim:suspicious"},
 		"a listed scanner": {inbound, alert.Alert{Detector: alert.Intel, Severity: 1, Indicator: "1.1.1.1"}, "none"},
+		"a listed program": {
+			"- -",
+			alert.Alert{Detector: alert.Intel, Severity: 2, Indicator: "md5:00", Metadata: labels{alert.LabelHost: {"pc1"}}},
+			"malware victim:suspicious",
+		},
+		"a listed file on no host": {"- -", alert.Alert{Detector: alert.Intel, Severity: 2, Indicator: "md5:00"}, "none"},
 		"a declared proof": {
 			outbound,
 			alert.Alert{Severity: 3, Metadata: labels{evidence.Label: {"botnet", "victim:conclusive"}}},

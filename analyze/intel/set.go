@@ -82,10 +82,29 @@ type prefixGroup struct {
 
 func newSet() *Set {
 	s := &Set{ips: map[netip.Addr]*Indicator{}}
-	for k := Domain; k < listKindCount; k++ {
+	for k := Domain; k < Kinds; k++ {
 		s.texts[k] = map[string]*Indicator{}
 	}
 	return s
+}
+
+// NewSet returns the set of some indicators, whose values must be normalized. Of equal ones, the first is kept.
+func NewSet(indicators []*Indicator) *Set {
+	s := newSet()
+	for _, indicator := range indicators {
+		s.add(indicator)
+	}
+	s.sortNetworks()
+	return s
+}
+
+// All returns the indicators, in no order.
+func (s *Set) All() (all []*Indicator) {
+	s.each(func(indicator *Indicator) bool {
+		all = append(all, indicator)
+		return true
+	})
+	return all
 }
 
 // Len is the number of indicators.

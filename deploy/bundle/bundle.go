@@ -10,6 +10,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -119,6 +120,39 @@ func readFrame(
 		return signer, 0, err
 	}
 	return key.Fingerprint(), prefixBytes + int64(len(frameBody)), key.Verify(label, manifest, signature)
+}
+
+// CheckFolder is the folder of a bundle, and of an installed package below /usr, that holds the builds of fengsui-check.
+const CheckFolder = "share/fengsui/check"
+
+// EachCheckProgram unpacks the builds of fengsui-check. Their names are safe for files.
+func (b *Bundle) EachCheckProgram(visit func(name string, program []byte) error) error {
+	decompressed, err := zstd.NewReader(io.NewSectionReader(b.archive, 0, b.Bytes), zstd.WithDecoderConcurrency(1))
+	if err != nil {
+		return fmt.Errorf("unpack the bundle: %w", err)
+	}
+	defer decompressed.Close()
+	files := tar.NewReader(decompressed)
+	for {
+		h, err := files.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return fmt.Errorf("unpack the bundle: %w", err)
+		}
+		name, isInFolder := strings.CutPrefix(h.Name, CheckFolder+"/")
+		if !isInFolder || !versionPattern.MatchString(name) || h.Size > BytesMax {
+			continue
+		}
+		program, err := io.ReadAll(files)
+		if err != nil {
+			return fmt.Errorf("unpack the bundle: %w", err)
+		}
+		if err := visit(name, program); err != nil {
+			return err
+		}
+	}
 }
 
 // Program unpacks the program, which is the archive's first file.

@@ -99,7 +99,7 @@ func (d Dir) updateState(edit func(*State)) error {
 	return durable.WriteFile(d.Path(stateFile), b, 0o600)
 }
 
-// Stage unpacks a bundle's program into the directory. It first removes all programs except the current release.
+// Stage unpacks a bundle's programs into the directory. It first removes all programs except the current release.
 func (d Dir) Stage(b *bundle.Bundle) (Release, error) {
 	if b.Arch != runtime.GOARCH {
 		return Release{}, fmt.Errorf("the bundle is for %s, this machine is %s", b.Arch, runtime.GOARCH)
@@ -115,7 +115,35 @@ func (d Dir) Stage(b *bundle.Bundle) (Release, error) {
 		return Release{}, err
 	}
 	r := Release{Version: b.Version, File: filePrefix + b.Version}
-	return r, durable.WriteFile(d.Path(r.File), program, 0o700)
+	if err := durable.WriteFile(d.Path(r.File), program, 0o700); err != nil {
+		return Release{}, err
+	}
+	return r, b.EachCheckProgram(func(name string, program []byte) error {
+		if err := durable.CheckFreeSpace(string(d), uint64(len(program))+spareBytes); err != nil {
+			return err
+		}
+		return durable.WriteFile(d.Path(r.File)+companionMark+name, program, 0o600)
+	})
+}
+
+// companionMark joins the name of a release's program and that of a build of fengsui-check. No version contains it.
+const companionMark = "_"
+
+// FindCheckProgram returns the path of a build of fengsui-check that came with an executable, or "" if there is none.
+func FindCheckProgram(executable, name string) string {
+	folder := filepath.Dir(executable)
+	for _, path := range []string{
+		executable + companionMark + name,
+		filepath.Join(folder, "check", name),                  // a build from source
+		filepath.Join(folder, bundle.CheckFolder, name),       // a bundle that was unpacked by hand
+		filepath.Join(folder, "..", bundle.CheckFolder, name), // a package
+		filepath.Join("/usr", bundle.CheckFolder, name),
+	} {
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+			return path
+		}
+	}
+	return ""
 }
 
 // removeUnusedPrograms deletes all programs except the current one, including files left by an interrupted Stage.
@@ -130,7 +158,8 @@ func (d Dir) removeUnusedPrograms() error {
 	entries, err := os.ReadDir(string(d))
 	for _, e := range entries {
 		// Contains also matches the temporary file of an interrupted write, whose name has a dot before filePrefix.
-		if strings.Contains(e.Name(), filePrefix) && (s.Current == nil || s.Current.File != e.Name()) {
+		program, _, _ := strings.Cut(e.Name(), companionMark)
+		if strings.Contains(program, filePrefix) && (s.Current == nil || s.Current.File != program) {
 			err = errors.Join(err, durable.Remove(d.Path(e.Name())))
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"fengsui/deploy/bundle"
@@ -138,5 +139,32 @@ func TestABundleForAnotherProcessorIsRefused(t *testing.T) {
 	if _, err := In(t.TempDir()).Stage(packed(t, "2.0.0",
 		"vax", speaks)); err == nil || !strings.Contains(err.Error(), "is for vax") {
 		t.Error(err)
+	}
+}
+
+func TestTheCheckProgramsOfABundleStayWithItsRelease(t *testing.T) {
+	const name = "fengsui-check-test.exe"
+	key, err := gmcrypto.GenerateKey()
+	check(t, err)
+	d := In(t.TempDir())
+	stage := func(version string) string {
+		extra := fstest.MapFS{bundle.CheckFolder + "/" + name: {Data: []byte(version)}, "share/doc/README": {}}
+		data, err := bundle.Make(bundle.Content{Version: version, Arch: runtime.GOARCH, Program: []byte(speaks), ExtraFiles: extra}, key)
+		check(t, err)
+		b, err := bundle.Open(bytes.NewReader(data), int64(len(data)), []string{key.Public().Fingerprint().String()})
+		check(t, err)
+		r, err := d.Stage(b)
+		check(t, err)
+		check(t, d.Begin(Trial{Release: r}))
+		return d.Path(r.File)
+	}
+	current := stage("2.0")
+	check(t, d.Confirm())
+	abandoned := stage("2.0.1")
+	next := stage("2.1")
+	for program, want := range map[string]string{current: "2.0", abandoned: "", next: "2.1"} {
+		if got, _ := os.ReadFile(FindCheckProgram(program, name)); string(got) != want {
+			t.Errorf("%s has the check program of %q, want %q", program, got, want)
+		}
 	}
 }

@@ -87,6 +87,23 @@ func TestLogsAndSequencesMatch(t *testing.T) {
 	}
 }
 
+func TestOnlyUnrestrictedEntriesThatRaiseAlertsArePortable(t *testing.T) {
+	s := newSite(t)
+	s.take("feed", "value,confidence\n203.0.113.1,90\n203.0.113.2,90\n203.0.113.3,90\n203.0.113.4,90\n203.0.113.5,90\n203.0.113.6,90", false)
+	s.decide(Add, "203.0.113.7:443", claim.Profile{})
+	s.decide(Add, "203.0.113.8", claim.Profile{Confidence: 20})
+	s.decide(Add, "203.0.113.1", claim.Profile{TLP: claim.Red})
+	s.decide(Add, "203.0.113.9", claim.Profile{TLP: claim.Strict})
+	var got []string
+	err := s.EachPortable(t.Context(), func(e *Entry) bool {
+		got = append(got, e.Value)
+		return len(got) < 3
+	})
+	if want := "[203.0.113.7:443 203.0.113.2 203.0.113.3]"; err != nil || fmt.Sprint(got) != want {
+		t.Errorf("got %v and %v, want %s", got, err, want)
+	}
+}
+
 func TestTwoSourcesMakeOneEntryThatDecaysAndExpires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t)

@@ -51,11 +51,10 @@ func (svc *Service) Objects(
 		if entry != nil && !d.Revoked { // a stricter marking from a user or another source also applies
 			tlp = threat.Stricter(tlp, entry.TLP)
 		}
-		restricted := tlp == claim.Red || tlp == claim.Strict // Strict is TLP:AMBER+STRICT
 		claimsMalicious := !d.Benign && !d.Revoked
 		rejectedHere := entry != nil && (entry.State == claim.Held || entry.State == claim.Dismissed)
 		overruled := claimsMalicious && rejectedHere
-		if v.sources[sourceIndex].Name == SourceUnconfirmed || restricted || overruled {
+		if v.sources[sourceIndex].Name == SourceUnconfirmed || isRestricted(tlp) || overruled {
 			return ctx.Err() == nil // skip this claim
 		}
 		// Seen is the time at which the source last asserted the claim. It defaults to the source's last update.
@@ -109,3 +108,38 @@ func (svc *Service) Export(ctx context.Context, export Export) (out Exported, er
 	out.Losses = append(out.Losses, losses.List()...)
 	return out, err
 }
+
+// EachPortable calls visit for each entry that raises alerts, and whose marking lets it be carried to a machine on a
+// stick, until visit returns false. Small sources come first, because people keep those by hand. An entry of several
+// sources comes several times.
+func (svc *Service) EachPortable(ctx context.Context, visit func(*Entry) bool) error {
+	v := svc.view.Load()
+	now := svc.cfg.Docs.Clock.Now()
+	countClaims := func(s *source) (n int) {
+		for _, table := range s.tables {
+			n += table.Len()
+		}
+		return n
+	}
+	bySize := slices.SortedStableFunc(slices.Values(v.sources), func(a, b *source) int { return countClaims(a) - countClaims(b) })
+	wantsMore := true
+	for _, s := range bySize {
+		if s.private || s.Name == SourceUnconfirmed || !wantsMore {
+			continue
+		}
+		err := svc.newValueReader(v).eachClaimSince(slices.Index(v.sources, s), time.Time{}, func(d datedClaim) bool {
+			e := v.entryByKey(d.Key(), now)
+			if e != nil && e.State == claim.Active && !d.Benign && !d.Revoked && !isRestricted(threat.Stricter(d.EffectiveTLP(), e.TLP)) {
+				wantsMore = visit(e)
+			}
+			return wantsMore && ctx.Err() == nil
+		})
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isRestricted reports whether a marking forbids sharing outside the tree of sites. Strict is TLP:AMBER+STRICT.
+func isRestricted(tlp string) bool { return tlp == claim.Red || tlp == claim.Strict }

@@ -99,3 +99,10 @@ func (l *layeredSet[File, Set]) recompile() (size int) {
 	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.Overrides)
 	return l.install(set)
 }
+
+// Issued returns the rules of the policies in force, and the overrides. The caller must not modify them.
+func (l *layeredSet[File, Set]) Issued() ([]File, []override.Change) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.issued, l.Overrides
+}

@@ -418,6 +418,14 @@ func (b intelBuilder) Build(docs []policy.Document) (func(context.Context) (int,
 	}, JoinReasons(reasons)
 }
 
+// ListIndicators returns the indicators of the policies in force, in no order.
+func (r *Rules) ListIndicators() []*intel.Indicator {
+	if set := r.lockFreeIntelSet.Load(); set != nil {
+		return set.All()
+	}
+	return nil
+}
+
 // JoinReasons joins the reasons for refusing each policy into one text.
 func JoinReasons(reasons map[policy.Key][]string) map[policy.Key]string {
 	out := make(map[policy.Key]string, len(reasons))

@@ -12,7 +12,9 @@ logsource: {product: linux, category: activity}
 detection:
   made: ['new user: name=*, UID=0,', "change user '*' UID from '*' to '0'"]
   command: {Tool: [useradd, usermod, adduser], Arguments: -u=0}
-  condition: made or command
+  listed: {fengsui.inventory.kind: account, user.id: 0}
+  root: {user.name: root}
+  condition: made or command or (listed and not root)
 ---
 name: linux-admin-group
 title: A Linux account joined an administrators' group
@@ -44,7 +46,8 @@ detection:
     Arguments|re: '^-s=\S*/(ba|da|z)?sh$'
   login: {user.name: [bin, daemon, adm, lp, sync, games, news, nobody, www-data, apache, nginx, redis]}
   accepted: ['Accepted password for', 'Accepted publickey for']
-  condition: shell or (login and accepted)
+  key: {fengsui.inventory.kind: ssh_key}
+  condition: shell or (login and (accepted or key))
 ---
 name: linux-account-file-written
 title: A command wrote to the account or sudo files
@@ -123,6 +126,41 @@ detection:
   redis: {Command|contains: dbfilename authorized_keys}
   condition: (file and source) or redis
 ---
+name: linux-ssh-keys-recent
+title: An account's authorized SSH keys have changed in the last 30 days
+title_zh: 账号的 SSH 免密登录公钥在最近 30 天内有变动
+description: The check of a machine has found this. Whoever holds one of the private keys can log in without a password.
+description_zh: 此项来自本机排查。持有对应私钥的人无需口令即可登录。
+advice: Ask the owner of the account about each key in the file, and remove those that nobody knows.
+advice_zh: 向账号的使用者逐一核实文件中的公钥，删除无人认领的公钥。
+level: medium
+proves: none
+tags: [attack.t1098.004]
+logsource: {product: linux, service: inventory}
+detection:
+  key: {fengsui.inventory.kind: ssh_key, fengsui.inventory.age_days|lte: 30}
+  condition: key
+---
+name: linux-autostart-stray
+title: A program in a temporary or hidden place is set to start by itself
+title_zh: 临时目录或隐藏位置的程序被设为自启动
+description: The check of a machine has found a unit, a cron entry or a boot script that starts it. No software is installed there.
+description_zh: 本机排查发现有 systemd 单元、计划任务或开机脚本会启动该程序。正常软件不会安装在这些位置。
+advice: >-
+  Check the file or command that the entry starts, and the program that made the entry. If nobody knows them, isolate the machine, keep a copy of the
+  file, remove the entry, and look for the same entry on other machines.
+advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如来源不明，隔离主机，留存样本后删除该项，并排查其他主机上是否有相同的项。
+level: high
+proves: intrusion victim:suspicious
+tags: [attack.t1543.002, attack.t1053.003, attack.t1037.004]
+logsource: {product: linux, category: command, service: inventory}
+detection:
+  stray:
+  - {ToolFolder: shared}
+  - {ToolKind: [shell, interpreter], Command|re: '^\S+ (-\w+ )*((/var)?/tmp|/dev/shm)/'}
+  - {Tool|exists: true, Command|re: '^(/usr(/local)?)?/(s?bin|lib(64)?|etc)/\.[^/. ]'}
+  condition: stray
+---
 name: linux-login-backdoor
 title: The login system of a Linux machine was tampered with
 title_zh: Linux 登录认证组件被篡改
@@ -162,7 +200,9 @@ detection:
   - {Tool: chattr, Arguments: /etc/ld.so.preload, Arguments|startswith: +}
   - Command|re: 'LD_PRELOAD=.*(>>|tee -a) ?\S*(/etc/(profile|environment)|bashrc|_profile)'
   - Command|re: '(^|env |export |sudo )LD_(PRELOAD|AUDIT)=((/var)?/tmp|/dev/shm)/'
-  condition: written
+  # Monitoring agents stay there for as long as they are installed.
+  agent: {fengsui.inventory.text|endswith: [/libonion.so, /liboneagentproc.so, /libsnoopy.so]}
+  condition: written and not agent
 ---
 name: linux-kernel-module
 title: A kernel module was loaded from a temporary folder, or is a known rootkit

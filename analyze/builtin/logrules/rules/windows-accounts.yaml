@@ -66,7 +66,8 @@ detection:
   renamed: {EventID: 4781, NewTargetUserName|endswith: $}
   computer: {OldTargetUserName|endswith: $}
   unlisted: {Key|contains: \winlogon\specialaccounts\userlist\, Value: '0'}
-  system: [{SubjectUserSid: S-1-5-18, TargetUserName: HomeGroupUser$}, {Key|contains: \homegroupuser$}, {Program: msiexec}]
+  system: [{SubjectUserSid: S-1-5-18, TargetUserName: HomeGroupUser$}, {Key|contains: \homegroupuser$}, {Program: msiexec},
+    {fengsui.inventory.kind: account, TargetUserName: HomeGroupUser$}]
   condition: (made or (renamed and not computer) or unlisted) and not system
 ---
 name: windows-account-cloned

@@ -461,7 +461,8 @@ detection:
   - Command|contains: [rdpwinst -i]
   # Scripts that set up a PC run as SYSTEM. The rule windows-rdp-enabled reports them.
   deployment: {Key|endswith: \fdenytsconnections, User|endswith: \SYSTEM}
-  condition: (setting and not windows_itself and not deployment) or command
+  shipped: {fengsui.inventory.kind: autorun, Value: '%systemroot%\system32\termsrv.dll'}
+  condition: (setting and not windows_itself and not deployment and not shipped) or command
 ---
 name: windows-rdp-enabled
 title: A script that runs as SYSTEM switched Remote Desktop on

@@ -1,3 +1,22 @@
+name: windows-autostart-stray
+title: A program in a public or temporary folder is set to start by itself
+title_zh: 公共目录或临时目录中的程序被设为自启动
+description: The check of a machine has found a service, a task or a Run key that starts it. No software is installed there.
+description_zh: 本机排查发现有服务、计划任务或 Run 键会启动该程序。正常软件不会安装在这些位置。
+advice: >-
+  Check the file or command that the entry starts, and the program that made the entry. If nobody knows them, isolate the machine, keep a copy of the
+  file, remove the entry, and look for the same entry on other machines.
+advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如来源不明，隔离主机，留存样本后删除该项，并排查其他主机上是否有相同的项。
+level: high
+proves: intrusion victim:suspicious
+tags: [attack.t1543.003, attack.t1547.001, attack.t1053.005]
+logsource: {product: windows, category: command}
+detection:
+  entry: {CommandSource: [service, task, autorun], CanRun: 'true', ToolFolder: [shared, windows_temp, user_temp]}
+  # Hardware tools leave their drivers there, and an installer may go on after a restart.
+  passing: [{ImagePath|endswith: .sys}, {TargetObject|contains: \RunOnce\}]
+  condition: entry and not passing
+---
 name: windows-autostart-script
 title: A scheduled task or autostart entry runs a suspicious script
 title_zh: 计划任务或启动项运行可疑脚本

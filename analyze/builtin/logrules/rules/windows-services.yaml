@@ -37,7 +37,8 @@ detection:
   - Command|re: '(powershell|pwsh) .{0,60}-w[a-z]* (hidden|1) '
   - {Task|startswith: \microsoft\windows\, Command|contains: [\users\, \programdata\]}
   managed:
-    Command|contains: [\program files, \windows defender\platform\, \windows\ccm, \sysvol\, \netlogon\, \system32\silcollector.cmd, backup, 备份]
+    Command|contains: [\program files, \windows defender\platform\, \windows\ccm, \sysvol\, \netlogon\, \system32\silcollector.cmd, backup, 备份,
+      \v1.0\modules\smbshare\disableunusedsmb1.ps1]
   housekeeping: {Command|re: '^(\S*\\)?cmd /c (shutdown|gpupdate|w32tm|cleanmgr|defrag|msg) [^&|]*$'}
   condition: (stray or (shell and not housekeeping)) and not managed
 ---

@@ -17,6 +17,10 @@ func maskResult(result filecheck.CheckResult, mask func(string) string) filechec
 		result.Timeline[i].Account = mask(row.Account)
 		result.Timeline[i].Excerpt = filecheck.Text{ZH: mask(row.Excerpt.ZH), EN: mask(row.Excerpt.EN)}
 	}
+	result.Machines = slices.Clone(result.Machines)
+	for i := range result.Machines {
+		maskMachine(&result.Machines[i], mask)
+	}
 	result.Hosts = slices.Clone(result.Hosts)
 	for i := range result.Hosts {
 		h := &result.Hosts[i]
@@ -56,5 +60,18 @@ func maskSentences(h *filecheck.CheckedHost, mask func(string) string) {
 	for i := range h.Next {
 		maskWords(&h.Next[i].Text)
 		maskWords(&h.Next[i].Note)
+	}
+}
+
+func maskMachine(m *filecheck.CheckedMachine, mask func(string) string) {
+	m.Account = mask(m.Account)
+	m.Inventory = slices.Clone(m.Inventory)
+	for i := range m.Inventory {
+		items := slices.Clone(m.Inventory[i].Items)
+		for j, item := range items {
+			items[j].Account = mask(item.Account)
+			items[j].Text = mask(item.Text)
+		}
+		m.Inventory[i].Items = items
 	}
 }

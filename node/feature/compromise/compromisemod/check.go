@@ -2,7 +2,6 @@ package compromisemod
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -19,9 +18,10 @@ import (
 func checkCommand() command.Command {
 	return command.Command{
 		Name:    "compromised check",
-		Args:    "PATH… [--report FILE] [--host NAME] [--home NETWORKS] [--year YEAR] [--zone ZONE] [--json]",
+		Args:    "PATH… [--report FILE] [--host NAME] [--home NETWORKS] [--year YEAR] [--zone ZONE] [--rules FILE] [--json]",
 		Summary: "check the logs and captures of a suspect machine, without a node",
-		Help: `Runs all built-in detection over EVTX files, text logs and captures, also in folders and archives (zip, 7z, RAR, tar.gz).
+		Help: `Runs all built-in detection over EVTX files, text logs, captures and the evidence files of fengsui-check,
+also in folders and archives (zip, 7z, RAR, tar.gz).
 Prints a verdict for each host, the important logs that are missing, a timeline, and the files that it read.
 The exit code is 1 if something could not be read or understood. It does not depend on the verdicts.
 
@@ -30,6 +30,7 @@ The exit code is 1 if something could not be read or understood. It does not dep
 --home NETWORKS   your own addresses, as in capture.home_net; default: the private networks
 --year YEAR       the year of the last line of each log that names none; default: guessed from the files
 --zone ZONE       the zone of times that name none, such as +08:00 or UTC; default: guessed from the files
+--rules FILE      also apply a site's indicators and rules: fengsui-rules.json, from "compromised program"
 
     fengsui compromised check pc-17-logs.zip --report pc-17.html`,
 		Run: runCheck,
@@ -40,9 +41,10 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	reportPath := f.String("report", "", "")
 	host := f.String("host", "", "")
-	home := f.String("home", filecheck.PrivateNetworks, "")
+	home := f.String("home", "", "")
 	year := f.Int("year", 0, "")
 	zone := f.String("zone", "", "")
+	rulesPath := f.String("rules", "", "")
 	// At least one path is required, and -1 means that there is no maximum.
 	if err := f.ParseArgs(args, 1, -1, "files or folders"); err != nil {
 		return err
@@ -57,6 +59,12 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	cfg := filecheck.Config{HomeNet: *home, Host: hostName, Year: *year, Zone: *zone, InspectCapture: sensor.InspectCapture}
 	if err := cfg.CheckClock(); err != nil {
 		return command.Usagef("%v", err)
+	}
+	if *rulesPath != "" {
+		cfg.Rules, err = filecheck.ReadRules(*rulesPath)
+		if err != nil {
+			return err
+		}
 	}
 	progress := e.Progress()
 	cfg.Progress = func(done, total int64) { progress.Count("reading (KiB)", done>>10, total>>10) }
@@ -74,18 +82,7 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 			return err
 		}
 	}
-	return explainIncomplete(&result)
-}
-
-// explainIncomplete returns an error if a check could not read all of its input.
-func explainIncomplete(result *filecheck.CheckResult) error {
-	if result.HasOnlyEmptyFiles() {
-		return errors.New("the files hold no events, so there is no verdict")
-	}
-	if !result.Complete {
-		return errors.New("some input was not read or not understood; the result is incomplete")
-	}
-	return nil
+	return result.ExplainIncomplete()
 }
 
 // checkReportPath requires the suffix .html, which prevents a mistake such as "--report *.evtx" from overwriting a log.
@@ -125,12 +122,24 @@ func (p printer) checkResult(r filecheck.CheckResult) string {
 		}
 		fmt.Fprintf(&b, "  %s  %s\n      %s\n", filecheck.FormatTime(d.First), strings.Join(facts, " · "), p.text(d.Excerpt))
 	}
+	for _, machine := range r.Machines {
+		b.WriteString(p.checkedMachine(&machine))
+	}
 	b.WriteString(p.Sprintf("\nFiles\n"))
 	b.WriteString(p.checkedFiles(r.Files))
 	for _, problem := range r.Problems {
 		fmt.Fprintf(&b, "  ! %s\n", p.text(problem))
 	}
 	return b.String()
+}
+
+func (p printer) checkedMachine(m *filecheck.CheckedMachine) string {
+	var counts []string
+	for _, group := range m.Inventory {
+		counts = append(counts, fmt.Sprintf("%s %d", p.text(group.Title), group.Count))
+	}
+	heading := p.Sprintf("State of %s on %s; --report and --json list it", m.Host, filecheck.FormatTime(m.Collected))
+	return fmt.Sprintf("\n%s\n  %s\n  %s · %s\n", heading, strings.Join(counts, " · "), m.File, p.text(m.Integrity))
 }
 
 // maxUnfoldedFiles is the number of files up to which the terminal lists those without problems too.
@@ -188,7 +197,7 @@ func (p printer) checkedHost(h *filecheck.CheckedHost) string {
 	for _, reason := range h.Reasons {
 		fmt.Fprintf(&b, "  %s  %s\n", p.text(reason.StrengthName()), p.text(reason.Text))
 	}
-	if h.Events > 0 {
+	if len(h.Logs) > 0 {
 		fmt.Fprintf(&b, "  %s  %s · %s – %s · %s\n", p.text(compromise.Text{ZH: "已读", EN: "read"}),
 			p.Sprintf("events: %d", h.Events), filecheck.FormatTime(h.First), filecheck.FormatTime(h.Last),
 			strings.Join(h.Logs, ", "))

@@ -18,7 +18,7 @@ func commands() []command.Command {
 	// 225 is the position of these commands in the help text.
 	own := command.WithOrder(225, listCommand(), showCommand(), actCommand(), retractCommand(), summaryCommand(),
 		attackersCommand(), accountsCommand(), checkCommand(), checkChildCommand(), keepCommand(), checksCommand(),
-		attachCommand(), discardCommand())
+		attachCommand(), discardCommand(), programCommand())
 	return append(own, command.WithOrder(251, closeIncidentCommand())...)
 }
 

@@ -54,7 +54,7 @@ with passwords and personal data masked, but not the file. --host and --incident
 				if err := command.Present(f, check, err, newPrinter(f).keptCheck); err != nil {
 					return err
 				}
-				return explainIncomplete(&answer.Result)
+				return answer.Result.ExplainIncomplete()
 			}
 		})
 }

@@ -10,9 +10,11 @@ import (
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/checkstore"
+	"fengsui/node/feature/threatintel/threatintelmod"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/siem/blocking/blockingmod"
+	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
@@ -28,15 +30,17 @@ const maxBacklog = 2_000_000
 // Module implements module.Module.
 type Module struct {
 	*module.Host
-	tree     *tree.Tree
-	masking  *maskingmod.Module
-	records  *recordsmod.Module
-	enrich   *enrichmod.Module
-	blocks   *blockingmod.Module
-	dispatch *dispatchmod.Module
-	triage   *triagemod.Module
-	cases    *casesmod.Module
-	assets   *assetsmod.Module
+	tree      *tree.Tree
+	masking   *maskingmod.Module
+	records   *recordsmod.Module
+	enrich    *enrichmod.Module
+	blocks    *blockingmod.Module
+	dispatch  *dispatchmod.Module
+	triage    *triagemod.Module
+	cases     *casesmod.Module
+	assets    *assetsmod.Module
+	detection *detectionmod.Module
+	intel     *threatintelmod.Module
 
 	Service *compromise.Service
 
@@ -48,11 +52,11 @@ type Module struct {
 func New(
 	siteTree *tree.Tree, masking *maskingmod.Module, records *recordsmod.Module, enrich *enrichmod.Module,
 	blocks *blockingmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
-	assets *assetsmod.Module,
+	assets *assetsmod.Module, detection *detectionmod.Module, intel *threatintelmod.Module,
 ) *Module {
 	m := &Module{
 		tree: siteTree, masking: masking, records: records, enrich: enrich, blocks: blocks, dispatch: dispatch,
-		triage: triage, cases: cases, assets: assets,
+		triage: triage, cases: cases, assets: assets, detection: detection, intel: intel,
 	}
 	cases.Hooks.IdentifyHosts = m.IdentifyHosts
 	triage.Hooks.EachCompromised = func(visit func(identity.Site, netip.Addr, string)) error {

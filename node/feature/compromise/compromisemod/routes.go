@@ -43,6 +43,7 @@ func (m *Module) routes(r *api.Router) {
 	m.closureRoutes(r)
 	m.uploadRoutes(r)
 	m.keptCheckRoutes(r)
+	m.programRoutes(r)
 	api.Handle(r, tag, Summary, m.summarize)
 	api.Handle(r, tag, Attackers, m.listAttackers)
 	api.Handle(r, tag, AttackerStory, func(ctx context.Context, in *AttackerInput) (compromise.AttackerStory, error) {

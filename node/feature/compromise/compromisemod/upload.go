@@ -96,7 +96,7 @@ var checkStreamed = api.Operation{
 	ReadOnly: true,
 	BodyMax:  filecheck.MaxUploadBytes,
 	Summary:  "Check a large file of a suspect machine, without raising alerts",
-	Description: "The body is an EVTX file, a log, a capture, or an archive of these, of at most 8 GiB. " +
+	Description: "The body is an EVTX file, a log, a capture, an evidence file, or an archive of these, of at most 8 GiB. " +
 		"The request must have a Content-Length. The file is not kept.",
 }
 
@@ -176,6 +176,11 @@ func (m *Module) checkFile(ctx context.Context, o CheckOptions, content io.Reade
 		m.running.percent.Store(0)
 		m.running.isRunning.Store(false)
 	}()
+	rules, err := m.collectRules(ctx)
+	if err != nil {
+		return CheckAnswer{}, err
+	}
+	cfg.Rules = rules
 	cfg.Progress = func(percent, _ int64) { m.running.percent.Store(percent) }
 	digest := gmcrypto.NewSM3()
 	upload := filecheck.Upload{Name: o.Name, Modified: o.Modified, Size: size, Content: io.TeeReader(content, digest)}

@@ -11,6 +11,10 @@ func (c *checker) addCaveats(r *CheckResult) {
 		r.Basis.ZH += zh
 		r.Basis.EN += " " + en
 	}
+	if site := c.cfg.Rules; site != nil && len(site.Indicators)+len(site.Sigma)+len(site.Overrides) > 0 {
+		description := site.describe()
+		addToBasis(description.ZH, description.EN)
+	}
 	guessedFiles := 0
 	for i, f := range c.files {
 		file := &r.Files[i]

@@ -27,10 +27,10 @@ import (
 	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/dnswatch"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/intel"
 	"fengsui/analyze/process"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/sigma"
-	"fengsui/analyze/sigma/rule"
 	"fengsui/analyze/signature"
 	"fengsui/analyze/signature/address"
 	"fengsui/capture/event"
@@ -59,8 +59,11 @@ type Config struct {
 	Host string
 	// Year is that of the last line of each log that names none, and Zone is that of the times that name none, such as
 	// "+08:00". If they are not set, they are guessed from the files.
-	Year int
-	Zone string
+	Year  int
+	Zone  string
+	Rules *SiteRules // applied besides the built-in detection; may be nil
+	// ScratchDir takes a temporary file. The default is the system's folder for those.
+	ScratchDir string `json:"-"`
 	// InspectCapture runs a capture through an engine. If it is nil, captures are not read.
 	InspectCapture CaptureInspector `json:"-"`
 	// Progress, if set, is told how many bytes of the files have been read.
@@ -72,11 +75,13 @@ type CaptureInspector func(context.Context, source.Source, *engine.Engine, pipel
 
 // checker holds the state of one check.
 type checker struct {
-	cfg       Config
-	rules     *sigma.Set
-	scenarios *scenario.Detector
-	memory    scenario.Memory      // the state that the scenarios accumulate
-	web       engine.EventDetector // detects web attacks
+	cfg         Config
+	rules       *sigma.Set
+	indicators  *intel.Set
+	threatTypes map[string]string // by the kind and value of an indicator
+	scenarios   *scenario.Detector
+	memory      scenario.Memory      // the state that the scenarios accumulate
+	web         engine.EventDetector // detects web attacks
 	// packetEngine compiles the signatures when the first capture needs them.
 	packetEngine func() *engine.Engine
 
@@ -94,6 +99,8 @@ type checker struct {
 	guesser              *guesser
 	copies               *copyTable // the workers use it too
 	files                []*fileState
+	evidence             []*CheckedMachine
+	listedItems          int
 	jobCount             uint64
 	bytesRead, bytesSeen int64 // bytesSeen is the total size of the files found
 	problems             []error
@@ -107,7 +114,7 @@ func CheckPaths(ctx context.Context, cfg Config, paths []string) (CheckResult, e
 			return CheckResult{}, err
 		}
 	}
-	runs := &runStore{}
+	runs := &runStore{dir: cfg.ScratchDir}
 	defer runs.close()
 	c, err := newChecker(cfg, runs, min(runtime.GOMAXPROCS(0), maxWorkers))
 	if err != nil {
@@ -117,6 +124,10 @@ func CheckPaths(ctx context.Context, cfg Config, paths []string) (CheckResult, e
 }
 
 func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
+	if cfg.HomeNet == "" && cfg.Rules != nil {
+		cfg.HomeNet = cfg.Rules.HomeNet
+		cfg.Vars = cfg.Rules.Vars
+	}
 	cfg.HomeNet = cmp.Or(cfg.HomeNet, PrivateNetworks)
 	isInside, err := address.HomeNetMatcher(cfg.HomeNet, cfg.Vars)
 	if err != nil {
@@ -138,7 +149,7 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.packetEngine = sync.OnceValue(func() *engine.Engine { return newPacketEngine(cfg, builtin) })
+	c.packetEngine = sync.OnceValue(func() *engine.Engine { return c.newPacketEngine(builtin) })
 	// These steps are independent, and take most of the time of a small check.
 	var loading errgroup.Group
 	loading.Go(func() error { return c.compileRules(builtin) })
@@ -160,15 +171,6 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 	return c, nil
 }
 
-func (c *checker) compileRules(builtin catalog.Set) error {
-	var refused []*rule.Error
-	c.rules, refused = sigma.Compile(builtin.Sigma, rule.Options{})
-	if len(refused) > 0 {
-		return refused[0]
-	}
-	return nil
-}
-
 func (c *checker) compileScenarios(builtin catalog.Set, site scenario.Site) error {
 	// The embedded model recognizes machine-generated domain names.
 	model, err := dnswatch.Shipped()
@@ -179,13 +181,15 @@ func (c *checker) compileScenarios(builtin catalog.Set, site scenario.Site) erro
 	return nil
 }
 
-func newPacketEngine(cfg Config, builtin catalog.Set) *engine.Engine {
+func (c *checker) newPacketEngine(builtin catalog.Set) *engine.Engine {
 	sources := []signature.Source{{Name: catalog.Source, Text: builtin.Signatures}}
 	// As on a node, a signature is refused if the home network leaves it nothing to match.
-	set, _ := signature.Compile(sources, signature.Options{HomeNet: cfg.HomeNet, Vars: cfg.Vars})
-	return engine.New(&engine.Ruleset{
-		Detectors: []engine.Detector{signature.NewDetector(set, &signature.Shared{}), builtin.Web},
-	})
+	set, _ := signature.Compile(sources, signature.Options{HomeNet: c.cfg.HomeNet, Vars: c.cfg.Vars})
+	detectors := []engine.Detector{signature.NewDetector(set, &signature.Shared{}), builtin.Web}
+	if c.indicators.Len() > 0 {
+		detectors = append(detectors, intel.NewDetector(c.indicators))
+	}
+	return engine.New(&engine.Ruleset{Detectors: detectors})
 }
 
 // run evaluates the input that read submits.

@@ -25,3 +25,14 @@ func (r *CheckResult) HasOnlyEmptyFiles() bool {
 	isNotEmpty := func(f CheckedFile) bool { return len(f.Problems) != 1 || f.Problems[0].EN != errNoEvents.Error() }
 	return len(r.Problems) == 0 && len(r.Files) > 0 && !slices.ContainsFunc(r.Files, isNotEmpty)
 }
+
+// ExplainIncomplete returns an error if the check could not read all of its input.
+func (r *CheckResult) ExplainIncomplete() error {
+	if r.HasOnlyEmptyFiles() {
+		return errors.New("the files hold no events, so there is no verdict")
+	}
+	if !r.Complete {
+		return errors.New("some input was not read or not understood; the result is incomplete")
+	}
+	return nil
+}

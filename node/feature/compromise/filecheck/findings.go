@@ -391,6 +391,9 @@ func excerptOf(a *alert.Alert, e *event.Event) Text {
 		whyZH := a.Metadata[scenario.LabelWhyZH]
 		return Text{ZH: shorten(strings.Join(whyZH, "；")), EN: shorten(strings.Join(why, "; "))}
 	}
+	if e != nil && isInventory(e) {
+		return describeItem(e)
+	}
 	text := a.Line
 	switch {
 	// Traffic has no log line to quote, so show its addresses.

@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/hostmap"
 	"fengsui/capture/event"
+	"fengsui/node/feature/compromise/evidencefile"
 )
 
 // UnnamedHost stands for the host that wrote logs which do not name it, such as an access log.
@@ -107,6 +108,8 @@ var logsByChannel = map[string]logSet{
 // classifyEvent returns the kinds of log that an event shows its host to have.
 func classifyEvent(e *event.Event, logName string) logSet {
 	switch {
+	case logName == "Linux-Sysmon":
+		return anyLinuxLog | auditLog // it records commands as the audit log does
 	case e.Find(event.WinlogEventID) != nil:
 		set := anyWindowsLog | logsByChannel[logName]
 		id := e.Text(event.WinlogEventID)
@@ -285,6 +288,18 @@ func (t *sourceTable) observe(e *event.Event, folder string, isEVTX bool) {
 	t.last = s
 	t.lastTime = e.Time
 	t.lastRecord = record
+}
+
+// observeItem counts an event of an inventory, which shows the host's system, but none of its logs.
+func (t *sourceTable) observeItem(e *event.Event, folder string) {
+	s := t.findOrAdd(sourceKey{folder, hostOf(e)})
+	if s == nil {
+		return
+	}
+	s.events++
+	if e.Kind == evidencefile.Dataset {
+		s.set |= map[string]logSet{evidencefile.Windows: anyWindowsLog, evidencefile.Linux: anyLinuxLog}[e.Text(event.LogsourceProduct)]
+	}
 }
 
 // findRenaming returns the renaming that an event of the source s shows, by itself or with the event before it.

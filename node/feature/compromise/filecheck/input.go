@@ -24,6 +24,7 @@ import (
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
 	"fengsui/capture/windows/evtx"
+	"fengsui/node/feature/compromise/evidencefile"
 	"fengsui/node/infra/unopened"
 )
 
@@ -64,8 +65,7 @@ type fileState struct {
 // addFile lists a file in the result. It returns nil if there are too many.
 func (c *checker) addFile(name string) *fileState {
 	if len(c.files) == maxFiles {
-		// Report the limit only once. No other problem of the whole check can have been recorded at this point.
-		if len(c.problems) == 0 {
+		if !slices.Contains(c.problems, errTooManyFiles) {
 			c.problems = append(c.problems, errTooManyFiles)
 		}
 		return nil
@@ -183,7 +183,14 @@ func (c *checker) addMember(ctx context.Context, m member, s *survey) bool {
 	if s == nil {
 		f.survey = newSurvey(m)
 	}
-	f.err = c.readMember(ctx, f, m.content)
+	switch fileNameOf(m.name) {
+	case evidencefile.ManifestName:
+		f.err = c.readManifest(ctx, f, m.id.input)
+	case evidencefile.InventoryName:
+		f.err = c.readInventory(f, m.content)
+	default:
+		f.err = c.readMember(ctx, f, m.content)
+	}
 	return !errors.Is(f.err, logfile.ErrTooLarge)
 }
 
@@ -240,7 +247,7 @@ func (c *checker) readCapture(ctx context.Context, sink *eventSink, in io.Reader
 	// The second argument of findings.add is the event that caused the alert. An alert on packets is added without one.
 	err = c.cfg.InspectCapture(ctx, src, c.packetEngine(), sink, func(a *alert.Alert) {
 		if !c.copies.isCopiedAlert(sink.file, a) {
-			c.findings.add(a, nil)
+			c.findings.add(c.labelIndicator(a), nil)
 		}
 	})
 	counters := src.Counters()
@@ -291,7 +298,7 @@ func (s *eventSink) Event(e *event.Event) {
 	if s.file.kind != kindCapture && e.Class == event.ClassTraffic && e.Find(event.EventModule) == nil {
 		e.Str(event.EventModule, kindLog)
 	}
-	if s.checker.copies.isCopy(s.file, e) {
+	if s.file.kind != kindInventory && s.checker.copies.isCopy(s.file, e) {
 		return
 	}
 	if s.job == nil {

@@ -51,7 +51,7 @@ func (in *input) walkMembers(ctx context.Context, onRead func(n int), visit func
 		content = file
 	}
 	archive := logfile.NewArchive(io.NewSectionReader(progressReader{ctx, content, onRead}, 0, in.size))
-	archive.MaxBytes = unpackAllowance + maxUnpackRatio*in.size
+	archive.MaxBytes = in.maxUnpackedBytes()
 	archive.Formats = archiveFormats
 	lastError := ""
 	for index := 0; ctx.Err() == nil; index++ {
@@ -79,6 +79,8 @@ func (in *input) walkMembers(ctx context.Context, onRead func(n int), visit func
 		}
 	}
 }
+
+func (in *input) maxUnpackedBytes() int64 { return unpackAllowance + maxUnpackRatio*in.size }
 
 // isLastZipVolume reports whether the input ends a split zip archive, whose first volume has the extension z01.
 func (in *input) isLastZipVolume() bool {

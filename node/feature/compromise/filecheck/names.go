@@ -46,10 +46,12 @@ func (d CheckDetection) LevelName() Text {
 // KindName returns the file's kind in words.
 func (f CheckedFile) KindName() Text {
 	return map[string]Text{
-		kindEVTX:    {ZH: "Windows 日志", EN: "Windows log"},
-		kindLog:     {ZH: "文本日志", EN: "text log"},
-		kindCapture: {ZH: "抓包文件", EN: "capture"},
-		kindUnread:  {ZH: "未读取", EN: "not read"},
+		kindEVTX:      {ZH: "Windows 日志", EN: "Windows log"},
+		kindLog:       {ZH: "文本日志", EN: "text log"},
+		kindCapture:   {ZH: "抓包文件", EN: "capture"},
+		kindManifest:  {ZH: "证据清单", EN: "manifest"},
+		kindInventory: {ZH: "主机现状", EN: "inventory"},
+		kindUnread:    {ZH: "未读取", EN: "not read"},
 	}[f.Kind]
 }
 

@@ -29,6 +29,7 @@ type CheckResult struct {
 	Hosts    []CheckedHost    `json:"hosts" doc:"the most urgent first"`
 	Timeline []CheckDetection `json:"timeline" doc:"the earliest first"`
 	Files    []CheckedFile    `json:"files"`
+	Machines []CheckedMachine `json:"machines,omitempty" doc:"those whose evidence files were read"`
 	Problems []Text           `json:"problems" doc:"those that concern no single file"`
 }
 
@@ -93,12 +94,16 @@ const (
 	kindLog     = "log"
 	kindCapture = "capture"
 	kindUnread  = "unread"
+
+	// These are parts of an evidence file.
+	kindManifest  = "manifest"
+	kindInventory = "inventory"
 )
 
 // CheckedFile is a file, or a member of an archive.
 type CheckedFile struct {
 	Name     string `json:"name"`
-	Kind     string `json:"kind" enum:"evtx,log,capture,unread"`
+	Kind     string `json:"kind" enum:"evtx,log,capture,unread,manifest,inventory"`
 	Events   uint64 `json:"events"`
 	Packets  uint64 `json:"packets,omitempty"`
 	Problems []Text `json:"problems" doc:"what could not be read or understood"`
@@ -123,6 +128,9 @@ func (c *checker) buildResult() CheckResult {
 		result.Files = append(result.Files, file)
 		result.Events += file.Events
 		result.Complete = result.Complete && len(file.Problems) == 0
+	}
+	for _, machine := range c.evidence {
+		result.Machines = append(result.Machines, *machine)
 	}
 	// Empty files are the usual trace of a failed export.
 	result.Complete = result.Complete && result.Events > 0

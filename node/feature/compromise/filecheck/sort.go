@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"slices"
 	"sync"
 
@@ -27,17 +28,21 @@ const (
 
 // runStore keeps runs in one temporary file, which it creates when it is first needed.
 type runStore struct {
+	dir string // see createScratchFile
+
 	mu   sync.Mutex
 	file *os.File
 	size int64
 }
 
+const canRemoveOpenFiles = runtime.GOOS != "windows"
+
 // createScratchFile returns a file without a name, so that nothing is left behind even after a crash. An empty dir
 // means the system's folder for temporary files.
 func createScratchFile(dir string) (*os.File, error) {
 	file, err := os.CreateTemp(dir, "fengsui-check-*.tmp")
-	if err != nil {
-		return nil, err
+	if err != nil || !canRemoveOpenFiles {
+		return file, err
 	}
 	if err := os.Remove(file.Name()); err != nil {
 		return nil, errors.Join(err, file.Close())
@@ -53,7 +58,7 @@ func (s *runStore) write(run []byte) (io.Reader, error) {
 		return nil, fmt.Errorf("they take more than %d GiB; check fewer files at once", maxScratchBytes>>30)
 	}
 	if s.file == nil {
-		file, err := createScratchFile("")
+		file, err := createScratchFile(s.dir)
 		if err != nil {
 			return nil, err
 		}
@@ -66,8 +71,12 @@ func (s *runStore) write(run []byte) (io.Reader, error) {
 }
 
 func (s *runStore) close() {
-	if s.file != nil {
-		_ = s.file.Close() // its content is no longer needed
+	if s.file == nil {
+		return
+	}
+	_ = s.file.Close() // its content is no longer needed
+	if !canRemoveOpenFiles {
+		_ = os.Remove(s.file.Name()) // the result does not depend on it
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"fengsui/capture/logs/logfile"
 	"fengsui/capture/windows/textlog"
 	"fengsui/internal/timeutil"
+	"fengsui/node/feature/compromise/evidencefile"
 )
 
 const (
@@ -27,6 +28,9 @@ type survey struct {
 	name     string
 	folder   string // see originalFolder
 	modified time.Time
+
+	manifest    *evidencefile.Manifest // if it is the manifest of an evidence file
+	manifestErr error
 
 	isExport bool   // it is a text export of a Windows event log
 	computer string // the computer of such an export, if the export does not name it
@@ -96,6 +100,14 @@ func newSurvey(m member) *survey {
 }
 
 func (s *survey) read(content io.Reader) {
+	if fileNameOf(s.name) == evidencefile.ManifestName {
+		manifest, err := evidencefile.ReadManifest(content)
+		s.manifestErr = err
+		if err == nil {
+			s.manifest = &manifest
+		}
+		return
+	}
 	text, err := logfile.Unpack(content)
 	if err != nil {
 		return

@@ -30,6 +30,7 @@ type worker struct {
 	reader        *logreader.StreamReader
 	rules         *sigma.Evaluator
 	web           engine.EventEvaluator
+	indicators    engine.EventEvaluator // nil if there are none
 	isForScenario func(*event.Event) bool
 
 	// These sort the collected events in a temporary file, from which they are later replayed in time order.
@@ -62,6 +63,7 @@ func (c *checker) newWorker() (*worker, error) {
 	}
 	// Create this worker's evaluator for web attacks, which passes its alerts to the callback.
 	w.web = c.web.NewJudge(func(a *alert.Alert) { c.findings.add(a, w.current) })
+	w.indicators = w.newIndicatorMatcher()
 	return w, nil
 }
 
@@ -96,7 +98,14 @@ func (w *worker) readEvent(e *event.Event) {
 		w.folder = w.checker.machines.noteJob(w.job)
 		w.sources.startJob()
 	}
-	w.sources.observe(e, w.folder, len(w.job.chunk) > 0)
+	if w.job.file.kind == kindInventory {
+		w.sources.observeItem(e, w.folder)
+		if a := newFileAlert(e); a != nil {
+			w.checker.findings.add(a, e)
+		}
+	} else {
+		w.sources.observe(e, w.folder, len(w.job.chunk) > 0)
+	}
 	w.checker.processes.ObserveRole(e)
 	if e.Find(event.SourceIP) != nil || e.Find(event.HostIP) != nil || hasAssignedAddress(e) {
 		w.checker.names.Event(e)
@@ -136,8 +145,12 @@ func (w *worker) evaluateEvent(e *event.Event) {
 		w.checker.findings.addMatch(&w.matches[i])
 	}
 	w.web.Event(e)
+	if w.indicators != nil {
+		w.indicators.Event(e)
+	}
 	isForScenario := w.isForScenario(e)
-	if !isForCorrelation && !isForScenario {
+	// The time of an item is that of any change to its file or key, so it would make sequences by chance.
+	if !isForCorrelation && !isForScenario || isInventory(e) {
 		return
 	}
 	if e.Time == 0 {

@@ -224,7 +224,7 @@ func (g *guesser) findDate(name string) time.Time {
 func (g *guesser) findClues(members []*survey) *machineClues {
 	clues := &machineClues{zone: chinatime.Zone(), zoneReason: reasonBeijing, auditYears: map[*survey]int{}}
 	// The sources of a zone, from the weakest to the strongest.
-	const byModified, byOtherLog, byBeijingLog, byAudit = 1, 2, 3, 4
+	const byModified, byOtherLog, byBeijingLog, byManifest, byAudit = 1, 2, 3, 4, 5
 	strength := 0
 	offerZone := func(source, offset int, reason Text) {
 		if source > strength {
@@ -240,6 +240,10 @@ func (g *guesser) findClues(members []*survey) *machineClues {
 				clues.latest = date
 				clues.latestReason = reasonFromLog(s)
 			}
+		}
+		if s.manifest != nil {
+			_, offset := s.manifest.Collected.Zone()
+			offerZone(byManifest, offset, Text{ZH: "依据采集时本机的时区", EN: "from the machine's own setting"})
 		}
 		if offset, ok := s.offsetFromModified(); ok {
 			offerZone(byModified, offset, Text{

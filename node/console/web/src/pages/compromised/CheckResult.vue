@@ -1,7 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { CheckAnswer } from './checks'
+import { formatMoment, type CheckAnswer } from './checks'
+import MachineState from './MachineState.vue'
 import ProcessTree from './ProcessTree.vue'
 import StoryAnswers from './StoryAnswers.vue'
 import CertaintyMark from '../../parts/CertaintyMark.vue'
@@ -9,7 +10,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import DataTable from '../../parts/DataTable.vue'
 import PageSummary from '../../parts/PageSummary.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
-import { formatCount, toBeijingTime } from '../../words/format'
+import { formatCount } from '../../words/format'
 import { localizedWording } from '../../words/wording'
 
 /** The result of a log check: its hosts, its timeline and the files that were read. */
@@ -20,9 +21,6 @@ const { t } = useI18n()
 const formatHost = (host: string) => (host || 'unnamed-host').replace(/^unnamed-host/, t('compromised.check.unnamed'))
 const formatNoVerdict = (undecided?: boolean) =>
   undecided ? t('compromised.check.undecided') : t('compromised.check.no_evidence')
-/** Logs may be years old, so the date is always shown. */
-const formatMoment = (at?: string) =>
-  at && Date.parse(at) > 0 ? toBeijingTime(at).slice(0, 19).replace('T', ' ') : '-'
 
 const timelineColumns = computed(() => [
   { label: t('compromised.check.first'), width: '180px' },
@@ -60,7 +58,7 @@ const fileColumns = computed(() => [
     </p>
     <ProcessTree v-if="host.processes" :processes="host.processes" />
     <div class="note">
-      <p v-if="host.events">
+      <p v-if="host.logs.length">
         {{ t('compromised.check.read', { n: formatCount(host.events) }) }} · {{ formatMoment(host.first) }} –
         {{ formatMoment(host.last) }} ·
         <span translate="no">{{ host.logs.join(', ') }}</span>
@@ -86,6 +84,7 @@ const fileColumns = computed(() => [
       <td class="number">{{ formatCount(row.count) }}</td>
     </DataTable>
   </ContentSection>
+  <MachineState v-for="machine in result.machines" :key="machine.file" :machine />
   <ContentSection>
     <DataTable v-slot="{ row }" :columns="fileColumns" :rows="result.files">
       <td>
@@ -108,9 +107,6 @@ h2 {
 }
 .answers {
   margin-block: 8px;
-}
-dl.answers :deep(dd) {
-  text-align: left;
 }
 td {
   padding-block: 8px;

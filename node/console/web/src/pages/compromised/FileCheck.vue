@@ -3,6 +3,7 @@ import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import CheckAttachments from './CheckAttachments.vue'
+import CheckProgramDialog from './CheckProgramDialog.vue'
 import CheckResult from './CheckResult.vue'
 import { checkLink, loadKeptChecks, reportLanguage, useCheckUpload } from './checks'
 import type { CheckAnswer, CheckTarget, KeptCheck } from './checks'
@@ -70,7 +71,7 @@ function saveReport() {
   download(`${kept.value?.check.name ?? fileName.value}.html`, new Blob([shown.value!.report], { type: 'text/html' }))
 }
 
-const dialog = ref<'keep' | 'attach' | 'delete'>()
+const dialog = ref<'keep' | 'attach' | 'delete' | 'program'>()
 const open = ({ id }: KeptCheck) => router.push(checkLink({ id }))
 function showChanged(changed: KeptCheck) {
   loaded.value = { ...loaded.value!, check: changed }
@@ -113,6 +114,9 @@ const columns = computed(() => [
       <button type="button" class="button small" @click="dialog = 'attach'">{{ t('kept_checks.attach') }}…</button>
       <button type="button" class="button small" @click="dialog = 'delete'">{{ t('kept_checks.delete') }}…</button>
     </template>
+    <button v-if="!shown" type="button" class="button small" @click="dialog = 'program'">
+      {{ t('kept_checks.program.get') }}…
+    </button>
     <FilePicker v-if="!isUploading" @picked="check">{{ t('compromised.check.upload') }}</FilePicker>
     <button v-if="!id && fresh?.token" type="button" class="button small main" @click="dialog = 'keep'">
       {{ t('kept_checks.keep') }}…
@@ -179,6 +183,7 @@ const columns = computed(() => [
     :save="dialog === 'keep' ? keep : attach"
     @cancel="dialog = undefined"
   />
+  <CheckProgramDialog v-if="dialog === 'program'" @close="dialog = undefined" />
   <ConfirmDialog
     v-if="dialog === 'delete'"
     :title="t('kept_checks.delete_title')"

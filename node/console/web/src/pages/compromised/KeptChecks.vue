@@ -1,5 +1,7 @@
 <script setup lang="ts">
+import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import CheckProgramDialog from './CheckProgramDialog.vue'
 import { checkLink, loadKeptChecks, type CheckTarget } from './checks'
 import { useLoad } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -15,6 +17,7 @@ const { target, readOnly } = defineProps<{ target: CheckTarget; readOnly?: boole
 const { t } = useI18n()
 const { data: checks, error } = useLoad((call) => loadKeptChecks(call, target), { every: 30_000, watch: () => target })
 const mayCheck = hasRight('triage')
+const isOfferingProgram = ref(false)
 </script>
 
 <template>
@@ -24,9 +27,10 @@ const mayCheck = hasRight('triage')
     :title="t('compromised.tab.check')"
   >
     <template #end>
-      <RouterLink v-if="mayCheck && !readOnly" class="link" :to="checkLink(target)">
-        {{ t('kept_checks.start') }}
-      </RouterLink>
+      <span v-if="mayCheck && !readOnly" class="inline">
+        <button type="button" class="link" @click="isOfferingProgram = true">{{ t('kept_checks.program.get') }}</button>
+        <RouterLink class="link" :to="checkLink(target)">{{ t('kept_checks.start') }}</RouterLink>
+      </span>
     </template>
     <div v-for="check in checks" :key="check.id">
       <p>
@@ -41,6 +45,7 @@ const mayCheck = hasRight('triage')
       </p>
     </div>
     <ErrorMessage :text="error" />
+    <CheckProgramDialog v-if="isOfferingProgram" @close="isOfferingProgram = false" />
   </ContentSection>
 </template>
 

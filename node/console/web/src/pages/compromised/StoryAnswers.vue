@@ -30,6 +30,9 @@ dl {
   gap: 6px 20px;
   overflow-wrap: anywhere;
 }
+dl.story-answers dd {
+  text-align: left;
+}
 dt {
   color: var(--ink3);
 }

@@ -2,6 +2,7 @@ import { onScopeDispose, ref } from 'vue'
 import { backgroundHeaders, client, language, unwrap, type Schemas } from '../../api/client'
 import { uploadFile } from '../../api/upload'
 import type { CallOptions } from '../../load'
+import { toBeijingTime } from '../../words/format'
 
 export type CheckAnswer = Schemas['CheckAnswer']
 export type KeptCheck = Schemas['KeptCheck']
@@ -12,6 +13,10 @@ const route = '/api/v1/check-upload'
 const progressIntervalMs = 1000
 
 export const reportLanguage = () => (language().startsWith('zh') ? 'zh' : 'en')
+
+/** Logs may be years old, so the date is always shown. */
+export const formatMoment = (at?: string) =>
+  at && Date.parse(at) > 0 ? toBeijingTime(at).slice(0, 19).replace('T', ' ') : '-'
 
 export const checkLink = (query: CheckTarget & { id?: string }) => ({ path: '/compromised/check', query })
 

@@ -16,8 +16,8 @@ export default {
         'Upload the logs or a capture of a suspect machine to get a verdict',
       ],
       help: [
-        '支持 EVTX、文本日志和抓包文件，多个文件请打包为 zip、7z、RAR 或 tar.gz，不超过 8 GiB。排查不产生告警，文件不保存，结果可以保存。',
-        'EVTX files, text logs and captures, up to 8 GiB. Pack several files as zip, 7z, RAR or tar.gz. No alerts are raised. You can keep the result, but not the file.',
+        '支持排查工具的证据文件、EVTX、文本日志和抓包文件，多个文件请打包为 zip、7z、RAR 或 tar.gz，不超过 8 GiB。排查不产生告警，文件不保存，结果可以保存。',
+        'Evidence files, EVTX files, text logs and captures, up to 8 GiB. Pack several files as zip, 7z, RAR or tar.gz. No alerts are raised. You can keep the result, but not the file.',
       ],
       upload: ['上传文件', 'Upload a file'],
       empty_file: ['{name} 是空文件。', '{name} is empty.'],

@@ -37,5 +37,37 @@ export default {
     checked: ['排查时间', 'Checked'],
     result: ['结论', 'Result'],
     who: ['排查人', 'By'],
+    program: {
+      get: ['下载排查工具', 'Get the program'],
+      title: ['在主机上就地排查', 'Check a machine where it stands'],
+      download: ['按主机的系统下载，解压到 U 盘。', "Download the file for the machine's system, and unpack it to a USB stick."],
+      run: [
+        '在该主机上以管理员身份运行。工具无需安装和联网，只读取，不改动主机。',
+        'Run it on the machine as an administrator. It needs no installation or network, and only reads.',
+      ],
+      upload: [
+        '查看生成的报告，再将证据文件上传到控制台。',
+        'Read the report that it writes, and upload its evidence file to the console.',
+      ],
+      system: ['主机的系统', "The machine's system"],
+      rules: ['仅情报和规则', 'Only the indicators and rules'],
+      save: ['下载', 'Download'],
+      missing: [
+        '本节点未附带排查工具。请系统管理员安装本版本的软件包。',
+        'This node was installed without the program. Ask the system administrator to install the package of this release.',
+      ],
+      note: [
+        '下载内容包含本站点当前的情报和规则，限制传播的情报除外。每次排查前请重新下载。',
+        "It comes with this site's current indicators and rules, except restricted ones. Download it again before each check.",
+      ],
+    },
+    machine: {
+      title: ['主机现状：{name}', 'State of {name}'],
+      collected: ['采集于 {time}', 'collected {time}'],
+      not_admin: ['采集时没有管理员权限', "without an administrator's rights"],
+      newest: ['仅列出最新的 {n} 项', 'only the newest {n}'],
+      time: ['启动或修改时间', 'Started or changed'],
+      item: ['内容', 'Item'],
+    },
   },
 } satisfies Words
