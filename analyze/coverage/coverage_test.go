@@ -32,9 +32,12 @@ func TestEveryDetectionHasASourceAndAPlaceInTheMatrix(t *testing.T) {
 	if len(kinds) > 64 {
 		t.Fatal("a Set cannot hold all kinds")
 	}
+	var ofInventories []string
 	for _, d := range catalog.Detections() {
 		need := NeedOf(d.ID)
-		if !need.Traffic && !need.IsMetBy(^Set(0)) {
+		if need.Inventory {
+			ofInventories = append(ofInventories, d.ID)
+		} else if !need.Traffic && !need.IsMetBy(^Set(0)) {
 			t.Errorf("no kind of log serves %s: add its events to kinds.go", d.ID)
 		}
 		for _, id := range d.Techniques {
@@ -42,6 +45,9 @@ func TestEveryDetectionHasASourceAndAPlaceInTheMatrix(t *testing.T) {
 				t.Errorf("%s: add %s to attack.go", d.ID, id)
 			}
 		}
+	}
+	if got := strings.Join(ofInventories, " "); got != "linux-ssh-keys-recent linux-autostart-stray windows-autostart-stray" {
+		t.Errorf("these work only in the check of a machine: %s", got)
 	}
 	for id, technique := range techniques {
 		for name := range strings.FieldsSeq(technique.tactics) {

@@ -15,6 +15,8 @@ import (
 // one logging setting on a host switches on together, and a Set is a bit set of kinds.
 type Need struct {
 	Traffic bool // captured traffic is enough
+	// Inventory is set if it works only on what the check of a machine has found there. No log can supply that.
+	Inventory bool
 	// Steps has one Set for each event that the detection waits for. Any one kind in the Set can supply that event.
 	// Steps is empty if the detection cannot work from logs.
 	Steps []Set
@@ -76,9 +78,18 @@ func deriveRuleNeeds(set *sigma.Set) map[string]Need {
 	}
 	needs := map[string]Need{}
 	for name, r := range byName {
-		needs[name] = Need{Steps: deriveSteps(r, byName), Codes: deriveCodes(r, byName)}
+		if !r.Correlates && (r.Source.Service == "inventory" || testsField(r.Condition, "CanRun")) {
+			needs[name] = Need{Inventory: true}
+		} else {
+			needs[name] = Need{Steps: deriveSteps(r, byName), Codes: deriveCodes(r, byName)}
+		}
 	}
 	return needs
+}
+
+func testsField(expr *rule.Expr, field string) bool {
+	return expr.Op == rule.Is && expr.Test.Field == field ||
+		slices.ContainsFunc(expr.Of, func(part *rule.Expr) bool { return testsField(part, field) })
 }
 
 // deriveSteps returns Need.Steps for a Sigma rule. For a correlation rule, r.Window.Rules names the input rules. A

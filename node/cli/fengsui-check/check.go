@@ -108,12 +108,12 @@ func (p *program) collectAndCheck(ctx context.Context, stem string) (filecheck.C
 		}
 		paths = []string{path}
 	}
-	p.say("Applying the detections…")
+	p.say(p.Sprintf("Applying the detections…"))
 	shown := time.Now()
 	p.check.Progress = func(done, total int64) {
 		if time.Since(shown) > 5*time.Second {
 			shown = time.Now()
-			p.say("  read: %d%%", 100*done/total)
+			p.say(p.Sprintf("  read: %d%%", 100*done/total))
 		}
 	}
 	return filecheck.CheckPaths(ctx, p.check, paths)
@@ -137,15 +137,15 @@ func (p *program) writeEvidence(ctx context.Context, path string) error {
 func (p *program) announceStep(step collect.Step) {
 	switch step {
 	case collect.Processes:
-		p.say("Listing processes and connections…")
+		p.say(p.Sprintf("Listing processes and connections…"))
 	case collect.Autostart:
-		p.say("Listing what starts by itself…")
+		p.say(p.Sprintf("Listing what starts by itself…"))
 	case collect.Accounts:
-		p.say("Listing accounts…")
+		p.say(p.Sprintf("Listing accounts…"))
 	case collect.Scripts:
-		p.say("Examining the scripts of websites…")
+		p.say(p.Sprintf("Examining the scripts of websites…"))
 	case collect.Logs:
-		p.say("Copying logs…")
+		p.say(p.Sprintf("Copying logs…"))
 	}
 }
 

@@ -178,7 +178,7 @@ func TestClosingFindsItsHost(t *testing.T) {
 		s.raise(tunnel(workstation))
 		s.expectClosure(incident, ClosureChoice{}, "10.0.0.5 false 2", "10.0.0.5 true 1")
 
-		incident.Closed = time.Now()
+		incident.IsClosed = true
 		s.expectClosure(incident, ClosureChoice{}, "10.0.0.5 false 1", "10.0.0.5 false 2")
 	})
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"fengsui/analyze/alert"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
@@ -23,6 +25,13 @@ var partyLabels = []string{
 	alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelForwardedFor, alert.LabelSender,
 	alert.LabelLineage, alert.LabelSessionSource, alert.LabelHostDomain,
 	alert.LabelWebsiteID, alert.LabelWebsiteURL,
+}
+
+// ToWhole is like ToWire, but returns the complete alert.
+func ToWhole(a *alert.Alert, origin identity.Site, node string, detected time.Time) *wire.Alert {
+	whole, parties := ToWire(a, origin, node, detected)
+	proto.Merge(whole, parties)
+	return whole
 }
 
 // ToWire converts a detector's alert to two messages: one describes the detection, and the other the parties involved.

@@ -56,11 +56,11 @@ func TestRolesTravelOrAreDerived(t *testing.T) {
 		"10.0.0.9(gateway) 59.0.0.7(portal) likely_succeeded")
 	f("an unregistered victim", known.Label(answer("10.0.0.1", nil)), "10.0.0.9(gateway) 10.0.0.1() likely_succeeded")
 	f("a rule with many labels, and one of ours", known.Label(answer("59.0.0.7", map[string][]string{
-		"a":         make([]string, 2*wire.AlertLabelsMax),
-		labelVictim: {"dest_ip"},
+		"a":              make([]string, 2*wire.AlertLabelsMax),
+		"fengsui_victim": {"dest_ip"},
 	})),
 		"10.0.0.9(gateway) 59.0.0.7(portal) likely_succeeded")
 	f("from an older node", answer("10.0.0.1", nil), "10.0.0.9() 10.0.0.1() likely_succeeded")
-	f("which named the asset at one of the ends", answer("10.0.0.1", map[string][]string{labelAsset: {"gateway"}}),
+	f("which named the asset at one of the ends", answer("10.0.0.1", map[string][]string{"fengsui_asset": {"gateway"}}),
 		"10.0.0.9() 10.0.0.1() likely_succeeded")
 }

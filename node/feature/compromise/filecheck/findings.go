@@ -8,8 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
@@ -237,8 +235,7 @@ func (f *findings) record(g *triage.Group, a *alert.Alert, e *event.Event) {
 
 // groupOf converts an alert to a group of its own, by way of the form in which a running node stores it.
 func groupOf(a *alert.Alert) *triage.Group {
-	stored, parties := alertcodec.ToWire(a, localSite, "", a.Time)
-	proto.Merge(stored, parties)
+	stored := alertcodec.ToWhole(a, localSite, "", a.Time)
 	converted := alertcodec.ToAPI(stored, localSite, nil)
 	g := grouping.FromAlert(&converted)
 	// Verdicts accept no time before 1970, so clamp earlier times. An event without a timestamp also gets that time.

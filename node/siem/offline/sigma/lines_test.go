@@ -1,7 +1,6 @@
 package sigma
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"os"
@@ -28,13 +27,18 @@ func TestLinesAreJudgedLikeFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	set, _ := sigma.Compile(files, rule.Options{})
-	logs, err := logreader.NewReader(logreader.Source{})
+	logs, err := logreader.NewStreamReader()
 	if err != nil {
 		t.Fatal(err)
 	}
 	judge := set.NewEvaluator()
-	matches := func(e *event.Event) (ids []string) {
-		judge.Evaluate(e, func(r *sigma.Rule) { ids = append(ids, r.ID) })
+	findMatches := func(log []byte) (ids []string) {
+		faults, err := logs.ReadLog("event", bytes.NewReader(log), logreader.Clock{}, func(e *event.Event) {
+			judge.Evaluate(e, func(r *sigma.Rule) { ids = append(ids, r.ID) })
+		})
+		if err != nil || faults.DamagedRecords > 0 {
+			t.Fatal(err, faults)
+		}
 		return ids
 	}
 	pairs := 0
@@ -43,20 +47,18 @@ func TestLinesAreJudgedLikeFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		all := objectScanner{in: bufio.NewReader(bytes.NewReader(text))}
-		for one, err := all.next(); err == nil; one, err = all.next() {
-			var want []string
-			if err := logs.parseObject(one, func(e *event.Event) { want = matches(e) }); err != nil {
-				t.Fatal(err)
+		for all := json.NewDecoder(bytes.NewReader(text)); all.More(); {
+			var one json.RawMessage
+			if err := all.Decode(&one); err != nil {
+				t.Fatal(path, err)
 			}
+			want := findMatches(one)
 			pairs += len(want)
 			line := bytes.NewBufferString("<13>Oct  1 10:00:00 pc1 agent: ")
 			if err := json.Compact(line, one); err != nil {
 				t.Fatal(err)
 			}
-			var got []string
-			logs.parseLine(line.Bytes(), func(e *event.Event) { got = matches(e) })
-			if !slices.Equal(got, want) {
+			if got := findMatches(line.Bytes()); !slices.Equal(got, want) {
 				t.Errorf("%s: as a line %v, as a file %v", path, got, want)
 			}
 		}
