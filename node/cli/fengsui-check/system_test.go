@@ -2,6 +2,7 @@ package main
 
 import (
 	"crypto/ed25519"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,10 +10,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
+	"unicode/utf16"
 
 	"golang.org/x/crypto/ssh"
 
@@ -112,8 +115,11 @@ func TestThisMachineUnderWine(t *testing.T) {
 		`sc create Updater binPath= C:\Users\Public\updater.exe`,
 		`reg add HKLM\Software\Microsoft\Windows\CurrentVersion\RunOnce /v Bytes /t REG_BINARY /d 00ff00d8`,
 	}, "\r\n"))
-	w.run(t, `wine64 cmd /c plant.bat
-		wine64 reg add 'HKCU\Software\Microsoft\Windows\CurrentVersion\Run' /v '<b>' /d 'C:\Users\Public\更新.exe'`)
+	runKey := "\ufeffWindows Registry Editor Version 5.00\r\n" + `[HKEY_CURRENT_USER\Software\Microsoft\Windows\CurrentVersion\Run]` +
+		"\r\n" + `"<b>"="C:\\Users\\Public\\更新.exe"` + "\r\n"
+	encoded, _ := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune(runKey)))
+	writeFile(t, filepath.Join(w.folder, "plant.reg"), string(encoded))
+	w.run(t, "wine64 cmd /c plant.bat; wine64 reg import plant.reg")
 	requireFound(t, decodeResult(t, w.run(t, check)), "updater.exe", "更新.exe")
 
 	reports, _ := filepath.Glob(filepath.Join(w.folder, "out", "*.html"))
@@ -205,7 +211,7 @@ func TestThisMachineInAGuest(t *testing.T) {
 			Unpacked: testenv.Unpacked(t, "audit-guest"),
 			Programs: []string{"dash", "sleep"},
 		})
-		t.Logf("%s", out)
+		t.Logf("%s", regexp.MustCompile(`\d+ compromised.*`).Find(out))
 		return
 	}
 	guest.Prepare(t)

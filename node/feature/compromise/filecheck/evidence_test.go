@@ -214,6 +214,14 @@ func TestItemsAreJudgedByTheRules(t *testing.T) {
 	}
 }
 
+func TestEachItemHasItsOwnRow(t *testing.T) {
+	items := []item{{Kind: "service", Command: "/tmp/a"}, {Kind: "task", Command: "/tmp/b"}}
+	result := checkEvidence(t, nil, packEvidence(t, evidencefile.Linux, items, nil))
+	if len(result.Timeline) != 2 || len(result.Hosts[0].Reasons) != 1 {
+		t.Errorf("got %+v and %+v, want two rows and one reason", result.Timeline, result.Hosts[0].Reasons)
+	}
+}
+
 func TestTheRulesOfASiteJudgeEvidence(t *testing.T) {
 	const ownRule = "title: Old agent\nlevel: high\nlogsource: {product: linux, category: process_creation}\n" +
 		"detection: {a: {Image|endswith: /old-agent}, condition: a}\n"

@@ -36,8 +36,8 @@ const (
 const localSite = "000000"
 
 // findings collects the alerts that the checked files raise. rows holds the timeline, with one row for each host and
-// rule. groups holds the alert groups from which the verdict on each host is computed. The order of the alerts does not
-// matter until a limit is reached.
+// rule. groups holds the alert groups from which the verdict on each host is computed. The order of the alerts decides
+// which processes a group keeps, so the alerts of the workers are added in the order of their jobs.
 type findings struct {
 	known alertcodec.Known // labels alerts with the attacker, the victim and the asset
 
@@ -52,10 +52,17 @@ type findings struct {
 	dropped uint64
 
 	groupCounts map[rowKey]int
+	groupList   []*triage.Group // the values of groups, in the order in which they were added
+
+	lastJob   uint64                   // the number of the last job whose alerts were added
+	earlyJobs map[uint64][]raisedAlert // of jobs that have ended before an earlier one
 }
 
 // rowKey has the key of a [hostmap.Host].
-type rowKey struct{ host, detector, rule string }
+type rowKey struct {
+	host, detector, rule string
+	item                 string // see identifyItem
+}
 
 // heldKey is equal for the alerts that will be about the same host, and prove the same.
 type heldKey struct {
@@ -64,11 +71,17 @@ type heldKey struct {
 	minute time.Time // an address may pass to another host
 }
 
-// heldAlert is the earliest alert with a heldKey. Its group also counts the others.
-type heldAlert struct {
+// raisedAlert is an alert with its group, and with the event that caused it, which may be nil.
+type raisedAlert struct {
 	group *triage.Group
 	alert *alert.Alert
 	event *event.Event
+}
+
+// heldAlert is the earliest alert with a heldKey. Its group also counts the others.
+type heldAlert struct {
+	raisedAlert
+	position int // of its key among the held ones
 }
 
 type groupKey struct {
@@ -88,16 +101,17 @@ func newFindings(known alertcodec.Known, machines *machines) *findings {
 		rows:        map[rowKey]*CheckDetection{},
 		groups:      map[groupKey]*triage.Group{},
 		groupCounts: map[rowKey]int{},
+		earlyJobs:   map[uint64][]raisedAlert{},
 	}
 }
 
-// addMatch records the match of a Sigma rule. For a script, the excerpt is the command that has matched.
-func (f *findings) addMatch(match *sigma.Finding) {
+// alertOf returns the alert for the match of a Sigma rule. For a script, the excerpt is the command that has matched.
+func alertOf(match *sigma.Finding) *alert.Alert {
 	a := match.Alert()
 	if e := match.Event; match.Command != "" && e.Find(event.PowershellFileScriptBlockText) != nil {
 		a.SetLabel(labelExcerpt, strings.TrimSpace(e.TextOf("winlog.event_data.Path")+" "+cutToMatch(match)))
 	}
-	f.add(a, match.Event)
+	return a
 }
 
 // cutToMatch returns the command that has matched. If that is a whole script, it begins shortly before the match.
@@ -115,6 +129,32 @@ const labelExcerpt = "fengsui_excerpt"
 
 // add records an alert. e is the event that caused it, and may be nil.
 func (f *findings) add(a *alert.Alert, e *event.Event) {
+	raised := f.prepare(a, e)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.addLocked(raised)
+}
+
+// addJob records the alerts of a job as soon as those of all earlier jobs are recorded. Call it for every job.
+func (f *findings) addJob(number uint64, alerts []raisedAlert) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.earlyJobs[number] = alerts
+	for {
+		next, hasEnded := f.earlyJobs[f.lastJob+1]
+		if !hasEnded {
+			return
+		}
+		f.lastJob++
+		delete(f.earlyJobs, f.lastJob)
+		for _, raised := range next {
+			f.addLocked(raised)
+		}
+	}
+}
+
+// prepare copies an alert and its event, and gives them their group.
+func (f *findings) prepare(a *alert.Alert, e *event.Event) raisedAlert {
 	labelled := f.known.Label(a)
 	// Some logs, such as an access log, do not name the host that wrote them. Attribute their alerts to a placeholder.
 	if e != nil && hostOf(e) == UnnamedHost {
@@ -124,19 +164,28 @@ func (f *findings) add(a *alert.Alert, e *event.Event) {
 		named.Str(event.HostName, UnnamedHost)
 		labelled.SetLabel(alert.LabelAccount, hostmap.AccountOf(named))
 	}
-	g := groupOf(labelled)
+	kept := *a
+	raised := raisedAlert{group: groupOf(labelled), alert: &kept}
+	if e != nil {
+		raised.event = e.Clone()
+		if e.Find(event.WinlogEventID) != nil {
+			raised.event.Remove(event.EventOriginal) // as in the events that are sorted
+		}
+	}
+	return raised
+}
 
-	f.mu.Lock()
-	defer f.mu.Unlock()
+func (f *findings) addLocked(raised raisedAlert) {
 	if f.held != nil {
-		f.hold(g, a, e)
+		f.hold(raised)
 	} else {
-		f.record(g, a, e)
+		f.record(raised.group, raised.alert, raised.event)
 	}
 }
 
-func (f *findings) hold(g *triage.Group, a *alert.Alert, e *event.Event) {
-	key := heldKey{groupKey: groupKeyOf(rowKey{detector: g.Detector, rule: g.Rule}, g)}
+func (f *findings) hold(raised raisedAlert) {
+	g, e := raised.group, raised.event
+	key := heldKey{groupKey: groupKeyOf(rowKey{detector: g.Detector, rule: g.Rule, item: identifyItem(e)}, g)}
 	if e != nil {
 		key.source = f.machines.sourceKeyOf(e)
 	}
@@ -159,23 +208,14 @@ func (f *findings) hold(g *triage.Group, a *alert.Alert, e *event.Event) {
 	switch {
 	case held == nil && !hasSpace(len(f.held), 2*maxGroups, g):
 		f.dropped++
-		return
 	case held == nil:
-	case exampleOf(g, a, e).isBetterThan(exampleOf(held.group, held.alert, held.event)):
+		f.held[key] = &heldAlert{raised, len(f.held)}
+	case exampleOf(g, raised.alert, e).isBetterThan(exampleOf(held.group, held.alert, held.event)):
 		mergeHeld(g, held.group)
+		held.raisedAlert = raised
 	default:
 		mergeHeld(held.group, g)
-		return
 	}
-	kept := *a
-	held = &heldAlert{group: g, alert: &kept}
-	if e != nil {
-		held.event = e.Clone()
-		if e.Find(event.WinlogEventID) != nil {
-			held.event.Remove(event.EventOriginal) // as in the events that are sorted
-		}
-	}
-	f.held[key] = held
 }
 
 func mergeHeld(into, g *triage.Group) {
@@ -187,7 +227,9 @@ func mergeHeld(into, g *triage.Group) {
 
 // release records the held alerts, the earliest first. Call it once the machines are known.
 func (f *findings) release() {
-	all := slices.SortedFunc(maps.Values(f.held), func(a, b *heldAlert) int { return a.group.First.Compare(b.group.First) })
+	all := slices.SortedFunc(maps.Values(f.held), func(a, b *heldAlert) int {
+		return cmp.Or(a.group.First.Compare(b.group.First), cmp.Compare(a.group.Rule, b.group.Rule), a.position-b.position)
+	})
 	f.held = nil
 	for _, held := range all {
 		f.record(held.group, held.alert, held.event)
@@ -215,7 +257,7 @@ func (f *findings) record(g *triage.Group, a *alert.Alert, e *event.Event) {
 		f.setMachine(g, e)
 	}
 	host := compromise.HostOf(g, f.machines.model)
-	key := rowKey{host.Key, g.Detector, g.Rule}
+	key := rowKey{host.Key, g.Detector, g.Rule, identifyItem(e)}
 	hasRow := f.addToRow(key, g, a, e)
 	// A Proof states how strongly an alert shows a compromise, and by which Kind of threat. An alert without one cannot
 	// affect a verdict, but one that is severe or in a chain may be a step in a host's story.
@@ -321,6 +363,7 @@ func groupKeyOf(row rowKey, g *triage.Group) groupKey {
 
 // addToGroup merges g into the group with the same key. It returns false if there is no space for a new group.
 func (f *findings) addToGroup(row rowKey, g *triage.Group) bool {
+	row.item = "" // for a verdict, several items are one finding
 	key := groupKeyOf(row, g)
 	if g.Context != nil && f.groupCounts[row] < maxProcessesPerRule && len(f.groups) < maxGroups/2 {
 		key.process = strings.Join(g.Context.Lineage, "\n")
@@ -335,6 +378,7 @@ func (f *findings) addToGroup(row rowKey, g *triage.Group) bool {
 		return false
 	}
 	f.groups[key] = g
+	f.groupList = append(f.groupList, g)
 	f.groupCounts[row]++
 	return true
 }

@@ -1,7 +1,9 @@
 package filecheck
 
 import (
+	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -100,5 +102,16 @@ func TestRecordingsOfTheRealAuditd(t *testing.T) {
 				t.Errorf("%s raises %s", name, row.Rule)
 			}
 		}
+	}
+}
+
+func TestEveryRunGivesTheSameResult(t *testing.T) {
+	const recordings = "../../../../../shared/data/recordings-logs"
+	if _, err := os.Stat(recordings); err != nil {
+		t.Skip("needs the recordings of attacks")
+	}
+	first := checkPaths(t, recordings)
+	if second := checkPaths(t, recordings); !reflect.DeepEqual(first, second) {
+		t.Error("two checks of the same files differ")
 	}
 }

@@ -133,3 +133,15 @@ func describeItem(e *event.Event) Text {
 	text := shorten(e.TextOf(fieldItemText))
 	return Text{ZH: "现存的" + kind.ZH + "：" + text, EN: "among its " + kind.EN + ": " + text}
 }
+
+// identifyItem returns a text for each item that has to be removed by itself, and so gets its own row in the timeline.
+// It returns "" for all other events, and for nil.
+func identifyItem(e *event.Event) string {
+	if e == nil {
+		return ""
+	}
+	if kind := evidencefile.Kind(e.TextOf(fieldItemKind)); kind == evidencefile.Process || kind == evidencefile.Connection {
+		return ""
+	}
+	return shorten(e.TextOf(fieldItemText))
+}

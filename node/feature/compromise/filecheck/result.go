@@ -3,7 +3,6 @@ package filecheck
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -183,18 +182,19 @@ func (c *checker) listTimeline(hosts []CheckedHost) []CheckDetection {
 		timeline = append(timeline, *row)
 	}
 	slices.SortFunc(timeline, func(a, b CheckDetection) int {
-		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Host, b.Host), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Peer, b.Peer))
+		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Host, b.Host), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Peer, b.Peer),
+			cmp.Compare(a.Excerpt.EN, b.Excerpt.EN))
 	})
 	return mergeRollouts(timeline, hosts)
 }
 
 // assessHosts computes the hosts' verdicts from the groups of alerts that the check has collected.
 func (c *checker) assessHosts() []compromise.Assessment {
-	groups := slices.Collect(maps.Values(c.findings.groups))
+	groups := c.findings.groupList
 	for _, g := range groups {
 		g.ID = g.ComputeID()
 	}
-	slices.SortFunc(groups, func(a, b *triage.Group) int {
+	slices.SortStableFunc(groups, func(a, b *triage.Group) int {
 		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.ID, b.ID))
 	})
 	return compromise.Assess(groups, c.machines.model)

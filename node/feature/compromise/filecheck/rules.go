@@ -137,7 +137,7 @@ func (w *worker) newIndicatorMatcher() engine.EventEvaluator {
 	noPatterns := func() *intel.Patterns { return nil }
 	return intel.NewEventEvaluator(c.indicators, noPatterns, func(a *alert.Alert) {
 		hostmap.LabelAlert(a, w.current)
-		c.findings.add(c.labelIndicator(a), w.current)
+		w.raise(c.labelIndicator(a), w.current)
 	})
 }
 

@@ -44,6 +44,7 @@ type worker struct {
 	job      *job
 	position uint64
 	matches  []sigma.Finding
+	alerts   []raisedAlert // of the job
 }
 
 func (c *checker) newWorker() (*worker, error) {
@@ -62,7 +63,7 @@ func (c *checker) newWorker() (*worker, error) {
 		forScenarios:    sorter{store: c.runs, maxBytes: maxRunBytes},
 	}
 	// Create this worker's evaluator for web attacks, which passes its alerts to the callback.
-	w.web = c.web.NewJudge(func(a *alert.Alert) { c.findings.add(a, w.current) })
+	w.web = c.web.NewJudge(func(a *alert.Alert) { w.raise(a, w.current) })
 	w.indicators = w.newIndicatorMatcher()
 	return w, nil
 }
@@ -86,8 +87,14 @@ func (w *worker) run() {
 		if !j.hasContext {
 			j.file.events.Add(w.position)
 		}
+		w.checker.findings.addJob(j.number, w.alerts)
+		w.alerts = nil
 		w.checker.recycleJob(j)
 	}
+}
+
+func (w *worker) raise(a *alert.Alert, e *event.Event) {
+	w.alerts = append(w.alerts, w.checker.findings.prepare(a, e))
 }
 
 // readEvent handles an event when it is read from its file.
@@ -101,7 +108,7 @@ func (w *worker) readEvent(e *event.Event) {
 	if w.job.file.kind == kindInventory {
 		w.sources.observeItem(e, w.folder)
 		if a := newFileAlert(e); a != nil {
-			w.checker.findings.add(a, e)
+			w.raise(a, e)
 		}
 	} else {
 		w.sources.observe(e, w.folder, len(w.job.chunk) > 0)
@@ -142,7 +149,7 @@ func (w *worker) evaluateEvent(e *event.Event) {
 		return
 	}
 	for i := range w.matches {
-		w.checker.findings.addMatch(&w.matches[i])
+		w.raise(alertOf(&w.matches[i]), e)
 	}
 	w.web.Event(e)
 	if w.indicators != nil {
