@@ -77,7 +77,7 @@ func newTree(t *testing.T) []*site {
 	return []*site{top, middle, newSite(t, county, middle), newSite(t, sibling, middle)}
 }
 
-func at(home identity.Site) Case { return Case{"test", home, "k"} }
+func at(home identity.Site) Case { return Case{Topic: "test", Home: home, Key: "k"} }
 
 func settle() { <-time.After(10 * time.Second) }
 

@@ -37,7 +37,7 @@ func TestTopicsStayOrDescend(t *testing.T) {
 			openSite(t, lastingSpec(), "440300", top),
 		}
 		for _, topic := range []string{"test", Local + "test", Down + "test"} {
-			middle.say(Case{topic, city, "k"}, topic)
+			middle.say(Case{Topic: topic, Home: city, Key: "k"}, topic)
 		}
 		settle()
 		for i, want := range []int{2, 3, 1, 0} {

@@ -25,7 +25,7 @@ func TestSessionOfAChildReadsOnlyItsOwnActs(t *testing.T) {
 			for _, home := range homes {
 				written++
 				drafts = append(drafts, Draft{
-					Case:    Case{"test", home, fmt.Sprint(written)},
+					Case:    Case{Topic: "test", Home: home, Key: fmt.Sprint(written)},
 					Body:    []byte("x"),
 					Expires: time.Now().Add(time.Hour),
 				})

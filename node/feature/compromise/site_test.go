@@ -75,7 +75,8 @@ func newTestSite(t *testing.T, site identity.Site) *testSite {
 		Logger: logger,
 		Clock:  (*clockguard.Guard)(nil),
 		Storage: Storage{
-			Reported: lwwstore.NewCollection[*record](s.store, lwwstore.Options{Name: "reported", ReplicateUp: true, MaxKeysPerOrigin: MaxStoredKeys}),
+			Reported: lwwstore.NewCollection[*record](s.store,
+				lwwstore.Options{Name: "reported", ReplicateUp: true, MaxKeysPerOrigin: MaxStoredKeys}),
 			Derived:  lwwstore.NewCollection[*record](s.store, lwwstore.Options{Name: "derived", MaxKeysPerOrigin: MaxStoredKeys}),
 			Progress: lwwstore.NewCollection[time.Time](s.store, lwwstore.Options{Name: "progress", MaxKeysPerOrigin: 1}),
 		},

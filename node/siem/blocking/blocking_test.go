@@ -55,7 +55,7 @@ func (f fakeFirewall) SelfTest(context.Context) error { return f.testErr }
 
 func (*fakeNode) ListBlockers() ([]string, error)                         { return []string{"border"}, nil }
 func (n *fakeNode) TestBlocker(context.Context, string, netip.Addr) error { return n.testErr }
-func (n *fakeNode) CheckList(DeviceList) ([]netip.Prefix, error) { return nil, n.deviceErr }
+func (n *fakeNode) CheckList(DeviceList) ([]netip.Prefix, error)          { return nil, n.deviceErr }
 
 func (*fakeNode) ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error) {
 	return nil, nil

@@ -30,17 +30,43 @@ func TestTheStateOfAnIsolationFollowsFromItsPlaces(t *testing.T) {
 		"just ordered":              {0, nil, blockstate.Pending, false},
 		"a site that never reports": {time.Hour, nil, blockstate.Unconfirmed, false},
 		"the node alone":            {0, []blockstate.Place{at(blockstate.InForce, blockstate.ReachNode)}, blockstate.InForce, false},
-		"a gateway":                 {0, []blockstate.Place{at(blockstate.InForce, blockstate.ReachNode), at(blockstate.InForce, blockstate.ReachRouted)}, blockstate.InForce, false},
-		"an agent":                  {0, []blockstate.Place{at(blockstate.InForce, blockstate.ReachAll), at(blockstate.Unused, blockstate.ReachNode)}, blockstate.InForce, true},
-		"a failure":                 {0, []blockstate.Place{at(blockstate.InForce, blockstate.ReachAll), at(blockstate.Failed, blockstate.ReachNode)}, blockstate.Failed, false},
-		"a place still to answer":   {0, []blockstate.Place{at(blockstate.InForce, blockstate.ReachAll), at(blockstate.Pending, blockstate.ReachRouted)}, blockstate.Pending, false},
-		"a silent agent":            {0, []blockstate.Place{at(blockstate.Unconfirmed, blockstate.ReachAll), at(blockstate.InForce, blockstate.ReachRouted)}, blockstate.Unconfirmed, false},
-		"a silent agent, shut port": {0, []blockstate.Place{at(blockstate.Unconfirmed, blockstate.ReachAll), at(blockstate.InForce, blockstate.ReachAll)}, blockstate.InForce, true},
-		"no means":                  {0, []blockstate.Place{at(blockstate.Unused, blockstate.ReachNode)}, blockstate.Unused, false},
-		"a place that has ended":    {time.Hour, []blockstate.Place{ended}, blockstate.Unconfirmed, false},
+		"a gateway": {
+			0,
+			[]blockstate.Place{at(blockstate.InForce, blockstate.ReachNode), at(blockstate.InForce, blockstate.ReachRouted)},
+			blockstate.InForce, false,
+		},
+		"an agent": {
+			0,
+			[]blockstate.Place{at(blockstate.InForce, blockstate.ReachAll), at(blockstate.Unused, blockstate.ReachNode)},
+			blockstate.InForce, true,
+		},
+		"a failure": {
+			0,
+			[]blockstate.Place{at(blockstate.InForce, blockstate.ReachAll), at(blockstate.Failed, blockstate.ReachNode)},
+			blockstate.Failed, false,
+		},
+		"a place still to answer": {
+			0,
+			[]blockstate.Place{at(blockstate.InForce, blockstate.ReachAll), at(blockstate.Pending, blockstate.ReachRouted)},
+			blockstate.Pending, false,
+		},
+		"a silent agent": {
+			0,
+			[]blockstate.Place{at(blockstate.Unconfirmed, blockstate.ReachAll), at(blockstate.InForce, blockstate.ReachRouted)},
+			blockstate.Unconfirmed, false,
+		},
+		"a silent agent, shut port": {
+			0,
+			[]blockstate.Place{at(blockstate.Unconfirmed, blockstate.ReachAll), at(blockstate.InForce, blockstate.ReachAll)},
+			blockstate.InForce, true,
+		},
+		"no means":               {0, []blockstate.Place{at(blockstate.Unused, blockstate.ReachNode)}, blockstate.Unused, false},
+		"a place that has ended": {time.Hour, []blockstate.Place{ended}, blockstate.Unconfirmed, false},
 	} {
 		order := blockstate.Order{Site: testSite, Target: testHost, At: now.Add(-c.age), Until: now.Add(time.Hour)}
-		e := blockstate.Combine(blockstate.Isolate, []blockstate.Order{order}, map[identity.Site][]blockstate.Place{testSite: c.places}, now)[blockstate.Key{Site: testSite, Target: testHost}]
+		places := map[identity.Site][]blockstate.Place{testSite: c.places}
+		effects := blockstate.Combine(blockstate.Isolate, []blockstate.Order{order}, places, now)
+		e := effects[blockstate.Key{Site: testSite, Target: testHost}]
 		if e.State != c.want || e.Contains() != c.wantContains {
 			t.Errorf("%s: got %s and contained %v, want %s and %v", name, e.State, e.Contains(), c.want, c.wantContains)
 		}
@@ -60,7 +86,10 @@ func TestTheServiceReportsWhatItHasRecentlySeen(t *testing.T) {
 		n := newNode(t, docstoretest.New(t), "")
 		firewall := &listingFirewall{fakeFirewall: fakeFirewall{n}}
 		orders := []blockstate.Order{{Site: testSite, Target: testHost, At: time.Now(), Until: time.Now().Add(time.Hour)}}
-		agent := blockstate.Place{Target: testHost, Kind: blockstate.OnAgent, Name: "web", State: blockstate.InForce, Reach: blockstate.ReachAll, Until: orders[0].Until}
+		agent := blockstate.Place{
+			Target: testHost, Kind: blockstate.OnAgent, Name: "web",
+			State: blockstate.InForce, Reach: blockstate.ReachAll, Until: orders[0].Until,
+		}
 		agents := []blockstate.Place{agent}
 		n.cfg.Node = "n1"
 		n.cfg.Firewall = firewall

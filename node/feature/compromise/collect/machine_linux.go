@@ -93,6 +93,7 @@ func (c *collector) addProcesses() {
 		}
 	}
 	var sockets []socket
+	//nolint:staticcheck // netlink, which is proposed instead, may make the kernel load a module
 	for name, read := range map[string]func() (procfs.NetTCP, error){"tcp": proc.NetTCP, "tcp6": proc.NetTCP6} {
 		table, err := read()
 		c.noteUnread("/proc/net/"+name, err)

@@ -42,7 +42,8 @@ func TestADamagedLineCostsOnlyItsItem(t *testing.T) {
 
 func FuzzRecordsAreWellFormed(f *testing.F) {
 	for _, kind := range Kinds {
-		f.Add(`{"kind":"` + string(kind) + `","name":"</Data>\u0000","command":"a & \"b\"","program":"x","local":"[::1]:1","remote":"10.0.0.1:2"}`)
+		f.Add(`{"kind":"` + string(kind) + `","name":"</Data>\u0000","command":"a & \"b\"","program":"x",` +
+			`"local":"[::1]:1","remote":"10.0.0.1:2"}`)
 	}
 	f.Fuzz(func(t *testing.T, inventory string) {
 		_, _ = ReadManifest(strings.NewReader(inventory))

@@ -187,6 +187,7 @@ func TestItemsAreJudgedByTheRules(t *testing.T) {
 		{"windows", "windows-service-stray-program", false, item{Kind: "service", Name: "u", Command: `C:\Users\Public\gone.exe`}},
 		{"windows", "windows-service-command", true, item{Kind: "service", Name: "u", Command: `cmd /c whoami > C:\a.txt`}},
 		{"windows", "windows-autostart-stray", true, item{Kind: "task", Name: `\u`, Command: `"C:\Windows\Temp\a&b.exe"`, SHA256: someHash}},
+		{"windows", "windows-autostart-stray", true, item{Kind: "autorun", Place: runKey, Command: `C:\Users\Public\更新.exe`, SHA256: someHash}},
 		{"windows", "windows-autostart-script", true, item{Kind: "task", Name: `\u`, Command: encoded}},
 		{"windows", "windows-autostart-script", true, item{Kind: "autorun", Place: runKey, Name: "u", Command: encoded}},
 		{"windows", "windows-run-key", false, item{Kind: "autorun", Place: runKey, Name: "u", Command: `C:\ProgramData\u.exe`}},

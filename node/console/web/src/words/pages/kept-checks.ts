@@ -40,7 +40,10 @@ export default {
     program: {
       get: ['下载排查工具', 'Get the program'],
       title: ['在主机上就地排查', 'Check a machine where it stands'],
-      download: ['按主机的系统下载，解压到 U 盘。', "Download the file for the machine's system, and unpack it to a USB stick."],
+      download: [
+        '按主机的系统下载，解压到 U 盘。',
+        "Download the file for the machine's system, and unpack it to a USB stick.",
+      ],
       run: [
         '在该主机上以管理员身份运行。工具无需安装和联网，只读取，不改动主机。',
         'Run it on the machine as an administrator. It needs no installation or network, and only reads.',
