@@ -159,6 +159,7 @@ detection:
   - {ToolFolder: shared}
   - {ToolKind: [shell, interpreter], Command|re: '^\S+ (-\w+ )*((/var)?/tmp|/dev/shm)/'}
   - {Tool|exists: true, Command|re: '^(/usr(/local)?)?/(s?bin|lib(64)?|etc)/\.[^/. ]'}
+  - {Tools: cd, Command|re: '\bcd ((/var)?/tmp|/dev/shm)\S* ?(&&|;) ?(nohup |sh |bash )?\./'}
   condition: stray
 ---
 name: linux-login-backdoor

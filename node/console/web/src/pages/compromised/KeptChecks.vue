@@ -27,7 +27,7 @@ const isOfferingProgram = ref(false)
     :title="t('compromised.tab.check')"
   >
     <template #end>
-      <span v-if="mayCheck && !readOnly" class="inline">
+      <span v-if="mayCheck && !readOnly" class="inline offers">
         <button type="button" class="link" @click="isOfferingProgram = true">{{ t('kept_checks.program.get') }}</button>
         <RouterLink class="link" :to="checkLink(target)">{{ t('kept_checks.start') }}</RouterLink>
       </span>
@@ -50,6 +50,9 @@ const isOfferingProgram = ref(false)
 </template>
 
 <style scoped>
+.offers {
+  gap: 16px;
+}
 /* A following section draws this line itself. */
 .kept-checks:not(:has(+ .topic)) {
   border-bottom: 1px solid var(--line);

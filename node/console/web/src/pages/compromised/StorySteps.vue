@@ -103,7 +103,7 @@ const accountLinkOf = (account: string, step: Step) =>
 <style scoped>
 li {
   display: grid;
-  grid-template-columns: 84px var(--stage-width, 68px) 26px minmax(0, 1fr) fit-content(22%) auto;
+  grid-template-columns: 92px var(--stage-width, 68px) 26px minmax(0, 1fr) fit-content(22%) auto;
   align-items: baseline;
   gap: 2px 12px;
   padding: 14px 20px;
