@@ -120,7 +120,9 @@ func causeOf(p api.SiteProblem) string {
 // that by itself, and reports it under the same ID as its other problems, such as a loss.
 func isLackOfSpace(p api.SiteProblem) bool {
 	switch p.ID {
-	case "backup", "folders": // these write to other volumes
+	case "backup": // it is written to another volume, but restored on trial in the data directory
+		return strings.Contains(p.Detail, "not restored on trial: ") && strings.HasSuffix(p.Detail, " MiB more are needed")
+	case "folders": // these are on other volumes
 		return false
 	case Ledger:
 		return p.Detail == DiskFull

@@ -83,6 +83,8 @@ func TestAFullDiskIsOneCauseButHidesNoOther(t *testing.T) {
 		{"evidence", "write /var/lib/fengsui/evidence/1: no space left on device", 1},
 		{"events", "the storage nodes have lost 2000 logs", 2},
 		{"backup", "write /mnt/backup/1: no space left on device", 2},
+		{"backup", "the last backup was not restored on trial: 8 MiB are free on the disk of /var/lib/fengsui, 1016 MiB more are needed", 1},
+		{"backup", "the planned backup has failed: 8 MiB are free on the disk of /mnt/backup, 1016 MiB more are needed", 2},
 	} {
 		h := well()
 		h.Problems = append(h.Problems, Problem(Ledger, api.SiteStuck, "n1", DiskFull), Problem(tc.id, api.SiteDegraded, "n1", tc.detail))
