@@ -1,6 +1,7 @@
 package evidencefile
 
 import (
+	"cmp"
 	"encoding/json"
 	"encoding/xml"
 	"fmt"
@@ -145,7 +146,7 @@ func (r Recorder) recordWindowsItem(item Item) []byte {
 		return r.newWindowsEvent(item, "Security", 4698, "TaskName", item.Name, "TaskContent", definition, "CanRun", canRun)
 	case Autorun:
 		return r.newWindowsEvent(item, sysmonChannel, 13, "EventType", "SetValue", "Image", unknownWriter,
-			"TargetObject", item.Place+`\`+item.Name, "Details", item.Command, "User", item.Account, "CanRun", canRun)
+			"TargetObject", item.Place+`\`+cmp.Or(item.Name, "(Default)"), "Details", item.Command, "User", item.Account, "CanRun", canRun)
 	case StartupFile:
 		return r.newWindowsEvent(item, sysmonChannel, 11, "Image", unknownWriter, "TargetFilename", item.Program)
 	case WMIConsumer:
