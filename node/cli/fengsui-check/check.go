@@ -108,12 +108,12 @@ func (p *program) collectAndCheck(ctx context.Context, stem string) (filecheck.C
 		}
 		paths = []string{path}
 	}
-	p.say(p.Sprintf("Applying the detections…"))
+	p.printMessage(p.Sprintf("Applying the detections…"))
 	shown := time.Now()
 	p.check.Progress = func(done, total int64) {
 		if time.Since(shown) > 5*time.Second {
 			shown = time.Now()
-			p.say(p.Sprintf("  read: %d%%", 100*done/total))
+			p.printMessage(p.Sprintf("  read: %d%%", 100*done/total))
 		}
 	}
 	return filecheck.CheckPaths(ctx, p.check, paths)
@@ -137,15 +137,15 @@ func (p *program) writeEvidence(ctx context.Context, path string) error {
 func (p *program) announceStep(step collect.Step) {
 	switch step {
 	case collect.Processes:
-		p.say(p.Sprintf("Listing processes and connections…"))
+		p.printMessage(p.Sprintf("Listing processes and connections…"))
 	case collect.Autostart:
-		p.say(p.Sprintf("Listing what starts by itself…"))
+		p.printMessage(p.Sprintf("Listing what starts by itself…"))
 	case collect.Accounts:
-		p.say(p.Sprintf("Listing accounts…"))
+		p.printMessage(p.Sprintf("Listing accounts…"))
 	case collect.Scripts:
-		p.say(p.Sprintf("Examining the scripts of websites…"))
+		p.printMessage(p.Sprintf("Examining the scripts of websites…"))
 	case collect.Logs:
-		p.say(p.Sprintf("Copying logs…"))
+		p.printMessage(p.Sprintf("Copying logs…"))
 	}
 }
 

@@ -66,20 +66,20 @@ func main() {
 	stop()
 	if isClicked {
 		p.showReport()
-		p.say(p.Sprintf("Press Enter to close this window."))
+		p.printMessage(p.Sprintf("Press Enter to close this window."))
 		_, _ = fmt.Scanln() // any input ends the wait
 	}
 	os.Exit(code)
 }
 
-func (p *program) say(line string) { fmt.Fprintln(p.stderr, line) }
+func (p *program) printMessage(line string) { fmt.Fprintln(p.stderr, line) }
 
 func (p *program) showReport() {
 	if p.reportPath == "" {
 		return
 	}
 	if err := openDocument(p.reportPath); err != nil {
-		p.say(p.Sprintf("Open the report in a browser: %s", p.reportPath))
+		p.printMessage(p.Sprintf("Open the report in a browser: %s", p.reportPath))
 	}
 }
 
@@ -94,7 +94,7 @@ func (p *program) run(ctx context.Context, args []string) int {
 		err = errors.New("the check was interrupted")
 	}
 	if err != nil {
-		p.say("fengsui-check: " + p.Message(err.Error()))
+		p.printMessage("fengsui-check: " + p.Message(err.Error()))
 		return code
 	}
 	return 0

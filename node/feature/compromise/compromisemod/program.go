@@ -156,7 +156,7 @@ func (m *Module) collectRules(ctx context.Context) (*filecheck.SiteRules, error)
 		}
 	}
 	isAdded := map[[2]string]bool{}
-	add := func(i filecheck.SiteIndicator) (hasRoom bool) {
+	add := func(i filecheck.SiteIndicator) (wantsMore bool) {
 		if key := [2]string{i.Kind, i.Value}; !isAdded[key] && i.Kind != intel.Pattern.String() {
 			isAdded[key] = true
 			rules.IsCut = len(rules.Indicators) == filecheck.MaxIndicators

@@ -25,7 +25,7 @@ const (
 )
 
 // Recorder turns items into the records that the logs would hold, had they seen each item being made. So the rules for
-// logs also judge an inventory.
+// logs also apply to an inventory.
 type Recorder struct {
 	machine   Machine
 	processes map[uint32]Item
@@ -114,7 +114,7 @@ func (r Recorder) recordConnection(item Item) []byte {
 	if item.IsInbound {
 		from, to = to, from
 	}
-	if item.Program == "" { // only indicators can judge it
+	if item.Program == "" { // only indicators can match it
 		return r.newEvent(item, map[string]any{
 			"source.ip":        from.Addr(),
 			"source.port":      from.Port(),

@@ -18,7 +18,7 @@ import (
 	"fengsui/node/feature/compromise/evidencefile"
 )
 
-// These limit the items that a result lists. All are judged.
+// These limit the items that a result lists. The rules see all of them.
 const (
 	maxListedPerKind = 300
 	maxListedItems   = 5000

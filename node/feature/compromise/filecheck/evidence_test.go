@@ -176,7 +176,7 @@ func TestOrdinaryInventoriesRaiseNothing(t *testing.T) {
 	}
 }
 
-func TestItemsAreJudgedByTheRules(t *testing.T) {
+func TestRulesMatchItems(t *testing.T) {
 	const encoded = "powershell -w hidden -enc SQBFAFgAIAAoAE4AZQB3AC0ATwBiAGoAZQBjAHQAKQA="
 	shell := &evidencefile.Analysis{IsMalicious: true, Trait: "php-eval", Technique: webShellTechnique, Reason: Text{EN: "It runs input"}}
 	for _, c := range []struct {
@@ -225,7 +225,7 @@ func TestEachItemHasItsOwnRow(t *testing.T) {
 	}
 }
 
-func TestTheRulesOfASiteJudgeEvidence(t *testing.T) {
+func TestTheRulesOfASiteApplyToEvidence(t *testing.T) {
 	const ownRule = "title: Old agent\nlevel: high\nlogsource: {product: linux, category: process_creation}\n" +
 		"detection: {a: {Image|endswith: /old-agent}, condition: a}\n"
 	for _, c := range []struct {
@@ -321,7 +321,7 @@ func TestChangedEvidenceIsNamed(t *testing.T) {
 		}
 	}
 
-	// Evidence that was unpacked or packed again is still judged, but not vouched for.
+	// Evidence that was unpacked or packed again is still checked, but not vouched for.
 	archive, _ := zip.NewReader(bytes.NewReader(packed), int64(len(packed)))
 	unpacked := t.TempDir()
 	if err := os.CopyFS(unpacked, archive); err != nil {

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { formatMoment, type CheckAnswer } from './checks'
+import { formatLogTime, type CheckAnswer } from './checks'
 import MachineState from './MachineState.vue'
 import ProcessTree from './ProcessTree.vue'
 import StoryAnswers from './StoryAnswers.vue'
@@ -59,8 +59,8 @@ const fileColumns = computed(() => [
     <ProcessTree v-if="host.processes" :processes="host.processes" />
     <div class="note">
       <p v-if="host.logs.length">
-        {{ t('compromised.check.read', { n: formatCount(host.events) }) }} · {{ formatMoment(host.first) }} –
-        {{ formatMoment(host.last) }} ·
+        {{ t('compromised.check.read', { n: formatCount(host.events) }) }} · {{ formatLogTime(host.first) }} –
+        {{ formatLogTime(host.last) }} ·
         <span translate="no">{{ host.logs.join(', ') }}</span>
       </p>
       <p v-for="(log, i) in host.missing" :key="i">
@@ -70,7 +70,7 @@ const fileColumns = computed(() => [
   </ContentSection>
   <ContentSection v-if="result.timeline.length" :title="t('compromised.check.timeline')">
     <DataTable v-slot="{ row }" class="timeline" :columns="timelineColumns" :rows="result.timeline">
-      <td>{{ formatMoment(row.first) }}</td>
+      <td>{{ formatLogTime(row.first) }}</td>
       <td translate="no">{{ formatHost(row.host) }}</td>
       <td>
         <SeverityIcon :severity="row.level" />

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { formatMoment } from './checks'
+import { formatLogTime } from './checks'
 import type { Schemas } from '../../api/client'
 import { joinParts } from '../../cases'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -23,7 +23,7 @@ const columns = computed(() => [
   <ContentSection class="machine-state" :title="t('kept_checks.machine.title', { name: machine.host })">
     <p>
       <span translate="no">{{ joinParts(machine.release, ...(machine.addresses ?? []), machine.account) }}</span>
-      · {{ t('kept_checks.machine.collected', { time: formatMoment(machine.collected) }) }}
+      · {{ t('kept_checks.machine.collected', { time: formatLogTime(machine.collected) }) }}
       <span v-if="!machine.admin" class="warn">· {{ t('kept_checks.machine.not_admin') }}</span>
     </p>
     <p :class="machine.intact ? 'note' : 'warn'">{{ localizedWording(machine.integrity) }}</p>
@@ -35,7 +35,7 @@ const columns = computed(() => [
         </span>
       </summary>
       <DataTable v-slot="{ row }" :columns :rows="group.items">
-        <td>{{ formatMoment(row.time) }}</td>
+        <td>{{ formatLogTime(row.time) }}</td>
         <td translate="no">{{ row.account }}</td>
         <td>
           <span class="mono" translate="no">{{ row.text }}</span>

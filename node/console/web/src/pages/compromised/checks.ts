@@ -15,7 +15,7 @@ const progressIntervalMs = 1000
 export const reportLanguage = () => (language().startsWith('zh') ? 'zh' : 'en')
 
 /** Logs may be years old, so the date is always shown. */
-export const formatMoment = (at?: string) =>
+export const formatLogTime = (at?: string) =>
   at && Date.parse(at) > 0 ? toBeijingTime(at).slice(0, 19).replace('T', ' ') : '-'
 
 export const checkLink = (query: CheckTarget & { id?: string }) => ({ path: '/compromised/check', query })
