@@ -3,8 +3,9 @@ package asset
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // products maps lower-case banner keywords to software. The first match wins, so forks come before their origins. It is
@@ -98,15 +99,15 @@ func SystemOf(text string) string {
 var (
 	// leadingVersion matches the version that follows a product's keyword. It captures the dotted number, and a suffix
 	// such as "p1" or "k".
-	leadingVersion = regexp.MustCompile(`^[ /_(v-]*(\d+(?:\.\d+)*)(p\d+|[a-z]\b)?`)
+	leadingVersion = lazyregexp.New(`^[ /_(v-]*(\d+(?:\.\d+)*)(p\d+|[a-z]\b)?`)
 	// productNamePattern captures the name and the optional version at the start of a banner, as in "Name/1.2".
-	productNamePattern = regexp.MustCompile(`^([A-Za-z][\w .-]{0,40}?)(?:[/_ -]v?(\d+(?:\.\d+)+)|[/(,;]|$)`)
+	productNamePattern = lazyregexp.New(`^([A-Za-z][\w .-]{0,40}?)(?:[/_ -]v?(\d+(?:\.\d+)+)|[/(,;]|$)`)
 	// serverLine captures the value of the Server header.
-	serverLine = regexp.MustCompile(`(?im)^server:[ \t]*([^\r\n]+)`)
+	serverLine = lazyregexp.New(`(?im)^server:[ \t]*([^\r\n]+)`)
 	// tomcatPage captures the name and version in the heading of a page that Tomcat has generated.
-	tomcatPage = regexp.MustCompile(`<(?:title|h3)>Apache (Tomcat/[\d.]+)`)
+	tomcatPage = lazyregexp.New(`<(?:title|h3)>Apache (Tomcat/[\d.]+)`)
 	// elasticPage captures the version in the JSON that Elasticsearch serves at its root.
-	elasticPage = regexp.MustCompile(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
+	elasticPage = lazyregexp.New(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
 )
 
 // Recognise identifies a server's software from its protocol and banner.
@@ -238,7 +239,7 @@ func identifyBinaryProtocol(b string) (protocol, banner string) {
 	return "", ""
 }
 
-func submatch(re *regexp.Regexp, text string) string {
+func submatch(re *lazyregexp.Regexp, text string) string {
 	if m := re.FindStringSubmatch(text); m != nil {
 		return m[1]
 	}

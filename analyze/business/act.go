@@ -5,7 +5,6 @@ import (
 	"net/netip"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/proto/database"
+	"fengsui/internal/lazyregexp"
 )
 
 // Verb is the kind of operation that an [Act] performs.
@@ -44,14 +44,14 @@ const (
 const KindRecord = "record"
 
 var (
-	requestLine = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
+	requestLine = lazyregexp.New(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
 	// refusedStatus matches a status that means failure: an HTTP code 4xx or 5xx, or a word such as "denied" or 失败.
-	refusedStatus = regexp.MustCompile(
+	refusedStatus = lazyregexp.New(
 		`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
 	// actionDetails matches the position in the text of an action at which the details of a specific record begin, as
 	// in 查看详情：张三 or "view case 1234". It matches an opening bracket or quote, certain punctuation, and numbers. The
 	// colon in s3:getobject does not match.
-	actionDetails = regexp.MustCompile(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
+	actionDetails = lazyregexp.New(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
 )
 
 // Act is one operation that a person or program performed in a business system.
@@ -333,7 +333,7 @@ var verbWords = []struct {
 }
 
 // viewAction matches an action that only reads, whatever its object is: 查看登录日志 (view the login log) is not a login.
-var viewAction = regexp.MustCompile(`^(查看|查询|浏览)|(查看|查询|浏览)\*?$`)
+var viewAction = lazyregexp.New(`^(查看|查询|浏览)|(查看|查询|浏览)\*?$`)
 
 var staticExtensions = []string{
 	".css", ".js", ".map", ".ico", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".woff", ".woff2", ".ttf",

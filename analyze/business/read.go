@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/netip"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"fengsui/analyze/document/usertext"
 	"fengsui/capture/yamltext"
 	"fengsui/capture/yamltext/form"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/netrange"
 )
 
@@ -30,7 +30,7 @@ const (
 	patternsMax = 500
 )
 
-var systemName = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]{0,47}$`)
+var systemName = lazyregexp.New(`^[a-z0-9][a-z0-9_-]{0,47}$`)
 
 // Read parses descriptions of business systems, one per YAML document. A description says which logs and servers belong
 // to an application, and who may use its resources. An error names file, line and column.

@@ -1,23 +1,24 @@
 package cmdline
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // The code of Python, Perl, Ruby and PHP is not parsed. These patterns find the usual mentions in a line of it.
 const inlineLiteral = `[rb]?(?:'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*")`
 
 var (
-	inlineMention = regexp.MustCompile(strings.Join([]string{
+	inlineMention = lazyregexp.New(strings.Join([]string{
 		`\b(?:print|puts|echo|re\.\w+|preg_match|strpos|find|count|startswith|endswith) ?\(? ?` + inlineLiteral,
 		inlineLiteral + `(?: not)? in\b`,
 		`(?:=~|\bif|\bunless) ?m?/(?:[^/\\]|\\.)+/`,
 		`(?m:(?:^| )# .*$)`,
 	}, "|"))
 	// inlineExecution matches a means by which such code could run one of its own strings.
-	inlineExecution = regexp.MustCompile(`\b(?:eval|exec|system|popen|subprocess|spawn|passthru|shell_exec|qx)|[$#@]\{|` + "`")
+	inlineExecution = lazyregexp.New(`\b(?:eval|exec|system|popen|subprocess|spawn|passthru|shell_exec|qx)|[$#@]\{|` + "`")
 
 	inlineInterpreters = newSet("python perl ruby php")
 )

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -15,6 +14,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/logread"
 	"fengsui/gmcrypto"
+	"fengsui/internal/lazyregexp"
 )
 
 // Metadata keys that our own detections use too.
@@ -318,7 +318,7 @@ func malwareName(title string) string {
 	return title
 }
 
-var cvePattern = regexp.MustCompile(`(?i)CVE[-_ ](\d{4})[-_](\d{4,7})`)
+var cvePattern = lazyregexp.New(`(?i)CVE[-_ ](\d{4})[-_](\d{4,7})`)
 
 // FindCVEs returns the distinct CVE numbers in text, written as CVE-2021-44228. It returns at most eight.
 func FindCVEs(text string) (found []string) {

@@ -3,13 +3,13 @@ package document
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 )
 
 // Date is a date with an optional time of day.
@@ -26,18 +26,18 @@ const (
 )
 
 var (
-	weekdayPattern = regexp.MustCompile(`(?i)\(?(?:(?:星期|礼拜|周)[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|` +
+	weekdayPattern = lazyregexp.New(`(?i)\(?(?:(?:星期|礼拜|周)[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|` +
 		`thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b),?\)?`)
-	chineseNumeralsPattern = regexp.MustCompile(`[〇○零一二三四五六七八九十]+`)
-	yearFirstPattern       = regexp.MustCompile(
+	chineseNumeralsPattern = lazyregexp.New(`[〇○零一二三四五六七八九十]+`)
+	yearFirstPattern       = lazyregexp.New(
 		`^(\d{4}) ?[-/.年] ?(\d{1,2}) ?[-/.月] ?(\d{1,2}) ?[日号.]?(\D.*|\d{1,2}[:时点].*)?$`)
-	compactPattern      = regexp.MustCompile(`^(\d{4})(\d\d)(\d\d)([ T].*|\d{6})?$`)
-	yearLastPattern     = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})[-/.](\d{4})(\D.*)?$`)
-	dayMonthPattern     = regexp.MustCompile(`^(\d{1,2})[- ]([A-Za-z]{3,9})\.?[- ,]+(\d{4}|\d\d)( .*)?$`)
-	monthDayPattern     = regexp.MustCompile(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
-	serialPattern       = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
-	compactClockPattern = regexp.MustCompile(`^(\d\d)(\d\d)(\d\d)\b`)
-	clockPattern        = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|` +
+	compactPattern      = lazyregexp.New(`^(\d{4})(\d\d)(\d\d)([ T].*|\d{6})?$`)
+	yearLastPattern     = lazyregexp.New(`^(\d{1,2})[-/.](\d{1,2})[-/.](\d{4})(\D.*)?$`)
+	dayMonthPattern     = lazyregexp.New(`^(\d{1,2})[- ]([A-Za-z]{3,9})\.?[- ,]+(\d{4}|\d\d)( .*)?$`)
+	monthDayPattern     = lazyregexp.New(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
+	serialPattern       = lazyregexp.New(`^\d{5}(\.\d+)?$`)
+	compactClockPattern = lazyregexp.New(`^(\d\d)(\d\d)(\d\d)\b`)
+	clockPattern        = lazyregexp.New(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|` +
 		`[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
 		`(z|utc|gmt|cst)?(?:([+-])(\d{1,2}):?(\d\d)?)?$`)
 )
@@ -90,7 +90,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 
 // splitDate splits s into a date and the remaining text. It returns zeros if s is not a date.
 func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
-	for _, form := range []*regexp.Regexp{yearFirstPattern, compactPattern} {
+	for _, form := range []*lazyregexp.Regexp{yearFirstPattern, compactPattern} {
 		if m := form.FindStringSubmatch(s); m != nil {
 			return atoiOrZero(m[1]), atoiOrZero(m[2]), atoiOrZero(m[3]), m[4], false
 		}

@@ -7,9 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
+
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -48,7 +49,7 @@ func (f *File) checkWidth(separator, counted string) error {
 }
 
 // danglingEnd matches the invalid JSON with which old versions of the port scanner masscan end their list.
-var danglingEnd = regexp.MustCompile(`,\s*(\{finished: 1\}\s*\]?|\])\s*$`)
+var danglingEnd = lazyregexp.New(`,\s*(\{finished: 1\}\s*\]?|\])\s*$`)
 
 // parseJSON reads one value, or several one after the other.
 func (f *File) parseJSON() error {
@@ -120,7 +121,7 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 }
 
 // controlReference matches a reference to a control character, such as &#x1b;, other than a tab or a line end.
-var controlReference = regexp.MustCompile(`&#(x0*([0-8bcefBCEF]|1[[:xdigit:]])|0*([0-8]|1[124-9]|2\d|3[01]));`)
+var controlReference = lazyregexp.New(`&#(x0*([0-8bcefBCEF]|1[[:xdigit:]])|0*([0-8]|1[124-9]|2\d|3[01]));`)
 
 func (f *File) parseXML() error {
 	// Limit the attributes of each element by counting the quotes between one "<" and the next.

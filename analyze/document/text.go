@@ -9,10 +9,10 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"regexp"
 
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 // Limits are the size limits for one file. Values limits the number of values that are parsed from it.
@@ -67,7 +67,7 @@ const (
 )
 
 // opensJSON matches the start of JSON, but not lines like "[2001:db8::1]:443" and "[template] [http] …".
-var opensJSON = regexp.MustCompile(`^(\{|\[\s*([\[\]{"]|$))`)
+var opensJSON = lazyregexp.New(`^(\{|\[\s*([\[\]{"]|$))`)
 
 // Read reads a whole file.
 func Read(r io.Reader, limits Limits) (*File, error) {

@@ -1,11 +1,11 @@
 package document
 
 import (
-	"regexp"
 	"strconv"
 	"time"
 
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 )
 
 var (
@@ -30,7 +30,7 @@ var zoneHours = map[string]int{
 }
 
 // numericZoneName matches the names that state their hours, such as GMT+8 and +06.
-var numericZoneName = regexp.MustCompile(`^(?:GMT)?([+-]\d{1,2})$`)
+var numericZoneName = lazyregexp.New(`^(?:GMT)?([+-]\d{1,2})$`)
 
 // ParseTime is [ParseTimeIn] for formats whose times are in UTC unless they name a zone, such as STIX, MISP and NVD.
 func ParseTime(s string) (time.Time, bool) { return ParseTimeIn(s, time.UTC) }

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/width"
 
 	"fengsui/analyze/signature"
+	"fengsui/internal/lazyregexp"
 )
 
 // These are the actions of a Change. A Change is an override: one line with which an operator adjusts detection rules
@@ -197,8 +198,8 @@ func normalizeThreshold(text string) (string, error) {
 }
 
 var (
-	escapedDollar = regexp.MustCompile(`\\+\$`)
-	templatePart  = regexp.MustCompile(`\\g<(\w+)>|\\(\d\d?)|\$\{(\d+)\}|\\*\$|\\\\`)
+	escapedDollar = lazyregexp.New(`\\+\$`)
+	templatePart  = lazyregexp.New(`\\g<(\w+)>|\\(\d\d?)|\$\{(\d+)\}|\\*\$|\\\\`)
 )
 
 // compileModify interprets the replacement as suricata-update does: groups are \1, \g<1> or ${1}, and any other $ is

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 
 	"fengsui/analyze/signature"
 	"fengsui/analyze/signature/rule"
+	"fengsui/internal/lazyregexp"
 )
 
 // confKinds are the kinds of file that this package imports, in the order in which they are applied: Suricata's
@@ -66,7 +66,7 @@ func ParseFile(name, text string) ([]Change, []Problem) {
 
 // noteStart matches the start of a comment at the end of a line: a "#" after white space or an ideographic space
 // (U+3000).
-var noteStart = regexp.MustCompile(`[\s\x{3000}]#`)
+var noteStart = lazyregexp.New(`[\s\x{3000}]#`)
 
 // parseModify reads `SELECTOR "FROM" "TO"`, Oinkmaster's `modifysid SELECTOR "FROM" | "TO"`, and `metadata-add SELECTOR
 // KEY VALUE`.
@@ -95,10 +95,10 @@ func parseModify(line string) (Change, error) {
 func groupName(key string) string { return "add_" + nonWordChar.ReplaceAllString(key, "_") }
 
 var (
-	nonWordChar = regexp.MustCompile(`\W`)
+	nonWordChar = lazyregexp.New(`\W`)
 	// classLine captures the name, description and priority of a classification. It also accepts full-width punctuation
 	// and digits.
-	classLine = regexp.MustCompile(
+	classLine = lazyregexp.New(
 		`^config\s+classification\s*[:：]\s*([\w-]+)\s*[,，]\s*(.+?)\s*[,，]\s*([0-9０-９]+)\s*(#.*)?$`)
 )
 

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/text/width"
 
 	sigmarule "fengsui/analyze/sigma/rule"
+	"fengsui/internal/lazyregexp"
 )
 
 // selector selects rules. Exactly one of its fields is set. ids and matches select signatures (Suricata rules), each
@@ -32,7 +33,7 @@ func (r idRange) contains(e *entry) bool {
 	return e.gid == r.gid && e.sid >= r.first && e.sid <= r.last && (r.rev == 0 || e.rev == r.rev)
 }
 
-var uuidForm = regexp.MustCompile(`^(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+var uuidForm = lazyregexp.New(`^(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // parseSelector parses a selector, and also returns its canonical form for storage.
 func parseSelector(text string) (s selector, stored string, err error) {

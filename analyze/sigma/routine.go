@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"fengsui/analyze/program"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -85,8 +85,8 @@ func (s *situation) isInScript() bool {
 
 var (
 	// serviceSID matches the accounts of Windows's services and of IIS, but not SYSTEM.
-	serviceSID  = regexp.MustCompile(`^S-1-5-(17|19|20|8[02]-.*)$`)
-	serviceName = regexp.MustCompile(`(?i)^(IIS APPPOOL|NT SERVICE)\\|\\((NETWORK|LOCAL) SERVICE|IUSR)$`)
+	serviceSID  = lazyregexp.New(`^S-1-5-(17|19|20|8[02]-.*)$`)
+	serviceName = lazyregexp.New(`(?i)^(IIS APPPOOL|NT SERVICE)\\|\\((NETWORK|LOCAL) SERVICE|IUSR)$`)
 )
 
 // hasOddActor reports whether the act comes from a server, a document, a service's account or stray code.
@@ -108,9 +108,9 @@ func (s *situation) hasOddActor() bool {
 }
 
 var (
-	addressPattern = regexp.MustCompile(`(?i)\b(https?|ftp)://(?:[^/\s@]*@)?([\w.-]+)(:\d+)?`)
+	addressPattern = lazyregexp.New(`(?i)\b(https?|ftp)://(?:[^/\s@]*@)?([\w.-]+)(:\d+)?`)
 	// fetchPattern matches each word that fetches from the web. If a single address follows, it captures scheme and host.
-	fetchPattern = regexp.MustCompile(`(?i)\b(?:download(?:string|data|file)|invoke-(?:webrequest|restmethod)|curl|wget|` +
+	fetchPattern = lazyregexp.New(`(?i)\b(?:download(?:string|data|file)|invoke-(?:webrequest|restmethod)|curl|wget|` +
 		`start-bitstransfer|xmlhttp|winhttprequest|resolve-dnsname)\b` +
 		`(?:(?:[( ]|-[\w-]*|=https|\.[23])*(https?)://([\w.-]+)(?::\d+)?(?:/[^\s|);,]*)?(?: +-[\w-]*)* *(?:[|);]|$))?`)
 )

@@ -2,6 +2,7 @@ package signature
 
 import (
 	"slices"
+	"sync"
 
 	"fengsui/analyze/signature/field"
 	"fengsui/capture/flow"
@@ -62,8 +63,8 @@ type catalog struct {
 	neverSent [appsMax]func(v *field.View) bool
 }
 
-// fieldCatalog is the catalog of this build. It is read-only.
-var fieldCatalog = makeCatalog(field.Protocols())
+// fieldCatalog returns the catalog of this build, which is read-only.
+var fieldCatalog = sync.OnceValue(func() *catalog { return makeCatalog(field.Protocols()) })
 
 func makeCatalog(list []field.Protocol) *catalog {
 	c := &catalog{
@@ -169,7 +170,7 @@ func (c *catalog) wasNeverSent(app flow.App, v *field.View) bool {
 }
 
 // findBuffer returns the buffer that a rule keyword such as http.uri selects, or nil.
-func findBuffer(name string) *buffer { return fieldCatalog.buffers[name] }
+func findBuffer(name string) *buffer { return fieldCatalog().buffers[name] }
 
 // hasKeyword reports whether a keyword is in the tables.
 func (c *catalog) hasKeyword(name string) bool {

@@ -10,7 +10,7 @@ import (
 func TestKeywordsDoNotMeet(t *testing.T) {
 	engine := buildKeywords()
 	for _, names := range []map[string]bool{
-		namesOf(fieldCatalog.buffers), namesOf(fieldCatalog.numbers), namesOf(fieldCatalog.tests),
+		namesOf(fieldCatalog().buffers), namesOf(fieldCatalog().numbers), namesOf(fieldCatalog().tests),
 	} {
 		for name := range names {
 			if _, there := engine[name]; there {

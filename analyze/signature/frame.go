@@ -58,7 +58,7 @@ func optFrame(b *builder, o rule.Option) error {
 			app = flow.AppHTTP2
 			flows = withCarrierFlows(flows) // adds DNS over HTTP/2 to HTTP/2
 		}
-		bf := fieldCatalog.frames[frameKind{app, short}]
+		bf := fieldCatalog().frames[frameKind{app, short}]
 		if bf == nil {
 			continue
 		}

@@ -163,7 +163,7 @@ func recognisedApps() appSet {
 		set |= appBit(flow.AppDoH2) // HTTP/2 that carries DNS
 	}
 	// Add the protocols for which the parsers produce transactions.
-	set |= fieldCatalog.parsed
+	set |= fieldCatalog().parsed
 	return set
 }
 

@@ -25,7 +25,7 @@ func Keywords() (list []string) {
 	for name := range buildKeywords() {
 		list = append(list, name)
 	}
-	for name := range fieldCatalog.buffers {
+	for name := range fieldCatalog().buffers {
 		list = append(list, name)
 	}
 	return list

@@ -452,7 +452,7 @@ func (w *Worker) evaluateTxRule(s *sig, schedule *txSchedule, t *txView) bool {
 		}
 		// The keyword "absent" matches if a buffer is missing. It does not match if the buffer's whole side was never
 		// sent and the flow is still open. The response might still have come when the capture ended.
-		if part.absent && w.flow.State != flow.StateClosed && fieldCatalog.wasNeverSent(t.app, v) {
+		if part.absent && w.flow.State != flow.StateClosed && fieldCatalog().wasNeverSent(t.app, v) {
 			return false
 		}
 	}

@@ -103,9 +103,9 @@ func optAppEvent(b *builder, o rule.Option) error {
 	if protocol == "ikev2" { // the name of the protocol up to Suricata 6
 		protocol = "ike"
 	}
-	events := fieldCatalog.events[protocol]
+	events := fieldCatalog().events[protocol]
 	if events == nil && protocol == "http1" {
-		events = fieldCatalog.events["http"]
+		events = fieldCatalog().events["http"]
 	}
 	if events == nil {
 		return errorAt(0, "events of %s are not raised: the protocol is not parsed in this build", protocol)

@@ -76,8 +76,8 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 	}
 	// Add the test for each protocol that carries files in one of dirs. The test may become true only as more data
 	// arrives, so mayMatchLater has it evaluated repeatedly.
-	fieldCatalog.files.each(func(app flow.App) {
-		if in := dirSet(fieldCatalog.fileDirs[app]) & dirs; in != 0 {
+	fieldCatalog().files.each(func(app flow.App) {
+		if in := dirSet(fieldCatalog().fileDirs[app]) & dirs; in != 0 {
 			c.apps |= appBit(app)
 			c.tests = append(c.tests, appTest{app: app, dirs: in, mayMatchLater: true, test: anyFile})
 		}

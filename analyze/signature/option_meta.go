@@ -223,7 +223,7 @@ func optRequires(b *builder, o rule.Option) error {
 				return errUnmetRequirement
 			}
 		case "keyword":
-			known := b.c.keywords[words[1]].parse != nil || fieldCatalog.hasKeyword(words[1])
+			known := b.c.keywords[words[1]].parse != nil || fieldCatalog().hasKeyword(words[1])
 			if !known {
 				return errUnmetRequirement
 			}

@@ -27,9 +27,9 @@ func txKeywords() map[string]keyword {
 // if package field defines no such keyword.
 func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	c := txCheck{name: o.Name}
-	if byApp := fieldCatalog.numbers[o.Name]; byApp != nil {
+	if byApp := fieldCatalog().numbers[o.Name]; byApp != nil {
 		err = b.numberTests(&c, byApp, o)
-	} else if byApp := fieldCatalog.tests[o.Name]; byApp != nil {
+	} else if byApp := fieldCatalog().tests[o.Name]; byApp != nil {
 		err = b.otherTests(&c, byApp, o)
 	} else {
 		return false, nil
@@ -194,7 +194,7 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 	if app == flow.AppDoH2 {
 		app = flow.AppHTTP2
 	}
-	if !fieldCatalog.parsed.has(app) {
+	if !fieldCatalog().parsed.has(app) {
 		return fmt.Errorf("%s has no stages: name an application protocol in the header", protocol)
 	}
 	for dir, side := range [2]string{"request", "response"} {
@@ -202,7 +202,7 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 		// stage is reached.
 		started := field.Stage{Name: side + "_started"}
 		complete := field.Stage{Name: side + "_complete", Need: math.MaxInt}
-		stages := slices.Concat([]field.Stage{started}, fieldCatalog.stages[app][dir], []field.Stage{complete})
+		stages := slices.Concat([]field.Stage{started}, fieldCatalog().stages[app][dir], []field.Stage{complete})
 		stageIndex := slices.IndexFunc(stages, func(s field.Stage) bool { return s.Name == name })
 		if stageIndex < 0 {
 			continue
@@ -213,7 +213,7 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 		// A side that has sent nothing is still marked complete when its flow ends. Such a side must not match a stage
 		// that needs progress.
 		if test := t.test; stages[stageIndex].Need > 0 {
-			t.test = func(v *field.View) bool { return !fieldCatalog.wasNeverSent(app, v) && test(v) }
+			t.test = func(v *field.View) bool { return !fieldCatalog().wasNeverSent(app, v) && test(v) }
 		}
 		b.out.txChecks = append(b.out.txChecks, txCheck{name: name, apps: appBit(app), tests: []appTest{t}})
 		return nil

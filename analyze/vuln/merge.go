@@ -2,9 +2,10 @@ package vuln
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // Vulnerability is one security issue on one host and port, and on one website if it concerns a virtual host.
@@ -161,20 +162,20 @@ func issueKeys(f Finding, host string) []issueKey {
 }
 
 // topics match issues without an ID that many scanners report, each in its own words.
-var topics = []*regexp.Regexp{
-	regexp.MustCompile(`^tcp(/ip)? timestamp`),
-	regexp.MustCompile(`self.signed.*certificate|certificate.*self.signed`),
-	regexp.MustCompile(`certificate (has |is )?expired|expired ssl certificate|^ssl certificate expiry$`),
-	regexp.MustCompile(`smb(v2)? signing (is )?not required`),
-	regexp.MustCompile(`^tls ?(v|version )?1\.0 (protocol detection|is offered|enabled)|^tls1: offered`),
-	regexp.MustCompile(`^tls ?(v|version )?1\.1 (protocol detection|deprecated protocol|is offered|enabled)|^tls1_1: offered`),
+var topics = []*lazyregexp.Regexp{
+	lazyregexp.New(`^tcp(/ip)? timestamp`),
+	lazyregexp.New(`self.signed.*certificate|certificate.*self.signed`),
+	lazyregexp.New(`certificate (has |is )?expired|expired ssl certificate|^ssl certificate expiry$`),
+	lazyregexp.New(`smb(v2)? signing (is )?not required`),
+	lazyregexp.New(`^tls ?(v|version )?1\.0 (protocol detection|is offered|enabled)|^tls1: offered`),
+	lazyregexp.New(`^tls ?(v|version )?1\.1 (protocol detection|deprecated protocol|is offered|enabled)|^tls1_1: offered`),
 	missingHeader(`x-frame-options|anti-clickjacking`),
 	missingHeader(`x-content-type-options`),
 	missingHeader(`strict.transport.security|hsts`),
 }
 
-func missingHeader(name string) *regexp.Regexp {
-	return regexp.MustCompile(`missing.*(` + name + `)|(` + name +
+func missingHeader(name string) *lazyregexp.Regexp {
+	return lazyregexp.New(`missing.*(` + name + `)|(` + name +
 		`).*(missing|not (set|present|defined|offered|enabled|implemented))`)
 }
 

@@ -1,12 +1,12 @@
 package webattack
 
 import (
-	"regexp"
 	"strings"
 
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"fengsui/analyze/webattack/syntax"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
 
@@ -84,12 +84,12 @@ func (s *scanner) checkPlainCommand(value string) {
 // shortOutputs matches the whole output of commands that print too little to be recognized inside a page.
 var shortOutputs = [...]struct {
 	command string
-	output  *regexp.Regexp
+	output  *lazyregexp.Regexp
 }{
-	{"whoami", regexp.MustCompile(
+	{"whoami", lazyregexp.New(
 		`^(?:root|www(?:-data)?|apache2?|nginx|httpd?|tomcat\d*|nobody|daemon|weblogic|oracle|[\w-]+\\[\w$.-]+)$`)},
-	{"pwd", regexp.MustCompile(`^/(?:var|usr|opt|home|www|srv|app|data|root|tmp)(?:/[\w.-]+)*$`)},
-	{"uname", regexp.MustCompile(`^Linux(?: \S+ \d+\.\d+.*)?$`)},
+	{"pwd", lazyregexp.New(`^/(?:var|usr|opt|home|www|srv|app|data|root|tmp)(?:/[\w.-]+)*$`)},
+	{"uname", lazyregexp.New(`^Linux(?: \S+ \d+\.\d+.*)?$`)},
 }
 
 // findShortOutputCommands returns a bit set of the entries of shortOutputs whose command occurs in value.

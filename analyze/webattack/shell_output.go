@@ -2,9 +2,10 @@ package webattack
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // ShellOutputBytes is how much of a response body [IsShellOutput] needs.
@@ -38,7 +39,7 @@ func beginsWithTag(s string) bool {
 	return isTag(s[:n]) && n < len(s) && s[n] != '-' && s[n] != ' '
 }
 
-var base64Text = regexp.MustCompile(`^[A-Za-z0-9+/]{20,}=*$`)
+var base64Text = lazyregexp.New(`^[A-Za-z0-9+/]{20,}=*$`)
 
 // isBase64Start reports whether the start of a response is Base64, rather than words or a digest.
 func isBase64Start(s string) bool {
@@ -87,7 +88,7 @@ func isInTags(s string) bool {
 }
 
 // fileListing matches the output of ls or "dir /b": a name on each line.
-var fileListing = regexp.MustCompile(`^(?:[\w.-]+\r?\n)+[\w.-]+$`)
+var fileListing = lazyregexp.New(`^(?:[\w.-]+\r?\n)+[\w.-]+$`)
 
 // isScriptListing reports whether a response is only the names in a directory that holds scripts.
 func isScriptListing(body string) bool {

@@ -3,7 +3,6 @@ package webpage
 import (
 	_ "embed"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
 
@@ -104,7 +104,7 @@ func (b *Baseline) DetectPlaceholder(lexicon Lexicon, home *url.URL, p *Page) (n
 
 // contactPattern matches details that any notice may contain: a government web or mail address, a place name or a
 // contact person.
-var contactPattern = regexp.MustCompile(
+var contactPattern = lazyregexp.New(
 	`[a-z0-9.@:/_-]+\.gov\.cn[a-z0-9./_-]*|联系人[:： ]*\p{Han}{2,3}|\p{Han}{2,3}[省市县区旗州镇乡](?:人民政府|政府)?`)
 
 // endsClause reports whether r ends a clause. A space does not, because it separates English words.

@@ -4,12 +4,12 @@ import (
 	"net/netip"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/publicsuffix"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
 
@@ -166,7 +166,7 @@ func IsProgram(name string) bool {
 }
 
 // downloadAction matches the query parameters of download handlers.
-var downloadAction = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`)
+var downloadAction = lazyregexp.New(`(action|do)=(down|attach|file|getfile)`)
 
 // MayHaveSideEffects reports whether following the link u may change something, such as deleting or logging out. Any
 // action= or do= parameter counts, unless it requests a download.
@@ -178,7 +178,7 @@ func MayHaveSideEffects(u *url.URL) bool {
 var (
 	// escapedMarkup matches an unescape() call that escapes only the punctuation of HTML tags. markupEscapes decodes
 	// such a call. It also drops spaces and turns all quotes into single quotes, to match normalized code.
-	escapedMarkup = regexp.MustCompile(`unescape\('%3c(?:[^%()+\\]|%3[c-f]|%2[027])*'\)`)
+	escapedMarkup = lazyregexp.New(`unescape\('%3c(?:[^%()+\\]|%3[c-f]|%2[027])*'\)`)
 	markupEscapes = strings.NewReplacer("unescape", "", "%3c", "<", "%3d", "=", "%3e", ">", "%3f", "?", "%20",
 		"", "%22", "'", "%27", "'")
 )
@@ -189,7 +189,7 @@ func unescapeMarkup(code string) string {
 	return escapedMarkup.ReplaceAllStringFunc(code, markupEscapes.Replace)
 }
 
-var hostInCode = regexp.MustCompile(`//[a-z0-9-]+(\.[a-z0-9-]+)+(:\d+)?`)
+var hostInCode = lazyregexp.New(`//[a-z0-9-]+(\.[a-z0-9-]+)+(:\d+)?`)
 
 // signsInCode returns the signs in a normalized script: matches of the lexicon's patterns, and contacts with other
 // owners' domains.

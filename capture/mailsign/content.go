@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -13,6 +12,8 @@ import (
 	"golang.org/x/net/html"
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/simplifiedchinese"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // Content is what a parser knows of a mail beyond the fields of its event. It is empty for a mail in a log.
@@ -36,14 +37,14 @@ const maxLinks = 200
 
 // These patterns and lists are read-only.
 var (
-	plainLink        = regexp.MustCompile(`(?i)(?:https?://|www\.)[!#-&*-;=?-Z_a-z~]+`)
-	walletAddress    = regexp.MustCompile(`\b(?:bc1|0x|[13t])[a-z0-9]{25,60}\b`)
-	archivePassword  = regexp.MustCompile(`(?:(?:解压|压缩包|附件|打开)密?码|password ?(?:is|:))[:是为 "“【]*[a-z0-9]{3}`)
-	selfIntroduction = regexp.MustCompile(`我是.{0,8}(?:书记|[局县市区镇厅处院校]长|主任|领导)`)
+	plainLink        = lazyregexp.New(`(?i)(?:https?://|www\.)[!#-&*-;=?-Z_a-z~]+`)
+	walletAddress    = lazyregexp.New(`\b(?:bc1|0x|[13t])[a-z0-9]{25,60}\b`)
+	archivePassword  = lazyregexp.New(`(?:(?:解压|压缩包|附件|打开)密?码|password ?(?:is|:))[:是为 "“【]*[a-z0-9]{3}`)
+	selfIntroduction = lazyregexp.New(`我是.{0,8}(?:书记|[局县市区镇厅处院校]长|主任|领导)`)
 	// rarProgram matches the name of a program in the header of a RAR archive's first file.
-	rarProgram = regexp.MustCompile(`(?i)[^\x00-\x1f]+\.(?:exe|scr|lnk|bat|cmd|vbs|hta|chm|msi|pif)`)
+	rarProgram = lazyregexp.New(`(?i)[^\x00-\x1f]+\.(?:exe|scr|lnk|bat|cmd|vbs|hta|chm|msi|pif)`)
 	// hiddenStyle matches the styles with which filler is put between the letters of a lure.
-	hiddenStyle = regexp.MustCompile(`(?i)display\s*:\s*none|font-size\s*:\s*0(?:px|pt)?\s*(?:;|$)`)
+	hiddenStyle = lazyregexp.New(`(?i)display\s*:\s*none|font-size\s*:\s*0(?:px|pt)?\s*(?:;|$)`)
 
 	blockTags = strings.Fields("p div br tr li h1 h2 h3 h4 table")
 	// downloadTypes are the types of programs that never name a page, as .com and .js can.

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/capture/event"
+	"fengsui/internal/lazyregexp"
 )
 
 // maxRecipients bounds the recipients whose domains count as the reader's own.
@@ -17,11 +17,11 @@ const maxRecipients = 8
 // These patterns are read-only.
 var (
 	// shownHost matches a text that a reader takes for a link's target.
-	shownHost  = regexp.MustCompile(`^(?:.*https?://|\s*)((?:[a-z0-9-]+\.)+[a-z]{2,})(?:[/:?#]|\s*$)`)
-	shownEmail = regexp.MustCompile(`@((?:[a-z0-9-]+\.)+[a-z]{2,})`)
+	shownHost  = lazyregexp.New(`^(?:.*https?://|\s*)((?:[a-z0-9-]+\.)+[a-z]{2,})(?:[/:?#]|\s*$)`)
+	shownEmail = lazyregexp.New(`@((?:[a-z0-9-]+\.)+[a-z]{2,})`)
 	// numericHost matches an IPv4 address that is written as one number.
-	numericHost   = regexp.MustCompile(`^(?:0x[0-9a-f]+|[0-9]+)$`)
-	failureStatus = regexp.MustCompile(`\b(?:[45]\.\d\.\d+|55[0-4]|45[0-2])\b`)
+	numericHost   = lazyregexp.New(`^(?:0x[0-9a-f]+|[0-9]+)$`)
+	failureStatus = lazyregexp.New(`\b(?:[45]\.\d\.\d+|55[0-4]|45[0-2])\b`)
 )
 
 // mail is a mail that is being examined.

@@ -98,7 +98,7 @@ func eventType(object *fastjson.Value, value string) string {
 		return value
 	}
 	const noEventID = 0
-	for _, v := range splitAtLabels(firstText(object.Get("Message")), sysmonLabels, noEventID) {
+	for _, v := range splitAtLabels(firstText(object.Get("Message")), sysmonLabels(), noEventID) {
 		if v.name == "EventType" {
 			return v.text
 		}

@@ -1,6 +1,9 @@
 package windows
 
-import "strings"
+import (
+	"strings"
+	"sync"
+)
 
 // labelList maps the name of each event value to the labels that precede it in English and Chinese message text. Each
 // line has the form "name: label|label". Three kinds of name are special:
@@ -102,10 +105,9 @@ SourceIsIpv6 SourceIp SourceHostname SourcePort SourcePortName DestinationIsIpv6
 TargetFilename CreationUtcTime EventType TargetObject Details QueryName QueryStatus QueryResults SourceImage TargetImage GrantedAccess CallTrace ImageLoaded
 Signed Signature SignatureStatus PipeName SourceProcessId TargetProcessId SourceProcessGUID TargetProcessGUID SourceThreadId SourceUser TargetUser`
 
-// labels and sysmonLabels map labels to value names. They are read-only.
-var labels, sysmonLabels = func() (all, sysmon map[string]string) {
-	all = map[string]string{}
-	sysmon = map[string]string{}
+// labels returns the read-only map from the labels of Windows to the names of values.
+var labels = sync.OnceValue(func() map[string]string {
+	all := map[string]string{}
 	for line := range strings.SplitSeq(strings.TrimSpace(labelList), "\n") {
 		name, list, _ := strings.Cut(line, ": ")
 		for label := range strings.SplitSeq(list, "|") {
@@ -119,8 +121,14 @@ var labels, sysmonLabels = func() (all, sysmon map[string]string) {
 			}
 		}
 	}
+	return all
+})
+
+// sysmonLabels is like labels for Sysmon.
+var sysmonLabels = sync.OnceValue(func() map[string]string {
+	all := map[string]string{}
 	for name := range strings.FieldsSeq(sysmonList) {
-		sysmon[name] = name
+		all[name] = name
 	}
-	return all, sysmon
-}()
+	return all
+})

@@ -3,6 +3,7 @@ package windows
 import (
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // positionList gives names to the values of common Windows events, for records that list the values only by position.
@@ -51,7 +52,7 @@ type eventKey struct {
 }
 
 // valueNames lists the names of each event type's values, in order. It is read-only.
-var valueNames = func() map[eventKey][]string {
+var valueNames = sync.OnceValue(func() map[eventKey][]string {
 	all := map[eventKey][]string{}
 	accounts := strings.NewReplacer(
 		"SUBJECT", "SubjectUserSid SubjectUserName SubjectDomainName SubjectLogonId:64",
@@ -65,4 +66,4 @@ var valueNames = func() map[eventKey][]string {
 		}
 	}
 	return all
-}()
+})

@@ -71,7 +71,7 @@ func readPowerShell(e *event.Event, v *fastjson.Value) {
 	e.Str(event.Message, message)
 
 	values := recordValues(v)
-	names := valueNames[eventKey{channel: strings.ToLower(channel), id: id}]
+	names := valueNames()[eventKey{channel: strings.ToLower(channel), id: id}]
 	if len(names) > 0 && len(values) > 0 {
 		for i, value := range values[:min(len(values), len(names))] {
 			// A name such as "SubjectLogonId:64" means that the XML has the value in hexadecimal, with that many bits.

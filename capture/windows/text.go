@@ -38,9 +38,9 @@ func TextValues(id uint64, provider, text string) map[string]string {
 }
 
 func parseText(id uint64, provider, text string) []labelledValue {
-	nameByLabel := labels
+	nameByLabel := labels()
 	if strings.Contains(provider, "Sysmon") {
-		nameByLabel = sysmonLabels
+		nameByLabel = sysmonLabels()
 	}
 	var found []labelledValue
 	indexOf := func(name string) int {

@@ -8,13 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
 
 	"fengsui/gmcrypto"
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -41,7 +41,7 @@ var (
 )
 
 // versionPattern restricts versions to strings that are safe in file names, gossip and tables.
-var versionPattern = regexp.MustCompile(`^[0-9A-Za-z][0-9A-Za-z.+-]{0,47}$`)
+var versionPattern = lazyregexp.New(`^[0-9A-Za-z][0-9A-Za-z.+-]{0,47}$`)
 
 // Manifest describes the contents of a bundle.
 type Manifest struct {

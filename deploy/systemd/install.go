@@ -8,13 +8,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 
 	"fengsui/federation/durable"
+	"fengsui/internal/lazyregexp"
 )
 
 // ProgramCopy is where Install puts a program that the service could not run in its own place.
@@ -177,7 +177,7 @@ func (m Machine) placeProgram(program string) (string, error) {
 }
 
 // plainPath matches a path that needs no quoting in a unit.
-var plainPath = regexp.MustCompile(`^/[A-Za-z0-9/._+-]+$`)
+var plainPath = lazyregexp.New(`^/[A-Za-z0-9/._+-]+$`)
 
 // canServiceRun reports whether the service's user sees the program from inside the sandbox, and may run it. Only root
 // may be able to replace it, because the service gives it capabilities.

@@ -7,8 +7,9 @@ import (
 	"io"
 	"net"
 	"os"
-	"regexp"
 	"syscall"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // Ready notifies the service manager at socket (NOTIFY_SOCKET) that the service has started. It does nothing if socket
@@ -46,7 +47,7 @@ func Journal(w io.Writer, stream string) io.Writer {
 type journal struct{ io.Writer }
 
 var (
-	levelPattern = regexp.MustCompile(`level(?:=|":")([A-Z]+)`)
+	levelPattern = lazyregexp.New(`level(?:=|":")([A-Z]+)`)
 	priorities   = map[string]string{"DEBUG": "<7>", "INFO": "<6>", "WARN": "<4>", "ERROR": "<3>"}
 )
 

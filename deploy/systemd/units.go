@@ -4,8 +4,9 @@ import (
 	_ "embed"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 //go:embed fengsui.service
@@ -38,10 +39,10 @@ const (
 )
 
 var (
-	instanceName      = regexp.MustCompile(`^[A-Za-z0-9:_.-]+$`)
-	perInstanceValues = regexp.MustCompile(`(?m)(/var/lib/|^StateDirectory=|^SyslogIdentifier=)fengsui`)
-	descriptionLine   = regexp.MustCompile(`(?m)^Description=.*`)
-	packagedManual    = regexp.MustCompile(` file:/usr/share/doc/\S+`)
+	instanceName      = lazyregexp.New(`^[A-Za-z0-9:_.-]+$`)
+	perInstanceValues = lazyregexp.New(`(?m)(/var/lib/|^StateDirectory=|^SyslogIdentifier=)fengsui`)
+	descriptionLine   = lazyregexp.New(`(?m)^Description=.*`)
+	packagedManual    = lazyregexp.New(` file:/usr/share/doc/\S+`)
 )
 
 // renderNodeUnits returns the node's unit and its template for a program outside the package, by file name.

@@ -37,6 +37,7 @@ var rooms = []room{
 	{"internal/tampertest", nil, "tests of every level edit signed data with it"},
 	{"internal/chinatime", nil, "every level reads and writes times in China's zone"},
 	{"internal/bilingual", nil, "every level has texts in Chinese and English"},
+	{"internal/lazyregexp", nil, "every level has regular expressions"},
 	{"internal/strutil", nil, "every level searches and decodes text"},
 	{"internal/timeutil", nil, "every level compares and stores times"},
 	{"internal/netrange", nil, "every level handles networks"},
@@ -95,7 +96,9 @@ var rooms = []room{
 }
 
 // leaves import nothing of the project, and every package may use them.
-var leaves = []string{"internal/bilingual", "internal/chinatime", "internal/netrange", "internal/strutil", "internal/timeutil"}
+var leaves = []string{
+	"internal/bilingual", "internal/chinatime", "internal/lazyregexp", "internal/netrange", "internal/strutil", "internal/timeutil",
+}
 
 // fences say where a library may be imported; everywhere else it would leak into the design.
 var fences = []struct {

@@ -6,13 +6,13 @@ import (
 	"flag"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -135,11 +135,11 @@ func (t commandTree) helpTopics(args []string, word string) (candidates []string
 }
 
 var (
-	flagInHelp = regexp.MustCompile(`--[a-z][a-z0-9-]*`)
+	flagInHelp = lazyregexp.New(`--[a-z][a-z0-9-]*`)
 	// flagInArgs matches a flag in a command's synopsis, the usage line in Command.Args. It also matches the
 	// placeholder for the flag's value, if there is one.
-	flagInArgs    = regexp.MustCompile(`--([a-z][a-z0-9-]*)(?: ([^\s\]\[()|-][^\s\])]*))?`)
-	shellSafeWord = regexp.MustCompile(`^[\pL\pN_.,:/@+=-]+$`)
+	flagInArgs    = lazyregexp.New(`--([a-z][a-z0-9-]*)(?: ([^\s\]\[()|-][^\s\])]*))?`)
+	shellSafeWord = lazyregexp.New(`^[\pL\pN_.,:/@+=-]+$`)
 )
 
 // completeCommand returns completions for a command's flags, or for the value of the flag or argument being typed.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/signal"
 	"slices"
+	"sync"
 	"syscall"
 
 	"fengsui/deploy/release"
@@ -24,12 +25,16 @@ func thisBuild() release.Build {
 	return release.Build{Version: cmp.Or(version, build.Version), Commit: cmp.Or(commit, build.Commit)}
 }
 
-// Main runs one command and returns its exit code. args excludes the program's name.
+// moduleSpecs describes each module of the node.
+var moduleSpecs = sync.OnceValue(node.Specs)
+
+// Main runs one command and returns its exit code. args excludes the program's name. Before it runs, package gctune has
+// postponed the first garbage collection.
 func Main(args []string, e command.Env) int {
 	// This program also runs as its own sandboxed child processes. In such a process, one of these Enter functions
-	// takes over and never returns. Otherwise they do nothing. node.Specs describes each module of the node.
+	// takes over and never returns. Otherwise they do nothing.
 	sandbox.Enter()
-	for _, s := range node.Specs() {
+	for _, s := range moduleSpecs() {
 		if s.Enter != nil {
 			s.Enter()
 		}
@@ -67,7 +72,7 @@ func ownCommands() []command.Command {
 // allCommands returns the dispatch table, in the order in which help lists it.
 func allCommands() []command.Command {
 	all := ownCommands()
-	for _, s := range node.Specs() {
+	for _, s := range moduleSpecs() {
 		if s.Commands != nil {
 			all = append(all, s.Commands()...)
 		}

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 	"fengsui/node/auth/approval"
 	"fengsui/node/module/command"
@@ -105,7 +105,7 @@ var commandLines = map[string]string{
 	"withdraw-policy":        "policy withdraw {1} {2}",
 }
 
-var commandLinePlaceholder = regexp.MustCompile(`\{\w+\}`)
+var commandLinePlaceholder = lazyregexp.New(`\{\w+\}`)
 
 // commandLineOf returns the command that makes a request's call. It has arguments only if the request includes the call.
 func commandLineOf(r api.Request) string {

@@ -1,10 +1,10 @@
 package config
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/infra/privacy"
 )
 
@@ -12,12 +12,12 @@ import (
 const hidden = "***"
 
 var (
-	urlScheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.:-]*://`)
+	urlScheme = lazyregexp.New(`^[A-Za-z][A-Za-z0-9+.:-]*://`)
 	// pathKey matches a part of a URL's path that is long enough to be a key, as in the webhooks of chat services.
-	pathKey      = regexp.MustCompile(`/[^/]{16,}`)
-	quotedString = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"`)
+	pathKey      = lazyregexp.New(`/[^/]{16,}`)
+	quotedString = lazyregexp.New(`"(?:[^"\\\n]|\\.)*"`)
 	// yamlExcerpt matches the text of the file that the YAML parser quotes in an error, unless it is one character.
-	yamlExcerpt = regexp.MustCompile(`(?s)".{2,}"|(invalid header option: ).+`)
+	yamlExcerpt = lazyregexp.New(`(?s)".{2,}"|(invalid header option: ).+`)
 )
 
 // HideSecrets returns a setting's value without the secrets that it may hold. Of a URL it hides the login, the query

@@ -3,12 +3,12 @@ package config
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 // fullWidthMarks are the characters that a Chinese input method or a word processor substitutes for YAML's punctuation.
@@ -16,7 +16,7 @@ const fullWidthMarks = "：，；“”‘’【】［］｛｝－＃\u3000\u00a
 
 // fullWidthSyntax matches such a character where only YAML syntax is valid: in the indentation, as a dash, or after a
 // key.
-var fullWidthSyntax = regexp.MustCompile(`^[ -]*(?:([\x{3000}\x{a0}－＃])|[\w.]+ *(：)|[\w.]+:([\x{3000}\x{a0}]))`)
+var fullWidthSyntax = lazyregexp.New(`^[ -]*(?:([\x{3000}\x{a0}－＃])|[\w.]+ *(：)|[\w.]+:([\x{3000}\x{a0}]))`)
 
 // WidePunctuation reports the first full-width character in a position where YAML needs its ASCII form. It returns nil
 // if there is none.

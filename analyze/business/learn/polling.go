@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/analyze/business"
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -29,13 +29,13 @@ var tolerances = []float64{0.3, 0.15, 0.1, 0.08}
 
 var (
 	// cacheBusterName matches the usual names of a cache buster, a parameter that changes only to bypass caches.
-	cacheBusterName = regexp.MustCompile(
+	cacheBusterName = lazyregexp.New(
 		`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
-	randomFraction = regexp.MustCompile(`^0\.\d{6,}$`)
-	wordValue      = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
+	randomFraction = lazyregexp.New(`^0\.\d{6,}$`)
+	wordValue      = lazyregexp.New(`^[a-z/][a-z_./-]{0,47}$`)
 	// describableParameter matches a name=value pair that can be written in a description. A description is the
 	// document, proposed by this package, that says how a business system is normally used.
-	describableParameter = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`)
+	describableParameter = lazyregexp.New(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`)
 )
 
 // Poll is a request that clients repeat on a timer. Polling is normally left out of the usage statistics, because it is
@@ -263,7 +263,7 @@ func (s *shape) variesOnlyInCacheBusters() bool {
 
 // recordKey matches a query parameter whose name suggests that it selects records, such as userid= or page=. "sfz"
 // and "sfzh" are pinyin abbreviations for the resident ID number.
-var recordKey = regexp.MustCompile(`^([^=]*(id|no|num|number|code|key|card|page|offset)|sfzh?|q)=`)
+var recordKey = lazyregexp.New(`^([^=]*(id|no|num|number|code|key|card|page|offset)|sfzh?|q)=`)
 
 // Polls lists the polling found so far, the most frequent first.
 func (l *Learner) Polls() []Poll {

@@ -7,22 +7,22 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"fengsui/analyze/business"
+	"fengsui/internal/lazyregexp"
 )
 
 // maxListEntries keeps each list of a proposal short enough to be read.
 const maxListEntries = 60
 
 var (
-	plainScalar   = regexp.MustCompile(`^[\pL/][\pL\pN/*._-]*$`)
-	sensitiveName = regexp.MustCompile(
+	plainScalar   = lazyregexp.New(`^[\pL/][\pL\pN/*._-]*$`)
+	sensitiveName = lazyregexp.New(
 		`admin|export|citizen|person|resident|patient|customer|idcard|salary|bank|导出|人口|身份`)
-	pollingPath = regexp.MustCompile(`/(healthz?|heartbeat|ping|poll|keepalive|metrics)$`)
+	pollingPath = lazyregexp.New(`/(healthz?|heartbeat|ping|poll|keepalive|metrics)$`)
 )
 
 // Propose returns the proposed description of the business system as YAML, with comments on the points that a person

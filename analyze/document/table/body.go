@@ -3,23 +3,23 @@ package table
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
 
 var (
 	// footer matches the start of a row below the data, in Chinese or English: a total, "blank below", a note, or a
 	// signature line such as "prepared by".
-	footer = regexp.MustCompile(`(?i)^(?:(?:合计|总计|小计|共计|总数|(?:grand ?|sub)?total)(?:$|[: ]*\d|:)|共 ?\d+ ?[条个项台人]|以下空白|\(以下空白\)|` +
+	footer = lazyregexp.New(`(?i)^(?:(?:合计|总计|小计|共计|总数|(?:grand ?|sub)?total)(?:$|[: ]*\d|:)|共 ?\d+ ?[条个项台人]|以下空白|\(以下空白\)|` +
 		`(?:注|备注|说明|注意|注意事项|(?:填表|填报|填写|制表|审核|审批|导出|统计)(?:说明|人|日期|时间|单位)?|单位负责人|负责人|联系人|notes?)(?:\([^)]*\))? ?:)`)
 	// numberedNote matches the start of a numbered item, such as "1." or "(2)".
-	numberedNote = regexp.MustCompile(`^\(?\d{1,2}[.、)] ?\D`)
+	numberedNote = lazyregexp.New(`^\(?\d{1,2}[.、)] ?\D`)
 	// runningNumber matches the heading of a column of row numbers.
-	runningNumber = regexp.MustCompile(`(?i)^(?:序号|序|行号|no|#|index)$`)
+	runningNumber = lazyregexp.New(`(?i)^(?:序号|序|行号|no|#|index)$`)
 )
 
 // layout is a row of headings and the column mapping derived from it.

@@ -7,12 +7,13 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/xuri/excelize/v2"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // This file surveys each sheet, in one pass that keeps little state, before excelize reads the rows. The survey makes
@@ -210,7 +211,7 @@ type numberFormat struct {
 
 // literalText matches the parts of a number format that are not digit or date codes: quoted and escaped text, bracketed
 // modifiers, and the name of the General format in English and Chinese.
-var literalText = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
+var literalText = lazyregexp.New(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
 
 // formatOfStyle returns the number format of a cell style, and caches it. An unknown style has the zero format. CellXfs
 // is the workbook's list of cell styles.

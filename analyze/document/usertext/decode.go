@@ -6,13 +6,14 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"regexp"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
+
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -67,7 +68,7 @@ func CheckIsText(raw []byte) error {
 	return nil
 }
 
-var declaresLatin = regexp.MustCompile(`(?i)^\s*<\?xml[^>]{0,60}(iso-8859-1|windows-1252)`)
+var declaresLatin = lazyregexp.New(`(?i)^\s*<\?xml[^>]{0,60}(iso-8859-1|windows-1252)`)
 
 // Convert converts raw to UTF-8 without a byte order mark. It also returns the name of the original encoding, and the
 // number of invalid characters that it replaced with U+FFFD.

@@ -1,11 +1,11 @@
 package usertext
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
 
@@ -67,7 +67,7 @@ func FoldName(s string) string {
 
 // requiredMark matches the decorations of a table's column heading: a star, a trailing colon, or a word for "required"
 // or "optional" in brackets, in Chinese or English.
-var requiredMark = regexp.MustCompile(`(?i)[*★☆]|[(\[【](?:必填|选填|可选|非必填|必选|required|optional)项?[)\]】]|:$`)
+var requiredMark = lazyregexp.New(`(?i)[*★☆]|[(\[【](?:必填|选填|可选|非必填|必选|required|optional)项?[)\]】]|:$`)
 
 // Label returns a heading without its markers for required or optional columns.
 func Label(s string) string {

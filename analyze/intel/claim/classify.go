@@ -1,8 +1,9 @@
 package claim
 
 import (
-	"regexp"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // Other is the threat type that applies if none of the types in classes matches.
@@ -10,13 +11,13 @@ const Other = "malware"
 
 type class struct {
 	name     string
-	keywords *regexp.Regexp
+	keywords *lazyregexp.Regexp
 }
 
 // newClass returns a threat type with its keywords. latin and chinese are regular expressions that list alternatives.
 // A Latin keyword must not be part of a longer word, whereas a Chinese keyword matches anywhere.
 func newClass(name, latin, chinese string) class {
-	return class{name, regexp.MustCompile(`(^|[^a-z])(` + latin + `)($|[^a-z])|` + chinese)}
+	return class{name, lazyregexp.New(`(^|[^a-z])(` + latin + `)($|[^a-z])|` + chinese)}
 }
 
 // classes are the threat types of the Chinese industry standard LD/T 04-2022 §5.3. Each has the keywords and the

@@ -5,7 +5,6 @@ import (
 	"crypto/md5" //nolint:gosec // indicators come as MD5; nothing is secured by it
 	"crypto/sha256"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"golang.org/x/net/publicsuffix"
@@ -13,11 +12,12 @@ import (
 	"fengsui/analyze/document"
 	"fengsui/analyze/intel/threat"
 	"fengsui/gmcrypto"
+	"fengsui/internal/lazyregexp"
 )
 
 const mentionsMax = 1000
 
-var mention = regexp.MustCompile(`(?i)h(tt|xx)ps?://[\w.:/?=&%~+-]+|([a-z0-9-]+\.)+[a-z0-9-]+(:\d+)?`)
+var mention = lazyregexp.New(`(?i)h(tt|xx)ps?://[\w.:/?=&%~+-]+|([a-z0-9-]+\.)+[a-z0-9-]+(:\d+)?`)
 
 // Extract derives claims (statements that a value is malicious) from a malware sample. It returns claims for the
 // sample's digests, and for the URLs, addresses and host names that the sample mentions. A sample also mentions
@@ -66,7 +66,7 @@ func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) 
 }
 
 // utf16String matches visible ASCII characters in UTF-16LE. It needs seven, the length of the shortest IPv4 address.
-var utf16String = regexp.MustCompile(`(?:[!-~]\x00){7,}`)
+var utf16String = lazyregexp.New(`(?:[!-~]\x00){7,}`)
 
 // appendUTF16Strings appends, as ASCII, the strings that Windows programs store in UTF-16.
 func appendUTF16Strings(sample []byte) []byte {

@@ -1,7 +1,6 @@
 package flat
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -9,6 +8,7 @@ import (
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
 
@@ -73,11 +73,11 @@ func hasHeading(header document.Header, names string) bool {
 
 var (
 	// valueFragment matches text that looks like part of an address, a digest or a URL, even a mistyped one.
-	valueFragment = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
+	valueFragment = lazyregexp.New(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
 	// titleSuffix matches the ending of a list's title.
-	titleSuffix = regexp.MustCompile(`(?:清单|列表|名单|如下)[:：]?$`)
+	titleSuffix = lazyregexp.New(`(?:清单|列表|名单|如下)[:：]?$`)
 	// addressHeading matches a heading that announces an address, without saying which kind of address.
-	addressHeading = regexp.MustCompile(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
+	addressHeading = lazyregexp.New(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
 )
 
 // headingLabel interprets a column heading. It returns the zero label if the heading is too long, looks like a title,
@@ -218,7 +218,7 @@ func (s *columnSelection) selectByKind() {
 	}
 }
 
-var fingerprintKind = regexp.MustCompile(`(?i)ja3|hassh`)
+var fingerprintKind = lazyregexp.New(`(?i)ja3|hassh`)
 
 // isMail reports whether kind names mail addresses, by parsing a sample address as that kind.
 func isMail(kind string) bool {
@@ -229,13 +229,13 @@ func isMail(kind string) bool {
 var (
 	// sharingMarkHeading matches further headings of a sharing mark: TLP, a secrecy level, a scope of sharing, or a
 	// yes-or-no heading such as 是否共享 ("shared or not").
-	sharingMarkHeading = regexp.MustCompile(`tlp|traffic.?light|交通灯|密级|涉密$|(?:共享|分享|分发|发布|公开|知悉|保密|敏感)(?:范围|级别|等级|属性|程度|要求|标[记识]|限制|类型)$|` +
+	sharingMarkHeading = lazyregexp.New(`tlp|traffic.?light|交通灯|密级|涉密$|(?:共享|分享|分发|发布|公开|知悉|保密|敏感)(?:范围|级别|等级|属性|程度|要求|标[记识]|限制|类型)$|` +
 		`(?:否|允许|禁止).*(?:共享|分享|外传|外发|公开|保密)$`)
 	// These interpret the cell 是 (yes) in a yes-or-no column. Under a heading that matches yesForbidsSharing, such as
 	// 是否保密 ("confidential or not"), yes forbids sharing. Under any other heading that matches yesAllowsSharing, yes
 	// allows it. The 否 in both patterns comes from 是否 ("whether or not"), and is no negation.
-	yesForbidsSharing = regexp.MustCompile(`涉密|否.*保密|禁止|不[得可予宜]`)
-	yesAllowsSharing  = regexp.MustCompile(`否|允许`)
+	yesForbidsSharing = lazyregexp.New(`涉密|否.*保密|禁止|不[得可予宜]`)
+	yesAllowsSharing  = lazyregexp.New(`否|允许`)
 )
 
 func isSharingMarkColumn(heading string) bool {

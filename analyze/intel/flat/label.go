@@ -1,12 +1,12 @@
 package flat
 
 import (
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/lazyregexp"
 )
 
 // role is the party that a value belongs to, according to a heading, a label or a type word. A type word is the text in
@@ -39,15 +39,15 @@ const (
 
 var (
 	// bystanderWords matches words such as victim (受害), target (目标), contact (联系) and allowlist (白名单).
-	bystanderWords = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
+	bystanderWords = lazyregexp.New(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
 		`(?:被植入|被挂|存在|含有?)[暗黑]链|[暗黑]链(?:网站|页面|所在)|被篡改|被仿冒|` +
 		`victim|target|destination|contact|reference|whitelist|allowlist`)
-	hostileQualifierAtEnd = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
-	hostileNounAtEnd      = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
-	digestName            = regexp.MustCompile(`^` + digestWords + `$`)
+	hostileQualifierAtEnd = lazyregexp.New(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
+	hostileNounAtEnd      = lazyregexp.New(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
+	digestName            = lazyregexp.New(`^` + digestWords + `$`)
 	// labelTail matches filler at the end of a label, such as "as follows" (如下), "list" (列表) and "is" (是).
-	labelTail     = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
-	parenthetical = regexp.MustCompile(`\([^)]*\)`)
+	labelTail     = lazyregexp.New(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
+	parenthetical = lazyregexp.New(`\([^)]*\)`)
 )
 
 // labelOf reads a heading, a type word, or the words before a value.

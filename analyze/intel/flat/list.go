@@ -2,13 +2,13 @@ package flat
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
 
@@ -161,20 +161,20 @@ type listReader struct {
 }
 
 var (
-	wordPattern = regexp.MustCompile(`(?:"[^"]*"|\S)+`)
+	wordPattern = lazyregexp.New(`(?:"[^"]*"|\S)+`)
 	// tableRow matches a row of a table with an unknown header: a rank and a name, or an address and its owner.
-	tableRow = regexp.MustCompile(`^\d+,|^[^,\s/]+,[^,.:\d]+(?:,|$)`)
+	tableRow = lazyregexp.New(`^\d+,|^[^,\s/]+,[^,.:\d]+(?:,|$)`)
 	// boilerplateLine matches the lines of hosts files and Adblock lists that name no indicator.
-	boilerplateLine = regexp.MustCompile(
+	boilerplateLine = lazyregexp.New(
 		`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
 	// numberedValue matches a list number followed by a dotted value, such as "2.bad.example", and captures both.
-	numberedValue = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
+	numberedValue = lazyregexp.New(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
 	// fileHeading matches a heading that announces file names, such as 文件名 (file name) or 恶意文件 (malicious file).
-	fileHeading = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
+	fileHeading = lazyregexp.New(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
 	// fileName matches file extensions, some of which are also top-level domains.
-	fileName = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
+	fileName = lazyregexp.New(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
 	// listNumberPrefix matches a list number, such as "2.", regardless of the text that follows it.
-	listNumberPrefix = regexp.MustCompile(`^\d{1,4}[.．]`)
+	listNumberPrefix = lazyregexp.New(`^\d{1,4}[.．]`)
 )
 
 // readLine adds the indicators of one line. rest is the text after that line. A line that may be an indicator but
@@ -297,7 +297,7 @@ func isLoneWord(line string) bool {
 }
 
 // damagedValue matches a line that begins like a name or an address.
-var damagedValue = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
+var damagedValue = lazyregexp.New(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
 
 // stripNumber removes a list number, such as "2." from "2.bad.example". Because "2.bad.example" is itself a valid
 // domain name, the number is removed only if it is in sequence with the adjacent lines.
@@ -341,7 +341,7 @@ func (l *listReader) stripNumber(line, rest string) string {
 	return m[2]
 }
 
-var leadingAddress = regexp.MustCompile(`^\d+(?:\.\d+){3,}`)
+var leadingAddress = lazyregexp.New(`^\d+(?:\.\d+){3,}`)
 
 // splitLine separates a line's text from its comment and from the key=value fields of a sensor's list.
 func splitLine(line string) (text string, fields []string, comment string) {

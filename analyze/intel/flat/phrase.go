@@ -3,10 +3,10 @@ package flat
 import (
 	"cmp"
 	"net"
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/lazyregexp"
 )
 
 // phrase is the parsed content of one line of an indicator list, or of one cell of a table. values holds the accepted
@@ -50,7 +50,7 @@ type phraseReader struct {
 // cellBytesMax exceeds the largest cell that a spreadsheet can hold.
 const cellBytesMax = 64 << 10
 
-var listNumberPattern = regexp.MustCompile(`^(?:[\d.:/*+-]*|[一二三四五六七八九十]+)$`)
+var listNumberPattern = lazyregexp.New(`^(?:[\d.:/*+-]*|[一二三四五六七八九十]+)$`)
 
 // readPhrase parses text. inheritedLabel is the label of the heading or column under which the text appears.
 func (c labelCache) readPhrase(text string, inheritedLabel label) phrase {
@@ -84,7 +84,7 @@ func (c labelCache) readPhrase(text string, inheritedLabel label) phrase {
 	return r.phrase
 }
 
-var notHostilePattern = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
+var notHostilePattern = lazyregexp.New(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
 
 func (r *phraseReader) readWord(text string) {
 	// A bare number after host:port is a further port of that host.

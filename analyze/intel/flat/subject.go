@@ -1,11 +1,11 @@
 package flat
 
 import (
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 // subject says what a sheet of a threat report lists, according to the sheet's name or title: threats, victims or
@@ -22,12 +22,12 @@ var (
 	// The first three patterns match the words in a title that indicate each subject. listTitle matches a title that
 	// ends in "list" or "table". verdictHeading matches the heading of a column that holds an analyst's verdict, a
 	// status or a remark.
-	victimWords   = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被感染|受影响|被篡改|失陷(?:主机|资产|终端|单位|ip)|victim`)
-	harmlessWords = regexp.MustCompile(`白名单|加白|误报|已解封|white.?list|allow.?list|false.?positive`)
-	threatWords   = regexp.MustCompile(hostileNouns + `|恶意|黑白|情报|[除含无]误报|malicious`)
-	listTitle     = regexp.MustCompile(`(?i)(?:清单|名单|表|台账|list)(?:[(（][^()（）]*[)）])?$`)
+	victimWords   = lazyregexp.New(`受害|[被遭受]攻击|[被受]控|被感染|受影响|被篡改|失陷(?:主机|资产|终端|单位|ip)|victim`)
+	harmlessWords = lazyregexp.New(`白名单|加白|误报|已解封|white.?list|allow.?list|false.?positive`)
+	threatWords   = lazyregexp.New(hostileNouns + `|恶意|黑白|情报|[除含无]误报|malicious`)
+	listTitle     = lazyregexp.New(`(?i)(?:清单|名单|表|台账|list)(?:[(（][^()（）]*[)）])?$`)
 
-	verdictHeading = regexp.MustCompile(`(?:研判|判定|核实|核查|处置|封禁)(?:结果|情况|意见|建议)$|^研判$|结论$|状态$|^名单类[型别]$|^是否(?:误报|恶意)$|^(?:备注|verdict|status|disposition)$`)
+	verdictHeading = lazyregexp.New(`(?:研判|判定|核实|核查|处置|封禁)(?:结果|情况|意见|建议)$|^研判$|结论$|状态$|^名单类[型别]$|^是否(?:误报|恶意)$|^(?:备注|verdict|status|disposition)$`)
 )
 
 func subjectFromTitle(title string) subject {

@@ -1,12 +1,12 @@
 package flat
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/lazyregexp"
 )
 
 type tokenKind int
@@ -28,23 +28,23 @@ const ipv4 = `\d{1,3}(?:\.\d{1,3}){3}`
 
 var (
 	// spacedRange matches an address range such as "10.0.0.1 - 10.0.0.9" or "10.0.0.1~9".
-	spacedRange = regexp.MustCompile(`(` + ipv4 + `)(?: *[-~—–至]+ *(` + ipv4 + `)|[~—–至]+(\d{1,3})\b)`)
+	spacedRange = lazyregexp.New(`(` + ipv4 + `)(?: *[-~—–至]+ *(` + ipv4 + `)|[~—–至]+(\d{1,3})\b)`)
 	// spacedMask matches an address and its network mask, such as "10.0.0.0 255.0.0.0".
-	spacedMask = regexp.MustCompile(`(` + ipv4 + `) +(?:/ *)?(255\.\d{1,3}\.\d{1,3}\.\d{1,3})`)
+	spacedMask = lazyregexp.New(`(` + ipv4 + `) +(?:/ *)?(255\.\d{1,3}\.\d{1,3}\.\d{1,3})`)
 	// urlStart matches a scheme, or a host followed by a path. After an IP address the path must not begin with a
 	// digit, which would be a prefix length.
-	urlStart = regexp.MustCompile(`^(?:[A-Za-z]+://|(?:[\w-]+\.)+[A-Za-z][\w-]*(?::\d*)?/|` + ipv4 +
+	urlStart = lazyregexp.New(`^(?:[A-Za-z]+://|(?:[\w-]+\.)+[A-Za-z][\w-]*(?::\d*)?/|` + ipv4 +
 		`(?::\d*)?/[^\d\s])`)
 	// nextURL captures the separator before a second URL, unless it is in the first URL's query.
-	nextURL = regexp.MustCompile(`^[^?]*?([,;|])[A-Za-z]+://`)
+	nextURL = lazyregexp.New(`^[^?]*?([,;|])[A-Za-z]+://`)
 	// urlRemark matches a Chinese opening parenthesis, or an ASCII one with Chinese text in it.
-	urlRemark = regexp.MustCompile(`(?:（|\([^)]*\p{Han})`)
+	urlRemark = lazyregexp.New(`(?:（|\([^)]*\p{Han})`)
 	// fileEnding matches a closing parenthesis followed by the rest of a file name, such as ").doc".
-	fileEnding = regexp.MustCompile(`[）)][\w-]*\.\w{1,5}$`)
+	fileEnding = lazyregexp.New(`[）)][\w-]*\.\w{1,5}$`)
 	// trailingProse captures Chinese text that directly follows a file extension or a top-level domain.
-	trailingProse = regexp.MustCompile(`\.[A-Za-z0-9]{1,5}(\p{Han}[^/.]*)$`)
+	trailingProse = lazyregexp.New(`\.[A-Za-z0-9]{1,5}(\p{Han}[^/.]*)$`)
 	// asciiLabel matches an optional list number, word and colon, such as "2.domain:".
-	asciiLabel = regexp.MustCompile(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
+	asciiLabel = lazyregexp.New(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
 )
 
 // normalizeWidth converts full-width characters to ASCII, removes invisible ones, and restores defanged indicators such
@@ -117,7 +117,7 @@ func tokens(text string) (all []token) {
 	return all
 }
 
-var ipv6WithPort = regexp.MustCompile(`^\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\]:\d+`)
+var ipv6WithPort = lazyregexp.New(`^\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\]:\d+`)
 
 // runLength returns the length in bytes of the longest prefix of text whose runes all satisfy within.
 func runLength(text string, within func(rune) bool) int {

@@ -2,7 +2,6 @@ package flat
 
 import (
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -11,19 +10,20 @@ import (
 	"golang.org/x/net/publicsuffix"
 
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/netrange"
 	"fengsui/internal/strutil"
 )
 
 var (
-	wildcardRange  = regexp.MustCompile(`^(\d{1,3}\.\d{1,3})(?:\.\*\.\*|(\.\d{1,3})\.\*)$`)
-	protocolSuffix = regexp.MustCompile(`(?i)(:\d+)/(?:tcp|udp)$`)
+	wildcardRange  = lazyregexp.New(`^(\d{1,3}\.\d{1,3})(?:\.\*\.\*|(\.\d{1,3})\.\*)$`)
+	protocolSuffix = lazyregexp.New(`(?i)(:\d+)/(?:tcp|udp)$`)
 	// portsOrPath matches text such as host:80/443, which may be a list of ports or a URL with a path. Such a value is
 	// ambiguous, so it is rejected.
-	portsOrPath = regexp.MustCompile(`^[^/]+:\d+(?:/(?:22|80|443|3389|8080|8443))+$`)
+	portsOrPath = lazyregexp.New(`^[^/]+:\d+(?:/(?:22|80|443|3389|8080|8443))+$`)
 	// malformedValue matches text that was meant as a value: a mistyped address or digest, a URL, or a name with a
 	// stray character.
-	malformedValue = regexp.MustCompile(
+	malformedValue = lazyregexp.New(
 		`^\d{1,3}\.\d{1,3}\.[\d*xX]|^[0-9A-Za-z]{24,}$|://|^[0-9a-fA-F]{1,4}:[0-9a-fA-F]*:[0-9a-fA-F]*:`)
 	// fileEndings are file extensions that are not top-level domains, so a name with one is a file name.
 	fileEndings = strings.Fields("exe dll sys bat vbs ps1 lnk scr msi jar apk elf bin dat tmp doc docx docm xls xlsx xlsm ppt pptx " +

@@ -3,7 +3,6 @@ package gbt
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"fengsui/analyze/document"
 	"fengsui/analyze/intel/threat"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 )
 
 // node is a parsed JSON value. Its methods take paths, in which "|" separates alternatives, "/" descends, "*" matches
@@ -53,9 +53,9 @@ func walk(n, parent *node, visit func(n *node, kind *component, parent *node)) {
 
 // These capture the component's name in an id. The first allows a name of several words, as in "threat-actor--0a1b2c"
 // or "example:indicator-0a1b2c". The second allows any ending, as in "ttp-phishing".
-var idPrefixes = []*regexp.Regexp{
-	regexp.MustCompile(`^(?:[\w.-]+:)?([A-Za-z_-]+?)-+[0-9a-fA-F-]+$`),
-	regexp.MustCompile(`^(?:[\w.-]+:)?([A-Za-z]+)-`),
+var idPrefixes = []*lazyregexp.Regexp{
+	lazyregexp.New(`^(?:[\w.-]+:)?([A-Za-z_-]+?)-+[0-9a-fA-F-]+$`),
+	lazyregexp.New(`^(?:[\w.-]+:)?([A-Za-z]+)-`),
 }
 
 // recognize returns the kind of component that n is, or nil. The kind comes from the prefix of n's id. Failing that, it
@@ -248,7 +248,7 @@ func (e *entry) readStagesAndVulnerabilities(kind *component) {
 	}
 }
 
-var vulnerabilityNumber = regexp.MustCompile(`(?i)\b(?:CVE|CNVD|CNNVD)-\d+-\d+`)
+var vulnerabilityNumber = lazyregexp.New(`(?i)\b(?:CVE|CNVD|CNNVD)-\d+-\d+`)
 
 // keepUnknownFields preserves the fields that the model has no property for.
 func (e *entry) keepUnknownFields() {

@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/document"
 	"fengsui/analyze/intel/pattern"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/lazyregexp"
 )
 
 // list is one warning list: values that are known to be harmless, and so must not be used as indicators.
@@ -97,7 +98,7 @@ func (l *list) add(entry string) {
 
 // phpDelimitedPattern matches a regular expression with PHP-style delimiters, such as /abc/i, and captures the
 // expression itself.
-var phpDelimitedPattern = regexp.MustCompile(`^/(.*)/[a-z]*$`)
+var phpDelimitedPattern = lazyregexp.New(`^/(.*)/[a-z]*$`)
 
 func (l *list) addExpression(entry string) error {
 	if len(entry) > expressionBytesMax {

@@ -4,11 +4,12 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 	"unicode"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // lexer splits a STIX pattern into tokens. A word or a symbol is a Literal without a Kind, and the end of input is the
@@ -63,7 +64,7 @@ func (l *lexer) emit(kind Kind, size int) {
 // noKind is the Kind of a token that is not a constant: a word, a symbol or the end of input.
 const noKind Kind = 0
 
-var numberPrefix = regexp.MustCompile(`^[+-]?(\d*\.\d+|0|[1-9]\d*)`)
+var numberPrefix = lazyregexp.New(`^[+-]?(\d*\.\d+|0|[1-9]\d*)`)
 
 func (l *lexer) numberOrSymbol(rest string) {
 	// Give the regular expression only the leading bytes that can be part of a number.

@@ -3,9 +3,10 @@ package pattern
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -203,7 +204,7 @@ func (p *parser) path() string {
 	}
 }
 
-var plainKey = regexp.MustCompile(`^[A-Za-z_]\w*$`)
+var plainKey = lazyregexp.New(`^[A-Za-z_]\w*$`)
 
 // key parses one key of a path, and returns it quoted if the syntax requires that. It accepts hashes.SHA-256 without
 // the required quotes, because feeds often omit them.

@@ -1,13 +1,13 @@
 package threat
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 // Red is the TLP (Traffic Light Protocol) label of data that must not be shared.
@@ -46,10 +46,10 @@ const (
 )
 
 var (
-	noSharingPattern = regexp.MustCompile(noSharingPhrases)
+	noSharingPattern = lazyregexp.New(noSharingPhrases)
 	// tlpInText matches a TLP mark in running text, and captures its level. The capture is empty if "TLP:" is followed
 	// by a word that is not a known level.
-	tlpInText = regexp.MustCompile(`(?i)(?:^|` +
+	tlpInText = lazyregexp.New(`(?i)(?:^|` +
 		`[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
 	restrictedTagList   = strings.Fields(restrictedTags)
 	unrestrictedTagList = strings.Fields(unrestrictedTags)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"fengsui/analyze/document"
+	"fengsui/internal/lazyregexp"
 )
 
 // Object is one piece of threat intelligence, with the type and properties that STIX 2.1 defines. Its values have the
@@ -133,7 +133,7 @@ func Relate(seed, source, relationshipType, target string) Object {
 	return o
 }
 
-var wordPattern = regexp.MustCompile(`[a-z0-9]+`)
+var wordPattern = lazyregexp.New(`[a-z0-9]+`)
 
 // ParseConfidence parses a confidence on the scale of 0 to 100. It accepts a number or percentage, a fraction such as
 // 0.8, or a grade such as "high".

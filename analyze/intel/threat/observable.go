@@ -4,7 +4,6 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"golang.org/x/net/idna"
 
 	"fengsui/analyze/document"
+	"fengsui/internal/lazyregexp"
 )
 
 // Observable is one value to look for, in its normal form.
@@ -142,7 +142,7 @@ func normalNetwork(s string) (string, bool) {
 	return p.Masked().String(), err == nil
 }
 
-var domainName = regexp.MustCompile(`^([a-z0-9_-]+\.)+[a-z][a-z0-9-]+$`)
+var domainName = lazyregexp.New(`^([a-z0-9_-]+\.)+[a-z][a-z0-9-]+$`)
 
 // NormalDomain returns a name of two or more labels as it is on the wire: in lower case and punycode.
 func NormalDomain(s string) (string, bool) {
@@ -177,8 +177,8 @@ func normalHostPort(normalHost func(string) (string, bool)) func(string) (string
 }
 
 var (
-	schemePattern  = regexp.MustCompile(`^[A-Za-z][\w+.-]*://`)
-	networkPattern = regexp.MustCompile(`^[\d.]+/(\d{1,3}|(\d{1,3}\.){3}\d{1,3})$`)
+	schemePattern  = lazyregexp.New(`^[A-Za-z][\w+.-]*://`)
+	networkPattern = lazyregexp.New(`^[\d.]+/(\d{1,3}|(\d{1,3}\.){3}\d{1,3})$`)
 )
 
 // normalURL returns the normal form of a URL. It also accepts the forms without a scheme: IP:URI, IP:Port/URI and
@@ -217,7 +217,7 @@ func normalHex(digits int) func(string) (string, bool) {
 }
 
 func normalMatching(expression string) func(string) (string, bool) {
-	form := regexp.MustCompile(expression)
+	form := lazyregexp.New(expression)
 	return func(s string) (string, bool) {
 		s = strings.ToLower(s)
 		return s, form.MatchString(s)

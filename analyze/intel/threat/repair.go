@@ -3,7 +3,6 @@ package threat
 import (
 	"fmt"
 	"net"
-	"regexp"
 	"strings"
 	"time"
 	"unicode"
@@ -11,10 +10,11 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 // defanged matches a separator in brackets, such as [.] or (at). Its group captures the separator.
-var defanged = regexp.MustCompile(`(?i)[\[(【{〔（［] ?(\.|。|．|dot|点|:|：|://|@|at) ?[\])】}〕）］]`)
+var defanged = lazyregexp.New(`(?i)[\[(【{〔（［] ?(\.|。|．|dot|点|:|：|://|@|at) ?[\])】}〕）］]`)
 
 // Refang removes the brackets with which a published indicator is made unclickable (defanged), as in bad[.]example and
 // bad【.】example.
@@ -38,8 +38,8 @@ func Refang(text string) string {
 }
 
 var (
-	dottedMask = regexp.MustCompile(`^([\d.]+)/((?:\d{1,3}\.){3}\d{1,3})$`)
-	padded     = regexp.MustCompile(`^\d{3}\.\d{3}\.\d{3}\.\d{3}$`)
+	dottedMask = lazyregexp.New(`^([\d.]+)/((?:\d{1,3}\.){3}\d{1,3})$`)
+	padded     = lazyregexp.New(`^\d{3}\.\d{3}\.\d{3}\.\d{3}$`)
 )
 
 // Repair undoes unambiguous damage from copying and typing a value: defanging, full-width and invisible characters,
@@ -107,7 +107,7 @@ func isPunctuation(r rune) bool {
 }
 
 // hasExplicitZone matches a Unix timestamp, or a time that ends in a zone.
-var hasExplicitZone = regexp.MustCompile(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:?\d\d|UTC|GMT)$`)
+var hasExplicitZone = lazyregexp.New(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:?\d\d|UTC|GMT)$`)
 
 // ParseTime parses a time as people, spreadsheets and feeds write it. zone applies unless the text names one.
 func ParseTime(s string, zone *time.Location) (time.Time, bool) {

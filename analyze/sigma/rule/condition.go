@@ -1,9 +1,10 @@
 package rule
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // conditionParser parses conditions over the selections of one rule, with this grammar:
@@ -29,7 +30,7 @@ type token struct {
 	offset int
 }
 
-var tokenPattern = regexp.MustCompile(`[()|,]|[<>!=]=?|[^\s()|,<>!=]+`)
+var tokenPattern = lazyregexp.New(`[()|,]|[<>!=]=?|[^\s()|,<>!=]+`)
 
 // parse parses the condition in n. The Correlation is nil unless the condition ends in an aggregation, such as "|
 // count() > 5". timeframe is the rule's "timeframe" value, or nil; only an aggregation needs it.

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/netrange"
 )
 
@@ -177,7 +178,7 @@ func (m *modifiers) patternTest(p Pattern, cased bool) Test {
 }
 
 // placeholder matches an escaped percent sign, or a placeholder such as %name%.
-var placeholder = regexp.MustCompile(`\\%|%\w+%`)
+var placeholder = lazyregexp.New(`\\%|%\w+%`)
 
 // expand replaces %name% with the values that the site defines for that name.
 func (r *reader) expand(m *modifiers, n *node) ([]string, error) {

@@ -2,10 +2,10 @@ package field
 
 import (
 	"errors"
-	"regexp"
 
 	"fengsui/capture/flow"
 	sshproto "fengsui/capture/proto/ssh"
+	"fengsui/internal/lazyregexp"
 )
 
 func sshOf(v *View) *sshproto.Transaction { return v.Tx.(*sshproto.Transaction) }
@@ -41,7 +41,7 @@ func sshVersion(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { return string(sshOf(v).Ident[v.Dir].Proto) == value }, nil
 }
 
-var sshVersionPattern = regexp.MustCompile(`^[0-9](\.[0-9]{1,2})?$`)
+var sshVersionPattern = lazyregexp.New(`^[0-9](\.[0-9]{1,2})?$`)
 
 // sshSoftware parses the value of ssh.softwareversion, which must equal the complete software version.
 func sshSoftware(value string) (func(v *View) bool, error) {

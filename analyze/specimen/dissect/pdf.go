@@ -6,11 +6,12 @@ import (
 	"encoding/hex"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/klauspost/compress/flate"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // readPDF reads a PDF sequentially rather than by its cross-references, because viewers repair those and so attackers
@@ -73,8 +74,8 @@ const pdfSpace = `(?:[\s\x00]|%[^\r\n]*[\r\n])`
 
 // Both patterns capture the number of an object.
 var (
-	pdfScriptReference = regexp.MustCompile(`/(?:J|#4[aA])(?:S|#53)` + pdfSpace + `+\+?0*(\d+)`)
-	pdfObjectHeader    = regexp.MustCompile(`0*(\d+)` + pdfSpace + `+\d+` + pdfSpace + `*obj`)
+	pdfScriptReference = lazyregexp.New(`/(?:J|#4[aA])(?:S|#53)` + pdfSpace + `+\+?0*(\d+)`)
+	pdfObjectHeader    = lazyregexp.New(`0*(\d+)` + pdfSpace + `+\d+` + pdfSpace + `*obj`)
 )
 
 // selectScripts returns the streams that an action in objects names as its script.

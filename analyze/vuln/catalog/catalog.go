@@ -8,13 +8,13 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // Entry holds the data on one vulnerability. Alias is the ID that a Chinese national database, such as CNVD or CNNVD,
@@ -177,7 +177,7 @@ func (c *Catalog) Write(w io.Writer) error {
 // maxWarningItems bounds the vulnerabilities, rules and indicators of a warning together.
 const maxWarningItems = 1000
 
-var vulnIDPattern = regexp.MustCompile(`^[A-Z][A-Z0-9-]{2,39}$`)
+var vulnIDPattern = lazyregexp.New(`^[A-Z][A-Z0-9-]{2,39}$`)
 
 // readPackage rejects unknown fields, because these files are written by hand, and a misspelt bound would mark every
 // version as vulnerable.

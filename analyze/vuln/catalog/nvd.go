@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/document"
+	"fengsui/internal/lazyregexp"
 )
 
 // A year of NVD data is too large to hold in memory, so it is read one record at a time. These bound the file, one
@@ -24,8 +24,8 @@ const (
 var (
 	// nvdPrefix matches the start of NVD's feeds and API responses, and of the mirrors that list bare records under
 	// cve_items.
-	nvdPrefix    = regexp.MustCompile(`(?s)^\s*\{.*("format"\s*:\s*"NVD_CVE"|"cve_items"\s*:|"vulnerabilities"\s*:\s*\[\s*\{\s*"cve"\s*:\s*\{)`)
-	oldNVDPrefix = regexp.MustCompile(`^\s*\{\s*"CVE_data_type"`)
+	nvdPrefix    = lazyregexp.New(`(?s)^\s*\{.*("format"\s*:\s*"NVD_CVE"|"cve_items"\s*:|"vulnerabilities"\s*:\s*\[\s*\{\s*"cve"\s*:\s*\{)`)
+	oldNVDPrefix = lazyregexp.New(`^\s*\{\s*"CVE_data_type"`)
 	errOldNVD    = errors.New("this is NVD's retired JSON 1.1: fetch the feed in JSON 2.0 (nvdcve-2.0-YEAR.json.gz)")
 )
 

@@ -2,10 +2,10 @@ package catalog
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // observed is an installed product, with the version that its maker gave it.
@@ -19,27 +19,27 @@ type observed struct {
 
 var (
 	// packageVersion skips an epoch or a leading "v", and captures the maker's version (1) and the suffix (2).
-	packageVersion = regexp.MustCompile(`^(?:\d+:|v)?(\d.*?)((?:-\d|\+| |-r\d|` +
+	packageVersion = lazyregexp.New(`^(?:\d+:|v)?(\d.*?)((?:-\d|\+| |-r\d|` +
 		`[-.~](?:dfsg|ds\d|ubuntu|debian|redhat)|[-._~](?:el|fc|ky|oe|uel|an|al|amzn|deb|bpo)\d).*)?$`)
-	revisionPattern = regexp.MustCompile(`^(-\d+)+`)
-	hasRevision     = regexp.MustCompile(`\d-\d`)
+	revisionPattern = lazyregexp.New(`^(-\d+)+`)
+	hasRevision     = lazyregexp.New(`\d-\d`)
 	// editionWord matches a word that names a variant of a build, and says nothing about its age.
-	editionWord = regexp.MustCompile(
+	editionWord = lazyregexp.New(
 		`-(?:log|debug|fips|nt|mariadb|community|commercial|enterprise|advanced|standard|jre|android)\b`)
 	// spacedQualifier matches a qualifier that follows a space, as in "8 Update 151". Other text after a space is a
 	// remark.
-	spacedQualifier = regexp.MustCompile(` (update|patch|sp|alpha|beta|milestone|rc|m|p) ?(\d)`)
+	spacedQualifier = lazyregexp.New(` (update|patch|sp|alpha|beta|milestone|rc|m|p) ?(\d)`)
 )
 
 // mysqlRelatives are the servers that greet their clients with a version of MySQL. Each pattern captures their own.
 var mysqlRelatives = []struct {
-	banner  *regexp.Regexp
+	banner  *lazyregexp.Regexp
 	product product
 }{
-	{regexp.MustCompile(`^5\.5\.5-(\d\d\.\d.*)`), product{"a", "mariadb", "mariadb"}},
-	{regexp.MustCompile(`^(.*-mariadb.*)`), product{"a", "mariadb", "mariadb"}},
-	{regexp.MustCompile(`-tidb-v?(.*)`), product{"a", "pingcap", "tidb"}},
-	{regexp.MustCompile(`-oceanbase(?:[-_]ce)?-?v?(.*)`), product{"a", "oceanbase", "oceanbase"}},
+	{lazyregexp.New(`^5\.5\.5-(\d\d\.\d.*)`), product{"a", "mariadb", "mariadb"}},
+	{lazyregexp.New(`^(.*-mariadb.*)`), product{"a", "mariadb", "mariadb"}},
+	{lazyregexp.New(`-tidb-v?(.*)`), product{"a", "pingcap", "tidb"}},
+	{lazyregexp.New(`-oceanbase(?:[-_]ce)?-?v?(.*)`), product{"a", "oceanbase", "oceanbase"}},
 }
 
 // observe identifies a product and its version. The version is empty if it is not known.
@@ -102,7 +102,7 @@ func (o observed) versionLike(listed string) version {
 }
 
 // placeholderVersion matches a version whose last number is hidden, such as Jetty's 9.4.z-SNAPSHOT.
-var placeholderVersion = regexp.MustCompile(`^(\d+(?:\.\d+)*)\.[xyz](?:$|[-._])`)
+var placeholderVersion = lazyregexp.New(`^(\d+(?:\.\d+)*)\.[xyz](?:$|[-._])`)
 
 // listExtremes returns the lowest and highest versions that a placeholder may stand for, or nil for an exact version.
 func (o observed) listExtremes() []observed {

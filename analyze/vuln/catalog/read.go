@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
 
 	"fengsui/analyze/document"
+	"fengsui/internal/lazyregexp"
 )
 
 // fileValuesMax limits the number of values that are parsed from a file that is read into memory instead of being
@@ -22,7 +22,7 @@ const fileValuesMax = 12_000_000
 var (
 	// packageMarker recognizes a Package, this program's own JSON format for vulnerabilities, by the key of its list of
 	// entries.
-	packageMarker = regexp.MustCompile(`"flaws"\s*:`)
+	packageMarker = lazyregexp.New(`"flaws"\s*:`)
 	errNoEntries  = errors.New("no entry of KEV (JSON, CSV), EPSS (CSV, JSON), NVD (JSON 2.0), CNNVD (XML) or of a warning's package (JSON) is in it")
 )
 

@@ -2,9 +2,10 @@ package catalog
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // version is a version number in a form that can be compared, whichever way its maker spells it. 9.0.0.M1 and NVD's
@@ -43,11 +44,11 @@ var (
 		"a": "alpha", "b": "beta", "m": "milestone", "p": patchWord, "u": patchWord, "v": patchWord,
 	}
 
-	leadingNumbers = regexp.MustCompile(`^v?(\d+(?:\.\d+)*)`)
-	numberOrWord   = regexp.MustCompile(`\d+|[a-z]+`)
-	abbreviation   = regexp.MustCompile(`^[-._~ ]?([a-z])\d`)
+	leadingNumbers = lazyregexp.New(`^v?(\d+(?:\.\d+)*)`)
+	numberOrWord   = lazyregexp.New(`\d+|[a-z]+`)
+	abbreviation   = lazyregexp.New(`^[-._~ ]?([a-z])\d`)
 	// oldJavaVersion matches the spellings of Java 8 and earlier: 1.8.0_151, 1.8.0.151.b12, 8u151 and 8.0.151.
-	oldJavaVersion = regexp.MustCompile(`^(?:1\.)?([5-8])(?:\.0)?(?:(?:[._u]|[- ]update_?)(\d+)(?:[-._]b\d+)?)?$`)
+	oldJavaVersion = lazyregexp.New(`^(?:1\.)?([5-8])(?:\.0)?(?:(?:[._u]|[- ]update_?)(\d+)(?:[-._]b\d+)?)?$`)
 	javaProducts   = []string{"jdk", "jre", "openjdk", "java_se"}
 )
 

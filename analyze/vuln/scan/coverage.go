@@ -1,11 +1,11 @@
 package scan
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 var (
@@ -18,8 +18,8 @@ var (
 	// portless stands for the findings that have no port.
 	portless = vuln.PortRange{}
 
-	webURL        = regexp.MustCompile(`(?i)^(https?|wss?)://`)
-	webService    = regexp.MustCompile(`(?i)http|www`)
+	webURL        = lazyregexp.New(`(?i)^(https?|wss?)://`)
+	webService    = lazyregexp.New(`(?i)http|www`)
 	commonWebPort = []uint16{80, 81, 443, 7001, 8000, 8008, 8080, 8081, 8088, 8443, 8888, 9080, 9443}
 )
 

@@ -2,21 +2,21 @@ package scan
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 var (
-	ddddSignature = regexp.MustCompile(`^\[(Alive|PortScan)\] [\d.]+(:\d+)?$|^\[(Nmap|Finger|GoPoc)\] \w+://|` +
+	ddddSignature = lazyregexp.New(`^\[(Alive|PortScan)\] [\d.]+(:\d+)?$|^\[(Nmap|Finger|GoPoc)\] \w+://|` +
 		`^\[Web\] \[\d+\] http|^\[Nuclei\] \[\S+\] \[\w+\] |^\[GoPoc\] `)
 	// ddddLine captures the kind of a result and the rest of its line.
-	ddddLine     = regexp.MustCompile(`^\[([A-Za-z-]+)\] (.*)`)
-	ddddNuclei   = regexp.MustCompile(`^\[(\S+)\] \[(\w+)\] (\S+)`)
-	ddddWebProof = regexp.MustCompile(`^https?://\S+ \[([\w-]+)\]`)
-	ddddLogin    = regexp.MustCompile(`^(\w+)(?:://|:| )(` + fscanEndpoint + `)(.*)`)
+	ddddLine     = lazyregexp.New(`^\[([A-Za-z-]+)\] (.*)`)
+	ddddNuclei   = lazyregexp.New(`^\[(\S+)\] \[(\w+)\] (\S+)`)
+	ddddWebProof = lazyregexp.New(`^https?://\S+ \[([\w-]+)\]`)
+	ddddLogin    = lazyregexp.New(`^(\w+)(?:://|:| )(` + fscanEndpoint + `)(.*)`)
 )
 
 // ddddOtherKinds are the results that only name further targets, and the kinds of lines in dddd's log.

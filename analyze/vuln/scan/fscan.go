@@ -5,13 +5,13 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/vuln"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 )
 
 // fscanResult is a result of fscan 2, which has the same parts in JSON, CSV and text.
@@ -200,7 +200,7 @@ func (r *reader) markFscanCapped(f vuln.Finding) {
 }
 
 // fscanListStart matches the JSON of fscan 1, which writes a comma after each object and no brackets around them.
-var fscanListStart = regexp.MustCompile(`^\s*\{\s*"type":\s*"[^"]*",\s*"text":`)
+var fscanListStart = lazyregexp.New(`^\s*\{\s*"type":\s*"[^"]*",\s*"text":`)
 
 // closeFscanList turns the JSON of fscan 1 into a list, and returns any other text unchanged.
 func closeFscanList(text []byte) []byte {

@@ -3,10 +3,10 @@ package scan
 import (
 	"cmp"
 	"encoding/csv"
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // fscanEndpoint matches a host and port. A user name may follow directly, after another colon.
@@ -14,7 +14,7 @@ const fscanEndpoint = `(?:\[[\da-fA-F:]+\]|[\w-]+(?:\.[\w-]+)+):\d{1,5}`
 
 var (
 	// fscanSignature matches a line that only fscan writes.
-	fscanSignature = regexp.MustCompile(`(?i)fscan version|^start (info|vul)scan$|^` + fscanEndpoint + ` open$|` +
+	fscanSignature = lazyregexp.New(`(?i)fscan version|^start (info|vul)scan$|^` + fscanEndpoint + ` open$|` +
 		`^\(icmp\) Target |^# =+ (存活主机|开放端口|服务信息|漏洞信息|Alive Hosts|Open Ports|Vulnerabilities) =+$|` +
 		`^# (Hosts|Ports|Services|Vulns),*$|\] \[(` + fscanKinds + `)\] (目标|Target):|` +
 		`\] (端口开放|网站标题|发现漏洞|目标:|WebTitle|PocScan|InfoScan|NetBios|MS17-010)[: ]+(https?://|\d+\.)|` +
@@ -22,39 +22,39 @@ var (
 		`\[(\+|SUCCESS)\] (postgres|` + strings.Join(loginServices, "|") + `)[:/ ]+` + fscanEndpoint)
 
 	// fscanPrefix matches the time and the mark of a line. The mark says whether the line is a success.
-	fscanPrefix = regexp.MustCompile(`^(?:\[\d[\d:. hmsµn-]*\] *)?(?:\[([-+*!✓]|SUCCESS|INFO|ERROR|DEBUG)\] *)?`)
+	fscanPrefix = lazyregexp.New(`^(?:\[\d[\d:. hmsµn-]*\] *)?(?:\[([-+*!✓]|SUCCESS|INFO|ERROR|DEBUG)\] *)?`)
 	// fscanRecord matches a result in the file of fscan 2.0, and captures its time, kind, target, status and details.
-	fscanRecord = regexp.MustCompile(`^\[([\d :-]+)\] \[(` + fscanKinds +
+	fscanRecord = lazyregexp.New(`^\[([\d :-]+)\] \[(` + fscanKinds +
 		`)\] (?:目标|Target): ?(\S+) (?:状态|Status): ?(.*?) (?:详情|Details): ?(.*)`)
-	fscanDetail  = regexp.MustCompile(`(?:^|, )(\w+)=([^,]*)`)
-	fscanSection = regexp.MustCompile(`^# (?:=+ (.+) =+|(Hosts|Ports|Services|Vulns),*)$`)
+	fscanDetail  = lazyregexp.New(`(?:^|, )(\w+)=([^,]*)`)
+	fscanSection = lazyregexp.New(`^# (?:=+ (.+) =+|(Hosts|Ports|Services|Vulns),*)$`)
 
-	fscanOpenPort = regexp.MustCompile(`^(?:(` + fscanEndpoint + `) open|端口开放 (` + fscanEndpoint + `))`)
-	fscanAlive    = regexp.MustCompile(`^(?:\(icmp\) Target|目标) '?([^\s']+)'? +(?:is alive|存活)`)
+	fscanOpenPort = lazyregexp.New(`^(?:(` + fscanEndpoint + `) open|端口开放 (` + fscanEndpoint + `))`)
+	fscanAlive    = lazyregexp.New(`^(?:\(icmp\) Target|目标) '?([^\s']+)'? +(?:is alive|存活)`)
 	// fscanInformation matches the lines that describe a host, even those that are marked as a success.
-	fscanInformation = regexp.MustCompile(`^(?i:WebTitle|InfoScan|NetInfo|NetBios|OsInfo|LiveTop|` +
+	fscanInformation = lazyregexp.New(`^(?i:WebTitle|InfoScan|NetInfo|NetBios|OsInfo|LiveTop|` +
 		`alive ports|Icmp alive)|` +
 		`^(网站标题|发现指纹|服务识别|系统信息|扫描已完成|扫描结束|扫描完成|存活)`)
 	// fscanProgress matches the banner and the lines of progress.
-	fscanProgress = regexp.MustCompile(`^[ _/\\|()<>,'` + "`" + `─-▟]*$|(?i:fscan version)|` +
+	fscanProgress = lazyregexp.New(`^[ _/\\|()<>,'` + "`" + `─-▟]*$|(?i:fscan version)|` +
 		`^start (infoscan|vulscan|ping)|^(trying RunIcmp|The current user permissions|alive ports)|` +
 		`^(已完成|开始|最终|有效端口|存活|加载|暴力破解|POC加载|扫描)`)
 
 	// fscanStart and fscanEnd match the first and last lines of the screen output. Result files have neither.
-	fscanStart = regexp.MustCompile(`(?i)fscan version|^start (info|vul)scan$|^开始(信息|漏洞)扫描`)
-	fscanEnd   = regexp.MustCompile(`^(扫描结束|扫描已完成|扫描完成|扫描任务完成|(?i:scan (task )?(complete|finish)))`)
+	fscanStart = lazyregexp.New(`(?i)fscan version|^start (info|vul)scan$|^开始(信息|漏洞)扫描`)
+	fscanEnd   = lazyregexp.New(`^(扫描结束|扫描已完成|扫描完成|扫描任务完成|(?i:scan (task )?(complete|finish)))`)
 	// fscanNetworkError matches an attempt that never reached its check, unlike a login that was rejected.
-	fscanNetworkError = regexp.MustCompile(`(?i)\[(-|!|ERROR|DEBUG)\].*(timeout|timed out|超时|no route|unreachable|` +
+	fscanNetworkError = lazyregexp.New(`(?i)\[(-|!|ERROR|DEBUG)\].*(timeout|timed out|超时|no route|unreachable|` +
 		`connection (reset|refused)|actively refused|no such host|is blocked|not allowed to connect|too many|` +
 		`locked|锁定|拒绝连接)`)
 
-	fscanURL        = regexp.MustCompile(`https?://\S+`)
-	fscanLocation   = regexp.MustCompile(fscanEndpoint + `|(?:\d{1,3}\.){3}\d{1,3}`)
-	fscanCredential = regexp.MustCompile(`^(?:(\w+) )?[^\s/]*/\S*$`)
-	fscanAccount    = regexp.MustCompile(` [^\s:/]*[:/].*|^[^\s:/]*/.*`)
-	fscanProofStart = regexp.MustCompile(`^(?:\[发现漏洞\] )?(?:目标|Target): ?(\S+)`)
-	fscanFailure    = regexp.MustCompile(`(?i)错误|失败|超时|error|failed|timeout`)
-	fscanProofName  = regexp.MustCompile(`(?:漏洞类型|Vulnerability Type): ?(\S+)`)
+	fscanURL        = lazyregexp.New(`https?://\S+`)
+	fscanLocation   = lazyregexp.New(fscanEndpoint + `|(?:\d{1,3}\.){3}\d{1,3}`)
+	fscanCredential = lazyregexp.New(`^(?:(\w+) )?[^\s/]*/\S*$`)
+	fscanAccount    = lazyregexp.New(` [^\s:/]*[:/].*|^[^\s:/]*/.*`)
+	fscanProofStart = lazyregexp.New(`^(?:\[发现漏洞\] )?(?:目标|Target): ?(\S+)`)
+	fscanFailure    = lazyregexp.New(`(?i)错误|失败|超时|error|failed|timeout`)
+	fscanProofName  = lazyregexp.New(`(?:漏洞类型|Vulnerability Type): ?(\S+)`)
 )
 
 // fscanText reads what fscan prints, and its result files in text. Their form has changed with almost every release.

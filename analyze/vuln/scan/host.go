@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // hostsPerCellMax bounds the hosts that one list or range, as written in one cell of a report, may name.
@@ -27,20 +27,20 @@ var (
 	placeholders = []string{"", "-", "--", "—", "——", "/", "n/a", "null", "none", "unknown", "无", "暂无", "未知"}
 
 	// brokenAddress matches a malformed IPv4 address or a range, which must not be taken for a host name.
-	brokenAddress = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
+	brokenAddress = lazyregexp.New(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
 	// addressInText matches three dotted numbers, which suggest an IPv4 address.
-	addressInText = regexp.MustCompile(`\d+\.\d+\.\d+`)
+	addressInText = lazyregexp.New(`\d+\.\d+\.\d+`)
 	// addressRange matches 192.0.2.1-192.0.2.9 and its short form 192.0.2.1-9.
-	addressRange    = regexp.MustCompile(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
-	rangeSeparator  = regexp.MustCompile(`(\d) *(?:[-~–—至到]|——) *(\d)`)
-	bracketedRemark = regexp.MustCompile(`[(【][^()【】]*[)】]|\[[^\[\]:]*\]`)
-	listSeparator   = regexp.MustCompile(`[,;、|\n]|和|以?及`)
+	addressRange    = lazyregexp.New(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
+	rangeSeparator  = lazyregexp.New(`(\d) *(?:[-~–—至到]|——) *(\d)`)
+	bracketedRemark = lazyregexp.New(`[(【][^()【】]*[)】]|\[[^\[\]:]*\]`)
+	listSeparator   = lazyregexp.New(`[,;、|\n]|和|以?及`)
 	// slashedList matches IPv4 addresses that are separated by slashes.
-	slashedList = regexp.MustCompile(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
+	slashedList = lazyregexp.New(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
 	// secondURL matches a URL that follows a separator, and so is not the first in its text.
-	secondURL = regexp.MustCompile(`[\s,;、，；]https?://`)
+	secondURL = lazyregexp.New(`[\s,;、，；]https?://`)
 	// networkPattern matches an address with a prefix length or a netmask.
-	networkPattern = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
+	networkPattern = lazyregexp.New(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
 )
 
 // isPlaceholder reports whether s stands for a missing value. Every placeholder is shorter than 8 bytes.

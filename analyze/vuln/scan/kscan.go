@@ -1,8 +1,9 @@
 package scan
 
 import (
-	"regexp"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // kscanLogin is the keyword of a result whose password kscan has guessed. Its other results are open ports.
@@ -10,9 +11,9 @@ const kscanLogin = "CrackSuccess"
 
 var (
 	// kscanLine captures the URL of a result, and its keyword with the fields that follow.
-	kscanLine = regexp.MustCompile(`^([a-z][\w+.-]*://\S+) +(.*\bLength:\d.*|` + kscanLogin + `\b.*)`)
+	kscanLine = lazyregexp.New(`^([a-z][\w+.-]*://\S+) +(.*\bLength:\d.*|` + kscanLogin + `\b.*)`)
 	// kscanNoise matches the banner and the log of kscan.
-	kscanNoise = regexp.MustCompile(`^\[[-+*]\]|^Tips:|^[^a-z]*(v[\d.]+|by[:：].*)?[^a-z]*$|轻量级`)
+	kscanNoise = lazyregexp.New(`^\[[-+*]\]|^Tips:|^[^a-z]*(v[\d.]+|by[:：].*)?[^a-z]*$|轻量级`)
 )
 
 // readKscan reads a result in JSON or CSV.

@@ -2,7 +2,6 @@ package scan
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"fengsui/analyze/document"
 	"fengsui/analyze/vuln"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 )
 
 // layout says where one scanner's report keeps each field of a finding. Each string is a path in the report's tree of
@@ -150,14 +150,14 @@ func nameByKey(nodes []*node, key string) {
 
 var (
 	// portPattern matches "443", "443/tcp" or "https (443/tcp)", and captures the port and the protocol.
-	portPattern = regexp.MustCompile(`(?:^|\()(\d+)(?:/(\w+))?\)?(?:$| )`)
-	idPattern   = regexp.MustCompile(`(?i)\b(CVE-\d{4}|CNVD(-C)?-\d{4}|CNNVD-\d{6})-\d{3,}`)
-	bareCVE     = regexp.MustCompile(`^\d{4}-\d{4,}$`)
+	portPattern = lazyregexp.New(`(?:^|\()(\d+)(?:/(\w+))?\)?(?:$| )`)
+	idPattern   = lazyregexp.New(`(?i)\b(CVE-\d{4}|CNVD(-C)?-\d{4}|CNNVD-\d{6})-\d{3,}`)
+	bareCVE     = lazyregexp.New(`^\d{4}-\d{4,}$`)
 	// cwePattern captures the number in "CWE-79" as group 1, or a whole text such as "79, 89" as group 2.
-	cwePattern    = regexp.MustCompile(`(?i)CWE[-: #]+([1-9]\d*)|^([1-9][\d, ]*)$`)
-	cpePattern    = regexp.MustCompile(`(?:[px]-)?cpe:(?:/|2\.3:)[^\s,]+`)
-	vectorPattern = regexp.MustCompile(`(CVSS:\d\.\d/)?AV:\w(/\w+:\w+)+`)
-	linkPattern   = regexp.MustCompile(`https?://[^\s<>"']+`)
+	cwePattern    = lazyregexp.New(`(?i)CWE[-: #]+([1-9]\d*)|^([1-9][\d, ]*)$`)
+	cpePattern    = lazyregexp.New(`(?:[px]-)?cpe:(?:/|2\.3:)[^\s,]+`)
+	vectorPattern = lazyregexp.New(`(CVSS:\d\.\d/)?AV:\w(/\w+:\w+)+`)
+	linkPattern   = lazyregexp.New(`https?://[^\s<>"']+`)
 )
 
 func parsePort(s string) (uint16, bool) {

@@ -2,8 +2,9 @@ package scan
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // lineReader reads the printed output of a tool, one line at a time.
@@ -16,7 +17,7 @@ type lineReader interface {
 // printedFormats are the tools whose output has lines of many forms. A line that matches signature identifies the tool.
 var printedFormats = []struct {
 	tool      string
-	signature *regexp.Regexp
+	signature *lazyregexp.Regexp
 	newReader func(*reader) lineReader
 }{
 	{"dddd", ddddSignature, newDdddText},

@@ -3,12 +3,12 @@ package scan
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/vuln"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 )
 
 // lineFormats are the report formats that are neither XML, JSON nor a table with headings. Each has one result per
@@ -18,20 +18,20 @@ import (
 // therefore begins with an empty group in the timestamp's position.
 var lineFormats = []struct {
 	tool string
-	line *regexp.Regexp
+	line *lazyregexp.Regexp
 	read func(r *reader, parts []string)
 }{
-	{"masscan", regexp.MustCompile(`^(open|closed|banner) (\w+) (\d+) (\S+) (\d+) ?(\S*) ?(.*)`), readMasscanLine},
-	{"masscan", regexp.MustCompile(`^Timestamp: (\d+)\s+` + grepableHostPattern), readGrepableLine},
-	{"masscan", regexp.MustCompile(`^Discovered open port (\d+)/(\w+) on (\S+)`), readDiscoveredLine},
-	{"nmap", regexp.MustCompile(`^()` + grepableHostPattern), readGrepableLine},
+	{"masscan", lazyregexp.New(`^(open|closed|banner) (\w+) (\d+) (\S+) (\d+) ?(\S*) ?(.*)`), readMasscanLine},
+	{"masscan", lazyregexp.New(`^Timestamp: (\d+)\s+` + grepableHostPattern), readGrepableLine},
+	{"masscan", lazyregexp.New(`^Discovered open port (\d+)/(\w+) on (\S+)`), readDiscoveredLine},
+	{"nmap", lazyregexp.New(`^()` + grepableHostPattern), readGrepableLine},
 	{
 		"nuclei",
-		regexp.MustCompile(`^(?:\[([\d :-]+)\] )?\[(\S.*?)\] \[(` + nucleiProtocols + `)\] ` +
+		lazyregexp.New(`^(?:\[([\d :-]+)\] )?\[(\S.*?)\] \[(` + nucleiProtocols + `)\] ` +
 			`\[(info|low|medium|high|critical|unknown)\] (\S+) ?(.*)`),
 		readNucleiLine,
 	},
-	{"nikto", regexp.MustCompile(`^"([^"]*)","([^"]*)","(\d+)","([^"]*)","([A-Z]*)","(.*?)","(.*)"$`), readNiktoLine},
+	{"nikto", lazyregexp.New(`^"([^"]*)","([^"]*)","(\d+)","([^"]*)","([A-Z]*)","(.*?)","(.*)"$`), readNiktoLine},
 }
 
 // nucleiProtocols tells the lines of nuclei from those of a log that has three fields in brackets.
@@ -41,15 +41,15 @@ const nucleiProtocols = `https?|offline-http|headless|websocket|tcp|udp|network|
 const grepableHostPattern = `Host: (\S+) \((\S*)\)\s+(?:Status: (\w+)|Ports: ([^\t]*))(.*)`
 
 var (
-	colourCode = regexp.MustCompile(`\x1b\[[\d;?]*[A-Za-z]`)
+	colourCode = lazyregexp.New(`\x1b\[[\d;?]*[A-Za-z]`)
 	// toolOutputNoise matches the lines that tools print around their findings: nuclei's logo and log, masscan's
 	// progress, Nikto's version.
-	toolOutputNoise = regexp.MustCompile(`^([ _/\\,()]+(v[\d.]+\S*)?$|projectdiscovery\.io$|\[(INF|WRN|VER|DBG)\] |"Nikto - v[^"]*",*$|` +
+	toolOutputNoise = lazyregexp.New(`^([ _/\\,()]+(v[\d.]+\S*)?$|projectdiscovery\.io$|\[(INF|WRN|VER|DBG)\] |"Nikto - v[^"]*",*$|` +
 		`Starting masscan|Initiating SYN|Scanning \d+ hosts|rate: .*found=\d+$)`)
-	nucleiFailure = regexp.MustCompile(`^\[(ERR|FTL)\] |^\[(INF|WRN)\] .*(CTRL\+C|resume file|unresponsive)`)
+	nucleiFailure = lazyregexp.New(`^\[(ERR|FTL)\] |^\[(INF|WRN)\] .*(CTRL\+C|resume file|unresponsive)`)
 	// These tools write a comment before and after their results.
-	openingComment = regexp.MustCompile(`^# ?(masscan$|Masscan .*initiated|Nmap .*initiated)`)
-	closingComment = regexp.MustCompile(`^# (end$|Masscan done|Nmap done)`)
+	openingComment = lazyregexp.New(`^# ?(masscan$|Masscan .*initiated|Nmap .*initiated)`)
+	closingComment = lazyregexp.New(`^# (end$|Masscan done|Nmap done)`)
 )
 
 // readLineReport reads a line-based report. The first line with a known format, which must be near the top, determines
@@ -148,7 +148,7 @@ func readDiscoveredLine(r *reader, parts []string) {
 }
 
 // grepablePort captures the port, state, protocol, service and product of one entry in a list of ports.
-var grepablePort = regexp.MustCompile(`(\d+)/([^/]*)/([^/]*)/[^/]*/([^/]*)/[^/]*/([^/]*)`)
+var grepablePort = lazyregexp.New(`(\d+)/([^/]*)/([^/]*)/[^/]*/([^/]*)/[^/]*/([^/]*)`)
 
 // readGrepableLine records a host and its ports. parts holds the time, address, name, status, list of ports and the
 // rest of the line.

@@ -1,11 +1,11 @@
 package scan
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // nessusHost and nessusItem give the paths of a host's fields and a finding's fields in a .nessus file. In a path, "/"
@@ -93,7 +93,7 @@ func nessusPlugins(top *node) map[string]bool {
 }
 
 // nessusLocalFamily matches the families of plugins that work only after Nessus has logged in to the host.
-var nessusLocalFamily = regexp.MustCompile(`Local Security Checks|Microsoft Bulletins|Policy Compliance`)
+var nessusLocalFamily = lazyregexp.New(`Local Security Checks|Microsoft Bulletins|Policy Compliance`)
 
 func nessusOmissions(plugins map[string]bool, withoutLogin bool) func(*vuln.Finding) bool {
 	if plugins == nil && !withoutLogin {

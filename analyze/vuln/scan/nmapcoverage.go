@@ -2,11 +2,11 @@ package scan
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // smbPort is the port through which nmap's host scripts work. Their findings have no port of their own.
@@ -36,7 +36,7 @@ func (r *reader) coverNmapPort(f *vuln.Finding) {
 	}
 }
 
-var nmapScriptOption = regexp.MustCompile(`-script[= ]+("[^"]*"|'[^']*'|\S+)`)
+var nmapScriptOption = lazyregexp.New(`-script[= ]+("[^"]*"|'[^']*'|\S+)`)
 
 // nmapScriptSelection returns a test of whether a command line runs a script that reports vulnerabilities. If the
 // command line is not known, every script may have run.

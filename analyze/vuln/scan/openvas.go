@@ -2,11 +2,11 @@ package scan
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // openvasXMLLayout gives the path of each field of a finding in a result element. "/" descends, and "|" separates
@@ -79,7 +79,7 @@ func openvasXML(r *reader, top *node) {
 }
 
 // openvasLevels captures the initials of the severities to which the filter of an export limits it.
-var openvasLevels = regexp.MustCompile(`\blevels=([a-z]+)`)
+var openvasLevels = lazyregexp.New(`\blevels=([a-z]+)`)
 
 // openvasOmissions returns a test for the findings whose severity an export leaves out.
 func openvasOmissions(levels string) func(*vuln.Finding) bool {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/vuln"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 )
 
 // ToolTable is the tool name given to findings from a plain table, if the user does not name the tool that produced it.
@@ -240,7 +240,7 @@ func (r *reader) rowStatus(row table.Row) vuln.Status {
 
 // spaceAtHan matches the spaces after or before a Chinese character. It captures the character, so that replacing a
 // match with "$1$2" removes only the spaces.
-var spaceAtHan = regexp.MustCompile(`(\p{Han}) +| +(\p{Han})`)
+var spaceAtHan = lazyregexp.New(`(\p{Han}) +| +(\p{Han})`)
 
 // normalizeTitle normalizes the spacing and width of a title. A finding without an ID is matched with the findings of
 // later scans only by its title, so "SQL 注入" must equal "SQL注入".
@@ -265,11 +265,11 @@ func parseCell[T any](r *reader, row table.Row, field string, parse func(string)
 }
 
 var (
-	noFindingsTitle = regexp.MustCompile(
+	noFindingsTitle = lazyregexp.New(
 		`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
-	plainPort     = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:\.0+)?(?:/?(tcp|udp))?$`)
-	portSeparator = regexp.MustCompile(`[,;、|\s]+|端口`)
-	portSlash     = regexp.MustCompile(`(\d)/(\d)`)
+	plainPort     = lazyregexp.New(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:\.0+)?(?:/?(tcp|udp))?$`)
+	portSeparator = lazyregexp.New(`[,;、|\s]+|端口`)
+	portSlash     = lazyregexp.New(`(\d)/(\d)`)
 )
 
 // addPlainRow adds the findings of one row of a plain table to the report.

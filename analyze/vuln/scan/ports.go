@@ -2,10 +2,10 @@ package scan
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // nmapPortLayout describes a port element of an nmap report. A layout gives, for each field of a finding, the path at
@@ -118,7 +118,7 @@ func nmapScript(r *reader, base vuln.Finding, script *node) {
 }
 
 // nmapScriptFailure matches the output of a script that could not complete its test.
-var nmapScriptFailure = regexp.MustCompile(`(?m)^\s*(ERROR\b|Could not |TIMEOUT|NT_STATUS_|State: UNKNOWN)`)
+var nmapScriptFailure = lazyregexp.New(`(?m)^\s*(ERROR\b|Could not |TIMEOUT|NT_STATUS_|State: UNKNOWN)`)
 
 // addScriptOutput adds a finding whose evidence is a script's text output. The finding is informational, unless the
 // script lists vulnerabilities or its output reports one. It then becomes a potential vulnerability, with the IDs (such

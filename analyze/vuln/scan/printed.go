@@ -2,26 +2,26 @@ package scan
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // In human-readable output, a line belongs to the host and port above it.
 var (
-	nmapHostLine = regexp.MustCompile(`^Nmap scan report for (\S+)(?: \((\S+)\))?( \[host down)?`)
-	nmapPortLine = regexp.MustCompile(
+	nmapHostLine = lazyregexp.New(`^Nmap scan report for (\S+)(?: \((\S+)\))?( \[host down)?`)
+	nmapPortLine = lazyregexp.New(
 		`^(\d+)/(tcp|udp|sctp) +(\S+) +(\S+) *(?:(?:syn-ack|\w+-response)(?: ttl \d+)? *)?(.*)`)
-	nmapScriptLine = regexp.MustCompile(`^\|[ _]([a-z][\w.-]+):(.*)`)
+	nmapScriptLine = lazyregexp.New(`^\|[ _]([a-z][\w.-]+):(.*)`)
 	// nmapProse matches nmap's other known lines. None of them is a finding, whereas an unknown line may be one.
-	nmapProse = regexp.MustCompile(`^(Starting Nmap|Host is up|Not shown|PORT |All \d+ scanned|Some closed|MAC Address|Service (Info|detection)|OS|Device type|Running|` +
+	nmapProse = lazyregexp.New(`^(Starting Nmap|Host is up|Not shown|PORT |All \d+ scanned|Some closed|MAC Address|Service (Info|detection)|OS|Device type|Running|` +
 		`Aggressive OS|No (exact )?OS|Too many fingerprints|Network Distance|TRACEROUTE|HOP |\d+ +(\.\.\.|[\d.]+ ms|-- )|- +Hops? |Uptime guess|TCP|IP ID|rDNS|` +
 		`Read data files|Other addresses|Warning|WARNING|Note|Scanned at|SF|\d+ services? unrecognized|=====|Nmap done|NSE|Initiating|Completed|Scanning|` +
 		`Discovered open|Stats:|.* Timing: About|Increasing send|Raw packets|Retrying OS|Failed to resolve|mass_dns|[A-Z][A-Z\d]+\()`)
-	nmapStart     = regexp.MustCompile(`(?m)^(# Nmap .*initiated|Starting Nmap)`)
-	niktoItemLine = regexp.MustCompile(`^\+ (?:(\S+): )?([A-Z]+) (?:(/\S*): )?(.+)`)
+	nmapStart     = lazyregexp.New(`(?m)^(# Nmap .*initiated|Starting Nmap)`)
+	niktoItemLine = lazyregexp.New(`^\+ (?:(\S+): )?([A-Z]+) (?:(/\S*): )?(.+)`)
 )
 
 // nmapText reads the output of nmap -oN. The lines of a script's output begin with "|", and its last line with "|_".

@@ -2,10 +2,10 @@ package scan
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // xrayResult locates the fields of a result of xray. Its snapshot of requests and responses is not read.
@@ -107,4 +107,4 @@ func readGobyEntry(r *reader, n *node) {
 	r.add(f)
 }
 
-var urlUserInfo = regexp.MustCompile(`^(\w+://)?[^/]*@`)
+var urlUserInfo = lazyregexp.New(`^(\w+://)?[^/]*@`)

@@ -7,13 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // Options control how a plain table is read. A plain table is a CSV file or workbook that is not in the format of a
@@ -119,7 +119,7 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	return file, workbook, file.Parse()
 }
 
-var htmlStart = regexp.MustCompile(`(?i)^\s*(<!doctype html|<html)`)
+var htmlStart = lazyregexp.New(`(?i)^\s*(<!doctype html|<html)`)
 
 // readTree reads JSON or XML. The input may be several concatenated files, so it can have several top-level values. All
 // of them must come from the same tool.
@@ -203,9 +203,9 @@ func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 
 var (
 	// endsQuoted matches a last cell with a closing quote, which shows that it was not truncated.
-	endsQuoted = regexp.MustCompile(`([^,;\t"]"|[,;\t]"")$`)
+	endsQuoted = lazyregexp.New(`([^,;\t"]"|[,;\t]"")$`)
 	// findingInText matches a CVE number or an IPv4 address.
-	findingInText = regexp.MustCompile(`(?i)CVE-\d{4}-\d|(\d+\.){3}\d+( |$)`)
+	findingInText = lazyregexp.New(`(?i)CVE-\d{4}-\d|(\d+\.){3}\d+( |$)`)
 )
 
 // tryLineFormats tries the formats that have a finding on each line. tableErr is the reason why the file is not a

@@ -2,12 +2,12 @@ package scan
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/vuln"
+	"fengsui/internal/lazyregexp"
 )
 
 // testssl reads one row of a testssl.sh report in CSV or flat JSON.
@@ -173,12 +173,12 @@ var sslyzeProtocols = []struct {
 
 // sslyzeSuites lists the groups of weak cipher suites, each with a pattern for their names.
 var sslyzeSuites = []struct {
-	names    *regexp.Regexp
+	names    *lazyregexp.Regexp
 	title    string
 	severity vuln.Severity
 }{
-	{regexp.MustCompile(`NULL|EXP|anon|ADH|AECDH|RC[24]|DES|IDEA|MD5`), "Broken cipher suites", vuln.Medium},
-	{regexp.MustCompile(`^TLS_RSA_|_CBC_`), "Cipher suites with CBC or without forward secrecy", vuln.Low},
+	{lazyregexp.New(`NULL|EXP|anon|ADH|AECDH|RC[24]|DES|IDEA|MD5`), "Broken cipher suites", vuln.Medium},
+	{lazyregexp.New(`^TLS_RSA_|_CBC_`), "Cipher suites with CBC or without forward secrecy", vuln.Low},
 }
 
 func sslyzeJSON(r *reader, top *node) {

@@ -1,9 +1,9 @@
 package syntax
 
 import (
-	"regexp"
 	"strings"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
 
@@ -20,10 +20,10 @@ var (
 	articleElements = wordSet("p div section article h1 h2 h3 h4 h5 h6 ul ol table blockquote figure span strong font")
 
 	// longerNames matches the names that merely contain the word for a dialog, such as showAlert.
-	longerNames = regexp.MustCompile(`\b[a-z_]{2,}(alert|prompt|confirm)|(alert|prompt)[a-z_]`)
+	longerNames = lazyregexp.New(`\b[a-z_]{2,}(alert|prompt|confirm)|(alert|prompt)[a-z_]`)
 	// clickIdioms matches what ordinary pages do on a click with the words of an attack. No match can contain a
 	// further call, so removing it hides none.
-	clickIdioms = regexp.MustCompile(strings.Join([]string{
+	clickIdioms = lazyregexp.New(strings.Join([]string{
 		// A dialog has a message that is not ASCII, or has three words.
 		`(alert|confirm|prompt)\(\s*['"]` + messageText + `([^\x00-\x7f]| \w+ \w)` + messageText + `['"]\s*[,)]`,
 		// A popup window has no address bar.

@@ -2,7 +2,8 @@ package logfile
 
 import (
 	"bytes"
-	"regexp"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // lookAheadBytes is how much of a line shows whether it continues the line before it.
@@ -23,12 +24,12 @@ const mysqlBanner = `[^\n]*, Version: [^\n]*\)\. started with:`
 
 var (
 	// A record of the general log has a time, which old versions write only when it changes, a thread and a command.
-	mysqlCommand   = regexp.MustCompile(`^(?:[\dTZ:.+ -]*\t+ *\d+ [A-Z][A-Za-z ]+(?:\t|\r?\n)|` + mysqlBanner + `)`)
-	mysqlQuery     = regexp.MustCompile(`^[\dTZ:.+ -]*\t+ *\d+ (?:Query|Prepare|Execute)\t`)
-	mysqlSlowStart = regexp.MustCompile(`^(?:# Time: |# User@Host: |` + mysqlBanner + `)`)
-	postgresCSVRow = regexp.MustCompile(`^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3} [\w+-]+,`)
+	mysqlCommand   = lazyregexp.New(`^(?:[\dTZ:.+ -]*\t+ *\d+ [A-Z][A-Za-z ]+(?:\t|\r?\n)|` + mysqlBanner + `)`)
+	mysqlQuery     = lazyregexp.New(`^[\dTZ:.+ -]*\t+ *\d+ (?:Query|Prepare|Execute)\t`)
+	mysqlSlowStart = lazyregexp.New(`^(?:# Time: |# User@Host: |` + mysqlBanner + `)`)
+	postgresCSVRow = lazyregexp.New(`^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3} [\w+-]+,`)
 	// Spring puts an empty line before an exception, and MyBatis begins the lines of its message with ###.
-	javaTraceLine = regexp.MustCompile(`^(?:\r?\n)?(?:[ \t]+(?:at [\w$]+[./]|\.\.\. \d+ |Suppressed: )|[ \t]*Caused by: |` +
+	javaTraceLine = lazyregexp.New(`^(?:\r?\n)?(?:[ \t]+(?:at [\w$]+[./]|\.\.\. \d+ |Suppressed: )|[ \t]*Caused by: |` +
 		`### (?:Error |The error |SQL: |Cause: )|[ \t]*(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable)(?::|\r?\n))`)
 )
 

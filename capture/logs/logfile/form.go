@@ -5,12 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"unicode/utf16"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // HeadBytes is the number of leading bytes of a file that Detect needs.
@@ -45,7 +46,7 @@ var (
 	}
 	// windowsXML matches text that begins with an <Event> or <Events> element, which may follow an XML declaration,
 	// comments and one enclosing element. It also matches an XML declaration with nothing after it.
-	windowsXML = regexp.MustCompile(`^[\s\x00\x{feff}]*(?:<\?xml[^>]*>\s*$|(?:<\?xml[^>]*>\s*|<!--(?s:.*?)-->\s*)*(?:<\w+>\s*)?<Events?[\s>/])`)
+	windowsXML = lazyregexp.New(`^[\s\x00\x{feff}]*(?:<\?xml[^>]*>\s*$|(?:<\?xml[^>]*>\s*|<!--(?s:.*?)-->\s*)*(?:<\w+>\s*)?<Events?[\s>/])`)
 )
 
 // LeadingNULs returns the number of leading NUL bytes in b, rounded down to an even number so that UTF-16 stays

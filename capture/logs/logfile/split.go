@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"fengsui/capture/logs"
+	"fengsui/internal/lazyregexp"
 )
 
 // Splitter splits the bytes of a file into records. It counts the file's raw bytes, whatever the encoding, so reading
@@ -238,7 +239,7 @@ func (s *Splitter) startsWithTag(data []byte, tag string) bool {
 	return c <= ' ' || c == '>'
 }
 
-var rootTag = regexp.MustCompile(`^<(?:\?xml[^>]*|/?Events\b[^>]*|/?\w+)>$`)
+var rootTag = lazyregexp.New(`^<(?:\?xml[^>]*|/?Events\b[^>]*|/?\w+)>$`)
 
 // wrapperLen returns the length of the wrapper at the start of data, or 0 if there is none. A wrapper is markup around
 // the events: an XML declaration, a comment, or a start or end tag of the root element. Any plain tag name is accepted

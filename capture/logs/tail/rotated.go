@@ -2,15 +2,16 @@ package tail
 
 import (
 	"path"
-	"regexp"
+
+	"fengsui/internal/lazyregexp"
 )
 
 var (
-	packedSuffix = regexp.MustCompile(`(?:\.tar)?\.(?:gz|tgz|bz2|xz|zst|zstd|lz4|zip)$`)
+	packedSuffix = lazyregexp.New(`(?:\.tar)?\.(?:gz|tgz|bz2|xz|zst|zstd|lz4|zip)$`)
 	// Matches a.log.1, a.log-20260101, a.log.2026-01-01.3 and messages-20260101.
-	numberSuffix = regexp.MustCompile(`^(.+?)(?:\.\d+|[._-]\d{4}-?\d\d-?\d\d[\d._T-]*|-\d{10}|\.old)$`)
+	numberSuffix = lazyregexp.New(`^(.+?)(?:\.\d+|[._-]\d{4}-?\d\d-?\d\d[\d._T-]*|-\d{10}|\.old)$`)
 	// Matches a.1.log and a-2026-01-01.log, but not a-2.log, which is another instance's log.
-	numberInfix = regexp.MustCompile(`^(.+?)(?:\.\d{1,3}|[._-]\d{4}-?\d\d-?\d\d[\d._T-]*)(\.[A-Za-z]+)$`)
+	numberInfix = lazyregexp.New(`^(.+?)(?:\.\d{1,3}|[._-]\d{4}-?\d\d-?\d\d[\d._T-]*)(\.[A-Za-z]+)$`)
 )
 
 // unrotatedPath infers from a file's name the path that it had before it was rotated.
@@ -46,4 +47,4 @@ func WidenGlob(pattern string) string {
 }
 
 // variablePart matches a name from its first dot or glob character on.
-var variablePart = regexp.MustCompile(`[.*?[\\].*`)
+var variablePart = lazyregexp.New(`[.*?[\\].*`)

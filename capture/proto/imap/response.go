@@ -2,12 +2,12 @@ package imap
 
 import (
 	"bytes"
-	"regexp"
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/line"
 	"fengsui/capture/proto/mime"
+	"fengsui/internal/lazyregexp"
 )
 
 // parseResponse parses a line from the server. A line may end by announcing a literal, as in "{123}". That many raw
@@ -89,7 +89,7 @@ const bodyItemBytesMax = 128
 
 // bodyItem matches the end of a FETCH response whose literal is a body or a part without its header, as with
 // "BODY[TEXT]" or "BODY[1.2]<0>".
-var bodyItem = regexp.MustCompile(`(?i)(?:(?:BODY|BINARY)\[[\d.]*(?:\d|TEXT)\](?:<0>)?|RFC822\.TEXT) *~?$`)
+var bodyItem = lazyregexp.New(`(?i)(?:(?:BODY|BINARY)\[[\d.]*(?:\d|TEXT)\](?:<0>)?|RFC822\.TEXT) *~?$`)
 
 // isMail reports whether the last item named in a FETCH response is a whole mail or its header, as with "BODY[]",
 // "BODY[HEADER]" or "RFC822". b is the text up to the item's literal.

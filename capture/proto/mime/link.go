@@ -3,8 +3,8 @@ package mime
 import (
 	"bytes"
 	"html"
-	"regexp"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
 
@@ -22,7 +22,7 @@ type linkSet struct {
 
 // characterReference matches the references that a browser decodes in an attribute. A name needs its semicolon there,
 // so the query "?a=1&copy=2" stays as it is.
-var characterReference = regexp.MustCompile(`&(?:#[xX][0-9a-fA-F]+;?|#[0-9]+;?|[a-zA-Z]+;)`)
+var characterReference = lazyregexp.New(`&(?:#[xX][0-9a-fA-F]+;?|#[0-9]+;?|[a-zA-Z]+;)`)
 
 // extractLinks adds the links in a line to m.Links. Unlike extractURLs, which yields what Suricata's rules expect, it
 // finds the links as a mail client does.

@@ -1,17 +1,17 @@
 package mime
 
-import "regexp"
+import "fengsui/internal/lazyregexp"
 
 // guessBytes is how much of a body without a header is read before its form is guessed.
 const guessBytes = 4 << 10
 
 var (
 	// firstDelimiter matches a boundary that the header of a part follows.
-	firstDelimiter = regexp.MustCompile(`(?mi)^--([^\s"]+)\r?\ncontent-`)
+	firstDelimiter = lazyregexp.New(`(?mi)^--([^\s"]+)\r?\ncontent-`)
 	// base64Text matches full lines of base64, and a last one that may be short.
-	base64Text = regexp.MustCompile(`^(?:[A-Za-z0-9+/]{60,}\r?\n)*[A-Za-z0-9+/=]*\s*$`)
+	base64Text = lazyregexp.New(`^(?:[A-Za-z0-9+/]{60,}\r?\n)*[A-Za-z0-9+/=]*\s*$`)
 	// quotedPrintableSign matches a soft line break, an escaped "=", or the escapes of a character outside ASCII.
-	quotedPrintableSign = regexp.MustCompile(`=\r?\n|=3D|=[89A-F][0-9A-F]=[0-9A-F]{2}`)
+	quotedPrintableSign = lazyregexp.New(`=\r?\n|=3D|=[89A-F][0-9A-F]=[0-9A-F]{2}`)
 )
 
 // NewBodyReader returns a Reader for a body or a part that comes without its header, as IMAP can deliver it. The Reader

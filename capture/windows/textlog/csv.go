@@ -6,9 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // viewerTimeColumns are Event Viewer's names for the column of the time.
@@ -78,7 +79,7 @@ var channels = map[string]string{
 var localChannels = map[string]string{"安全": "Security", "系统": "System", "应用程序": "Application"}
 
 // operationalProviders matches the providers that write to a log of their own name.
-var operationalProviders = regexp.MustCompile(
+var operationalProviders = lazyregexp.New(
 	`^Microsoft-Windows-(PowerShell|Sysmon|TaskScheduler|Windows Defender|TerminalServices-.*|WMI-Activity|WinRM|Bits-Client)$`)
 
 func channelOf(provider, id string) string {

@@ -1,10 +1,11 @@
 package textlog
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // dateOrder is the order of day and month in a date that ends with its year.
@@ -18,7 +19,7 @@ const (
 
 // localTime matches a date and a time of day. A weekday, or a word for morning or afternoon, may stand between them.
 // Excel leaves out the seconds.
-var localTime = regexp.MustCompile(`^(\d{1,4})\D(\d\d?)\D(\d{1,4})\D+(\d\d?):(\d\d)(?::(\d\d))?`)
+var localTime = lazyregexp.New(`^(\d{1,4})\D(\d\d?)\D(\d{1,4})\D+(\d\d?):(\d\d)(?::(\d\d))?`)
 
 // dateReader parses the times of one file, which Windows writes as its regional settings say.
 type dateReader struct{ order dateOrder }

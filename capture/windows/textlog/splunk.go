@@ -4,16 +4,17 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 const splunkTimePattern = `\d\d/\d\d/\d{4} \d\d:\d\d:\d\d(\.\d+)?( \S{0,4})?`
 
 // An event begins with a line that holds its time, and one that names its log. Its last pair is the message.
 var (
-	splunkStart = regexp.MustCompile(`^\s*` + splunkTimePattern + `\r?\nLogName=`)
-	splunkTime  = regexp.MustCompile(`^` + splunkTimePattern + `$`)
+	splunkStart = lazyregexp.New(`^\s*` + splunkTimePattern + `\r?\nLogName=`)
+	splunkTime  = lazyregexp.New(`^` + splunkTimePattern + `$`)
 )
 
 func readSplunk(in io.Reader, c *converter) error {

@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -21,6 +20,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"fengsui/capture/windows"
+	"fengsui/internal/lazyregexp"
 )
 
 // HeadBytes is how much of a file Is needs.
@@ -126,8 +126,8 @@ func (c *converter) convert(r record) {
 
 // These match the values that span several lines, which [windows.TextValues] does not read.
 var (
-	scriptBlock      = regexp.MustCompile(`(?s)^[^\n\d]*(\d+)[^\n\d]+(\d+)[^\n]*\n(.*)\n\nScriptBlock ID: *(\S*)\n[^:：]*.(.*)`)
-	objectProperties = regexp.MustCompile(`(?s)\n\t(?:Properties|属性):(.*?)\n\n`)
+	scriptBlock      = lazyregexp.New(`(?s)^[^\n\d]*(\d+)[^\n\d]+(\d+)[^\n]*\n(.*)\n\nScriptBlock ID: *(\S*)\n[^:：]*.(.*)`)
+	objectProperties = lazyregexp.New(`(?s)\n\t(?:Properties|属性):(.*?)\n\n`)
 )
 
 // messageValues returns the values in a message under the names that they have in the event's XML.

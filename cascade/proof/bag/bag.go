@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"time"
 
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -33,7 +33,7 @@ const (
 	chainFile     = "certificates.pem"
 )
 
-var safeFileName = regexp.MustCompile(`^\w[\w.-]{0,63}$`)
+var safeFileName = lazyregexp.New(`^\w[\w.-]{0,63}$`)
 
 // Label records which site and user created a bag, when and why.
 type Label struct {

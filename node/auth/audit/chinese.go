@@ -1,12 +1,12 @@
 package audit
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/cascade/acts"
 	"fengsui/cascade/register"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/auth/approval"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/i18n"
@@ -43,7 +43,7 @@ func catalogContextOf(kind uint16) string {
 
 // repeatSuffix splits a text such as "searched x (3 times more): reason" into the action, the repeat count and the
 // reason.
-var repeatSuffix = regexp.MustCompile(`(?s)^(.*) (\(\d+ times more\))(: .*)?$`)
+var repeatSuffix = lazyregexp.New(`(?s)^(.*) (\(\d+ times more\))(: .*)?$`)
 
 // ChineseAction translates an entry's action into a short verb and the remaining detail. Text that is not in the
 // catalogue stays unchanged.

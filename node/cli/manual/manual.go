@@ -3,11 +3,12 @@ package manual
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // utf8Header makes groff read a page as UTF-8.
@@ -53,14 +54,14 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 
 var (
 	// matches the date in the title line, which is removed to keep builds reproducible
-	buildDate = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`)
+	buildDate = lazyregexp.New(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`)
 	// textLine matches a line of text, as opposed to a groff request, which starts with a dot.
-	textLine = regexp.MustCompile(`(?m)^[^.\n].*$`)
+	textLine = lazyregexp.New(`(?m)^[^.\n].*$`)
 	// groffEscapes escapes hyphens and quotes, which groff would otherwise typeset as other characters. This keeps
 	// commands copied from a page runnable. The first two pairs leave existing escapes unchanged.
 	groffEscapes    = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`)
-	markdownSpecial = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
-	listNumber      = regexp.MustCompile(`(?m)^(\d+)\.`)
+	markdownSpecial = lazyregexp.New("[\\\\`*_\\[\\]<>#|~&+!:-]")
+	listNumber      = lazyregexp.New(`(?m)^(\d+)\.`)
 )
 
 // escapeMarkdown escapes the characters that Markdown interprets, and the dot of a leading number such as "1.".

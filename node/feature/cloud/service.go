@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -20,6 +19,7 @@ import (
 	"fengsui/capture/zone"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/cloud/provider"
 	"fengsui/node/feature/scanpermit"
 	"fengsui/node/infra/background"
@@ -132,8 +132,8 @@ func New(cfg Config) *Service {
 
 // A tenant ID and a VPC ID together form a zone name, which is limited to 64 bytes.
 var (
-	tenantID = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,23}$`)
-	vpcID    = regexp.MustCompile(`^[\w-]{1,39}$`)
+	tenantID = lazyregexp.New(`^[a-z0-9][a-z0-9-]{0,23}$`)
+	vpcID    = lazyregexp.New(`^[\w-]{1,39}$`)
 )
 
 // check validates the tenant. A tenant without a cloud provider must list its VPCs, and its access settings are

@@ -2,12 +2,12 @@ package compromise
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"time"
 
 	"fengsui/analyze/cmdline"
 	"fengsui/analyze/process"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 	"fengsui/internal/timeutil"
 	"fengsui/node/infra/privacy"
@@ -125,7 +125,7 @@ func (n *processNode) appendTo(list []StoryProcess, depth int) []StoryProcess {
 }
 
 // encodedPayload matches Base64, whose meaning follows at the end of a decoded command.
-var encodedPayload = regexp.MustCompile(`[a-zA-Z0-9+/]{28,}={0,2}`)
+var encodedPayload = lazyregexp.New(`[a-zA-Z0-9+/]{28,}={0,2}`)
 
 // decodeCommand returns what a disguised command stands for, or "" if it is plain.
 func decodeCommand(name, command string) string {

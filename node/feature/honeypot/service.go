@@ -8,15 +8,14 @@ import (
 	"log/slog"
 	"maps"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/netrange"
 	"fengsui/node/feature/honeypot/emulator"
 	"fengsui/node/infra/background"
@@ -119,17 +118,13 @@ type State struct {
 }
 
 var (
-	// honeypotNamePattern is compiled lazily, because it takes a megabyte of memory. The host agent also links this
-	// package, and must not spend that memory.
-	honeypotNamePattern = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`)
-	})
-	hostNamePattern = regexp.MustCompile(`^[\w.-]{1,32}$`)
+	honeypotNamePattern = lazyregexp.New(`^[\pL\d][\pL\d_.-]{0,31}$`)
+	hostNamePattern     = lazyregexp.New(`^[\w.-]{1,32}$`)
 )
 
 func (h *Honeypot) check() error {
 	switch _, listenErr := netip.ParseAddrPort(h.Listen); {
-	case !honeypotNamePattern().MatchString(h.ID) || !hostNamePattern.MatchString(h.Host):
+	case !honeypotNamePattern.MatchString(h.ID) || !hostNamePattern.MatchString(h.Host):
 		return docstore.Invalidf("honeypot and host names have up to 32 letters, digits and _.-")
 	case !slices.Contains(emulator.Services(), h.Service):
 		return docstore.Invalidf("the services are %s", strings.Join(emulator.Services(), ", "))

@@ -8,15 +8,14 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 	"unicode/utf8"
 
 	"fengsui/analyze/intel/claim"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/site/thirdparty"
 )
 
@@ -56,9 +55,8 @@ const (
 )
 
 var (
-	idPattern = regexp.MustCompile(`^[A-Za-z0-9._:-]{1,128}$`)
-	// namePattern is compiled at its first use, because that takes milliseconds, which every command would pay.
-	namePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN _.-]{1,64}$`) })
+	idPattern   = lazyregexp.New(`^[A-Za-z0-9._:-]{1,128}$`)
+	namePattern = lazyregexp.New(`^[\pL\pN _.-]{1,64}$`)
 )
 
 // PlatformRecord is a record as the interface carries it. Check says which members each kind needs.
@@ -157,7 +155,7 @@ func (r *PlatformRecord) checkSizes() error {
 		return fmt.Errorf("numbers, fields: each has at most %d members", maxMembers)
 	}
 	for _, name := range slices.Concat(slices.Sorted(maps.Keys(r.Numbers)), slices.Sorted(maps.Keys(r.Fields))) {
-		if !namePattern().MatchString(name) {
+		if !namePattern.MatchString(name) {
 			return fmt.Errorf("numbers, fields: the name %.70q is not 1 to 64 letters, digits, spaces and ._-", name)
 		}
 		if err := checkLength("fields."+name, r.Fields[name], maxFieldLength); err != nil {

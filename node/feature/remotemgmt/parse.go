@@ -3,10 +3,10 @@ package remotemgmt
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"fengsui/capture/logs/transports"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/config"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/settings"
@@ -15,7 +15,7 @@ import (
 const policyBytesMax = 64 << 10
 
 // wordPattern matches a word, in which double quotes may enclose spaces. Chinese input methods type wide spaces.
-var wordPattern = regexp.MustCompile(`(?:[^\s\p{Zs}"]|"[^"]*")+`)
+var wordPattern = lazyregexp.New(`(?:[^\s\p{Zs}"]|"[^"]*")+`)
 
 // Parse reads a policy of settings. Each line is a comment or one of:
 //

@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"fengsui/capture/event"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/privacy"
@@ -52,7 +52,7 @@ type NodeReport struct {
 // hidingRules does not depend on the site's masking policy, because a report may leave the organisation.
 const hidingRules = "credential hide\nphone hide\nidentity hide\ncard hide\nemail hide\n"
 
-var urlInText = regexp.MustCompile(`[A-Za-z][A-Za-z0-9+.:-]*://[^\s"，。；）]+`)
+var urlInText = lazyregexp.New(`[A-Za-z][A-Za-z0-9+.:-]*://[^\s"，。；）]+`)
 
 // Encode returns the report as JSON, without the secrets and the personal data that its texts may hold.
 func (r NodeReport) Encode() ([]byte, error) {

@@ -6,12 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/netrange"
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/soc/notify"
@@ -106,13 +105,12 @@ func (s *Service) driverOf(device *Device) (*driver.Device, error) {
 	return deviceDriver, deviceDriver.Check()
 }
 
-// deviceNamePattern is compiled lazily, because it takes a megabyte, which a host agent must not spend.
-var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) })
+var deviceNamePattern = lazyregexp.New(`^[\pL\d][\pL\d_.-]{0,31}$`)
 
 // SetDevice adds or changes a device, and returns it without its secret. isMachineOwner is true if the caller owns the
 // node's machine, as a user of the node's command line does.
 func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner bool) (Device, error) {
-	if !deviceNamePattern().MatchString(device.ID) {
+	if !deviceNamePattern.MatchString(device.ID) {
 		return Device{}, docstore.Invalidf("a device's name has up to 32 letters, digits and _.-")
 	}
 	for _, text := range slices.Concat(device.Networks, device.Exempt) {

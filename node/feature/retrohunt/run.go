@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 	offline "fengsui/node/siem/offline/sigma"
 	"fengsui/node/siem/searchrule"
@@ -362,7 +362,7 @@ func (r *run) checkSite(site *siteRun, candidates []candidate) {
 }
 
 // anyFieldFilter matches a regular expression that names no field, and so reads all of them.
-var anyFieldFilter = regexp.MustCompile(`(^|[( ])~"`)
+var anyFieldFilter = lazyregexp.New(`(^|[( ])~"`)
 
 // hasConcealedValue reports whether a field that the searches read is masked or encrypted in a row.
 func (r *run) hasConcealedValue(row api.Event) bool {

@@ -4,16 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/net/idna"
 	"golang.org/x/net/publicsuffix"
 
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/storage/docstore"
 )
 
@@ -128,10 +127,8 @@ type target struct {
 }
 
 // hostNamePattern requires a letter at the start of the last label, because resolvers read names such as 0x7f.1 as
-// addresses. It is compiled lazily, because it is large and most nodes never need it.
-var hostNamePattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^([a-z0-9_][a-z0-9_-]{0,62}\.){0,16}[a-z][a-z0-9-]{0,62}$`)
-})
+// addresses.
+var hostNamePattern = lazyregexp.New(`^([a-z0-9_][a-z0-9_-]{0,62}\.){0,16}[a-z][a-z0-9-]{0,62}$`)
 
 // ParseNetwork reads a network or a single address.
 func ParseNetwork(text string) (netip.Prefix, error) {
@@ -152,7 +149,7 @@ func parseTarget(text string) (target, error) {
 	}
 	name, wildcard := strings.CutPrefix(strings.ToLower(strings.TrimSuffix(text, ".")), "*.")
 	name, err := idna.ToASCII(name)
-	if err != nil || !hostNamePattern().MatchString(name) {
+	if err != nil || !hostNamePattern.MatchString(name) {
 		return target{}, fmt.Errorf("%.80q is not a network, address or host name", text)
 	}
 	if wildcard {

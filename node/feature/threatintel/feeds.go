@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
@@ -15,6 +14,7 @@ import (
 	"fengsui/analyze/intel/claim"
 	"fengsui/analyze/intel/feed"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/threatintel/taxii"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/storage/docstore"
@@ -151,7 +151,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 }
 
 // errorNotice matches the words with which a server explains why it has sent no list.
-var errorNotice = regexp.MustCompile(`(?i)\b(error|rate.?limit|too many|exceeded|try again|unauthori[sz]ed|forbidden|` +
+var errorNotice = lazyregexp.New(`(?i)\b(error|rate.?limit|too many|exceeded|try again|unauthori[sz]ed|forbidden|` +
 	`denied|invalid|expired|maintenance|unavailable)|错误|失败|频繁|超限|过期|无权|维护`)
 
 // mayBeEmptyList reports whether a file without entries would be a list that is rightly empty. Such a list still has its

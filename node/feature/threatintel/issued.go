@@ -3,11 +3,11 @@ package threatintel
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"strings"
 	"sync"
 
 	"fengsui/cascade/issue"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/infra/paging"
 	"fengsui/node/site/policy"
 )
@@ -53,7 +53,7 @@ type issuedList struct {
 	indicatorCount     int
 }
 
-var indicatorNamePattern = regexp.MustCompile(`\sname=(?:"([^"]*)"|(\S+))`)
+var indicatorNamePattern = lazyregexp.New(`\sname=(?:"([^"]*)"|(\S+))`)
 
 func isIndicatorLine(line string) bool {
 	line = strings.TrimSpace(line)

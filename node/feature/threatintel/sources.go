@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
-	"sync"
 	"time"
 
 	"fengsui/analyze/intel/claim"
 	"fengsui/analyze/intel/guard"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/threatintel/client"
 	"fengsui/node/feature/threatintel/reputation"
 	"fengsui/node/storage/docstore"
@@ -78,15 +77,14 @@ type sourceDoc struct {
 	PreviousStatements *statementFiles `json:"statements_before,omitempty"`
 }
 
-// sourceName matches a valid name of a source. It is compiled lazily, because the compiled pattern takes a megabyte.
-// The host agent links this package, but never uses the pattern.
-var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) })
+// sourceName matches a valid name of a source.
+var sourceName = lazyregexp.New(`^[\pL\pN][\pL\pN._-]{0,47}$`)
 
 // sourceDocOrNew validates a source's name, and returns a copy of its stored document. If there is none, it returns a
 // new document, whose Kind is empty.
 func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
 	const nameBytesMax = 96 // the pattern limits only the number of characters
-	if !sourceName().MatchString(name) || len(name) > nameBytesMax || name == claim.ManualSource {
+	if !sourceName.MatchString(name) || len(name) > nameBytesMax || name == claim.ManualSource {
 		return sourceDoc{}, docstore.Invalidf(
 			"a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name,
 			claim.ManualSource)

@@ -5,11 +5,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 	"fengsui/node/feature/threatintel/client"
 	"fengsui/node/site/policy"
@@ -109,7 +109,7 @@ func lookupKnown(name string) KnownSource {
 	return KnownSource{}
 }
 
-var namePattern = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]*$`)
+var namePattern = lazyregexp.New(`^[a-z0-9][a-z0-9._-]*$`)
 
 // checkNameAndKind validates a source's name and kind.
 func checkNameAndKind(name, kind string) error {

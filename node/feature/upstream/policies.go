@@ -7,10 +7,9 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
-	"sync"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 	"fengsui/node/feature/platformdata"
 	"fengsui/node/site/thirdparty"
@@ -27,10 +26,7 @@ const (
 )
 
 // policyKeyPattern matches ISSUER/KIND/NAME. An issuer has no hyphen, so that two policies never get one local name.
-// It is compiled at its first use, because that takes milliseconds, which every command would pay.
-var policyKeyPattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[A-Za-z0-9]{1,18}/[a-z]{1,32}/[\pL\pN][\pL\pN._-]{0,63}$`)
-})
+var policyKeyPattern = lazyregexp.New(`^[A-Za-z0-9]{1,18}/[a-z]{1,32}/[\pL\pN][\pL\pN._-]{0,63}$`)
 
 // AcceptedPolicy is a policy that this site has issued on the platform's behalf.
 type AcceptedPolicy struct {
@@ -163,7 +159,7 @@ func (s *session) handlePolicy(ctx context.Context, p thirdparty.ForeignPolicy) 
 	switch {
 	case !thirdparty.IsSupportedKind(p.Kind) || !slices.Contains(s.link.Accept, p.Kind):
 		outcome.Reason = "the site's operator does not accept this kind of policy"
-	case !policyKeyPattern().MatchString(policyKey(p)):
+	case !policyKeyPattern.MatchString(policyKey(p)):
 		outcome.Reason = "the policy's issuer or name has characters that the site does not accept"
 	case !isTracked && len(list.Policies) >= maxPolicies:
 		outcome.Reason = fmt.Sprintf("the site accepts %d policies of a platform", maxPolicies)

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/analyze/vuln/catalog"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 	"fengsui/node/soc/cases"
 	"fengsui/node/storage/docstore"
@@ -40,7 +40,7 @@ const (
 // taskVulnIDPattern matches the vulnerability ID in brackets at the end of a task's text. A ticket has one task for
 // each vulnerability. Because the IDs are part of the ticket's text, they are replicated with it, and reach a
 // subordinate site when its parent creates the ticket.
-var taskVulnIDPattern = regexp.MustCompile(`\[([a-z]{16})\]$`)
+var taskVulnIDPattern = lazyregexp.New(`\[([a-z]{16})\]$`)
 
 // systemCaller is the caller for actions that the program takes on its own.
 var systemCaller = cases.Caller{Staff: true}

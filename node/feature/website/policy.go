@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"fengsui/analyze/webpage"
 	"fengsui/capture/yamltext"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/website/fetch"
 	"fengsui/node/feature/website/vulnscan"
 	"fengsui/node/site/policy"
@@ -80,7 +80,7 @@ func (e Entry) parseNetworks() (list []netip.Prefix, err error) {
 	return list, nil
 }
 
-var idPattern = regexp.MustCompile(`^[A-Za-z0-9][\w.-]{0,63}$`)
+var idPattern = lazyregexp.New(`^[A-Za-z0-9][\w.-]{0,63}$`)
 
 func (e Entry) check() error {
 	switch allText := e.Name + e.Unit + e.Expect; {

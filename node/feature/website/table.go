@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	office "fengsui/analyze/document"
 	"fengsui/analyze/document/table"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/website/fetch"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/listfile"
@@ -22,10 +22,10 @@ import (
 
 var (
 	// yamlKey recognizes a policy in YAML or JSON by a top-level key, or by a list item that begins with id or url.
-	yamlKey = regexp.MustCompile(
+	yamlKey = lazyregexp.New(
 		`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
-	hostPattern    = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
-	invalidIDChars = regexp.MustCompile(`[^\w.-]+`)
+	hostPattern    = lazyregexp.New(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
+	invalidIDChars = lazyregexp.New(`[^\w.-]+`)
 )
 
 // Format returns the import format that reads websites from tables and from lists of URLs.

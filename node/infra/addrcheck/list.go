@@ -9,10 +9,11 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // MaxAddresses limits a list of addresses. A site has at most seven nodes.
@@ -22,7 +23,7 @@ const MaxAddresses = 8
 const maxAddressBytes = 128
 
 // hostName matches a DNS name. Its last label is not a number, so that a mistyped IP address is refused.
-var hostName = regexp.MustCompile(`^([a-z0-9_-]{1,63}\.)*[a-z0-9_-]*[a-z][a-z0-9_-]*\.?$`)
+var hostName = lazyregexp.New(`^([a-z0-9_-]{1,63}\.)*[a-z0-9_-]*[a-z][a-z0-9_-]*\.?$`)
 
 // ParseList returns the addresses in canonical form, without duplicates. An item may hold several, separated by commas.
 func ParseList(items []string) ([]string, error) {

@@ -8,12 +8,13 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/net/idna"
+
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -23,7 +24,7 @@ const (
 
 // numericHost matches hosts that some proxies parse as an IPv4 address but netip does not, such as 2130706433, 0x7f.1
 // and 127.1.
-var numericHost = regexp.MustCompile(`(^|\.)(\d+|0x[0-9a-f]*)$`)
+var numericHost = lazyregexp.New(`(^|\.)(\d+|0x[0-9a-f]*)$`)
 
 // metadataHosts are names that a proxy in a cloud can resolve although the node cannot.
 var metadataHosts = map[string]bool{"metadata.google.internal": true, "metadata.tencentyun.com": true}

@@ -2,9 +2,7 @@ package httpreply
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
-	"sync"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
@@ -12,15 +10,15 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // maxDeclarationBytes is how far into a body its own declaration of a character set is looked for.
 const maxDeclarationBytes = 1024
 
 // charsetPattern finds the name in a Content-Type header, an XML declaration or a meta element.
-var charsetPattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?i)\b(?:charset|encoding)\s*=\s*["']?([\w-]+)`)
-})
+var charsetPattern = lazyregexp.New(`(?i)\b(?:charset|encoding)\s*=\s*["']?([\w-]+)`)
 
 // Decode reads a body in the character set that its byte order mark, its Content-Type header or its XML declaration
 // names. Declarations are often missing or wrong, so UTF-8 and GB 18030, which includes GBK, are always tried too.
@@ -64,7 +62,7 @@ func Decode(contentType string, body []byte) Reply {
 
 // findCharset returns the character set that text declares, or nil.
 func findCharset(text string) encoding.Encoding {
-	match := charsetPattern().FindStringSubmatch(text)
+	match := charsetPattern.FindStringSubmatch(text)
 	if match == nil {
 		return nil
 	}

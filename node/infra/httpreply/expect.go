@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"html"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
+
+	"fengsui/internal/lazyregexp"
 )
 
-var jsonEscapePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(\\u[0-9a-fA-F]{4}|\\/)+`) })
+var jsonEscapePattern = lazyregexp.New(`(\\u[0-9a-fA-F]{4}|\\/)+`)
 
 // negations reverse the meaning of the word that follows them.
 var negations = []string{"不", "未", "没", "没有", "未能", "un", "not ", "not_"}
@@ -35,7 +35,7 @@ func containsExpected(text, expect string) bool {
 
 // unescapeJSON resolves the optional escapes, with which PHP and Python write Chinese text.
 func unescapeJSON(text string) string {
-	return jsonEscapePattern().ReplaceAllStringFunc(text, func(escapes string) string {
+	return jsonEscapePattern.ReplaceAllStringFunc(text, func(escapes string) string {
 		var plain string
 		if json.Unmarshal([]byte(`"`+escapes+`"`), &plain) != nil {
 			return escapes

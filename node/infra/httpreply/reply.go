@@ -8,10 +8,10 @@ package httpreply
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // StatusOnly is the expected text for a receiver whose successful responses have no fixed text.
@@ -20,11 +20,9 @@ const StatusOnly = "HTTP 2xx"
 var errLoginPage = errors.New("the response is a login page or a redirecting page: check the address and the login")
 
 // loginPagePattern matches a password field, or a redirect by a meta element or a script.
-var loginPagePattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?is)<input[^>]*type\s*=\s*["']?password|<meta[^>]*http-equiv\s*=\s*["']?refresh|` +
-		`<script[^>]*>[^<]*\blocation(\.href)?\s*=[^=]|<script[^>]*>[^<]*\blocation\.(replace|assign)\(|` +
-		`<title>[^<]*(登录|登陆|统一身份认证|\blog ?in\b|\bsign ?in\b)`)
-})
+var loginPagePattern = lazyregexp.New(`(?is)<input[^>]*type\s*=\s*["']?password|<meta[^>]*http-equiv\s*=\s*["']?refresh|` +
+	`<script[^>]*>[^<]*\blocation(\.href)?\s*=[^=]|<script[^>]*>[^<]*\blocation\.(replace|assign)\(|` +
+	`<title>[^<]*(登录|登陆|统一身份认证|\blog ?in\b|\bsign ?in\b)`)
 
 // Reply is the decoded body of a response.
 type Reply struct {
@@ -42,7 +40,7 @@ func (r Reply) Text() string { return r.readings[0] }
 // unmistakable refusal, such as "success":false, still counts unless expect itself quotes its value.
 func (r Reply) Check(expect string) error {
 	text := strings.TrimSpace(r.Text())
-	if strings.HasPrefix(text, "<") && loginPagePattern().MatchString(text) {
+	if strings.HasPrefix(text, "<") && loginPagePattern.MatchString(text) {
 		return errLoginPage
 	}
 	expect = strings.TrimSpace(expect)

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -101,7 +103,7 @@ type verb struct {
 	directive string // the whole directive without an argument index, such as "%.1f"
 }
 
-var verbPattern = regexp.MustCompile(`%[-+# 0-9.]*(?:\[(\d{1,2})\])?[a-zA-Z%]`)
+var verbPattern = lazyregexp.New(`%[-+# 0-9.]*(?:\[(\d{1,2})\])?[a-zA-Z%]`)
 
 // splitFormat returns a format's verbs and the literal text around them. literals has one more element than verbs.
 func splitFormat(format string) (literals []string, verbs []verb) {

@@ -1,9 +1,10 @@
 package i18n
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 const maxSplitPoints = 8 // per message
@@ -153,7 +154,7 @@ func splitPoints(text string) (at []int) {
 	return at
 }
 
-var listSeparator = regexp.MustCompile(`, | and `)
+var listSeparator = lazyregexp.New(`, | and `)
 
 // phrase translates text with the entries of one context, which is a named group of catalogue entries (msgctxt in
 // gettext). In those entries, %v is a phrase of the same context or a list of such phrases, and %w is a message.

@@ -9,10 +9,10 @@ package spreadsheet
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"unicode/utf16"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 	"fengsui/node/infra/ooxml"
 )
@@ -64,8 +64,8 @@ const styles = `<styleSheet ` + namespace +
 var (
 	// plainNumber matches numbers that a spreadsheet displays unchanged. It excludes phone numbers, and leading or
 	// trailing zeros.
-	plainNumber           = regexp.MustCompile(`^(0|[1-9]\d{0,9})(\.\d{0,3}[1-9])?$`)
-	invalidSheetNameChars = regexp.MustCompile(`[\\/?*:\[\]'\pC]`)
+	plainNumber           = lazyregexp.New(`^(0|[1-9]\d{0,9})(\.\d{0,3}[1-9])?$`)
+	invalidSheetNameChars = lazyregexp.New(`[\\/?*:\[\]'\pC]`)
 )
 
 func writeXLSX(w io.Writer, tables []Table) error {
@@ -125,7 +125,7 @@ func (t *Table) worksheet() string {
 const cellUnitsMax = 32767
 
 // escapeLike matches text that a spreadsheet would decode as an escaped character, such as _x000D_.
-var escapeLike = regexp.MustCompile(`_(x[0-9A-Fa-f]{4})`)
+var escapeLike = lazyregexp.New(`_(x[0-9A-Fa-f]{4})`)
 
 // cellText truncates a cell's text to the limit and escapes it for XML. _x005F_ is the escaped form of an underscore.
 func cellText(cell string) string {

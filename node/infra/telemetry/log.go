@@ -4,8 +4,9 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"regexp"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // redacted replaces secrets in the log.
@@ -15,7 +16,7 @@ const redacted = "[redacted]"
 const logValueBytesMax = 2048
 
 // secretPatterns matches text that is secret wherever it appears: enrolment tokens and PEM blocks.
-var secretPatterns = regexp.MustCompile(
+var secretPatterns = lazyregexp.New(
 	`fs1\.[A-Za-z0-9_-]{8,}|-----BEGIN [A-Z0-9 ]+-----(?s:.*?)(?:-----END [A-Z0-9 ]+-----|$)`)
 
 // secretNames holds the attribute names whose values are never logged: credentials, and details of attacks.

@@ -3,11 +3,12 @@ package telemetry
 import (
 	"fmt"
 	"net/http"
-	"regexp"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // Kind is the type of a metric.
@@ -44,7 +45,7 @@ type Family struct {
 }
 
 // metricName is stricter than Prometheus, which accepts any text as a name.
-var metricName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
+var metricName = lazyregexp.New(`^[a-z][a-z0-9_]*$`)
 
 // Add registers a family. It returns an error when the name is taken or ill formed.
 func (r *Registry) Add(f Family) error {

@@ -3,9 +3,10 @@ package textextract
 import (
 	"bytes"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // headSize is the number of leading bytes from which a file's format is detected.
@@ -55,8 +56,8 @@ const compoundMagic = "\xd0\xcf\x11\xe0"
 
 var (
 	// mailHeader matches any number of header lines, followed by a MIME-Version or Received header.
-	mailHeader = regexp.MustCompile(`(?i)\A(?:[a-z-]+:.*\n(?:[ \t].*\n)*)*(?:mime-version: *1|received: from )`)
-	pdfHeader  = regexp.MustCompile(`(?m)^\s*%PDF-\d\.\d\s`)
+	mailHeader = lazyregexp.New(`(?i)\A(?:[a-z-]+:.*\n(?:[ \t].*\n)*)*(?:mime-version: *1|received: from )`)
+	pdfHeader  = lazyregexp.New(`(?m)^\s*%PDF-\d\.\d\s`)
 )
 
 // formatOf detects a file's format from its first bytes.

@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"html"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/infra/textextract/scanpage"
 )
 
@@ -170,7 +170,7 @@ func markPagesWithImages(ctx context.Context, data []byte, needsOCR []bool) erro
 
 // unmappedFont matches a line of pdffonts for an embedded font that has no Unicode map. The line ends with the columns
 // type, encoding, emb (embedded), sub (subset), uni (Unicode map) and the two numbers of the object ID.
-var unmappedFont = regexp.MustCompile(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+ +no +\d+ +\d+$`)
+var unmappedFont = lazyregexp.New(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+ +no +\d+ +\d+$`)
 
 // markUnmappedFonts sets needsOCR for all pages if a font has no character map, because poppler then omits its
 // characters or prints different ones.

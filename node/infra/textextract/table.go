@@ -3,10 +3,10 @@ package textextract
 import (
 	"bytes"
 	"context"
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/personal"
+	"fengsui/internal/lazyregexp"
 )
 
 // wrapLinesMax is the number of lines of a cell over which a number may wrap.
@@ -77,7 +77,7 @@ func isPersonalNumber(digits string) bool {
 }
 
 // brokenCell matches the start of a table cell that holds groups of digits separated by spaces.
-var brokenCell = regexp.MustCompile(`(?m)(?:^|\t) *\d{4,17}(?: +[\dXx]{1,14}){1,4} *`)
+var brokenCell = lazyregexp.New(`(?m)(?:^|\t) *\d{4,17}(?: +[\dXx]{1,14}){1,4} *`)
 
 // joinInCells joins split numbers in the tables of flattened HTML, as cellText does.
 func joinInCells(text []byte) []byte {

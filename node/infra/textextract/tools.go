@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/infra/sandbox"
 )
 
@@ -22,7 +22,7 @@ const inputPath = "/proc/self/fd/0"
 const outputPath = "/proc/self/fd/1"
 
 // lostContent matches the messages that poppler prints when it skips part of a file but still succeeds.
-var lostContent = regexp.MustCompile(
+var lostContent = lazyregexp.New(
 	`syntax error.*(xref|trailer|stream|page|end of file|unknown operator|illegal character)`)
 
 // runTool runs a sandboxed program on data, and returns its output.

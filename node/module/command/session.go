@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/config"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/i18n"
@@ -91,7 +91,7 @@ func (e Env) End(err error) error {
 
 // zonelessTime matches a time printed without a zone. Only the start of each write is searched, which covers the first
 // rows of a table.
-var zonelessTime = regexp.MustCompile(`-\d\d \d\d:\d\d`)
+var zonelessTime = lazyregexp.New(`-\d\d \d\d:\d\d`)
 
 // MarkCustomZone records that the command shows times in a zone that the user chose, so that End does not label them as
 // Beijing time.

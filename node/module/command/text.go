@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 // ReadText is like ReadInput, for a hand-edited file. It returns UTF-8 with LF line endings, however the editor saved
@@ -114,7 +115,7 @@ var lookalikes = map[rune]string{
 }
 
 // closedByLookalike matches the end of a string whose closing quote is full-width.
-var closedByLookalike = regexp.MustCompile(`[“”＂]\s*([,:\]}，：]|$)`)
+var closedByLookalike = lazyregexp.New(`[“”＂]\s*([,:\]}，：]|$)`)
 
 // syntaxError explains why the decoder stopped at offset. It uses cause if it finds no more specific explanation.
 func syntaxError(text []byte, offset int, cause string) error {

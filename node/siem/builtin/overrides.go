@@ -1,7 +1,6 @@
 package builtin
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +15,7 @@ import (
 	"fengsui/analyze/sigma/rule"
 	"fengsui/analyze/signature"
 	"fengsui/analyze/webattack"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/site/policy"
 )
 
@@ -100,7 +100,7 @@ func addIfDisabled(disabled map[string]string, id string, switches []Override, s
 	}
 }
 
-var sidOption = regexp.MustCompile(`\bsid: *(\d+);`)
+var sidOption = lazyregexp.New(`\bsid: *(\d+);`)
 
 func addDisabledSignatures(disabled map[string]string, overrides []Override) {
 	if len(overrides) == 0 {

@@ -7,12 +7,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"sync"
 	"time"
 
 	"fengsui/federation/durable"
 	"fengsui/federation/task"
+	"fengsui/internal/lazyregexp"
 )
 
 // ownersFile lists the position files of each log input. A position file, or position for short, records how far an
@@ -22,7 +22,7 @@ import (
 // same directory as they are. A position that it does not list is never deleted.
 const ownersFile = "owners.json"
 
-var positionFileName = regexp.MustCompile(`^[0-9a-f]{32}$`)
+var positionFileName = lazyregexp.New(`^[0-9a-f]{32}$`)
 
 // owner lists the position files of one input. RemovedFor is how long ago the input was removed from the configuration.
 type owner struct {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -15,6 +14,7 @@ import (
 
 	"fengsui/analyze/document/usertext"
 	"fengsui/capture/place"
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -83,8 +83,8 @@ func normalizeZoneLine(line string) string {
 }
 
 var (
-	assetKey    = regexp.MustCompile(`(?:^|[\p{Zs}\t，；、,;]+)(name|unit|owner)[=＝]`)
-	assetQuoted = regexp.MustCompile(`=“([^“”"]*)”(\s|$)`)
+	assetKey    = lazyregexp.New(`(?:^|[\p{Zs}\t，；、,;]+)(name|unit|owner)[=＝]`)
+	assetQuoted = lazyregexp.New(`=“([^“”"]*)”(\s|$)`)
 )
 
 // normalizeAssetLine normalizes a line of the assets file, which holds an address followed by key=value pairs. It

@@ -1,17 +1,17 @@
 package hunting
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
 // tokenPattern matches a quoted string, whose closing quote may be missing, a comment, a word, or any one character.
-var tokenPattern = regexp.MustCompile(
+var tokenPattern = lazyregexp.New(
 	`(?s)"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|` + "`[^`]*`?" + `|“[^”]*”?|#[^\n]*|[\pL\pN_.@]+|.`)
 
 // tokens is a piece of a query. This file reads only the outline of a query, and the engine validates the rest.
@@ -171,7 +171,7 @@ func (o *outline) narrow(conditions []string) string {
 }
 
 // dottedName matches names that cannot be keywords.
-var dottedName = regexp.MustCompile(`^[a-z]\w*(\.\w+)+$`)
+var dottedName = lazyregexp.New(`^[a-z]\w*(\.\w+)+$`)
 
 // quoteField writes a field's name so that it cannot be read as syntax.
 func quoteField(name string) string {

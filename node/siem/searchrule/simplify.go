@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"fengsui/capture/event"
+	"fengsui/internal/lazyregexp"
 )
 
 // simplify removes the filters that do not change a search's result. The expansion of one word has up to ten of them.
@@ -43,12 +44,12 @@ func simplify(f *filter) *filter {
 
 // wordPattern matches the regular expressions that the expansion writes for a word. Its groups hold the quoted word,
 // the first if case is ignored and otherwise the second.
-var wordPattern = func() *regexp.Regexp {
+var wordPattern = func() *lazyregexp.Regexp {
 	const quotedText = `((?:[^\\.+*?()|\[\]{}^$]|\\[\\.+*?()|\[\]{}^$])+)`
-	return regexp.MustCompile(`^(?:\\b)?(?:\(\?i:` + quotedText + `\)|` + quotedText + `)(?:\(\?:\\W\|\$\))?$`)
+	return lazyregexp.New(`^(?:\\b)?(?:\(\?i:` + quotedText + `\)|` + quotedText + `)(?:\(\?:\\W\|\$\))?$`)
 }()
 
-var escapedCharacter = regexp.MustCompile(`\\(.)`)
+var escapedCharacter = lazyregexp.New(`\\(.)`)
 
 // wordOf returns the word for which the expansion has written the filter f, or "" if f is another filter.
 func wordOf(f *filter) (word string, ignoresCase bool) {

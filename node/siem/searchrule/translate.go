@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/netrange"
 	"fengsui/node/api"
 	"fengsui/node/storage/eventstore/logsql/syntax"
@@ -279,7 +280,7 @@ func translateComparison(field, comparison, value string) *condition {
 	return newLeaf(field, comparisonModifiers[comparison], number)
 }
 
-var sizePattern = regexp.MustCompile(`^(-?\d+(?:\.\d+)?)(?:([KMGT])(i?)B?)?$`)
+var sizePattern = lazyregexp.New(`^(-?\d+(?:\.\d+)?)(?:([KMGT])(i?)B?)?$`)
 
 // parseNumber returns the decimal form of a number, a size such as 10MiB, or a duration, which is in nanoseconds.
 func parseNumber(text string) (string, bool) {

@@ -2,7 +2,6 @@ package searchrule
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"fengsui/analyze/sigma/rule"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 )
 
@@ -131,7 +131,7 @@ func (w *selectionWriter) writeLeaf(c *condition) (name string) {
 }
 
 // plainName matches the names that YAML reads as text without quotes. The dot rules out words such as null.
-var plainName = regexp.MustCompile(`^[a-z]\w*\.[\w.|]+$`)
+var plainName = lazyregexp.New(`^[a-z]\w*\.[\w.|]+$`)
 
 func quoteName(name string) string {
 	if plainName.MatchString(name) {

@@ -10,7 +10,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -19,6 +18,7 @@ import (
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -37,9 +37,9 @@ var (
 	// segmentName matches the file name of an archive segment or of a chunk, which in both cases is the file's digest.
 	// A segment holds old records of the ledger, the site's replicated state. A chunk is a piece of the data that is
 	// kept outside the ledger.
-	segmentName = regexp.MustCompile(`^[0-9a-f]{64}$`)
+	segmentName = lazyregexp.New(`^[0-9a-f]{64}$`)
 	// datedName matches the file name of a backup's manifest or of its state, which is a snapshot of the ledger.
-	datedName = regexp.MustCompile(`^\d{8}T\d{6}Z\.(state|backup)$`)
+	datedName = lazyregexp.New(`^\d{8}T\d{6}Z\.(state|backup)$`)
 )
 
 // segmentPath returns a segment's path in the layout of federation/archive.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 // The functions in this file normalize hand-written table cells where the meaning is unambiguous. Other text is left
@@ -80,8 +80,8 @@ func normalizeASCII(text string) string { return punctuationReplacer.Replace(use
 func normalizeMail(text string) string { return strings.TrimPrefix(normalizeASCII(text), "mailto:") }
 
 var (
-	spacedSeparator = regexp.MustCompile(` *([./~-]) *`)
-	trailingRemark  = regexp.MustCompile(` *\([^0-9():]*\)$`) // such as (内网)
+	spacedSeparator = lazyregexp.New(` *([./~-]) *`)
+	trailingRemark  = lazyregexp.New(` *\([^0-9():]*\)$`) // such as (内网)
 )
 
 // normalizeIPText cleans up an address or a network. It removes a trailing remark in parentheses, and the spaces around
@@ -158,12 +158,12 @@ func normalizeNetwork(text string) string {
 }
 
 var (
-	areaCode  = regexp.MustCompile(`^(\+86 ?)?\((0?[0-9]{2,3})\)[ -]?`)
-	extension = regexp.MustCompile(`(?i) *\(?(?:转|转分机|分机|分机号|ext\.?|x):? *([0-9]{1,6})\)?$`)
+	areaCode  = lazyregexp.New(`^(\+86 ?)?\((0?[0-9]{2,3})\)[ -]?`)
+	extension = lazyregexp.New(`(?i) *\(?(?:转|转分机|分机|分机号|ext\.?|x):? *([0-9]{1,6})\)?$`)
 
 	// dialableNumber matches the digits of one phone number: mobile, with an area code, local or short, a service
 	// number, or international.
-	dialableNumber = regexp.MustCompile(`^(?:(?:\+86|0086|86)?(?:1[0-9]{10})|(?:(?:\+86|0086|86)0?|0)(?:(?:10|2[0-9])[0-9]{8}|[3-9][0-9]{9,10})|` +
+	dialableNumber = lazyregexp.New(`^(?:(?:\+86|0086|86)?(?:1[0-9]{10})|(?:(?:\+86|0086|86)0?|0)(?:(?:10|2[0-9])[0-9]{8}|[3-9][0-9]{9,10})|` +
 		`[2-9][0-9]{2,7}|1[0-9]{2,5}|[48]00[0-9]{7}|(?:\+|00)(?:[1-79][0-9]|8[0-57-9])[0-9]{5,13})$`)
 )
 

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"net/mail"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/api/enum"
 	"fengsui/node/soc/plan"
 	"fengsui/node/storage/docstore"
@@ -238,8 +238,8 @@ func oneOf(pairs ...string) format {
 }
 
 var (
-	idPattern    = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]{0,31}$`)
-	phonePattern = regexp.MustCompile(`^\+?[0-9][0-9-]{2,23}$`)
+	idPattern    = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9-]{0,31}$`)
+	phonePattern = lazyregexp.New(`^\+?[0-9][0-9-]{2,23}$`)
 
 	freeText = format{}
 	required = format{required: true}

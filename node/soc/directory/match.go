@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/storage/docstore"
 )
 
@@ -112,7 +112,7 @@ func isReplaced(old, next string) bool {
 
 // generatedIDPattern matches the IDs from docstore.NewID. A table has such IDs only if it was exported from this
 // directory, so they identify entries reliably. Other IDs do not: two organisations may both number their assets ZC-001.
-var generatedIDPattern = regexp.MustCompile(`^[a-z2-7]{12}$`)
+var generatedIDPattern = lazyregexp.New(`^[a-z2-7]{12}$`)
 
 // conflict returns a fault if the row has been matched to the stored entry old, but seems to describe a different unit,
 // person or asset. Otherwise it returns nil.

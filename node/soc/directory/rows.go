@@ -5,12 +5,12 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 const manualEntryBytesMax = 32 << 10
@@ -62,9 +62,9 @@ func readRows(u Upload, fields []table.Field) (rows []*row, summary *table.Summa
 var (
 	// These patterns match the Chinese words for "example": as a whole cell, beside a name, and at the start of a
 	// remark.
-	exampleMark   = regexp.MustCompile(`^[(【]?(?:(?:填写|填报|填表)?[示样范]?例|例如|举例)\d?[)】:]?$`)
-	exampleName   = regexp.MustCompile(`^[示样]?例[:：]|[(（][示样]例[)）]`)
-	exampleRemark = regexp.MustCompile(`^(?:[此本]行[为是]?)?(?:填写)?[示样]例(?:行|数据)?(?:$|[,，;；。(（])`)
+	exampleMark   = lazyregexp.New(`^[(【]?(?:(?:填写|填报|填表)?[示样范]?例|例如|举例)\d?[)】:]?$`)
+	exampleName   = lazyregexp.New(`^[示样]?例[:：]|[(（][示样]例[)）]`)
+	exampleRemark = lazyregexp.New(`^(?:[此本]行[为是]?)?(?:填写)?[示样]例(?:行|数据)?(?:$|[,，;；。(（])`)
 )
 
 // isExample reports whether a row is the sample row of a form that an office has designed itself. Such a row is marked
@@ -237,7 +237,7 @@ func (im *importer) addRows(rows []*row, fields []table.Field) {
 	}
 }
 
-var rowNumberPattern = regexp.MustCompile(`^[0-9]{1,11}$`)
+var rowNumberPattern = lazyregexp.New(`^[0-9]{1,11}$`)
 
 // hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers. These cannot
 // serve as IDs, because every office's table starts at 1.

@@ -3,11 +3,11 @@ package directory
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 // This file finds the unit (the organisation) to which the rows of an imported table belong. Tables often name a unit
@@ -17,17 +17,17 @@ const skipsMax = 200 // skipped rows that a summary lists
 
 var (
 	// sheetSuffix matches the text that follows a unit's name on the tab of a sheet.
-	sheetSuffix = regexp.MustCompile(`(信息|网络|资产|设备|人员|联络员|联系人|通讯录|台账|台帐|清单|名单|登记|汇总|统计|明细|表|年|[-_ ()0-9])+$`)
+	sheetSuffix = lazyregexp.New(`(信息|网络|资产|设备|人员|联络员|联系人|通讯录|台账|台帐|清单|名单|登记|汇总|统计|明细|表|年|[-_ ()0-9])+$`)
 	// titleUnit captures the unit's name from a title such as "填报单位: 教育局" (reporting unit: education bureau).
-	titleUnit = regexp.MustCompile(
+	titleUnit = lazyregexp.New(
 		`(?:^| )(?:填报|填表|报送|所属)?单位(?:名称)?(?:\([^)]*\))? ?: ?([^ ]+?)(?:\([盖公签]章\))?(?: |$)`)
 	// sectionNumberOrCount matches the number before a section heading, or the count after it.
-	sectionNumberOrCount = regexp.MustCompile(
+	sectionNumberOrCount = lazyregexp.New(
 		`^(?:[一二三四五六七八九十]{1,3}[、.]|\([一二三四五六七八九十]{1,3}\)) ?| ?\(共? ?\d+ ?[人名台个项家]\):?$`)
 	// sectionNumber matches a section number, in Chinese numerals, that is in a cell of its own.
-	sectionNumber = regexp.MustCompile(`^\(?[一二三四五六七八九十]{1,3}[)、.]?$`)
+	sectionNumber = lazyregexp.New(`^\(?[一二三四五六七八九十]{1,3}[)、.]?$`)
 	// unitLike matches text that ends like the name of a government body or a company.
-	unitLike = regexp.MustCompile(`^.{2,}(?:[局委办厅室处部院校所站队股]|中心|单位|街道|政府|公司|领导|班子)$`)
+	unitLike = lazyregexp.New(`^.{2,}(?:[局委办厅室处部院校所站队股]|中心|单位|街道|政府|公司|领导|班子)$`)
 )
 
 // loneCell returns the text of a multi-column row in which only one cell is filled, or "". If rows belong to units, a

@@ -3,7 +3,6 @@ package duty
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/soc/directory"
 )
 
@@ -42,7 +42,7 @@ func weekdayOf(t time.Time) weekdays {
 func (w weekdays) has(t time.Time) bool { return w&weekdayOf(t) != 0 }
 
 var (
-	weekdayWord = regexp.MustCompile(
+	weekdayWord = lazyregexp.New(
 		`(?:每?周|星期|礼拜)\s*[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?\b`)
 	// weekdayDigits rewrites weekdays as the digits 1 (Monday) to 7, with ~ for a range and commas between items.
 	weekdayDigits = strings.NewReplacer("周末", "67,", "双休日", "67,", "weekends", "67,", "weekend", "67,", "工作日", "1~5,",
@@ -50,7 +50,7 @@ var (
 		"一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "日", "7", "天", "7", "每周", "", "周", "", "星期", "",
 		"礼拜", "", "-", "~", " ", "", "和", ",", "、", ",", "/", ",",
 		"mon", "1", "tue", "2", "wed", "3", "thu", "4", "fri", "5", "sat", "6", "sun", "7")
-	weekdayList = regexp.MustCompile(`^(?:[1-7](?:~[1-7])?,*)+$`)
+	weekdayList = lazyregexp.New(`^(?:[1-7](?:~[1-7])?,*)+$`)
 )
 
 // parseWeekdays parses 周一, 星期一至五, 周六、日, 周末, Mon-Fri or 1. It returns the empty set for anything else.
@@ -92,11 +92,11 @@ func parseNamedWeekdays(cell string) weekdays {
 }
 
 var (
-	chineseDateWithoutYear = regexp.MustCompile(`^(?:(\d{1,2})月)?(\d{1,2})[日号]?$`)
-	monthDayPair           = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})$`)
-	emptyParens            = regexp.MustCompile(`\(\s*\)`)
+	chineseDateWithoutYear = lazyregexp.New(`^(?:(\d{1,2})月)?(\d{1,2})[日号]?$`)
+	monthDayPair           = lazyregexp.New(`^(\d{1,2})[-/.](\d{1,2})$`)
+	emptyParens            = lazyregexp.New(`\(\s*\)`)
 	// hyphenatedRange matches a range whose ends are joined by a plain hyphen, and captures both ends.
-	hyphenatedRange = regexp.MustCompile(`^(\d{4}-\d\d?-\d\d?|\d{8}|[^-]*[月日号/.][^-]*)-(.+)$`)
+	hyphenatedRange = lazyregexp.New(`^(\d{4}-\d\d?-\d\d?|\d{8}|[^-]*[月日号/.][^-]*)-(.+)$`)
 )
 
 // parseDays parses a list of dates and ranges of dates. A date without a year gets the year that puts it closest to the
@@ -210,9 +210,9 @@ func formatClock(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/6
 const clockPattern = `(?:当[日天]|[次翌]日|第二天|next day)?\s*(凌晨|早[上晨]?|上午|中午|下午|晚上?)?\s*(\d{1,2})(?::(\d\d)(?::00)?|[点时](半|\d\d?)?分?|())\s*([ap]m)?`
 
 var (
-	clockRange = regexp.MustCompile(clockPattern + `\s*[-~]\s*` + clockPattern)
-	clockAlone = regexp.MustCompile(clockPattern + `起?\)?$`)
-	wholeDay   = regexp.MustCompile(`24\s*(小时|h)`)
+	clockRange = lazyregexp.New(clockPattern + `\s*[-~]\s*` + clockPattern)
+	clockAlone = lazyregexp.New(clockPattern + `起?\)?$`)
+	wholeDay   = lazyregexp.New(`24\s*(小时|h)`)
 )
 
 // parseClock converts the six groups of clockPattern to minutes since midnight.
@@ -287,7 +287,7 @@ func newPersonFinder(v *directory.View) personFinder {
 }
 
 var (
-	telephone       = regexp.MustCompile(`(?:(?:电话|手机):?\s*)?\+?\d[\d -]{5,}\d`)
+	telephone       = lazyregexp.New(`(?:(?:电话|手机):?\s*)?\+?\d[\d -]{5,}\d`)
 	emptyCellValues = []string{"", "-", "--", "—", "——", "/", "无", "休", "休息", "空", "空缺", "待定"}
 )
 

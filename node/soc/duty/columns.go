@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 // Limits of a roster table.
@@ -85,10 +85,10 @@ var postWords = func() map[string]string {
 
 var (
 	// postWord matches the longest word for a post, optionally followed by 姓名 (name) and a numbering such as 2 or (a).
-	postWord = regexp.MustCompile(`(?i)(` + strings.Join(postWordsLongestFirst(), "|") +
+	postWord = lazyregexp.New(`(?i)(` + strings.Join(postWordsLongestFirst(), "|") +
 		`)(?:姓名)?(?: ?\(?[1-9一二三四ab]\)?$)?`)
 	// shiftWord matches the usual names of shifts, such as day, night or morning.
-	shiftWord = regexp.MustCompile(`^((白|日|早|中|晚|[大小]?夜|全天)班?|上午|下午|晚上|白天|夜间|(day|night)( shift)?)(值班)?$`)
+	shiftWord = lazyregexp.New(`^((白|日|早|中|晚|[大小]?夜|全天)班?|上午|下午|晚上|白天|夜间|(day|night)( shift)?)(值班)?$`)
 )
 
 // cutPost removes the word for a post from text, and returns that post and the rest.

@@ -3,25 +3,25 @@ package duty
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 )
 
 var (
 	// monthInTitle matches a month such as 2027年5月. Its groups are the optional year, the month, and the start of a
 	// following day. The last group distinguishes a full date from a month.
-	monthInTitle   = regexp.MustCompile(`(?:(\d{4}) ?年 ?)?(\d{1,2}) ?月( ?\d|[一二三四五六七八九十]+[日号])?`)
+	monthInTitle   = lazyregexp.New(`(?:(\d{4}) ?年 ?)?(\d{1,2}) ?月( ?\d|[一二三四五六七八九十]+[日号])?`)
 	monthsToDigits = strings.NewReplacer("十一月", "11月", "十二月", "12月", "一月", "1月", "元月", "1月", "二月", "2月", "三月", "3月",
 		"四月", "4月", "五月", "5月", "六月", "6月",
 		"七月", "7月", "八月", "8月", "九月", "9月", "十月", "10月")
 	// dayAlone matches a cell that begins with a day but no month: a single day such as 5日 (first group), or a range
 	// such as 5-7日 (second group).
-	dayAlone = regexp.MustCompile(`^(\d{1,2})(?:$|[日号])|^(\d{1,2})[-~]\d{1,2}[日号]`)
+	dayAlone = lazyregexp.New(`^(\d{1,2})(?:$|[日号])|^(\d{1,2})[-~]\d{1,2}[日号]`)
 )
 
 // titleMonth is the month that a sheet of a duty roster covers, according to its title. The zero value means that the

@@ -5,13 +5,12 @@ import (
 	"context"
 	"errors"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/soc/notify/gateway"
 	"fengsui/node/storage/docstore"
 )
@@ -170,10 +169,7 @@ func (c Channel) redacted() Channel {
 	return c
 }
 
-// channelNamePattern is compiled lazily, because it takes a megabyte that the host agent must not allocate.
-var channelNamePattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`)
-})
+var channelNamePattern = lazyregexp.New(`^[\pL\pN][\pL\pN_-]{0,23}$`)
 
 // SetChannel creates or updates a channel.
 //
@@ -186,7 +182,7 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) e
 	switch {
 	case err != nil:
 		return err
-	case !channelNamePattern().MatchString(c.ID):
+	case !channelNamePattern.MatchString(c.ID):
 		return docstore.Invalidf("the name of a channel has up to 24 letters, digits and hyphens")
 	// The caller sent back the redacted gateway unchanged, so keep the stored secret and address.
 	case old != nil && old.redacted().Gateway == c.Gateway:

@@ -1,11 +1,12 @@
 package plan
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // Block and Isolate are the actions that a device can take. Attacker and Target are the parties to whose address an
@@ -176,7 +177,7 @@ func (r *reader) intBetween(n *node, low, high int) int {
 	return v
 }
 
-var durationPattern = regexp.MustCompile(`^([1-9]\d{0,3}) ?(秒|分钟|小时|天)$`)
+var durationPattern = lazyregexp.New(`^([1-9]\d{0,3}) ?(秒|分钟|小时|天)$`)
 
 // duration reads a fixed duration, which does not depend on the calendar.
 func (r *reader) duration(n *node) (d time.Duration) {

@@ -2,9 +2,10 @@ package plan
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"time"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // Unit is the unit of a Span.
@@ -46,7 +47,7 @@ func (s Span) Dated() bool {
 // maxYears keeps due dates within the years that JSON can hold.
 const maxYears = 999
 
-var spanPattern = regexp.MustCompile(`^(\d{1,4}) ?(分钟|小时|天|日|个工作日|工作日|个月|月|年)$`)
+var spanPattern = lazyregexp.New(`^(\d{1,4}) ?(分钟|小时|天|日|个工作日|工作日|个月|月|年)$`)
 
 // readSpan parses a numeric span in Chinese, such as 20分钟 (20 minutes) or 7个工作日 (7 working days). It returns
 // false for any other text.

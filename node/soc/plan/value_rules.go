@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 )
 
 // ValueRules refuse the impossible values of a record. They also apply to fields of free text, where they check the
@@ -142,13 +142,13 @@ func (r *RecordRules) CheckRecord(fields map[string]string, note string, now tim
 }
 
 // amountPattern matches a number with an optional short unit, such as "-3", "1,200.5" or "50 万元".
-var amountPattern = regexp.MustCompile(`^[¥$约第]? ?([-+]?\d[\d,]*(?:\.\d+)?(?:[eE][-+]?\d+)?) ?(?:%|\p{Han}{0,2})$`)
+var amountPattern = lazyregexp.New(`^[¥$约第]? ?([-+]?\d[\d,]*(?:\.\d+)?(?:[eE][-+]?\d+)?) ?(?:%|\p{Han}{0,2})$`)
 
 func hasNumeral(text string) bool {
 	return strings.ContainsAny(text, "0123456789零一二两三四五六七八九十百千万")
 }
 
-var singleNumeralPattern = regexp.MustCompile(`^第?([一二三四五六七八九十])级?$`)
+var singleNumeralPattern = lazyregexp.New(`^第?([一二三四五六七八九十])级?$`)
 
 // convertSingleNumeral converts a text such as 三级 to its number. Other texts are returned unchanged.
 func convertSingleNumeral(text string) string {
@@ -181,7 +181,7 @@ func (l Limit) check(value string) error {
 	return nil
 }
 
-var ipv4Pattern = regexp.MustCompile(`\d+(?:\.\d+){3}(?:/\d+(?:\.\d+)*)?`)
+var ipv4Pattern = lazyregexp.New(`\d+(?:\.\d+){3}(?:/\d+(?:\.\d+)*)?`)
 
 func checkNetworks(field, text string) error {
 	for _, found := range ipv4Pattern.FindAllString(usertext.Fold(text), -1) {
@@ -199,12 +199,12 @@ func checkNetworks(field, text string) error {
 }
 
 // datePattern matches a date at the start of a text, with its time of day if it has one.
-var datePattern = regexp.MustCompile(
+var datePattern = lazyregexp.New(
 	`^(?:\d{4} ?[-/.年] ?\d{1,2} ?[-/.月] ?\d{1,2}(?: ?日)?|\d{8}\b|` +
 		`[〇○零一二三四五六七八九]{4}年[一二三四五六七八九十]+月[一二三四五六七八九十]+日)(?:[ T]\d{1,2}:\d{2})?`)
 
 // monthAndDayPattern matches a date without a year.
-var monthAndDayPattern = regexp.MustCompile(`^\d{1,2}月\d{1,2}日`)
+var monthAndDayPattern = lazyregexp.New(`^\d{1,2}月\d{1,2}日`)
 
 // statedTime is the span of time that a text names: a day or a minute. It is zero if the text names none.
 type statedTime struct{ first, last time.Time }

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/storage/docstore"
 )
 
@@ -28,7 +28,7 @@ const (
 	stepsPerDegree = 10_000
 )
 
-var areaCode = regexp.MustCompile(`^[0-9]{6,12}$`)
+var areaCode = lazyregexp.New(`^[0-9]{6,12}$`)
 
 type featureCollection struct {
 	Type     string    `json:"type"`

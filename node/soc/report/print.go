@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/infra/printdoc"
 	"fengsui/node/infra/spreadsheet"
 	"fengsui/node/soc/cases"
@@ -299,7 +299,7 @@ func (w *workflow) signatureLines() (lines []string) {
 	return lines
 }
 
-var groupedNumber = regexp.MustCompile(`^\d{1,3}(,\d{3})+$`)
+var groupedNumber = lazyregexp.New(`^\d{1,3}(,\d{3})+$`)
 
 // sheets returns the tables of a document as worksheets. It removes thousands separators, so that a spreadsheet can
 // calculate with the numbers.

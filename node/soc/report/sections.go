@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/infra/printdoc"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/stats"
@@ -244,7 +244,7 @@ func durationText(m stats.Mean) string {
 
 // placeholder matches a Chinese name in braces. Other names do not match, so that ${jndi} in the description of an
 // attack is not taken for a placeholder.
-var placeholder = regexp.MustCompile(`\{\p{Han}+\}`)
+var placeholder = lazyregexp.New(`\{\p{Han}+\}`)
 
 // Fill replaces the placeholders in text with their values.
 func Fill(text string, list []Number) string {

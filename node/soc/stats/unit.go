@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
 )
@@ -73,9 +73,9 @@ func (u *Unit) ownerOf(text string) string {
 
 // addressPatterns match text that may be an IPv4 or an IPv6 address. They are applied one after the other, because a
 // match of the second may end in the first digits of an IPv4 address.
-var addressPatterns = []*regexp.Regexp{
-	regexp.MustCompile(`\d{1,3}(\.\d{1,3}){3}`),
-	regexp.MustCompile(`[[:xdigit:]]{1,4}(::?[[:xdigit:]]{1,4})+`),
+var addressPatterns = []*lazyregexp.Regexp{
+	lazyregexp.New(`\d{1,3}(\.\d{1,3}){3}`),
+	lazyregexp.New(`[[:xdigit:]]{1,4}(::?[[:xdigit:]]{1,4})+`),
 }
 
 // HideOthers replaces the names and addresses of other units in a text that people wrote, such as a case's title.

@@ -3,6 +3,7 @@ package victorialogs
 import (
 	"math/bits"
 	"slices"
+	"sync"
 
 	"fengsui/capture/event"
 	"fengsui/node/storage/eventstore/logsql"
@@ -26,8 +27,8 @@ type rankedNames struct {
 	rankLimit                                          int // exceeds every rank
 }
 
-// knownColumns is read-only after initialization.
-var knownColumns = func() *rankedNames {
+// knownColumns returns the ranks of the columns that every build has. They are read-only.
+var knownColumns = sync.OnceValue(func() *rankedNames {
 	// event.Names returns the number of names in the event dictionary.
 	names := make([]string, event.Names())
 	for n := range names {
@@ -59,7 +60,7 @@ var knownColumns = func() *rankedNames {
 		c.byName = append(c.byName, of(name))
 	}
 	return c
-}()
+})
 
 // fieldSpan locates a field of the current row. start and valueStart are the offsets of the field and of its value in
 // rowEncoder.bytes.

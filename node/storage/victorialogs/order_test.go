@@ -71,7 +71,7 @@ func TestRowsOfTheDictionaryAreInTheEnginesOrder(t *testing.T) {
 
 // sortFields has one place for each rank.
 func TestKnownNamesHaveRanksOfTheirOwn(t *testing.T) {
-	c := knownColumns
+	c := knownColumns()
 	taken := map[uint32]string{}
 	for _, n := range append([]rankedName{c.part, c.words, c.dataset, c.sequence, c.severity, c.ingested},
 		c.byName...) {

@@ -57,6 +57,7 @@ type rowEncoder struct {
 	rowNumber        uint32
 	customNames      []string    // this row's custom field names, which are those not predefined as an event.Name
 	spans            []fieldSpan // the fields of this row
+	known            *rankedNames
 	// presentRanks is the bit set of this row's predefined fields, by rank. The rank is the position of a field's name
 	// in sort order.
 	presentRanks    []uint64
@@ -78,8 +79,9 @@ func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.setClock(now, retention)
 	if r.lastRowWithField == nil {
 		r.lastRowWithField = make([]uint32, event.Names())
-		r.presentRanks = make([]uint64, knownColumns.rankLimit/64+1)
-		r.spanIndexByRank = make([]uint16, knownColumns.rankLimit)
+		r.known = knownColumns()
+		r.presentRanks = make([]uint64, r.known.rankLimit/64+1)
+		r.spanIndexByRank = make([]uint16, r.known.rankLimit)
 	}
 }
 
@@ -144,19 +146,19 @@ func (r *rowEncoder) add(e *event.Event) {
 	b = append(b, 0, 0) // placeholder for the number of fields: a two-byte varint, so below 2^14
 	r.bytes = b
 
-	r.addText(&knownColumns.part, partKnown)
-	r.addText(&knownColumns.dataset, e.Kind)
-	r.addText(&knownColumns.byName[event.Node], r.node)
+	r.addText(&r.known.part, partKnown)
+	r.addText(&r.known.dataset, e.Kind)
+	r.addText(&r.known.byName[event.Node], r.node)
 	// Mark the field as written, so that addFields skips a field of the same name in the event.
 	r.lastRowWithField[event.Node] = r.rowNumber
-	r.addUint(&knownColumns.sequence, e.Sequence)
-	r.addUint(&knownColumns.severity, uint64(e.Severity))
+	r.addUint(&r.known.sequence, e.Sequence)
+	r.addUint(&r.known.severity, uint64(e.Severity))
 	if e.Ingest != 0 && e.Ingest != at {
-		r.addTime(&knownColumns.ingested, e.Ingest)
+		r.addTime(&r.known.ingested, e.Ingest)
 	}
 	// If the row is stored under another time, keep the event's own time in the TimeClaimed field.
 	if replaced {
-		r.addTime(&knownColumns.byName[event.TimeClaimed], e.Time)
+		r.addTime(&r.known.byName[event.TimeClaimed], e.Time)
 		r.lastRowWithField[event.TimeClaimed] = r.rowNumber
 	}
 	if r.encryptor != nil {
@@ -197,7 +199,7 @@ func (r *rowEncoder) addWords() {
 		}
 	}
 	if !r.words.Empty() {
-		r.beginField(&knownColumns.words)
+		r.beginField(&r.known.words)
 		at := r.beginValue()
 		r.bytes = r.words.Append(r.bytes)
 		r.endValue(at)
@@ -250,7 +252,7 @@ func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 		i = end
 	}
 	if r.truncated {
-		r.addText(&knownColumns.byName[event.EventTruncated], "true")
+		r.addText(&r.known.byName[event.EventTruncated], "true")
 	}
 }
 
@@ -261,7 +263,7 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 			return false
 		}
 		r.lastRowWithField[n] = r.rowNumber
-		r.beginField(&knownColumns.byName[n])
+		r.beginField(&r.known.byName[n])
 		return true
 	}
 	name := e.NameOf(f)

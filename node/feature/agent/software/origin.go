@@ -9,9 +9,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // Origin specifies which package files a host's owner accepts. A file must meet one of the conditions that are set. The
@@ -133,7 +134,7 @@ func (m Manager) checkRPMSignature(ctx context.Context, file string) error {
 }
 
 // debName matches valid Debian package names. apt would interpret other arguments as options, files or search patterns.
-var debName = regexp.MustCompile(`^[a-z0-9][a-z0-9+.-]*$`)
+var debName = lazyregexp.New(`^[a-z0-9][a-z0-9+.-]*$`)
 
 // checkAptLists looks for the digest in apt's package lists. A .deb has no signature of its own. The vendor signs the
 // lists, and apt verifies them when it downloads them.

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/federation/task"
+	"fengsui/internal/lazyregexp"
 )
 
 // Cloud is one account in one region. On error, each method also returns the items that it read before the error.
@@ -84,7 +84,7 @@ type Access struct {
 	CentralProject string `json:"central_project,omitempty" maxLength:"64" doc:"the project ID in that region; default: IAM is asked for it"`
 }
 
-var labelPattern = regexp.MustCompile(`^[A-Za-z0-9-]+$`)
+var labelPattern = lazyregexp.New(`^[A-Za-z0-9-]+$`)
 
 // Open validates an Access and returns its Cloud. It makes no network call.
 func Open(a Access) (Cloud, error) {

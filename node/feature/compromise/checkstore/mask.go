@@ -1,14 +1,14 @@
 package checkstore
 
 import (
-	"regexp"
 	"slices"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/compromise/filecheck"
 )
 
 // word matches a piece of a sentence that may be an account, such as an email address or a telephone number.
-var word = regexp.MustCompile(`[\w.+@-]{6,}`)
+var word = lazyregexp.New(`[\w.+@-]{6,}`)
 
 // maskResult returns a copy of a result in which what comes from the logs is masked.
 func maskResult(result filecheck.CheckResult, mask func(string) string) filecheck.CheckResult {

@@ -4,25 +4,26 @@ import (
 	"maps"
 	"net/netip"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"fengsui/internal/lazyregexp"
 )
 
 var (
 	// commonFolder matches the folders that any machine has, and those in which people keep its older logs.
-	commonFolder = regexp.MustCompile(`(?i)^(var|usr|local|opt|logs?|audit|auth|journal|nginx|httpd|apache2?|tomcat\d*|` +
+	commonFolder = lazyregexp.New(`(?i)^(var|usr|local|opt|logs?|audit|auth|journal|nginx|httpd|apache2?|tomcat\d*|` +
 		`mysql|postgresql|www|wwwlogs|c|windows|system32|winevt|inetpub|logfiles|w3svc\d+|backups?|bak|old|archives?|日志|备份|` +
 		`20\d\d([-_]?\d\d){1,2})$`)
-	archiveExtension = regexp.MustCompile(`\.(zip|7z|rar|tgz|tar(\.\w+)?)$`)
+	archiveExtension = lazyregexp.New(`\.(zip|7z|rar|tgz|tar(\.\w+)?)$`)
 	// copyMark matches what people add to a name when they copy a folder or collect it again.
-	copyMark = regexp.MustCompile(`(((^|[-_. ]+)(backups?|bak|copy|copies|old|new|vss|snapshot|export|day|archived?)|` +
+	copyMark = lazyregexp.New(`(((^|[-_. ]+)(backups?|bak|copy|copies|old|new|vss|snapshot|export|day|archived?)|` +
 		`[-_. ]*(备份|副本|导出))[-_ ]?\d*|[-_. ]*(20\d\d-?\d\d-?\d\d[-_\d]*|\(\d+\)))+$`)
-	compressedFile = regexp.MustCompile(`(?i)\.(gz|bz2|xz|zst)$`)
-	addressInName  = regexp.MustCompile(`\d+\.\d+\.\d+\.\d+`)
+	compressedFile = lazyregexp.New(`(?i)\.(gz|bz2|xz|zst)$`)
+	addressInName  = lazyregexp.New(`\d+\.\d+\.\d+\.\d+`)
 	// serialSuffix matches the end of names such as "server-2", "服务器A" and "pc3.zip".
-	serialSuffix = regexp.MustCompile(`(?i)(\d+|[^a-z][a-z])(\.(zip|7z|rar|tgz|tar(\.\w+)?))?$`)
+	serialSuffix = lazyregexp.New(`(?i)(\d+|[^a-z][a-z])(\.(zip|7z|rar|tgz|tar(\.\w+)?))?$`)
 )
 
 // folderOf returns the folder that stands for the machine of a file. An archive counts as a folder.

@@ -7,13 +7,13 @@ import (
 	"hash"
 	"hash/crc32"
 	"io"
-	"regexp"
 	"strings"
 
 	"github.com/bodgit/sevenzip"
 	"github.com/nwaples/rardecode/v2"
 
 	"fengsui/capture/logs/logfile"
+	"fengsui/internal/lazyregexp"
 )
 
 // archiveFormats are read besides those that every log input reads.
@@ -31,7 +31,7 @@ var (
 )
 
 // volumeName matches the names of the volumes whose content does not show what they are.
-var volumeName = regexp.MustCompile(`(?i)\.((7z|zip|tar|tgz|gz|xz)\.\d{3}|z\d\d)$`)
+var volumeName = lazyregexp.New(`(?i)\.((7z|zip|tar|tgz|gz|xz)\.\d{3}|z\d\d)$`)
 
 // callDecoder turns a library's panic on a damaged archive into an error, and tells the errors apart that are no damage.
 func callDecoder(call func() error) (err error) {

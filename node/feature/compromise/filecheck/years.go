@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"fengsui/capture/logs"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/timeutil"
 	"fengsui/node/siem/offline/logreader"
 )
@@ -205,7 +205,7 @@ func (g *guesser) guessYear(s *survey, clues *machineClues, zone *time.Location)
 }
 
 // dateInName matches a day, or a month with a separator, which a time of day may follow.
-var dateInName = regexp.MustCompile(
+var dateInName = lazyregexp.New(
 	`(?:^|\D)(20\d\d)(?:[-_./年]?(0[1-9]|1[0-2])[-_./月]?([0-3]\d)(?:\d\d|\d{4}|\d{6})?|[-_./年](0[1-9]|1[0-2]))(?:\D|$)`)
 
 // findDate returns the last date in a name, or the zero time if it has none that is in the past.

@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"unicode"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // Role describes the service to emulate.
@@ -149,10 +150,10 @@ func (s *session) readN(n int) []byte {
 }
 
 var (
-	commonPassword = regexp.MustCompile(`(?i)^(root|toor|admin|test|user|guest|redis|mysql|oracle|foobared|p[a@]ssw[o0]rd|qwerty|abc|1qaz[2@]wsx)?@?(123|1234|12345|123456|12345678|111111|888888)?$`)
+	commonPassword = lazyregexp.New(`(?i)^(root|toor|admin|test|user|guest|redis|mysql|oracle|foobared|p[a@]ssw[o0]rd|qwerty|abc|1qaz[2@]wsx)?@?(123|1234|12345|123456|12345678|111111|888888)?$`)
 	// secretField matches a password or token in a query string, JSON, a header or a multipart form. Group 1 is the
 	// name with its separator, and group 2 is the value.
-	secretField = regexp.MustCompile(`(?i)((?:pass|pwd|token|secret)\w*(?:"?\s*[=:]\s*"?|"\r\n\r\n))([^&"\s]+)`)
+	secretField = lazyregexp.New(`(?i)((?:pass|pwd|token|secret)\w*(?:"?\s*[=:]\s*"?|"\r\n\r\n))([^&"\s]+)`)
 )
 
 // maskPassword replaces a password with its length, unless it is a well-known default or dictionary password.

@@ -3,8 +3,9 @@ package emulator
 import (
 	"bytes"
 	"crypto/rand"
-	"regexp"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -17,9 +18,9 @@ const (
 )
 
 var (
-	sqlExploitPattern = regexp.MustCompile(`(?i)into\s+(out|dump)file|load_file|load\s+data|soname|` +
+	sqlExploitPattern = lazyregexp.New(`(?i)into\s+(out|dump)file|load_file|load\s+data|soname|` +
 		`general_log|sys_(eval|exec)|^\s*(drop|grant|create\s+user)\s`)
-	sqlPivotPattern = regexp.MustCompile(`(?i)change\s+master|federated`)
+	sqlPivotPattern = lazyregexp.New(`(?i)change\s+master|federated`)
 )
 
 // mysql is one session of the emulated MySQL server. sequence is the sequence number of the next packet to send.

@@ -3,8 +3,9 @@ package emulator
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // shell emulates the commands that attackers and worms typically run right after logging in.
@@ -15,9 +16,9 @@ type shell struct {
 }
 
 var (
-	separator          = regexp.MustCompile(`;|&&|\|\||\n`)
-	outboundPattern    = regexp.MustCompile("(^|[;&|(`\"'\n]|sudo|nohup|busybox|bin/)\\s*(wget|curl|ssh|scp|nc|ncat|telnet|t?ftp|ping|nmap|socat)\\s|/dev/(tcp|udp)/")
-	persistencePattern = regexp.MustCompile(`authorized_keys|crontab|/etc/(cron|shadow|rc\.local)|useradd|chpasswd|chmod \S*[x7]|history -c|base64 -d`)
+	separator          = lazyregexp.New(`;|&&|\|\||\n`)
+	outboundPattern    = lazyregexp.New("(^|[;&|(`\"'\n]|sudo|nohup|busybox|bin/)\\s*(wget|curl|ssh|scp|nc|ncat|telnet|t?ftp|ping|nmap|socat)\\s|/dev/(tcp|udp)/")
+	persistencePattern = lazyregexp.New(`authorized_keys|crontab|/etc/(cron|shadow|rc\.local)|useradd|chpasswd|chmod \S*[x7]|history -c|base64 -d`)
 )
 
 // run records a command line and returns its fake output. It answers only the first command of each pipeline, and

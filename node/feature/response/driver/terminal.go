@@ -5,12 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/simplifiedchinese"
+
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -20,11 +21,11 @@ const (
 
 var (
 	// terminalControls matches escape sequences and control characters.
-	terminalControls = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]|[\r\x00\x07\x08]`)
-	pagerPrompt      = regexp.MustCompile(`^(---- ?(More|更多) ?----|--More--)$`)
+	terminalControls = lazyregexp.New(`\x1b\[[0-9;?]*[A-Za-z]|[\r\x00\x07\x08]`)
+	pagerPrompt      = lazyregexp.New(`^(---- ?(More|更多) ?----|--More--)$`)
 	// yesNoQuestion matches the endings [Y/N]:, (yes/no)? and [Y(yes)/N(no)/C(cancel)]:.
-	yesNoQuestion  = regexp.MustCompile(`(?i)[\[(]y(es|\(yes\))?/n(o|\(no\))?(/c(\(cancel\))?)?[\])] ?[:：?？]?$`)
-	passwordPrompt = regexp.MustCompile(
+	yesNoQuestion  = lazyregexp.New(`(?i)[\[(]y(es|\(yes\))?/n(o|\(no\))?(/c(\(cancel\))?)?[\])] ?[:：?？]?$`)
+	passwordPrompt = lazyregexp.New(
 		`(?i)^((please|enter|input|the|your|old|new) )*password ?:$|^(请输入)?[旧原新]?(密码|口令)[:：]$`)
 
 	errPasswordWanted = errors.New("the device asks for a password at its command line: " +

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // Values holds the substitutions for the placeholders ${name} in a profile. A profile describes how to control one kind
@@ -19,9 +21,9 @@ type Values map[string][]string
 
 var (
 	// placeholder matches ${name}, ${name|format} and ${name|format argument}.
-	placeholder   = regexp.MustCompile(`\$\{(\w+)(?:\|(\w+) ?([\w.]*))?\}`)
-	ipv6Candidate = regexp.MustCompile(`\b[[:xdigit:]]+:[[:xdigit:]:]+[[:xdigit:]]\b`)
-	safeWord      = regexp.MustCompile(`^[\w.:/+=@-]+$`)
+	placeholder   = lazyregexp.New(`\$\{(\w+)(?:\|(\w+) ?([\w.]*))?\}`)
+	ipv6Candidate = lazyregexp.New(`\b[[:xdigit:]]+:[[:xdigit:]:]+[[:xdigit:]]\b`)
+	safeWord      = lazyregexp.New(`^[\w.:/+=@-]+$`)
 )
 
 // withJob returns a copy of v that also has the values of a job, which is one action applied to one address.

@@ -3,12 +3,12 @@ package posture
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"fengsui/analyze/risk"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/timeutil"
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/soc/triage"
@@ -75,7 +75,7 @@ type Hour struct {
 
 const maxListedAssets = 500
 
-var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
+var publicNumber = lazyregexp.New(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 
 // exposureFilter selects the vulnerabilities and alerts of an exposure report. numbers holds the public IDs of the
 // vulnerabilities. detectors holds the rule IDs and indicators that detect attacks on them.

@@ -10,13 +10,13 @@ import (
 	"net/http"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"fengsui/analyze/personal"
 	"fengsui/analyze/webpage"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/website/fetch"
 	"fengsui/node/infra/textextract"
 )
@@ -80,13 +80,13 @@ func (r *PageResources) HasQueuedAttachments() bool {
 
 var (
 	// extensionPattern matches a file extension, which begins with a letter or, for .7z, with a 7.
-	extensionPattern = regexp.MustCompile(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
+	extensionPattern = lazyregexp.New(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
 	// downloadURLPattern matches words in the URLs of downloads. "fujian" is the pinyin for attachment.
-	downloadURLPattern = regexp.MustCompile(`(?i)down|attach|annex|accessor|upload|fujian|export|file|blob`)
+	downloadURLPattern = lazyregexp.New(`(?i)down|attach|annex|accessor|upload|fujian|export|file|blob`)
 	// rosterPattern matches words for published lists of people: public notice, name list, register, details.
-	rosterPattern = regexp.MustCompile(`公示|名单|名册|明细`)
+	rosterPattern = lazyregexp.New(`公示|名单|名册|明细`)
 	// downloadTextPattern matches link texts that suggest a file, such as attachment, download, list or form.
-	downloadTextPattern = regexp.MustCompile(`附件|下载|名单|名册|明细|清单|台账|[一-龥]表$`)
+	downloadTextPattern = lazyregexp.New(`附件|下载|名单|名册|明细|清单|台账|[一-龥]表$`)
 )
 
 // documentExtension returns the extension that marks a link as a document, found in its path, its query or its text.
@@ -123,7 +123,7 @@ func mayBeFile(r webpage.Ref) bool {
 }
 
 // quotedFile matches the address of a document in a script, which is how several CMSs write their list of attachments.
-var quotedFile = regexp.MustCompile(
+var quotedFile = lazyregexp.New(
 	`(?i)['"]([^'"\s<>|\\+]{1,300}\.(?:docx?|xlsx?|pdf|ofd|wps|et|csv|zip|rar|7z))\\?['"|]`)
 
 // collectRefs returns the references of a page, including files that its scripts name and files passed to a viewer.

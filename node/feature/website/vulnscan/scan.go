@@ -20,6 +20,7 @@ import (
 
 	"fengsui/analyze/vuln"
 	"fengsui/analyze/webpage"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/website/fetch"
 )
 
@@ -196,7 +197,7 @@ func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 		Vulnerability{"cors", "", "high", "Any other site may read in a visitor's name", "跨域配置允许任意来源携带凭据"})
 }
 
-var databaseError = regexp.MustCompile(`error in your SQL syntax|SQLSTATE\[|ORA-\d{5}|nclosed quotation mark|unterminated quoted string|SQLException|unrecognized token`)
+var databaseError = lazyregexp.New(`error in your SQL syntax|SQLSTATE\[|ORA-\d{5}|nclosed quotation mark|unterminated quoted string|SQLException|unrecognized token`)
 
 // checkParameters appends a quote and a harmless tag to the query parameters in the page's own links, and looks for
 // reflected HTML and database errors.
@@ -233,8 +234,8 @@ func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
 }
 
 var (
-	generatorPattern      = regexp.MustCompile(`name="generator" content="[^"]{1,80}`)
-	productVersionPattern = regexp.MustCompile(`([A-Za-z][\w-]{1,30})[/ ](\d{1,4}(?:\.\d{1,4}){1,3}[a-z]?)`)
+	generatorPattern      = lazyregexp.New(`name="generator" content="[^"]{1,80}`)
+	productVersionPattern = lazyregexp.New(`([A-Za-z][\w-]{1,30})[/ ](\d{1,4}(?:\.\d{1,4}){1,3}[a-z]?)`)
 )
 
 // survey converts the result for vulnerability management, with the software versions that the home page discloses.

@@ -10,7 +10,6 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -20,6 +19,7 @@ import (
 	"fengsui/capture/logs/syslog"
 	"fengsui/capture/logs/wef"
 	"fengsui/capture/windows/auditing"
+	"fengsui/internal/lazyregexp"
 )
 
 // The programs that send a host's events.
@@ -52,7 +52,7 @@ type Request struct {
 	TLS func() (*tls.Config, error)
 }
 
-var dnsName = regexp.MustCompile(`^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)*$`)
+var dnsName = lazyregexp.New(`^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)*$`)
 
 // NewTarget returns the target for an input. It refuses a request whose bundle could not work.
 func NewTarget(input logs.Input, request Request) (Target, error) {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/hex"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -12,6 +11,8 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/simplifiedchinese"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // displayBudget is the number of bytes of captured content that a transcript may still show.
@@ -26,7 +27,7 @@ type charset struct {
 func gb18030() charset { return charset{"gb18030", simplifiedchinese.GB18030} }
 
 // charsetDeclaration finds the character set in a Content-Type, an HTML meta element or an XML declaration.
-var charsetDeclaration = regexp.MustCompile(`(?i)(?:charset|<\?xml[^>]*encoding)\s*=\s*["']?([\w.:-]+)`)
+var charsetDeclaration = lazyregexp.New(`(?i)(?:charset|<\?xml[^>]*encoding)\s*=\s*["']?([\w.:-]+)`)
 
 // declaredCharsets lists the character sets that a body declares, in a browser's order of precedence.
 func declaredCharsets(data []byte, contentType string) (list []charset) {

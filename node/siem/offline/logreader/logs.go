@@ -11,7 +11,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -29,6 +28,7 @@ import (
 	"fengsui/capture/normalize"
 	"fengsui/capture/windows/evtx"
 	"fengsui/capture/windows/textlog"
+	"fengsui/internal/lazyregexp"
 )
 
 // IsLog reports whether a file in a folder should be read as a log, based on its name, such as auth.log, auth.log.2.gz
@@ -182,7 +182,7 @@ func (r *Reader) DamagedRecords() uint64 { return r.damagedRecords }
 
 // jsonStart matches the start of a JSON object or an array of objects, but not a line that begins with a time in
 // brackets.
-var jsonStart = regexp.MustCompile(`^\s*(\[\s*)?\{`)
+var jsonStart = lazyregexp.New(`^\s*(\[\s*)?\{`)
 
 // ReadFile calls emit for each event of a file. The event is valid only until emit returns. It returns a
 // DamageError if it has left out records.

@@ -9,10 +9,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/site/backup"
 	"fengsui/node/storage/eventstore/maintenance"
 )
@@ -45,16 +45,16 @@ const (
 )
 
 var (
-	storeName = regexp.MustCompile(`^` + storePattern + `$`)
-	dayPath   = regexp.MustCompile(`^` + dayPattern + `$`)
+	storeName = lazyregexp.New(`^` + storePattern + `$`)
+	dayPath   = lazyregexp.New(`^` + dayPattern + `$`)
 	// allowedPaths has the paths that each request may name. None leads out of the child's directory.
-	allowedPaths = map[string]*regexp.Regexp{
-		"room":   regexp.MustCompile(`^$`),
-		"list":   regexp.MustCompile(`^(|` + classPattern + `|` + dayPattern + `)$`),
-		"read":   regexp.MustCompile(`^` + filePattern + `$`),
-		"write":  regexp.MustCompile(`^` + filePattern + `$`),
+	allowedPaths = map[string]*lazyregexp.Regexp{
+		"room":   lazyregexp.New(`^$`),
+		"list":   lazyregexp.New(`^(|` + classPattern + `|` + dayPattern + `)$`),
+		"read":   lazyregexp.New(`^` + filePattern + `$`),
+		"write":  lazyregexp.New(`^` + filePattern + `$`),
 		"move":   dayPath,
-		"remove": regexp.MustCompile(`^(` + dayPattern + `|` + filePattern + `(\.new)?)$`),
+		"remove": lazyregexp.New(`^(` + dayPattern + `|` + filePattern + `(\.new)?)$`),
 	}
 )
 

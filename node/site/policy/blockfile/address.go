@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"math/bits"
 	"net/netip"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/netrange"
 )
 
@@ -21,10 +21,10 @@ const (
 
 var (
 	// These patterns match what may follow an address: the dash of a range, a mask, a prefix length and a port.
-	dashAhead = regexp.MustCompile(`^ *(?:-{1,2}|~|〜|—+|–|－|至|到|to ) *`)
-	maskAhead = regexp.MustCompile(`^(?i)(?: */ *| +| *(?:netmask|mask|子网掩码|掩码) *:? *)((?:255|0)\.\d+\.\d+\.\d+)`)
-	bitsAhead = regexp.MustCompile(`^ */ *(\d{1,3})`)
-	portAhead = regexp.MustCompile(`^:\d{1,5}`)
+	dashAhead = lazyregexp.New(`^ *(?:-{1,2}|~|〜|—+|–|－|至|到|to ) *`)
+	maskAhead = lazyregexp.New(`^(?i)(?: */ *| +| *(?:netmask|mask|子网掩码|掩码) *:? *)((?:255|0)\.\d+\.\d+\.\d+)`)
+	bitsAhead = lazyregexp.New(`^ */ *(\d{1,3})`)
+	portAhead = lazyregexp.New(`^:\d{1,5}`)
 )
 
 // addressAt parses the address at the start of s, and returns its length n, which is 0 if there is none.

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/netrange"
 )
 
@@ -23,27 +23,27 @@ var (
 	refang = strings.NewReplacer("[.]", ".", "(.)", ".", "{.}", ".", "[dot]", ".", "(dot)", ".", "[。]", ".", "【.】",
 		".", "[:]", ":", "[/]", "/")
 	// A Chinese input method types 。 for the dot.
-	chineseDots   = regexp.MustCompile(`\d{1,3}[.。]\d{1,3}[.。]\d{1,3}[.。]\d{1,3}`)
-	bracketedIPv6 = regexp.MustCompile(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
+	chineseDots   = lazyregexp.New(`\d{1,3}[.。]\d{1,3}[.。]\d{1,3}[.。]\d{1,3}`)
+	bracketedIPv6 = lazyregexp.New(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
 	// listMarker matches the number or bullet of a list item, such as "1. ", "(2)" or "- ".
-	listMarker = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
-	dateOrTime = regexp.MustCompile(
+	listMarker = lazyregexp.New(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
+	dateOrTime = lazyregexp.New(
 		`^(?:20\d\d[-/.年]\d\d?[-/.月]\d\d?日?T?)?(?:\d\d?:\d\d(?::\d\d)?(?:Z|\+\d\d:?\d\d)?)?$`)
 	// labelPattern matches the labels that may precede an address. Any other words there could change its meaning.
-	labelPattern = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
+	labelPattern = lazyregexp.New(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
 		`ip(?:v[46])?|地址|网?段|c2|cidr|deny|drop|block|from|attacker|source|src|address|[-_:=为])*)$`)
 	// addressLike matches text that was probably meant as an address, and hostNameLike text that was probably meant as
 	// a host name.
-	addressLike  = regexp.MustCompile(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
-	hostNameLike = regexp.MustCompile(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
+	addressLike  = lazyregexp.New(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
+	hostNameLike = lazyregexp.New(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
 	// doNotBlockWords matches words which say that an address is not to be blocked.
-	doNotBlockWords = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
+	doNotBlockWords = lazyregexp.New(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
 	// victimWords matches words which name the victim of an attack. destinationWords matches words for the destination
 	// of traffic, which may be the victim.
-	victimWords      = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
-	destinationWords = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
+	victimWords      = lazyregexp.New(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
+	destinationWords = lazyregexp.New(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
 	// widerRangeWords matches words that ask for a wider range than the address beside them.
-	widerRangeWords = regexp.MustCompile(`(?i)[abc] ?段|所在网?段|整个|整段|掩码|mask`)
+	widerRangeWords = lazyregexp.New(`(?i)[abc] ?段|所在网?段|整个|整段|掩码|mask`)
 )
 
 // parsedLine is the content of a line or cell of a block list. A remark is a comment, or text in brackets.

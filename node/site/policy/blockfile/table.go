@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 	"fengsui/internal/netrange"
 	"fengsui/node/site/policy/listfile"
 )
@@ -25,12 +25,12 @@ const (
 
 // Patterns for the words in a status column.
 var (
-	liftedStatusWords = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
+	liftedStatusWords = lazyregexp.New(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
 	// retractionWords matches words that withdraw a block. It is applied to columns other than the status too, so it
 	// omits words that may describe how a device reacted to the attack, such as 放行 ("allowed").
-	retractionWords = regexp.MustCompile(
+	retractionWords = lazyregexp.New(
 		`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
-	enforcedStatusWords = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
+	enforcedStatusWords = lazyregexp.New(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
 )
 
 // addressHeadings returns every heading that combines one of the words with a term for an address.

@@ -2,7 +2,6 @@ package edit
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	sigmarule "fengsui/analyze/sigma/rule"
 	"fengsui/cascade/issue"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 	"fengsui/node/site/policy"
 )
@@ -39,7 +39,7 @@ func defaultListFor(added []override.Change, remove []string) string {
 	return alertOverridesName
 }
 
-var removesAlertOverride = regexp.MustCompile(`^\s*(\w+\s+)?["']?alert:`)
+var removesAlertOverride = lazyregexp.New(`^\s*(\w+\s+)?["']?alert:`)
 
 // ListedOverride is an override in force, with the policy that holds it.
 type ListedOverride struct {

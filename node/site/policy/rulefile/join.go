@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -17,6 +16,7 @@ import (
 	"fengsui/analyze/override"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/vuln/catalog"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/site/policy"
 )
 
@@ -166,7 +166,7 @@ func Files(kind string, inputs []Input) (files []File, err error) {
 }
 
 // indicatorLine matches the start of a line such as "ip 203.0.113.7": a type and a value, separated by spaces or a tab.
-var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url|ja3|ja4)\t\S*[.:\d])`)
+var indicatorLine = lazyregexp.New(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url|ja3|ja4)\t\S*[.:\d])`)
 
 // Indicators decodes a list of indicators. It refuses a table, because a table may have columns with sharing markings
 // (such as TLP) and dates. A list would lose them, so a table must be imported as threat intelligence instead.
@@ -294,7 +294,7 @@ func RuleText(content []byte) []byte {
 }
 
 // textOptions matches the rule options that hold human-readable text or names, and not bytes to be matched.
-var textOptions = regexp.MustCompile(
+var textOptions = lazyregexp.New(
 	`(?:^|[(;])\s*(?:msg|metadata|reference|classtype|iprep|dataset|datarep)\s*:(?:\\;|[^;])*`)
 
 // Overrides reads changes to rules from three kinds of files: lists of overrides in this program's format,

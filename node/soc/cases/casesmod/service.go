@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/netip"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/privacy"
@@ -222,7 +222,7 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 }
 
 // entityKinds matches the labels in an alert's entity, such as "host:pc1, user:root". Reports show only the names.
-var entityKinds = regexp.MustCompile(`(^|, )\w+:`)
+var entityKinds = lazyregexp.New(`(^|, )\w+:`)
 
 // asHop converts an alert group to one step of an attack. The hop's OwnAddress is the address of the site's own host
 // that is involved, if the alerts identify it.

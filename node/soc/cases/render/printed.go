@@ -10,11 +10,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/gmcrypto"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/auth/approval"
 	"fengsui/node/auth/user/assertion"
 	"fengsui/node/auth/user/signature"
@@ -72,8 +72,8 @@ func Verify(doc *cases.Document, role string, given *cases.Signature, trust asse
 }
 
 var (
-	placeholder = regexp.MustCompile(`\{[^{}]+\}`)
-	columnGap   = regexp.MustCompile(`\s{2,}`)
+	placeholder = lazyregexp.New(`\{[^{}]+\}`)
+	columnGap   = lazyregexp.New(`\s{2,}`)
 )
 
 // Sender holds the site name and phone number of a document's sender.

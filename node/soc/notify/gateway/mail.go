@@ -16,12 +16,12 @@ import (
 	"net/url"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 	"unicode/utf8"
+
+	"fengsui/internal/lazyregexp"
 )
 
 const schemePlain = "smtp+plain"
@@ -136,9 +136,7 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	return "the message", err
 }
 
-var qualifiedName = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^([a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*$`)
-})
+var qualifiedName = lazyregexp.New(`^([a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*$`)
 
 // ehloName returns the name for EHLO. RFC 5321 §4.1.1.1 requires a fully qualified name or an address literal, and many
 // servers reject anything else.
@@ -148,7 +146,7 @@ func ehloName(host, from string, local net.Addr) string {
 		name = strings.ToLower(name)
 		isLocalOnly := strings.HasPrefix(name, "localhost.") ||
 			slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name))
-		if qualifiedName().MatchString(name) && !isLocalOnly {
+		if qualifiedName.MatchString(name) && !isLocalOnly {
 			return name
 		}
 	}

@@ -9,13 +9,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/site/policy/listfile"
 	"fengsui/node/soc/plan"
 )
@@ -234,8 +234,8 @@ func kindOfRow(row table.Row) (string, error) {
 var (
 	// hasDate matches text that contains part of a date, such as 1-2 or 1月2, or begins with a date written as digits
 	// only.
-	hasDate        = regexp.MustCompile(`\d[-/.月]\d|^\d{5,8}\b`)
-	beginsWithDate = regexp.MustCompile(`^"?20\d\d[-/.年]\d\d?[-/.月]\d`)
+	hasDate        = lazyregexp.New(`\d[-/.月]\d|^\d{5,8}\b`)
+	beginsWithDate = lazyregexp.New(`^"?20\d\d[-/.年]\d\d?[-/.月]\d`)
 )
 
 // readLines reads rows without headings: the dates, then in any order a weekday, "off" or "work", and the occasion.

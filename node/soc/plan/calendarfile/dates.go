@@ -2,13 +2,13 @@ package calendarfile
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/analyze/document"
+	"fengsui/internal/lazyregexp"
 )
 
 const (
@@ -18,17 +18,17 @@ const (
 
 var (
 	// yearInTitle matches a year such as 2027, unless it is the start of a full date such as 2027-05-08 or 2027年5月8日.
-	yearInTitle = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
+	yearInTitle = lazyregexp.New(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
 	// rangeSeparator matches the mark between the ends of a range. A single hyphen counts only between spaces or as
 	// the whole text, because hyphens also join the parts of a date.
-	rangeSeparator = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
+	rangeSeparator = lazyregexp.New(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
 	// dateAnnotation matches the remarks that holiday notices write next to dates: text in brackets, a number of days,
 	// the words for a day off or a working day, a full stop, and the time 00:00.
-	dateAnnotation = regexp.MustCompile(`\([^()]*\)|共? ?\d+ ?天|放假|调休|上班|补班|。| 0?0:00(?::00)?`)
-	monthDay       = regexp.MustCompile(`^(\d\d?)[月/.-](\d\d?)[日号]?$`)
-	dayAlone       = regexp.MustCompile(`^(\d\d?)[日号]?$`)
+	dateAnnotation = lazyregexp.New(`\([^()]*\)|共? ?\d+ ?天|放假|调休|上班|补班|。| 0?0:00(?::00)?`)
+	monthDay       = lazyregexp.New(`^(\d\d?)[月/.-](\d\d?)[日号]?$`)
+	dayAlone       = lazyregexp.New(`^(\d\d?)[日号]?$`)
 	// inBrackets matches the weekday after a date, as in 1月4日(周日).
-	inBrackets = regexp.MustCompile(`\(([^()]*)\)`)
+	inBrackets = lazyregexp.New(`\(([^()]*)\)`)
 )
 
 // yearIn finds the year in a title such as 2027年放假安排; 0 if it has none.

@@ -2,11 +2,11 @@ package guidance
 
 import (
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/signature/rule"
+	"fengsui/internal/lazyregexp"
 )
 
 // Reference is a rule author's pointer to more information.
@@ -22,17 +22,17 @@ const (
 )
 
 var (
-	cveInText = regexp.MustCompile(`\bCVE-\d{4}-\d{4,7}\b`)
-	cveValue  = regexp.MustCompile(`^(?i:CVE-|CAN-)?(\d{4}-\d{4,7})$`)
-	digits    = regexp.MustCompile(`^\d{1,10}$`)
-	digest    = regexp.MustCompile(`^[0-9a-fA-F]{32,64}$`)
+	cveInText = lazyregexp.New(`\bCVE-\d{4}-\d{4,7}\b`)
+	cveValue  = lazyregexp.New(`^(?i:CVE-|CAN-)?(\d{4}-\d{4,7})$`)
+	digits    = lazyregexp.New(`^\d{1,10}$`)
+	digest    = lazyregexp.New(`^[0-9a-fA-F]{32,64}$`)
 	// a colon followed by a digit begins a port, so it does not end a scheme
-	scheme = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9+.-]*:(\D|$)`)
+	scheme = lazyregexp.New(`^[a-zA-Z][a-zA-Z0-9+.-]*:(\D|$)`)
 )
 
 // catalogues holds the reference kinds whose value is an ID that is appended to a base URL.
 var catalogues = map[string]struct {
-	value *regexp.Regexp
+	value *lazyregexp.Regexp
 	base  string
 }{
 	"bugtraq":   {digits, "https://www.securityfocus.com/bid/"},

@@ -8,6 +8,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/override"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/site/policy/edit"
 	"fengsui/node/soc/triage"
 )
@@ -34,7 +35,7 @@ type RuleChange struct {
 }
 
 // plainSigmaKey matches the keys of Sigma rules that a selector does not read as a pattern.
-var plainSigmaKey = regexp.MustCompile(`^[^*?\[\]:：]+$`)
+var plainSigmaKey = lazyregexp.New(`^[^*?\[\]:：]+$`)
 
 // disablingOverride returns the override that disables exactly the rule of a group, or false if there is none. gid is
 // that of a signature, and 0 if it is unknown.

@@ -1,9 +1,10 @@
 package fieldquery
 
 import (
-	"regexp"
 	"strings"
 	"time"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // marker is a prefix that declares an expression to be in this package's field=value language. LogsQL reads it as a
@@ -15,9 +16,9 @@ const marker = "#v1\n"
 func Mark(source string) string { return marker + source }
 
 var (
-	quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'`)
+	quoted = lazyregexp.New(`"(?:[^"\\]|\\.)*"|'[^']*'`)
 	// logsQLSyntax matches syntax that only LogsQL has: a pipe, a stream filter, or a name with a colon.
-	logsQLSyntax = regexp.MustCompile(`[|{]|(?:^|[\s(!-])[\pL_@*][\pL\pN_.*]*\s*:`)
+	logsQLSyntax = lazyregexp.New(`[|{]|(?:^|[\s(!-])[\pL_@*][\pL\pN_.*]*\s*:`)
 )
 
 // Choose returns the parsed expression if source is in this language, and nil if it should be read as LogsQL. isLogsQL

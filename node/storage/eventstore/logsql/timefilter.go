@@ -2,17 +2,17 @@ package logsql
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
 
 	"fengsui/internal/chinatime"
+	"fengsui/internal/lazyregexp"
 )
 
 // timeWithoutZone matches a year, a month, a day or a time of day that names no zone.
-var timeWithoutZone = regexp.MustCompile(`^(19|2\d)\d\d(-\d\d(-\d\d(T\d\d(:\d\d(:\d\d(\.\d+)?)?)?)?)?)?$`)
+var timeWithoutZone = lazyregexp.New(`^(19|2\d)\d\d(-\d\d(-\d\d(T\d\d(:\d\d(:\d\d(\.\d+)?)?)?)?)?)?$`)
 
 // span is a part of a query, in bytes.
 type span struct{ start, end int }

@@ -9,11 +9,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"time"
 
 	"fengsui/federation/durable"
+	"fengsui/internal/lazyregexp"
 )
 
 // maxRepairReadBytes limits how many bytes one call of Repair reads to check the content of parts. A part is an
@@ -22,8 +22,8 @@ import (
 const maxRepairReadBytes = 256 << 20
 
 var (
-	partPathPattern      = regexp.MustCompile(`partitions/(\d{8})/((?:datadb|indexdb)/[0-9A-F]{16})`)
-	resourceErrorPattern = regexp.MustCompile(`no space|quota|too many open files|permission denied|cannot allocate|read-only file system|cannot (create|write|flush|remove|sync)`)
+	partPathPattern      = lazyregexp.New(`partitions/(\d{8})/((?:datadb|indexdb)/[0-9A-F]{16})`)
+	resourceErrorPattern = lazyregexp.New(`no space|quota|too many open files|permission denied|cannot allocate|read-only file system|cannot (create|write|flush|remove|sync)`)
 )
 
 // Repaired describes damage that Repair has handled.

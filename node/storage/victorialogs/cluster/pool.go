@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -19,6 +18,7 @@ import (
 
 	"fengsui/federation/durable"
 	"fengsui/federation/task"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/infra/clockguard"
 )
 
@@ -382,7 +382,7 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 }
 
 // validID matches a Status.ID, which has the form of a result of rand.Text.
-var validID = regexp.MustCompile(`^[A-Z2-7]{26}$`)
+var validID = lazyregexp.New(`^[A-Z2-7]{26}$`)
 
 // outboxFor returns the outbox of the storage node with the given ID, creating it if necessary. It fails if the storage
 // node is listed under two addresses. It also fails if searches would find duplicates, because other storage nodes may
