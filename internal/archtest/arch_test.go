@@ -126,8 +126,8 @@ var fences = []struct {
 	},
 	{
 		"github.com/gopacket/gopacket",
-		[]string{"capture/source", "node/feature/assets/portscan"},
-		"decoded types are ours, so the hot path stays ours; probes are built with it",
+		[]string{"capture/source"},
+		"decoded types are ours, so the hot path stays ours",
 	},
 	{"github.com/hillu/go-yara", []string{"analyze/yara"}, "cgo stays behind one build tag in one package"},
 	{"github.com/cilium/ebpf", []string{"node/feature/agent/activity"}, "one place loads programs into a kernel"},

@@ -11,8 +11,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/gopacket/gopacket"
-	"github.com/gopacket/gopacket/layers"
+	"golang.org/x/net/icmp"
+	"golang.org/x/net/ipv4"
+	"golang.org/x/net/ipv6"
 
 	"fengsui/federation/task"
 )
@@ -28,30 +29,13 @@ func (p *Prober) openRawSocket(to netip.Addr, protocol int) *net.IPConn {
 	return conn
 }
 
-// pseudoHeader returns an IP layer with the source and destination addresses that the kernel will use. TCP and ICMPv6
-// checksums cover these addresses.
-func pseudoHeader(conn *net.IPConn, to netip.Addr) gopacket.NetworkLayer {
-	from := conn.LocalAddr().(*net.IPAddr).IP
-	if to.Is4() {
-		return &layers.IPv4{SrcIP: from, DstIP: to.AsSlice()}
-	}
-	return &layers.IPv6{SrcIP: from, DstIP: to.AsSlice()}
-}
-
-func (p *Prober) send(
-	ctx context.Context, conn *net.IPConn, to netip.Addr, packet ...gopacket.SerializableLayer,
-) error {
+func (p *Prober) send(ctx context.Context, conn *net.IPConn, to netip.Addr, packet []byte) error {
 	// Pace blocks until the rate limit allows the next probe.
 	if err := p.Pace(ctx, to); err != nil {
 		return err
 	}
-	out := gopacket.NewSerializeBuffer()
-	if err := gopacket.SerializeLayers(out, gopacket.SerializeOptions{FixLengths: true, ComputeChecksums: true},
-		packet...); err != nil {
-		return fmt.Errorf("build a probe: %w", err)
-	}
 	// Only EPERM is a local failure. Other errors are the network's responses to earlier probes, and are ignored.
-	if _, err := conn.Write(out.Bytes()); errors.Is(err, syscall.EPERM) {
+	if _, err := conn.Write(packet); errors.Is(err, syscall.EPERM) {
 		return fmt.Errorf("this machine's firewall blocks probes: %w", err)
 	}
 	return nil
@@ -80,10 +64,13 @@ func listen(conn *net.IPConn, handle func([]byte)) (stop func()) {
 // ping reports whether an address answers an echo request.
 func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	protocol := syscall.IPPROTO_ICMP
-	echoReplyType := byte(layers.ICMPv4TypeEchoReply)
+	echoReplyType := byte(ipv4.ICMPTypeEchoReply)
+	// The payload identifies the scanner to anyone who captures the request.
+	request := icmp.Message{Type: ipv4.ICMPTypeEcho, Body: &icmp.Echo{ID: rand.N(1 << 16), Data: []byte(userAgent)}}
 	if to.Is6() {
 		protocol = syscall.IPPROTO_ICMPV6
-		echoReplyType = layers.ICMPv6TypeEchoReply
+		echoReplyType = byte(ipv6.ICMPTypeEchoReply)
+		request.Type = ipv6.ICMPTypeEchoRequest
 	}
 	conn := p.openRawSocket(to, protocol)
 	if conn == nil {
@@ -97,19 +84,11 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 		}
 	})
 	defer stopListening()
-	id := uint16(rand.Uint32())
-	request := []gopacket.SerializableLayer{
-		&layers.ICMPv4{TypeCode: layers.CreateICMPv4TypeCode(layers.ICMPv4TypeEchoRequest, 0), Id: id},
+	packet, err := request.Marshal(nil) // the kernel computes the checksum of ICMPv6
+	if err != nil {
+		return false, fmt.Errorf("build a probe: %w", err)
 	}
-	if to.Is6() {
-		icmp := &layers.ICMPv6{TypeCode: layers.CreateICMPv6TypeCode(layers.ICMPv6TypeEchoRequest, 0)}
-		if err := icmp.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
-			return false, err
-		}
-		request = []gopacket.SerializableLayer{icmp, &layers.ICMPv6Echo{Identifier: id}}
-	}
-	// The payload identifies the scanner to anyone who captures the request.
-	if err := p.send(ctx, conn, to, append(request, gopacket.Payload(userAgent))...); err != nil {
+	if err := p.send(ctx, conn, to, packet); err != nil {
 		return false, err
 	}
 	select {
@@ -130,44 +109,32 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 	}
 	// The source port is above Linux's range of ephemeral ports, so that it does not collide with an ordinary
 	// connection.
-	srcPort := layers.TCPPort(61000 + rand.N(4000))
-	sequence := rand.Uint32()
+	syn := synProbe{
+		from:     conn.LocalAddr().(*net.IPAddr).IP,
+		to:       to.AsSlice(),
+		srcPort:  61000 + rand.N[uint16](4000),
+		sequence: rand.Uint32(),
+	}
 	replies := make(chan reply, len(ports))
 	// pending holds the ports that have not replied. Only the listener's goroutine uses it. Each port replies at most
 	// once on the channel, so that sending never blocks.
 	pending := slices.Sorted(slices.Values(ports))
 	handlePacket := func(b []byte) {
-		var segment layers.TCP
-		// Ignore every packet that does not acknowledge one of our SYNs.
-		if segment.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil {
+		port, isOpen, ok := syn.readReply(b)
+		if !ok {
 			return
 		}
-		if segment.DstPort != srcPort || !segment.ACK || segment.Ack != sequence+1 {
-			return
-		}
-		if i, isPending := slices.BinarySearch(pending, uint16(segment.SrcPort)); isPending {
+		if i, isPending := slices.BinarySearch(pending, port); isPending {
 			pending = slices.Delete(pending, i, i+1)
-			replies <- reply{port: uint16(segment.SrcPort), open: segment.SYN}
+			replies <- reply{port: port, open: isOpen}
 		}
 	}
 	stopListening := listen(conn, handlePacket)
 	defer stopListening()
-	// The option announces a maximum segment size of 1460 bytes.
-	syn := layers.TCP{
-		SrcPort: srcPort,
-		Seq:     sequence,
-		SYN:     true,
-		Window:  64240,
-		Options: []layers.TCPOption{{OptionType: layers.TCPOptionKindMSS, OptionData: []byte{0x05, 0xb4}}},
-	}
-	if err := syn.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
-		return nil, err
-	}
 	states := portStates{}
 	for range 2 {
 		for _, port := range states.unanswered(ports) {
-			syn.DstPort = layers.TCPPort(port)
-			if err := p.send(ctx, conn, to, &syn); err != nil {
+			if err := p.send(ctx, conn, to, syn.build(port)); err != nil {
 				return nil, err
 			}
 		}
