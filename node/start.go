@@ -23,10 +23,7 @@ import (
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/clockguard"
-	"fengsui/node/infra/gctune"
 	"fengsui/node/infra/lifecycle"
-	"fengsui/node/infra/resident"
-	"fengsui/node/infra/resources"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module"
 	"fengsui/node/site/damagemod"
@@ -143,10 +140,6 @@ func (n *Node) openClockGuard() error {
 // Certificate renewal stops late, because handshakes need a valid certificate until the end. Reloading and the metrics
 // page stop early, so that the configuration does not change during shutdown, and the page never shows half a node.
 func (n *Node) openMonitor() error {
-	// Leave the garbage collector alone if the operator has set a memory limit or GOGC.
-	if n.Config.Governor.Memory == 0 && os.Getenv("GOGC") == "" {
-		installGCPace()
-	}
 	n.registerMachineMetrics()
 	n.registerPanicMetric()
 	n.registerJobMetrics()
@@ -177,7 +170,7 @@ func (n *Node) openMonitor() error {
 			Name:   "memory",
 			Order:  485,
 			Budget: 5 * time.Second,
-			Run:    shrinkAfterStart,
+			Run:    n.tuneMemory,
 			Why:    "the other services have started",
 		})
 	}
@@ -196,25 +189,6 @@ func (n *Node) openMonitor() error {
 		})
 	}
 	return err
-}
-
-// installGCPace lets garbage accumulate up to 60% of the live heap. A busy node may keep more, because every collection
-// scans all rules and flows.
-var installGCPace = sync.OnceFunc(func() {
-	gctune.Adaptive{
-		Quiet: gctune.Pace{Percent: 60},
-		Busy:  gctune.Pace{Percent: 60, Bytes: resources.GarbageAllowance()},
-	}.Install()
-})
-
-// shrinkAfterStart releases the memory that was needed only during startup, which includes the first election and the
-// replay of the log.
-func shrinkAfterStart(ctx context.Context) error {
-	if task.Sleep(ctx, 5*time.Second) {
-		resident.Shrink()
-	}
-	<-ctx.Done()
-	return nil
 }
 
 // Handler returns an HTTP handler for the API, with the routes of all modules. The local socket and the console each

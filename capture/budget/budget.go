@@ -14,11 +14,14 @@ const (
 )
 
 // Size returns the memory budget for buffered traffic: the requested size, but at least 16 MiB. If requested is 0, it
-// returns 1/32 of the memory available to the process, clamped between Default and 4 GiB. The Go heap needs about twice
-// as many bytes as the budget counts.
+// returns 1/32 of the memory available to the process, clamped between Default and 4 GiB. Up to 1 GiB of memory it
+// returns half of Default. The Go heap needs about twice as many bytes as the budget counts.
 func Size(requested int64, memory uint64) int64 {
 	if requested > 0 {
 		return max(requested, minBytes)
+	}
+	if memory > 0 && memory <= 1<<30 {
+		return Default / 2
 	}
 	return int64(min(max(memory/32, Default), maxAutoBytes))
 }

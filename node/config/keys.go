@@ -136,7 +136,7 @@ func operationKeys() []key[Config] {
 		},
 		{
 			path:  "limits.traffic_memory",
-			doc:   "memory for the traffic being read, at least 16MiB; 0 = 1/32 of the machine's, from 128MiB to 4GiB",
+			doc:   "memory for the traffic being read, at least 16MiB; 0 = by the machine",
 			field: func(c *Config) any { return &c.Limits.TrafficBytes },
 		},
 		{

@@ -35,3 +35,21 @@ func TestThePaceFollowsAllocation(t *testing.T) {
 		}
 	}
 }
+
+func TestGarbageShrinksAsTheHeapApproachesItsMaximum(t *testing.T) {
+	a := Adaptive{Quiet: Pace{Percent: 60}, Busy: Pace{Percent: 60}, MaxHeapBytes: 500 << 20}
+	for live, want := range map[uint64]int{100 << 20: 60, 400 << 20: 25, 490 << 20: minPercent, 900 << 20: minPercent} {
+		if got := a.percent(live, 0, time.Second); got != want {
+			t.Errorf("%d MiB live: %d %%, want %d", live>>20, got, want)
+		}
+	}
+}
+
+func TestOnlyAllocationsForEventsRaiseThePace(t *testing.T) {
+	for events, want := range map[uint64]uint64{0: 0, 10: 10 * maxBytesPerEvent, 1 << 20: 1 << 30} {
+		previous := gcSentinel{pace: Adaptive{CountEvents: func() uint64 { return 5 + events }}, events: 5}
+		if _, got := previous.beginCycle(1 << 30); got != want {
+			t.Errorf("1 GiB allocated with %d events: %d bytes count, want %d", events, got, want)
+		}
+	}
+}

@@ -35,6 +35,7 @@ type Limit struct {
 	// The remaining fields apply only to settable limits.
 	Min, Max      int64
 	VolumeDivisor int64 // the default is the disk volume's size divided by this; 0: it scales with memory
+	FullMemory    int64 // replaces the constant of this name, if it is set
 	FixedDefault  bool  // Value is the default everywhere; a lower one would lose detections or data
 	Cache         bool  // a cache is normally full, so fullness and evictions are not problems
 }
@@ -62,7 +63,7 @@ func (l Limit) DefaultFor(m Machine) int64 {
 		return min(max(share, l.Value/VolumeFloorDivisor), l.Value)
 	case l.VolumeDivisor == 0 && m.Memory > 0:
 		gib := (m.Memory + 1<<30 - 1) >> 30 // round up, because the kernel reports slightly less than is installed
-		const fullMemoryGiB = FullMemory >> 30
+		fullMemoryGiB := cmp.Or(l.FullMemory, FullMemory) >> 30
 		scaled := l.Value * gib / fullMemoryGiB
 		return min(max(scaled, l.Value/MemoryFloorDivisor), l.Value)
 	}

@@ -81,13 +81,21 @@ func TestDefaultsFitTheMachine(t *testing.T) {
 	} {
 		s := NewSet(Values{Machines: 500}, c.machine)
 		if s.Value(Observations) != c.observations || s.Value(SigmaGroups) != c.sigmaOf || s.Value(Machines) != 500 ||
-			s.Value(Flows) != 200_000 || s.Value(BlobCache) != 2<<30 {
+			s.Value(BlobCache) != 2<<30 {
 			t.Errorf("%+v: %v", c.machine, s.values)
 		}
 		for _, l := range Settable() {
 			if n := l.DefaultFor(c.machine); n < l.Min || n > l.Max {
 				t.Errorf("%+v: %s is %d by default, which cannot be set", c.machine, l.Key, n)
 			}
+		}
+	}
+}
+
+func TestFlowsShrinkOnlyBelowFourGiB(t *testing.T) {
+	for memory, want := range map[int64]int{0: 200_000, 64 << 30: 200_000, 3900 << 20: 200_000, 2 << 30: 100_000, 1e9: 50_000} {
+		if got := NewSet(Values{}, Machine{Memory: memory}).Value(Flows); got != want {
+			t.Errorf("%d bytes of memory: %d flows, want %d", memory, got, want)
 		}
 	}
 }

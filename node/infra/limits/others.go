@@ -88,8 +88,11 @@ func withOwnKeys() []Limit {
 		Description: Text{"disk for alerts that wait for a quorum", "多数节点不可用时暂存告警的磁盘空间"},
 		WhenReached: Text{"Alerts are dropped and counted.", "告警被丢弃并计数。"},
 	}, {
-		Key:         "limits.traffic_memory",
-		Default:     Text{"1/32 of the memory, 128 MiB to 4 GiB", "内存的 1/32，128 MiB 至 4 GiB"},
+		Key: "limits.traffic_memory",
+		Default: Text{
+			"1/32 of the memory, 128 MiB to 4 GiB; 64 MiB with up to 1 GiB",
+			"内存的 1/32，128 MiB 至 4 GiB；内存不超过 1 GiB 时为 64 MiB",
+		},
 		Metric:      "fengsui_traffic_memory_bytes",
 		Description: Text{"memory for the traffic being read", "流量检测所用的内存"},
 		WhenReached: Text{

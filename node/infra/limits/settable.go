@@ -166,16 +166,17 @@ var settable = [Count]Limit{
 		},
 	},
 	Flows: {
-		Key:          "limits.flows",
-		Value:        200_000,
-		FixedDefault: true,
-		Source:       "capture/flow.FlowsMax",
-		Min:          1000,
-		Max:          1 << 24,
-		Description:  Text{"open flows", "未结束的流"},
+		Key:         "limits.flows",
+		Value:       200_000,
+		FullMemory:  4 << 30,
+		Source:      "capture/flow.FlowsMax",
+		Min:         1000,
+		Max:         1 << 24,
+		Description: Text{"open flows", "未结束的流"},
 		WhenReached: Text{
-			"Workers have equal shares. A full one ends an idle flow, unestablished ones first. Its later packets count as a new flow.",
-			"各工作协程平分。占满时结束一条空闲的流，先结束未建立连接的。其后续报文算作新的流。",
+			"Workers have equal shares. A full one ends an idle flow, unestablished ones first. Its later packets count as a new flow. " +
+				"The default is largest from 4 GiB.",
+			"各工作协程平分。占满时结束一条空闲的流，先结束未建立连接的。其后续报文算作新的流。内存达到 4 GiB 时默认值最大。",
 		},
 	},
 	BlobCache: {

@@ -27,7 +27,21 @@ const numClasses = int(event.ClassAlert) + 1
 type classConfig struct {
 	name      string
 	retention time.Duration
-	memory    int64 // bytes for caches
+	memory    int64 // bytes for caches, on a machine with at least fullCacheMemory
+}
+
+// On a machine with less than fullCacheMemory, the caches shrink in proportion, down to minCacheBytes.
+const (
+	fullCacheMemory = 4 << 30
+	minCacheBytes   = 64 << 20
+)
+
+// cacheBytes returns the memory for caches on a machine. A machineMemory of 0 means that it is unknown.
+func (c classConfig) cacheBytes(machineMemory uint64) int64 {
+	if machineMemory == 0 || machineMemory >= fullCacheMemory {
+		return c.memory
+	}
+	return max(c.memory*int64(machineMemory)/fullCacheMemory, minCacheBytes)
 }
 
 // defaultClasses returns the default settings, indexed by event.Class.

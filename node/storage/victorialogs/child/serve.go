@@ -22,6 +22,7 @@ import (
 	"github.com/VictoriaMetrics/VictoriaMetrics/lib/logger"
 
 	"fengsui/node/infra/gctune"
+	"fengsui/node/infra/resident"
 )
 
 // shutdownTimeout is how long requests may run after standard input is closed. The storage is then closed even if they
@@ -69,6 +70,7 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	if _, err := io.WriteString(stdout, "ready\n"); err != nil {
 		return fmt.Errorf("notify the parent process: %w", err)
 	}
+	resident.Shrink()
 	stdinClosed := make(chan struct{})
 	go func() {
 		_, _ = io.Copy(io.Discard, stdin) // a read error counts as the end of input

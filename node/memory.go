@@ -1,0 +1,40 @@
+package node
+
+import (
+	"context"
+	"os"
+	"time"
+
+	"fengsui/federation/task"
+	"fengsui/node/infra/gctune"
+	"fengsui/node/infra/resident"
+	"fengsui/node/infra/resources"
+)
+
+// tuneMemory sets the pace of the garbage collector. It then releases the memory that was needed only during startup,
+// which includes the first election and the replay of the log.
+func (n *Node) tuneMemory(ctx context.Context) error {
+	// Leave the garbage collector alone if the operator has set a memory limit or GOGC.
+	if n.Config.Governor.Memory == 0 && os.Getenv("GOGC") == "" {
+		n.chooseGCPace().Install()
+	}
+	if task.Sleep(ctx, 5*time.Second) {
+		resident.Shrink()
+	}
+	<-ctx.Done()
+	return nil
+}
+
+// chooseGCPace lets garbage accumulate up to 60% of the live heap. A busy node may keep more, because every collection
+// scans all rules and flows. Half of the machine is left to the event store, the capture rings and the kernel.
+func (n *Node) chooseGCPace() gctune.Adaptive {
+	pace := gctune.Adaptive{
+		Quiet:        gctune.Pace{Percent: 60},
+		Busy:         gctune.Pace{Percent: 60, Bytes: resources.GarbageAllowance()},
+		MaxHeapBytes: resources.MachineMemory() / 2,
+	}
+	if n.events.Journal != nil {
+		pace.CountEvents = n.events.Journal.Next
+	}
+	return pace
+}
