@@ -136,7 +136,9 @@ func (d *Detector) NewFilter() func(*event.Event) bool {
 		// A beacon step selects such a flow if it turns out to be a tunnel through a proxy.
 		view := eventView{Event: e}
 		isSelected = view.isHTTPFlow() || view.isDNSAnswer() || d.logins != nil && logins.IsSuccess(e)
-		matcher.Evaluate(e, func(*sigma.Rule) { isSelected = true })
+		if !isSelected {
+			matcher.Evaluate(e, func(*sigma.Rule) { isSelected = true })
+		}
 		return isSelected
 	}
 }

@@ -78,6 +78,7 @@ var linuxCommandServices = []string{"auditd", "sudo", "cron", "inventory"}
 type activityField struct {
 	appendValues activity.Field
 	slot         slot
+	categories   activity.Category // of the rules that read it
 }
 
 // buildWithActivities returns the matcher (the compiled rules) for the events of one log source. It contains a further
@@ -164,6 +165,9 @@ type heldAtom struct {
 // is not searched again.
 func (ev *Evaluator) loadActivity(a *activity.Activity) {
 	for _, field := range ev.m.activityFields {
+		if field.categories&(a.Category|activity.Any) == 0 {
+			continue
+		}
 		ev.values = field.appendValues(ev.values[:0], a)
 		if ev.slotHeads[field.slot] != 0 {
 			if ev.hasValues(field.slot, ev.values) {

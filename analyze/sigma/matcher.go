@@ -68,11 +68,11 @@ const (
 // build compiles the rules for events of one origin. It adds the fields that they read to slots.
 func build(all []*Rule, o Origin, slots *slotTable) *matcher {
 	b := builder{
-		matcher:      &matcher{rules: rulesFor(all, o), slots: slots},
-		origin:       o,
-		atomByKey:    map[atomKey]int32{},
-		derivedSlots: map[string]slot{},
-		slotByRef:    map[fieldRef]slot{},
+		matcher:       &matcher{rules: rulesFor(all, o), slots: slots},
+		origin:        o,
+		atomByKey:     map[atomKey]int32{},
+		derivedFields: map[string]int{},
+		slotByRef:     map[fieldRef]slot{},
 	}
 	for _, r := range b.rules {
 		// o.activity is nonzero when compiling a matcher for activities. A rule's own category then decides which
@@ -112,11 +112,11 @@ func build(all []*Rule, o Origin, slots *slotTable) *matcher {
 
 type builder struct {
 	*matcher
-	origin       Origin
-	readsStore   bool              // the current rule is one on a whole store
-	atomByKey    map[atomKey]int32 // atom numbers
-	derivedSlots map[string]slot   // the slots of the activity's fields, by name
-	slotByRef    map[fieldRef]slot // the results of findOrAddSlot
+	origin        Origin
+	readsStore    bool              // the current rule is one on a whole store
+	atomByKey     map[atomKey]int32 // atom numbers
+	derivedFields map[string]int    // indexes into activityFields, by name
+	slotByRef     map[fieldRef]slot // the results of findOrAddSlot
 }
 
 // fieldRef is a field's name together with the activity category of the rule that reads it. The category is 0 for a
@@ -227,13 +227,14 @@ func (b *builder) findOrAddSlot(name string) slot {
 	if derived == nil {
 		return b.slots.findOrAdd(fieldNames(name, b.origin))
 	}
-	s, ok := b.derivedSlots[name]
+	i, ok := b.derivedFields[name]
 	if !ok {
-		s = b.slots.add()
-		b.derivedSlots[name] = s
-		b.activityFields = append(b.activityFields, activityField{appendValues: derived, slot: s})
+		i = len(b.activityFields)
+		b.derivedFields[name] = i
+		b.activityFields = append(b.activityFields, activityField{appendValues: derived, slot: b.slots.add()})
 	}
-	return s
+	b.activityFields[i].categories |= b.origin.activity
+	return b.activityFields[i].slot
 }
 
 // addToIndex adds atom n to the index of its field.

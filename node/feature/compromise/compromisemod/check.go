@@ -11,6 +11,7 @@ import (
 
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/filecheck"
+	"fengsui/node/infra/gctune"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/sensor"
 )
@@ -68,6 +69,10 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	}
 	progress := e.Progress()
 	cfg.Progress = func(done, total int64) { progress.Count("reading (KiB)", done>>10, total>>10) }
+	if os.Getenv("GOGC") == "" {
+		// The heap is small at first, and would be collected many times a second.
+		gctune.Pace{Percent: 100, Bytes: 64 << 20}.Install()
+	}
 	result, err := filecheck.CheckPaths(ctx, cfg, f.Args)
 	progress.Done()
 	if err := command.Present(f, result, err, newPrinter(f).checkResult); err != nil {
