@@ -34,6 +34,8 @@ type liveTarget struct {
 	// isStoreCurrent reports whether the events so far become searchable within storeLagMax. It is nil for a contestant
 	// that writes its events itself, before it reads the next packet.
 	isStoreCurrent func() (bool, error)
+	// restart returns when the contestant inspects packets again. It is nil for `fengsui detect`.
+	restart func() error
 }
 
 // close stops the contestant, and removes its files and its link.
@@ -155,6 +157,11 @@ func (b *bench) listenSuricata(ctx context.Context, l *liveTarget, dir, in strin
 		}
 		return c, nil
 	}
+	l.restart = func() (err error) {
+		l.stop()
+		l.process, err = b.suricata.start(ctx, dir, args...)
+		return err
+	}
 	l.process, err = b.suricata.start(ctx, dir, args...)
 	return err
 }
@@ -174,6 +181,11 @@ func (b *bench) listenNode(ctx context.Context, l *liveTarget, in string) error 
 			c.dropped += source.Dropped
 		}
 		return c, err
+	}
+	l.restart = func() error {
+		err := n.restart(ctx)
+		l.process = n.process
+		return err
 	}
 	l.isStoreCurrent = func() (bool, error) { return n.isStoreCurrent(ctx) }
 	return n.call(ctx, nil, "capture", "add", in, fmt.Sprint("workers=", b.workers), fmt.Sprint("ring=", ringBytes))

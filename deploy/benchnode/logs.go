@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"path/filepath"
 	"time"
 
 	"fengsui/deploy/benchlogs"
@@ -14,6 +15,9 @@ import (
 
 // syslogAddress is free, because the network namespace is private.
 const syslogAddress = "127.0.0.1:5514"
+
+// crowdsecShare divides the lines that CrowdSec reads, because all would take it minutes.
+const crowdsecShare = 50
 
 // logCost holds the measurements of one run of log lines.
 type logCost struct {
@@ -25,6 +29,15 @@ type logCost struct {
 // logs measures the way of syslog lines into a node's event store.
 func (b *bench) logs(ctx context.Context) error {
 	costs := map[string][]logCost{}
+	var peer *crowdsec
+	var peerCPU []float64
+	if b.crowdsecRoot != "" {
+		var err error
+		peer, err = setUpCrowdSec(ctx, b.crowdsecRoot, filepath.Join(b.dir, "crowdsec"))
+		if err != nil {
+			return err
+		}
+	}
 	for round := range b.rounds {
 		lines := benchlogs.GenerateSyslog(b.lines, time.Now())
 		for _, contestant := range []string{withNode, withBuiltin} {
@@ -38,10 +51,19 @@ func (b *bench) logs(ctx context.Context) error {
 			}
 			costs[contestant] = append(costs[contestant], result)
 		}
+		if peer != nil {
+			progress("logs, round %d: crowdsec", round+1)
+			cpu, err := peer.measure(ctx, benchlogs.GenerateSyslog(b.lines/crowdsecShare, time.Now()))
+			if err != nil {
+				return err
+			}
+			peerCPU = append(peerCPU, cpu*crowdsecShare)
+		}
 	}
 	fmt.Printf("\n%d lines of sshd and nginx by syslog over one TCP connection. CPU seconds count until all are stored. "+
 		"Lines a second and busy cores count until a search finds all.\n\n"+
-		"| contestant | lines/s | busy cores | CPU seconds | in the store's engines | whole ÷ engines |\n|---|---|---|---|---|---|\n", b.lines)
+		"| contestant | lines/s | busy cores | CPU seconds | in the store's engines | whole ÷ engines | CrowdSec ÷ it |\n"+
+		"|---|---|---|---|---|---|---|\n", b.lines)
 	for _, contestant := range []string{withNode, withBuiltin} {
 		var rate, busy, cpu, storeCPU []float64
 		for _, c := range costs[contestant] {
@@ -51,10 +73,14 @@ func (b *bench) logs(ctx context.Context) error {
 			storeCPU = append(storeCPU, c.storeCPU)
 		}
 		if len(rate) > 0 {
-			fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(contestant), formatSpread("%.0f", rate),
+			fmt.Printf("| %s | %s | %s | %s | %s | %s | %s |\n", b.label(contestant), formatSpread("%.0f", rate),
 				formatSpread("%.2f", busy), formatSpread("%.2f", cpu), formatSpread("%.2f", storeCPU),
-				formatSpread("%.2f", divideRounds(cpu, storeCPU)))
+				formatSpread("%.2f", divideRounds(cpu, storeCPU)), formatSpread("%.1f", divideRounds(peerCPU, cpu)))
 		}
+	}
+	if peer != nil {
+		fmt.Printf("\nCrowdSec, detecting only: %s CPU seconds, which is %d times those for %d lines from a file.\n",
+			formatSpread("%.0f", peerCPU), crowdsecShare, b.lines/crowdsecShare)
 	}
 	return nil
 }

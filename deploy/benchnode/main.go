@@ -5,7 +5,8 @@
 //
 // The flag -parts selects the measurements. The part "replay" measures the CPU time for a replayed capture. The part
 // "live" finds the highest rate of live traffic without loss, and "cpu" measures the CPU time at a fixed rate. The part
-// "logs" measures the way of syslog lines into the event store.
+// "logs" measures the way of syslog lines into the event store. The part "restart" measures the gap in inspection, and
+// "commands" the CPU time of short commands. The part "county" runs a node under a limit on memory.
 //
 // The part "soak" (`make soak-node`) runs a node alone for a long time, and fails unless its memory and files stop
 // growing.
@@ -51,6 +52,11 @@ type bench struct {
 	liveRate             float64       // packets a second in the part "cpu"
 	parts, contestants   []string
 	suricata             *suricata // nil if Suricata is not measured
+	victoriaLogs         string    // the program that stores Suricata's output, or ""
+	crowdsecRoot         string    // Debian's unpacked package, or ""
+	earlier              string    // the program of an earlier release, or ""
+	countyLength         time.Duration
+	cgroup               *cgroup // for the nodes that are started; nil for no limit
 	dir                  string
 	soak                 soakOptions
 }
@@ -100,6 +106,7 @@ func run(ctx context.Context) error {
 		model, runtime.NumCPU(), filepath.Base(b.pcap), filepath.Base(b.rules), b.workers, b.rounds)
 	measurements := map[string]func(context.Context) error{
 		"replay": b.replay, "live": b.live, "cpu": b.fixedRate, "logs": b.logs,
+		"restart": b.restart, "commands": b.commands, "county": b.county,
 	}
 	for _, part := range b.parts {
 		if err := measurements[part](ctx); err != nil {
@@ -115,6 +122,10 @@ func readFlags() (*bench, error) {
 	flag.StringVar(&b.program, "program", "bin/fengsui", "the built program")
 	flag.StringVar(&b.pcap, "pcap", "", "the capture: classic pcap, Ethernet; for soak also a directory of them")
 	flag.StringVar(&b.rules, "rules", "", "a rule file, or a .tar.gz of them")
+	flag.StringVar(&b.victoriaLogs, "victorialogs", "", "the program victoria-logs, which stores Suricata's output in the part replay")
+	flag.StringVar(&b.crowdsecRoot, "crowdsec", "", "Debian's unpacked package of CrowdSec, for the part logs")
+	flag.StringVar(&b.earlier, "earlier", "", "the program of an earlier release, for the part commands")
+	flag.DurationVar(&b.countyLength, "county", time.Hour, "length of the part county")
 	flag.IntVar(&b.rounds, "rounds", 5, "how often each contestant is measured")
 	flag.IntVar(&b.workers, "workers", 1, "packet threads of each contestant on a live link")
 	flag.DurationVar(&b.hold, "hold", 20*time.Second, "how long each live rate is held")
@@ -142,11 +153,14 @@ func readFlags() (*bench, error) {
 		return nil, errors.New("-soak is at least 20s, -rate 100 and -slack 1, and the part soak runs alone")
 	}
 	var errs [2]error
-	b.parts, errs[0] = parseChoices("parts", *parts, []string{"replay", "live", "cpu", "logs", "soak"})
+	b.parts, errs[0] = parseChoices("parts", *parts, []string{"replay", "live", "cpu", "logs", "restart", "commands", "county", "soak"})
 	b.contestants, errs[1] = parseChoices("contestants", *contestants, all)
 	err := errors.Join(errs[:]...)
 	// Make each path absolute and check that it exists. The first error ends the checks.
-	for _, path := range []*string{&b.program, &b.pcap, &b.rules} {
+	for _, path := range []*string{&b.program, &b.pcap, &b.rules, &b.victoriaLogs, &b.crowdsecRoot, &b.earlier} {
+		if *path == "" {
+			continue
+		}
 		if err == nil {
 			*path, err = filepath.Abs(*path)
 		}

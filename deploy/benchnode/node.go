@@ -19,6 +19,8 @@ import (
 type node struct {
 	*process
 	program, data string
+	logDir        string
+	cgroup        *cgroup // nil if its memory is not limited
 }
 
 // nodeStatus is the subset of `node status --json` that the benchmark uses.
@@ -31,7 +33,7 @@ type nodeStatus struct {
 		Packets, Dropped uint64
 	}
 	Inputs    []struct{ Lines uint64 }
-	Detection struct{ Scenarios int }
+	Detection struct{ Scenarios, Signatures int }
 	Pipeline  struct{ Alerts, Shed uint64 }
 	Load      struct {
 		Level     int
@@ -80,7 +82,7 @@ func (b *bench) startNodeWithoutRules(ctx context.Context, builtin bool, setting
 		return nil, err
 	}
 	_ = free.Close() // only needed to find a free port
-	n := &node{program: b.program, data: data}
+	n := &node{program: b.program, data: data, logDir: b.dir, cgroup: b.cgroup}
 	// A site is identified by an administrative division code. 440106 is that of a county-level district.
 	args := []string{
 		"node",
@@ -100,8 +102,7 @@ func (b *bench) startNodeWithoutRules(ctx context.Context, builtin bool, setting
 	if err := n.call(ctx, nil, args...); err != nil {
 		return nil, err
 	}
-	n.process, err = start(exec.CommandContext(ctx, n.program, "--data", n.data, "node", "run"), b.dir)
-	if err != nil {
+	if err := n.run(ctx); err != nil {
 		return nil, err
 	}
 	if err := n.waitUntilReady(ctx, builtin); err != nil {
@@ -109,6 +110,19 @@ func (b *bench) startNodeWithoutRules(ctx context.Context, builtin bool, setting
 		return nil, err
 	}
 	return n, nil
+}
+
+// run starts the node's process.
+func (n *node) run(ctx context.Context) error {
+	line := []string{n.program, "--data", n.data, "node", "run"}
+	if n.cgroup != nil {
+		line = n.cgroup.wrap(line)
+	}
+	p, err := start(exec.CommandContext(ctx, line[0], line[1:]...), n.logDir)
+	if err == nil {
+		n.process = p
+	}
+	return err
 }
 
 // waitUntilReady waits until the node is the leader and its event store has started for every class of events. With

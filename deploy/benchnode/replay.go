@@ -26,7 +26,8 @@ const storeFlushWait = 15 * time.Second
 // cost holds the measurements of one replay.
 type cost struct {
 	// cpu is the CPU seconds of all processes. storeCPU is the part of it that was used by the child processes that run
-	// a node's event store, which the output calls its engines.
+	// a node's event store, which the output calls its engines. Suricata's storeCPU is that of VictoriaLogs, and is
+	// not in its cpu.
 	cpu, storeCPU  float64
 	alerts, events uint64
 }
@@ -50,18 +51,21 @@ func (b *bench) replay(ctx context.Context) error {
 		return err
 	}
 	fmt.Print("\nCPU seconds for the replayed capture, without start-up and the loading of rules. A node's are those of all its processes until every event is stored.\n\n" +
-		"| contestant | CPU seconds | in the store's engines | ÷ `detect` | Suricata ÷ it | alerts | events stored |\n" +
-		"|---|---|---|---|---|---|---|\n")
-	var peerCPU []float64
+		"| contestant | CPU seconds | in the store's engines | ÷ `detect` | Suricata ÷ it | with VictoriaLogs ÷ it | alerts | events stored |\n" +
+		"|---|---|---|---|---|---|---|---|\n")
+	var peerCPU, stackCPU []float64
 	for _, roundCost := range costs[withSuricata] {
 		peerCPU = append(peerCPU, roundCost.cpu)
+		if b.victoriaLogs != "" {
+			stackCPU = append(stackCPU, roundCost.cpu+roundCost.storeCPU)
+		}
 	}
 	for _, contestant := range contestants {
 		var cpu, storeCPU, ratio, alerts, events []float64
 		for round, roundCost := range costs[contestant] {
 			cpu = append(cpu, roundCost.cpu)
 			alerts = append(alerts, float64(roundCost.alerts))
-			if contestant == withNode || contestant == withBuiltin {
+			if roundCost.events > 0 {
 				storeCPU = append(storeCPU, roundCost.storeCPU)
 				events = append(events, float64(roundCost.events))
 			}
@@ -69,9 +73,10 @@ func (b *bench) replay(ctx context.Context) error {
 				ratio = append(ratio, roundCost.cpu/costs[withDetect][round].cpu)
 			}
 		}
-		fmt.Printf("| %s | %s | %s | %s | %s | %s | %s |\n", b.label(contestant), formatSpread("%.2f", cpu),
+		fmt.Printf("| %s | %s | %s | %s | %s | %s | %s | %s |\n", b.label(contestant), formatSpread("%.2f", cpu),
 			formatSpread("%.2f", storeCPU), formatSpread("%.2f", ratio),
-			formatSpread("%.2f", divideRounds(peerCPU, cpu)), formatSpread("%.0f", alerts), formatSpread("%.0f", events))
+			formatSpread("%.2f", divideRounds(peerCPU, cpu)), formatSpread("%.2f", divideRounds(stackCPU, cpu)),
+			formatSpread("%.0f", alerts), formatSpread("%.0f", events))
 	}
 	// A node does at least the work of detect with SM3 file hashing, and also stores events. The sum of these two costs
 	// is therefore a lower bound for the node's cost.
@@ -296,5 +301,10 @@ func (b *bench) replaySuricata(ctx context.Context) (cost, error) {
 		totalCPU = max(totalCPU, own) // own is 0 after the process exits
 	})
 	_, waitErr := p.wait()
-	return cost{cpu: totalCPU - loadingCPU, alerts: suricataCounter(dir, "detect.alert")}, errors.Join(err, waitErr)
+	result := cost{cpu: totalCPU - loadingCPU, alerts: suricataCounter(dir, "detect.alert")}
+	if err := errors.Join(err, waitErr); err != nil || b.victoriaLogs == "" {
+		return result, err
+	}
+	result.storeCPU, result.events, err = b.storeEVE(ctx, dir)
+	return result, err
 }
