@@ -105,7 +105,7 @@ func assemble(opt Options) *Node {
 	dispatch := addModule(n, dispatchmod.New(masking, n.records, enrichment))
 	triage := addModule(n,
 		triagemod.New(n.mesh, n.tree, n.policy, masking, n.records, enrichment, n.events, n.detection,
-			n.sensor, dispatch))
+			blocking, n.sensor, dispatch))
 	cases := addModule(n, casesmod.New(n.tree, n.policy, masking, n.records, dispatch, triage))
 	addModule(n, planmod.New())
 	addModule(n, regionmapmod.New())

@@ -78,6 +78,23 @@ func TestWhatABlockDrops(t *testing.T) {
 	}
 }
 
+func TestAFailedIsolationCanBeOrderedAgain(t *testing.T) {
+	o := newOffice(t)
+	hasFailed := false
+	o.cfg.HasIsolationFailed = func(_ identity.Site, address string) bool { return hasFailed && address == portal }
+	group := o.seen("1", stranger, portal, Group{Roles: Roles{Attacker: stranger, Victim: portal, VictimInside: true}})
+	isolate := func() int {
+		return len(must(o.Decide(t.Context(), chen, Decision{Verb: Isolate, Groups: []ID{group}, Confirm: []string{portal}})).Done)
+	}
+	if first, repeated := isolate(), isolate(); first != 1 || repeated != 0 {
+		t.Fatalf("isolating twice gave %d and %d orders, want 1 and 0", first, repeated)
+	}
+	hasFailed = true
+	if got := isolate(); got != 1 {
+		t.Errorf("isolating after a failure gave %d orders, want 1", got)
+	}
+}
+
 func TestAnEarlierBlockKeepsItsAddress(t *testing.T) {
 	c := deriveHistory([]acts.Act{
 		{

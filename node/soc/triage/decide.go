@@ -195,6 +195,9 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group
 		// not record which address is isolated, so an isolation that names an address never counts as a repeat.
 		alreadyBlocked := decision.Verb == Block && status.BlockedAddress == address
 		alreadyIsolated := decision.Verb == Isolate && !status.IsolatedUntil.IsZero() && decision.Address == ""
+		if alreadyIsolated && svc.cfg.HasIsolationFailed != nil && svc.cfg.HasIsolationFailed(group.Origin, address) {
+			alreadyIsolated = false // a new order makes the devices try again
+		}
 		if decision.Hours == 0 && (alreadyBlocked || alreadyIsolated) {
 			return nil, nil
 		}

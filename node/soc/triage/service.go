@@ -46,6 +46,8 @@ type Config struct {
 	// IsRelay reports whether the site has declared the address as a relay: a proxy, load balancer or DNS forwarder.
 	// If it is nil, only the relays that are recorded in the alerts themselves are known.
 	IsRelay func(at identity.Site, address string) bool
+	// HasIsolationFailed reports whether the isolation of an address has failed at a node, agent or device. It may be nil.
+	HasIsolationFailed func(at identity.Site, address string) bool
 	// People lists the users at this site to whom a group may be handed.
 	People func() ([]Person, error)
 	// Clocks returns how far the clocks of other sites are ahead of this site's. If it is nil, all clocks are correct.

@@ -110,6 +110,9 @@ type Effect struct {
 // Contains reports whether the host is cut off from all others, and no place has failed or is still to answer.
 func (e *Effect) Contains() bool { return e != nil && e.State == InForce && e.Reach == ReachAll }
 
+// HasFailed reports whether a place has failed.
+func (e *Effect) HasFailed() bool { return e != nil && e.State == Failed }
+
 // Key identifies the address that an Effect is about.
 type Key struct {
 	Site   identity.Site

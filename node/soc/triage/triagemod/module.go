@@ -14,6 +14,7 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/eventsmod"
@@ -40,6 +41,7 @@ type Module struct {
 	enrich    *enrichmod.Module
 	events    *eventsmod.Module
 	detection *detectionmod.Module
+	blocking  *blockingmod.Module
 	sensor    *sensormod.Module
 	dispatch  *dispatchmod.Module
 
@@ -62,7 +64,7 @@ type Hooks struct {
 func New(
 	mesh *mesh.Mesh, tree *tree.Tree, policy *policymod.Module, masking *maskingmod.Module,
 	records *recordsmod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
-	sensor *sensormod.Module, dispatch *dispatchmod.Module,
+	blocking *blockingmod.Module, sensor *sensormod.Module, dispatch *dispatchmod.Module,
 ) *Module {
 	m := &Module{
 		mesh:      mesh,
@@ -73,6 +75,7 @@ func New(
 		enrich:    enrich,
 		events:    events,
 		detection: detection,
+		blocking:  blocking,
 		sensor:    sensor,
 		dispatch:  dispatch,
 	}

@@ -13,6 +13,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/limits"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/forensics"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/reparent"
@@ -77,19 +78,20 @@ func (m *Module) openTriage() error {
 	// Watch registers the function that reports the current usage of a limit.
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	adapter.Service = triage.New(triage.Config{
-		Site:        m.Site,
-		Tree:        adapter.actLog.Tree,
-		Logger:      adapter.actLog.Logger,
-		Log:         adapter.actLog,
-		Alerts:      alerts,
-		WaitApplied: m.WaitApplied, // waits until this node has applied all committed ledger entries
-		Blockable:   adapter.checkBlockable,
-		Owner:       adapter.lookUpAsset,
-		IsRelay:     adapter.isRelay,
-		People:      adapter.triagePeople,
-		Clocks:      m.clockOffsets,
-		Systems:     m.systemLookupFor,
-		GroupsMax:   m.Limits.Value(limits.AlertGroups),
+		Site:               m.Site,
+		Tree:               adapter.actLog.Tree,
+		Logger:             adapter.actLog.Logger,
+		Log:                adapter.actLog,
+		Alerts:             alerts,
+		WaitApplied:        m.WaitApplied, // waits until this node has applied all committed ledger entries
+		Blockable:          adapter.checkBlockable,
+		Owner:              adapter.lookUpAsset,
+		IsRelay:            adapter.isRelay,
+		HasIsolationFailed: m.hasIsolationFailed,
+		People:             adapter.triagePeople,
+		Clocks:             m.clockOffsets,
+		Systems:            m.systemLookupFor,
+		GroupsMax:          m.Limits.Value(limits.AlertGroups),
 	})
 	m.Limits.Watch(limits.AlertGroups, adapter.Service.CacheStats)
 	m.Service = adapter
@@ -257,4 +259,9 @@ func (ad *Adapter) Rule(ctx context.Context, id string) (out AlertRule, err erro
 		out.Text, err = ad.rules.Text(ctx, forensics.RuleOf(a))
 	}
 	return out, err
+}
+
+func (m *Module) hasIsolationFailed(at identity.Site, address string) bool {
+	isolations, _ := m.blocking.Service.Isolations() // without an answer, the earlier order stands
+	return isolations[blockstate.Key{Site: at, Target: address}].HasFailed()
 }
