@@ -50,9 +50,9 @@ func suggestBlocks(summary *stats.Summary) string {
 	case attacks.Blocked+attacks.Isolated > 0:
 		orders := textIf(attacks.Blocked, "，封禁地址 {封禁地址} 个") + textIf(attacks.Isolated, "，隔离主机 {隔离主机} 台")
 		text = "本期下令" + strings.TrimPrefix(orders, "，") + "。" +
-			textIf(attacks.Refused, "另有 {未生效指令} 项封禁或隔离因站点未执行而没有生效。")
+			textIf(attacks.Refused, "另有 {未生效指令} 项封禁或隔离因站点未执行或执行失败而没有生效。")
 	case attacks.Refused > 0:
-		text = "本期下令的 {未生效指令} 项封禁或隔离因站点未执行而没有生效。"
+		text = "本期下令的 {未生效指令} 项封禁或隔离因站点未执行或执行失败而没有生效。"
 	default:
 		text = "本期没有下令封禁或隔离。"
 	}

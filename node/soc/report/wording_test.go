@@ -72,7 +72,7 @@ func TestARefusedBlockAndAMinerAreNotCountedAsBlockAndTarget(t *testing.T) {
 			return []stats.BlockOrder{{Site: city, Address: sharedAttacker, At: at, Until: until, Refused: true}}, nil
 		}
 		v := must(s.Begin(t.Context(), staff("chen"), "last-day"))
-		checkSection(t, v, "blocks", "本期下令的 1 项封禁或隔离因站点未执行而没有生效。统计时有 1 个")
+		checkSection(t, v, "blocks", "本期下令的 1 项封禁或隔离因站点未执行或执行失败而没有生效。统计时有 1 个")
 		if got := v.Stats.Attacks; got.Blocked != 0 || len(got.Victims) != 1 || got.Victims[0].Name != "10.0.0.3" {
 			t.Errorf("got %d blocks and the victims %v, want none and 10.0.0.3", got.Blocked, got.Victims)
 		}

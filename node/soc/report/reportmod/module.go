@@ -196,12 +196,11 @@ func (m *Module) listBlockOrders() ([]stats.BlockOrder, error) {
 	}
 	onAlerts, err := m.triage.Service.BlockActs()
 	for _, act := range onAlerts {
-		// An agent or a device may isolate a host whatever becomes of the site's block lists.
-		effect := isolations[blockstate.Key{Site: act.Site, Target: act.Address}]
-		isInForce := act.Isolate && effect != nil && effect.Reach != ""
-		enforcement := sites.Find(act.Site.String()).Health.Enforcement
-		// A site that fails now may well have enforced an order that has ended.
-		isFailing := enforcement == sitehealth.EnforcementFailing && !act.Undone && act.Until.After(time.Now())
+		var effect *blockstate.Effect
+		if act.Isolate {
+			effect = isolations[blockstate.Key{Site: act.Site, Target: act.Address}]
+		}
+		isCurrent := !act.Undone && act.Until.After(time.Now())
 		orders = append(orders, stats.BlockOrder{
 			Site:    act.Site,
 			Address: act.Address,
@@ -209,7 +208,7 @@ func (m *Module) listBlockOrders() ([]stats.BlockOrder, error) {
 			At:      act.At,
 			Until:   act.Until,
 			Lifted:  act.Undone,
-			Refused: !isInForce && (enforcement == sitehealth.EnforcementOff || isFailing),
+			Refused: isRefused(effect, sites.Find(act.Site.String()).Health.Enforcement, isCurrent),
 		})
 	}
 	return orders, err
@@ -261,4 +260,17 @@ func (m *Module) recordInRegister(ctx context.Context, who report.Caller, h repo
 	if err != nil && !errors.Is(err, cases.ErrUnknown) {
 		m.Log.Warn("a report is issued but not in the plan's register: enter it there", "report", h.ID, "error", err)
 	}
+}
+
+// isRefused reports whether an order counts as not in force. isolation is nil for a block. enforcement is the state of
+// the site's block lists, and isCurrent is false for an order that has ended.
+func isRefused(isolation *blockstate.Effect, enforcement string, isCurrent bool) bool {
+	switch {
+	case isCurrent && isolation.HasFailed():
+		return isolation.Reach != blockstate.ReachAll
+	case isolation != nil && isolation.Reach != "":
+		return false // an agent or a device may isolate a host whatever becomes of the block lists
+	}
+	// A site that fails now may well have enforced an order that has ended.
+	return enforcement == sitehealth.EnforcementOff || isCurrent && enforcement == sitehealth.EnforcementFailing
 }
