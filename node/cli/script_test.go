@@ -197,7 +197,7 @@ func TestFlagsMayFollowArguments(t *testing.T) {
 	f([]string{"--json", "a"}, "a", true, "")
 	f([]string{"a", "--", "--json"}, "a|--json", false, "")
 	f([]string{"--", "-x"}, "-x", false, "")
-	f([]string{"a", "b", "c"}, "", false, "want at most two words")
+	f([]string{"a", "b", "c"}, "", false, `unexpected argument "c": want at most two words`)
 	f([]string{"a", "--jsn"}, "", false, "unknown flag --jsn; did you mean --json?")
 }
 

@@ -92,12 +92,13 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, expectedArgs stri
 		f.Args = append(f.Args, rest[0])
 		args = rest[1:]
 	}
-	tooFew := len(f.Args) < minArgs
 	tooMany := maxArgs >= 0 && len(f.Args) > maxArgs
-	if tooFew || tooMany {
-		if expectedArgs == "" {
-			return Usagef("unexpected argument %q", f.Args[0])
-		}
+	switch {
+	case tooMany && expectedArgs == "":
+		return Usagef("unexpected argument %q", f.Args[maxArgs])
+	case tooMany:
+		return Usagef("unexpected argument %q: want %s", f.Args[maxArgs], expectedArgs)
+	case len(f.Args) < minArgs:
 		return Usagef("want %s", expectedArgs)
 	}
 	// Mark the output as a stream if one of streamFlags was given. This fails for CSV, which cannot be streamed.
