@@ -19,12 +19,14 @@ const kindAgent = "agent"
 func (c *Collector) LabelSender(a *alert.Alert, e *event.Event, relays *relay.Table) {
 	name := e.Text(event.Sender)
 	inputName := e.Text(event.Collector)
-	if name == "" && inputName == "" {
+	in := c.inputByName(inputName)
+	// The sensor's events name their interface or replay in the place of an input.
+	isCaptured := e.Class == event.ClassTraffic && in == nil
+	if name == "" && (inputName == "" || isCaptured) {
 		return
 	}
 	addr, err := netip.ParseAddr(name)
 	isPushed := err == nil // the best guess if the input has just been removed
-	in := c.inputByName(inputName)
 	switch {
 	case in == nil:
 	case in.Kind == kindAgent:

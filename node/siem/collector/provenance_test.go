@@ -56,6 +56,20 @@ func TestAlertNamesItsSender(t *testing.T) {
 	}
 }
 
+func TestAlertFromCapturedTrafficHasNoSender(t *testing.T) {
+	c := New(Config{Logger: slog.New(slog.DiscardHandler), Inputs: []Input{{Name: "zeek", Kind: "file", Run: tail.New()}}})
+	for source, want := range map[string]string{"eth0": "", "replay r1": "", "zeek": "zeek"} {
+		var e event.Event
+		e.Reset(event.KindFlow, time.Now())
+		e.Str(event.Collector, source)
+		var a alert.Alert
+		c.LabelSender(&a, &e, relay.NewTable())
+		if got := strings.Join(a.Metadata[alert.LabelSender], ","); got != want {
+			t.Errorf("a flow from %s has the sender %q, want %q", source, got, want)
+		}
+	}
+}
+
 func TestInputTakesLogsOnlyFromAllowedNetworks(t *testing.T) {
 	packs, err := normalize.CompileOverBuiltin(nil)
 	if err != nil {

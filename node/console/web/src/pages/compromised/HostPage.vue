@@ -117,9 +117,9 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
         <StoryAnswers :answers="story.answers" />
         <ProcessTree v-if="story.processes" :processes="story.processes" />
       </ContentSection>
-      <KeptChecks v-if="isStaff" :target="{ host: story.host.id }" />
       <SpreadDiagram :story />
       <StorySteps :timeline="story" />
+      <KeptChecks v-if="isStaff" :target="{ host: story.host.id }" />
     </template>
     <HostIdentity v-else-if="story && view === 'identity'" :story @changed="reload" />
     <ContentSection v-else-if="story" class="history">
