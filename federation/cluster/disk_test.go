@@ -19,6 +19,7 @@ import (
 type faultyDisk struct {
 	walStore
 	logs, votes, terms, reads atomic.Bool
+	hasRefusedVote            atomic.Bool
 }
 
 var errDisk = errors.New("input/output error")
@@ -32,6 +33,7 @@ func (f *faultyDisk) StoreLogs(l []*raft.Log) error {
 
 func (f *faultyDisk) Set(k, v []byte) error {
 	if f.votes.Load() {
+		f.hasRefusedVote.Store(true)
 		return errDisk
 	}
 	return f.walStore.Set(k, v)
@@ -112,9 +114,13 @@ func TestStorageFailureStopsTheNode(t *testing.T) {
 			c.fault(disk)
 			if !c.leader {
 				// Whoever leads hands over: an election makes everyone write terms and votes.
-				if f := s.leader().cluster.raft.Load().LeadershipTransfer(); f.Error() != nil {
-					t.Logf("hand-over: %v", f.Error())
-				}
+				// A slow node may miss the election, and follow the new leader without having voted.
+				eventually(t, "an election with the faulty node", func() bool {
+					if f := s.leader().cluster.raft.Load().LeadershipTransfer(); f.Error() != nil {
+						t.Logf("hand-over: %v", f.Error())
+					}
+					return !disk.votes.Load() || disk.hasRefusedVote.Load()
+				})
 			}
 			// No node is proposed on that is about to stop, except the sick leader.
 			well := s.others(sick)
