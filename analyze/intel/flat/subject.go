@@ -27,7 +27,8 @@ var (
 	threatWords   = lazyregexp.New(hostileNouns + `|恶意|黑白|情报|[除含无]误报|malicious`)
 	listTitle     = lazyregexp.New(`(?i)(?:清单|名单|表|台账|list)(?:[(（][^()（）]*[)）])?$`)
 
-	verdictHeading = lazyregexp.New(`(?:研判|判定|核实|核查|处置|封禁)(?:结果|情况|意见|建议)$|^研判$|结论$|状态$|^名单类[型别]$|^是否(?:误报|恶意)$|^(?:备注|verdict|status|disposition)$`)
+	verdictHeading = lazyregexp.New(`(?:研判|判定|核实|核查|处置|封禁)(?:结果|情况|意见|建议)$|^研判$|结论$|状态$|^名单类[型别]$|^是否(?:误报|` +
+		`恶意)$|^(?:备注|verdict|status|disposition)$`)
 )
 
 func subjectFromTitle(title string) subject {

@@ -16,7 +16,8 @@ var (
 		`^(\d+)/(tcp|udp|sctp) +(\S+) +(\S+) *(?:(?:syn-ack|\w+-response)(?: ttl \d+)? *)?(.*)`)
 	nmapScriptLine = lazyregexp.New(`^\|[ _]([a-z][\w.-]+):(.*)`)
 	// nmapProse matches nmap's other known lines. None of them is a finding, whereas an unknown line may be one.
-	nmapProse = lazyregexp.New(`^(Starting Nmap|Host is up|Not shown|PORT |All \d+ scanned|Some closed|MAC Address|Service (Info|detection)|OS|Device type|Running|` +
+	nmapProse = lazyregexp.New(`^(Starting Nmap|Host is up|Not shown|PORT |All \d+ scanned|Some closed|MAC Address|` +
+		`Service (Info|detection)|OS|Device type|Running|` +
 		`Aggressive OS|No (exact )?OS|Too many fingerprints|Network Distance|TRACEROUTE|HOP |\d+ +(\.\.\.|[\d.]+ ms|-- )|- +Hops? |Uptime guess|TCP|IP ID|rDNS|` +
 		`Read data files|Other addresses|Warning|WARNING|Note|Scanned at|SF|\d+ services? unrecognized|=====|Nmap done|NSE|Initiating|Completed|Scanning|` +
 		`Discovered open|Stats:|.* Timing: About|Increasing send|Raw packets|Retrying OS|Failed to resolve|mass_dns|[A-Z][A-Z\d]+\()`)

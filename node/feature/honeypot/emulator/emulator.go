@@ -150,7 +150,8 @@ func (s *session) readN(n int) []byte {
 }
 
 var (
-	commonPassword = lazyregexp.New(`(?i)^(root|toor|admin|test|user|guest|redis|mysql|oracle|foobared|p[a@]ssw[o0]rd|qwerty|abc|1qaz[2@]wsx)?@?(123|1234|12345|123456|12345678|111111|888888)?$`)
+	commonPassword = lazyregexp.New(`(?i)^(root|toor|admin|test|user|guest|redis|mysql|oracle|foobared|` +
+		`p[a@]ssw[o0]rd|qwerty|abc|1qaz[2@]wsx)?@?(123|1234|12345|123456|12345678|111111|888888)?$`)
 	// secretField matches a password or token in a query string, JSON, a header or a multipart form. Group 1 is the
 	// name with its separator, and group 2 is the value.
 	secretField = lazyregexp.New(`(?i)((?:pass|pwd|token|secret)\w*(?:"?\s*[=:]\s*"?|"\r\n\r\n))([^&"\s]+)`)

@@ -16,9 +16,11 @@ type shell struct {
 }
 
 var (
-	separator          = lazyregexp.New(`;|&&|\|\||\n`)
-	outboundPattern    = lazyregexp.New("(^|[;&|(`\"'\n]|sudo|nohup|busybox|bin/)\\s*(wget|curl|ssh|scp|nc|ncat|telnet|t?ftp|ping|nmap|socat)\\s|/dev/(tcp|udp)/")
-	persistencePattern = lazyregexp.New(`authorized_keys|crontab|/etc/(cron|shadow|rc\.local)|useradd|chpasswd|chmod \S*[x7]|history -c|base64 -d`)
+	separator       = lazyregexp.New(`;|&&|\|\||\n`)
+	outboundPattern = lazyregexp.New("(^|[;&|(`\"'\n]|sudo|nohup|busybox|bin/)\\s*(wget|curl|ssh|scp|nc|ncat|" +
+		"telnet|t?ftp|ping|nmap|socat)\\s|/dev/(tcp|udp)/")
+	persistencePattern = lazyregexp.New(`authorized_keys|crontab|/etc/(cron|shadow|rc\.local)|useradd|` +
+		`chpasswd|chmod \S*[x7]|history -c|base64 -d`)
 )
 
 // run records a command line and returns its fake output. It answers only the first command of each pipeline, and

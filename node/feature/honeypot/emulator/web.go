@@ -17,7 +17,8 @@ const loginPage = `<!doctype html><html lang="zh-CN"><meta charset="utf-8"><titl
 <h2>运维管理平台</h2><input name="username" placeholder="用户名"><input name="password" type="password" placeholder="密码"><button>登录</button><p style="color:#c00">%s</p></form></html>
 `
 
-var webExploit = lazyregexp.New(`(?i)\.\.[/\\;]|\$\{|%\{|<\?php|<script|<!entity|union\s+(all\s+)?select|'\s*(or|and)\s|(eval|exec|system|sleep)\(|/etc/passwd|"@type"|invokefunction`)
+var webExploit = lazyregexp.New(`(?i)\.\.[/\\;]|\$\{|%\{|<\?php|<script|<!entity|union\s+(all\s+)?select|` +
+	`'\s*(or|and)\s|(eval|exec|system|sleep)\(|/etc/passwd|"@type"|invokefunction`)
 
 // serveWeb emulates the login page of an administration system behind nginx, and refuses every login. s.record adds a
 // line to the session's transcript, with the kind of action, the client's input and the honeypot's answer.

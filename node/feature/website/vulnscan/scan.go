@@ -197,7 +197,8 @@ func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 		Vulnerability{"cors", "", "high", "Any other site may read in a visitor's name", "跨域配置允许任意来源携带凭据"})
 }
 
-var databaseError = lazyregexp.New(`error in your SQL syntax|SQLSTATE\[|ORA-\d{5}|nclosed quotation mark|unterminated quoted string|SQLException|unrecognized token`)
+var databaseError = lazyregexp.New(`error in your SQL syntax|SQLSTATE\[|ORA-\d{5}|nclosed quotation mark|` +
+	`unterminated quoted string|SQLException|unrecognized token`)
 
 // checkParameters appends a quote and a harmless tag to the query parameters in the page's own links, and looks for
 // reflected HTML and database errors.

@@ -37,7 +37,8 @@ var (
 	addressLike  = lazyregexp.New(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
 	hostNameLike = lazyregexp.New(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
 	// doNotBlockWords matches words which say that an address is not to be blocked.
-	doNotBlockWords = lazyregexp.New(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
+	doNotBlockWords = lazyregexp.New(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|` +
+		`permit|whitelist|except|false positive)`)
 	// victimWords matches words which name the victim of an attack. destinationWords matches words for the destination
 	// of traffic, which may be the victim.
 	victimWords      = lazyregexp.New(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)

@@ -25,7 +25,8 @@ const (
 
 // Patterns for the words in a status column.
 var (
-	liftedStatusWords = lazyregexp.New(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
+	liftedStatusWords = lazyregexp.New(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|` +
+		`失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
 	// retractionWords matches words that withdraw a block. It is applied to columns other than the status too, so it
 	// omits words that may describe how a device reacted to the attack, such as 放行 ("allowed").
 	retractionWords = lazyregexp.New(

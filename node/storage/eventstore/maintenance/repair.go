@@ -23,7 +23,8 @@ const maxRepairReadBytes = 256 << 20
 
 var (
 	partPathPattern      = lazyregexp.New(`partitions/(\d{8})/((?:datadb|indexdb)/[0-9A-F]{16})`)
-	resourceErrorPattern = lazyregexp.New(`no space|quota|too many open files|permission denied|cannot allocate|read-only file system|cannot (create|write|flush|remove|sync)`)
+	resourceErrorPattern = lazyregexp.New(`no space|quota|too many open files|permission denied|cannot allocate|` +
+		`read-only file system|cannot (create|write|flush|remove|sync)`)
 )
 
 // Repaired describes damage that Repair has handled.
