@@ -76,9 +76,14 @@ func TestOtherFormatsUnpackAndRun(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("rpm --root and chroot need root")
 	}
-	r.pack("$E2E_BINARY", "1.0.0", "deb rpm image bundle")
+	// A release comes with the builds of fengsui-check. A small file stands for them.
+	checkPrograms := t.TempDir()
+	r.host("echo build >" + checkPrograms + "/fengsui-check-linux-amd64")
+	r.host(fmt.Sprintf(`CHECK_PROGRAMS=%s deploy/package/build "$E2E_BINARY" %s 1.0.0 "$USB" deb rpm image bundle`,
+		checkPrograms, runtime.GOARCH))
 	want := r.host(`"$E2E_BINARY" version`)
 	const hasBill = `; grep -q pkg:golang/go.etcd.io/bbolt@ "$(find . -name sbom.cdx.json)"`
+	const hasCheckProgram = `; test -s "$(find . -path '*/share/fengsui/check/fengsui-check-linux-amd64')"`
 	// The links of what deploy/package/manual copies are checked by TestPackedManualLinksResolve. The manual and the
 	// units also name installed files.
 	manual := t.TempDir()
@@ -92,14 +97,16 @@ func TestOtherFormatsUnpackAndRun(t *testing.T) {
 	}
 	for format, script := range map[string]string{
 		"deb": `dpkg-deb -x "$USB"/*.deb .; usr/bin/fengsui version; test -s usr/share/man/man1/fengsui-node.1.gz` +
-			hasBill + hasManual("usr"),
+			hasBill + hasCheckProgram + hasManual("usr"),
 		"rpm": `rpm --root "$PWD" -i "$USB"/*.rpm; rpm --root "$PWD" -V fengsui; chroot . /usr/bin/fengsui version` +
-			hasBill + hasManual("usr") + `
+			hasBill + hasCheckProgram + hasManual("usr") + `
 			rpm --root "$PWD" -e fengsui; test -z "$(find usr -type f)"`,
 		"image": `mkdir image; tar -xf "$USB"/*.oci.tar -C image; umoci unpack --image image:1.0.0 run
 			inside() { chroot --userspec 65532:65532 run/rootfs /usr/bin/fengsui "$@"; }
-			inside version; inside node init --data /var/lib/fengsui --site 440000 --node n1 --listen 127.0.0.1:7400` + hasBill,
-		"bundle": `tar -xf "$USB"/*.tar.zst; cksum --quiet -c CHECKSUMS; ./fengsui version` + hasBill + hasManual("."),
+			inside version; inside node init --data /var/lib/fengsui --site 440000 --node n1 --listen 127.0.0.1:7400` +
+			hasBill + hasCheckProgram,
+		"bundle": `tar -xf "$USB"/*.tar.zst; cksum --quiet -c CHECKSUMS; ./fengsui version` +
+			hasBill + hasCheckProgram + hasManual("."),
 	} {
 		if got := r.host("cd " + t.TempDir() + "; " + script); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", format, got)
