@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,17 +15,19 @@ import (
 // The fields that end in Intro hold a title and an introduction, for the page and for each of its four tables. The
 // settable table lists the configurable limits that share the fengsui_limit metrics. The keyed table lists the other
 // configurable limits. The fixed table lists the limits that cannot be configured. The shared table lists the limits of
-// replicated state.
+// replicated state. featuresIntro begins the last section, which has a table for each feature.
 type limitsText struct {
 	pageIntro, settableIntro, keyedIntro, fixedIntro, sharedIntro           string
 	subjectHeading, valueHeading, keyHeading, metricHeading, atLimitHeading string
 	volumeRangeFormat, memoryRangeFormat, colon, comma                      string
+	featuresIntro, limitHeading, bytesFormat                                string
 }
 
 func limitsTextFor(code string) limitsText {
 	if code == "zh" {
 		return limitsText{
-			pageIntro: "# 容量上限\n\n[English](limits.md)\n\n本页由 `make generate` 生成，列出随流量、日志或其他站点增长的存储和表，以及达到上限后的后果。\n",
+			pageIntro: "# 容量上限\n\n[English](limits.md)\n\n本页由 `make generate` 生成，列出随流量、日志或其他站点增长的存储和表，以及达到上限后的后果。" +
+				"最后一节是[各功能的上限](#各功能的上限)。\n",
 			settableIntro: "## 统一监测的上限\n\n配置项为 0 或省略时取默认值，修改后需重启。按内存确定的默认值在内存不少于 8 GiB 时取最大值，内存较少时按比例减少。只有一个数值的默认值与机器无关，因为调低会影响检测或丢失数据。\n\n" +
 				"各项的指标为 `fengsui_limit_used`、`fengsui_limit_max` 和 `fengsui_limit_lost_total`，标签 `limit` 为配置项去掉 `limits.` 后的名称。" +
 				"按流量来源、输入或工作协程分别计的上限，以用量最大者为准。`fengsui node status` 列出已用九成或已有丢弃的项，缓存除外。\n\n" +
@@ -31,6 +35,9 @@ func limitsTextFor(code string) limitsText {
 			keyedIntro:        "## 其他可配置的上限\n",
 			fixedIntro:        "## 固定的上限\n\n按节点计。\n",
 			sharedIntro:       "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
+			featuresIntro:     "## 各功能的上限\n",
+			limitHeading:      "上限",
+			bytesFormat:       "%s 字节",
 			subjectHeading:    "对象",
 			valueHeading:      "默认值",
 			keyHeading:        "配置项",
@@ -45,7 +52,7 @@ func limitsTextFor(code string) limitsText {
 	return limitsText{
 		pageIntro: "# Limits\n\n[中文](limits.zh-CN.md)\n\n`make generate` writes this page. " +
 			"It lists the stores and tables that traffic, logs or other sites can grow, " +
-			"and what happens at their limits.\n",
+			"and what happens at their limits. The [limits of single features](#limits-of-single-features) come last.\n",
 		settableIntro: "## Limits with common metrics\n\n" +
 			"A key that is 0 or left out has its default, and a change needs a restart. " +
 			"A default that depends on memory is largest on machines with 8 GiB or more, " +
@@ -62,6 +69,9 @@ func limitsTextFor(code string) limitsText {
 		keyedIntro:        "## Other limits with a key\n",
 		fixedIntro:        "## Fixed limits\n\nThese count for each node.\n",
 		sharedIntro:       "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
+		featuresIntro:     "## Limits of single features\n",
+		limitHeading:      "limit",
+		bytesFormat:       "%s bytes",
 		subjectHeading:    "what",
 		valueHeading:      "default",
 		keyHeading:        "key",
@@ -95,8 +105,8 @@ func limitsPage(l language) string {
 	}
 	var b strings.Builder
 	b.WriteString(text.pageIntro)
-	type optionalColumns struct{ key, metric bool }
-	writeTable := func(intro string, list []limits.Limit, include optionalColumns) {
+	type optionalColumns struct{ key, metric, atLimit bool }
+	writeTable := func(intro, valueHeading string, list []limits.Limit, include optionalColumns) {
 		// row writes one row of the table, and returns its number of columns.
 		row := func(subject, key, value, metric, atLimit string) int {
 			cells := []string{subject}
@@ -107,11 +117,14 @@ func limitsPage(l language) string {
 			if include.metric {
 				cells = append(cells, metric)
 			}
-			b.WriteString("| " + strings.Join(append(cells, atLimit), " | ") + " |\n")
-			return len(cells) + 1
+			if include.atLimit {
+				cells = append(cells, atLimit)
+			}
+			b.WriteString("| " + strings.Join(cells, " | ") + " |\n")
+			return len(cells)
 		}
 		b.WriteString("\n" + intro + "\n")
-		columns := row(text.subjectHeading, text.keyHeading, text.valueHeading, text.metricHeading, text.atLimitHeading)
+		columns := row(text.subjectHeading, text.keyHeading, valueHeading, text.metricHeading, text.atLimitHeading)
 		b.WriteString(strings.Repeat("|---", columns) + "|\n")
 		for _, limit := range list {
 			subject := localize(limit.Description)
@@ -127,21 +140,29 @@ func limitsPage(l language) string {
 			scalesWithMemory := isSettable && !limit.FixedDefault
 			if limit.VolumeDivisor > 0 {
 				value = fmt.Sprintf(text.volumeRangeFormat, limit.VolumeDivisor,
-					formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))
+					text.formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), text.formatAmount(limit, limit.Value))
 			} else if scalesWithMemory {
-				value = fmt.Sprintf(text.memoryRangeFormat, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
-					formatAmount(limit, limit.Value))
+				value = fmt.Sprintf(text.memoryRangeFormat, text.formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
+					text.formatAmount(limit, limit.Value))
 			} else if value == "" {
-				value = formatAmount(limit, limit.Value)
+				value = text.formatAmount(limit, limit.Value)
 			}
-			row(subject, inlineCode(limit.Key), value, inlineCode(limit.Metric), localize(limit.WhenReached))
+			row(subject, inlineCode(limit.Key), value, inlineCode(limit.Metric), cmp.Or(localize(limit.WhenReached), "-"))
 		}
 	}
 	settable := limits.Settable()
-	writeTable(text.settableIntro, settable[:], optionalColumns{key: true})
-	writeTable(text.keyedIntro, keyed, optionalColumns{key: true, metric: true})
-	writeTable(text.fixedIntro, fixed, optionalColumns{metric: true})
-	writeTable(text.sharedIntro, shared, optionalColumns{metric: true})
+	writeTable(text.settableIntro, text.valueHeading, settable[:], optionalColumns{key: true, atLimit: true})
+	writeTable(text.keyedIntro, text.valueHeading, keyed, optionalColumns{key: true, metric: true, atLimit: true})
+	writeTable(text.fixedIntro, text.valueHeading, fixed, optionalColumns{metric: true, atLimit: true})
+	writeTable(text.sharedIntro, text.valueHeading, shared, optionalColumns{metric: true, atLimit: true})
+	b.WriteString("\n" + text.featuresIntro)
+	for _, feature := range limits.Features() {
+		include := optionalColumns{
+			metric:  slices.ContainsFunc(feature.Limits, func(limit limits.Limit) bool { return limit.Metric != "" }),
+			atLimit: slices.ContainsFunc(feature.Limits, func(limit limits.Limit) bool { return limit.WhenReached.EN != "" }),
+		}
+		writeTable("### "+localize(feature.Heading)+"\n", text.limitHeading, feature.Limits, include)
+	}
 	return b.String()
 }
 
@@ -152,13 +173,22 @@ func inlineCode(text string) string {
 	return "`" + text + "`"
 }
 
-func formatAmount(l limits.Limit, n int64) string {
+// formatAmount formats a count, or a size in the largest unit that divides it.
+func (text limitsText) formatAmount(l limits.Limit, n int64) string {
 	switch {
-	case l.Bytes && n%(1<<30) == 0:
+	case !l.Bytes:
+		return formatThousands(n)
+	case n%(1<<30) == 0:
 		return fmt.Sprintf("%d GiB", n>>30)
-	case l.Bytes:
+	case n%(1<<20) == 0:
 		return fmt.Sprintf("%d MiB", n>>20)
+	case n%(1<<10) == 0:
+		return fmt.Sprintf("%d KiB", n>>10)
 	}
+	return fmt.Sprintf(text.bytesFormat, formatThousands(n))
+}
+
+func formatThousands(n int64) string {
 	digits := strconv.FormatInt(n, 10)
 	for i := len(digits) - 3; i > 0; i -= 3 {
 		digits = digits[:i] + "," + digits[i:]

@@ -51,8 +51,20 @@ func TestRowsAgreeWithTheCode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, l := range all() {
-		if slices.Contains([]string{l.Description.EN, l.Description.ZH, l.WhenReached.EN, l.WhenReached.ZH}, "") ||
+	rows := all()
+	for _, l := range rows {
+		if l.WhenReached.EN == "" {
+			t.Errorf("%s: the row does not say what happens at the limit", l.Description.EN)
+		}
+	}
+	for _, feature := range Features() {
+		if feature.Heading.EN == "" || feature.Heading.ZH == "" || len(feature.Limits) == 0 {
+			t.Errorf("the feature %+v lacks a heading or limits", feature.Heading)
+		}
+		rows = append(rows, feature.Limits...)
+	}
+	for _, l := range rows {
+		if l.Description.EN == "" || l.Description.ZH == "" || (l.WhenReached.EN == "") != (l.WhenReached.ZH == "") ||
 			l.Value == 0 && (l.Default.EN == "" || l.Default.ZH == "") {
 			t.Errorf("%+v is incomplete", l)
 		}
