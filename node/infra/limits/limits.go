@@ -3,8 +3,8 @@
 //
 // [Settable] returns the limits that this package manages. Each of them has a configuration key under "limits", a
 // default that suits the machine, metrics, and a line in the node's status. [Others] returns the remaining limits,
-// which either have a configuration key elsewhere or are constants in the code. docs/reference/limits.md is generated
-// from both lists.
+// which either have a configuration key elsewhere or are constants in the code. [Features] returns those of single
+// features. docs/reference/limits.md is generated from these lists.
 //
 // A Set is safe for concurrent use.
 package limits
