@@ -113,16 +113,20 @@ func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 // among all records of its class at this site, and first is that record's sequence number in the stream. before is the
 // chain's head before the entry. ingest is the time at which the site of origin accepted the entry.
 func (c *Codec) Restore(stream Stream, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
+	return restoreEntry(&Entry{Lane: stream, Position: position, First: first, Before: before, Ingest: ingest}, body, outline)
+}
+
+// RestoreUnhashed is like Restore, but leaves Before and Root zero. It is for readers that need only the records, and
+// takes a fraction of the time.
+func (c *Codec) RestoreUnhashed(stream Stream, position, first uint64, ingest int64, body []byte) (*Entry, error) {
+	return restoreEntry(&Entry{Lane: stream, Position: position, First: first, Ingest: ingest}, body, outlineWithoutRoot)
+}
+
+// restoreEntry completes e from its body in a segment.
+func restoreEntry(e *Entry, body []byte, outlineOf func([]Record) Outline) (*Entry, error) {
 	r := reader{b: body}
 	kind := r.u8("kind")
-	e := &Entry{
-		Lane:     stream,
-		Position: position,
-		First:    first,
-		Before:   before,
-		Ingest:   ingest,
-		Received: int64(r.u64("received")),
-	}
+	e.Received = int64(r.u64("received"))
 	if kind == rowGap {
 		e.Records, e.Gap = readGap(&r)
 		return e, r.end()
@@ -133,9 +137,9 @@ func (c *Codec) Restore(stream Stream, position, first uint64, before Hash, inge
 	}
 	records, err := readRecords(e.plain)
 	if err != nil {
-		return nil, fmt.Errorf("%s from sequence %d: %w", stream, first, err)
+		return nil, fmt.Errorf("%s from sequence %d: %w", e.Lane, e.First, err)
 	}
-	e.Outline = outline(records)
+	e.Outline = outlineOf(records)
 	e.Size = len(e.plain)
 	return e, nil
 }

@@ -152,6 +152,12 @@ func outline(records []Record) Outline {
 }
 
 func (s *scratch) outline(records []Record) Outline {
+	o := outlineWithoutRoot(records)
+	o.Root = s.root(records)
+	return o
+}
+
+func outlineWithoutRoot(records []Record) Outline {
 	o := Outline{
 		Records: len(records),
 		From:    records[0].At,
@@ -174,7 +180,6 @@ func (s *scratch) outline(records []Record) Outline {
 		o.Low = 0
 		o.High = 0
 	}
-	o.Root = s.root(records)
 	return o
 }
 

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"slices"
 )
 
 const (
@@ -99,6 +100,12 @@ type Stretch struct {
 	First, Last   uint64 // sequence numbers
 	Before, After Head
 	parts         []stretchPart
+}
+
+// IsInBlock reports whether the block with this index holds records of the stretch.
+func (s *Stretch) IsInBlock(block int) bool {
+	_, found := slices.BinarySearchFunc(s.parts, block, func(p stretchPart, block int) int { return int(p.block) - block })
+	return found
 }
 
 // stretchPart describes the part of a stretch that is in one block. before is the chain head before its first record.

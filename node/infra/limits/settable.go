@@ -161,8 +161,9 @@ var settable = [Count]Limit{
 		Key: "limits.alert_groups", Value: 120_000, Source: "node/soc/triage.groupsMax", Min: 1000, Max: 1 << 22,
 		Description: Text{"alert groups of the last seven days in memory", "内存中最近七天的告警分组"},
 		WhenReached: Text{
-			"A tenth leaves memory, the least severe and oldest of the busiest sites. Their alerts stay in the ledger and the event store.",
-			"十分之一移出内存，取分组最多的站点中级别最低、最旧的。其告警仍在记录库和事件存储中。",
+			"A tenth leaves memory: first medium and low ones from before the last day, and the least severe and oldest of the busiest sites. " +
+				"Their alerts stay in the ledger and the event store.",
+			"十分之一移出内存：先取最近一天之前的中危和低危分组，并从分组最多的站点中级别最低、最旧的取起。其告警仍在记录库和事件存储中。",
 		},
 	},
 	Flows: {
@@ -316,7 +317,10 @@ var settable = [Count]Limit{
 		Source:       "node/soc/triage/feed.backlogMax",
 		Min:          1000,
 		Max:          3_000_000,
-		Description:  Text{"alerts that are grouped at once after a flood", "告警激增后一次分组的告警"},
+		Description: Text{
+			"alerts of the last day that are grouped at once after a flood or a restart, and as many earlier ones",
+			"告警激增或重启后一次分组的最近一天的告警，以及同样多的更早告警",
+		},
 		WhenReached: Text{
 			"The older alerts of the busiest sites are read from the event store instead.",
 			"告警最多的站点中较早的告警改从事件存储读取。",

@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"slices"
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
@@ -32,16 +33,19 @@ func (r *Reader) Holdings() *wire.Holdings {
 	return h
 }
 
-// SearchCopies is like Search, but searches this site's copies of the alerts that other sites have delivered. sites
-// maps each site to be searched to its [Reader.Holdings]. If a site's holdings are nil, all of its alerts are searched.
-// Otherwise only the alerts that the site no longer has are searched.
-//
-// It returns the number of matches for each site. A site with no alerts to search is absent from the result.
-func (r *Reader) SearchCopies(
-	ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found),
-) (map[identity.Site]uint64, error) {
-	matched := map[identity.Site]uint64{}
-	searchAfter := map[journal.Stream]uint64{}
+// Copies describes which of this site's copies of other sites' alerts a query has to search.
+type Copies struct {
+	Sites []identity.Site // whose copies are searched
+	// IsPartial is set if some of these sites have searched a part of their alerts themselves.
+	IsPartial   bool
+	searchAfter map[journal.Stream]uint64 // the last sequence number that a stream's own site has searched
+}
+
+// FindCopies returns the copies of the alerts that sites cannot search themselves. sites maps each site to its
+// [Reader.Holdings]. If a site's holdings are nil, that is all of its alerts. Otherwise it is those that the site has
+// lost.
+func (r *Reader) FindCopies(sites map[identity.Site]*wire.Holdings) (Copies, error) {
+	copies := Copies{searchAfter: map[journal.Stream]uint64{}}
 	_, streams, err := r.alertStreams()
 	for _, stream := range streams {
 		held, wanted := sites[stream.Origin]
@@ -50,17 +54,31 @@ func (r *Reader) SearchCopies(
 			continue
 		}
 		if through := heldThrough(held, stream.Lane); stream.Ends.Last() > through {
-			matched[stream.Origin] = 0
-			searchAfter[stream.Lane] = through
+			copies.Sites = append(copies.Sites, stream.Origin)
+			copies.IsPartial = copies.IsPartial || held != nil
+			copies.searchAfter[stream.Lane] = through
 		}
 	}
-	if err != nil || len(searchAfter) == 0 {
-		return nil, err
+	slices.Sort(copies.Sites)
+	copies.Sites = slices.Compact(copies.Sites)
+	return copies, err
+}
+
+// SearchCopies is like Search, but searches the given copies. It returns the number of matches for each of their sites.
+func (r *Reader) SearchCopies(ctx context.Context, q Query, copies Copies, found func(*Found)) (map[identity.Site]uint64, error) {
+	matched := map[identity.Site]uint64{}
+	for _, site := range copies.Sites {
+		matched[site] = 0
 	}
-	_, err = r.search(ctx, q, func(e *journal.Entry) bool {
-		through, wanted := searchAfter[e.Lane]
-		return wanted && e.First > through
-	}, func(f *Found) {
+	isOrigin := func(site identity.Site) bool {
+		_, ok := matched[site]
+		return ok
+	}
+	isCopy := func(e *journal.Entry) bool {
+		through, ok := copies.searchAfter[e.Lane]
+		return ok && e.First > through
+	}
+	_, err := r.search(ctx, q, isOrigin, isCopy, func(f *Found) {
 		matched[f.Origin()]++
 		found(f)
 	})

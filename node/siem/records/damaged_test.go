@@ -14,6 +14,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
 	"fengsui/node/api"
+	"fengsui/node/storage/archiver"
 )
 
 // shelf has what has left the state, one batch a block, some of them damaged.
@@ -32,6 +33,12 @@ func (s *shelf) Around(_ context.Context, _ *journal.Run, position uint64) ([]*j
 		}
 	}
 	return nil, errors.New("no such position")
+}
+
+func (s *shelf) Select(
+	ctx context.Context, run *journal.Run, position uint64, _ bool, _ *archiver.Selection,
+) ([]*journal.Entry, error) {
+	return s.Around(ctx, run, position)
 }
 
 func (s *shelf) Holds(context.Context, journal.Stream, uint64, journal.Hash) (bool, error) {

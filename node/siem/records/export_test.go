@@ -31,7 +31,7 @@ type rootSigner struct {
 func (s rootSigner) Chain() [][]byte { return [][]byte{s.root.Raw()} }
 
 // newExporter returns a reader that signs as the given site.
-func newExporter(t *testing.T, s *site, code identity.Site, archive journal.Archive) *Reader {
+func newExporter(t *testing.T, s *site, code identity.Site, archive Archive) *Reader {
 	t.Helper()
 	key, err := gmcrypto.GenerateKey()
 	if err != nil {

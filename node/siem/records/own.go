@@ -5,6 +5,7 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
+	"fengsui/node/storage/archiver"
 )
 
 // Own calls handle for each record of recordType that this site itself has produced, until handle returns false. It
@@ -19,6 +20,7 @@ func (r *Reader) Own(
 	// A walk is an iterator that normally merges the journals of two classes of records. The second journal is marked
 	// as exhausted here, so that only the given class is read. The field position refers to a journal's next record.
 	w := &walk{r: r, journals: [...]journalState{{class: class, position: from, nextPage: from}, {exhausted: true}}}
+	w.only(archiver.Selection{Origin: r.isOwnSite})
 	// The first callback selects the batches of records to read, and the second receives each of their records.
 	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site },
 		func(_ *journal.Entry, _ uint64, rec *journal.Record) error {

@@ -3,22 +3,27 @@ package records
 import (
 	"context"
 	"slices"
+	"time"
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
+	"fengsui/node/storage/archiver"
 )
 
 // Each calls yield for every alert from a position on, with the alert's batch and number (see alertNumber). It reads
-// only the batches for which wanted returns true. It returns the position to continue from, even after an error.
+// only the batches that were received since the given time, and for which wanted returns true. It returns the position
+// to continue from, even after an error.
 func (r *Reader) Each(
 	ctx context.Context,
 	from Position,
+	since time.Time,
 	wanted func(*journal.Entry) bool,
 	yield func(a *wire.Alert, batch *journal.Entry, number uint64),
 ) (Position, error) {
-	w := r.walk(cursor(from), false /* back */)
-	_, err := w.each(ctx, wanted, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
+	w := r.walk(cursor(from), false /* back */).only(archiver.Selection{ReceivedSince: since})
+	shouldRead := func(e *journal.Entry) bool { return !e.ReceivedTime().Before(since) && wanted(e) }
+	_, err := w.each(ctx, shouldRead, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 		// An empty matcher accepts every alert.
 		if a := r.decodeMatching(matcher{}, e, rec); a != nil {
 			yield(a, e, w.alertNumber(e))
@@ -57,7 +62,8 @@ func (r *Reader) ByNumber(ctx context.Context, number uint64) (found *api.Placed
 
 // ByID is like ByNumber, but searches for the alert's ID, newest first.
 func (r *Reader) ByID(ctx context.Context, id journal.ID) (found *api.PlacedAlert, err error) {
-	_, err = r.walk(cursor{}, true /* back */).each(ctx, matcher{id: id}.mayMatchBatch,
+	m := matcher{id: id}
+	_, err = r.walk(cursor{}, true /* back */).only(m.selection()).each(ctx, m.mayMatchBatch,
 		func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 			if rec.ID != id {
 				return nil

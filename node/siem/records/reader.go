@@ -16,6 +16,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/siem/alertcodec"
+	"fengsui/node/storage/archiver"
 	"fengsui/node/storage/eventstore/fieldquery"
 	"fengsui/node/storage/eventstore/logsql"
 )
@@ -28,8 +29,14 @@ type Config struct {
 	Sealer  journal.Sealer
 	Signer  journal.Signer   // signs exports; nil: exports are not possible
 	Trust   journal.Verifier // exports omit signatures made under another root certificate; nil: omit none
-	Archive journal.Archive  // holds the records that have moved out of the Raft state
+	Archive Archive          // holds the records that have moved out of the Raft state
 	Logger  *slog.Logger
+}
+
+// Archive reads the records that have moved out of the Raft state. archiver.Manager implements it.
+type Archive interface {
+	journal.Archive
+	Select(ctx context.Context, run *journal.Run, position uint64, backward bool, s *archiver.Selection) ([]*journal.Entry, error)
 }
 
 // Reader reads a site's alert records.
@@ -128,6 +135,15 @@ func (m matcher) mayMatchBatch(e *journal.Entry) bool {
 	return true
 }
 
+// selection is like mayMatchBatch, but rules out whole blocks of the archive.
+func (m matcher) selection() archiver.Selection {
+	s := archiver.Selection{Since: m.since, Until: m.until, ID: m.id}
+	if m.origin != "" {
+		s.Origin = func(origin identity.Site) bool { return origin == m.origin }
+	}
+	return s
+}
+
 // inTimeRange reports whether the record's event time is within the range.
 func (m matcher) inTimeRange(r *journal.Record) bool {
 	return (m.since.IsZero() || r.At >= m.since.UnixNano()) && (m.until.IsZero() || r.At < m.until.UnixNano())
@@ -200,7 +216,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 			return page, err
 		}
 	}
-	walker := r.walk(from, f.Newest)
+	walker := r.walk(from, f.Newest).only(m.selection())
 	reachedEnd, err := walker.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		if a := r.decodeMatching(m, e, rec); a != nil {
 			out := apiAlert(a, e, seq, rec)
@@ -232,7 +248,7 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 	if err != nil {
 		return page, err
 	}
-	walker := r.walk(from, false /* back */)
+	walker := r.walk(from, false /* back */).only(m.selection())
 	reachedEnd, err := walker.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		matchesWithoutDecoding := m.matchesAll() && m.inTimeRange(rec)
 		if matchesWithoutDecoding || r.decodeMatching(m, e, rec) != nil {
@@ -284,7 +300,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	for ctx.Err() == nil {
 		changed := r.cfg.Ledger.Watch()
 		var out []api.Alert
-		walker := r.walk(from, false /* back */)
+		walker := r.walk(from, false /* back */).only(m.selection())
 		reachedEnd, err := walker.each(ctx, m.mayMatchBatch,
 			func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 				if a := r.decodeMatching(m, e, rec); a != nil {
@@ -377,12 +393,14 @@ func (f *Found) filledRow() *logsql.Row {
 // Search searches this site's own alerts in order of receipt, newest first, and calls found for each match. The error
 // wraps ErrIncomplete if ctx ended or the record limit was reached first; matched then counts the matches so far.
 func (r *Reader) Search(ctx context.Context, q Query, found func(*Found)) (matched uint64, err error) {
-	return r.search(ctx, q, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site }, found)
+	return r.search(ctx, q, r.isOwnSite, func(e *journal.Entry) bool { return r.isOwnSite(e.Origin) }, found)
 }
 
-// search is like Search, but reads the batches for which wanted returns true.
+func (r *Reader) isOwnSite(origin identity.Site) bool { return origin == r.cfg.Site }
+
+// search is like Search, but reads the batches for which wanted returns true. isOrigin must accept their origins.
 func (r *Reader) search(
-	ctx context.Context, q Query, wanted func(*journal.Entry) bool, found func(*Found),
+	ctx context.Context, q Query, isOrigin func(identity.Site) bool, wanted func(*journal.Entry) bool, found func(*Found),
 ) (matched uint64, err error) {
 	m, err := parseMatcher(q.Expr)
 	if err != nil {
@@ -391,7 +409,9 @@ func (r *Reader) search(
 	m.since = q.Since
 	m.until = q.Until
 	recordsRead := 0
-	walker := r.walk(cursor{}, true /* back */)
+	selection := m.selection()
+	selection.Origin = isOrigin
+	walker := r.walk(cursor{}, true /* back */).only(selection)
 	shouldRead := func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) }
 	_, err = walker.each(ctx, shouldRead,
 		func(e *journal.Entry, _ uint64, rec *journal.Record) error {

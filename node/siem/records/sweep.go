@@ -6,6 +6,7 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/node/api"
+	"fengsui/node/storage/archiver"
 )
 
 // Sweep yields every alert once, in portions. It starts where the journal of alerts ends at the first call of Next.
@@ -71,6 +72,10 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		return done, err
 	}
 
+	s.past.selection = archiver.Selection{ReceivedSince: since}
+	if s.ownOnly {
+		s.past.selection.Origin = s.r.isOwnSite
+	}
 	// Then continue backward. Batches that are too old are skipped. After maxOldBatches of them in a row, one is let
 	// through, so that the record callback below sees it and ends the walk.
 	wantedPast := func(e *journal.Entry) bool {

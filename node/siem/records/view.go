@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
+	"fengsui/node/storage/archiver"
 )
 
 // pageBytes is the amount read from a journal at once.
@@ -20,16 +22,22 @@ const pageBytes = 256 << 10
 //
 // readPage reads forward from position or, if backward is set, backward from the entry before position. next is the
 // position to continue from, and end reports whether there are no more entries in that direction.
-//
-// The loop repeats only to skip ranges that have expired.
 func (r *Reader) readPage(
 	ctx context.Context, class wire.Class, position uint64, backward bool,
+) (list []*journal.Entry, next uint64, end bool, err error) {
+	return r.readSelectedPage(ctx, class, position, backward, nil)
+}
+
+// readSelectedPage is like readPage. With a selection, it reads the archive as archiver.Manager.Select does.
+func (r *Reader) readSelectedPage(
+	ctx context.Context, class wire.Class, position uint64, backward bool, selection *archiver.Selection,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
 	read := journal.Read
 	if backward {
 		read = journal.ReadBack
 	}
-	for {
+	// The loop repeats only to skip a run that has expired or holds nothing of the selection.
+	for ctx.Err() == nil {
 		var page *journal.Page
 		err := r.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
 			page, err = read(b, class, position, pageBytes)
@@ -38,61 +46,68 @@ func (r *Reader) readPage(
 		if err != nil {
 			return nil, 0, false, err
 		}
-		if page.Away == nil {
+		// If page.Away is set, the entries at page.Next have been moved from the ledger to the archive. They belong to
+		// a run, a contiguous range of the journal that is archived as one segment file.
+		run := page.Away
+		if run == nil {
 			return page.Entries, page.Next, page.End, nil
 		}
-		// page.Away is set, so the entries at page.Next have been moved from the ledger to the archive. They belong to
-		// a run, a contiguous range of the journal that is archived as one segment file. Skip the run if it has
-		// expired, and otherwise read it from the archive.
-		run := page.Away
-		switch {
-		case run.Expired && backward:
-			position = run.First
-		case run.Expired:
-			position = run.End()
-		case r.cfg.Archive == nil:
-			return nil, position, false, fmt.Errorf(
-				"run %d of %s is archived in a segment, and segments cannot be read here",
-				run.Number, class.Word())
-		case backward:
-			startsBefore := func(e *journal.Entry) bool { return e.Position < page.Next }
-			return r.readArchived(ctx, run, page.Next-1, startsBefore, backward)
-		default:
-			endsAfter := func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }
-			return r.readArchived(ctx, run, page.Next, endsAfter, backward)
+		if !run.Expired {
+			list, err = r.readArchived(ctx, run, page.Next, backward, selection)
 		}
-		// Positions start at 1, so a backward read ends there.
-		if position <= 1 && backward {
+		switch {
+		case err != nil:
+			return nil, 0, false, fmt.Errorf("reading run %d of %s: %w", run.Number, class.Word(), err)
+		case len(list) > 0 && backward:
+			next = list[len(list)-1].Position
+			return list, next, next <= 1, nil
+		case len(list) > 0:
+			last := list[len(list)-1]
+			return list, last.Position + uint64(last.Records), false, nil
+		case backward && run.First <= 1: // positions start at 1
 			return nil, 1, true, nil
+		case backward:
+			position = run.First
+		default:
+			position = run.End()
 		}
 	}
+	return nil, 0, false, ctx.Err()
 }
 
-// readArchived reads the entries around a position from the run's segment file, and returns those that keep accepts. If
-// backward is set, the newest entry comes first. next and end are as in readPage.
+// readArchived reads the entries of one block of a run, from position on. If backward is set, it reads those before
+// position, and the newest comes first.
 func (r *Reader) readArchived(
-	ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, backward bool,
-) (list []*journal.Entry, next uint64, end bool, err error) {
-	all, err := r.cfg.Archive.Around(ctx, run, position)
-	if err != nil {
-		return nil, 0, false, fmt.Errorf("reading run %d of %s: %w", run.Number, run.Class.Word(), err)
+	ctx context.Context, run *journal.Run, position uint64, backward bool, selection *archiver.Selection,
+) (list []*journal.Entry, err error) {
+	if r.cfg.Archive == nil {
+		return nil, errors.New("it is archived in a segment, and segments cannot be read here")
 	}
-	for _, e := range all {
-		if keep(e) {
+	start := position
+	if backward {
+		start--
+	}
+	var block []*journal.Entry
+	if selection == nil {
+		block, err = r.cfg.Archive.Around(ctx, run, start)
+	} else {
+		block, err = r.cfg.Archive.Select(ctx, run, start, backward, selection)
+	}
+	if err != nil || selection != nil && block == nil {
+		return nil, err
+	}
+	for _, e := range block {
+		if backward && e.Position < position || !backward && e.Position+uint64(e.Records) > position {
 			list = append(list, e)
 		}
 	}
 	if len(list) == 0 {
-		return nil, 0, false, fmt.Errorf("reading run %d of %s: its segment does not hold position %d", run.Number,
-			run.Class.Word(), position)
+		return nil, fmt.Errorf("its segment does not hold position %d", start)
 	}
-	if !backward {
-		last := list[len(list)-1]
-		return list, last.Position + uint64(last.Records), false, nil
+	if backward {
+		slices.Reverse(list)
 	}
-	slices.Reverse(list)
-	next = list[len(list)-1].Position
-	return list, next, next <= 1, nil
+	return list, nil
 }
 
 // endCursor returns the cursor after the newest records. A cursor holds one position for each of the journals that

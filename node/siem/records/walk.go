@@ -6,6 +6,7 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
+	"fengsui/node/storage/archiver"
 )
 
 // journalState is the state of a walk in one journal. A journal is the log of one class of records. Each of its entries
@@ -27,6 +28,7 @@ type walk struct {
 	backward bool
 	journals [len(alertClasses)]journalState
 
+	selection  archiver.Selection
 	unreadable uint64 // records skipped because their file is damaged
 }
 
@@ -35,6 +37,12 @@ func (r *Reader) walk(c cursor, backward bool) *walk {
 	for i, class := range alertClasses {
 		w.journals[i] = journalState{class: class, position: c[i], nextPage: c[i]}
 	}
+	return w
+}
+
+// only lets the walk pass over the blocks of the archive that hold no selected record. It still returns other records.
+func (w *walk) only(selection archiver.Selection) *walk {
+	w.selection = selection
 	return w
 }
 
@@ -58,7 +66,7 @@ func (w *walk) next(ctx context.Context) (*journalState, *journal.Entry, error) 
 		for i := range w.journals {
 			state := &w.journals[i]
 			for len(state.buffered) == 0 && !state.exhausted {
-				list, next, end, err := w.r.readPage(ctx, state.class, state.nextPage, w.backward)
+				list, next, end, err := w.r.readSelectedPage(ctx, state.class, state.nextPage, w.backward, &w.selection)
 				if w.skipUnreadable(state, err) {
 					continue
 				}
@@ -68,6 +76,9 @@ func (w *walk) next(ctx context.Context) (*journalState, *journal.Entry, error) 
 				state.buffered = list
 				state.nextPage = next
 				state.exhausted = end
+				if len(list) == 0 && !w.backward {
+					state.position = max(state.position, next) // the records in between were passed over
+				}
 			}
 			if len(state.buffered) > 0 && (chosen == nil || w.before(state.buffered[0], chosen.buffered[0])) {
 				chosen = state

@@ -12,7 +12,6 @@ import (
 	"fengsui/capture/event"
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
-	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/siem/records"
@@ -204,23 +203,6 @@ func (p *page) sortAndTrim() {
 		p.rows = p.rows[:p.limit]
 		p.last = p.rows[p.limit-1]
 	}
-}
-
-// SearchCopies implements query.Copies. It searches this site's copies of the alerts of other sites. If a site's
-// Holdings are given, they describe the alerts that the site still has itself, and those alerts are skipped.
-func (s *Site) SearchCopies(
-	ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, emit func(*wire.Row) bool,
-) (matched map[identity.Site]uint64, stats *wire.Aggregates, err error) {
-	search := func(recordQuery records.Query, each func(*records.Found)) (err error) {
-		matched, err = s.Records.SearchCopies(ctx, recordQuery, sites, each)
-		return err
-	}
-	if q.GetGrouped() {
-		stats, err = s.groupCopies(ctx, q, search)
-	} else {
-		stats, err = searchAlerts(q, emit, (*records.Found).Payload, search)
-	}
-	return matched, stats, err
 }
 
 // ledgerSearch calls a function for each alert in the ledger that matches a query.

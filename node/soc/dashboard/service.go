@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/federation/task"
 	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 )
@@ -16,7 +17,7 @@ const (
 	// distinct values per minute and aspect (such as source address), so that a wide scan cannot exhaust memory
 	valuesMax     = 2048
 	valueBytesMax = 256
-	alertsPerCall = 100_000 // alerts read while one caller waits; the next call continues
+	alertsPerCall = 10_000 // alerts read while one caller waits; Run reads the rest
 	maxClockAhead = 10 * time.Minute
 
 	secondsPerMinute = 60
@@ -30,7 +31,8 @@ type Source func(ctx context.Context, since time.Time, limit int, onAlert func(*
 // Service keeps running counts of alerts for the dashboard. An alert's origin is the site that raised it, and
 // api.Levels holds one count for each severity level.
 type Service struct {
-	source Source
+	source     Source
+	hasBacklog chan struct{} // wakes Run
 
 	mu         sync.Mutex
 	hours      map[string]map[int64]api.Levels // by origin, then by hours since 1970
@@ -59,7 +61,35 @@ type minuteCounts struct {
 
 // New returns a Service over a site's alerts.
 func New(source Source) *Service {
-	return &Service{source: source, hours: map[string]map[int64]api.Levels{}, minutes: map[int64]*minuteCounts{}}
+	return &Service{
+		source:     source,
+		hasBacklog: make(chan struct{}, 1),
+		hours:      map[string]map[int64]api.Levels{},
+		minutes:    map[int64]*minuteCounts{},
+	}
+}
+
+// Run counts the alerts that a call of Situation has left unread, until ctx ends.
+func (s *Service) Run(ctx context.Context) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-s.hasBacklog:
+			s.mu.Lock()
+			_, _ = s.countPortion(ctx, windowAt(time.Now())) // the next caller gets the same error
+			s.mu.Unlock()
+		}
+	}
+}
+
+// countPortion counts some unread alerts, and wakes Run if more are left. The caller holds mu.
+func (s *Service) countPortion(ctx context.Context, w window) (complete bool, err error) {
+	complete, err = s.source(ctx, w.monthStart, alertsPerCall, func(a *api.Alert) { s.count(a, w) })
+	if err == nil && !complete {
+		task.Signal(s.hasBacklog)
+	}
+	return complete, err
 }
 
 // Situation returns the dashboard's totals for the origins for which include returns true. It first adds the alerts
@@ -71,7 +101,7 @@ func (s *Service) Situation(
 	defer s.mu.Unlock()
 	w := windowAt(now)
 	s.dropExpired(w)
-	complete, err := s.source(ctx, w.monthStart, alertsPerCall, func(a *api.Alert) { s.count(a, w) })
+	complete, err := s.countPortion(ctx, w)
 	if err != nil {
 		return api.Situation{}, err
 	}

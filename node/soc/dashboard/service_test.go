@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fengsui/node/api"
@@ -91,4 +92,30 @@ func TestFloodOfSourcesIsBoundedAndTold(t *testing.T) {
 		s.Kinds[0].Count != 2*valuesMax {
 		t.Errorf("rough %v, %d sources held, kinds %v", s.LowerBounds, held, s.Kinds)
 	}
+}
+
+func TestCountingGoesOnWithoutACaller(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const portions = 5
+		left := portions
+		s := New(func(_ context.Context, _ time.Time, _ int, take func(*api.Alert)) (bool, error) {
+			if left > 0 {
+				left--
+				take(&api.Alert{Origin: "440106", Level: 1, Time: time.Now(), Received: time.Now()})
+			}
+			return left == 0, nil
+		})
+		go func() { _ = s.Run(t.Context()) }()
+		synctest.Wait()
+		if left != portions {
+			t.Errorf("%d portions were read before anybody asked, want none", portions-left)
+		}
+		for _, want := range []uint64{1, portions} {
+			got, err := s.Situation(t.Context(), time.Now(), func(string) bool { return true })
+			if err != nil || got.Sites["440106"].Day[0] != want || got.Counting != (want < portions) {
+				t.Errorf("got %v, counting %v, %v; want %d alerts", got.Sites, got.Counting, err, want)
+			}
+			synctest.Wait()
+		}
+	})
 }

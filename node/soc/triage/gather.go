@@ -26,6 +26,10 @@ const (
 	textMax          = 256 // bytes per text field of a group; the alert has the full text
 )
 
+// LastDay is the period that lists show unless another is asked for, with an hour for a browser's slower clock. Its
+// groups are the last to leave memory.
+const LastDay = day + time.Hour
+
 // maxReadTime is how long catchUpBriefly reads. A query may wait for two such reads: one that a background task has
 // begun, and its own.
 const maxReadTime = 100 * time.Millisecond
@@ -159,16 +163,35 @@ func County(s identity.Site) identity.Site {
 	return s[:min(len(s), countyCodeDigits)]
 }
 
-// evict removes a tenth of the groups. Each county keeps its most severe and newest groups, and the counties with the
-// most groups lose first, so that one county's flood cannot hide another's alerts.
+// evict removes a tenth of the groups. It begins with those that are neither urgent nor from the last day, because no
+// page shows them unless it is asked to.
 func (r *recentGroups) evict() {
+	var shownFirst, others []*Group
+	lastDayStart := time.Now().Add(-LastDay)
+	for _, g := range r.groups {
+		if g.Level <= maxUrgentLevel || g.Received.After(lastDayStart) {
+			shownFirst = append(shownFirst, g)
+		} else {
+			others = append(others, g)
+		}
+	}
+	for _, g := range slices.Concat(rankFairly(shownFirst), rankFairly(others))[r.maxGroups*9/10:] {
+		delete(r.groups, g.ID)
+		r.evicted.Add(1)
+		r.missedUpTo = timeutil.Later(r.missedUpTo, g.Received)
+	}
+}
+
+// rankFairly returns the groups in the order in which they are kept. Each county keeps its most severe and newest
+// groups, and the counties with the most groups lose first, so that one county's flood cannot hide another's alerts.
+func rankFairly(groups []*Group) []*Group {
 	// A lower Level is more severe.
-	all := slices.SortedFunc(maps.Values(r.groups), func(a, b *Group) int {
+	slices.SortFunc(groups, func(a, b *Group) int {
 		return cmp.Or(cmp.Compare(a.Level, b.Level), b.Last.Compare(a.Last))
 	})
 	var ranks [][]*Group // ranks[n] holds the nth most important group of each county
 	counts := map[identity.Site]int{}
-	for _, g := range all {
+	for _, g := range groups {
 		n := counts[County(g.Origin)]
 		counts[County(g.Origin)]++
 		if n == len(ranks) {
@@ -176,12 +199,7 @@ func (r *recentGroups) evict() {
 		}
 		ranks[n] = append(ranks[n], g)
 	}
-	// Order the groups by rank, keep nine tenths of maxGroups, and remove the others.
-	for _, g := range slices.Concat(ranks...)[r.maxGroups*9/10:] {
-		delete(r.groups, g.ID)
-		r.evicted.Add(1)
-		r.missedUpTo = timeutil.Later(r.missedUpTo, g.Received)
-	}
+	return slices.Concat(ranks...)
 }
 
 // CacheStats returns the number of groups in memory and the number evicted.

@@ -256,6 +256,28 @@ func TestPagesFacetsAndAFlood(t *testing.T) {
 	})
 }
 
+func TestTheLastDayAndUrgentGroupsStayInMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffice(t)
+		o.recent.maxGroups = 100
+		urgent := o.raise(county, 2, "192.0.2.1")
+		for i := range 60 {
+			o.raise(sibling, 3, fmt.Sprint("old source ", i))
+		}
+		<-time.After(2 * day)
+		// These are more than the county's fair share.
+		for i := range 80 {
+			o.raise(county, 4, fmt.Sprint("new source ", i))
+		}
+		if l := must(o.List(t.Context(), chen, Filter{Limit: 1000})); l.Total != 80 || !l.Partial.IsZero() {
+			t.Errorf("got %d groups, partial before %v; want all 80 of the last day", l.Total, l.Partial)
+		}
+		if w := must(o.Waiting(t.Context(), chen, "")); w.Count != 1 || w.First[0].ID != urgent {
+			t.Errorf("got %+v waiting, want the old urgent group", w.First)
+		}
+	})
+}
+
 func TestAGroupIsInEachBarInWhichItHadAlerts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, from := newOffice(t), time.Now()

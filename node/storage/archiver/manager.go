@@ -72,6 +72,7 @@ type Manager struct {
 	// it.
 	trims     map[journal.RunRef]trimResult
 	countedAt time.Time // when Stats.Waiting was last computed; used only by Run
+	summaries summaryCache
 
 	mu    sync.Mutex
 	stats Stats

@@ -15,39 +15,53 @@ import (
 // backgroundBlockDelay is the pause after each block that is read in the background.
 const backgroundBlockDelay = 5 * time.Millisecond
 
-// readBlock reads the journal entries of block i of a segment (an archive file). Each batch of records in the block
-// becomes one entry.
+// readUnhashedBlock reads the journal entries of block i of a segment (an archive file), without their hashes. Each
+// batch of records in the block becomes one entry.
+func (m *Manager) readUnhashedBlock(ctx context.Context, segment *archive.Segment, i int) ([]*journal.Entry, error) {
+	return restoreBlock(ctx, segment, i, func(stream journal.Stream, b *archive.Batch) (*journal.Entry, error) {
+		return m.cfg.Codec.RestoreUnhashed(stream, b.Position, b.Sequence, b.Ingest, b.Body)
+	})
+}
+
+// readBlock is like readUnhashedBlock, but also restores each entry's place in the hash chain of its stream.
 //
-// The entries of a stream form a hash chain, and restoring an entry requires the chain's hash before that entry. A
-// segment groups its batches into stretches, each of which holds consecutive records of one stream. The segment stores
-// the hash only for a stretch's first batch in the block (HeadIn). The later hashes are computed from the preceding
-// entries, so the hash chain verifies those entries.
+// That requires the chain's hash before the entry. A segment groups its batches into stretches, each of which holds
+// consecutive records of one stream. The segment stores the hash only for a stretch's first batch in the block
+// (HeadIn). The later hashes are computed from the preceding entries, so the hash chain verifies those entries.
 func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int) ([]*journal.Entry, error) {
-	batches, err := segment.Block(ctx, i)
-	if err != nil {
-		return nil, err
-	}
 	nextHashByStretch := map[int]journal.Hash{}
-	list := make([]*journal.Entry, len(batches))
-	for n, b := range batches {
+	return restoreBlock(ctx, segment, i, func(stream journal.Stream, b *archive.Batch) (*journal.Entry, error) {
 		hashBefore, ok := nextHashByStretch[b.Stretch]
 		if !ok {
 			hashBefore = journal.Hash(segment.HeadIn(b.Stretch, i))
 		}
-		// b.Lane identifies the batch's stream. Position is the index of the batch's first record among all records of
-		// its class at this site, and Sequence is that record's number within the stream.
-		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(segment.Run.Class), b.Lane), b.Position, b.Sequence,
-			hashBefore,
-			b.Ingest, b.Body)
+		e, err := m.cfg.Codec.Restore(stream, b.Position, b.Sequence, hashBefore, b.Ingest, b.Body)
+		if err == nil {
+			nextHashByStretch[b.Stretch] = e.After()
+		}
+		return e, err
+	})
+}
+
+// restoreBlock turns each batch of block i into an entry.
+func restoreBlock(
+	ctx context.Context, segment *archive.Segment, i int, restore func(journal.Stream, *archive.Batch) (*journal.Entry, error),
+) ([]*journal.Entry, error) {
+	batches, err := segment.Block(ctx, i)
+	if err != nil {
+		return nil, err
+	}
+	list := make([]*journal.Entry, len(batches))
+	for n := range batches {
+		b := &batches[n]
+		e, err := restore(journalStream(wire.Class(segment.Run.Class), b.Lane), b)
 		if err != nil {
 			return nil, fmt.Errorf("segment %s: %w", segment.Digest, err)
 		}
 		if uint32(e.Records) != b.Records {
 			return nil, fmt.Errorf("segment %s: %w: position %d has %d records, not %d", segment.Digest,
-				archive.ErrDamaged,
-				b.Position, e.Records, b.Records)
+				archive.ErrDamaged, b.Position, e.Records, b.Records)
 		}
-		nextHashByStretch[b.Stretch] = e.After()
 		list[n] = e
 	}
 	return list, nil

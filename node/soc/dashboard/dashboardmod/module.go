@@ -58,6 +58,9 @@ func (m *Module) open(h *module.Host) error {
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "unit alerts", Order: 235, Budget: 3 * time.Second, Run: m.unitAlerts.Run, Restart: true,
 		Why: "it reads the ledger and its archive",
+	}, lifecycle.Service{
+		Name: "alert counts", Order: 236, Budget: 3 * time.Second, Run: m.svc.Run, Restart: true,
+		Why: "it reads the ledger and its archive",
 	})
 	return nil
 }

@@ -1,6 +1,8 @@
 package feed
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -24,11 +26,15 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
+// newFeed returns a feed over one alert for each age. The rules of the alerts are numbered from 1.
+func newFeed(t *testing.T, backlogMax int, ages ...time.Duration) *Feed {
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "journal", Kinds: journal.Kinds(), Table: journal.NewTable()})
 	sealer, codec := must(gmcrypto.NewSealer(make([]byte, gmcrypto.DataKeySize))), must(journal.NewCodec())
-	for n := uint64(1); n <= 5; n++ {
-		id, at := journal.ID(fmt.Appendf(nil, "%016d", n)), time.Now().UnixNano()
+	for i, age := range ages {
+		n := uint64(i + 1)
+		received := time.Now().Add(-age)
+		table.Site.Clock = func() time.Time { return received }
+		id, at := journal.ID(fmt.Appendf(nil, "%016d", n)), received.UnixNano()
 		payload := must(alertcodec.EncodeAlert(&wire.Alert{
 			Id:          id[:],
 			Timestamp:   at,
@@ -52,15 +58,38 @@ func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
 		}
 		must(table.Propose(t.Context(), ledger.Command{Kind: journal.KindAppend, Body: f.Encode()}))
 	}
-	f := &Feed{
-		BacklogMax: 2,
-		Records: must(records.New(records.Config{
-			Site:   "440106",
-			Ledger: table.Handle,
-			Codec:  codec,
-			Sealer: sealer,
-		})),
+	reader := must(records.New(records.Config{Site: "440106", Ledger: table.Handle, Codec: codec, Sealer: sealer}))
+	return &Feed{BacklogMax: backlogMax, Records: reader}
+}
+
+func TestABacklogIsReadAlikeAtOnceAndInShortCalls(t *testing.T) {
+	const day = 24 * time.Hour
+	for _, isInterrupted := range []bool{false, true} {
+		f := newFeed(t, 2, 4*day, 3*day, 2*day, 3*time.Hour, 2*time.Hour, time.Hour)
+		var rules []string
+		for isDone := false; !isDone; {
+			ctx, interrupt := context.WithCancel(t.Context())
+			_, err := f.ReadNew(ctx, time.Unix(0, 0), func(g *triage.Group) {
+				rules = append(rules, g.Rule)
+				if reading, _ := f.Backlog(); reading != 4 {
+					t.Errorf("got a backlog of %d, want the 4 that were counted first", reading)
+				}
+				if isInterrupted {
+					interrupt()
+				}
+			})
+			interrupt()
+			isDone = !errors.Is(err, context.Canceled)
+		}
+		// The last day has a limit of its own.
+		if want := []string{"2", "3", "5", "6"}; !slices.Equal(rules, want) {
+			t.Errorf("interrupted %v: got %v, want %v", isInterrupted, rules, want)
+		}
 	}
+}
+
+func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
+	f := newFeed(t, 2, 0, 0, 0, 0, 0)
 	var rules []string
 	missed := must(f.ReadNew(t.Context(), time.Unix(0, 0), func(g *triage.Group) {
 		if reading, _ := f.Backlog(); reading != 2 {

@@ -1,0 +1,203 @@
+package feed
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"fengsui/cascade/journal"
+	"fengsui/cascade/wire"
+	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
+	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/records"
+	"fengsui/node/soc/triage"
+	"fengsui/node/soc/triage/grouping"
+)
+
+const (
+	// backlogMax is the default limit on alerts read at once, so that the first query after a flood takes seconds
+	// rather than minutes.
+	backlogMax = 300_000
+	// countedMax limits how many alerts of each journal are examined when the backlog is measured. A journal is an
+	// append-only log of alerts in the ledger, the site's replicated state. Older alerts are skipped unread, and are
+	// not included in the statistics of Backlog.
+	countedMax = 3_000_000
+)
+
+// quotaKey identifies a sender, which gets its own share of the backlog. A sender is one county's alerts in one
+// journal. The county is the administrative region given by the first six digits of a site's code. All sites of a
+// county share the quota, so that a county gains nothing by adding sites.
+type quotaKey struct {
+	county identity.Site
+	class  wire.Class
+}
+
+// quotaKeyOf returns the sender of a journal entry. An entry is a batch of e.Records alerts from one site.
+func quotaKeyOf(e *journal.Entry) quotaKey { return quotaKey{triage.County(e.Origin), e.Class} }
+
+// fairShare returns the max-min fair limit per sender at which the total fits into capacity. Capacity that one sender
+// leaves unused goes to the others.
+func fairShare(waiting map[quotaKey]int, capacity int) int {
+	for i, n := range slices.Sorted(maps.Values(waiting)) {
+		if share := capacity / (len(waiting) - i); n > share {
+			return share
+		}
+		capacity -= n
+	}
+	return math.MaxInt
+}
+
+// quota holds the unread alerts of one period by sender, and how many of its newest each sender may have read.
+type quota struct {
+	waiting map[quotaKey]int
+	share   int
+}
+
+// backlog holds the counts of the unread alerts before end. The last day has a quota of its own, so that the week that
+// is read after a restart does not take the place of what the lists show first.
+type backlog struct {
+	end              records.Position
+	lastDayStart     time.Time
+	lastDay, earlier quota
+	size             int // alerts that will be read
+}
+
+func (b *backlog) quotaOf(e *journal.Entry) *quota {
+	if e.ReceivedTime().Before(b.lastDayStart) {
+		return &b.earlier
+	}
+	return &b.lastDay
+}
+
+// take removes a batch from the backlog. It reports false if the sender's newer alerts fill its share.
+func (b *backlog) take(e *journal.Entry) bool {
+	q := b.quotaOf(e)
+	q.waiting[quotaKeyOf(e)] -= e.Records
+	return q.waiting[quotaKeyOf(e)] < q.share
+}
+
+// countBacklog counts the unread alerts without decoding any.
+func (f *Feed) countBacklog(ctx context.Context, since time.Time) (b *backlog, err error) {
+	b = &backlog{
+		lastDayStart: time.Now().Add(-triage.LastDay),
+		lastDay:      quota{waiting: map[quotaKey]int{}},
+		earlier:      quota{waiting: map[quotaKey]int{}},
+	}
+	b.end, err = f.Records.Each(ctx, f.readPosition, since, func(e *journal.Entry) bool {
+		b.quotaOf(e).waiting[quotaKeyOf(e)] += e.Records
+		return false
+	}, nil)
+	if err != nil {
+		return nil, err
+	}
+	limit := cmp.Or(f.BacklogMax, backlogMax)
+	for _, q := range []*quota{&b.lastDay, &b.earlier} {
+		q.share = fairShare(q.waiting, limit)
+		total := 0
+		for _, n := range q.waiting {
+			total += n
+		}
+		b.size += min(total, limit)
+	}
+	return b, nil
+}
+
+// skipExcess advances the read position until at most countedMax alerts remain in each journal. skippedUntil is the
+// arrival time up to which it skipped alerts, or zero if it skipped none that arrived after since.
+func (f *Feed) skipExcess(ctx context.Context, since time.Time, end records.Position) (skippedUntil time.Time, err error) {
+	// A Position holds one position in the journal of urgent alerts, and one in that of the rest. Both start at 1.
+	for journalIndex := range end {
+		f.readPosition[journalIndex] = max(f.readPosition[journalIndex], 1)
+		if end[journalIndex] <= f.readPosition[journalIndex]+countedMax {
+			continue
+		}
+		// An alert's number is its position shifted left by one, with the index of its journal in the lowest bit.
+		position := end[journalIndex] - countedMax
+		first, err := f.Records.ByNumber(ctx, position<<1|uint64(journalIndex))
+		if err != nil {
+			return skippedUntil, err
+		}
+		f.readPosition[journalIndex] = position
+		if first != nil && !first.Received.Before(since) {
+			skippedUntil = timeutil.Later(skippedUntil, first.Received)
+		}
+	}
+	return skippedUntil, nil
+}
+
+// ReadNew implements triage.Alerts. It calls emit for each alert that has arrived after the last call and not before
+// since. If there are too many, it skips some and returns the arrival time up to which it skipped.
+//
+// It counts the backlog before decoding any of it, so that a flood drops only the oldest alerts of the sender that
+// floods.
+func (f *Feed) ReadNew(
+	ctx context.Context, since time.Time, emit func(*triage.Group),
+) (skippedUntil time.Time, err error) {
+	// The caller now wants older alerts too, so start over.
+	if since.Before(f.lastSince) {
+		f.readPosition = records.Position{}
+	}
+	// Callers read a long backlog in many short calls, which must not count it again and again.
+	if b := f.backlog; b != nil {
+		isRead := f.readPosition[0] >= b.end[0] && f.readPosition[1] >= b.end[1]
+		if isRead || !since.Equal(f.lastSince) {
+			f.backlog = nil
+		}
+	}
+	f.lastSince = since
+	end, err := f.Records.EndPosition()
+	if err != nil || end == f.readPosition {
+		return skippedUntil, err
+	}
+	if f.backlog == nil {
+		skippedUntil, err = f.skipExcess(ctx, since, end)
+		if err != nil {
+			return skippedUntil, err
+		}
+		f.backlog, err = f.countBacklog(ctx, since)
+		if err != nil {
+			return skippedUntil, err
+		}
+	}
+	f.alertsBeingRead.Store(int64(f.backlog.size))
+	defer f.alertsBeingRead.Store(0)
+	wanted := func(e *journal.Entry) bool {
+		isWithinShare := f.backlog.take(e)
+		if f.SkipOrigin != nil && f.SkipOrigin(e.Origin) {
+			return false
+		}
+		if !isWithinShare {
+			f.alertsSkipped.Add(uint64(e.Records))
+			skippedUntil = timeutil.Later(skippedUntil, e.ReceivedTime().UTC())
+		}
+		return isWithinShare
+	}
+	f.readPosition, err = f.Records.Each(ctx, f.readPosition, since, wanted,
+		func(w *wire.Alert, entry *journal.Entry, number uint64) { emit(groupOf(w, entry, number)) })
+	if err == nil {
+		f.backlog = nil
+	}
+	return skippedUntil, err
+}
+
+// groupOf returns a group that holds only the alert with that number, from the batch entry.
+func groupOf(w *wire.Alert, entry *journal.Entry, number uint64) *triage.Group {
+	a := alertcodec.ToAPI(w, entry.Origin.String(), nil)
+	a.Received = entry.ReceivedTime().UTC()
+	if a.Detected.IsZero() {
+		a.Detected = entry.IngestTime().UTC()
+	}
+	g := grouping.FromAlert(&a)
+	g.Newest = number
+	return g
+}
+
+// Backlog returns how many alerts ReadNew is reading, and how many it has skipped and left to the event store. It is
+// safe for concurrent use.
+func (f *Feed) Backlog() (reading int64, skipped uint64) {
+	return f.alertsBeingRead.Load(), f.alertsSkipped.Load()
+}
