@@ -1,0 +1,223 @@
+package integration
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"fengsui/federation/task"
+	"fengsui/node"
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/siem/eventsmod"
+	"fengsui/node/soc/report"
+	"fengsui/node/soc/report/reportmod"
+)
+
+var (
+	provincePercent = flag.Int("province-percent", 10, "size of the province in BenchmarkAgedProvince")
+	provinceDir     = flag.String("province-dir", "", "where BenchmarkAgedProvince keeps its province for further runs")
+)
+
+// agedProvince is a real node with an event store that holds half a year of its counties' work. The sites below do not
+// run while it is measured, so it answers for all of them from its copies.
+type agedProvince struct {
+	*portal
+	node        *Node
+	size        provinceSize
+	recoveryKey string
+}
+
+// newAgedProvince starts the province in the world's directory, and adds what earlier runs have not.
+func newAgedProvince(w *world, size provinceSize) *agedProvince {
+	p := &agedProvince{portal: &portal{testNode: w.plan("440000", "n1"), t: w.t}, size: size}
+	p.cfg.Console.Listen = "127.0.0.1:0"
+	p.cfg.Console.Rate = 1e6
+	keyFile := filepath.Join(w.dir, "recovery-key")
+	key, err := os.ReadFile(keyFile)
+	p.recoveryKey = string(key)
+	if errors.Is(err, fs.ErrNotExist) {
+		keepKey := func(key string) { p.recoveryKey = key }
+		p.check(node.Init(w.t.Context(), p.cfg, node.InitOptions{Logger: w.log, Recovery: keepKey}))
+		p.check(os.WriteFile(keyFile, []byte(p.recoveryKey), 0o600))
+	}
+	p.startNode()
+	w.t.Cleanup(func() { p.check(p.node.Stop()) })
+	p.fill()
+	return p
+}
+
+// startNode returns when the node commits and its console answers.
+func (p *agedProvince) startNode() {
+	engine := []string{sure(os.Executable()), engineWord}
+	p.node = sure(open(&p.cfg, node.Options{Version: "bench", Engine: engine, Logger: p.w.log}))
+	p.node.Start()
+	p.w.until("a leader", func() error { return checkIsLeader(p.node) })
+	p.w.until("the event store", p.storeListens)
+	p.opened()
+}
+
+func (p *agedProvince) fill() {
+	defer debug.SetGCPercent(debug.SetGCPercent(400))
+	counties := planCounties(p.size)
+	p.timeStep("adding the alerts", func() { p.commitAlertHistory(counties) })
+	p.timeStep("adding the hosts and incidents", func() {
+		for _, c := range counties[:p.size.cities] {
+			p.addCity(c.city, counties)
+		}
+	})
+	p.timeStep("waiting for the event store", p.awaitEventStore)
+}
+
+func (p *agedProvince) awaitEventStore() {
+	p.w.waitAtMost(2*time.Hour, "the alerts in the event store", func() error {
+		if !moduleOf[*eventsmod.Module](p.node).Index.IsUpToDate(p.t.Context()) {
+			task.Sleep(p.t.Context(), time.Second)
+			return errors.New("it is behind the ledger")
+		}
+		return nil
+	})
+}
+
+func (p *agedProvince) timeStep(name string, step func()) {
+	began := time.Now()
+	step()
+	p.t.Logf("%-44s %9.1f s", name, time.Since(began).Seconds())
+}
+
+// listProvinceRequests returns what the console's pages ask for when they are opened.
+func listProvinceRequests() []string {
+	ago := func(days int) string { return time.Now().AddDate(0, 0, -days).UTC().Format(time.RFC3339) }
+	return []string{
+		// The frame and the home page.
+		"/triage/waiting", "/me/inbox", "/modules", "/topology", "/health", "/sites", "/reports", "/policies", "/feeds",
+		"/situation", "/risk/posture", "/coverage", "/weaknesses?limit=3", "/triage/systems",
+		"/compromised/summary", "/compromised/attackers?limit=5", "/triage/groups?limit=1&round_bars=true",
+		"/cases?kind=incident&state=open&limit=200", "/cases?kind=incident&state=closed&limit=4",
+		// The lists.
+		"/compromised/hosts", "/triage/groups?limit=200&fold=true&round_bars=true", "/cases?kind=incident", "/inventory",
+		"/alerts?newest=true&limit=100",
+		// Longer periods.
+		"/triage/groups?limit=200&fold=true&from=" + ago(7), "/statistics", "/statistics/overview",
+	}
+}
+
+// listProvinceSearches returns searches of the last day, as the page of that name sends them.
+func listProvinceSearches() map[string]api.QueryRequest {
+	since := time.Now().Add(-24 * time.Hour)
+	return map[string]api.QueryRequest{
+		"own alerts":      {Expr: "*", Since: since},
+		"one county":      {Expr: "*", Since: since, Scope: "440101"},
+		"one attacker":    {Expr: "source.ip:198.18.7.7", Since: since, Scope: "subtree"},
+		"top ten victims": {Expr: "*", Since: since, Scope: "subtree", Top: "destination.ip", Limit: 10},
+	}
+}
+
+// timePages logs the median and the longest time of five calls of each request.
+func (p *agedProvince) timePages(heading string, rounds int) {
+	name := fmt.Sprint("duty", time.Now().UnixMilli())
+	officer := p.enter(p.browser(), name, user.RoleDuty, user.RoleSystem)
+	p.t.Log(heading)
+	measure := func(name string, call func()) {
+		took := make([]time.Duration, rounds)
+		for i := range took {
+			began := time.Now()
+			call()
+			took[i] = time.Since(began)
+		}
+		slices.Sort(took)
+		p.t.Logf("  %-50.50s %7d ms, at most %d", name, took[rounds/2].Milliseconds(), took[rounds-1].Milliseconds())
+	}
+	for _, request := range listProvinceRequests() {
+		name, _, _ := strings.Cut(request, "-")
+		measure(name, func() { p.call(officer, "GET", api.Prefix+request, nil, nil) })
+	}
+	for name, request := range listProvinceSearches() {
+		measure("search: "+name, func() { p.call(officer, "POST", api.RouteQuery, request, nil) })
+	}
+}
+
+// awaitCounts waits until the home page has counted all of its 30 days.
+func (p *agedProvince) awaitCounts() {
+	p.w.waitAtMost(time.Hour, "the home page's counts", func() error {
+		if getAnswer[api.Situation](p.testNode, "/situation", "").Counting {
+			task.Sleep(p.t.Context(), time.Second)
+			return errors.New("it is still counting")
+		}
+		return nil
+	})
+}
+
+// draftMonthlyReport drafts the report of the last 30 days, and checks that it has counted their alerts.
+func (p *agedProvince) draftMonthlyReport() {
+	const days = 30
+	last := time.Now().AddDate(0, 0, -1)
+	period := last.AddDate(0, 0, 1-days).Format(time.DateOnly) + "_" + last.Format(time.DateOnly)
+	var draft report.View
+	p.timeStep("the report of 30 days", func() {
+		draft = sure(reportmod.BeginReport.Call(p.t.Context(), p.Client, api.BodyOf(reportmod.NewReport{Period: period})))
+	})
+	want := float64(p.size.alerts) * days * 24 / historySpan.Hours()
+	if got := float64(draft.Stats.Total["alerts"]); got < 0.98*want || got > 1.02*want {
+		p.t.Errorf("the report counts %.0f alerts, want about %.0f", got, want)
+	}
+}
+
+// backUpAndRestore restores a new backup into another directory, and leaves the province's own directory as it is.
+func (p *agedProvince) backUpAndRestore() {
+	dir := p.t.TempDir()
+	request := api.BackupRequest{To: filepath.Join(dir, "backups")}
+	for _, name := range []string{"the first backup", "the next backup"} {
+		task.Sleep(p.t.Context(), time.Second) // backups are named by the second
+		p.timeStep(name, func() { sure(p.node.backups().Backup(p.t.Context(), request)) })
+	}
+	p.check(p.node.Stop())
+	p.cfg.Node = "n2"
+	p.cfg.Data = filepath.Join(dir, "data")
+	p.Client = api.NewClient(p.cfg.Socket())
+	p.timeStep("a restore, until the console answers", func() {
+		options := node.RestoreOptions{From: request.To, Key: p.recoveryKey, Logger: p.w.log, Progress: func(string) {}}
+		sure(node.Restore(p.t.Context(), p.cfg, options))
+		p.startNode()
+	})
+}
+
+// BenchmarkAgedProvince measures a province that holds half a year of 122 counties. Run it with make bench-province.
+func BenchmarkAgedProvince(b *testing.B) {
+	w := newWorld(b)
+	if *provinceDir != "" {
+		w.dir = *provinceDir
+	}
+	percent := *provincePercent
+	p := newAgedProvince(w, provinceSize{
+		cities:    21,
+		counties:  122,
+		alerts:    500_000 * percent,
+		hosts:     2000 * percent,
+		incidents: 200 * percent,
+	})
+	p.timeStep("a restart, until the console answers", func() {
+		p.check(p.node.Stop())
+		p.startNode()
+	})
+	began := time.Now()
+	p.timePages("the first calls after it", 1)
+	p.awaitCounts()
+	b.Logf("the home page has counted 30 days after %.0f s", time.Since(began).Seconds())
+	p.timePages("later calls", 5)
+	p.draftMonthlyReport()
+	runtime.GC()
+	var memory runtime.MemStats
+	runtime.ReadMemStats(&memory)
+	b.Logf("the live heap is %d MB", memory.HeapAlloc>>20)
+	p.backUpAndRestore()
+}
