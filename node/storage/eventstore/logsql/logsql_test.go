@@ -77,6 +77,9 @@ func TestSealedValuesAreAskedForAsTheyStand(t *testing.T) {
 	f("message:a", `_msg:(a or "A")`, false)
 	f("a*", "*:a*", true)
 	f("x:~a", "x:~a", true)
+	f("x:>5", "x:>5", true)
+	f("user.name:>5", "user.name:>5", true)
+	f("event.severity:>=3 source.port:<1024", "event.severity:>=3 source.port:<1024", false)
 }
 
 func TestMistakesHaveAPlace(t *testing.T) {

@@ -275,9 +275,17 @@ func (r *rewriter) rewriteValue() {
 	case operator == "" || operator == "=" || operator == "!=":
 		// A whole value is compared, so the filter must also cover the encrypted forms in which it may be stored.
 		r.addEncryptedAlternatives(start, operator, text)
-	default:
+	case !isNumberField(r.fieldName):
 		r.matchesSubstring = true
 	}
+}
+
+// isNumberField reports whether a standard field holds a number, which is never encrypted.
+func isNumberField(name string) bool {
+	dictionaryName, isStandard := event.Lookup(name)
+	valueType, _ := dictionaryName.Type()
+	isNumber := valueType == event.TypeInt || valueType == event.TypeUint || valueType == event.TypeFloat
+	return isStandard && isNumber || name == "event.severity"
 }
 
 // rewriteField rewrites a filter on a named field, translating our field names to the engine's. start is the offset of
