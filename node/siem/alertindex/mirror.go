@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -12,6 +13,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/federation/task"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/records"
@@ -226,22 +228,21 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 	missing.Reset()
 	var e event.Event
 	ids := make([]string, 0, b.Len())
+	var first, last time.Time
 	for i := range b.Len() {
 		b.Event(i, &e)
 		ids = append(ids, e.Text(event.EventID))
+		first = timeutil.Earlier(first, e.When())
+		last = timeutil.Later(last, e.When())
 	}
+	// Most alerts are stored under their own time, so the whole store is searched only for the others.
 	inStore := map[string]bool{}
-	if len(ids) > 0 {
-		q := victorialogs.Query{
-			Query: fmt.Sprintf("{event.dataset=%q,%s=%q} event.id:in(%s) | fields event.id", alertcodec.KindAlert,
-				event.Node, m.node, strings.Join(ids, ",")),
-		}
-		if err := m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error {
-			inStore[r.Get("event.id")] = true
-			return nil
-		}); err != nil {
-			return err
-		}
+	if err := m.findStored(ctx, ids, first, last.Add(time.Nanosecond), inStore); err != nil {
+		return err
+	}
+	others := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return inStore[id] })
+	if err := m.findStored(ctx, others, time.Time{}, time.Time{}, inStore); err != nil {
+		return err
 	}
 	oldest := m.Clock.Now().Add(-m.retention).UnixNano()
 	for i := range b.Len() {
@@ -251,6 +252,23 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 		}
 	}
 	return nil
+}
+
+// findStored adds to found those of the IDs that the store has between start and end. Zero times are no bounds.
+func (m *Mirror) findStored(ctx context.Context, ids []string, start, end time.Time, found map[string]bool) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	q := victorialogs.Query{
+		Query: fmt.Sprintf("{event.dataset=%q,%s=%q} event.id:in(%s) | fields event.id", alertcodec.KindAlert,
+			event.Node, m.node, strings.Join(ids, ",")),
+		Start: start,
+		End:   end,
+	}
+	return m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error {
+		found[r.Get("event.id")] = true
+		return nil
+	})
 }
 
 // IsUpToDate reports whether every alert that the ledger had at the time of the call is searchable in the store. It
