@@ -175,6 +175,9 @@ func (svc *Service) views(scope triage.Scope) (map[identity.Site]*directory.View
 	return views, nil
 }
 
+// maxAttackGroups is how many of the newest alert groups mark assets as attacked. It is more than a province has in a day.
+const maxAttackGroups = 50_000
+
 // attackedAddresses returns, for each site, the addresses that unresolved alerts target.
 func (svc *Service) attackedAddresses(
 	ctx context.Context, scope triage.Scope,
@@ -183,7 +186,9 @@ func (svc *Service) attackedAddresses(
 		Scope: scope,
 		// These are the triage states of alerts that have not been resolved.
 		States: []string{"open", "taken", "handed"},
-		Limit:  10_000,
+		Limit:  maxAttackGroups,
+
+		OnlyInMemory: true,
 	})
 	all := map[identity.Site]map[netip.Addr]bool{}
 	for _, g := range found.Groups {

@@ -35,11 +35,12 @@ type agedProvince struct {
 	node        *Node
 	size        provinceSize
 	recoveryKey string
+	scratchDir  string // for the backups and the restored node
 }
 
 // newAgedProvince starts the province in the world's directory, and adds what earlier runs have not.
 func newAgedProvince(w *world, size provinceSize) *agedProvince {
-	p := &agedProvince{portal: &portal{testNode: w.plan("440000", "n1"), t: w.t}, size: size}
+	p := &agedProvince{portal: &portal{testNode: w.plan("440000", "n1"), t: w.t}, size: size, scratchDir: w.t.TempDir()}
 	p.cfg.Console.Listen = "127.0.0.1:0"
 	p.cfg.Console.Rate = 1e6
 	keyFile := filepath.Join(w.dir, "recovery-key")
@@ -174,15 +175,14 @@ func (p *agedProvince) draftMonthlyReport() {
 
 // backUpAndRestore restores a new backup into another directory, and leaves the province's own directory as it is.
 func (p *agedProvince) backUpAndRestore() {
-	dir := p.t.TempDir()
-	request := api.BackupRequest{To: filepath.Join(dir, "backups")}
+	request := api.BackupRequest{To: filepath.Join(p.scratchDir, "backups")}
 	for _, name := range []string{"the first backup", "the next backup"} {
 		task.Sleep(p.t.Context(), time.Second) // backups are named by the second
 		p.timeStep(name, func() { sure(p.node.backups().Backup(p.t.Context(), request)) })
 	}
 	p.check(p.node.Stop())
 	p.cfg.Node = "n2"
-	p.cfg.Data = filepath.Join(dir, "data")
+	p.cfg.Data = filepath.Join(p.scratchDir, "data")
 	p.Client = api.NewClient(p.cfg.Socket())
 	p.timeStep("a restore, until the console answers", func() {
 		options := node.RestoreOptions{From: request.To, Key: p.recoveryKey, Logger: p.w.log, Progress: func(string) {}}
@@ -205,10 +205,8 @@ func BenchmarkAgedProvince(b *testing.B) {
 		hosts:     2000 * percent,
 		incidents: 200 * percent,
 	})
-	p.timeStep("a restart, until the console answers", func() {
-		p.check(p.node.Stop())
-		p.startNode()
-	})
+	p.timeStep("a stop", func() { p.check(p.node.Stop()) })
+	p.timeStep("a start, until the console answers", p.startNode)
 	began := time.Now()
 	p.timePages("the first calls after it", 1)
 	p.awaitCounts()

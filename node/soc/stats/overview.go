@@ -131,6 +131,11 @@ func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 }
 
 func (o *Overview) addScores(ctx context.Context, t *tally) (err error) {
+	// The whole scope comes first, because the regions' scores are derived from it.
+	o.Score, err = t.Score(ctx, t.Scope)
+	if err != nil {
+		return err
+	}
 	for _, r := range t.Regions {
 		score, err := t.Score(ctx, r.Scope)
 		if err != nil {
@@ -140,6 +145,5 @@ func (o *Overview) addScores(ctx context.Context, t *tally) (err error) {
 			o.Scores[r.Scope] = *score
 		}
 	}
-	o.Score, err = t.Score(ctx, t.Scope)
-	return err
+	return nil
 }

@@ -323,3 +323,12 @@ func (svc *Service) gather(
 	}
 	return slices.AppendSeq(groups, maps.Values(onlyStored)), incompleteBefore, nil
 }
+
+// gatherFromMemory is like gather, but does not read the event store.
+func (svc *Service) gatherFromMemory(ctx context.Context, from time.Time) (groups []*Group, incompleteBefore time.Time, err error) {
+	groups, horizon, err := svc.recent.all(ctx)
+	if from.Before(horizon) {
+		incompleteBefore = horizon
+	}
+	return groups, incompleteBefore, err
+}

@@ -76,6 +76,10 @@ type Filter struct {
 	System   string `query:"system" maxLength:"256" doc:"the business system concerned, as the directory has it now; - for none"`
 
 	RoundBars bool `query:"round_bars" doc:"bars of a round length, such as 30 minutes, cut at round times in Beijing"`
+
+	// OnlyInMemory leaves out the groups that only the event store has, which at a province take many seconds to read.
+	// It is for callers that add alerts to another list.
+	OnlyInMemory bool
 }
 
 // SortBy is a field by which groups or buckets can be sorted. A bucket aggregates the groups of one rule, attacker,
@@ -276,17 +280,28 @@ func (svc *Service) groupsInPeriod(
 	if span := out.To.Sub(out.From); span <= 0 || span > spanMax {
 		return nil, out, fmt.Errorf("%w: from must be before to, by ten years at most", ErrInvalid)
 	}
-	groups, out.Partial, err = svc.gather(ctx, f.Scope, out.From, out.To)
-	if err == nil {
-		// If one group shows that an attack succeeded, mark the attempts between the same attacker and victim
-		// accordingly. The same list supplies both the attempts and the evidence.
-		err = svc.upgradeOutcomes(groups, groups)
+	var superset []*Group
+	if f.OnlyInMemory {
+		superset, out.Partial, err = svc.gatherFromMemory(ctx, out.From)
+	} else {
+		superset, out.Partial, err = svc.gather(ctx, f.Scope, out.From, out.To)
 	}
-	// gather returns a superset, so drop the groups outside the period or the scope. This passes f.To rather than
-	// out.To, because hasAlertsIn treats a period without an end differently.
-	return slices.DeleteFunc(groups, func(g *Group) bool {
-		return !g.hasAlertsIn(out.From, f.To) || !f.Scope.Covers(svc.cfg.Tree, g.Origin)
-	}), out, err
+	if err != nil {
+		return nil, out, err
+	}
+	// One pass does both, because few groups are in the processor's cache.
+	var proofs []*Group
+	for _, g := range superset {
+		if g.provesCompromise() {
+			proofs = append(proofs, g)
+		}
+		// This passes f.To rather than out.To, because hasAlertsIn treats a period without an end differently.
+		if g.hasAlertsIn(out.From, f.To) && f.Scope.Covers(svc.cfg.Tree, g.Origin) {
+			groups = append(groups, g)
+		}
+	}
+	// If one group shows that an attack succeeded, mark the attempts between the same attacker and victim accordingly.
+	return groups, out, svc.upgradeOutcomes(groups, proofs)
 }
 
 // hasAlertsIn reports whether a group has alerts in a period. If to is zero, the period has no end, and an older alert

@@ -229,6 +229,9 @@ func TestPagesFacetsAndAFlood(t *testing.T) {
 				l.Partial)
 		}
 		o.hasStore = true
+		if l := must(o.List(ctx, chen, Filter{Limit: 1000, OnlyInMemory: true})); l.Total > 100 || l.Partial.IsZero() {
+			t.Errorf("only in memory: got %d groups, partial before %v; want at most 100, and partial", l.Total, l.Partial)
+		}
 		seen := map[ID]uint64{}
 		for f := (Filter{Limit: 7, Levels: []string{"1"}}); ; {
 			l := must(o.List(ctx, chen, f))

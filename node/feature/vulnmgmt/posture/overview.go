@@ -54,17 +54,7 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 	if err := errors.Join(errCycle, err); err != nil {
 		return Overview{}, err
 	}
-	// A census counts a site's assets by their states, such as vulnerable or attacked. sum adds up the censuses of the
-	// sites in scope.
-	sum := func(all censuses) risk.Census {
-		total := risk.Census{}
-		for site, c := range all {
-			if svc.cfg.Covers(scope, site) {
-				total.Add(c)
-			}
-		}
-		return total
-	}
+	sum := func(all censuses) risk.Census { return svc.sumCensuses(scope, all) }
 	o := Overview{
 		Posture: sum(snap.censuses).Posture(),
 		At:      snap.at,
@@ -111,4 +101,30 @@ func (o *Overview) addPoint(at time.Time, c risk.Census) {
 			Ticketed:    c.Count(risk.Ticketed),
 		})
 	}
+}
+
+// sumCensuses adds up the censuses of the sites in a scope. A census counts a site's assets by their states, such as
+// vulnerable or attacked.
+func (svc *Service) sumCensuses(scope string, all censuses) risk.Census {
+	total := risk.Census{}
+	for site, c := range all {
+		if svc.cfg.Covers(scope, site) {
+			total.Add(c)
+		}
+	}
+	return total
+}
+
+// Score returns the posture score of a scope, or nil if it has no assets. It uses a cached snapshot of all sites if
+// there is one, because a report asks for each region in turn.
+func (svc *Service) Score(ctx context.Context, scope string) (*int, error) {
+	snapshotScope := scope
+	if svc.cachedSnapshot.Load().isUsable("", maxSnapshotAge) {
+		snapshotScope = ""
+	}
+	snap, err := svc.getSnapshot(ctx, snapshotScope)
+	if err != nil {
+		return nil, err
+	}
+	return svc.sumCensuses(scope, snap.censuses).Posture().Score, nil
 }

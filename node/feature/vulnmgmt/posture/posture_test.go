@@ -333,3 +333,36 @@ func TestTheWeekForATicketBeginsWhenTheSiteLearnsOfAVulnerability(t *testing.T) 
 		vulnmgmttest.AssertPrints(t, "1", countUntended())
 	})
 }
+
+func TestALargeSnapshotIsRenewedWithoutMakingCallersWait(t *testing.T) {
+	s := newSite(t, "440106")
+	addServers := func(first, count int) {
+		for i := first; i < first+count; i++ {
+			s.found.add(fmt.Sprintf("10.9.%d.%d", i>>8, i&255), asset.OpenPort{Port: 80, Transport: "tcp"})
+		}
+	}
+	wantAssets := func(want int) {
+		t.Helper()
+		if got := len(vulnmgmttest.Must(s.getSnapshot(t.Context(), "")).assets); got != want {
+			t.Fatalf("got %d assets, want %d", got, want)
+		}
+	}
+	ageSnapshot := func(age time.Duration) { s.cachedSnapshot.Load().at = time.Now().Add(-age) }
+	addServers(0, cacheMinAssets)
+	count := len(vulnmgmttest.Must(s.getSnapshot(t.Context(), "")).assets)
+
+	addServers(cacheMinAssets, 1)
+	ageSnapshot(renewalAge)
+	wantAssets(count)
+	if len(s.renewalWanted) != 1 {
+		t.Error("no renewal was asked for")
+	}
+	if err := s.renewCachedSnapshot(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	wantAssets(count + 1)
+
+	addServers(cacheMinAssets+1, 1)
+	ageSnapshot(maxSnapshotAge)
+	wantAssets(count + 2)
+}

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fengsui/analyze/risk"
@@ -44,8 +45,9 @@ type Service struct {
 	dailyCensuses, hourlyCensuses *lwwstore.Collection[censuses]
 	manualRisks                   *docstore.Collection[*Entry]
 
-	mu             sync.Mutex
-	cachedSnapshot *snapshot // the risk of all assets in one scope at one time
+	buildMu        sync.Mutex               // lets one snapshot be built at a time
+	cachedSnapshot atomic.Pointer[snapshot] // the risk of all assets in one scope at one time
+	renewalWanted  chan struct{}
 }
 
 // censuses holds a census for each site. A census counts the site's assets by their combination of risk properties,
@@ -56,6 +58,7 @@ type censuses map[identity.Site]risk.Census
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, manualRisks: docstore.Open[*Entry](cfg.Docs, "risks", entriesMax),
+		renewalWanted: make(chan struct{}, 1),
 		dailyCensuses: lwwstore.NewCollection[censuses](cfg.Observations,
 			lwwstore.Options{Name: "posture-days", TTL: 30 * day}),
 		hourlyCensuses: lwwstore.NewCollection[censuses](cfg.Observations,
@@ -71,6 +74,11 @@ func (svc *Service) Run(ctx context.Context) error {
 		Pass:  background.Every(time.Hour, svc.recordCensus),
 		Delay: time.Hour,
 		Retry: task.Backoff{First: time.Minute, Max: time.Hour},
+	}, background.Job{
+		Name:      "renew the risk of assets",
+		Pass:      background.Every(time.Hour, svc.renewCachedSnapshot),
+		EveryNode: true,
+		Watch:     []background.Watch{func() <-chan struct{} { return svc.renewalWanted }},
 	})
 	return nil
 }

@@ -74,9 +74,9 @@ type hop struct {
 
 // snapshot holds the risk of all assets in a scope at one time. A scope is a site, with or without the sites below it.
 type snapshot struct {
-	scope           string
-	at, cachedUntil time.Time
-	partial         bool // the list of alerts is incomplete
+	scope   string
+	at      time.Time
+	partial bool // the list of alerts is incomplete
 	// ranking holds the vulnerabilities and the assets of the scope. Its cache already holds every vulnerability
 	// definition, so reading from it modifies nothing.
 	ranking *vulnmgmt.Ranking
@@ -85,26 +85,6 @@ type snapshot struct {
 	paths   [][]hop
 	// censuses holds, for each site, the number of assets with each combination of marks.
 	censuses censuses
-}
-
-// A snapshot of at least cacheMinAssets assets is slow to build, so it is cached for cacheTTL.
-const (
-	cacheMinAssets = 10_000
-	cacheTTL       = 30 * time.Second
-)
-
-func (svc *Service) getSnapshot(ctx context.Context, scope string) (*snapshot, error) {
-	svc.mu.Lock()
-	defer svc.mu.Unlock()
-	if snap := svc.cachedSnapshot; snap != nil && snap.scope == scope && time.Now().Before(snap.cachedUntil) {
-		return snap, nil
-	}
-	built, err := svc.buildSnapshot(ctx, scope)
-	if err == nil && len(built.assets) >= cacheMinAssets {
-		built.cachedUntil = time.Now().Add(cacheTTL)
-		svc.cachedSnapshot = built
-	}
-	return built, err
 }
 
 func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot, error) {
@@ -248,6 +228,8 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		// resolved.
 		States: []string{"open", "taken", "handed", "done"},
 		Limit:  maxAlertGroups,
+
+		OnlyInMemory: true,
 	})
 	// The list is incomplete if it has a further page, or if the search marked it as partial.
 	snap.partial = list.Next != "" || !list.Partial.IsZero()

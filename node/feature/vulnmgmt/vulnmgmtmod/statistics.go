@@ -18,8 +18,7 @@ func (m *Module) Findings(scope string) (open, fixed int, err error) {
 
 // Score returns the security posture score of a scope, or nil if the scope has no assets.
 func (m *Module) Score(ctx context.Context, scope string) (*int, error) {
-	o, err := m.posture.Overview(ctx, scope)
-	return o.Score, err
+	return m.posture.Score(ctx, scope)
 }
 
 // EachFinding calls each for every vulnerability that still needs a fix, at this site and below. It passes the
