@@ -5,3 +5,8 @@ bench-alerts: ## time each order and grouping of 100 000 alert groups through HT
 .PHONY: bench-compromised
 bench-compromised: ## time the list of compromised hosts and a host's page through HTTP, with 100 000 hosts and a million alerts
 	$(AS_SHIPPED) -run '^$$' -bench '^BenchmarkCompromisedHosts$$' -benchtime 20x -timeout 30m -v ./node/internal/integration
+
+.PHONY: bench-province
+bench-province: ## time the pages, a report, a restart and a backup of a province after half a year; PERCENT=10 of 50 million alerts, KEEP=dir
+	$(AS_SHIPPED) -run '^$$' -bench '^BenchmarkAgedProvince$$' -benchtime 1x -timeout 6h -v ./node/internal/integration \
+		$(addprefix -province-percent ,$(PERCENT)) $(addprefix -province-dir ,$(abspath $(KEEP)))

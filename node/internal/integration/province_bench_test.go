@@ -196,6 +196,9 @@ func BenchmarkAgedProvince(b *testing.B) {
 	w := newWorld(b)
 	if *provinceDir != "" {
 		w.dir = *provinceDir
+		if err := os.MkdirAll(w.dir, 0o700); err != nil {
+			b.Fatal(err)
+		}
 	}
 	percent := *provincePercent
 	p := newAgedProvince(w, provinceSize{
