@@ -36,8 +36,18 @@ const (
 	minCacheBytes   = 64 << 20
 )
 
+// On a machine with at least largeMachineMemory, the alerts get largeCacheBytes. The engine derives from that how
+// much a query may hold, and a province groups hundreds of thousands of alerts in one.
+const (
+	largeMachineMemory = 12 << 30
+	largeCacheBytes    = 512 << 20
+)
+
 // cacheBytes returns the memory for caches on a machine. A machineMemory of 0 means that it is unknown.
 func (c classConfig) cacheBytes(machineMemory uint64) int64 {
+	if machineMemory >= largeMachineMemory && c.name == "alerts" {
+		return largeCacheBytes
+	}
 	if machineMemory == 0 || machineMemory >= fullCacheMemory {
 		return c.memory
 	}
