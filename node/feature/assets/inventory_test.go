@@ -62,6 +62,13 @@ func newSite(t testing.TB, store *lwwstore.Store) *site {
 			s.alerts = append(s.alerts, fmt.Sprint(a.Msg, a.Metadata["business_system"]))
 		},
 		Record: func(b *event.Batch) bool { s.events += b.Len(); return true },
+		RecentAlerts: func(context.Context, triage.Scope, time.Time) ([]triage.RecentGroup, error) {
+			attackOn := func(target string, state triage.State) triage.RecentGroup {
+				g := &triage.Group{Origin: county, GroupKey: triage.GroupKey{Source: "203.0.113.9", Target: target}}
+				return triage.RecentGroup{Group: g, Status: triage.Status{State: state}}
+			}
+			return []triage.RecentGroup{attackOn("10.0.0.3", triage.StateOpen), attackOn("10.0.0.9", triage.StateDone)}, nil
+		},
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
 			return triage.Listing{
 				Groups: []triage.Group{

@@ -175,23 +175,17 @@ func (svc *Service) views(scope triage.Scope) (map[identity.Site]*directory.View
 	return views, nil
 }
 
-// maxAttackGroups is how many of the newest alert groups mark assets as attacked. It is more than a province has in a day.
-const maxAttackGroups = 50_000
-
 // attackedAddresses returns, for each site, the addresses that unresolved alerts target.
 func (svc *Service) attackedAddresses(
 	ctx context.Context, scope triage.Scope,
 ) (map[identity.Site]map[netip.Addr]bool, error) {
-	found, err := svc.cfg.Alerts(ctx, triage.Filter{
-		Scope: scope,
-		// These are the triage states of alerts that have not been resolved.
-		States: []string{"open", "taken", "handed"},
-		Limit:  maxAttackGroups,
-
-		OnlyInMemory: true,
-	})
+	recent, err := svc.cfg.RecentAlerts(ctx, scope, time.Now().Add(-24*time.Hour))
 	all := map[identity.Site]map[netip.Addr]bool{}
-	for _, g := range found.Groups {
+	for _, r := range recent {
+		if state := r.Status.State; state == triage.StateDone || state == triage.StateFalsePositive {
+			continue
+		}
+		g := r.Group
 		_, victim := g.Parties()
 		// An alert counts only if it has a source and its victim is an IP address.
 		if a, err := netip.ParseAddr(victim); err == nil && g.Source != "" {

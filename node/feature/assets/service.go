@@ -58,6 +58,8 @@ type Config struct {
 	Raise  func(*alert.Alert)
 	Record func(*event.Batch) bool // stores events, and itself counts any that it has to drop
 	Alerts func(context.Context, triage.Filter) (triage.Listing, error)
+	// RecentAlerts returns all alert groups of a scope since a time, which is much faster than sorting a list of them.
+	RecentAlerts func(ctx context.Context, scope triage.Scope, since time.Time) ([]triage.RecentGroup, error)
 
 	// These may be nil. SubmitSurvey passes discovered software on for vulnerability matching. InKeyPeriod reports
 	// whether the site is in a period of heightened protection (重保).
@@ -86,10 +88,11 @@ type Service struct {
 	ownMachines       *lwwstore.Collection[*asset.Machine]
 	replicated        *lwwstore.Collection[*asset.Machine]
 	externalAddresses *lwwstore.Collection[SeenPeriod]
-	load              func() error
-	refused           atomic.Uint64
-	refusedUDP        atomic.Uint64 // the part of refused that came from UDP traffic alone
-	leasesIgnored     atomic.Uint64
+	// loadOwn reads this site's machines into the index, and load also those of the sites below.
+	loadOwn, load func() error
+	refused       atomic.Uint64
+	refusedUDP    atomic.Uint64 // the part of refused that came from UDP traffic alone
+	leasesIgnored atomic.Uint64
 
 	writeMu          sync.Mutex // held from evaluating sightings until they are stored
 	changeAlerts     alertLimiter
@@ -132,12 +135,10 @@ func New(cfg Config) *Service {
 	svc.Hosts = newHosts(svc)
 	svc.evictAtLimits()
 	svc.limitSightings()
+	const thisSite, otherSites = true, false
+	svc.loadOwn = sync.OnceValue(func() error { return svc.ownMachines.Watch(svc.indexUpdater(thisSite)) })
 	svc.load = sync.OnceValue(func() error {
-		const thisSite, otherSites = true, false
-		return errors.Join(
-			svc.ownMachines.Watch(svc.indexUpdater(thisSite)),
-			svc.replicated.WatchOtherSites(svc.indexUpdater(otherSites)),
-		)
+		return errors.Join(svc.loadOwn(), svc.replicated.WatchOtherSites(svc.indexUpdater(otherSites)))
 	})
 	return svc
 }
@@ -188,7 +189,11 @@ func (svc *Service) MachineAt(site identity.Site, a netip.Addr) (m *asset.Machin
 }
 
 func (svc *Service) withIndex(site identity.Site, f func(*asset.Index)) {
-	_ = svc.load() // AddSightings and Search report the error; here partial data is enough
+	load := svc.load
+	if site == svc.cfg.Site {
+		load = svc.loadOwn
+	}
+	_ = load() // AddSightings and Search report the error; here partial data is enough
 	svc.mu.RLock()
 	defer svc.mu.RUnlock()
 	if index := svc.indexBySite[site]; index != nil {
@@ -199,7 +204,7 @@ func (svc *Service) withIndex(site identity.Site, f func(*asset.Index)) {
 // AddSightings records sightings in a single write. A sighting without a time, or with a time in the future, gets the
 // current time.
 func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
-	if err := svc.load(); err != nil {
+	if err := svc.loadOwn(); err != nil {
 		return err
 	}
 	// A claim is an observation that an address belongs to a host name or a machine ID. agentClaims takes the claims

@@ -78,6 +78,7 @@ func (svc *Service) recentGroups(
 	recent, horizon, err := svc.cfg.Triage.Recent(ctx, func(g *triage.Group) bool {
 		return !g.Last.Before(since) && keep(g) && scope.Covers(svc.cfg.Tree, g.Origin)
 	})
+	groups = make([]storyGroup, 0, len(recent))
 	for _, r := range recent {
 		if r.Status.State != triage.StateFalsePositive {
 			// Wrap the group in the form that timelines use. proves is the strength of the group's evidence that its
@@ -96,24 +97,37 @@ func hoursAgo(hours int) time.Time { return time.Now().Add(-time.Duration(hours)
 // sumActivity summarizes groups, which must not be empty. It sorts them in place by strength of evidence and then by
 // severity, so that the most significant group comes first.
 func sumActivity(groups []storyGroup) Activity {
-	const maxTitles = 3
+	out := rankActivity(groups)
+	out.addDetails(groups)
+	return out
+}
+
+// rankActivity is like sumActivity, but fills in only what compareActivity needs.
+func rankActivity(groups []storyGroup) Activity {
 	slices.SortFunc(groups, compareTelling) // "telling" means informative
 	out := Activity{Level: groups[0].Level, Groups: len(groups), Group: groups[0].ID}
-	type siteHost struct{ site, host string }
-	victims := map[siteHost]bool{}
 	for _, g := range groups {
 		out.Level = min(out.Level, g.Level)
 		out.Outcome = out.Outcome.Graver(g.Outcome)
-		out.Titles = appendLimited(out.Titles, titleOf(g.Group), maxTitles)
 		out.Alerts += g.Count
-		out.First = timeutil.Earlier(out.First, g.First)
-		out.Last = timeutil.Later(out.Last, g.Last)
+	}
+	return out
+}
+
+// addDetails completes the result of rankActivity.
+func (a *Activity) addDetails(groups []storyGroup) {
+	const maxTitles = 3
+	type siteHost struct{ site, host string }
+	victims := map[siteHost]bool{}
+	for _, g := range groups {
+		a.Titles = appendLimited(a.Titles, titleOf(g.Group), maxTitles)
+		a.First = timeutil.Earlier(a.First, g.First)
+		a.Last = timeutil.Later(a.Last, g.Last)
 		if victim := cmp.Or(g.Victim, hostNameOf(g.Group), g.Host); victim != "" {
 			victims[siteHost{string(g.Origin), victim}] = true
 		}
 	}
-	out.Victims = len(victims)
-	return out
+	a.Victims = len(victims)
 }
 
 func compareActivity(a, b *Activity) int {
@@ -132,14 +146,23 @@ func (svc *Service) Attackers(ctx context.Context, filter RecentFilter) (Attacke
 	if err != nil {
 		return AttackerList{}, err
 	}
-	byAddress := map[string][]storyGroup{}
-	for _, g := range groups {
-		byAddress[g.Attacker] = append(byAddress[g.Attacker], g)
+	// A province has tens of thousands of attackers, so only those on the page are described in full.
+	byAddress := map[string][]int32{}
+	for i, g := range groups {
+		byAddress[g.Attacker] = append(byAddress[g.Attacker], int32(i))
+	}
+	var buffer []storyGroup
+	groupsOf := func(address string) []storyGroup {
+		buffer = buffer[:0]
+		for _, i := range byAddress[address] {
+			buffer = append(buffer, groups[i])
+		}
+		return buffer
 	}
 	out := AttackerList{Origins: map[string]int{}, Partial: partial, CanLocate: svc.cfg.CanLocate}
 	all := make([]*Attacker, 0, len(byAddress))
-	for _, attackerGroups := range byAddress {
-		attacker := svc.describeAttacker(attackerGroups)
+	for address := range byAddress {
+		attacker := svc.rankAttacker(groupsOf(address))
 		all = append(all, &attacker)
 		out.Origins[attacker.Origin]++
 		if attacker.Blocked {
@@ -150,13 +173,20 @@ func (svc *Service) Attackers(ctx context.Context, filter RecentFilter) (Attacke
 	all, out.Total = paging.Slice(all, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
 	out.Attackers = make([]Attacker, len(all))
 	for i, attacker := range all {
-		out.Attackers[i] = *attacker
+		out.Attackers[i] = svc.describeAttacker(groupsOf(attacker.Address))
 	}
 	return out, nil
 }
 
 func (svc *Service) describeAttacker(groups []storyGroup) Attacker {
-	out := Attacker{Address: groups[0].Attacker, Origin: "unknown", Activity: sumActivity(groups)}
+	out := svc.rankAttacker(groups)
+	out.addDetails(groups)
+	return out
+}
+
+// rankAttacker is like describeAttacker, but leaves out the details of the activity.
+func (svc *Service) rankAttacker(groups []storyGroup) Attacker {
+	out := Attacker{Address: groups[0].Attacker, Origin: "unknown", Activity: rankActivity(groups)}
 	out.Blocked = slices.ContainsFunc(groups, func(g storyGroup) bool { return g.status.BlockedAddress == out.Address })
 	address, _ := netip.ParseAddr(out.Address) // an invalid address has no location
 	// A private address that is not the site's own also counts as part of the government network.

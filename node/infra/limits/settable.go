@@ -158,8 +158,12 @@ var settable = [Count]Limit{
 		},
 	},
 	AlertGroups: {
-		Key: "limits.alert_groups", Value: 120_000, Source: "node/soc/triage.groupsMax", Min: 1000, Max: 1 << 22,
-		Description: Text{"alert groups of the last seven days in memory", "内存中最近七天的告警分组"},
+		Key: "limits.alert_groups", Value: 240_000, Source: "node/soc/triage.groupsMax", Min: 1000, Max: 1 << 22,
+		FullMemory: 16 << 30,
+		Description: Text{
+			"alert groups of the last seven days in memory; the default grows up to 16 GiB",
+			"内存中最近七天的告警分组；默认值在内存达到 16 GiB 时最大",
+		},
 		WhenReached: Text{
 			"A tenth leaves memory: first medium and low ones from before the last day, and the least severe and oldest of the busiest sites. " +
 				"Their alerts stay in the ledger and the event store.",
@@ -312,14 +316,14 @@ var settable = [Count]Limit{
 	},
 	TriageBacklog: {
 		Key:          "limits.triage_backlog",
-		Value:        300_000,
+		Value:        500_000,
 		FixedDefault: true,
 		Source:       "node/soc/triage/feed.backlogMax",
 		Min:          1000,
 		Max:          3_000_000,
 		Description: Text{
-			"alerts of the last day that are grouped at once after a flood or a restart, and as many earlier ones",
-			"告警激增或重启后一次分组的最近一天的告警，以及同样多的更早告警",
+			"alerts that are grouped at once after a flood or a restart; the last day comes first, and earlier days get at least a fifth",
+			"告警激增或重启后一次分组的告警；最近一天的优先，更早的至少可占五分之一",
 		},
 		WhenReached: Text{
 			"The older alerts of the busiest sites are read from the event store instead.",

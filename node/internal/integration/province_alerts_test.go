@@ -26,9 +26,9 @@ type provinceSize struct{ cities, counties, alerts, hosts, incidents int }
 
 // These shape the history of a province.
 const (
-	historySpan    = 182 * 24 * time.Hour
-	alertsPerGroup = 8  // on average; they have the same rule, attacker, victim and day
-	alarmEvery     = 20 // one batch in this many holds high alerts
+	historySpan     = 182 * 24 * time.Hour
+	alertsPerAttack = 8  // on average; they have the same rule, attacker, victim and day in UTC
+	alarmEvery      = 20 // one batch in this many holds high alerts
 	// A county sends alertsPerBatch at once. Alerts that no page counts come in larger batches, which fill faster.
 	alertsPerBatch    = 16
 	alertsPerOldBatch = 128
@@ -71,19 +71,19 @@ func (c *countyHistory) shareOf(total int) int { return max(1, int(c.share*float
 
 func (c *countyHistory) epochID() journal.Hash { return gmcrypto.SM3([]byte(c.site)) }
 
-// newAlert returns an attempt from one of the groups that the county has on the day of at.
+// newAlert returns an attempt from one of the attacks that the county has on the day of at.
 func (c *countyHistory) newAlert(size provinceSize, class wire.Class, at time.Time, random *rand.Rand) *alert.Alert {
 	const day = 24 * time.Hour
-	groupsPerDay := c.shareOf(size.alerts / int(historySpan/day) / alertsPerGroup)
+	attacksPerDay := c.shareOf(size.alerts / int(historySpan/day) / alertsPerAttack)
 	severity := 3 + random.IntN(2)
 	if class == wire.ClassAlarm {
-		groupsPerDay = max(1, groupsPerDay/alarmEvery)
+		attacksPerDay = max(1, attacksPerDay/alarmEvery)
 		severity = 1
 	}
 	dayAndClass := uint64(at.Unix()/int64(day/time.Second))<<8 | uint64(class)
-	group := rand.New(rand.NewPCG(dayAndClass, uint64(random.IntN(groupsPerDay))<<32|uint64(c.share*1e9)))
-	rule := group.IntN(20_000)
-	attacker := netip.AddrFrom4([4]byte{198, 18, byte(group.IntN(256)), byte(group.IntN(256))})
+	attack := rand.New(rand.NewPCG(dayAndClass, uint64(random.IntN(attacksPerDay))<<32|uint64(c.share*1e9)))
+	rule := attack.IntN(20_000)
+	attacker := netip.AddrFrom4([4]byte{198, 18, byte(attack.IntN(256)), byte(attack.IntN(256))})
 	return &alert.Alert{
 		ID:       c.ids.Next(),
 		Time:     at.Add(-time.Duration(random.Int64N(int64(time.Minute)))),
@@ -93,7 +93,7 @@ func (c *countyHistory) newAlert(size provinceSize, class wire.Class, at time.Ti
 		Class:    fmt.Sprint("Attack class ", rule%12),
 		Severity: severity,
 		Src:      netip.AddrPortFrom(attacker, uint16(1024+random.IntN(60_000))),
-		Dst:      netip.AddrPortFrom(addressOfHost(group.IntN(c.shareOf(size.hosts))), 80),
+		Dst:      netip.AddrPortFrom(addressOfHost(attack.IntN(c.shareOf(size.hosts))), 80),
 		Proto:    "TCP",
 		FlowID:   random.Uint64(),
 		Client:   alert.SideSource,

@@ -10,7 +10,6 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -97,7 +96,6 @@ func (p *agedProvince) timeStep(name string, step func()) {
 
 // listProvinceRequests returns what the console's pages ask for when they are opened.
 func listProvinceRequests() []string {
-	ago := func(days int) string { return time.Now().AddDate(0, 0, -days).UTC().Format(time.RFC3339) }
 	return []string{
 		// The frame and the home page.
 		"/triage/waiting", "/me/inbox", "/modules", "/topology", "/health", "/sites", "/reports", "/policies", "/feeds",
@@ -107,8 +105,6 @@ func listProvinceRequests() []string {
 		// The lists.
 		"/compromised/hosts", "/triage/groups?limit=200&fold=true&round_bars=true", "/cases?kind=incident", "/inventory",
 		"/alerts?newest=true&limit=100",
-		// Longer periods.
-		"/triage/groups?limit=200&fold=true&from=" + ago(7), "/statistics", "/statistics/overview",
 	}
 }
 
@@ -123,7 +119,7 @@ func listProvinceSearches() map[string]api.QueryRequest {
 	}
 }
 
-// timePages logs the median and the longest time of five calls of each request.
+// timePages logs the median and the longest time of each request.
 func (p *agedProvince) timePages(heading string, rounds int) {
 	name := fmt.Sprint("duty", time.Now().UnixMilli())
 	officer := p.enter(p.browser(), name, user.RoleDuty, user.RoleSystem)
@@ -139,8 +135,7 @@ func (p *agedProvince) timePages(heading string, rounds int) {
 		p.t.Logf("  %-50.50s %7d ms, at most %d", name, took[rounds/2].Milliseconds(), took[rounds-1].Milliseconds())
 	}
 	for _, request := range listProvinceRequests() {
-		name, _, _ := strings.Cut(request, "-")
-		measure(name, func() { p.call(officer, "GET", api.Prefix+request, nil, nil) })
+		measure(request, func() { p.call(officer, "GET", api.Prefix+request, nil, nil) })
 	}
 	for name, request := range listProvinceSearches() {
 		measure("search: "+name, func() { p.call(officer, "POST", api.RouteQuery, request, nil) })
@@ -158,11 +153,15 @@ func (p *agedProvince) awaitCounts() {
 	})
 }
 
-// draftMonthlyReport drafts the report of the last 30 days, and checks that it has counted their alerts.
-func (p *agedProvince) draftMonthlyReport() {
+// timeLongPeriods asks once for each page that reads many days of alerts. It then drafts the report of 30 days, and
+// checks that it has counted their alerts.
+func (p *agedProvince) timeLongPeriods() {
 	const days = 30
 	last := time.Now().AddDate(0, 0, -1)
 	period := last.AddDate(0, 0, 1-days).Format(time.DateOnly) + "_" + last.Format(time.DateOnly)
+	weekAgo := time.Now().AddDate(0, 0, -7).UTC().Format(time.RFC3339)
+	p.timeStep("the alert list of 7 days", func() { getAnswer[any](p.testNode, "/triage/groups", "limit=200&from="+weekAgo) })
+	p.timeStep("the statistics of 30 days", func() { getAnswer[any](p.testNode, "/statistics", "period="+period) })
 	var draft report.View
 	p.timeStep("the report of 30 days", func() {
 		draft = sure(reportmod.BeginReport.Call(p.t.Context(), p.Client, api.BodyOf(reportmod.NewReport{Period: period})))
@@ -215,7 +214,7 @@ func BenchmarkAgedProvince(b *testing.B) {
 	p.awaitCounts()
 	b.Logf("the home page has counted 30 days after %.0f s", time.Since(began).Seconds())
 	p.timePages("later calls", 5)
-	p.draftMonthlyReport()
+	p.timeLongPeriods()
 	runtime.GC()
 	var memory runtime.MemStats
 	runtime.ReadMemStats(&memory)

@@ -19,7 +19,7 @@ import (
 // Limits on the data held in memory.
 const (
 	recentSpan       = 7 * day
-	groupsMax        = 120_000 // under a kilobyte each
+	groupsMax        = 240_000 // under a kilobyte each
 	storedPartsMax   = 100_000 // partial groups per query of the event store
 	storeCacheTTL    = time.Minute
 	maxCachedResults = 16

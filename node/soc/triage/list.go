@@ -78,7 +78,7 @@ type Filter struct {
 	RoundBars bool `query:"round_bars" doc:"bars of a round length, such as 30 minutes, cut at round times in Beijing"`
 
 	// OnlyInMemory leaves out the groups that only the event store has, which at a province take many seconds to read.
-	// It is for callers that add alerts to another list.
+	// It is for callers that only add alerts to something else.
 	OnlyInMemory bool
 }
 

@@ -52,3 +52,14 @@ func (svc *Service) Recent(
 	}
 	return list, horizon, nil
 }
+
+// RecentSince is like Recent for the groups of a scope that have alerts since a time, but first reads all new alerts.
+func (svc *Service) RecentSince(ctx context.Context, scope Scope, since time.Time) ([]RecentGroup, error) {
+	if err := svc.CatchUp(ctx); err != nil {
+		return nil, err
+	}
+	list, _, err := svc.Recent(ctx, func(g *Group) bool {
+		return g.hasAlertsIn(since, time.Time{}) && scope.Covers(svc.cfg.Tree, g.Origin)
+	})
+	return list, err
+}

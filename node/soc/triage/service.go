@@ -57,7 +57,7 @@ type Config struct {
 	// known.
 	Systems func(at identity.Site) func(netip.Addr) string
 
-	GroupsMax int // limit on recent groups in memory; 0: 120 000
+	GroupsMax int // limit on recent groups in memory; 0: groupsMax
 }
 
 // Service lists groups and applies decisions. It is safe for concurrent use.

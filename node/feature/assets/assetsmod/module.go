@@ -121,6 +121,9 @@ func (m *Module) open(h *module.Host) error {
 			// The query is not made on behalf of a user, so the person is empty.
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
+		RecentAlerts: func(ctx context.Context, scope triage.Scope, since time.Time) ([]triage.RecentGroup, error) {
+			return m.triage.Service.RecentSince(ctx, scope, since)
+		},
 	})
 	m.Hosts = m.Service.Hosts
 	// A tap is a detector that sees every event but raises no alerts. This one produces sightings, which are

@@ -21,7 +21,7 @@ import (
 const (
 	// backlogMax is the default limit on alerts read at once, so that the first query after a flood takes seconds
 	// rather than minutes.
-	backlogMax = 300_000
+	backlogMax = 500_000
 	// countedMax limits how many alerts of each journal are examined when the backlog is measured. A journal is an
 	// append-only log of alerts in the ledger, the site's replicated state. Older alerts are skipped unread, and are
 	// not included in the statistics of Backlog.
@@ -57,8 +57,18 @@ type quota struct {
 	share   int
 }
 
-// backlog holds the counts of the unread alerts before end. The last day has a quota of its own, so that the week that
-// is read after a restart does not take the place of what the lists show first.
+// divide sets the share of each sender, and returns how many alerts will be read.
+func (q *quota) divide(capacity int) int {
+	q.share = fairShare(q.waiting, capacity)
+	total := 0
+	for _, n := range q.waiting {
+		total += n
+	}
+	return min(total, capacity)
+}
+
+// backlog holds the counts of the unread alerts before end. The last day is served first, so that the week that is read
+// after a restart does not take the place of what the lists show.
 type backlog struct {
 	end              records.Position
 	lastDayStart     time.Time
@@ -95,14 +105,9 @@ func (f *Feed) countBacklog(ctx context.Context, since time.Time) (b *backlog, e
 		return nil, err
 	}
 	limit := cmp.Or(f.BacklogMax, backlogMax)
-	for _, q := range []*quota{&b.lastDay, &b.earlier} {
-		q.share = fairShare(q.waiting, limit)
-		total := 0
-		for _, n := range q.waiting {
-			total += n
-		}
-		b.size += min(total, limit)
-	}
+	b.size = b.lastDay.divide(limit)
+	// Earlier days keep a fifth, so that a flood cannot hide their urgent alerts.
+	b.size += b.earlier.divide(max(limit-b.size, limit/5))
 	return b, nil
 }
 

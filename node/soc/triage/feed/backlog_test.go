@@ -65,7 +65,7 @@ func newFeed(t *testing.T, backlogMax int, ages ...time.Duration) *Feed {
 func TestABacklogIsReadAlikeAtOnceAndInShortCalls(t *testing.T) {
 	const day = 24 * time.Hour
 	for _, isInterrupted := range []bool{false, true} {
-		f := newFeed(t, 2, 4*day, 3*day, 2*day, 3*time.Hour, 2*time.Hour, time.Hour)
+		f := newFeed(t, 4, 4*day, 3*day, 2*day, 3*time.Hour, 2*time.Hour, time.Hour)
 		var rules []string
 		for isDone := false; !isDone; {
 			ctx, interrupt := context.WithCancel(t.Context())
@@ -81,8 +81,8 @@ func TestABacklogIsReadAlikeAtOnceAndInShortCalls(t *testing.T) {
 			interrupt()
 			isDone = !errors.Is(err, context.Canceled)
 		}
-		// The last day has a limit of its own.
-		if want := []string{"2", "3", "5", "6"}; !slices.Equal(rules, want) {
+		// The last day is read in full, and earlier days get what is left.
+		if want := []string{"3", "4", "5", "6"}; !slices.Equal(rules, want) {
 			t.Errorf("interrupted %v: got %v, want %v", isInterrupted, rules, want)
 		}
 	}

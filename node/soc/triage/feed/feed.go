@@ -35,7 +35,7 @@ type Feed struct {
 	Node    string              // this node's name in the store, as site/node
 	Unseal  func(string) string // decrypts a value that the store keeps encrypted
 
-	BacklogMax int // alerts that ReadNew reads at once of the last day, and again of earlier days; 0: the default
+	BacklogMax int // alerts that ReadNew reads at once; 0: the default
 	// SkipOrigin selects sites whose alerts ReadNew passes over without decoding them. It may be nil.
 	SkipOrigin func(identity.Site) bool
 
