@@ -63,8 +63,15 @@ func (p *process) readLog() string {
 // failure wraps err with the command line and the last 500 bytes of the process's log.
 func (p *process) failure(err error) error {
 	logText := strings.TrimSpace(p.readLog())
-	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err,
-		logText[max(0, len(logText)-500):])
+	// A crash is followed by the stacks of all goroutines, so its cause is far from the end.
+	const tailBytes, crashBytes = 500, 5000
+	excerpt := logText[max(0, len(logText)-tailBytes):]
+	for _, marker := range []string{"panic: ", "fatal error: "} {
+		if i := strings.Index(logText, marker); i >= 0 {
+			excerpt = logText[i:min(len(logText), i+crashBytes)]
+		}
+	}
+	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err, excerpt)
 }
 
 // wait waits for the process to exit and returns its CPU seconds.

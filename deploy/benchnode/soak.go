@@ -91,7 +91,7 @@ func (b *bench) runSoak(ctx context.Context) error {
 		}
 	})
 	if err != nil {
-		return err
+		return n.failure(err)
 	}
 	// A pass is one replay of the whole capture. Each pass uses different addresses.
 	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length,
@@ -147,7 +147,7 @@ func (b *bench) feed(
 		for task.Sleep(sending, b.soak.length/soakSamples) {
 			select {
 			case <-n.ended:
-				return n.failure(errors.New("the node has ended"))
+				return errors.New("the node has ended")
 			default:
 			}
 			usage := n.sample()

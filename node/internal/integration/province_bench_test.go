@@ -188,6 +188,12 @@ func (p *agedProvince) backUpAndRestore() {
 		sure(node.Restore(p.t.Context(), p.cfg, options))
 		p.startNode()
 	})
+	var hosts, incidents int
+	for _, c := range planCounties(p.size) {
+		hosts += c.shareOf(p.size.hosts)
+		incidents += c.shareOf(p.size.incidents)
+	}
+	p.w.until("all hosts and incidents at the restored node", func() error { return p.checkCounts("440000", hosts, incidents) })
 }
 
 // BenchmarkAgedProvince measures a province that holds half a year of 122 counties. Run it with make bench-province.
