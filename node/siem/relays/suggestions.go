@@ -1,6 +1,7 @@
 package relays
 
 import (
+	"errors"
 	"maps"
 	"net/netip"
 	"slices"
@@ -52,7 +53,11 @@ func (s *Service) shareSuggestions(since time.Time) error {
 	if len(fresh) == 0 {
 		return nil
 	}
-	return s.suggestions.PutAll(fresh)
+	// The store's health check reports that it is full, and this node still lists its own suggestions.
+	if err := s.suggestions.PutAll(fresh); !errors.Is(err, lwwstore.ErrFull) {
+		return err
+	}
+	return nil
 }
 
 // listSuggestions returns the suggestions of all nodes, without the addresses that have been declared since.

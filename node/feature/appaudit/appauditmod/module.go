@@ -74,12 +74,13 @@ func (m *Module) open(h *module.Host) error {
 	// Order is the service's position in the start sequence, Why is the reason for that position, and Budget is the
 	// service's shutdown timeout.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "business systems",
-		Order:   420,
-		Budget:  3 * time.Second,
-		Run:     m.svc.Run,
-		Restart: true,
-		Why:     "it stores observations",
+		Name:         "business systems",
+		Order:        420,
+		Budget:       3 * time.Second,
+		Run:          m.svc.Run,
+		Restart:      true,
+		RetryOnError: true,
+		Why:          "it stores observations",
 	})
 	return nil
 }

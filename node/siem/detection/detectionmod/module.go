@@ -106,12 +106,13 @@ func (m *Module) open(h *module.Host) error {
 			Why:     "it issues a policy",
 		},
 		lifecycle.Service{
-			Name:    "baselines",
-			Order:   440,
-			Budget:  4 * time.Second,
-			Run:     m.Watch.Run,
-			Restart: true,
-			Why:     "nothing more is learnt",
+			Name:         "baselines",
+			Order:        440,
+			Budget:       4 * time.Second,
+			Run:          m.Watch.Run,
+			Restart:      true,
+			RetryOnError: true,
+			Why:          "nothing more is learnt",
 		},
 	)
 	m.registerMetrics()
