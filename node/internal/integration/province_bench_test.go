@@ -157,7 +157,9 @@ func (p *agedProvince) awaitCounts() {
 // checks that it has counted their alerts.
 func (p *agedProvince) timeLongPeriods() {
 	const days = 30
-	last := time.Now().AddDate(0, 0, -1)
+	// A period has only one report, so a province that was kept needs another period each time.
+	earlierReports := len(getAnswer[[]report.Entry](p.testNode, "/reports", ""))
+	last := time.Now().AddDate(0, 0, -1-earlierReports)
 	period := last.AddDate(0, 0, 1-days).Format(time.DateOnly) + "_" + last.Format(time.DateOnly)
 	weekAgo := time.Now().AddDate(0, 0, -7).UTC().Format(time.RFC3339)
 	p.timeStep("the alert list of 7 days", func() { getAnswer[any](p.testNode, "/triage/groups", "limit=200&from="+weekAgo) })
