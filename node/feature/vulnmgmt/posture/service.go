@@ -78,7 +78,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		Name:      "renew the risk of assets",
 		Pass:      background.Every(time.Hour, svc.renewCachedSnapshot),
 		EveryNode: true,
-		Watch:     []background.Watch{func() <-chan struct{} { return svc.renewalWanted }},
+		Watch:     []background.Watch{background.OnSignal(svc.renewalWanted)},
 	})
 	return nil
 }
