@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/netip"
 	"os"
 	"slices"
@@ -17,7 +18,6 @@ import (
 	"fengsui/analyze/engine"
 	"fengsui/analyze/sigma"
 	"fengsui/federation/durable"
-	"fengsui/federation/task"
 	"fengsui/gmcrypto"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/lwwstore"
@@ -25,8 +25,9 @@ import (
 
 const (
 	// DaysMax is how many days of usage statistics are kept.
-	DaysMax      = 31
-	saveInterval = 5 * time.Minute
+	DaysMax = 31
+	// SaveInterval is how often a node calls [Service.Save].
+	SaveInterval = 5 * time.Minute
 	// baselineAAD is the additional authenticated data with which the file of baselines is encrypted.
 	baselineAAD = "business actors"
 )
@@ -55,8 +56,11 @@ type Service struct {
 	byAccount, byRole *lwwstore.Collection[business.Day] // keyed by date/system/node
 	systems           atomic.Pointer[[]*business.System]
 	startOnce         sync.Once
-	firstSystemSeen   chan struct{}
-	flushMu           sync.Mutex
+
+	flushMu sync.Mutex
+	// unstored holds the totals that the observation store has not accepted yet, by key. It has at most one for each
+	// system and day.
+	unstored map[string]business.Day
 }
 
 // New returns a Service without descriptions.
@@ -65,7 +69,8 @@ func New(cfg Config) *Service {
 	const maxKeys = 3 * (DaysMax + 1) * business.SystemsMax
 	const ttl = DaysMax * 24 * time.Hour
 	return &Service{
-		cfg: cfg, firstSystemSeen: make(chan struct{}),
+		cfg:      cfg,
+		unstored: map[string]business.Day{},
 		byAccount: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
 			Name:             "business-accounts",
 			MaxKeysPerOrigin: maxKeys,
@@ -144,7 +149,6 @@ func (svc *Service) applySystems(list []*business.System) {
 				svc.cfg.OnDamaged()
 			}
 		}
-		close(svc.firstSystemSeen)
 	})
 	svc.systems.Store(&list)
 	svc.cfg.InstallDetector(business.NewDetector(list, svc.cfg.Site, &svc.Memory))
@@ -179,49 +183,55 @@ func (svc *Service) SystemAt(a netip.Addr) string {
 	return ""
 }
 
-// Run saves the usage statistics and the learnt baselines, periodically and when ctx ends. It does nothing until a
-// system is described.
-func (svc *Service) Run(ctx context.Context) error {
-	select {
-	case <-ctx.Done():
-	case <-svc.firstSystemSeen:
-	}
-	for stopping := false; !stopping; {
-		stopping = !task.Sleep(ctx, saveInterval)
-		// Save returns nil if there are no baselines. The existing file is then left as it is.
-		text, err := svc.Memory.Save()
-		if text != nil {
-			err = durable.WriteFile(svc.cfg.File, svc.cfg.Sealer.Seal(nil, text, []byte(baselineAAD)), 0o600)
-		}
-		if err := errors.Join(err, svc.flushUsage(time.Now())); err != nil {
-			return fmt.Errorf("record business system usage: %w", err)
-		}
+// Save stores the usage statistics and the learnt baselines.
+func (svc *Service) Save() error {
+	if err := errors.Join(svc.saveBaselines(), svc.flushUsage(time.Now())); err != nil {
+		return fmt.Errorf("record business system usage: %w", err)
 	}
 	return nil
 }
 
-// flushUsage adds the usage counted since the last call to this node's daily statistics in the observation store.
+// saveBaselines writes the baselines to their encrypted file. If there are none, it leaves the file as it is.
+func (svc *Service) saveBaselines() error {
+	text, err := svc.Memory.Save()
+	if text == nil {
+		return err
+	}
+	return durable.WriteFile(svc.cfg.File, svc.cfg.Sealer.Seal(nil, text, []byte(baselineAAD)), 0o600)
+}
+
+// flushUsage adds the usage counted since the last call to this node's daily statistics in the observation store. If the
+// store refuses them, the next call tries again.
 func (svc *Service) flushUsage(now time.Time) error {
 	svc.flushMu.Lock()
 	defer svc.flushMu.Unlock()
-	accounts := map[string]business.Day{}
-	roles := map[string]business.Day{}
 	for _, counted := range svc.Memory.TakeDays() {
-		if counted.Date < dateDaysAgo(now, DaysMax) { // too old to be displayed
-			continue
-		}
 		key := counted.Date + "/" + counted.System + "/" + svc.cfg.Node
-		day, _, err := svc.byAccount.Get(svc.cfg.Observations.Site(), key)
-		if err != nil {
-			return err
+		day, isUnstored := svc.unstored[key]
+		if !isUnstored {
+			var err error
+			day, _, err = svc.byAccount.Get(svc.cfg.Observations.Site(), key)
+			if err != nil {
+				return err
+			}
 		}
 		day.Merge(counted)
-		accounts[key], roles[key] = day, day.ByRole()
+		svc.unstored[key] = day
 	}
-	if len(accounts) == 0 {
+	oldestShown := dateDaysAgo(now, DaysMax)
+	maps.DeleteFunc(svc.unstored, func(_ string, day business.Day) bool { return day.Date < oldestShown })
+	if len(svc.unstored) == 0 {
 		return nil
 	}
-	return errors.Join(svc.byAccount.PutAll(accounts), svc.byRole.PutAll(roles))
+	roles := map[string]business.Day{}
+	for key, day := range svc.unstored {
+		roles[key] = day.ByRole()
+	}
+	if err := errors.Join(svc.byAccount.PutAll(svc.unstored), svc.byRole.PutAll(roles)); err != nil {
+		return err
+	}
+	clear(svc.unstored)
+	return nil
 }
 
 // dateDaysAgo returns the date, in Beijing time, of the day that is daysAgo days before now.

@@ -126,6 +126,10 @@ func (svc *Service) eachDay(
 	do func(identity.Site, *business.Day),
 ) error {
 	err := svc.flushUsage(now)
+	// The store's health check reports that it is full, and what it holds can still be shown.
+	if errors.Is(err, lwwstore.ErrFull) {
+		err = nil
+	}
 	for ago := 0; ago < days && err == nil; ago++ {
 		err = collection.Each(site, dateDaysAgo(now, ago)+"/"+prefix, func(item lwwstore.Item[business.Day]) bool {
 			do(item.Origin, &item.Value)

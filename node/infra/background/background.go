@@ -91,6 +91,18 @@ func (r *Runner) Run(ctx context.Context, jobs ...Job) {
 	})
 }
 
+// SaveEvery runs a job that saves state of this node at an interval. When ctx ends, it saves once more and returns the
+// error of that save.
+func (r *Runner) SaveEvery(ctx context.Context, name string, interval time.Duration, save func() error) error {
+	r.Run(ctx, Job{
+		Name:      name,
+		EveryNode: true,
+		Delay:     interval,
+		Pass:      Every(interval, func(context.Context) error { return save() }),
+	})
+	return save()
+}
+
 // WhileLeader calls run each time that this node becomes the leader, until ctx ends. The context of run ends with the
 // leadership. Use it for jobs that share state within one term.
 func (r *Runner) WhileLeader(ctx context.Context, run func(context.Context)) {

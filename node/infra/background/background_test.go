@@ -275,3 +275,32 @@ func TestPanicStopsTheOtherJobsAndReachesTheCaller(t *testing.T) {
 		}
 	})
 }
+
+func TestAFailedSaveIsRetriedAndReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := &Runner{Cluster: &fakeCluster{leader: "n2"}}
+		var isDiskFull atomic.Bool
+		var saves atomic.Int64
+		save := func() error {
+			if isDiskFull.Load() {
+				return errBroken
+			}
+			saves.Add(1)
+			return nil
+		}
+		ctx, stop := context.WithCancel(t.Context())
+		ended := make(chan error)
+		go func() { ended <- r.SaveEvery(ctx, "save baselines", time.Hour, save) }()
+
+		isDiskFull.Store(true)
+		advance(time.Hour + 5*time.Minute)
+		checkFailing(t, r, "with a full disk", true)
+		isDiskFull.Store(false)
+		advance(2 * time.Minute)
+		checkFailing(t, r, "with free space", false)
+		stop()
+		if err := <-ended; err != nil || saves.Load() != 2 {
+			t.Errorf("got %d saves and %v, want a retry and a last save", saves.Load(), err)
+		}
+	})
+}

@@ -29,9 +29,6 @@ type Service struct {
 	Run     func(ctx context.Context) error // blocks until ctx ends; optional
 	Restart bool                            // Run may be called again; see Supervise
 	Close   func() error                    // frees the resources of Run, even if the node fails to start; optional
-	// RetryOnError calls Run again after an error, which otherwise stops the node. It is for a service that saves its
-	// state from time to time, because a full disk or store must not end the node's other work.
-	RetryOnError bool
 }
 
 // Runner holds the services of one node. Supervise, Catch and Restarts are safe for concurrent use; the other methods
@@ -97,9 +94,6 @@ func (r *Runner) Start(s Service) {
 		svc.done <- nil
 		return
 	}
-	if s.RetryOnError {
-		s.Run = r.retryOnError(s.Name, s.Run)
-	}
 	go func() {
 		var err error
 		if s.Restart {
@@ -120,23 +114,6 @@ func (r *Runner) Start(s Service) {
 		}
 		svc.done <- err
 	}()
-}
-
-// retryOnError returns a function that calls run again after each error, until its context ends.
-func (r *Runner) retryOnError(name string, run func(context.Context) error) func(context.Context) error {
-	return func(ctx context.Context) error {
-		retry := task.Backoff{First: time.Second, Max: time.Minute}
-		for {
-			err := run(ctx)
-			if err == nil || ctx.Err() != nil {
-				return err
-			}
-			r.log.Warn("a part of the node has failed, and starts again", "part", name, "error", err)
-			if !retry.Wait(ctx) {
-				return nil
-			}
-		}
-	}
 }
 
 // Supervise calls run, and calls it again after a pause whenever it panics or finds the replicated state closed. It

@@ -135,29 +135,6 @@ func TestAPanicIsItsPartsRestart(t *testing.T) {
 	})
 }
 
-func TestAFailedSaveDoesNotStopTheNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := New(slog.New(slog.DiscardHandler))
-		starts := 0
-		r.Start(Service{Name: "baselines", RetryOnError: true, Budget: time.Second, Run: func(ctx context.Context) error {
-			starts++
-			if starts < 3 {
-				return errors.New("the disk is full")
-			}
-			<-ctx.Done()
-			return nil
-		}})
-		<-time.After(time.Minute)
-		synctest.Wait()
-		if starts != 3 || len(r.Failed) != 0 {
-			t.Errorf("got %d starts and %d failures, want 3 and none", starts, len(r.Failed))
-		}
-		if err := r.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
-}
-
 func TestAServiceWaitsWhileTheStateIsReopened(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := New(slog.New(slog.DiscardHandler))

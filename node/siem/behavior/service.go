@@ -18,13 +18,13 @@ import (
 	"fengsui/analyze/signature/address"
 	"fengsui/capture/place"
 	"fengsui/federation/durable"
-	"fengsui/federation/task"
 	"fengsui/gmcrypto"
 	"fengsui/node/site/policy"
 )
 
 const (
-	saveInterval = 15 * time.Minute
+	// SaveInterval is how often a node calls [Service.Save].
+	SaveInterval = 15 * time.Minute
 	sealContext  = "baselines"
 )
 
@@ -239,18 +239,14 @@ func (svc *Service) Restore() error {
 	return svc.memory.Restore(text)
 }
 
-// Run saves the baselines periodically, and once more when ctx ends.
-func (svc *Service) Run(ctx context.Context) error {
-	for stopping := false; !stopping; {
-		stopping = !task.Sleep(ctx, saveInterval)
-		// text is nil if there are no baselines to save.
-		text, err := svc.memory.Save()
-		if text != nil {
-			err = durable.WriteFile(svc.File, svc.Sealer.Seal(nil, text, []byte(sealContext)), 0o600)
-		}
-		if err != nil {
-			return fmt.Errorf("save the baselines: %w", err)
-		}
+// Save writes the baselines to their encrypted file. If there are none, it leaves the file as it is.
+func (svc *Service) Save() error {
+	text, err := svc.memory.Save()
+	if text != nil {
+		err = durable.WriteFile(svc.File, svc.Sealer.Seal(nil, text, []byte(sealContext)), 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("save the baselines: %w", err)
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package behavior
 
 import (
 	"bytes"
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -30,8 +29,6 @@ func hours(issuer string) policy.Document {
 
 func TestBaselinesOutliveARestartSealed(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "baselines")
-	ended, end := context.WithCancel(t.Context())
-	end()
 	for life, hour := range []int{9, 24 + 20} {
 		var detector engine.Detector
 		b := &Service{
@@ -48,7 +45,7 @@ func TestBaselinesOutliveARestartSealed(t *testing.T) {
 		e.Str(event.UserName, "zhangsan")
 		alerts := 0
 		detector.(engine.EventDetector).NewJudge(func(*alert.Alert) { alerts++ }).Event(&e)
-		if must(0, b.Run(ended)); alerts != life || bytes.Contains(must(os.ReadFile(file)), []byte("zhangsan")) {
+		if must(0, b.Save()); alerts != life || bytes.Contains(must(os.ReadFile(file)), []byte("zhangsan")) {
 			t.Errorf("life %d: %d alerts, or the name lies in clear", life, alerts)
 		}
 		install, _ = Scenarios{b}.Build(nil)

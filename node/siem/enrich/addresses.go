@@ -3,7 +3,6 @@
 package enrich
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -20,7 +19,6 @@ import (
 	"fengsui/capture/place"
 	"fengsui/capture/zone"
 	"fengsui/federation/durable"
-	"fengsui/federation/task"
 	"fengsui/node/config"
 )
 
@@ -69,10 +67,10 @@ type Addresses struct {
 	homeNet atomic.Pointer[func(netip.Addr) bool] // see InHomeNet and SetHome
 }
 
-const (
-	firstSeenFile         = "addresses" // the time at which each address was first seen
-	firstSeenSaveInterval = 15 * time.Minute
-)
+const firstSeenFile = "addresses" // the time at which each address was first seen
+
+// SaveInterval is how often a node calls [Addresses.Save].
+const SaveInterval = 15 * time.Minute
 
 // Open loads the tables that the configuration names, and the saved first-seen times of addresses.
 func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
@@ -127,18 +125,8 @@ func (ad *Addresses) Seen() *asset.Seen { return ad.seen }
 // Tag adds the asset and first-seen information of an event's addresses. Unlike TagTraffic, it adds no locations.
 func (ad *Addresses) Tag(e *event.Event) { asset.Tag(e, ad.Assets, ad.seen) }
 
-// Run saves the first-seen times periodically, and when ctx ends. It returns if a save fails.
-func (ad *Addresses) Run(ctx context.Context) error {
-	for task.Sleep(ctx, firstSeenSaveInterval) {
-		if err := ad.save(); err != nil { // the node then restarts Run, which tries again
-			return err
-		}
-	}
-	return ad.save()
-}
-
-// save writes the first-seen times to their file.
-func (ad *Addresses) save() error {
+// Save writes the first-seen times to their file.
+func (ad *Addresses) Save() error {
 	if err := durable.WriteFile(ad.file, ad.seen.Encode(), 0o600); err != nil {
 		return fmt.Errorf("save the first-seen times of addresses: %w", err)
 	}

@@ -16,6 +16,7 @@ import (
 	"fengsui/analyze/relay"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/netrange"
+	"fengsui/node/infra/background"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -53,6 +54,7 @@ type Config struct {
 	Observations *lwwstore.Store // a replicated last-write-wins store, which holds the suggestions
 	Table        *relay.Table    // the table that the node's detection uses
 	Suggester    *relay.Suggester
+	Jobs         *background.Runner
 }
 
 // Service manages a site's relays on one of its nodes. It is safe for concurrent use.
@@ -76,25 +78,30 @@ func New(cfg Config) *Service {
 // Run reloads the table whenever a declaration changes on any node, and periodically shares this node's suggestions
 // with the other nodes, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
-	tick := time.NewTicker(shareInterval)
-	defer tick.Stop()
 	var lastShared time.Time
-	for {
-		changed := s.relays.Watch()
-		if err := s.Load(); err != nil {
+	share := func(context.Context) error {
+		now := time.Now()
+		if err := s.shareSuggestions(lastShared); err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-changed:
-		case now := <-tick.C:
-			if err := s.shareSuggestions(lastShared); err != nil {
-				return err
-			}
-			lastShared = now
-		}
+		lastShared = now
+		return nil
 	}
+	s.cfg.Jobs.Run(ctx,
+		background.Job{
+			Name:      "load relays",
+			EveryNode: true,
+			Watch:     []background.Watch{s.relays.Watch},
+			Pass:      func(context.Context) (time.Duration, error) { return 0, s.Load() },
+		},
+		background.Job{
+			Name:      "share suggested relays",
+			EveryNode: true,
+			Delay:     shareInterval,
+			Pass:      background.Every(shareInterval, share),
+		},
+	)
+	return nil
 }
 
 // Load puts the stored declarations into the table.

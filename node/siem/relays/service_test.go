@@ -10,6 +10,7 @@ import (
 
 	"fengsui/analyze/relay"
 	"fengsui/capture/event"
+	"fengsui/node/infra/background"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/docstore/docstoretest"
 	"fengsui/node/storage/lwwstore"
@@ -26,6 +27,7 @@ func newService(docs *docstore.Store, observations *lwwstore.Store) *Service {
 		Observations: observations,
 		Table:        table,
 		Suggester:    relay.NewSuggester(table, netip.Addr.IsPrivate),
+		Jobs:         &background.Runner{},
 	})
 }
 

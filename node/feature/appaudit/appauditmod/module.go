@@ -3,6 +3,7 @@
 package appauditmod
 
 import (
+	"context"
 	"net/netip"
 	"time"
 
@@ -74,13 +75,14 @@ func (m *Module) open(h *module.Host) error {
 	// Order is the service's position in the start sequence, Why is the reason for that position, and Budget is the
 	// service's shutdown timeout.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:         "business systems",
-		Order:        420,
-		Budget:       3 * time.Second,
-		Run:          m.svc.Run,
-		Restart:      true,
-		RetryOnError: true,
-		Why:          "it stores observations",
+		Name:   "business systems",
+		Order:  420,
+		Budget: 3 * time.Second,
+		Run: func(ctx context.Context) error {
+			return m.Jobs.SaveEvery(ctx, "save the usage of business systems", appaudit.SaveInterval, m.svc.Save)
+		},
+		Restart: true,
+		Why:     "it stores observations",
 	})
 	return nil
 }

@@ -2,6 +2,7 @@
 package detectionmod
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -106,13 +107,14 @@ func (m *Module) open(h *module.Host) error {
 			Why:     "it issues a policy",
 		},
 		lifecycle.Service{
-			Name:         "baselines",
-			Order:        440,
-			Budget:       4 * time.Second,
-			Run:          m.Watch.Run,
-			Restart:      true,
-			RetryOnError: true,
-			Why:          "nothing more is learnt",
+			Name:   "baselines",
+			Order:  440,
+			Budget: 4 * time.Second,
+			Run: func(ctx context.Context) error {
+				return m.Jobs.SaveEvery(ctx, "save baselines", behavior.SaveInterval, m.Watch.Save)
+			},
+			Restart: true,
+			Why:     "nothing more is learnt",
 		},
 	)
 	m.registerMetrics()

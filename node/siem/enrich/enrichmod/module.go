@@ -2,6 +2,7 @@
 package enrichmod
 
 import (
+	"context"
 	"time"
 
 	"fengsui/node/infra/lifecycle"
@@ -38,13 +39,14 @@ func (m *Module) open(h *module.Host) (err error) {
 	// Services start in ascending Order and stop in reverse. Why is the reason for the Order: this service stops once
 	// no more addresses are seen. Budget limits how long the shutdown waits for it.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:         "addresses",
-		Order:        450,
-		Budget:       4 * time.Second,
-		Run:          m.Run,
-		Restart:      true,
-		RetryOnError: true,
-		Why:          "no more addresses are seen",
+		Name:   "addresses",
+		Order:  450,
+		Budget: 4 * time.Second,
+		Run: func(ctx context.Context) error {
+			return m.Jobs.SaveEvery(ctx, "save the first sightings of addresses", enrich.SaveInterval, m.Addresses.Save)
+		},
+		Restart: true,
+		Why:     "no more addresses are seen",
 	})
 	return nil
 }

@@ -44,6 +44,7 @@ func (m *Module) open(h *module.Host) error {
 		Observations: m.Observations,
 		Table:        m.enrich.Relays,
 		Suggester:    suggester,
+		Jobs:         m.Jobs,
 	})
 	m.Counter("fengsui_relay_requests_evicted_total",
 		"Requests to proxies and DNS forwarders whose client was forgotten early for lack of space.",
@@ -53,13 +54,12 @@ func (m *Module) open(h *module.Host) error {
 	// The service keeps the table up to date. Services start in ascending Order and stop in reverse. Why gives the
 	// reason for this Order, and Budget is the time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:         "relays",
-		Order:        455,
-		Budget:       time.Second,
-		Run:          m.svc.Run,
-		Restart:      true,
-		RetryOnError: true,
-		Why:          "the table stays as it is for the last packets",
+		Name:    "relays",
+		Order:   455,
+		Budget:  time.Second,
+		Run:     m.svc.Run,
+		Restart: true,
+		Why:     "the table stays as it is for the last packets",
 	})
 	return nil
 }
