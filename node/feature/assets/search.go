@@ -219,6 +219,23 @@ func (svc *Service) addThreats(r *Row, targets map[netip.Addr]bool) {
 	}
 }
 
+// HasAssets reports whether this site or one below has an asset. Unlike Search, it loads no machines, which takes
+// seconds at a province.
+func (svc *Service) HasAssets() (bool, error) {
+	for _, collection := range []string{ownMachinesCollection, replicatedMachinesCollection} {
+		if found, err := svc.cfg.Observations.HasItems(collection); found || err != nil {
+			return found, err
+		}
+	}
+	views, err := svc.cfg.Directory.Views()
+	for _, view := range views {
+		if len(view.Assets) > 0 {
+			return true, nil
+		}
+	}
+	return false, err
+}
+
 // Search lists the matching assets of this site and of the sites below. Vulnerabilities and attacks are included only
 // if includeThreats is set, for callers with the right to see them.
 func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (Listing, error) {

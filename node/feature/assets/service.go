@@ -73,6 +73,12 @@ type Config struct {
 	Registers RecordStore
 }
 
+// Names of collections in the observation store.
+const (
+	ownMachinesCollection        = "machines"
+	replicatedMachinesCollection = "filed machines"
+)
+
 // Service keeps the inventory of the machines discovered at a site and at the sites below it. The inventory is built
 // from sightings. A sighting is one observation of an address, for example in traffic or in a scan. Listener collects
 // the sightings from traffic.
@@ -115,12 +121,12 @@ func New(cfg Config) *Service {
 		Permits:     scanpermit.New(cfg.Docs),
 		indexBySite: map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
 		ownMachines: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
-			Name:             "machines",
+			Name:             ownMachinesCollection,
 			MaxKeysPerOrigin: 2 * asset.MachinesMax,
 			TTL:              machineRetention,
 		}),
 		replicated: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
-			Name:             "filed machines",
+			Name:             replicatedMachinesCollection,
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: 2 * asset.MachinesMax,
 			TTL:              machineRetention,

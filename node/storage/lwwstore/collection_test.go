@@ -31,3 +31,21 @@ func TestGetAllLeavesOutWhatIsAbsentOrDeleted(t *testing.T) {
 		t.Errorf("another site has %d values, error %v", len(got), err)
 	}
 }
+
+func TestHasItemsIgnoresDeletedItemsAndOtherCollections(t *testing.T) {
+	store := lwwstoretest.New(t, "440106")
+	machines := lwwstore.NewCollection[string](store, lwwstore.Options{Name: "machines"})
+	check := func(when string, want bool) {
+		t.Helper()
+		if got, err := store.HasItems("machines"); err != nil || got != want {
+			t.Errorf("%s: got %t and %v, want %t", when, got, err, want)
+		}
+	}
+	check("in an empty store", false)
+	must(t, lwwstore.NewCollection[string](store, lwwstore.Options{Name: "machines below"}).Put("a", "1"))
+	check("beside another collection", false)
+	must(t, machines.Put("a", "1"))
+	check("with an item", true)
+	must(t, machines.Delete("a"))
+	check("after its deletion", false)
+}

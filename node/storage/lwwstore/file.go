@@ -415,6 +415,13 @@ func (s *Store) get(key itemKey) (e entry, err error) {
 	return e, err
 }
 
+// HasItems reports whether the named collection has an item of any origin. It decrypts nothing.
+func (s *Store) HasItems(collection string) (found bool, err error) {
+	onRow := func(_ []byte, r row) { found = found || r.hasValue() }
+	err = s.walk([]byte(collection+"\x00"), onRow, func() bool { return !found })
+	return found, err
+}
+
 // walk calls onRow for each row under prefix. After each page it calls afterPage, outside the transaction, and stops if
 // that returns false.
 func (s *Store) walk(prefix []byte, onRow func(k []byte, r row), afterPage func() bool) error {

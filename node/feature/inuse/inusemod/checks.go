@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"fengsui/node/feature/appaudit/appauditmod"
-	"fengsui/node/feature/assets"
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/cloud/cloudmod"
 	"fengsui/node/feature/datasec/datasecmod"
@@ -123,10 +122,7 @@ func (s *Sources) hasFiles(context.Context) (bool, error) {
 	return page.AnalyzesTraffic || page.Total > 0, nil
 }
 
-func (s *Sources) hasAssets(ctx context.Context) (bool, error) {
-	listing, err := s.Assets.Service.Search(ctx, assets.Filter{Limit: 1}, false)
-	return listing.Total > 0, err
-}
+func (s *Sources) hasAssets(context.Context) (bool, error) { return s.Assets.Service.HasAssets() }
 
 func (s *Sources) hasImportantAssets(context.Context) (bool, error) {
 	return s.Assets.Service.HasImportantAssets()
