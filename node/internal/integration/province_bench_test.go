@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,6 +21,7 @@ import (
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/soc/report"
 	"fengsui/node/soc/report/reportmod"
+	"fengsui/node/soc/triage"
 )
 
 var (
@@ -94,6 +96,8 @@ func (p *agedProvince) timeStep(name string, step func()) {
 	p.t.Logf("%-44s %9.1f s", name, time.Since(began).Seconds())
 }
 
+const alertListRequest = "/triage/groups?limit=200&fold=true&round_bars=true&no_wait=true"
+
 // listProvinceRequests returns what the console's pages ask for when they are opened.
 func listProvinceRequests() []string {
 	return []string{
@@ -103,7 +107,7 @@ func listProvinceRequests() []string {
 		"/compromised/summary", "/compromised/attackers?limit=5", "/triage/groups?limit=1&round_bars=true",
 		"/cases?kind=incident&state=open&limit=200", "/cases?kind=incident&state=closed&limit=4",
 		// The lists.
-		"/compromised/hosts", "/triage/groups?limit=200&fold=true&round_bars=true", "/cases?kind=incident", "/inventory",
+		"/compromised/hosts", alertListRequest, "/cases?kind=incident", "/inventory",
 		"/alerts?newest=true&limit=100",
 	}
 }
@@ -119,26 +123,44 @@ func listProvinceSearches() map[string]api.QueryRequest {
 	}
 }
 
-// timePages logs the median and the longest time of each request.
+// timeCalls logs the median and the longest time of a call.
+func (p *agedProvince) timeCalls(name string, rounds int, call func()) {
+	took := make([]time.Duration, rounds)
+	for i := range took {
+		began := time.Now()
+		call()
+		took[i] = time.Since(began)
+	}
+	slices.Sort(took)
+	p.t.Logf("  %-50.50s %7d ms, at most %d", name, took[rounds/2].Milliseconds(), took[rounds-1].Milliseconds())
+}
+
+// timeAlertList asks for the alert list of some days as the console does, until the node has loaded all its groups.
+func (p *agedProvince) timeAlertList(days int) {
+	path, query, _ := strings.Cut(alertListRequest, "?")
+	query += "&from=" + time.Now().AddDate(0, 0, -days).UTC().Format(time.RFC3339)
+	var listing triage.Listing
+	list := func() { listing = getAnswer[triage.Listing](p.testNode, path, query) }
+	p.t.Logf("the alert list of %d days", days)
+	p.timeCalls("its first answers", 5, list)
+	p.timeStep("  until its groups are loaded", func() {
+		for listing.Loading && task.Sleep(p.t.Context(), time.Second) {
+			list()
+		}
+	})
+	p.timeCalls(fmt.Sprintf("later answers, with %d groups", listing.Total), 5, list)
+}
+
+// timePages times each request of the console.
 func (p *agedProvince) timePages(heading string, rounds int) {
 	name := fmt.Sprint("duty", time.Now().UnixMilli())
 	officer := p.enter(p.browser(), name, user.RoleDuty, user.RoleSystem)
 	p.t.Log(heading)
-	measure := func(name string, call func()) {
-		took := make([]time.Duration, rounds)
-		for i := range took {
-			began := time.Now()
-			call()
-			took[i] = time.Since(began)
-		}
-		slices.Sort(took)
-		p.t.Logf("  %-50.50s %7d ms, at most %d", name, took[rounds/2].Milliseconds(), took[rounds-1].Milliseconds())
-	}
 	for _, request := range listProvinceRequests() {
-		measure(request, func() { p.call(officer, "GET", api.Prefix+request, nil, nil) })
+		p.timeCalls(request, rounds, func() { p.call(officer, "GET", api.Prefix+request, nil, nil) })
 	}
 	for name, request := range listProvinceSearches() {
-		measure("search: "+name, func() { p.call(officer, "POST", api.RouteQuery, request, nil) })
+		p.timeCalls("search: "+name, rounds, func() { p.call(officer, "POST", api.RouteQuery, request, nil) })
 	}
 }
 
@@ -161,8 +183,7 @@ func (p *agedProvince) timeLongPeriods() {
 	earlierReports := len(getAnswer[[]report.Entry](p.testNode, "/reports", ""))
 	last := time.Now().AddDate(0, 0, -1-earlierReports)
 	period := last.AddDate(0, 0, 1-days).Format(time.DateOnly) + "_" + last.Format(time.DateOnly)
-	weekAgo := time.Now().AddDate(0, 0, -7).UTC().Format(time.RFC3339)
-	p.timeStep("the alert list of 7 days", func() { getAnswer[any](p.testNode, "/triage/groups", "limit=200&from="+weekAgo) })
+	p.timeAlertList(7)
 	p.timeStep("the statistics of 30 days", func() { getAnswer[any](p.testNode, "/statistics", "period="+period) })
 	var draft report.View
 	p.timeStep("the report of 30 days", func() {
@@ -218,6 +239,7 @@ func BenchmarkAgedProvince(b *testing.B) {
 	p.timeStep("a stop", func() { p.check(p.node.Stop()) })
 	p.timeStep("a start, until the console answers", p.startNode)
 	began := time.Now()
+	p.timeAlertList(1)
 	p.timePages("the first calls after it", 1)
 	p.awaitCounts()
 	b.Logf("the home page has counted 30 days after %.0f s", time.Since(began).Seconds())

@@ -25,8 +25,8 @@ const (
 	maxFoldedRows = 50
 )
 
-// connectionSeed is random, so that an attacker cannot craft hash collisions between connections.
-var connectionSeed = maphash.MakeSeed()
+// hashSeed is random, so that an attacker cannot craft hash collisions.
+var hashSeed = maphash.MakeSeed()
 
 func (g *Group) connectionHash() uint64 {
 	type connection struct {
@@ -34,7 +34,7 @@ func (g *Group) connectionHash() uint64 {
 		source, target   string
 		sourcePort, port uint16
 	}
-	return maphash.Comparable(connectionSeed, connection{g.Origin, g.Source, g.Target, g.SourcePort, g.Port})
+	return maphash.Comparable(hashSeed, connection{g.Origin, g.Source, g.Target, g.SourcePort, g.Port})
 }
 
 // isPerRequest reports whether each of the group's alerts comes from a single request, rather than from a count over

@@ -18,21 +18,18 @@ import (
 
 // Limits on the data held in memory.
 const (
-	recentSpan       = 7 * day
-	groupsMax        = 240_000 // under a kilobyte each
-	storedPartsMax   = 100_000 // partial groups per query of the event store
-	storeCacheTTL    = time.Minute
-	maxCachedResults = 16
-	textMax          = 256 // bytes per text field of a group; the alert has the full text
+	recentSpan     = 7 * day
+	groupsMax      = 240_000 // under a kilobyte each
+	storedPartsMax = 100_000 // partial groups per query of the event store
+	textMax        = 256     // bytes per text field of a group; the alert has the full text
 )
 
 // LastDay is the period that lists show unless another is asked for, with an hour for a browser's slower clock. Its
 // groups are the last to leave memory.
 const LastDay = day + time.Hour
 
-// maxReadTime is how long catchUpBriefly reads. A query may wait for two such reads: one that a background task has
-// begun, and its own.
-const maxReadTime = 100 * time.Millisecond
+// briefReadMax is how many new alerts catchUpBriefly reads itself. They take about a tenth of a second.
+const briefReadMax = 1000
 
 // ErrNoStore is returned by Alerts.Stored on a node without an event store.
 var ErrNoStore = errors.New("this node keeps no event store")
@@ -55,6 +52,7 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 		}
 		*text = unique.Make(*text).Value() // interned: most groups have the same texts
 	}
+	part.Origin = unique.Make(part.Origin).Value()
 	part.keys = keysOf(part) // values for sorting, computed once rather than for each list
 	before = groups[part.ID]
 	after = mergeGroups(before, part)
@@ -71,6 +69,9 @@ const truncationMark = "…"
 type recentGroups struct {
 	alerts    Alerts
 	maxGroups int
+	loader    loader
+
+	readMu sync.Mutex // lets one caller at a time read new alerts; queries of the groups do not wait for it
 
 	size    atomic.Int64 // len(groups), readable without mu
 	evicted atomic.Uint64
@@ -83,65 +84,69 @@ type recentGroups struct {
 	missedUpTo time.Time // alerts up to this time may have been dropped for lack of capacity
 }
 
-// catchUp reads new alerts and returns the horizon. The caller holds mu.
-func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
-	return r.readNew(ctx, func() {})
+// catchUp reads all new alerts.
+func (r *recentGroups) catchUp(ctx context.Context) error {
+	r.readMu.Lock()
+	defer r.readMu.Unlock()
+	// If there are too many new alerts, ReadNew skips the oldest. missed is the time up to which it skipped them.
+	missed, err := r.alerts.ReadNew(ctx, r.dropOldDays(), r.add)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.size.Store(int64(len(r.groups)))
+	r.missedUpTo = timeutil.Later(r.missedUpTo, missed)
+	return err
 }
 
-// catchUpBriefly is like catchUp, but stops reading after maxReadTime. Any group may then be incomplete, so the horizon
-// is the present.
-func (r *recentGroups) catchUpBriefly(ctx context.Context) (horizon time.Time, isComplete bool, err error) {
-	readCtx, stop := context.WithCancel(ctx)
-	defer stop()
-	start := time.Now()
-	// The time is checked after an alert, and not by a deadline, so that every call makes progress.
-	horizon, err = r.readNew(readCtx, func() {
-		if time.Since(start) > maxReadTime {
-			stop()
-		}
-	})
-	if errors.Is(err, context.Canceled) && ctx.Err() == nil {
-		return time.Now(), false, nil
+// horizon returns the time since which every alert that has been read is held. The caller holds mu.
+func (r *recentGroups) horizon() time.Time { return timeutil.Later(r.since, r.missedUpTo) }
+
+// catchUpBriefly is like catchUp, but reads a long backlog in the background, and reports whether that has ended.
+func (r *recentGroups) catchUpBriefly(ctx context.Context) (isComplete bool, err error) {
+	if r.alerts.CountUnread() <= briefReadMax {
+		return true, r.catchUp(ctx)
 	}
-	return horizon, true, err
+	return r.loader.try(ctx, r.catchUp)
 }
 
-func (r *recentGroups) readNew(ctx context.Context, afterAlert func()) (time.Time, error) {
+// dropOldDays removes the groups of the days that are not recent, and returns the start of the first day that is.
+func (r *recentGroups) dropOldDays() time.Time {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	// The extra hour covers a browser that computes "the last 7 days" with a slower clock.
-	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) {
-		r.since = since
+	since := dayOf(time.Now().Add(-recentSpan - time.Hour))
+	if since.After(r.since) {
 		maps.DeleteFunc(r.groups, func(_ ID, g *Group) bool { return g.Last.Before(since) && g.Received.Before(since) })
 		r.rebuildFreeList()
 	} else if since.Before(r.since) { // The clock was set back, so start over.
-		r.since = since
 		r.missedUpTo = time.Time{}
 		clear(r.groups)
 		r.rebuildFreeList()
 	}
-	// If there are too many new alerts, ReadNew skips the oldest. missed is the time up to which it skipped them.
-	missed, err := r.alerts.ReadNew(ctx, r.since, func(part *Group) {
-		// Put the merged group in its old slot, or else in a free slot, or else at the end. Group.listIndex is the
-		// 1-based index of the slot.
-		if before, after := addPart(r.groups, part); before != nil {
-			r.list[before.listIndex-1] = after
-			after.listIndex = before.listIndex
-		} else if n := len(r.freeSlots); n > 0 {
-			after.listIndex = r.freeSlots[n-1]
-			r.freeSlots = r.freeSlots[:n-1]
-			r.list[after.listIndex-1] = after
-		} else {
-			r.list = append(r.list, after)
-			after.listIndex = len(r.list)
-		}
-		if len(r.groups) > r.maxGroups {
-			r.evict()
-			r.rebuildFreeList()
-		}
-		afterAlert()
-	})
-	r.size.Store(int64(len(r.groups)))
-	r.missedUpTo = timeutil.Later(r.missedUpTo, missed)
-	return timeutil.Later(r.since, r.missedUpTo), err
+	r.since = since
+	return since
+}
+
+// add merges a partial group into the groups, and evicts some if they become too many.
+func (r *recentGroups) add(part *Group) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	// Put the merged group in its old slot, or else in a free slot, or else at the end. Group.listIndex is the 1-based
+	// index of the slot.
+	if before, after := addPart(r.groups, part); before != nil {
+		r.list[before.listIndex-1] = after
+		after.listIndex = before.listIndex
+	} else if n := len(r.freeSlots); n > 0 {
+		after.listIndex = r.freeSlots[n-1]
+		r.freeSlots = r.freeSlots[:n-1]
+		r.list[after.listIndex-1] = after
+	} else {
+		r.list = append(r.list, after)
+		after.listIndex = len(r.list)
+	}
+	if len(r.groups) > r.maxGroups {
+		r.evict()
+		r.rebuildFreeList()
+	}
 }
 
 // rebuildFreeList frees the slots of deleted groups. It does not compact the list, because that would change
@@ -208,80 +213,39 @@ func (svc *Service) CacheStats() (groups int64, evicted uint64) {
 }
 
 func (r *recentGroups) all(ctx context.Context) (groups []*Group, horizon time.Time, err error) {
+	err = r.catchUp(ctx)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	horizon, err = r.catchUp(ctx)
-	return r.copyList(), horizon, err
+	return r.copyList(), r.horizon(), err
 }
 
-// allWithoutBacklog is like all, but does not wait until a long backlog has been read.
-func (r *recentGroups) allWithoutBacklog(ctx context.Context) (groups []*Group, horizon time.Time, err error) {
+// allWithoutBacklog is like all, but does not wait until a long backlog has been read. Any group may be incomplete
+// until then.
+func (r *recentGroups) allWithoutBacklog(ctx context.Context) (groups []*Group, c coverage, err error) {
+	isComplete, err := r.catchUpBriefly(ctx)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	horizon, _, err = r.catchUpBriefly(ctx)
-	return r.copyList(), horizon, err
+	if !isComplete {
+		return r.copyList(), coverage{completeSince: time.Now(), isLoading: true}, err
+	}
+	return r.copyList(), coverage{completeSince: r.horizon()}, err
 }
 
 func (r *recentGroups) copyList() []*Group {
-	return slices.DeleteFunc(slices.Clone(r.list), func(g *Group) bool { return g == nil })
+	groups := make([]*Group, 0, len(r.groups))
+	for _, g := range r.list {
+		if g != nil {
+			groups = append(groups, g)
+		}
+	}
+	return groups
 }
 
 func (r *recentGroups) find(ctx context.Context, id ID) (g *Group, horizon time.Time, err error) {
+	err = r.catchUp(ctx)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	horizon, err = r.catchUp(ctx)
-	return r.groups[id], horizon, err
-}
-
-// storeCache queries the event store and caches the results briefly, because the console repeats the same query for its
-// filter counts and for each page.
-type storeCache struct {
-	alerts Alerts
-
-	mu      sync.Mutex
-	results []cachedResult // the oldest first
-}
-
-type cachedResult struct {
-	scope     Scope
-	from, to  time.Time
-	loadedAt  time.Time
-	groups    map[ID]*Group
-	partCount int
-}
-
-// load returns the groups of the sites that scope selects, for the days that the period covers. The result is
-// incomplete if the query has reached storedPartsMax.
-func (c *storeCache) load(
-	ctx context.Context, scope Scope, from, to time.Time,
-) (groups map[ID]*Group, complete bool, err error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	loaded := cachedResult{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
-	c.results = slices.DeleteFunc(c.results, func(result cachedResult) bool {
-		return time.Since(result.loadedAt) > storeCacheTTL
-	})
-	// Look for a cached result, and count the partial groups in the cache so that the oldest results can be dropped.
-	cachedParts := 0
-	for _, cached := range c.results {
-		if cached.scope == scope && cached.from.Equal(loaded.from) && cached.to.Equal(loaded.to) {
-			return cached.groups, cached.partCount < storedPartsMax, nil
-		}
-		cachedParts += cached.partCount
-	}
-	for cachedParts > storedPartsMax || len(c.results) >= maxCachedResults {
-		cachedParts -= c.results[0].partCount
-		c.results = slices.Delete(c.results, 0, 1)
-	}
-	if err := c.alerts.Stored(ctx, scope, loaded.from, loaded.to, storedPartsMax, func(part *Group) {
-		loaded.partCount++
-		addPart(loaded.groups, part)
-	}); err != nil {
-		return nil, false, err
-	}
-	loaded.loadedAt = time.Now()
-	c.results = append(c.results, loaded)
-	return loaded.groups, loaded.partCount < storedPartsMax, nil
+	return r.groups[id], r.horizon(), err
 }
 
 // mergeWithStored merges the in-memory and stored versions of a group; either may be nil. Memory has the newest alerts,
@@ -296,39 +260,44 @@ func mergeWithStored(inMemory, stored *Group) *Group {
 	return g
 }
 
-// gather returns a superset of the groups in a scope between the times from and to. It reads the event store only for
-// the time before the horizon of the in-memory groups. If incompleteBefore is not zero, some groups before that time
-// are missing.
-func (svc *Service) gather(
-	ctx context.Context, scope Scope, from, to time.Time,
-) (groups []*Group, incompleteBefore time.Time, err error) {
-	groups, horizon, err := svc.recent.all(ctx)
+// coverage says which groups a result may lack.
+type coverage struct {
+	completeSince time.Time // zero if no group is missing
+	isLoading     bool      // a later result will have more
+}
+
+// gather returns a superset of the groups in a filter's scope between the times from and to. It reads the event store
+// only for the time before the horizon of the in-memory groups.
+func (svc *Service) gather(ctx context.Context, f *Filter, from, to time.Time) (groups []*Group, c coverage, err error) {
+	load := svc.older.load
+	if f.NoWait {
+		load = svc.older.loadBriefly
+		groups, c, err = svc.recent.allWithoutBacklog(ctx)
+	} else {
+		groups, c.completeSince, err = svc.recent.all(ctx)
+	}
+	horizon := c.completeSince
 	if err != nil || !from.Before(horizon) {
-		return groups, time.Time{}, err
+		return groups, coverage{}, err
 	}
-	if horizon.Before(to) {
-		to = horizon
+	if f.OnlyInMemory || c.isLoading {
+		return groups, c, nil
 	}
-	stored, complete, err := svc.older.load(ctx, scope, from, to)
+	stored, err := load(ctx, newStoreQuery(f.Scope, from, timeutil.Earlier(to, horizon)))
 	if err != nil && !errors.Is(err, ErrNoStore) && ctx.Err() == nil { // the newest alerts are still shown
 		svc.cfg.Logger.Warn("older alerts could not be read from the event store", "error", err)
 	}
-	if !complete {
-		incompleteBefore = horizon
+	if stored == nil {
+		c.isLoading = err == nil
+		return groups, c, nil
 	}
-	onlyStored := maps.Clone(stored)
+	if stored.isComplete() {
+		c = coverage{}
+	}
+	onlyStored := maps.Clone(stored.groups)
 	for i, g := range groups {
 		groups[i] = mergeWithStored(g, onlyStored[g.ID])
 		delete(onlyStored, g.ID)
 	}
-	return slices.AppendSeq(groups, maps.Values(onlyStored)), incompleteBefore, nil
-}
-
-// gatherFromMemory is like gather, but does not read the event store.
-func (svc *Service) gatherFromMemory(ctx context.Context, from time.Time) (groups []*Group, incompleteBefore time.Time, err error) {
-	groups, horizon, err := svc.recent.all(ctx)
-	if from.Before(horizon) {
-		incompleteBefore = horizon
-	}
-	return groups, incompleteBefore, err
+	return slices.AppendSeq(groups, maps.Values(onlyStored)), c, nil
 }

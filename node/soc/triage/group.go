@@ -131,6 +131,7 @@ func mergeGroups(a, b *Group) *Group {
 	// Roles holds the attacker and the victim. If the newer part does not identify them, keep those of the older part.
 	if !b.Known() {
 		merged.Roles = a.Roles
+		merged.keys.pair = a.keys.pair
 		merged.Called = a.Called
 	}
 	merged.OtherSenders = a.OtherSenders || b.OtherSenders || a.Sender != b.Sender

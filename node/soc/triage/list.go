@@ -77,6 +77,8 @@ type Filter struct {
 
 	RoundBars bool `query:"round_bars" doc:"bars of a round length, such as 30 minutes, cut at round times in Beijing"`
 
+	NoWait bool `query:"no_wait" doc:"answer at once with the groups that are loaded, and load the others in the background"`
+
 	// OnlyInMemory leaves out the groups that only the event store has, which at a province take many seconds to read.
 	// It is for callers that only add alerts to something else.
 	OnlyInMemory bool
@@ -119,6 +121,7 @@ type Listing struct {
 	From    time.Time          `json:"from"`
 	To      time.Time          `json:"to"`
 	Partial time.Time          `json:"partial,omitzero" doc:"before this moment groups are missing: they are too many, or the event store does not answer"`
+	Loading bool               `json:"loading,omitempty" doc:"with no_wait: groups are still being loaded, so ask again"`
 
 	Folded  map[ID][]Group `json:"folded,omitempty" doc:"with fold: the other groups of each row, by the id of its first"`
 	Buckets []Bucket       `json:"buckets,omitempty" doc:"with by"`
@@ -280,15 +283,12 @@ func (svc *Service) groupsInPeriod(
 	if span := out.To.Sub(out.From); span <= 0 || span > spanMax {
 		return nil, out, fmt.Errorf("%w: from must be before to, by ten years at most", ErrInvalid)
 	}
-	var superset []*Group
-	if f.OnlyInMemory {
-		superset, out.Partial, err = svc.gatherFromMemory(ctx, out.From)
-	} else {
-		superset, out.Partial, err = svc.gather(ctx, f.Scope, out.From, out.To)
-	}
+	superset, covered, err := svc.gather(ctx, f, out.From, out.To)
 	if err != nil {
 		return nil, out, err
 	}
+	out.Partial = covered.completeSince
+	out.Loading = covered.isLoading
 	// One pass does both, because few groups are in the processor's cache.
 	var proofs []*Group
 	for _, g := range superset {

@@ -14,24 +14,15 @@ type RecentGroup struct {
 }
 
 // CatchUp reads the new alerts into the cache, so that the next query need not wait for that.
-func (svc *Service) CatchUp(ctx context.Context) error {
-	// Each pass reads for a limited time and then releases the lock, so that queries can run during a long backlog.
-	for {
-		svc.recent.mu.Lock()
-		_, isComplete, err := svc.recent.catchUpBriefly(ctx)
-		svc.recent.mu.Unlock()
-		if isComplete {
-			return err
-		}
-	}
-}
+func (svc *Service) CatchUp(ctx context.Context) error { return svc.recent.catchUp(ctx) }
 
 // Recent returns the cached groups for which keep returns true, in no order. Groups from before the time horizon may be
 // missing. Unlike [Service.List], it never waits for the event store, nor for a long backlog of new alerts.
 func (svc *Service) Recent(
 	ctx context.Context, keep func(*Group) bool,
 ) (list []RecentGroup, horizon time.Time, err error) {
-	groups, horizon, err := svc.recent.allWithoutBacklog(ctx)
+	groups, covered, err := svc.recent.allWithoutBacklog(ctx)
+	horizon = covered.completeSince
 	if err != nil {
 		return nil, horizon, err
 	}

@@ -75,7 +75,7 @@ func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 	var earliestProof *Group
 	for _, p := range proofs {
 		// The proof must not end before the attempt begins, and must begin within followUpWindow of the attempt's end.
-		follows := p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow
+		follows := p.ID != g.ID && p.pair() == g.pair() && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow
 		if follows && (earliestProof == nil || p.First.Before(earliestProof.First)) {
 			earliestProof = p
 		}
@@ -108,15 +108,15 @@ func (svc *Service) upgradeOutcomes(groups, proofCandidates []*Group) error {
 	if err != nil {
 		return err
 	}
-	proofs := map[pair][]*Group{}
+	proofs := map[uint64][]*Group{} // by the hash of the pair, which is found without reading any address
 	for i, g := range compromises {
-		if s := statuses[i]; (s == nil || s.State != StateFalsePositive) && len(proofs[g.pair()]) < proofsMax {
-			proofs[g.pair()] = append(proofs[g.pair()], g)
+		if s := statuses[i]; (s == nil || s.State != StateFalsePositive) && len(proofs[g.keys.pair]) < proofsMax {
+			proofs[g.keys.pair] = append(proofs[g.keys.pair], g)
 		}
 	}
 	for i, g := range groups {
-		if g.canStillSucceed() {
-			groups[i] = g.withOutcomeFrom(proofs[g.pair()])
+		if samePair := proofs[g.keys.pair]; samePair != nil && g.canStillSucceed() {
+			groups[i] = g.withOutcomeFrom(samePair)
 		}
 	}
 	return nil
@@ -126,6 +126,6 @@ func (svc *Service) upgradeOutcomes(groups, proofCandidates []*Group) error {
 func (svc *Service) possibleProofs(ctx context.Context, g *Group) ([]*Group, error) {
 	// A group holds the alerts of one day. Search from the start of g's day until followUpWindow after its last alert.
 	// The suffix "!" limits the scope to the site itself, without the sites below it.
-	groups, _, err := svc.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followUpWindow))
+	groups, _, err := svc.gather(ctx, &Filter{Scope: Scope(g.Origin + "!")}, dayOf(g.Last), g.Last.Add(followUpWindow))
 	return slices.DeleteFunc(groups, func(other *Group) bool { return other.pair() != g.pair() }), err
 }

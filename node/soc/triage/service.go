@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/cascade/acts/actlog"
+	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 )
@@ -18,13 +19,16 @@ import (
 // and one target, raised at one site on one day.
 var ErrUnknown = errors.New("there is no such group of alerts at this site")
 
-// Alerts provides the alerts of a site and its subtree. Both methods pass groups of alerts to a callback, which takes
+// Alerts provides the alerts of a site and its subtree. ReadNew and Stored pass groups of alerts to a callback, which takes
 // ownership of them. These groups have no ID and no status yet.
 type Alerts interface {
 	// ReadNew reports each alert that was committed after the last call and not before since. If there are too many, it
 	// skips the oldest, and returns in missed the time up to which it skipped. If since is earlier than in the last
 	// call, it starts over. Calls are never concurrent.
 	ReadNew(ctx context.Context, since time.Time, visit func(*Group)) (missed time.Time, err error)
+	// CountUnread returns how many alerts were committed after those of the last ReadNew that has returned. It may be
+	// called at any time.
+	CountUnread() uint64
 	// Stored reports up to limit of the newest groups that were raised within a scope. The period covers whole days.
 	Stored(ctx context.Context, scope Scope, from, to time.Time, limit int, visit func(*Group)) error
 }
@@ -87,11 +91,22 @@ type cachedStatus struct {
 // New returns a Service. It reads nothing until it is queried.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg:    cfg,
-		recent: recentGroups{alerts: cfg.Alerts, maxGroups: cmp.Or(cfg.GroupsMax, groupsMax), groups: map[ID]*Group{}},
-		older:  storeCache{alerts: cfg.Alerts},
+		cfg: cfg,
+		recent: recentGroups{
+			alerts:    cfg.Alerts,
+			maxGroups: cmp.Or(cfg.GroupsMax, groupsMax),
+			loader:    newLoader(),
+			groups:    map[ID]*Group{},
+		},
+		older:  storeCache{alerts: cfg.Alerts, loader: newLoader()},
 		blocks: map[ID][]Act{},
 	}
+}
+
+// Run loads the groups that queries have not waited for, until ctx ends.
+func (svc *Service) Run(ctx context.Context) error {
+	task.Each(ctx, []loader{svc.recent.loader, svc.older.loader}, func(ctx context.Context, l loader) { l.run(ctx) })
+	return nil
 }
 
 // People lists the users at this site to whom a group may be handed.
@@ -133,13 +148,15 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 		return nil, ErrUnknown
 	}
 	// The groups in memory may lack alerts from before horizon. In that case, also query the event store for the
-	// group's day. load covers whole days, so the range (from, from) is that one day. The suffix "!" limits the scope
+	// group's day. A query covers whole days, so the range (from, from) is that one day. The suffix "!" limits the scope
 	// to the group's home site, without the sites below it.
 	g, horizon, err := svc.recent.find(ctx, id)
 	if err == nil && from.Before(horizon) {
-		var stored map[ID]*Group
-		stored, _, err = svc.older.load(ctx, Scope(id.asCase().Home+"!"), from, from)
-		g = mergeWithStored(g, stored[id])
+		var stored *storeResult
+		stored, err = svc.older.load(ctx, newStoreQuery(Scope(id.asCase().Home+"!"), from, from))
+		if err == nil {
+			g = mergeWithStored(g, stored.groups[id])
+		}
 	}
 	switch {
 	case g != nil:

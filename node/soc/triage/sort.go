@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"hash/maphash"
 	"math"
 	"net/netip"
 	"slices"
@@ -160,6 +161,7 @@ type derivedKeys struct {
 	title, titleZH string // without the vendor's prefix, as the list shows them, and in lower case
 	specificity    int    // how informative the title is
 	connection     uint64 // hash of the alert's network connection
+	pair           uint64 // hash of the site, attacker and victim
 }
 
 func keysOf(g *Group) derivedKeys {
@@ -168,6 +170,7 @@ func keysOf(g *Group) derivedKeys {
 		return unique.Make(strings.ToLower(guidance.ShortTitle(title))).Value()
 	}
 	k := derivedKeys{title: name(g.Msg), specificity: g.specificity(), connection: g.connectionHash()}
+	k.pair = maphash.Comparable(hashSeed, g.pair())
 	k.titleZH = k.title
 	if g.TitleZH != "" {
 		k.titleZH = name(g.TitleZH)

@@ -88,6 +88,8 @@ func (o *office) ReadNew(_ context.Context, _ time.Time, show func(*Group)) (tim
 	return time.Time{}, nil
 }
 
+func (o *office) CountUnread() uint64 { return 0 }
+
 func (o *office) Stored(_ context.Context, _ Scope, from, to time.Time, _ int, show func(*Group)) error {
 	if !o.hasStore {
 		return ErrNoStore

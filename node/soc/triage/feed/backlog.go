@@ -142,11 +142,12 @@ func (f *Feed) skipExcess(ctx context.Context, since time.Time, end records.Posi
 func (f *Feed) ReadNew(
 	ctx context.Context, since time.Time, emit func(*triage.Group),
 ) (skippedUntil time.Time, err error) {
+	defer func() { f.alertsPassed.Store(countBefore(f.readPosition)) }()
 	// The caller now wants older alerts too, so start over.
 	if since.Before(f.lastSince) {
 		f.readPosition = records.Position{}
 	}
-	// Callers read a long backlog in many short calls, which must not count it again and again.
+	// A call that continues an interrupted one need not count the backlog again.
 	if b := f.backlog; b != nil {
 		isRead := f.readPosition[0] >= b.end[0] && f.readPosition[1] >= b.end[1]
 		if isRead || !since.Equal(f.lastSince) {
@@ -187,6 +188,21 @@ func (f *Feed) ReadNew(
 		f.backlog = nil
 	}
 	return skippedUntil, err
+}
+
+// CountUnread implements triage.Alerts. It returns 0 if the ledger cannot be read, because ReadNew reports that.
+func (f *Feed) CountUnread() uint64 {
+	passed := f.alertsPassed.Load()
+	end, _ := f.Records.EndPosition()
+	return max(countBefore(end), passed) - passed
+}
+
+// countBefore returns the number of alerts before a position. Each journal starts at 1.
+func countBefore(p records.Position) (n uint64) {
+	for _, next := range p {
+		n += max(next, 1) - 1
+	}
+	return n
 }
 
 // groupOf returns a group that holds only the alert with that number, from the batch entry.

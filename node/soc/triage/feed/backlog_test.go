@@ -91,7 +91,15 @@ func TestABacklogIsReadAlikeAtOnceAndInShortCalls(t *testing.T) {
 func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
 	f := newFeed(t, 2, 0, 0, 0, 0, 0)
 	var rules []string
+	defer func() {
+		if unread := f.CountUnread(); unread != 0 {
+			t.Errorf("%d alerts are unread at the end", unread)
+		}
+	}()
 	missed := must(f.ReadNew(t.Context(), time.Unix(0, 0), func(g *triage.Group) {
+		if unread := f.CountUnread(); unread != 5 {
+			t.Errorf("%d alerts count as unread, want all 5 until the call returns", unread)
+		}
 		if reading, _ := f.Backlog(); reading != 2 {
 			t.Errorf("%d are being read", reading)
 		}

@@ -44,6 +44,7 @@ type Feed struct {
 	lastSince    time.Time
 	backlog      *backlog // nil unless a call of ReadNew was interrupted
 
+	alertsPassed    atomic.Uint64 // before readPosition, when ReadNew last returned
 	alertsBeingRead atomic.Int64
 	alertsSkipped   atomic.Uint64
 }

@@ -122,6 +122,14 @@ func (m *Module) open(h *module.Host) error {
 		Restart: true,
 		Why:     "it issues policies",
 	})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:    "alert groups",
+		Order:   221,
+		Budget:  3 * time.Second,
+		Run:     m.Service.Run,
+		Restart: true,
+		Why:     "it reads the ledger and the event store",
+	})
 	return nil
 }
 

@@ -160,7 +160,8 @@ async function exportCsv() {
     <p v-if="offlineSiteNames.length" class="bad">
       {{ t('alerts.offline', { places: formatNames(offlineSiteNames) }) }}
     </p>
-    <p v-if="listing?.partial" class="warn">{{ t('alerts.partial', { at: formatTime(listing.partial) }) }}</p>
+    <p v-if="listing?.loading" class="warn">{{ t('alerts.loading') }}</p>
+    <p v-else-if="listing?.partial" class="warn">{{ t('alerts.partial', { at: formatTime(listing.partial) }) }}</p>
     <ErrorMessage :text="error" />
     <BarChart :title="t('alerts.histogram')" :series :bars :height="36" @range="zoom" />
   </div>

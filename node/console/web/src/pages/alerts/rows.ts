@@ -136,7 +136,9 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
           ...(await unwrap(
             client.GET('/api/v1/triage/groups', {
               ...o,
-              params: { query: { ...query(), ...layout.query(), limit: firstPageSize, round_bars: true } },
+              params: {
+                query: { ...query(), ...layout.query(), limit: firstPageSize, round_bars: true, no_wait: true },
+              },
             }),
           )),
           queryKey,
@@ -156,7 +158,7 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
       const ids = frozen.value ? visibleIds().slice(0, 100) : []
       if (!ids.length) return []
       const listing = await unwrap(
-        client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id: ids } } }),
+        client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id: ids, no_wait: true } } }),
       )
       return listing.groups
     },
@@ -216,7 +218,8 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
     total: computed(
       () => (firstPageRequest.data.value?.rows ?? firstPageRequest.data.value?.total ?? 0) + loaded.added.value,
     ),
-    busy: firstPageRequest.busy,
+    // A list that is empty while the node loads its groups must not read as "no alerts".
+    busy: computed(() => firstPageRequest.busy.value || (!!firstPageRequest.data.value?.loading && isEmpty())),
     error: computed(() => firstPageRequest.error.value || nextPageAction.error.value),
     /** The number of new groups that are not shown yet. */
     waiting: computed(() => {
