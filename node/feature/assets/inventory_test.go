@@ -65,7 +65,7 @@ func newSite(t testing.TB, store *lwwstore.Store) *site {
 		RecentAlerts: func(context.Context, triage.Scope, time.Time) ([]triage.RecentGroup, error) {
 			attackOn := func(target string, state triage.State) triage.RecentGroup {
 				g := &triage.Group{Origin: county, GroupKey: triage.GroupKey{Source: "203.0.113.9", Target: target}}
-				return triage.RecentGroup{Group: g, Status: triage.Status{State: state}}
+				return triage.RecentGroup{Group: g, Status: &triage.Status{State: state}}
 			}
 			return []triage.RecentGroup{attackOn("10.0.0.3", triage.StateOpen), attackOn("10.0.0.9", triage.StateDone)}, nil
 		},

@@ -250,7 +250,7 @@ func planBlocks(s *HostStory, groups []storyGroup) (list []NextAct) {
 			})
 		}
 		list[i].Group = cmp.Or(list[i].Group, through)
-		list[i].Done = list[i].Done || g.status.BlockedAddress == g.Attacker
+		list[i].Done = list[i].Done || g.blockedAddress == g.Attacker
 	}
 	return list
 }

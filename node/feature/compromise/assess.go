@@ -75,7 +75,7 @@ func (svc *Service) selectCandidates(snap *snapshot, groups []*triage.Group) (li
 	isCandidate := svc.newCandidateFilter(snap)
 	for _, g := range groups {
 		if isCandidate(g) {
-			list = append(list, triage.RecentGroup{Group: g})
+			list = append(list, triage.RecentGroup{Group: g, Status: &triage.Status{}})
 		}
 	}
 	return list

@@ -83,7 +83,7 @@ func (svc *Service) recentGroups(
 		if r.Status.State != triage.StateFalsePositive {
 			// Wrap the group in the form that timelines use. proves is the strength of the group's evidence that its
 			// victim is compromised.
-			groups = append(groups, storyGroup{Group: r.Group, status: r.Status, proves: r.Group.Proof.Victim})
+			groups = append(groups, storyGroup{Group: r.Group, blockedAddress: r.Status.BlockedAddress, proves: r.Group.Proof.Victim})
 		}
 	}
 	if since.Before(horizon) {
@@ -131,12 +131,14 @@ func (a *Activity) addDetails(groups []storyGroup) {
 }
 
 func compareActivity(a, b *Activity) int {
-	return cmp.Or(
+	if c := cmp.Or(
 		compareTrueFirst(a.Outcome == alert.OutcomeSucceeded, b.Outcome == alert.OutcomeSucceeded),
 		cmp.Compare(a.Level, b.Level),
 		cmp.Compare(b.Alerts, a.Alerts),
-		cmp.Compare(a.Group, b.Group),
-	)
+	); c != 0 {
+		return c
+	}
+	return cmp.Compare(a.Group, b.Group)
 }
 
 // Attackers returns a page of the outside addresses that have attacked.
@@ -147,35 +149,61 @@ func (svc *Service) Attackers(ctx context.Context, filter RecentFilter) (Attacke
 		return AttackerList{}, err
 	}
 	// A province has tens of thousands of attackers, so only those on the page are described in full.
-	byAddress := map[string][]int32{}
-	for i, g := range groups {
-		byAddress[g.Attacker] = append(byAddress[g.Attacker], int32(i))
+	index := indexByAttacker(groups)
+	limit := cmp.Or(filter.Limit, paging.DefaultLimit)
+	top := paging.Top[Attacker]{
+		Limit:   max(paging.End(filter.Offset, limit), 1),
+		Compare: func(a, b *Attacker) int { return compareActivity(&a.Activity, &b.Activity) },
 	}
-	var buffer []storyGroup
-	groupsOf := func(address string) []storyGroup {
-		buffer = buffer[:0]
-		for _, i := range byAddress[address] {
-			buffer = append(buffer, groups[i])
-		}
-		return buffer
-	}
-	out := AttackerList{Origins: map[string]int{}, Partial: partial, CanLocate: svc.cfg.CanLocate}
-	all := make([]*Attacker, 0, len(byAddress))
-	for address := range byAddress {
-		attacker := svc.rankAttacker(groupsOf(address))
-		all = append(all, &attacker)
+	out := AttackerList{Total: len(index.lastOf), Origins: map[string]int{}, Partial: partial, CanLocate: svc.cfg.CanLocate}
+	for number := range index.lastOf {
+		attacker := svc.rankAttacker(index.listGroups(number))
+		top.Offer(attacker)
 		out.Origins[attacker.Origin]++
 		if attacker.Blocked {
 			out.Blocked++
 		}
 	}
-	slices.SortFunc(all, func(a, b *Attacker) int { return compareActivity(&a.Activity, &b.Activity) })
-	all, out.Total = paging.Slice(all, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
-	out.Attackers = make([]Attacker, len(all))
-	for i, attacker := range all {
-		out.Attackers[i] = svc.describeAttacker(groupsOf(attacker.Address))
+	ranked, _ := top.Sort()
+	page, _ := paging.Slice(ranked, filter.Offset, limit)
+	out.Attackers = make([]Attacker, len(page))
+	for i, attacker := range page {
+		out.Attackers[i] = svc.describeAttacker(index.listGroups(index.numbers[attacker.Address]))
 	}
 	return out, nil
+}
+
+// attackerIndex links the groups of each attacker into a list. It allocates nothing for a single attacker.
+type attackerIndex struct {
+	groups   []storyGroup
+	numbers  map[string]int // of the attackers, by address
+	lastOf   []int          // for each attacker's number, the index of its last group
+	previous []int          // for each group, the index of the attacker's group before it, or -1
+	buffer   []storyGroup
+}
+
+func indexByAttacker(groups []storyGroup) *attackerIndex {
+	index := &attackerIndex{groups: groups, numbers: make(map[string]int, len(groups)), previous: make([]int, len(groups))}
+	for i, g := range groups {
+		number, isKnown := index.numbers[g.Attacker]
+		if !isKnown {
+			number = len(index.lastOf)
+			index.numbers[g.Attacker] = number
+			index.lastOf = append(index.lastOf, -1)
+		}
+		index.previous[i] = index.lastOf[number]
+		index.lastOf[number] = i
+	}
+	return index
+}
+
+// listGroups returns the groups of the attacker with a number. The result is valid until the next call.
+func (index *attackerIndex) listGroups(number int) []storyGroup {
+	index.buffer = index.buffer[:0]
+	for i := index.lastOf[number]; i >= 0; i = index.previous[i] {
+		index.buffer = append(index.buffer, index.groups[i])
+	}
+	return index.buffer
 }
 
 func (svc *Service) describeAttacker(groups []storyGroup) Attacker {
@@ -187,7 +215,7 @@ func (svc *Service) describeAttacker(groups []storyGroup) Attacker {
 // rankAttacker is like describeAttacker, but leaves out the details of the activity.
 func (svc *Service) rankAttacker(groups []storyGroup) Attacker {
 	out := Attacker{Address: groups[0].Attacker, Origin: "unknown", Activity: rankActivity(groups)}
-	out.Blocked = slices.ContainsFunc(groups, func(g storyGroup) bool { return g.status.BlockedAddress == out.Address })
+	out.Blocked = slices.ContainsFunc(groups, func(g storyGroup) bool { return g.blockedAddress == out.Address })
 	address, _ := netip.ParseAddr(out.Address) // an invalid address has no location
 	// A private address that is not the site's own also counts as part of the government network.
 	if correlate.Private(address) || governmentNetwork.Contains(address) {

@@ -346,7 +346,7 @@ func (svc *Service) readStatuses(ctx context.Context, ids map[triage.ID]bool) (m
 	}
 	statuses := map[triage.ID]triage.Status{}
 	for _, r := range recent {
-		statuses[r.Group.ID] = r.Status
+		statuses[r.Group.ID] = *r.Status
 	}
 	for id := range ids {
 		if _, isRecent := statuses[id]; isRecent {

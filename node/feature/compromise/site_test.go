@@ -109,6 +109,8 @@ type fakeFeed struct {
 	read int
 }
 
+func (f *fakeFeed) CountUnread() uint64 { return 0 }
+
 func (f *fakeFeed) ReadNew(_ context.Context, _ time.Time, visit func(*triage.Group)) (time.Time, error) {
 	for _, g := range f.site.alerts[f.read:] {
 		f.read++

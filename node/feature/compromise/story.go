@@ -319,7 +319,7 @@ func (svc *Service) keepInvolved(snap *snapshot, recent []triage.RecentGroup) []
 	// Proof rates how strongly a group indicates that its victim, and its attacker, is compromised. g.proves gets the
 	// rating that applies to this host.
 	for _, r := range recent {
-		g := storyGroup{Group: withSessionSource(r.Group), status: r.Status}
+		g := storyGroup{Group: withSessionSource(r.Group), blockedAddress: r.Status.BlockedAddress}
 		g.victimIsSelf = isSelf(svc.victimOf(g.Group))
 		g.attackerIsSelf = isSelf(svc.attackerOf(g.Group))
 		if g.victimIsSelf {

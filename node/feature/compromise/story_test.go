@@ -179,6 +179,29 @@ func TestRelayIsNeverOfferedForBlocking(t *testing.T) {
 	})
 }
 
+func TestPagesOfAttackersAreRankedByTheirAlerts(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		const attackers = 9
+		addressOf := func(victims int) string { return fmt.Sprint("198.51.100.", victims) }
+		for victim := range attackers {
+			for victims := victim + 1; victims <= attackers; victims++ {
+				s.raise(newAlert("SQL injection", "none", correlate.Access, addressOf(victims), fmt.Sprint("10.9.0.", victim+1)))
+			}
+		}
+		for offset := 0; offset < attackers+2; offset += 2 {
+			page := must(s.Attackers(t.Context(), RecentFilter{Offset: offset, Limit: 2}))
+			if want := min(max(attackers-offset, 0), 2); page.Total != attackers || len(page.Attackers) != want {
+				t.Fatalf("offset %d: got %d of %d attackers, want %d", offset, len(page.Attackers), page.Total, want)
+			}
+			for i, got := range page.Attackers {
+				if want := attackers - offset - i; got.Address != addressOf(want) || got.Victims != want {
+					t.Errorf("rank %d: got %s with %d victims, want %d", offset+i+1, got.Address, got.Victims, want)
+				}
+			}
+		}
+	})
+}
+
 func TestOriginOf(t *testing.T) {
 	for want, places := range map[string][]place.Place{
 		"unknown":        {{}, {Country: "中国"}},

@@ -80,9 +80,9 @@ type StoryParty struct {
 // storyGroup is an alert group in a timeline.
 type storyGroup struct {
 	*triage.Group
-	status triage.Status     // how the group has been handled, including any address that was blocked for it
-	source string            // the kind of data, such as traffic or log; if "", it is derived from the group
-	proves evidence.Strength // how strongly the group indicates that the timeline's subject is compromised
+	blockedAddress string            // the address that was blocked for the group, if any
+	source         string            // the kind of data, such as traffic or log; if "", it is derived from the group
+	proves         evidence.Strength // how strongly the group indicates that the timeline's subject is compromised
 	// These are set if the timeline's subject is the group's victim or attacker.
 	victimIsSelf, attackerIsSelf bool
 	isLinked                     bool // it shares a process tree or a session with the evidence, or is evidence itself
@@ -91,13 +91,15 @@ type storyGroup struct {
 // compareTelling puts the most informative groups first. It orders by strength of evidence and by severity, and then
 // prefers a group with a Chinese title, and then the newest.
 func compareTelling(a, b storyGroup) int {
-	return cmp.Or(
+	if c := cmp.Or(
 		cmp.Compare(strengthRank(a.proves), strengthRank(b.proves)),
 		cmp.Compare(a.Level, b.Level),
 		compareTrueFirst(a.TitleZH != "", b.TitleZH != ""),
 		b.Last.Compare(a.Last),
-		cmp.Compare(a.ID, b.ID),
-	)
+	); c != 0 {
+		return c
+	}
+	return cmp.Compare(a.ID, b.ID)
 }
 
 // sighting is a group with keys for its attacker and victim, by which the parties of different groups are compared. A
@@ -312,7 +314,7 @@ func (svc *Service) describeAct(a *act) StoryStep {
 			attacker := svc.attackerParty(&s)
 			step.Attacker = &attacker
 		}
-		if step.Attacker != nil && s.status.BlockedAddress != "" && s.status.BlockedAddress == step.Attacker.Address {
+		if step.Attacker != nil && s.blockedAddress != "" && s.blockedAddress == step.Attacker.Address {
 			step.Attacker.Blocked = true
 		}
 		if !listed[s.victim] {

@@ -1,7 +1,7 @@
 // Package paging selects one page of a list by offset and limit. Any values are safe: negative ones count as 0, and
 // sums do not overflow.
 //
-// Concurrency: every function is safe for concurrent use.
+// Concurrency: every function is safe for concurrent use, but a [Top] is not.
 package paging
 
 import "math"

@@ -53,6 +53,8 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 		*text = unique.Make(*text).Value() // interned: most groups have the same texts
 	}
 	part.Origin = unique.Make(part.Origin).Value()
+	part.Outcome = unique.Make(part.Outcome).Value()
+	part.Stage = unique.Make(part.Stage).Value()
 	part.keys = keysOf(part) // values for sorting, computed once rather than for each list
 	before = groups[part.ID]
 	after = mergeGroups(before, part)
@@ -254,6 +256,9 @@ func mergeWithStored(inMemory, stored *Group) *Group {
 	if inMemory == nil || stored == nil {
 		return cmp.Or(inMemory, stored)
 	}
+	if inMemory.Count >= stored.Count && !stored.First.Before(inMemory.First) {
+		return inMemory // it has every alert
+	}
 	g := mergeGroups(stored, inMemory)
 	// The two versions may cover the same alerts, so their counts must not be added.
 	g.Count = max(inMemory.Count, stored.Count)
@@ -294,10 +299,5 @@ func (svc *Service) gather(ctx context.Context, f *Filter, from, to time.Time) (
 	if stored.isComplete() {
 		c = coverage{}
 	}
-	onlyStored := maps.Clone(stored.groups)
-	for i, g := range groups {
-		groups[i] = mergeWithStored(g, onlyStored[g.ID])
-		delete(onlyStored, g.ID)
-	}
-	return slices.AppendSeq(groups, maps.Values(onlyStored)), c, nil
+	return stored.mergeInto(groups), c, nil
 }

@@ -67,19 +67,7 @@ func inNetwork(network netip.Prefix, address string) bool {
 // cache. It reuses the slice groups, so the caller must not use that afterwards.
 func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onMatch func(*Group)) ([]row, error) {
 	f := m.filter
-	systemOf := svc.systemFinder()
-	// First drop the groups that fail a filter that needs no status: count, source, target, IDs, bucket, text or
-	// business system.
-	groups = slices.DeleteFunc(groups, func(g *Group) bool {
-		keep := g.Count >= f.MinCount &&
-			inNetwork(m.source, g.Source) &&
-			inNetwork(m.target, g.Target) &&
-			(len(f.IDs) == 0 || slices.Contains(f.IDs, string(g.ID))) &&
-			(m.inBucket == nil || m.inBucket(g)) &&
-			m.matchesText(g) &&
-			(f.System == "" || systemOf(g) == f.System)
-		return !keep
-	})
+	groups = svc.filterByContent(m, groups)
 	statuses, err := svc.statusesOf(groups)
 	if err != nil {
 		return nil, err
@@ -98,6 +86,27 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 		}
 	}
 	return rows, nil
+}
+
+// filterByContent drops the groups that fail a filter that needs no status: count, source, target, IDs, bucket, text or
+// business system.
+func (svc *Service) filterByContent(m *matcher, groups []*Group) []*Group {
+	f := m.filter
+	// A province has so many groups that each pass over them takes a tenth of a second.
+	if f.MinCount == 0 && len(f.IDs) == 0 && cmp.Or(f.Source, f.Target, f.Bucket, f.Text, f.System) == "" {
+		return groups
+	}
+	systemOf := svc.systemFinder()
+	return slices.DeleteFunc(groups, func(g *Group) bool {
+		keep := g.Count >= f.MinCount &&
+			inNetwork(m.source, g.Source) &&
+			inNetwork(m.target, g.Target) &&
+			(len(f.IDs) == 0 || slices.Contains(f.IDs, string(g.ID))) &&
+			(m.inBucket == nil || m.inBucket(g)) &&
+			m.matchesText(g) &&
+			(f.System == "" || systemOf(g) == f.System)
+		return !keep
+	})
 }
 
 // matchesText reports whether the group matches every search term.

@@ -4,45 +4,11 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
+
+	"fengsui/node/infra/paging"
 )
-
-// topN keeps the first limit items in sort order (a top-N selection), without sorting all the items that it is offered.
-type topN[T any] struct {
-	compare func(a, b *T) int
-	limit   int
-	items   []T
-	dropped bool // some items were dropped; items[:limit] is then in sorted order
-}
-
-// offer adds an item, unless it is already known to sort after the first limit items. To keep sorting rare, it trims
-// only when the buffer exceeds twice the limit.
-func (t *topN[T]) offer(item T) {
-	t.items = append(t.items, item)
-	// The item is appended before it is compared, because passing &item to compare would move it to the heap.
-	newIndex := len(t.items) - 1
-	sortsAfterKept := t.dropped && t.compare(&t.items[newIndex], &t.items[t.limit-1]) > 0
-	if sortsAfterKept {
-		t.items = t.items[:newIndex]
-	} else if len(t.items) > 2*t.limit {
-		t.trim()
-	}
-}
-
-// trim sorts the items, and drops those beyond the limit.
-func (t *topN[T]) trim() {
-	var x, y T // reused for every comparison, because &a and &b would be allocated each time
-	slices.SortFunc(t.items, func(a, b T) int {
-		x, y = a, b
-		return t.compare(&x, &y)
-	})
-	if len(t.items) > t.limit {
-		t.items = t.items[:t.limit]
-		t.dropped = true
-	}
-}
 
 // pageGroupsMax limits the total number of alert groups on a page. It matters when each item of the page holds several
 // groups.
@@ -56,7 +22,7 @@ const pageGroupsMax = 10_000
 // and its ID. With this keyset pagination, items that arrive between two pages do not shift the results.
 type page[T any] struct {
 	order *order
-	top   topN[positioned[T]]
+	top   paging.Top[positioned[T]]
 }
 
 type positioned[T any] struct {
@@ -67,9 +33,9 @@ type positioned[T any] struct {
 func newPage[T any](o *order, limit int) *page[T] {
 	return &page[T]{
 		order: o,
-		top: topN[positioned[T]]{
-			limit:   max(limit, 1),
-			compare: func(a, b *positioned[T]) int { return o.compare(&a.position, &b.position) },
+		top: paging.Top[positioned[T]]{
+			Limit:   max(limit, 1),
+			Compare: func(a, b *positioned[T]) int { return o.compare(&a.position, &b.position) },
 		},
 	}
 }
@@ -77,24 +43,24 @@ func newPage[T any](o *order, limit int) *page[T] {
 // offer considers an item for the page, unless the item belongs on an earlier page.
 func (p *page[T]) offer(pos position, item T) {
 	if p.order.after == nil || p.order.compare(&pos, p.order.after) > 0 {
-		p.top.offer(positioned[T]{position: pos, item: item})
+		p.top.Offer(positioned[T]{position: pos, item: item})
 	}
 }
 
 // finish returns the page's items and the cursor of the next page, which is "" on the last page. groupCount returns the
 // number of groups in an item. The page ends early if its items hold too many groups.
 func (p *page[T]) finish(groupCount func(T) int) (items []T, next string) {
-	p.top.trim()
+	kept, hasMore := p.top.Sort()
 	groups := 0
-	for _, it := range p.top.items {
+	for _, it := range kept {
 		groups += groupCount(it.item)
-		if groups > max(pageGroupsMax, p.top.limit) {
+		if groups > max(pageGroupsMax, p.top.Limit) {
 			break
 		}
 		items = append(items, it.item)
 	}
-	if p.top.dropped || len(items) < len(p.top.items) {
-		next = p.order.cursor(&p.top.items[len(items)-1].position)
+	if hasMore || len(items) < len(kept) {
+		next = p.order.cursor(&kept[len(items)-1].position)
 	}
 	return items, next
 }

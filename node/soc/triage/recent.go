@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// RecentGroup is an alert group (alerts with the same key) with its current triage status. The group belongs to the
-// in-memory cache of recent groups, and must not be modified.
+// RecentGroup is an alert group (alerts with the same key) with its current triage status. Both are shared among
+// readers, and must not be modified.
 type RecentGroup struct {
 	Group  *Group
-	Status Status
+	Status *Status
 }
 
 // CatchUp reads the new alerts into the cache, so that the next query need not wait for that.
@@ -38,8 +38,13 @@ func (svc *Service) Recent(
 	}
 	now := time.Now()
 	list = make([]RecentGroup, len(groups))
+	open := &Status{State: StateOpen}
 	for i, g := range groups {
-		list[i] = RecentGroup{Group: g, Status: statuses[i].current(now, g)}
+		list[i] = RecentGroup{Group: g, Status: open}
+		if statuses[i] != nil {
+			current := statuses[i].current(now, g)
+			list[i].Status = &current
+		}
 	}
 	return list, horizon, nil
 }

@@ -155,7 +155,7 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 		var stored *storeResult
 		stored, err = svc.older.load(ctx, newStoreQuery(Scope(id.asCase().Home+"!"), from, from))
 		if err == nil {
-			g = mergeWithStored(g, stored.groups[id])
+			g = mergeWithStored(g, stored.get(id))
 		}
 	}
 	switch {

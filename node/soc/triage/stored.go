@@ -40,8 +40,35 @@ func newStoreQuery(scope Scope, from, to time.Time) storeQuery {
 type storeResult struct {
 	query     storeQuery
 	loadedAt  time.Time
-	groups    map[ID]*Group
+	groups    []*Group   // in allocation order, which is several times faster to read than that of a map
+	indexes   map[ID]int // into groups
 	partCount int
+}
+
+// get returns the group with an ID, or nil.
+func (r *storeResult) get(id ID) *Group {
+	if i, found := r.indexes[id]; found {
+		return r.groups[i]
+	}
+	return nil
+}
+
+// mergeInto completes the groups from memory with their stored versions, and appends the groups that only the store has.
+func (r *storeResult) mergeInto(inMemory []*Group) []*Group {
+	isMerged := make([]bool, len(r.groups))
+	for n, g := range inMemory {
+		if i, found := r.indexes[g.ID]; found {
+			inMemory[n] = mergeWithStored(g, r.groups[i])
+			isMerged[i] = true
+		}
+	}
+	all := slices.Grow(inMemory, len(r.groups))
+	for i, g := range r.groups {
+		if !isMerged[i] {
+			all = append(all, g)
+		}
+	}
+	return all
 }
 
 func (r *storeResult) isComplete() bool { return r.partCount < storedPartsMax }
@@ -86,10 +113,16 @@ func (c *storeCache) load(ctx context.Context, q storeQuery) (*storeResult, erro
 	if cached := c.find(q, storeCacheTTL); cached != nil {
 		return cached, nil
 	}
-	result := &storeResult{query: q, groups: map[ID]*Group{}}
+	result := &storeResult{query: q, indexes: map[ID]int{}}
+	byID := map[ID]*Group{}
 	if err := c.alerts.Stored(ctx, q.scope, q.from, q.to, storedPartsMax, func(part *Group) {
 		result.partCount++
-		addPart(result.groups, part)
+		before, after := addPart(byID, part)
+		if before == nil {
+			result.indexes[after.ID] = len(result.groups)
+			result.groups = append(result.groups, nil)
+		}
+		result.groups[result.indexes[after.ID]] = after
 	}); err != nil {
 		return nil, err
 	}

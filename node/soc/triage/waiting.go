@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/paging"
 )
 
 // Waiting summarizes the alert groups of the last seven days that need a person's attention. A group aggregates alerts
@@ -62,7 +63,7 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 	if err != nil {
 		return out, err
 	}
-	topGroups := topN[row]{limit: maxWaitingShown, compare: func(a, b *row) int {
+	topGroups := paging.Top[row]{Limit: maxWaitingShown, Compare: func(a, b *row) int {
 		return cmp.Or(cmp.Compare(a.group.Level, b.group.Level), a.group.First.Compare(b.group.First),
 			cmp.Compare(a.group.ID, b.group.ID))
 	}}
@@ -76,12 +77,12 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 		handedToMe := s.State == StateHanded && s.Holder.covers(me)
 		if urgentAndOpen || handedToMe {
 			out.Count++
-			topGroups.offer(row{group: g, status: statuses[i], state: s.State})
+			topGroups.Offer(row{group: g, status: statuses[i], state: s.State})
 		}
 	}
-	topGroups.trim()
-	out.First = make([]Group, len(topGroups.items))
-	for i, r := range topGroups.items {
+	first, _ := topGroups.Sort()
+	out.First = make([]Group, len(first))
+	for i, r := range first {
 		out.First[i] = r.groupWithStatus(now)
 	}
 	return out, nil
