@@ -125,7 +125,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "alert groups",
 		Order:   221,
-		Budget:  3 * time.Second,
+		Budget:  time.Second,
 		Run:     m.Service.Run,
 		Restart: true,
 		Why:     "it reads the ledger and the event store",

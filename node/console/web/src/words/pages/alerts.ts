@@ -11,7 +11,10 @@ export default {
       '{at} 以前的数据不全：数量过多或事件库未响应，请缩小时间或站点范围',
       'Incomplete before {at}: too many alerts, or the event store is not responding. Narrow the time range or scope',
     ],
-    loading: ['正在载入其余告警，列表和数字还不完整', 'Loading the remaining alerts. The list and its counts are not complete yet'],
+    loading: [
+      '正在载入其余告警，列表和数字还不完整',
+      'Loading the remaining alerts. The list and its counts are not complete yet',
+    ],
     histogram: ['各时段的告警（组）', 'Active groups over time'],
     grouping: ['正在归并告警', 'Grouping alerts'],
     filter: ['筛选', 'Filter'],
