@@ -72,6 +72,22 @@ export default async function (stage) {
     { short: true },
   )
 
+  await step(
+    'a list whose groups are still being loaded says so, and then fills itself',
+    async () => {
+      const page = await person('analyst')
+      const list = '**/api/v1/triage/groups?*no_wait=true*'
+      const listing = await call(page, 'GET', '/triage/groups?q=no-such-alert')
+      await page.route(list, (route) => route.fulfill({ json: { ...listing, loading: true, partial: listing.to } }))
+      await open(page, '/alerts', 'text=正在载入其余告警')
+      await sees(page, '.notices', '正在归并告警')
+      await page.unroute(list)
+      await page.waitForSelector('.group')
+      assert.doesNotMatch(await page.innerText('main'), /正在载入其余告警/)
+    },
+    { short: true },
+  )
+
   await step('take, block, mark false and undo by keyboard alone', async () => {
     const page = await person('analyst')
     await open(page, '/alerts?state=open&site=440106', '.group')
