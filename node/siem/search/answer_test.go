@@ -255,3 +255,18 @@ func TestFiguresOfEvents(t *testing.T) {
 		t.Errorf("the same over a subtree: %v", err)
 	}
 }
+
+func TestAHistogramCountsOnlyItsTimeRange(t *testing.T) {
+	s, batch := site(t)
+	var first event.Event
+	batch.Event(0, &first)
+	q := logsOf("*", 0)
+	q.Since = first.When().Add(15 * time.Second).UnixNano()
+	q.Until = first.When().Add(70 * time.Second).UnixNano()
+	q.Figure = &wire.Figure{Step: int64(time.Minute)}
+	matched, stats, err := s.Search(t.Context(), q, nil)
+	must(t, err)
+	if steps := stats.GetSteps(); matched != 550 || len(steps) != 2 || steps[0].GetCount() != 450 || steps[0].GetAt() != first.Time {
+		t.Errorf("got %d matches in %v, want 450 in the first minute and 100 in the second", matched, steps)
+	}
+}

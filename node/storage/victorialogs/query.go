@@ -136,27 +136,6 @@ func parseRow(p *fastjson.Parser, line []byte) (Row, error) {
 	return row, nil
 }
 
-// fetchJSON makes a request and parses the entire response as JSON.
-func (s *Store) fetchJSON(ctx context.Context, c event.Class, path string, form url.Values) (*fastjson.Value, error) {
-	body, err := s.clients[c].call(ctx, path, form, nil)
-	if err != nil {
-		return nil, fmt.Errorf("ask the store: %w", err)
-	}
-	defer body.Close()
-	text, err := io.ReadAll(io.LimitReader(body, maxResponseBytes))
-	if err != nil {
-		if ctx.Err() != nil {
-			return nil, context.Cause(ctx)
-		}
-		return nil, fmt.Errorf("read the store's answer: %w (%w)", ErrDown, err)
-	}
-	v, err := fastjson.ParseBytes(text)
-	if err != nil {
-		return nil, fmt.Errorf("read the store's answer: %w", err)
-	}
-	return v, nil
-}
-
 // Bucket is the number of rows in the histogram step that begins at At.
 type Bucket struct {
 	At    time.Time
@@ -164,29 +143,21 @@ type Bucket struct {
 }
 
 // Histogram counts rows by time, in steps aligned to the Unix epoch plus offset. It omits steps without rows.
-func (s *Store) Histogram(ctx context.Context, c event.Class, q Query, step, offset time.Duration) ([]Bucket, error) {
-	params := q.form()
-	params.Set("step", strconv.FormatInt(int64(step), 10)+"ns")
-	params.Set("offset", strconv.FormatInt(-int64(offset), 10)+"ns") // the engine shifts the rows, not the steps
-	params.Del("limit")
-	v, err := s.fetchJSON(ctx, c, "/select/logsql/hits", params)
-	if err != nil {
-		return nil, err
-	}
-	var list []Bucket
-	for _, series := range v.GetArray("hits") {
-		counts := series.GetArray("values")
-		for i, at := range series.GetArray("timestamps") {
-			when, err := time.Parse(time.RFC3339Nano, string(at.GetStringBytes()))
-			if err != nil || i >= len(counts) {
-				return nil, fmt.Errorf("read a histogram of the store: %w", err)
-			}
-			if n := counts[i].GetUint64(); n > 0 {
-				list = append(list, Bucket{when, n})
-			}
+func (s *Store) Histogram(ctx context.Context, c event.Class, q Query, step, offset time.Duration) (list []Bucket, err error) {
+	// The engine's own route for histograms widens the time range to whole steps, so it would count other rows too.
+	// The engine shifts the rows, not the steps.
+	q.Query += fmt.Sprintf("\n| stats by (_time:%dns offset %dns) count() n | sort by (_time)", step, -offset)
+	q.Limit = 0
+	err = s.Query(ctx, c, q, func(r Row) error {
+		at, timeErr := time.Parse(time.RFC3339Nano, r.Get("_time"))
+		count, countErr := strconv.ParseUint(r.Get("n"), 10, 64)
+		if err := errors.Join(timeErr, countErr); err != nil {
+			return fmt.Errorf("read a histogram of the store: %w", err)
 		}
-	}
-	return list, nil
+		list = append(list, Bucket{at, count})
+		return nil
+	})
+	return list, err
 }
 
 // Count returns the number of rows that match q.
