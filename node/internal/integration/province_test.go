@@ -88,6 +88,21 @@ func TestAnAgedProvinceAnswersAsAFullReadOfItsAlertsWould(t *testing.T) {
 		}
 	}
 
+	// This range has so many alerts that the event store selects the rows.
+	since := all[len(all)/8].Time
+	want := keepIf(all, func(a api.Alert) bool { return !a.Time.Before(since) })
+	slices.SortFunc(want, func(a, b api.Alert) int { return b.Time.Compare(a.Time) })
+	var answer api.QueryResult
+	blocks := p.countBlocks(func() {
+		answer = sure(p.Query(t.Context(), api.QueryRequest{Expr: "*", Scope: "subtree", Since: since, Limit: 50, Deadline: time.Minute}))
+	})
+	if answer.Matched != uint64(len(want)) || blocks > allBlocks/4 {
+		t.Errorf("got %d matches from %d of %d blocks, want %d from at most a quarter", answer.Matched, blocks, allBlocks, len(want))
+	}
+	if got := listSortedIDs(answer.Rows); !slices.Equal(got, listSortedIDs(want[:50])) {
+		t.Errorf("got the alerts %v, want the newest 50", got)
+	}
+
 	old := all[len(all)/4]
 	for name, read := range map[string]func(){
 		"one day": func() {

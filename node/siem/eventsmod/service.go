@@ -66,6 +66,7 @@ func (m *Module) openEvents() (err error) {
 	// The alert index writes the alerts from the ledger, the site's replicated database, into the store. Its field
 	// copiers holds one writer for each copy. m.nodes is nil unless the store runs on separate storage nodes.
 	m.Index = &AlertIndex{storageNodes: m.nodes}
+	m.Rollup = alertindex.NewRollup(m.Store, cfg.Node)
 	for _, store := range copies {
 		copyIndex := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Retention(event.ClassAlert), log)
 		copyIndex.Clock = m.Clock

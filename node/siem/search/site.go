@@ -12,8 +12,10 @@ import (
 	"fengsui/capture/event"
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
+	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/infra/privacy"
+	"fengsui/node/siem/alertindex"
 	"fengsui/node/siem/records"
 	"fengsui/node/storage/eventstore/fieldquery"
 	"fengsui/node/storage/eventstore/logsql"
@@ -33,6 +35,7 @@ type Site struct {
 	Records *records.Reader
 	Store   *victorialogs.Store        // nil: this node stores no events
 	Mirror  Mirror                     // nil: alerts are not copied to the event store
+	Rollup  *alertindex.Rollup         // nil: the event store counts all alerts itself
 	Node    string                     // site/node, as the store names this node
 	Seals   *privacy.Seals             // encrypts values in the store; nil: none are encrypted
 	Masking func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
@@ -116,8 +119,18 @@ func (s *Site) searchOwnAlerts(
 	// A query for only a count or an aggregation is faster in the event store than as a scan of the ledger. Only the
 	// event store runs all kinds of pipes.
 	isPiped := HasPipes(q.GetStore(), q.GetExpr())
+	own := s.Records.Site()
+	sites := []identity.Site{own}
 	if (q.GetLimit() == 0 || isPiped) && s.mirrorCanAnswer(ctx, q) {
-		return s.searchEvents(ctx, event.ClassAlert, q, emit, s.ownAlertsFilter())
+		if isPiped {
+			return s.searchEvents(ctx, event.ClassAlert, q, emit, s.alertsFilter(own))
+		}
+		search, err := s.newAlertSearch(ctx, q, sites)
+		if err != nil {
+			return 0, nil, err
+		}
+		bySite, stats, err := search.countAlerts(sites)
+		return bySite[own], stats, err
 	}
 	if isPiped {
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, needsMirrorText)
@@ -125,6 +138,9 @@ func (s *Site) searchOwnAlerts(
 	payloadOf := (*records.Found).Payload
 	if q.GetStore() == All {
 		payloadOf = func(match *records.Found) []byte { return s.encodeAlertAsEvent(q, match) }
+	}
+	if bySite, stats, err := s.searchIndexed(ctx, q, sites, payloadOf, emit); err == nil {
+		return bySite[own], stats, nil
 	}
 	stats, err = searchAlerts(q, emit, payloadOf, func(recordQuery records.Query, each func(*records.Found)) (err error) {
 		matched, err = s.Records.Search(ctx, recordQuery, each)
@@ -139,11 +155,6 @@ const needsMirrorText = "these pipes need the event store's copy of the alerts, 
 // alerts, and cannot answer a field=value query or search for part of an encrypted value.
 func (s *Site) mirrorCanAnswer(ctx context.Context, q *wire.Query) bool {
 	return s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) && s.Mirror.IsUpToDate(ctx)
-}
-
-// ownAlertsFilter returns a LogsQL filter for the alerts that this site raised, as stored by this node.
-func (s *Site) ownAlertsFilter() string {
-	return fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
 }
 
 // checkComplete returns an error if a search of a store cannot see everything that the site has accepted.
@@ -210,7 +221,7 @@ type ledgerSearch func(records.Query, func(*records.Found)) error
 
 // searchAlerts builds rows and statistics from the matches of a ledger search.
 func searchAlerts(
-	q *wire.Query, emit func(*wire.Row) bool, payloadOf func(*records.Found) []byte, search ledgerSearch,
+	q *wire.Query, emit func(*wire.Row) bool, payloadOf payloadFunc, search ledgerSearch,
 ) (*wire.Aggregates, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
 	// GetFigure returns the query's aggregation, or nil. An aggregation with a step, the time span of one bucket, is a
@@ -224,13 +235,10 @@ func searchAlerts(
 		Until: timeutil.FromNanos(q.GetUntil()),
 	}
 	err := search(recordQuery, func(match *records.Found) {
-		row := &wire.Row{Origin: match.Origin().String(), Id: match.ID[:], Type: match.Type, At: match.At}
+		row := &wire.Row{Origin: match.Origin().String(), Id: match.ID[:], Type: rowTypeOf(q, match), At: match.At}
 		if p.wants(row) {
 			row.Id = bytes.Clone(row.Id)
 			row.Payload = payloadOf(match)
-			if q.GetStore() == All {
-				row.Type = TypeEvent
-			}
 			p.add(row)
 		}
 		switch {
@@ -262,6 +270,14 @@ func searchAlerts(
 		stats.Steps = append(stats.Steps, &wire.Step{At: at, Count: count})
 	}
 	return newestSteps(stats), err
+}
+
+// rowTypeOf returns the type of an alert's row. A search of all stores returns alerts as events.
+func rowTypeOf(q *wire.Query, alert *records.Found) string {
+	if q.GetStore() == All {
+		return TypeEvent
+	}
+	return alert.Type
 }
 
 // newestSteps sorts histogram steps by time, and keeps the newest ones that fit in a message.

@@ -152,7 +152,7 @@ func (g *groupSearch) collectStore(ctx context.Context, store string, q *wire.Qu
 				return err
 			})
 		}
-		extraFilters = []string{g.site.ownAlertsFilter()}
+		extraFilters = []string{g.site.alertsFilter(g.site.Records.Site())}
 	default:
 		return 0, unknownStoreError(store)
 	}

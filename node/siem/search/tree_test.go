@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/netip"
 	"runtime"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -117,33 +118,43 @@ func (tree *testTree) link(t *testing.T, parent, child identity.Site, run func(c
 // newLedger returns a ledger with the site's alerts. The n-th has the rule n%2+1 and the source 10.9.0.n.
 func (tree *testTree) newLedger(t *testing.T, code identity.Site) *records.Reader {
 	t.Helper()
+	var alerts []*wire.Alert
+	for n := range alertsPerSite {
+		at := tree.start.Add(time.Duration(n) * time.Minute).UnixNano()
+		alerts = append(alerts, &wire.Alert{
+			Id: fmt.Appendf(nil, "%s%010d", code, n), Timestamp: at, Detected: at, Detector: "signature",
+			SignatureId: uint64(n%2 + 1), Signature: "probe", Severity: 1, Proto: "TCP", SrcIp: []byte{10, 9, 0, byte(n)},
+			DestIp: []byte{192, 168, 0, 1}, DestPort: 80, Node: "n1", Count: 1,
+		})
+	}
+	return newLedgerWith(t, code, alerts)
+}
+
+// newLedgerWith returns a ledger with a site's alerts, in batches of 100.
+func newLedgerWith(t *testing.T, code identity.Site, alerts []*wire.Alert) *records.Reader {
+	t.Helper()
 	sealer, err := gmcrypto.NewSealer(make([]byte, gmcrypto.DataKeySize))
 	must(t, err)
 	codec, err := journal.NewCodec()
 	must(t, err)
-	var list []journal.Record
-	for n := range alertsPerSite {
-		id := journal.ID([]byte(fmt.Sprintf("%s%010d", code, n)))
-		at := tree.start.Add(time.Duration(n) * time.Minute).UnixNano()
-		payload, err := alertcodec.EncodeAlert(&wire.Alert{
-			Id: id[:], Timestamp: at, Detected: at, Detector: "signature", SignatureId: uint64(n%2 + 1), Signature: "probe",
-			Severity: 1, Proto: "TCP", SrcIp: []byte{10, 9, 0, byte(n)}, DestIp: []byte{192, 168, 0, 1}, DestPort: 80,
-			Node: "n1", Count: 1,
-		})
-		must(t, err)
-		list = append(list, journal.Record{
-			ID: id, Type: alertcodec.TypeAlert, At: at, Parts: []journal.Part{{Tag: journal.TagEvent, Data: payload}},
-		})
-	}
-	batch, err := codec.Form(list)
-	must(t, err)
-	formed := journal.Formed{
-		Origin: code, Class: wire.ClassAlert, Process: journal.Process{1}, Number: 1, Outline: batch.Outline,
-		Sealed: batch.Seal(sealer, wire.ClassAlert),
-	}
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "journal", Kinds: journal.Kinds(), Table: journal.NewTable()})
-	_, err = table.Propose(t.Context(), ledger.Command{Kind: journal.KindAppend, Body: formed.Encode()})
-	must(t, err)
+	formed := journal.Formed{Origin: code, Class: wire.ClassAlert, Process: journal.Process{1}}
+	for chunk := range slices.Chunk(alerts, 100) {
+		var list []journal.Record
+		for _, a := range chunk {
+			payload, err := alertcodec.EncodeAlert(a)
+			must(t, err)
+			parts := []journal.Part{{Tag: journal.TagEvent, Data: payload}}
+			list = append(list, journal.Record{ID: journal.ID(a.GetId()), Type: alertcodec.TypeAlert, At: a.GetTimestamp(), Parts: parts})
+		}
+		batch, err := codec.Form(list)
+		must(t, err)
+		formed.Number++
+		formed.Outline = batch.Outline
+		formed.Sealed = batch.Seal(sealer, wire.ClassAlert)
+		_, err = table.Propose(t.Context(), ledger.Command{Kind: journal.KindAppend, Body: formed.Encode()})
+		must(t, err)
+	}
 	reader, err := records.New(records.Config{Site: code, Ledger: table.Handle, Codec: codec, Sealer: sealer})
 	must(t, err)
 	return reader

@@ -42,6 +42,7 @@ func (m *Module) localSearcher() *search.Site {
 	// asks the index, through its Mirror field, whether that copy is complete.
 	if m.events.Index != nil {
 		s.Mirror = m.events.Index
+		s.Rollup = m.events.Rollup
 	}
 	return s
 }
