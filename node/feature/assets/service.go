@@ -188,6 +188,14 @@ func (svc *Service) Machines(site identity.Site) (list []*asset.Machine) {
 	return list
 }
 
+// preloadMachines reads the stored machines, so that the first page need not wait for them. That takes a province many
+// seconds and cannot be cancelled, so Run does not wait for it. It ends when the store closes.
+func (svc *Service) preloadMachines() {
+	if found, _ := svc.cfg.Observations.HasItems(replicatedMachinesCollection); found {
+		_ = task.Catch(svc.load) // later callers get the same error
+	}
+}
+
 // MachineAt returns the machine with an address; nil when none was found.
 func (svc *Service) MachineAt(site identity.Site, a netip.Addr) (m *asset.Machine) {
 	svc.withIndex(site, func(index *asset.Index) { m = index.At(a) })
@@ -347,6 +355,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	defer tasks.Close()
 	tasks.Go(func() { svc.cfg.Jobs.Run(ctx, svc.listJobs()...) })
 	tasks.Go(func() { svc.runZoneLog(ctx) })
+	go svc.preloadMachines()
 	tasks.Go(func() { svc.flushWhenWaiting(ctx, svc.Listener.ClaimsWaiting(), claimFlushDelay, svc.Hosts.Flush) })
 	svc.flushWhenWaiting(ctx, svc.Listener.Waiting(), flushDelay, svc.Flush)
 	return nil

@@ -47,6 +47,9 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 		&part.Host, &part.Account, &part.Relay, &part.ForwardedFor, &part.SourcePurpose,
 		&part.ReportedBy, &part.ReporterKind, &part.CVEs,
 	} {
+		if *text == "" {
+			continue
+		}
 		if len(*text) > textMax {
 			*text = strings.ToValidUTF8((*text)[:textMax], "") + truncationMark
 		}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"fengsui/internal/timeutil"
 )
 
 const (
@@ -43,6 +45,8 @@ type storeResult struct {
 	groups    []*Group   // in allocation order, which is several times faster to read than that of a map
 	indexes   map[ID]int // into groups
 	partCount int
+	// The groups are of the days from firstDay up to endDay.
+	firstDay, endDay time.Time
 }
 
 // get returns the group with an ID, or nil.
@@ -57,6 +61,9 @@ func (r *storeResult) get(id ID) *Group {
 func (r *storeResult) mergeInto(inMemory []*Group) []*Group {
 	isMerged := make([]bool, len(r.groups))
 	for n, g := range inMemory {
+		if g.Last.Before(r.firstDay) || !g.Last.Before(r.endDay) { // much faster than the lookup
+			continue
+		}
 		if i, found := r.indexes[g.ID]; found {
 			inMemory[n] = mergeWithStored(g, r.groups[i])
 			isMerged[i] = true
@@ -117,6 +124,8 @@ func (c *storeCache) load(ctx context.Context, q storeQuery) (*storeResult, erro
 	byID := map[ID]*Group{}
 	if err := c.alerts.Stored(ctx, q.scope, q.from, q.to, storedPartsMax, func(part *Group) {
 		result.partCount++
+		result.firstDay = timeutil.Earlier(result.firstDay, dayOf(part.Last))
+		result.endDay = timeutil.Later(result.endDay, dayOf(part.Last).Add(day))
 		before, after := addPart(byID, part)
 		if before == nil {
 			result.indexes[after.ID] = len(result.groups)

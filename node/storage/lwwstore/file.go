@@ -454,9 +454,19 @@ func (s *Store) walkTables(prefix []byte, onRow func(t tables, k []byte, r row),
 	}
 }
 
-// each yields the entries whose keys begin with query.key, in order. An empty query.origin selects all origins. It
-// collects and sorts the keys first, because encrypted keys are not stored in order.
+// each yields the entries whose keys begin with query.key, in order. An empty query.origin selects all origins.
 func (s *Store) each(query itemKey, yield func(entry) bool) error {
+	keys, err := s.listKeys(query)
+	for _, key := range keys {
+		if e, err := s.get(key); err != nil || !yield(e) {
+			return err
+		}
+	}
+	return err
+}
+
+// listKeys returns the keys for each. It has to sort them, because encrypted keys are not stored in order.
+func (s *Store) listKeys(query itemKey) ([]itemKey, error) {
 	prefix := itemKey{collection: query.collection, origin: query.origin}.bytes()
 	// Without an origin, scan the whole collection. If the key contains a separator, scan only the keys that share its
 	// group tag.
@@ -474,12 +484,7 @@ func (s *Store) each(query itemKey, yield func(entry) bool) error {
 	slices.SortFunc(found, func(a, b itemKey) int {
 		return cmp.Or(cmp.Compare(a.origin, b.origin), cmp.Compare(a.key, b.key))
 	})
-	for _, key := range found {
-		if e, err := s.get(key); err != nil || !yield(e) {
-			return err
-		}
-	}
-	return err
+	return found, err
 }
 
 // changesSince reads a page of the changes after number n, and returns the number of the last change that it examined.

@@ -118,21 +118,46 @@ func (c *untypedCollection) each(origin identity.Site, prefix string, yield func
 	return c.store.each(itemKey{c.opts.Name, origin, prefix}, yield)
 }
 
-// watch passes existing items and later changes to notify, except those whose origin is skippedOrigin.
+// watch passes existing items and later changes to notify, except those whose origin is skippedOrigin. It holds up
+// writers for only one item at a time, because a large collection takes many seconds to read.
 func (c *untypedCollection) watch(skippedOrigin identity.Site, notify func(e entry, isChange bool)) error {
-	c.store.writeMu.Lock()
-	defer c.store.writeMu.Unlock()
-	c.store.watchers[c.opts.Name] = append(c.store.watchers[c.opts.Name], func(e entry) {
-		if e.origin != skippedOrigin {
-			notify(e, true)
+	s := c.store
+	changedMeanwhile := map[itemKey]bool{} // nil once the existing items have been passed; guarded by writeMu
+	s.writeMu.Lock()
+	s.watchers[c.opts.Name] = append(s.watchers[c.opts.Name], func(e entry) {
+		if e.origin == skippedOrigin {
+			return
 		}
+		if changedMeanwhile != nil {
+			changedMeanwhile[e.itemKey] = true
+		}
+		notify(e, true)
 	})
-	return c.each("", "", func(e entry) bool {
-		if e.origin != skippedOrigin {
+	s.writeMu.Unlock()
+	defer func() {
+		s.writeMu.Lock()
+		defer s.writeMu.Unlock()
+		changedMeanwhile = nil
+	}()
+	passExisting := func(key itemKey) error {
+		s.writeMu.Lock()
+		defer s.writeMu.Unlock()
+		if key.origin == skippedOrigin || changedMeanwhile[key] {
+			return nil
+		}
+		e, err := s.get(key)
+		if err == nil {
 			notify(e, false)
 		}
-		return true
-	})
+		return err
+	}
+	keys, err := s.listKeys(itemKey{collection: c.opts.Name})
+	for _, key := range keys {
+		if err := passExisting(key); err != nil {
+			return err
+		}
+	}
+	return err
 }
 
 func (c *untypedCollection) enableEviction(limit int, priority func(entry) Priority) {

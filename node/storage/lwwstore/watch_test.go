@@ -1,7 +1,11 @@
 package lwwstore_test
 
 import (
+	"errors"
+	"fmt"
+	"maps"
 	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -28,4 +32,44 @@ func TestWatchOtherSitesLeavesOutOwnItems(t *testing.T) {
 			t.Errorf("the city sees %v, want %v", seen, want)
 		}
 	})
+}
+
+func TestAWatcherThatStartsAmidWritesSeesEachValueOnceAndEndsWithTheNewest(t *testing.T) {
+	const items = 2000
+	c := lwwstore.NewCollection[string](lwwstoretest.New(t, "440106"), seenKind)
+	want := map[string]string{}
+	for i := range items {
+		want[fmt.Sprint("k", i)] = "old"
+	}
+	must(t, c.PutAll(want))
+	isWatching := make(chan struct{})
+	var writer sync.WaitGroup
+	writer.Go(func() {
+		<-isWatching
+		for i := items - 1; i >= 0; i -= 40 {
+			changed, deleted := fmt.Sprint("k", i), fmt.Sprint("k", i-1)
+			if err := errors.Join(c.Put(changed, "new"), c.Delete(deleted)); err != nil {
+				t.Error(err)
+			}
+			want[changed] = "new"
+			delete(want, deleted)
+		}
+	})
+	startWriter := sync.OnceFunc(func() { close(isWatching) })
+	got := map[string]string{}
+	must(t, c.Watch(func(item lwwstore.Item[string]) {
+		startWriter()
+		if item.Deleted {
+			delete(got, item.Key)
+			return
+		}
+		if got[item.Key] == item.Value {
+			t.Errorf("%s=%s was passed twice", item.Key, item.Value)
+		}
+		got[item.Key] = item.Value
+	}))
+	writer.Wait()
+	if !maps.Equal(got, want) {
+		t.Errorf("the watcher has %d items, and they differ from the %d stored", len(got), len(want))
+	}
 }

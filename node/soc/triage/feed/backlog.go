@@ -10,6 +10,7 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/siem/alertcodec"
@@ -182,12 +183,35 @@ func (f *Feed) ReadNew(
 		}
 		return isWithinShare
 	}
-	f.readPosition, err = f.Records.Each(ctx, f.readPosition, since, wanted,
-		func(w *wire.Alert, entry *journal.Entry, number uint64) { emit(groupOf(w, entry, number)) })
-	if err == nil {
+	if err = f.emitGroups(ctx, since, wanted, emit); err == nil {
 		f.backlog = nil
 	}
 	return skippedUntil, err
+}
+
+// emitGroups calls emit for each wanted alert from the read position on, and advances that position. Reading takes
+// about as long as grouping, so another goroutine reads ahead.
+func (f *Feed) emitGroups(ctx context.Context, since time.Time, wanted func(*journal.Entry) bool, emit func(*triage.Group)) (err error) {
+	const readAhead = 1024
+	groups := make(chan *triage.Group, min(f.backlog.size, readAhead))
+	var reader task.Group
+	defer reader.Wait()
+	// The reader must not be left blocked if emit panics.
+	isAbandoned := make(chan struct{})
+	defer close(isAbandoned)
+	reader.Go(func() {
+		defer close(groups)
+		f.readPosition, err = f.Records.Each(ctx, f.readPosition, since, wanted, func(w *wire.Alert, entry *journal.Entry, number uint64) {
+			select {
+			case groups <- groupOf(w, entry, number):
+			case <-isAbandoned:
+			}
+		})
+	})
+	for g := range groups {
+		emit(g)
+	}
+	return err
 }
 
 // CountUnread implements triage.Alerts. It returns 0 if the ledger cannot be read, because ReadNew reports that.

@@ -58,7 +58,8 @@ type Collection[T any] struct {
 	Each func(origin identity.Site, prefix string, yield func(Item[T]) bool) error
 
 	// Watch calls notify for every existing item, and then for every change, in order and before the write returns.
-	// notify must therefore not write to the store, or wait for a lock that a writer holds.
+	// notify must therefore not write to the store, or wait for a lock that a writer holds. An existing item that
+	// changes before its turn is passed only as that change.
 	Watch func(notify func(Item[T])) error
 
 	// WatchOtherSites is like Watch, but leaves out this site's items, which saves decoding what it writes.
