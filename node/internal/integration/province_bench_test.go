@@ -21,6 +21,7 @@ import (
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/soc/report"
 	"fengsui/node/soc/report/reportmod"
+	"fengsui/node/soc/stats"
 	"fengsui/node/soc/triage"
 )
 
@@ -118,6 +119,8 @@ func listProvinceSearches() map[string]api.QueryRequest {
 	return map[string]api.QueryRequest{
 		"own alerts":      {Expr: "*", Since: since},
 		"one county":      {Expr: "*", Since: since, Scope: "440101"},
+		"all counties":    {Expr: "*", Since: since, Scope: "subtree"},
+		"one victim":      {Expr: "destination.ip:10.100.6.105", Since: since, Scope: "subtree"},
 		"one attacker":    {Expr: "source.ip:198.18.7.7", Since: since, Scope: "subtree"},
 		"top ten victims": {Expr: "*", Since: since, Scope: "subtree", Top: "destination.ip", Limit: 10},
 	}
@@ -139,16 +142,29 @@ func (p *agedProvince) timeCalls(name string, rounds int, call func()) {
 func (p *agedProvince) timeAlertList(days int) {
 	path, query, _ := strings.Cut(alertListRequest, "?")
 	query += "&from=" + time.Now().AddDate(0, 0, -days).UTC().Format(time.RFC3339)
-	var listing triage.Listing
-	list := func() { listing = getAnswer[triage.Listing](p.testNode, path, query) }
 	p.t.Logf("the alert list of %d days", days)
-	p.timeCalls("its first answers", 5, list)
+	p.timeLoadingPage(func() bool { return getAnswer[triage.Listing](p.testNode, path, query).Loading })
+}
+
+func (p *agedProvince) timeManagementView(period string) {
+	p.t.Log("the management view of 30 days")
+	p.timeLoadingPage(func() bool {
+		return getAnswer[stats.Overview](p.testNode, "/statistics/overview", "no_wait=true&period="+period).Loading
+	})
+}
+
+// timeLoadingPage times a page that answers before its alert groups are loaded, until they are and afterwards.
+func (p *agedProvince) timeLoadingPage(request func() (isLoading bool)) {
+	const pollInterval = 3 * time.Second
+	isLoading := false
+	call := func() { isLoading = request() }
+	p.timeCalls("its first answers", 5, call)
 	p.timeStep("  until its groups are loaded", func() {
-		for listing.Loading && task.Sleep(p.t.Context(), time.Second) {
-			list()
+		for isLoading && task.Sleep(p.t.Context(), pollInterval) {
+			call()
 		}
 	})
-	p.timeCalls(fmt.Sprintf("later answers, with %d groups", listing.Total), 5, list)
+	p.timeCalls("later answers", 5, call)
 }
 
 // timePages times each request of the console.
@@ -183,12 +199,17 @@ func (p *agedProvince) timeLongPeriods() {
 	earlierReports := len(getAnswer[[]report.Entry](p.testNode, "/reports", ""))
 	last := time.Now().AddDate(0, 0, -1-earlierReports)
 	period := last.AddDate(0, 0, 1-days).Format(time.DateOnly) + "_" + last.Format(time.DateOnly)
+	halfYear := time.Now().Add(-historySpan).Format(time.DateOnly) + "_" + time.Now().Format(time.DateOnly)
 	p.timeAlertList(7)
-	p.timeStep("the statistics of 30 days", func() { getAnswer[any](p.testNode, "/statistics", "period="+period) })
+	for name, period := range map[string]string{"30 days": period, "half a year": halfYear} {
+		p.timeCalls("the statistics of "+name, 5, func() { getAnswer[any](p.testNode, "/statistics", "period="+period) })
+	}
 	var draft report.View
 	p.timeStep("the report of 30 days", func() {
 		draft = sure(reportmod.BeginReport.Call(p.t.Context(), p.Client, api.BodyOf(reportmod.NewReport{Period: period})))
 	})
+	p.timeCalls("opening that report", 5, func() { getAnswer[any](p.testNode, "/reports/"+draft.ID, "") })
+	p.timeManagementView(period)
 	want := float64(p.size.alerts) * days * 24 / historySpan.Hours()
 	if got := float64(draft.Stats.Total["alerts"]); got < 0.98*want || got > 1.02*want {
 		p.t.Errorf("the report counts %.0f alerts, want about %.0f", got, want)

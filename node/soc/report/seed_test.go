@@ -242,8 +242,8 @@ func (s *sources) listGroups(
 	return list, partial, nil
 }
 
-func (s *sources) countGroups(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error) {
-	groups, _, err := s.listGroups(ctx, triage.Scope(scope), from, to)
+func (s *sources) countGroups(ctx context.Context, f triage.Filter) (triage.Workloads, error) {
+	groups, _, err := s.listGroups(ctx, f.Scope, f.From, f.To)
 	all := triage.Workloads{Sites: map[identity.Site]triage.Workload{}}
 	for _, g := range groups {
 		w := all.Sites[g.Origin]

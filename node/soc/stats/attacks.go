@@ -104,11 +104,11 @@ func (t *tally) countAttacks(ctx context.Context) (*Attacks, error) {
 	out.Partial = partial.After(t.Period.From)
 	// Alert groups carry no unit, so only the whole site has their total.
 	if t.unit == nil {
-		isPartial, err := t.countWorkload(ctx)
+		workloads, err := t.countWorkload(ctx, false /* noWait */)
 		if err != nil {
 			return nil, fmt.Errorf("count the alert groups of %s: %w", t.Period.Name, err)
 		}
-		out.Partial = out.Partial || isPartial
+		out.Partial = out.Partial || workloads.Partial
 	}
 	out.Kinds = t.countKinds(groups)
 	groups = slices.DeleteFunc(groups, func(g *triage.Group) bool { return !t.isOutsideAttack(g) })

@@ -16,6 +16,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/paging"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/triage"
 )
@@ -36,7 +37,7 @@ type Counter struct {
 	Cases func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 
 	// Workload returns the triage statistics of each site, such as the number of unassigned alert groups.
-	Workload             func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
+	Workload             func(context.Context, triage.Filter) (triage.Workloads, error)
 	CountVulnerabilities func(scope string) (open, fixed int, err error)
 	// EachOpenVulnerability yields each vulnerability's severity as a level from 1 (critical) to 4 (low).
 	EachOpenVulnerability func(yield func(site identity.Site, unit string, level int)) error
@@ -91,6 +92,8 @@ type tally struct {
 	siteNames map[string]string // of sites, by code
 	units     map[string]*Row
 	unit      *Unit // the only unit that is counted; nil for all
+
+	incidents, openTickets *paging.Top[Item]
 }
 
 // Count returns the statistics of a period up to until, for one unit or, if unit is nil, for this site and all below
@@ -139,11 +142,13 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 	}
 	code, topOnly := strings.CutSuffix(cmp.Or(scope, c.Site.String()), "!")
 	t := &tally{
-		Counter:   c,
-		top:       identity.Site(code),
-		topOnly:   topOnly,
-		siteNames: map[string]string{},
-		units:     map[string]*Row{},
+		Counter:     c,
+		top:         identity.Site(code),
+		topOnly:     topOnly,
+		siteNames:   map[string]string{},
+		units:       map[string]*Row{},
+		incidents:   newItemList(),
+		openTickets: newItemList(),
 	}
 	// Until is truncated to milliseconds, because browsers query with at most this precision.
 	t.Summary = Summary{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}}
@@ -198,6 +203,8 @@ func (t *tally) countTotals(ctx context.Context) error {
 	if err := t.eachCase(ctx, t.Scope, t.Period.From, t.Until, t.addCase); err != nil {
 		return fmt.Errorf("count the cases of %s: %w", t.Period.Name, err)
 	}
+	t.Incidents, _ = t.incidents.Sort()
+	t.OpenTickets, _ = t.openTickets.Sort()
 	return nil
 }
 
@@ -219,12 +226,14 @@ type CaseList struct {
 
 // CasesFor lists the cases behind the count that selector identifies.
 func (c *Counter) CasesFor(ctx context.Context, selector Selector) (list CaseList, err error) {
+	items := newItemList()
 	err = c.eachCase(ctx, selector.Scope, selector.From, selector.To, func(r *cases.Row, measures []string) {
 		if slices.Contains(measures, selector.Measure) && (selector.Unit == "" || selector.Unit == r.Unit.Name) {
 			list.Count++
-			list.Items = insertItem(list.Items, r)
+			items.Offer(itemOf(r))
 		}
 	})
+	list.Items, _ = items.Sort()
 	return list, err
 }
 
@@ -290,11 +299,11 @@ func (t *tally) addCase(r *cases.Row, measures []string) {
 	case r.Kind == cases.KindWarning:
 		return
 	case r.Kind == cases.KindIncident:
-		t.Incidents = insertItem(t.Incidents, r)
+		t.incidents.Offer(itemOf(r))
 		// TimeToDetect, TimeToRespond and Close are the mean times to detect, to respond and to close.
 		t.TimeToDetect.add(r.Occurred, r.Opened)
 	case r.Closed.IsZero():
-		t.OpenTickets = insertItem(t.OpenTickets, r)
+		t.openTickets.Offer(itemOf(r))
 	}
 	t.TimeToRespond.add(r.Opened, r.Answered)
 	t.Close.add(r.Opened, r.Closed)

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"fengsui/node/soc/triage"
 )
 
 // Statistics returns the statistics of a period within a scope, with each region's current vulnerabilities. A scope is
@@ -69,10 +71,12 @@ type Overview struct {
 	// Scores holds the current posture score of each region, keyed by the region's scope.
 	Scores  map[string]int `json:"scores" doc:"the same by the scope of a region"`
 	Partial bool           `json:"partial,omitempty" doc:"some alert groups could not be counted"`
+	Loading bool           `json:"loading,omitempty" doc:"with no_wait: the alert groups are not counted yet; ask again"`
 }
 
-// Overview counts a period and the one before it within a scope.
-func (c *Counter) Overview(ctx context.Context, scope string, p Period, until time.Time) (*Overview, error) {
+// Overview counts a period and the one before it within a scope. With noWait, it leaves out the alert groups if they
+// first have to be loaded.
+func (c *Counter) Overview(ctx context.Context, scope string, p Period, until time.Time, noWait bool) (*Overview, error) {
 	current, err := c.count(ctx, scope, nil, p, until)
 	if err != nil {
 		return nil, err
@@ -94,11 +98,12 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	slices.Sort(previous.Missing)
 	o := &Overview{Scores: map[string]int{}}
 	for _, t := range []*tally{current, previous} {
-		partial, err := t.countWorkload(ctx)
+		workloads, err := t.countWorkload(ctx, noWait)
 		if err != nil {
 			return nil, fmt.Errorf("count the alert groups of %s: %w", t.Period.Name, err)
 		}
-		o.Partial = o.Partial || partial
+		o.Partial = o.Partial || workloads.Partial
+		o.Loading = o.Loading || workloads.Loading
 	}
 	if err := o.addScores(ctx, current); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)
@@ -109,13 +114,12 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 }
 
 // countWorkload adds the measures of alert handling to the total and the regions: all alert groups, the unassigned
-// ones, those that a user has acted on (Taken), and how long those had waited in total (TakeSeconds). partial is true
-// if some groups could not be counted.
-func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
+// ones, those that a user has acted on (Taken), and how long those had waited in total (TakeSeconds).
+func (t *tally) countWorkload(ctx context.Context, noWait bool) (triage.Workloads, error) {
 	if !t.Until.After(t.Period.From) {
-		return false, nil
+		return triage.Workloads{}, nil
 	}
-	all, err := t.Workload(ctx, t.Scope, t.Period.From, t.Until)
+	all, err := t.Workload(ctx, triage.Filter{Scope: triage.Scope(t.Scope), From: t.Period.From, To: t.Until, NoWait: noWait})
 	for _, site := range slices.Sorted(maps.Keys(all.Sites)) {
 		w := all.Sites[site]
 		for _, counts := range []Counts{t.Total, t.regionCounts(site)} {
@@ -127,7 +131,7 @@ func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 			counts[TakeSeconds] += w.WaitSeconds
 		}
 	}
-	return all.Partial, err
+	return all, err
 }
 
 func (o *Overview) addScores(ctx context.Context, t *tally) (err error) {

@@ -70,9 +70,9 @@ func tree(now time.Time) *Counter {
 		}
 		return nil
 	}
-	c.Workload = func(_ context.Context, scope string, _, _ time.Time) (triage.Workloads, error) {
+	c.Workload = func(_ context.Context, f triage.Filter) (triage.Workloads, error) {
 		all := triage.Workloads{Sites: map[identity.Site]triage.Workload{}}
-		for site, n := range in(scope) {
+		for site, n := range in(string(f.Scope)) {
 			all.Sites[site] = triage.Workload{Groups: 3 * n, Unassigned: 2 * n, ActedOn: n, WaitSeconds: int64(60 * n)}
 		}
 		return all, nil
@@ -121,7 +121,7 @@ func TestAScopeHasARowForEachChildAndTheyAddUp(t *testing.T) {
 func TestAScopeOutsideTheTreeIsRefused(t *testing.T) {
 	now := wednesday()
 	for _, scope := range []string{"110000", "440199", "440199!", "!"} {
-		if _, err := tree(now).Overview(t.Context(), scope, periodAt(Week, now), now); !errors.Is(err, ErrScope) {
+		if _, err := tree(now).Overview(t.Context(), scope, periodAt(Week, now), now, false); !errors.Is(err, ErrScope) {
 			t.Errorf("scope %q: %v", scope, err)
 		}
 	}
@@ -144,7 +144,7 @@ func TestFindingsOfASiteThatLeftHaveARow(t *testing.T) {
 func TestOverviewComparesWithAsMuchOfThePeriodBefore(t *testing.T) {
 	now := wednesday()
 	c := tree(now)
-	o, err := c.Overview(t.Context(), "", periodAt(Week, now), now)
+	o, err := c.Overview(t.Context(), "", periodAt(Week, now), now, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -171,7 +171,28 @@ func TestOverviewComparesWithAsMuchOfThePeriodBefore(t *testing.T) {
 		return now.AddDate(0, 0, first).Format(time.DateOnly) + "_" + now.AddDate(0, 0, last).Format(time.DateOnly)
 	}
 	if o, err = c.Overview(t.Context(), "", periodNamed(days(-3, -1), now),
-		now); err != nil || o.Before.Period.Name != days(-6, -4) {
+		now, false); err != nil || o.Before.Period.Name != days(-6, -4) {
 		t.Errorf("before a key period: %+v, %v", o, err)
+	}
+}
+
+func TestAnOverviewThatDoesNotWaitSaysThatGroupsAreLoading(t *testing.T) {
+	now := wednesday()
+	c := tree(now)
+	loaded := c.Workload
+	c.Workload = func(ctx context.Context, f triage.Filter) (triage.Workloads, error) {
+		if isPrevious := f.To.Before(now); f.NoWait && isPrevious {
+			return triage.Workloads{Partial: true, Loading: true}, nil
+		}
+		return loaded(ctx, f)
+	}
+	for _, noWait := range []bool{true, false} {
+		o, err := c.Overview(t.Context(), "", periodAt(Week, now), now, noWait)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if o.Loading != noWait || o.Partial != noWait || o.Before.Total[Alerts] == 0 {
+			t.Errorf("noWait %v: loading %v, partial %v, %d earlier alerts", noWait, o.Loading, o.Partial, o.Before.Total[Alerts])
+		}
 	}
 }

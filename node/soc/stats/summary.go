@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/paging"
 	"fengsui/node/soc/cases"
 )
 
@@ -179,10 +180,22 @@ type Item struct {
 // itemsMax limits the length of a list. The counts are not limited.
 const itemsMax = 500
 
-// insertItem inserts a case into a sorted list: most severe first, then most deadlines missed, then oldest.
-func insertItem(list []Item, r *cases.Row) []Item {
+// newItemList returns an empty list that keeps the most severe cases, then those with the most deadlines missed, then
+// the oldest.
+func newItemList() *paging.Top[Item] {
+	return &paging.Top[Item]{Compare: compareItems, Limit: itemsMax}
+}
+
+func compareItems(a, b *Item) int {
+	// Rank 1 is the most severe. A case without a level has rank 0, and is sorted last.
 	const ungraded = 99
-	item := Item{
+	rankA := cmp.Or(a.Level.Rank, ungraded)
+	rankB := cmp.Or(b.Level.Rank, ungraded)
+	return cmp.Or(rankA-rankB, b.Late-a.Late, a.Opened.Compare(b.Opened), cmp.Compare(a.Number, b.Number))
+}
+
+func itemOf(r *cases.Row) Item {
+	return Item{
 		Number: r.Number,
 		Kind:   r.Kind,
 		Title:  r.Title,
@@ -193,15 +206,6 @@ func insertItem(list []Item, r *cases.Row) []Item {
 		Opened: r.Opened,
 		Late:   r.Late,
 	}
-	at, _ := slices.BinarySearchFunc(list, item, func(a, b Item) int {
-		// Rank 1 is the most severe. A case without a level has rank 0, and is sorted last.
-		rankA := cmp.Or(a.Level.Rank, ungraded)
-		rankB := cmp.Or(b.Level.Rank, ungraded)
-		return cmp.Or(rankA-rankB, b.Late-a.Late,
-			a.Opened.Compare(b.Opened), cmp.Compare(a.Number, b.Number))
-	})
-	list = slices.Insert(list, at, item)
-	return list[:min(len(list), itemsMax)]
 }
 
 // Check is the result of comparing stored statistics with a new count. Compared is how many counts were compared.

@@ -21,14 +21,18 @@ type Workload struct {
 type Workloads struct {
 	Sites   map[identity.Site]Workload
 	Partial bool // some groups are missing
+	Loading bool // the groups are still being loaded, and none are counted; only with Filter.NoWait
 }
 
-// Workloads computes the statistics of the groups that List returns for the same scope (selection of sites) and period.
-func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.Time) (Workloads, error) {
+// Workloads computes the statistics of the groups that List returns for the scope (selection of sites) and period of f.
+func (svc *Service) Workloads(ctx context.Context, f Filter) (Workloads, error) {
 	now := time.Now().UTC()
-	groups, listing, err := svc.groupsInPeriod(ctx, &Filter{Scope: Scope(scope), From: from, To: to}, now)
+	groups, listing, err := svc.groupsInPeriod(ctx, &f, now)
 	if err != nil {
 		return Workloads{}, err
+	}
+	if listing.Loading {
+		return Workloads{Partial: true, Loading: true}, nil
 	}
 	statuses, err := svc.statusesOf(groups)
 	if err != nil {

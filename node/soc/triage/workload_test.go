@@ -29,10 +29,10 @@ func TestWorkloadsCountTheWaitToTheFirstAnswer(t *testing.T) {
 			county:  {Groups: 3, Unassigned: 1, Levels: [4]int{1, 2}, ActedOn: 2, WaitSeconds: 180},
 			sibling: {Groups: 1, Unassigned: 1, Levels: [4]int{0, 0, 1}},
 		}
-		if got := must(o.Workloads(ctx, "", from, time.Now())); !maps.Equal(got.Sites, want) || got.Partial {
+		if got := must(o.Workloads(ctx, Filter{From: from, To: time.Now()})); !maps.Equal(got.Sites, want) || got.Partial {
 			t.Errorf("got %+v", got)
 		}
-		if got := must(o.Workloads(ctx, sibling+"!", from, time.Now())); len(got.Sites) != 1 {
+		if got := must(o.Workloads(ctx, Filter{Scope: sibling + "!", From: from, To: time.Now()})); len(got.Sites) != 1 {
 			t.Errorf("one site alone: %+v", got)
 		}
 	})

@@ -15,6 +15,12 @@ type PeriodInput struct {
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 }
 
+// OverviewInput is the input of the route that compares two periods.
+type OverviewInput struct {
+	PeriodInput
+	NoWait bool `query:"no_wait" doc:"answer at once, and load the alert groups in the background"`
+}
+
 // Statistics returns the statistics of a period.
 var Statistics = api.Endpoint[PeriodInput, *stats.Summary]{
 	Method:  "GET",

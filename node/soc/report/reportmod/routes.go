@@ -174,12 +174,12 @@ func reportRoutes(r *api.Router, engine casesmod.CasesPort, svc *report.Service)
 		ID:      "statistics-overview",
 		Summary: "A period beside the one before, with the response and posture of each region",
 	},
-		forStaff(func(ctx context.Context, in *PeriodInput) (*stats.Overview, error) {
+		forStaff(func(ctx context.Context, in *OverviewInput) (*stats.Overview, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
 				return nil, err
 			}
-			return svc.Overview(ctx, in.Scope, p, time.Now())
+			return svc.Overview(ctx, in.Scope, p, time.Now(), in.NoWait)
 		}))
 	casesmod.HandleCase(r, engine, api.Operation{
 		Method: "GET",

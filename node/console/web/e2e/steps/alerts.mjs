@@ -88,6 +88,22 @@ export default async function (stage) {
     { short: true },
   )
 
+  await step(
+    'the management view shows no count of groups while they are being loaded, and then fills itself',
+    async () => {
+      const page = await person('analyst')
+      const request = '**/api/v1/statistics/overview?*no_wait=true*'
+      const overview = await call(page, 'GET', '/statistics/overview')
+      await page.route(request, (route) => route.fulfill({ json: { ...overview, loading: true, partial: true } }))
+      await open(page, '/reports/management', 'text=正在统计告警组')
+      assert.equal((await page.innerText('[data-trend=groups] .large')).trim(), '–')
+      assert.ok(await page.getByRole('button', { name: '打印' }).isDisabled())
+      await page.unroute(request)
+      await until('the groups are counted', async () => /\d/.test(await page.innerText('[data-trend=groups] .large')))
+    },
+    { short: true },
+  )
+
   await step('take, block, mark false and undo by keyboard alone', async () => {
     const page = await person('analyst')
     await open(page, '/alerts?state=open&site=440106', '.group')

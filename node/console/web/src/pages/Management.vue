@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { Printer } from '@lucide/vue'
-import { computed } from 'vue'
+import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import DataGaps from './reports/DataGaps.vue'
-import { changeOf, formatPercent, meanClaimWaitMs, type Counts } from './reports/management'
+import { changeOf, formatPercent, isLoading, meanClaimWaitMs, type Counts } from './reports/management'
 import PeriodPicker from './reports/PeriodPicker.vue'
 import Ranking from './reports/Ranking.vue'
 import { drillDownLink, buildDailyChart } from './reports/report'
@@ -29,10 +29,16 @@ const { t } = useI18n()
 const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7)) // by default the current month, as YYYY-MM
 const { scope, site, alone } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
-const { data, error, busy } = useLoad(
-  (o) => unwrap(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })),
+const { data, error, busy, refresh } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/statistics/overview', { ...o, params: { query: { ...query(), no_wait: true } } })),
   { watch: query },
 )
+const loadingPollMs = 3000
+watch([data, busy], (_new, _old, onCleanup) => {
+  if (!data.value?.loading || busy.value) return
+  const timer = setTimeout(refresh, loadingPollMs)
+  onCleanup(() => clearTimeout(timer))
+})
 const print = useLightPrint() // prints in the light theme, whichever theme is chosen
 
 const scopeName = computed(() => {
@@ -66,8 +72,9 @@ function trendOf(name: string) {
   // A comparison with a period whose alerts have expired would show a false rise.
   const dependsOnAlerts = name !== 'incidents' && name !== 'late'
   const expired = !!before.kept && dependsOnAlerts
-  const current = valueOf(now.total)
-  const previous = expired ? undefined : valueOf(before.total)
+  const isUncounted = isLoading(data.value!, name)
+  const current = isUncounted ? undefined : valueOf(now.total)
+  const previous = expired || isUncounted ? undefined : valueOf(before.total)
 
   const cellOf = (value: number | undefined, stats: typeof now) => ({
     text: value === undefined ? '–' : format(value),
@@ -90,7 +97,7 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
   <div class="management">
     <Tabs class="screen">
       <PeriodPicker v-model="period" />
-      <button class="button" :disabled="!data || busy || !!error" @click="print">
+      <button class="button" :disabled="!data || data.loading || busy || !!error" @click="print">
         <Printer class="icon" aria-hidden="true" />
         {{ t('management.print') }}
       </button>
@@ -103,7 +110,8 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
           <h2 class="title">{{ t('management.heading', { site: scopeName }) }}</h2>
           <p class="second">{{ periodsText }}</p>
           <DataGaps :stats="data.now" />
-          <p v-if="data.partial" class="bad">{{ t('management.partial') }}</p>
+          <p v-if="data.loading" class="second" role="status">{{ t('management.loading') }}</p>
+          <p v-else-if="data.partial" class="bad">{{ t('management.partial') }}</p>
         </div>
         <dl>
           <div v-for="trend in trends" :key="trend.name" :data-trend="trend.name">

@@ -2,7 +2,7 @@
 import { ArrowDown } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { formatPercent, sortWorstFirst, remediationRate, meanClaimWaitMs } from './management'
+import { formatPercent, isLoading, sortWorstFirst, remediationRate, meanClaimWaitMs } from './management'
 import RegionName from './RegionName.vue'
 import { drillDownLink, sitesInScope } from './report'
 import { useEnumParam } from '../../url-state'
@@ -46,6 +46,7 @@ function cell(name: Statistic, row?: Row): { value?: number; text: string; to?: 
   const scope = row ? row.scope : (overview.now.scope ?? tree.root?.site)
   const makeCell = (value: number | undefined, format: (n: number) => string, to: ReturnType<typeof drillDownLink>) =>
     value === undefined ? { text: '–' } : { value, text: format(value), to }
+  if (isLoading(overview, name)) return { text: '–' }
   switch (name) {
     case 'wait': // links to the alert groups that an analyst has taken
       return makeCell(meanClaimWaitMs(counts), formatDuration, drillDownLink(overview.now, 'taken', row))

@@ -9,6 +9,10 @@ export type Counts = Schemas['StatsRow']['counts']
  */
 export const meanClaimWaitMs = (c: Counts) => (c.taken ? ((c.take_seconds ?? 0) * 1000) / c.taken : undefined)
 
+/** Reports whether a statistic is computed from alert groups that the node is still loading. */
+export const isLoading = (overview: Pick<Schemas['StatsOverview'], 'loading'>, statistic: string) =>
+  !!overview.loading && ['groups', 'unassigned', 'wait'].includes(statistic)
+
 /** The share of vulnerabilities that are fixed. `findings` counts those that are still open. */
 export const remediationRate = ({ fixed = 0, findings = 0 }: Counts) =>
   fixed + findings ? fixed / (fixed + findings) : undefined

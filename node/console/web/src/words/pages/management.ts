@@ -16,6 +16,10 @@ export default {
       '告警组过多或事件库未应答，告警组数、待处置数和认领用时可能不全',
       'Some alert groups could not be counted, so Alert groups, Unassigned and Time to assign may be incomplete',
     ],
+    loading: [
+      '正在统计告警组，告警组数、待处置数和认领用时稍后显示',
+      'Alert groups are being counted. Alert groups, Unassigned and Time to assign will appear shortly.',
+    ],
     previous: ['上期', 'Previous'],
     expired: ['上期数据已过保存期限', 'Data for the previous period has expired'],
     change: { same: ['持平', 'unchanged'], more: ['增加 {by}', 'up {by}'], less: ['减少 {by}', 'down {by}'] },
