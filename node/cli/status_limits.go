@@ -31,7 +31,9 @@ func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
 		if l.Bytes {
 			line = e.Sprintf("%d of %d MB (%s)", l.Used>>20, l.Max>>20, l.Key)
 		}
-		if l.Lost > 0 {
+		if l.Lost > 0 && l.Key == settable[limits.FoldedAlerts].Key {
+			line += e.Sprintf(", %d alerts kept without folding", l.Lost)
+		} else if l.Lost > 0 {
 			line += e.Sprintf(", %d items dropped", l.Lost)
 		}
 		out = append(out, label, line)

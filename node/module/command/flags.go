@@ -13,6 +13,8 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/i18n"
+
+	"fengsui/internal/timeutil"
 )
 
 // DefaultDataDir is the data directory of a node installed from a package.
@@ -185,13 +187,13 @@ func ReadInput(e Env, name string, bytesMax int64) ([]byte, error) {
 	return b, nil
 }
 
-// ParseTime parses an RFC 3339 time, or a duration that is counted back from the current time.
+// ParseTime parses an RFC 3339 time, or an age such as 15m or 7d that is counted back from the current time.
 func ParseTime(s string) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
 	}
-	if d, err := time.ParseDuration(s); err == nil && d >= 0 {
-		return time.Now().Add(-d), nil
+	if age, ok := timeutil.ParseAge(s); ok {
+		return time.Now().Add(-age), nil
 	}
 	t, err := time.Parse(time.RFC3339, s)
 	if err != nil {

@@ -2,8 +2,9 @@ package fieldquery
 
 import (
 	"net/netip"
-	"strconv"
 	"time"
+
+	"fengsui/internal/timeutil"
 )
 
 // Row holds the fields of one alert that an expression can refer to.
@@ -105,7 +106,7 @@ func parseTime(v string, now time.Time) (time.Time, bool) {
 		if rest[0] != '-' && rest[0] != '+' {
 			return time.Time{}, false
 		}
-		d, ok := parseDuration(rest[1:])
+		d, ok := timeutil.ParseAge(rest[1:])
 		if !ok {
 			return time.Time{}, false
 		}
@@ -120,14 +121,4 @@ func parseTime(v string, now time.Time) (time.Time, bool) {
 		}
 	}
 	return time.Time{}, false
-}
-
-// parseDuration parses a Go duration, or whole days such as 7d.
-func parseDuration(v string) (time.Duration, bool) {
-	if n := len(v); n > 1 && v[n-1] == 'd' {
-		days, err := strconv.ParseUint(v[:n-1], 10, 16)
-		return time.Duration(days) * 24 * time.Hour, err == nil
-	}
-	d, err := time.ParseDuration(v)
-	return d, err == nil && d >= 0
 }

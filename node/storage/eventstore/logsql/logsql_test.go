@@ -227,3 +227,22 @@ func TestFiltersJudgeEvents(t *testing.T) {
 		t.Errorf("judging an event allocates %v times", n)
 	}
 }
+
+func TestOnlyTextCountsAsMatchedInPart(t *testing.T) {
+	for expr, want := range map[string]bool{
+		"source.ip:ipv4_range(10.0.0.0/8)":             false,
+		"destination.ip:10.1.*":                        false,
+		"destination.port:range[1, 1024)":              false,
+		"user.name:adm*":                               true,
+		"custom:ipv4_range(10.0.0.0/8)":                true,
+		"source.ip:ipv4_range(10.0.0.0/8) i(zhangsan)": true,
+	} {
+		q, err := Parse(expr, now(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if q.MatchesSubstring != want {
+			t.Errorf("%s: got %t, want %t", expr, q.MatchesSubstring, want)
+		}
+	}
+}

@@ -267,25 +267,27 @@ func (r *rewriter) rewriteValue() {
 			r.rewriteValueList()
 			return
 		}
-		r.matchesSubstring = true
+		r.notePartialMatch()
 		r.skipBrackets()
 	case r.current().is("*") && !r.current().spaceBefore:
-		r.matchesSubstring = true
+		r.notePartialMatch()
 		r.pos++
 	case operator == "" || operator == "=" || operator == "!=":
 		// A whole value is compared, so the filter must also cover the encrypted forms in which it may be stored.
 		r.addEncryptedAlternatives(start, operator, text)
-	case !isNumberField(r.fieldName):
-		r.matchesSubstring = true
+	default:
+		r.notePartialMatch()
 	}
 }
 
-// isNumberField reports whether a standard field holds a number, which is never encrypted.
-func isNumberField(name string) bool {
-	dictionaryName, isStandard := event.Lookup(name)
-	valueType, _ := dictionaryName.Type()
-	isNumber := valueType == event.TypeInt || valueType == event.TypeUint || valueType == event.TypeFloat
-	return isStandard && isNumber || name == "event.severity"
+// notePartialMatch records that the current filter matches part of a value or compares order. Only text is ever
+// encrypted, so numbers and addresses need no record.
+func (r *rewriter) notePartialMatch() {
+	name, _ := event.Lookup(r.fieldName) // an unknown name counts as text
+	valueType, _ := name.Type()
+	if valueType == event.TypeText && r.fieldName != "event.severity" {
+		r.matchesSubstring = true
+	}
 }
 
 // rewriteField rewrites a filter on a named field, translating our field names to the engine's. start is the offset of
