@@ -15,7 +15,7 @@ export type CallOptions = {
  * `rawError`.
  *
  * Periodic loads and `refresh` run in the background: unlike `reload`, they do not set `busy` and do not count as
- * session activity. Periodic loads are skipped while the session is locked.
+ * session activity. Periodic loads are skipped while the session is locked, and unlocking repeats a failed load.
  */
 export function useLoad<T>(
   request: (o: CallOptions) => Promise<T>,
@@ -49,6 +49,12 @@ export function useLoad<T>(
   const reload = () => load(false)
 
   watch(() => JSON.stringify(options.watch?.()), reload, { immediate: true })
+  watch(
+    () => session.locked,
+    (isLocked) => {
+      if (!isLocked && rawError.value) reload()
+    },
+  )
   onScopeDispose(cancel)
   return {
     data,
