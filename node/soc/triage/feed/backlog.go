@@ -183,17 +183,26 @@ func (f *Feed) ReadNew(
 		}
 		return isWithinShare
 	}
-	if err = f.emitGroups(ctx, since, wanted, emit); err == nil {
+	read := func(yield func(*triage.Group)) {
+		f.readPosition, err = f.Records.Each(ctx, f.readPosition, since, wanted,
+			func(w *wire.Alert, entry *journal.Entry, number uint64) { yield(groupOf(w, entry, number)) })
+	}
+	if f.SkipOrigin == nil {
+		readAhead(f.backlog.size, read, emit)
+	} else { // SkipOrigin may share state with emit
+		read(emit)
+	}
+	if err == nil {
 		f.backlog = nil
 	}
 	return skippedUntil, err
 }
 
-// emitGroups calls emit for each wanted alert from the read position on, and advances that position. Reading takes
-// about as long as grouping, so another goroutine reads ahead.
-func (f *Feed) emitGroups(ctx context.Context, since time.Time, wanted func(*journal.Entry) bool, emit func(*triage.Group)) (err error) {
-	const readAhead = 1024
-	groups := make(chan *triage.Group, min(f.backlog.size, readAhead))
+// readAhead calls read in another goroutine, and passes the groups that it yields to emit. That shortens the wait for a
+// long backlog, because reading takes about as long as grouping. size is the expected number of groups.
+func readAhead(size int, read func(yield func(*triage.Group)), emit func(*triage.Group)) {
+	const bufferMax = 1024
+	groups := make(chan *triage.Group, min(size, bufferMax))
 	var reader task.Group
 	defer reader.Wait()
 	// The reader must not be left blocked if emit panics.
@@ -201,9 +210,9 @@ func (f *Feed) emitGroups(ctx context.Context, since time.Time, wanted func(*jou
 	defer close(isAbandoned)
 	reader.Go(func() {
 		defer close(groups)
-		f.readPosition, err = f.Records.Each(ctx, f.readPosition, since, wanted, func(w *wire.Alert, entry *journal.Entry, number uint64) {
+		read(func(g *triage.Group) {
 			select {
-			case groups <- groupOf(w, entry, number):
+			case groups <- g:
 			case <-isAbandoned:
 			}
 		})
@@ -211,7 +220,6 @@ func (f *Feed) emitGroups(ctx context.Context, since time.Time, wanted func(*jou
 	for g := range groups {
 		emit(g)
 	}
-	return err
 }
 
 // CountUnread implements triage.Alerts. It returns 0 if the ledger cannot be read, because ReadNew reports that.

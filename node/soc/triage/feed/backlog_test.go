@@ -14,6 +14,7 @@ import (
 	"fengsui/federation/fsm/fsmtest"
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/records"
 	"fengsui/node/soc/triage"
@@ -108,5 +109,20 @@ func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
 	if reading, skipped := f.Backlog(); !slices.Equal(rules, []string{"4", "5"}) || missed.IsZero() || reading != 0 ||
 		skipped != 3 {
 		t.Errorf("read %v, missed up to %v; %d are being read, %d were skipped", rules, missed, reading, skipped)
+	}
+}
+
+// A caller learns from each alert which sites to skip, and shares that between its two callbacks without a lock.
+func TestSkipOriginSeesTheEffectOfEveryEarlierAlert(t *testing.T) {
+	f := newFeed(t, 0, 0, 0, 0, 0, 0)
+	isSkipped := map[identity.Site]bool{}
+	f.SkipOrigin = func(site identity.Site) bool { return isSkipped[site] }
+	var rules []string
+	must(f.ReadNew(t.Context(), time.Unix(0, 0), func(g *triage.Group) {
+		rules = append(rules, g.Rule)
+		isSkipped[g.Origin] = true
+	}))
+	if want := []string{"1"}; !slices.Equal(rules, want) {
+		t.Errorf("got the alerts %v, want %v", rules, want)
 	}
 }

@@ -36,7 +36,8 @@ type Feed struct {
 	Unseal  func(string) string // decrypts a value that the store keeps encrypted
 
 	BacklogMax int // alerts that ReadNew reads at once; 0: the default
-	// SkipOrigin selects sites whose alerts ReadNew passes over without decoding them. It may be nil.
+	// SkipOrigin selects sites whose alerts ReadNew passes over without decoding them. It may be nil. It is
+	// called in the goroutine of ReadNew, after emit has returned for all earlier alerts.
 	SkipOrigin func(identity.Site) bool
 
 	// readPosition is where the next call of ReadNew continues. lastSince is the since argument of the previous call.
