@@ -10,9 +10,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -154,9 +156,35 @@ func (f *forest) play(next, end uint64) {
 		for next < end && known[next] != nil {
 			next++
 		}
-		if next < end { // the process ended in the middle of it
-			(&outcome{Seed: next, Fault: "the process ended"}).append(f.t, f.file)
+		// A tree that has just failed may have ended the process itself.
+		if previous := known[next-1]; next < end && (previous == nil || previous.Fault == "") {
+			(&outcome{Seed: next, Fault: describeCrash(string(out))}).append(f.t, f.file)
 		}
+	}
+}
+
+// describeCrash returns the runtime's message and the first place in our code, from the output of a process.
+func describeCrash(output string) string {
+	message := regexp.MustCompile(`(?m)^(panic|fatal error): .*`).FindString(output)
+	if message == "" {
+		return "the process ended"
+	}
+	_, stack, _ := strings.Cut(output, message)
+	return message + " at " + regexp.MustCompile(`fengsui/\S+\.go:\d+`).FindString(stack)
+}
+
+func TestDescribeCrashNamesTheCauseAndThePlace(t *testing.T) {
+	const output = `an earlier line about fengsui/node/node.go:1
+fatal error: concurrent map writes
+
+goroutine 7 [running]:
+internal/runtime/maps.fatal()
+	runtime/panic.go:1181 +0x18
+fengsui/node/site.run()
+	fengsui/node/site/run.go:142 +0x30
+`
+	if got, want := describeCrash(output), "fatal error: concurrent map writes at fengsui/node/site/run.go:142"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -230,4 +258,8 @@ func summarise(w io.Writer, trees map[uint64]*outcome) {
 	fmt.Fprintf(w, "%d alerts detected, %d at the topmost site: %d lost, %d doubled\n", sum.Detected, sum.Top,
 		sum.Lost, sum.Doubled)
 	fmt.Fprintf(w, "%d trees failed %v\n", len(failed), failed)
+	// The causes come last, because a failed check is often shown by the end of its output.
+	for _, seed := range failed {
+		fmt.Fprintf(w, "tree %d: %s\n", seed, trees[seed].Fault)
+	}
 }

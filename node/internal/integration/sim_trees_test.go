@@ -45,6 +45,7 @@ func TestTrees(t *testing.T) {
 				did.append(t, os.Getenv("FENGSUI_TREES"))
 			}()
 			testenv.RunInBubble(t, func(t *testing.T) { playTree(t, &did) })
+			did.Fault = "" // a failure in the bubble, or at its end, does not return
 		})
 	}
 }
@@ -105,7 +106,6 @@ func playTree(t *testing.T, did *outcome) {
 	events.check()
 	hosts.check()
 	s.until("books that balance", s.balanced)
-	did.Fault = ""
 }
 
 // balanced compares the accounts of all nodes: nothing is pending, given up or in pieces, what the origins have signed
