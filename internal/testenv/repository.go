@@ -2,6 +2,7 @@ package testenv
 
 import (
 	"os"
+	"path/filepath"
 	"sync"
 	"testing"
 )
@@ -17,4 +18,19 @@ func EnterRepository(t *testing.T) {
 	if err := enterRepository(); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// findCheckout returns the nearest directory with a go.mod, from the working directory upwards.
+func findCheckout(t testing.TB) string {
+	t.Helper()
+	dir, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+			break
+		}
+	}
+	return dir
 }

@@ -16,17 +16,7 @@ type Server string
 func Unpacked(t testing.TB, name string) Server {
 	t.Helper()
 	System(t, "the server "+name) // skips the test if system tests are switched off
-	dir, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
-	// Walk up to the root of the checkout.
-	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			break
-		}
-	}
-	s := Server(filepath.Join(dir, ".cache", "servers", name))
+	s := Server(filepath.Join(findCheckout(t), ".cache", "servers", name))
 	if _, err := os.Stat(s.Runner()); err != nil {
 		t.Skipf("needs the server %s, which is not unpacked (deploy/unpack %[1]s)", name)
 	}

@@ -1,7 +1,7 @@
 // Package testenv lets a test declare its requirements beyond Go: other programs, servers, root or namespaces.
 //
 // Such a test is skipped if a requirement is missing. `make test` always skips all of them, even for root. `make
-// test-system` runs them, and treats a skip as a failure.
+// test-system` runs them, and treats a skip as a failure. The package also finds outside data, and seeds random inputs.
 package testenv
 
 import (
@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// Variable is the environment variable that `make test` sets to "off" to skip system tests. It has no FENGSUI_ prefix,
-// because a node rejects unknown variables with that prefix.
+// Variable is the environment variable that `make test` sets to "off" to skip system tests, and .ci/run to "required".
+// It has no FENGSUI_ prefix, because a node rejects unknown variables with that prefix.
 const Variable = "SYSTEM_TESTS"
 
 // System marks a system test. needs describes its requirement, such as "namespaces".
@@ -20,6 +20,17 @@ func System(t testing.TB, needs string) {
 	t.Helper()
 	if os.Getenv(Variable) == "off" {
 		t.Skip("needs " + needs)
+	}
+}
+
+// IsSystemRequired reports whether the machine must grant what system tests need, such as the right to capture.
+func IsSystemRequired() bool { return os.Getenv(Variable) == "required" }
+
+// Slow marks a test that `make test` leaves to `make test-all`, unless its package has changed.
+func Slow(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("is slow: make test-all runs it")
 	}
 }
 
