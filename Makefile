@@ -14,12 +14,16 @@ include deploy/compiler.mk
 # Exact versions, outside the product's go.mod: a linter must not choose our dependencies.
 GOLANGCI_VERSION := v2.15.0
 GOFUMPT_VERSION := v0.12.0
+GOVULNCHECK_VERSION := v1.11.0
 PROTOC_GEN_GO_VERSION := v1.36.12
 # Tests without the race detector, compiled as the program is: they find its packages in the cache.
 AS_SHIPPED := CGO_ENABLED=0 go test -trimpath -vet=off
 GO_RUN := CGO_ENABLED=0 go run -trimpath
 # Tools and libraries that the system tests use. None of them is a service: servers are unpacked, by deploy/unpack.
 DEBIAN := chromium tcpdump tshark tcpreplay nmap rpm gpg gpg-agent nftables smbclient iproute2 procps file python3 poppler-utils clamav-testfiles tesseract-ocr tesseract-ocr-chi-sim
+# Outside data, where internal/testenv looks for it: see docs/README.md.
+TEST_DATA ?= ../shared/data
+DATA_DIR := $(or $(wildcard $(TEST_DATA)),.cache/data)
 WEB := node/console/web
 PAGES := node/console/dist/index.html
 API_TYPES := $(WEB)/src/api/schema.d.ts
@@ -32,7 +36,7 @@ NODE_MODULES := $(WEB)/node_modules/.package-lock.json
 .PHONY: accuracy bench-intel accuracy-short model
 .PHONY: lab lab-short bench-county bench-peers
 
-DAILY_TARGETS := run build install test test-short fmt lint generate check-all clean
+DAILY_TARGETS := run build install test test-all fmt lint generate check-all clean
 MAKEFILE_HELP = grep -hE '^[a-z0-9-]+:.*\#\# ' $(MAKEFILE_LIST) | awk -F ':.*\#\# ' '{printf "  make %-22s %s\n", $$1, $$2}'
 help: ## the ten targets for daily use, then the names of the others
 	@for target in $(DAILY_TARGETS); do $(MAKEFILE_HELP) | grep "^  make $$target "; done
@@ -72,40 +76,52 @@ install: ## copy the program that make build made, its man pages and its complet
 PACKAGES ?= ./...
 RACE_PACKAGES = $(if $(filter-out 0,$(RACE)),$(PACKAGES))
 TESTRUN = $(GO_RUN) ./internal/cmd/testrun -race '$(RACE_PACKAGES)'
-test: ## every test that needs only Go and Node, unless its result is cached (PACKAGES; RACE=1 adds the race detector)
-	@$(MAKE) --no-print-directory --jobs 2 test-console test-go
+# Building test programs is most of the cost of testing, so make test builds only these. Small ones come first.
+CORE_PACKAGES := ./gmcrypto ./capture/packet ./capture/flow ./gmcrypto/identity ./gmcrypto/channel \
+	$(addprefix ./federation/,cluster link fsm gossip) $(addprefix ./cascade/,upload issue register query) \
+	./capture/stream ./capture/pipeline ./analyze/engine ./analyze/signature ./analyze/sigma
+ifeq ($(origin PACKAGES),file)
+test: build ## the quick tests of the core, the changed packages, and three tiers of the built program; or all tests of PACKAGES
+	@$(TESTRUN) -quick -program bin/fengsui $(CORE_PACKAGES)
+else
+test: test-go
+endif
 
-.PHONY: test-go test-skipped
+.PHONY: test-all test-go test-skipped test-data vulncheck
+test-all: ## every test that needs only Go and Node, unless its result is cached (PACKAGES; RACE=1 adds the race detector)
+	@$(MAKE) --no-print-directory --jobs 2 test-console test-go
 test-go:
 	@$(TESTRUN) $(PACKAGES)
 
-test-system: test ## make test, then what it skipped: tests that need other programs, root, namespaces or ../shared
+test-data: ## fetch the public test data (or SETS of it) into .cache/data, by commit and digest; MIRROR replaces https://github.com
+	@$(GO_RUN) ./internal/cmd/fetchdata $(addprefix -mirror ,$(MIRROR)) $(SETS)
+
+test-system: test-all ## make test-all, then what it skipped: tests that need other programs, root or namespaces
 	@$(MAKE) --no-print-directory test-skipped
 test-skipped: debian-tools
 	deploy/unpack openssh frr postgresql mariadb samba slapd krb5 ansible-collections
 	@$(TESTRUN) -system $(PACKAGES)
 
-# The checks of .ci/checks.txt. AFFECTED lists the packages that the change can affect.
-.PHONY: check-all check-change race-libraries race-services race-commands race-integration test-system-with-race debian-tools
-CHECKRUN = CGO_ENABLED=0 go build -trimpath -o $(TOOLS)/checkrun ./internal/cmd/checkrun && CI=true exec checkrun $(if $(LIST),-list)
-check-all: ## every check, also the long ones (as root, well over an hour); a stopped run continues, and AGAIN=1 starts anew
-	@$(CHECKRUN) -all $(if $(AGAIN),-again)
-check-change: ## what .ci/run runs: the checks that the change since CI_BASE can affect; LIST=1 only names them, CI_CUTOFF=0 defers none
-	@$(CHECKRUN) -base '$(CI_BASE)' $(if $(CI_CUTOFF),-cutoff $(CI_CUTOFF))
-# The race detector runs in four parts, so that a run can end and continue between them.
-AFFECTED ?= ./...
-AFFECTED_PATHS = $(shell go list $(AFFECTED))
+# The parts of .ci/checks.txt.
+.PHONY: check-all check-change race race-build race-tree race-system debian-tools
+CHECKRUN = CGO_ENABLED=0 go build -trimpath -o $(TOOLS)/checkrun ./internal/cmd/checkrun && \
+	CI=true SYSTEM_TESTS=required $(if $(wildcard $(TEST_DATA)),TEST_DATA_REQUIRED=1) exec checkrun $(if $(LIST),-list)
+check-all: ## every check, or those of PARTS (as root, many hours); a stopped run continues, and AGAIN=1 starts anew
+	@$(CHECKRUN) -all $(if $(AGAIN),-again) $(PARTS)
+check-change: ## what .ci/run runs: the fixed checks, then others until minute 60; LIST=1 only prints their order
+	@$(CHECKRUN) -base '$(CI_BASE)' $(addprefix -started ,$(CI_STARTED))
+
 RACE_ONLY = $(GO_RUN) ./internal/cmd/testrun -only-race -race
-race-libraries:
-	@$(RACE_ONLY) '$(filter-out fengsui/node%,$(AFFECTED_PATHS))'
-race-services:
-	@$(RACE_ONLY) '$(filter-out fengsui/node/cli% fengsui/node/internal/%,$(filter fengsui/node%,$(AFFECTED_PATHS)))'
-race-commands:
-	@$(RACE_ONLY) '$(filter fengsui/node/cli%,$(AFFECTED_PATHS))'
-race-integration:
-	@$(RACE_ONLY) '$(filter fengsui/node/internal/%,$(AFFECTED_PATHS))'
-test-system-with-race:
-	@$(MAKE) --no-print-directory test-skipped PACKAGES='$(AFFECTED)' RACE=1
+race: ## those of PACKAGES that can run several goroutines, under the race detector; SHARD=1/4 runs a quarter of their tests
+	@$(RACE_ONLY) '$(PACKAGES)' $(addprefix -shard ,$(SHARD))
+race-tree: ## whole nodes in three tiers under the race detector, on the real clock and in a simulation with faults
+	@$(RACE_ONLY) ./node/internal/integration -test TestThreeTiers -test TestTrees/1
+# This compiles for race-tree while other checks wait.
+race-build:
+	CGO_ENABLED=1 go test -race -trimpath -vet=off -c -o /dev/null ./node/internal/integration
+# The plain run finds the tests that skip. After make test-all its results are cached.
+race-system: test-go
+	@$(MAKE) --no-print-directory test-skipped RACE=1
 debian-tools:
 	@$(MAKE) --no-print-directory debian
 
@@ -114,7 +130,7 @@ CONCURRENT = $(shell git grep -lE '^\s*go [a-z]|\.Go\b' -- '*.go' ':!*_test.go' 
 test-stress: ## the packages that start goroutines (or PACKAGES), COUNT (20) times each, in shuffled order
 	@$(TESTRUN) -count $(COUNT) $(if $(filter ./...,$(PACKAGES)),$(CONCURRENT),$(PACKAGES))
 
-test-short: ## make test without its slowest tests and without the console's
+test-short: ## make test-all without its slowest tests and without the console's
 	SYSTEM_TESTS=off $(AS_SHIPPED) -short $(PACKAGES)
 
 # The parts that need C libraries, each behind a build tag. Add a tag with its package of Debian.
@@ -146,6 +162,10 @@ lint: $(API_TYPES) $(TOOLS)/golangci-lint-$(GOLANGCI_VERSION) $(TOOLS)/gofumpt-$
 	deploy/lint-python
 	go mod tidy -diff
 
+VULNDB ?= https://vuln.go.dev
+vulncheck: $(TOOLS)/govulncheck-$(GOVULNCHECK_VERSION) ## known vulnerabilities that the code (PACKAGES) can reach, by the database at VULNDB
+	@deploy/vulncheck '$(VULNDB)' $(PACKAGES)
+
 fmt: $(TOOLS)/gofumpt-$(GOFUMPT_VERSION) ## format all Go files, and the console's
 	gofumpt -w $$(git ls-files '*.go' | grep -v '\.pb\.go$$')
 	@$(MAKE) --silent $(NODE_MODULES) && cd $(WEB) && npm run --silent fmt
@@ -169,8 +189,8 @@ surface-check:
 	$(GO_RUN) ./internal/cmd/surface check
 	$(GO_RUN) ./internal/cmd/surface goapi
 
-cross: ## build for every architecture a county may run
-	@for arch in amd64 arm64 loong64 riscv64; do \
+cross: ## build for every architecture a county may run (ARCHES)
+	@for arch in $(ARCHES); do \
 		echo "linux/$$arch"; CGO_ENABLED=0 GOOS=linux GOARCH=$$arch go build -trimpath -ldflags "-s -w" -o /dev/null . ; done
 
 bench-cases: ## lists, clocks and receipts of cases; CLOSED=1000000 is the size of the archive
@@ -211,7 +231,7 @@ websites-short: ## 30 edits and the same attacks on DokuWiki alone
 bench-websites: ## a round over 1 000 websites
 	$(AS_SHIPPED) ./node/feature/website -run '^$$' -bench Thousand -benchtime 1x
 
-DOMAINS ?= ../shared/data/domains/dga-benign-dev.csv.gz
+DOMAINS ?= $(DATA_DIR)/domains/dga-benign-dev.csv.gz
 MODEL ?= analyze/dnswatch/names.json.gz
 model: ## train the model of generated names on DOMAINS, into MODEL
 	@$(MAKE) --no-print-directory debian DEBIAN="python3-xgboost wamerican"
@@ -228,7 +248,7 @@ e2e-logs-short: build ## the same without databases
 	E2E_BINARY=$(CURDIR)/bin/fengsui $(AS_SHIPPED) ./node/siem/collector/e2e -count 1 -short
 
 BENCH_PCAP ?= $(CURDIR)/.cache/bench.pcap
-BENCH_RULES ?= $(abspath $(firstword $(wildcard ../shared/data/rules/etopen*2025*.tar.gz)))
+BENCH_RULES ?= $(abspath $(firstword $(wildcard $(DATA_DIR)/rules/etopen*2025*.tar.gz)))
 BENCH_HYPERSCAN := $(CURDIR)/.cache/bench-hyperscan
 bench-burst: ## ten minutes of packets with their events stored: at least 85 % of the speed without (BENCH_PCAP, BENCH_RULES; BENCH_BURST=1m is shorter)
 	BENCH_PCAP=$(BENCH_PCAP) BENCH_RULES=$(BENCH_RULES) BENCH_BURST=$${BENCH_BURST:-10m} go test ./node/siem/sensor -count 1 -timeout 60m -run '^TestBurst$$' -v
@@ -340,5 +360,7 @@ $(TOOLS)/golangci-lint-$(GOLANGCI_VERSION):
 	GOBIN=$(TOOLS) go install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI_VERSION) && touch $@
 $(TOOLS)/gofumpt-$(GOFUMPT_VERSION):
 	GOBIN=$(TOOLS) go install mvdan.cc/gofumpt@$(GOFUMPT_VERSION) && touch $@
+$(TOOLS)/govulncheck-$(GOVULNCHECK_VERSION):
+	GOBIN=$(TOOLS) go install golang.org/x/vuln/cmd/govulncheck@$(GOVULNCHECK_VERSION) && touch $@
 $(TOOLS)/protoc-gen-go-$(PROTOC_GEN_GO_VERSION):
 	GOBIN=$(TOOLS) go install google.golang.org/protobuf/cmd/protoc-gen-go@$(PROTOC_GEN_GO_VERSION) && touch $@

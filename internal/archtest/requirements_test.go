@@ -158,8 +158,8 @@ func TestEveryRequirementStandsOnce(t *testing.T) {
 	}
 }
 
-// TestEveryShownRequirementNamesATestThatCIRuns refuses a row that rests on a benchmark, a long run or the full browser
-// test alone. That holds for rows that are shown against a mock too.
+// TestEveryShownRequirementNamesATestThatCIRuns refuses a row that rests on a benchmark or a browser test
+// alone. That holds for rows that are shown against a mock too.
 func TestEveryShownRequirementNamesATestThatCIRuns(t *testing.T) {
 	testenv.EnterRepository(t)
 	page := readRequirements(t)
@@ -189,7 +189,7 @@ func testsOfCI(t *testing.T) map[string]bool {
 		for _, e := range entries {
 			if matches, _ := path.Match(e[2], test); matches && e[1] == folder {
 				target, isMake := strings.CutPrefix(e[3], "make:")
-				called := regexp.MustCompile(`(?m)^\d+ +\S+ +` + regexp.QuoteMeta(target) + ` +(always|affected)\b`)
+				called := regexp.MustCompile(`(?m)^\w\S* +\w+ +\w+ +` + regexp.QuoteMeta(target) + `( |$)`)
 				return strings.HasPrefix(e[3], "env:") || isMake && !called.Match(checks)
 			}
 		}

@@ -1,75 +1,129 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 )
 
-// when says in which runs a check takes part. Every check takes part in make check-all.
+// when says in which runs of .ci/run a part is run. make check-all runs every part.
 type when string
 
 const (
-	prepare  when = "prepare"  // in every run, also in a continued one; a failure ends the run
-	always   when = "always"   // in every run
-	affected when = "affected" // if the change can affect one of its subjects
-	allOnly  when = "all"      // only in make check-all
+	prepare     when = "prepare" // in every run, also in a continued one; a failure ends the run
+	always      when = "always"  // in every run
+	whenChanged when = "changed" // for those of its packages that have changed, and whole in its turn
+	inTurn      when = "turn"    // in its turn
+	withData    when = "data"    // in its turn, on a machine that has all test data
 )
 
-// check is one line of checksFile. Stages run in order. Within a stage the queues run side by side, and the checks of
-// one queue in order.
-type check struct {
-	stage    int
-	queue    string
-	target   string // of make
-	when     when
-	subjects []string // folders or files, each with everything below it
+// part is a group of checks that passes or fails as one. Its queues run side by side, and the checks of one queue in
+// order.
+type part struct {
+	name   string
+	when   when
+	checks []check
 }
 
-func parseChecks(text string) ([]check, error) {
-	var checks []check
+func (p part) isFixed() bool { return p.when == prepare || p.when == always }
+
+// check is one line of checksFile, and one call of make.
+type check struct {
+	queue     string
+	target    string
+	variables []string
+	patterns  []string
+	packages  []string // set by assignPackages
+}
+
+func parseParts(text string) ([]part, error) {
+	var parts []part
 	for i, line := range strings.Split(text, "\n") {
 		line, _, _ = strings.Cut(line, "#")
 		if strings.TrimSpace(line) == "" {
 			continue
 		}
-		c, err := parseCheck(strings.Fields(line))
+		p, err := parseLine(strings.Fields(line))
+		if err == nil {
+			parts, err = mergePart(parts, p)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("%s:%d: %w", checksFile, i+1, err)
 		}
-		if slices.ContainsFunc(checks, func(other check) bool { return other.target == c.target }) {
-			return nil, fmt.Errorf("%s:%d: %s is listed twice", checksFile, i+1, c.target)
-		}
-		if len(checks) > 0 && c.stage < checks[len(checks)-1].stage {
-			return nil, fmt.Errorf("%s:%d: stage %d follows a later one", checksFile, i+1, c.stage)
-		}
-		checks = append(checks, c)
 	}
-	return checks, nil
+	return parts, nil
 }
 
-func parseCheck(fields []string) (check, error) {
+// parseLine returns a part with one check.
+func parseLine(fields []string) (part, error) {
 	if len(fields) < 4 {
-		return check{}, fmt.Errorf("got %d columns, want a stage, a queue, a target and when it runs", len(fields))
+		return part{}, fmt.Errorf("got %d columns, want a part, when it runs, a queue and a target", len(fields))
 	}
-	stage, err := strconv.Atoi(fields[0])
-	if err != nil {
-		return check{}, fmt.Errorf("the stage %q is not a number", fields[0])
+	c := check{queue: fields[2], target: fields[3]}
+	for _, arg := range fields[4:] {
+		switch {
+		case strings.HasPrefix(arg, "./"):
+			c.patterns = append(c.patterns, arg)
+		case strings.Contains(arg, "="):
+			c.variables = append(c.variables, arg)
+		default:
+			return part{}, fmt.Errorf("got %q, want NAME=VALUE or ./PACKAGE", arg)
+		}
 	}
-	c := check{stage: stage, queue: fields[1], target: fields[2], when: when(fields[3]), subjects: fields[4:]}
-	if !slices.Contains([]when{prepare, always, affected, allOnly}, c.when) {
-		return check{}, fmt.Errorf("got %q, want prepare, always, affected or all", c.when)
+	p := part{name: fields[0], when: when(fields[1]), checks: []check{c}}
+	if !slices.Contains([]when{prepare, always, whenChanged, inTurn, withData}, p.when) {
+		return part{}, fmt.Errorf("got %q, want prepare, always, changed, turn or data", p.when)
 	}
-	if (c.when == affected) != (len(c.subjects) > 0) {
-		return check{}, fmt.Errorf("%s must have subjects if it runs when affected, and none otherwise", c.target)
+	if p.when == whenChanged && len(c.patterns) == 0 {
+		return part{}, errors.New("a part for changed packages must name its packages")
 	}
-	return c, nil
+	return p, nil
 }
 
-// selectChecks returns the checks that .ci/run runs for a change.
-func selectChecks(checks []check, ch change) []check {
-	return slices.DeleteFunc(slices.Clone(checks), func(c check) bool {
-		return c.when == allOnly || c.when == affected && !slices.ContainsFunc(c.subjects, ch.affects)
+// mergePart adds the check of a line to its part.
+func mergePart(parts []part, line part) ([]part, error) {
+	at := slices.IndexFunc(parts, func(p part) bool { return p.name == line.name })
+	switch {
+	case at < 0:
+		return append(parts, line), nil
+	case parts[at].when != line.when:
+		return nil, fmt.Errorf("%s is %q here, and %q above", line.name, line.when, parts[at].when)
+	case line.when == whenChanged:
+		return nil, errors.New("a part for changed packages has only one check")
+	case slices.ContainsFunc(parts[at].checks, func(c check) bool { return c.target == line.checks[0].target }):
+		return nil, fmt.Errorf("%s is listed twice", line.checks[0].target)
+	}
+	parts[at].checks = append(parts[at].checks, line.checks...)
+	return parts, nil
+}
+
+// assignPackages gives each package to the first check of a target that matches it, so that a last check of "./..."
+// takes all that are left. Checks with equal patterns are shards, and share their packages.
+func assignPackages(parts []part, packages []string) error {
+	type assignment struct{ target, pkg string }
+	takenBy := map[assignment][]string{}
+	for _, p := range parts {
+		for i := range p.checks {
+			c := &p.checks[i]
+			for _, pkg := range packages {
+				patterns, isTaken := takenBy[assignment{c.target, pkg}]
+				if c.matchesPackage(pkg) && (!isTaken || slices.Equal(patterns, c.patterns)) {
+					takenBy[assignment{c.target, pkg}] = c.patterns
+					c.packages = append(c.packages, pkg)
+				}
+			}
+			if len(c.patterns) > 0 && len(c.packages) == 0 {
+				return fmt.Errorf("%s: no package with tests is left for %s", checksFile, p.name)
+			}
+		}
+	}
+	return nil
+}
+
+func (c check) matchesPackage(pkg string) bool {
+	return slices.ContainsFunc(c.patterns, func(pattern string) bool {
+		folder, isTree := strings.CutSuffix(pattern, "/...")
+		return pkg == folder || isTree && strings.HasPrefix(pkg, folder+"/")
 	})
 }

@@ -1,10 +1,11 @@
-// Command checkrun runs the checks of .ci/checks.txt, for .ci/run and `make check-all`.
+// Command checkrun runs the parts of .ci/checks.txt, for .ci/run and `make check-all`.
 //
-//	checkrun [-list] [-base COMMIT]   runs the checks that a change can affect, and those that always run
-//	checkrun [-list] -all [-again]    runs every check; a stopped run continues, unless -again is given
+//	checkrun [-list] [-base COMMIT]   runs the fixed parts, and then as many others as its time allows
+//	checkrun [-list] -all [-again]    runs every part; a stopped run continues, unless -again is given
+//	checkrun [-list] PART...          runs these parts
 //
-// After -cutoff, the first form starts only the checks that always run. It names the others, and -all continues with them.
-// The output of each check is kept in .cache/checks, and is printed if the check fails.
+// All forms share one record of results, which is outside the checkout. The output of each check is kept in
+// .cache/checks, and is printed if the check fails.
 package main
 
 import (
@@ -17,15 +18,21 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"fengsui/internal/cmd/internal/worktree"
+	"fengsui/internal/testenv"
 )
 
 const (
 	checksFile = ".ci/checks.txt"
-	stateDir   = ".cache/checks"
+	logDir     = ".cache/checks"
 )
 
-// defaultCutoff aims at a run of 45 minutes. It is no limit, because a check that has started runs to its end.
-const defaultCutoff = 30 * time.Minute
+// The limits of .ci/run, counted from its start. They never apply to the fixed parts.
+const (
+	lastStart   = 60 * time.Minute
+	maxDuration = 75 * time.Minute
+)
 
 var errIncomplete = errors.New("not every check has passed")
 
@@ -39,77 +46,108 @@ func main() {
 }
 
 func run() error {
-	all := flag.Bool("all", false, "run every check that has not passed since the last whole run")
-	again := flag.Bool("again", false, "forget which checks have passed")
-	base := flag.String("base", "", "the `commit` from which the change is counted")
-	list := flag.Bool("list", false, "only name the checks that would run")
-	cutoff := flag.Duration("cutoff", defaultCutoff, "when to stop starting the checks that do not always run; 0 = never")
+	r := &runner{out: os.Stdout, logDir: logDir, runMake: runMake, hasData: testenv.IsDataRequired()}
+	all := flag.Bool("all", false, "run every part, without a limit of time")
+	again := flag.Bool("again", false, "with -all, also run the parts that have passed")
+	started := flag.Int64("started", time.Now().Unix(), "the Unix `time` from which the minutes are counted")
+	flag.StringVar(&r.base, "base", "", "the `commit` from which changes are counted")
+	flag.BoolVar(&r.onlyList, "list", false, "only print the order of the run")
 	flag.Parse()
+	r.started = time.Unix(*started, 0)
+	if err := r.readCheckout(); err != nil {
+		return err
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	switch {
+	case flag.NArg() > 0:
+		return r.runNamed(ctx, flag.Args())
+	case *all:
+		return r.runAll(ctx, *again)
+	}
+	return r.runCI(ctx)
+}
 
+func (r *runner) readCheckout() error {
 	text, err := os.ReadFile(checksFile)
 	if err != nil {
 		return err
 	}
-	checks, err := parseChecks(string(text))
+	if r.parts, err = parseParts(string(text)); err != nil {
+		return err
+	}
+	if r.recordFile, err = findRecordFile(); err != nil {
+		return err
+	}
+	if r.commit, err = worktree.Git("rev-parse", "HEAD"); err != nil {
+		return err
+	}
+	edited, err := worktree.ListChangedFiles(r.commit)
 	if err != nil {
 		return err
 	}
-	passed, err := loadProgress(stateDir + "/passed.txt")
+	r.isClean = len(edited) == 0
+	packages, err := worktree.ListTestPackages()
 	if err != nil {
 		return err
 	}
-	r := &runner{out: os.Stdout, logDir: stateDir, passed: passed, runMake: runMake}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	if *all {
-		return r.runAllChecks(ctx, checks, *again, *list)
+	r.listChanged = func(lastPassed string) ([]string, error) {
+		return listChangedPackages(packages, r.base, lastPassed)
 	}
-	r.cutoff = *cutoff
-	return r.runAffectedChecks(ctx, checks, *base, *list)
+	return assignPackages(r.parts, packages)
 }
 
-// runAllChecks continues the last run, or starts a new one if that has ended.
-func (r *runner) runAllChecks(ctx context.Context, checks []check, again, onlyList bool) error {
-	isLeft := func(c check) bool { return !r.passed.has(c.target) }
-	if again || !slices.ContainsFunc(checks, isLeft) {
-		r.passed.forget()
+func (r *runner) runCI(ctx context.Context) error {
+	rec, err := r.loadRecord()
+	if err != nil {
+		return err
 	}
-	var selected []check
-	for _, c := range checks {
-		// The other checks need what the preparations make, and those are quick the second time.
-		if c.when == prepare || isLeft(c) {
-			selected = append(selected, c)
+	steps, err := r.planCI(rec)
+	if err != nil {
+		return err
+	}
+	r.hasTimeLimit = true
+	return r.runSteps(ctx, steps)
+}
+
+// runAll continues the last make check-all, or starts a new one if that has passed.
+func (r *runner) runAll(ctx context.Context, again bool) error {
+	rec, err := r.loadRecord()
+	if err != nil {
+		return err
+	}
+	steps := r.planRequested(rec, func(p part) bool { return again || !r.countsForRound(rec, p) })
+	if again || rec.RoundStarted.IsZero() {
+		if err := r.setRoundStart(time.Now()); err != nil {
+			return err
 		}
 	}
-	fmt.Fprintf(r.out, "%d of %d checks are left to run\n", len(selected), len(checks))
-	if onlyList {
-		r.listChecks(selected)
-		return nil
+	if err := r.runSteps(ctx, steps); err != nil {
+		return err
 	}
-	return r.runChecks(ctx, selected, wholeTree())
+	return r.setRoundStart(time.Time{})
 }
 
-func (r *runner) runAffectedChecks(ctx context.Context, checks []check, base string, onlyList bool) error {
-	change, err := findChange(base)
+func (r *runner) setRoundStart(start time.Time) error {
+	if r.onlyList {
+		return nil
+	}
+	return r.updateRecord(func(rec *record) { rec.RoundStarted = start })
+}
+
+func (r *runner) runNamed(ctx context.Context, names []string) error {
+	for _, name := range names {
+		at := slices.IndexFunc(r.parts, func(p part) bool { return p.name == name })
+		if at < 0 {
+			return fmt.Errorf("%s has no part %q", checksFile, name)
+		}
+		if !r.canRun(r.parts[at]) {
+			return fmt.Errorf("%s needs all test data: see docs/README.md", name)
+		}
+	}
+	rec, err := r.loadRecord()
 	if err != nil {
 		return err
 	}
-	selected := selectChecks(checks, change)
-	fmt.Fprintf(r.out, "%s: running %d of %d checks\n", change.description, len(selected), len(checks))
-	if onlyList {
-		r.listChecks(selected)
-		return nil
-	}
-	// A later make check-all continues from this run, so nothing older may count.
-	r.passed.forget()
-	if err := r.runChecks(ctx, selected, change); err != nil {
-		return err
-	}
-	if base != "" {
-		return nil // nothing says that this base has passed
-	}
-	if len(r.deferred) > 0 {
-		return nil // the next run must select the deferred checks again
-	}
-	return rememberPassedCommit()
+	return r.runSteps(ctx, r.planRequested(rec, func(p part) bool { return slices.Contains(names, p.name) }))
 }

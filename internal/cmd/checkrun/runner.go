@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -22,166 +21,205 @@ const spareQueue = "spare"
 // maxFailureLines limits how much of a failed check's output is printed.
 const maxFailureLines = 300
 
-// runner runs checks and prints their results.
+// stopGracePeriod is the time that a stopped check has to clean up before it is killed.
+const stopGracePeriod = 30 * time.Second
+
+// result is the outcome of a check. That of a part is the greatest among its checks.
+type result int
+
+const (
+	notStarted result = iota
+	passed
+	notFinished
+	failed
+)
+
+func (res result) String() string { return [...]string{"not started", "ok", "not finished", "FAIL"}[res] }
+
+// runner runs parts, and prints and records their results.
 type runner struct {
-	logDir  string
-	runMake func(ctx context.Context, c check, args []string, log io.Writer) error
-	// cutoff is the time into a run after which affected checks are deferred to make check-all. 0 defers none.
-	cutoff  time.Duration
-	started time.Time
+	parts        []part
+	commit       string
+	isClean      bool   // the working tree equals the commit
+	base         string // set if the caller has chosen the commit from which changes are counted
+	hasData      bool
+	hasTimeLimit bool
+	onlyList     bool
+	started      time.Time
+	recordFile   string
+	logDir       string
+	listChanged  func(lastPassed string) (packages []string, err error)
+	runMake      func(ctx context.Context, c check, args []string, log io.Writer) error
 
-	mu       sync.Mutex
-	out      io.Writer
-	passed   *progress
-	results  map[string]bool // by target: whether the check has passed in this run
-	deferred []string
+	mu  sync.Mutex // guards out while queues run
+	out io.Writer
 }
 
-func (r *runner) listChecks(checks []check) {
-	for _, c := range checks {
-		fmt.Fprintln(r.out, c.target)
+// isOptional reports whether the run can pass without a step.
+func (r *runner) isOptional(s step) bool { return r.hasTimeLimit && !s.isFixed() }
+
+// runSteps runs the steps in order, and prints the summary.
+func (r *runner) runSteps(ctx context.Context, steps []step) error {
+	results := make([]result, len(steps))
+	if r.onlyList {
+		return r.printSteps(steps, results)
 	}
-}
-
-// runChecks runs the checks stage by stage, and prints the totals. A failed check does not stop the others, unless it
-// is a preparation.
-func (r *runner) runChecks(ctx context.Context, checks []check, ch change) error {
 	if err := os.MkdirAll(r.logDir, 0o755); err != nil {
 		return err
 	}
-	r.started = time.Now()
-	r.results = map[string]bool{}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var errs []error
-	for _, queues := range groupByStageAndQueue(checks) {
-		queueErrs := make([]error, len(queues))
-		var running sync.WaitGroup
-		for i, queue := range queues {
-			running.Go(func() { queueErrs[i] = r.runQueue(ctx, cancel, queue, ch) })
+	isBroken := false
+	for i, s := range steps {
+		// Code that fails a fixed part would use up the turns of others, and mark them as failed.
+		if ctx.Err() != nil || r.isOptional(s) && (isBroken || time.Since(r.started) >= lastStart) {
+			break
 		}
-		running.Wait()
-		errs = append(errs, queueErrs...)
-	}
-	return errors.Join(errors.Join(errs...), r.printTotals(checks, time.Since(r.started)))
-}
-
-func groupByStageAndQueue(checks []check) (stages [][][]check) {
-	for i, c := range checks {
-		if i == 0 || c.stage != checks[i-1].stage {
-			stages = append(stages, nil)
-		}
-		queues := &stages[len(stages)-1]
-		at := slices.IndexFunc(*queues, func(queue []check) bool { return queue[0].queue == c.queue })
-		if at < 0 {
-			at = len(*queues)
-			*queues = append(*queues, nil)
-		}
-		(*queues)[at] = append((*queues)[at], c)
-	}
-	return stages
-}
-
-func (r *runner) runQueue(ctx context.Context, endRun func(), queue []check, ch change) error {
-	for _, c := range queue {
-		if ctx.Err() != nil {
-			return nil
-		}
-		if r.deferIfLate(c) {
-			continue
-		}
-		passed, err := r.runCheck(ctx, c, ch)
+		res, err := r.runStep(ctx, s)
 		if err != nil {
 			return err
 		}
-		if !passed && c.when == prepare {
-			endRun()
+		results[i] = res
+		if res == failed && s.when == prepare {
+			break
 		}
+		isBroken = isBroken || res == failed && s.isFixed()
+	}
+	if err := r.printSteps(steps, results); err != nil {
+		return err
+	}
+	r.printTotals(results)
+	if ctx.Err() != nil || slices.Contains(results, failed) {
+		return errIncomplete
 	}
 	return nil
 }
 
-// deferIfLate reports whether a check is left to make check-all. A check that has started always runs to its end.
-func (r *runner) deferIfLate(c check) bool {
-	if c.when != affected || r.cutoff == 0 || time.Since(r.started) < r.cutoff {
-		return false
+// runStep runs one part. The error is about the record, and not about the checks.
+func (r *runner) runStep(ctx context.Context, s step) (result, error) {
+	if err := r.updateRecord(func(rec *record) { rec.noteStart(s) }); err != nil {
+		return notStarted, err
+	}
+	fmt.Fprintf(r.out, "== minute %d: %s (%s)\n", time.Since(r.started)/time.Minute, s, s.reason)
+	res := r.runQueues(ctx, s)
+	if res == notFinished && ctx.Err() != nil {
+		return res, nil // An interruption says nothing about the part.
+	}
+	// Nothing says that the changes before a chosen base have passed.
+	commit := r.commit
+	if !r.isClean || s.isNarrowed && r.base != "" {
+		commit = ""
+	}
+	return res, r.updateRecord(func(rec *record) { rec.noteResult(s, res, commit) })
+}
+
+func (r *runner) runQueues(ctx context.Context, s step) result {
+	if r.isOptional(s) {
+		limited, cancel := context.WithDeadline(ctx, r.started.Add(maxDuration-2*stopGracePeriod))
+		defer cancel()
+		ctx = limited
+	}
+	queues := map[string][]int{}
+	for i, c := range s.checks {
+		queues[c.queue] = append(queues[c.queue], i)
+	}
+	results := make([]result, len(s.checks))
+	var running sync.WaitGroup
+	for _, queue := range queues {
+		running.Go(func() {
+			for _, i := range queue {
+				results[i] = r.runCheck(ctx, s, s.checks[i])
+			}
+		})
+	}
+	running.Wait()
+	return slices.Max(results)
+}
+
+// testTotals matches the totals of a run of tests, if it has run any.
+var testTotals = regexp.MustCompile(`(?m)^[1-9]\d* passed, \d+ failed.*\n`)
+
+func (r *runner) runCheck(ctx context.Context, s step, c check) result {
+	if ctx.Err() != nil {
+		return notFinished
+	}
+	started := time.Now()
+	logFile := filepath.Join(r.logDir, s.name+"."+c.target+".log")
+	output, err := r.runLogged(ctx, c, buildMakeArgs(s, c), logFile)
+	res := passed
+	details := strings.Join(testTotals.FindAllString(output, -1), "")
+	switch {
+	case ctx.Err() != nil:
+		res = notFinished
+		details = "Its output so far is in " + logFile + "\n"
+	case err != nil:
+		res = failed
+		lines := slices.Collect(strings.Lines(output))
+		tail := strings.Join(lines[max(0, len(lines)-maxFailureLines):], "")
+		details = fmt.Sprintf("%s%v; the whole output is in %s\n", tail, err, logFile)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.deferred = append(r.deferred, c.target)
-	return true
+	fmt.Fprintf(r.out, "%-4s  %s: %s\n%s", res, c.target, time.Since(started).Round(time.Second), details)
+	return res
 }
 
-// runCheck runs one check. The error is about its log or the progress file, and not about the check.
-func (r *runner) runCheck(ctx context.Context, c check, ch change) (passed bool, err error) {
-	logFile := filepath.Join(r.logDir, c.target+".log")
+// runLogged gives make a file and no pipe, which a process that outlives it could keep open.
+func (r *runner) runLogged(ctx context.Context, c check, args []string, logFile string) (string, error) {
 	log, err := os.Create(logFile)
 	if err != nil {
-		return false, err
+		return "", err
 	}
 	defer log.Close()
-	started := time.Now()
-	passed = r.runMake(ctx, c, makeArgs(c, ch), log) == nil
-	if ctx.Err() != nil {
-		return false, nil // an interrupted check has no result
-	}
+	makeErr := r.runMake(ctx, c, args, log)
 	output, err := os.ReadFile(logFile)
 	if err != nil {
-		return false, err
+		return "", err
 	}
-
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.results[c.target] = passed
-	r.printResult(c, passed, time.Since(started), string(output))
-	return passed, r.passed.record(c.target, passed && ch.isWholeTree)
+	return string(output), makeErr
 }
 
-func makeArgs(c check, ch change) []string {
-	args := []string{"--no-print-directory", c.target, "AFFECTED=" + ch.patterns()}
-	if c.when != prepare {
+func buildMakeArgs(s step, c check) []string {
+	args := append([]string{"--no-print-directory", c.target}, c.variables...)
+	if len(c.packages) > 0 {
+		args = append(args, "PACKAGES="+strings.Join(c.packages, " "))
+	}
+	if s.when != prepare {
 		// Built again, the program's files would vanish under the checks that run beside this one.
 		args = append(args, "BUILT=1")
 	}
 	return args
 }
 
-// testTotals matches the last line of make test, if it has run any.
-var testTotals = regexp.MustCompile(`(?m)^[1-9]\d* passed, \d+ failed.*$`)
-
-func (r *runner) printResult(c check, passed bool, took time.Duration, output string) {
-	if passed {
-		fmt.Fprintf(r.out, "ok    %s: %s\n", c.target, took.Round(time.Second))
-		if totals := testTotals.FindString(output); totals != "" {
-			fmt.Fprintln(r.out, totals)
+// printSteps prints the steps in their order and then all other parts, each with the age of its last pass.
+func (r *runner) printSteps(steps []step, results []result) error {
+	rec, err := r.loadRecord()
+	if err != nil {
+		return err
+	}
+	const row = "%-30s %-15s %-13s %s\n"
+	fmt.Fprintf(r.out, "\n"+row, "part", "why", "this run", "the whole part, by "+r.recordFile)
+	for i, s := range steps {
+		fmt.Fprintf(r.out, row, s, s.reason, results[i], rec.Parts[s.name].describeLastPass())
+	}
+	for _, p := range r.parts {
+		if slices.ContainsFunc(steps, func(s step) bool { return s.name == p.name }) {
+			continue
 		}
-		return
-	}
-	lines := slices.Collect(strings.Lines(output))
-	fmt.Fprintf(r.out, "FAIL  %s: %s\n%s\n", c.target, took.Round(time.Second),
-		strings.Join(lines[max(0, len(lines)-maxFailureLines):], ""))
-}
-
-func (r *runner) printTotals(checks []check, took time.Duration) error {
-	var passed, failed int
-	for _, c := range checks {
-		switch hasPassed, hasRun := r.results[c.target]; {
-		case hasPassed:
-			passed++
-		case hasRun:
-			failed++
-			fmt.Fprintf(r.out, "failed: make %s (its output is in %s)\n", c.target, r.logDir)
+		why := "-"
+		if !r.canRun(p) {
+			why = "lacks test data"
 		}
-	}
-	if len(r.deferred) > 0 {
-		fmt.Fprintf(r.out, "NOT RUN, because %s had passed; make check-all runs them: %s\n", r.cutoff, strings.Join(r.deferred, " "))
-	}
-	fmt.Fprintf(r.out, "%d of %d checks passed in %s, %d failed, %d are left\n", passed, len(checks),
-		took.Round(time.Second), failed, len(checks)-passed-failed)
-	if passed+len(r.deferred) < len(checks) {
-		return errIncomplete
+		fmt.Fprintf(r.out, row, p.name, why, "left out", rec.Parts[p.name].describeLastPass())
 	}
 	return nil
+}
+
+func (r *runner) printTotals(results []result) {
+	counts := map[result]int{}
+	for _, res := range results {
+		counts[res]++
+	}
+	fmt.Fprintf(r.out, "Parts after %s: %d passed, %d failed, %d not finished, %d not started\n",
+		time.Since(r.started).Round(time.Second), counts[passed], counts[failed], counts[notFinished], counts[notStarted])
 }
 
 // runMake runs make in a process group of its own, so that an interruption ends all that it has started.
@@ -195,6 +233,10 @@ func runMake(ctx context.Context, c check, args []string, log io.Writer) error {
 	cmd.Stderr = log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
-	cmd.WaitDelay = 30 * time.Second
-	return cmd.Run()
+	cmd.WaitDelay = stopGracePeriod
+	err := cmd.Run()
+	if ctx.Err() != nil && cmd.Process != nil {
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // It fails if the whole group has ended.
+	}
+	return err
 }

@@ -37,9 +37,8 @@ func (r runner) command(race bool, args []string) *exec.Cmd {
 		flags = append(flags, "-count=1")
 	}
 	if !r.system {
-		// Make the system tests, which need more than Go, skip themselves. Also clear CI, because with it set, some
-		// tests fail where they would otherwise skip.
-		env = append(env, testenv.Variable+"=off", "CI=")
+		// Make the system tests, which need more than Go, skip themselves.
+		env = append(env, testenv.Variable+"=off")
 		if dir := findMemoryDir(); dir != "" {
 			env = append(env, "TMPDIR="+dir)
 		}

@@ -1,7 +1,8 @@
-// Command testrun runs the Go tests for `make test` and `make test-system`. It shows their progress, and writes the
-// skipped and the slowest tests to a report.
+// Command testrun runs the Go tests for `make test`, `make test-all` and `make test-system`. It shows their progress,
+// and writes the skipped and the slowest tests to a report.
 //
 //	testrun [-race PACKAGES] [-count N] PACKAGE...   runs every test that needs only Go, and records the skipped ones
+//	testrun -quick [-program FILE] PACKAGE...        runs their quick tests, the changed packages, and the demo
 //	testrun [-race PACKAGES] -system [PACKAGE...]    runs the recorded tests; here a skip is a failure
 //	testrun -race PACKAGES -only-race                runs those that need the race detector, and records nothing
 //
@@ -45,6 +46,10 @@ var slowPackages = []string{
 type runner struct {
 	racePatterns []string // the packages that get the race detector, if they can run several goroutines
 	onlyRace     bool
+	tests        []string // with onlyRace, the only tests to run; each must pass
+	shard        string   // with onlyRace, the share of the tests to run
+	quick        bool
+	program      string // with quick, the built program
 	system       bool
 	count        int // if positive, each test runs so many times, in shuffled order
 	out          io.Writer
@@ -57,6 +62,13 @@ func main() {
 		return nil
 	})
 	flag.BoolVar(&r.onlyRace, "only-race", false, "run only the packages that get the race detector")
+	flag.Func("test", "with -only-race, run this test or subtest and no others; may be repeated", func(name string) error {
+		r.tests = append(r.tests, name)
+		return nil
+	})
+	flag.StringVar(&r.shard, "shard", "", "with -only-race, run one share of the tests, such as 2/4")
+	flag.BoolVar(&r.quick, "quick", false, "run the packages' quick tests, and all tests of changed packages")
+	flag.StringVar(&r.program, "program", "", "with -quick, run the demo of this program too")
 	flag.BoolVar(&r.system, "system", false, "run what the last run skipped")
 	flag.IntVar(&r.count, "count", 0, "run each test so many times, in shuffled order and without cached results")
 	flag.Parse()
@@ -92,7 +104,10 @@ func (r runner) main(patterns []string) error {
 	}
 	res := newResults(r.out)
 	report := reportFile
+	leftOut := ""
 	switch {
+	case r.quick:
+		leftOut, err = r.runQuick(res, packages, needsRace)
 	case r.system:
 		report = systemReportFile
 		err = r.runSkipped(res, packages, needsRace, allowed)
@@ -109,7 +124,9 @@ func (r runner) main(patterns []string) error {
 		return err
 	}
 	fmt.Fprintf(r.out, "%s lists the skipped and the slowest tests.\n", report)
-	if !res.report(allowed, r.system) {
+	hasPassed := res.report(allowed, r.system)
+	fmt.Fprint(r.out, leftOut)
+	if !hasPassed {
 		return errFailed
 	}
 	return nil
@@ -148,17 +165,25 @@ func (r runner) selectRacePackages() (map[string]bool, error) {
 	return needsRace, nil
 }
 
-func (r runner) runAll(res *results, packages []string, needsRace map[string]bool) error {
+// runByRace tests the packages that do not need the race detector, and then those that do.
+func (r runner) runByRace(res *results, packages []string, needsRace map[string]bool, flags ...string) error {
 	byRace := map[bool][]string{}
 	for _, p := range packages {
 		byRace[needsRace[p]] = append(byRace[needsRace[p]], p)
 	}
-	fmt.Fprintf(r.out, "Testing %d packages, %d of them with the race detector\n", len(packages), len(byRace[true]))
-	res.progress.total = len(packages)
 	for _, race := range []bool{false, true} {
-		if err := r.run(res, race, byRace[race]); err != nil {
+		if err := r.run(res, race, byRace[race], flags...); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+func (r runner) runAll(res *results, packages []string, needsRace map[string]bool) error {
+	fmt.Fprintf(r.out, "Testing %d packages\n", len(packages))
+	res.progress.total = len(packages)
+	if err := r.runByRace(res, packages, needsRace); err != nil {
+		return err
 	}
 	var skipped strings.Builder
 	for _, t := range res.withAction("skip") {
@@ -172,7 +197,38 @@ func (r runner) runOnlyRace(res *results, needsRace map[string]bool) error {
 	packages := slices.DeleteFunc(slices.Sorted(maps.Keys(needsRace)), func(p string) bool { return !needsRace[p] })
 	fmt.Fprintf(r.out, "Testing %d packages with the race detector\n", len(packages))
 	res.progress.total = len(packages)
+	switch {
+	case len(r.tests) > 0:
+		return r.runNamedTests(res, packages)
+	case r.shard != "":
+		pattern, err := selectShard(r.shard, packages)
+		if err != nil {
+			return err
+		}
+		return r.run(res, true /* race */, packages, "-run", pattern)
+	}
 	return r.run(res, true /* race */, packages)
+}
+
+// runNamedTests fails if a test has been renamed or skips, because go test would pass without running anything.
+func (r runner) runNamedTests(res *results, packages []string) error {
+	if len(packages) != 1 {
+		return fmt.Errorf("-test needs one package, and got %d", len(packages))
+	}
+	var tests []testID
+	for _, name := range r.tests {
+		tests = append(tests, testID{pkg: packages[0], name: name})
+	}
+	_, pattern := selectTests(tests)
+	if err := r.run(res, true /* race */, packages, "-count=1", "-run", pattern); err != nil {
+		return err
+	}
+	for _, t := range tests {
+		if o := res.outcomes[t]; o == nil || o.action == "skip" {
+			return fmt.Errorf("%s has not run", t)
+		}
+	}
+	return nil
 }
 
 // runSkipped runs the tests of the packages that the last run skipped, except those that are allowed to skip. Tests
@@ -180,7 +236,7 @@ func (r runner) runOnlyRace(res *results, needsRace map[string]bool) error {
 func (r runner) runSkipped(res *results, packages []string, needsRace map[string]bool, allowed allowedSkips) error {
 	skipped, err := os.ReadFile(skippedFile)
 	if err != nil {
-		return fmt.Errorf("run make test first: %w", err)
+		return fmt.Errorf("run make test-all first: %w", err)
 	}
 	byRace := map[bool][]testID{}
 	for line := range strings.Lines(string(skipped)) {
@@ -226,7 +282,11 @@ func selectTests(tests []testID) (packages []string, pattern string) {
 func (r runner) run(res *results, race bool, packages []string, flags ...string) error {
 	// Each group is one call of go test. The first group holds all packages that may run together.
 	groups := [][]string{nil}
-	for _, p := range slowPackages {
+	first := slowPackages
+	if r.quick {
+		first = nil // The caller's order gives an early first result.
+	}
+	for _, p := range first {
 		if slices.Contains(packages, p) {
 			groups[0] = append(groups[0], p)
 		}
@@ -235,7 +295,7 @@ func (r runner) run(res *results, race bool, packages []string, flags ...string)
 		switch {
 		case (r.system || race) && slices.Contains(exclusivePackages, p):
 			groups = append(groups, []string{p})
-		case !slices.Contains(slowPackages, p):
+		case !slices.Contains(first, p):
 			groups[0] = append(groups[0], p)
 		}
 	}

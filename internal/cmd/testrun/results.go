@@ -12,6 +12,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"fengsui/internal/testenv"
 )
 
 // testID names a test or a subtest. With an empty name, it denotes the package.
@@ -31,6 +33,7 @@ type results struct {
 	outcomes      map[testID]*outcome
 	pendingOutput map[testID][]string // output of the tests and packages that have not finished
 	progress      progress
+	namesPackages bool // each finished package gets a line, instead of a count now and then
 }
 
 func newResults(out io.Writer) *results {
@@ -85,7 +88,9 @@ func (r *results) read(events io.Reader) error {
 		case "pass", "fail", "skip":
 			r.recordOutcome(t, e.Action, e.Elapsed)
 		}
-		r.progress.printIfDue(r.out)
+		if !r.namesPackages {
+			r.progress.printIfDue(r.out)
+		}
 	}
 }
 
@@ -124,6 +129,13 @@ func (r *results) recordOutcome(t testID, action string, seconds float64) {
 	if before := r.outcomes[t]; before == nil || before.action != "fail" {
 		r.outcomes[t] = o
 	}
+	if t.name == "" && r.namesPackages {
+		r.printPackage(t)
+	}
+}
+
+func (r *results) printPackage(t testID) {
+	fmt.Fprintf(r.out, "%s  %s (%.1fs)\n", r.outcomes[t].action, t, r.outcomes[t].seconds)
 }
 
 // withAction returns the tests that ended with the given action. A package is listed only if it failed and none of its
@@ -158,8 +170,10 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 	}
 	skipped := 0
 	for _, t := range r.withAction("skip") {
+		// Missing data fails a test by itself where the data is required.
+		lacksData := strings.Contains(r.skipReason(t), testenv.MissingData)
 		// A test that may skip only under the race detector should have been run again without it.
-		if allowance := allowed.find(t); strict && (allowance == nil || allowance.runBy == withoutRace) {
+		if allowance := allowed.find(t); strict && !lacksData && (allowance == nil || allowance.runBy == withoutRace) {
 			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)",
 				t, r.skipReason(t), allowedSkipsFile))
 			continue

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 const events = `{"Action":"pass","Package":"fengsui/a","Test":"TestGood"}
@@ -41,6 +43,47 @@ func TestSkipsAreCountedOrFail(t *testing.T) {
 	if ok || !strings.Contains(out, "FAILED fengsui/a TestRoot skipped: needs root") ||
 		!strings.HasSuffix(out, "\n1 passed, 1 failed, 1 skipped\n") {
 		t.Errorf("strict: %v\n%s", ok, out)
+	}
+}
+
+func TestMissingDataFailsNoSystemRun(t *testing.T) {
+	if out, ok := summary(t, strings.ReplaceAll(events, "needs root", testenv.MissingData+": pcaps"), true); !ok {
+		t.Errorf("got a failure, want a skip:\n%s", out)
+	}
+}
+
+func TestEveryTestIsInOneShard(t *testing.T) {
+	t.Chdir(t.TempDir())
+	names := []string{"TestA", "TestAB", "Test_c", "Test中文", "FuzzD", "Example", "ExampleE"}
+	os.WriteFile("a_test.go", []byte("func "+strings.Join(names, "() {}\nfunc ")+"() {}\n"), 0o644)
+	for _, name := range names {
+		count := 0
+		for _, shard := range []string{"1/3", "2/3", "3/3"} {
+			pattern, err := selectShard(shard, []string{"fengsui"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			count += len(regexp.MustCompile(pattern).FindAllString(name, 1))
+		}
+		if count != 1 {
+			t.Errorf("%s is in %d shards, want one", name, count)
+		}
+	}
+	for _, shard := range []string{"0/3", "4/3", "1/0", "1", "1/2x"} {
+		if _, err := selectShard(shard, nil); err == nil {
+			t.Errorf("the shard %q is accepted", shard)
+		}
+	}
+}
+
+func TestFailedStoryFailsTheRun(t *testing.T) {
+	for program, want := range map[string]bool{"true": true, "false": false, "./missing": false} {
+		var out strings.Builder
+		res := newResults(&out)
+		runner{program: program, out: &out}.runStory(res)
+		if got := res.report(nil, false); got != want {
+			t.Errorf("%s: passed = %v, want %v:\n%s", program, got, want, &out)
+		}
 	}
 }
 
