@@ -13,6 +13,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/signature"
+	"fengsui/internal/testenv"
 )
 
 func readArchive(t *testing.T, path string) (sources []signature.Source) {
@@ -72,9 +73,9 @@ func alertOf(m *signature.Meta, line string) (a *alert.Alert, target, aimedAt al
 
 // TestRolesOfETOpen hides target and attack_target, decides, and compares. With -v it lists where it differs.
 func TestRolesOfETOpen(t *testing.T) {
-	path := cmp.Or(os.Getenv("FENGSUI_ET_OPEN"), "../../../shared/data/rules/etopen-suricata5-2025-08.tar.gz")
-	if _, err := os.Stat(path); err != nil {
-		t.Skip("no archive of ET Open in ../shared, and FENGSUI_ET_OPEN names none")
+	path := os.Getenv("FENGSUI_ET_OPEN")
+	if path == "" {
+		path = testenv.Data(t, "rules/etopen-suricata5-2025-08.tar.gz")
 	}
 	sources, lines := readArchive(t, path), map[string][]string{}
 	for _, s := range sources {

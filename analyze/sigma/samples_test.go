@@ -17,24 +17,23 @@ import (
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
 	"fengsui/capture/windows"
+	"fengsui/internal/testenv"
 )
-
-// shared is where sample rules and logs lie beside the repository.
-const shared = "../../../shared/data"
 
 func sigmaHQ(t testing.TB) *sigma.Set {
 	t.Helper()
 	var files []sigma.File
-	err := filepath.WalkDir(shared+"/sigma", func(path string, d fs.DirEntry, err error) error {
+	root := testenv.Data(t, "sigma")
+	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || !strings.HasSuffix(path, ".yml") {
 			return err
 		}
 		text, err := os.ReadFile(path)
-		files = append(files, sigma.File{Name: strings.TrimPrefix(path, shared+"/sigma/"), Text: text})
+		files = append(files, sigma.File{Name: strings.TrimPrefix(path, root+"/"), Text: text})
 		return err
 	})
 	if err != nil {
-		t.Skip("no rules of SigmaHQ beside the repository: ", err)
+		t.Fatal(err)
 	}
 	set, refused := sigma.Compile(files, rule.Options{})
 	for _, e := range refused {
@@ -113,7 +112,7 @@ func compare(t *testing.T, name string, got, want map[string]int) (pairs int) {
 
 func TestOTRF(t *testing.T) {
 	set := sigmaHQ(t)
-	dir := shared + "/logs/otrf-windows/"
+	dir := testenv.Data(t, "logs/otrf-windows") + "/"
 	var expected struct {
 		Files map[string]struct {
 			Matches map[string]struct{ Count int }
@@ -139,7 +138,7 @@ func TestOTRF(t *testing.T) {
 
 func TestRegression(t *testing.T) {
 	set := sigmaHQ(t)
-	dir := shared + "/logs/sigma-regression/"
+	dir := testenv.Data(t, "logs/sigma-regression") + "/"
 	var matrix struct {
 		Folders map[string]struct{ Matches map[string]int }
 	}

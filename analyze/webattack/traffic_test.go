@@ -24,6 +24,7 @@ import (
 	"fengsui/capture/packettest"
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 )
 
 func alertsOf(t *testing.T, request, response string) []*alert.Alert {
@@ -287,10 +288,10 @@ func TestWholeRequests(t *testing.T) {
 }
 
 func TestRealCaptures(t *testing.T) {
-	const dir = "../../../shared/data/pcaps"
+	dir := testenv.Data(t, "pcaps")
 	labels, err := os.ReadFile(filepath.Join(dir, "labels.tsv"))
 	if err != nil {
-		t.Skip("the labelled captures are not here: ", err)
+		t.Fatal(err)
 	}
 	want := map[string]string{
 		"malcolm-cve-2021-44228-log4j-user_agent.pcap":       "web-jndi-injection",

@@ -16,13 +16,14 @@ import (
 	"fengsui/capture/packettest"
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
 // TestGolden keeps the form of each record: one capture for each of the formats that are appended by hand.
 func TestGolden(t *testing.T) {
-	dir := needData(t)
+	dir := testenv.Data(t, "pcaps")
 	for _, c := range []struct{ capture, types string }{
 		{"malcolm-CVE-2021-41773-apache_exploit_success", "http,flow"},
 		{"malcolm-SIGred-sigxploit", "dns,anomaly"},
@@ -207,7 +208,7 @@ func FuzzText(f *testing.F) {
 
 // TestWritingAllocatesLittle bounds what writing costs beside reading: a capture of DNS with and without the logger.
 func TestWritingAllocatesLittle(t *testing.T) {
-	dir := needData(t)
+	dir := testenv.Data(t, "pcaps")
 	path := filepath.Join(dir, "ndpi-dns-tunnel-iodine.pcap")
 	run := func(l pipeline.Inspector) uint64 {
 		var insp []pipeline.Inspector
@@ -249,7 +250,7 @@ func (*silent) FlowEnd(*flow.Flow)                                {}
 
 // TestNested checks how the fields of events become nested members.
 func TestNested(t *testing.T) {
-	dir := needData(t)
+	dir := testenv.Data(t, "pcaps")
 	for _, c := range []struct{ capture, types, want string }{
 		{
 			"ndpi-emotet.pcap",

@@ -20,21 +20,8 @@ import (
 	"fengsui/capture/file"
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 )
-
-const capturesDir = "../../../shared/data/pcaps"
-
-// needData skips a test when the shared data is absent, except in CI.
-func needData(t testing.TB) string {
-	t.Helper()
-	if _, err := os.Stat(capturesDir); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatalf("test data is missing: %v", err)
-		}
-		t.Skipf("test data is missing: %v", err)
-	}
-	return capturesDir
-}
 
 // record is one decoded line.
 type record map[string]any
@@ -155,7 +142,7 @@ type score struct {
 // member. EVE=full prints which members differ how often, EVE_ONLY=text restricts it to captures whose name contains
 // the text.
 func TestReferenceLogs(t *testing.T) {
-	dir := needData(t)
+	dir := testenv.Data(t, "pcaps")
 	logs, err := filepath.Glob(filepath.Join(dir, "reference", "*.eve.json.gz"))
 	if err != nil || len(logs) == 0 {
 		t.Fatal("no reference logs", err)

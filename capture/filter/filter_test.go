@@ -237,10 +237,9 @@ func zooFile(t *testing.T, link byte, strip int, cut bool) string {
 func TestAgreesWithTcpdump(t *testing.T) {
 	needTcpdump(t)
 	files := []string{zooFile(t, 1, 0, true)}
-	shared := "../../../shared/data/pcaps/"
 	for _, name := range []string{"malcolm-proto-Tunnels.pcap", "ndpi-http_ipv6.pcap", "malcolm-proto-DNS.pcap"} {
-		if _, err := os.Stat(shared + name); err == nil {
-			files = append(files, shared+name)
+		if path, exists := testenv.FindData(t, "pcaps/"+name); exists {
+			files = append(files, path)
 		}
 	}
 	for _, file := range files {

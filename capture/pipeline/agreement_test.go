@@ -12,22 +12,8 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 )
-
-const dataDir = "../../../shared/data"
-
-// needData skips a test when the shared data is absent, except in CI.
-func needData(t *testing.T, path string) string {
-	t.Helper()
-	p := filepath.Join(dataDir, path)
-	if _, err := os.Stat(p); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatalf("test data is missing: %v", err)
-		}
-		t.Skipf("test data is missing: %v", err)
-	}
-	return p
-}
 
 // reference is the part of reference/NAME.json that is compared.
 type reference struct {
@@ -218,7 +204,7 @@ func referenceName(key string) string {
 //   - TLS: JA4 of hellos without signature algorithms. The specification ends the hashed text without an underscore, the
 //     reference adds one.
 func TestAgreement(t *testing.T) {
-	dir := needData(t, "pcaps")
+	dir := testenv.Data(t, "pcaps")
 	refs, err := filepath.Glob(filepath.Join(dir, "reference", "*.json"))
 	if err != nil || len(refs) == 0 {
 		t.Fatalf("no references in %s (%v)", dir, err)
@@ -340,7 +326,7 @@ func TestAgreement(t *testing.T) {
 
 // TestEveryCapture runs each capture there is, both ways of every option, and checks that nothing is left behind.
 func TestEveryCapture(t *testing.T) {
-	dir := needData(t, "pcaps")
+	dir := testenv.Data(t, "pcaps")
 	files, _ := filepath.Glob(filepath.Join(dir, "*.pcap*"))
 	cases, _ := filepath.Glob(filepath.Join(dir, "../suricata-verify-dev/*/input.pcap"))
 	files = append(files, cases...)

@@ -7,16 +7,17 @@ import (
 	"context"
 	"errors"
 	"net"
-	"os"
 	"strings"
 	"testing"
 	"time"
+
+	"fengsui/internal/testenv"
 )
 
 // TestLibpcapLoopback captures a datagram on the loopback interface through libpcap, chosen by its own filter.
 func TestLibpcapLoopback(t *testing.T) {
 	if err := CheckInterface("lo"); errors.Is(err, ErrRights) {
-		if os.Getenv("CI") != "" {
+		if testenv.IsSystemRequired() {
 			t.Fatal("in CI there is the right to capture")
 		}
 		t.Skip("no permission to capture here")

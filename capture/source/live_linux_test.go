@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -27,7 +26,7 @@ func TestLiveLoopback(t *testing.T) {
 		if !strings.Contains(err.Error(), "setcap") {
 			t.Errorf("the error does not say what to do: %v", err)
 		}
-		if os.Getenv("CI") != "" {
+		if testenv.IsSystemRequired() {
 			t.Fatal("in CI there is the right to capture")
 		}
 		t.Skip("no permission to capture here")

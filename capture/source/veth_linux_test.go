@@ -35,7 +35,7 @@ func TestLiveOnVeth(t *testing.T) {
 	}
 	out, err := cmd.CombinedOutput()
 	if err != nil && cmd.ProcessState == nil {
-		if os.Getenv("CI") != "" {
+		if testenv.IsSystemRequired() {
 			t.Fatal(err)
 		}
 		t.Skipf("no namespaces here: %v", err)

@@ -8,10 +8,10 @@ web-score: ## the web attack detector beside the Core Rule Set, on attacks and o
 
 .PHONY: bench-builtin
 bench-builtin: build ## the CPU time that built-in detection adds to a node with BENCH_RULES, on the capture of bench-packets
-	[ -f $(BENCH_PCAP) ] || ../shared/tools/make-bench-pcap.sh $(BENCH_PCAP)
+	[ -f $(BENCH_PCAP) ] || deploy/make-bench-pcap $(DATA_DIR)/pcaps $(BENCH_PCAP)
 	deploy/bench-builtin bin/fengsui $(BENCH_PCAP) $(BENCH_RULES)
 
-BENCH_SIGMA ?= $(abspath $(wildcard ../shared/data/sigma))
+BENCH_SIGMA ?= $(abspath $(wildcard $(DATA_DIR)/sigma))
 .PHONY: bench-check
 bench-check: build ## events a second and peak memory of "compromised check" on EVTX files of two sizes, beside "sigma" with the rules in BENCH_SIGMA
 	E2E_BINARY=$(CURDIR)/bin/fengsui BENCH_SIGMA=$(BENCH_SIGMA) $(AS_SHIPPED) ./node/feature/compromise/filecheck -run '^$$' -bench Command -benchtime 1x -timeout 30m

@@ -9,7 +9,7 @@ $(LINK_PCAP): $(wildcard capture/packettest/officelink/*.go)
 # BENCH_PROGRAM names a program that is built already.
 .PHONY: bench-node
 bench-node: $(if $(BENCH_PROGRAM),,build) $(filter $(LINK_PCAP),$(abspath $(BENCH_PCAP))) ## a whole node beside detect, Suricata (SURICATA) with VictoriaLogs, and CrowdSec on BENCH_PCAP; BENCH_PARTS=replay,live,cpu,logs, and also restart, commands (EARLIER=program) or county (LENGTH=1h), all but replay as root; BENCH_CONTESTANTS=node,builtin,detect,sm3,suricata, ROUNDS=5, HOLD=20s, START_RATE, LIVE_RATE=50000, WORKERS=1
-	[ -f $(BENCH_PCAP) ] || ../shared/tools/make-bench-pcap.sh $(BENCH_PCAP)
+	[ -f $(BENCH_PCAP) ] || deploy/make-bench-pcap $(DATA_DIR)/pcaps $(BENCH_PCAP)
 	CGO_ENABLED=0 go build -trimpath -o .cache/benchnode ./deploy/benchnode
 	CGO_ENABLED=0 go build -trimpath -o $(TOOLS)/victoria-logs github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs
 	deploy/unpack crowdsec
@@ -18,7 +18,7 @@ bench-node: $(if $(BENCH_PROGRAM),,build) $(filter $(LINK_PCAP),$(abspath $(BENC
 		-victorialogs $(TOOLS)/victoria-logs -crowdsec .cache/servers/crowdsec $(addprefix -earlier ,$(EARLIER)) $(addprefix -county ,$(LENGTH)) \
 		$(addprefix -start-rate ,$(START_RATE)) $(addprefix -live-rate ,$(LIVE_RATE)) $(addprefix -workers ,$(WORKERS))
 
-SOAK_PCAP ?= ../shared/data/pcaps
+SOAK_PCAP ?= $(DATA_DIR)/pcaps
 SOAK_NODE = CGO_ENABLED=0 go build -trimpath -o .cache/soaknode ./deploy/benchnode && \
 	.cache/soaknode -parts soak -program $(or $(BENCH_PROGRAM),bin/fengsui) -pcap $(SOAK_PCAP) -rules $(BENCH_RULES)
 

@@ -18,6 +18,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"fengsui/capture/logs/transports"
+	"fengsui/internal/testenv"
 	"fengsui/internal/testenv/shiftclock"
 	"fengsui/node/api"
 	"fengsui/node/config"
@@ -39,10 +40,8 @@ func TestMain(m *testing.M) {
 	})
 }
 
-// capturesDir holds real captures that do not belong to this repository.
-const capturesDir = "../../../shared/data/pcaps"
-
 func TestScripts(t *testing.T) {
+	captures, hasCaptures := testenv.FindData(t, "pcaps")
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(env *testscript.Env) error {
@@ -53,10 +52,6 @@ func TestScripts(t *testing.T) {
 			}
 			env.Setenv("GOGC", os.Getenv("GOGC"))
 			env.Setenv("ADDR", c.LocalAddr().String())
-			captures, err := filepath.Abs(capturesDir)
-			if err != nil {
-				return err
-			}
 			env.Setenv("CAPTURES", captures)
 			return c.Close()
 		},
@@ -73,9 +68,8 @@ func TestScripts(t *testing.T) {
 			switch cond {
 			case "root":
 				return os.Geteuid() == 0, nil
-			case "captures": // in CI they must be there
-				_, err := os.Stat(capturesDir)
-				return err == nil || os.Getenv("CI") != "", nil
+			case "captures":
+				return hasCaptures, nil
 			}
 			return false, fmt.Errorf("unknown condition %q", cond)
 		},

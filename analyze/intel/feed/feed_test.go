@@ -24,18 +24,16 @@ import (
 	"fengsui/analyze/intel"
 	"fengsui/analyze/intel/guard"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/testenv"
 )
 
-const samplesDir = "../../../../shared/data/intel"
-
-// shared finds samples; the test is skipped where the shared data is absent, except in CI.
+// shared finds samples in the test data.
 func shared(t *testing.T, glob string) []string {
 	t.Helper()
-	names, _ := filepath.Glob(filepath.Join(samplesDir, glob))
-	if names == nil && os.Getenv("CI") != "" {
-		t.Fatalf("no %s in %s", glob, samplesDir)
-	} else if names == nil {
-		t.Skipf("no %s in %s", glob, samplesDir)
+	dir := testenv.Data(t, "intel")
+	names, _ := filepath.Glob(filepath.Join(dir, glob))
+	if names == nil {
+		t.Fatalf("no %s in %s", glob, dir)
 	}
 	return names
 }

@@ -6,14 +6,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
-// TestSigmaHQ reads the rules of SigmaHQ where they lie beside the repository.
+// TestSigmaHQ reads the rules of SigmaHQ in the test data.
 func TestSigmaHQ(t *testing.T) {
-	root := "../../../../shared/data/sigma"
-	if _, err := os.Stat(root); err != nil {
-		t.Skip("no rules of SigmaHQ beside the repository")
-	}
+	root := testenv.Data(t, "sigma")
 	read, refused := 0, 0
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || !strings.HasSuffix(path, ".yml") {

@@ -5,10 +5,11 @@ import (
 	"testing"
 
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 )
 
 func TestDatabaseAuditsGiveUserStatementAndServer(t *testing.T) {
-	dir, r := need(t, "cn-vendors"), reader(t)
+	dir, r := testenv.Data(t, "logs/cn-vendors"), reader(t)
 	for format, want := range map[string][3]string{
 		"sangfor-das":       {"root", "SET NAMES utf8", "10.66.64.19"},
 		"nsfocus-das":       {"scott", "select * from tab001", "10.46.8.62"},

@@ -16,6 +16,7 @@ import (
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/testenv"
 )
 
 // read makes an event of a line.
@@ -69,7 +70,7 @@ func difference(service, line, host string, failed bool, from string) string {
 
 // Logs of services, each line with the word of fail2ban whether somebody was refused, and from where.
 func TestFailedLogins(t *testing.T) {
-	dir := need(t, "fail2ban")
+	dir := testenv.Data(t, "logs/fail2ban")
 	r := reader(t)
 	files, _ := filepath.Glob(filepath.Join(dir, "*"))
 	right, all, others := 0, 0, map[string]int{}
@@ -142,7 +143,7 @@ var meta = regexp.MustCompile(`^results\["s01-parse"\]\["[^"]+"\]\[(\d+)\]\.(?:E
 
 // Logs of services with the address and the user that crowdsec finds in them.
 func TestWhoAndWhence(t *testing.T) {
-	dir := need(t, "crowdsec")
+	dir := testenv.Data(t, "logs/crowdsec")
 	r := reader(t)
 	right, all := 0, 0
 	for _, test := range []struct{ name, program string }{

@@ -2,7 +2,6 @@ package sample
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -11,20 +10,8 @@ import (
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
 	"fengsui/internal/chinatime"
+	"fengsui/internal/testenv"
 )
-
-// shared holds samples that do not belong to this repository.
-const shared = "../../../../shared/data/logs"
-
-// need returns the path of samples. In CI they must be there.
-func need(t *testing.T, name string) string {
-	t.Helper()
-	path := filepath.Join(shared, name)
-	if _, err := os.Stat(path); err != nil && os.Getenv("CI") == "" {
-		t.Skipf("no samples here: %v", err)
-	}
-	return path
-}
 
 func reader(t testing.TB) *normalize.Reader {
 	t.Helper()
@@ -78,7 +65,7 @@ func TestCases(t *testing.T) {
 
 // Devices common in Chinese government networks.
 func TestVendors(t *testing.T) {
-	lines, whole, graded := check(t, filepath.Join(need(t, "cn-vendors"), "*.jsonl"))
+	lines, whole, graded := check(t, filepath.Join(testenv.Data(t, "logs/cn-vendors"), "*.jsonl"))
 	if whole < 277 || graded < 277 {
 		t.Errorf("of %d lines %d have all fields and %d their severity: it were 277 and 277 of 277", lines, whole,
 			graded)
@@ -87,7 +74,7 @@ func TestVendors(t *testing.T) {
 
 // The same lines behind the header of a relay, which keeps their own or not.
 func TestRelays(t *testing.T) {
-	files, _ := filepath.Glob(filepath.Join(need(t, "cn-vendors"), "*.jsonl"))
+	files, _ := filepath.Glob(filepath.Join(testenv.Data(t, "logs/cn-vendors"), "*.jsonl"))
 	r := reader(t)
 	whole, graded := 0, 0
 	for _, file := range files {

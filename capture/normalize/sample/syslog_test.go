@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 )
 
 // Syslog messages of a hundred makers' devices: most must become more than a message with a header. What every line of
@@ -18,7 +19,7 @@ func TestManyMakers(t *testing.T) {
 		"observer.vendor", "observer.hostname", "observer.ip", "process.name", "process.pid",
 	}
 	full, all := 0, 0
-	for _, line := range lines(t, need(t, "syslog/vendor-syslog.jsonl")) {
+	for _, line := range lines(t, testenv.Data(t, "logs/syslog/vendor-syslog.jsonl")) {
 		var sample struct{ Vendor, Message string }
 		if err := json.Unmarshal([]byte(line), &sample); err != nil {
 			t.Fatal(err)

@@ -3,10 +3,8 @@ package registry_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"flag"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,7 +22,6 @@ import (
 var update = flag.Bool("update", false, "write the golden files and docs/protocols.md anew")
 
 const (
-	dataDir    = "../../../../shared/data"
 	captureDir = "../.."
 	docFile    = "../../../docs/protocols.md"
 	// eventsInGolden is how many events of a protocol stand in its golden file in full; all are counted.
@@ -66,20 +63,13 @@ func items(field event.Name) func(*eventView) int {
 	}
 }
 
-// path finds the capture of a protocol, or skips outside CI.
+// path finds the capture of a protocol.
 func (s *shown) path(t *testing.T) string {
 	t.Helper()
-	p := filepath.Join(dataDir, s.capture)
 	if rest, ok := strings.CutPrefix(s.capture, "capture/"); ok {
-		p = filepath.Join(captureDir, rest)
+		return filepath.Join(captureDir, rest)
 	}
-	if _, err := os.Stat(p); errors.Is(err, fs.ErrNotExist) && os.Getenv("CI") == "" &&
-		p != filepath.Join(captureDir, s.capture) {
-		t.Skipf("test data is missing: %v", err)
-	} else if err != nil {
-		t.Fatal(err)
-	}
-	return p
+	return testenv.Data(t, s.capture)
 }
 
 // sink keeps the events of one kind.

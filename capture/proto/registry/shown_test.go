@@ -6,7 +6,7 @@ import "fengsui/capture/event"
 type shown struct {
 	app     string // its name in the rule language
 	title   string
-	capture string // below ../shared/data, or below capture/ when it begins with "capture/"
+	capture string // in the test data, or below capture/ when it begins with "capture/"
 	limits  string // what the parser keeps at most
 	// tshark counts the same thing with another reader; nil where it has no such count.
 	tshark *second

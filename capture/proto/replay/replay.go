@@ -12,9 +12,10 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 )
 
-// Shared is the directory of the test captures, relative to a package under capture/proto.
+// Shared begins the path of a capture in the project's outside test data. [Events] finds that data wherever it is.
 const Shared = "../../../../shared/data/"
 
 // updateGoldenEnv is the environment variable that makes Golden rewrite its file.
@@ -33,13 +34,13 @@ func (c *collector) Event(e *event.Event) {
 }
 
 // Events returns the events of the given kind that a capture yields. Checksums are ignored, and sessions are picked up
-// midstream. If the capture is missing, the test is skipped, or fails in CI.
+// midstream. If the capture is missing, the test is skipped, unless the test data is required.
 func Events(t *testing.T, capture string, kind string) []*event.Event {
 	t.Helper()
+	if name, ok := strings.CutPrefix(capture, Shared); ok {
+		capture = testenv.Data(t, name)
+	}
 	if _, err := os.Stat(capture); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatalf("capture is missing: %v", err)
-		}
 		t.Skipf("capture is missing: %v", err)
 	}
 	c := collector{kind: kind}

@@ -227,7 +227,7 @@ func TestStory(t *testing.T) {
 	tcpdump, errT := exec.LookPath("tcpdump")
 	_, errI := exec.LookPath("ip")
 	sniff := os.Geteuid() == 0 && errT == nil && errI == nil
-	if !sniff && os.Getenv("CI") != "" {
+	if !sniff && testenv.IsSystemRequired() {
 		t.Fatal("in CI the wire is looked at: needs root, tcpdump and iproute2")
 	}
 	wire := filepath.Join(t.TempDir(), "lo.pcap")

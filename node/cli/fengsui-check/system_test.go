@@ -25,8 +25,6 @@ import (
 	"fengsui/node/feature/compromise/filecheck"
 )
 
-const recordingsDir = "../../../../shared/data/recordings-logs"
-
 func findBuild(tb testing.TB, name string) string {
 	tb.Helper()
 	if os.Getenv("CHECK_PROGRAMS") == "" {
@@ -146,9 +144,7 @@ func listVerdicts(result filecheck.CheckResult) []string {
 
 func TestRecordingsUnderWine(t *testing.T) {
 	w := newWine(t)
-	if _, err := os.Stat(recordingsDir); err != nil {
-		t.Skip("needs the recordings of attacks")
-	}
+	recordingsDir := testenv.Data(t, "recordings-logs")
 	if err := os.CopyFS(filepath.Join(w.folder, "logs"), os.DirFS(recordingsDir)); err != nil {
 		t.Fatal(err)
 	}

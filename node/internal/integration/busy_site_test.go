@@ -58,7 +58,7 @@ func forEachBusySite(t *testing.T, test func(*testing.T, *busySite)) {
 		test(t, buildBusySite(t, nil, nil))
 	})
 	t.Run("recorded", func(t *testing.T) {
-		testenv.System(t, "the test data in ../shared")
+		testenv.System(t, "the public recordings")
 		captures, logs := readRecordings(t)
 		test(t, buildBusySite(t, captures, logs))
 	})
@@ -66,11 +66,10 @@ func forEachBusySite(t *testing.T, test func(*testing.T, *busySite)) {
 
 // readRecordings returns the paths of the public captures, and the lines of the public recordings of Windows logs.
 func readRecordings(t *testing.T) (captures []string, logs []byte) {
-	data := sure(filepath.Abs("../../../../shared/data"))
-	captures = sure(filepath.Glob(filepath.Join(data, "pcaps", "*.pcap*")))
-	recordings := sure(filepath.Glob(filepath.Join(data, "recordings-logs", recordedLogs)))
+	captures = sure(filepath.Glob(filepath.Join(testenv.Data(t, "pcaps"), "*.pcap*")))
+	recordings := sure(filepath.Glob(filepath.Join(testenv.Data(t, "recordings-logs"), recordedLogs)))
 	if len(captures) == 0 || len(recordings) == 0 {
-		t.Skip("needs the test data in ../shared")
+		t.Fatalf("got %d captures and %d recordings, want some of each", len(captures), len(recordings))
 	}
 	for _, path := range recordings {
 		file := sure(os.ReadFile(path))

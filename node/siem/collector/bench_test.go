@@ -20,13 +20,14 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/logs/syslog"
 	"fengsui/capture/normalize"
+	"fengsui/internal/testenv"
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// sigmaRules returns the first most rules that lie beside the repository and do not speak of Windows.
+// sigmaRules returns the first most rules that are in the test data and do not speak of Windows.
 func sigmaRules(b *testing.B, most int) *sigma.Set {
 	var files []sigma.File
-	err := filepath.WalkDir("../../../../shared/data/sigma", func(path string, _ fs.DirEntry, err error) error {
+	err := filepath.WalkDir(testenv.Data(b, "sigma"), func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || len(files) == most || !strings.HasSuffix(path, ".yml") ||
 			strings.Contains(path, "/windows/") ||
 			strings.Contains(path, "_win_") {
@@ -37,7 +38,7 @@ func sigmaRules(b *testing.B, most int) *sigma.Set {
 		return err
 	})
 	if err != nil {
-		b.Skip("no Sigma rules beside the repository: ", err)
+		b.Fatal(err)
 	}
 	set, _ := sigma.Compile(files, rule.Options{})
 	return set

@@ -1,7 +1,6 @@
 package filecheck
 
 import (
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -11,6 +10,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/internal/intrusiontest"
+	"fengsui/internal/testenv"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/compromisetest"
 )
@@ -106,10 +106,7 @@ func TestRecordingsOfTheRealAuditd(t *testing.T) {
 }
 
 func TestEveryRunGivesTheSameResult(t *testing.T) {
-	const recordings = "../../../../../shared/data/recordings-logs"
-	if _, err := os.Stat(recordings); err != nil {
-		t.Skip("needs the recordings of attacks")
-	}
+	recordings := testenv.Data(t, "recordings-logs")
 	first := checkPaths(t, recordings)
 	if second := checkPaths(t, recordings); !reflect.DeepEqual(first, second) {
 		t.Error("two checks of the same files differ")

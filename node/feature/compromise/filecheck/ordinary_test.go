@@ -61,10 +61,7 @@ func addScripts(t *testing.T, log *commandLog, folder string, endings []string, 
 func TestRecordedOrdinaryLogsAreQuiet(t *testing.T) {
 	testenv.Programs(t, "tar", "xz")
 	for _, name := range []string{"recorded.tar.xz", "zeek-http.tar.xz"} {
-		archive := filepath.Join("../../../../../shared/data/ordinary", name)
-		if _, err := os.Stat(archive); err != nil {
-			t.Skip("needs the test data in ../shared")
-		}
+		archive := testenv.Data(t, "ordinary/"+name)
 		folder := t.TempDir()
 		unpack := exec.CommandContext(t.Context(), "tar", "-xf", archive, "-C", folder, "--exclude=*.pcap")
 		if output, err := unpack.CombinedOutput(); err != nil {

@@ -16,15 +16,10 @@ import (
 	"fengsui/internal/testenv"
 )
 
-const ordinaryTrafficDir = "../../../../../shared/data/ordinary/"
-
 // readTrafficFiles returns the captures and Zeek logs in an archive, by folder and name.
 func readTrafficFiles(t *testing.T, archive string) map[string]map[string][]byte {
 	t.Helper()
-	file, err := os.Open(ordinaryTrafficDir + archive)
-	if errors.Is(err, os.ErrNotExist) {
-		t.Skip(err)
-	}
+	file, err := os.Open(testenv.Data(t, "ordinary/"+archive))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +53,7 @@ func readTrafficFiles(t *testing.T, archive string) map[string]map[string][]byte
 
 // Each folder holds the recordings of one device or network, which are checked together.
 func TestOrdinaryTrafficAccusesNobody(t *testing.T) {
-	testenv.System(t, "the ordinary recordings of ../shared")
+	testenv.System(t, "the ordinary recordings")
 	for _, archive := range []string{"devices.tar.xz", "devices-china.tar.xz", "recorded.tar.xz", "zeek-http.tar.xz"} {
 		var events uint64
 		for folder, files := range readTrafficFiles(t, archive) {

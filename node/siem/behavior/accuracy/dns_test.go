@@ -14,7 +14,7 @@ import (
 
 func TestDNSExploitsAreFoundInSIGRedAndInNoOtherCapture(t *testing.T) {
 	testenv.System(t, "the captures beside the repository")
-	captures := must(filepath.Glob(shared + "pcaps/*.pcap*"))
+	captures := must(filepath.Glob(testenv.Data(t, "pcaps") + "/*.pcap*"))
 	if len(captures) < 50 {
 		t.Fatalf("only %d captures", len(captures))
 	}

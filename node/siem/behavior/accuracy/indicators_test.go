@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"testing"
 	"time"
 
 	"fengsui/analyze/alert"
@@ -15,6 +16,7 @@ import (
 	"fengsui/analyze/intel/feed"
 	"fengsui/analyze/intel/guard"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/testenv"
 )
 
 // named is a rule of ET Open that is nothing but a malicious name.
@@ -32,9 +34,9 @@ func (d indicators) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 
 // publicIndicators are those of ET Open and of the samples, behind MISP's warning lists. None was taken from a
 // recording.
-func publicIndicators() engine.Detector {
+func publicIndicators(t *testing.T) engine.Detector {
 	var values strings.Builder
-	for line := range strings.Lines(etOpen()) {
+	for line := range strings.Lines(etOpen(t)) {
 		if found := named.FindStringSubmatch(line); found != nil && strings.Count(line, "content:") == 1 &&
 			!strings.Contains(line, "pcre:") {
 			values.WriteString(found[1] + "\n")
@@ -42,7 +44,7 @@ func publicIndicators() engine.Detector {
 	}
 	all, g := threat.NewCollection(time.Date(2025, 8, 31, 0, 0, 0, 0, time.UTC)), &guard.Guard{}
 	must(feed.Read(strings.NewReader(values.String()), all))
-	for _, name := range must(filepath.Glob(shared + "intel/*/*.json")) {
+	for _, name := range must(filepath.Glob(testenv.Data(t, "intel") + "/*/*.json")) {
 		if content := bytes.NewReader(must(os.ReadFile(name))); strings.Contains(name, "warninglists") {
 			must(0, g.Read(name, content))
 		} else {

@@ -1,7 +1,6 @@
 package accuracy
 
 import (
-	"errors"
 	"fmt"
 	"math"
 	"os"
@@ -10,10 +9,8 @@ import (
 
 	"fengsui/analyze/dnswatch"
 	"fengsui/analyze/dnswatch/corpus"
+	"fengsui/internal/testenv"
 )
-
-// shared is where the labelled data lies beside the repository.
-const shared = "../../../../../shared/data/"
 
 func must[T any](v T, err error) T {
 	if err != nil {
@@ -28,11 +25,7 @@ func begin(t *testing.T) *corpus.Corpus {
 	if os.Getenv("FENGSUI_ACCURACY") == "" {
 		t.Skip("make accuracy runs this")
 	}
-	c, err := corpus.Read(shared + "domains/dga-benign-dev.csv.gz")
-	if errors.Is(err, os.ErrNotExist) {
-		t.Skip(err)
-	}
-	return must(c, err)
+	return must(corpus.Read(testenv.Data(t, "domains/dga-benign-dev.csv.gz")))
 }
 
 func row(cells ...any) { fmt.Printf("|"+strings.Repeat(" %v |", len(cells))+"\n", cells...) }

@@ -16,6 +16,7 @@ import (
 	"fengsui/analyze/sigma/rule"
 	"fengsui/analyze/signature"
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 	"fengsui/node/siem/behavior"
 	files "fengsui/node/siem/offline/sigma"
 	"fengsui/node/site/policy"
@@ -63,17 +64,17 @@ type sink func(*event.Event)
 
 func (s sink) Event(e *event.Event) { s(e) }
 
-func etOpen() string {
-	archive := must(rulefile.ReadPath(policy.KindRuleset, shared+"rules/etopen-suricata5-2025-08.tar.gz"))
+func etOpen(t *testing.T) string {
+	archive := must(rulefile.ReadPath(policy.KindRuleset, testenv.Data(t, "rules/etopen-suricata5-2025-08.tar.gz")))
 	return string(must(rulefile.Join(policy.KindRuleset, []rulefile.Input{archive})))
 }
 
 // others are the public rules; the short form leaves out the signatures, which take long to compile.
-func others() *engine.Engine {
-	rules, _ := sigma.Compile(must(files.ReadRules([]string{shared + "sigma"})), rule.Options{})
-	all := []engine.Detector{sigma.NewDetector(rules), publicIndicators()}
+func others(t *testing.T) *engine.Engine {
+	rules, _ := sigma.Compile(must(files.ReadRules([]string{testenv.Data(t, "sigma")})), rule.Options{})
+	all := []engine.Detector{sigma.NewDetector(rules), publicIndicators(t)}
 	if !testing.Short() {
-		set, _ := signature.Compile([]signature.Source{{Name: "ET Open", Text: etOpen()}}, signature.Options{})
+		set, _ := signature.Compile([]signature.Source{{Name: "ET Open", Text: etOpen(t)}}, signature.Options{})
 		all = append(all, signature.NewDetector(set, &signature.Shared{}))
 	}
 	return engine.New(&engine.Ruleset{Detectors: all})
@@ -101,7 +102,7 @@ func replay(t *testing.T, list []*scenario.Scenario, rules *engine.Engine, file 
 		minute int64
 	}
 	active, beside := map[hostMinute]bool{}, rules.NewEvaluator(emit)
-	if err := behavior.Play(t.Context(), shared+file, sink(func(e *event.Event) {
+	if err := behavior.Play(t.Context(), testenv.Data(t, file), sink(func(e *event.Event) {
 		judge.Event(e)
 		beside.Event(e)
 		if f := e.Find(event.SourceIP); f != nil && e.Address(f).IsPrivate() {
@@ -116,7 +117,7 @@ func replay(t *testing.T, list []*scenario.Scenario, rules *engine.Engine, file 
 
 func TestRealRecordings(t *testing.T) {
 	begin(t)
-	list, rules := scenario.Enabled(must(behavior.Load(nil, rule.Options{}))), others()
+	list, rules := scenario.Enabled(must(behavior.Load(nil, rule.Options{}))), others(t)
 	found, vain, hostDays := map[string]int{}, map[string]int{}, 0.0
 	head("recording", "meant for", "result", "other detectors and scenarios that fired")
 	for _, r := range recordings {

@@ -65,7 +65,7 @@ func TestDomainAttacksAreFoundByTechnique(t *testing.T) {
 		site := scenario.Site{Inside: netip.Addr.IsPrivate}
 		evaluator := scenario.NewDetector(set.Scenarios, site, must(dnswatch.Shipped()), &scenario.Memory{}).NewJudge(emit)
 		packets := engine.New(&engine.Ruleset{Detectors: []engine.Detector{signature.NewDetector(rules, &signature.Shared{})}})
-		if err := behavior.Play(t.Context(), shared+c.file, sink(evaluator.Event), packets.NewWorker(emit)); err != nil {
+		if err := behavior.Play(t.Context(), testenv.Data(t, c.file), sink(evaluator.Event), packets.NewWorker(emit)); err != nil {
 			t.Fatal(err)
 		}
 		if !found {

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	capturesDir = "../../../../../shared/data/pcaps"
-	rulesetFile = "../../../../../shared/data/rules/etopen-suricata5-2025-08.tar.gz"
+	capturesDir = "pcaps"
+	rulesetFile = "rules/etopen-suricata5-2025-08.tar.gz"
 )
 
 // rulesetLoadedMin is how many of the 23254 rules must be accepted.
@@ -42,11 +42,9 @@ const (
 
 func loadRuleset(tb testing.TB) *signature.Set {
 	tb.Helper()
-	testenv.System(tb, "the large rule set of ../shared")
-	if _, err := os.Stat(rulesetFile); err != nil && os.Getenv("CI") == "" {
-		tb.Skipf("%s is not here", rulesetFile)
-	}
-	set, refusals, err := load(&settings{rules: []string{rulesetFile}, externalNet: "any", validateChecksums: true})
+	testenv.System(tb, "the large rule set")
+	rules := []string{testenv.Data(tb, rulesetFile)}
+	set, refusals, err := load(&settings{rules: rules, externalNet: "any", validateChecksums: true})
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -270,7 +268,7 @@ func TestAgreement(t *testing.T) {
 	if set.Len() < rulesetLoadedMin {
 		t.Errorf("%d rules loaded, want at least %d", set.Len(), rulesetLoadedMin)
 	}
-	logs, err := filepath.Glob(filepath.Join(capturesDir, "reference", "*.eve.json.gz"))
+	logs, err := filepath.Glob(filepath.Join(testenv.Data(t, capturesDir), "reference", "*.eve.json.gz"))
 	if err != nil || len(logs) == 0 {
 		t.Fatal("no references", err)
 	}
@@ -289,7 +287,7 @@ func TestAgreement(t *testing.T) {
 	full, only := os.Getenv("AGREEMENT") == "full", os.Getenv("AGREEMENT_ONLY")
 	for _, log := range logs {
 		name := strings.TrimSuffix(filepath.Base(log), ".eve.json.gz")
-		pcaps, _ := filepath.Glob(filepath.Join(capturesDir, name+".pcap*"))
+		pcaps, _ := filepath.Glob(filepath.Join(testenv.Data(t, capturesDir), name+".pcap*"))
 		if len(pcaps) != 1 {
 			t.Fatalf("%s: capture not found", name)
 		}

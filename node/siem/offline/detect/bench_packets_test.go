@@ -27,10 +27,11 @@ import (
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
 	"fengsui/capture/spread"
+	"fengsui/internal/testenv"
 )
 
 // benchMake builds the capture the figures are measured on.
-const benchMake = "../../../../../shared/tools/make-bench-pcap.sh"
+const benchMake = "../../../../deploy/make-bench-pcap"
 
 // benchRun is what one child process measures.
 type benchRun struct {
@@ -63,7 +64,7 @@ func TestBenchPackets(t *testing.T) {
 		if err := json.Unmarshal([]byte(spec), &r); err != nil {
 			t.Fatal(err)
 		}
-		result, err := r.measure()
+		result, err := r.measure(t)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -98,7 +99,7 @@ func benchCapture(t *testing.T, pcap string) {
 		t.Fatal(err)
 	}
 	t.Logf("building %s, some minutes", pcap)
-	made := exec.CommandContext(t.Context(), "bash", benchMake, pcap+".part")
+	made := exec.CommandContext(t.Context(), "bash", benchMake, testenv.Data(t, capturesDir), pcap+".part")
 	if out, err := made.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -138,7 +139,7 @@ func cpuTime() time.Duration {
 }
 
 // measure runs in the child.
-func (r benchRun) measure() (benchResult, error) {
+func (r benchRun) measure(t *testing.T) (benchResult, error) {
 	var result benchResult
 	if os.Getenv("GOGC") == "" {
 		gcPace().Install() // as the command does
@@ -147,7 +148,7 @@ func (r benchRun) measure() (benchResult, error) {
 	set := &signature.Set{}
 	begun := time.Now()
 	if r.Mode != "norules" {
-		s.rules = []string{rulesetFile}
+		s.rules = []string{testenv.Data(t, rulesetFile)}
 		var err error
 		if set, _, err = load(s); err != nil {
 			return result, err

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"fengsui/internal/testenv"
 )
 
 // benchModes names the modes in the report. Never written.
@@ -157,7 +159,7 @@ func benchReport(t *testing.T, pcap string) error {
 	}
 	beside := ""
 	if peer != nil {
-		if err := peer.prepare(dir); err != nil {
+		if err := peer.prepare(dir, testenv.Data(t, rulesetFile)); err != nil {
 			return err
 		}
 		beside = "\n- peer: Suricata " + peer.version

@@ -7,13 +7,14 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/signature"
+	"fengsui/internal/testenv"
 )
 
 // BenchmarkLoad is reading and compiling the large rule set.
 func BenchmarkLoad(b *testing.B) {
 	loadRuleset(b)
 	for b.Loop() {
-		if _, _, err := load(&settings{rules: []string{rulesetFile}, externalNet: "any"}); err != nil {
+		if _, _, err := load(&settings{rules: []string{testenv.Data(b, rulesetFile)}, externalNet: "any"}); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -27,7 +28,7 @@ func BenchmarkTraffic(b *testing.B) {
 		set  *signature.Set
 	}{{"rules", set}, {"norules", &signature.Set{}}} {
 		b.Run(c.name, func(b *testing.B) {
-			names, err := filepath.Glob(filepath.Join(capturesDir, "*.pcap*"))
+			names, err := filepath.Glob(filepath.Join(testenv.Data(b, capturesDir), "*.pcap*"))
 			if err != nil || len(names) == 0 {
 				b.Skip("no captures")
 			}

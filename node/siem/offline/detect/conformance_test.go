@@ -3,9 +3,7 @@ package detect
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,11 +15,12 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/signature"
 	"fengsui/capture/pipeline"
+	"fengsui/internal/testenv"
 )
 
 const (
-	casesDir     = "../../../../../shared/data/suricata-verify-dev"
-	moreCasesDir = "../../../../../shared/data/suricata-verify-more"
+	casesDir     = "suricata-verify-dev"
+	moreCasesDir = "suricata-verify-more"
 )
 
 // Floors: what has been reached. Raise them when more passes; a test that falls below has lost something.
@@ -63,9 +62,6 @@ type expectation struct {
 func readJSON(t *testing.T, name string, into any) {
 	t.Helper()
 	text, err := os.ReadFile(name)
-	if errors.Is(err, fs.ErrNotExist) && os.Getenv("CI") == "" {
-		t.Skipf("%s is not here", name)
-	}
 	if err == nil {
 		err = json.Unmarshal(text, into)
 	}
@@ -83,8 +79,8 @@ type outcome struct {
 }
 
 func TestConformance(t *testing.T) {
-	t.Run("dev", func(t *testing.T) { conform(t, casesDir, corePassedMin, allPassedMin) })
-	t.Run("more", func(t *testing.T) { conform(t, moreCasesDir, moreCoreMin, moreAllMin) })
+	t.Run("dev", func(t *testing.T) { conform(t, testenv.Data(t, casesDir), corePassedMin, allPassedMin) })
+	t.Run("more", func(t *testing.T) { conform(t, testenv.Data(t, moreCasesDir), moreCoreMin, moreAllMin) })
 }
 
 func conform(t *testing.T, root string, coreMin, allMin int) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/bits"
 	"net/netip"
-	"os"
 	"slices"
 	"testing"
 
@@ -14,6 +13,7 @@ import (
 	"fengsui/capture/flow"
 	"fengsui/capture/packettest"
 	"fengsui/capture/pipeline"
+	"fengsui/internal/testenv"
 )
 
 // stepsPerByteMax is what rules may make of a byte of the worst traffic. A step takes some 5 ns, so this is ten times
@@ -60,10 +60,8 @@ var costPlaces = [...]func(c *packettest.Capture, text []byte){
 // FuzzCost looks for traffic that makes rules work hard: a head, then a unit repeated, in some place of a conversation.
 // What costs more than stepsPerByteMax fails and so is kept as a seed.
 func FuzzCost(f *testing.F) {
-	if _, err := os.Stat(rulesetFile); err != nil {
-		f.Skip("needs a large rule set")
-	}
-	set, _, err := load(&settings{rules: []string{rulesetFile}, externalNet: "!$HOME_NET", validateChecksums: true})
+	rules := []string{testenv.Data(f, rulesetFile)}
+	set, _, err := load(&settings{rules: rules, externalNet: "!$HOME_NET", validateChecksums: true})
 	if err != nil {
 		f.Fatal(err)
 	}

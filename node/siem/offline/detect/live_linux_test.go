@@ -20,7 +20,7 @@ import (
 func TestLive(t *testing.T) {
 	testenv.System(t, "the right to capture")
 	if err := source.CheckInterface("lo"); err != nil {
-		if errors.Is(err, source.ErrRights) && os.Getenv("CI") == "" {
+		if errors.Is(err, source.ErrRights) && !testenv.IsSystemRequired() {
 			t.Skip(err)
 		}
 		t.Fatal(err)

@@ -44,7 +44,7 @@ func TestOffloading(t *testing.T) {
 	cmd := child(t, "wire", "TestInsideOffloading", syscall.CLONE_NEWUSER|syscall.CLONE_NEWNET)
 	out, err := cmd.CombinedOutput()
 	if err != nil && cmd.ProcessState == nil {
-		if os.Getenv("CI") != "" {
+		if testenv.IsSystemRequired() {
 			t.Fatal(err)
 		}
 		t.Skipf("no namespaces here: %v", err)

@@ -8,19 +8,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
-// realCapture gives the path of a real capture; the test is skipped where the shared data is absent, except in CI.
+// realCapture gives the path of a real capture.
 func realCapture(t *testing.T, name string) string {
 	t.Helper()
-	path := filepath.Join(capturesDir, name)
-	if _, err := os.Stat(path); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skip(err)
-	}
-	return path
+	return testenv.Data(t, "pcaps/"+name)
 }
 
 const busyRules = `alert http any any -> any any (msg:"answer"; flow:established,to_client; http.stat_code; content:"200"; sid:1;)

@@ -15,6 +15,7 @@ import (
 	"fengsui/analyze/signature"
 	"fengsui/capture/eve"
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 )
 
 // heapGrowthMax and rssGrowthMax are how much more memory the second half of a soak may hold than the first quarter
@@ -109,7 +110,7 @@ func resident() uint64 {
 func soakCaptures(t *testing.T) []string {
 	t.Helper()
 	var list []string
-	names, err := filepath.Glob(filepath.Join(capturesDir, "*.pcap*"))
+	names, err := filepath.Glob(filepath.Join(testenv.Data(t, capturesDir), "*.pcap*"))
 	if err != nil || len(names) == 0 {
 		t.Fatal("no captures", err)
 	}

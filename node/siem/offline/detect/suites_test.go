@@ -1,18 +1,19 @@
 package detect
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // The folders of cases whose expected counts are Suricata's.
 const (
-	evasionDir = "../../../../../shared/data/evasion"
-	ruleLabDir = "../../../../../shared/data/rule-lab"
+	evasionDir = "evasion"
+	ruleLabDir = "rule-lab"
 
-	moreRuleLabDir = "../../../../../shared/data/rule-lab-more"
+	moreRuleLabDir = "rule-lab-more"
 )
 
 // verdict is what a real host made of an evasion case.
@@ -104,9 +105,7 @@ func ruleLab(t *testing.T, root string, floor int) {
 
 func caseDirs(t *testing.T, root string) []string {
 	t.Helper()
-	if _, err := os.Stat(root); err != nil && os.Getenv("CI") == "" {
-		t.Skipf("%s is not here", root)
-	}
+	root = testenv.Data(t, root)
 	names, err := filepath.Glob(filepath.Join(root, "*", "expected.json"))
 	if err != nil || len(names) == 0 {
 		t.Fatalf("no cases in %s: %v", root, err)

@@ -14,13 +14,14 @@ import (
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
 	"fengsui/capture/spread"
+	"fengsui/internal/testenv"
 )
 
 // TestWorkersAgreeOnCaptures runs every capture through one worker and through three: the alerts must be the same, each
 // as often, on the same packet.
 func TestWorkersAgreeOnCaptures(t *testing.T) {
 	set := loadRuleset(t)
-	names, err := filepath.Glob(filepath.Join(capturesDir, "*.pcap*"))
+	names, err := filepath.Glob(filepath.Join(testenv.Data(t, capturesDir), "*.pcap*"))
 	if err != nil || len(names) == 0 {
 		t.Skip("no captures")
 	}

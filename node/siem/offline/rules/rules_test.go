@@ -8,21 +8,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
-const capturesDir = "../../../../../shared/data/pcaps"
-
-// capture gives the path of a real capture; the test is skipped where the shared data is absent, except in CI.
+// capture gives the path of a real capture.
 func capture(t *testing.T, name string) string {
 	t.Helper()
-	path := filepath.Join(capturesDir, name)
-	if _, err := os.Stat(path); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skip(err)
-	}
-	return path
+	return testenv.Data(t, "pcaps/"+name)
 }
 
 func write(t *testing.T, name, text string) string {

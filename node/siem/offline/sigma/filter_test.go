@@ -1,7 +1,6 @@
 package sigma
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -9,17 +8,14 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 	"fengsui/node/siem/offline/logreader"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
 // TestFiltersMissNothing holds what is asked of the store against what rules match: no match may be filtered away.
 func TestFiltersMissNothing(t *testing.T) {
-	const shared = "../../../../../shared/data"
-	if _, err := os.Stat(shared); err != nil {
-		t.Skip("no sample rules and logs beside the repository")
-	}
-	files, err := ReadRules([]string{shared + "/sigma"})
+	files, err := ReadRules([]string{testenv.Data(t, "sigma")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +35,7 @@ func TestFiltersMissNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	paths, err := filepath.Glob(shared + "/logs/sigma-regression/*/event.*")
+	paths, err := filepath.Glob(testenv.Data(t, "logs/sigma-regression") + "/*/event.*")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,18 +11,18 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 	"fengsui/node/siem/offline/logreader"
 )
 
 // TestLinesAreJudgedLikeFiles sends Windows events as lines of syslog, which the mapping packs read: rules must find in
 // them what they find in files.
 func TestLinesAreJudgedLikeFiles(t *testing.T) {
-	const shared = "../../../../../shared/data"
-	paths, err := filepath.Glob(shared + "/logs/sigma-regression/*/event.json")
+	paths, err := filepath.Glob(testenv.Data(t, "logs/sigma-regression") + "/*/event.json")
 	if err != nil || len(paths) == 0 {
-		t.Skip("no sample rules and logs beside the repository")
+		t.Fatalf("got no sample logs, and the error %v", err)
 	}
-	files, err := ReadRules([]string{shared + "/sigma"})
+	files, err := ReadRules([]string{testenv.Data(t, "sigma")})
 	if err != nil {
 		t.Fatal(err)
 	}

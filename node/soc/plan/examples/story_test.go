@@ -13,19 +13,15 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// examples are those of the project, and those that lie beside it.
+// examples returns every story in testdata.
 func examples(t *testing.T) []*Scenario {
 	t.Helper()
 	own, err := filepath.Glob("testdata/*/*.yaml")
-	if err != nil || len(own) < 30 {
+	if err != nil || len(own) < 130 {
 		t.Fatalf("%d examples: %v", len(own), err)
 	}
-	shared, err := filepath.Glob("../../../../../shared/data/plan-examples/*.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
 	var all []*Scenario
-	for _, file := range append(own, shared...) {
+	for _, file := range own {
 		f, err := os.Open(file)
 		if err != nil {
 			t.Fatal(err)
