@@ -5,9 +5,13 @@ import (
 	"crypto/cipher"
 	"slices"
 	"testing"
+	"testing/cryptotest"
+
+	"fengsui/internal/testenv"
 )
 
 func TestAlikeKeyStreamEqualsCTR(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	key, err := newSIVKey(random(DataKeySize))
 	if err != nil {
 		t.Fatal(err)

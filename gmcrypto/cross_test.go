@@ -11,12 +11,15 @@ import (
 	"io"
 	"math/big"
 	"testing"
+	"testing/cryptotest"
 
 	"github.com/emmansun/gmsm/sm4"
 	tjsm2 "github.com/tjfoc/gmsm/sm2"
 	tjsm3 "github.com/tjfoc/gmsm/sm3"
 	tjsm4 "github.com/tjfoc/gmsm/sm4"
 	"golang.org/x/crypto/hkdf"
+
+	"fengsui/internal/testenv"
 )
 
 // Every primitive against the second implementation, on random inputs of
@@ -42,6 +45,7 @@ func (k *PrivateKey) tj() *tjsm2.PrivateKey {
 }
 
 func TestCrossSM3(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	for n := range 300 {
 		m := random(n)
 		got := SM3(m)
@@ -61,6 +65,7 @@ func TestCrossSM3(t *testing.T) {
 }
 
 func TestCrossHMACAndHKDF(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	for n := range 150 {
 		key, m := random(n), random(2*n)
 		h := hmac.New(func() hash.Hash { return tjsm3.New() }, key)
@@ -90,6 +95,7 @@ func TestCrossHMACAndHKDF(t *testing.T) {
 }
 
 func TestCrossSM4GCM(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	for n := range 200 {
 		key, nonce, m, aad := random(16), random(12), random(n*3), random(n)
 		ours, err := sm4.NewCipher(key)
@@ -119,6 +125,7 @@ func TestCrossSM4GCM(t *testing.T) {
 }
 
 func TestCrossSignature(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	for n := range 30 {
 		k, msg := newTestKey(t), random(n*7)
 		uid := []byte(labelPrefix + "test")
@@ -150,6 +157,7 @@ func TestCrossSignature(t *testing.T) {
 }
 
 func TestCrossEncryption(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	for n := 1; n < 200; n += 13 {
 		k, msg := newTestKey(t), random(n)
 		ct, err := k.Public().Encrypt(msg)
@@ -169,6 +177,7 @@ func TestCrossEncryption(t *testing.T) {
 }
 
 func TestCrossExchange(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	id := []byte("fengsui channel v1 client and a hash of some length")
 	for range 20 {
 		da, db, ra, rb := newTestKey(t), newTestKey(t), newTestKey(t), newTestKey(t)

@@ -11,9 +11,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/cryptotest"
+
+	"fengsui/internal/testenv"
 )
 
 func TestKeyPrintsNothingSecret(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	k := newTestKey(t)
 	s, err := NewSealer(random(DataKeySize))
 	if err != nil {
@@ -46,6 +50,7 @@ func TestKeyPrintsNothingSecret(t *testing.T) {
 }
 
 func TestPublicKeyForms(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	k := newTestKey(t)
 	b := k.Public().Bytes()
 	p, err := ParsePublicKey(b)
@@ -76,6 +81,7 @@ func TestPublicKeyForms(t *testing.T) {
 }
 
 func TestParseFingerprint(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	f := newTestKey(t).Public().Fingerprint()
 	s := f.String()
 	for _, typed := range []string{s, strings.ToUpper(s), s[:4] + ":" + s[4:20] + " " + s[20:40] + "-" + s[40:]} {
@@ -91,6 +97,7 @@ func TestParseFingerprint(t *testing.T) {
 }
 
 func TestLabels(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	k := newTestKey(t)
 	sig, err := k.Sign("fengsui document v1", []byte("m"))
 	if err != nil {
@@ -127,6 +134,7 @@ func TestLabels(t *testing.T) {
 }
 
 func TestEncryptLimits(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	k := newTestKey(t)
 	for _, n := range []int{0, plaintextMax + 1} {
 		if _, err := k.Public().Encrypt(make([]byte, n)); err == nil {
@@ -163,6 +171,8 @@ func TestEncryptLimits(t *testing.T) {
 }
 
 func TestKeyFile(t *testing.T) {
+	testenv.Slow(t)
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	dir := t.TempDir()
 	path := filepath.Join(dir, "node.key")
 	k := newTestKey(t)
@@ -206,6 +216,7 @@ func TestKeyFile(t *testing.T) {
 }
 
 func TestLoadKeyRefuses(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	dir := t.TempDir()
 	k := newTestKey(t)
 	good, err := MarshalKey(k, nil)

@@ -3,9 +3,13 @@ package gmcrypto
 import (
 	"sync"
 	"testing"
+	"testing/cryptotest"
+
+	"fengsui/internal/testenv"
 )
 
 func TestKeyedMACEqualsHMAC(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	key, text := random(32), random(200)
 	mac := newKeyedMAC(key)
 	var group sync.WaitGroup

@@ -11,10 +11,13 @@ import (
 	"io"
 	"sync"
 	"testing"
+	"testing/cryptotest"
 
 	tjsm3 "github.com/tjfoc/gmsm/sm3"
 	tjsm4 "github.com/tjfoc/gmsm/sm4"
 	"golang.org/x/crypto/hkdf"
+
+	"fengsui/internal/testenv"
 )
 
 func newTestSealer(t testing.TB, key []byte) *Sealer {
@@ -27,6 +30,7 @@ func newTestSealer(t testing.TB, key []byte) *Sealer {
 }
 
 func TestSealer(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	key := random(DataKeySize)
 	a, b := newTestSealer(t, key), newTestSealer(t, key) // two nodes of a site
 	for n := range 200 {
@@ -50,6 +54,7 @@ func TestSealer(t *testing.T) {
 }
 
 func TestSealerRefuses(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	s := newTestSealer(t, random(DataKeySize))
 	sealed := s.Seal(nil, []byte("record"), []byte("aad"))
 	for i := range sealed {
@@ -75,6 +80,7 @@ func TestSealerRefuses(t *testing.T) {
 // No (salt, counter) is ever used twice: by goroutines at once, by many
 // sealers, and across the change of the sub-key.
 func TestNonceNeverRepeats(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	key := random(DataKeySize)
 	var mu sync.Mutex
 	seen := make(map[[24]byte]bool)
@@ -109,6 +115,7 @@ func TestNonceNeverRepeats(t *testing.T) {
 }
 
 func TestSealerLargeMessageWithSmallLimit(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	s := newTestSealer(t, random(DataKeySize))
 	s.limit = sealLimit{messages: 100, bytes: 10}
 	for range 3 { // larger than a sub-key may take: each gets its own
@@ -119,6 +126,7 @@ func TestSealerLargeMessageWithSmallLimit(t *testing.T) {
 }
 
 func TestOpenCacheIsBounded(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	key := random(DataKeySize)
 	reader := newTestSealer(t, key)
 	var old [][]byte
@@ -231,6 +239,7 @@ func TestSealFormat(t *testing.T) {
 }
 
 func TestBlindIndex(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	key := random(DataKeySize)
 	a, b, c := newTestSealer(t, key), newTestSealer(t, key), newTestSealer(t, random(DataKeySize))
 	x := a.BlindIndex("src", []byte("10.0.0.1"))
@@ -248,6 +257,7 @@ func TestBlindIndex(t *testing.T) {
 }
 
 func TestSealerAllocations(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	s := newTestSealer(t, random(DataKeySize))
 	plain, sealed, opened := random(300), make([]byte, 0, 400), make([]byte, 0, 400)
 	if n := testing.AllocsPerRun(1000, func() {

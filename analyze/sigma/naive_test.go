@@ -14,6 +14,7 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 )
 
 // judge judges one rule as the specification reads, value by value.
@@ -208,6 +209,7 @@ func randomEvent(r *rand.Rand, e *event.Event) {
 
 // TestMatcherIsNaive holds the matcher against the plain reading of the same rules.
 func TestMatcherIsNaive(t *testing.T) {
+	testenv.Slow(t)
 	total := 0
 	plain := compiled{}
 	for seed := range uint64(12) {

@@ -111,6 +111,7 @@ func compare(t *testing.T, name string, got, want map[string]int) (pairs int) {
 }
 
 func TestOTRF(t *testing.T) {
+	testenv.Slow(t)
 	set := sigmaHQ(t)
 	dir := testenv.Data(t, "logs/otrf-windows") + "/"
 	var expected struct {
@@ -137,6 +138,7 @@ func TestOTRF(t *testing.T) {
 }
 
 func TestRegression(t *testing.T) {
+	testenv.Slow(t)
 	set := sigmaHQ(t)
 	dir := testenv.Data(t, "logs/sigma-regression") + "/"
 	var matrix struct {

@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/signature/address"
 	"fengsui/capture/flow"
 	"fengsui/capture/packet"
+	"fengsui/internal/testenv"
 )
 
 func TestClassify(t *testing.T) {
@@ -48,6 +49,7 @@ func TestClassify(t *testing.T) {
 // Port bitmaps, tables by class and bounds from dsize only choose candidates: the alerts are those of trying every
 // rule.
 func TestCandidatesAgainstAllRules(t *testing.T) {
+	testenv.Slow(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	pick := func(list ...string) string { return list[rng.IntN(len(list))] }
 	port := func() string { return pick("any", "any", "80", "[0,443,65535]", "!80", "1024:") }

@@ -7,6 +7,7 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/packet"
+	"fengsui/internal/testenv"
 )
 
 func TestTags(t *testing.T) {
@@ -78,6 +79,7 @@ alert udp any any -> any any (content:"later"; sid:2;)`)
 }
 
 func TestSilentHostsLeaveAFullTableOfTags(t *testing.T) {
+	testenv.Slow(t)
 	for tag, lifetime := range map[string]time.Duration{"30,seconds": 30 * time.Second, "5,packets": tagIdleTime} {
 		r := newRig(t, `alert udp any any -> any any (content:"evil"; tag:host,`+tag+`,src; sid:1;)`)
 		tagged := 0

@@ -7,10 +7,12 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/packettest"
+	"fengsui/internal/testenv"
 )
 
 // TestFloodDisplacesItself: ten thousand flows a second of one packet leave the conversations alone.
 func TestFloodDisplacesItself(t *testing.T) {
+	testenv.Slow(t)
 	tab, list := newTable(flow.Config{FlowsMax: 1000})
 	at := packettest.Start()
 	port := func(a netip.AddrPort, n int) netip.AddrPort { return netip.AddrPortFrom(a.Addr(), uint16(n)) }

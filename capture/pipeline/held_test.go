@@ -7,10 +7,12 @@ import (
 	"fengsui/capture/budget"
 	"fengsui/capture/packet"
 	"fengsui/capture/packettest"
+	"fengsui/internal/testenv"
 )
 
 // TestSegmentsAndFragmentsGiveWay: what waits behind holes is bounded for all workers together, whoever sends it.
 func TestSegmentsAndFragmentsGiveWay(t *testing.T) {
+	testenv.Slow(t)
 	const most = 8 << 20
 	all := budget.New(most)
 	workers := []*Pipeline{New(Config{Budget: all}, nil, nil), New(Config{Budget: all}, nil, nil)}

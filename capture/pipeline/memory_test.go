@@ -14,6 +14,7 @@ import (
 	"fengsui/capture/packettest"
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/http"
+	"fengsui/internal/testenv"
 )
 
 // bodies notes the HTTP bodies that were judged, by direction.
@@ -51,6 +52,7 @@ func zipped(t *testing.T, head string, size int) []byte {
 // TestUnansweredRequestsGiveWay: many requests that unpack to much and wait for answers do not fill the memory, all of
 // them are judged, and so are the answers that come after all.
 func TestUnansweredRequestsGiveWay(t *testing.T) {
+	testenv.Slow(t)
 	const flows, requests, most = 10, 200, 16 << 20
 	in := &bodies{}
 	w := New(Config{Budget: budget.New(most)}, []Inspector{in}, nil)

@@ -8,11 +8,13 @@ import (
 	"fengsui/capture/packet"
 	"fengsui/capture/packettest"
 	"fengsui/capture/stream"
+	"fengsui/internal/testenv"
 )
 
 // TestUrgentAnywhere sends pieces of a text in any order, with urgent pointers anywhere: what is read is the text
 // without some of its bytes, in order.
 func TestUrgentAnywhere(t *testing.T) {
+	testenv.Slow(t)
 	text := make([]byte, 200)
 	for i := range text {
 		text[i] = byte(i)

@@ -9,11 +9,13 @@ import (
 
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 )
 
 // TestTopListsOfATreeAreThoseOfTheWhole compares what a tree answers with the sum over all its sites, where these have
 // much of their own.
 func TestTopListsOfATreeAreThoseOfTheWhole(t *testing.T) {
+	testenv.Slow(t)
 	synctest.Test(t, func(t *testing.T) {
 		tr := newTree(t)
 		for seed := range uint64(30) {

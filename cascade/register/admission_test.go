@@ -3,7 +3,6 @@ package register
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"fengsui/federation/fsm/fsmtest"
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 )
 
 func TestWhoIsWho(t *testing.T) {
@@ -82,6 +82,7 @@ func TestWhoIsWho(t *testing.T) {
 
 // Whoever has no invitation costs no commit and is vouched for by nobody.
 func TestStrangersCostNoCommit(t *testing.T) {
+	random := testenv.RandomBytes(t)
 	synctest.Test(t, func(t *testing.T) {
 		top := newSite(t, province, nil)
 		token := top.invite(Invitation{Purpose: wire.PurposeSite, Site: city, Approved: true})
@@ -89,9 +90,9 @@ func TestStrangersCostNoCommit(t *testing.T) {
 		for i := range 20 {
 			tok := must[*wire.Token](t)(ParseToken(token))
 			if i%2 == 0 {
-				_, _ = rand.Read(tok.InviteId)
+				_, _ = random.Read(tok.InviteId)
 			} else {
-				_, _ = rand.Read(tok.Secret)
+				_, _ = random.Read(tok.Secret)
 			}
 			if _, err := top.newcomer(city, "").enrol(t, must[string](t)(FormatToken(tok))); err == nil {
 				t.Fatal("a stranger is in")

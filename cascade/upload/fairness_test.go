@@ -11,6 +11,7 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
+	"fengsui/internal/testenv"
 )
 
 // narrow is a line that carries so many bytes a second.
@@ -36,8 +37,9 @@ func (ti *tier) bulk(class wire.Class, batches, bytes int) (lane journal.Stream)
 	for range batches {
 		ti.formed[class]++
 		data := make([]byte, bytes)
+		random := rand.NewPCG(uint64(class), uint64(ti.formed[class]))
 		for i := 0; i+8 <= len(data); i += 8 {
-			binary.BigEndian.PutUint64(data[i:], rand.Uint64())
+			binary.BigEndian.PutUint64(data[i:], random.Uint64())
 		}
 		r := record(ti.site, class, int(ti.formed[class])<<20, 0)
 		r.Parts[0].Data = data
@@ -69,6 +71,7 @@ func (ti *tier) bulk(class wire.Class, batches, bytes int) (lane journal.Stream)
 // Over a line of 32 KB a second, a county's megabytes are under way for minutes. An alarm of its sister is not behind
 // them, whenever it comes.
 func TestASistersAlarmOvertakesBulk(t *testing.T) {
+	testenv.Slow(t)
 	shared()
 	synctest.Test(t, func(t *testing.T) {
 		top, mid, low, sister := newTier(t, province), newTier(t, city), newTier(t, county), newTier(t, county2)
@@ -108,6 +111,7 @@ func TestASistersAlarmOvertakesBulk(t *testing.T) {
 
 // What overtook is not counted as delivered before the parent has answered, whatever breaks the line.
 func TestWhatOvertookIsNotLost(t *testing.T) {
+	testenv.Slow(t)
 	shared()
 	for _, up := range []int64{100 << 10, 150 << 10, 333 << 10} {
 		synctest.Test(t, func(t *testing.T) {

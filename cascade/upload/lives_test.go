@@ -14,6 +14,7 @@ import (
 	"fengsui/federation/fsm/fsmtest"
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 )
 
 // Each way in which a site can live twice, and what its city and province then hold: every record of every life, once.
@@ -161,6 +162,7 @@ func TestMovedCounty(t *testing.T) {
 // The newest records go first when much waits, be it from before the session or piled up while it lasts; the rest fills
 // the hole.
 func TestNewestFirst(t *testing.T) {
+	testenv.Slow(t)
 	shared()
 	for name, during := range map[string]bool{"after a long cut": false, "while the session lasts": true} {
 		t.Run(name, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/fsm/fsmtest"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 )
 
 var (
@@ -183,6 +184,7 @@ func (h *history) judge() error {
 
 // Real ledgers, clients and servers; what the model of cascade/journal plays with values happens here to them.
 func TestRandomHistories(t *testing.T) {
+	testenv.Slow(t)
 	shared()
 	for i := range *randomSeeds {
 		seed := *randomFrom + uint64(i)

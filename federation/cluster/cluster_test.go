@@ -15,6 +15,8 @@ import (
 	"fengsui/federation/ledger"
 
 	"go.etcd.io/bbolt"
+
+	"fengsui/internal/testenv"
 )
 
 func TestOneNode(t *testing.T) {
@@ -118,6 +120,7 @@ func TestOneCallKeepsItsOrder(t *testing.T) {
 }
 
 func TestBiggestCommand(t *testing.T) {
+	testenv.Slow(t)
 	// The usual timing: three nodes flush 48 MiB on one disk here.
 	s := newSite(t, 3, func(c *Config) { c.Timing = Timing{} })
 	body := make([]byte, biggestBody)

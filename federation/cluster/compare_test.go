@@ -11,6 +11,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"fengsui/federation/fsm"
+	"fengsui/internal/testenv"
 )
 
 func often(c *Config) {
@@ -30,6 +31,7 @@ func (m *member) fetch(from *member) error {
 // TestADifferingReplicaIsOutvoted: a disk gives back other bytes than were written. The other two agree, so this node
 // ends, takes their state and goes on with its own log.
 func TestADifferingReplicaIsOutvoted(t *testing.T) {
+	testenv.Slow(t)
 	s := newSite(t, 3, often)
 	for i := range uint64(20) {
 		s.leader().persist(record(i))
@@ -93,6 +95,7 @@ func (m *member) damage() {
 
 // TestLostStateAndSnapshots: what a node's log does not reach back to, another node has.
 func TestLostStateAndSnapshots(t *testing.T) {
+	testenv.Slow(t)
 	s := newSite(t, 3, withSnapshots)
 	m := s.others(s.leader())[0]
 	s.leader().compact(0, segmentFiller)

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -18,6 +17,8 @@ import (
 	"fengsui/federation/ledger"
 
 	"go.etcd.io/bbolt"
+
+	"fengsui/internal/testenv"
 )
 
 // TestKilledAtRandomMoments kills a site of one node with SIGKILL at random moments of a
@@ -28,9 +29,7 @@ func TestKilledAtRandomMoments(t *testing.T) {
 		crashChild(t, dir)
 		return
 	}
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
-	rng := rand.New(rand.NewPCG(seed, 0))
+	rng := testenv.Random(t)
 	dir := t.TempDir()
 	acked := map[[16]byte]uint64{}
 	rounds := 10

@@ -13,6 +13,8 @@ import (
 	"fengsui/federation/ledger"
 
 	"github.com/hashicorp/raft"
+
+	"fengsui/internal/testenv"
 )
 
 // faultyDisk is a walStore whose writes or reads fail on command.
@@ -86,6 +88,7 @@ func (m *member) stopped() error {
 // of them, in a goroutine nobody can recover; here Run returns the error, the site goes
 // on, and the node comes back when the disk works again.
 func TestStorageFailureStopsTheNode(t *testing.T) {
+	testenv.Slow(t)
 	for _, c := range []struct {
 		name   string
 		leader bool

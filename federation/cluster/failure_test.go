@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"net"
 	"os"
 	"slices"
@@ -13,15 +12,15 @@ import (
 
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
+
+	"fengsui/internal/testenv"
 )
 
 // TestLeaderKilledDuringBurst kills the leader again and again while every node proposes.
 // Every acknowledged command is there exactly once, with the number that was answered, on
 // every node, and the nodes are equal.
 func TestLeaderKilledDuringBurst(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
-	rng := rand.New(rand.NewPCG(seed, 0))
+	rng := testenv.Random(t)
 	s := newSite(t, 3, nil)
 	acked := map[[16]byte]uint64{}
 	for round := range 4 {
@@ -48,6 +47,7 @@ func TestLeaderKilledDuringBurst(t *testing.T) {
 // TestLeaderCutOffDuringBurst partitions instead of killing: the old leader must not
 // acknowledge what the others do not have, nor answer reads.
 func TestLeaderCutOffDuringBurst(t *testing.T) {
+	testenv.Slow(t)
 	s := newSite(t, 3, func(c *Config) { c.LeaderWait = 500 * time.Millisecond })
 	acked := map[[16]byte]uint64{}
 	for round := range 3 {
@@ -167,6 +167,7 @@ func (l *slowDial) Dial(addr raft.ServerAddress, timeout time.Duration) (net.Con
 
 // TestCloseDuringDial: raft waits for its dials when it shuts down; stopping does not.
 func TestCloseDuringDial(t *testing.T) {
+	testenv.Slow(t)
 	var layers []*slowDial
 	s := newSite(t, 2, func(c *Config) {
 		l := &slowDial{StreamLayer: c.Layer, tried: make(chan struct{}, 1)}
@@ -188,6 +189,7 @@ func TestCloseDuringDial(t *testing.T) {
 // TestOrderlyStopHandsOver: a leader that is stopped in order passes on its leadership
 // instead of being missed.
 func TestOrderlyStopHandsOver(t *testing.T) {
+	testenv.Slow(t)
 	s := newSite(t, 3, func(c *Config) {
 		c.Timing = Timing{
 			Heartbeat: 4 * time.Second,
@@ -235,9 +237,8 @@ func TestNewLeaderWithinThreeSeconds(t *testing.T) {
 // TestRestartAtManyPoints stops and starts single nodes and the whole site between and
 // during proposals, in order and by crash.
 func TestRestartAtManyPoints(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
-	rng := rand.New(rand.NewPCG(seed, 0))
+	testenv.Slow(t)
+	rng := testenv.Random(t)
 	s := newSite(t, 3, func(c *Config) { c.SnapshotEntries = 64 })
 	acked := map[[16]byte]uint64{}
 	for round := range 6 {

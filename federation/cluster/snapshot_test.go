@@ -9,6 +9,7 @@ import (
 
 	"fengsui/federation/fsm"
 	"fengsui/federation/ledger"
+	"fengsui/internal/testenv"
 )
 
 // withSnapshots makes snapshots frequent and the kept log short.
@@ -39,6 +40,7 @@ func (m *member) compact(base uint64, bodyBytes int) {
 }
 
 func TestLaggingFollowerGetsSnapshot(t *testing.T) {
+	testenv.Slow(t)
 	s := newSite(t, 3, withSnapshots)
 	leader := s.leader()
 	lagging := s.others(leader)[0]
@@ -203,6 +205,7 @@ func refuses(t *testing.T, m *member, text string) {
 // TestSnapshotInstalledButLogNotCleared makes the files a crash leaves between the two:
 // a log that ends below the newest snapshot.
 func TestSnapshotInstalledButLogNotCleared(t *testing.T) {
+	testenv.Slow(t)
 	s := newSite(t, 3, withSnapshots)
 	leader := s.leader()
 	lagging := s.others(leader)[0]

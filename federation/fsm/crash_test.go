@@ -3,7 +3,6 @@ package fsm_test
 import (
 	"bufio"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"strconv"
@@ -15,6 +14,8 @@ import (
 	"fengsui/federation/ledger"
 
 	"github.com/hashicorp/raft"
+
+	"fengsui/internal/testenv"
 )
 
 // crashLogs is the history every child applies: entry i holds commands made from i, now and
@@ -49,9 +50,7 @@ func TestKilledWhileApplying(t *testing.T) {
 		crashChild(t, dir)
 		return
 	}
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
-	rng := rand.New(rand.NewPCG(seed, 0))
+	rng := testenv.Random(t)
 	dir := t.TempDir()
 	reference := fsmtest.Open(t, twoTables()...)
 	rounds := 12

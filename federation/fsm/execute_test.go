@@ -15,6 +15,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
+
+	"fengsui/internal/testenv"
 )
 
 func otherPut(body string) chain { return chain{Kind: kindOther, Body: body} }
@@ -193,9 +195,8 @@ func mixed(t testing.TB, rng *rand.Rand, entries int) []*raft.Log {
 // TestGroupsDoNotMatter applies one history in groups of every size: a command's result and
 // what it leaves may depend on what came before it, and on nothing else.
 func TestGroupsDoNotMatter(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
-	rng := rand.New(rand.NewPCG(seed, 0))
+	testenv.Slow(t)
+	rng := testenv.Random(t)
 	logs := mixed(t, rng, 150)
 	apply := func(size func() int) (string, [32]byte) {
 		f := fsmtest.Open(t, twoTables()...)

@@ -17,6 +17,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
+
+	"fengsui/internal/testenv"
 )
 
 var (
@@ -258,6 +260,7 @@ func TestWaitApplied(t *testing.T) {
 // TestLongReaderDelaysNothing applies much more than a page, restores and closes over
 // while a reader sits in its transaction.
 func TestLongReaderDelaysNothing(t *testing.T) {
+	testenv.Slow(t)
 	f := fsmtest.Open(t, kvSpec())
 	fsmtest.Apply(t, f, put("a", "old"))
 	inside, leave, seen := make(chan struct{}), make(chan struct{}), make(chan string, 1)

@@ -17,6 +17,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
+
+	"fengsui/internal/testenv"
 )
 
 const (
@@ -118,6 +120,7 @@ func opensAs(t *testing.T, what, dir string, want [32]byte, specs ...fsm.Spec) {
 }
 
 func TestAPowerCutLosesNoEntryThatWasApplied(t *testing.T) {
+	testenv.Slow(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	dir, after := t.TempDir(), t.TempDir()
 	f := openIn(t, dir, twoTables()...)

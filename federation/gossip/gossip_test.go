@@ -14,6 +14,7 @@ import (
 	"fengsui/federation/gossip"
 	"fengsui/federation/link"
 	"fengsui/federation/link/linktest"
+	"fengsui/internal/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -185,6 +186,7 @@ func TestLeaveIsKnownAtOnce(t *testing.T) {
 }
 
 func TestNodeComesBackElsewhere(t *testing.T) {
+	testenv.Slow(t)
 	ca, nodes := site(t, 3)
 	nodes[2].stop()
 	for _, n := range nodes[:2] {

@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/link"
 	"fengsui/federation/link/linktest"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 )
 
 // counter is a state machine that counts what it is told.
@@ -26,6 +27,7 @@ func (c *counter) Restore(io.ReadCloser) error         { return nil }
 
 // Real Raft over the layer: three nodes elect, commit, lose their leader and go on.
 func TestRaftOverLayer(t *testing.T) {
+	testenv.Slow(t)
 	_, nodes := site(t, 3)
 	var servers []raft.Server
 	for _, n := range nodes {

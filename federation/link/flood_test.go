@@ -19,6 +19,7 @@ import (
 // A member that was never seen there comes in at its first try, again and again. In simulated time, over a line of 40
 // ms.
 func TestAFloodKeepsNoMemberOut(t *testing.T) {
+	testenv.Slow(t)
 	testenv.RunInBubble(t, func(t *testing.T) {
 		network := linktest.NewNetwork(1)
 		network.Impair(0, 20*time.Millisecond)

@@ -2,7 +2,6 @@ package link_test
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -81,6 +80,7 @@ const (
 )
 
 func TestGarbageBeforeAuthentication(t *testing.T) {
+	random := testenv.RandomBytes(t)
 	_, nodes := site(t, 2)
 	mustEcho(t, nodes[0], nodes[1], []byte("a good peer"))
 	s := newStranger(t, "127.0.0.1")
@@ -91,7 +91,7 @@ func TestGarbageBeforeAuthentication(t *testing.T) {
 			t.Fatal(err)
 		}
 		junk := make([]byte, 1+i*200)
-		_, _ = rand.Read(junk)
+		_, _ = random.Read(junk)
 		_, _ = st.Write(junk) // the first bytes may be enough to be thrown out
 		_ = st.Close()
 		if code := closedWith(t, q, 5*time.Second); code != wireHandshake {
@@ -275,6 +275,8 @@ func simulated(t *testing.T, network *linktest.Network, addr string) func(*link.
 }
 
 func TestGarbageFlood(t *testing.T) {
+	testenv.Slow(t)
+	random := testenv.RandomBytes(t)
 	_, nodes := site(t, 2)
 	mustEcho(t, nodes[0], nodes[1], []byte("before"))
 	packets := 100_000
@@ -291,7 +293,7 @@ func TestGarbageFlood(t *testing.T) {
 		defer close(done)
 		p := make([]byte, 1280)
 		for i := range packets {
-			_, _ = rand.Read(p[:64])
+			_, _ = random.Read(p[:64])
 			switch i % 4 {
 			case 0: // looks like a QUIC Initial of version 1
 				copy(p, []byte{0xc3, 0, 0, 0, 1, 8})

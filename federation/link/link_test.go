@@ -14,6 +14,7 @@ import (
 	"fengsui/federation/link"
 	"fengsui/federation/link/linktest"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 )
 
 func TestEcho(t *testing.T) {
@@ -103,6 +104,7 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestNobodyThere(t *testing.T) {
+	testenv.Slow(t)
 	ca, nodes := site(t, 1)
 	dead, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {

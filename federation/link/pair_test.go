@@ -23,6 +23,7 @@ import (
 // Both sides of a pair, and all nodes of a site, call each other at the same moment: every call is answered and one
 // connection a pair is left.
 func TestSimultaneousDialStorm(t *testing.T) {
+	testenv.Slow(t)
 	rounds, count := 12, 4
 	if raceEnabled {
 		rounds = 4
@@ -256,6 +257,7 @@ func TestReadmit(t *testing.T) {
 
 // Whoever holds places without an invitation keeps nobody out: the oldest stranger goes when another comes.
 func TestIdleGuestsKeepNobodyOut(t *testing.T) {
+	testenv.Slow(t)
 	ca := linktest.Root(t, "440000")
 	server := start(t, ca.Node(t, "n1"), linktest.Verify(ca))
 	server.Handle(link.KindEnrol, func(ctx context.Context, s *link.Stream) {
@@ -301,6 +303,7 @@ func TestIdleGuestsKeepNobodyOut(t *testing.T) {
 
 // The three-second deadline, the idle timeout and the tie-break over a lossy, slow line, in simulated time.
 func TestSimulatedNetwork(t *testing.T) {
+	testenv.Slow(t)
 	bubble := func(name string, f func(t *testing.T, net *linktest.Network, a, b *link.Transport, ta, tb link.Target)) {
 		t.Run(name, func(t *testing.T) {
 			testenv.RunInBubble(t, func(t *testing.T) {

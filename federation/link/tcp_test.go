@@ -18,6 +18,7 @@ import (
 
 	"fengsui/federation/link"
 	"fengsui/federation/link/linktest"
+	"fengsui/internal/testenv"
 )
 
 const waitTimeout = time.Minute
@@ -148,6 +149,7 @@ func awaitCarrier(t *testing.T, from *node, to link.Target, want link.Carrier) *
 
 func TestLinkFallsBackToTCP(t *testing.T) {
 	t.Parallel()
+	testenv.Slow(t)
 	isLongHeader := func(p []byte) bool { return p[0]&0x80 != 0 }
 	isSmall := func(p []byte) bool { return len(p) < 600 }
 	for name, c := range map[string]struct{ first, later func([]byte) bool }{
@@ -174,6 +176,7 @@ func TestLinkFallsBackToTCP(t *testing.T) {
 
 func TestLinkReturnsToUDPOnlyAfterAWholeHandshake(t *testing.T) {
 	t.Parallel()
+	testenv.Slow(t)
 	ca := linktest.Root(t, "440000")
 	parent := startListening(t, ca)
 	wall := newFirewall(t, parent, passNone)
@@ -206,6 +209,7 @@ func TestLinkReturnsToUDPOnlyAfterAWholeHandshake(t *testing.T) {
 
 func TestProbesLeaveAHealthyUDPLinkAlone(t *testing.T) {
 	t.Parallel()
+	testenv.Slow(t)
 	ca := linktest.Root(t, "440000")
 	parent := startListening(t, ca)
 	child := start(t, ca.Node(t, "child"), linktest.Verify(ca), withTCP(link.TCPConfig{RetryUDP: time.Second}))
@@ -255,6 +259,7 @@ func startBehindProxy(t *testing.T, ca *linktest.CA, name, url, credentials stri
 }
 
 func TestManyPeersComeThroughOneProxy(t *testing.T) {
+	testenv.Slow(t)
 	ca := linktest.Root(t, "440000")
 	parent := startListening(t, ca)
 	url := startProxy(t, parent)
@@ -316,6 +321,7 @@ func TestProxyPasswordIsNeverPrinted(t *testing.T) {
 
 func TestErrorNamesBothCarriers(t *testing.T) {
 	t.Parallel()
+	testenv.Slow(t)
 	ca := linktest.Root(t, "440000")
 	udp, tcp := listenOnBoth(t)
 	serveTCP(t, tcp, func(c net.Conn) {
@@ -368,6 +374,7 @@ func TestSimulatedNetworkOpensNoTCPPort(t *testing.T) {
 
 func TestUnauthenticatedTCPClientsHaveTheLimitsOfUDP(t *testing.T) {
 	t.Parallel()
+	testenv.Slow(t)
 	const perAddress, inAll = 32, 128
 	ca := linktest.Root(t, "440000")
 	parent := startListening(t, ca)

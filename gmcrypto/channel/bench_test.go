@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 )
 
 // loop is a carrier that gives back what was written, without copying twice.
@@ -31,6 +32,7 @@ func loopStream(t testing.TB) (w, r *Conn) {
 }
 
 func TestStreamAllocations(t *testing.T) {
+	testenv.Slow(t)
 	for _, size := range []int{1, 300, RecordBytes, 3 * RecordBytes} {
 		for _, room := range []int{7, 4096, 128 << 10} {
 			w, r := loopStream(t)

@@ -8,9 +8,11 @@ import (
 	"math/big"
 	"net"
 	"testing"
+	"testing/cryptotest"
 
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 )
 
 // reference makes the slow implementation play a member of the house.
@@ -40,6 +42,7 @@ func publicKeyIn(t testing.TB, der []byte) []byte {
 }
 
 func TestInteropServer(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	h := newHouse(t)
 	ref := h.reference(t, h.cityN)
 	_, sh := sides(Config{}, h.config(h.province))
@@ -61,6 +64,7 @@ func TestInteropServer(t *testing.T) {
 }
 
 func TestInteropClient(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	h := newHouse(t)
 	ref := h.reference(t, h.province)
 	ch, _ := sides(h.config(h.cityN), Config{})
@@ -160,6 +164,7 @@ func setLimits(c *Conn, bytesMax, recordsMax uint64) {
 // An attacker who shows somebody else's certificates, but does not hold the
 // key, gets no session: as client the server finds out, as server the client.
 func TestStolenCertificate(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, testenv.Seed(t))
 	h := newHouse(t)
 	thief := h.reference(t, h.cityN)
 	other, err := gmcrypto.GenerateKey()

@@ -2,7 +2,6 @@ package channel
 
 import (
 	"bytes"
-	"crypto/rand"
 	"errors"
 	"io"
 	"net"
@@ -11,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"fengsui/internal/testenv"
 )
 
 // memory is a carrier that takes writes into a slice and reads from another.
@@ -73,6 +74,7 @@ func receive(server *Session, id uint64, chunk int, parts ...[]byte) ([]byte, er
 }
 
 func TestStreamSizes(t *testing.T) {
+	random := testenv.RandomBytes(t)
 	client, server := sessions(t)
 	id := uint64(0)
 	for _, size := range []int{
@@ -82,7 +84,7 @@ func TestStreamSizes(t *testing.T) {
 		for _, chunk := range []int{0, 1, 3, 1000} {
 			id += 4
 			want := make([]byte, size)
-			_, _ = rand.Read(want)
+			_, _ = random.Read(want)
 			got, err := receive(server, id, chunk, records(t, client, id, want)...)
 			if err != nil || !bytes.Equal(got, want) {
 				t.Fatalf("size %d, chunks of %d: %d bytes, %v", size, chunk, len(got), err)
@@ -385,6 +387,7 @@ func TestStreamMisuse(t *testing.T) {
 }
 
 func TestRekeying(t *testing.T) {
+	random := testenv.RandomBytes(t)
 	client, server := sessions(t)
 	for i, limits := range [][2]uint64{{1, 1 << 40}, {1 << 40, 1}, {100_000, 3}, {40_000, 1 << 40}} {
 		cc, sc := net.Pipe()
@@ -393,7 +396,7 @@ func TestRekeying(t *testing.T) {
 		setLimits(b, limits[0], limits[1])
 		first := a.out.secret
 		want := make([]byte, 500_000)
-		_, _ = rand.Read(want)
+		_, _ = random.Read(want)
 		written := make(chan error, 1)
 		go func() {
 			_, err := a.Write(want)

@@ -3,7 +3,6 @@ package channel
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"errors"
 	"io"
 	"net"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 )
 
 // wire changes or records what one side writes; each message is one Write.
@@ -317,10 +317,11 @@ func TestCrossedSessions(t *testing.T) {
 }
 
 func TestRandomBytesAsPeer(t *testing.T) {
+	random := testenv.RandomBytes(t)
 	h := newHouse(t)
 	for range 50 {
 		noise := make([]byte, 2000)
-		_, _ = rand.Read(noise)
+		_, _ = random.Read(noise)
 		for _, f := range []func(context.Context, net.Conn, Config) (*Session, error){Client, Server} {
 			cc, sc := net.Pipe()
 			go func() {

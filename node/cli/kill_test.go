@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/url"
@@ -21,6 +20,7 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 	"fengsui/node/api"
 	"fengsui/node/auth/enrol"
 	"fengsui/node/storage/eventstore/wal"
@@ -47,13 +47,14 @@ func TestNothingAcknowledgedIsLost(t *testing.T) {
 		t.Skip("starts a node 21 times")
 	}
 	k := newKilled(t)
+	random := testenv.Random(t)
 	for range 20 {
 		k.start()
 		senders, ctx := sync.WaitGroup{}, t.Context()
 		for range 4 {
 			senders.Go(func() { k.send(ctx) })
 		}
-		<-time.After(time.Duration(rand.IntN(400)) * time.Millisecond)
+		<-time.After(time.Duration(random.IntN(400)) * time.Millisecond)
 		k.kill()
 		senders.Wait() // each ends when nobody answers
 	}

@@ -5,11 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -107,12 +105,7 @@ func (tr *tree) must(err error) {
 func TestKillAnyProcessAtAnyMoment(t *testing.T) {
 	const kills = 20
 	tr := grow(t)
-	seed := uint64(time.Now().UnixNano())
-	if again, err := strconv.ParseUint(os.Getenv("CHAOS_SEED"), 10, 64); err == nil {
-		seed = again
-	}
-	t.Logf("seed %d (CHAOS_SEED=%d chooses the same processes and moments)", seed, seed)
-	r := rand.New(rand.NewPCG(seed, seed))
+	r := testenv.Random(t)
 	for i := range kills {
 		victim := tr.lab.Nodes[r.IntN(len(tr.lab.Nodes))]
 		if i < len(tr.lab.Nodes) {

@@ -2,7 +2,6 @@ package integration
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"net"
@@ -15,6 +14,7 @@ import (
 	"fengsui/federation/durable"
 	"fengsui/federation/link"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 	"fengsui/node"
 	"fengsui/node/api"
 	"fengsui/node/auth/enrol"
@@ -275,6 +275,7 @@ func TestARevokedChildIsLeftOut(t *testing.T) {
 // TestMalformedPeers lets an enrolled child send garbage on every kind of stream, and a stranger knock at every door.
 func TestMalformedPeers(t *testing.T) {
 	t.Parallel()
+	random := testenv.RandomBytes(t)
 	w := newWorld(t)
 	ctx := t.Context()
 	city := w.add("440100", "n1", "").start()
@@ -330,7 +331,7 @@ func TestMalformedPeers(t *testing.T) {
 					t.Fatalf("%s, %s: %v", who, kind, err)
 				}
 				junk := make([]byte, size)
-				if _, err := rand.Read(junk); err != nil {
+				if _, err := random.Read(junk); err != nil {
 					t.Fatal(err)
 				}
 				_, _ = s.Write(junk)                                    // may be refused at once

@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"fengsui/internal/testenv"
 	"fengsui/node/api"
 	"fengsui/node/infra/sampledata"
 	"fengsui/node/storage/format"
@@ -17,6 +17,7 @@ import (
 // TestALogDiskThatFailsCostsTheLedgerAlone takes the log away under a running node, and gives it back.
 func TestALogDiskThatFailsCostsTheLedgerAlone(t *testing.T) {
 	t.Parallel()
+	random := testenv.RandomBytes(t)
 	w := newWorld(t)
 	n := w.add("440106", "n1", "").start()
 	ctx := t.Context()
@@ -32,7 +33,7 @@ func TestALogDiskThatFailsCostsTheLedgerAlone(t *testing.T) {
 	}
 	w.until("the log to fail at its next file", func() error {
 		body := make([]byte, 3<<20)
-		if _, err := rand.Read(body); err != nil {
+		if _, err := random.Read(body); err != nil {
 			return err
 		}
 		// a file that begins with binary data is refused before it is signed

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"reflect"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"fengsui/cascade/acts"
+	"fengsui/internal/testenv"
 	"fengsui/node/site/policy"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/plan"
@@ -111,8 +111,9 @@ func TestACountyIsCutOffForThreeDays(t *testing.T) {
 
 		c := must(above.load(t.Context(), officer, n))
 		want := string(must(json.Marshal(c.show(officer, nil))))
+		random := testenv.Random(t)
 		for range 3 {
-			rand.Shuffle(len(c.allEvents), reflect.Swapper(c.allEvents))
+			random.Shuffle(len(c.allEvents), reflect.Swapper(c.allEvents))
 			is(t, want,
 				string(must(json.Marshal(must(above.replayCase(t.Context(), n, c.allEvents)).show(officer, nil)))))
 		}

@@ -1,8 +1,8 @@
 package archiver
 
 import (
-	"crypto/rand"
 	"encoding/binary"
+	"math/rand/v2"
 	"reflect"
 	"strings"
 	"testing"
@@ -50,7 +50,9 @@ func (c *child) bring(records, bytes int) {
 		var id journal.ID
 		binary.BigEndian.PutUint64(id[8:], uint64(c.s.made))
 		data := make([]byte, bytes)
-		if _, err := rand.Read(data); err != nil {
+		var seed [32]byte
+		copy(seed[:], id[:])
+		if _, err := rand.NewChaCha8(seed).Read(data); err != nil {
 			c.s.t.Fatal(err)
 		}
 		list[i] = journal.Record{

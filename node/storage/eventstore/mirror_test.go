@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 	"fengsui/node/storage/eventstore/wal"
 )
 
@@ -20,6 +21,7 @@ import (
 type twoCopies struct {
 	*Pump
 	t       *testing.T
+	random  *rand.Rand
 	journal *wal.Journal
 	skips   atomic.Int64
 	stop    func()
@@ -51,7 +53,7 @@ func startCopies(t *testing.T, cfg wal.Config, first, mirror Engine) *twoCopies 
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &twoCopies{t: t, journal: journal}
+	c := &twoCopies{random: testenv.Random(t), t: t, journal: journal}
 	skipping := func(int, event.Class) error {
 		c.skips.Add(1)
 		return nil
@@ -82,7 +84,7 @@ func (c *twoCopies) addLogs(n int) {
 	text := make([]byte, 1024)
 	for range n {
 		for i := range text {
-			text[i] = byte('!' + rand.IntN(90))
+			text[i] = byte('!' + c.random.IntN(90))
 		}
 		e.Reset("syslog", time.Now())
 		e.Class = event.ClassLog

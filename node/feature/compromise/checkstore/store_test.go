@@ -1,10 +1,10 @@
 package checkstore
 
 import (
-	"crypto/rand"
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"reflect"
 	"strings"
 	"testing"
@@ -31,7 +31,7 @@ func newStore(t *testing.T) *Store {
 // newResult returns a result that takes a little more than size bytes when it is compressed.
 func newResult(size int) filecheck.CheckResult {
 	noise := make([]byte, size)
-	rand.Read(noise)
+	rand.NewChaCha8([32]byte{}).Read(noise)
 	return filecheck.CheckResult{Files: []filecheck.CheckedFile{{Name: hex.EncodeToString(noise)}}}
 }
 
