@@ -58,13 +58,14 @@ func compareReleases() error {
 }
 
 func incompatibleChanges(release string, released, current *apidiff.Module) (changes []string) {
-	for _, c := range apidiff.ModuleChanges(released, current).Changes {
+	moved := followAliases(released, current)
+	for _, c := range slices.Concat(moved, apidiff.ModuleChanges(released, current).Changes) {
 		if !c.Compatible {
 			changes = append(changes, release+" "+strings.Join(strings.Fields(c.Message), " "))
 		}
 	}
 	slices.Sort(changes)
-	return changes
+	return slices.Compact(changes)
 }
 
 func releasedTypes(release string) (*apidiff.Module, error) {
