@@ -31,6 +31,9 @@ func TestWriteFixtures(t *testing.T) {
 	t.Run("0.4.0", func(t *testing.T) {
 		writeFormat2(t, program(t, "COMPAT_FOURTH"), syscall.SIGKILL, filepath.Join(to, "0.4.0.tar.zst"))
 	})
+	t.Run("0.5.0", func(t *testing.T) {
+		writeFormat2(t, program(t, "COMPAT_FIFTH"), syscall.SIGKILL, filepath.Join(to, "0.5.0.tar.zst"))
+	})
 }
 
 func writeFormat1(t *testing.T, to string) {

@@ -9,7 +9,9 @@ import (
 // side by side.
 func runWithFormat2Releases(t *testing.T, test func(t *testing.T, earlier, current string)) {
 	current := program(t, "COMPAT_CURRENT")
-	variables := map[string]string{"0.2.0": "COMPAT_SECOND", "0.3.0": "COMPAT_THIRD", "0.4.0": "COMPAT_FOURTH"}
+	variables := map[string]string{
+		"0.2.0": "COMPAT_SECOND", "0.3.0": "COMPAT_THIRD", "0.4.0": "COMPAT_FOURTH", "0.5.0": "COMPAT_FIFTH",
+	}
 	for number, variable := range variables {
 		t.Run(number, func(t *testing.T) {
 			t.Parallel()
@@ -23,7 +25,7 @@ func TestEarlierReleasesWorkBesideThisOne(t *testing.T) {
 }
 
 func testMixedTree(t *testing.T, earlier, current string) {
-	earlierHasVerdicts := earlier == program(t, "COMPAT_FOURTH")
+	earlierHasVerdicts := earlier == program(t, "COMPAT_FOURTH") || earlier == program(t, "COMPAT_FIFTH")
 	for name, programs := range map[string][2]string{
 		"old province": {earlier, current},
 		"new province": {current, earlier},

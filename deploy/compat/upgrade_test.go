@@ -10,7 +10,7 @@ import (
 
 // bundleSet holds the programs of the releases that can run bundles, and a signed bundle of each.
 type bundleSet struct {
-	third, fourth, current                   string
+	third, fourth, fifth, current            string
 	secondBundle, thirdBundle, currentBundle string
 	currentVersion                           string
 	trustKey                                 string // the setting that lets a node run the bundles
@@ -20,6 +20,7 @@ func makeBundles(t *testing.T) bundleSet {
 	set := bundleSet{
 		third:   program(t, "COMPAT_THIRD"),
 		fourth:  program(t, "COMPAT_FOURTH"),
+		fifth:   program(t, "COMPAT_FIFTH"),
 		current: program(t, "COMPAT_CURRENT"),
 	}
 	signer := newTree(t).node(set.current, "signer")
@@ -91,7 +92,8 @@ func TestUpgradesByBundle(t *testing.T) {
 	for name, test := range map[string]func(*testing.T){
 		"downgrade":     bundles.testDowngrade,
 		"older package": bundles.testTrialsUnderOlderPackage,
-		"last release":  bundles.testUpgradeFromLastRelease,
+		"from 0.4.0":    func(t *testing.T) { bundles.testUpgradeFrom(t, bundles.fourth) },
+		"from 0.5.0":    func(t *testing.T) { bundles.testUpgradeFrom(t, bundles.fifth) },
 		"old order":     bundles.testOldOrder,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -132,8 +134,8 @@ func (b bundleSet) testTrialsUnderOlderPackage(t *testing.T) {
 	b.checkDowngradeIsStopped(n)
 }
 
-func (b bundleSet) testUpgradeFromLastRelease(t *testing.T) {
-	n := b.startMonitoringSite(t, b.fourth)
+func (b bundleSet) testUpgradeFrom(t *testing.T, installed string) {
+	n := b.startMonitoringSite(t, installed)
 	n.wantText(n.orderUpgrade(b.currentBundle), "done   runs "+b.currentVersion)
 }
 

@@ -22,6 +22,7 @@ func TestVersionsAreOrdered(t *testing.T) {
 		{"0.4.0-rc.1"},
 		{"0.4.0", "93304c847"},
 		{"0.5.0-dev"},
+		{"0.5.0", "966fcaf06"},
 		{"0.10.0"},
 	}
 	for i, rowA := range ascending {

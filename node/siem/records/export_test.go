@@ -163,6 +163,14 @@ func TestTheAuditCheckFailsIfAStoredBatchIsTakenOut(t *testing.T) {
 	}
 }
 
+func TestSealedExportOfAnEarlierReleaseIsProved(t *testing.T) {
+	file, err := os.ReadFile(filepath.Join(migratetest.Unpack(t, "0.5.0", "ledger.export"), "ledger.export"))
+	r, verifyErr := proof.Verify(bytes.NewReader(file), nil)
+	if err := errors.Join(err, verifyErr); err != nil || !r.Sealed || r.Records == 0 || r.Proved != r.Records {
+		t.Errorf("got %+v, %v, want all records proved and a seal", r, err)
+	}
+}
+
 func TestExportsOfEarlierReleasesAreProvedWithoutASeal(t *testing.T) {
 	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0"} {
 		file, err := os.ReadFile(filepath.Join(migratetest.Unpack(t, release, "ledger.export"), "ledger.export"))
