@@ -61,7 +61,9 @@ func TestServiceFromTheQuickStart(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		found := regexp.MustCompile("(?s)```sh\n(.*?)\n```").FindAllStringSubmatch(string(text), 2)
+		// The demo and the tests come before the steps that set up a site.
+		_, steps, _ := strings.Cut(string(text), "\nmake test ")
+		found := regexp.MustCompile("(?s)```sh\n(.*?)\n```").FindAllStringSubmatch(steps, 2)
 		if len(found) < 2 || (blocks != nil && (found[0][1] != blocks[0][1] || found[1][1] != blocks[1][1])) {
 			t.Fatalf("%s has another quick start: %q", page, found)
 		}
