@@ -151,6 +151,7 @@ type slowDial struct {
 	raft.StreamLayer
 	stuck atomic.Bool
 	tried chan struct{}
+	ended <-chan struct{} // a dial that outlives its test would count as a leak
 }
 
 func (l *slowDial) Dial(addr raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
@@ -161,7 +162,10 @@ func (l *slowDial) Dial(addr raft.ServerAddress, timeout time.Duration) (net.Con
 	case l.tried <- struct{}{}:
 	default:
 	}
-	<-time.After(timeout)
+	select {
+	case <-time.After(timeout):
+	case <-l.ended:
+	}
 	return nil, os.ErrDeadlineExceeded
 }
 
@@ -170,7 +174,7 @@ func TestCloseDuringDial(t *testing.T) {
 	testenv.Slow(t)
 	var layers []*slowDial
 	s := newSite(t, 2, func(c *Config) {
-		l := &slowDial{StreamLayer: c.Layer, tried: make(chan struct{}, 1)}
+		l := &slowDial{StreamLayer: c.Layer, tried: make(chan struct{}, 1), ended: t.Context().Done()}
 		c.Layer = l
 		layers = append(layers, l)
 	})
