@@ -34,7 +34,9 @@ const (
 	failed
 )
 
-func (res result) String() string { return [...]string{"not started", "ok", "not finished", "FAIL"}[res] }
+func (res result) String() string {
+	return [...]string{"not started", "ok", "not finished", "FAIL"}[res]
+}
 
 // runner runs parts, and prints and records their results.
 type runner struct {

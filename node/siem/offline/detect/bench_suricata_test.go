@@ -78,8 +78,8 @@ var suricataTypes = map[string]string{ // never written
 }
 
 // prepare writes rules and settings to dir.
-func (s *suricata) prepare(dir, rules string) error {
-	sources, _, err := (&settings{rules: []string{rules}, externalNet: "any"}).ruleFiles().Read(nil)
+func (s *suricata) prepare(dir, archive string) error {
+	sources, _, err := (&settings{rules: []string{archive}, externalNet: "any"}).ruleFiles().Read(nil)
 	if err != nil {
 		return err
 	}
