@@ -48,6 +48,8 @@ type Trial struct {
 
 	// Coverage describes the data sources and detection rules that the previous program ran. It is nil if unknown.
 	Coverage *Coverage `json:"coverage,omitempty"`
+	// PreviousKeepsDecisions means that the previous program honours ledger.FlagKeepDecisions too.
+	PreviousKeepsDecisions bool `json:"previous_keeps_decisions,omitempty"`
 }
 
 // State is the content of the state file. Its format must stay compatible, because the installed program reads it, and

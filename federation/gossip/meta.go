@@ -34,6 +34,8 @@ type Meta struct {
 	// Signs means that other sites may rely on this node to sign the data that it sends. It is encoded as a trailing
 	// byte, which earlier releases ignore.
 	Signs bool
+	// KeepsDecisions means that this node honours ledger.FlagKeepDecisions. It is a second trailing byte.
+	KeepsDecisions bool
 }
 
 // Encode returns the wire encoding.
@@ -46,7 +48,12 @@ func (m Meta) Encode() ([]byte, error) {
 		}
 		b = append(append(b, byte(len(f))), f...)
 	}
-	if m.Signs {
+	switch {
+	case m.Signs && m.KeepsDecisions:
+		b = append(b, 1, 1)
+	case m.KeepsDecisions:
+		b = append(b, 0, 1)
+	case m.Signs:
 		b = append(b, 1)
 	}
 	if len(b) > MetaBytesMax {
@@ -78,5 +85,7 @@ func ParseMeta(b []byte) (Meta, error) {
 		Role:    fields[2],
 		Cut:     fields[3],
 		Signs:   at < len(b) && b[at] == 1,
+
+		KeepsDecisions: at+1 < len(b) && b[at+1] == 1,
 	}, nil
 }

@@ -18,12 +18,17 @@ const FlagReserve uint8 = 1 << 1
 // each kind of command belongs to one table.
 const FlagKeepExpired uint8 = 1 << 2
 
+// FlagKeepDecisions tells a table to spare what is still in force when it trims its history. Releases up to 0.5.0
+// ignore the flag, so a proposer sets it only if all nodes of the site know it. Without it, a table must trim exactly
+// as those releases do.
+const FlagKeepDecisions uint8 = 1 << 3
+
 // Command is one self-contained change to the replicated state. Applying it needs no clock, randomness or
 // configuration. Kinds are numbers that never change meaning; node/storage/schema lists them all.
 type Command struct {
 	Kind    uint16
 	Version uint8     // of the body's layout, chosen by the owner of the kind; a proposer's 0 means 1
-	Flags   uint8     // FlagIgnoreUnknown, FlagReserve, FlagKeepExpired; other bits are preserved and ignored
+	Flags   uint8     // the Flag constants; other bits are preserved and ignored
 	At      time.Time // stamped by the proposer, nanosecond precision, UTC after decoding
 	ID      [16]byte  // stamped by the proposer; a retry carries the same one
 	Actor   Actor     // who requested the command

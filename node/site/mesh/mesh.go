@@ -54,11 +54,11 @@ func (m *Mesh) openComponents() error {
 	})
 	m.Jobs.Cluster = m.Cluster
 	// The ledger is the site's replicated database. Its commands pass through two wrappers. The first marks each
-	// command that is proposed while this node's clock is not trusted. The second makes retried changes idempotent.
+	// command with what its table may delete. The second makes retried changes idempotent.
 	// It exempts the commands that only prepare for a change, such as storing one piece of a large policy in advance.
-	m.Ledger = ledger.New(m.State, clockCheckingProposer{
-		next:  idempotency.Proposer{Next: m.Cluster, PreparatoryKinds: preparatoryKinds()},
-		clock: m.Clock,
+	m.Ledger = ledger.New(m.State, flaggingProposer{
+		next: idempotency.Proposer{Next: m.Cluster, PreparatoryKinds: preparatoryKinds()},
+		mesh: m,
 	})
 	m.Addresses = newAddressStore(m.Documents())
 	m.backlog = backlog.NewLimiter(m.Ledger.Table(schema.TableJournal))
@@ -67,6 +67,7 @@ func (m *Mesh) openComponents() error {
 	if err := m.repairStartCount(); err != nil {
 		return err
 	}
+	m.upgradeGate = loadUpgradeGate(m.Config.Data, m.starts)
 	// The register is the ledger's table of sites. Load the tree of sites from it into m.Lineage.
 	if err := register.ActivateTopology(m.Ledger.Table(schema.TableRegister), &m.Lineage); err != nil {
 		return err
@@ -101,7 +102,7 @@ func (m *Mesh) openComponents() error {
 	})
 	m.Gossip, err = gossip.Open(gossip.Config{
 		Node: m.Cred.Member.Node, Site: m.Cred.Member.Site, Transport: m.Link, Logger: m.Log.With("part", "gossip"),
-		Meta: gossip.Meta{Addr: m.Link.Advertise(), Version: m.Version, Role: "voter"},
+		Meta: gossip.Meta{Addr: m.Link.Advertise(), Version: m.Version, Role: "voter", KeepsDecisions: m.KeepsDecisions()},
 	})
 	return err
 }
@@ -352,7 +353,7 @@ func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answe
 	for i, b := range batches {
 		list[i] = ledger.Command{Kind: journal.KindAppend, Body: b}
 	}
-	results, err := clockCheckingProposer{next: m.Cluster, clock: m.Clock}.Propose(ctx, list...)
+	results, err := flaggingProposer{next: m.Cluster, mesh: m}.Propose(ctx, list...)
 	if err != nil {
 		return nil, err
 	}

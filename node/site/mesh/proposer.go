@@ -5,24 +5,28 @@ import (
 	"slices"
 
 	"fengsui/federation/ledger"
-	"fengsui/node/infra/clockguard"
 )
 
-// clockCheckingProposer sets FlagKeepExpired on the commands that this node proposes while its clock is not trusted.
-// The flag stops the ledger's tables from deleting expired entries. Tables decide expiry by the timestamp of the
-// command that they apply, so without the flag, one node with an incorrect clock could delete entries on every node.
-type clockCheckingProposer struct {
-	next  ledger.Proposer
-	clock *clockguard.Guard
+// flaggingProposer sets the flags that tell the ledger's tables what they may delete.
+type flaggingProposer struct {
+	next ledger.Proposer
+	mesh *Mesh
 }
 
 // Propose implements ledger.Proposer.
-func (p clockCheckingProposer) Propose(ctx context.Context, commands ...ledger.Command) ([]ledger.Result, error) {
-	if !p.clock.Trusted() {
-		commands = slices.Clone(commands)
-		for i := range commands {
-			commands[i].Flags |= ledger.FlagKeepExpired
-		}
+func (p flaggingProposer) Propose(ctx context.Context, commands ...ledger.Command) ([]ledger.Result, error) {
+	var flags uint8
+	// Tables decide expiry by the timestamp of the command that they apply. Without this flag, one node with an
+	// incorrect clock could delete entries on every node.
+	if !p.mesh.Clock.Trusted() {
+		flags |= ledger.FlagKeepExpired
+	}
+	if p.mesh.AllNodesKeepDecisions() {
+		flags |= ledger.FlagKeepDecisions
+	}
+	commands = slices.Clone(commands)
+	for i := range commands {
+		commands[i].Flags |= flags
 	}
 	return p.next.Propose(ctx, commands...)
 }

@@ -163,6 +163,8 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 		HealthyDeadline: o.Within + extension,
 		HealthBefore:    map[string]int{},
 		Coverage:        &coverage,
+
+		PreviousKeepsDecisions: true,
 	}
 	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
 		return 0, err

@@ -409,14 +409,15 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 				disconnectedSince = p.DisconnectedSince.UTC().Format(time.RFC3339)
 			}
 		}
-		// Gossip only if one of the three values has changed. Cut is the time at which the uplink went down, or ""
-		// while it is up.
-		meta := t.mesh.MetaOf(t.Config.Node)
-		role := t.Hooks.Role() // "voter" if the node has a source of packets or logs, and "idle" otherwise
-		if meta.Cut != disconnectedSince || meta.Role != role || meta.Signs != t.isSigning() {
-			meta.Cut = disconnectedSince
-			meta.Role = role
-			meta.Signs = t.isSigning()
+		// A node that proposes nothing must also remember what it has heard, because it may lead after its next start.
+		t.mesh.AllNodesKeepDecisions()
+		gossiped := t.mesh.MetaOf(t.Config.Node)
+		meta := gossiped
+		meta.Cut = disconnectedSince
+		meta.Role = t.Hooks.Role() // "voter" if the node has a source of packets or logs, and "idle" otherwise
+		meta.Signs = t.isSigning()
+		meta.KeepsDecisions = t.mesh.KeepsDecisions()
+		if meta != gossiped {
 			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // the update still spreads, only later
 				t.Log.Debug("the uplink status has not reached the other nodes yet", "error", err)
 			}

@@ -69,7 +69,7 @@ func (m *Module) open(h *module.Host) error {
 		Site:       m.svc,
 		Health:     m.trialHealth,
 		Logger:     m.Log.With("part", "upgrade"),
-		Confirmed:  func() { m.mesh.State.AvoidRedo(false) },
+		Confirmed:  m.mesh.EndTrial,
 		Coverage:   func(ctx context.Context) (upgrade.Coverage, error) { return ReadCoverage(ctx, m.Config.Socket()) },
 		Started:    m.Started,
 		FirstStart: starts == 0,
