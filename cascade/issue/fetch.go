@@ -40,7 +40,9 @@ func (s *session) postpone(ctx context.Context, d *wire.Document) (postponed boo
 	if err != nil {
 		return false, err
 	}
-	mustWait := d.GetDetached() || TermsOf(d).Base > info.Newest().GetVersion()
+	// A scheduled version must not overtake those that are in force until it starts.
+	isScheduled := TermsOf(d).NotBefore > time.Now().UnixNano() && d.GetVersion() > info.Newest().GetVersion()+1
+	mustWait := d.GetDetached() || isScheduled || TermsOf(d).Base > info.Newest().GetVersion()
 	if !mustWait {
 		return false, nil
 	}

@@ -231,7 +231,7 @@ func (ss *serverSession) writeLoop(ctx context.Context) error {
 // otherwise apply the older version forever.
 //
 // A version's terms can delay its effect, for example until a start time or a later wave of a roll-out. The terms then
-// name a base version, which is in force in the meantime. The base version is sent first.
+// name a base version, which is in force in the meantime. Such earlier versions are sent first.
 func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
 	store := Store{Ledger: ss.cfg.Ledger, Sealer: ss.cfg.Sealer}
 	for _, d := range changed {
@@ -241,21 +241,20 @@ func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wi
 		if header.GetVersion() <= childVersion || !ss.cfg.Tree.Above(toSite(header.GetIssuer()), ss.peer.Site) {
 			continue
 		}
-		childHasOlder := childVersion > 0
-		if baseVersion := TermsOf(header).Base; baseVersion > childVersion {
-			info, err := store.DocumentInfo(KeyOf(header))
-			if err != nil {
-				return nil, err
-			}
-			if base := info.Version(baseVersion); base != nil {
-				if childHasOlder || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site) {
-					due = append(due, base)
-					childHasOlder = true // it will have the base version
-				}
-			}
+		versions, err := store.listMissedVersions(header, ss.peer.Site, childVersion)
+		if err != nil {
+			return nil, err
 		}
-		if childHasOlder || shouldForward(ss.cfg.Tree, header, ss.peer.Site) {
-			due = append(due, d)
+		versions = append(versions, d)
+		var withdrawal []*wire.StoredDocument // an earlier one is sent only together with a later version
+		for i, v := range versions {
+			if v != d && TermsOf(v.GetHeader()).Withdrawn {
+				withdrawal = append(withdrawal, v)
+			} else if childVersion > 0 || shouldForward(ss.cfg.Tree, v.GetHeader(), ss.peer.Site) {
+				due = append(due, withdrawal...)
+				due = append(due, versions[i:]...)
+				break
+			}
 		}
 	}
 	return due, nil

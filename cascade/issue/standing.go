@@ -33,6 +33,8 @@ type Standing struct {
 	State  wire.State
 	Reason string
 	Next   time.Time // when the result next changes through time alone; zero: never
+	// Reported is the highest version that a node of the site has last reported as in force, or 0.
+	Reported uint64
 }
 
 // DocumentInfo holds a document's stored versions, roll-out progress and hold at this site. A hold pins the site to one

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -12,6 +13,7 @@ import (
 
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
+	"fengsui/gmcrypto/identity"
 )
 
 // Command kinds of the table. The numbers are a file format.
@@ -31,7 +33,7 @@ func Kinds() []uint16 { return []uint16{KindStage, KindCommit, KindStates, KindH
 
 const (
 	commandVersion = 1
-	historyMax     = 8             // versions stored per document, including the newest
+	historyMax     = 8             // the newest versions of a document, which are always stored
 	stagedBodyTTL  = 2 * time.Hour // lifetime of the pieces of an uncommitted body
 	// maxVersionsAhead is how far a reported version may exceed the stored one. A report beyond that is ignored, so
 	// that a child site cannot exhaust the version numbers.
@@ -88,7 +90,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, applyStage(b, c.At, c.Body)
 	case KindCommit:
 		tx.Wake(TopicDocuments)
-		return applyCommit(b, c.At, c.ID, c.Body)
+		return applyCommit(b, c)
 	case KindHold:
 		tx.Wake(TopicDocuments)
 		return nil, applyHold(b, c.Body)
@@ -188,9 +190,9 @@ func dropBody(b *bbolt.Bucket, bodyID []byte) error {
 
 // applyCommit stores a new version of a document and returns an encoded CommitResult. If the document applies to this
 // site (Concerns), it also records the state "received".
-func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, payload []byte) ([]byte, error) {
+func applyCommit(b *bbolt.Bucket, command *ledger.Command) ([]byte, error) {
 	var c wire.CommandCommit
-	if err := proto.Unmarshal(payload, &c); err != nil {
+	if err := proto.Unmarshal(command.Body, &c); err != nil {
 		return nil, fmt.Errorf("commit command: %w", err)
 	}
 	doc := c.GetDocument()
@@ -226,23 +228,25 @@ func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, payload []by
 			return proto.Marshal(result)
 		}
 	}
-	if err := putDocument(b, key, doc, c.GetSealed(), at); err != nil {
+	if err := putDocument(b, key, doc, c.GetSealed(), command.At); err != nil {
+		return nil, err
+	}
+	if err := pruneVersions(b, doc.GetHeader(), toSite(c.GetSite()), command); err != nil {
 		return nil, err
 	}
 	if Concerns(doc.GetHeader(), toSite(c.GetSite())) {
 		received := &wire.DocumentState{
 			Issuer: string(key.Issuer), Kind: key.Kind, Name: key.Name, Version: doc.GetHeader().GetVersion(),
-			Site: c.GetSite(), State: wire.StateReceived, At: at.UnixNano(),
+			Site: c.GetSite(), State: wire.StateReceived, At: command.At.UnixNano(),
 		}
-		if err := putState(b, commandID, &wire.StoredState{State: received}); err != nil {
+		if err := putState(b, command.ID, &wire.StoredState{State: received}); err != nil {
 			return nil, err
 		}
 	}
 	return proto.Marshal(result)
 }
 
-// putDocument writes a document with its encrypted pieces, and deletes the versions beyond historyMax. It keeps the
-// version that a hold pins. It also keeps the new version's base, which is the fallback version during a roll-out.
+// putDocument writes a document with its encrypted pieces.
 func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]byte, at time.Time) error {
 	for i, piece := range sealed {
 		if err := b.Put(pieceKey(doc.GetBodyId(), uint32(i)), piece); err != nil {
@@ -260,11 +264,6 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 	if err := b.Put(documentKey(key, doc.GetHeader().GetVersion()), v); err != nil {
 		return fmt.Errorf("writing document: %w", err)
 	}
-	versions, err := versionsOf(b, key)
-	if err != nil {
-		return err
-	}
-	// The terms are the conditions under which the version was issued.
 	terms := TermsOf(doc.GetHeader())
 	// A mandatory version or a withdrawal ends any hold that pins this site to an older version.
 	if terms.Mandatory || terms.Withdrawn {
@@ -272,10 +271,30 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 			return fmt.Errorf("ending a hold: %w", err)
 		}
 	}
+	return nil
+}
+
+// pruneVersions deletes the versions beyond historyMax. It keeps the version that a hold pins, the newest version's
+// base, and, if the command allows it, those that are still needed.
+func pruneVersions(b *bbolt.Bucket, newest *wire.Document, site identity.Site, command *ledger.Command) error {
+	key := KeyOf(newest)
+	versions, err := versionsOf(b, key)
+	if err != nil || len(versions) <= historyMax {
+		return err
+	}
+	var needed versionSet
+	if command.Flags&ledger.FlagKeepDecisions != 0 && !strings.HasPrefix(key.Kind, ProgressPrefix) {
+		states, err := listBareStates(b, key, "")
+		if err != nil {
+			return err
+		}
+		needed = findNeededVersions(versions, states, site, command.ExpiryTime())
+	}
 	heldVersion, _, _ := holdOf(b, key)
-	for _, old := range versions[:max(len(versions)-historyMax, 0)] {
+	base := TermsOf(newest).Base
+	for _, old := range versions[:len(versions)-historyMax] {
 		number := old.GetHeader().GetVersion()
-		if number == heldVersion || number == terms.Base {
+		if number == heldVersion || number == base || needed[number] {
 			continue
 		}
 		if err := dropBody(b, old.GetBodyId()); err != nil {

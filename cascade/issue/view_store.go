@@ -96,7 +96,15 @@ func (s Store) EvaluateTerms(place Place, wanted func(kind string) bool) (all []
 			if err != nil {
 				return err
 			}
-			all = append(all, d.standingAt(place))
+			states, err := listBareStates(b, key, place.Site)
+			if err != nil {
+				return err
+			}
+			standing := d.standingAt(place)
+			for _, state := range states {
+				standing.Reported = max(standing.Reported, versionInForce(state))
+			}
+			all = append(all, standing)
 		}
 		return nil
 	})

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"errors"
@@ -74,12 +75,14 @@ type Document struct {
 	Version uint64
 	Body    []byte    // plain text
 	Until   time.Time // when it expires; zero: never
+	InForce uint64    // the version that has been in force so far, or 0
 }
 
 // DocumentVersions lists the available versions of a document, newest first. Load returns the body of a version.
 type DocumentVersions struct {
 	Key
 	Versions []uint64
+	Reported uint64               // the version that the site runs, for a node that has just started or joined
 	Until    map[uint64]time.Time // when each version expires; zero: never
 	Load     func(ctx context.Context, version uint64) ([]byte, error)
 }
@@ -199,7 +202,7 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, available []Docume
 	invalidations := a.invalidations
 	a.mu.Unlock()
 	if known && previous.fingerprint == newFingerprint && !previous.mustReapply &&
-		previous.expiryWindow.contains(a.Now()) {
+		previous.expiryWindow.contains(a.Now()) && !hasEndedVersion(previous.verdicts, ofKind) {
 		return previous.verdicts, nil
 	}
 	applied, err := a.buildAndInstall(ctx, kind, ofKind)
@@ -213,6 +216,17 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, available []Docume
 	applied.mustReapply = applied.mustReapply || invalidations != a.invalidations
 	a.last[kind] = applied
 	return applied.verdicts, nil
+}
+
+// hasEndedVersion reports whether a version that stands in for a refused one may no longer be in force. Both lists
+// name the same documents in the same order.
+func hasEndedVersion(verdicts []Verdict, available []DocumentVersions) bool {
+	for i, v := range verdicts {
+		if v.InForce != 0 && !slices.Contains(available[i].Versions, v.InForce) {
+			return true
+		}
+	}
+	return false
 }
 
 // Invalidate makes the next call apply the documents of these kinds, or of all kinds if none is given, even if they
@@ -252,6 +266,7 @@ func (a *Applier) buildAndInstall(ctx context.Context, kind string, available []
 		}
 		return result{verdicts: verdicts(available, reasons)}, nil
 	}
+	previousVerdicts := a.Summary().Verdicts
 	for {
 		var docs []Document
 		for _, h := range available {
@@ -263,7 +278,8 @@ func (a *Applier) buildAndInstall(ctx context.Context, kind string, available []
 			if err != nil {
 				return result{}, fmt.Errorf("open %s version %d: %w", h.Key, version, err)
 			}
-			docs = append(docs, Document{Key: h.Key, Version: version, Body: body, Until: h.Until[version]})
+			inForce := cmp.Or(VerdictOn(previousVerdicts, h.Key).InForce, h.Reported)
+			docs = append(docs, Document{Key: h.Key, Version: version, Body: body, Until: h.Until[version], InForce: inForce})
 		}
 		refused := map[Key]string{}
 		var validWindow window
@@ -287,7 +303,6 @@ func (a *Applier) buildAndInstall(ctx context.Context, kind string, available []
 			res.expiryWindow = validWindow
 			// Fill in the active version of each document. mustReapply means here that install failed. The earlier
 			// versions then remain in force, unless the builder reported that none does.
-			previousVerdicts := a.Summary().Verdicts
 			for i, v := range res.verdicts {
 				if res.noneInForce {
 					break
@@ -410,10 +425,25 @@ func JoinReasons(list []string) string {
 
 func truncateReason(s string) string { return strutil.Shorten(s, reasonBytesMax) }
 
-// RefuseExcessRules refuses the largest rule sets until the rest has no more rules than a node compiles. It only counts
-// lines, because compiling them could take minutes and gigabytes.
+// SortInForceFirst returns the documents in the order in which a builder gives them room under a shared limit: the
+// versions in force, then updates of documents in force, then new documents. Equals keep their order.
+func SortInForceFirst(docs []Document) []Document {
+	const unchanged, updated, added = 0, 1, 2
+	rank := func(d Document) int {
+		switch d.InForce {
+		case 0:
+			return added
+		case d.Version:
+			return unchanged
+		}
+		return updated
+	}
+	return slices.SortedStableFunc(slices.Values(docs), func(a, b Document) int { return rank(a) - rank(b) })
+}
+
+// RefuseExcessRules refuses a rule set for which a node has no room: a new one before one in force, and a larger one
+// before a smaller. It only counts lines, because compiling them could take minutes and gigabytes.
 func RefuseExcessRules(docs []Document) map[Key]string {
-	refused := map[Key]string{}
 	counts, totalRules := map[Key]int{}, 0
 	for _, d := range docs {
 		for line := range bytes.Lines(d.Body) {
@@ -423,19 +453,15 @@ func RefuseExcessRules(docs []Document) map[Key]string {
 		}
 		totalRules += counts[d.Key]
 	}
-	for totalRules > rulesMax {
-		var largest Key
-		for k, n := range counts {
-			winsTie := n == counts[largest] && k.String() < largest.String()
-			if n > counts[largest] || winsTie {
-				largest = k
-			}
+	bySize := slices.SortedStableFunc(slices.Values(docs), func(a, b Document) int { return counts[a.Key] - counts[b.Key] })
+	admitted := 0
+	for _, d := range SortInForceFirst(bySize) {
+		admitted += counts[d.Key]
+		// Whether the others fit depends on the earlier version that takes this one's place.
+		if admitted > rulesMax {
+			reason := fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[d.Key], totalRules, rulesMax)
+			return map[Key]string{d.Key: reason}
 		}
-		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest],
-			totalRules,
-			rulesMax)
-		totalRules -= counts[largest]
-		delete(counts, largest)
 	}
-	return refused
+	return nil
 }

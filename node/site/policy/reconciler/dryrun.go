@@ -107,6 +107,7 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 		doc := policy.Document{
 			Key:     status.Key,
 			Version: status.InForce,
+			InForce: status.InForce,
 			Body:    policy.Unexpired(status.Key, []byte(text), mgr.cfg.Applier.Now()),
 		}
 		// A site above may issue a policy as a default, which lower sites can override. The draft overrides such a

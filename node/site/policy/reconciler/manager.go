@@ -251,7 +251,8 @@ func (mgr *Manager) candidateVersions(all []issue.Standing) (candidates []policy
 	for _, s := range all {
 		history := issue.DocumentInfo{Versions: s.Versions}
 		candidate := policy.DocumentVersions{
-			Key: keyOf(s.Key),
+			Key:      keyOf(s.Key),
+			Reported: s.Reported,
 			Load: func(_ context.Context, version uint64) ([]byte, error) {
 				return mgr.cfg.Store.Body(history.Version(version))
 			},

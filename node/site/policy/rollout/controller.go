@@ -20,7 +20,7 @@ const (
 	minPollInterval      = 500 * time.Millisecond
 	maxPollInterval      = 10 * time.Second
 	unhealthyGracePeriod = time.Minute // how long a site may be unhealthy; a restart or an election takes less
-	maxFinishedIDs       = 16          // finished roll-outs to remember; more than the number of versions that are kept
+	maxFinishedIDs       = 256         // finished roll-outs to remember, besides those of the stored versions
 )
 
 // publishProgress stores p as the progress of a policy's roll-out. history holds the policy's stored versions.
@@ -137,12 +137,26 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 		progress.Passed = append(progress.Passed, time.Now().UnixNano())
 		// The last wave has passed, so add the roll-out to the bounded list of finished ones.
 		if len(progress.Passed) == len(terms.Rollout.Waves) {
-			recent := progress.Finished[max(len(progress.Finished)-maxFinishedIDs, 0):]
-			progress.Finished = append(recent, progress.Id)
+			progress.Finished = append(trimFinished(progress.Finished, history), progress.Id)
 		}
 	}
 	progress.Readings = readings
 	return true, c.publishProgress(ctx, history, progress)
+}
+
+// trimFinished forgets the oldest finished roll-outs. It keeps those of stored versions, because a site that still runs
+// such a version would take it for abandoned.
+func trimFinished(finished []uint64, history *issue.DocumentInfo) (kept []uint64) {
+	isStored := map[uint64]bool{}
+	for _, v := range history.Versions {
+		isStored[issue.TermsOf(v.GetHeader()).Rollout.GetId()] = true
+	}
+	for i, id := range finished {
+		if isStored[id] || i >= len(finished)-maxFinishedIDs {
+			kept = append(kept, id)
+		}
+	}
+	return kept
 }
 
 // readGate queries the health of the sites in the open waves, and evaluates the gate. Third-party platforms are left

@@ -75,10 +75,15 @@ func (svc *Service) buildDraft(
 		draft.Terms.Rollout.Begins = max(time.Now().UnixNano(), draft.Terms.NotBefore)
 	}
 	history, err := svc.Store.DocumentInfo(svc.key(r.Kind, r.Name))
-	if err == nil {
-		draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
+	if err != nil {
+		return draft, nil, err
 	}
-	return draft, sites, err
+	draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
+	documents, err := svc.Store.CountDocuments()
+	if err != nil {
+		return draft, nil, err
+	}
+	return draft, sites, checkRoom(history, documents, r.Terms.From)
 }
 
 // Sites lists the target sites of a request.
