@@ -8,7 +8,6 @@ import (
 	"net/netip"
 	"reflect"
 	"slices"
-	"sync"
 
 	"fengsui/node/api"
 	"fengsui/node/siem/blocking"
@@ -16,10 +15,7 @@ import (
 	"fengsui/node/site/policy"
 )
 
-const (
-	minSampledPackets = 10 // fewer packets do not show that new home networks are wrong
-	takenBackMax      = 1024
-)
+const minSampledPackets = 10 // fewer packets do not show that new home networks are wrong
 
 // Blocker is the node's blocking method. [blocking.Service] implements it.
 type Blocker interface {
@@ -42,16 +38,8 @@ type Builder struct {
 	IsLinkUp func() bool
 	// Rebuild has the policies applied again. It must not block.
 	Rebuild func()
-
-	mu sync.Mutex
-	// takenBack holds the reason of each version that failed when it was applied. It is not tried again before the next
-	// start, because each try may blind the node for minutes.
-	takenBack map[version]string
-}
-
-type version struct {
-	policy.Key
-	number uint64
+	// IsObsolete reports whether the site no longer stores a version that was taken back.
+	IsObsolete func(settings.TakenBack) bool
 }
 
 // Build implements [policy.Builder].
@@ -82,7 +70,7 @@ func (b *Builder) Build(docs []policy.Document) (func(context.Context) (int, err
 	return func(ctx context.Context) (int, error) {
 		err := b.install(ctx, accepted)
 		if failure, ok := errors.AsType[*settings.IssuedError](err); ok && ctx.Err() == nil {
-			b.takeBack(docs, failure)
+			err = errors.Join(err, b.takeBack(docs, failure))
 		}
 		return len(accepted), err
 	}, refused
@@ -110,9 +98,7 @@ func (b *Builder) sortInForceFirst(docs []policy.Document) []policy.Document {
 }
 
 func (b *Builder) check(doc policy.Document, access Access, issued settings.Issued, others []settings.Issued) error {
-	b.mu.Lock()
-	failure := b.takenBack[version{doc.Key, doc.Version}]
-	b.mu.Unlock()
+	failure := b.Settings.FindTakenBack(doc.Key.String(), doc.Version)
 	switch {
 	case doc.Issuer == b.Site:
 		return errors.New("a policy of settings is for the sites below its issuer")
@@ -202,17 +188,15 @@ func (b *Builder) install(ctx context.Context, policies []settings.Issued) error
 	return err
 }
 
-// takeBack makes the next Build refuse the version that has failed, so that the other policies are applied without it.
-func (b *Builder) takeBack(docs []policy.Document, failure *settings.IssuedError) {
-	b.mu.Lock()
-	if b.takenBack == nil || len(b.takenBack) >= takenBackMax {
-		b.takenBack = map[version]string{}
-	}
+// takeBack makes every later Build refuse the version that has failed, so that the other policies are applied without
+// it. The refusal outlasts a restart, because each try may blind the node for minutes.
+func (b *Builder) takeBack(docs []policy.Document, failure *settings.IssuedError) error {
+	defer b.Rebuild()
 	for _, doc := range docs {
 		if doc.Key.String() == failure.Policy {
-			b.takenBack[version{doc.Key, doc.Version}] = failure.Error()
+			record := settings.TakenBack{Policy: failure.Policy, Version: doc.Version, Reason: failure.Error()}
+			return b.Settings.RecordTakenBack(record, b.IsObsolete)
 		}
 	}
-	b.mu.Unlock()
-	b.Rebuild()
+	return nil
 }

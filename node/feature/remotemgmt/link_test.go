@@ -75,3 +75,23 @@ func TestOnlyNewSourcesAndBlockingMethodsRiskTheLink(t *testing.T) {
 		}
 	}
 }
+
+func TestSettingsThatWereTakenBackAreNotTriedAfterARestart(t *testing.T) {
+	dir := t.TempDir()
+	key := policy.Key{Issuer: "440000", Kind: policy.KindSettings, Name: "a"}
+	buildAfterRestart := func(version uint64) (func(context.Context) (int, error), map[policy.Key]string) {
+		builder, _ := openTestBuilder(t, dir)
+		return builder.Build([]policy.Document{{Key: key, Version: version, Body: []byte("blocking device border")}})
+	}
+	for _, version := range []uint64{1, 2} {
+		install, refused := buildAfterRestart(version)
+		if _, err := install(t.Context()); len(refused) > 0 || err == nil {
+			t.Fatalf("new version %d: got %v and %v, want a trial that fails", version, refused, err)
+		}
+	}
+	for _, version := range []uint64{1, 2} {
+		if _, refused := buildAfterRestart(version); refused[key] != "the device does not answer" {
+			t.Errorf("version %d is refused with %q, want the reason from its trial", version, refused[key])
+		}
+	}
+}

@@ -112,8 +112,13 @@ func (b *fakeBlocker) Override(choice blocking.Choice) error {
 
 func newTestBuilder(t *testing.T) (*Builder, *fakeBlocker) {
 	t.Helper()
+	return openTestBuilder(t, t.TempDir())
+}
+
+func openTestBuilder(t *testing.T, dataDir string) (*Builder, *fakeBlocker) {
+	t.Helper()
 	cfg := config.Default()
-	cfg.Data = t.TempDir()
+	cfg.Data = dataDir
 	manager, err := settings.Open(cfg, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
@@ -135,6 +140,7 @@ func newTestBuilder(t *testing.T) (*Builder, *fakeBlocker) {
 		WaitRunning: func(context.Context) error { return nil },
 		IsLinkUp:    func() bool { return true },
 		Rebuild:     func() {},
+		IsObsolete:  func(settings.TakenBack) bool { return false },
 		LastPackets: func() []api.LastPacket {
 			return slices.Repeat([]api.LastPacket{{SrcIP: "203.0.113.9", DestIP: "10.1.0.5"}}, minSampledPackets)
 		},

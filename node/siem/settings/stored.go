@@ -28,7 +28,8 @@ type stored struct {
 	Evidence     *bool    `json:"evidence,omitempty"` // whether to keep the packets behind alerts; nil = not set
 	Skipped      []string `json:"skipped,omitempty"`  // skipped setup steps
 
-	Issued []Issued `json:"issued,omitempty"`
+	Issued    []Issued    `json:"issued,omitempty"`
+	TakenBack []TakenBack `json:"taken_back,omitempty"`
 	// inForce differs from Issued only while new policies are on trial.
 	inForce []Issued
 }

@@ -4,10 +4,13 @@ package remotemgmtmod
 import (
 	"context"
 	"errors"
+	"strings"
 	"sync"
 	"time"
 
+	"fengsui/cascade/issue"
 	"fengsui/federation/ledger"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/feature/remotemgmt"
 	"fengsui/node/infra/lifecycle"
@@ -15,6 +18,7 @@ import (
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/sensor/sensormod"
+	"fengsui/node/siem/settings"
 	"fengsui/node/siem/settings/settingsmod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
@@ -83,6 +87,7 @@ func (m *Module) open(h *module.Host) error {
 		WaitRunning: m.waitRunning,
 		IsLinkUp:    m.isLinkUp,
 		Rebuild:     m.rebuild,
+		IsObsolete:  m.isObsolete,
 	})
 	m.policy.Check(policy.KindSettings, checkSyntax)
 	m.running = make(chan struct{})
@@ -127,6 +132,12 @@ func checkSyntax(_ string, body []byte) error {
 }
 
 func (m *Module) rebuild() { m.policy.Reconciler.Rebuild(policy.KindSettings) }
+
+func (m *Module) isObsolete(failure settings.TakenBack) bool {
+	issuer, name, _ := strings.Cut(failure.Policy, "/"+policy.KindSettings+"/")
+	history, err := m.PolicyStore().DocumentInfo(issue.Key{Issuer: identity.Site(issuer), Kind: policy.KindSettings, Name: name})
+	return err == nil && history.Version(failure.Version) == nil
+}
 
 // isLinkUp counts a link of files as up, because a trial is too short to watch one.
 func (m *Module) isLinkUp() bool {
