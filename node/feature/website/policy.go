@@ -185,7 +185,7 @@ func newPolicySet() *policySet {
 func (w *Watcher) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	set := newPolicySet()
 	refused := map[policy.Key]string{}
-	for _, doc := range docs {
+	for _, doc := range policy.SortInForceFirst(docs) {
 		if err := set.add(doc); err != nil {
 			refused[doc.Key] = err.Error()
 		}

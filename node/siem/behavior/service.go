@@ -111,6 +111,11 @@ func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, er
 			refused[d.Key] = policy.JoinReasons(reasons)
 		}
 	}
+	if len(list) == scenario.Max {
+		if excess := s.refuseExcess(docs); excess != nil {
+			refused = excess
+		}
+	}
 	install := func(context.Context) (int, error) {
 		enabled := len(scenario.Enabled(list))
 		return enabled, s.rebuild(func() {
@@ -119,6 +124,21 @@ func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, er
 		})
 	}
 	return install, refused
+}
+
+// refuseExcess refuses the first document for which those in force leave no room, or returns nil.
+func (s Scenarios) refuseExcess(docs []policy.Document) map[policy.Key]string {
+	total := 0
+	for _, d := range policy.SortInForceFirst(sortHighestFirst(docs)) {
+		for _, f := range sigma.Unbundle(d.Name, d.Body) {
+			parsed, _ := scenario.Read(f.Name, f.Text, rule.Options{Values: s.Values}) // Build reports the errors
+			total += len(parsed)
+			if total > scenario.Max {
+				return map[policy.Key]string{d.Key: fmt.Sprintf("%s: there are more than %d scenarios in all", f.Name, scenario.Max)}
+			}
+		}
+	}
+	return nil
 }
 
 // SetBuiltin puts built-in scenarios into force beside the issued ones.
