@@ -122,7 +122,8 @@ func assemble(opt Options) *Node {
 	assets.FillOnboarding(n.collector.ListLiveSenders)
 	n.detection.CountIntelWith(func() int { return intel.Service.CountInForce() })
 	compromised := addModule(n,
-		compromisemod.New(n.tree, masking, n.records, enrichment, blocking, dispatch, triage, cases, assets, n.detection, intel))
+		compromisemod.New(n.tree, masking, n.records, enrichment, blocking, dispatch, triage, cases, assets, n.detection, intel,
+			n.policy))
 	vulns := addModule(n,
 		vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets, compromised))
 	// The report module is created earlier, so it receives these dependencies through hooks.

@@ -325,6 +325,7 @@ type Policy struct {
 	States  map[string]int `json:"states,omitempty"` // nodes by state, over the subtree
 	// only in lists of policies: the number of target sites in each PolicySite state
 	Sites map[string]int `json:"sites,omitempty"`
+	Tally PolicyTally    `json:"tally,omitzero" doc:"only in lists and in a status"`
 
 	Terms     PolicyTerms `json:"terms"`
 	Withdrawn bool        `json:"withdrawn,omitempty"`

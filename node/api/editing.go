@@ -62,6 +62,9 @@ type PolicyChanges struct {
 	// none. If it is set, clients should ask the user to confirm before issuing the list.
 	Covers *Coverage `json:"covers,omitempty" doc:"of a block list that would cut off home networks or registered assets: ask before it is issued"`
 
+	// SitesAtOnce is set if clients should offer a roll-out in waves.
+	SitesAtOnce int `json:"sites_at_once,omitempty" doc:"of a draft that would give many sites new rules at once: offer waves"`
+
 	// Skipped describes the rules that were left out of a draft because the engine rejects them.
 	Skipped *SkippedRules `json:"skipped,omitempty" doc:"of a draft"`
 	// Refusal is set only in a preview, and gives the reason why the policy would not be signed.

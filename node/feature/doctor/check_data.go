@@ -205,8 +205,7 @@ func checkLogCollection(f *facts) finding {
 }
 
 func checkPolicies(f *facts) finding {
-	// States counts the nodes of this site and the sites below by the state that the policy has on them.
-	refused := count(f.Policies, func(p api.Policy) bool { return p.States["refused"] > 0 })
+	refused := count(f.Policies, func(p api.Policy) bool { return p.Tally.Refused > 0 })
 	return newFinding("policies", "策略集中下发", "Policies are issued centrally").
 		metIf(len(f.Policies) > 0 && refused == 0, "%d 份策略带 SM2 签名，%d 份被节点拒绝",
 			"policies signed with SM2: %d; refused by a node: %d", len(f.Policies), refused).

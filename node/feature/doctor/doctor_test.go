@@ -128,7 +128,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"asset-attributes": func(f *facts) { f.IncompleteAssets = 1 },
 		"alerts":           func(f *facts) { f.StreamBalances.Streams = nil },
 		"collection":       func(f *facts) { f.Status.Inputs = nil },
-		"policies":         func(f *facts) { f.Policies[0].States = map[string]int{"refused": 1} },
+		"policies":         func(f *facts) { f.Policies[0].Tally.Refused = 1 },
 		"fresh-rules":      func(f *facts) { f.now = f.now.Add(32 * day) },
 		"fresh-sigma":      func(f *facts) { f.programTime = f.now.Add(-32 * day) },
 		"fresh-traits": func(f *facts) {

@@ -31,17 +31,44 @@ func (f *Flags) Confirm(format string, args ...any) error {
 		f.Notef("%s\n", terminal.Clean(strings.TrimSuffix(line, "\n")))
 	}
 	f.Notef("Continue? [y/N] ")
+	isConfirmed, err := f.readAnswer(false)
+	if err == nil && !isConfirmed {
+		return ErrDeclined
+	}
+	return err
+}
+
+// Offer asks whether to take an optional step. An unclear answer means byDefault. With --yes, or without a terminal, it
+// asks nothing and returns false, so that a script does only what it says.
+func (f *Flags) Offer(byDefault bool, format string, args ...any) (isAccepted bool, _ error) {
+	if !f.WillPrompt() {
+		return false, nil
+	}
+	s := f.Env.session
+	wasJSON := s.json
+	defer func() { s.json = wasJSON }()
+	s.json = false
+	choices := " [y/N] "
+	if byDefault {
+		choices = " [Y/n] "
+	}
+	f.Notef("%s", terminal.Clean(f.Sprintf(format, args...))+choices)
+	return f.readAnswer(byDefault)
+}
+
+func (f *Flags) readAnswer(byDefault bool) (isYes bool, _ error) {
 	answer := make(chan string, 1)
 	go func() { answer <- readLine(f.Env.Stdin) }() // a read cannot be interrupted; it ends with the process
 	select {
-	case <-s.done:
+	case <-f.Env.session.done:
 		f.Notef("\n")
-		return context.Canceled
+		return false, context.Canceled
 	case line := <-answer:
-		if !slices.Contains([]string{"y", "yes", "是", "ｙ"}, strings.ToLower(strings.TrimSpace(line))) {
-			return ErrDeclined
+		line = strings.ToLower(strings.TrimSpace(line))
+		if byDefault {
+			return !slices.Contains([]string{"n", "no", "否", "ｎ"}, line), nil
 		}
-		return nil
+		return slices.Contains([]string{"y", "yes", "是", "ｙ"}, line), nil
 	}
 }
 

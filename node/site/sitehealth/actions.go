@@ -32,12 +32,13 @@ const (
 
 // explainedBy lists, for a cause, those that make it redundant at the same site.
 var explainedBy = map[string][]string{
-	causeOffline:   {causeNoQuorum, causeDisk, Ledger, KeyRefused},
-	Jobs:           {causeNoQuorum, causeDisk, Ledger},
-	NodeDown:       {causeNoQuorum},
-	BlockLists:     {Firewall},
-	causeOldBackup: {"backup"},
-	causeOldRules:  {"no_rules"},
+	causeOffline:    {causeNoQuorum, causeDisk, Ledger, KeyRefused},
+	Jobs:            {causeNoQuorum, causeDisk, Ledger},
+	PoliciesOverdue: {causeNoQuorum, causeDisk, Ledger, causeOldRelease},
+	NodeDown:        {causeNoQuorum},
+	BlockLists:      {Firewall},
+	causeOldBackup:  {"backup"},
+	causeOldRules:   {"no_rules"},
 }
 
 // ListActions returns what needs action in a tree: each cause once, with its sites. The worst comes first, and among
@@ -62,6 +63,16 @@ func ListActions(tree api.TopologySite, now time.Time) []api.SiteAction {
 		return cmp.Or(cmp.Compare(rank(a.Level), rank(b.Level)), timeutil.Compare(a.Since, b.Since), cmp.Compare(a.ID, b.ID))
 	})
 	return actions
+}
+
+// AddProblems returns a copy of a tree in which the sites have further problems, which they have not reported themselves.
+func AddProblems(tree api.TopologySite, bySite map[string][]api.SiteProblem) api.TopologySite {
+	tree.Health.Problems = slices.Concat(tree.Health.Problems, bySite[tree.Site])
+	tree.Children = slices.Clone(tree.Children)
+	for i, child := range tree.Children {
+		tree.Children[i] = AddProblems(child, bySite)
+	}
+	return tree
 }
 
 func addSite(action *api.SiteAction, site api.TopologySite, cause api.SiteProblem) {

@@ -55,6 +55,22 @@ var remedies = map[string]api.Wording{
 		ZH: "在该站点执行 fengsui enforce show 查看原因，修复后用 fengsui enforce method 重新测试",
 		EN: "see why with fengsui enforce show there, and test again with fengsui enforce method",
 	},
+	Orders: {
+		ZH: "执行 fengsui enforce orders，查看未生效的指令及其原因",
+		EN: "see which order has failed, and why, with fengsui enforce orders",
+	},
+	Policies: {
+		ZH: "用 fengsui policy status 类型 名称 查看原因，再下发更正后的版本，或者回滚、撤回",
+		EN: "see why with fengsui policy status KIND NAME; then correct it, roll it back or withdraw it",
+	},
+	PoliciesOverdue: {
+		ZH: "用 fengsui policy status 类型 名称 查看在等待什么；已暂停的分批下发须继续或回滚",
+		EN: "see what it waits for with fengsui policy status KIND NAME; resume or roll back a paused roll-out",
+	},
+	PolicyTable: {
+		ZH: "下发新内容时沿用已有或已撤回策略的名称",
+		EN: "issue new content under the names of existing or withdrawn policies",
+	},
 	Jobs: {
 		ZH: "执行 fengsui node status --site 站点代码，查看失败的任务和原因；原因排除后任务会自动恢复",
 		EN: "see the job and its error with fengsui node status --site CODE; it recovers once the cause is removed",

@@ -21,6 +21,11 @@ const (
 	NodeDown   = "node_down"
 	NodeSilent = "node_silent"
 	Settings   = "settings"
+	Orders     = "orders"
+
+	Policies        = "policies"
+	PoliciesOverdue = "policies_overdue"
+	PolicyTable     = "policy table"
 )
 
 // These are the details of a Ledger problem that name its cause.

@@ -81,6 +81,9 @@ type Hooks struct {
 	Searcher query.Searcher        // answers queries; triagemod and policymod wrap it
 	Holdings func() *wire.Holdings // returns how much of its own alerts this site holds; see query.HubConfig
 
+	// policymod sets this.
+	PolicyDifferences func(context.Context) (map[string][]api.SiteProblem, error) // refused and overdue policies, by site
+
 	// threatintelmod sets this.
 	ModuleBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
 

@@ -18,6 +18,7 @@ import (
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
+	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -41,6 +42,7 @@ type Module struct {
 	assets    *assetsmod.Module
 	detection *detectionmod.Module
 	intel     *threatintelmod.Module
+	policy    *policymod.Module
 
 	Service *compromise.Service
 
@@ -52,11 +54,11 @@ type Module struct {
 func New(
 	siteTree *tree.Tree, masking *maskingmod.Module, records *recordsmod.Module, enrich *enrichmod.Module,
 	blocks *blockingmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
-	assets *assetsmod.Module, detection *detectionmod.Module, intel *threatintelmod.Module,
+	assets *assetsmod.Module, detection *detectionmod.Module, intel *threatintelmod.Module, policy *policymod.Module,
 ) *Module {
 	m := &Module{
 		tree: siteTree, masking: masking, records: records, enrich: enrich, blocks: blocks, dispatch: dispatch,
-		triage: triage, cases: cases, assets: assets, detection: detection, intel: intel,
+		triage: triage, cases: cases, assets: assets, detection: detection, intel: intel, policy: policy,
 	}
 	cases.Hooks.IdentifyHosts = m.IdentifyHosts
 	triage.Hooks.EachCompromised = func(visit func(identity.Site, netip.Addr, string)) error {

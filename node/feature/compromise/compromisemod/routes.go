@@ -8,6 +8,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/compromise"
+	"fengsui/node/site/policy/policymod"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/triagemod"
 )
@@ -40,6 +41,8 @@ func (m *Module) routes(r *api.Router) {
 		result.Notice = m.triage.Service.DescribeDelivery(in.Body.Site)
 		return mapError(result, err)
 	})
+	api.Handle(r, tag, policymod.PreviewRetraction, m.previewRuleRetraction)
+	api.Handle(r, tag, policymod.Retract, m.retractRules)
 	m.closureRoutes(r)
 	m.uploadRoutes(r)
 	m.keptCheckRoutes(r)

@@ -61,7 +61,10 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 			if err := confirmBlocks(ctx, f, c, r); err != nil {
 				return err
 			}
-			err = issueWithShrinkPrompt(e, f, r.Shrink, func(shrink bool) (api.Policy, error) {
+			if err := offerWaves(ctx, f, c, &r); err != nil {
+				return err
+			}
+			err = issueWithShrinkPrompt(ctx, f, c, r.Shrink, func(shrink bool) (api.Policy, error) {
 				r.Shrink = shrink
 				return c.IssuePolicy(ctx, r)
 			})
@@ -149,8 +152,9 @@ func readInputs(e command.Env, kind string, names []string) ([]rulefile.Input, e
 // issueWithShrinkPrompt issues a policy. If it would shrink by half or more, a user at a terminal is asked to confirm.
 // A script must pass --shrink, because --yes does not imply it.
 func issueWithShrinkPrompt(
-	e command.Env, f *command.Flags, shrink bool, issue func(shrink bool) (api.Policy, error),
+	ctx context.Context, f *command.Flags, c *api.Client, shrink bool, issue func(shrink bool) (api.Policy, error),
 ) error {
+	e := f.Env
 	p, err := issue(shrink)
 	var refusal *api.Problem
 	if in, ok := e.Stdin.(*os.File); ok && terminal.IsTerminal(in) {
@@ -165,13 +169,14 @@ func issueWithShrinkPrompt(
 	if err != nil {
 		return err
 	}
+	f.Env.Terminal = e.Terminal
 	PrintSkipped(e, p.Skipped)
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, p)
+		return errors.Join(command.PrintJSON(e.Stdout, p), OfferRetraction(ctx, f, c, p))
 	}
 	e.Printf("%s %s version %d issued by %s\n", p.Kind, p.Name, p.Version, p.Issuer)
 	printConversionSummary(e, p.ImportReport, p.Table)
-	return nil
+	return OfferRetraction(ctx, f, c, p)
 }
 
 // printConversionSummary prints how a table or a free-form list was converted to policy entries. report is nil if
@@ -199,7 +204,7 @@ func policyRollbackCommand() command.Command {
 		Args:    "KIND NAME [--to VERSION] [--shrink] [--yes] [--json]",
 		Summary: "roll a policy back to its previous content",
 		Help: `Issues the content and the targets of an earlier version as the next one: versions never go backwards. Without --to it is the last version
-that differs from the newest, so a second rollback undoes the first. Eight versions are kept. Only the issuer can do this.
+that differs from the newest, so a second rollback undoes the first. Eight versions are kept, and those in force. Only the issuer can do this.
 A roll-out in progress reverts at once to the version that the other sites still have.
 
     fengsui policy rollback ruleset base` + command.NodeFlagsHelp,
@@ -222,7 +227,7 @@ A roll-out in progress reverts at once to the version that the other sites still
 			if err := f.Confirm("%s", prompt); err != nil {
 				return err
 			}
-			return issueWithShrinkPrompt(e, f, *shrink, func(shrink bool) (api.Policy, error) {
+			return issueWithShrinkPrompt(ctx, f, c, *shrink, func(shrink bool) (api.Policy, error) {
 				return RollbackPolicy.Call(ctx, c, RollbackPolicyInput{
 					Kind: f.Args[0],
 					Name: f.Args[1],

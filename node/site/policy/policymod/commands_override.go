@@ -93,7 +93,7 @@ name holds overrides as "override list" prints them. If a line cannot be read, n
 // changeOverrides sends the request, and prints the effect of each added override and the new version of the policy.
 func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api.OverrideRequest) error {
 	out, err := ChangeOverrides.Call(ctx, c, api.BodyOf(r))
-	return command.Present(f, out, err, func(out api.OverrideResult) string {
+	err = command.Present(f, out, err, func(out api.OverrideResult) string {
 		var b strings.Builder
 		for _, o := range out.Added {
 			fmt.Fprintf(&b, "%s: %s\n", terminal.Clean(o.Text), terminal.Clean(overrideEffect(f, o)))
@@ -103,6 +103,10 @@ func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api
 			f.Sprintf("%d added, %d removed; %s %s version %d issued by %s\n", len(out.Added), out.Removed, p.Kind,
 				p.Name, p.Version, p.Issuer)
 	})
+	if err != nil {
+		return err
+	}
+	return OfferRetraction(ctx, f, c, out.Policy)
 }
 
 // overrideEffect describes how many rules an override matches. It also mentions two groups of matched rules. Kept rules

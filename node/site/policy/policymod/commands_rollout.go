@@ -12,6 +12,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
+	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/rollouttext"
 )
 
@@ -98,6 +99,24 @@ func WaveFlags(f *command.Flags) *api.RolloutPlan {
 		return nil
 	})
 	return plan
+}
+
+// offerWaves asks a user at a terminal whether new rules for many sites should go to some of them first.
+func offerWaves(ctx context.Context, f *command.Flags, c *api.Client, r *api.PolicyRequest) error {
+	const firstWavePercent = 25
+	if !f.WillPrompt() || r.Rollout != nil || !policy.HasRules(r.Kind) {
+		return nil
+	}
+	preview, _ := PreviewPolicy.Call(ctx, c, api.BodyOf(*r)) // issuing reports what is wrong with the request
+	if preview.SitesAtOnce == 0 {
+		return nil
+	}
+	isAccepted, err := f.Offer(true, "These rules would reach %d sites at once. Issue them in waves, to a quarter of the sites first?",
+		preview.SitesAtOnce)
+	if isAccepted {
+		r.Rollout = &api.RolloutPlan{Shares: []int{firstWavePercent}}
+	}
+	return err
 }
 
 // timeFlagParser returns a flag parser that accepts an RFC 3339 time or a duration from now.
@@ -267,13 +286,18 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 			case err != nil:
 				return err
 			case *f.JSON:
-				return command.PrintJSON(e.Stdout, p)
-			// For a held policy, print the version on which the site stays.
-			case p.Hold != nil:
-				p.Version = p.Hold.Version
+				err = command.PrintJSON(e.Stdout, p)
+			default:
+				// For a held policy, print the version on which the site stays.
+				if p.Hold != nil {
+					p.Version = p.Hold.Version
+				}
+				e.Printf("%s %s %s at version %d\n", p.Kind, terminal.Clean(p.Name), command.Word(pastTense), p.Version)
 			}
-			e.Printf("%s %s %s at version %d\n", p.Kind, terminal.Clean(p.Name), command.Word(pastTense), p.Version)
-			return nil
+			if err != nil || verb != "withdraw" {
+				return err
+			}
+			return OfferRetraction(ctx, f, c, p)
 		},
 	}
 }

@@ -25,6 +25,7 @@ import (
 	"fengsui/node/site/policy/reconciler"
 	"fengsui/node/site/policy/rollout"
 	"fengsui/node/site/reparent"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/tree"
 	"fengsui/node/storage/schema"
 )
@@ -102,6 +103,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
 	m.rollouts = m.newRolloutService()
+	m.tree.Hooks.PolicyDifferences = m.rollouts.ListDifferences
 	m.Reporter, err = issue.NewReporter(issue.ReporterConfig{
 		Site:   m.Site,
 		Node:   m.Config.Node,
@@ -148,6 +150,10 @@ func (m *Module) ready() error {
 		Coverage: m.Coverage,
 	}
 	m.rollouts.Reconciler = m.Reconciler
+	m.Health.Add(sitehealth.Policies, func(context.Context) (telemetry.State, string) {
+		return rollout.CheckVerdicts(m.Applier.Summary().Verdicts)
+	})
+	m.Health.Add(sitehealth.PolicyTable, m.rollouts.CheckTable)
 	// The roll-outs must stop before the links to other sites close. They would otherwise mistake the closed links for
 	// failing sites. The reconciler ("documents") must keep the detection rules in force until the last packet is
 	// inspected.
@@ -208,7 +214,7 @@ func commands() []command.Command {
 	return command.WithOrder(150, policyIssueCommand(), policyListCommand(), policyStatusCommand(),
 		policyShowCommand(), policyDiffCommand(), policyRollbackCommand(),
 		policyCheckCommand(), policyPauseCommand(), policyResumeCommand(), policyWithdrawCommand(),
-		policyHoldCommand(), policyReleaseCommand(),
+		policyRetractCommand(), policyHoldCommand(), policyReleaseCommand(),
 		policyDriftCommand(), policyLabelCommand(), overrideAddCommand(), overrideListCommand(),
 		overrideRemoveCommand(),
 		overrideImportCommand())

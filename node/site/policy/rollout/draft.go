@@ -15,6 +15,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/infra/beijing"
+	"fengsui/node/site/policy"
 )
 
 const (
@@ -93,6 +94,19 @@ func (svc *Service) Sites(ctx context.Context, r api.PolicyRequest) (codes []str
 		codes = append(codes, s.Site)
 	}
 	return codes, err
+}
+
+// CountSitesAtOnce returns the number of target sites of a request that should rather go in waves, and otherwise 0.
+func (svc *Service) CountSitesAtOnce(ctx context.Context, r api.PolicyRequest) int {
+	const manySites = 3
+	if r.Rollout != nil || !slices.Contains([]string{policy.KindRuleset, policy.KindSigma, policy.KindScenario}, r.Kind) {
+		return 0
+	}
+	_, sites, err := svc.buildDraft(ctx, r)
+	if err != nil || len(sites) < manySites || len(svc.waveOrder(r.Kind, sites, nil)) == 0 {
+		return 0
+	}
+	return len(sites)
 }
 
 // DroppedSites lists the sites that the newest version of a policy targets but the request does not. The policy would

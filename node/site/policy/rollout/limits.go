@@ -1,12 +1,14 @@
 package rollout
 
 import (
+	"context"
 	"fmt"
 	"time"
 
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
+	"fengsui/node/infra/telemetry"
 )
 
 // policiesMax is the number of policies at which people can add no more. The rest of the table is left for withdrawals,
@@ -23,6 +25,15 @@ func checkRoom(history *issue.DocumentInfo, documents int, start time.Time) erro
 			"%d versions already wait for their start, which is the limit", issue.ScheduledVersionsMax)
 	}
 	return nil
+}
+
+// CheckTable is degraded once nine tenths of the room for policies are taken.
+func (svc *Service) CheckTable(context.Context) (telemetry.State, string) {
+	documents, _ := svc.Store.CountDocuments() // an unreadable ledger is reported elsewhere
+	if documents >= policiesMax/10*9 {
+		return telemetry.Degraded, describeFullTable(documents)
+	}
+	return telemetry.OK, ""
 }
 
 func describeFullTable(documents int) string {

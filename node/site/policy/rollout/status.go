@@ -309,6 +309,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 		out.Sites = append(out.Sites, siteStatus)
 		out.Policy.Sites[siteStatus.State]++
 	}
+	out.Policy.Tally = tallySites(newest.Kind, out.Sites...)
 	out.Notice = aheadNotice(out, s.Site.String())
 	return out, err
 }

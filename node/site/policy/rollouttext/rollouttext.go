@@ -66,6 +66,10 @@ func Heading(w io.Writer, s api.PolicyStatus) {
 	if len(s.Sites) == 0 {
 		fmt.Fprintln(w, printer.T("it is meant for no site here or below"))
 	}
+	if t := p.Tally; t.Wanted > 0 {
+		fmt.Fprint(w, printer.Sprintf("sites: %d wanted = %d in force + %d on its way + %d declined + %d refused\n",
+			t.Wanted, t.InForce, t.OnItsWay, t.Declined, t.Refused))
+	}
 	// The gate is the health check that each group of sites must pass before the next group gets the version.
 	if r := p.Rollout; r != nil {
 		fmt.Fprint(w, printer.Sprintf("roll-out of version %d: %s\n", r.Version, printer.Message(describeStage(r))))

@@ -168,6 +168,7 @@ func (m *Module) trialHealth(ctx context.Context) []telemetry.Finding {
 		return slices.Contains([]string{
 			"backup", "clock", "clock jump", "topology", "sites",
 			"keys", "block lists", "signatures", "copies", "evidence", "settings",
+			"policies", "policy table", "orders",
 		}, f.Name)
 	})
 	ctx, cancel := context.WithTimeout(ctx, module.WaitAppliedTimeout)

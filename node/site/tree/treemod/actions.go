@@ -25,7 +25,7 @@ var ListActions = api.Endpoint[ActionsInput, []api.SiteAction]{
 	Summary: "What needs action: each cause once, with its sites and its remedy",
 }
 
-func (m *Module) listActions(_ context.Context, in *ActionsInput) ([]api.SiteAction, error) {
+func (m *Module) listActions(ctx context.Context, in *ActionsInput) ([]api.SiteAction, error) {
 	root, err := m.tree.View()
 	if err != nil {
 		return nil, err
@@ -36,7 +36,11 @@ func (m *Module) listActions(_ context.Context, in *ActionsInput) ([]api.SiteAct
 	if root.Site == "" {
 		return nil, api.Problemf(api.CodeNotFound, "", "no site %q is known here", in.Site)
 	}
-	return sitehealth.ListActions(root, time.Now()), nil
+	differences, err := m.tree.Hooks.PolicyDifferences(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return sitehealth.ListActions(sitehealth.AddProblems(root, differences), time.Now()), nil
 }
 
 func topologyActionsCommand() command.Command {

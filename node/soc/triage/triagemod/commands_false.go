@@ -203,11 +203,12 @@ func (o *falseAlarmOptions) changeRule(ctx context.Context, f *command.Flags, c 
 	}
 	line := change.Line + " # " + strings.Join(strings.Fields(o.reason), " ")
 	request := api.OverrideRequest{Name: change.List, Add: []string{line}}
-	if _, err := policymod.ChangeOverrides.Call(ctx, c, api.BodyOf(request)); err != nil {
+	result, err := policymod.ChangeOverrides.Call(ctx, c, api.BodyOf(request))
+	if err != nil {
 		return fmt.Errorf("the rule is unchanged: %w", err)
 	}
 	f.Notef("added to the overrides %s: %s\n", change.List, terminal.Clean(change.Line))
-	return nil
+	return policymod.OfferRetraction(ctx, f, c, result.Policy)
 }
 
 func printMatches(f *command.Flags, matches []triage.MatchImpact) error {
