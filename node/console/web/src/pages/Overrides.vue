@@ -14,7 +14,8 @@ import { toast } from '../toast'
 import { nameOf } from '../tree'
 import { formatCount } from '../words/format'
 import OverrideDialog from './policies/OverrideDialog.vue'
-import { changeOverrides, describeOverride, removeOverride } from './policies/overrides'
+import RetractionOffer from './policies/RetractionOffer.vue'
+import { changedOverrides, changeOverrides, describeOverride, removeOverride } from './policies/overrides'
 import { encodeFiles, mayChangePolicy } from './policies/policy'
 
 /**
@@ -71,6 +72,7 @@ async function importFiles() {
         </button>
       </template>
     </header>
+    <RetractionOffer v-if="changedOverrides" :policy="changedOverrides" />
     <ErrorMessage :text="error || (files.length ? '' : actionError)" />
     <EmptyState
       v-if="data?.length === 0"
@@ -144,7 +146,8 @@ async function importFiles() {
   height: 100%;
   overflow: auto;
 }
-.page > .trouble {
+.page > .trouble,
+.page > .retraction {
   margin-inline: 20px;
 }
 </style>

@@ -29,6 +29,7 @@ import {
 import SiteStatusGrid from './policies/SiteStatusGrid.vue'
 import RollbackDialog from './policies/RollbackDialog.vue'
 import PolicyActions from './policies/PolicyActions.vue'
+import RetractionOffer from './policies/RetractionOffer.vue'
 import RolloutWaves from './policies/RolloutWaves.vue'
 
 /**
@@ -155,6 +156,10 @@ const downloadPolicy = () =>
           {{ termsSuffix }}
           <b v-if="stateRemark" class="notice" :class="stateRemark.tone">{{ stateRemark.text }}</b>
         </p>
+        <p v-if="policy.tally && policy.tally.in_force < policy.tally.wanted" class="second">
+          {{ t('rollout.tally', policy.tally) }}
+        </p>
+        <RetractionOffer :policy="policy" />
         <RolloutWaves v-if="rollout" :rollout="rollout" :sites="sites" />
         <p v-else class="spread progress">
           <b>{{ policy.targets.map(nameOf).join(t('word.comma')) || t('policies.everywhere') }}</b>

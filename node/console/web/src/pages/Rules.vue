@@ -15,6 +15,8 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { nameOf } from '../tree'
 import { formatCount, formatNames, alertTitle } from '../words/format'
+import { changedOverrides } from './policies/overrides'
+import RetractionOffer from './policies/RetractionOffer.vue'
 import RuleEditor from './policies/RuleEditor.vue'
 import SigmaRules from './policies/hunt/SigmaRules.vue'
 
@@ -141,6 +143,7 @@ useKeys([
         <p><SegmentedControl v-model="state" :options="filters" :label="t('policies.state')" /></p>
         <RouterLink :to="ruleLink('sigma')">{{ t('retro_hunt.sigma_rules') }}</RouterLink>
         <ErrorMessage :text="error || ruleRequest.error.value" />
+        <RetractionOffer v-if="changedOverrides" :policy="changedOverrides" />
       </header>
       <p class="spread note columns">
         <span v-if="unansweredSites.length" class="warn">

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { X } from '@lucide/vue'
-import { computed, reactive, ref, shallowRef, watch } from 'vue'
+import { computed, nextTick, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { client, unwrap, type Schemas } from '../../api/client'
@@ -175,6 +175,13 @@ async function startPreview() {
   }
 }
 
+async function previewInWaves() {
+  const request = requestToPreview.value!
+  rolloutPlan.value = defaultRolloutPlan()
+  await nextTick() // the change of the plan discards the preview first
+  requestToPreview.value = { ...request, rollout: rolloutPlan.value }
+}
+
 async function issue() {
   if (!signable.value) return
   const { request, changes } = previewed.value!
@@ -267,6 +274,12 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
           @click="requestToPreview = { ...requestToPreview!, skip_refused: true }"
         >
           {{ t('updates.skip') }}
+        </button>
+      </p>
+      <p v-if="previewed.changes.sites_at_once && !refusal" class="inline">
+        <span class="warn">{{ t('rollout.at_once', { n: previewed.changes.sites_at_once }) }}</span>
+        <button type="button" class="button small" :disabled="busy || preview.busy" @click="previewInWaves">
+          {{ t('rollout.use_waves') }}
         </button>
       </p>
       <SkippedRules :skipped="previewed.changes.skipped" />

@@ -1,3 +1,4 @@
+import { shallowRef } from 'vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { toast } from '../../toast'
 import { i18n } from '../../words'
@@ -10,8 +11,13 @@ export type OverrideAction = 'disable' | 'enable' | 'level' | 'threshold'
 const { t } = i18n.global
 
 export const levels = ['critical', 'high', 'medium', 'low']
-export const changeOverrides = (body: Schemas['OverrideRequest']) =>
-  unwrap(client.POST('/api/v1/rule-overrides', { body }))
+/** The policy that the user's last change of overrides has issued. */
+export const changedOverrides = shallowRef<Schemas['Policy']>()
+export async function changeOverrides(body: Schemas['OverrideRequest']) {
+  const result = await unwrap(client.POST('/api/v1/rule-overrides', { body }))
+  changedOverrides.value = result.policy
+  return result
+}
 
 /** Parses a threshold in Suricata's syntax, such as "type limit, track by_src, count 1, seconds 60". */
 const parseThreshold = (text = '') => Object.fromEntries(text.split(', ').map((part) => part.split(' ')))

@@ -1,15 +1,11 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, unwrap, type Schemas } from '../../api/client'
-import { now } from '../../clock'
+import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { nameOf } from '../../tree'
-import { formatAge, formatNames } from '../../words/format'
-import { localizedWording } from '../../words/wording'
-import type { ActionItem } from '../situation/action-items'
 import ActionItemList from '../situation/ActionItemList.vue'
+import { describeSiteAction } from './site-action'
 
 /** What needs action at a site and those below it: each cause once, with its sites and its remedy. */
 const { code } = defineProps<{ code: string }>()
@@ -19,21 +15,7 @@ const { data: actions, error } = useLoad(
   { every: 10_000, watch: () => code },
 )
 
-function itemOf({ id, level, title, remedy, since, sites }: Schemas['SiteAction']): ActionItem {
-  return {
-    key: id,
-    urgent: level === 'stuck' || level === 'blind',
-    amount: t('site_health.actions.sites', sites.length),
-    state: since ? t('site_health.actions.age', { age: formatAge(since, now.value) }) : t(`site_health.state.${level}`),
-    title: t('site_health.actions.cause_at', {
-      cause: localizedWording(title),
-      sites: formatNames(sites.map((s) => nameOf(s.site))),
-    }),
-    help: localizedWording(remedy),
-    to: { path: '/sites/health', query: { scope: sites.length === 1 ? sites[0]!.site : code } },
-  }
-}
-const items = computed(() => (actions.value ?? []).map(itemOf))
+const items = computed(() => (actions.value ?? []).map((action) => describeSiteAction(action, code)))
 </script>
 
 <template>

@@ -30,6 +30,7 @@ import { translateServerText, translateValue } from '../../words/node'
 import { formatAge, formatCount, formatNames } from '../../words/format'
 import { localizedWording } from '../../words/wording'
 import { noticeOf, type Policy } from '../policies/policy'
+import { describeSiteAction } from '../sites/site-action'
 
 /** An item that needs a person's attention. */
 export interface ActionItem {
@@ -50,6 +51,9 @@ export interface ActionItem {
   to?: RouteLocationRaw
 }
 
+/** The causes in the list of actions which say that a decision is not in force. */
+const differenceCauses = ['orders', 'policies', 'policies_overdue']
+
 // `alarm` is the time at which a deadline without a fixed `due` time turns red.
 const deadlineOf = (item: ActionItem) =>
   Date.parse(item.clock?.due ?? item.clock?.alarm ?? '') || Number.MAX_SAFE_INTEGER
@@ -69,6 +73,7 @@ export function useActionItems() {
     async (o) => (hasRight('policies') ? unwrap(client.GET('/api/v1/policies', o)) : []),
     { every },
   )
+  const { data: siteActions } = useLoad((o) => unwrap(client.GET('/api/v1/topology/actions', o)), { every })
   const { data: registeredSites } = useLoad(
     async (o) => (hasRight('sites') ? unwrap(client.GET('/api/v1/sites', o)) : []),
     {
@@ -260,11 +265,11 @@ export function useActionItems() {
     return p.kind === 'blocklist' && !!blockingFailure.value && !failsBelow
   }
 
-  // A policy needs attention if a site has refused it, or if its rollout has paused. `states` counts the nodes.
+  // A policy needs attention if a site has refused it, or if its rollout has paused.
   const isOwnPausedRollout = (p: Policy) => p.rollout?.state === 'paused' && p.issuer === tree.root?.site
   const policyItems = () =>
     (policies.value ?? [])
-      .filter((p) => (p.states?.['refused'] && !isRefusedOnlyHere(p)) || isOwnPausedRollout(p))
+      .filter((p) => (p.tally?.refused && !isRefusedOnlyHere(p)) || isOwnPausedRollout(p))
       .map<ActionItem>((p) => ({
         key: `${p.issuer}/${p.kind}/${p.name}`,
         urgent: false,
@@ -276,9 +281,19 @@ export function useActionItems() {
         }),
         help: isOwnPausedRollout(p)
           ? `${p.name} ${noticeOf(p)?.text}`
-          : t('action_items.rejected_by', { name: p.name, n: p.states?.['refused'] }),
+          : t('action_items.rejected_by', { name: p.name, n: p.tally?.refused }),
         to: `/policies/${p.kind}/${encodeURIComponent(p.name)}`,
       }))
+  /** Returns an item for each kind of decision that is not in force at some sites in scope. */
+  function differenceItems(): ActionItem[] {
+    const hasPolicyItem = (siteCount: number) =>
+      isOwnSite() && policies.value?.some((p) => p.kind !== 'blocklist' && (p.tally?.refused ?? 0) >= siteCount)
+    return (siteActions.value ?? [])
+      .filter((action) => differenceCauses.includes(action.id))
+      .map((action) => ({ ...action, sites: action.sites.filter((s) => isInScope(s.site)) }))
+      .filter(({ id, sites }) => sites.length && !(id === 'policies' && hasPolicyItem(sites.length)))
+      .map((action) => describeSiteAction(action, site.value?.site ?? ''))
+  }
   const enrolmentItems = () =>
     (registeredSites.value ?? [])
       .filter((s) => s.state === 'pending')
@@ -307,6 +322,7 @@ export function useActionItems() {
     })
   const healthItems = () =>
     (health.value?.checks ?? [])
+      .filter((c) => !differenceCauses.includes(c.name))
       // A lost link to the parent and a failure to block already have their own items.
       .filter((c) => c.status !== 'ok' && !isBlockingCheck(c.name) && !(c.name === 'parent' && disconnectedSince.value))
       .map<ActionItem>((c) => ({
@@ -322,6 +338,7 @@ export function useActionItems() {
   /** The items about the platform itself. */
   const faults = computed(() => [
     ...offlineSiteItems(),
+    ...differenceItems(),
     ...(isOwnSite()
       ? [...parentLinkItems(), ...blindSpotItems(), ...blockingItems(), ...policyItems(), ...healthItems()]
       : []),

@@ -118,6 +118,8 @@ export default {
     damage: ['数据文件', 'Data files'],
     inputs: ['日志输入', 'Log inputs'],
     keys: ['站点密钥', 'Site keys'],
+    'policy table': ['策略表', 'Policy table'],
+    policies: ['策略', 'Policies'],
     restore: ['恢复', 'Restore'],
     settings: ['节点配置', 'Node settings'],
     shelves: ['观测数据', 'Observations'],

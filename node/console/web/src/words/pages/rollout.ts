@@ -4,6 +4,33 @@ import type { Words } from '..'
 export default {
   rollout: {
     canaries: ['先行', 'Canaries'],
+    at_once: ['这些规则将同时下发到 {n} 个站点。', 'These rules would reach {n} sites at once.'],
+    use_waves: ['先发往四分之一的站点', 'Send to a quarter of them first'],
+    tally: [
+      '应生效 {wanted} 个站点：已生效 {in_force}，在途 {on_its_way}，选择不执行 {declined}，拒绝 {refused}',
+      'Sites: {wanted} wanted, {in_force} in force, {on_its_way} on its way, {declined} declined, {refused} refused',
+    ],
+    retraction: {
+      offer: [
+        '{hosts} 台主机的结论仅依据已撤下的规则。',
+        'Hosts whose verdict rests only on withdrawn rules: {hosts}.',
+      ],
+      button: ['撤回结论', 'Retract verdicts'],
+      needs_right: ['撤回须有告警处置权限。', 'Retracting them needs the right to triage.'],
+      effect: [
+        '{hosts} 台主机及其依据的告警组将标记为误报，隔离和事件不受影响。',
+        'Hosts to mark as false positives, with their alert groups: {hosts}. Isolations and incidents stay.',
+      ],
+      kept: [
+        '另有证据或已确认的 {kept} 台主机保留原结论。',
+        'Hosts that keep their verdict, because they have other evidence or are confirmed: {kept}.',
+      ],
+      done: ['已撤回 {retracted} 台主机的结论', 'Verdicts retracted: {retracted}'],
+      partly_done: [
+        '已撤回 {retracted} 台；其余 {hosts} 台的告警组由他人处理、涉及其他主机或已过期，请逐台处置',
+        'Verdicts retracted: {retracted}. Decide the other {hosts} one by one: their alert groups are held, shared or gone',
+      ],
+    },
     site_share: ['{share}% 的站点', '{share}% of sites'],
     all: ['全部', 'All'],
     sites: ['{n} 个站点', '1 site | {n} sites'],

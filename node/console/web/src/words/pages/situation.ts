@@ -179,7 +179,7 @@ export default {
     parent_offline_detail: ['请检查链路，紧急事项电话报告', 'Check the link and report urgent issues by phone'],
     rejected: ['被拒绝', 'rejected'],
     policy_not_applied: ['{kind} v{version} 未能全部生效', '{kind} v{version} was not applied everywhere'],
-    rejected_by: ['{name}：被 {n} 个节点拒绝', '{name}: rejected by 1 node | {name}: rejected by {n} nodes'],
+    rejected_by: ['{name}：被 {n} 个站点拒绝', '{name}: rejected by 1 site | {name}: rejected by {n} sites'],
     pending: ['待审批', 'pending'],
     join_request: ['{site}申请加入', '{site} is requesting to join'],
     verify_fingerprint: ['先核对密钥指纹', 'Verify its key fingerprint first'],
