@@ -204,8 +204,8 @@ func policyRollbackCommand() command.Command {
 		Args:    "KIND NAME [--to VERSION] [--shrink] [--yes] [--json]",
 		Summary: "roll a policy back to its previous content",
 		Help: `Issues the content and the targets of an earlier version as the next one: versions never go backwards. Without --to it is the last version
-that differs from the newest, so a second rollback undoes the first. Eight versions are kept, and those in force. Only the issuer can do this.
-A roll-out in progress reverts at once to the version that the other sites still have.
+that differs from the newest, so a second rollback undoes the first. Eight versions are kept, and those in force.
+Only the issuer can do this. A roll-out in progress reverts at once to the version that the other sites still have.
 
     fengsui policy rollback ruleset base` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

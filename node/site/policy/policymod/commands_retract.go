@@ -44,8 +44,9 @@ var Retract = api.Endpoint[RetractInput, api.RuleRetraction]{
 }
 
 func policyRetractCommand() command.Command {
-	const help = `Takes the rules that the last change of this site's policy has removed, disabled or rolled back, and marks the hosts that have no other
-evidence as false positives, with the alert groups that they rest on. Confirmed hosts, isolations and incidents stay. --dry-run only counts.
+	const help = `Takes the rules that the last change of this site's policy has removed, disabled or rolled back.
+Marks the hosts that have no other evidence as false positives, with the alert groups that they rest on.
+Confirmed hosts, isolations and incidents stay. --dry-run only counts.
 
     fengsui policy retract ruleset base --reason "the rule matched every browser"`
 	return command.ForNode("policy retract", "KIND NAME [--reason TEXT] [--dry-run] [--yes] [--json]", 2, 2,
