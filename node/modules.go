@@ -70,7 +70,7 @@ func assemble(opt Options) *Node {
 	// The site layer: replication, storage, and the links to other sites. n.damage watches for damaged files, and
 	// n.platforms connects other vendors' platforms.
 	n.mesh = addModule(n,
-		mesh.New(tables, mesh.Options{Raft: n.opt.Raft, Retry: n.opt.LedgerRetry, Socket: n.opt.Socket}))
+		mesh.New(opt.listTables, mesh.Options{Raft: n.opt.Raft, Retry: n.opt.LedgerRetry, Socket: n.opt.Socket}))
 	n.storage = addModule(n, storagemod.New(n.mesh))
 	n.damage = addModule(n, damagemod.New(n.mesh, n.storage))
 	addModule(n, clockmod.New(n.mesh))
@@ -106,6 +106,7 @@ func assemble(opt Options) *Node {
 	triage := addModule(n,
 		triagemod.New(n.mesh, n.tree, n.policy, masking, n.records, enrichment, n.events, n.detection,
 			blocking, n.sensor, dispatch))
+	triage.HistoryBytes = opt.HistoryBytes
 	cases := addModule(n, casesmod.New(n.tree, n.policy, masking, n.records, dispatch, triage))
 	addModule(n, planmod.New())
 	addModule(n, regionmapmod.New())
@@ -190,4 +191,8 @@ func Specs() []module.Spec { return assemble(Options{}).specs() }
 func Routes(r *api.Router) { assemble(Options{}).routes(r) }
 
 // tables lists every table of a site's replicated state.
-func tables(site identity.Site) []fsm.Spec { return module.Tables(site, Specs()) }
+func tables(site identity.Site) []fsm.Spec { return Options{}.listTables(site) }
+
+func (opt Options) listTables(site identity.Site) []fsm.Spec {
+	return module.Tables(site, assemble(opt).specs())
+}

@@ -55,6 +55,7 @@ type Options struct {
 	Raft            func(*cluster.Config) // changes Raft's settings, for shorter elections and smaller files
 	LedgerRetry     time.Duration         // first delay before a failed ledger is opened again
 	PasswordHashKiB uint32                // memory for hashing a password
+	HistoryBytes    uint64                // quota of the expiring log of acts; the same on all nodes of a site
 	// a simulated network in place of the UDP socket; the node then has no local API
 	Socket net.PacketConn
 }

@@ -93,3 +93,21 @@ func TestLastingTable(t *testing.T) {
 		}
 	}
 }
+
+func TestReserveTakesOnlyDraftsThatEndADecision(t *testing.T) {
+	const quota = 16 << 10
+	s := openSite(t, fsm.Spec{Name: "lasting", Kinds: LastingKinds(), Table: NewLastingTableWithQuota(quota)}, county, nil)
+	s.QuotaBytes = quota
+	draft := Draft{Case: at(county), Unjudged: true}
+	var err error
+	for err == nil {
+		_, err = s.Append(t.Context(), "decide", draft)
+	}
+	if q := must(s.Quotas())[0]; !errors.Is(err, ErrQuotaExceeded) || q.UsedBytes < q.MaxBytes {
+		t.Fatalf("Append = %v at %+v, want ErrQuotaExceeded at a full quota", err, q)
+	}
+	draft.UsesReserve = true
+	if _, err := s.Append(t.Context(), "lift", draft); err != nil {
+		t.Errorf("Append with UsesReserve = %v, want nil", err)
+	}
+}

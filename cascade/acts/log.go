@@ -29,7 +29,7 @@ var (
 // Log holds a site's acts. An act is an action that a person takes on a case, such as an incident, and is replicated
 // between sites. The acts are stored in a table of the ledger, the site's replicated database.
 //
-// All exported fields except Tree, Lasting and Signatures are required. A Log is safe for concurrent use.
+// All exported fields except Tree, Lasting, Signatures and QuotaBytes are required. A Log is safe for concurrent use.
 type Log struct {
 	Site   identity.Site
 	Tree   *topology.Lineage // the tree of sites; nil derives it from the site codes alone
@@ -39,6 +39,7 @@ type Log struct {
 
 	Lasting    bool            // acts never expire; set this if Ledger is a LastingTable
 	Signatures *attest.Service // signs and verifies acts; nil disables both
+	QuotaBytes uint64          // the quota with which the table was made; 0 for the default
 
 	// sessionErrors sends another site the final status of a failed replication session. It also counts refusals and
 	// malformed frames.
@@ -49,6 +50,9 @@ type Log struct {
 // Append commits drafts atomically on behalf of this site and the actor of ctx, and returns their IDs. auditLabel names
 // the action in the audit trail. If this site has used up its quota in a lasting log, Append returns ErrQuotaExceeded.
 func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([]string, error) {
+	if err := l.checkReserve(drafts); err != nil {
+		return nil, err
+	}
 	// Via is the site through which the acts enter the ledger, which here is this site itself.
 	command := &wire.CommandActs{Via: l.Site.String(), What: auditLabel}
 	now := time.Now().UnixNano()
@@ -57,27 +61,7 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 		if !l.Tree.Contains(l.Site, d.Case.Home) {
 			return nil, wire.Refuse(wire.CodeOutOfScope, "%s is not %s or below it", d.Case.Home, l.Site)
 		}
-		a := &wire.Act{
-			Topic: d.Case.Topic,
-			// Home is the site that the case belongs to, and Origin is the site that acts on it.
-			Home:    d.Case.Home.String(),
-			Key:     d.Case.Key,
-			Origin:  l.Site.String(),
-			At:      now,
-			Order:   now,
-			Expires: d.Expires.UnixNano(),
-			Body:    d.Body,
-		}
-		// Order is the key by which all sites sort the acts of a case. The new act must sort after every act in Seen,
-		// even if another site's clock is ahead. The min prevents overflow.
-		for _, seen := range d.Seen {
-			a.Order = max(a.Order, min(seen.Order, math.MaxInt64-1)+1)
-		}
-		if l.Lasting {
-			a.Expires = math.MaxInt64
-		}
-		// Mark is a keyed digest by which this site later recognizes the act as its own.
-		a.Mark = l.computeMark(a)
+		a := l.buildAct(d, now)
 		if err := a.Check(); err != nil {
 			return nil, err
 		}
@@ -103,6 +87,41 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 		return nil, err
 	}
 	return ids, nil
+}
+
+// buildAct returns the act for a draft. now is its time in Unix nanoseconds, unless the draft has one.
+func (l *Log) buildAct(d Draft, now int64) *wire.Act {
+	if !d.At.IsZero() {
+		now = d.At.UnixNano()
+	}
+	a := &wire.Act{
+		Topic: d.Case.Topic,
+		// Home is the site that the case belongs to, and Origin is the site that acts on it.
+		Home:    d.Case.Home.String(),
+		Key:     d.Case.Key,
+		Origin:  l.Site.String(),
+		At:      now,
+		Order:   max(now, d.MinOrder),
+		Expires: d.Expires.UnixNano(),
+		Body:    d.Body,
+	}
+	// Order is the key by which all sites sort the acts of a case. The new act must sort after every act in Seen,
+	// even if another site's clock is ahead. The min prevents overflow.
+	for _, seen := range d.Seen {
+		a.Order = max(a.Order, min(seen.Order, math.MaxInt64-1)+1)
+	}
+	if l.Lasting {
+		a.Expires = math.MaxInt64
+	}
+	// Mark is a keyed digest by which this site later recognizes the act as its own.
+	a.Mark = l.computeMark(a)
+	return a
+}
+
+// Preview returns the act that Append would store for a draft whose At is set.
+func (l *Log) Preview(d Draft) Act {
+	a := l.buildAct(d, 0)
+	return l.toPublicAct(&wire.StoredAct{Id: idOf(a), Act: a, Via: l.Site.String()})
 }
 
 // Refused returns the number of acts and sessions of other sites that were refused since startup.

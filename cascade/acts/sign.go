@@ -3,6 +3,7 @@ package acts
 import (
 	"context"
 	"crypto/subtle"
+	"time"
 
 	"fengsui/cascade/attest"
 	"fengsui/cascade/wire"
@@ -52,6 +53,9 @@ func (l *Log) toPublicAct(s *wire.StoredAct) Act {
 	// Signatures is nil if this log neither signs nor verifies. This site's own acts are signed only when they are
 	// sent, so they do not count as unsigned.
 	a.Unsigned = l.Signatures != nil && len(s.GetAct().GetProof()) == 0 && !l.isOwn(s)
+	if !l.Lasting {
+		a.Expires = time.Unix(0, s.GetAct().GetExpires()).UTC()
+	}
 	return a
 }
 

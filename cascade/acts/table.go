@@ -2,6 +2,7 @@ package acts
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -157,7 +158,12 @@ type Table struct {
 }
 
 // NewTable returns the table.
-func NewTable() *Table { return &Table{quotaBytes: quotaBytesMax} }
+func NewTable() *Table { return NewTableWithQuota(0) }
+
+// NewTableWithQuota is for tests. All nodes of a site need the same quota; 0 selects the default.
+func NewTableWithQuota(quotaBytes uint64) *Table {
+	return &Table{quotaBytes: cmp.Or(quotaBytes, quotaBytesMax)}
+}
 
 // Apply applies one command. Both command kinds are idempotent.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {

@@ -1,6 +1,7 @@
 package acts
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -46,7 +47,12 @@ const (
 type LastingTable struct{ unitBytes uint64 }
 
 // NewLastingTable returns the table.
-func NewLastingTable() *LastingTable { return &LastingTable{quotaUnitBytes} }
+func NewLastingTable() *LastingTable { return NewLastingTableWithQuota(0) }
+
+// NewLastingTableWithQuota is like [NewTableWithQuota]. The other quotas are multiples of this site's own.
+func NewLastingTableWithQuota(quotaBytes uint64) *LastingTable {
+	return &LastingTable{unitBytes: cmp.Or(quotaBytes, quotaUnitBytes)}
+}
 
 // Apply applies one command. All command kinds are idempotent.
 func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {

@@ -30,7 +30,8 @@ type Act struct {
 	At     time.Time // by the origin's clock
 	Body   []byte
 
-	Unsigned bool // received without its origin's signature
+	Expires  time.Time // zero in a lasting log
+	Unsigned bool      // received without its origin's signature
 
 	// Order is the primary sort key within a case. It is the act's time in Unix nanoseconds, raised if necessary above
 	// the order of every act that the origin had seen.
@@ -49,6 +50,16 @@ type Draft struct {
 	// Unjudged turns off optimistic locking for this draft. The act is then appended even if the case has gained acts
 	// that are not in Seen.
 	Unjudged bool
+	// UsesReserve lets the draft into the last part of a lasting log's quota, where other drafts are refused. Set it
+	// if the draft ends a decision, so that a full log never keeps one in force.
+	UsesReserve bool
+	// Stands marks a decision that stays in force. A log that combines an expiring and a lasting log never evicts it.
+	Stands bool
+
+	// At is the act's time, and defaults to the present. MinOrder is a lower bound for its Order. A draft with At
+	// always results in the same act, so appending it again changes nothing.
+	At       time.Time
+	MinOrder int64
 }
 
 // Log is a site's log of acts. acts.Log implements it, and documents the methods.

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fengsui/cascade/acts"
 	"fengsui/cascade/attest"
 	"fengsui/cascade/blob"
 	"fengsui/cascade/issue"
@@ -28,6 +29,7 @@ import (
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/thirdparty"
 	"fengsui/node/site/tree/bandwidth"
+	"fengsui/node/storage/schema"
 )
 
 // Tree connects this site to the tree of sites. It serves the children and, on the leader, holds the uplink to the
@@ -49,6 +51,9 @@ type Tree struct {
 	Planner   *reparent.Planner
 	Up        UplinkState
 	Bandwidth *bandwidth.Bucket // limits bulk transfers to the parent
+
+	// LastingLog holds the acts that nothing evicts: the events of cases, and the decisions that are in force.
+	LastingLog *acts.Log
 
 	Signatures *attest.Service
 	// SignsEarly is for tests. It lets other sites require this node's signatures at once. Normally they wait until the
@@ -103,7 +108,10 @@ func New(mesh *mesh.Mesh) *Tree {
 
 // Spec implements module.Module.
 func (t *Tree) Spec() module.Spec {
-	return module.Spec{Name: "cascade", Hooks: &t.Hooks, Open: t.open}
+	return module.Spec{
+		Name: "cascade", Hooks: &t.Hooks, Open: t.open,
+		Tables: []module.Table{{Name: schema.TableCases, Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()}},
+	}
 }
 
 func (t *Tree) open(h *module.Host) error {
@@ -116,6 +124,7 @@ func (t *Tree) open(h *module.Host) error {
 	if err := t.openFolders(); err != nil {
 		return err
 	}
+	t.openLastingLog()
 	// encodedNodeHealth returns this node's latest health report for the site's other nodes, or nil if the report is
 	// stale.
 	encodedNodeHealth := func() []byte { return t.health.node.Load().ifFresh().encoded }

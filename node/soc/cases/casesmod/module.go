@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/cascade/acts"
-	"fengsui/federation/link"
 	"fengsui/node/api"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
@@ -23,7 +21,6 @@ import (
 	"fengsui/node/soc/plan/calendarfile"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/triagemod"
-	"fengsui/node/storage/schema"
 )
 
 // Module implements module.Module.
@@ -75,10 +72,8 @@ func (m *Module) MeasureFactsWith(measure func(entity string, at time.Time) map[
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
-		Name:  "cases",
-		Hooks: &m.Hooks,
-		// The "lasting" table is the permanent log of users' actions (acts) on cases.
-		Tables: []module.Table{{Name: schema.TableCases, Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()}},
+		Name:   "cases",
+		Hooks:  &m.Hooks,
 		Routes: m.routes, Commands: commands, Open: m.open,
 	}
 }
@@ -96,9 +91,6 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Handle(policy.KindPlan, m.Engine.Plans.Plans())
 	m.policy.Handle(policy.KindCalendar, m.Engine.Plans.Calendars())
 	m.policy.Convert(policy.KindCalendar, calendarfile.Format())
-	// Serve handles the case streams that child sites open, and Uplink sends this site's case log to its parent.
-	m.tree.Replicate(link.KindCases, m.Engine.Log.Serve, m.Engine.Log.Uplink)
-	m.tree.CarryActs("cases", m.Engine.Log)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "cases",
 		// Services start in ascending Order and stop in reverse, and Budget limits the time for stopping. Why gives the

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"fengsui/analyze/evidence"
-	"fengsui/cascade/acts"
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
@@ -27,7 +26,6 @@ import (
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/ingest"
 	"fengsui/node/storage/restores"
-	"fengsui/node/storage/schema"
 )
 
 // archiveIndexFile is the index of archived cases. It needs no backup, because it can be rebuilt from the journal, the
@@ -46,16 +44,7 @@ func (m *Module) openCases() error {
 	// The archive calls OnDamaged to set a corrupt index aside. If quarantining fails, the archive deletes the file.
 	caseArchive.OnDamaged = func() { _ = m.Inventory.Quarantine(archiveIndexFile) }
 	m.Engine = cases.New(cases.Config{
-		// The log holds the events of all cases, and is exchanged with other sites. Lasting means that its entries
-		// never expire.
-		Log: &acts.Log{
-			Site:    m.Site,
-			Tree:    &m.Lineage,
-			Ledger:  m.Table(schema.TableCases),
-			Sealer:  m.Cred.Sealer,
-			Logger:  m.Log.With("part", "cases"),
-			Lasting: true,
-		},
+		Log: m.tree.LastingLog,
 		// Vault is the engine's name for the archive of cases.
 		Vault:       caseArchive,
 		Clock:       m.Clock,
@@ -91,8 +80,6 @@ func (m *Module) openCases() error {
 			return offset
 		},
 	})
-	// Signatures signs and verifies the entries of the log.
-	m.Engine.Log.Signatures = m.tree.Signatures
 	m.Counter("fengsui_case_events_refused_total",
 		"Events and sessions of other sites that could not be read or were not theirs to say.",
 		func() uint64 { return m.Engine.Log.Refused() + m.Engine.IgnoredEvents() })

@@ -33,6 +33,9 @@ import (
 // Module implements module.Module.
 type Module struct {
 	*module.Host
+	// HistoryBytes is for tests. It replaces the quota of the expiring log of acts.
+	HistoryBytes uint64
+
 	mesh      *mesh.Mesh
 	tree      *tree.Tree
 	policy    *policymod.Module
@@ -93,7 +96,7 @@ func (m *Module) Spec() module.Spec {
 	return module.Spec{
 		Name: "triage",
 		// Analysts' decisions are stored as acts: recorded actions that are replicated between sites.
-		Tables: []module.Table{{Name: schema.TableActs, Kinds: acts.Kinds(), Table: acts.NewTable()}},
+		Tables: []module.Table{{Name: schema.TableActs, Kinds: acts.Kinds(), Table: acts.NewTableWithQuota(m.HistoryBytes)}},
 		Routes: m.routes, Commands: commands, Open: m.open, Hooks: &m.Hooks,
 	}
 }

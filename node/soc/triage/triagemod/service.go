@@ -71,6 +71,8 @@ func (m *Module) openTriage() error {
 		Ledger: m.Table(schema.TableActs),
 		Sealer: m.Cred.Sealer,
 		Logger: m.Log.With("part", "triage"),
+
+		QuotaBytes: m.HistoryBytes,
 	}
 	adapter.actLog.Signatures = m.tree.Signatures // the service that signs and verifies acts
 	alerts := m.AlertFeed()
