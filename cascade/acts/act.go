@@ -39,12 +39,12 @@ func actOf(a *wire.Act, id []byte) Act {
 	}
 }
 
-// compareActs orders the acts of a case by their order field. They are therefore sorted by time, except that an act
+// Compare orders the acts of a case by their order field. They are therefore sorted by time, except that an act
 // always follows the acts that its origin had seen.
 //
 // On a tie, the act of the site that is higher in the tree (the one with the shorter code prefix) sorts later. A lower
 // site therefore cannot make its act the last one by claiming the maximum order.
-func compareActs(a, b Act) int {
+func Compare(a, b Act) int {
 	return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(len(b.Origin.Prefix()), len(a.Origin.Prefix())),
 		a.At.Compare(b.At), cmp.Compare(a.ID, b.ID))
 }

@@ -33,7 +33,7 @@ func Kinds() []uint16 { return []uint16{KindAppend, KindAccept} }
 
 // Storage limits.
 const (
-	caseActsMax          = 200      // acts that one origin may add to one case
+	MaxCaseActs          = 200      // acts that one origin may add to one case
 	quotaBytesMax        = 64 << 20 // quota for acts received through one site
 	maxExpiredPerCommand = 1000
 )
@@ -181,7 +181,7 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	now := c.ExpiryTime().UnixNano()
 	var err error
 	if c.Kind == KindAppend {
-		err = checkAppendable(b, &body, caseActsMax)
+		err = checkAppendable(b, &body, MaxCaseActs)
 	} else {
 		// Record how far the sending site's log has been received.
 		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
@@ -195,7 +195,7 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 			continue
 		}
 		s.Via = body.GetVia()
-		if countPrefix(b, originKey(s.GetAct())) < caseActsMax {
+		if countPrefix(b, originKey(s.GetAct())) < MaxCaseActs {
 			err = putAct(b, s)
 		} else {
 			err = addToCounter(b, keyDroppedCount, 1)

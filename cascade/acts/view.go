@@ -29,7 +29,7 @@ func (l *Log) Read(cases ...Case) ([][]Act, error) {
 				}
 				out[i] = append(out[i], l.toPublicAct(stored))
 			}
-			slices.SortFunc(out[i], compareActs)
+			slices.SortFunc(out[i], Compare)
 		}
 		return nil
 	})

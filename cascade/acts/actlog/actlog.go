@@ -55,6 +55,8 @@ type Draft struct {
 	UsesReserve bool
 	// Stands marks a decision that stays in force. A log that combines an expiring and a lasting log never evicts it.
 	Stands bool
+	// MayBundle lets such a log store the draft in one act with similar drafts, each of which is on another case.
+	MayBundle bool
 
 	// At is the act's time, and defaults to the present. MinOrder is a lower bound for its Order. A draft with At
 	// always results in the same act, so appending it again changes nothing.

@@ -159,7 +159,7 @@ func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) er
 		if err != nil {
 			return err
 		}
-		drafts = append(drafts, actlog.Draft{Case: id.asCase(), Seen: seen[0], Body: body, Expires: now.Add(decisionRetention)})
+		drafts = append(drafts, draftDecision(id.asCase(), seen[0], a.Verb, body))
 	}
 	auditLabel := fmt.Sprintf("%s host %s", a.Verb, cmp.Or(snap.Address, string(snap.ID)))
 	if _, err := svc.cfg.Log.Append(ctx, auditLabel, drafts...); err != nil {

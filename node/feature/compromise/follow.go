@@ -44,7 +44,7 @@ const (
 	// maxHeldExecutions limits the remote executions that are held in case their source turns out to be compromised.
 	maxHeldExecutions = 10_000
 	// retention is how long a finding is kept for a closed host, which an analyst has marked as cleaned or as a false
-	// positive. It is shorter than decisionRetention, so that the host does not open again when that decision expires.
+	// positive. It is shorter than decisionRetention, after which earlier releases forget that decision.
 	retention         = 366 * 24 * time.Hour
 	decisionRetention = 400 * 24 * time.Hour
 	pruneInterval     = time.Hour
@@ -81,6 +81,8 @@ func (svc *Service) Run(ctx context.Context) error {
 			EveryNode: true,
 			Delay:     idleInterval,
 		},
+		svc.newAdoptionJob(),
+		svc.newReleaseJob(),
 	)
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
@@ -222,7 +221,7 @@ func (svc *Service) appendSenderAct(ctx context.Context, r *Retraction, a action
 	if err != nil {
 		return err
 	}
-	draft := actlog.Draft{Case: key, Seen: seen[0], Body: body, Expires: time.Now().Add(decisionRetention)}
+	draft := draftDecision(key, seen[0], a.Verb, body)
 	if _, err := svc.cfg.Log.Append(ctx, fmt.Sprintf("%s sender %s", a.Verb, r.Sender), draft); err != nil {
 		return err
 	}

@@ -12,7 +12,6 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/hostmap"
 	"fengsui/capture/place"
-	"fengsui/cascade/acts/actlog"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/background"
@@ -61,7 +60,7 @@ type Config struct {
 	Clock    Clock
 	Logger   *slog.Logger
 	Storage  Storage
-	Log      actlog.Log // the replicated log of users' decisions about hosts
+	Log      DecisionLog // the replicated log of users' decisions about hosts
 	Triage   Triage
 	Hosts    hostmap.Model
 	Notifier Notifier

@@ -22,6 +22,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/clockguard"
+	"fengsui/node/soc/decisionlog"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/lwwstore"
 	"fengsui/node/storage/lwwstore/lwwstoretest"
@@ -35,6 +36,8 @@ const (
 	workstation = "10.0.0.5"
 	server      = "10.0.0.80"
 	outsider    = "203.0.113.9"
+
+	testHistoryBytes = 1 << 20
 )
 
 // testSite is a Service with real triage, acts and storage, whose alerts and host identities the test supplies.
@@ -43,6 +46,7 @@ type testSite struct {
 	t        *testing.T
 	store    *lwwstore.Store
 	triage   *triage.Service
+	log      *decisionlog.Log
 	follower *follower
 	alerts   []triage.Group
 	hosts    fakeHosts
@@ -64,8 +68,20 @@ func newTestSite(t *testing.T, site identity.Site) *testSite {
 	s := &testSite{t: t, store: lwwstoretest.New(t, site)}
 	s.hosts = fakeHosts{addresses: map[string]string{}, takenOver: map[string]time.Time{}}
 	logger := slog.New(slog.DiscardHandler)
-	table := fsmtest.OpenTable(t, fsm.Spec{Name: "acts", Kinds: acts.Kinds(), Table: acts.NewTable()})
-	log := &acts.Log{Site: site, Ledger: table.Handle, Sealer: must(gmcrypto.NewSealer(make([]byte, 16))), Logger: logger}
+	open := func(kinds []uint16, table fsm.Table) *acts.Log {
+		handle := fsmtest.OpenTable(t, fsm.Spec{Name: "acts", Kinds: kinds, Table: table}).Handle
+		return &acts.Log{Site: site, Ledger: handle, Sealer: must(gmcrypto.NewSealer(make([]byte, 16))), Logger: logger}
+	}
+	log := &decisionlog.Log{
+		History: &decisionlog.History{
+			Expiring:  open(acts.Kinds(), acts.NewTableWithQuota(testHistoryBytes)),
+			CanBundle: func(identity.Site) bool { return true },
+		},
+		Lasting:    open(acts.LastingKinds(), acts.NewLastingTable()),
+		Neighbours: func() ([]identity.Site, error) { return nil, nil },
+	}
+	log.Lasting.Lasting = true
+	s.log = log
 	s.triage = triage.New(triage.Config{
 		Site: site, Logger: logger, Log: log, Alerts: &fakeFeed{site: s}, WaitApplied: func(context.Context) {},
 	})

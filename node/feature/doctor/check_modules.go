@@ -29,7 +29,7 @@ func moduleOf(id string) string {
 	case "capture", "inputs", blindspot.NoSource, blindspot.NoTraffic:
 		return "collection"
 	case "ledger", "state machine", "history", "events", "storage", "copies", "evidence", "shelves", "damage", "disk",
-		"backup", "restore":
+		"backup", "restore", "decisions":
 		// Besides the disk and backups, these cover the node's stores: of records, events, packets and observations.
 		return "storage"
 	case "intake", "lanes", "parent", "sites", "topology", "signatures", "share", "upstream", "folders":

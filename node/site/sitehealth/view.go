@@ -36,6 +36,7 @@ var titles = map[string]api.Wording{
 	"capture":          {ZH: "流量采集", EN: "capture"},
 	"events":           {ZH: "事件存储", EN: "event store"},
 	"shelves":          {ZH: "观测数据存储", EN: "observation store"},
+	"decisions":        {ZH: "处置决定存储", EN: "store of decisions"},
 	"history":          {ZH: "归档", EN: "archive"},
 	"lanes":            {ZH: "记录流", EN: "record streams"},
 	"backup":           {ZH: "备份", EN: "backup"},

@@ -14,8 +14,11 @@ import (
 // closedBatch is how many groups are read from the ledger at once.
 const closedBatch = 1024
 
+// maxClosedGroups limits the groups that closedGroups holds. It keeps those of the newest days.
+const maxClosedGroups = 250_000
+
 // closedGroups tracks which of the site's own alert groups are closed. It follows the log of acts, which records the
-// analysts' actions. It never holds more groups than that log does.
+// analysts' actions.
 type closedGroups struct {
 	mu          sync.Mutex
 	logPosition uint64               // how far the log has been read
@@ -34,10 +37,10 @@ func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, erro
 	defer c.mu.Unlock()
 	// Collect this site's alert groups that have new acts. In the log, each group is an actlog.Case, and Home is the site
 	// that it belongs to.
-	changed := map[actlog.Case]bool{}
+	var changed []string
 	nextPosition, err := svc.cfg.Log.Changes(c.logPosition, func(changedCase actlog.Case, _ identity.Site) {
 		if changedCase.Topic == topic && changedCase.Home == svc.cfg.Site {
-			changed[changedCase] = true
+			changed = append(changed, string(idOf(changedCase)))
 		}
 	})
 	if err != nil {
@@ -46,7 +49,13 @@ func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, erro
 	if c.closedUpTo == nil {
 		c.closedUpTo = map[string]time.Time{}
 	}
-	for cases := range slices.Chunk(slices.Collect(maps.Keys(changed)), closedBatch) {
+	slices.Sort(changed) // by day
+	changed = slices.Compact(changed)
+	for ids := range slices.Chunk(changed[max(0, len(changed)-maxClosedGroups):], closedBatch) {
+		var cases []actlog.Case
+		for _, id := range ids {
+			cases = append(cases, ID(id).asCase())
+		}
 		lists, err := svc.cfg.Log.Read(cases...)
 		if err != nil {
 			return nil, err
@@ -63,6 +72,11 @@ func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, erro
 	}
 	expired := time.Now().Add(-actRetention)
 	maps.DeleteFunc(c.closedUpTo, func(_ string, upTo time.Time) bool { return upTo.Before(expired) })
+	if excess := len(c.closedUpTo) - maxClosedGroups; excess > 0 {
+		for _, id := range slices.Sorted(maps.Keys(c.closedUpTo))[:excess] {
+			delete(c.closedUpTo, id)
+		}
+	}
 	c.logPosition = nextPosition
 	return maps.Clone(c.closedUpTo), nil
 }

@@ -159,6 +159,7 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 // is already in the requested state.
 func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group, status Status) (*Action, *Refusal) {
 	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To, Sender: decision.Sender}
+	action.isOnEvidence = group.Proves != ""
 	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations.
 	if status.IsHeldAgainst(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
 		action.Override = decision.Override
@@ -337,7 +338,12 @@ func (svc *Service) draftActs(
 			out.Done = append(out.Done, receipt)
 			// Seen lists the acts on which the draft is based. The commit fails with ErrChanged if they have changed
 			// since.
-			drafts = append(drafts, actlog.Draft{Case: id.asCase(), Seen: actLists[0], Body: body, Expires: expires})
+			drafts = append(drafts, actlog.Draft{
+				Case: id.asCase(), Seen: actLists[0], Body: body, Expires: expires,
+				Stands:      action.Verb == MarkFalsePositive && action.isOnEvidence,
+				UsesReserve: action.Verb == Undo || action.Verb == Reopen,
+				MayBundle:   !hist.concernsOrder(action),
+			})
 		}
 	}
 	return out, drafts, nil

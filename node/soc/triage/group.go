@@ -162,6 +162,9 @@ func (id ID) asCase() actlog.Case {
 	return actlog.Case{Topic: topic, Home: identity.Site(home), Key: key}
 }
 
+// CaseOf returns the case under which the acts on a group are logged.
+func CaseOf(id ID) actlog.Case { return id.asCase() }
+
 // Site returns the site that raised the group's alerts.
 func (id ID) Site() identity.Site { return id.asCase().Home }
 

@@ -87,6 +87,8 @@ type Action struct {
 	// alert or a higher count reopens the group.
 	UpTo  time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`
 	Count uint64    `json:"count,omitempty" doc:"and how many matches were"`
+
+	isOnEvidence bool // the group shows that a host may be compromised; set only until the action is stored
 }
 
 // Act is an Action as recorded in the history of its group, with an ID and a time. Unsigned is set if the act arrived
@@ -188,6 +190,12 @@ func (h history) find(id string) *Act {
 		return &h.acts[i]
 	}
 	return nil
+}
+
+// concernsOrder reports whether an action gives an order or takes one back.
+func (h history) concernsOrder(action *Action) bool {
+	undone := h.find(action.Undoes)
+	return action.Order != nil || undone != nil && undone.Order != nil
 }
 
 // canUndo reports whether a site may undo an act. A site may undo only the acts made at its own tier (province, city or

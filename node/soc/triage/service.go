@@ -61,6 +61,9 @@ type Config struct {
 	// known.
 	Systems func(at identity.Site) func(netip.Addr) string
 
+	// History is the expiring part of Log, whose positions may be stored. If it is nil, Log has no other part.
+	History actlog.Log
+
 	GroupsMax int // limit on recent groups in memory; 0: groupsMax
 }
 

@@ -1,11 +1,12 @@
 package triage
 
 import (
+	"bytes"
+	"cmp"
 	"slices"
 	"time"
 
 	"fengsui/cascade/acts/actlog"
-	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/siem/blocking/blockstate"
 )
@@ -25,19 +26,30 @@ type Verdict struct {
 func (svc *Service) Changed() <-chan struct{} { return svc.cfg.Log.Watch() }
 
 // Verdicts returns the verdicts of the groups that have a new act after the given position in the log of acts. It also
-// returns the position to resume from.
+// returns the position to resume from. From position 0, it leaves out the groups that were never marked or blocked.
 func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err error) {
-	changed := map[actlog.Case]bool{}
-	next, err = svc.cfg.Log.Changes(after, func(c actlog.Case, _ identity.Site) {
-		// The log also holds acts of other topics. In this package's topic, each case is one group.
-		if c.Topic == topic {
-			changed[c] = true
+	return svc.listVerdicts(svc.cfg.Log, after)
+}
+
+// VerdictsInHistory is like Verdicts, for a caller that stores the position. It misses acts that have been evicted.
+func (svc *Service) VerdictsInHistory(after uint64) (list []Verdict, next uint64, err error) {
+	return svc.listVerdicts(cmp.Or(svc.cfg.History, svc.cfg.Log), after)
+}
+
+func (svc *Service) listVerdicts(changes actlog.Log, after uint64) (list []Verdict, next uint64, err error) {
+	var changed []ID
+	next, err = changes.Follow(after, func(t string) bool { return t == topic }, func(a actlog.Act) {
+		// Searching the bodies spares decoding the histories of the many groups that were only closed.
+		if after > 0 || bytes.Contains(a.Body, []byte(MarkFalsePositive)) || bytes.Contains(a.Body, []byte(Block)) {
+			changed = append(changed, idOf(a.Case))
 		}
 	})
 	if err != nil {
 		return nil, after, err
 	}
-	for c := range changed {
+	slices.Sort(changed) // the groups of one day may be stored together
+	for _, id := range slices.Compact(changed) {
+		c := id.asCase()
 		actsByCase, err := svc.cfg.Log.Read(c)
 		if err != nil {
 			return nil, after, err

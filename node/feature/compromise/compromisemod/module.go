@@ -80,7 +80,7 @@ func (m *Module) open(h *module.Host) error {
 		Clock:        m.Clock,
 		Logger:       m.Log.With("part", "compromised hosts"),
 		Storage:      openStorage(m.Observations),
-		Log:          m.triage.Service.ActLog(), // replicates users' decisions between sites
+		Log:          m.triage.Decisions,
 		Triage:       m.triage.Service.Service,
 		Hosts:        m.assets.Hosts,
 		FlushHosts:   m.assets.Service.Hosts.Flush,

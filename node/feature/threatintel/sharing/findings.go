@@ -208,7 +208,7 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 		return err
 	}
 	return l.advanceBookmark(ctx, "verdicts", func(from uint64, openEdit func() (*outboxEdit, error)) (uint64, error) {
-		verdicts, next, err := l.cfg.Triage.Verdicts(from)
+		verdicts, next, err := l.cfg.Triage.VerdictsInHistory(from)
 		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool {
 			return l.cfg.Docs.Clock.Age(v.At) > maxFindingAge
 		})

@@ -65,9 +65,9 @@ type Ledger interface {
 
 // Triage gives access to users' decisions about alerts.
 type Triage interface {
-	// Verdicts returns the verdicts on the alert groups that users have acted on after the given log position. It also
+	// VerdictsInHistory returns the verdicts on the alert groups that users have acted on after a log position. It also
 	// returns the position at which to continue.
-	Verdicts(after uint64) ([]triage.Verdict, uint64, error)
+	VerdictsInHistory(after uint64) ([]triage.Verdict, uint64, error)
 	Group(context.Context, triage.ID) (triage.Group, []triage.Act, error)
 	Changed() <-chan struct{}
 }

@@ -144,21 +144,19 @@ func (m *Module) caseTree() (t cases.Tree, err error) {
 	if err != nil {
 		return t, err
 	}
+	t.Neighbours, err = m.tree.ListNeighbours()
+	if err != nil {
+		return t, err
+	}
 	platforms, err := m.tree.Hooks.Platforms.Platforms()
 	thirdParty := map[identity.Site]bool{}
 	for _, p := range platforms {
 		thirdParty[p.Site] = true
 		t.Platforms = append(t.Platforms, p.Site)
 	}
-	if parent := m.Parent().GetSite(); parent != "" {
-		t.Neighbours = append(t.Neighbours, identity.Site(parent))
-	}
 	for _, s := range subtree.GetSites() {
 		if site := identity.Site(s.GetSite()); !thirdParty[site] {
 			t.Sites = append(t.Sites, site)
-			if s.GetParent() == m.Site.String() {
-				t.Neighbours = append(t.Neighbours, site)
-			}
 		}
 	}
 	return t, err

@@ -24,6 +24,7 @@ import (
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
+	"fengsui/node/soc/decisionlog"
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/grouping"
@@ -35,6 +36,9 @@ type Module struct {
 	*module.Host
 	// HistoryBytes is for tests. It replaces the quota of the expiring log of acts.
 	HistoryBytes uint64
+	// Decisions holds the acts on alert groups and hosts.
+	Decisions *decisionlog.Log
+	readers   *decisionlog.Readers
 
 	mesh      *mesh.Mesh
 	tree      *tree.Tree
@@ -129,7 +133,7 @@ func (m *Module) open(h *module.Host) error {
 		Name:    "alert groups",
 		Order:   221,
 		Budget:  time.Second,
-		Run:     m.Service.Run,
+		Run:     m.runGroups,
 		Restart: true,
 		Why:     "it reads the ledger and the event store",
 	})

@@ -8,6 +8,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/siem/builtin"
+	"fengsui/node/soc/decisionlog"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/guidance"
 )
@@ -186,7 +187,8 @@ func MapError[T any](v T, err error) (T, error) {
 		err = api.Problemf(api.CodeBadRequest, "", "%v", err)
 	case errors.Is(err, triage.ErrUnknown):
 		err = api.Problemf(api.CodeNotFound, "", "%v", err)
-	case errors.Is(err, acts.ErrChanged), errors.Is(err, acts.ErrFull):
+	case errors.Is(err, acts.ErrChanged), errors.Is(err, acts.ErrFull),
+		errors.Is(err, acts.ErrQuotaExceeded), errors.Is(err, decisionlog.ErrNoRoom):
 		err = api.Problemf(api.CodeConflict, "", "%v", err)
 	}
 	return v, err

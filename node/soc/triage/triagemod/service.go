@@ -75,6 +75,7 @@ func (m *Module) openTriage() error {
 		QuotaBytes: m.HistoryBytes,
 	}
 	adapter.actLog.Signatures = m.tree.Signatures // the service that signs and verifies acts
+	m.openDecisions(adapter.actLog)
 	alerts := m.AlertFeed()
 	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
 	// Watch registers the function that reports the current usage of a limit.
@@ -83,7 +84,8 @@ func (m *Module) openTriage() error {
 		Site:               m.Site,
 		Tree:               adapter.actLog.Tree,
 		Logger:             adapter.actLog.Logger,
-		Log:                adapter.actLog,
+		Log:                m.Decisions,
+		History:            m.Decisions.History,
 		Alerts:             alerts,
 		WaitApplied:        m.WaitApplied, // waits until this node has applied all committed ledger entries
 		Blockable:          adapter.checkBlockable,
@@ -129,9 +131,6 @@ func (m *Module) evidenceSearcher() *forensics.Searcher {
 		},
 	}
 }
-
-// ActLog returns the log that replicates people's decisions between sites. Other topics share it with triage.
-func (ad *Adapter) ActLog() *acts.Log { return ad.actLog }
 
 // Caller returns the person who made the request. A request without a session comes from the node's local operator.
 func (ad *Adapter) Caller(ctx context.Context) triage.Person {
@@ -203,7 +202,7 @@ func (ad *Adapter) isRelay(site identity.Site, address string) bool {
 // issueBlocksAndSuppressions runs until ctx ends. It publishes, as policies, the address blocks and alert suppressions
 // that analysts have ordered, and withdraws those that were undone or have expired.
 func (m *Module) issueBlocksAndSuppressions(ctx context.Context) error {
-	orders := triage.Orders{Site: m.Site, Tree: &m.Lineage, Log: m.Service.actLog, Jobs: m.Jobs}
+	orders := triage.Orders{Site: m.Site, Tree: &m.Lineage, Log: m.Decisions, Jobs: m.Jobs}
 	orders.Publisher = &orderPolicies{
 		Site:      m.Site,
 		Ledger:    m.Table(schema.TableIssue),

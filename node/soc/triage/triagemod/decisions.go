@@ -1,0 +1,50 @@
+package triagemod
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"fengsui/cascade/acts"
+	"fengsui/federation/task"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
+	"fengsui/node/infra/telemetry"
+	"fengsui/node/soc/decisionlog"
+)
+
+const readersInterval = 10 * time.Second
+
+// openDecisions joins the expiring log with the lasting one.
+func (m *Module) openDecisions(expiring *acts.Log) {
+	m.Decisions = &decisionlog.Log{Lasting: m.tree.LastingLog, Neighbours: m.tree.ListNeighbours}
+	m.readers = &decisionlog.Readers{
+		Log:            m.Decisions,
+		Clock:          m.Clock,
+		Parent:         func() identity.Site { return identity.Site(m.Parent().GetSite()) },
+		IsSiteUpgraded: m.mesh.AllNodesKeepDecisions,
+	}
+	m.Decisions.History = &decisionlog.History{Expiring: expiring, CanBundle: m.readers.CanBundle}
+	m.Health.Add("decisions", m.checkDecisions)
+}
+
+func (m *Module) checkDecisions(context.Context) (telemetry.State, string) {
+	problems, needsAttention := m.Decisions.CheckQuotas()
+	if needsAttention {
+		return telemetry.Degraded, strings.Join(problems, "; ")
+	}
+	return telemetry.OK, strings.Join(problems, "; ")
+}
+
+// runGroups loads alert groups, and keeps the bulk actions on them readable for all sites, until ctx ends.
+func (m *Module) runGroups(ctx context.Context) error {
+	ctx, group := task.WithContext(ctx)
+	defer group.Close()
+	group.Go(func() {
+		m.Jobs.Run(ctx, background.Job{
+			Name: "share bulk actions",
+			Pass: background.Every(readersInterval, m.readers.Maintain),
+		})
+	})
+	return m.Service.Run(ctx)
+}
