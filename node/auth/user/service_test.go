@@ -353,3 +353,24 @@ func TestASiteSetsClassesAndTheTimeOfALock(t *testing.T) {
 		}
 	})
 }
+
+func TestANewTokenNeverEndsAnother(t *testing.T) {
+	s, ctx := open(t), t.Context()
+	_, _, err := s.Add(ctx, Profile{Name: "liu"}, []Role{RoleSystem}, time.Time{})
+	s.must(err)
+	makeToken := func() (string, error) { return s.MakeToken(ctx, 1, "agent", []Right{RightSystem}, time.Hour) }
+	oldest, err := makeToken()
+	s.must(err)
+	for range tokensMax - 1 {
+		_, err = makeToken()
+		s.must(err)
+	}
+	if _, err := makeToken(); !is[*InvalidError](err) {
+		t.Errorf("MakeToken beyond the limit = %v, want a refusal", err)
+	}
+	session, err := s.Session(oldest, true)
+	s.must(err)
+	s.must(s.EndToken(ctx, 1, session.ID))
+	_, err = makeToken()
+	s.must(err)
+}

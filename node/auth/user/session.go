@@ -454,6 +454,14 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 			return &ledger.Refusal{Code: codeConflict, Text: "the account has no right " + string(r) + " to give"}
 		}
 	}
+	// The table would make room by ending the oldest token, which a program may still use.
+	valid, err := svc.tokensOf(t.User, time.Now())
+	if err != nil {
+		return err
+	}
+	if len(valid) >= tokensMax {
+		return invalidf("an account has at most %d tokens: revoke one first", tokensMax)
+	}
 	t.SessionEpoch = a.SessionEpoch
 	t.CreatedAt = time.Now().UnixNano()
 	_, err = svc.propose(ctx, KindToken, tokenCommand{Digest: digest[:], Create: &t})

@@ -12,6 +12,9 @@ func apiLimits() Feature {
 		Description: Text{"calls a second of one unauthenticated address", "每个未认证地址每秒的调用"},
 		Default:     Text{"a tenth of that", "上一项的十分之一"},
 	}, {
+		Description: Text{"valid tokens of one account", "每个账号的有效令牌"},
+		Value:       64, Source: "node/auth/user.tokensMax",
+	}, {
 		Description: Text{"concurrent calls of one account", "每个账号的并发调用"},
 		Value:       128, Source: "node/console.callsPerAccountMax",
 	}, {
