@@ -123,6 +123,10 @@ func intelSharingLimits() Feature {
 		Default:     Text{"60,000 indicators, 2,500 lessons", "指标 60,000 个，知识案例 2,500 个"},
 		WhenReached: refusesUntilResent,
 	}, {
+		Description: Text{"rejected candidates", "已拒绝的候选项"},
+		Value:       10_000, Source: "node/feature/threatintel/sharing.rejectedMax",
+		WhenReached: Text{"Only adoptions can be rejected.", "只能拒绝已采纳的项。"},
+	}, {
 		Description: Text{"adopted in all", "采纳总数"},
 		Default:     Text{"5,000 indicators, 500 lessons", "指标 5,000 个，知识案例 500 个"},
 		WhenReached: staysCandidate,

@@ -28,7 +28,10 @@ const (
 	RuleTrusted = "trusted"
 )
 
-const rejectedMax = 10_000 // beyond this, the oldest rejections are forgotten
+const (
+	rejectedMax  = 10_000 // beyond this, only adoptions can be rejected
+	decisionsMax = 2 * rejectedMax
+)
 
 // adoptionLimits returns the limits on a site's adoptions of one kind, indicators or lessons. total limits all
 // adoptions, and byRules limits the automatic ones. byOneChild limits those that come from trusted sites in the subtree
@@ -131,7 +134,7 @@ type Decisions struct {
 
 // OpenDecisions opens the decisions of a site.
 func OpenDecisions(docs *docstore.Store) *Decisions {
-	return &Decisions{all: docstore.Open[*decision](docs, "decisions on candidates", 2*rejectedMax)}
+	return &Decisions{all: docstore.Open[*decision](docs, "decisions on candidates", decisionsMax)}
 }
 
 // Watch implements threatintel.Adoptions.
@@ -273,6 +276,8 @@ func (s *snapshot) decideByRules(rules SharingRules, reports []*report) *decisio
 type quota struct {
 	used        map[string]int
 	latestAdded time.Time
+
+	decisions, rejections int
 }
 
 func (s *snapshot) quota() *quota {
@@ -284,13 +289,19 @@ func (s *snapshot) quota() *quota {
 	return q
 }
 
-// count adds n to the counters of an adoption. It ignores nil and rejections.
+// count adds n to the counters of a decision, which may be nil.
 //
 // Each counter's key begins with the prefix of the adoption's kind, which is the first character of its ID. The prefix
 // alone counts all adoptions. With " rules" it counts the automatic ones, and with " via CHILD" the automatic ones from
 // one child.
 func (q *quota) count(d *decision, n int) {
-	if d != nil && !d.Rejected {
+	if d == nil {
+		return
+	}
+	q.decisions += n
+	if d.Rejected {
+		q.rejections += n
+	} else {
 		q.used[d.ID[:1]] += n
 		if d.Rule != "" {
 			q.used[d.ID[:1]+" rules"] += n
@@ -306,7 +317,7 @@ func (q *quota) replace(k kind, old, d *decision) bool {
 	total, byRules, byOneChild := k.adoptionLimits()
 	// An adoption must fit the total limit and, where they apply, the limits for rules and for one child. A rejection
 	// uses no quota.
-	totalFull := q.used[k.idPrefix] >= total
+	totalFull := q.used[k.idPrefix] >= total || q.decisions >= decisionsMax
 	rulesFull := d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules
 	childFull := d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild
 	if !d.Rejected && (totalFull || rulesFull || childFull) {
@@ -345,14 +356,11 @@ func (l *leader) applyRules(ctx context.Context) error {
 }
 
 // ruleChanges returns the changes that bring the decisions in line with the rules. It first removes the adoptions that
-// have lost their reports or their rule, and the oldest rejections beyond rejectedMax. It then adds or updates
-// automatic adoptions.
+// have lost their reports or their rule. It then adds or updates automatic adoptions.
 func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	quotas, store := s.quota(), s.service.decisions
-	var rejected []*decision
 	for id, old := range s.decisions {
 		if old.Rejected {
-			rejected = append(rejected, old)
 			continue
 		}
 		// An adoption ends when it has no active reports left or, if a rule made it, when no rule calls for it any
@@ -363,10 +371,6 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 			quotas.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}
-	}
-	slices.SortFunc(rejected, oldestFirst)
-	for _, old := range rejected[:max(0, len(rejected)-rejectedMax)] {
-		changes = append(changes, store.Remove(old))
 	}
 	if rules.Sites == 0 && len(rules.Trusted) == 0 {
 		return changes
@@ -448,7 +452,12 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 				return docstore.Invalidf("%.200s is %s", d.Indicator.Value, reason)
 			}
 		}
-		if !snap.quota().replace(k, old, d) {
+		quotas := snap.quota()
+		if !adopt && old == nil && quotas.rejections >= rejectedMax {
+			return fmt.Errorf("%w: a site rejects at most %d candidates; dismiss the value as harmless instead",
+				docstore.ErrFull, rejectedMax)
+		}
+		if !quotas.replace(k, old, d) {
 			totalLimit, _, _ := k.adoptionLimits()
 			return fmt.Errorf("%w: a site adopts at most %d of these; reject some", docstore.ErrFull, totalLimit)
 		}

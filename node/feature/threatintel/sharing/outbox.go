@@ -18,7 +18,9 @@ import (
 )
 
 const (
-	inactiveMax = 5000 // withdrawn and expired items that a site remembers
+	outboxMax     = 20_000
+	outboxReserve = 1000 // the part of outboxMax that only withdrawals may fill
+	inactiveMax   = 5000 // expired and automatically withdrawn items that a site remembers
 	// resendInterval is how often the whole outbox is sent again, to replace records that a full or damaged archive
 	// lost in transit.
 	resendInterval = 30 * claim.Day
@@ -99,6 +101,9 @@ func (e *outboxEdit) put(k kind, o outgoing) error {
 	}
 	if !old.Item.isLive(e.now) && e.liveCounts[k.idPrefix] >= k.maxOwn {
 		return fmt.Errorf("%w: a site shares at most %d of these; withdraw some", docstore.ErrFull, k.maxOwn)
+	}
+	if e.stored[old.ID] == nil && len(e.stored)+len(e.pending) >= outboxMax-outboxReserve {
+		return fmt.Errorf("%w: a site keeps at most %d shared and withdrawn items", docstore.ErrFull, outboxMax-outboxReserve)
 	}
 	if o.ByUser != old.ByUser || !sameJSON(o.Item, old.Item) {
 		e.set(old, o)
@@ -183,13 +188,14 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSou
 	}
 }
 
-// pruneInactive returns the changes that remove the oldest withdrawn or expired items beyond inactiveMax.
+// pruneInactive returns the changes that remove the oldest withdrawn or expired items beyond inactiveMax. A user's
+// withdrawal stays, or the next import or finding would share its item again.
 func (e *outboxEdit) pruneInactive() (list []docstore.Change) {
 	if len(e.stored) <= inactiveMax {
 		return nil
 	}
 	inactive := slices.DeleteFunc(slices.Collect(maps.Values(e.stored)), func(o *outgoing) bool {
-		return o.Item.isLive(e.now) || e.pending[o.ID] != nil
+		return o.Item.isLive(e.now) || e.pending[o.ID] != nil || o.ByUser && o.Item.Withdrawn
 	})
 	slices.SortFunc(inactive, func(a, b *outgoing) int { return cmp.Compare(a.Item.Version, b.Item.Version) })
 	for _, o := range inactive[:max(0, len(inactive)-inactiveMax)] {

@@ -127,7 +127,7 @@ func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, decisions: cfg.Decisions.all,
 		// The last argument of Open is the maximum number of documents in the collection.
-		outbox:    docstore.Open[*outgoing](cfg.Docs, "shared items", 20_000),
+		outbox:    docstore.Open[*outgoing](cfg.Docs, "shared items", outboxMax),
 		reports:   docstore.Open[*report](cfg.Docs, "reports from below", 3_000_000),
 		rules:     docstore.Open[*storedRules](cfg.Docs, "rules of sharing", 1),
 		bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks of sharing", 16),
