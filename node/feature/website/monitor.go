@@ -38,6 +38,8 @@ type baselines struct {
 	BrowserPage      webpage.Baseline      `json:"browser"`
 	Surroundings     checks.PageResources  `json:"surroundings"`
 	Addresses        checks.KnownAddresses `json:"whereabouts"`
+	// Accepted holds the keys of the signs that users have accepted. A baseline forgets its oldest signs.
+	Accepted []string `json:"accepted,omitempty"`
 }
 
 // monitor is this node's monitoring state for one website.
@@ -163,6 +165,9 @@ func (mo *monitor) applyAccepted() {
 	mo.Findings = slices.DeleteFunc(slices.Clone(mo.Findings), func(f Finding) bool {
 		accepted := f.isAboutContent() && slices.Contains(mo.Entry.Accepted, f.ID)
 		if accepted {
+			if key := f.Sign.Key(); len(base.Accepted) < maxAcceptedSigns && !slices.Contains(base.Accepted, key) {
+				base.Accepted = append(base.Accepted, key)
+			}
 			for _, b := range []*webpage.Baseline{&base.Page, &base.SurroundingsPage, &base.BrowserPage} {
 				b.Accept(f.Sign)
 			}
@@ -293,7 +298,8 @@ func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.V
 	previous := b.Outline
 	// Mask redacts personal numbers in the signs. Evaluate returns the signs that raise an alarm, and adds the others
 	// to the baseline.
-	alarms := b.Evaluate(v.Outline, checks.Mask(v.Signs))
+	isAccepted := func(s webpage.Sign) bool { return slices.Contains(mo.baselines.Accepted, s.Key()) }
+	alarms := b.Evaluate(v.Outline, slices.DeleteFunc(slices.Clone(checks.Mask(v.Signs)), isAccepted))
 	for _, f := range mo.Findings {
 		// Repeat the signs of the open findings, so that an incomplete view does not close them.
 		if !complete && f.Check == checkType {

@@ -15,6 +15,8 @@ import (
 // never a website.
 const DefaultPolicyName = "register"
 
+const maxAcceptedSigns = 1000 // of one website
+
 // Documents gives access to the policies of kind websites that this site has issued.
 type Documents interface {
 	// Read returns the newest version of a policy. version is 0 if the policy does not exist.
@@ -88,6 +90,14 @@ func (w *Watcher) Accept(ctx context.Context, id string, findings []string) erro
 	})
 	if len(accepted) == 0 {
 		return docstore.Invalidf("%s has no such finding about its content: there is nothing to accept", id)
+	}
+	base, _, err := w.baselineStore.Get(w.Site, Key{w.Site, id}.String())
+	if err != nil {
+		return err
+	}
+	if len(base.Accepted)+len(accepted) > maxAcceptedSigns {
+		return fmt.Errorf("%w: a website has at most %d accepted findings; remove it and register it again to start anew",
+			docstore.ErrFull, maxAcceptedSigns)
 	}
 	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].Accepted = accepted })
 }
