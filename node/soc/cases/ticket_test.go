@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fengsui/cascade/acts"
@@ -216,5 +217,18 @@ func TestATicketThatNobodyTouchesIsToldATierUp(t *testing.T) {
 		pass(time.Hour)
 		told := above.told("below/")
 		is(t, "1 "+left+" true false", len(told), told[0].Case.Number, told[0].ToDutyOfficer, told[0].Urgent)
+	})
+}
+
+func TestAFullLogRefusesNewCasesAndLetsOthersClose(t *testing.T) {
+	inTree(t, func(t *testing.T, _, home *site) {
+		n := home.open(ticket())
+		synctest.Wait()
+		home.Log.QuotaBytes = 1
+		if _, err := home.Open(t.Context(), officer, ticket()); !errors.Is(err, acts.ErrQuotaExceeded) {
+			t.Errorf("Open = %v, want ErrQuotaExceeded", err)
+		}
+		home.enter(officer, n, entry(retested, "result", "passed"), entry(closed))
+		is(t, "["+n+"]", home.list(archives, Filter{State: "closed"}))
 	})
 }

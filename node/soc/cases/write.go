@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -94,6 +95,10 @@ func isCommutative(what string) bool {
 // An act with Unjudged set is exempt from the log's check for conflicting writes.
 func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 	drafts := ch.extraLogEntries
+	// Closing cases is what frees a full log, so its steps must fit.
+	isClosing := slices.ContainsFunc(ch.added, func(ev *event) bool {
+		return slices.Contains([]string{retested, Summarised, closed, Dismissed, warningCleared}, ev.What)
+	})
 	for _, ev := range ch.added {
 		if ev.Header != nil {
 			hasPlan, err := e.Log.Holds(planKey(ev))
@@ -116,6 +121,7 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 		// For the conflict check, Seen lists the committed acts that the writer knew, so that the log can detect a
 		// concurrent write.
 		d := acts.Draft{Case: ev.act.Case, Body: body, Unjudged: isCommutative(ev.What)}
+		d.UsesReserve = isClosing
 		for _, seen := range ch.allEvents {
 			// Place is the position in the log, and is zero for an event that is not committed yet.
 			if !d.Unjudged && seen.act.Place > 0 && seen.act.Case == d.Case {
