@@ -58,7 +58,14 @@ func caseLimits() Feature {
 	}, {
 		Description: Text{"events of a site in the ledger", "一个站点在记录库中的记录"},
 		Value:       128 << 20, Bytes: true, Source: "cascade/acts.quotaUnitBytes",
-		WhenReached: refusesUntilArchived,
+		WhenReached: Text{
+			"The last 8 MiB take only what closes a case or ends a decision.",
+			"最后 8 MiB 只用于办结事项或撤销决定。",
+		},
+	}, {
+		Description: Text{"of those, decisions on hosts", "其中的主机处置决定"},
+		Value:       64 << 20, Bytes: true, Source: "node/soc/decisionlog.maxShareBytes",
+		WhenReached: Text{"Further ones are refused, except undoing and reopening.", "拒绝新增，撤销和重新打开除外。"},
 	}, {
 		Description: Text{"files and drafts of a site in the ledger", "一个站点在记录库中的文件和草稿"},
 		Default:     Text{"1 GiB", "1 GiB"},

@@ -68,6 +68,9 @@ func (n *simNode) signedReplayAct(kind link.Kind, change func(*wire.Act)) {
 	var f wire.ActsFrame
 	for err == nil && len(f.GetPage().GetActs()) == 0 {
 		err = conn.ReadWithin(time.Minute, &f)
+		if page := f.GetPage(); page != nil {
+			page.Acts = slices.DeleteFunc(page.Acts, func(a *wire.Act) bool { return a.GetOrigin() != "440106" })
+		}
 	}
 	if err != nil || len(f.GetPage().Acts[0].Proof) == 0 {
 		n.s.t.Fatalf("no signed act: %v", err)

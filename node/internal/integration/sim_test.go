@@ -36,6 +36,8 @@ type sim struct {
 	log   *slog.Logger
 	nodes []*simNode
 
+	historyBytes uint64 // quota of the expiring log of acts; 0 for the default
+
 	raised int
 	expect map[string][]uint32 // what the detectors of each site raised, by signature
 }
@@ -128,6 +130,7 @@ func (n *simNode) on(more ...lifecycle.Service) {
 		Socket:          n.socket,
 		Raft:            inMemory,
 		PasswordHashKiB: 64,
+		HistoryBytes:    n.s.historyBytes,
 	})
 	if err != nil {
 		n.s.t.Fatalf("open %s/%s: %v", n.cfg.Site, n.cfg.Node, err)

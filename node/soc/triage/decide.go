@@ -159,7 +159,7 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 // is already in the requested state.
 func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group, status Status) (*Action, *Refusal) {
 	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To, Sender: decision.Sender}
-	action.isOnEvidence = group.Proves != ""
+	action.isOnEvidence = group.Proof.Victim != "" || group.Proof.Attacker != "" && group.AttackerInside
 	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations.
 	if status.IsHeldAgainst(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
 		action.Override = decision.Override

@@ -116,6 +116,7 @@ export default {
     copies: ['日志副本', 'Log copies'],
     evidence: ['证据留存', 'Evidence'],
     damage: ['数据文件', 'Data files'],
+    decisions: ['处置决定', 'Decisions'],
     inputs: ['日志输入', 'Log inputs'],
     keys: ['站点密钥', 'Site keys'],
     'policy table': ['策略表', 'Policy table'],
