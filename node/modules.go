@@ -91,7 +91,8 @@ func assemble(opt Options) *Node {
 	enrichment := addModule(n, enrichmod.New())
 	n.events = addModule(n, eventsmod.New(n.mesh, masking, n.records))
 	n.detection = addModule(n, detectionmod.New(n.tree, n.policy, n.settings, enrichment))
-	blocking := addModule(n, blockingmod.New(n.mesh, n.tree, n.policy))
+	blocking := addModule(n, blockingmod.New(n.mesh, n.tree, n.policy, enrichment))
+	blocking.Firewall = n.opt.Firewall
 	relays := addModule(n, relaysmod.New(enrichment, n.detection))
 	n.alerting = addModule(n, alertingmod.New(masking, enrichment, n.detection))
 	n.sensor = addModule(n, sensormod.New(n.policy, n.settings, enrichment, n.events, n.detection, n.alerting))

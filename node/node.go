@@ -22,6 +22,7 @@ import (
 	"fengsui/node/console"
 	"fengsui/node/feature/doctor/doctormod"
 	"fengsui/node/module"
+	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/collector/collectormod"
 	"fengsui/node/siem/detection/alerting/alertingmod"
 	"fengsui/node/siem/detection/detectionmod"
@@ -41,6 +42,9 @@ import (
 
 // Options holds a node's settings that do not come from the configuration file.
 type Options struct {
+	// Firewall takes the place of the machine's firewall in simulations.
+	Firewall blocking.Firewall
+
 	Logger  *slog.Logger // nil = discard
 	Version string       // of the program
 	// command line that starts this program as the event store's engine; nil = this node stores no events

@@ -38,6 +38,7 @@ const (
 	carriesNoQueries = "it is linked by files, which carry no queries"
 	incomplete       = "not every event store has answered"
 	noReport         = "error: site SITE gives no report: "
+	notInForce       = "error: the order is stored, but is not in force at every site"
 	noCanary         = "error: no canary can be watched"
 	notUpgraded      = "error: the sites that are linked by files are not upgraded"
 	SigmaRule        = "title: t\nlogsource: {product: linux}\ndetection: {s: {message: x}, condition: s}\n"
@@ -84,6 +85,9 @@ var commands = map[string]command{
 	"data status":           {args: "--site SITE"},
 	"directory export":      {args: "assets FILE.csv --site SITE"},
 	"directory list":        {args: "assets --site SITE"},
+	"enforce extend":        {args: "198.51.100.1 --duration 1h --site SITE", want: wantedTexts{"": "error: there is no active order"}},
+	"enforce lift":          {args: "198.51.100.1 --site SITE", want: wantedTexts{"": "error: there is no active order"}},
+	"enforce list":          {args: "--site SITE"},
 	"hunt run":              {args: "rare-programs --scope SITE", want: notAnswered},
 	"incident lateness":     {args: "--site SITE"},
 	"incident list":         {args: "--site SITE"},
@@ -106,13 +110,19 @@ var commands = map[string]command{
 	"register list":   {args: "--site SITE"},
 	"register show":   {args: "training --site SITE"},
 	"report trend":    {args: "--site SITE"},
-	"risk assets":     {args: "--site SITE", want: wantedTexts{"": "SITE 10.1.0.1"}},
-	"risk exposure":   {args: "--site SITE"},
-	"risk paths":      {args: "--site SITE"},
-	"risk posture":    {args: "--site SITE"},
-	"risk threats":    {args: "--site SITE"},
-	"search save":     {args: "at-SITE * --scope SITE"},
-	"sigma hunt":      {args: "- --scope SITE", stdin: SigmaRule, want: notAnswered, needsAnswer: true},
+	"response block": {args: "198.51.100.2 --reason test --duration 30s --site SITE", want: wantedTexts{
+		Offline: "SITE is offline", Weekly: ArrivesInWeek, "": notInForce,
+	}},
+	"response isolate": {args: "10.1.0.2 --reason test --duration 30s --site SITE", want: wantedTexts{
+		Offline: "SITE is offline", Weekly: ArrivesInWeek, "": notInForce,
+	}},
+	"risk assets":   {args: "--site SITE", want: wantedTexts{"": "SITE 10.1.0.1"}},
+	"risk exposure": {args: "--site SITE"},
+	"risk paths":    {args: "--site SITE"},
+	"risk posture":  {args: "--site SITE"},
+	"risk threats":  {args: "--site SITE"},
+	"search save":   {args: "at-SITE * --scope SITE"},
+	"sigma hunt":    {args: "- --scope SITE", stdin: SigmaRule, want: notAnswered, needsAnswer: true},
 	"site configure": {args: "evidence-SITE evidence~on --site SITE --yes --timeout TIMEOUT", fails: true, want: wantedTexts{
 		Offline: "no link with it", OneWay: carriesNoQueries, Weekly: carriesNoQueries, NonBlocking: "uplink allow change", Earlier: "upgrade it",
 	}},

@@ -340,6 +340,8 @@ type Policy struct {
 	// ImportReport reports how the files were imported.
 	ImportReport *PolicyImportReport `json:"account,omitempty" doc:"only in the answer to issuing, if the files were converted"`
 	Table        *outline.Summary    `json:"table,omitempty" doc:"only in the answer to issuing a table"`
+
+	SkippedBlocks SkippedBlocks `json:"skipped_blocks,omitzero" doc:"only in the answer to issuing: what this site will not block"`
 }
 
 // PolicyState is one node's state for the newest policy version that it has seen. A "waiting" version waits for its
@@ -464,6 +466,8 @@ type Enforcement struct {
 
 	// Gaps lists the last 20 interruptions of enforcement.
 	Gaps []EnforcementGap `json:"gaps,omitempty" doc:"the last 20 since the node started, oldest first"`
+
+	Skipped []SkippedBlocks `json:"skipped,omitempty" doc:"for each block list that is not blocked whole"`
 }
 
 // EnforcementGap is a period during which the kernel did not enforce the blocks.

@@ -89,13 +89,31 @@ type PolicyCheck struct {
 type SiteCheck struct {
 	Site string `json:"site"`
 	// State is the site's predicted response. "holds" means that a user has pinned the site to an earlier version.
-	State  string `json:"state" enum:"accepts,refuses,holds,unknown"`
+	State  string `json:"state" enum:"accepts,refuses,holds,unknown,declined"`
 	Reason string `json:"reason,omitempty"`
 	// Wave is the roll-out wave that includes the site, counted from 1.
 	Wave int `json:"wave,omitempty" doc:"from 1"`
 	// Cost is the number of evaluation steps per packet, over all of the site's rule sets.
 	Cost   uint64  `json:"cost,omitempty" doc:"steps a packet, of all its rule sets together"`
 	DryRun *DryRun `json:"dry_run,omitempty"`
+
+	Skipped SkippedBlocks `json:"skipped,omitzero" doc:"the entries of a block list that the site would not block"`
+}
+
+// SkippedBlocks counts the entries of a block list that a site does not block, or not wholly.
+type SkippedBlocks struct {
+	List    string         `json:"list,omitempty" doc:"issuer/name"`
+	Spared  int            `json:"spared" doc:"they cover its own networks, gateways, resolvers or links"`
+	Refused int            `json:"refused" doc:"they are invalid, or do not fit"`
+	Entries []SkippedBlock `json:"entries" doc:"the first 100 of each kind"`
+}
+
+// SkippedBlock is one such entry.
+type SkippedBlock struct {
+	Line   int    `json:"line"`
+	Entry  string `json:"entry"`
+	Spared bool   `json:"spared,omitempty"`
+	Reason string `json:"reason"`
 }
 
 // DryRun counts the alerts in a sample of traffic, before repeats are aggregated. For a block list it counts the

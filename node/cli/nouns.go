@@ -21,7 +21,7 @@ var everydayCommands = []struct{ name, en, zh string }{
 	{"compromised list", "list compromised hosts", "列出失陷主机"},
 	{"triage list", "list the alerts to work on", "列出待研判的告警"},
 	{"query", "search alerts, flows and logs", "查询告警、流量和日志"},
-	{"block", "have devices block an attacker", "联动设备封禁攻击者"},
+	{"block", "block an attacker, here or at the sites below", "在本级或下级站点封禁攻击者"},
 	{"policy issue", "send rules or a block list to the sites", "下发规则或封禁名单"},
 	{"incident list", "list incidents and what is due", "列出安全事件及待办事项"},
 	{"report new", "draft a weekly or monthly report", "起草周报或月报"},
@@ -89,7 +89,7 @@ var nounGroups = []struct {
 		{"hunt", "ready hunts", "威胁狩猎"},
 		{"dashboard", "dashboards", "仪表盘"},
 		{"response", "block and isolate", "联动封禁和隔离"},
-		{"enforce", "this node's blocks", "本节点的封禁"},
+		{"enforce", "orders in force", "封禁隔离指令"},
 	}},
 	{api.Wording{EN: "Incidents and duty", ZH: "事件与值班"}, []noun{
 		{"incident", "incidents", "安全事件"},

@@ -21,12 +21,10 @@ const maxNamedInAdvice = 3
 
 // NextAct is one recommended action for a host that is, or may be, compromised.
 type NextAct struct {
-	Action string `json:"action" enum:"verify,isolate,block,remove,passwords,patch,check_others"`
-	Text   Text   `json:"text"`
-	Note   Text   `json:"note,omitzero"`
-	Done   bool   `json:"done,omitempty"`
-	// Isolating and blocking are carried out as triage decisions on an alert group. Address and Group are the arguments
-	// for that decision.
+	Action  string    `json:"action" enum:"verify,isolate,block,remove,passwords,patch,check_others,release"`
+	Text    Text      `json:"text"`
+	Note    Text      `json:"note,omitzero"`
+	Done    bool      `json:"done,omitempty"`
 	Address string    `json:"address,omitempty" doc:"isolate, block: which address"`
 	Group   triage.ID `json:"group,omitempty" doc:"isolate, block: an alert group that has this address"`
 }
@@ -204,12 +202,12 @@ func planPatch(entry *StoryStep) NextAct {
 func planIsolation(h *Host, groups []storyGroup) NextAct {
 	advice := adviceFor(h.Role)
 	next := NextAct{Action: "isolate", Text: advice.isolate, Note: advice.outage, Done: h.State == Contained}
+	next.Address = h.Address
 	if h.Important && next.Note == (Text{}) {
 		next.Note = Text{ZH: "本机是重要资产，隔离会中断业务，请先通知所属单位", EN: "It is an important asset: tell its unit first"}
 	}
 	for _, g := range groups {
 		if h.Address != "" && (g.Source == h.Address || g.Target == h.Address) {
-			next.Address = h.Address
 			next.Group = g.ID
 		}
 	}

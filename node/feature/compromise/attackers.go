@@ -44,7 +44,7 @@ type Attacker struct {
 	Address string `json:"address"`
 	Origin  string `json:"origin" enum:"abroad,other_province,own_province,government,unknown" doc:"unknown without a table of locations"`
 	Place   string `json:"place,omitempty"`
-	Blocked bool   `json:"blocked,omitempty"`
+	Blocked bool   `json:"blocked,omitempty" doc:"a site that it has attacked confirms a block"`
 	Activity
 }
 
@@ -83,13 +83,13 @@ func (svc *Service) recentGroups(
 		if r.Status.State != triage.StateFalsePositive {
 			// Wrap the group in the form that timelines use. proves is the strength of the group's evidence that its
 			// victim is compromised.
-			groups = append(groups, storyGroup{Group: r.Group, blockedAddress: r.Status.BlockedAddress, proves: r.Group.Proof.Victim})
+			groups = append(groups, storyGroup{Group: r.Group, proves: r.Group.Proof.Victim})
 		}
 	}
 	if since.Before(horizon) {
 		partial = horizon
 	}
-	return groups, partial, err
+	return groups, partial, cmp.Or(err, svc.markBlocked(groups))
 }
 
 func hoursAgo(hours int) time.Time { return time.Now().Add(-time.Duration(hours) * time.Hour) }

@@ -42,6 +42,7 @@ type ClosureHost struct {
 	Subject    bool   `json:"subject,omitempty" doc:"the incident was opened for it"`
 	Proposed   bool   `json:"proposed,omitempty" doc:"it is cleaned unless the request names hosts"`
 	Clean      bool   `json:"clean" doc:"it will be marked as cleaned"`
+	Isolated   bool   `json:"isolated,omitempty" doc:"it stays cut off until its isolation is lifted"`
 	Objections []Text `json:"objections" doc:"what speaks against marking it as cleaned"`
 
 	snap *snapshot
@@ -64,6 +65,9 @@ func (svc *Service) PlanClosure(
 	}
 	closure := NewClosure(incident)
 	closure.Hosts = hosts
+	for i := range hosts {
+		hosts[i].Isolated = hosts[i].snap.isolation != nil
+	}
 	if err := svc.chooseGroups(ctx, by, incident, &closure); err != nil {
 		return Closure{}, err
 	}

@@ -2,12 +2,16 @@ package compromise
 
 import (
 	"cmp"
+	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"fengsui/analyze/hostmap"
+	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 )
 
 // readIsolations updates the isolations, and has the verdicts computed again if that can change one.
@@ -68,4 +72,62 @@ func (ix *index) findContainment(h *host, grounds []ground) (since time.Time, st
 		return time.Time{}, nil
 	}
 	return since, statement
+}
+
+// markBlocked notes in each group whether its attacker is blocked at its site.
+func (svc *Service) markBlocked(groups []storyGroup) error {
+	if svc.cfg.ReadBlocks == nil || len(groups) == 0 {
+		return nil
+	}
+	isBlocked, err := svc.cfg.ReadBlocks()
+	if err != nil {
+		return err
+	}
+	for i, g := range groups {
+		if isBlocked(g.Origin, g.Attacker) {
+			groups[i].blockedAddress = g.Attacker
+		}
+	}
+	return nil
+}
+
+// addIsolation adds a host's isolation and its orders to its story. A closed host that is still cut off gets a last step.
+func (svc *Service) addIsolation(story *HostStory, snap *snapshot) (err error) {
+	story.Isolation = snap.isolation
+	if svc.cfg.ListHostOrders != nil && !snap.BehindRelay {
+		story.Orders, err = svc.cfg.ListHostOrders(&story.Host, story.Addresses)
+	}
+	if story.Host.State.IsClosed() && len(story.ListIsolationTargets()) > 0 {
+		story.Next = append(story.Next, NextAct{Action: "release", Text: Text{
+			ZH: "主机仍处于隔离状态：确认可以恢复联网后，解除隔离",
+			EN: "The host is still isolated: lift the isolation once it may use the network again",
+		}})
+	}
+	return err
+}
+
+// ListIsolationTargets returns the addresses and order IDs that must be lifted to release the host.
+func (s *HostStory) ListIsolationTargets() (targets []string) {
+	if s.Isolation != nil {
+		targets = append(targets, s.Isolation.Target)
+	}
+	for _, o := range s.Orders {
+		isActive := o.State != orders.Lifted && o.State != orders.Expired
+		if isActive && (s.Isolation == nil || !slices.Contains(o.Addresses, s.Isolation.Target)) {
+			targets = append(targets, o.ID)
+		}
+	}
+	return targets
+}
+
+// FindOpenIncident returns the number of the open incident about the host with an address or a name at a site, or "".
+func (svc *Service) FindOpenIncident(ctx context.Context, site identity.Site, target string) (string, error) {
+	hosts := []Host{{Site: site, Address: target}}
+	if snap, err := svc.findHost(target, nil /* any host */); err == nil && snap.Site == site {
+		hosts[0] = snap.Host
+	}
+	if err := svc.addCases(ctx, hosts); err != nil || hosts[0].CaseKind != kindIncident {
+		return "", err
+	}
+	return hosts[0].Case, nil
 }

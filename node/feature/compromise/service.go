@@ -16,6 +16,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/lwwstore/observation"
 )
@@ -86,6 +87,10 @@ type Config struct {
 	Sites func() (map[identity.Site]bool, error)
 	// Isolations returns the effect of each isolation at this site and below.
 	Isolations func() (map[blockstate.Key]*blockstate.Effect, error)
+	// ReadBlocks returns a test of whether an address is blocked at a site. It may be nil.
+	ReadBlocks func() (isBlocked func(site identity.Site, address string) bool, err error)
+	// ListHostOrders returns the orders to isolate a host, also those that have ended. It may be nil.
+	ListHostOrders func(h *Host, addresses []string) ([]orders.Status, error)
 	// MayShareHostNames reports whether the masking rules let host names leave the site. If it is nil, only the names
 	// in alerts do.
 	MayShareHostNames func() bool

@@ -15,6 +15,7 @@ import (
 	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/soc/triage"
 )
 
@@ -25,11 +26,12 @@ type HostStory struct {
 	Summary Text      `json:"summary" doc:"one or two sentences that say only what the evidence shows"`
 	Answers []Answer  `json:"answers" doc:"the way in, the accounts, persistence, the spread and the first step"`
 	Reasons []Reason  `json:"reasons" doc:"why the host has its certainty, the most telling first"`
-	Next    []NextAct `json:"next" doc:"what to do, in order; empty for a closed host"`
+	Next    []NextAct `json:"next" doc:"what to do, in order; for a closed host at most its release"`
 	Timeline
 	Processes []StoryProcess `json:"processes,omitempty" doc:"the process tree behind the alerts, each parent before its children"`
 
 	Isolation *blockstate.Effect `json:"isolation,omitempty" doc:"where it is cut off, by whom and until when"`
+	Orders    []orders.Status    `json:"orders,omitempty" doc:"to isolate it, the oldest first; also those that have ended"`
 
 	Addresses []string           `json:"addresses"`
 	Links     []hostmap.HostLink `json:"links,omitempty" doc:"why its addresses and names belong together; only at its own site"`
@@ -179,9 +181,14 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 	if err != nil {
 		return HostStory{}, err
 	}
+	if err := svc.markBlocked(involved); err != nil {
+		return HostStory{}, err
+	}
 	out := svc.buildStory(snap, involved)
 	if owns == nil { // a unit does not learn of the site's devices
-		out.Isolation = snap.isolation
+		if err := svc.addIsolation(&out, snap); err != nil {
+			return HostStory{}, err
+		}
 	}
 	if err := svc.addVerdicts(out.Steps, owns); err != nil {
 		return HostStory{}, err
@@ -319,7 +326,7 @@ func (svc *Service) keepInvolved(snap *snapshot, recent []triage.RecentGroup) []
 	// Proof rates how strongly a group indicates that its victim, and its attacker, is compromised. g.proves gets the
 	// rating that applies to this host.
 	for _, r := range recent {
-		g := storyGroup{Group: withSessionSource(r.Group), blockedAddress: r.Status.BlockedAddress}
+		g := storyGroup{Group: withSessionSource(r.Group)}
 		g.victimIsSelf = isSelf(svc.victimOf(g.Group))
 		g.attackerIsSelf = isSelf(svc.attackerOf(g.Group))
 		if g.victimIsSelf {

@@ -80,7 +80,7 @@ type StoryParty struct {
 // storyGroup is an alert group in a timeline.
 type storyGroup struct {
 	*triage.Group
-	blockedAddress string            // the address that was blocked for the group, if any
+	blockedAddress string            // the group's attacker, if its site confirms a block
 	source         string            // the kind of data, such as traffic or log; if "", it is derived from the group
 	proves         evidence.Strength // how strongly the group indicates that the timeline's subject is compromised
 	// These are set if the timeline's subject is the group's victim or attacker.

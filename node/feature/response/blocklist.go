@@ -1,6 +1,7 @@
 package response
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/internal/netrange"
 	"fengsui/internal/timeutil"
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/siem/blocking"
@@ -99,6 +101,22 @@ func (s *Service) listOrdersByAddress(rule, device string) (map[string][]*Order,
 	return byAddress, err
 }
 
+// ListHeld implements [blocking.Devices].
+func (s *Service) ListHeld(device string) (held []policy.Block, free int, err error) {
+	all, err := s.orders.All()
+	free = maxOpenOrders
+	for _, o := range all {
+		if !o.isOpen() {
+			continue
+		}
+		free--
+		if o.Rule == listRule && o.Device == device && o.Lifted == nil {
+			held = append(held, policy.Block{Prefix: netrange.ParseUnmapped(o.Target), Until: o.ListedUntil})
+		}
+	}
+	return held, free, err
+}
+
 // findOrderFor returns the newest order for an entry of a block list, or nil. An order that was withdrawn because the
 // entry had left the lists does not count, as the entry is back.
 func findOrderFor(block policy.Block, byAddress map[string][]*Order) *Order {
@@ -121,6 +139,7 @@ func (s *Service) CheckList(list blocking.DeviceList) (confirmed []netip.Prefix,
 	if err != nil {
 		return nil, err
 	}
+	failed, isAwaitingApproval := blocking.EntryErrors{}, false
 	for _, block := range list.Blocks {
 		o := findOrderFor(block, byAddress)
 		if o == nil {
@@ -128,9 +147,14 @@ func (s *Service) CheckList(list blocking.DeviceList) (confirmed []netip.Prefix,
 		}
 		if o.State == Active && o.LastError == "" {
 			confirmed = append(confirmed, block.Prefix)
-		} else if problem == nil && !s.hasExpired(block) {
-			problem = explainNotBlocked(o)
+		} else if err := explainNotBlocked(o); err != nil && !s.hasExpired(block) {
+			problem = cmp.Or(problem, err)
+			failed[block.Prefix] = err
+			isAwaitingApproval = isAwaitingApproval || o.State == Waiting
 		}
+	}
+	if problem != nil && len(confirmed) > 0 && !isAwaitingApproval {
+		return confirmed, failed
 	}
 	return confirmed, problem
 }

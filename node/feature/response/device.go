@@ -47,9 +47,9 @@ func (d Device) withoutSecret() Device {
 	return d
 }
 
-// canActOn reports whether the device may carry out an action. It blocks any address that is not exempt, but isolates
+// CanActOn reports whether the device may carry out an action. It blocks any address that is not exempt, but isolates
 // only hosts in its networks, if it lists any.
-func (d *Device) canActOn(action string, target netip.Addr) bool {
+func (d *Device) CanActOn(action string, target netip.Addr) bool {
 	isCovered := action == plan.Block || len(d.Networks) == 0 || containsAddr(d.Networks, target)
 	return isCovered && slices.Contains(d.Actions, action) && !containsAddr(d.Exempt, target)
 }

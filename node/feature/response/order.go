@@ -218,7 +218,7 @@ func (s *Service) draftOrders(
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		device := devices[name]
-		if rule.AppliesTo(name) && device.canActOn(rule.Do, target) && !causedAt.Before(device.Since) {
+		if rule.AppliesTo(name) && device.CanActOn(rule.Do, target) && !causedAt.Before(device.Since) {
 			o := template
 			o.ID = docstore.NewID()
 			o.Action = rule.Do

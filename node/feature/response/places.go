@@ -1,9 +1,11 @@
 package response
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -16,6 +18,22 @@ import (
 // isolationRule stands in Order.Rule for an order that carries out a person's isolation of a host. Its reason means
 // "isolate the host".
 const isolationRule, isolationReason = "(isolation)", "隔离主机"
+
+// IsDirect reports whether the order was given to its device, rather than carrying out a block list or a standing order.
+func (o *Order) IsDirect() bool { return o.Rule != listRule && o.Rule != isolationRule }
+
+// LiftDirect ends the direct orders on an address, and returns them. action may be "".
+func (s *Service) LiftDirect(ctx context.Context, action, target string, l Lifting) ([]*Order, error) {
+	open, err := s.openOrders(func(o *Order) bool {
+		return o.IsDirect() && o.Lifted == nil && o.Target == target && cmp.Or(action, o.Action) == o.Action
+	})
+	for _, o := range open {
+		if _, err := s.Lift(ctx, o.ID, l); err != nil && !errors.Is(err, errOrderEnded) {
+			return nil, err
+		}
+	}
+	return open, err
+}
 
 // assignment is the part that one device has in a person's block or isolation.
 type assignment struct {
@@ -37,6 +55,11 @@ func (s *Service) listAssignments(action blockstate.Action, wanted []blockstate.
 		return nil, err
 	}
 	list, _ := s.cfg.DeviceList()
+	// The list has the latest end among all that want an address.
+	listedBlocks := map[netip.Prefix]policy.Block{}
+	for _, block := range list.Blocks {
+		listedBlocks[block.Prefix] = block
+	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		device := devices[name]
 		usesAgents := device.usesAgents()
@@ -51,11 +74,12 @@ func (s *Service) listAssignments(action blockstate.Action, wanted []blockstate.
 			}
 			rule := s.manualRule(&Order{Action: a.action, Device: name})
 			isInScope := len(device.Networks) == 0 || containsAddr(device.Networks, address)
-			takesPart := action == blockstate.Isolate && isInScope && device.canActOn(a.action, address) &&
+			takesPart := action == blockstate.Isolate && isInScope && device.CanActOn(a.action, address) &&
 				!device.DryRun && (rule == nil || !rule.Dry) && (order.HasAgent || !usesAgents)
 			switch {
 			case name == list.Device && (!takesPart || a.action == plan.Block):
-				a.rule, a.action, a.last = listRule, plan.Block, findOrderFor(a.block(), listed)
+				a.rule, a.action = listRule, plan.Block
+				a.last = findOrderFor(cmp.Or(listedBlocks[a.block().Prefix], a.block()), listed)
 			case takesPart:
 				a.last = findOrderFor(a.block(), isolating)
 			default:
@@ -123,7 +147,7 @@ func (s *Service) ListPlaces(action blockstate.Action, wanted []blockstate.Order
 		}
 	}
 	for _, o := range sortedByAge(all) {
-		isDirect := o.Rule != listRule && o.Rule != isolationRule && o.Action == string(action) && !o.DryRun
+		isDirect := o.IsDirect() && o.Action == string(action) && !o.DryRun
 		if isDirect && !s.mustEnd(o) && devices[o.Device] != nil {
 			add(s.describePlace(devices[o.Device], o), o.Device)
 		}

@@ -96,7 +96,7 @@ func TestANewSiteRaisesTheAlertsOfDevices(t *testing.T) {
 	if _, err := triagemod.OrderTriage.Call(t.Context(), n.Client, api.BodyOf(decision)); err != nil {
 		t.Fatal(err)
 	}
-	n.applied(policy.KindSuppress, triage.DocumentPrefix+"440106", 1, "applied", "440106/n1")
+	n.applied(policy.KindSuppress, policy.TriagePrefix+"440106", 1, "applied", "440106/n1")
 	n.reportAttack(log, "a scan", 3)
 	n.setDeviceLevel(skyeye, devicealerts.LevelOff)
 	n.reportAttack(log, "c while off", 4)

@@ -23,6 +23,7 @@ import (
 	"fengsui/node/config"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/siem/alertcodec/alertrecord"
+	"fengsui/node/siem/blocking"
 	"fengsui/node/storage/ingest"
 )
 
@@ -36,7 +37,8 @@ type sim struct {
 	log   *slog.Logger
 	nodes []*simNode
 
-	historyBytes uint64 // quota of the expiring log of acts; 0 for the default
+	historyBytes     uint64 // quota of the expiring log of acts; 0 for the default
+	firewallCapacity int    // if it is not 0, new machines get a simFirewall
 
 	raised int
 	expect map[string][]uint32 // what the detectors of each site raised, by signature
@@ -48,6 +50,8 @@ type simNode struct {
 	cfg    config.Config
 	node   *Node // nil while it is off
 	socket *linktest.Socket
+
+	firewall *simFirewall
 
 	handler http.Handler // of node, made when the first command is run
 }
@@ -81,6 +85,10 @@ func (s *sim) machine(site, node string) *simNode {
 	n.cfg.Site, n.cfg.Node, n.cfg.FoldWindow = site, node, 0
 	n.cfg.Data = filepath.Join(s.dir, fmt.Sprintf("%s-%s-%d", site, node, len(s.nodes)))
 	n.cfg.Listen = netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 0, 0, byte(len(s.nodes) + 1)}), 7430).String()
+	if s.firewallCapacity > 0 {
+		n.firewall = &simFirewall{capacity: s.firewallCapacity}
+		n.cfg.Enforce.Namespace = config.NamespacePrivate // the real machine's addresses do not matter
+	}
 	s.nodes = append(s.nodes, n)
 	return n
 }
@@ -124,7 +132,12 @@ func (n *simNode) silence() {
 func (n *simNode) on(more ...lifecycle.Service) {
 	n.s.t.Helper()
 	n.listen()
+	var firewall blocking.Firewall
+	if n.firewall != nil {
+		firewall = n.firewall
+	}
 	opened, err := open(&n.cfg, node.Options{
+		Firewall:        firewall,
 		Logger:          n.s.log.With("node", n.cfg.Site+"/"+n.cfg.Node),
 		Version:         "test",
 		Socket:          n.socket,

@@ -3,15 +3,16 @@ package blocking
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/netip"
 	"strings"
 	"testing"
+	"time"
 
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders/orderstest"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore"
@@ -49,6 +50,7 @@ func (f fakeFirewall) TurnOff() error {
 	return nil
 }
 
+func (f fakeFirewall) Capacity() int                  { return 1000 }
 func (f fakeFirewall) TurnOn()                        { f.on = true }
 func (f fakeFirewall) Status() enforce.Status         { return enforce.Status{} }
 func (f fakeFirewall) SelfTest(context.Context) error { return f.testErr }
@@ -56,6 +58,8 @@ func (f fakeFirewall) SelfTest(context.Context) error { return f.testErr }
 func (*fakeNode) ListBlockers() ([]string, error)                         { return []string{"border"}, nil }
 func (n *fakeNode) TestBlocker(context.Context, string, netip.Addr) error { return n.testErr }
 func (n *fakeNode) CheckList(DeviceList) ([]netip.Prefix, error)          { return nil, n.deviceErr }
+
+func (*fakeNode) ListHeld(string) ([]policy.Block, int, error) { return nil, 1000, nil }
 
 func (*fakeNode) ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error) {
 	return nil, nil
@@ -73,6 +77,11 @@ func newNode(t *testing.T, docs *docstore.Store, fileMode string) *fakeNode {
 		Sources:      Sources{Devices: func() Devices { return n }},
 		Reapply:      func() { n.reapplied++ },
 		Jobs:         &background.Runner{},
+		Orders:       orderstest.New(t, testSite, nil, nil),
+		Now:          time.Now,
+
+		ListEssential: func(Method) policy.ProtectedSet { return nil },
+		ListOwn:       func(Method) (policy.ProtectedSet, error) { return nil, nil },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -94,8 +103,7 @@ func makeList(name, body string) policy.Document {
 
 // applyList builds and installs one block list, as the policy reconciler does.
 func (n *fakeNode) applyList(t *testing.T, body string) error {
-	lists := &policy.Blocklists{Site: testSite, Enforcer: n.Service, Protected: func() []netip.Addr { return nil }}
-	install, refused := n.Builder(lists).Build([]policy.Document{makeList("list", body)})
+	install, refused := n.Build([]policy.Document{makeList("list", body)})
 	for _, reason := range refused {
 		return errors.New(reason)
 	}
@@ -190,22 +198,4 @@ func TestTheConfigurationFileDecidesForItsNode(t *testing.T) {
 		}
 	}
 	off.mustChoose(t, Device, "border")
-}
-
-func TestADeviceRefusesOnlyTheListsThatItCannotTake(t *testing.T) {
-	var long strings.Builder
-	for i := range maxDeviceAddresses {
-		fmt.Fprintf(&long, "198.18.%d.%d\n", i/256, i%256)
-	}
-	docs := []policy.Document{
-		makeList("long", long.String()),
-		makeList("network", "203.0.113.0/24"),
-		makeList("short", "# comment\n203.0.113.9\n203.0.113.0/24 at 440111\n2001:db8::1"),
-		makeList(policy.TriagePrefix+testSite, "203.0.113.9 at "+testSite),
-	}
-	refused := checkListsForDevice(docs, testSite)
-	if len(refused) != 2 || !strings.Contains(refused[docs[0].Key], "at most 500") ||
-		!strings.Contains(refused[docs[1].Key], "203.0.113.0/24") {
-		t.Errorf("got %v", refused)
-	}
 }

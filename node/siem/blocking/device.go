@@ -1,19 +1,22 @@
 package blocking
 
 import (
-	"cmp"
-	"fmt"
+	"errors"
+	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"fengsui/node/site/policy"
 )
 
-// maxDeviceAddresses limits the addresses that block lists send to a device. Each takes one of the site's 1,000 open
-// orders, and the rest are left for the emergency plan and for manual orders.
-const maxDeviceAddresses = 500
+const (
+	// maxDeviceAddresses limits the addresses that lists and standing orders block on a device. Each takes one of the
+	// site's 1,000 open orders, and the rest are left for isolations, the emergency plan and direct orders.
+	maxDeviceAddresses = 500
+	// deviceReserve is the room for orders that a list leaves if it does not fit whole.
+	deviceReserve = 100
+)
 
 // DeviceList holds the addresses that the site's device is to block.
 type DeviceList struct {
@@ -30,61 +33,51 @@ func (s *Service) DeviceList() (list DeviceList, ok bool) {
 	if s.choice.Method != Device {
 		return DeviceList{}, s.choice.Method != ""
 	}
-	list = DeviceList{Device: s.choice.Device, Chosen: s.choice.Changed}
-	// A node whose file chooses nftables accepts any list, and may yet be the leader that serves the device.
-	for _, block := range s.blocks {
-		if block.Prefix.IsSingleIP() && len(list.Blocks) < maxDeviceAddresses {
-			list.Blocks = append(list.Blocks, block)
-		}
-	}
-	return list, s.hasBlocks
+	return DeviceList{Device: s.choice.Device, Chosen: s.choice.Changed, Blocks: s.blocks}, s.hasBlocks
 }
 
-// checkListsForDevice returns the reason for each block list that a device cannot take. The lists of blocks that people
-// have ordered for alerts are counted first, so that a long list from elsewhere does not displace them.
-func checkListsForDevice(docs []policy.Document, site string) map[policy.Key]string {
-	rank := func(doc policy.Document) int {
-		if strings.HasPrefix(doc.Name, policy.TriagePrefix) {
-			return 0
-		}
-		return 1
+// selectForDevice returns the blocks of a node whose file chooses nftables that a device can take. Such a node accepts
+// any list, and may yet be the leader that serves the device.
+func (s *Service) selectForDevice(device string, blocks []policy.Block) ([]policy.Block, error) {
+	held, _, err := s.cfg.Devices().ListHeld(device)
+	isHeld := map[netip.Prefix]bool{}
+	for _, block := range held {
+		isHeld[block.Prefix] = true
 	}
-	docs = slices.Clone(docs)
-	slices.SortStableFunc(docs, func(a, b policy.Document) int { return cmp.Compare(rank(a), rank(b)) })
-
-	refused := map[policy.Key]string{}
-	accepted := map[netip.Prefix]bool{}
-	for _, doc := range docs {
-		added, err := findNewAddresses(doc.Body, site, accepted)
-		if err != nil {
-			refused[doc.Key] = err.Error()
-			continue
-		}
-		for prefix := range added {
-			accepted[prefix] = true
+	var kept, added []policy.Block
+	for _, block := range blocks {
+		if isHeld[block.Prefix] {
+			kept = append(kept, block)
+		} else if block.Prefix.IsSingleIP() {
+			added = append(added, block)
 		}
 	}
-	return refused
+	room := max(0, maxDeviceAddresses-len(kept))
+	return append(kept, added[:min(len(added), room)]...), err
 }
 
-// findNewAddresses returns the addresses that a list adds to the accepted ones at a site.
-func findNewAddresses(body []byte, site string, accepted map[netip.Prefix]bool) (map[netip.Prefix]bool, error) {
-	added := map[netip.Prefix]bool{}
-	for line := range strings.Lines(string(body)) {
-		prefix, onlyAt := policy.BlocklistEntry(line)
-		appliesHere := onlyAt == "" || onlyAt == site
-		if !prefix.IsValid() || !appliesHere || accepted[prefix] {
-			continue
-		}
-		if !prefix.IsSingleIP() {
-			return nil, fmt.Errorf("this site blocks on a device, which takes single addresses and not the network %s",
-				prefix)
-		}
-		added[prefix] = true
-		if len(accepted)+len(added) > maxDeviceAddresses {
-			return nil, fmt.Errorf("this site blocks on a device, which takes at most %d addresses from all lists",
-				maxDeviceAddresses)
-		}
+// EntryErrors means that a device blocks some addresses of its list, and has failed for these.
+type EntryErrors map[netip.Prefix]error
+
+func (e EntryErrors) Error() string {
+	return e[slices.MinFunc(slices.Collect(maps.Keys(e)), netip.Prefix.Compare)].Error()
+}
+
+// checkDevice returns the addresses that the device blocks, and those for which it has failed. err concerns the whole list.
+func (s *Service) checkDevice() (confirmed []netip.Prefix, failed EntryErrors, err error) {
+	list, _ := s.DeviceList()
+	confirmed, err = s.cfg.Devices().CheckList(list)
+	if errors.As(err, &failed) {
+		err = nil
 	}
-	return added, nil
+	return confirmed, failed, err
+}
+
+// listAllSkipped returns the entries of each block list that this node skips, or that its device has refused.
+func (s *Service) listAllSkipped() map[policy.Key]policy.Skipped {
+	var failed EntryErrors
+	if s.Method() == Device {
+		_, failed, _ = s.checkDevice() // Status reports an error of the whole list
+	}
+	return s.lists.Selection().ListSkipped(failed)
 }

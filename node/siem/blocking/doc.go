@@ -4,6 +4,9 @@
 // own machine, to a response device, or nowhere. It also passes isolations to agents and devices, collects the state at
 // each of these places, and reports it to the sites above.
 //
+// People give, extend and lift orders here, and package orders stores them. Each node blocks the active orders together
+// with the lists. An [Account] compares what is wanted with what the sites report.
+//
 // The choice is a document in the site's ledger, so it holds for every node, is audited, and is part of the backup. A
 // choice is tested before it is stored. Every node follows it without a restart, and applies its block lists again.
 //

@@ -5,14 +5,16 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/netrange"
+	"fengsui/internal/timeutil"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/enforce"
+	"fengsui/node/site/policy"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -54,8 +56,19 @@ func (s *Service) DeviceOrders() (orders []blockstate.Order, ok bool) {
 
 // Isolations returns the effect of each isolation at this site and below.
 func (s *Service) Isolations() (map[blockstate.Key]*blockstate.Effect, error) {
-	orders, err := s.cfg.Orders(blockstate.Isolate)
-	now := s.cfg.Docs.Clock.Now()
+	index, err := s.cfg.Orders.ReadIndex()
+	if err != nil {
+		return nil, err
+	}
+	now := s.cfg.Now()
+	var orders []blockstate.Order
+	for _, o := range index.Isolations {
+		if o.IsActive(now) {
+			for _, address := range s.listAddresses(o) {
+				orders = append(orders, toBlockOrder(o, o.Site, address))
+			}
+		}
+	}
 	places := map[identity.Site][]blockstate.Place{}
 	s.reportsMu.Lock()
 	defer s.reportsMu.Unlock()
@@ -67,33 +80,11 @@ func (s *Service) Isolations() (map[blockstate.Key]*blockstate.Effect, error) {
 			places[key.Site] = append(places[key.Site], p)
 		}
 	}
-	return blockstate.Combine(blockstate.Isolate, orders, places, now), err
+	return blockstate.Combine(blockstate.Isolate, orders, places, now), nil
 }
 
-// ListEffects returns the isolations, and the blocks at this site as this node sees them, sorted by site and address.
-func (s *Service) ListEffects() ([]blockstate.Effect, error) {
-	isolations, errIsolations := s.Isolations()
-	all, errOrders := s.cfg.Orders(blockstate.Block)
-	orders := s.selectOwn(all)
-	places, err := s.cfg.Devices().ListPlaces(blockstate.Block, orders)
-	places = append(places, s.listNodePlaces(orders)...)
-	blocks := blockstate.Combine(blockstate.Block, orders, map[identity.Site][]blockstate.Place{s.cfg.Site: places}, s.cfg.Docs.Clock.Now())
-	list := []blockstate.Effect{}
-	for _, e := range slices.AppendSeq(slices.Collect(maps.Values(isolations)), maps.Values(blocks)) {
-		list = append(list, *e)
-	}
-	slices.SortStableFunc(list, func(a, b blockstate.Effect) int {
-		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Target, b.Target))
-	})
-	return list, errors.Join(errIsolations, errOrders, err)
-}
-
-// selectOwn returns, for each address at this site, the order that ends last.
-func (s *Service) selectOwn(all []blockstate.Order) []blockstate.Order {
-	orders := slices.DeleteFunc(slices.Clone(all), func(o blockstate.Order) bool {
-		address, err := netip.ParseAddr(o.Target)
-		return o.Site != s.cfg.Site || err != nil || address.Unmap().String() != o.Target
-	})
+// keepLongest sorts orders by address, and keeps for each the one that ends last.
+func keepLongest(orders []blockstate.Order) []blockstate.Order {
 	slices.SortFunc(orders, func(a, b blockstate.Order) int {
 		return cmp.Or(cmp.Compare(a.Target, b.Target), b.Until.Compare(a.Until), cmp.Compare(b.By.Site, a.By.Site))
 	})
@@ -102,7 +93,7 @@ func (s *Service) selectOwn(all []blockstate.Order) []blockstate.Order {
 
 // updateReports reads all places and stores the reports that are due. isBusy is false if there is nothing to watch.
 func (s *Service) updateReports(orders []blockstate.Order) (isBusy bool, err error) {
-	reports := map[string][]blockstate.Place{s.cfg.Node: s.listNodePlaces(orders)}
+	reports := map[string][]blockstate.Place{s.cfg.Node: s.listNodePlaces(blockstate.Isolate, orders)}
 	reports[siteReport], err = s.listSitePlaces(orders)
 	if err != nil {
 		return true, err
@@ -128,11 +119,13 @@ func (s *Service) updateReports(orders []blockstate.Order) (isBusy bool, err err
 	return isBusy, s.storedReports.PutAll(due)
 }
 
+func shortenDetail(detail string) string { return fmt.Sprintf("%.400s", detail) }
+
 // stampPlaces prepares places for a report. A place keeps the Since of the last report while its state stays the same.
 func stampPlaces(places, last []blockstate.Place) {
 	for i := range places {
 		p := &places[i]
-		p.Detail = fmt.Sprintf("%.400s", p.Detail)
+		p.Detail = shortenDetail(p.Detail)
 		p.Since, p.Until = time.Now().UTC(), p.Until.UTC()
 		for _, old := range last {
 			if old.Target == p.Target && old.Kind == p.Kind && old.Name == p.Name && old.State == p.State {
@@ -160,6 +153,7 @@ func (s *Service) listSitePlaces(orders []blockstate.Order) ([]blockstate.Place,
 	}
 	s.deviceOrders.Store(&orders)
 	ordered, err := s.cfg.Devices().ListPlaces(blockstate.Isolate, orders)
+	s.markSkipped(ordered)
 	for _, p := range ordered {
 		// An agent that has its order knows its state better than the device through which the order went.
 		switch i := findAgent(p.Target); {
@@ -176,7 +170,7 @@ func (s *Service) listSitePlaces(orders []blockstate.Order) ([]blockstate.Place,
 }
 
 // listNodePlaces returns the state of the orders in this node's firewall. It returns none if a device blocks instead.
-func (s *Service) listNodePlaces(orders []blockstate.Order) (places []blockstate.Place) {
+func (s *Service) listNodePlaces(action blockstate.Action, orders []blockstate.Order) (places []blockstate.Place) {
 	method := s.Method()
 	if method == Device || len(orders) == 0 {
 		return nil
@@ -186,18 +180,45 @@ func (s *Service) listNodePlaces(orders []blockstate.Order) (places []blockstate
 		p := blockstate.Place{Target: o.Target, Kind: blockstate.OnNode, Name: s.cfg.Node, Reach: blockstate.ReachNode, By: o.By, Until: o.Until}
 		address, _ := netip.ParseAddr(o.Target) // no entry contains an invalid address
 		switch {
+		case method == None && action == blockstate.Block:
+			p.State, p.Detail = blockstate.Unused, policy.ReasonDeclined
+		case method == Unset && action == blockstate.Block:
+			p.State, p.Detail = blockstate.Failed, cmp.Or(status.Reason, "nobody has chosen how this site blocks")
 		case method != Machine:
 			p.State, p.Detail = blockstate.Unused, "this site does not block on its nodes"
-		case slices.ContainsFunc(status.Entries, func(entry netip.Prefix) bool { return entry.Contains(address) }):
+		case containsAddress(status.Entries, address):
 			p.State = blockstate.InForce
-		case status.Reason != "" || time.Since(o.At) > blockstate.MaxReportAge:
+		case status.Reason != "" || time.Since(timeutil.Later(o.At, s.ordersChangedAt)) > blockstate.MaxReportAge:
 			p.State, p.Detail = blockstate.Failed, cmp.Or(status.Reason, "the address is not in the block list that is in force")
 		default:
 			p.State = blockstate.Pending
 		}
 		places = append(places, p)
 	}
+	s.markSkipped(places)
 	return places
+}
+
+// containsAddress searches sorted networks that do not overlap.
+func containsAddress(networks []netip.Prefix, address netip.Addr) bool {
+	i, found := slices.BinarySearchFunc(networks, address, func(p netip.Prefix, a netip.Addr) int { return p.Addr().Compare(a) })
+	return found || i > 0 && networks[i-1].Contains(address)
+}
+
+// markSkipped gives the reason to each place that lacks its order because the address is protected or does not fit.
+func (s *Service) markSkipped(places []blockstate.Place) {
+	skippedOrders := s.lists.Selection().SkippedOrders
+	for i := range places {
+		p := &places[i]
+		skipped, isSkipped := skippedOrders[netrange.ParseUnmapped(p.Target).Addr()]
+		if !isSkipped || p.Kind == blockstate.OnAgent || p.State != blockstate.Pending && p.State != blockstate.Failed {
+			continue
+		}
+		p.State, p.Detail = blockstate.Failed, skipped.Reason
+		if skipped.Spared {
+			p.State = blockstate.Unused
+		}
+	}
 }
 
 // readFirewall returns a recent status of the firewall. Reading a long list back from the kernel is slow.

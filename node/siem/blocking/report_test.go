@@ -93,7 +93,6 @@ func TestTheServiceReportsWhatItHasRecentlySeen(t *testing.T) {
 		agents := []blockstate.Place{agent}
 		n.cfg.Node = "n1"
 		n.cfg.Firewall = firewall
-		n.cfg.Orders = func(blockstate.Action) ([]blockstate.Order, error) { return orders, nil }
 		n.cfg.Agents = func([]blockstate.Order) ([]blockstate.Place, error) {
 			return append([]blockstate.Place{}, agents...), nil
 		}
@@ -101,7 +100,7 @@ func TestTheServiceReportsWhatItHasRecentlySeen(t *testing.T) {
 		update := func() {
 			t.Helper()
 			<-time.After(firewallInterval)
-			if _, err := n.updateReports(n.selectOwn(orders)); err != nil {
+			if _, err := n.updateReports(orders); err != nil {
 				t.Fatal(err)
 			}
 		}

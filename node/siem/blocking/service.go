@@ -1,30 +1,44 @@
 package blocking
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"fengsui/analyze/hostmap"
 	"fengsui/federation/task"
+	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
 	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
 
-// checkInterval is how often Run looks at the device's orders and at isolations, or retries after an error.
-const checkInterval = time.Second
+const (
+	// checkInterval is how often Run looks at the device's orders and at isolations, or retries after an error.
+	checkInterval   = time.Second
+	minPassInterval = 50 * time.Millisecond
+	// protectionInterval is how often Run looks for new networks, gateways and resolvers that must be spared.
+	protectionInterval = 30 * time.Second
+)
 
 // Firewall is the firewall of the node's own machine. [enforce.Enforcer] implements it.
 type Firewall interface {
 	policy.Enforcer
 	Status() enforce.Status
+	Capacity() int
 	TurnOn()
 	TurnOff() error
 	SelfTest(context.Context) error
@@ -38,16 +52,21 @@ type Devices interface {
 	// TestBlocker logs in to a device and asks whether it blocks an address. It changes nothing.
 	TestBlocker(ctx context.Context, device string, address netip.Addr) error
 	// CheckList returns the addresses of the list that the device has confirmed, and why it does not block another.
+	// That error is [EntryErrors] if it concerns only some addresses.
 	CheckList(DeviceList) ([]netip.Prefix, error)
+	// ListHeld returns the entries of the list for which a device has open orders, and how many more orders fit.
+	ListHeld(device string) (held []policy.Block, free int, err error)
 	// ListPlaces returns the state on each device of the given orders, and of those that the device was given directly.
 	ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error)
 }
 
 // Sources connects the Service to the parts of the node that open after it.
 type Sources struct {
-	// Orders returns the unexpired orders that people have given for alerts of this site and of those below.
-	Orders      func(blockstate.Action) ([]blockstate.Order, error)
-	WatchOrders background.Watch
+	Hosts func() hostmap.Model
+	// LiftDirect ends the orders on a target that went straight to devices and agents. action may be "". The notices
+	// name what the caller may not end.
+	LiftDirect func(ctx context.Context, action blockstate.Action, target string, lift orders.Change) (
+		lifted []blockstate.Effect, notices []string, err error)
 	// Agents returns the state of the agents that are told to isolate their hosts, or could do so for the given orders.
 	Agents  func([]blockstate.Order) ([]blockstate.Place, error)
 	Devices func() Devices
@@ -58,6 +77,9 @@ type Config struct {
 	Sources
 	Site         identity.Site
 	Node         string
+	Tree         *topology.Lineage
+	Orders       *orders.Store
+	Now          func() time.Time // the time by which orders expire
 	Observations *lwwstore.Store
 	Docs         *docstore.Store
 	// FileMode is the value of enforce.mode if the configuration sets it, and "" otherwise. Firewall starts in that
@@ -67,25 +89,43 @@ type Config struct {
 	Jobs     *background.Runner
 	// Reapply has the block lists applied again. It must not block.
 	Reapply func()
+
+	// Sites returns this site and those below it.
+	Sites func() (api.TopologySite, error)
+	// PolicyStatus returns the state of a policy that mirrors orders, or the zero value if this site does not have it.
+	PolicyStatus func(issuer identity.Site, d orders.Document) api.PolicyStatus
+	// ListEssential and ListOwn return the sets of [policy.Place].
+	ListEssential func(Method) policy.ProtectedSet
+	ListOwn       func(Method) (policy.ProtectedSet, error)
+	// ListNodeAddresses returns the nodes that a site needs for its links.
+	ListNodeAddresses func(identity.Site) ([]netip.Addr, error)
+	IsRelay           func(netip.Addr) bool
 }
 
-// Service carries out the site's blocks and isolations. It is the [policy.Enforcer] of the node's block lists.
+// Service carries out the site's blocks and isolations. It is the [policy.Builder] of the node's block lists.
 type Service struct {
 	cfg      Config
 	choices  *docstore.Collection[*storedChoice]
 	override atomic.Pointer[override]
+	lists    *policy.Blocklists
+
+	admissionMu sync.Mutex // held by an open Admission
 
 	mu     sync.Mutex
 	choice storedChoice // the choice that this node follows; its Method is "" until it was first read
-	// blocks is the list of the last Apply. It counts only if hasBlocks is set, which a change of the choice clears.
+	// blocks is the device's list of the last Apply. It counts only if hasBlocks is set, which a change of the choice clears.
 	blocks    []policy.Block
 	hasBlocks bool
 
 	// Only Run uses these.
-	isPolling     bool
-	deviceProblem string
+	isPolling        bool
+	deviceProblem    string
+	protectionReadAt time.Time
+	ordersChangedAt  time.Time // an old order may have only just arrived
 
-	hasApplied     atomic.Bool // since firewallStatus was read
+	appliedPlace   atomic.Pointer[policy.Place] // with which the lists were last applied
+	applied        chan struct{}                // signalled by Apply
+	hasApplied     atomic.Bool                  // since firewallStatus was read
 	firewallMu     sync.Mutex
 	firewallStatus enforce.Status
 	firewallReadAt time.Time
@@ -94,17 +134,33 @@ type Service struct {
 	storedReports *lwwstore.Collection[report]
 	reportsMu     sync.Mutex
 	reports       map[blockstate.Key]report // by site and key of the report; only those with places
+
+	storedBlockReports *lwwstore.Collection[blockReport]
+	blockReports       map[identity.Site]map[string]blockReport // guarded by reportsMu
 }
 
 // New returns a Service, which reads the site's choice when it is first used. Call it before the observation store runs.
 func New(cfg Config) (*Service, error) {
-	s := &Service{cfg: cfg, choices: docstore.Open[*storedChoice](cfg.Docs, "blocking methods", 1), reports: map[blockstate.Key]report{}}
+	s := &Service{
+		cfg:          cfg,
+		choices:      docstore.Open[*storedChoice](cfg.Docs, "blocking methods", 1),
+		applied:      make(chan struct{}, 1),
+		reports:      map[blockstate.Key]report{},
+		blockReports: map[identity.Site]map[string]blockReport{},
+	}
+	s.lists = &policy.Blocklists{Site: cfg.Site.String(), Enforcer: s, DescribePlace: func() (policy.Place, error) {
+		place, err := s.DescribePlace()
+		s.appliedPlace.Store(&place)
+		return place, err
+	}}
 	s.storedReports = lwwstore.NewCollection[report](cfg.Observations,
 		lwwstore.Options{Name: "isolations", ReplicateUp: true, MaxKeysPerOrigin: 64, TTL: 7 * 24 * time.Hour})
-	return s, s.storedReports.Watch(s.noteReport)
+	s.storedBlockReports = lwwstore.NewCollection[blockReport](cfg.Observations,
+		lwwstore.Options{Name: "blocks", ReplicateUp: true, MaxKeysPerOrigin: 64, TTL: 90 * 24 * time.Hour})
+	return s, errors.Join(s.storedReports.Watch(s.noteReport), s.storedBlockReports.Watch(s.noteBlockReport))
 }
 
-// Run follows the choice and the orders, and reports the state of isolations, until ctx ends.
+// Run follows the choice and the orders, and reports their state, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
 	watchDocuments := func() <-chan struct{} {
 		if s.isPolling {
@@ -116,7 +172,8 @@ func (s *Service) Run(ctx context.Context) error {
 		Name:      "follow blocks and isolations",
 		Pass:      s.followOrders,
 		EveryNode: true,
-		Watch:     []background.Watch{watchDocuments, s.cfg.WatchOrders},
+		Watch:     append(s.cfg.Orders.Watches(), watchDocuments, s.cfg.Tree.Changed, background.OnSignal(s.applied)),
+		Pause:     minPassInterval,
 		Retry:     task.Backoff{First: checkInterval, Max: checkInterval},
 	})
 	return nil
@@ -124,26 +181,57 @@ func (s *Service) Run(ctx context.Context) error {
 
 func (s *Service) followOrders(context.Context) (next time.Duration, err error) {
 	errChoice := s.followChoice()
-	orders, err := s.cfg.Orders(blockstate.Isolate)
-	isIsolating := false
-	if err == nil {
-		isIsolating, err = s.updateReports(s.selectOwn(orders))
+	w, err := s.readWanted()
+	if err != nil {
+		return 0, errors.Join(errChoice, err)
 	}
+	errPlace := s.reapplyIfStale(w)
+	isIsolating, errIsolations := s.updateReports(w.byAction[blockstate.Isolate])
+	isIsolating = isIsolating || len(w.hosts) > 0
+	isBlocking, errBlocks := s.updateBlockReports(w)
 	// A device answers later than Apply returns, so the lists get their verdicts anew when its state changes.
 	usesDevice := s.Method() == Device
 	problem := ""
 	if usesDevice {
-		problem = s.Status().Reason
+		_, failed, err := s.checkDevice()
+		problem = fmt.Sprint(len(failed), err)
 	}
 	if problem != s.deviceProblem {
 		s.deviceProblem = problem
 		s.cfg.Reapply()
 	}
-	if s.isPolling || usesDevice || isIsolating {
+	switch selection := s.lists.Selection(); {
+	case s.isPolling || usesDevice || isIsolating:
 		next = checkInterval
+	case !w.nextEnd.IsZero():
+		next = min(firewallInterval, max(w.nextEnd.Sub(s.cfg.Now()), checkInterval))
+	case isBlocking || len(selection.Blocks)+len(selection.Skipped) > 0:
+		next = firewallInterval
 	}
 	s.isPolling = usesDevice || isIsolating
-	return next, errors.Join(errChoice, err)
+	return next, errors.Join(errChoice, errPlace, errIsolations, errBlocks)
+}
+
+// reapplyIfStale has the lists applied again if the orders or the protected addresses have changed.
+func (s *Service) reapplyIfStale(w *wanted) error {
+	applied, method := s.appliedPlace.Load(), s.Method()
+	if applied == nil || method != Machine && method != Device {
+		return nil
+	}
+	if !slices.Equal(applied.Orders, w.entries) || !maps.Equal(applied.KnownOrders, w.known) {
+		s.ordersChangedAt = time.Now()
+		s.cfg.Reapply()
+		return nil
+	}
+	if time.Since(s.protectionReadAt) < protectionInterval {
+		return nil
+	}
+	s.protectionReadAt = time.Now()
+	own, err := s.cfg.ListOwn(method)
+	if err == nil && (!slices.Equal(own, applied.Own) || !slices.Equal(s.cfg.ListEssential(method), applied.Essential)) {
+		s.cfg.Reapply()
+	}
+	return err
 }
 
 // followChoice switches this node to the stored choice, if that has changed.
@@ -192,16 +280,27 @@ func (s *Service) Method() Method {
 	return s.resolveMethod(s.choice.Method)
 }
 
-// Apply implements [policy.Enforcer]. With a device, it returns nil unless an order has failed or awaits approval.
+// Apply implements [policy.Enforcer]. With a device, it returns nil unless the device blocks nothing because of
+// failures, or an order awaits approval.
 func (s *Service) Apply(ctx context.Context, blocks []policy.Block) error {
-	s.mu.Lock()
-	s.blocks = blocks
-	s.hasBlocks = s.choice.Method != ""
-	s.mu.Unlock()
+	defer task.Signal(s.applied)
 	method := s.Method()
+	forDevice := blocks
+	if list, _ := s.DeviceList(); list.Device != "" && method != Device {
+		var err error
+		forDevice, err = s.selectForDevice(list.Device, blocks)
+		if err != nil {
+			return err
+		}
+	}
+	// The choice may have changed since the blocks were selected. They are then applied again.
+	place := cmp.Or(s.appliedPlace.Load(), &policy.Place{})
+	s.mu.Lock()
+	s.blocks = forDevice
+	s.hasBlocks = s.choice.Method != "" && place.IsDevice == (s.resolveMethod(s.choice.Method) == Device)
+	s.mu.Unlock()
 	if method == Device {
-		list, _ := s.DeviceList()
-		_, err := s.cfg.Devices().CheckList(list)
+		_, _, err := s.checkDevice()
 		return err
 	}
 	err := s.cfg.Firewall.Apply(ctx, blocks)
@@ -225,7 +324,7 @@ func (s *Service) Status() enforce.Status {
 		return s.cfg.Firewall.Status()
 	}
 	list, _ := s.DeviceList()
-	confirmed, err := s.cfg.Devices().CheckList(list)
+	confirmed, _, err := s.checkDevice()
 	status := enforce.Status{Mode: string(Device), State: enforce.StateInForce, Entries: confirmed, Since: list.Chosen}
 	if err != nil {
 		status.State = enforce.StateFailed
@@ -234,24 +333,19 @@ func (s *Service) Status() enforce.Status {
 	return status
 }
 
-// Builder returns the builder of block lists. lists must have this Service as its Enforcer.
-func (s *Service) Builder(lists *policy.Blocklists) policy.Builder { return builder{s, lists} }
-
-type builder struct {
-	service *Service
-	lists   *policy.Blocklists
-}
-
 // Build implements [policy.Builder].
-func (b builder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	// The first lists are applied before Run has started. They must not be refused for want of the choice.
-	followErr := b.service.followChoice()
-	install, refused := b.lists.Build(docs)
-	if len(refused) == 0 && b.service.Method() == Device {
-		refused = checkListsForDevice(docs, b.service.cfg.Site.String())
-	}
+	followErr := s.followChoice()
+	install, refused := s.lists.Build(docs)
 	return func(ctx context.Context) (int, error) {
 		size, err := install(ctx)
 		return size, errors.Join(followErr, err)
 	}, refused
 }
+
+// ListSkipped implements [policy.PartialBuilder].
+func (s *Service) ListSkipped(list policy.Key) policy.Skipped { return s.listAllSkipped()[list] }
+
+// CountWanted returns the number of entries that this node should block, whether or not it can.
+func (s *Service) CountWanted() int { return len(s.lists.Selection().Blocks) }

@@ -22,6 +22,9 @@ const (
 	refusalSuffix   = "; nothing of the list was applied"
 )
 
+// Capacity returns the number of entries that a list may have.
+func (*Enforcer) Capacity() int { return entriesMax }
+
 // checkSafe refuses lists that would harm the node itself. checkOwnAddrs is set if the list is enforced in the host's
 // network namespace, where this machine's own addresses must not be blocked.
 func checkSafe(prefixes []netip.Prefix, checkOwnAddrs bool) error {
@@ -33,7 +36,7 @@ func checkSafe(prefixes []netip.Prefix, checkOwnAddrs bool) error {
 	}
 	var ownAddrs []netip.Addr
 	if checkOwnAddrs {
-		ownAddrs = ownAddresses()
+		ownAddrs = ListMachineAddresses()
 	}
 	for _, p := range prefixes {
 		if reason := unsafeReason(p, ownAddrs); reason != "" {
@@ -80,8 +83,8 @@ func unmappedBits(p netip.Prefix) int {
 	return p.Bits()
 }
 
-// ownAddresses lists this machine's addresses. It returns nil if they cannot be listed, which skips that check.
-func ownAddresses() []netip.Addr {
+// ListMachineAddresses lists this machine's addresses. It returns nil if they cannot be listed, which skips that check.
+func ListMachineAddresses() []netip.Addr {
 	list, err := net.InterfaceAddrs()
 	if err != nil {
 		return nil

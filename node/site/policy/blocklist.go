@@ -6,13 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/netip"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
-	"unicode"
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
@@ -40,62 +38,59 @@ type Enforcer interface {
 	Apply(ctx context.Context, blocks []Block) error
 }
 
-// Blocklists is the Builder for block lists.
+// Blocklists is the Builder for block lists. It blocks what it can of each list, and names the entries that it skips.
 type Blocklists struct {
-	Site      string // the site whose firewall this is
-	Enforcer  Enforcer
-	Protected func() []netip.Addr // addresses that must never be blocked
-	Logger    *slog.Logger
+	Site     string // the site whose firewall this is
+	Enforcer Enforcer
+	// DescribePlace is called each time that lists are installed. If it is nil, every valid entry is blocked.
+	DescribePlace func() (Place, error)
 
-	requestedCount atomic.Int64
+	selection atomic.Pointer[Selection]
 }
 
-// Wanted returns the number of entries last passed to the enforcer, whether or not it accepted them.
-func (b *Blocklists) Wanted() int { return int(b.requestedCount.Load()) }
+// Selection returns what was last passed to the enforcer, whether or not it accepted that. It must not be modified.
+func (b *Blocklists) Selection() *Selection { return cmp.Or(b.selection.Load(), &Selection{}) }
 
-// Build merges all block lists. It returns a function that installs the merged list and returns its size. It also
-// returns the reason for each document that it refuses.
+// ListSkipped implements [PartialBuilder].
+func (b *Blocklists) ListSkipped(key Key) Skipped { return b.Selection().Skipped[key] }
+
+// Build implements [Builder]. It refuses only a document in which no entry is valid, because that is no block list.
 func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
 	refused := map[Key]string{}
-	var all []Block
-	protected := b.Protected()
-	for _, d := range docs {
-		list, skippedProtected, problems := parseBlocklist(d.Body, b.Site, protected)
-		if len(skippedProtected) > 0 && b.Logger != nil {
-			b.Logger.Warn("addresses that this site needs are not blocked", "document", d.Key.String(),
-				"addresses", skippedProtected)
-		}
-		if len(problems) > 0 {
-			refused[d.Key] = JoinReasons(problems)
-			continue
-		}
-		for _, block := range list {
-			if !d.hasExpiringLines() {
-				// Only lists generated from triage decisions (analysts' decisions about alerts) have expiry times in
-				// their comments. In a list that a user wrote, a comment never sets an expiry.
-				block.Until = time.Time{}
-			}
-			// A block ends no later than its document.
-			block.Until = timeutil.Earlier(block.Until, d.Until)
-			all = append(all, block)
+	lists := make([]parsedList, len(docs))
+	for i, d := range docs {
+		lists[i] = parseBlocklist(d, b.Site)
+		if reason := lists[i].explainRefusal(); reason != "" {
+			refused[d.Key] = reason
 		}
 	}
-	all = keepLatestExpiry(all)
-	return func(ctx context.Context) (int, error) {
-		b.requestedCount.Store(int64(len(all)))
-		if len(docs) == 0 && len(all) == 0 {
-			// No list was ever issued, or all were withdrawn. Clearing the firewall may fail for lack of privileges,
-			// which is not an error when there is nothing to block.
-			if err := b.Enforcer.Apply(ctx, nil); err != nil {
-				return 0, nil //nolint:nilerr // there is nothing to block, so the failure is harmless
-			}
-			return 0, nil
-		}
-		if err := b.Enforcer.Apply(ctx, all); err != nil {
+	return func(ctx context.Context) (int, error) { return b.install(ctx, lists) }, refused
+}
+
+func (b *Blocklists) install(ctx context.Context, lists []parsedList) (size int, err error) {
+	var place Place
+	if b.DescribePlace != nil {
+		place, err = b.DescribePlace()
+		if err != nil {
 			return 0, err
 		}
-		return len(all), nil
-	}, refused
+	}
+	selector := newSelector(&place)
+	candidates := make([]candidateList, len(lists))
+	for i, list := range lists {
+		candidates[i] = list.dropKnownOrders(place.KnownOrders)
+		for _, e := range list.invalid {
+			selector.skipLine(list.key, e)
+		}
+	}
+	selection := selector.selectBlocks(candidates)
+	b.selection.Store(selection)
+	err = b.Enforcer.Apply(ctx, selection.Blocks)
+	// Clearing the firewall may fail for lack of privileges, which is harmless while nothing was issued or ordered.
+	if err != nil && len(lists)+len(selection.Blocks) > 0 {
+		return 0, err
+	}
+	return len(selection.Blocks), nil
 }
 
 // keepLatestExpiry sorts blocks by prefix, and for each prefix keeps the block that ends last.
@@ -106,68 +101,91 @@ func keepLatestExpiry(blocks []Block) []Block {
 	return slices.CompactFunc(blocks, func(a, b Block) bool { return a.Prefix == b.Prefix })
 }
 
-// parseBlocklist parses one address or prefix per line. A line of the form "ADDRESS at SITE" applies only at that site,
-// and is skipped elsewhere. parseBlocklist also returns the protected addresses that it skipped, and a problem for each
-// invalid line.
-func parseBlocklist(
-	body []byte, site string, protected []netip.Addr,
-) (list []Block, skippedProtected, problems []string) {
+// parsedList holds the lines of a block list that apply at one site.
+type parsedList struct {
+	candidateList
+	references map[int]string // of the orders that its lines mirror, by line
+	invalid    []SkippedEntry
+}
+
+// parseBlocklist parses one address or prefix per line. A line of the form "ADDRESS at SITE" applies only at that site.
+func parseBlocklist(d Document, site string) parsedList {
+	list := parsedList{candidateList: candidateList{key: d.Key}, references: map[int]string{}}
 	lineNumber := 0
-	for line := range bytes.Lines(body) {
+	for line := range bytes.Lines(d.Body) {
 		lineNumber++
-		text, _, _ := strings.Cut(string(line), "#")
+		text, comment, _ := strings.Cut(string(line), "#")
 		text = strings.TrimSpace(text)
-		if text == "" {
+		prefix, onlyAt, problem := parseEntry(text)
+		if text == "" || onlyAt != "" && onlyAt != site {
 			continue
 		}
-		if words := strings.Fields(text); len(words) == 3 && words[1] == "at" {
-			if _, err := identity.ParseSite(words[2]); err != nil {
-				problems = append(problems, fmt.Sprintf("line %d: %v", lineNumber, err))
-			}
-			text = words[0]
-			if words[2] != site {
-				continue
-			}
-			// Lines for one site ("ADDRESS at SITE") come from the triage decisions of many users, who could not know
-			// that an address is protected. Skip such a line, so that it does not invalidate the others.
-			if a, err := netip.ParseAddr(text); err == nil && slices.Contains(protected, a) {
-				skippedProtected = append(skippedProtected, text)
-				continue
-			}
+		if len(list.entries)+len(list.invalid) == PrefixesMax {
+			tooLong := SkippedEntry{Line: lineNumber, Reason: fmt.Sprintf("more than %d entries", PrefixesMax)}
+			return parsedList{invalid: []SkippedEntry{tooLong}}
 		}
-		p, problem := parsePrefix(text, protected)
 		if problem != "" {
-			problems = append(problems, fmt.Sprintf("line %d: %s", lineNumber, problem))
+			list.invalid = append(list.invalid,
+				SkippedEntry{Line: lineNumber, Entry: fmt.Sprintf("%.64s", text), Reason: truncateReason(problem)})
 			continue
 		}
-		list = append(list, Block{Prefix: p, Until: lineExpiry(line)})
-		if len(list) > PrefixesMax {
-			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", lineNumber, PrefixesMax)}
+		e := candidate{line: lineNumber}
+		e.Block = Block{Prefix: prefix, Until: d.Until}
+		// In a list that a user wrote, a comment means nothing.
+		if d.hasExpiringLines() {
+			e.Until = timeutil.Earlier(lineExpiry(line), d.Until)
+			e.Confirmed = onlyAt != "" && !strings.Contains(comment, unconfirmedMark)
+			list.references[lineNumber], _, _ = strings.Cut(strings.TrimSpace(comment), " ")
 		}
+		list.entries = append(list.entries, e)
 	}
-	return list, skippedProtected, problems
+	return list
+}
+
+// parseEntry parses a line without its comment. problem is "" if the entry can be blocked.
+func parseEntry(text string) (prefix netip.Prefix, onlyAt, problem string) {
+	if words := strings.Fields(text); len(words) == 3 && words[1] == "at" {
+		if _, err := identity.ParseSite(words[2]); err != nil {
+			return prefix, "", err.Error()
+		}
+		text, onlyAt = words[0], words[2]
+	}
+	prefix, problem = parsePrefix(text, nil)
+	return prefix, onlyAt, problem
+}
+
+func (l *parsedList) explainRefusal() string {
+	if len(l.entries) > 0 {
+		return ""
+	}
+	var problems []string
+	for _, e := range l.invalid {
+		problems = append(problems, fmt.Sprintf("line %d: %s", e.Line, e.Reason))
+	}
+	return JoinReasons(problems)
+}
+
+// dropKnownOrders returns the entries without those that mirror an order which the node has itself. The order is more
+// current: it may have been lifted, or have followed its host to another address.
+func (l *parsedList) dropKnownOrders(known map[OrderKey]time.Time) candidateList {
+	if len(l.references) == 0 {
+		return l.candidateList
+	}
+	return candidateList{l.key, slices.DeleteFunc(slices.Clone(l.entries), func(e candidate) bool {
+		until, isKnown := known[OrderKey{Reference: l.references[e.line], Address: e.Prefix.Addr()}]
+		return isKnown && !until.Before(e.Until)
+	})}
 }
 
 // ClassifyBlocklistLine reports whether a line has an entry, and whether the line is canonical, which means that it is
-// valid at every site. The only remaining reason for a site to refuse a canonical line is that it covers one of the
-// site's protected addresses.
+// valid at every site.
 func ClassifyBlocklistLine(line string) (entry, canonical bool) {
 	text, _, _ := strings.Cut(line, "#")
 	text = strings.TrimSpace(text)
 	if text == "" {
 		return false, true
 	}
-	if strings.ContainsFunc(text, unicode.IsSpace) {
-		words := strings.Fields(text)
-		if len(words) != 3 || words[1] != "at" {
-			return true, false
-		}
-		if _, err := identity.ParseSite(words[2]); err != nil {
-			return true, false
-		}
-		text = words[0]
-	}
-	_, problem := parsePrefix(text, nil)
+	_, _, problem := parseEntry(text)
 	return true, problem == ""
 }
 
@@ -185,7 +203,7 @@ func BlocklistEntry(line string) (p netip.Prefix, site string) {
 	return p.Masked(), site
 }
 
-// CheckBlockable returns an error if a block list would be refused for naming the address.
+// CheckBlockable returns an error if the address must not be blocked.
 func CheckBlockable(address string, protected []netip.Addr) error {
 	if _, problem := parsePrefix(address, protected); problem != "" {
 		return errors.New(problem)
@@ -207,6 +225,9 @@ func parsePrefix(text string, protected []netip.Addr) (netip.Prefix, string) {
 	}
 	if p.Masked() != p {
 		return p, fmt.Sprintf("%s has host bits set, write %s", p, p.Masked())
+	}
+	if p.Addr().Is4In6() { // the firewall reads such a network as IPv4
+		p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-96)
 	}
 	minBits := minPrefixBitsV4
 	if p.Addr().Is6() {

@@ -3,13 +3,13 @@
 //
 // # Guarantees
 //
-// A document is applied completely or not at all. One rule, indicator or address that cannot be applied causes the
+// A document is applied completely or not at all. One rule or indicator that cannot be applied causes the
 // document to be refused, and the reason names the first such entry. The node then keeps the newest older version that
 // it can apply. The active set depends only on the documents, so a node that restarts, or comes back after a year
 // offline, arrives at the same set. Kinds are independent: a new indicator list does not recompile the rules.
 //
-// A block list must not disconnect the tree of sites. It is refused if it covers an address in Protected (this node,
-// its site, its parent), or has a prefix so wide that it can only be a mistake.
+// Block lists are the exception: a node blocks what it can, spares the site's own networks and links, and names each
+// entry that it skips. See [Place].
 //
 // # Non-goals
 //

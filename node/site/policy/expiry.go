@@ -2,14 +2,14 @@ package policy
 
 import (
 	"bytes"
+	"net/netip"
 	"strings"
 	"time"
 
 	"fengsui/internal/timeutil"
 )
 
-// TriagePrefix begins the names of the documents that are generated from triage decisions. Users cannot issue such
-// names.
+// TriagePrefix begins the names of the documents that mirror people's orders. Users cannot issue such names.
 const TriagePrefix = "triage-"
 
 // untilPrefix precedes a block's expiry time, which is written in the # comment of the block's line in the list. Older
@@ -19,6 +19,36 @@ const untilPrefix = " until="
 // Until returns the text to append to the comment of a line in a triage block list. It makes nodes lift the block at
 // the time end.
 func Until(end time.Time) string { return untilPrefix + end.UTC().Format(time.RFC3339) }
+
+// unconfirmedMark stands in the comment of an order that must spare the site's own networks.
+const unconfirmedMark = " unconfirmed"
+
+// OrderKey ties a line of a block list to the order that it mirrors.
+type OrderKey struct {
+	Reference string
+	Address   netip.Addr
+}
+
+// OrderLine is the line that mirrors an order in a block list whose name has [TriagePrefix].
+type OrderLine struct {
+	Address   netip.Addr
+	Site      string // "" for all sites that get the list
+	Reference string
+	Confirmed bool
+	Until     time.Time
+}
+
+func (l OrderLine) String() string {
+	text := l.Address.String()
+	if l.Site != "" {
+		text += " at " + l.Site
+	}
+	text += " # " + l.Reference
+	if !l.Confirmed {
+		text += unconfirmedMark
+	}
+	return text + Until(l.Until)
+}
 
 // lineExpiry returns the time that [Until] wrote into a line, or zero.
 func lineExpiry(line []byte) time.Time {

@@ -38,7 +38,7 @@ func TestTriageBlocksEndByTheNodesOwnClock(t *testing.T) {
 	var held heldPrefixes
 	var now time.Time
 	a := New(map[string]Builder{
-		KindBlocklist: &Blocklists{Site: "440106", Enforcer: &held, Protected: func() []netip.Addr { return nil }},
+		KindBlocklist: &Blocklists{Site: "440106", Enforcer: &held},
 	},
 		nil)
 	a.Now = func() time.Time { return now }
@@ -58,8 +58,8 @@ func TestTriageBlocksEndByTheNodesOwnClock(t *testing.T) {
 			t.Errorf("after %v: %s, want %s: %v", step.at, got, step.want, err)
 		}
 	}
-	if list, _, problems := parseBlocklist([]byte(triage), "440106", nil); len(list) != 4 || len(problems) > 0 {
-		t.Errorf("a reader that knows no ends takes %v: %v", list, problems)
+	if list := parseBlocklist(Document{Body: []byte(triage)}, "440106"); len(list.entries) != 4 || len(list.invalid) > 0 {
+		t.Errorf("a reader that knows no ends takes %v: %v", list.entries, list.invalid)
 	}
 }
 
@@ -69,7 +69,7 @@ func (f enforcerFunc) Apply(_ context.Context, list []Block) error { return f(li
 
 func applierWith(enforcer enforcerFunc) *Applier {
 	return New(map[string]Builder{
-		KindBlocklist: &Blocklists{Site: "440106", Enforcer: enforcer, Protected: func() []netip.Addr { return nil }},
+		KindBlocklist: &Blocklists{Site: "440106", Enforcer: enforcer},
 	},
 		nil)
 }

@@ -185,10 +185,7 @@ func (f *firewall) Apply(_ context.Context, p []Block) error {
 
 func TestBlocklists(t *testing.T) {
 	fw := &firewall{}
-	b := &Blocklists{
-		Enforcer:  fw,
-		Protected: func() []netip.Addr { return []netip.Addr{netip.MustParseAddr("10.9.0.1")} },
-	}
+	b := &Blocklists{Enforcer: fw}
 	f := func(body string, want ...string) {
 		t.Helper()
 		install, refused := b.Build([]Document{{Key: Key{Name: "x"}, Body: []byte(body)}})
@@ -215,10 +212,9 @@ func TestBlocklists(t *testing.T) {
 			t.Errorf("%q: %q, want %q", body, r, part)
 		}
 	}
-	bad("203.0.113.7\nbogus", "line 2: \"bogus\" is neither")
+	bad("# comment\nbogus", "line 2: \"bogus\" is neither")
 	bad("0.0.0.0/0", "wider than /8")
 	bad("2000::/3", "wider than /16")
-	bad("10.9.0.0/16", "contains 10.9.0.1")
 	bad("127.0.0.1", "not an address a peer can have")
 	bad("198.51.100.1/24", "host bits set, write 198.51.100.0/24")
 	bad("fe80::1%eth0", "zone")
@@ -233,15 +229,15 @@ func TestBlocklists(t *testing.T) {
 func FuzzBlocklist(f *testing.F) {
 	f.Add([]byte("203.0.113.7\n198.51.100.0/24 # why\n\n2001:db8::/32"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		list, _, problems := parseBlocklist(b, "440106", nil)
-		for _, p := range prefixesOf(list) {
-			if !p.IsValid() || p.Masked() != p {
-				t.Fatalf("%v", p)
+		list := parseBlocklist(Document{Key: listKey(TriagePrefix), Body: b}, "440106")
+		for _, e := range list.entries {
+			if !e.Prefix.IsValid() || e.Prefix.Masked() != e.Prefix {
+				t.Fatalf("got %v, want a masked prefix", e.Prefix)
 			}
 		}
-		for _, p := range problems {
-			if !strings.HasPrefix(p, "line ") {
-				t.Fatalf("%q", p)
+		for _, e := range list.invalid {
+			if e.Line == 0 || e.Reason == "" {
+				t.Fatalf("got %+v, want a line and a reason", e)
 			}
 		}
 	})

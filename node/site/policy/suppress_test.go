@@ -50,11 +50,10 @@ detector=sigma rule="a title" entity="user:x # y"
 }
 
 func TestABlockForOneSiteIsNotForThoseBelow(t *testing.T) {
-	list, spared, problems := parseBlocklist([]byte(
-		"192.0.2.1 at 440100\n192.0.2.2 at 440106\n192.0.2.3 at home\n10.0.0.1 at 440106\n"),
-		"440106", []netip.Addr{netip.MustParseAddr("10.0.0.1")})
-	if len(list) != 1 || list[0].Prefix.String() != "192.0.2.2/32" || len(problems) != 1 || len(spared) != 1 {
-		t.Error(list, problems)
+	place := Place{Own: ProtectedSet{ProtectAddress(netip.MustParseAddr("10.0.0.1"), "the link")}}
+	s := selectFrom(t, place, "list", "192.0.2.1 at 440100\n192.0.2.2 at 440106\n192.0.2.3 at home\n10.0.0.1 at 440106\n")
+	if skipped := s.Skipped[listKey("list")]; len(s.Blocks) != 1 || !s.blocks("192.0.2.2") || skipped.Refused != 1 || skipped.Spared != 1 {
+		t.Errorf("got %v and %+v, want one entry blocked, one refused and one spared", s.Blocks, skipped)
 	}
 }
 

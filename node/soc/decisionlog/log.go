@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
 )
@@ -97,7 +98,16 @@ func (l *Log) Changes(after uint64, each func(acts.Case, identity.Site)) (uint64
 
 // Follow implements actlog.Log. It passes an act again for each of its copies.
 func (l *Log) Follow(after uint64, wanted func(string) bool, each func(acts.Act)) (uint64, error) {
-	history, err := l.History.Follow(after&math.MaxUint32, wanted, each)
+	return l.followWith(l.History, after, wanted, each)
+}
+
+// FollowUnbundled is like Follow, but skips the members of bundles, of which there may be millions.
+func (l *Log) FollowUnbundled(after uint64, wanted func(string) bool, each func(acts.Act)) (uint64, error) {
+	return l.followWith(l.History.Expiring, after, wanted, each)
+}
+
+func (l *Log) followWith(expiring actlog.Log, after uint64, wanted func(string) bool, each func(acts.Act)) (uint64, error) {
+	history, err := expiring.Follow(after&math.MaxUint32, wanted, each)
 	if err != nil {
 		return after, err
 	}

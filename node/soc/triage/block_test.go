@@ -58,8 +58,8 @@ func TestWhatABlockDrops(t *testing.T) {
 	if err != nil || g.BlockedAddress != stranger || g.IsolatedUntil.IsZero() {
 		t.Errorf("%+v, %v", g.Status, err)
 	}
-	if d, line := lineOf(county,
-		&course[1]); course[1].Verb != Block || d.Kind != policy.KindBlocklist || line != portal+" at "+county {
+	order := course[1].toOrder(shell)
+	if course[1].Verb != Block || order.Document().Kind != policy.KindBlocklist || order.Target != portal || order.Site != county {
 		t.Errorf("an isolation must be a block for older nodes: %+v", course[1])
 	}
 
@@ -104,9 +104,9 @@ func TestAnEarlierBlockKeepsItsAddress(t *testing.T) {
 				`{"verb":"block","order":{"detector":"","source":"10.0.0.1","until":"2100-01-01T00:00:00Z"}}`),
 		},
 	})
-	if _, line := lineOf(county, &c.acts[0]); line != portal+" at "+county || c.status.BlockedAddress != portal ||
+	if order := c.acts[0].toOrder(county + "-group"); order.Target != portal || c.status.BlockedAddress != portal ||
 		c.status.BlockedUntil.IsZero() {
-		t.Errorf("%s, %+v", line, c.status)
+		t.Errorf("got %+v and %+v, want a block of %s", order, c.status, portal)
 	}
 }
 

@@ -77,7 +77,7 @@ type Receipt struct {
 // Refusal explains why a group was left unchanged.
 type Refusal struct {
 	Group ID     `json:"group"`
-	Code  string `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old,confirm,victim,no_attacker,no_victim"`
+	Code  string `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old,confirm,victim,no_attacker,no_victim,full"`
 	Text  string `json:"text"`
 	// Holder is the current assignee, for the code "held".
 	Holder *Person `json:"holder,omitempty" doc:"held: by whom"`
@@ -107,12 +107,25 @@ func (svc *Service) Decide(ctx context.Context, by Person, decision Decision) (O
 			return Outcome{}, err
 		}
 	}
+	var admission Admission
+	if decision.CreatesOrder() && svc.cfg.BeginAdmission != nil {
+		var err error
+		admission, err = svc.cfg.BeginAdmission()
+		if err != nil {
+			return Outcome{}, err
+		}
+		defer admission.Close()
+	}
 	// h is the history of group i. Its current status takes expired orders and newer alerts into account.
 	return svc.commitActions(ctx, decision.Verb, ids, func(i int, h history) (*Action, *Refusal) {
 		if groups[i] == nil {
 			return nil, refuse("unknown", "%v", ErrUnknown)
 		}
-		return svc.evaluateDecision(by, &decision, groups[i], h.status.current(time.Now(), groups[i]))
+		action, refusal := svc.evaluateDecision(by, &decision, groups[i], h.status.current(time.Now(), groups[i]))
+		if refusal != nil {
+			return nil, refusal
+		}
+		return admitOrder(admission, ids[i], action)
 	})
 }
 

@@ -11,8 +11,8 @@
 // is derived from its acts alone, so sites that hold the same acts agree. An act is validated once, at the site where
 // it is entered, against that site's knowledge. Acts are append-only: undoing one adds another.
 //
-// An act may carry an order to block an address or to suppress alerts. [Orders] keeps the site's policy documents in
-// sync with the orders in force.
+// An act may carry an order to block an address or to suppress alerts. Package siem/blocking/orders takes it
+// over, so that the order outlives the act.
 //
 // The package does not check permissions and does not know where alerts are stored; see [Alerts].
 package triage

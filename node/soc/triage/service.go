@@ -52,6 +52,8 @@ type Config struct {
 	IsRelay func(at identity.Site, address string) bool
 	// HasIsolationFailed reports whether the isolation of an address has failed at a node, agent or device. It may be nil.
 	HasIsolationFailed func(at identity.Site, address string) bool
+	// BeginAdmission starts checking the orders of one decision. If it is nil, all orders fit.
+	BeginAdmission func() (Admission, error)
 	// People lists the users at this site to whom a group may be handed.
 	People func() ([]Person, error)
 	// Clocks returns how far the clocks of other sites are ahead of this site's. If it is nil, all clocks are correct.
@@ -63,6 +65,8 @@ type Config struct {
 
 	// History is the expiring part of Log, whose positions may be stored. If it is nil, Log has no other part.
 	History actlog.Log
+	// FollowUnbundled is like Log.Follow, but skips bulk actions, which hold no orders. It may be nil.
+	FollowUnbundled func(after uint64, wanted func(topic string) bool, each func(actlog.Act)) (uint64, error)
 
 	GroupsMax int // limit on recent groups in memory; 0: groupsMax
 }
@@ -80,10 +84,6 @@ type Service struct {
 	// faster than the map when a full list is read. An entry is valid only if its id matches the group's.
 	statusByIndex []cachedStatus
 	logPosition   uint64 // the caches are valid up to this position in the log
-
-	blocksMu       sync.Mutex
-	blocks         map[ID][]Act // the unexpired blocks and isolations, up to blocksPosition in the log
-	blocksPosition uint64
 }
 
 type cachedStatus struct {
@@ -101,8 +101,7 @@ func New(cfg Config) *Service {
 			loader:    newLoader(),
 			groups:    map[ID]*Group{},
 		},
-		older:  storeCache{alerts: cfg.Alerts, loader: newLoader()},
-		blocks: map[ID][]Act{},
+		older: storeCache{alerts: cfg.Alerts, loader: newLoader()},
 	}
 }
 

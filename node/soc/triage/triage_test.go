@@ -20,6 +20,8 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/background"
+	"fengsui/node/siem/blocking/orders"
+	"fengsui/node/siem/blocking/orders/orderstest"
 	"fengsui/node/site/policy"
 )
 
@@ -42,12 +44,12 @@ type office struct {
 	hasStore bool
 
 	documentsMu sync.Mutex
-	documents   map[Document]string
+	documents   map[orders.Document]string
 }
 
 func newOffice(t testing.TB) *office {
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "acts", Kinds: acts.Kinds(), Table: acts.NewTable()})
-	o := &office{documents: map[Document]string{}}
+	o := &office{documents: map[orders.Document]string{}}
 	o.Service = New(Config{
 		Site:   city,
 		Logger: slog.New(slog.DiscardHandler),
@@ -102,13 +104,13 @@ func (o *office) Stored(_ context.Context, _ Scope, from, to time.Time, _ int, s
 	return nil
 }
 
-func (o *office) Issued(context.Context) (map[Document]string, error) {
+func (o *office) Issued(context.Context) (map[orders.Document]string, error) {
 	o.documentsMu.Lock()
 	defer o.documentsMu.Unlock()
 	return maps.Clone(o.documents), nil
 }
 
-func (o *office) Issue(_ context.Context, d Document, body string) error {
+func (o *office) Issue(_ context.Context, d orders.Document, body string) error {
 	o.documentsMu.Lock()
 	defer o.documentsMu.Unlock()
 	o.documents[d] = body
@@ -180,19 +182,26 @@ func TestOfManyAtOnceOneTakesIt(t *testing.T) {
 	}
 }
 
+// publishDelay is the longest time until the policies follow the orders.
+const publishDelay = 5 * time.Second
+
+// startPublisher mirrors the orders in the office's acts as the policies of a site.
+func (o *office) startPublisher(t *testing.T, site identity.Site, tree *topology.Lineage) {
+	publisher := orders.Publisher{Store: orderstest.New(t, site, tree, o.Service), Policies: o}
+	var running sync.WaitGroup
+	running.Go(func() { new(background.Runner).Run(t.Context(), publisher.NewJob()) })
+	t.Cleanup(running.Wait)
+}
+
 func TestOrdersComeAndGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, ctx := newOffice(t), t.Context()
-		var running sync.WaitGroup
-		running.Go(func() {
-			_ = (&Orders{Site: o.cfg.Site, Tree: o.cfg.Tree, Log: o.cfg.Log, Publisher: o, Jobs: &background.Runner{}}).Run(ctx)
-		})
-		t.Cleanup(running.Wait)
+		o.startPublisher(t, city, nil)
 		expect := func(kind, want string) {
 			t.Helper()
 			synctest.Wait()
-			if got, _, _ := strings.Cut(strings.TrimPrefix(must(o.Issued(ctx))[Document{kind, county}], documentHeader),
-				" #"); got != want {
+			_, lines, _ := strings.Cut(must(o.Issued(ctx))[orders.Document{Kind: kind, Site: county}], "\n")
+			if got, _, _ := strings.Cut(lines, " #"); got != want {
 				t.Errorf("%s is %q, want %q", kind, got, want)
 			}
 		}
@@ -208,10 +217,10 @@ func TestOrdersComeAndGo(t *testing.T) {
 		must(o.Undo(ctx, lin, marked.Done))
 		expect(policy.KindSuppress, "")
 		expect(policy.KindBlocklist, "192.0.2.1 at 440106")
-		<-time.After(time.Hour + ordersPollInterval)
+		<-time.After(time.Hour + publishDelay)
 		expect(policy.KindBlocklist, "")
-		_ = o.Issue(ctx, Document{policy.KindBlocklist, county}, "what a restore has forgotten")
-		<-time.After(2 * compareInterval)
+		_ = o.Issue(ctx, orders.Document{Kind: policy.KindBlocklist, Site: county}, "what a restore has forgotten")
+		<-time.After(2 * time.Minute)
 		expect(policy.KindBlocklist, "")
 	})
 }
@@ -318,15 +327,13 @@ func TestABlockGoesWithAMovedCounty(t *testing.T) {
 			Text:   "why",
 			Hours:  1,
 		}))
-		other := &Orders{Site: "440300", Tree: tree, Log: o.cfg.Log, Publisher: o, Jobs: &background.Runner{}} // it holds the same acts
-		go func() {
-			_ = other.Run(t.Context())
-		}()
-		for _, place := range []topology.Place{{Parent: city, Backup: other.Site}, {Parent: other.Site}} {
+		const otherCity = "440300"
+		o.startPublisher(t, otherCity, tree) // it holds the same acts
+		for _, place := range []topology.Place{{Parent: city, Backup: otherCity}, {Parent: otherCity}} {
 			tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{county: place}})
-			<-time.After(2 * ordersPollInterval)
-			list := must(o.Issued(t.Context()))[Document{policy.KindBlocklist, county}]
-			if strings.Contains(list, "192.0.2.1") != (place.Parent == other.Site) {
+			<-time.After(2 * publishDelay)
+			list := must(o.Issued(t.Context()))[orders.Document{Kind: policy.KindBlocklist, Site: county}]
+			if strings.Contains(list, "192.0.2.1") != (place.Parent == otherCity) {
 				t.Errorf("%+v: the other city has issued %q", place, list)
 			}
 		}

@@ -8,7 +8,6 @@ import (
 
 	"fengsui/cascade/acts/actlog"
 	"fengsui/internal/timeutil"
-	"fengsui/node/siem/blocking/blockstate"
 )
 
 // Verdict is the analysts' current assessment of a group of similar alerts. It is derived from the group's acts, the
@@ -19,7 +18,6 @@ type Verdict struct {
 	FalsePositive bool
 	Sender        string // the retracted sender of logs for whose alerts alone FalsePositive holds; "" = for all
 	Blocked       string // the address that this site blocked for the group, unless that was undone
-	blocks        []Act  // the blocks and isolations of all sites, unless they were undone
 }
 
 // Changed returns a channel that is closed at the next act.
@@ -64,7 +62,6 @@ func (svc *Service) listVerdicts(changes actlog.Log, after uint64) (list []Verdi
 			if a.Verb != Block || a.Undone || a.Order == nil {
 				continue
 			}
-			v.blocks = append(v.blocks, a)
 			if !a.Isolate && a.By.Site == svc.cfg.Site {
 				v.Blocked = a.Order.Source
 			}
@@ -72,28 +69,4 @@ func (svc *Service) listVerdicts(changes actlog.Log, after uint64) (list []Verdi
 		list = append(list, v)
 	}
 	return list, next, nil
-}
-
-// ListOrders returns the blocks or the isolations that last beyond now, at this site and below.
-func (svc *Service) ListOrders(action blockstate.Action, now time.Time) (orders []blockstate.Order, err error) {
-	svc.blocksMu.Lock()
-	defer svc.blocksMu.Unlock()
-	changed, position, err := svc.Verdicts(svc.blocksPosition)
-	svc.blocksPosition = position
-	for _, v := range changed {
-		svc.blocks[v.Group] = v.blocks
-	}
-	for id, list := range svc.blocks {
-		for _, a := range list {
-			if a.Isolate != (action == blockstate.Isolate) || !a.Order.Until.After(now) {
-				continue
-			}
-			by := blockstate.Person{Site: a.By.Site, Name: a.By.Name}
-			orders = append(orders, blockstate.Order{Site: id.Site(), Target: a.Order.Source, By: by, At: a.At, Until: a.Order.Until})
-		}
-		if !slices.ContainsFunc(list, func(a Act) bool { return a.Order.Until.After(now) }) {
-			delete(svc.blocks, id)
-		}
-	}
-	return orders, err
 }

@@ -2,6 +2,7 @@ package compromisemod
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -122,11 +123,11 @@ func (m *Module) closeIncident(
 }
 
 func closeIncidentCommand() command.Command {
-	const usage = "NUMBER [--host HOST]… [--no-hosts] [--keep-groups] [--dry-run] [--by ROLE] [--stated NAME] " +
+	const usage = "NUMBER [--host HOST]… [--no-hosts] [--keep-groups] [--lift] [--dry-run] [--by ROLE] [--stated NAME] " +
 		"[--text TEXT] [--yes] [--json]"
 	const help = `The host that the incident was opened for, and its contained hosts, are marked as cleaned.
 --host names the hosts to clean instead. The alert groups of the incident and of these hosts are closed, except those
-that are evidence against a host that stays open.
+that are evidence against a host that stays open. --lift also ends the isolation of the cleaned hosts.
 --dry-run lists the hosts, with what speaks against cleaning each, and changes nothing.
 
     fengsui incident close 440106-2026-0042 --dry-run`
@@ -136,6 +137,7 @@ that are evidence against a host that stays open.
 			f.Var((*command.List)(&request.Hosts), "host", "to mark as cleaned")
 			noHosts := f.Bool("no-hosts", false, "mark no host as cleaned")
 			f.BoolVar(&request.KeepGroups, "keep-groups", false, "leave the alert groups open")
+			lift := f.Bool("lift", false, "also lift the isolation")
 			isDryRun := f.Bool("dry-run", false, "change nothing")
 			f.StringVar(&request.By, "by", "", "in which role")
 			f.StringVar(&request.DecidedBy, "stated", "", "who of that office said so")
@@ -147,12 +149,12 @@ that are evidence against a host that stays open.
 				if *noHosts {
 					request.Hosts = []string{}
 				}
-				return runCloseIncident(ctx, c, f, request, *isDryRun)
+				return runCloseIncident(ctx, c, f, request, *isDryRun, *lift)
 			}
 		})
 }
 
-func runCloseIncident(ctx context.Context, c *api.Client, f *command.Flags, request ClosureRequest, isDryRun bool) error {
+func runCloseIncident(ctx context.Context, c *api.Client, f *command.Flags, request ClosureRequest, isDryRun, lift bool) error {
 	p := newPrinter(f)
 	number := f.Args[0]
 	closure, err := PreviewClosure.Call(ctx, c,
@@ -177,7 +179,7 @@ func runCloseIncident(ctx context.Context, c *api.Client, f *command.Flags, requ
 	}
 	closed, err := CloseIncident.Call(ctx, c, casesmod.ChangeInput[ClosureRequest]{Number: number, Body: request})
 	f.Warn(closed.Incident.Notice)
-	return command.Present(f, closed, err, func(closed ClosedIncident) string {
+	err = command.Present(f, closed, err, func(closed ClosedIncident) string {
 		outcome := p.Sprintf("%s is closed. Hosts cleaned: %d. Alert groups closed: %d, still open: %d.\n",
 			closed.Incident.Number, len(closed.Cleaned), closed.Groups, closed.Left)
 		if wasShown {
@@ -185,6 +187,13 @@ func runCloseIncident(ctx context.Context, c *api.Client, f *command.Flags, requ
 		}
 		return p.closureHosts(closure) + outcome
 	})
+	if err != nil {
+		return err
+	}
+	for _, host := range request.Hosts {
+		err = errors.Join(err, offerRelease(ctx, c, f, host, lift))
+	}
+	return err
 }
 
 func (p printer) closure(c compromise.Closure) string {

@@ -111,18 +111,19 @@ func showCommand() command.Command {
 }
 
 func actCommand() command.Command {
-	const help = `contain states that you have cut the host off by hand. To have the platform do it, use "triage act isolate".
-clean closes the host and its alert groups; new conclusive activity reopens it.
+	const help = `contain states that you have cut the host off by hand. To have the platform do it, use "response isolate".
+clean closes the host and its alert groups; new conclusive activity reopens it. --lift also ends its isolation.
 false marks its findings, and their future repeats, as false positives.
 confirm makes a suspect host compromised. reopen takes all of these back, and undo only your last one.
 withdraw takes back only the findings of detections that have been corrected since an earlier release.
 In place of ID you may give an address or a name.
 
     fengsui compromised act clean 10.106.8.11 --text "reinstalled"`
-	return command.ForNode("compromised act", "contain|clean|false|confirm|reopen|undo|withdraw ID [--text TEXT] [--json]", 2, 2,
+	return command.ForNode("compromised act", "contain|clean|false|confirm|reopen|undo|withdraw ID [--text TEXT] [--lift] [--json]", 2, 2,
 		"record what was done about a host", help, func(f *command.Flags) command.Action {
 			text := f.String("text", "", "the reason, or what was done")
 			f.Alias("text", "reason")
+			lift := f.Bool("lift", false, "also lift the isolation")
 			return func(ctx context.Context, c *api.Client) error {
 				verb := compromise.Verb(f.Args[0])
 				if !slices.Contains(compromise.Verbs, verb) && verb != compromise.Withdraw {
@@ -132,7 +133,10 @@ In place of ID you may give an address or a name.
 					ID:   f.Args[1],
 					Body: compromise.HostDecisionRequest{Verb: verb, Text: *text},
 				})
-				return command.Present(f, result, err, newPrinter(f).decision)
+				if err := command.Present(f, result, err, newPrinter(f).decision); err != nil || !result.Host.State.IsClosed() {
+					return err
+				}
+				return offerRelease(ctx, c, f, string(result.Host.ID), *lift)
 			}
 		})
 }

@@ -60,6 +60,7 @@ func New(
 		tree: siteTree, masking: masking, records: records, enrich: enrich, blocks: blocks, dispatch: dispatch,
 		triage: triage, cases: cases, assets: assets, detection: detection, intel: intel, policy: policy,
 	}
+	blocks.Hooks.OnOrderChange = m.noteInIncident
 	cases.Hooks.IdentifyHosts = m.IdentifyHosts
 	triage.Hooks.EachCompromised = func(visit func(identity.Site, netip.Addr, string)) error {
 		return m.Service.EachCompromised("", visit)
@@ -96,7 +97,9 @@ func (m *Module) open(h *module.Host) error {
 		CanLocate:    m.enrich.Places != nil,
 		Sites:        m.listSites,
 		Isolations:   m.blocks.Service.Isolations,
+		ReadBlocks:   m.readBlocks,
 
+		ListHostOrders:    m.listHostOrders,
 		MayShareHostNames: m.mayShareHostNames,
 	})
 	if err != nil {

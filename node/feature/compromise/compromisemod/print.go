@@ -117,6 +117,7 @@ func (p printer) hostStory(s compromise.HostStory) string {
 	if s.Isolation != nil {
 		b.WriteString("\n" + blockingmod.FormatEffect(p.Flags, *s.Isolation))
 	}
+	b.WriteString(blockingmod.FormatOrders(p.Flags, s.Orders, true /* isDetailed */))
 	b.WriteString(p.Sprintf("\nEvidence\n"))
 	for _, reason := range s.Reasons {
 		mark := compromise.Text{ZH: "佐证", EN: "supporting"}
@@ -134,6 +135,9 @@ func (p printer) hostStory(s compromise.HostStory) string {
 	b.WriteString(p.processTree(s.Processes))
 	b.WriteString(p.timeline(&s.Timeline))
 	b.WriteString(p.nextSteps(s.Next))
+	for _, line := range listIsolationCommands(&s) {
+		fmt.Fprintf(&b, "  %s\n", command.OneLine(line))
+	}
 	if s.Host.Outdated && !s.Host.State.IsClosed() {
 		fmt.Fprintf(&b, "  fengsui compromised act withdraw %s\n", s.Host.ID)
 	}

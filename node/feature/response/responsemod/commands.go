@@ -167,51 +167,6 @@ func removeCommand() command.Command {
 		})
 }
 
-// responseActCommand returns the command that gives orders for one action, "block" or "isolate".
-func responseActCommand(act, summary string) command.Command {
-	return command.ForNode("response "+act,
-		"ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
-		`It waits for the devices to answer, and fails if one does not comply. --dry logs in, queries the device, and shows what would be sent; anything else needs a reason.
-Without such a device, block an address with fengsui policy issue blocklist, and block or isolate from an alert with fengsui triage act.
-
-    fengsui response `+act+` 203.0.113.9 --duration 24h --reason 'notice 2026-118'`,
-		func(f *command.Flags) command.Action {
-			r := response.Request{Action: act}
-			f.StringVar(&r.Reason, "reason", "", "why")
-			f.DurationVar(&r.Duration, "for", time.Hour, "how long")
-			f.Alias("duration", "for")
-			f.BoolVar(&r.DryRun, "dry", false, "change nothing")
-			f.Var((*command.List)(&r.Devices), "on", "a device")
-			return func(ctx context.Context, c *api.Client) error {
-				if r.Reason == "" && !r.DryRun {
-					return command.Usagef("say why, with --reason")
-				}
-				r.Target = f.Args[0]
-				// A dry run gets the default reason "trial run".
-				r.Reason = cmp.Or(r.Reason, "试运行")
-				if err := confirmAct(f, r); err != nil {
-					return err
-				}
-				orders, err := SubmitOrders.Call(ctx, c, api.BodyOf(r))
-				return followOrders(ctx, f, c, err, orders...)
-			}
-		})
-}
-
-// confirmAct asks the user to confirm a block or an isolation that is not a dry run.
-func confirmAct(f *command.Flags, r response.Request) error {
-	devices := cmp.Or(strings.Join(r.Devices, ", "), f.T("every device that can do so"))
-	switch {
-	case r.DryRun:
-		return nil
-	case r.Action == "isolate":
-		return f.Confirm("Host %s will be isolated from the network for %s, on %s. Its services will be unreachable.",
-			r.Target, r.Duration, devices)
-	}
-	return f.Confirm("Address %s will be blocked for %s, on %s. Everybody behind that address will lose access.",
-		r.Target, r.Duration, devices)
-}
-
 func actsText(e command.Env, acts []string) string {
 	var words []string
 	for _, act := range acts {

@@ -72,13 +72,13 @@ func New(
 		hosts:    hosts,
 		assets:   assets,
 	}
-	blocks.Hooks = blocking.Sources{
-		Orders: func(action blockstate.Action) ([]blockstate.Order, error) {
-			return triage.Service.ListOrders(action, m.Clock.Now())
-		},
-		WatchOrders: func() <-chan struct{} { return triage.Service.Changed() },
-		Agents:      func(orders []blockstate.Order) ([]blockstate.Place, error) { return hosts.Service.ListPlaces(orders) },
-		Devices:     func() blocking.Devices { return m.svc },
+	blocks.Hooks.Sources = func() blocking.Sources {
+		return blocking.Sources{
+			Hosts:      func() hostmap.Model { return assets.Hosts },
+			LiftDirect: m.liftDirect,
+			Agents:     func(orders []blockstate.Order) ([]blockstate.Place, error) { return hosts.Service.ListPlaces(orders) },
+			Devices:    func() blocking.Devices { return m.svc },
+		}
 	}
 	return m
 }
@@ -156,15 +156,13 @@ func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 }
 
 func (m *Module) routes(r *api.Router) {
-	registerRoutes(r, m.cases.Port(), m.svc)
+	m.registerRoutes(r)
 	registerCoverageRoute(r, m.policy.Coverage)
 }
 
 func commands() []command.Command {
 	return command.WithOrder(430, profilesCommand(), setCommand(), devicesCommand(), removeCommand(),
-		responseActCommand("block", "have devices block an attacker"),
-		responseActCommand("isolate", "have devices cut a host off"),
-		listCommand(), showCommand(), approveCommand(), liftCommand())
+		blockCommand(), isolateCommand(), listCommand(), showCommand(), approveCommand(), liftCommand())
 }
 
 // auditAction writes an audit entry directly to the ledger. It bypasses m.Recorder, the usual way to write entries,

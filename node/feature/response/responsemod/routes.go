@@ -44,8 +44,9 @@ func handleAsMember[I, O any, D api.Declaration[I, O]](
 		})
 }
 
-func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *response.Service) {
+func (m *Module) registerRoutes(router *api.Router) {
 	const tag = "linkage"
+	casesPort, svc := m.cases.Port(), m.svc
 	handleAsMember(router, casesPort, tag, GetOverview,
 		func(_ context.Context, _ cases.Caller, in *response.Filter) (response.Overview, error) {
 			return svc.Overview(*in)
@@ -111,7 +112,7 @@ func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *respo
 		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
 			// Who records the person who lifts the order. It comes from the caller, never from the request.
 			in.Body.Who = caller.Person
-			return svc.Lift(ctx, in.ID, in.Body)
+			return m.liftOrder(ctx, in.ID, in.Body)
 		})
 }
 

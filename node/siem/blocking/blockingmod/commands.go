@@ -11,6 +11,7 @@ import (
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/enforce"
+	"fengsui/node/site/policy/rollouttext"
 )
 
 func enforceRemoveCommand() command.Command {
@@ -62,6 +63,9 @@ func describeEnforcement(e command.Env, s api.Enforcement) string {
 			e.Notef("gap from %s to %s: %s\n", command.FormatTime(gap.From), command.FormatTime(gap.Until), reason)
 		}
 	}
+	for _, skipped := range s.Skipped {
+		e.Notef("%s", rollouttext.FormatSkipped(e, skipped.List, skipped))
+	}
 	var entries strings.Builder
 	for _, entry := range s.Entries {
 		entries.WriteString(terminal.Clean(entry) + "\n")
@@ -70,7 +74,7 @@ func describeEnforcement(e command.Env, s api.Enforcement) string {
 }
 
 func enforceOrdersCommand() command.Command {
-	const help = `Lists the isolations at this site and below, and the blocks at this site, with the state at each place.
+	const help = `Lists the blocks and isolations at this site and below, with the state at each place.
 
     fengsui enforce orders 10.106.8.11`
 	return command.ForNode("enforce orders", "[ADDRESS] [--json]", 0, 1, "show where blocks and isolations are in force",
@@ -99,13 +103,10 @@ func FormatEffect(f *command.Flags, e blockstate.Effect) string {
 		text += f.Sprintf("  ordered by %s\n", command.OneLine(by.String()))
 	}
 	for _, p := range e.Places {
-		state := map[blockstate.State]string{
-			blockstate.InForce:     f.Sprintf("in force until %s", command.FormatTime(p.Until)),
-			blockstate.Pending:     f.T("under way"),
-			blockstate.Failed:      f.T("has failed"),
-			blockstate.Unconfirmed: f.T("not confirmed"),
-			blockstate.Unused:      f.T("not used"),
-		}[p.State]
+		state := nameState(f, p.State)
+		if p.State == blockstate.InForce {
+			state = f.Sprintf("in force until %s", command.FormatTime(p.Until))
+		}
 		line := fmt.Sprintf("%s %s  %s  %s", f.T(p.Kind), p.Name, state, f.Env.Message(p.Detail))
 		text += "  " + command.OneLine(strings.TrimSpace(line)) + "\n"
 	}

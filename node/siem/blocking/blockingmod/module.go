@@ -2,12 +2,15 @@
 package blockingmod
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/lifecycle"
@@ -15,12 +18,15 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/siem/enforce"
+	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/tree"
+	"fengsui/node/storage/schema"
 )
 
 // Module implements module.Module.
@@ -29,17 +35,29 @@ type Module struct {
 	mesh   *mesh.Mesh
 	tree   *tree.Tree
 	policy *policymod.Module
+	enrich *enrichmod.Module
 
-	Hooks   blocking.Sources // set by package responsemod
+	// Firewall, if it is set before the module opens, takes the place of the machine's own.
+	Firewall blocking.Firewall
+
+	Hooks   Hooks
 	Service *blocking.Service
+	Orders  *orders.Store
+}
 
-	blocklists *policy.Blocklists
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	Sources func() blocking.Sources // set by package responsemod
+	Triage  func() orders.Triage    // set by package triagemod
+	// OnOrderChange is [orders.Config.OnChange]. Package compromisemod sets it.
+	OnOrderChange func(context.Context, *orders.Order, orders.Change)
 }
 
 // New returns the module, not yet open.
-func New(mesh *mesh.Mesh, tree *tree.Tree, policy *policymod.Module) *Module {
-	m := &Module{mesh: mesh, tree: tree, policy: policy}
-	policy.Hooks.EnforcementProblem = m.enforcementProblem
+func New(mesh *mesh.Mesh, tree *tree.Tree, policies *policymod.Module, enrich *enrichmod.Module) *Module {
+	m := &Module{mesh: mesh, tree: tree, policy: policies, enrich: enrich}
+	policies.Hooks.EnforcementProblem = m.enforcementProblem
+	policies.Hooks.DescribeBlockPlace = func() (policy.Place, error) { return m.Service.DescribePlace() }
 	return m
 }
 
@@ -50,7 +68,7 @@ func (m *Module) Spec() module.Spec {
 
 func commands() []command.Command {
 	return command.WithOrder(420, enforceMethodCommand(), enforceShowCommand(), enforceOrdersCommand(),
-		enforceRemoveCommand())
+		enforceListCommand(), enforceExtendCommand(), enforceLiftCommand(), enforceRemoveCommand())
 }
 
 // fileMode returns enforce.mode if the configuration sets it, and "" if it leaves the choice to the site.
@@ -82,20 +100,42 @@ func (m *Module) open(h *module.Host) error {
 	if err != nil {
 		return err
 	}
+	m.Orders = orders.NewStore(orders.Config{
+		Site:        m.Site,
+		Tree:        &m.Lineage,
+		Log:         m.tree.LastingLog,
+		Triage:      m.Hooks.Triage,
+		Now:         m.policy.ExpiryClock,
+		WaitApplied: m.WaitApplied,
+		OnChange:    m.Hooks.OnOrderChange,
+	})
 	m.Service, err = blocking.New(blocking.Config{
 		Site:         m.Site,
 		Node:         m.Config.Node,
 		Observations: m.Observations,
 		Docs:         m.Documents(),
 		FileMode:     fileMode(m.Config),
-		Firewall:     firewall,
-		Sources:      m.Hooks,
+		Firewall:     cmp.Or[blocking.Firewall](m.Firewall, firewall),
+		Sources:      m.Hooks.Sources(),
 		Reapply:      m.reapplyBlockLists,
 		Jobs:         m.Jobs,
+		Tree:         &m.Lineage,
+		Orders:       m.Orders,
+		Now:          m.policy.ExpiryClock,
+		Sites:        m.tree.View,
+		PolicyStatus: m.readPolicyStatus,
+
+		ListEssential:     m.listEssential,
+		ListOwn:           m.listOwn,
+		ListNodeAddresses: m.listNodeAddresses,
+		IsRelay:           func(a netip.Addr) bool { return m.enrich.Relays.KindOf(a).IsRelay() },
 	})
-	m.blocklists = &policy.Blocklists{Site: m.Config.Site, Enforcer: m.Service, Protected: m.tree.Protected, Logger: m.Log}
-	m.policy.Handle(policy.KindBlocklist, m.Service.Builder(m.blocklists))
+	m.policy.Handle(policy.KindBlocklist, m.Service)
 	m.Lifecycle.Add(
+		lifecycle.Service{
+			Name: "orders", Order: 220, Budget: 3 * time.Second, Run: m.runOrders, Restart: true,
+			Why: "it issues policies",
+		},
 		lifecycle.Service{
 			Name: "firewall", Order: 275, Budget: time.Second, Run: firewall.Run, Restart: true, Close: firewall.Close,
 			Why: "policies write to it",
@@ -109,7 +149,35 @@ func (m *Module) open(h *module.Host) error {
 		func() uint64 { return uint64(m.policy.Applier.Summary().Sizes[policy.KindBlocklist]) })
 	m.Health.Add(sitehealth.Firewall, m.checkEnforcement)
 	m.Health.Add(sitehealth.BlockLists, m.checkBlockLists)
+	m.Health.Add(sitehealth.Orders, m.checkOrders)
 	return err
+}
+
+// runOrders maintains the stored orders, and mirrors them as policies, until ctx ends.
+func (m *Module) runOrders(ctx context.Context) error {
+	publisher := orders.Publisher{Store: m.Orders, Policies: &orderPolicies{
+		Site:      m.Site,
+		Ledger:    m.Table(schema.TableIssue),
+		Sealer:    m.Cred.Sealer,
+		Publisher: m.tree.Publisher,
+		Subtree:   m.tree.Subtree,
+	}}
+	m.Jobs.Run(ctx, append(m.Orders.ListJobs(m.Jobs.IsLeader), publisher.NewJob())...)
+	return nil
+}
+
+func (m *Module) readPolicyStatus(issuer identity.Site, d orders.Document) api.PolicyStatus {
+	// A site above the issuer does not have the policy.
+	status, _ := m.policy.PolicyStatus(context.Background(), issuer.String(), d.Kind, d.Name())
+	return status
+}
+
+func (m *Module) checkOrders(context.Context) (telemetry.State, string) {
+	problem, _ := m.Service.FindProblem() // an unreadable ledger has its own check
+	if problem != "" {
+		return telemetry.Degraded, problem
+	}
+	return telemetry.OK, ""
 }
 
 func (m *Module) reapplyBlockLists() {
@@ -123,6 +191,9 @@ func (m *Module) reapplyBlockLists() {
 // because the kernel's firewall can change without the node's knowledge.
 func (m *Module) enforcementProblem(kind string) string {
 	if kind == policy.KindBlocklist {
+		if m.Service.Method() == blocking.None {
+			return policy.ReasonDeclined
+		}
 		// If the latest list was refused and an earlier list still blocks something, enforcement itself works.
 		if st := m.Service.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 {
 			return st.Reason
@@ -146,10 +217,9 @@ func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 		return telemetry.OK, ""
 	}
 	for _, verdict := range m.policy.Applier.Summary().Verdicts {
-		// Wanted counts the entries to be blocked. The refusal comes from the firewall if its reason equals the
-		// enforcer's.
+		// The refusal comes from the firewall if its reason equals the enforcer's.
 		if verdict.Kind == policy.KindBlocklist && !verdict.Applied &&
-			(m.blocklists.Wanted() > 0 || verdict.Reason != m.Service.Status().Reason) {
+			(m.Service.CountWanted() > 0 || verdict.Reason != m.Service.Status().Reason) {
 			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer,
 				verdict.Reason)
 		}

@@ -2,12 +2,12 @@ package blockingmod
 
 import (
 	"context"
-	"slices"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/site/policy/reconciler"
 )
 
 // RouteBlocking is the route of the site's blocking method.
@@ -43,7 +43,7 @@ var ListEffects = api.Endpoint[EffectFilter, []blockstate.Effect]{
 	Path:    RouteBlocking + "/orders",
 	ID:      "blocking-orders",
 	Need:    user.RightAlerts,
-	Summary: "The isolations at this site and below, and the blocks at this site, with the state at each place",
+	Summary: "The blocks and isolations at this site and below, with the state at each place",
 }
 
 func (m *Module) routes(r *api.Router) {
@@ -56,11 +56,9 @@ func (m *Module) routes(r *api.Router) {
 			return m.Service.Choose(ctx, in.Body)
 		})
 	api.Handle(r, "triage", ListEffects, func(_ context.Context, in *EffectFilter) ([]blockstate.Effect, error) {
-		effects, err := m.Service.ListEffects()
-		return slices.DeleteFunc(effects, func(e blockstate.Effect) bool {
-			return in.Target != "" && e.Target != in.Target || !m.Lineage.Contains(m.Site, e.Site)
-		}), err
+		return m.Service.ListEffects(in.Target)
 	})
+	m.orderRoutes(r)
 }
 
 // EnforcementRoutes declares the route that shows the blocked addresses.
@@ -89,6 +87,11 @@ func (m *Module) readEnforcement(context.Context) (api.Enforcement, error) {
 	}
 	for _, p := range st.Entries {
 		out.Entries = append(out.Entries, p.String())
+	}
+	for _, list := range m.Service.ListPartialLists() {
+		skipped := reconciler.ConvertSkipped(m.Service.ListSkipped(list))
+		skipped.List = list.Issuer + "/" + list.Name
+		out.Skipped = append(out.Skipped, skipped)
 	}
 	for _, gap := range st.Gaps {
 		out.Gaps = append(out.Gaps, api.EnforcementGap{From: gap.From, Until: gap.Until, Reason: gap.Reason})

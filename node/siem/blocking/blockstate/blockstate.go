@@ -97,7 +97,7 @@ type Place struct {
 type Effect struct {
 	Site    identity.Site `json:"site"`
 	Target  string        `json:"target"`
-	Action  Action        `json:"action" enum:"block,isolate"`
+	Action  Action        `json:"action" enum:"block,isolate,suppress"`
 	State   State         `json:"state" enum:"in_force,pending,failed,unconfirmed,unused" doc:"failed if any place has"`
 	Reach   Reach         `json:"reach,omitempty" enum:"node,routed,all" doc:"the widest among the places in force"`
 	Summary string        `json:"summary"`
@@ -112,6 +112,21 @@ func (e *Effect) Contains() bool { return e != nil && e.State == InForce && e.Re
 
 // HasFailed reports whether a place has failed.
 func (e *Effect) HasFailed() bool { return e != nil && e.State == Failed }
+
+// Explain returns the reason for the effect's state: that of a place in this state, or else the summary.
+func (e *Effect) Explain() string {
+	for _, p := range e.Places {
+		if p.State == e.State && p.State != InForce && p.Detail != "" {
+			return p.Detail
+		}
+	}
+	return e.Summary
+}
+
+// Unreported returns the effect of an order about which its site has reported nothing.
+func Unreported(action Action, o Order, now time.Time) Effect {
+	return *Combine(action, []Order{o}, nil, now)[Key{o.Site, o.Target}]
+}
 
 // Key identifies the address that an Effect is about.
 type Key struct {

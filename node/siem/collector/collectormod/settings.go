@@ -42,7 +42,7 @@ func (m *Module) setHomeNet(homeNet string) {
 	}
 	m.detection.Rules.HomeNet.Store(&homeNet)
 	m.detection.Watch.SetHomeNet(homeNet)
-	m.policy.Reconciler.Rebuild(policy.KindRuleset, policy.KindScenario)
+	m.policy.Reconciler.Rebuild(policy.KindRuleset, policy.KindScenario, policy.KindBlocklist)
 }
 
 // settingsHandler serves the settings API. It adds to the manager the calls that need the running sensor and collector.

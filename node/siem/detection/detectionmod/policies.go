@@ -70,7 +70,7 @@ func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
 		return reconciler.Runner{Builder: rules.Indicators(), NewInspector: rules.Worker}
 	case policy.KindBlocklist:
 		return reconciler.Runner{
-			Builder:      &policy.Blocklists{Site: m.Config.Site, Enforcer: firewall, Protected: m.tree.Protected},
+			Builder:      &policy.Blocklists{Site: m.Config.Site, Enforcer: firewall, DescribePlace: m.policy.Hooks.DescribeBlockPlace},
 			NewInspector: firewall.Worker,
 		}
 	}

@@ -239,7 +239,7 @@ func (l *listBuilder) addEntries(place string, line parsedLine, remark string) {
 		text := netrange.Format(p)
 		switch err := policy.CheckBlockable(text, nil /* protected addresses */); {
 		case err != nil:
-			l.AddError(place, "%v", err)
+			l.Skip(place, "%v", err)
 		case l.seen[p]:
 			l.Skip(place, "%s is listed already", text)
 		case l.admitEntry():

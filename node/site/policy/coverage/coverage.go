@@ -6,10 +6,13 @@ package coverage
 
 import (
 	"cmp"
+	"fmt"
 	"net/netip"
 	"slices"
 
+	"fengsui/internal/netrange"
 	"fengsui/node/api"
+	"fengsui/node/site/policy"
 )
 
 // Size limits of a report.
@@ -67,6 +70,18 @@ func New(cfg Config) *Index {
 	}
 	slices.SortFunc(x.prefixLengths, func(a, b int) int { return b - a })
 	return x
+}
+
+// ListOwn returns this site's home network, its units' networks and its registered assets.
+func (in *Index) ListOwn() []policy.ProtectedRange {
+	list := in.home.listRanges()
+	for _, r := range in.cfg.Registered {
+		if r.Site == in.cfg.Site {
+			what := fmt.Sprintf("the directory's entry %s", netrange.Format(r.Prefix))
+			list = append(list, policy.ProtectNetwork(r.Prefix, what))
+		}
+	}
+	return list
 }
 
 // indexRangeWithin returns the index range of the items of a sorted list that begin inside p.

@@ -2,11 +2,14 @@ package coverage
 
 import (
 	"cmp"
+	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"fengsui/analyze/signature/address"
 	"fengsui/internal/netrange"
+	"fengsui/node/site/policy"
 )
 
 // homeNet is the parsed HOME_NET, the rule variable that lists the site's own addresses. set is the resulting address
@@ -19,6 +22,7 @@ type homeNet struct {
 type member struct {
 	text  string
 	first netip.Addr
+	last  netip.Addr
 	set   *address.Set
 }
 
@@ -56,10 +60,56 @@ func (h *homeNet) collectMembers(definition string, vars map[string]string, seen
 		// A member is an address, a prefix or a range. Its first address ends at a slash or a dash, if there is one.
 		firstEnd := strings.IndexAny(text+"/", "/-")
 		first, errFirst := netip.ParseAddr(text[:firstEnd])
+		if network, err := netip.ParsePrefix(text); err == nil {
+			first = network.Masked().Addr()
+		}
 		if set, err := address.Parse(text, nil); err == nil && errFirst == nil {
-			h.members = append(h.members, member{text: text, first: first, set: set})
+			h.members = append(h.members, member{text: text, first: first, last: findLast(text, first), set: set})
 		}
 	}
+}
+
+// findLast returns the last address of a member.
+func findLast(text string, first netip.Addr) netip.Addr {
+	if network, err := netip.ParsePrefix(text); err == nil {
+		return netrange.Last(network).Unmap()
+	}
+	_, end, _ := strings.Cut(text, "-")
+	last, _ := netip.ParseAddr(end) // a single address has no dash
+	return cmp.Or(last, first)
+}
+
+// listRanges returns the home network without its exclusions. If it is "any", the private networks stand for it.
+func (h *homeNet) listRanges() (list []policy.ProtectedRange) {
+	describe := func(network string) string { return fmt.Sprintf("the home network %s", network) }
+	if h.set == nil {
+		for _, network := range privateNetworks {
+			list = append(list, policy.ProtectNetwork(network, describe(network.String())))
+		}
+		return list
+	}
+	// Between two neighbouring bounds of members, all addresses are inside or all are outside.
+	var bounds []netip.Addr
+	for _, m := range h.members {
+		bounds = append(bounds, m.first, m.last.Next())
+	}
+	slices.SortFunc(bounds, netip.Addr.Compare)
+	for _, m := range h.members {
+		addIfInside := func(first, last netip.Addr) {
+			if h.set.Contains(first) {
+				list = append(list, policy.ProtectedRange{First: first, Last: last, What: describe(m.text)})
+			}
+		}
+		first := m.first
+		for _, bound := range bounds {
+			if first.Less(bound) && !m.last.Less(bound) {
+				addIfInside(first, bound.Prev())
+				first = bound
+			}
+		}
+		addIfInside(first, m.last)
+	}
+	return list
 }
 
 // overlappingMember returns a member of the home network that shares an address with p, or "" if there is none.

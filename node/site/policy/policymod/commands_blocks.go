@@ -34,7 +34,7 @@ func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.P
 
 // coveredLines describes, for the prompt, the entries of a block list that cover the site's own assets or networks.
 func coveredLines(f *command.Flags, covers *api.Coverage) string {
-	text := f.Sprintf("\nEntries that cover your own networks or assets: %d. Registered assets cut off: %d.",
+	text := f.Sprintf("\nEntries that cover your own networks or assets: %d. Registered assets among them: %d. Each site spares its own.",
 		covers.EntryCount, covers.AssetCount)
 	for _, e := range covers.Entries[:min(len(covers.Entries), maxCoveredEntriesShown)] {
 		var names []string

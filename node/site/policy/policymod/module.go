@@ -5,6 +5,8 @@ package policymod
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"fengsui/analyze/sigma"
@@ -55,7 +57,8 @@ type Module struct {
 
 // Hooks holds the dependencies that other modules provide after this one was created.
 type Hooks struct {
-	// blockingmod sets this.
+	// blockingmod sets these.
+	DescribeBlockPlace func() (policy.Place, error)
 	EnforcementProblem func(kind string) string // why this node does not enforce policies of a kind, or ""
 
 	// detectionmod sets these.
@@ -71,9 +74,6 @@ type Hooks struct {
 
 	// maskingmod sets this.
 	MaskTraffic func(recent.Traffic) recent.Traffic
-
-	// triagemod sets this.
-	IsReservedName func(name string) bool // names that users may not issue manually
 
 	// assetsmod sets this.
 	RegisteredAssets func() (coverage.Config, error) // the assets and networks of the directory
@@ -265,12 +265,18 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 	issued.Skipped = unpacked.Skipped
 	issued.ImportReport = unpacked.ImportReport
 	issued.Table = unpacked.Table
+	appliesHere := len(issued.Targets) == 0 || slices.Contains(issued.Targets, m.Site.String())
+	if err == nil && r.Kind == policy.KindBlocklist && appliesHere {
+		key := issue.Key{Issuer: m.Site, Kind: r.Kind, Name: r.Name}
+		check, _ := m.Reconciler.CheckDraft(ctx, key, r.Body, false /* withDryRun */) // the list's status says it too
+		issued.SkippedBlocks = check.Skipped
+	}
 	return issued, err
 }
 
 // checkEditable returns an error for a policy that users may not issue manually.
 func (m *Module) checkEditable(kind, name string) error {
-	if m.Hooks.IsReservedName(name) {
+	if strings.HasPrefix(name, policy.TriagePrefix) {
 		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name",
 			"%s is generated from alert triage decisions", name)
 	}

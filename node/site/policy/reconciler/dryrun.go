@@ -69,10 +69,22 @@ func (mgr *Manager) CheckDraft(
 	if _, err = install(ctx); err == nil && runner.Cost != nil {
 		out.Cost, err = runner.Cost(ctx)
 	}
+	if partial, ok := runner.Builder.(policy.PartialBuilder); ok {
+		out.Skipped = ConvertSkipped(partial.ListSkipped(keyOf(key)))
+	}
 	if err == nil && withDryRun {
 		out.DryRun, err = mgr.replayTraffic(ctx, key, before, runner)
 	}
 	return out, err
+}
+
+// ConvertSkipped returns the API's form of a list's skipped entries.
+func ConvertSkipped(skipped policy.Skipped) api.SkippedBlocks {
+	out := api.SkippedBlocks{Spared: skipped.Spared, Refused: skipped.Refused}
+	for _, e := range skipped.Entries {
+		out.Entries = append(out.Entries, api.SkippedBlock(e))
+	}
+	return out
 }
 
 // AcceptsAlone reports whether a draft could be built if no other policy were in force.

@@ -29,7 +29,7 @@ func TestADryRunShowsOnlyEntriesThatChangeWhatIsDropped(t *testing.T) {
 	bench := func(string) Runner {
 		wall := &dryrun.Firewall{}
 		return Runner{
-			Builder:      &policy.Blocklists{Enforcer: wall, Protected: func() []netip.Addr { return nil }},
+			Builder:      &policy.Blocklists{Enforcer: wall},
 			NewInspector: wall.Worker,
 		}
 	}

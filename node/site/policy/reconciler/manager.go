@@ -204,6 +204,9 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 			state.State = wire.StateRefused
 			state.Reason = verdict.Reason
 		}
+		if partial, ok := mgr.cfg.Applier.Builder(kind).(policy.PartialBuilder); ok && state.State == 0 {
+			state.Reason = partial.ListSkipped(keyOf(state.Key)).Describe()
+		}
 		state.State = cmp.Or(state.State, wire.StateApplied)
 		list = append(list, outcome{Standing: state, inForce: verdict.InForce})
 		// Raise the satisfied version to the one in force, but never above verdict.Version, the newest version that the

@@ -136,9 +136,15 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 				siteCheck.State = nodeCheck.State
 				siteCheck.Reason = wire.Clip(nodeCheck.Reason) // Clip shortens the text and makes it safe to display
 			}
+			if len(nodeCheck.Skipped.Entries) > len(siteCheck.Skipped.Entries) {
+				siteCheck.Skipped = nodeCheck.Skipped
+			}
 			// Cost is the number of evaluation steps per packet. The site reports that of its most expensive node.
 			siteCheck.Cost = max(siteCheck.Cost, reply.Check.Cost)
 			siteCheck.DryRun = addDryRuns(siteCheck.DryRun, reply.Check.DryRun)
+		}
+		if siteCheck.Reason == policy.ReasonDeclined {
+			siteCheck.State = api.PolicyDeclined
 		}
 		// A staged roll-out reaches the sites in groups called waves. The API numbers them from 1.
 		if plan := draft.Terms.Rollout; plan != nil {

@@ -215,8 +215,14 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 		}
 		t.Row(append(row, translateReason(w, s.State, s.Reason))...)
 	}
-	if err := t.Print(w); err != nil || len(hits) == 0 {
+	if err := t.Print(w); err != nil {
 		return err
+	}
+	for _, s := range c.Sites {
+		fmt.Fprint(w, FormatSkipped(printer, s.Site, s.Skipped))
+	}
+	if len(hits) == 0 {
+		return nil
 	}
 	fmt.Fprintln(w)
 	t = terminal.NewTable("now>", "then>", "changes most…")

@@ -171,6 +171,9 @@ func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.S
 	if err != nil {
 		return cases.Hop{}, "", err
 	}
+	if err := m.triage.Service.NoteOrders(&g); err != nil {
+		return cases.Hop{}, "", err
+	}
 	attacker, victim, err := m.Hooks.IdentifyHosts(&g)
 	hop := asHop(g).WithHosts(attacker, victim)
 	if m.measureFacts != nil {

@@ -18,9 +18,7 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking/blockingmod"
-	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/search/searchmod"
-	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
@@ -180,40 +178,6 @@ func (m *Module) newService() *report.Service {
 	}
 }
 
-// listBlockOrders returns the blocks and isolations that were ordered on alerts, and those on this site's devices.
-func (m *Module) listBlockOrders() ([]stats.BlockOrder, error) {
-	orders, err := m.Hooks.BlocksOnDevices()
-	if err != nil {
-		return nil, err
-	}
-	sites, err := m.tree.View()
-	if err != nil {
-		return nil, err
-	}
-	isolations, err := m.blocks.Service.Isolations()
-	if err != nil {
-		return nil, err
-	}
-	onAlerts, err := m.triage.Service.BlockActs()
-	for _, act := range onAlerts {
-		var effect *blockstate.Effect
-		if act.Isolate {
-			effect = isolations[blockstate.Key{Site: act.Site, Target: act.Address}]
-		}
-		isCurrent := !act.Undone && act.Until.After(time.Now())
-		orders = append(orders, stats.BlockOrder{
-			Site:    act.Site,
-			Address: act.Address,
-			Isolate: act.Isolate,
-			At:      act.At,
-			Until:   act.Until,
-			Lifted:  act.Undone,
-			Refused: isRefused(effect, sites.Find(act.Site.String()).Health.Enforcement, isCurrent),
-		})
-	}
-	return orders, err
-}
-
 // listStaff returns the active accounts that may work on reports.
 func (m *Module) listStaff() (list []report.Caller, _ error) {
 	accounts, err := m.Users.Accounts()
@@ -260,17 +224,4 @@ func (m *Module) recordInRegister(ctx context.Context, who report.Caller, h repo
 	if err != nil && !errors.Is(err, cases.ErrUnknown) {
 		m.Log.Warn("a report is issued but not in the plan's register: enter it there", "report", h.ID, "error", err)
 	}
-}
-
-// isRefused reports whether an order counts as not in force. isolation is nil for a block. enforcement is the state of
-// the site's block lists, and isCurrent is false for an order that has ended.
-func isRefused(isolation *blockstate.Effect, enforcement string, isCurrent bool) bool {
-	switch {
-	case isCurrent && isolation.HasFailed():
-		return isolation.Reach != blockstate.ReachAll
-	case isolation != nil && isolation.Reach != "":
-		return false // an agent or a device may isolate a host whatever becomes of the block lists
-	}
-	// A site that fails now may well have enforced an order that has ended.
-	return enforcement == sitehealth.EnforcementOff || isCurrent && enforcement == sitehealth.EnforcementFailing
 }

@@ -14,6 +14,9 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockingmod"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/soc/triage"
 )
 
@@ -226,7 +229,7 @@ func triageShowCommand() command.Command {
 					a.ID,
 					command.FormatTime(a.At),
 					a.By.String(),
-					describeAction(e, &a) + blockRefusalNote(ctx, e, c, &g, &a),
+					describeAction(e, &a) + blockRefusalNote(ctx, e, c, &a),
 				}
 			})
 		},
@@ -326,26 +329,19 @@ func describeAction(e command.Env, a *triage.Act) string {
 
 // blockRefusalNote returns a note if the block of an action is refused, cannot reach its site or is slow to, as far as
 // this site knows. Otherwise it returns "".
-func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *triage.Group, a *triage.Act) string {
+func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, a *triage.Act) string {
 	if a.Verb != triage.Block || a.Undone {
 		return ""
 	}
-	// A block is distributed as a blocklist policy, which is named after the site that raised the alerts (Origin). The
-	// status is requested for the policy that the analyst's site issued. If this site is above the analyst's site, it
-	// does not know that policy and the call fails. The error is therefore ignored, and no note is shown.
-	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin))
-	for _, n := range st.Nodes {
-		if (n.State == "refused" || n.State == api.PolicyDeclined) && n.Site == string(g.Origin) {
-			return e.Sprintf(" (NOT IN FORCE: %s)", e.Message(n.Reason))
-		}
-	}
-	for _, s := range st.Sites {
-		switch {
-		case s.Site != string(g.Origin) || s.State == "applied" || s.Reason == "":
-		case s.Limits.OneWay:
-			return e.Sprintf(" (NOT IN FORCE: %s)", e.Message(s.Reason))
-		default:
-			return e.Sprintf(" (not confirmed: %s)", e.Message(s.Reason))
+	list, _ := blockingmod.ListOrders.Call(ctx, c, blocking.OrderFilter{Target: a.ID}) // an earlier release has no such list
+	for _, order := range list.Orders {
+		for _, effect := range order.Effects {
+			switch effect.State {
+			case blockstate.Failed, blockstate.Unused:
+				return e.Sprintf(" (NOT IN FORCE: %s)", e.Message(effect.Explain()))
+			case blockstate.Pending, blockstate.Unconfirmed:
+				return e.Sprintf(" (not confirmed: %s)", e.Message(effect.Explain()))
+			}
 		}
 	}
 	return ""

@@ -15,6 +15,7 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking/blockingmod"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/eventsmod"
@@ -86,8 +87,7 @@ func New(
 		sensor:    sensor,
 		dispatch:  dispatch,
 	}
-	// Users may not issue a policy under a name that is reserved for the policies generated from triage decisions.
-	m.policy.Hooks.IsReservedName = triage.IsReservedName
+	m.blocking.Hooks.Triage = func() orders.Triage { return m.Service }
 	// grouping.FromAlert builds a group from this one alert, which is enough to compute the ID of the alert's group.
 	m.sensor.Hooks.GroupOf = func(a *api.Alert) string { return string(grouping.FromAlert(a).ComputeID()) }
 	// The dispatch module notifies people, and needs the triage service to find the open alert groups.
@@ -119,16 +119,6 @@ func (m *Module) open(h *module.Host) error {
 	// Exchange acts with other sites: Serve handles the child sites, and Uplink handles the parent.
 	m.tree.Replicate(link.KindActs, m.Service.actLog.Serve, m.Service.actLog.Uplink)
 	m.tree.CarryActs("actions", m.Service.actLog)
-	// The "orders" service issues the blocks and suppressions that analysts have decided on. Order is its position in
-	// the start sequence, Why is the reason for that position, and Budget is its shutdown timeout.
-	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "orders",
-		Order:   220,
-		Budget:  3 * time.Second,
-		Run:     m.issueBlocksAndSuppressions,
-		Restart: true,
-		Why:     "it issues policies",
-	})
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "alert groups",
 		Order:   221,

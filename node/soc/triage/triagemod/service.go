@@ -10,6 +10,7 @@ import (
 	"fengsui/cascade/journal"
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/limits"
@@ -85,10 +86,12 @@ func (m *Module) openTriage() error {
 		Tree:               adapter.actLog.Tree,
 		Logger:             adapter.actLog.Logger,
 		Log:                m.Decisions,
+		FollowUnbundled:    m.Decisions.FollowUnbundled,
 		History:            m.Decisions.History,
 		Alerts:             alerts,
 		WaitApplied:        m.WaitApplied, // waits until this node has applied all committed ledger entries
-		Blockable:          adapter.checkBlockable,
+		Blockable:          m.blocking.Service.CheckBlockable,
+		BeginAdmission:     func() (triage.Admission, error) { return m.blocking.Service.BeginAdmission() },
 		Owner:              adapter.lookUpAsset,
 		IsRelay:            adapter.isRelay,
 		HasIsolationFailed: m.hasIsolationFailed,
@@ -154,29 +157,6 @@ func (ad *Adapter) triagePeople() ([]triage.Person, error) {
 	return list, err
 }
 
-// checkBlockable returns an error if address must not be put on the block list of site. An address is protected if
-// blocking it would disconnect the site. A site rejects a whole block list that names a protected address, so one such
-// address would disable its other blocks too.
-func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
-	subtree, err := ad.m.tree.Subtree()
-	if err != nil {
-		return err
-	}
-	// Protect the nodes of every site through which the data of site may pass on its way up the tree. Carries(a, b)
-	// reports whether the data of b may pass through a.
-	var nodes []string
-	for _, s := range subtree.GetSites() {
-		for _, node := range s.GetNodes() {
-			if ad.m.Lineage.Carries(identity.Site(s.GetSite()), site) {
-				nodes = append(nodes, node.GetAddress())
-			}
-		}
-	}
-	// tree.Protected lists the addresses of this site's nodes and of the upper sites to which it may connect.
-	// mesh.Protected converts the nodes found above from host:port to IP addresses, and adds this site's nodes.
-	return policy.CheckBlockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
-}
-
 // lookUpAsset returns the asset name of an address, and whether the address belongs to site. It consults that site's
 // asset directory and, for the local site, also the home network and the asset file.
 func (ad *Adapter) lookUpAsset(site identity.Site, address string) (asset string, own bool) {
@@ -197,20 +177,6 @@ func (ad *Adapter) lookUpAsset(site identity.Site, address string) (asset string
 func (ad *Adapter) isRelay(site identity.Site, address string) bool {
 	addr, err := netip.ParseAddr(address)
 	return err == nil && site == ad.m.Site && ad.m.enrich.Relays.KindOf(addr).IsRelay()
-}
-
-// issueBlocksAndSuppressions runs until ctx ends. It publishes, as policies, the address blocks and alert suppressions
-// that analysts have ordered, and withdraws those that were undone or have expired.
-func (m *Module) issueBlocksAndSuppressions(ctx context.Context) error {
-	orders := triage.Orders{Site: m.Site, Tree: &m.Lineage, Log: m.Decisions, Jobs: m.Jobs}
-	orders.Publisher = &orderPolicies{
-		Site:      m.Site,
-		Ledger:    m.Table(schema.TableIssue),
-		Sealer:    m.Cred.Sealer,
-		Publisher: m.tree.Publisher,
-		Subtree:   m.tree.Subtree,
-	}
-	return orders.Run(ctx)
 }
 
 // Open returns a group of alerts together with one of its alerts. If id is the ID of an alert, it returns that alert
@@ -265,4 +231,17 @@ func (ad *Adapter) Rule(ctx context.Context, id string) (out AlertRule, err erro
 func (m *Module) hasIsolationFailed(at identity.Site, address string) bool {
 	isolations, _ := m.blocking.Service.Isolations() // without an answer, the earlier order stands
 	return isolations[blockstate.Key{Site: at, Target: address}].HasFailed()
+}
+
+// NoteOrders sets in a group the active orders on its attacker and its own host, wherever they were given.
+func (ad *Adapter) NoteOrders(g *triage.Group) error {
+	account, err := ad.m.blocking.Service.ReadAccount()
+	if err != nil {
+		return err
+	}
+	if until := account.WantedUntil(blockstate.Block, g.Origin, g.Attacker); !until.IsZero() {
+		g.BlockedAddress, g.BlockedUntil = g.Attacker, until
+	}
+	g.IsolatedUntil = timeutil.Later(g.IsolatedUntil, account.WantedUntil(blockstate.Isolate, g.Origin, g.OwnHost()))
+	return nil
 }

@@ -1,4 +1,4 @@
-package triagemod
+package blockingmod
 
 import (
 	"context"
@@ -10,11 +10,11 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/site/policy"
-	"fengsui/node/soc/triage"
 )
 
-// orderPolicies implements triage.Publisher. It issues the blocks and suppressions that analysts have ordered as policy documents,
+// orderPolicies implements orders.Policies. It issues the blocks and suppressions that analysts have ordered as policy documents,
 // which are stored in the site's ledger. There is one document for each kind of order and each target site.
 type orderPolicies struct {
 	Site      identity.Site
@@ -25,28 +25,28 @@ type orderPolicies struct {
 	Subtree func() (*wire.Summary, error)
 }
 
-// Issue implements triage.Publisher.
-func (p *orderPolicies) Issue(ctx context.Context, d triage.Document, body string) error {
+// Issue implements orders.Policies.
+func (p *orderPolicies) Issue(ctx context.Context, d orders.Document, body string) error {
 	_, err := p.Publisher.Issue(ctx, issue.Draft{
 		Kind:    d.Kind,
-		Name:    triage.DocumentPrefix + d.Site.String(),
+		Name:    d.Name(),
 		Targets: []identity.Site{d.Site},
 		Body:    []byte(body),
 	})
 	return err
 }
 
-// Issued implements triage.Publisher. It returns the latest body of each document that this site has issued.
-func (p *orderPolicies) Issued(context.Context) (map[triage.Document]string, error) {
+// Issued implements orders.Policies. It returns the latest body of each document that this site has issued.
+func (p *orderPolicies) Issued(context.Context) (map[orders.Document]string, error) {
 	subtree, err := p.Subtree()
 	if err != nil {
 		return nil, err
 	}
-	issued := map[triage.Document]string{}
+	issued := map[orders.Document]string{}
 	return issued, p.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, s := range subtree.GetSites() {
 			for _, kind := range []string{policy.KindBlocklist, policy.KindSuppress} {
-				d := triage.Document{Kind: kind, Site: identity.Site(s.GetSite())}
+				d := orders.Document{Kind: kind, Site: identity.Site(s.GetSite())}
 				if err := p.readLatestBody(b, d, issued); err != nil {
 					return fmt.Errorf("read the %s for %s: %w", kind, s.GetSite(), err)
 				}
@@ -60,8 +60,8 @@ func (p *orderPolicies) Issued(context.Context) (map[triage.Document]string, err
 //
 // After a restore from backup, a site below may hold a newer version than this site does. The body of that version is
 // unknown here, so "" is added.
-func (p *orderPolicies) readLatestBody(b *bbolt.Bucket, d triage.Document, bodies map[triage.Document]string) error {
-	key := issue.Key{Issuer: p.Site, Kind: d.Kind, Name: triage.DocumentPrefix + d.Site.String()}
+func (p *orderPolicies) readLatestBody(b *bbolt.Bucket, d orders.Document, bodies map[orders.Document]string) error {
+	key := issue.Key{Issuer: p.Site, Kind: d.Kind, Name: d.Name()}
 	highest, err := issue.Highest(b, key)
 	if err != nil || highest == 0 {
 		return err

@@ -1,0 +1,100 @@
+package integration
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"fengsui/internal/netrange"
+	"fengsui/node/config"
+	"fengsui/node/siem/enforce"
+	"fengsui/node/site/policy"
+)
+
+// simFirewall stands for the kernel of a simulated machine. Its table outlives the node, and ends blocks on time.
+type simFirewall struct {
+	capacity int
+
+	mu     sync.Mutex
+	isOn   bool
+	blocks []policy.Block
+	fault  error
+}
+
+func (f *simFirewall) Apply(_ context.Context, blocks []policy.Block) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch {
+	case !f.isOn:
+		return enforce.ErrOff
+	case len(blocks) > f.capacity:
+		return enforce.ErrUnsafeList
+	case f.fault == nil:
+		f.blocks = blocks
+	}
+	return f.fault
+}
+
+func (f *simFirewall) Status() enforce.Status {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	status := enforce.Status{Mode: config.EnforceNftables, State: enforce.StateInForce}
+	switch {
+	case !f.isOn:
+		status = enforce.Status{Mode: config.EnforceOff, State: enforce.StateOff, Reason: enforce.ErrOff.Error()}
+	case f.fault != nil:
+		status.State, status.Reason = enforce.StateRefused, f.fault.Error()
+	}
+	for _, block := range f.blocks {
+		if block.Until.IsZero() || block.Until.After(time.Now()) {
+			status.Entries = append(status.Entries, block.Prefix)
+		}
+	}
+	slices.SortFunc(status.Entries, netip.Prefix.Compare)
+	return status
+}
+
+func (f *simFirewall) TurnOn() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.isOn = true
+}
+
+func (f *simFirewall) TurnOff() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.isOn, f.blocks = false, nil
+	return nil
+}
+
+func (f *simFirewall) Capacity() int { return f.capacity }
+
+func (*simFirewall) SelfTest(context.Context) error { return nil }
+
+func (f *simFirewall) setFault(err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.fault = err
+}
+
+func (f *simFirewall) listEntries() (list []string) {
+	for _, entry := range f.Status().Entries {
+		list = append(list, netrange.Format(entry))
+	}
+	return list
+}
+
+// awaitBlocks waits until the machine blocks exactly these entries, in ascending order.
+func (n *simNode) awaitBlocks(want ...string) {
+	n.s.t.Helper()
+	n.s.until(n.cfg.Site+" to block "+strings.Join(want, " "), func() error {
+		if got := n.firewall.listEntries(); !slices.Equal(got, want) {
+			return fmt.Errorf("it blocks %v", got)
+		}
+		return nil
+	})
+}

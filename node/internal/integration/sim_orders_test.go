@@ -1,0 +1,173 @@
+package integration
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+	"testing"
+	"time"
+
+	"fengsui/analyze/evidence"
+	"fengsui/node/api"
+	"fengsui/node/feature/compromise"
+	"fengsui/node/siem/alertcodec"
+	"fengsui/node/site/sitehealth"
+)
+
+const (
+	infectedPC = "10.1.0.1"
+	controller = "203.0.113.7"
+)
+
+// runWithBlockingCounty runs a test with a city and a county whose firewalls hold ten entries. The county blocks, and has
+// a compromised host.
+func runWithBlockingCounty(t *testing.T, test func(city, county *simNode)) {
+	t.Helper()
+	bubble(t, func(s *sim) {
+		s.firewallCapacity = 10
+		city := s.add("440100", "n1", "")
+		county := city.child("440106")
+		county.ready()
+		county.wantOutput("enforce method", "machine")
+		city.wantOutput("enforce method", "none --yes")
+		county.raiseAlert(alertcodec.Known{}.Label(newCheckIn(netip.MustParseAddr(infectedPC), evidence.Conclusive)))
+		city.awaitOutput("compromised list", "--subtree", "1 of 1 hosts")
+		test(city, county)
+	})
+}
+
+func (n *simNode) wantRefusal(name, args string, texts ...string) {
+	n.s.t.Helper()
+	healthWants(n.s.t, name+" "+args, n.runCommand(name, args, ""), append(texts, "error: ")...)
+}
+
+func (n *simNode) findInfectedGroup() string {
+	var story compromise.HostStory
+	n.operatorDesk().call("", "GET /compromised/hosts/"+infectedPC, nil, &story)
+	return string(story.Host.Group)
+}
+
+func TestAnOrderIsGivenExtendedAndLiftedFromAbove(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		city.wantOutput("response block", "２０３。0.113.9 --site all --reason notice --duration 40s",
+			"2 wanted = 1 in force + 0 on its way + 1 declined")
+		county.wantRefusal("enforce lift", "203.0.113.9", "was given at 440100: ask there")
+		city.wantRefusal("enforce lift", "203.0.113.9 --site 440106", "only be changed as a whole")
+		city.wantRefusal("enforce extend", "203.0.113.9 --duration 1s", "already lasts that long")
+		city.wantOutput("enforce extend", "203.0.113.9 --duration 400d", "extended by (operator)@440100")
+		city.s.pass(time.Minute)
+		county.awaitBlocks("203.0.113.9")
+
+		late := city.child("440111")
+		late.ready()
+		city.awaitOutput("enforce list", "", "1 declined + 1 refused")
+		late.wantOutput("enforce method", "machine")
+		late.awaitBlocks("203.0.113.9")
+
+		county.off()
+		city.shows("440106", "offline", func(s api.TopologySite) bool { return s.Link == "offline" })
+		city.wantOutput("enforce lift", "203.0.113.9", "440106 is offline")
+		city.wantOutput("enforce list", "", "was lifted", "440106 203.0.113.9 has not reported the end yet")
+		county.on()
+		county.awaitBlocks()
+		city.awaitOutput("enforce list", "", "orders: 0 of 0")
+	})
+}
+
+func TestABadOrderChangesNothing(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		for args, want := range map[string]string{
+			"203.0.113.0/24":                   "not the address of one host",
+			"127.0.0.1":                        "not an address a peer can have",
+			"10.0.0.1 --confirm":               "its parent",
+			"10.1.0.5":                         "would affect the home network 10.0.0.0/8",
+			"114.114.114.114":                  "would affect the DNS resolver",
+			"203.0.113.9 --duration 2000d":     "1100 days",
+			"203.0.113.9 --site 440106,440100": "neither this site nor a site below it",
+		} {
+			county.wantRefusal("response block", args+" --reason test", want)
+		}
+		city.wantRefusal("response block", "203.0.113.9 --reason test", "has chosen not to block")
+		city.wantRefusal("response isolate", "10.1.0.300 --site 440106 --reason test", "neither an address nor the name")
+		city.wantOutput("enforce list", "--all", "orders: 0 of 0")
+	})
+}
+
+func TestAnOrderThatDoesNotFitIsRefusedWhenItIsGiven(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		var blocked []string
+		for i := range 10 {
+			blocked = append(blocked, fmt.Sprint("198.51.100.", i+1))
+			county.wantOutput("response block", blocked[i]+" --reason test", "in force")
+		}
+		county.healthSays(sitehealth.Orders, "degraded", "blocks 10 of at most 10")
+		city.awaitOutput("enforce list", blocked[9], "in force")
+		const full = "blocks at most 10 addresses, and is full: lift an order"
+		for i := range 9 {
+			county.wantRefusal("response block", fmt.Sprint("198.18.0.", i+1, " --reason test"), full)
+		}
+		county.wantRefusal("triage act", "block "+county.findInfectedGroup(), full)
+		city.wantRefusal("response block", controller+" --site 440106 --reason test", full)
+
+		// An order for many sites is refused only where it does not fit, and takes the next free place there.
+		city.wantRefusal("response block", controller+" --site all --reason test", "there is no room for "+controller)
+		county.healthSays(sitehealth.Orders, "degraded", "1 orders are not in force")
+		county.off()
+		county.on()
+		county.ready()
+		county.awaitBlocks(blocked...)
+		county.wantOutput("enforce lift", blocked[0])
+		county.awaitBlocks(append(blocked[1:], controller)...)
+	})
+}
+
+func TestANoticeSparesTheSitesOwnNetworks(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		const notice = "45.9.151.1\n10.106.0.0/16\n114.114.114.114\n0.0.0.0/0\n"
+		spared := []string{"10.106.0.0/16 is not blocked, to protect the home network", "to protect the DNS resolver 114.114.114.114"}
+		for name, want := range map[string]string{"policy check": "440100 - declined", "policy issue": "version 1 issued"} {
+			result := city.runCommand(name, "blocklist notice -", notice)
+			sure(0, result.err)
+			healthWants(city.s.t, name, result, want, spared[0], spared[1], "0.0.0.0/0 is wider than /8")
+		}
+		county.awaitBlocks("45.9.151.1")
+		county.wantOutput("enforce show", "", spared...)
+		city.awaitOutput("policy status", "blocklist notice", "2 entries are spared")
+		county.healthSays(sitehealth.Orders, "ok", "")
+		county.wantRefusal("enforce lift", "45.9.151.1", "stays blocked by the block list notice of 440100")
+	})
+}
+
+func TestAFailedBlockDoesNotCountAsBlocked(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		county.firewall.setFault(errors.New("the table is locked"))
+		county.wantOutput("triage act", "block "+county.findInfectedGroup())
+		for _, n := range []*simNode{county, city} {
+			n.awaitOutput("enforce list", "", "has failed the table is locked")
+			n.wantOutput("compromised attackers", "--json", `"blocked":0`)
+		}
+		county.healthSays(sitehealth.Orders, "degraded", "the table is locked")
+		county.firewall.setFault(nil)
+		county.wantOutput("enforce method", "machine")
+		city.awaitOutput("compromised attackers", "--json", `"blocked":1`)
+	})
+}
+
+func TestACleanedHostIsOfferedItsRelease(t *testing.T) {
+	runWithBlockingCounty(t, func(_, county *simNode) {
+		group := county.findInfectedGroup()
+		incident := strings.Fields(county.wantOutput("incident open", "trojan --group "+group).stdout)[0]
+		county.wantOutput("triage act", "isolate "+group+" --confirm "+infectedPC)
+		county.wantOutput("response isolate", infectedPC+" --reason test --duration 7d", "in force")
+		county.wantOutput("compromised act", "clean "+infectedPC, "is still isolated: fengsui enforce lift "+infectedPC)
+		county.wantOutput("compromised show", infectedPC, "The host is still isolated", "ordered by (operator)@440106 test")
+		county.awaitBlocks(infectedPC)
+
+		county.wantOutput("compromised act", "reopen "+infectedPC)
+		county.wantOutput("compromised act", "clean "+infectedPC+" --lift", "is lifted")
+		county.awaitBlocks()
+		county.awaitOutput("triage show", group, "(undone)")
+		county.wantOutput("incident show", incident+" --json", "下令隔离 "+infectedPC, "解除对 "+infectedPC+" 的隔离")
+	})
+}

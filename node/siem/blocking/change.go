@@ -1,0 +1,167 @@
+package blocking
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/internal/netrange"
+	"fengsui/node/api"
+	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
+)
+
+func (s *Service) mayChange(o *orders.Order) bool {
+	return o.MayBeChangedBy(s.cfg.Site) && s.cfg.Tree.Contains(s.cfg.Site, o.Site)
+}
+
+// selected holds the active orders that a [ChangeRequest] means.
+type selected struct {
+	target  string
+	orders  []*orders.Order
+	notices []string // about the matching orders that are left alone
+	// isLocal means that the request also concerns the orders that went straight to this site's devices and agents.
+	isLocal bool
+}
+
+// selectOrders finds the orders of a request. Without a site, it means those that were given at or for this site.
+func (a *Account) selectOrders(r *ChangeRequest) (selected, error) {
+	s := a.service
+	site := identity.Site(strings.TrimSuffix(normalizeTarget(r.Site.String()), "!"))
+	if site == allSites {
+		site = s.cfg.Site
+	}
+	found := selected{target: normalizeTarget(r.Target), isLocal: site == "" || site == s.cfg.Site}
+	if found.target == "" {
+		return found, badRequestf("name an order, an address or a host")
+	}
+	for _, o := range a.index.All {
+		isInScope := len(a.ListSites(o)) > 0 && (site == "" || o.AppliesAt(s.cfg.Tree, site))
+		if !o.IsActive(a.now) || cmp.Or(r.Action, o.Action) != o.Action || !isInScope || !a.hasTarget(o, found.target) {
+			continue
+		}
+		if notice := s.explainUnchanged(o, site, found.target); notice != "" {
+			found.notices = append(found.notices, notice)
+		} else {
+			found.orders = append(found.orders, o)
+		}
+	}
+	for _, o := range found.orders {
+		if o.Action == blockstate.Isolate && o.Site != found.orders[0].Site {
+			return found, badRequestf("%s means other hosts at %s and at %s: name one with --site", found.target, found.orders[0].Site, o.Site)
+		}
+	}
+	return found, nil
+}
+
+// explainUnchanged returns why a request for a site, which may be "", leaves a matching order alone, or else "".
+func (s *Service) explainUnchanged(o *orders.Order, site identity.Site, target string) string {
+	switch {
+	case !s.mayChange(o):
+		return fmt.Sprintf("order %s was given at %s: ask there", o.ID, o.Owner)
+	case site != "" && o.Site != site:
+		return fmt.Sprintf("order %s is for %s and all sites below it, and can only be changed as a whole", o.ID, o.Site)
+	case site == "" && o.ID != target && o.Owner != s.cfg.Site && o.Site != s.cfg.Site:
+		return fmt.Sprintf("order %s was given at %s: to change it, name it by its id", o.ID, o.Owner)
+	}
+	return ""
+}
+
+func (found *selected) explainNone() error {
+	if len(found.notices) > 0 {
+		return api.Problemf(api.CodeRefused, "", "%v", found.notices[0])
+	}
+	return api.Problemf(api.CodeNotFound, "fengsui enforce list shows the orders", "there is no active order on %.64q", found.target)
+}
+
+// Extend moves the end of the selected orders. An order that went straight to a device is followed by a standing one.
+func (s *Service) Extend(ctx context.Context, by blockstate.Person, r ChangeRequest) (OrderResult, error) {
+	until, err := computeEnd(r.Duration)
+	if err != nil {
+		return OrderResult{}, err
+	}
+	a, err := s.ReadAccount()
+	if err != nil {
+		return OrderResult{}, err
+	}
+	found, err := a.selectOrders(&r)
+	if err != nil {
+		return OrderResult{}, err
+	}
+	if len(found.orders) == 0 {
+		return s.extendUnordered(ctx, by, &r, a, &found)
+	}
+	shorter := slices.DeleteFunc(slices.Clone(found.orders), func(o *orders.Order) bool { return !o.Until.Before(until) })
+	if len(shorter) == 0 {
+		return OrderResult{}, api.Problemf(api.CodeBadRequest, "the duration counts from now; to end it sooner, lift it",
+			"order %s already lasts that long", found.orders[0].ID)
+	}
+	extended, err := s.commit(ctx, orders.Change{Verb: orders.Extend, By: by, Until: until, Reason: r.Reason}, shorter)
+	if err != nil {
+		return OrderResult{}, err
+	}
+	return s.describeResult(extended, found.notices)
+}
+
+func (s *Service) extendUnordered(
+	ctx context.Context, by blockstate.Person, r *ChangeRequest, a *Account, found *selected,
+) (OrderResult, error) {
+	const defaultReason = "延长" // "extended"
+	for _, e := range a.listUnordered(s.cfg.Site) {
+		if found.isLocal && e.Target == found.target && cmp.Or(r.Action, e.Action) == e.Action {
+			return s.Give(ctx, by, OrderRequest{
+				Action: e.Action, Target: e.Target, Duration: r.Duration, Reason: cmp.Or(r.Reason, defaultReason), Confirm: true,
+			})
+		}
+	}
+	return OrderResult{}, found.explainNone()
+}
+
+// Lift ends the selected orders. For an address or a host, it also ends the orders that this site's devices and agents
+// got directly. No limit keeps it from doing so.
+func (s *Service) Lift(ctx context.Context, by blockstate.Person, r ChangeRequest) (OrderResult, error) {
+	a, err := s.ReadAccount()
+	if err != nil {
+		return OrderResult{}, err
+	}
+	found, err := a.selectOrders(&r)
+	if err != nil {
+		return OrderResult{}, err
+	}
+	change := orders.Change{Verb: orders.Lift, By: by, Reason: r.Reason}
+	lifted, err := s.commit(ctx, change, found.orders)
+	if err != nil {
+		return OrderResult{}, err
+	}
+	var direct []blockstate.Effect
+	if found.isLocal {
+		var notices []string
+		direct, notices, err = s.cfg.LiftDirect(ctx, r.Action, found.target, change)
+		found.notices = slices.Concat(found.notices, notices, s.nameCoveringLists(found.target))
+	}
+	switch {
+	case err != nil:
+		return OrderResult{}, err
+	case len(lifted)+len(direct) == 0:
+		return OrderResult{}, found.explainNone()
+	}
+	result, err := s.describeResult(lifted, found.notices)
+	for _, e := range direct {
+		status := a.describeUnordered(e)
+		status.State, status.Lifted, status.MayChange = orders.Lifted, a.now, false
+		status.Sites, status.Effects = orders.Tally{}, []blockstate.Effect{}
+		result.Orders = append(result.Orders, status)
+	}
+	return result, err
+}
+
+// nameCoveringLists returns a notice for each block list that keeps an address blocked at this site.
+func (s *Service) nameCoveringLists(address string) (notices []string) {
+	for _, list := range s.lists.Selection().FindLists(netrange.ParseUnmapped(address).Addr()) {
+		notices = append(notices, fmt.Sprintf("%s stays blocked by the block list %s of %s", address, list.Name, list.Issuer))
+	}
+	return notices
+}

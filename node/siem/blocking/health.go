@@ -1,0 +1,74 @@
+package blocking
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
+	"fengsui/node/site/policy"
+)
+
+const warnPercent = 90
+
+// FindProblem says what this site wants and does not have in force, or which limit is near. It returns "" if all is well.
+func (s *Service) FindProblem() (string, error) {
+	method := s.Method()
+	if method == Machine || method == Device {
+		for _, list := range s.ListPartialLists() {
+			if skipped := s.ListSkipped(list); skipped.Refused > 0 {
+				return fmt.Sprintf("block list %s of %s is in force only in part: %v", list.Name, list.Issuer, skipped.Describe()), nil
+			}
+		}
+	}
+	a, err := s.ReadAccount()
+	if err != nil {
+		return "", err
+	}
+	var failed []blockstate.Effect
+	for _, o := range a.index.All {
+		// The check of block lists reports a site that has no method.
+		isChecked := o.Action == blockstate.Isolate || o.Action == blockstate.Block && method != Unset
+		if isChecked && o.IsActive(a.now) && o.AppliesAt(s.cfg.Tree, s.cfg.Site) {
+			failed = appendFailed(failed, a, o)
+		}
+	}
+	if len(failed) > 0 {
+		return fmt.Sprintf("%d orders are not in force, such as that on %s: %v", len(failed), failed[0].Target, failed[0].Explain()), nil
+	}
+	return a.warnOfLimits()
+}
+
+func appendFailed(failed []blockstate.Effect, a *Account, o *orders.Order) []blockstate.Effect {
+	for _, effect := range a.ListEffectsAt(o, a.service.cfg.Site) {
+		if effect.HasFailed() {
+			return append(failed, effect)
+		}
+	}
+	return failed
+}
+
+func (a *Account) warnOfLimits() (string, error) {
+	isNear := func(used, limit int) bool { return limit > 0 && used*100 >= limit*warnPercent }
+	if own := a.countOwn(); isNear(own, maxOwnOrders) {
+		return fmt.Sprintf("this site has given %d of at most %d orders: lift some, or issue a block list", own, maxOwnOrders), nil
+	}
+	site := a.service.cfg.Site
+	if used := len(a.collectTargets(site, blockstate.Isolate)); isNear(used, maxIsolations) {
+		return fmt.Sprintf("this site isolates %d of at most %d hosts: lift some orders", used, maxIsolations), nil
+	}
+	room, err := a.service.measureCapacity()
+	if used := len(a.collectTargets(site, blockstate.Block)) + room.Taken; isNear(used, room.Limit) {
+		return fmt.Sprintf("this site blocks %d of at most %d addresses: lift some orders, or shorten a block list", used, room.Limit), nil
+	}
+	return "", err
+}
+
+// ListPartialLists returns the block lists of which this node skips entries.
+func (s *Service) ListPartialLists() []policy.Key {
+	return slices.SortedFunc(maps.Keys(s.listAllSkipped()), func(a, b policy.Key) int {
+		return strings.Compare(a.String(), b.String())
+	})
+}

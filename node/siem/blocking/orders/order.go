@@ -1,0 +1,189 @@
+package orders
+
+import (
+	"cmp"
+	"encoding/json"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"fengsui/cascade/acts/actlog"
+	"fengsui/federation/topology"
+	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
+	"fengsui/node/siem/blocking/blockstate"
+)
+
+// These are the topics in the lasting log. The prefix "down." also sends an act to the sites below its home.
+const (
+	siteTopic    = "order"
+	subtreeTopic = "down.order"
+)
+
+// Suppress is the action of an order that silences alerts.
+const Suppress blockstate.Action = "suppress"
+
+// Verb is a kind of change to an order. The values are stored.
+type Verb string
+
+// These are the verbs.
+const (
+	Give   Verb = "give"
+	Extend Verb = "extend"
+	Lift   Verb = "lift"
+)
+
+// AlertSelector selects the alerts that a suppression silences. An empty field matches any value.
+type AlertSelector struct {
+	Detector    string `json:"detector"`
+	Rule        string `json:"rule,omitempty"`
+	Indicator   string `json:"indicator,omitempty"`
+	Entity      string `json:"entity,omitempty"`
+	Source      string `json:"source,omitempty"`
+	Destination string `json:"destination,omitempty"`
+}
+
+// Terms are the parts of an order that never change. They are exchanged between sites, so fields may only be added.
+type Terms struct {
+	Action blockstate.Action `json:"action" enum:"block,isolate,suppress"`
+	// An isolation applies to the host that had this address or name when the order was given.
+	Target    string        `json:"target" doc:"an address, or a host's name; empty for a suppression"`
+	Alerts    AlertSelector `json:"alerts,omitzero" doc:"what a suppression silences"`
+	Group     string        `json:"group,omitempty" doc:"the alert group on which it was given"`
+	Confirmed bool          `json:"confirmed,omitempty" doc:"it applies even if the address is the site's own"`
+}
+
+// Address returns the target's address, which is invalid for a name.
+func (t *Terms) Address() netip.Addr {
+	address, _ := netip.ParseAddr(t.Target)
+	return address.Unmap()
+}
+
+// Change is one step in the life of an order.
+type Change struct {
+	Verb   Verb              `json:"verb" enum:"give,extend,lift"`
+	By     blockstate.Person `json:"by"`
+	At     time.Time         `json:"at"`
+	Until  time.Time         `json:"until"`
+	Reason string            `json:"reason,omitempty"`
+}
+
+// Order is a standing order with its changes applied. Orders that a [Store] returns are shared, and must not be modified.
+type Order struct {
+	ID string `json:"id"`
+	Terms
+	Site    identity.Site     `json:"site" doc:"where it is carried out"`
+	Subtree bool              `json:"subtree,omitempty" doc:"and at all sites below, also those that join later"`
+	By      blockstate.Person `json:"by"`
+	Owner   identity.Site     `json:"owner" doc:"the highest site that has given or extended it; sites below that cannot change it"`
+	Reason  string            `json:"reason,omitempty"`
+	At      time.Time         `json:"at"`
+	Until   time.Time         `json:"until"`
+	Lifted  time.Time         `json:"lifted,omitzero"`
+	History []Change          `json:"history" doc:"the oldest first"`
+}
+
+// IsActive reports whether the order has neither been lifted nor expired.
+func (o *Order) IsActive(now time.Time) bool { return o.Lifted.IsZero() && o.Until.After(now) }
+
+// AppliesAt reports whether a site is in the order's scope.
+func (o *Order) AppliesAt(tree *topology.Lineage, site identity.Site) bool {
+	return o.Site == site || o.Subtree && tree.Contains(o.Site, site)
+}
+
+// MayBeChangedBy reports whether a site may extend or lift the order. Tiers are compared instead of sites, so that the new
+// city of a moved county takes over the orders of its old one.
+func (o *Order) MayBeChangedBy(site identity.Site) bool { return !topology.Outranks(o.Owner, site) }
+
+// CanBeExtended reports whether the order has room for another extension.
+func (o *Order) CanBeExtended() bool { return len(o.History) < maxChanges }
+
+// Reference returns the word by which the order's line in a policy refers to it.
+func (o *Order) Reference() string { return cmp.Or(o.Group, o.ID) }
+
+func (o *Order) asCase() actlog.Case {
+	if o.Subtree {
+		return actlog.Case{Topic: subtreeTopic, Home: o.Site, Key: o.ID}
+	}
+	return actlog.Case{Topic: siteTopic, Home: o.Site, Key: o.ID}
+}
+
+func isSameTier(a, b identity.Site) bool { return len(a.Prefix()) == len(b.Prefix()) }
+
+// entry is the body of an act. Each repeats the terms, so that it can be understood if it arrives alone.
+type entry struct {
+	Terms
+	Change
+}
+
+// decodeEntry reads an act. ok is false if it is damaged, or of a kind that only a later release knows.
+func decodeEntry(act actlog.Act) (e entry, ok bool) {
+	if json.Unmarshal(act.Body, &e) != nil {
+		return e, false
+	}
+	e.By.Site = act.Origin // only the origin is signed
+	return e, e.isValid(act.Case)
+}
+
+func (e *entry) isValid(c actlog.Case) bool {
+	// These texts are written into the lines of policies.
+	if strings.ContainsFunc(c.Key+e.Group+e.Target, unicode.IsSpace) {
+		return false
+	}
+	// Some times can be decoded but not encoded, which would break every answer that lists the order.
+	if _, err := json.Marshal(e); err != nil || !slices.Contains([]Verb{Give, Extend, Lift}, e.Verb) {
+		return false
+	}
+	switch e.Action {
+	case blockstate.Block:
+		return e.Address().IsValid()
+	case blockstate.Isolate:
+		return e.Target != "" && c.Topic == siteTopic
+	case Suppress:
+		return e.Alerts.Detector != "" && e.Alerts.Rule+e.Alerts.Indicator != "" && c.Topic == siteTopic
+	}
+	return false
+}
+
+// deriveOrder applies the entries of one order, of which there must be at least one. The highest tier that has given or
+// extended it decides: its latest end counts, and a lift by that tier or a higher one is final.
+func deriveOrder(c actlog.Case, entries []entry) *Order {
+	entries = slices.SortedFunc(slices.Values(entries), func(a, b entry) int {
+		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Verb, b.Verb), cmp.Compare(a.By.Site, b.By.Site))
+	})
+	leading := findHighest(entries, entries[0], Give, Extend)
+	first := findHighest(entries, leading, Give)
+	o := &Order{
+		ID: c.Key, Terms: leading.Terms, Site: c.Home, Subtree: c.Topic == subtreeTopic,
+		By: first.By, Owner: leading.By.Site, Reason: first.Reason, At: first.At,
+	}
+	for _, e := range entries {
+		counts := o.MayBeChangedBy(e.By.Site)
+		if counts {
+			o.Until = timeutil.Later(o.Until, e.Until)
+		}
+		// Copies of a triage act repeat the order and its lift.
+		isRepeat := e.Verb != Extend && slices.ContainsFunc(o.History, func(c Change) bool { return c.Verb == e.Verb })
+		if isRepeat || e.Verb == Lift && !counts {
+			continue
+		}
+		if e.Verb == Lift {
+			o.Lifted = e.At
+		}
+		o.History = append(o.History, e.Change)
+	}
+	return o
+}
+
+// findHighest returns the first entry of the highest tier among those with one of the verbs, or else fallback.
+func findHighest(entries []entry, fallback entry, verbs ...Verb) entry {
+	highest, found := fallback, false
+	for _, e := range entries {
+		if slices.Contains(verbs, e.Verb) && (!found || topology.Outranks(e.By.Site, highest.By.Site)) {
+			highest, found = e, true
+		}
+	}
+	return highest
+}

@@ -1,0 +1,178 @@
+package orders
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"reflect"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fengsui/cascade/acts"
+	"fengsui/cascade/acts/actlog"
+	"fengsui/federation/fsm"
+	"fengsui/federation/fsm/fsmtest"
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/blocking/blockstate"
+)
+
+const province, city, county = "440000", "440100", "440106"
+
+var testCase = actlog.Case{Topic: siteTopic, Home: county, Key: "id"}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// fakeTriage is a log of triage from which a test can evict.
+type fakeTriage struct {
+	orders []Order
+	undone []string
+}
+
+func (f *fakeTriage) ReadOrders(after uint64) ([]Order, uint64, error) {
+	return f.orders[after:], uint64(len(f.orders)), nil
+}
+
+func (f *fakeTriage) UndoOrder(_ context.Context, o *Order, _ Change) error {
+	f.undone = append(f.undone, o.ID)
+	return nil
+}
+
+func (*fakeTriage) Changed() <-chan struct{} { return nil }
+
+func newLog(t *testing.T, quota uint64) *acts.Log {
+	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTableWithQuota(quota)})
+	return &acts.Log{
+		Site: county, Ledger: table.Handle, Sealer: must(gmcrypto.NewSealer(make([]byte, 16))),
+		Logger: slog.New(slog.DiscardHandler), Lasting: true, QuotaBytes: quota,
+	}
+}
+
+func newStore(log Log, triage *fakeTriage) *Store {
+	return NewStore(Config{
+		Site: county, Log: log, Triage: func() Triage { return triage }, Now: time.Now, WaitApplied: func(context.Context) {},
+	})
+}
+
+func newBlock(address string) *Order {
+	return &Order{ID: NewID(), Site: county, Terms: Terms{Action: blockstate.Block, Target: address}}
+}
+
+func newEntry(verb Verb, site identity.Site, at, until int64) entry {
+	change := Change{Verb: verb, By: blockstate.Person{Site: site}, At: time.Unix(at, 0), Until: time.Unix(until, 0)}
+	return entry{newBlock("203.0.113.9").Terms, change}
+}
+
+func TestTheHighestTierDecidesInAnySequence(t *testing.T) {
+	const seed = 1
+	random := rand.New(rand.NewPCG(seed, 0))
+	for name, c := range map[string]struct {
+		entries    []entry
+		wantUntil  int64
+		wantLifted bool
+	}{
+		"two extensions":          {[]entry{newEntry(Give, city, 1, 10), newEntry(Extend, city, 2, 30), newEntry(Extend, city, 3, 20)}, 30, false},
+		"a lift from below":       {[]entry{newEntry(Give, city, 1, 10), newEntry(Lift, county, 2, 10)}, 10, false},
+		"an extension from below": {[]entry{newEntry(Give, city, 1, 10), newEntry(Extend, county, 2, 99)}, 10, false},
+		"a lift from above":       {[]entry{newEntry(Give, county, 1, 10), newEntry(Lift, province, 2, 10)}, 10, true},
+		"a lift alone":            {[]entry{newEntry(Lift, city, 2, 10)}, 10, true},
+		"an extension after the lift": {
+			[]entry{newEntry(Give, county, 1, 10), newEntry(Lift, city, 2, 10), newEntry(Extend, county, 3, 50)}, 50, true,
+		},
+		"a county claims to have been first": {
+			[]entry{newEntry(Give, county, 0, 5), newEntry(Give, city, 1, 10), newEntry(Lift, county, 2, 5)}, 10, false,
+		},
+	} {
+		want := deriveOrder(testCase, c.entries)
+		if want.Until.Unix() != c.wantUntil || want.Lifted.IsZero() == c.wantLifted {
+			t.Errorf("%s: got %+v, want the end %d and lifted %v", name, want, c.wantUntil, c.wantLifted)
+		}
+		for range 10 {
+			random.Shuffle(len(c.entries), reflect.Swapper(c.entries))
+			if got := deriveOrder(testCase, c.entries); !reflect.DeepEqual(got, want) {
+				t.Errorf("%s, seed %d: another sequence gives %+v, want %+v", name, seed, got, want)
+			}
+		}
+	}
+}
+
+func TestAnOrderFromAnAlertOutlivesItsAct(t *testing.T) {
+	log, order := newLog(t, 1<<20), newBlock("203.0.113.9")
+	order.Group = "440106-group"
+	order.History = []Change{{Verb: Give, By: blockstate.Person{Site: county}, At: time.Now(), Until: time.Now().Add(time.Hour)}}
+	triage := &fakeTriage{orders: []Order{*order}}
+	store := newStore(log, triage)
+	must(0, errors.Join(store.SyncTriage(t.Context()), store.SyncTriage(t.Context())))
+	if stored := must(log.End()); stored != 1 {
+		t.Errorf("the lasting log has %d acts, want one copy", stored)
+	}
+
+	afterEviction := must(newStore(log, &fakeTriage{}).List())
+	if len(afterEviction) != 1 || !afterEviction[0].IsActive(time.Now()) {
+		t.Fatalf("after an eviction and a restart: got %+v, want the active order", afterEviction)
+	}
+
+	must(store.Commit(t.Context(), Change{Verb: Lift}, afterEviction...))
+	must(0, errors.Join(store.SyncTriage(t.Context()), store.SyncTriage(t.Context())))
+	if len(triage.undone) != 1 {
+		t.Errorf("undone in triage: %v, want the order once", triage.undone)
+	}
+}
+
+func TestAFullLogRefusesNewOrdersAndStillLifts(t *testing.T) {
+	store := newStore(newLog(t, 32<<10), &fakeTriage{})
+	give := Change{Verb: Give, Until: time.Now().Add(time.Hour)}
+	var err error
+	given := -1
+	for ; err == nil && given < 250; given++ {
+		_, err = store.Commit(t.Context(), give, newBlock(fmt.Sprint("203.0.113.", given+2)))
+	}
+	all := must(store.List())
+	if !errors.Is(err, acts.ErrQuotaExceeded) || len(all) != given {
+		t.Fatalf("got %v with %d of %d orders, want a refusal and all orders", err, len(all), given)
+	}
+	if lifted, err := store.Commit(t.Context(), Change{Verb: Lift}, all[0]); err != nil || lifted[0].Lifted.IsZero() {
+		t.Errorf("lifting in a full log: got %+v, %v, want a lifted order", lifted, err)
+	}
+}
+
+func TestOnlyOrdersWhoseEndHasPassedAreTrimmed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store := newStore(newLog(t, 1<<20), &fakeTriage{})
+		must(store.Commit(t.Context(), Change{Verb: Give, Until: time.Now().Add(time.Hour)}, newBlock("203.0.113.1")))
+		long := Change{Verb: Give, Until: time.Now().Add(2 * maxHistoryAge)}
+		given := must(store.Commit(t.Context(), long, newBlock("203.0.113.2"), newBlock("203.0.113.3")))
+		must(store.Commit(t.Context(), Change{Verb: Lift}, given[0]))
+		<-time.After(maxHistoryAge + 2*time.Hour)
+		must(0, store.trimHistory(t.Context(), true /* isLeader */))
+		if index := must(store.ReadIndex()); len(index.All) != 2 || index.ByTarget["203.0.113.1"] != nil {
+			t.Errorf("got %v, want the active order, and the lifted one that an old copy could revive", index.ByTarget)
+		}
+	})
+}
+
+func FuzzEntry(f *testing.F) {
+	f.Add(must(json.Marshal(newEntry(Give, county, 1, 10))))
+	f.Add([]byte(`{"verb":"give","action":"suppress","alerts":{"detector":"d\nx","rule":"r"}}`))
+	f.Add([]byte(`{"verb":"give","action":"block","target":"203.0.113.9","group":"g\n10.0.0.0/8"}`))
+	f.Fuzz(func(t *testing.T, body []byte) {
+		e, ok := decodeEntry(actlog.Act{Case: testCase, Origin: county, Body: body})
+		if !ok {
+			return
+		}
+		order := deriveOrder(testCase, []entry{e})
+		if _, err := json.Marshal(order); err != nil || strings.Contains(formatLine(order), "\n") || order.Owner != county {
+			t.Errorf("%q gives %+v, %v, want one line and the origin as its owner", body, order, err)
+		}
+	})
+}

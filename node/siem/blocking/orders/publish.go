@@ -1,0 +1,150 @@
+package orders
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/federation/task"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
+	"fengsui/node/site/policy"
+)
+
+const (
+	// expiryInterval is how often expired orders are taken out of the policies, and the longest delay of a retry.
+	expiryInterval = 5 * time.Second
+	// compareInterval is how often the issued policies are read again. After a restore, a site below may hold a version
+	// that this site no longer has.
+	compareInterval = time.Minute
+
+	documentHeader = "# Written from what people have decided about alerts. Change it there, not here.\n"
+)
+
+// Document identifies the policy that mirrors the orders of one kind for one site.
+type Document struct {
+	Kind string // policy.KindBlocklist or policy.KindSuppress
+	Site identity.Site
+}
+
+// Name returns the policy's name.
+func (d Document) Name() string { return policy.TriagePrefix + d.Site.String() }
+
+// Document returns the policy in which the order's owner mirrors it.
+func (o *Order) Document() Document {
+	if o.Action == Suppress {
+		return Document{Kind: policy.KindSuppress, Site: o.Site}
+	}
+	return Document{Kind: policy.KindBlocklist, Site: o.Site}
+}
+
+// Policies issues the documents of this site.
+type Policies interface {
+	// Issued returns the bodies of the issued documents. The body is "" if a site below holds a later version.
+	Issued(ctx context.Context) (map[Document]string, error)
+	Issue(ctx context.Context, d Document, body string) error
+}
+
+// Publisher mirrors the active orders that this site owns as policies. It works in the background, so an order needs only
+// the one commit that stores it.
+type Publisher struct {
+	Store    *Store
+	Policies Policies
+
+	issued       map[Document]string
+	issuedReadAt time.Time // zero means that issued is stale
+}
+
+// NewJob returns the job that keeps the policies current.
+func (p *Publisher) NewJob() background.Job {
+	p.issued = map[Document]string{}
+	return background.Job{
+		Name: "issue blocks and suppressions",
+		Pass: func(ctx context.Context) (time.Duration, error) {
+			err := p.publish(ctx)
+			if err != nil {
+				p.issuedReadAt = time.Time{}
+			}
+			return expiryInterval, err
+		},
+		Begin: func(context.Context) { p.issuedReadAt = time.Time{} },
+		Watch: p.Store.Watches(),
+		Retry: task.Backoff{First: 200 * time.Millisecond, Max: expiryInterval},
+	}
+}
+
+func (p *Publisher) publish(ctx context.Context) error {
+	if time.Since(p.issuedReadAt) > compareInterval {
+		issued, err := p.Policies.Issued(ctx)
+		if err != nil {
+			return err
+		}
+		// Merge rather than replace, because Issued omits the documents for a site that has left the tree.
+		maps.Copy(p.issued, issued)
+		p.issuedReadAt = time.Now()
+	}
+	linesByDocument, err := p.collectLines()
+	if err != nil {
+		return err
+	}
+	var errs []error
+	for d, lines := range linesByDocument {
+		slices.Sort(lines)
+		body := documentHeader + strings.Join(slices.Compact(lines), "")
+		if body == p.issued[d] {
+			continue
+		}
+		if err := p.Policies.Issue(ctx, d, body); err != nil {
+			errs = append(errs, fmt.Errorf("issue %s for %s: %w", d.Kind, d.Site, err))
+			continue
+		}
+		p.issued[d] = body
+	}
+	return errors.Join(errs...)
+}
+
+func (p *Publisher) collectLines() (map[Document][]string, error) {
+	cfg := &p.Store.cfg
+	linesByDocument := map[Document][]string{}
+	// A document whose orders have all ended is issued again, empty.
+	for d := range p.issued {
+		if cfg.Tree.Contains(cfg.Site, d.Site) {
+			linesByDocument[d] = nil
+		}
+	}
+	all, err := p.Store.List()
+	now := cfg.Now()
+	for _, o := range all {
+		if !o.IsActive(now) || !isSameTier(o.Owner, cfg.Site) || !cfg.Tree.Contains(cfg.Site, o.Site) {
+			continue
+		}
+		if line := formatLine(o); line != "" {
+			linesByDocument[o.Document()] = append(linesByDocument[o.Document()], line+"\n")
+		}
+	}
+	return linesByDocument, err
+}
+
+// formatLine returns an order's line in its policy, or "" if the order has only a host's name.
+func formatLine(o *Order) string {
+	if o.Action == Suppress {
+		a := o.Alerts
+		suppression := policy.Suppression{
+			Site: o.Site.String(), Detector: a.Detector, Rule: a.Rule, Indicator: a.Indicator,
+			Entity: a.Entity, Source: a.Source, Target: a.Destination, Until: o.Until,
+		}
+		return suppression.String() + " # " + o.Reference()
+	}
+	if !o.Address().IsValid() {
+		return ""
+	}
+	line := policy.OrderLine{Address: o.Address(), Reference: o.Reference(), Confirmed: o.Confirmed, Until: o.Until}
+	if !o.Subtree {
+		line.Site = o.Site.String()
+	}
+	return line.String()
+}

@@ -1,0 +1,302 @@
+package orders
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"fengsui/cascade/acts/actlog"
+	"fengsui/federation/topology"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
+	"fengsui/node/siem/blocking/blockstate"
+)
+
+const (
+	idLength = 12
+	// maxChanges stays far below the log's limit for one case, so that the order can always be lifted.
+	maxChanges      = 1000
+	maxAuditTargets = 20
+)
+
+// Log is the lasting log. acts.Log implements it, and documents the methods.
+type Log interface {
+	actlog.Log
+	Release(context.Context, []actlog.Act) error
+	Released(lastCount uint64, inspect func(held func(place uint64) bool)) (uint64, error)
+}
+
+// Triage gives access to the orders that were given on alert groups.
+type Triage interface {
+	// ReadOrders returns the orders that have changed after a position in the log of triage, and the next position.
+	// Of each it sets ID, Terms, Site and History.
+	ReadOrders(after uint64) ([]Order, uint64, error)
+	// UndoOrder undoes the act that gave an order, if the log of triage still has it.
+	UndoOrder(ctx context.Context, o *Order, lift Change) error
+	Changed() <-chan struct{}
+}
+
+// Config configures a Store. All fields but Tree and OnChange are required.
+type Config struct {
+	Site        identity.Site
+	Tree        *topology.Lineage
+	Log         Log
+	Triage      func() Triage
+	Now         func() time.Time // the time by which orders expire
+	WaitApplied func(context.Context)
+	// OnChange is called after this node has stored a change.
+	OnChange func(context.Context, *Order, Change)
+}
+
+// Store holds the orders that concern a site and the sites below it. It is safe for concurrent use.
+type Store struct {
+	cfg Config
+
+	mu             sync.Mutex
+	records        map[actlog.Case]*record
+	index          *Index // nil after a change
+	logPosition    uint64
+	triagePosition uint64
+	releasedCount  uint64
+}
+
+// record holds what is known about one order.
+type record struct {
+	order      *Order
+	stored     []storedEntry
+	fromTriage []entry
+}
+
+type storedEntry struct {
+	entry
+	act actlog.Act // without its body
+}
+
+// NewStore returns a Store, which reads the logs when it is first used.
+func NewStore(cfg Config) *Store { return &Store{cfg: cfg, records: map[actlog.Case]*record{}} }
+
+// Watches returns the sources of changes to the orders.
+func (s *Store) Watches() []background.Watch {
+	return []background.Watch{s.cfg.Log.Watch, s.cfg.Triage().Changed}
+}
+
+// Index is an immutable view of the orders, also of those that have ended. Each list has the oldest first.
+type Index struct {
+	All        []*Order
+	Isolations []*Order
+	ByTarget   map[string][]*Order
+}
+
+// ReadIndex returns the present orders.
+func (s *Store) ReadIndex() (*Index, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := errors.Join(s.dropReleasedLocked(), s.readLogLocked(), s.readTriageLocked()); err != nil {
+		return nil, fmt.Errorf("read the orders: %w", err)
+	}
+	if s.index != nil {
+		return s.index, nil
+	}
+	s.index = &Index{ByTarget: map[string][]*Order{}}
+	for _, r := range s.records {
+		s.index.All = append(s.index.All, r.order)
+	}
+	slices.SortFunc(s.index.All, func(a, b *Order) int {
+		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Site, b.Site), cmp.Compare(a.ID, b.ID))
+	})
+	for _, o := range s.index.All {
+		if o.Action != Suppress {
+			s.index.ByTarget[o.Target] = append(s.index.ByTarget[o.Target], o)
+		}
+		if o.Action == blockstate.Isolate {
+			s.index.Isolations = append(s.index.Isolations, o)
+		}
+	}
+	return s.index, nil
+}
+
+// List returns [Index.All].
+func (s *Store) List() ([]*Order, error) {
+	index, err := s.ReadIndex()
+	if err != nil {
+		return nil, err
+	}
+	return index.All, nil
+}
+
+// ListHistory is like List, and adds the old orders that only the log of triage still has. It reads that whole log.
+func (s *Store) ListHistory() ([]*Order, error) {
+	fromTriage, _, errTriage := s.cfg.Triage().ReadOrders(0)
+	all, err := s.List()
+	all = slices.Clone(all)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, o := range fromTriage {
+		if entries := listEntries(&o); len(entries) > 0 && s.records[o.asCase()] == nil {
+			all = append(all, deriveOrder(o.asCase(), entries))
+		}
+	}
+	return all, errors.Join(errTriage, err)
+}
+
+func (s *Store) dropReleasedLocked() (err error) {
+	s.releasedCount, err = s.cfg.Log.Released(s.releasedCount, func(isHeld func(uint64) bool) {
+		isReleased := func(e storedEntry) bool { return !isHeld(e.act.Place) }
+		for c, r := range s.records {
+			if slices.ContainsFunc(r.stored, isReleased) {
+				s.updateLocked(c, func(r *record) { r.stored = slices.DeleteFunc(r.stored, isReleased) })
+			}
+		}
+	})
+	return err
+}
+
+func (s *Store) readLogLocked() (err error) {
+	isOrderTopic := func(topic string) bool { return topic == siteTopic || topic == subtreeTopic }
+	s.logPosition, err = s.cfg.Log.Follow(s.logPosition, isOrderTopic, func(act actlog.Act) {
+		if e, ok := decodeEntry(act); ok {
+			act.Body = nil
+			s.updateLocked(act.Case, func(r *record) { r.stored = append(r.stored, storedEntry{e, act}) })
+		}
+	})
+	return err
+}
+
+func (s *Store) readTriageLocked() error {
+	changed, next, err := s.cfg.Triage().ReadOrders(s.triagePosition)
+	if err != nil {
+		return err
+	}
+	s.triagePosition = next
+	now := s.cfg.Now()
+	for _, o := range changed {
+		if entries := listEntries(&o); len(entries) > 0 && now.Sub(entries[0].Until) < minHistoryAge {
+			s.updateLocked(o.asCase(), func(r *record) { r.fromTriage = entries })
+		}
+	}
+	return nil
+}
+
+// listEntries returns the valid changes of an order from triage.
+func listEntries(o *Order) (entries []entry) {
+	for _, change := range o.History {
+		e := entry{o.Terms, change}
+		if e.isValid(o.asCase()) {
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}
+
+// updateLocked changes the record of an order, and derives the order again.
+func (s *Store) updateLocked(c actlog.Case, change func(*record)) {
+	r := cmp.Or(s.records[c], &record{})
+	change(r)
+	s.index = nil
+	entries := slices.Clone(r.fromTriage)
+	for _, e := range r.stored {
+		entries = append(entries, e.entry)
+	}
+	if len(entries) == 0 {
+		delete(s.records, c)
+		return
+	}
+	r.order = deriveOrder(c, entries)
+	s.records[c] = r
+}
+
+// NewID returns the ID for a new order.
+func NewID() string { return strings.ToLower(rand.Text()[:idLength]) }
+
+// ErrTooManyChanges means that an order cannot be extended again.
+var ErrTooManyChanges = errors.New("the order has been extended too often: give a new one")
+
+// Commit stores one change to each of the orders in one step, and returns the changed orders. A new order needs its ID,
+// Terms, Site and Subtree.
+func (s *Store) Commit(ctx context.Context, change Change, list ...*Order) ([]*Order, error) {
+	change.By.Site = s.cfg.Site
+	change.At = time.Now().UTC()
+	changes := make([]pendingChange, len(list))
+	for i, o := range list {
+		if change.Verb == Extend && !o.CanBeExtended() {
+			return nil, ErrTooManyChanges
+		}
+		changes[i] = pendingChange{o, change}
+		if change.Verb == Lift {
+			changes[i].change.Until = o.Until
+		}
+	}
+	if err := s.appendChanges(ctx, describeForAudit(change.Verb, list), changes); err != nil {
+		return nil, err
+	}
+	if _, err := s.List(); err != nil {
+		return nil, err
+	}
+	changed := make([]*Order, len(list))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i, o := range list {
+		changed[i] = o
+		if r := s.records[o.asCase()]; r != nil {
+			changed[i] = r.order
+		}
+	}
+	return changed, nil
+}
+
+type pendingChange struct {
+	order  *Order
+	change Change
+}
+
+func (s *Store) appendChanges(ctx context.Context, auditLabel string, changes []pendingChange) error {
+	if len(changes) == 0 {
+		return nil
+	}
+	drafts := make([]actlog.Draft, len(changes))
+	for i, c := range changes {
+		body, err := json.Marshal(entry{c.order.Terms, c.change})
+		if err != nil {
+			return fmt.Errorf("write an act: %w", err)
+		}
+		// Changes commute, so they need no lock. An order that triage has accepted is in force, and must be kept.
+		usesReserve := c.change.Verb == Lift || c.change.Verb == Give && c.order.Group != ""
+		drafts[i] = actlog.Draft{Case: c.order.asCase(), Body: body, Unjudged: true, UsesReserve: usesReserve}
+	}
+	if _, err := s.cfg.Log.Append(ctx, auditLabel, drafts...); err != nil {
+		return err
+	}
+	s.cfg.WaitApplied(ctx)
+	if s.cfg.OnChange != nil {
+		for _, c := range changes {
+			s.cfg.OnChange(ctx, c.order, c.change)
+		}
+	}
+	return nil
+}
+
+func describeForAudit(verb Verb, list []*Order) string {
+	targets := map[string]bool{}
+	for _, o := range list[:min(len(list), maxAuditTargets)] {
+		targets[fmt.Sprintf("%s:%s@%s", o.Action, cmp.Or(o.Target, o.ID), o.Site)] = true
+	}
+	text := strings.Join(slices.Sorted(maps.Keys(targets)), " ")
+	if more := len(list) - maxAuditTargets; more > 0 {
+		text += fmt.Sprint(" +", more)
+	}
+	switch verb {
+	case Give:
+		return "order given: " + text
+	case Extend:
+		return "order extended: " + text
+	}
+	return "order lifted: " + text
+}

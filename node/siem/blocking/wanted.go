@@ -1,0 +1,155 @@
+package blocking
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"fengsui/analyze/hostmap"
+	"fengsui/internal/timeutil"
+	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
+	"fengsui/node/site/policy"
+)
+
+const (
+	maxHostAddresses = 8
+	// machineReserve is the room for orders that a list leaves in the kernel if it does not fit whole.
+	machineReserve = 2000
+)
+
+// wanted is what the active orders ask of this site.
+type wanted struct {
+	entries  []policy.OrderedBlock // the oldest first
+	byAction map[blockstate.Action][]blockstate.Order
+	known    map[policy.OrderKey]time.Time
+	// hosts has the present addresses of isolated hosts by order ID, unless the order's target says the same.
+	hosts   map[string][]string
+	nextEnd time.Time
+}
+
+func (s *Service) readWanted() (*wanted, error) {
+	all, err := s.cfg.Orders.List()
+	if err != nil {
+		return nil, err
+	}
+	w := &wanted{
+		byAction: map[blockstate.Action][]blockstate.Order{},
+		known:    map[policy.OrderKey]time.Time{},
+		hosts:    map[string][]string{},
+	}
+	now := s.cfg.Now()
+	for _, o := range all {
+		if o.Action == orders.Suppress || !o.Until.After(now) || !o.AppliesAt(s.cfg.Tree, s.cfg.Site) {
+			continue
+		}
+		key := policy.OrderKey{Reference: o.Reference(), Address: o.Address()}
+		w.known[key] = timeutil.Later(w.known[key], o.Until)
+		if o.IsActive(now) {
+			s.addWanted(w, o)
+		}
+	}
+	for action, list := range w.byAction {
+		w.byAction[action] = keepLongest(list)
+	}
+	return w, nil
+}
+
+func (s *Service) addWanted(w *wanted, o *orders.Order) {
+	w.nextEnd = timeutil.Earlier(w.nextEnd, o.Until)
+	addresses := s.listAddresses(o)
+	if !slices.Equal(addresses, []string{o.Target}) {
+		w.hosts[o.ID] = addresses
+	}
+	for _, text := range addresses {
+		w.byAction[o.Action] = append(w.byAction[o.Action], toBlockOrder(o, s.cfg.Site, text))
+		// The firewall refuses a whole list for one address that no peer can have.
+		prefix, _ := policy.BlocklistEntry(text)
+		if policy.CheckBlockable(text, nil) != nil {
+			continue
+		}
+		w.entries = append(w.entries, policy.OrderedBlock{
+			Block: policy.Block{Prefix: prefix, Until: o.Until},
+			// Counties use the same private addresses, so a confirmation for a whole subtree is none for its sites.
+			Confirmed:   o.Confirmed && o.Site == s.cfg.Site,
+			IsIsolation: o.Action == blockstate.Isolate,
+		})
+	}
+}
+
+// listAddresses returns the addresses to which an order applies now. For a host at a site below it is that site's last word.
+func (s *Service) listAddresses(o *orders.Order) []string {
+	switch {
+	case o.Action == orders.Suppress:
+		return []string{}
+	case o.Action == blockstate.Block:
+		return []string{o.Target}
+	case o.Site == s.cfg.Site:
+		return followHost(s.cfg.Hosts(), o)
+	}
+	if addresses, isReported := s.findBlockReport(o.Site, siteReport).Hosts[o.ID]; isReported {
+		return append([]string{}, addresses...)
+	}
+	return []string{o.Target}
+}
+
+// identifyHost returns the host that an isolation's target meant when the order was given.
+func identifyHost(hosts hostmap.Model, o *orders.Order) hostmap.Host {
+	ref := hostmap.Reference{Address: o.Address(), At: o.At}
+	if !ref.Address.IsValid() {
+		ref.Name = o.Target
+	}
+	return hosts.Identify(hosts.SubjectOf(ref))
+}
+
+// followHost returns the ordered address and those at which the host has been seen since, without any that another host
+// has taken.
+func followHost(hosts hostmap.Model, o *orders.Order) []string {
+	addresses := []string{}
+	host := identifyHost(hosts, o)
+	if !o.Address().IsValid() && host.Ambiguity == hostmap.SharedName {
+		return addresses
+	}
+	candidates := []netip.Addr{o.Address(), host.Address}
+	for _, link := range host.Links {
+		if link.Last.After(o.At) {
+			candidates = append(candidates, link.Address)
+		}
+	}
+	now := timeutil.Later(time.Now(), o.At) // the ordering site's clock may be ahead
+	for _, address := range candidates {
+		if !address.IsGlobalUnicast() || slices.Contains(addresses, address.String()) || len(addresses) == maxHostAddresses {
+			continue
+		}
+		if hosts.Identify(hosts.SubjectAt(address, now)).Key == host.Key {
+			addresses = append(addresses, address.String())
+		}
+	}
+	return addresses
+}
+
+// DescribePlace returns what this node must spare, has room for, and is ordered to block.
+func (s *Service) DescribePlace() (place policy.Place, err error) {
+	method := s.Method()
+	place.Essential = s.cfg.ListEssential(method)
+	place.Own, err = s.cfg.ListOwn(method)
+	// A node that does not block need not read the orders before it starts.
+	if err != nil || method != Machine && method != Device {
+		return place, err
+	}
+	w, err := s.readWanted()
+	if err != nil {
+		return place, err
+	}
+	place.Orders, place.KnownOrders = w.entries, w.known
+	if method == Device {
+		list, _ := s.DeviceList()
+		place.IsDevice, place.Limit, place.Reserve = true, maxDeviceAddresses, deviceReserve
+		place.InForce, _, err = s.cfg.Devices().ListHeld(list.Device)
+		return place, err
+	}
+	place.Limit = s.cfg.Firewall.Capacity()
+	place.Reserve = min(machineReserve, place.Limit/5)
+	place.InForce = s.lists.Selection().Blocks
+	return place, nil
+}

@@ -1,0 +1,276 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"fengsui/internal/netrange"
+)
+
+// maxSkippedNamed limits the skipped entries that are named for one list.
+const maxSkippedNamed = 100
+
+// Place describes where a node's blocks are enforced. The zero value takes everything.
+type Place struct {
+	// Essential holds the addresses without which the node or its links would fail. Nothing blocks them.
+	Essential ProtectedSet
+	// Own holds those, and the site's own networks, gateways and resolvers. Only a confirmed order blocks one of these.
+	Own ProtectedSet
+
+	// Limit is the number of entries that fit, or 0 for any. A list that does not fit whole leaves Reserve free for orders.
+	Limit, Reserve int
+	// IsDevice means that only single addresses can be blocked, and that isolations do not count against Limit.
+	IsDevice bool
+	// InForce lists the entries that are blocked now. They keep their room.
+	InForce []Block
+
+	// Orders are blocked beside the lists, the oldest first.
+	Orders []OrderedBlock
+	// KnownOrders gives the end of every order that the node has, also of lifted ones. Their lines in lists are ignored.
+	KnownOrders map[OrderKey]time.Time
+}
+
+// OrderedBlock is an address that a person has blocked or isolated.
+type OrderedBlock struct {
+	Block
+	Confirmed, IsIsolation bool
+}
+
+// SkippedEntry is an entry that is not blocked, or not wholly.
+type SkippedEntry struct {
+	Line   int
+	Entry  string
+	Spared bool // it is protected; otherwise it is refused
+	Reason string
+}
+
+// Skipped counts the skipped entries of a list, and names the first ones.
+type Skipped struct {
+	Spared, Refused int
+	Entries         []SkippedEntry
+}
+
+func (s *Skipped) add(e SkippedEntry) {
+	count := &s.Refused
+	if e.Spared {
+		count = &s.Spared
+	}
+	*count++
+	if *count <= maxSkippedNamed {
+		s.Entries = append(s.Entries, e)
+	}
+}
+
+// Describe returns the text for a policy's status, or "" if nothing was skipped.
+func (s Skipped) Describe() string {
+	if len(s.Entries) == 0 {
+		return ""
+	}
+	// A refusal needs attention, so it is named first.
+	first := s.Entries[max(0, slices.IndexFunc(s.Entries, func(e SkippedEntry) bool { return !e.Spared }))]
+	return fmt.Sprintf("%d entries are spared and %d refused, such as line %d: %v", s.Spared, s.Refused, first.Line, first.Reason)
+}
+
+// PartialBuilder is a Builder that may apply a document without some of its entries.
+type PartialBuilder interface {
+	// ListSkipped returns what the last installed set lacks of a document.
+	ListSkipped(Key) Skipped
+}
+
+// Selection is the part of the lists and orders that a Place blocks.
+type Selection struct {
+	Blocks        []Block
+	Skipped       map[Key]Skipped
+	SkippedOrders map[netip.Addr]SkippedEntry
+	// Listed counts the blocks that only lists want. They take room from orders.
+	Listed int
+
+	lists []candidateList // without protected addresses
+}
+
+// ListSkipped returns the skipped entries of each list, with those that the enforcer has since failed to block.
+func (s *Selection) ListSkipped(failed map[netip.Prefix]error) map[Key]Skipped {
+	if len(failed) == 0 {
+		return s.Skipped
+	}
+	all := maps.Clone(s.Skipped)
+	for _, list := range s.lists {
+		skipped := all[list.key]
+		skipped.Entries = slices.Clone(skipped.Entries)
+		for _, e := range list.entries {
+			if err := failed[e.Prefix]; err != nil {
+				skipped.add(SkippedEntry{Line: e.line, Entry: netrange.Format(e.Prefix), Reason: truncateReason(err.Error())})
+				all[list.key] = skipped
+			}
+		}
+	}
+	return all
+}
+
+// FindLists returns the lists that users have issued and that block an address.
+func (s *Selection) FindLists(address netip.Addr) (keys []Key) {
+	for _, list := range s.lists {
+		covers := slices.ContainsFunc(list.entries, func(e candidate) bool { return e.Prefix.Contains(address) })
+		if covers && !list.key.hasExpiringLines() {
+			keys = append(keys, list.key)
+		}
+	}
+	return keys
+}
+
+// candidate is an entry of a list or an order.
+type candidate struct {
+	OrderedBlock
+	line int
+}
+
+// candidateList holds the entries of one list, or the orders.
+type candidateList struct {
+	key     Key // zero for the orders
+	entries []candidate
+}
+
+// selector decides which entries a Place blocks.
+type selector struct {
+	Selection
+	place    *Place
+	admitted map[netip.Prefix]bool
+}
+
+func newSelector(place *Place) *selector {
+	return &selector{
+		Selection: Selection{Skipped: map[Key]Skipped{}, SkippedOrders: map[netip.Addr]SkippedEntry{}},
+		place:     place,
+		admitted:  map[netip.Prefix]bool{},
+	}
+}
+
+func (s *selector) selectBlocks(lists []candidateList) *Selection {
+	var ordered candidateList
+	for _, o := range s.place.Orders {
+		ordered.entries = append(ordered.entries, candidate{OrderedBlock: o})
+	}
+	// Short lists come first, so that one long list does not keep out all others.
+	slices.SortStableFunc(lists, func(a, b candidateList) int { return cmp.Compare(len(a.entries), len(b.entries)) })
+	lists = append([]candidateList{ordered}, lists...)
+	for i := range lists {
+		lists[i].entries = s.removeProtected(lists[i])
+	}
+	s.admitInForce(lists)
+	for _, list := range lists {
+		s.admitList(list)
+	}
+	for _, e := range lists[0].entries {
+		if s.admitted[e.Prefix] || s.isExempt(e) {
+			delete(s.SkippedOrders, e.Prefix.Addr()) // another order on the address may have been skipped
+			delete(s.admitted, e.Prefix)
+		}
+	}
+	selection := s.Selection
+	selection.lists = lists[1:]
+	selection.Listed = len(s.admitted)
+	selection.Blocks = keepLatestExpiry(s.Blocks)
+	return &selection
+}
+
+func (s *selector) skipLine(list Key, e SkippedEntry) {
+	skipped := s.Skipped[list]
+	skipped.add(e)
+	s.Skipped[list] = skipped
+}
+
+func (s *selector) skipEntry(list Key, e candidate, isSpared bool, reason string) {
+	skipped := SkippedEntry{Line: e.line, Entry: netrange.Format(e.Prefix), Spared: isSpared, Reason: reason}
+	if list == (Key{}) {
+		s.SkippedOrders[e.Prefix.Addr()] = skipped
+		return
+	}
+	s.skipLine(list, skipped)
+}
+
+// removeProtected returns the entries without their protected addresses, and without those that the place cannot take.
+func (s *selector) removeProtected(list candidateList) (kept []candidate) {
+	for _, e := range list.entries {
+		protected := s.place.Own
+		if e.Confirmed {
+			protected = s.place.Essential
+		}
+		parts := protected.appendUnprotected(nil, e.Prefix)
+		if s.place.IsDevice && len(parts) > 0 && !e.Prefix.IsSingleIP() {
+			s.skipEntry(list.key, e, false /* isSpared */, fmt.Sprintf(
+				"this site blocks on a device, which takes single addresses and not the network %s", e.Prefix))
+			continue
+		}
+		switch r := protected.Find(e.Prefix); {
+		case r == nil:
+		case len(parts) == 0:
+			s.skipEntry(list.key, e, !e.Confirmed, DescribeProtected(e.Prefix, r))
+		default:
+			s.skipEntry(list.key, e, true /* isSpared */, fmt.Sprintf("%s is blocked only in part, to protect %v", e.Prefix, r.What))
+		}
+		for _, part := range parts {
+			e.Prefix = part
+			kept = append(kept, e)
+		}
+	}
+	return kept
+}
+
+// DescribeProtected says why an entry is not blocked.
+func DescribeProtected(entry netip.Prefix, r *ProtectedRange) string {
+	return fmt.Sprintf("%s is not blocked, to protect %v", netrange.Format(entry), r.What)
+}
+
+func (s *selector) isExempt(e candidate) bool { return e.IsIsolation && s.place.IsDevice }
+
+// admitInForce gives room first to the entries that are blocked already, so that a limit never ends a block.
+func (s *selector) admitInForce(lists []candidateList) {
+	inForce := map[netip.Prefix]bool{}
+	for _, block := range s.place.InForce {
+		inForce[block.Prefix] = true
+	}
+	for _, list := range lists {
+		for _, e := range list.entries {
+			if inForce[e.Prefix] && !s.isExempt(e) {
+				s.admitted[e.Prefix] = true
+			}
+		}
+	}
+}
+
+func (s *selector) admitList(list candidateList) {
+	added := map[netip.Prefix]bool{}
+	for _, e := range list.entries {
+		if !s.admitted[e.Prefix] {
+			added[e.Prefix] = true
+		}
+	}
+	limit := cmp.Or(s.place.Limit, len(s.admitted)+len(added))
+	holdsOrders := list.key == Key{} || list.key.hasExpiringLines()
+	if !holdsOrders && len(s.admitted)+len(added) > limit {
+		limit -= s.place.Reserve
+	}
+	for _, e := range list.entries {
+		switch {
+		case s.isExempt(e), s.admitted[e.Prefix]:
+		case len(s.admitted) < limit:
+			s.admitted[e.Prefix] = true
+		default:
+			s.skipEntry(list.key, e, false /* isSpared */, s.describeNoRoom(e.Prefix, limit))
+			continue
+		}
+		s.Blocks = append(s.Blocks, e.Block)
+	}
+}
+
+func (s *selector) describeNoRoom(entry netip.Prefix, limit int) string {
+	if limit < s.place.Limit {
+		return fmt.Sprintf("there is no room for %s: this site blocks at most %d entries, of which a longer list leaves %d for orders",
+			netrange.Format(entry), s.place.Limit, s.place.Reserve)
+	}
+	return fmt.Sprintf("there is no room for %s: this site blocks at most %d entries", netrange.Format(entry), limit)
+}

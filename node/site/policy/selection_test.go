@@ -1,0 +1,124 @@
+package policy
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// selectFrom installs lists, given as names and bodies, at a place.
+func selectFrom(t *testing.T, place Place, namesAndBodies ...string) *Selection {
+	t.Helper()
+	var docs []Document
+	for pair := range slices.Chunk(namesAndBodies, 2) {
+		docs = append(docs, Document{Key: listKey(pair[0]), Body: []byte(pair[1])})
+	}
+	lists := &Blocklists{Site: "440106", Enforcer: &firewall{}, DescribePlace: func() (Place, error) { return place, nil }}
+	install, refused := lists.Build(docs)
+	if _, err := install(t.Context()); err != nil || len(refused) > 0 {
+		t.Fatalf("install = %v, with %v refused, want no error", err, refused)
+	}
+	return lists.Selection()
+}
+
+func listKey(name string) Key { return Key{Kind: KindBlocklist, Name: name} }
+
+func (s *Selection) blocks(address string) bool {
+	return slices.ContainsFunc(s.Blocks, func(b Block) bool { return b.Prefix.Contains(netip.MustParseAddr(address)) })
+}
+
+func listAddresses(first, count int) string {
+	var b strings.Builder
+	for i := first; i < first+count; i++ {
+		fmt.Fprintf(&b, "198.18.%d.%d\n", i/256, i%256)
+	}
+	return b.String()
+}
+
+func newOrder(address string) OrderedBlock {
+	return OrderedBlock{Block: Block{Prefix: netip.MustParsePrefix(address + "/32")}}
+}
+
+func TestBadAndProtectedEntriesAreSkippedAlone(t *testing.T) {
+	link := ProtectAddress(netip.MustParseAddr("10.9.0.1"), "the link")
+	home := ProtectNetwork(netip.MustParsePrefix("10.106.0.0/16"), "the home network")
+	place := Place{Essential: ProtectedSet{link}, Own: NewProtectedSet([]ProtectedRange{home, link})}
+	place.Orders = []OrderedBlock{newOrder("10.106.0.7"), newOrder("10.106.0.8"), newOrder("10.9.0.1")}
+	place.Orders[1].Confirmed, place.Orders[2].Confirmed = true, true
+	s := selectFrom(t, place, "notice", "203.0.113.7\nbogus\n10.106.0.0/16\n10.9.0.0/16\n::ffff:10.106.0.0/112\n10.106.0.9 at 440106\n")
+	for address, want := range map[string]bool{
+		"203.0.113.7": true, "10.9.0.2": true, "10.106.0.8": true, "10.9.0.1": false, "10.106.0.7": false, "10.106.0.9": false,
+	} {
+		if got := s.blocks(address); got != want {
+			t.Errorf("%s blocked = %v, want %v", address, got, want)
+		}
+	}
+	const want = `4 entries are spared and 1 refused, such as line 2: "bogus" is neither`
+	if got := s.Skipped[listKey("notice")].Describe(); !strings.HasPrefix(got, want) || len(s.SkippedOrders) != 2 {
+		t.Errorf("got %q and the skipped orders %v, want %q and two orders", got, s.SkippedOrders, want)
+	}
+}
+
+func TestExactlyTheUnprotectedAddressesAreBlocked(t *testing.T) {
+	for seed := range uint64(200) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		format := []string{"203.0.113.%d", "2001:db8::%x"}[seed%2]
+		at := func(i int) netip.Addr { return netip.MustParseAddr(fmt.Sprintf(format, i)) }
+		var ranges []ProtectedRange
+		for range random.IntN(6) {
+			first := random.IntN(256)
+			ranges = append(ranges, ProtectedRange{First: at(first), Last: at(min(255, first+random.IntN(60)))})
+		}
+		entry := netip.PrefixFrom(at(random.IntN(256)), at(0).BitLen()-random.IntN(9)).Masked()
+		s := selectFrom(t, Place{Own: NewProtectedSet(ranges)}, "list", entry.String())
+		for i := range 256 {
+			isProtected := slices.ContainsFunc(ranges, func(r ProtectedRange) bool { return !at(i).Less(r.First) && !r.Last.Less(at(i)) })
+			if got, want := s.blocks(at(i).String()), entry.Contains(at(i)) && !isProtected; got != want {
+				t.Fatalf("seed %d: %s blocked = %v, want %v", seed, at(i), got, want)
+			}
+		}
+	}
+}
+
+func TestALimitNeverEndsABlock(t *testing.T) {
+	device := Place{IsDevice: true, Limit: 500, Reserve: 100}
+	device.InForce = selectFrom(t, device, "list", listAddresses(1000, 500)).Blocks
+	isolation := newOrder("10.0.0.8")
+	isolation.IsIsolation = true
+	device.Orders = []OrderedBlock{newOrder("203.0.113.1"), isolation}
+	s := selectFrom(t, device, "list", listAddresses(992, 508), "short", "203.0.113.2")
+	if want := append([]Block{isolation.Block}, device.InForce...); len(want) != 501 || !slices.Equal(s.Blocks, want) {
+		t.Errorf("got %d blocks, want the 500 in force and the isolation", len(s.Blocks))
+	}
+	if s.Skipped[listKey("list")].Refused != 8 || s.Skipped[listKey("short")].Refused != 1 || len(s.SkippedOrders) != 1 {
+		t.Errorf("got %+v and %v, want every new entry refused", s.Skipped, s.SkippedOrders)
+	}
+}
+
+func TestADeviceTakesWhatItCanOfEachList(t *testing.T) {
+	s := selectFrom(t, Place{IsDevice: true, Limit: 500, Reserve: 100},
+		"long", listAddresses(0, 2000), "mixed", "203.0.113.0/24\n203.0.113.9\n198.51.100.0/24 at 440111\n2001:db8::1")
+	if len(s.Blocks) != 400 || !s.blocks("203.0.113.9") || !s.blocks("2001:db8::1") {
+		t.Errorf("got %d blocks, want 400 with those of the short list, and room for orders", len(s.Blocks))
+	}
+	for list, want := range map[string]string{"long": "at most 500", "mixed": "1 refused, such as line 1"} {
+		if got := s.Skipped[listKey(list)].Describe(); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", list, got, want)
+		}
+	}
+}
+
+func TestAnOldListDoesNotReviveALiftedOrder(t *testing.T) {
+	until := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+	lifted := OrderLine{Address: netip.MustParseAddr("203.0.113.1"), Reference: "a", Until: until}
+	unknown := OrderLine{Address: netip.MustParseAddr("203.0.113.2"), Reference: "b", Until: until}
+	place := Place{KnownOrders: map[OrderKey]time.Time{{Reference: "a", Address: lifted.Address}: until}}
+	s := selectFrom(t, place, TriagePrefix+"440000", lifted.String()+"\n"+unknown.String())
+	if s.blocks("203.0.113.1") || !s.blocks("203.0.113.2") {
+		t.Errorf("got %v, want only the order that the node does not have", s.Blocks)
+	}
+}
