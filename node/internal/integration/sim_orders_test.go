@@ -9,10 +9,12 @@ import (
 	"time"
 
 	"fengsui/analyze/evidence"
+	"fengsui/cascade/acts"
 	"fengsui/node/api"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/site/sitehealth"
+	"fengsui/node/soc/triage"
 )
 
 const (
@@ -169,5 +171,39 @@ func TestACleanedHostIsOfferedItsRelease(t *testing.T) {
 		county.awaitBlocks()
 		county.awaitOutput("triage show", group, "(undone)")
 		county.wantOutput("incident show", incident+" --json", "下令隔离 "+infectedPC, "解除对 "+infectedPC+" 的隔离")
+	})
+}
+
+func TestOrdersOutliveRoutineTriage(t *testing.T) {
+	bubble(t, func(s *sim) {
+		s.firewallCapacity, s.historyBytes = 10, 16<<10
+		county := s.add("440106", "n1", "")
+		county.ready()
+		county.wantOutput("enforce method", "machine")
+		county.raiseAlert(alertcodec.Known{}.Label(newCheckIn(netip.MustParseAddr(infectedPC), evidence.None)))
+		group := county.raiseScans(0)[0]
+		county.wantOutput("triage act", fmt.Sprint("block ", group, " --duration 90d --address ", controller))
+		county.wantOutput("triage act", fmt.Sprint("false ", group, " --reason ours --suppress source"))
+		county.awaitBlocks(controller)
+
+		history := county.node.triage().Decisions.History
+		for day := range 20 {
+			sure(history.Append(s.t.Context(), "close", acts.Draft{
+				Case:    acts.Case{Topic: "triage", Home: county.node.Site, Key: fmt.Sprint(day)},
+				Body:    make([]byte, 1000),
+				Expires: time.Now().AddDate(0, 0, 401+day),
+			}))
+		}
+		if left := sure(history.Read(triage.CaseOf(group)))[0]; len(left) > 0 {
+			s.t.Fatalf("the history still has %d acts of the group, want them evicted", len(left))
+		}
+		county.off()
+		county.on()
+		s.pass(2 * time.Minute)
+		county.awaitBlocks(controller)
+		county.wantOutput("enforce list", "", "orders: 2 of 2")
+		county.wantOutput("policy show", "suppress triage-440106", "source="+infectedPC)
+		county.wantOutput("enforce lift", controller)
+		county.awaitBlocks()
 	})
 }

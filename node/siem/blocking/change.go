@@ -49,6 +49,10 @@ func (a *Account) selectOrders(r *ChangeRequest) (selected, error) {
 			found.orders = append(found.orders, o)
 		}
 	}
+	hasTarget := func(e blockstate.Effect) bool { return e.Target == found.target }
+	if !found.isLocal && slices.ContainsFunc(a.listUnordered(site), hasTarget) {
+		found.notices = append(found.notices, fmt.Sprintf("%s gave this order straight to a device or an agent: ask there", site))
+	}
 	for _, o := range found.orders {
 		if o.Action == blockstate.Isolate && o.Site != found.orders[0].Site {
 			return found, badRequestf("%s means other hosts at %s and at %s: name one with --site", found.target, found.orders[0].Site, o.Site)

@@ -79,7 +79,7 @@ type Order struct {
 	By      blockstate.Person `json:"by"`
 	Owner   identity.Site     `json:"owner" doc:"the highest site that has given or extended it; sites below that cannot change it"`
 	Reason  string            `json:"reason,omitempty"`
-	At      time.Time         `json:"at"`
+	At      time.Time         `json:"at" doc:"the zero time if it is not known"`
 	Until   time.Time         `json:"until"`
 	Lifted  time.Time         `json:"lifted,omitzero"`
 	History []Change          `json:"history" doc:"the oldest first"`

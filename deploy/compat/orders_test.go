@@ -1,0 +1,166 @@
+package compat
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"go.etcd.io/bbolt"
+)
+
+// deviceScript blocks an address by creating a file of that name in its own folder.
+const deviceScript = `#!/bin/sh
+cd "$(dirname "$0")" || exit
+case $1 in
+block) touch "$2" ;;
+unblock) rm -f "$2" ;;
+blocked) if [ -e "$2" ]; then echo yes; else echo no; fi ;;
+esac
+`
+
+func (n *node) blockOnDevice() {
+	script := filepath.Join(n.dir, n.write(n.name+"-device/run", deviceScript))
+	n.check(os.Chmod(script, 0o700))
+	n.run("response", "set", "border", "--profile", "script", "--at", script)
+	n.run("enforce", "method", "device", "border")
+}
+
+// awaitDeviceBlocks waits until the node's device blocks exactly these addresses, which are sorted.
+func (n *node) awaitDeviceBlocks(want ...string) {
+	n.Helper()
+	n.until(func() string {
+		got, err := filepath.Glob(n.path() + "-device/[0-9]*")
+		n.check(err)
+		for i := range got {
+			got[i] = filepath.Base(got[i])
+		}
+		if !slices.Equal(got, want) {
+			return fmt.Sprintf("the device of %s blocks %q, want %q", n.name, got, want)
+		}
+		return ""
+	})
+}
+
+// findGroup returns the alert group of a source.
+func (n *node) findGroup(source string) string {
+	n.Helper()
+	n.shows(source, "triage", "list", "--source", source, "-o", "jsonl")
+	line, _, _ := strings.Cut(n.run("triage", "list", "--source", source, "-o", "jsonl"), "\n")
+	var group struct{ ID string }
+	n.check(json.Unmarshal([]byte(line), &group))
+	return group.ID
+}
+
+func TestOrdersHoldThroughAnUpgradeInEitherSequence(t *testing.T) {
+	for name, isCityFirst := range map[string]bool{"the city first": true, "the county first": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			testOrdersThroughUpgrade(t, program(t, "COMPAT_FIFTH"), program(t, "COMPAT_CURRENT"), isCityFirst)
+		})
+	}
+}
+
+func testOrdersThroughUpgrade(t *testing.T, earlier, current string, isCityFirst bool) {
+	const byCity, byCounty, lifted, suppressed, withoutAlert = "198.51.100.1", "198.51.100.2", "198.51.100.3", "198.51.100.4", "203.0.113.9"
+	city := newTree(t).top(earlier, "city", "440100")
+	county := city.child(earlier, "county", "440106")
+	city.run("policy", "issue", "ruleset", "base", city.write("base.rules", rules+trojanRule))
+	county.blockOnDevice()
+	county.replay("--wait")
+	county.infectHost(countyHost)
+	county.awaitHosts("440106", countyHost+" open")
+	county.run("compromised", "act", "clean", countyHost)
+	city.run("triage", "act", "block", city.findGroup(byCity))
+	county.run("triage", "act", "block", county.findGroup(byCounty), county.findGroup(lifted))
+	county.run("triage", "act", "false", county.findGroup(suppressed), "--reason", "ours", "--suppress", "source")
+	county.awaitDeviceBlocks(byCity, byCounty, lifted)
+
+	first, second := county, city
+	if isCityFirst {
+		first, second = city, county
+	}
+	upgrade(current, first)
+	first.shows("orders: 4 of 4", "enforce", "list")
+	first.run("enforce", "lift", lifted, "--site", "440106")
+	first.run("block", withoutAlert, "--site", "440106", "--reason", "notice")
+	county.awaitDeviceBlocks(byCity, byCounty, withoutAlert)
+	second.shows("(undone)", "triage", "show", second.findGroup(lifted))
+
+	upgrade(current, second)
+	for _, n := range []*node{city, county} {
+		n.shows("orders: 4 of 4", "enforce", "list")
+		for _, address := range []string{byCity, byCounty, withoutAlert} {
+			n.shows(`"wanted":1,"in_force":1`, "enforce", "list", address, "--json")
+		}
+		n.awaitHosts("440106", countyHost+" cleaned")
+		n.checkNothingRefused()
+	}
+	county.shows(suppressed, "policy", "show", "suppress", "triage-440106")
+	county.awaitDeviceBlocks(byCity, byCounty, withoutAlert)
+}
+
+// digestDecisions returns a digest of each table of a stopped node that holds policies or decisions.
+func (n *node) digestDecisions() map[string][sha256.Size]byte {
+	db, err := bbolt.Open(filepath.Join(n.path(), "state", "state.db"), 0o600, &bbolt.Options{ReadOnly: true})
+	n.check(err)
+	digests := map[string][sha256.Size]byte{}
+	for _, table := range []string{"issue", "acts", "cases", "cabinet"} {
+		var content []byte
+		n.check(db.View(func(tx *bbolt.Tx) error {
+			return tx.Bucket([]byte(table)).ForEach(func(key, value []byte) error {
+				content = fmt.Appendf(content, "%x %x\n", key, value)
+				return nil
+			})
+		}))
+		digests[table] = sha256.Sum256(content)
+	}
+	n.check(db.Close())
+	return digests
+}
+
+// issueRefusedVersions issues a rule set, and then more versions than the history holds, all of which are refused.
+func (n *node) issueRefusedVersions(name string, sid int) {
+	const rule = `alert tcp %s any -> any any (msg:"quiet"; content:"never seen"; sid:%d; rev:%d;)`
+	n.run("policy", "issue", "ruleset", name, n.write("next.rules", fmt.Sprintf(rule, "any", sid, 1)))
+	n.shows(`"name":"`+name+`","version":1,"state":"applied"`, "node", "status", "--json")
+	for rev := range 10 {
+		n.run("policy", "issue", "ruleset", name, n.write("next.rules", fmt.Sprintf(rule, "$UNDEFINED", sid, rev+2)), "--force")
+	}
+}
+
+func TestASiteOfBothReleasesDoesNotDiverge(t *testing.T) {
+	t.Parallel()
+	earlier, current := program(t, "COMPAT_FIFTH"), program(t, "COMPAT_CURRENT")
+	upgraded := newTree(t).top(current, "upgraded", "440106")
+	upgraded.run("policy", "issue", "ruleset", "base", upgraded.write("base.rules", rules))
+	upgraded.blockOnDevice()
+	upgraded.replay("--wait")
+	upgraded.issueRefusedVersions("before", 1)
+	old := upgraded.fellow(earlier, "old", "n2")
+	upgraded.issueRefusedVersions("after", 2)
+	old.run("triage", "act", "block", old.findGroup("198.51.100.1"))
+	upgraded.run("block", "203.0.113.9", "--site", "all", "--reason", "notice")
+	upgraded.awaitDeviceBlocks("198.51.100.1", "203.0.113.9")
+
+	// One node may stop an entry before the other, but a divergence would stay.
+	upgraded.until(func() string {
+		upgraded.shows(`"quorum":true`, "node", "status", "--json")
+		if upgraded.status().Cluster.Index != old.status().Cluster.Index {
+			return "the nodes have applied different entries"
+		}
+		stop(old, upgraded)
+		got, want := old.digestDecisions(), upgraded.digestDecisions()
+		if maps.Equal(got, want) {
+			return ""
+		}
+		upgraded.start()
+		old.start()
+		return fmt.Sprintf("the earlier release has the tables %x, and this one %x", got, want)
+	})
+}
