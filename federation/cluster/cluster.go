@@ -49,6 +49,9 @@ type Cluster struct {
 	leaderChanged chan struct{} // closed at a change of leader or role
 	runEnded      chan struct{} // closed when Run has returned
 	closeOnce     func() error
+
+	// trailingTurn holds an element while the number of entries that a snapshot leaves in the log is being changed.
+	trailingTurn chan struct{}
 }
 
 type runState int
@@ -72,7 +75,8 @@ func Open(cfg Config) (*Cluster, error) {
 		return nil, fmt.Errorf("opening the cluster: %w", err)
 	}
 	c := &Cluster{
-		cfg: cfg, log: log, storage: s,
+		trailingTurn: make(chan struct{}, 1),
+		cfg:          cfg, log: log, storage: s,
 		streams:       newTrackedLayer(cfg.Layer, cfg.Node, cfg.Advertise),
 		proposals:     make(chan *proposal),
 		reads:         make(chan *readRequest),

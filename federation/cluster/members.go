@@ -144,7 +144,7 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 		}
 		// A new node restores the newest snapshot and applies the log after it, so a fresh snapshot lets it vote
 		// sooner.
-		if err := c.Snapshot(); err != nil {
+		if err := c.snapshotForNewNode(r); err != nil {
 			c.cfg.Logger.Info("no fresh snapshot for a new node", "node", node, "error", err)
 		}
 		if err := c.changeConfiguration(ctx, addAsNonvoter); err != nil {
@@ -155,6 +155,20 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 		return err
 	}
 	return c.changeConfiguration(ctx, addAsVoter)
+}
+
+// snapshotForNewNode takes a snapshot and drops at least the start of the log. A new node would otherwise replay a short
+// log from its first entry, and one of an earlier release could apply some of those entries differently.
+func (c *Cluster) snapshotForNewNode(r *raft.Raft) error {
+	c.trailingTurn <- struct{}{}
+	defer func() { <-c.trailingTurn }()
+	usual := r.ReloadableConfig()
+	shortened := usual
+	shortened.TrailingLogs = min(usual.TrailingLogs, r.LastIndex()-1)
+	if err := r.ReloadConfig(shortened); err != nil {
+		return err
+	}
+	return errors.Join(c.Snapshot(), r.ReloadConfig(usual))
 }
 
 func (c *Cluster) member(node string) (Server, bool) {

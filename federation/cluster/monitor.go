@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"fengsui/federation/durable"
 	"fengsui/federation/ledger"
-
-	"github.com/hashicorp/raft"
 )
 
 // Levels of free disk space, which decide which proposals are accepted.
@@ -139,12 +139,7 @@ func (m *monitor) checkLog() {
 	entriesWritten := logs.entries.Load()
 	bytesWritten := logs.bytes.Load()
 	if trailing := trailingEntries(c.cfg.TrailingBytes, entriesWritten, bytesWritten); trailing != m.trailingEntries {
-		rc := r.ReloadableConfig()
-		rc.TrailingLogs = trailing
-		if err := r.ReloadConfig(rc); err != nil {
-			c.cfg.Logger.Warn("updating the number of retained log entries failed", "error", err)
-		}
-		m.trailingEntries = trailing
+		m.setTrailing(r, trailing)
 	}
 	if bytesWritten-m.bytesAtSnapshot < c.cfg.SnapshotBytes {
 		return
@@ -166,6 +161,21 @@ func (m *monitor) isSnapshotRunning() bool {
 	default:
 		return true
 	}
+}
+
+func (m *monitor) setTrailing(r *raft.Raft, entries uint64) {
+	select {
+	case m.c.trailingTurn <- struct{}{}:
+		defer func() { <-m.c.trailingTurn }()
+	default:
+		return // a node is joining, so the next check does it
+	}
+	rc := r.ReloadableConfig()
+	rc.TrailingLogs = entries
+	if err := r.ReloadConfig(rc); err != nil {
+		m.c.cfg.Logger.Warn("updating the number of retained log entries failed", "error", err)
+	}
+	m.trailingEntries = entries
 }
 
 // trailingEntries returns how many entries of the average size so far add up to wanted bytes. The result changes in
