@@ -101,8 +101,12 @@ const (
 	holdShared    responseHold = "shared"
 )
 
-// Hold is like Isolate, but on behalf of a response action.
+// Hold is like Isolate, but on behalf of a response action. A long action repeats it every few minutes, which renews the
+// isolation about once a day.
 func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
+	if m, err := svc.findMember(host); err == nil && stateOf(m, svc.statusOf(m)) == Isolated && !m.needsRenewal(i.Until) {
+		return nil
+	}
 	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
 		// A user's isolation is already active: share it without replacing it.
 		if m.Hold != holdExclusive && m.Isolation.isActive() {
@@ -112,6 +116,18 @@ func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
 			m.Isolation = i
 		}
 	})
+}
+
+// needsRenewal reports whether a hold until a time would change the host's active isolation enough to be stored.
+func (m *Member) needsRenewal(until time.Time) bool {
+	if m.Hold != holdExclusive {
+		return m.Hold == holdNone
+	}
+	slack := 5 * time.Second
+	if time.Until(until) > protocol.IsolationMax-slack {
+		slack = 24 * time.Hour
+	}
+	return until.Sub(m.Isolation.Until).Abs() > slack
 }
 
 // ReleaseHold undoes Hold. An isolation ordered with Isolate stays in place.

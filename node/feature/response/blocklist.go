@@ -27,6 +27,7 @@ const (
 	listedReason   = "封禁名单"
 	unlistedReason = "已不在封禁名单中"
 
+	renewalLead = time.Hour
 	testTimeout = 20 * time.Second
 )
 
@@ -223,7 +224,10 @@ func needsNewOrder(last *Order, device *Device, chosen time.Time) bool {
 	case last == nil:
 		return true
 	case last.isOpen():
-		return false
+		// The next order begins before the longest possible one ends, so that the block has no gap.
+		isOutlasted := last.ListedUntil.IsZero() || last.ListedUntil.Sub(last.Until) > time.Second
+		isRunning := last.State == Active && last.Lifted == nil
+		return isRunning && isOutlasted && last.Duration == plan.MaxActDuration && time.Until(last.Until) < renewalLead
 	case last.State == Ended && last.Lifted == nil && last.Duration == plan.MaxActDuration:
 		return true // the entry lasts longer than any one order can
 	}

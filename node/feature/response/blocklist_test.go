@@ -9,6 +9,7 @@ import (
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/site/policy"
+	"fengsui/node/soc/plan"
 )
 
 // setList makes the site block the addresses on the device "border".
@@ -96,4 +97,17 @@ func TestABlockerIsTestedWithoutAChange(t *testing.T) {
 		s.fails("list", driver.ErrRefused)
 		refused(t, s.TestBlocker(t.Context(), "border", address), "refused")
 	})
+}
+
+func TestALongBlockIsOrderedAgainBeforeItsOrderEnds(t *testing.T) {
+	for left, want := range map[time.Duration]bool{24 * time.Hour: false, time.Minute: true} {
+		last := &Order{State: Active, Duration: plan.MaxActDuration, Until: time.Now().Add(left)}
+		if got := needsNewOrder(last, &Device{}, time.Time{}); got != want {
+			t.Errorf("with %v left, needsNewOrder = %v, want %v", left, got, want)
+		}
+		last.ListedUntil = last.Until
+		if needsNewOrder(last, &Device{}, time.Time{}) {
+			t.Errorf("with %v left of the entry too, needsNewOrder = true, want false", left)
+		}
+	}
 }

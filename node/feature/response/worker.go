@@ -13,6 +13,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/internal/netrange"
 	"fengsui/internal/timeutil"
+	"fengsui/node/feature/agent/protocol"
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/notify"
@@ -277,7 +278,9 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 		}
 	}
 	// Repeat the action if the device has lost it, or if it is our own and has a lease to renew.
-	hasLeaseToRenew := !o.Preexisting && w.actionSpec(o).Lease > 0
+	// An agent takes an isolation for at most a week.
+	outlastsAgent := w.device.usesAgents() && o.Duration > protocol.IsolationMax
+	hasLeaseToRenew := !o.Preexisting && (w.actionSpec(o).Lease > 0 || outlastsAgent)
 	if err == nil && (!inForce || hasLeaseToRenew) {
 		err = w.session.Do(ctx, job)
 	}
