@@ -60,7 +60,7 @@ func (s softwareHolder) Sign(identity, msg []byte) ([]byte, error) {
 }
 
 func (s softwareHolder) Decrypt(ciphertext []byte) ([]byte, error) {
-	return sm2.Decrypt(s.k.key, ciphertext)
+	return decryptSM2(s.k.key, ciphertext)
 }
 
 func (s softwareHolder) Agree(
