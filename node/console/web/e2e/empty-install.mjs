@@ -16,6 +16,8 @@ import { webShell } from './takeover.mjs'
 
 export const server = '10.106.8.11'
 export const client = '10.106.8.66'
+/** A second address at the client's end, which stands for one of the site's own PCs. */
+export const workstation = '10.106.8.23'
 /** The path of a request that looks like an SQL injection. */
 export const attack = "/?id=1' union select 1,2,3--"
 export const password = 'Qiu-feng 7 guo yan'
@@ -43,7 +45,7 @@ async function startNetwork() {
   const ip = (words, ...before) => (([first, ...rest]) => execFileSync(first, rest))([...before, 'ip', ...words.split(' ')])
   for (const words of ['link set lo up', `link add eth0 type veth peer name eth1 netns ${other.pid}`, `addr add ${server}/24 dev eth0`, 'link set eth0 up'])
     ip(words)
-  for (const words of [`addr add ${client}/24 dev eth1`, 'link set eth1 up']) ip(words, ...there)
+  for (const words of [`addr add ${client}/24 dev eth1`, `addr add ${workstation}/24 dev eth1`, 'link set eth1 up']) ip(words, ...there)
   const serve = ({ url }, answer) => answer.end(url === webShell.path ? webShell.answer : '<h1>政务服务网</h1>')
   await once(createServer(serve).listen(80, server), 'listening')
 
@@ -51,12 +53,17 @@ async function startNetwork() {
   const request = "const [, url, body] = process.argv; fetch(url, body && { method: 'POST', body }).then((answer) => answer.text())"
   // Dropped packets get no answer, so only a timeout can show a block. Any other error fails the test.
   const connect = `const end = (word) => () => { console.log(word); process.exit() }
-    net.connect({ host: '${server}', port: 80, timeout: 2000 }).on('connect', end('reached')).on('timeout', end('silent'))`
+    net.connect({ host: '${server}', port: 80, localAddress: process.argv[1], timeout: 2000 }).on('connect', end('reached')).on('timeout', end('silent'))`
+  const sendLines = `const socket = dgram.createSocket('udp4').bind(0, '${workstation}')
+    const send = util.promisify(socket.send.bind(socket))
+    Promise.all(process.argv.slice(1).map((line) => send(line, 514, '${server}'))).then(() => socket.close())`
   return {
     /** Requests a path from the server, or posts a body to it. */
     visit: (path, ...body) => runAsClient(request, `http://${server}${path}`, ...body),
-    /** Reports whether the client can connect to the server. */
-    reachesServer: async () => (await runAsClient(connect)).stdout.trim() === 'reached',
+    /** Reports whether the client, or the workstation, can connect to the server. */
+    reachesServer: async (from = client) => (await runAsClient(connect, from)).stdout.trim() === 'reached',
+    /** Sends lines from the workstation to the node's syslog port. */
+    sendWorkstationLogs: (lines) => runAsClient(sendLines, ...lines),
   }
 }
 

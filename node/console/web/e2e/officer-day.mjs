@@ -7,6 +7,7 @@ import { closeIncident } from './close-incident.mjs'
 import { attack, client, onEmptyInstall, server } from './empty-install.mjs'
 import { barriers, cutOff } from './inspect.mjs'
 import { issueWeeklyReport } from './issue-report.mjs'
+import { testHostIsolation, testOrderList } from './standing-orders.mjs'
 import { wordingFaults } from './wording.mjs'
 
 async function checkPage(page) {
@@ -65,7 +66,7 @@ async function blockAttacker({ page, step, reachesServer, inServerNetwork, cli, 
     assert.doesNotMatch(await page.innerText('.toast'), /不会被拦截/)
     await until('nftables holds the address', firewallHoldsClient)
     assert.equal(await reachesServer(), false)
-    await page.waitForSelector('.order.applied')
+    await page.waitForSelector('.order.in_force')
     await picture('attacker-blocked')
   })
 
@@ -79,13 +80,14 @@ async function blockAttacker({ page, step, reachesServer, inServerNetwork, cli, 
     const more = page.locator('.needs .more')
     if (await more.count()) await more.click()
     assert.equal(await page.locator('.needs li', { hasText: '封禁' }).count(), 0)
+    assert.doesNotMatch(await page.innerText('.attackers'), /已封禁/)
     await cli('enforce', 'method', 'machine')
     await until('nftables holds the address again', firewallHoldsClient)
   })
 
   await step("the attacker's page shows the block and the victim", async () => {
     await page.goto(`/compromised/attackers/${client}`)
-    await sees('main header', '已下令封禁')
+    await sees('main header', '已封禁')
     await sees('.victim', server)
   })
 }
@@ -112,4 +114,6 @@ await onEmptyInstall(async (stage) => {
   const alertPath = new URL(stage.page.url()).pathname
   await blockAttacker(stage, alertPath)
   await finishDay(stage, { alertPath, secret })
+  await testHostIsolation(stage)
+  await testOrderList(stage)
 })

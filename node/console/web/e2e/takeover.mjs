@@ -99,7 +99,8 @@ export async function testTakeover({ page, step, visit, press, sees, picture, se
     await page.locator('.rail').getByRole('link', { name: '失陷' }).click()
     await page.locator('.host-rows').getByRole('link', { name: '隔离' }).click()
     await press('dialog', `隔离 ${server}`)
-    await sees('main header .refused', `无法封禁 ${server}`)
+    await sees('dialog .trouble', `无法封禁 ${server}`)
+    await press('dialog', '取消')
   })
 
   await step('a cleaned host leaves the menu, and an undo brings it back', async () => {

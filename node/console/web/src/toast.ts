@@ -1,4 +1,4 @@
-import { shallowRef } from 'vue'
+import { shallowRef, toValue } from 'vue'
 
 export interface Toast {
   text: string
@@ -10,7 +10,16 @@ export interface Toast {
 /** The latest toast. The frame shows it and removes it after a while. */
 export const lastToast = shallowRef<Toast>()
 
-/** Reports a completed action, in the past tense. Errors are never toasts: they are shown where they occurred. */
-export function toast(text: string, undo?: Toast['undo'], { warning = false } = {}) {
-  lastToast.value = { text, undo, warning }
+/**
+ * Reports a completed action, in the past tense. Errors are never toasts: they are shown where they occurred.
+ * A text whose translation may arrive later is given as a function.
+ */
+export function toast(text: string | (() => string), undo?: Toast['undo'], { warning = false } = {}) {
+  lastToast.value = {
+    get text() {
+      return toValue(text)
+    },
+    undo,
+    warning,
+  }
 }

@@ -128,7 +128,7 @@ export default async function (stage) {
     // The attack may already count as real, which must then be accepted.
     for (const box of await page.locator('dialog [name=accept]').all()) await box.press('Space')
     await page.locator('dialog .main').press('Enter')
-    await sees(page, '.order.applied', '同类抑制')
+    await sees(page, '.order.in_force', '同类抑制')
     await stage.shot(page, 'alerts-course')
     assert.ok(await obeys('suppress'))
     await press(page, 'z')

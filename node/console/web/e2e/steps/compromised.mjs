@@ -99,6 +99,29 @@ export default async function ({ step, person, open, check, call, until, settled
     await sees(page, '.host-actions .main', '隔离…')
   })
 
+  await step('the province blocks an address at all sites, sees the state of each, and lifts the block', async () => {
+    const page = await person('duty')
+    await open(page, '/incidents/linkage', '.standing-orders')
+    await press(page, 'main header', '下达指令')
+    await page.fill('dialog [name=target]', '203.0.113.77')
+    await page.fill('dialog [name=reason]', '上级通报')
+    await stage.check(page, 'the dialog for an order')
+    await stage.shot(page, 'order-sites')
+    await answer(page)
+    await sees(page, '.side .order-state', /应生效 \d+ 个站点 =/)
+    const [wanted, ...parts] = (await page.innerText('.side .order-state')).match(/\d+/g).map(Number)
+    assert.equal(
+      parts.reduce((sum, n) => sum + n),
+      wanted,
+    )
+    assert.equal(await page.locator('.side .effect').count(), wanted)
+    await stage.check(page, 'an order at many sites')
+    await stage.shot(page, 'order-account')
+    await press(page, '.side', '解除…')
+    await answer(page)
+    await sees(page, '.side .order-state', '已解除')
+  })
+
   await step("a log check is kept from a host's page, shown there and on an incident, and deleted", async () => {
     const page = await person('duty')
     const host = await findHost(page)

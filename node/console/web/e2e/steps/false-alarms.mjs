@@ -34,7 +34,7 @@ export default async function (stage) {
     await check(page, 'the dialog for false alarms')
     await stage.shot(page, 'false-alarm')
     await answer(page, { reason: '本单位的巡检程序' })
-    await sees(page, '.order.applied', '同类抑制')
+    await sees(page, '.order.in_force', '同类抑制')
     assert.equal(await countFalse(page), 2)
     await undo(page)
     await until('both groups are open again', async () => (await countFalse(page)) === 0)

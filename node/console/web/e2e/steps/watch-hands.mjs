@@ -94,7 +94,7 @@ export default async function (stage) {
     const host = '10.106.8.11'
     assert.match(await demo.cli(site, 'linkage', 'isolate', host, '--reason', '发现网页后门'), /waiting/)
     const page = await person('duty', site)
-    await press(page, '下达指令')
+    await press(page, '直接下达给设备…')
     await page.fill('dialog[open] [name=target]', host)
     await page.fill('dialog[open] [name=reason]', '误填')
     await page.click('dialog[open] .buttons .main')
@@ -104,7 +104,7 @@ export default async function (stage) {
     await reaches(page, '生效中')
     await page.waitForSelector('tr.row:has-text("生效中")')
     await examine(page, { name: 'linkage' })
-    await press(page, `隔离 ${host}`)
+    await press(page.locator('.device-orders'), `隔离 ${host}`)
     await page.waitForSelector('.side .covers:has-text("政务服务网")')
     assert.ok(await firewall.passes(host))
     await press(page, '批准')

@@ -10,6 +10,7 @@ import { listCallDuties, type Duty } from './cases/duties'
 import DutiesDialog from './cases/DutiesDialog.vue'
 import { formatAssetLabel } from './cases/assets'
 import Files from './cases/Files.vue'
+import Isolations from './cases/Isolations.vue'
 import WorkingGroup from './cases/WorkingGroup.vue'
 import MoreActionsMenu from './cases/MoreActionsMenu.vue'
 import Documents from './cases/Documents.vue'
@@ -196,6 +197,7 @@ useKeys([
       </div>
       <div tabindex="0">
         <Undone :view />
+        <Isolations v-if="isStaff()" :view />
         <Tasks :view />
         <Documents :view />
         <ApprovalChains :view />

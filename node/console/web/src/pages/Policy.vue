@@ -26,6 +26,7 @@ import {
   describeTerms,
   sitesInStates,
 } from './policies/policy'
+import SkippedHere from './policies/SkippedHere.vue'
 import SiteStatusGrid from './policies/SiteStatusGrid.vue'
 import RollbackDialog from './policies/RollbackDialog.vue'
 import PolicyActions from './policies/PolicyActions.vue'
@@ -170,6 +171,7 @@ const downloadPolicy = () =>
     </header>
     <SplitView v-if="status && policy" :side="t('policies.not_active')" :width="360">
       <SiteStatusGrid :sites="sites" :nodes="status.nodes" />
+      <SkippedHere v-if="policy.kind === 'blocklist'" :policy />
       <ContentSection
         :title="t('policies.changes')"
         :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.no_earlier_version')"

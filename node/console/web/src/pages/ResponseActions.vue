@@ -18,6 +18,10 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatTime, formatLatency } from '../words/format'
 import { formatCountdown, formatDuration } from '../words/time'
+import GiveOrderDialog from './orders/GiveOrderDialog.vue'
+import { formatOrderKey, parseOrderKey } from './orders/order'
+import OrderDetails from './orders/OrderDetails.vue'
+import OrderList from './orders/OrderList.vue'
 import DeviceForm from './response/DeviceForm.vue'
 import OrderForm from './response/OrderForm.vue'
 import { describeOrderRule } from './response/order-rule'
@@ -27,11 +31,11 @@ import { displayName } from '../words/node'
 type Device = Schemas['LinkageDevice']
 
 /**
- * Response orders, which tell a third-party device to block an address or isolate a host. The API calls this feature
+ * All standing orders, and below them the orders that this site's third-party devices have got, which the API calls
  * "linkage". The side panel shows one order, or else the devices and the emergency plan's rules for automatic orders.
  *
- * Of an order, `act` is the action and `trouble` is set if the device does not follow it. `asked`, `decided` and
- * `began` are the times at which it was requested, decided and put into effect.
+ * Of a device's order, `act` is the action and `trouble` is set if the device does not follow it. `asked`, `decided`
+ * and `began` are the times at which it was requested, decided and put into effect.
  */
 const { t } = useI18n()
 const q = useParam('q')
@@ -53,7 +57,16 @@ const editedDevice = ref<Device>()
 /** Set while the order form is open. `trial` is the device to test, if the order is a test. */
 const ordering = ref<{ trial?: Device }>()
 
-const orderId = useSelectedRow('order', () => orders.value.map((o) => o.id!))
+const standingOrders = ref<InstanceType<typeof OrderList>>()
+const reloadStanding = () => standingOrders.value?.reload()
+const isGiving = ref(false)
+
+/** The key of a standing order, or the ID of a device's order. */
+const orderId = useSelectedRow('order', () => [
+  ...(standingOrders.value?.listKeys() ?? []),
+  ...orders.value.map((o) => o.id!),
+])
+const isDeviceOrderOpen = computed(() => !!orderId.value && !parseOrderKey(orderId.value))
 const columns = computed(() => [
   { label: t('word.time'), width: '14%' },
   t('response_actions.order'),
@@ -69,54 +82,66 @@ function stateClassOf(order: Schemas['LinkageOrder']) {
 </script>
 
 <template>
-  <SplitView :side="t(orderId ? 'response_actions.order' : 'response_actions.devices')" :width="orderId ? 560 : 420">
+  <SplitView
+    :side="t(orderId ? 'response_actions.order' : 'response_actions.devices')"
+    :width="isDeviceOrderOpen ? 560 : 420"
+  >
     <Tabs>
-      <AddButton v-if="hasRight('triage') && devices.length" @click="ordering = {}">
-        {{ t('response_actions.create') }}
-      </AddButton>
+      <AddButton v-if="hasRight('triage')" @click="isGiving = true">{{ t('orders.give') }}</AddButton>
     </Tabs>
-    <div v-if="data" class="bar">
-      <b v-if="data.troubled" class="bad">{{ t('response_actions.troubled', { n: data.troubled }) }}</b>
-      <b v-if="data.states.waiting" class="warn">{{ t('response_actions.waiting', { n: data.states.waiting }) }}</b>
-      <span class="second">
-        {{ t('response_actions.summary', { n: data.states.active ?? 0, devices: devices.length }) }}
-      </span>
-      <span v-if="orders.length === limit" class="note">{{ t('response_actions.first', { n: limit }) }}</span>
-      <input
-        v-model.lazy.trim="q"
-        class="push"
-        type="search"
-        :aria-label="t('response_actions.find')"
-        :placeholder="t('response_actions.find')"
-      />
-    </div>
-    <ErrorMessage :text="error" />
-    <EmptyState
-      v-if="data && !orders.length"
-      :title="t(q ? 'response_actions.no_match' : 'response_actions.none')"
-      :help="q ? '' : t('response_actions.none_help')"
+    <OrderList ref="standingOrders" v-model="orderId" />
+    <GiveOrderDialog
+      v-if="isGiving"
+      :changed="reloadStanding"
+      @given="orderId = formatOrderKey($event)"
+      @close="isGiving = false"
     />
-    <DataTable v-else v-model="orderId" v-slot="{ row: o }" class="list" :columns :rows="orders" row-key="id">
-      <td class="second">{{ formatTime(o.asked) }}</td>
-      <td>
-        <button :class="{ figure: !o.ended }">{{ t(`response_actions.action.${o.act}`) }} {{ o.target }}</button>
-        <p class="note">{{ o.reason }}</p>
-      </td>
-      <td>
-        {{ o.device }}
-        <p class="note">{{ displayName(o.by) || describeOrderRule(o.rule) }}</p>
-      </td>
-      <td>
-        <span :class="stateClassOf(o)">
-          {{ t(`response_actions.state.${o.state}`) }}
+    <ErrorMessage :text="error" />
+    <section v-if="data && (devices.length || orders.length || q)" class="device-orders">
+      <div class="bar">
+        <h2 class="region">{{ t('response_actions.on_devices') }}</h2>
+        <b v-if="data.troubled" class="bad">{{ t('response_actions.troubled', { n: data.troubled }) }}</b>
+        <b v-if="data.states.waiting" class="warn">{{ t('response_actions.waiting', { n: data.states.waiting }) }}</b>
+        <span class="second">
+          {{ t('response_actions.summary', { n: data.states.active ?? 0, devices: devices.length }) }}
         </span>
-        <p v-if="o.trouble" class="note">{{ t('response_actions.not_applied') }}</p>
-        <p v-else-if="o.began" class="note">
-          {{ t('response_actions.confirmed_in', { time: formatLatency(o.decided!, o.began) }) }}
-        </p>
-      </td>
-      <td class="number">{{ o.state === 'active' ? formatCountdown(Math.max(0, Date.parse(o.until) - now)) : '—' }}</td>
-    </DataTable>
+        <span v-if="orders.length === limit" class="note">{{ t('response_actions.first', { n: limit }) }}</span>
+        <input
+          v-model.lazy.trim="q"
+          class="push"
+          type="search"
+          :aria-label="t('response_actions.find')"
+          :placeholder="t('response_actions.find')"
+        />
+        <button v-if="hasRight('triage') && devices.length" class="button small" @click="ordering = {}">
+          {{ t('response_actions.create') }}…
+        </button>
+      </div>
+      <EmptyState v-if="!orders.length" :title="t(q ? 'response_actions.no_match' : 'response_actions.none')" />
+      <DataTable v-else v-model="orderId" v-slot="{ row: o }" class="list" :columns :rows="orders" row-key="id">
+        <td class="second">{{ formatTime(o.asked) }}</td>
+        <td>
+          <button :class="{ figure: !o.ended }">{{ t(`response_actions.action.${o.act}`) }} {{ o.target }}</button>
+          <p class="note">{{ o.reason }}</p>
+        </td>
+        <td>
+          {{ o.device }}
+          <p class="note">{{ displayName(o.by) || describeOrderRule(o.rule) }}</p>
+        </td>
+        <td>
+          <span :class="stateClassOf(o)">
+            {{ t(`response_actions.state.${o.state}`) }}
+          </span>
+          <p v-if="o.trouble" class="note">{{ t('response_actions.not_applied') }}</p>
+          <p v-else-if="o.began" class="note">
+            {{ t('response_actions.confirmed_in', { time: formatLatency(o.decided!, o.began) }) }}
+          </p>
+        </td>
+        <td class="number">
+          {{ o.state === 'active' ? formatCountdown(Math.max(0, Date.parse(o.until) - now)) : '—' }}
+        </td>
+      </DataTable>
+    </section>
     <DeviceForm v-if="editedDevice" :device="editedDevice" @done="reload" @close="editedDevice = undefined" />
     <OrderForm
       v-if="ordering"
@@ -128,7 +153,14 @@ function stateClassOf(order: Schemas['LinkageOrder']) {
     />
 
     <template #side>
-      <OrderPanel v-if="orderId" :id="orderId" :key="orderId" @done="reload" @close="orderId = ''" />
+      <OrderPanel v-if="isDeviceOrderOpen" :id="orderId" :key="orderId" @done="reload" @close="orderId = ''" />
+      <OrderDetails
+        v-else-if="orderId"
+        :key="`standing ${orderId}`"
+        :order-key="orderId"
+        @changed="reloadStanding"
+        @close="orderId = ''"
+      />
       <template v-else-if="data">
         <ContentSection :title="t('response_actions.devices')">
           <template #end>
@@ -194,3 +226,8 @@ function stateClassOf(order: Schemas['LinkageOrder']) {
 </template>
 
 <style scoped src="./dispatch/dispatch.css"></style>
+<style scoped>
+.device-orders {
+  margin-top: 24px;
+}
+</style>

@@ -3,16 +3,15 @@ import { useI18n } from 'vue-i18n'
 import { formatPerson } from './group'
 import OrderStatus from './OrderStatus.vue'
 import type { Schemas } from '../../api/client'
-import { now } from '../../clock'
 import { hasRight } from '../../session'
 import { tierOf, tree } from '../../tree'
 import { formatTime } from '../../words/format'
 
 /**
- * The actions taken on an alert group at any site, and who took them. `origin` is the site that raised the alerts. An
- * action's `order` is the order that it issued, such as a block.
+ * The actions taken on an alert group at any site, and who took them. An action's `order` is the order that it issued,
+ * such as a block.
  */
-defineProps<{ actions: Schemas['TriageAct'][]; origin: string }>()
+defineProps<{ actions: Schemas['TriageAct'][] }>()
 defineEmits<{ undo: [act: string] }>()
 const { t, te } = useI18n()
 function actionKeyOf(a: Schemas['TriageAct']) {
@@ -41,7 +40,7 @@ const undoable = (a: Schemas['TriageAct']) =>
           {{ describeAction(a) }}
         </component>
         <p v-if="a.text" class="second text">{{ a.text }}</p>
-        <OrderStatus v-if="a.order && !a.undone && Date.parse(a.order.until) > now" :act="a" :origin />
+        <OrderStatus v-if="a.order && !a.undone" :act="a" />
       </div>
       <button v-if="undoable(a)" class="link" @click="$emit('undo', a.id)">{{ t('word.undo') }}</button>
     </li>

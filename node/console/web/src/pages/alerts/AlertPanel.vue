@@ -215,7 +215,7 @@ async function copyLink() {
         <header>
           <h3>{{ t('alerts.activity') }}</h3>
         </header>
-        <ActionHistory :actions="detail.acts" :origin="group.origin" @undo="triage.undo(group.id, $event)" />
+        <ActionHistory :actions="detail.acts" @undo="triage.undo(group.id, $event)" />
       </section>
       <Findings
         v-if="pinned"

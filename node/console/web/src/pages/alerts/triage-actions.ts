@@ -82,6 +82,30 @@ function distinctHosts(hosts: Host[]): Host[] {
   return [...byAddress.values()].sort((a, b) => Number(b.own) - Number(a.own))
 }
 
+/** Returns a function that explains why a block at some sites may have no effect, according to their reports. */
+export function useBlockDoubts() {
+  const { t } = useI18n()
+  return (codes: string[]) => {
+    const sites = [...new Set(codes)]
+    function stateOf(code: string) {
+      const site = siteOf(code)
+      if (site?.limits?.one_way) return 'one_way'
+      if (isUnreachable(site)) return 'offline'
+      const enforcement = enforcementAt(code)
+      return enforcement === 'on' && site?.limits?.by_files ? 'by_files' : enforcement
+    }
+    const reasons = ['one_way', 'off', 'failing', 'offline', 'by_files', 'unknown'].map((state) => ({
+      state,
+      places: sites.filter((s) => stateOf(s) === state).map(nameOf),
+    }))
+    return reasons
+      .flatMap(({ state, places }) =>
+        places.length ? t(`alert_list.block.${state}`, { places: formatNames(places) }) : [],
+      )
+      .join(t('alert_list.separator'))
+  }
+}
+
 /**
  * Runs triage actions on groups: immediately if no input is needed, otherwise after a dialog. Every action can be
  * undone.
@@ -137,26 +161,8 @@ export function useTriageActions(list: {
     if (refused[0]) throw new Problem('refused', refused[0].text)
   }
 
-  /** Explains why blocking these groups may have no effect, according to their sites' reports. */
-  function describeBlockDoubts(ids: string[]) {
-    const sites = [...new Set(ids.map(originOf))]
-    function stateOf(code: string) {
-      const site = siteOf(code)
-      if (site?.limits?.one_way) return 'one_way'
-      if (isUnreachable(site)) return 'offline'
-      const enforcement = enforcementAt(code)
-      return enforcement === 'on' && site?.limits?.by_files ? 'by_files' : enforcement
-    }
-    const reasons = ['one_way', 'off', 'failing', 'offline', 'by_files', 'unknown'].map((state) => ({
-      state,
-      places: sites.filter((s) => stateOf(s) === state).map(nameOf),
-    }))
-    return reasons
-      .flatMap(({ state, places }) =>
-        places.length ? t(`alert_list.block.${state}`, { places: formatNames(places) }) : [],
-      )
-      .join(t('alert_list.separator'))
-  }
+  const describeDoubts = useBlockDoubts()
+  const describeBlockDoubts = (ids: string[]) => describeDoubts(ids.map(originOf))
 
   function showToast({ verb, to }: ActionDetails, done: Receipt[]) {
     const addresses = [...new Set(done.flatMap((d) => d.address ?? []))]

@@ -4,12 +4,15 @@ import { useI18n } from 'vue-i18n'
 import { useCaseDetails, type CaseView } from './case-details'
 import ClosingHosts from './ClosingHosts.vue'
 import EventTimeInput from './EventTimeInput.vue'
+import { useReleaseOffers } from './isolations'
 import { findDisposalOffer, listOpenObligations, listWaivers } from './owed'
 import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { formatTermHeading, formatTerms, joinParts } from '../../cases'
 import { useAction, useLoad, type CallOptions } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
+import { describeError } from '../../words/format'
+import { toastWithNotices } from '../orders/wording'
 import { parseBeijingTime } from '../people/people'
 
 /**
@@ -60,6 +63,19 @@ const tickedHosts = computed({
   set: (ids) => (chosenHosts.value = ids),
 })
 
+const { offers: releases, tickedKeys: tickedReleases, liftTicked } = useReleaseOffers(view, () => closure.value?.hosts)
+
+/** Lifts the ticked isolations. The incident stays closed if that fails, and its page then offers the lift again. */
+async function releaseAndReport(outcome: string) {
+  const opening = outcome + t('alert_list.separator')
+  try {
+    const { orders, notices } = await liftTicked(`${t('cases.action.closed')} ${view.number}`)
+    toastWithNotices(orders.length ? opening + t('orders.release.done') : outcome, notices)
+  } catch (e) {
+    toast(opening + t('orders.release.failed', { why: describeError(e) }), undefined, { warning: true })
+  }
+}
+
 async function recordDuties() {
   if (disposal.value) {
     const at = disposedAt.value ? parseBeijingTime(disposedAt.value) : undefined
@@ -83,7 +99,7 @@ async function closeIncident() {
   await caseDetails.change(closing.then(({ incident }) => incident))
   const { groups, cleaned, left } = await closing
   const outcome = t('incident_flow.closed', { number: view.number, groups, hosts: cleaned.length })
-  toast(left ? t('incident_flow.closed_with_rest', { outcome, n: left }) : outcome)
+  await releaseAndReport(left ? t('incident_flow.closed_with_rest', { outcome, n: left }) : outcome)
   caseDetails.closing = undefined
 }
 
@@ -111,6 +127,15 @@ async function submit() {
       {{ t('incident_flow.open_tasks', { n: closure.open_tasks, all: closure.tasks }) }}
     </p>
     <ClosingHosts v-if="closure?.hosts.length" v-model="tickedHosts" :hosts="closure.hosts" />
+    <div v-if="releases.length">
+      <p v-for="{ key, name } in releases" :key>
+        <label class="inline">
+          <input v-model="tickedReleases" name="release" type="checkbox" :value="key" />
+          {{ t('orders.release.offer', { name }) }}
+        </label>
+      </p>
+      <p class="note">{{ t('orders.release.help') }}</p>
+    </div>
     <div v-if="closure && closure.groups + closure.shared + closure.held">
       <label v-if="closure.groups" class="inline">
         <input v-model="closesGroups" name="groups" type="checkbox" />

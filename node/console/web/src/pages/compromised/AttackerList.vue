@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, onScopeDispose } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import ActivityCells from './ActivityCells.vue'
@@ -28,15 +28,24 @@ const { t } = useI18n()
 const router = useRouter()
 // The list covers the last 24 hours by default, or the last 168 (one week).
 const { filter, offset, query } = useRecentFilter(['24', '168'])
-const { data, rawError, reload } = useLoad(
+const { data, rawError, reload, refresh } = useLoad(
   (o) => unwrap(client.GET('/api/v1/compromised/attackers', { ...o, params: { query: query() } })),
   { every: 15_000, watch: query },
 )
+const confirmationDelayMs = 3000
+let timer = 0
+/** An attacker counts as blocked only once a site has confirmed that, which takes a moment. */
+function reloadTwice() {
+  clearTimeout(timer)
+  timer = window.setTimeout(refresh, confirmationDelayMs)
+  return reload()
+}
+onScopeDispose(() => clearTimeout(timer))
 /**
  * The actions that block an attacker. `OrderDialog` asks the user to confirm them. `blockEverywhere` blocks an address
  * at each site in the selected scope that has seen it.
  */
-const orders = useOrders(reload)
+const orders = useOrders(reloadTwice)
 /** The number of attackers for each kind of location, such as abroad or in this province. */
 const origins = computed(() =>
   Object.entries(data.value?.origins ?? {}).map(
@@ -85,7 +94,7 @@ const columns = computed(() => [
     <td :class="a.outcome === 'likely_succeeded' ? 'bad' : 'second'">{{ formatOutcome(a) }}</td>
     <ActivityCells :activity="a" />
     <td class="number" @click.stop>
-      <span v-if="a.blocked" class="second">{{ t('alerts.blocked') }}</span>
+      <span v-if="a.blocked" class="second">{{ t('orders.blocked') }}</span>
       <button v-else-if="hasRight('triage')" class="button small" @click="orders.blockEverywhere(a, filter.scope)">
         {{ t('compromised.action.block') }}
       </button>

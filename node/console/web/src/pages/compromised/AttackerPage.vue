@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { watch } from 'vue'
+import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ActivityFacts from './ActivityFacts.vue'
 import OrderDialog from './OrderDialog.vue'
@@ -10,6 +10,7 @@ import StorySteps from './StorySteps.vue'
 import { client, unwrap } from '../../api/client'
 import { formatOrigin } from '../../compromised'
 import { useLoad } from '../../load'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import OfflineNotice from '../../parts/OfflineNotice.vue'
 import PageHeader from '../../parts/PageHeader.vue'
 import SideSection from '../../parts/SideSection.vue'
@@ -18,6 +19,8 @@ import { useScope } from '../../url-state'
 import { localizedWording } from '../../words/wording'
 import { addressLink } from '../assets/assets'
 import Verdict from '../intel/Verdict.vue'
+import { formatOrderKey, isActive } from '../orders/order'
+import OrderSummary from '../orders/OrderSummary.vue'
 
 /** The page of one outside address: what it has done in the last seven days. */
 const { address } = defineProps<{ address: string }>()
@@ -28,17 +31,25 @@ const params = () => ({ path: { address }, query: { scope: scope.value || undefi
 const {
   data: story,
   rawError,
-  reload,
+  refresh,
 } = useLoad((o) => unwrap(client.GET('/api/v1/compromised/attackers/{address}', { ...o, params: params() })), {
   every: 15_000,
   watch: params,
 })
-watch([() => address, scope], () => (story.value = undefined))
-/**
- * Gives orders to block the address, and holds the state of their confirmation dialog. `blockEverywhere` blocks it at
- * each site in the scope that has seen it.
- */
-const orders = useOrders(reload)
+const blockQuery = () => ({ target: address, action: 'block' as const, site: scope.value || undefined })
+const blockList = useLoad((o) => unwrap(client.GET('/api/v1/orders', { ...o, params: { query: blockQuery() } })), {
+  every: 3000,
+  watch: blockQuery,
+})
+const blocks = computed(() => blockList.data.value?.orders ?? [])
+watch(() => blocks.value.map((order) => order.sites.in_force).join(), refresh)
+watch([() => address, scope], () => (story.value = blockList.data.value = undefined))
+
+const orders = useOrders(blockList.reload)
+function proposeBlock() {
+  const [title] = story.value!.attacker.titles
+  orders.propose({ action: 'block', target: address, reason: title ? localizedWording(title) : '' })
+}
 </script>
 
 <template>
@@ -47,17 +58,18 @@ const orders = useOrders(reload)
       <PageHeader :title="address" :crumbs="[{ text: t('compromised.tab.attackers'), to: '/compromised/attackers' }]">
         <template v-if="story" #tags>
           <span class="tag" translate="no">{{ formatOrigin(story.attacker) }}</span>
-          <span v-if="story.attacker.blocked" class="tag">{{ t('alerts.blocked') }}</span>
+          <span v-if="story.attacker.blocked" class="tag">{{ t('orders.blocked') }}</span>
         </template>
         {{ story && localizedWording(story.summary) }}
         <OfflineNotice />
         <template #end>
           <button
-            v-if="story && !story.attacker.blocked && hasRight('triage')"
-            class="button main"
-            @click="orders.blockEverywhere(story.attacker, scope)"
+            v-if="story && hasRight('triage')"
+            class="button"
+            :class="{ main: !blocks.some(isActive) }"
+            @click="proposeBlock"
           >
-            {{ t('compromised.action.block') }}
+            {{ t('compromised.action.block') }}…
           </button>
           <RouterLink class="button" :to="{ path: '/alerts', query: { q: address, span: '7d' } }">
             {{ t('risk.view_alerts') }}
@@ -70,6 +82,10 @@ const orders = useOrders(reload)
     </template>
     <StorySteps v-if="story" :timeline="story" />
     <template v-if="story" #side>
+      <SideSection v-if="blocks.length || blockList.error.value" :title="t('orders.blocks')">
+        <ErrorMessage :text="blockList.error.value" />
+        <OrderSummary v-for="order in blocks" :key="formatOrderKey(order)" :order @changed="blockList.reload" />
+      </SideSection>
       <ActivityFacts :activity="story.attacker" :steps="story.steps" />
       <SideSection :title="t('discovery.intel_verdict')">
         <Verdict :value="address">

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import IsolationButton from './IsolationButton.vue'
 import type { Orders } from './orders'
 import { pickCaseGroups, type HostStory } from './story'
 import { client, unwrap, type Schemas } from '../../api/client'
@@ -9,13 +10,18 @@ import { formatHostName, isClosed } from '../../compromised'
 import { useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { siteOnly } from '../../scope'
 import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { useParam } from '../../url-state'
+import { describeError } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
 import { localizedWording } from '../../words/wording'
 import type { Group } from '../alerts/group'
 import NewCaseDialog from '../cases/NewCaseDialog.vue'
+import { findIsolationTarget, mayChangeIsolation, selectIsolations, type OrderProposal } from '../orders/order'
+import { changeOrders } from '../orders/requests'
+import { toastWithNotices } from '../orders/wording'
 
 type HostVerb = Schemas['CompromiseHostDecisionRequest']['verb']
 
@@ -27,12 +33,21 @@ const { run, busy, error } = useAction()
 const host = computed(() => story.host)
 const name = computed(() => formatHostName(host.value))
 
-/** The suggested isolation, if it has an alert group to act on. It is offered again after a failure. */
-const isolation = computed(() =>
-  story.isolation && story.isolation.state !== 'failed'
-    ? undefined
-    : story.next.find((next) => next.action === 'isolate' && next.group && !next.done),
-)
+/** The order that would isolate the host. It is offered again after a failure. */
+const isolation = computed((): OrderProposal | undefined => {
+  const target = findIsolationTarget(host.value)
+  const isOrdered = selectIsolations(story).length > 0 && story.isolation?.state !== 'failed'
+  if (!target || isOrdered || host.value.state !== 'open') return undefined
+  const note = story.next.find((next) => next.action === 'isolate')?.note
+  return {
+    action: 'isolate',
+    target,
+    sites: [siteOnly(host.value.site)],
+    reason: localizedWording(host.value.threats[0]!.name),
+    name: name.value,
+    warning: note && localizedWording(note),
+  }
+})
 /** The highlighted button. "isolate" has the host cut off, whereas "contain" states that somebody has done so. */
 const mainAction = computed(() => {
   if (host.value.state === 'contained') return 'clean'
@@ -43,13 +58,25 @@ const mainAction = computed(() => {
 /** The decision whose dialog is open: to close the host as cleaned, or as a false positive. */
 const closing = ref<'clean' | 'false'>()
 const reason = ref('')
+const liftsIsolation = ref(false)
 function askToClose(verb: 'clean' | 'false') {
   closing.value = verb
+  liftsIsolation.value = false
   reason.value = error.value = ''
 }
 
 const sendDecision = (id: string, verb: HostVerb, text?: string) =>
   unwrap(client.POST('/api/v1/compromised/hosts/{id}/decisions', { params: { path: { id } }, body: { verb, text } }))
+
+/** Lifts the isolation after a decision, which stands if this fails. The new toast has no undo, as a lift is final. */
+async function releaseHost(decided: string) {
+  try {
+    const { notices } = await changeOrders('lift', selectIsolations(story))
+    toastWithNotices(decided + t('alert_list.separator') + t('orders.release.done'), notices)
+  } catch (e) {
+    error.value = t('orders.release.failed', { why: describeError(e) })
+  }
+}
 
 const decide = (verb: HostVerb, text?: string) =>
   run(async () => {
@@ -65,10 +92,12 @@ const decide = (verb: HostVerb, text?: string) =>
     ]
     // The toast offers an undo. The server cannot undo a reopening, so the host is closed again instead.
     const closeAgain = before.state === 'false' ? 'false' : 'clean'
-    toast(parts.filter(Boolean).join(t('alert_list.separator')), async () => {
+    const decided = parts.filter(Boolean).join(t('alert_list.separator'))
+    toast(decided, async () => {
       await sendDecision(before.id, verb === 'reopen' ? closeAgain : 'undo')
       emit('changed')
     })
+    if (closing.value && liftsIsolation.value) await releaseHost(decided)
     closing.value = undefined
     emit('changed')
   })
@@ -92,7 +121,7 @@ const beginCase = (kind: CaseKind) =>
 // cleared, so that a reload does not open the dialog again.
 const requested = useParam('act')
 if (hasRight('triage') && !isClosed(host.value)) {
-  if (requested.value === 'isolate' && isolation.value) void orders.begin('isolate', isolation.value)
+  if (requested.value === 'isolate' && isolation.value) orders.propose(isolation.value)
   if (requested.value === 'clean') askToClose('clean')
 }
 if (requested.value) requested.value = ''
@@ -101,6 +130,7 @@ if (requested.value) requested.value = ''
 <template>
   <div class="host-actions">
     <p v-if="isClosed(host)">
+      <IsolationButton :story verb="lift" main @changed="emit('changed')" />
       <button v-if="hasRight('triage')" class="button" @click="decide('reopen')">
         {{ t('compromised.action.reopen') }}
       </button>
@@ -122,7 +152,7 @@ if (requested.value) requested.value = ''
           v-if="isolation"
           class="button"
           :class="{ main: mainAction === 'isolate' }"
-          @click="orders.begin('isolate', isolation)"
+          @click="orders.propose(isolation)"
         >
           {{ t('compromised.row_action.isolate') }}…
         </button>
@@ -161,6 +191,13 @@ if (requested.value) requested.value = ''
         {{ t(`compromised.close.${closing}.reason`) }}
         <textarea v-model.trim="reason" rows="3" maxlength="1000" :required="closing === 'false'" />
       </label>
+      <div v-if="mayChangeIsolation(story)">
+        <label class="inline">
+          <input v-model="liftsIsolation" name="release" type="checkbox" />
+          {{ t('orders.release.offer', { name }) }}
+        </label>
+        <p class="note">{{ t('orders.release.help') }}</p>
+      </div>
     </ConfirmDialog>
     <NewCaseDialog v-if="newCase" v-bind="newCase" @close="newCase = undefined" />
   </div>

@@ -1,51 +1,63 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import IsolationButton from './IsolationButton.vue'
 import type { HostStory } from './story'
 import SideSection from '../../parts/SideSection.vue'
+import { nameOf } from '../../tree'
 import { formatNames } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
 import { formatDateTime } from '../../words/time'
 import { formatPerson } from '../alerts/group'
+import EffectPlaces from '../orders/EffectPlaces.vue'
+import { isActive, isBeingLifted, stateTones } from '../orders/order'
 
 /** Shows where a host is cut off, from what, by whom and until when. */
-defineProps<{ story: HostStory }>()
+const { story } = defineProps<{ story: HostStory }>()
+defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const tones = { in_force: '', pending: 'second', unused: 'second', unconfirmed: 'warn', failed: 'bad' }
+const activeOrders = computed(() => story.orders?.filter(isActive) ?? [])
+/** One effect for each address. That of an order comes last and wins, because it also says why a site is silent. */
+const effects = computed(() => {
+  const all = [...(story.isolation ? [story.isolation] : []), ...activeOrders.value.flatMap((o) => o.effects)]
+  return [...new Map(all.map((effect) => [effect.target, effect])).values()]
+})
+const orderFromAbove = computed(() => activeOrders.value.find((o) => !o.may_change))
 </script>
 
 <template>
   <SideSection
-    v-if="story.isolation || story.host.statement"
+    v-if="effects.length || story.host.statement"
     class="isolation"
     :title="t('compromised.isolation.title')"
   >
     <p v-if="story.host.statement">
       {{ t('compromised.isolation.stated', { who: formatPerson(story.host.statement.by) }) }}
     </p>
-    <template v-if="story.isolation">
-      <p :class="tones[story.isolation.state]">{{ translateServerText(story.isolation.summary) }}</p>
+    <p v-if="story.orders?.some(isBeingLifted)" class="warn">
+      {{ t('orders.end_unconfirmed', { sites: nameOf(story.host.site) }) }}
+    </p>
+    <div v-for="effect in effects" :key="effect.target" class="effect">
+      <p v-if="effects.length > 1" class="mono">{{ effect.target }}</p>
+      <p :class="stateTones[effect.state]">{{ translateServerText(effect.summary) }}</p>
       <p class="note">
-        {{ t('compromised.isolation.until', { time: formatDateTime(story.isolation.until) }) }}
-        <template v-if="story.isolation.by.length">
-          · {{ t('compromised.isolation.by', { who: formatNames(story.isolation.by.map(formatPerson)) }) }}
+        {{ t('orders.ends', { time: formatDateTime(effect.until) }) }}
+        <template v-if="effect.by.length">
+          · {{ t('compromised.isolation.by', { who: formatNames(effect.by.map(formatPerson)) }) }}
         </template>
       </p>
-      <div v-for="(place, i) in story.isolation.places" :key="i" class="place">
-        <p class="spread">
-          <span>{{ t(`compromised.isolation.kind.${place.kind}`, { name: place.name }) }}</span>
-          <b :class="tones[place.state]">
-            {{ t(`compromised.isolation.state.${place.state}`, { time: formatDateTime(place.until) }) }}
-          </b>
-        </p>
-        <p class="note">{{ translateServerText(place.detail) }}</p>
-      </div>
-    </template>
+      <EffectPlaces :places="effect.places" />
+    </div>
+    <p v-if="orderFromAbove" class="note">{{ t('orders.ask_owner', { site: nameOf(orderFromAbove.owner) }) }}</p>
+    <div class="inline">
+      <IsolationButton :story verb="extend" @changed="$emit('changed')" />
+      <IsolationButton :story verb="lift" @changed="$emit('changed')" />
+    </div>
   </SideSection>
 </template>
 
 <style scoped>
-.place {
-  padding-top: 8px;
-  overflow-wrap: anywhere;
+.effect {
+  padding-bottom: 8px;
 }
 </style>

@@ -29,10 +29,9 @@ import { hasRight } from '../../session'
 import { isUnreachable, nameOf, siteOf, tree } from '../../tree'
 import { useEnumParam } from '../../url-state'
 import { translateServerText } from '../../words/server-text'
-import { formatDateTime } from '../../words/time'
 import { localizedWording } from '../../words/wording'
-import { formatPerson } from '../alerts/group'
 import { addressLink } from '../assets/assets'
+import HistoryEntries from '../orders/HistoryEntries.vue'
 
 /** The page of a compromised host: its timeline, evidence and next steps. `id` is the host's ID, address or name. */
 const { id } = defineProps<{ id: string }>()
@@ -48,7 +47,7 @@ const { data: story, rawError, reload } = useLoad(loadHost, { every: 4000, watch
 // The buttons must not act on the previous host while the next one loads.
 watch(
   () => id,
-  () => (story.value = undefined),
+  () => (story.value = orders.proposal.value = undefined),
 )
 /** The actions that block an attacker or isolate a host. `OrderDialog` shows their confirmation. */
 const orders = useOrders(reload)
@@ -90,6 +89,9 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
           </span>
           <span v-if="story.host.ambiguity" class="tag">{{ t('compromised.identity.ambiguous') }}</span>
           <span v-if="story.host.state === 'contained'" class="tag">{{ formatHostState('contained') }}</span>
+          <b v-if="story.next.some((step) => step.action === 'release')" class="tag warn">
+            {{ t('orders.release.still_isolated') }}
+          </b>
         </template>
         <span class="summary">{{ localizedWording(story.summary) }}</span>
         <template #end><HostActions :story :orders @changed="reload" /></template>
@@ -123,19 +125,13 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
     </template>
     <HostIdentity v-else-if="story && view === 'identity'" :story @changed="reload" />
     <ContentSection v-else-if="story" class="history">
-      <p v-if="!story.history.length" class="second">{{ t('compromised.no_decisions') }}</p>
-      <div v-for="(decision, i) in story.history.toReversed()" :key="i">
-        <p>
-          <b>{{ t(`compromised.action.${decision.verb}`) }}</b>
-          <span class="note">{{ formatPerson(decision.by) }} · {{ formatDateTime(decision.at) }}</span>
-        </p>
-        <p class="second" translate="no">{{ decision.text }}</p>
-      </div>
+      <p v-if="!story.history.length && !story.orders?.length" class="second">{{ t('compromised.no_decisions') }}</p>
+      <HistoryEntries :orders="story.orders" :decisions="story.history" />
     </ContentSection>
     <template v-if="story" #side>
-      <HostIsolation :story />
+      <HostIsolation :story @changed="reload" />
       <HostReasons :story />
-      <NextSteps v-if="story.next.length" :steps="story.next" :orders />
+      <NextSteps v-if="story.next.length" :story :orders />
       <HostFacts :story />
     </template>
   </PageLayout>
@@ -167,8 +163,5 @@ header.host-header {
   border-color: var(--accent);
   color: var(--accent);
   font-weight: 600;
-}
-.history b {
-  margin-right: 10px;
 }
 </style>

@@ -14,6 +14,7 @@ import { useScope } from '../../url-state'
 import { formatAge } from '../../words/format'
 import { formatMinute } from '../../words/time'
 import { localizedWording } from '../../words/wording'
+import { findIsolationTarget } from '../orders/order'
 
 /**
  * A table of possibly compromised hosts, with their verdicts and next steps. It has a column for the site if the
@@ -58,7 +59,7 @@ function nextStepOf(h: Host) {
   if (h.certainty !== 'compromised' || h.behind_relay || h.outdated) return 'verify'
   // Everybody depends on these hosts, and their page says what isolating them would stop.
   if (h.role === 'domain_controller' || h.role === 'gateway' || h.role === 'dns') return 'view'
-  return h.address ? 'isolate' : 'view'
+  return findIsolationTarget(h) ? 'isolate' : 'view'
 }
 /** The host's page opens the dialog that the parameter `act` names. */
 function nextStepLink(h: Host) {

@@ -1,31 +1,34 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
+import IsolationButton from './IsolationButton.vue'
 import type { Orders } from './orders'
+import type { HostStory } from './story'
 import type { Schemas } from '../../api/client'
+import { formatHostName } from '../../compromised'
 import SideSection from '../../parts/SideSection.vue'
 import StepMark from '../../parts/StepMark.vue'
+import { siteOnly } from '../../scope'
 import { hasRight } from '../../session'
 import { localizedWording } from '../../words/wording'
 
 type NextStep = Schemas['CompromiseNextAct']
 
 /** The recommended steps for a compromised host, in order. */
-defineProps<{ steps: NextStep[]; orders: Orders }>()
+const { story, orders } = defineProps<{ story: HostStory; orders: Orders }>()
 const { t } = useI18n()
 
-function noteOf(step: NextStep) {
-  if (step.done) return step.action === 'block' ? t('alerts.blocked') : ''
-  // The console can isolate a host only through an alert group that has its address.
-  if (step.action === 'isolate' && !step.group && hasRight('triage')) return t('compromised.next.isolate_by_hand')
-  return ''
+const canBlock = (step: NextStep) => step.action === 'block' && step.address && !step.done && hasRight('triage')
+function blockAttacker({ address = '', group }: NextStep) {
+  if (group) return orders.block({ address, group })
+  const reason = t('orders.attacked_host', { name: formatHostName(story.host) })
+  orders.propose({ action: 'block', target: address, sites: [siteOnly(story.host.site)], reason })
 }
-const canBlock = (step: NextStep) => step.action === 'block' && step.group && !step.done && hasRight('triage')
 </script>
 
 <template>
   <SideSection :title="t('compromised.next.title')">
     <ol class="next-steps">
-      <li v-for="(step, i) in steps" :key="i">
+      <li v-for="(step, i) in story.next" :key="i">
         <StepMark v-if="step.done" state="done" />
         <span v-else class="order note" aria-hidden="true">{{ i + 1 }}</span>
         <div>
@@ -34,11 +37,12 @@ const canBlock = (step: NextStep) => step.action === 'block' && step.group && !s
             {{ localizedWording(step.text) }}
           </p>
           <p v-if="step.note && !step.done" class="note">{{ localizedWording(step.note) }}</p>
-          <p class="note">{{ noteOf(step) }}</p>
+          <p v-if="step.done && step.action === 'block'" class="note">{{ t('orders.blocked') }}</p>
         </div>
-        <button v-if="canBlock(step)" class="button small" @click="orders.begin('block', step)">
+        <button v-if="canBlock(step)" class="button small" @click="blockAttacker(step)">
           {{ t('compromised.action.block') }}
         </button>
+        <IsolationButton v-if="step.action === 'release'" :story verb="lift" @changed="orders.changed" />
       </li>
     </ol>
   </SideSection>

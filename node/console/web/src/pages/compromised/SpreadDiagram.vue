@@ -26,7 +26,7 @@ const sides = computed(() =>
 function describeParty({ party, step }: Neighbour) {
   const placeKey = party.site ? 'compromised.story.inside' : 'compromised.story.outside'
   const role = t(step.called && party === step.attacker ? `alerts.called.${step.called}` : placeKey)
-  return joinParts(party.certainty ? formatCertainty(party.certainty) : role, party.blocked && t('alerts.blocked'))
+  return joinParts(party.certainty ? formatCertainty(party.certainty) : role, party.blocked && t('orders.blocked'))
 }
 </script>
 

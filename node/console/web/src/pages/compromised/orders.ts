@@ -1,12 +1,14 @@
+import { shallowRef } from 'vue'
 import { client, unwrap } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useAction } from '../../load'
 import { maxBulkGroups, useTriageActions } from '../alerts/triage-actions'
+import type { OrderProposal } from '../orders/order'
 
-/** The target of an order to block or isolate: an address, and the ID of an alert group that involves the address. */
+/** The target of a block: an address, and the ID of an alert group that involves the address. */
 export interface OrderTarget {
-  address?: string
-  group?: string
+  address: string
+  group: string
 }
 export type Orders = ReturnType<typeof useOrders>
 
@@ -24,20 +26,23 @@ async function loadGroupPerSite(address: string, scope: string) {
 }
 
 /**
- * Provides the actions that block an attacker or isolate a host, by reusing the triage actions of the alert list.
+ * Provides the actions that block an attacker or isolate a host. A block on an alert group is a triage action.
  * `OrderDialog.vue` shows the confirmation and any refusal. `changed` reloads the page's data after an action.
  */
 export function useOrders(changed: () => unknown) {
   // Unlike the alert list, these pages fold no groups into one row and have no open panel for a group.
   const triage = useTriageActions({ changed, withFoldedGroups: (groups) => groups, open: () => undefined })
   const { run, error } = useAction()
-  const begin = (verb: 'block' | 'isolate', { address, group }: OrderTarget) =>
-    run(async () => triage.begin(verb, [await loadGroup(group!)], address))
+  /** The order without an alert group whose dialog is open. */
+  const proposal = shallowRef<OrderProposal>()
+  const propose = (order: OrderProposal) => (proposal.value = order)
+  const block = ({ address, group }: OrderTarget) =>
+    run(async () => triage.begin('block', [await loadGroup(group)], address))
   /** Blocks an address at each site in the scope that has seen it. A block applies only at its alert group's site. */
-  const blockEverywhere = ({ address, group }: Required<OrderTarget>, scope: string) =>
+  const blockEverywhere = ({ address, group }: OrderTarget, scope: string) =>
     run(async () => {
       const groups = await loadGroupPerSite(address, scope)
       triage.begin('block', groups.length ? groups : [await loadGroup(group)], address)
     })
-  return { triage, error, begin, blockEverywhere }
+  return { triage, error, proposal, propose, changed, block, blockEverywhere }
 }

@@ -6,16 +6,16 @@ import { nameOf } from '../../tree'
 import { formatCount } from '../../words/format'
 
 /**
- * Warns that a block would cut off the site's own networks or registered assets, and lists them. `covers.entries` holds
+ * Warns that a block covers the site's own networks or registered assets, and lists them. `covers.entries` holds
  * the blocked addresses that overlap them. Given `act`, the user must confirm that action with a checkbox.
  */
 const { covers } = defineProps<{ covers: Schemas['Coverage']; act?: 'block' | 'isolate' }>()
 const confirmed = defineModel<boolean>()
 const { t } = useI18n()
+/** An entry without a line number is a single address. Unlike an order for that, a list spares a site's own addresses. */
+const isList = computed(() => covers.entries.every((entry) => entry.line))
 const heading = computed(() => {
-  const [first] = covers.entries
-  // An entry without a line number is a single address that does not come from a list.
-  if (first && !first.line) return t('block_impact.single_address', { address: first.entry })
+  if (!isList.value) return t('block_impact.single_address', { address: covers.entries[0]!.entry })
   return t(covers.asset_count ? 'block_impact.assets_summary' : 'block_impact.networks_summary', {
     entries: formatCount(covers.entry_count),
     assets: formatCount(covers.asset_count),
@@ -47,9 +47,10 @@ const networksOf = ({ networks = [] }: Schemas['CoveredEntry']) =>
         {{ t('block_impact.more_entries', { n: formatCount(covers.entry_count - covers.entries.length) }) }}
       </p>
     </div>
+    <p v-if="isList">{{ t('block_impact.lists_spare') }}</p>
     <label v-if="act" class="inline bad">
       <input v-model="confirmed" type="checkbox" />
-      {{ t(`block_impact.confirm.${act}`) }}
+      {{ t(`block_impact.confirm.${isList ? 'list' : act}`) }}
     </label>
   </div>
 </template>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import SkippedBlocks from './SkippedBlocks.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -22,9 +23,15 @@ const {
   busy,
 } = useLoad((o) => unwrap(client.POST('/api/v1/policy-check', { ...o, body: { ...request, dry_run: supportsDryRun } })))
 const verdicts = computed(() =>
-  (['accepts', 'refuses', 'holds', 'unknown'] as const)
+  (['accepts', 'refuses', 'holds', 'declined', 'unknown'] as const)
     .map((state) => ({ state, sites: check.value?.sites.filter((s) => s.state === state) ?? [] }))
     .filter((v) => v.sites.length),
+)
+/** The sites that would not block all of a list, those that refuse the most entries first. */
+const skippingSites = computed(() =>
+  (check.value?.sites ?? [])
+    .flatMap(({ site, skipped }) => (skipped ? { site, skipped } : []))
+    .sort((a, b) => b.skipped.refused - a.skipped.refused),
 )
 const dryRuns = computed(() => check.value?.sites.flatMap((s) => (s.dry_run?.packets ? s.dry_run : [])) ?? [])
 const formatTotal = (field: 'packets' | 'before' | 'after') =>
@@ -51,6 +58,9 @@ const largestHitChanges = computed(() => {
         })
       }}
     </p>
+    <div v-if="skippingSites.length" class="skipping">
+      <SkippedBlocks v-for="({ site, skipped }, i) in skippingSites" :key="site" :site :skipped :open="i === 0" />
+    </div>
     <p v-if="dryRuns.length">
       {{
         t('rollout.test_result', {
@@ -77,5 +87,9 @@ const largestHitChanges = computed(() => {
   border-radius: 6px;
   background: var(--sunken);
   overflow-wrap: anywhere;
+}
+.skipping {
+  max-height: 260px;
+  overflow: auto;
 }
 </style>

@@ -172,6 +172,7 @@ export default {
         '{address} is the victim. To disconnect it, use “Isolate host”',
       ],
       no_attacker: ['这条告警没有攻击源地址，无法封禁', 'This alert has no attacker address to block'],
+      full: ['指令未下达：{text}', 'The order was not given: {text}'],
       no_victim: ['无法判定受害主机', 'Cannot determine the victim host'],
       broad: [
         '这条告警没有规则号或这一端的地址，抑制会波及别的告警',
@@ -205,13 +206,11 @@ export default {
         'Sent to {places} as a policy. Matches are counted but raise no alerts.',
       ],
     },
-    // A block or suppression ordered from an alert, and its status at each site.
+    // The end of an order that was given on an alert, by its action.
     order: {
-      blocklist: ['封禁至 {until}', 'Block until {until}'],
+      isolate: ['隔离至 {until}', 'Isolation until {until}'],
+      block: ['封禁至 {until}', 'Block until {until}'],
       suppress: ['同类抑制到 {until}', 'Suppress similar alerts until {until}'],
-      applied: ['已在{site}生效', 'applied in {site}'],
-      pending: ['{site}尚无回执', 'not yet confirmed by {site}'],
-      refused: ['{site}未执行：{reason}', 'rejected by {site}: {reason}'],
     },
     summary: {
       parties: ['{source} → {target}', '{source} → {target}'],

@@ -127,6 +127,7 @@ export default {
     signatures: ['数据签名', 'Data signatures'],
     sites: ['下级站点', 'Child sites'],
     'block lists': ['封禁名单', 'Block lists'],
+    orders: ['封禁与隔离指令', 'Blocks and isolations'],
   },
   // Keyed by the field name in an alert's subject, such as "user:li".
   entity: {

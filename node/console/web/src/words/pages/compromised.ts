@@ -220,10 +220,6 @@ export default {
     },
     next: {
       title: ['下一步', 'Next steps'],
-      isolate_by_hand: [
-        '相关告警来自主机日志，不含网络地址，无法在此下令。请在交换机或主机上断网，再标记为已隔离。',
-        'Its alerts come from its logs and have no address, so it cannot be isolated here. Disconnect it, then mark it as contained.',
-      ],
     },
     isolation: {
       title: ['隔离情况', 'Isolation'],
@@ -231,20 +227,7 @@ export default {
         '{who} 声明已人工断网，平台未核实。',
         '{who} states that it is cut off. The platform has not checked that.',
       ],
-      until: ['{time} 到期', 'Ends {time}'],
       by: ['下令人：{who}', 'ordered by {who}'],
-      kind: {
-        node: ['节点 {name} 的防火墙', 'Firewall of node {name}'],
-        agent: ['主机代理 {name}', 'Agent {name}'],
-        device: ['设备 {name}', 'Device {name}'],
-      },
-      state: {
-        in_force: ['生效至 {time}', 'Until {time}'],
-        pending: ['执行中', 'Under way'],
-        failed: ['失败', 'Failed'],
-        unconfirmed: ['未确认', 'Unconfirmed'],
-        unused: ['未使用', 'Not used'],
-      },
     },
     facts: {
       title: ['这台主机', 'This host'],
@@ -337,7 +320,7 @@ export default {
     no_decisions: ['暂无处置记录。', 'Nobody has decided anything about this host yet.'],
     case_title: ['{name}：{threat}', '{name}: {threat}'],
     attackers: {
-      answer: ['{n} 个外部攻击源，{blocked} 个已下令封禁', 'Outside attackers: {n}. Blocks ordered: {blocked}'],
+      answer: ['{n} 个外部攻击源，{blocked} 个已封禁', 'Outside attackers: {n}. Blocked: {blocked}'],
       none: ['该时段没有外部攻击源', 'No outside attacker in this time range'],
       search: ['IP 地址', 'IP address'],
       details: ['地址详情', 'Address details'],

@@ -11,11 +11,8 @@ export default {
     waiting: ['{n} 条等待审批', '{n} awaiting approval'],
     first: ['只列出前 {n} 条', 'Showing the first {n}'],
     find: ['地址、设备、规则、理由', 'Address, device, rule, reason'],
-    none: ['尚未下达过指令', 'No orders yet'],
-    none_help: [
-      '接入防火墙、交换机或云平台之后，预案和值班员可以让它们封禁攻击源、隔离主机。',
-      'Add a firewall, switch or cloud platform so that the emergency plan and duty officers can block attackers and isolate hosts.',
-    ],
+    on_devices: ['设备上的指令', 'Orders on devices'],
+    none: ['设备尚未收到指令', 'No device has got an order yet'],
     no_match: ['无匹配的指令', 'No matching orders'],
     device_by: ['设备 / 下达者', 'Device / ordered by'],
     column_state: ['状态', 'State'],
@@ -30,7 +27,7 @@ export default {
       '设备上原本就有这一条，结束时不会删除。',
       'This entry already existed on the device and will not be removed when the order ends.',
     ],
-    create: ['下达指令', 'Create order'],
+    create: ['直接下达给设备', 'Order a device directly'],
     create_help: [
       '到期自动解除。预案要求审批的，批准之后才执行。',
       'The order ends automatically on expiry. If the plan requires approval, it runs only once approved.',

@@ -146,6 +146,7 @@ export default {
       accepts: ['{n} 个站点检查通过。', 'Sites that accept it: {n}.'],
       refuses: ['{names}会拒绝：{why}', '{names} would reject it: {why}'],
       holds: ['{names}暂缓更新：{why}', '{names} would put it on hold: {why}'],
+      declined: ['{names}已设为不封禁，不会执行。', 'Sites that have chosen not to block: {names}.'],
       unknown: ['{names}未响应。', 'No response from {names}.'],
     },
     test_result: [

@@ -1,0 +1,28 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { isBeingLifted, stateTones, type Order } from './order'
+import { explainEffect, formatState, formatTally } from './wording'
+import { nameOf } from '../../tree'
+import { formatNames } from '../../words/format'
+
+/** The state of an order, with the count of its sites or, if it has only one, the reason. */
+const { order } = defineProps<{ order: Order }>()
+const { t } = useI18n()
+
+function explainState() {
+  if (isBeingLifted(order)) {
+    const sites = new Set(order.effects.map((e) => nameOf(e.site)))
+    return t('orders.end_unconfirmed', { sites: formatNames([...sites]) })
+  }
+  if (order.sites.wanted > 1) return formatTally(order.sites)
+  const effect = order.effects.find((e) => e.state === order.state)
+  return effect && explainEffect(effect)
+}
+</script>
+
+<template>
+  <div class="order-state">
+    <b :class="isBeingLifted(order) ? 'warn' : stateTones[order.state]">{{ formatState(order) }}</b>
+    <p class="note">{{ explainState() }}</p>
+  </div>
+</template>
