@@ -29,6 +29,11 @@ type Source struct {
 // Fetch ensures that the blob is stored locally. It tries each source once. After an error, the partial download is
 // kept for the next call.
 func (s *Store) Fetch(ctx context.Context, ref Ref) error {
+	return s.FetchWith(ctx, ref, s.cfg.Sources)
+}
+
+// FetchWith is like Fetch, but asks the given sources instead of the configured ones.
+func (s *Store) FetchWith(ctx context.Context, ref Ref, sources func() []Source) error {
 	done, err := s.lockFetch(ctx, ref)
 	if err != nil {
 		return err
@@ -39,7 +44,7 @@ func (s *Store) Fetch(ctx context.Context, ref Ref) error {
 		return nil
 	}
 	err = s.notFoundError(ref)
-	for _, source := range s.cfg.Sources() {
+	for _, source := range sources() {
 		if err = s.fetchFrom(ctx, source, ref); err == nil {
 			return nil
 		}

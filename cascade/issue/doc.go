@@ -26,6 +26,9 @@
 // receives exactly the documents that concern its subtree, both live and after any interruption. States are relayed to
 // the issuer through every site in between.
 //
+// A site that went back in time has lost documents that its children still hold. A [Collector] gets them at the start
+// of each session, and a [Gate] delays signing meanwhile.
+//
 // # Out of scope
 //
 // The package does not apply document bodies, and does not decide when the next wave of a roll-out starts (see

@@ -124,6 +124,10 @@ func verifyWithBody(
 	if err := verifyHeader(d, site, tree, trust, now); err != nil {
 		return err
 	}
+	return verifyBody(d, body)
+}
+
+func verifyBody(d *wire.Document, body []byte) error {
 	if sum := gmcrypto.SM3(body); uint64(len(body)) != d.GetBodySize() || !slices.Equal(sum[:], d.GetBodyDigest()) {
 		return wire.Refuse(wire.CodeDigest, "the body is not the one that was signed")
 	}

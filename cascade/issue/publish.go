@@ -25,13 +25,21 @@ type Signer interface {
 	Chain() [][]byte
 }
 
-// PublisherConfig configures a Publisher. All fields except Tree are required.
+// PublisherConfig configures a Publisher. All fields except Tree and Gate are required.
 type PublisherConfig struct {
 	Site   identity.Site
 	Ledger *ledger.Handle
 	Sealer Sealer
 	Signer Signer
 	Tree   *topology.Lineage // nil: derive the hierarchy from site codes
+	Gate   Gate              // nil: documents are signed at once
+}
+
+// Gate delays signing while a neighbour may hold a later version that this site has signed and lost.
+type Gate interface {
+	// Await returns when the document may be signed. It fails with CodeConflict if a lost version has come back
+	// meanwhile, because the draft was made without it.
+	Await(ctx context.Context, key Key) error
 }
 
 // Draft is a document to be issued. A document is a signed, versioned policy that a site issues to its subtree.
@@ -75,6 +83,24 @@ const attemptsMax = 8
 // document has no body. A draft that breaks a rule is a *wire.Error with CodeMalformed,
 // CodeTooLarge or CodeOutOfScope.
 func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) {
+	if p.cfg.Gate != nil {
+		if err := p.cfg.Gate.Await(ctx, Key{Issuer: p.cfg.Site, Kind: d.Kind, Name: d.Name}); err != nil {
+			return nil, err
+		}
+	}
+	return p.IssueAbove(ctx, d, 0)
+}
+
+// AwaitGate returns when Issue would no longer wait. A caller that edits a document calls it before reading.
+func (p *Publisher) AwaitGate(ctx context.Context) error {
+	if p.cfg.Gate == nil {
+		return nil
+	}
+	return p.cfg.Gate.Await(ctx, Key{})
+}
+
+// IssueAbove issues a version that supersedes a lost one. Unlike Issue, it does not wait for the gate.
+func (p *Publisher) IssueAbove(ctx context.Context, d Draft, lostVersion uint64) (*wire.Document, error) {
 	if len(d.Body) > wire.DocumentBodyBytesMax {
 		return nil, wire.Refuse(wire.CodeTooLarge, "body of %d bytes, at most %d", len(d.Body),
 			wire.DocumentBodyBytesMax)
@@ -85,7 +111,7 @@ func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) 
 		}
 	}
 	for range attemptsMax {
-		doc, err := p.sign(d)
+		doc, err := p.sign(d, lostVersion)
 		if err != nil {
 			return nil, err
 		}
@@ -102,7 +128,7 @@ func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) 
 }
 
 // sign builds and signs the header of the next version of the draft's document.
-func (p *Publisher) sign(d Draft) (*wire.Document, error) {
+func (p *Publisher) sign(d Draft, lostVersion uint64) (*wire.Document, error) {
 	key := Key{Issuer: p.cfg.Site, Kind: d.Kind, Name: d.Name}
 	// The highest version also covers versions that sites below have reported. It may therefore exceed the newest
 	// version, which is the latest one stored at this site.
@@ -125,7 +151,7 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 		return nil, err
 	}
 	sum := gmcrypto.SM3(d.Body)
-	doc.Version = highest + 1
+	doc.Version = max(highest, lostVersion) + 1
 	doc.Created = time.Now().UnixNano()
 	doc.BodySize = uint64(len(d.Body))
 	doc.BodyDigest = sum[:]

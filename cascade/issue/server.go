@@ -18,14 +18,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ServerConfig configures a Server. All fields except Tree are required. The caller must authorize a peer before
-// serving its session.
+// ServerConfig configures a Server. All fields except Tree and Collector are required. The caller must authorize a
+// peer before serving its session.
 type ServerConfig struct {
 	Site   identity.Site // this site
 	Ledger *ledger.Handle
 	Sealer Sealer            // encrypts and decrypts stored data
 	Tree   *topology.Lineage // nil: derive the hierarchy from site codes
 	Logger *slog.Logger
+
+	Collector Collector // nil: children are not asked for lost documents
 }
 
 // ServerStats holds a Server's cumulative counters.
@@ -49,6 +51,8 @@ type Server struct {
 	// since it last read the list.
 	documentIndex index
 	limiter       *rate.Limiter
+	// largeBodies has an element for each large body that a child is handing back.
+	largeBodies chan struct{}
 }
 
 // The rate limit for documents, shared by all children. Without it, acknowledgements from thousands of children
@@ -66,7 +70,11 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 	if cfg.Site == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Logger == nil {
 		return nil, errors.New("issue server: site, ledger, sealer and logger are required")
 	}
-	return &Server{cfg: cfg, limiter: rate.NewLimiter(sendBytesPerSecond, burstBytes)}, nil
+	return &Server{
+		cfg:         cfg,
+		limiter:     rate.NewLimiter(sendBytesPerSecond, burstBytes),
+		largeBodies: make(chan struct{}, maxLargeBodies),
+	}, nil
 }
 
 // Stats returns the counters.
@@ -110,7 +118,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 		acks:          make(chan uint64, 1),
 		childVersions: map[Key]uint64{},
 	}
-	err := ss.handshake()
+	err := ss.handshake(ctx)
 	if err == nil {
 		wg := task.Group{Stop: cancel} // Stop is called if the writer panics
 		var sendErr error
@@ -137,7 +145,8 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 //
 // The child keeps a numbered log of the state changes that it reports. The field Mark of the reply tells the child up
 // to which position that log is committed here, so that it can resume from there.
-func (ss *serverSession) handshake() error {
+func (ss *serverSession) handshake(ctx context.Context) error {
+	held := map[Key]*wire.DocumentVersion{}
 	protocolVersion := uint32(0)
 	// The child's list of versions may span several hello frames. The last frame has More unset.
 	for {
@@ -159,12 +168,17 @@ func (ss *serverSession) handshake() error {
 		}
 		for _, h := range hello.GetHave() {
 			ss.childVersions[KeyOf(h)] = h.GetVersion()
+			held[KeyOf(h)] = h
 		}
 		if len(ss.childVersions) > wire.DocumentsMax {
 			return wire.Refuse(wire.CodeTooLarge, "hello.have: more than %d documents", wire.DocumentsMax)
 		}
 		if hello.GetMore() {
 			continue
+		}
+		// This comes before any document is sent, because a new version would replace the lost one at the child.
+		if err := ss.collectLost(ctx, held); err != nil {
+			return err
 		}
 		ss.fetchesBlobs = hello.GetBlobs()
 		committedPosition, err := readCommittedPosition(ss.cfg.Ledger, ss.peer.Site, hello.GetLog())

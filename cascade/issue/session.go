@@ -127,8 +127,8 @@ func (s *session) handshake() (parentPosition uint64, err error) {
 			break
 		}
 	}
-	var down wire.IssueDown
-	if err := s.conn.ReadWithin(wire.HelloTimeout, &down); err != nil {
+	down, err := s.answerWants()
+	if err != nil {
 		return 0, err
 	}
 	if end := down.GetEnd(); end != nil {
@@ -183,7 +183,7 @@ func (s *session) handleDocument(ctx context.Context, d *wire.Document) (err err
 	// or for an earlier version. postpone then hands it to the goroutine that runs fetchPostponed.
 	chunksFollow := !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize()
 	if chunksFollow {
-		d.Body, err = s.readChunks(d)
+		d.Body, err = readChunks(d, s.readChunk)
 		if err != nil {
 			return err
 		}
@@ -236,23 +236,32 @@ func (s *session) queueResult(d *wire.Document, err error) error {
 	return nil
 }
 
-// readChunks reads the body chunks that follow a document's header.
-func (s *session) readChunks(d *wire.Document) ([]byte, error) {
-	body := make([]byte, 0, wire.DocumentChunkBytes) // grows with the data received, not with the claimed size
-	var nextIndex uint32
-	for uint64(len(body)) < d.GetBodySize() {
+// readChunk returns the next chunk, or nil if another frame comes. Acknowledgements may come between chunks.
+func (s *session) readChunk() (*wire.DocumentChunk, error) {
+	for {
 		var down wire.IssueDown
 		if err := s.conn.ReadWithin(wire.ReceiptTimeout, &down); err != nil {
 			return nil, err
 		}
-		// An acknowledgement between chunks does not count as a chunk.
-		if ack := down.GetStateAck(); ack != nil {
-			if err := s.deliverAck(ack.GetThrough()); err != nil {
-				return nil, err
-			}
-			continue
+		ack := down.GetStateAck()
+		if ack == nil {
+			return down.GetChunk(), nil
 		}
-		chunk := down.GetChunk()
+		if err := s.deliverAck(ack.GetThrough()); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// readChunks reads the body chunks that follow a document's header.
+func readChunks(d *wire.Document, next func() (*wire.DocumentChunk, error)) ([]byte, error) {
+	body := make([]byte, 0, wire.DocumentChunkBytes) // grows with the data received, not with the claimed size
+	var nextIndex uint32
+	for uint64(len(body)) < d.GetBodySize() {
+		chunk, err := next()
+		if err != nil {
+			return nil, err
+		}
 		isNextChunk := chunk != nil && chunk.GetIndex() == nextIndex
 		if !isNextChunk || uint64(len(body)+len(chunk.GetData())) > d.GetBodySize() {
 			return nil, wire.Refuse(wire.CodeMalformed, "chunk: want number %d of a body of %d bytes", nextIndex,

@@ -72,12 +72,7 @@ func readHelloState(
 		}
 		for _, d := range docs {
 			if h := d.GetHeader(); tree.Above(toSite(h.GetIssuer()), site) {
-				have = append(have, &wire.DocumentVersion{
-					Issuer:  h.GetIssuer(),
-					Kind:    h.GetKind(),
-					Name:    h.GetName(),
-					Version: h.GetVersion(),
-				})
+				have = append(have, VersionOf(h))
 			}
 		}
 		logID, last, err = changeLogOf(b)

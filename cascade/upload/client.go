@@ -18,7 +18,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ClientConfig configures a Client. All fields except Urgent, Away, Fresh, Child, AckEvery and AckRecords are required.
+// ClientConfig configures a Client. All fields except Urgent, Away, Fresh, Child, OnFork, OnCompared, AckEvery and
+// AckRecords are required.
 //
 // Every record has a class, which determines its priority. A site keeps one journal for each class. A position is the
 // index of a record in that journal. Old records are moved to the archive in contiguous ranges, called runs.
@@ -48,6 +49,11 @@ type ClientConfig struct {
 	// Child returns the direct child of this site whose subtree contains origin. The link's bandwidth is shared fairly
 	// between these children. If Child is nil, each origin has its own share.
 	Child func(origin identity.Site) identity.Site
+	// OnFork, if set, is called when the parent holds records of this site that the site does not know. The new epoch
+	// begins only after it has succeeded.
+	OnFork func(ctx context.Context) error
+	// OnCompared, if set, is called in each session once the streams of its class have been checked for a fork.
+	OnCompared func(class wire.Class)
 	// The parent's acknowledgements are recorded in the ledger in batches: after AckEvery (default 200 ms), or once
 	// they cover AckRecords records (default 4096). Correctness does not depend on these values, because the parent
 	// itself reports which ranges it holds.

@@ -298,16 +298,20 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 
 // fillWindow sends as many batches as the window allows, the newest first, and reports whether it made progress.
 func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
+	s.mu.Lock()
+	// Once set, the flag stays true, so that later hellos do not hold up the other streams.
+	answeredBefore := s.initialHellosAnswered
+	s.initialHellosAnswered = answeredBefore || len(s.pendingHellos) == 0
+	answered := s.initialHellosAnswered
+	s.mu.Unlock()
 	if err := s.runLedgerTasks(ctx); err != nil {
 		return false, err
 	}
-	s.mu.Lock()
-	// Once set, the flag stays true, so that later hellos do not hold up the other streams.
-	s.initialHellosAnswered = s.initialHellosAnswered || len(s.pendingHellos) == 0
-	answered := s.initialHellosAnswered
-	s.mu.Unlock()
 	if !answered {
 		return false, nil // the parent has not sent its ends yet
+	}
+	if !answeredBefore && s.cfg.OnCompared != nil {
+		s.cfg.OnCompared(s.class)
 	}
 	progressed, err = s.sendFairShare()
 	if err != nil {
@@ -462,6 +466,11 @@ func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 	// Nothing remains to be done if the site has already moved to another epoch.
 	if _, epoch, err := readOwnEpoch(s.cfg.Ledger); err != nil || epoch != stream.Epoch {
 		return err
+	}
+	if s.cfg.OnFork != nil {
+		if err := s.cfg.OnFork(ctx); err != nil {
+			return err
+		}
 	}
 	if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{
 		Kind: journal.KindNewEpoch,

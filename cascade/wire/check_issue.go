@@ -16,6 +16,10 @@ func (u *IssueUp) Check() error {
 		return inField("result", b.Result.Check())
 	case *IssueUp_Report:
 		return inField("report", b.Report.Check())
+	case *IssueUp_Document:
+		return inField("document", b.Document.Check())
+	case *IssueUp_Chunk:
+		return inField("chunk", b.Chunk.Check())
 	}
 	return malformed("body", "missing or unknown")
 }
@@ -33,6 +37,8 @@ func (d *IssueDown) Check() error {
 		return nil
 	case *IssueDown_End:
 		return inField("end", b.End.Check())
+	case *IssueDown_Want:
+		return inField("want", b.Want.Check())
 	}
 	return malformed("body", "missing or unknown")
 }

@@ -2,6 +2,8 @@
 //
 //   child                               parent
 //   IssueHello{versions held}  ───────▶
+//                              ◀─────── DocumentVersion            for each version that the parent has lost
+//   Document, DocumentChunk …  ───────▶
 //                              ◀─────── IssueWelcome{how far the child's state log is known}
 //                              ◀─────── Document, DocumentChunk …   what is newer and concerns the subtree
 //   DocumentResult             ───────▶ committed, or refused with a code
@@ -729,6 +731,8 @@ type IssueUp struct {
 	//	*IssueUp_Hello
 	//	*IssueUp_Result
 	//	*IssueUp_Report
+	//	*IssueUp_Document
+	//	*IssueUp_Chunk
 	Body          isIssueUp_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -798,6 +802,24 @@ func (x *IssueUp) GetReport() *StateReport {
 	return nil
 }
 
+func (x *IssueUp) GetDocument() *Document {
+	if x != nil {
+		if x, ok := x.Body.(*IssueUp_Document); ok {
+			return x.Document
+		}
+	}
+	return nil
+}
+
+func (x *IssueUp) GetChunk() *DocumentChunk {
+	if x != nil {
+		if x, ok := x.Body.(*IssueUp_Chunk); ok {
+			return x.Chunk
+		}
+	}
+	return nil
+}
+
 type isIssueUp_Body interface {
 	isIssueUp_Body()
 }
@@ -814,11 +836,23 @@ type IssueUp_Report struct {
 	Report *StateReport `protobuf:"bytes,3,opt,name=report,proto3,oneof"`
 }
 
+type IssueUp_Document struct {
+	Document *Document `protobuf:"bytes,4,opt,name=document,proto3,oneof"` // answers a want; a result answers it if the version is gone
+}
+
+type IssueUp_Chunk struct {
+	Chunk *DocumentChunk `protobuf:"bytes,5,opt,name=chunk,proto3,oneof"`
+}
+
 func (*IssueUp_Hello) isIssueUp_Body() {}
 
 func (*IssueUp_Result) isIssueUp_Body() {}
 
 func (*IssueUp_Report) isIssueUp_Body() {}
+
+func (*IssueUp_Document) isIssueUp_Body() {}
+
+func (*IssueUp_Chunk) isIssueUp_Body() {}
 
 type IssueDown struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -829,6 +863,7 @@ type IssueDown struct {
 	//	*IssueDown_Chunk
 	//	*IssueDown_StateAck
 	//	*IssueDown_End
+	//	*IssueDown_Want
 	Body          isIssueDown_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -916,6 +951,15 @@ func (x *IssueDown) GetEnd() *Status {
 	return nil
 }
 
+func (x *IssueDown) GetWant() *DocumentVersion {
+	if x != nil {
+		if x, ok := x.Body.(*IssueDown_Want); ok {
+			return x.Want
+		}
+	}
+	return nil
+}
+
 type isIssueDown_Body interface {
 	isIssueDown_Body()
 }
@@ -940,6 +984,10 @@ type IssueDown_End struct {
 	End *Status `protobuf:"bytes,5,opt,name=end,proto3,oneof"`
 }
 
+type IssueDown_Want struct {
+	Want *DocumentVersion `protobuf:"bytes,6,opt,name=want,proto3,oneof"` // before the welcome, and only to a child whose hello gives times of creation
+}
+
 func (*IssueDown_Welcome) isIssueDown_Body() {}
 
 func (*IssueDown_Document) isIssueDown_Body() {}
@@ -950,12 +998,16 @@ func (*IssueDown_StateAck) isIssueDown_Body() {}
 
 func (*IssueDown_End) isIssueDown_Body() {}
 
+func (*IssueDown_Want) isIssueDown_Body() {}
+
 type DocumentVersion struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Issuer        string                 `protobuf:"bytes,1,opt,name=issuer,proto3" json:"issuer,omitempty"`
 	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
 	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
 	Version       uint64                 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`
+	Created       int64                  `protobuf:"varint,5,opt,name=created,proto3" json:"created,omitempty"`                   // in a hello: tells two documents with one version apart
+	BodySize      uint64                 `protobuf:"varint,6,opt,name=body_size,json=bodySize,proto3" json:"body_size,omitempty"` // in a hello
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1014,6 +1066,20 @@ func (x *DocumentVersion) GetName() string {
 func (x *DocumentVersion) GetVersion() uint64 {
 	if x != nil {
 		return x.Version
+	}
+	return 0
+}
+
+func (x *DocumentVersion) GetCreated() int64 {
+	if x != nil {
+		return x.Created
+	}
+	return 0
+}
+
+func (x *DocumentVersion) GetBodySize() uint64 {
+	if x != nil {
+		return x.BodySize
 	}
 	return 0
 }
@@ -1601,24 +1667,29 @@ const file_issue_proto_rawDesc = "" +
 	"\x05sites\x18\x04 \x03(\tR\x05sites\"9\n" +
 	"\rDocumentChunk\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\rR\x05index\x12\x12\n" +
-	"\x04data\x18\x02 \x01(\fR\x04data\"\xc2\x01\n" +
+	"\x04data\x18\x02 \x01(\fR\x04data\"\xb9\x02\n" +
 	"\aIssueUp\x126\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1e.fengsui.cascade.v1.IssueHelloH\x00R\x05hello\x12<\n" +
 	"\x06result\x18\x02 \x01(\v2\".fengsui.cascade.v1.DocumentResultH\x00R\x06result\x129\n" +
-	"\x06report\x18\x03 \x01(\v2\x1f.fengsui.cascade.v1.StateReportH\x00R\x06reportB\x06\n" +
-	"\x04body\"\xb5\x02\n" +
+	"\x06report\x18\x03 \x01(\v2\x1f.fengsui.cascade.v1.StateReportH\x00R\x06report\x12:\n" +
+	"\bdocument\x18\x04 \x01(\v2\x1c.fengsui.cascade.v1.DocumentH\x00R\bdocument\x129\n" +
+	"\x05chunk\x18\x05 \x01(\v2!.fengsui.cascade.v1.DocumentChunkH\x00R\x05chunkB\x06\n" +
+	"\x04body\"\xf0\x02\n" +
 	"\tIssueDown\x12<\n" +
 	"\awelcome\x18\x01 \x01(\v2 .fengsui.cascade.v1.IssueWelcomeH\x00R\awelcome\x12:\n" +
 	"\bdocument\x18\x02 \x01(\v2\x1c.fengsui.cascade.v1.DocumentH\x00R\bdocument\x129\n" +
 	"\x05chunk\x18\x03 \x01(\v2!.fengsui.cascade.v1.DocumentChunkH\x00R\x05chunk\x12;\n" +
 	"\tstate_ack\x18\x04 \x01(\v2\x1c.fengsui.cascade.v1.StateAckH\x00R\bstateAck\x12.\n" +
-	"\x03end\x18\x05 \x01(\v2\x1a.fengsui.cascade.v1.StatusH\x00R\x03endB\x06\n" +
-	"\x04body\"k\n" +
+	"\x03end\x18\x05 \x01(\v2\x1a.fengsui.cascade.v1.StatusH\x00R\x03end\x129\n" +
+	"\x04want\x18\x06 \x01(\v2#.fengsui.cascade.v1.DocumentVersionH\x00R\x04wantB\x06\n" +
+	"\x04body\"\xa2\x01\n" +
 	"\x0fDocumentVersion\x12\x16\n" +
 	"\x06issuer\x18\x01 \x01(\tR\x06issuer\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\x12\x18\n" +
-	"\aversion\x18\x04 \x01(\x04R\aversion\"\xaf\x01\n" +
+	"\aversion\x18\x04 \x01(\x04R\aversion\x12\x18\n" +
+	"\acreated\x18\x05 \x01(\x03R\acreated\x12\x1b\n" +
+	"\tbody_size\x18\x06 \x01(\x04R\bbodySize\"\xaf\x01\n" +
 	"\n" +
 	"IssueHello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x127\n" +
@@ -1718,21 +1789,24 @@ var file_issue_proto_depIdxs = []int32{
 	11, // 6: fengsui.cascade.v1.IssueUp.hello:type_name -> fengsui.cascade.v1.IssueHello
 	13, // 7: fengsui.cascade.v1.IssueUp.result:type_name -> fengsui.cascade.v1.DocumentResult
 	16, // 8: fengsui.cascade.v1.IssueUp.report:type_name -> fengsui.cascade.v1.StateReport
-	12, // 9: fengsui.cascade.v1.IssueDown.welcome:type_name -> fengsui.cascade.v1.IssueWelcome
-	1,  // 10: fengsui.cascade.v1.IssueDown.document:type_name -> fengsui.cascade.v1.Document
-	7,  // 11: fengsui.cascade.v1.IssueDown.chunk:type_name -> fengsui.cascade.v1.DocumentChunk
-	17, // 12: fengsui.cascade.v1.IssueDown.state_ack:type_name -> fengsui.cascade.v1.StateAck
-	19, // 13: fengsui.cascade.v1.IssueDown.end:type_name -> fengsui.cascade.v1.Status
-	10, // 14: fengsui.cascade.v1.IssueHello.have:type_name -> fengsui.cascade.v1.DocumentVersion
-	20, // 15: fengsui.cascade.v1.DocumentResult.code:type_name -> fengsui.cascade.v1.Code
-	0,  // 16: fengsui.cascade.v1.DocumentState.state:type_name -> fengsui.cascade.v1.State
-	15, // 17: fengsui.cascade.v1.DocumentState.usual:type_name -> fengsui.cascade.v1.Usual
-	14, // 18: fengsui.cascade.v1.StateReport.states:type_name -> fengsui.cascade.v1.DocumentState
-	19, // [19:19] is the sub-list for method output_type
-	19, // [19:19] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	1,  // 9: fengsui.cascade.v1.IssueUp.document:type_name -> fengsui.cascade.v1.Document
+	7,  // 10: fengsui.cascade.v1.IssueUp.chunk:type_name -> fengsui.cascade.v1.DocumentChunk
+	12, // 11: fengsui.cascade.v1.IssueDown.welcome:type_name -> fengsui.cascade.v1.IssueWelcome
+	1,  // 12: fengsui.cascade.v1.IssueDown.document:type_name -> fengsui.cascade.v1.Document
+	7,  // 13: fengsui.cascade.v1.IssueDown.chunk:type_name -> fengsui.cascade.v1.DocumentChunk
+	17, // 14: fengsui.cascade.v1.IssueDown.state_ack:type_name -> fengsui.cascade.v1.StateAck
+	19, // 15: fengsui.cascade.v1.IssueDown.end:type_name -> fengsui.cascade.v1.Status
+	10, // 16: fengsui.cascade.v1.IssueDown.want:type_name -> fengsui.cascade.v1.DocumentVersion
+	10, // 17: fengsui.cascade.v1.IssueHello.have:type_name -> fengsui.cascade.v1.DocumentVersion
+	20, // 18: fengsui.cascade.v1.DocumentResult.code:type_name -> fengsui.cascade.v1.Code
+	0,  // 19: fengsui.cascade.v1.DocumentState.state:type_name -> fengsui.cascade.v1.State
+	15, // 20: fengsui.cascade.v1.DocumentState.usual:type_name -> fengsui.cascade.v1.Usual
+	14, // 21: fengsui.cascade.v1.StateReport.states:type_name -> fengsui.cascade.v1.DocumentState
+	22, // [22:22] is the sub-list for method output_type
+	22, // [22:22] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_issue_proto_init() }
@@ -1745,6 +1819,8 @@ func file_issue_proto_init() {
 		(*IssueUp_Hello)(nil),
 		(*IssueUp_Result)(nil),
 		(*IssueUp_Report)(nil),
+		(*IssueUp_Document)(nil),
+		(*IssueUp_Chunk)(nil),
 	}
 	file_issue_proto_msgTypes[8].OneofWrappers = []any{
 		(*IssueDown_Welcome)(nil),
@@ -1752,6 +1828,7 @@ func file_issue_proto_init() {
 		(*IssueDown_Chunk)(nil),
 		(*IssueDown_StateAck)(nil),
 		(*IssueDown_End)(nil),
+		(*IssueDown_Want)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -325,6 +325,8 @@ func (t *Transport) failOutgoing(q carrierConn, err error) (failReason, error) {
 			return reasonRefused, ErrRevoked
 		case codeBusy:
 			return reasonBusy, ErrBusy
+		case codeCopy:
+			return reasonRefused, ErrCopy
 		case codeNotReady:
 			return reasonBusy, ErrNotReady
 		case codeTimeout:

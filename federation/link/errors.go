@@ -32,6 +32,8 @@ var (
 	// ErrNotReady means that the peer cannot make admission decisions yet. Other nodes of its site may be ready.
 	// Config.Admit may also return this error.
 	ErrNotReady = errors.New("peer is still catching up with its site")
+	// ErrCopy means that the peer keeps its link to another running copy of this node or site.
+	ErrCopy = errors.New("another running copy of this site holds the link: stop one of the two")
 	// ErrSelf means that the address belongs to this node.
 	ErrSelf = errors.New("address is this node's own")
 	// ErrNotConnected means that the target has no address and is not connected to this node.
@@ -117,6 +119,7 @@ const (
 	codeTunnelLost quic.ApplicationErrorCode = 0x1c // the TCP connection underneath has ended
 	codePathBroken quic.ApplicationErrorCode = 0x1d // the path no longer carries full packets
 	codeMoved      quic.ApplicationErrorCode = 0x1e // a connection over UDP has replaced this one
+	codeCopy       quic.ApplicationErrorCode = 0x1f // another running copy of you holds the link
 )
 
 // Codes with which a stream is reset. Numbers are wire format: append only.
@@ -161,6 +164,8 @@ func closeReason(code quic.ApplicationErrorCode) string {
 		return "the TCP connection has ended"
 	case codePathBroken:
 		return "large UDP packets no longer get through"
+	case codeCopy:
+		return ErrCopy.Error()
 	case codeMoved:
 		return "moved back to UDP"
 	}

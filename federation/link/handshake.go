@@ -219,6 +219,9 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q carrierConn) (c 
 	if tooManyStreams := early.stop(); tooManyStreams {
 		return nil, false, protocolError(errors.New("stream opened before authentication"))
 	}
+	if !t.passesScreen(c) {
+		return nil, false, &handshakeError{reason: reasonRefused, code: codeCopy, err: ErrCopy}
+	}
 	isSpare, ok := t.registry.registerAccepted(c, peerHello.flags)
 	if !ok {
 		return nil, false, &handshakeError{reason: reasonBusy, code: codeBusy, err: ErrBusy}

@@ -34,9 +34,10 @@ type Transport struct {
 	limiter    *handshakeLimiter
 	registry   registry
 	stats      stats
-	dialSerial atomic.Uint64              // counter that numbers the connections this node dials
-	revokedBy  atomic.Pointer[Revocation] // set while a peer refuses to admit this node
-	renewals   atomic.Uint64              // counts changes of this node's identity; see Renewed
+	dialSerial atomic.Uint64                      // counter that numbers the connections this node dials
+	revokedBy  atomic.Pointer[Revocation]         // set while a peer refuses to admit this node
+	renewals   atomic.Uint64                      // counts changes of this node's identity; see Renewed
+	screen     atomic.Pointer[func(Process) bool] // see Screen
 
 	// ctx is cancelled by Close. All goroutines of the transport derive their context from it.
 	ctx    context.Context

@@ -10,13 +10,17 @@ import (
 	"time"
 
 	"fengsui/cascade/acts"
+	"fengsui/cascade/issue"
 	"fengsui/cascade/register"
+	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
 	"fengsui/node/auth/audit"
 	"fengsui/node/auth/user"
+	"fengsui/node/feature/remotemgmt"
 	"fengsui/node/site/thirdparty"
 	"fengsui/node/soc/directory"
 	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/restores"
 )
 
 // RevokeFunc repeats a revocation that was made after the backup, and reports whether that changed anything.
@@ -25,7 +29,10 @@ type RevokeFunc func(ctx context.Context, name, reason string, restored time.Tim
 // outcome is the result of a hand-back, in which the parent site returns the data that this site lost when it was
 // restored from a backup. Both lists hold messages for operators. recoveredChanges describes the data that was
 // recovered or is still kept by the sites above. needsReview describes the changes that need a manual check.
-type outcome struct{ recoveredChanges, needsReview []string }
+type outcome struct {
+	recoveredChanges, needsReview []string
+	policies                      []restores.Policy // the last version of each policy that was signed
+}
 
 // accountState is the final state of one account according to the lost audit entries.
 type accountState struct {
@@ -41,13 +48,21 @@ type replayer struct {
 	*Service
 	restored    time.Time
 	accounts    map[uint32]*accountState
-	notReplayed []string // changes that are not replayed
+	notReplayed []string    // changes that are not replayed
+	consents    []lostEntry // the choices on remote management, from the last signed one on
 	outcome
 }
 
+// lostEntry is a lost audit entry with its time.
+type lostEntry struct {
+	audit.Line
+	at time.Time
+}
+
 const (
-	replayReason     = "repeated after the restore"
-	maxListedChanges = 10
+	replayReason      = "repeated after the restore"
+	maxListedChanges  = 10
+	maxListedPolicies = 1000
 )
 
 // replay applies the data that the parent returned to a site that was restored at the given time. It repeats
@@ -63,7 +78,7 @@ func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time)
 		} else if rec.Type == directory.RecordType {
 			unsignedFilings++
 		} else if entry, err := audit.Decode(rec.Payload()); err == nil && !entry.Refused() {
-			if err := r.replayEntry(ctx, entry, rec.signed); err != nil {
+			if err := r.replayEntry(ctx, entry, time.Unix(0, rec.At), rec.signed); err != nil {
 				return outcome{}, err
 			}
 		}
@@ -72,6 +87,9 @@ func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time)
 		if err := r.restrict(ctx, number, r.accounts[number]); err != nil {
 			return outcome{}, err
 		}
+	}
+	if err := r.restrictAccess(ctx); err != nil {
+		return outcome{}, err
 	}
 	recovered, err := s.RecoverDirectory(ctx, filings, restored)
 	if err != nil {
@@ -99,13 +117,25 @@ func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time)
 
 // replayEntry handles one lost audit entry. A revocation is repeated only if the entry is signed. Account changes are
 // collected for restrict.
-func (r *replayer) replayEntry(ctx context.Context, entry audit.Line, signed bool) error {
+func (r *replayer) replayEntry(ctx context.Context, entry audit.Line, at time.Time, signed bool) error {
 	var revoke RevokeFunc
 	objectKind, name, _ := strings.Cut(entry.Object, " ")
 	switch {
 	case entry.Kind == user.KindAccount && user.NumberOf(entry.Object) != 0:
-		r.trackAccountChange(entry, signed)
+		r.trackAccountChange(entry, at, signed)
 		return nil
+	case entry.Kind == issue.KindCommit:
+		r.trackPolicy(entry)
+		return nil
+	case entry.Kind == docstore.KindChange && entry.Object == remotemgmt.AuditObject:
+		// Only a signed choice cancels a restriction, because the parent gains by that.
+		if signed {
+			r.consents = nil
+		}
+		r.consents = append(r.consents, lostEntry{Line: entry, at: at})
+		return nil
+	case entry.Kind == docstore.KindChange && objectKind == "authorisation" && entry.Action == "withdrawn":
+		revoke = r.RevokePermit
 	// Package register keeps the table of enrolled sites and nodes. An object without "/" is a site rather than a node.
 	case entry.Kind == register.KindDecide && strings.HasPrefix(entry.Action, "revoked") &&
 		!strings.Contains(entry.Object, "/"):
@@ -136,6 +166,39 @@ func (r *replayer) replayEntry(ctx context.Context, entry audit.Line, signed boo
 	return err
 }
 
+// trackPolicy notes a version that this site has signed, so that health can name it if it does not come back.
+func (r *replayer) trackPolicy(entry audit.Line) {
+	var signed restores.Policy
+	kindAndName, isOwn := strings.CutPrefix(entry.Object, r.Site.String()+"/")
+	_, err := fmt.Sscanf(entry.Action, "version %d", &signed.Version)
+	if err != nil || !isOwn || len(kindAndName) > 2*wire.NameBytesMax+1 {
+		return
+	}
+	signed.Kind, signed.Name, _ = strings.Cut(kindAndName, "/")
+	r.policies = slices.DeleteFunc(r.policies, func(p restores.Policy) bool {
+		return p.Kind == signed.Kind && p.Name == signed.Name
+	})
+	if len(r.policies) < maxListedPolicies {
+		r.policies = append(r.policies, signed)
+	}
+}
+
+// restrictAccess repeats the last withdrawal of consent to remote management.
+func (r *replayer) restrictAccess(ctx context.Context) error {
+	for _, entry := range slices.Backward(r.consents) {
+		changed, err := r.Access.RepeatRestriction(ctx, entry.Action, entry.at)
+		if err != nil {
+			return err
+		}
+		if changed {
+			r.recoveredChanges = append(r.recoveredChanges, "remote management is restricted again")
+			break
+		}
+		r.reportChange(entry.Line)
+	}
+	return nil
+}
+
 // reportChange lists a notable change by a user or operator for manual review.
 func (r *replayer) reportChange(entry audit.Line) {
 	objectKind, _, _ := strings.Cut(entry.Object, " ")
@@ -155,6 +218,10 @@ func (r *replayer) reportChange(entry audit.Line) {
 	if entry.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, objectKind) {
 		return
 	}
+	// Skip the indicators that come back with the catalogue. One that is named by its hash may never have left the site.
+	if entry.Kind == docstore.KindChange && objectKind == "indicator" && !strings.HasPrefix(entry.Object, "indicator #") {
+		return
+	}
 	object := entry.Object
 	if a, err := r.Users.Account(user.NumberOf(object)); err == nil {
 		object = "account " + a.Name
@@ -165,10 +232,10 @@ func (r *replayer) reportChange(entry audit.Line) {
 // trackAccountChange records a change of an account. An unsigned entry is trusted only if it disables the account. A
 // site signs its entries within seconds, but its machine may be lost in that time, so a genuine entry can be unsigned.
 // Disabling an account by mistake is easy to undo.
-func (r *replayer) trackAccountChange(entry audit.Line, signed bool) {
+func (r *replayer) trackAccountChange(entry audit.Line, at time.Time, signed bool) {
 	number := user.NumberOf(entry.Object)
 	change := user.ParseChange(entry.Action)
-	if known, err := r.Users.Account(number); err != nil || known.Made.After(r.restored) {
+	if known, err := r.Users.Account(number); err != nil || known.Made.After(at) {
 		r.reportChange(entry) // the account was created after the backup
 		return
 	}

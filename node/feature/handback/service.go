@@ -1,12 +1,15 @@
 // Package handback recovers from the parent site the data that a site has sent upward and then lost.
 //
+// A site that notices a rolled-back snapshot treats it as a restore. Package recovery takes its policies back.
+//
 // After a restore, the package fetches the audit entries and the directory filings (changes to units and assets) that
 // the site has made since the backup. They are trusted only if the site itself has signed the hash chain that contains
 // them, with a key that it still knows.
 //
 // The audit entries are then replayed in part. Accounts that were disabled after the backup are disabled again.
 // Revocations of sites, third-party platforms and host agents are repeated, as is the end of an admission that let
-// another site's users log in. The other changes are only listed, for an operator to review.
+// another site's users log in, and the withdrawal of consent to remote management or to scans. The other changes are
+// only listed, for an operator to review.
 //
 // The observation store holds data that the site has observed, such as discovered machines. Whenever the store starts
 // with a new file, the package also fetches the site's own observations.
@@ -30,12 +33,15 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/user"
+	"fengsui/node/feature/handback/recovery"
+	"fengsui/node/feature/remotemgmt"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/backup"
@@ -73,7 +79,16 @@ type Service struct {
 	RecoverDirectory func(
 		ctx context.Context, filings [][]byte, restored time.Time,
 	) (directory.RecoveryResult, error)
-	RevokeSite, RevokePlatform, RevokeHost RevokeFunc
+	RevokeSite, RevokePlatform, RevokeHost, RevokePermit RevokeFunc
+
+	Node     string
+	Started  time.Time // when this process started
+	Policies *recovery.Service
+	Access   *remotemgmt.AccessStore
+	SiteKey  func() *gmcrypto.PublicKey
+	Raise    func(*alert.Alert)
+
+	deliveredAtStart map[uint32]journal.Ends // the audit records that the parent had, by epoch
 }
 
 type dialFunc = func(context.Context) (net.Conn, error)
@@ -89,9 +104,9 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	s.Docs.WaitApplied(ctx)
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
 	parentHadNone := false // the parent has answered that it has no observations of this site
-	var pause time.Duration
-	for task.Sleep(ctx, pause) {
-		err := s.fetchRecords(ctx, open)
+	for ctx.Err() == nil {
+		restored := s.Restores.Watch()
+		err := errors.Join(s.fetchRecords(ctx, open), s.fetchLostObservations(ctx, open))
 		// Decide whether to fetch the observations. An empty store needs them, unless the parent has already answered
 		// that it has none. A store with content needs them until HandedBack reports that the parent has returned them
 		// all.
@@ -102,11 +117,6 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 		}
 		if needsFetch {
 			fetchErr := s.fetchObservations(ctx, open)
-			// The parent's release cannot send observations back, and no records are outstanding, so there is nothing
-			// left to ask.
-			if errors.Is(fetchErr, backup.ErrNotOffered) && err == nil {
-				return nil
-			}
 			parentHadNone = fetchErr == nil && s.Observations.IsEmpty()
 			err = errors.Join(err, fetchErr)
 		} else if !empty {
@@ -114,10 +124,15 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 			// again, the parent is asked anew.
 			parentHadNone = false
 		}
-		pause = pollInterval
+		pause := pollInterval
 		if err != nil {
 			pause = retry.Next()
 			s.Logger.Debug("the parent has not returned any data yet", "error", err)
+		}
+		select {
+		case <-ctx.Done():
+		case <-restored:
+		case <-time.After(pause):
 		}
 	}
 	return nil
@@ -132,7 +147,7 @@ func askParent(ctx context.Context, open dialFunc, dataKind string, exchange fun
 }
 
 func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
-	return askParent(ctx, open, AskObservations, func(conn io.ReadWriter) error {
+	err := askParent(ctx, open, AskObservations, func(conn io.ReadWriter) error {
 		n, err := s.Observations.FetchHandBack(ctx, conn, identity.Site(s.Parent()))
 		if n == 0 {
 			return err
@@ -140,6 +155,33 @@ func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
 		s.Logger.Info("the parent has returned observations", "items", n)
 		return errors.Join(err, s.OnObservations())
 	})
+	if errors.Is(err, backup.ErrNotOffered) {
+		return nil // The parent's release cannot send observations back.
+	}
+	return err
+}
+
+// fetchLostObservations fetches the observations once after each restore, and takes back the policies among them.
+func (s *Service) fetchLostObservations(ctx context.Context, open dialFunc) error {
+	all, err := s.Restores.List()
+	var changes []docstore.Change
+	for _, restore := range all {
+		if restore.LacksObservations {
+			updated := *restore
+			updated.LacksObservations = false
+			changes = append(changes, s.Restores.Put(&updated))
+		}
+	}
+	if err != nil || len(changes) == 0 {
+		return err
+	}
+	if err := s.fetchObservations(ctx, open); err != nil {
+		return err
+	}
+	if err := s.Policies.SyncCopies(ctx); err != nil {
+		return err
+	}
+	return s.Docs.Commit(ctx, "site", "has its observations back", changes...)
 }
 
 // pendingRestores returns the restores for which the parent has not answered yet.
@@ -221,7 +263,12 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 		pending, err := s.pendingRestores()
 		var changes []docstore.Change
 		for _, restore := range pending {
+			// A roll-back that was noticed meanwhile needs an answer of its own.
+			if restore.At.After(collected.until) {
+				continue
+			}
 			updated := *restore
+			updated.Policies = out.policies
 			updated.ParentAnsweredAt = time.Now()
 			updated.Returned = out.recoveredChanges
 			updated.NeedsReview = out.needsReview
@@ -249,15 +296,42 @@ func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, f
 	return err
 }
 
-// Check is the health check for the last restore. Health is degraded until the parent has answered, because accounts
-// and sites that were disabled after the backup have access again until then. It stays degraded for reviewPeriod
-// afterwards if some changes need a manual check.
+// Check is the health check for restores and roll-backs. A roll-back degrades health for reviewPeriod, and a lost policy
+// does while it needs a person.
 func (s *Service) Check(context.Context) (telemetry.State, string) {
 	all, _ := s.Restores.List() // an unreadable ledger is reported elsewhere
-	if len(all) == 0 || s.Parent() == "" {
-		return telemetry.OK, ""
+	last := &restores.Record{}
+	if len(all) > 0 {
+		last = all[len(all)-1]
 	}
-	lastRestore := all[len(all)-1]
+	var signed []restores.Policy
+	if time.Since(last.ParentAnsweredAt) < reviewPeriod {
+		signed = last.Policies
+	}
+	problems, _ := s.Policies.ListProblems(signed)
+	problems = problems[:min(len(problems), maxListedChanges)]
+	if last.IsRollBack && time.Since(last.At) < reviewPeriod {
+		problems = slices.Insert(problems, 0, fmt.Sprintf("this site went back in time, as noticed at %s", beijing.Stamp(last.At)))
+		if s.Parent() == "" {
+			problems = append(problems, "check the accounts and revocations, which no site above can return")
+		}
+	}
+	state, detail := telemetry.OK, ""
+	if len(all) > 0 && s.Parent() != "" {
+		state, detail = s.checkParentAnswer(last)
+	}
+	if len(problems) == 0 {
+		return state, detail
+	}
+	if detail != "" {
+		problems = append(problems, detail)
+	}
+	return telemetry.Degraded, strings.Join(problems, "; ")
+}
+
+// checkParentAnswer is degraded until the parent has answered, because accounts and sites that were disabled after the
+// backup have access again until then. It stays degraded for reviewPeriod if some changes need a manual check.
+func (s *Service) checkParentAnswer(lastRestore *restores.Record) (telemetry.State, string) {
 	switch {
 	case lastRestore.ParentAnsweredAt.IsZero():
 		return telemetry.Degraded, fmt.Sprintf(

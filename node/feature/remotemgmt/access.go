@@ -2,6 +2,7 @@ package remotemgmt
 
 import (
 	"context"
+	"time"
 
 	"fengsui/node/storage/docstore"
 )
@@ -17,6 +18,15 @@ const (
 )
 
 const accessID = "site"
+
+// AuditObject names the site's choice in the audit trail.
+const AuditObject = "remote management"
+
+var auditActions = map[Access]string{
+	AccessNone:   "set to no access",
+	AccessRead:   "set to read only",
+	AccessChange: "set to read and change",
+}
 
 type storedAccess struct {
 	docstore.Head
@@ -50,11 +60,7 @@ func (s *AccessStore) Get() (Access, error) {
 
 // Set changes the site's choice.
 func (s *AccessStore) Set(ctx context.Context, access Access) error {
-	action, known := map[Access]string{
-		AccessNone:   "set to no access",
-		AccessRead:   "set to read only",
-		AccessChange: "set to read and change",
-	}[access]
+	action, known := auditActions[access]
 	if !known {
 		return docstore.Invalidf("%.32q is no level of access: choose none, read or change", access)
 	}
@@ -64,8 +70,26 @@ func (s *AccessStore) Set(ctx context.Context, access Access) error {
 			return err
 		}
 		stored.Access = access
-		return s.docs.Commit(ctx, "remote management", action, s.choices.Put(&stored))
+		return s.docs.Commit(ctx, AuditObject, action, s.choices.Put(&stored))
 	})
+}
+
+// RepeatRestriction repeats a choice that the audit trail shows at a time, if it allows less than the stored choice
+// and is later. It reports whether it has changed anything.
+func (s *AccessStore) RepeatRestriction(ctx context.Context, auditAction string, at time.Time) (bool, error) {
+	stored, err := s.read()
+	if err != nil || stored.Changed.After(at) {
+		return false, err
+	}
+	for _, access := range []Access{AccessNone, AccessRead} {
+		if access == stored.Access {
+			break
+		}
+		if auditActions[access] == auditAction {
+			return true, s.Set(ctx, access)
+		}
+	}
+	return false, nil
 }
 
 // Watch returns a channel that is closed when the choice changes.

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/intel/claim"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/storage/docstore"
 )
 
 // These sources hold the indicators that a site has adopted from the sites below it. User-defined sources cannot have
@@ -31,6 +32,8 @@ type Adoptions interface {
 	// Indicators lists the adopted indicators, oldest first, with a version number that changes when they do.
 	Indicators() ([]Adopted, uint64, error)
 	Watch() <-chan struct{}
+	// Repeat returns the changes that repeat the adoptions between two catalogues, unless later decisions overtake them.
+	Repeat(before, after []Adopted) ([]docstore.Change, error)
 }
 
 // Evidence describes how a site obtained an indicator.

@@ -105,8 +105,16 @@ func (svc *Service) policyStates(kind string) ([]issue.Standing, error) {
 	return svc.cfg.Documents.EvaluateTerms(thisSite, func(other string) bool { return other == kind })
 }
 
-func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSource, err error) {
-	text, err := svc.policyText(d)
+func (svc *Service) parseCatalogue(d *wire.StoredDocument) ([]catalogueSource, error) {
+	body, err := svc.cfg.Documents.Body(d)
+	if err != nil {
+		return nil, fmt.Errorf("read the catalogue: %w", err)
+	}
+	return decodeCatalogue(body)
+}
+
+func decodeCatalogue(body []byte) (list []catalogueSource, err error) {
+	text, err := policy.Text(body)
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &list)
 	}
@@ -132,18 +140,10 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 
 // publishCatalogue signs the catalogue if it has changed. It is a backgroundTask.
 func (svc *Service) publishCatalogue(ctx context.Context, _ *view) (time.Duration, error) {
-	return 0, svc.signCatalogue(ctx, false /* force */)
+	return 0, svc.signCatalogue(ctx)
 }
 
-// Republish signs the catalogue even if it has not changed: after a restore, sites below may hold a version that this
-// site has forgotten.
-func (svc *Service) Republish(ctx context.Context) error {
-	return svc.signCatalogue(ctx, true /* force */)
-}
-
-// signCatalogue builds the catalogue and issues it as a new version of the policy. Unless force is set, it does nothing
-// if the catalogue is unchanged.
-func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
+func (svc *Service) signCatalogue(ctx context.Context) error {
 	issued, err := svc.cfg.Documents.DocumentInfo(issue.Key{
 		Issuer: svc.cfg.Site,
 		Kind:   DocumentKind,
@@ -163,6 +163,19 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	}
 	// Read the sources only after the issued catalogue. In the opposite order, stale sources could replace a newer
 	// catalogue.
+	text, err := svc.renderCatalogue()
+	if err != nil || string(text) == previousText {
+		return err
+	}
+	draft.Body, err = Compress(text)
+	if err == nil {
+		_, err = svc.cfg.Issue(ctx, draft)
+	}
+	return err
+}
+
+// renderCatalogue returns the text of the catalogue for what the store holds now.
+func (svc *Service) renderCatalogue() ([]byte, error) {
 	sources, sourcesErr := svc.sources.All()
 	manualEntries, entriesErr := svc.manualEntries.All()
 	// Adopted indicators are those that this site has accepted from the sites below.
@@ -182,20 +195,16 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		}
 	}
 	text, err := json.MarshalIndent(shared, "", " ")
-	if err = errors.Join(err, sourcesErr, entriesErr, adoptedErr); err != nil {
-		return err
-	}
-	if string(text) == previousText && !force {
-		return nil
-	}
+	return text, errors.Join(err, sourcesErr, entriesErr, adoptedErr)
+}
+
+// Compress turns the text of a generated policy into its body.
+func Compress(text []byte) ([]byte, error) {
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
-	_, err = z.Write(text)
-	if err = errors.Join(err, z.Close()); err == nil {
-		draft.Body = packed.Bytes()
-		_, err = svc.cfg.Issue(ctx, draft)
-	}
-	return err
+	_, err := z.Write(text)
+	err = errors.Join(err, z.Close())
+	return packed.Bytes(), err
 }
 
 // newReportTask returns a task that tells each higher site whether this node has applied that site's catalogue. The

@@ -86,6 +86,14 @@ func (svc *Service) Part(ref blob.Ref) []byte {
 	return body
 }
 
+// IsOwnPart reports whether a part belongs to a source that this site sends down.
+func (svc *Service) IsOwnPart(ref blob.Ref) bool {
+	return slices.ContainsFunc(svc.view.Load().sources, func(s *source) bool {
+		hasPart := slices.ContainsFunc(s.wantedParts, func(p part) bool { return p.Ref == ref })
+		return hasPart && s.site == svc.cfg.Site && !s.private
+	})
+}
+
 // fetchMissingParts fetches the parts that this node lacks, and deletes those that are no longer referenced. v is the
 // current in-memory snapshot of the intelligence store. fetchMissingParts is a background task, and returns the delay
 // after which it should run again, or 0 to wait for the next snapshot.

@@ -3,7 +3,6 @@ package integration
 import (
 	"fmt"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -29,8 +28,8 @@ func (s *sim) root(site string) (n *simNode, key string) {
 	return n, key
 }
 
-// TestARestoredSiteIssuesWhatOthersTake: a province issues after its backup, loses its machines and begins anew. What
-// it issues then reaches those who hold versions it has forgotten, and until then its status says that they do.
+// TestARestoredSiteIssuesWhatOthersTake: a province issues after its backup, loses its machines and begins anew. It
+// takes back the versions that it has forgotten, and what it issues then follows them.
 func TestARestoredSiteIssuesWhatOthersTake(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t
@@ -87,21 +86,15 @@ func TestARestoredSiteIssuesWhatOthersTake(t *testing.T) {
 		province = anew
 		province.ready()
 		applied("feed", 3)
-		st, err := province.node.policy.PolicyStatus(t.Context(), "", "indicators", "feed")
-		if err != nil || st.Policy.Version != 1 || !strings.Contains(st.Notice, "issue this document again") {
-			t.Errorf("%+v, %v", st, err)
-		}
-		s.until("word of the document that came after the backup", func() error {
-			_, err := province.node.policy.PolicyStatus(t.Context(), "", "indicators", "late")
-			if err == nil || !strings.Contains(err.Error(), "up to version 1") {
-				return fmt.Errorf("got %w", err)
-			}
-			return nil
-		})
-		issue("feed", 4)
-		issue("late", 2)
+		province.awaitPolicyText(province, "indicators", "feed", "ip 192.0.2.3")
+		province.awaitPolicyText(province, "indicators", "late", "ip 192.0.2.1")
+		// The site signs both again with its new key.
 		applied("feed", 4)
 		applied("late", 2)
+		issue("feed", 5)
+		issue("late", 3)
+		applied("feed", 5)
+		applied("late", 3)
 	})
 }
 

@@ -149,6 +149,7 @@ func TestTwinsDoNotLive(t *testing.T) {
 		}
 		n3.crash()
 		twin.ready()
+		twin.awaitOutput("alert list", "--json", twin.cfg.Listen+" keeps the link, and "+n3.cfg.Listen)
 	})
 }
 

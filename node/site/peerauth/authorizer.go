@@ -140,6 +140,9 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 			return a.admitNode(p)
 		case below:
 			return register.CheckChild(a.register, p)
+		// A site above that went back in time fetches the files that its lost policies name.
+		case isNode && k == link.KindBlob:
+			return register.CheckAncestor(a.register, a.tree.Document(), a.site, p)
 		}
 	}
 	return fmt.Errorf("%s is not allowed to use %s streams of %s", p, k, a.site)

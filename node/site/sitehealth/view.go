@@ -47,6 +47,7 @@ var titles = map[string]api.Wording{
 	"copies":           {ZH: "日志副本", EN: "copies"},
 	"evidence":         {ZH: "证据留存", EN: "evidence"},
 	"inputs":           {ZH: "日志输入", EN: "inputs"},
+	"clones":           {ZH: "重复运行的副本", EN: "running copies"},
 	"restore":          {ZH: "恢复", EN: "restore"},
 	"signatures":       {ZH: "数据签名", EN: "signatures"},
 	"topology":         {ZH: "级联关系", EN: "topology"},

@@ -29,6 +29,7 @@ import (
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/thirdparty"
 	"fengsui/node/site/tree/bandwidth"
+	"fengsui/node/site/tree/clones"
 	"fengsui/node/storage/schema"
 )
 
@@ -62,6 +63,7 @@ type Tree struct {
 
 	Hooks Hooks
 
+	clones   *clones.Guard
 	health   healthReports
 	upload   *upload.Server
 	issue    *issue.Server
@@ -92,6 +94,10 @@ type Hooks struct {
 	// threatintelmod sets this.
 	ModuleBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
 
+	// handbackmod sets these.
+	Recovery Recovery
+	OnFork   func(context.Context) error // the parent holds records of this site that the site does not know
+
 	// doctormod sets these.
 	Role       func() string                          // returns the gossiped role; idle without packets or logs
 	Vitals     func() api.Vitals                      // returns this node's measurements for diagnosis
@@ -118,6 +124,7 @@ func (t *Tree) open(h *module.Host) error {
 	t.Host = h
 	t.openBandwidth()
 	t.openSignatures()
+	t.openCloneGuard()
 	if err := t.openServers(); err != nil {
 		return err
 	}

@@ -94,6 +94,9 @@ func (t *Tree) addAdvice(status *api.ParentStatus, linkErr error) {
 		}
 	// Another node is the leader. Only that node knows the cause, so no advice is added here.
 	case status.UplinkNode != t.Config.Node:
+	case errors.Is(linkErr, link.ErrCopy):
+		status.Error = link.ErrCopy.Error()
+		status.Advice = &api.Wording{ZH: "上级的告警列出了两份副本的地址", EN: "an alert at the parent names both addresses"}
 	case errors.Is(linkErr, link.ErrRevoked) || revokedByParent || heartbeatRefused:
 		status.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"
 		status.Advice = &api.Wording{

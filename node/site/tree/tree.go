@@ -83,6 +83,7 @@ func (t *Tree) openServers() error {
 	}
 	t.issue, err = issue.NewServer(issue.ServerConfig{
 		Site: t.Site, Tree: &t.Lineage, Ledger: t.Table(schema.TableIssue), Sealer: sealer, Logger: log,
+		Collector: delegatingRecovery{t},
 	})
 	if err != nil {
 		return err
@@ -92,6 +93,7 @@ func (t *Tree) openServers() error {
 	}
 	t.Publisher, err = issue.NewPublisher(issue.PublisherConfig{
 		Site: t.Site, Tree: &t.Lineage, Ledger: t.Table(schema.TableIssue), Sealer: sealer, Signer: t.Signer(),
+		Gate: delegatingRecovery{t},
 	})
 	if err != nil {
 		return err
@@ -140,9 +142,11 @@ func (t *Tree) openServers() error {
 		return t.Register.ServeEnrol(ctx, c, p, c.(*link.Stream).MarkInvitationVerified)
 	})
 	t.Serve(link.KindHeartbeat, func(ctx context.Context, c net.Conn, p identity.Peer) error {
+		stream := c.(*link.Stream)
+		defer t.clones.TrackSession(stream.Process(), stream.HangUp)()
 		err := t.Register.ServeHeartbeats(ctx, c, p)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			c.(*link.Stream).HangUp() // closes every session of the offline child, so that queries to it do not wait
+			stream.HangUp() // closes every session of the offline child, so that queries to it do not wait
 		}
 		return err
 	})
@@ -193,6 +197,7 @@ func (t *Tree) loop(ctx context.Context) error {
 	t.mu.Lock()
 	t.ctx = ctx
 	t.mu.Unlock()
+	t.mesh.Link.Screen(t.clones.Accepts)
 	var loops sync.WaitGroup
 	loops.Go(func() {
 		if err := t.Lifecycle.Supervise(ctx, "links of children", t.Register.Run); err != nil && ctx.Err() == nil {
@@ -211,6 +216,7 @@ func (t *Tree) loop(ctx context.Context) error {
 		"chart":     t.Planner.Run,
 		"platforms": t.Hooks.Platforms.Run,
 		"shelves":   t.runObservationSync,
+		"clones":    runJob(t.clones.Job()),
 		"uplink": runJob(background.Job{
 			Name:       "hold the link to the parent",
 			Pass:       t.holdUplink,

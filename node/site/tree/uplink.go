@@ -211,9 +211,11 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		Away:   t.History,
 		Signer: t.Signer(),
 		// Present accepts only the current root certificates, and no former ones.
-		Trust: t.Cred.Trust.Present(),
-		Open:  openerFor(link.KindUpload),
-		Fresh: t.Cluster.Catchup,
+		Trust:      t.Cred.Trust.Present(),
+		Open:       openerFor(link.KindUpload),
+		Fresh:      t.Cluster.Catchup,
+		OnFork:     t.Hooks.OnFork,
+		OnCompared: t.noteComparison,
 		// Child maps a record's origin to the direct child that it came through, so that the children share the link
 		// fairly.
 		Child: t.mesh.ChildOf,

@@ -221,7 +221,7 @@ func (e *Engine) replayCase(ctx context.Context, number string, events []*event)
 
 // load returns the state of a case. A case that the caller may not see is reported as unknown.
 func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseState, error) {
-	events, err := e.eventsOf(ctx, number)
+	number, events, err := e.eventsOf(ctx, number)
 	// The case is not in the ledger, so bring the archive's index up to date before looking there.
 	if err == nil && findOpening(number, events) == nil {
 		err = e.Vault.Update(ctx)

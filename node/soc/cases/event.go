@@ -95,6 +95,8 @@ type event struct {
 	EncryptedTexts []byte `json:"unmasked,omitempty"` // the texts before masking, encrypted with the origin's key
 	// Header is set on the event that opens the case.
 	Header *caseHeader `json:"head,omitempty"`
+	// CaseTag says which case the event belongs to, if two have one number.
+	CaseTag string `json:"case_tag,omitempty"`
 	// Hop is set if the event records one step of an attack, from a source to a target.
 	Hop       *Hop       `json:"hop,omitempty"`
 	File      *File      `json:"file,omitempty"`

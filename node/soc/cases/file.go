@@ -42,7 +42,7 @@ var magicNumbers = map[string]string{
 // contentKey returns the key under which the case log stores a file's content. The key consists of the case number and
 // the first 32 hex digits of the file's digest. Its Home is this site, which owns the content.
 func (c *caseState) contentKey(digest string) acts.Case {
-	return acts.Case{Topic: topicFile, Home: c.localSite, Key: fmt.Sprintf("%s/%.32s", c.number, digest)}
+	return acts.Case{Topic: topicFile, Home: c.localSite, Key: fmt.Sprintf("%s/%.32s", trimTag(c.number), digest)}
 }
 
 func sm3Of(content []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(content)) }

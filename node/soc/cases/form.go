@@ -545,7 +545,7 @@ func (c *caseState) documentToSign(e *event) Document {
 	// The fields are the case number, the case's title, the subject, the level, the decision, the opinion and the
 	// previous signature. Empty fields are left out.
 	for _, item := range []FormItem{
-		{Name: "编号", Value: c.number},
+		{Name: "编号", Value: trimTag(c.number)},
 		{Name: "事由", Value: c.Title},
 		{Name: "事项", Value: c.localize("subject", e.Attrs["subject"]).ZH},
 		{Name: "级别", Value: e.Basis.Level},

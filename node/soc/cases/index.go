@@ -43,6 +43,8 @@ type index struct {
 	// this site's highest case number by prefix, such as 440106-2026-
 	highestNumber map[string]int
 	unitUsage     map[string]storageUsage // storage used by each unit (organisation)
+	// clashes lists the names of the cases that share a number, in order of arrival.
+	clashes map[string][]string
 }
 
 func newIndex() index {
@@ -52,6 +54,7 @@ func newIndex() index {
 		stale:         map[*indexEntry]bool{},
 		pending:       map[*indexEntry]bool{},
 		highestNumber: map[string]int{},
+		clashes:       map[string][]string{},
 		unitUsage:     map[string]storageUsage{},
 	}
 }
@@ -68,7 +71,15 @@ func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
 	if err != nil {
 		return err
 	}
-	idx.readPosition, err = e.Log.Follow(idx.readPosition, isEventTopic, e.indexAct)
+	mayClash := map[string]bool{}
+	idx.readPosition, err = e.Log.Follow(idx.readPosition, isEventTopic, func(a acts.Act) {
+		if ev := e.indexAct(a); ev.Header != nil || idx.clashes[a.Case.Key] != nil {
+			mayClash[a.Case.Key] = true
+		}
+	})
+	for number := range mayClash {
+		e.separateCases(context.WithoutCancel(ctx), number)
+	}
 	if err != nil {
 		return err
 	}
@@ -110,16 +121,20 @@ func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 	})
 }
 
-func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, err error) {
+// eventsOf returns the events of a case, and its number with the tag if it needs one.
+func (e *Engine) eventsOf(ctx context.Context, number string) (_ string, events []*event, err error) {
 	err = e.withIndex(ctx, func(i *index) {
+		if names := i.clashes[number]; names != nil {
+			number = names[0]
+		}
 		if entry := i.entries[number]; entry != nil {
 			events = entry.events
 		}
 	})
-	return events, err
+	return number, events, err
 }
 
-func (e *Engine) indexAct(a acts.Act) {
+func (e *Engine) indexAct(a acts.Act) *event {
 	idx, number := &e.index, a.Case.Key
 	ev, err := e.decode(a)
 	// Keep an unreadable act as an empty event. It has no effect on the case, but a new event must still record that it
@@ -128,26 +143,38 @@ func (e *Engine) indexAct(a acts.Act) {
 		a.Body = nil
 		ev = &event{act: a}
 	}
-	entry := idx.entries[number]
-	if entry == nil {
-		entry = &indexEntry{number: number, heapIndex: -1}
-		idx.entries[number] = entry
-	}
-	entry.events = append(entry.events, ev)
-	entry.retryAt = time.Time{}
-	idx.stale[entry] = true
+	idx.addEvent(number, ev)
 	idx.addUsage(ev, 1) // 1 adds the event to the storage usage, and -1 subtracts it
 	// Track the highest number of the cases that this site has opened.
 	if prefix, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
 		idx.highestNumber[prefix] = max(idx.highestNumber[prefix], n)
 	}
+	return ev
+}
+
+func (i *index) addEvent(number string, ev *event) {
+	entry := i.entries[number]
+	if entry == nil {
+		entry = &indexEntry{number: number, heapIndex: -1}
+		i.entries[number] = entry
+	}
+	entry.events = append(entry.events, ev)
+	entry.retryAt = time.Time{}
+	i.stale[entry] = true
+}
+
+func (i *index) remove(entry *indexEntry) {
+	i.schedule(entry, time.Time{})
+	delete(i.entries, entry.number)
+	delete(i.stale, entry)
+	delete(i.pending, entry)
 }
 
 // dropArchived forgets the events that have moved to the archive. held reports whether the log still has the act at a
 // position (an act's Place). Events are archived oldest first, so a case whose oldest event is still held needs no
 // change.
 func (i *index) dropArchived(held func(position uint64) bool) {
-	for number, entry := range i.entries {
+	for _, entry := range i.entries {
 		if held(entry.events[0].act.Place) {
 			continue
 		}
@@ -161,10 +188,7 @@ func (i *index) dropArchived(held func(position uint64) bool) {
 		})
 		i.stale[entry] = true
 		if len(entry.events) == 0 {
-			i.schedule(entry, time.Time{})
-			delete(i.entries, number)
-			delete(i.stale, entry)
-			delete(i.pending, entry)
+			i.remove(entry)
 		}
 	}
 }

@@ -70,7 +70,10 @@ func (c *caseState) dueJobs(deadlines []clock) (due []job, next time.Time) {
 		}
 	}
 	if closing := c.closingEvent(); closing != nil {
-		all = append(all, job{at: closing.act.At.Add(archiveAfter)}) // a job without an action archives the case
+		// Cases with one number stay in the ledger, because their names depend on each other.
+		if trimTag(c.number) == c.number {
+			all = append(all, job{at: closing.act.At.Add(archiveAfter)}) // a job without an action archives the case
+		}
 	} else if c.Kind == KindPeriod || c.Kind == KindRegister {
 		// A period (a time of heightened protection, or an exercise) and a register (a list of records that the site
 		// must keep) are evaluated again each day.

@@ -157,7 +157,7 @@ func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 // state is unchanged since the last receipt and delivery attempts continue.
 func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
 	// A notice's key is the case number followed by the key of the job that sent it.
-	outcome, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
+	outcome, err := c.messenger.Outcome(c.noticeKey("news/" + sent.id()))
 	if err != nil {
 		return nil, err
 	}

@@ -39,7 +39,7 @@ func (e *Engine) signReceipt(c *caseState, ev *event) (err error) {
 	}
 	for _, report := range c.allEvents { // allEvents has the report as it was sent, before any correction
 		if report.What == reported && report.id() == ev.Attrs["event"] {
-			ev.SiteSignature, err = e.SignReceipt(receiptText(c.number, ev, report))
+			ev.SiteSignature, err = e.SignReceipt(receiptText(trimTag(c.number), ev, report))
 		}
 	}
 	return err
@@ -60,7 +60,7 @@ func (e *Export) CheckReceipts(verify func(by identity.Site, at time.Time, text,
 	}
 	for _, k := range e.Events {
 		if report := reports[k.Event.Attrs["event"]]; report != nil && isReceipt(k.Event.What) {
-			if err := verify(k.Origin, k.Event.At, receiptText(e.Number, &k.Event, report),
+			if err := verify(k.Origin, k.Event.At, receiptText(trimTag(e.Number), &k.Event, report),
 				k.Event.SiteSignature); err != nil {
 				return fmt.Errorf("check a receipt: %w", err)
 			}

@@ -192,7 +192,8 @@ func TestTheCityChecksItsArchiveAgainstTheCountysDigest(t *testing.T) {
 			entry(closed))
 		own := home.view(n).Seal
 		pass(archiveAfter + 2*archiveRetryDelay)
-		is(t, "0", len(must(above.eventsOf(t.Context(), n))))
+		_, events, err := above.eventsOf(t.Context(), n)
+		is(t, "0 <nil>", len(events), err)
 		is(t, fmt.Sprint(own, own, true), above.view(n).Seal, home.view(n).Seal, own.Here == own.SM3 && own.Events > 5)
 
 		c := must(above.load(t.Context(), officer, n))

@@ -180,7 +180,7 @@ func (b *jobBatch) add(c *caseState) int {
 				sentRecord.Text = notice.Title.ZH
 			}
 			sentRecords.add(sentRecord)
-			notice.Key = c.number + "/" + j.key
+			notice.Key = c.noticeKey(j.key)
 			notice.Case = row
 			if notice.ToDutyOfficer || len(notice.Units)+len(notice.People) > 0 {
 				b.notices = append(b.notices, *notice)

@@ -437,7 +437,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	}
 	// Notices are keyed by case number, kind and event ID. The announcement was sent in a notice of the kind "news". If
 	// the recipients of that notice cannot be read, the people who have confirmed are still shown.
-	people, _ := c.noticeRecipients(c.number + "/news/" + announced.id())
+	people, _ := c.noticeRecipients(c.noticeKey("news/" + announced.id()))
 	byCode := map[string]int{}
 	byAccount := map[string]int{}
 	// add lists a person unless they are listed already, and returns their index in list. byCode and byAccount hold

@@ -42,8 +42,9 @@ func (ch *change) add(ev *event) {
 		ID:     strconv.Itoa(len(ch.added)),
 		Origin: ch.localSite,
 		At:     ch.now,
-		Case:   acts.Case{Topic: ch.topicOf(ev), Home: ch.actingSite(), Key: ch.number},
+		Case:   acts.Case{Topic: ch.topicOf(ev), Home: ch.actingSite(), Key: trimTag(ch.number)},
 	}
+	ev.CaseTag = ch.tag()
 	// Header holds the attributes that the case was opened with. The opening event carries it. The event that issues a
 	// warning repeats it, because the sites below never receive the opening event.
 	if oneOf(ev.What, opened, warningIssued) {

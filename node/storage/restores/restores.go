@@ -1,5 +1,5 @@
 // Package restores keeps a record in the document store of each time that a site (a cluster of nodes) was restored,
-// either from a backup or from the data of one of its nodes.
+// either from a backup or from the data of one of its nodes, or has noticed that a snapshot was rolled back.
 //
 // A restored site has lost everything that it did after the restored state was saved. It therefore asks its parent site
 // to send back the data that the parent received from it in that time.
@@ -31,6 +31,20 @@ type Record struct {
 	ParentAnsweredAt time.Time `json:"asked,omitzero"`     // zero until the parent has answered
 	Returned         []string  `json:"returned,omitempty"` // the data that the parent returned
 	NeedsReview      []string  `json:"by_hand,omitempty"`  // items that an operator must check
+
+	// IsRollBack means that the site has noticed at At that an old copy of its data was started.
+	IsRollBack bool `json:"roll_back,omitempty"`
+	// LacksObservations is set until the parent has returned the site's observations.
+	LacksObservations bool `json:"lacks_observations,omitempty"`
+	// Policies lists what the site had signed in the lost period, according to the parent's audit trail.
+	Policies []Policy `json:"policies,omitempty"`
+}
+
+// Policy names a version of one of the site's policies.
+type Policy struct {
+	Kind    string `json:"kind"`
+	Name    string `json:"name"`
+	Version uint64 `json:"version"`
 }
 
 // Log holds the restore records of a site.
@@ -47,6 +61,7 @@ func Open(s *docstore.Store) Log {
 func EncodeCommand(r Record, sealer *gmcrypto.Sealer) ([]byte, error) {
 	s := &docstore.Store{Sealer: sealer}
 	r.ID = docstore.NewID()
+	r.LacksObservations = true
 	// "site" and "restored" are the object and the action that the audit trail shows.
 	return s.Encode("site", "restored", Open(s).Put(&r))
 }

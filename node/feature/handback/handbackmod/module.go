@@ -15,10 +15,14 @@ import (
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/handback"
 	"fengsui/node/feature/hosts/hostsmod"
+	"fengsui/node/feature/remotemgmt"
+	"fengsui/node/feature/threatintel/threatintelmod"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/site/backup/backupmod"
+	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/thirdparty"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -35,6 +39,8 @@ type Module struct {
 	dispatch *dispatchmod.Module
 	assets   *assetsmod.Module
 	hosts    *hostsmod.Module
+	policy   *policymod.Module
+	intel    *threatintelmod.Module
 
 	svc *handback.Service
 }
@@ -42,9 +48,12 @@ type Module struct {
 // New returns the module, not yet open.
 func New(
 	tree *tree.Tree, backups *backupmod.Module, records *recordsmod.Module, dispatch *dispatchmod.Module,
-	assets *assetsmod.Module, hosts *hostsmod.Module,
+	assets *assetsmod.Module, hosts *hostsmod.Module, policy *policymod.Module, intel *threatintelmod.Module,
 ) *Module {
-	return &Module{tree: tree, backups: backups, records: records, dispatch: dispatch, assets: assets, hosts: hosts}
+	return &Module{
+		tree: tree, backups: backups, records: records, dispatch: dispatch, assets: assets, hosts: hosts,
+		policy: policy, intel: intel,
+	}
 }
 
 // Spec implements module.Module.
@@ -72,7 +81,17 @@ func (m *Module) open(h *module.Host) error {
 		RevokeSite:     m.revokeSite,
 		RevokePlatform: m.revokePlatform,
 		RevokeHost:     m.revokeHost,
+		RevokePermit:   m.revokePermit,
+
+		Node:    m.Config.Node,
+		Started: m.Started,
+		Access:  remotemgmt.OpenAccess(m.Documents()),
+		SiteKey: m.siteKey,
+		Raise:   m.Alerts.Raise,
 	}
+	m.svc.Policies = m.openRecovery()
+	m.tree.Hooks.Recovery = m.svc.Policies
+	m.tree.Hooks.OnFork = m.svc.NoticeFork
 	// Requests for lost data share the backup module's connections. Uplink sends this site's requests to the parent,
 	// and the two handlers answer those of children.
 	m.backups.Hooks.Uplink = m.svc.Uplink
@@ -86,32 +105,25 @@ func (m *Module) open(h *module.Host) error {
 		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 			return m.Observations.ServeHandBack(ctx, conn, child)
 		})
-	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // the site has been restored; an error is reported elsewhere
-		m.Health.Add("restore", m.svc.Check)
-		m.Lifecycle.Add(lifecycle.Service{
-			Name: "restore",
-			// Order is the service's position in the start sequence. Why gives the reason for that position: this
-			// service proposes commands to the replicated ledger, so it must start after the ledger. Budget is the
-			// timeout for stopping the service.
-			Order:   415,
-			Budget:  time.Second,
-			Run:     m.runTakeOver,
-			Restart: true,
-			Why:     "it proposes",
-		})
-	}
-	return nil
-}
-
-// runTakeOver moves the work of the node that was lost to the node that was restored in its place, and retries until
-// that succeeds. It then waits for ctx to end.
-func (m *Module) runTakeOver(ctx context.Context) error {
-	backoff := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
-	for m.svc.TakeOver(ctx, m.reassignWork) != nil && ctx.Err() == nil {
-		backoff.Wait(ctx)
-	}
-	<-ctx.Done()
-	return nil
+	jobs, err := m.svc.Policies.Jobs()
+	jobs = append(jobs, background.Job{
+		Name:  "take over from a lost node",
+		Pass:  background.Every(0, func(ctx context.Context) error { return m.svc.TakeOver(ctx, m.reassignWork) }),
+		Retry: task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second},
+	})
+	m.Health.Add("restore", m.svc.Check)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name:   "restore",
+		Order:  415,
+		Budget: 3 * time.Second,
+		Run: func(ctx context.Context) error {
+			m.Jobs.Run(ctx, jobs...)
+			return nil
+		},
+		Restart: true,
+		Why:     "it proposes",
+	})
+	return errors.Join(err, m.svc.Prepare())
 }
 
 // reassignWork moves work from one node to another. It calls the hooks that the modules have registered for this in
@@ -155,6 +167,15 @@ func (m *Module) revokeHost(ctx context.Context, name, reason string, _ time.Tim
 	err := m.hosts.Service.Revoke(ctx, name, reason)
 	// The host was enrolled after the backup, or is already revoked.
 	if errors.Is(err, docstore.ErrUnknown) || errors.Is(err, docstore.ErrInvalid) {
+		return false, nil
+	}
+	return true, err
+}
+
+// revokePermit repeats the withdrawal of an authorisation to scan.
+func (m *Module) revokePermit(ctx context.Context, id, _ string, _ time.Time) (bool, error) {
+	err := m.assets.Service.Permits.Withdraw(ctx, id)
+	if errors.Is(err, docstore.ErrUnknown) {
 		return false, nil
 	}
 	return true, err

@@ -114,6 +114,8 @@ type decision struct {
 	// only for indicators that were added after the newest one that it knows, so it would miss an indicator with an
 	// equal or earlier time.
 	Added time.Time `json:"added"`
+	// TakenBack is when the adoption came back from a policy that this site had lost.
+	TakenBack time.Time `json:"taken_back,omitzero"`
 }
 
 func (d *decision) state() string {
@@ -361,6 +363,9 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	quotas, store := s.quota(), s.service.decisions
 	for id, old := range s.decisions {
 		if old.Rejected {
+			continue
+		}
+		if s.awaitsReports(old) {
 			continue
 		}
 		// An adoption ends when it has no active reports left or, if a rule made it, when no rule calls for it any

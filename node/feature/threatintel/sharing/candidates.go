@@ -35,7 +35,8 @@ type index struct {
 	// change counters of the reports and of the outbox (the items that this site shares) when the index was built
 	changes       [2]uint64
 	byID          map[string][]*report
-	prefixLengths []int // prefix lengths of the reported networks
+	withdrawn     map[string]bool // the items of which a report has been withdrawn
+	prefixLengths []int           // prefix lengths of the reported networks
 }
 
 // currentIndex returns the cached index, after rebuilding it if the reports or the outbox have changed.
@@ -51,8 +52,10 @@ func (s *Service) currentIndex() (*index, error) {
 		return s.index, nil
 	}
 	idx := &index{changes: [2]uint64{reportsChange, outboxChange}, byID: map[string][]*report{}}
+	idx.withdrawn = map[string]bool{}
 	for _, r := range reports {
 		if r.Item.Withdrawn {
+			idx.withdrawn[r.Item.ID] = true
 			continue
 		}
 		idx.byID[r.Item.ID] = append(idx.byID[r.Item.ID], r)

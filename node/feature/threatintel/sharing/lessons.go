@@ -3,7 +3,6 @@ package sharing
 import (
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"context"
 	"encoding/json"
 	"errors"
@@ -285,53 +284,22 @@ func (s *Service) acknowledge(ctx context.Context, sent map[issue.Key]issue.Repo
 }
 
 // publish issues the lessons policy when the lessons have changed. It runs only on the site's Raft leader.
-//
-// It also repairs the effects of a restore from a backup. The sites below may then hold later versions of this site's
-// policies than this site does, and those versions may list adoptions that have since ended. Each such policy is issued
-// again. This applies to the lessons policy and to the catalogue, the policy that lists this site's indicators.
 func (l *leader) publish(ctx context.Context) error {
-	// runIfChanged skips a step if its inputs equal those of its last successful run. ledgerChanged is a channel that
-	// is replaced whenever the stored policies change, so it is only compared, not waited on. decisionsChange and
-	// outboxChange are the numbers of the latest changes to those collections.
-	ledgerChanged := l.cfg.Policies.Ledger.Watch()
-	reports, _, reportsErr := l.reports.Read()
+	// The channel is replaced whenever the stored policies change, so it is only compared, not waited on.
+	policiesChanged := l.cfg.Policies.Ledger.WatchTopic(issue.TopicDocuments)
 	_, decisionsChange, decisionsErr := l.decisions.Read()
 	_, outboxChange, outboxErr := l.outbox.Read()
-	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil {
+	if err := errors.Join(decisionsErr, outboxErr); err != nil || decisionsChange+outboxChange == 0 {
 		return err
 	}
-	if len(reports) == 0 && outboxChange == 0 { // Nothing has been submitted from below or shared by this site.
-		return nil
-	}
-	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0},
-		func() error {
-			// isBehind reports whether a site below holds a later version of a policy than this site.
-			catalogueBehind, catalogueErr := l.isBehind(issue.Key{
-				Issuer: l.cfg.Site,
-				Kind:   threatintel.DocumentKind,
-				Name:   threatintel.DocumentName,
-			})
-			// The catalogue can list adoptions only if sites below have submitted something.
-			if catalogueBehind && len(reports) > 0 {
-				catalogueErr = l.cfg.Intel.Republish(ctx)
-			}
-			key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
-			lessonsBehind, lessonsErr := l.isBehind(key)
-			if lessonsBehind {
-				const force = true
-				return errors.Join(catalogueErr, l.publishLessons(ctx, key, force))
-			}
-			publishErr := l.runIfChanged("lessons", [...]uint64{decisionsChange, outboxChange}, func() error {
-				const force = false
-				return l.publishLessons(ctx, key, force)
-			})
-			return errors.Join(catalogueErr, lessonsErr, publishErr)
-		})
+	return l.runIfChanged("publish", [...]any{policiesChanged, decisionsChange, outboxChange}, func() error {
+		return l.publishLessons(ctx)
+	})
 }
 
-// publishLessons issues this site's own and adopted lessons as a policy, if they differ from its newest version or
-// force is set.
-func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool) error {
+// publishLessons issues this site's own and adopted lessons as a policy, if they differ from its newest version.
+func (s *Service) publishLessons(ctx context.Context) error {
+	key := issue.Key{Issuer: s.cfg.Site, Kind: DocumentKind, Name: DocumentName}
 	stored, err := s.cfg.Policies.DocumentInfo(key)
 	if err != nil {
 		return err
@@ -346,6 +314,19 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 	}
 	// Read the lessons only after the policy's version. In the opposite order, an outdated list could replace a version
 	// that was issued in between.
+	text, err := s.renderLessons()
+	if err != nil || string(text) == previousText {
+		return err
+	}
+	draft.Body, err = threatintel.Compress(text)
+	if err == nil {
+		_, err = s.cfg.Issue(ctx, draft)
+	}
+	return err
+}
+
+// renderLessons returns the text of the lessons policy for what the store holds now.
+func (s *Service) renderLessons() ([]byte, error) {
 	own, outboxErr := s.outbox.All()
 	decisions, decisionsErr := s.decisions.All()
 	all := map[string]publishedLesson{}
@@ -361,20 +342,9 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 	}
 	list := slices.AppendSeq([]publishedLesson{}, maps.Values(all))
 	slices.SortFunc(list, func(a, b publishedLesson) int { return cmp.Compare(a.Case, b.Case) })
-	var text, compressed bytes.Buffer
+	var text bytes.Buffer
 	enc := json.NewEncoder(&text)
 	enc.SetEscapeHTML(false)
-	err = errors.Join(enc.Encode(list), outboxErr, decisionsErr)
-	body := bytes.TrimSpace(text.Bytes())
-	unchanged := string(body) == previousText
-	if err != nil || (unchanged && !force) {
-		return err
-	}
-	z := gzip.NewWriter(&compressed)
-	_, err = z.Write(body)
-	if err = errors.Join(err, z.Close()); err == nil {
-		draft.Body = compressed.Bytes()
-		_, err = s.cfg.Issue(ctx, draft)
-	}
-	return err
+	err := errors.Join(enc.Encode(list), outboxErr, decisionsErr)
+	return bytes.TrimSpace(text.Bytes()), err
 }

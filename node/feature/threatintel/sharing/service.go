@@ -37,10 +37,6 @@ type Intel interface {
 	// Sightings returns how often and when the indicator's value has occurred at each site.
 	Sightings(key string) []threatintel.Sighting
 	Changed() <-chan struct{}
-	// Republish signs the site's catalogue again, even if it has not changed. The catalogue is the policy that lists
-	// the site's intelligence sources for the sites below. After a restore, they may hold a version that this site has
-	// lost.
-	Republish(context.Context) error
 }
 
 // Ledger gives access to the site's replicated log of records. A record travels from the site that wrote it (its
@@ -222,7 +218,8 @@ func (s *Service) Run(ctx context.Context) {
 			Name: "share intelligence",
 			Pass: l.runRound,
 			Watch: []background.Watch{
-				s.cfg.Ledger.Watch, s.cfg.Docs.Ledger.Watch, s.cfg.Policies.Ledger.Watch,
+				s.cfg.Ledger.Watch, s.cfg.Docs.Ledger.Watch,
+				func() <-chan struct{} { return s.cfg.Policies.Ledger.WatchTopic(issue.TopicDocuments) },
 				s.cfg.Intel.Changed, s.cfg.Triage.Changed, s.cfg.Tree.Changed,
 			},
 			Pause: minRoundInterval,

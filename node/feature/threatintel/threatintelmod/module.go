@@ -164,7 +164,12 @@ func commands() []command.Command {
 
 // fetchBlob fetches a part of the intelligence store.
 func (m *Module) fetchBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
-	return m.tree.Blobs.Bytes(ctx, ref)
+	body, err := m.tree.Blobs.Bytes(ctx, ref)
+	// A site that went back in time has lost files that it had sent down.
+	if err != nil && m.Service.IsOwnPart(ref) && m.tree.FetchFromChildren(ctx, ref) == nil {
+		return m.tree.Blobs.Bytes(ctx, ref)
+	}
+	return body, err
 }
 
 // protectedHosts lists the addresses and names that no feed may mark as malicious. They are the addresses of the

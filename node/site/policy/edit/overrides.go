@@ -236,6 +236,9 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 		return out, api.Problemf(api.CodeBadRequest, "", "there is no override to add or to remove")
 	}
 	r.Name = cmp.Or(r.Name, defaultListFor(added, r.Remove))
+	if err := e.Rollouts.Publisher.AwaitGate(ctx); err != nil {
+		return out, api.LedgerProblem(err)
+	}
 	// If this site has no such list yet, the document is nil and the text is empty.
 	current, text, err := e.newestOwn(policy.KindOverrides, r.Name)
 	if err != nil {
