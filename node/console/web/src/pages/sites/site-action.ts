@@ -13,6 +13,7 @@ export function describeSiteAction(
   { id, level, title, remedy, since, sites }: Schemas['SiteAction'],
   code: string,
 ): ActionItem {
+  const path = id === 'orders' ? '/incidents/linkage' : '/sites/health'
   return {
     key: id,
     urgent: level === 'stuck' || level === 'blind',
@@ -23,6 +24,6 @@ export function describeSiteAction(
       sites: formatNames(sites.map((s) => nameOf(s.site))),
     }),
     help: localizedWording(remedy),
-    to: { path: '/sites/health', query: { scope: sites.length === 1 ? sites[0]!.site : code } },
+    to: { path, query: { scope: sites.length === 1 ? sites[0]!.site : code } },
   }
 }
