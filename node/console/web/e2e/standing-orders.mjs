@@ -60,7 +60,9 @@ export async function testHostIsolation(stage) {
 
   await step('a host that is known only from logs is isolated for three days', async () => {
     await cli('input', 'add', 'syslog', 'name=pc07', 'listen=0.0.0.0:514')
+    await until('the input listens', async () => /pc07.*running/.test(await cli('input', 'list')))
     await sendWorkstationLogs(listPhishingLogs())
+    await until('the four lines have arrived', async () => /running +4 /.test(await cli('input', 'list')))
     await until('the host is compromised, and has its address', async () => {
       const host = (await loadStory())?.host
       return host?.certainty === 'compromised' && host.address === workstation
