@@ -14,6 +14,8 @@ import (
 	"fengsui/federation/ledger"
 
 	"go.etcd.io/bbolt"
+
+	"fengsui/internal/testenv"
 )
 
 // Kinds of the test table.
@@ -162,6 +164,7 @@ func get(t testing.TB, f *fsm.FSM, key string) string {
 }
 
 func TestRoundTrip(t *testing.T) {
+	testenv.Slow(t)
 	results := fsmtest.RoundTrip(t, kvSpec(), script()...)
 	refused := 0
 	for _, r := range results {

@@ -281,6 +281,7 @@ func TestCloseUnblocksWrite(t *testing.T) {
 }
 
 func TestManyStreamsDoNotLeak(t *testing.T) {
+	testenv.Slow(t)
 	count := 20_000
 	if testing.Short() || raceEnabled {
 		count = 5_000

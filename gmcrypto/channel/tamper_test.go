@@ -64,6 +64,7 @@ func attempt(t *testing.T, client, server Config, fromClient, fromServer func(in
 // Every byte of every handshake message is changed, in three ways: no pair of
 // sides may come to a session, and none may hang.
 func TestTamperEveryByte(t *testing.T) {
+	testenv.Slow(t)
 	h := newHouse(t)
 	client, server := h.config(h.cityN), h.config(h.province)
 	client.Verify, server.Verify = h.cachedVerify(), h.cachedVerify()

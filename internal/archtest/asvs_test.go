@@ -82,8 +82,10 @@ func TestNothingTurnsTextIntoCode(t *testing.T) {
 		"internal/guest",   // starts QEMU for tests, and is not part of the program
 		"deploy/oldkernel", // a tool for tests, not part of the program
 		"deploy/upgrade",
-		"internal/cmd/checkrun", // starts make and git, and is not part of the program
-		"internal/cmd/fuzzrun",  // starts go test, and is not part of the program
+		"internal/cmd/checkrun",          // starts make and git, and is not part of the program
+		"internal/cmd/fuzzrun",           // starts go test, and is not part of the program
+		"internal/cmd/fetchdata",         // starts git and tar with the names in our manifests
+		"internal/cmd/internal/worktree", // starts git and go list for the tools of the Makefile
 		"internal/cmd/notice",
 		"internal/cmd/surface",
 		"internal/cmd/testrun",
