@@ -205,6 +205,14 @@ func (l *Lab) InviteNode(ctx context.Context, inviter *Node, name string) (strin
 
 // InviteSite asks a running node for an invitation token for a child site.
 func (l *Lab) InviteSite(ctx context.Context, inviter *Node, site, name string) (string, error) {
+	// A node that has just started refuses to write until its site has elected a leader.
+	err := poll(ctx, func() (bool, error) {
+		st, err := inviter.Client().Status(ctx)
+		return err == nil && st.Cluster.Leader != "", err
+	})
+	if err != nil {
+		return "", fmt.Errorf("wait until %s is a full member of its site: %w", inviter.ID(), err)
+	}
 	out, err := l.runBinary(ctx, "" /* stdin */, "site", "invite", site, "--name", name, "--data", inviter.Data)
 	return strings.TrimSpace(string(out)), err
 }
