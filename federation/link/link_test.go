@@ -283,7 +283,7 @@ func TestCloseUnblocksWrite(t *testing.T) {
 func TestManyStreamsDoNotLeak(t *testing.T) {
 	testenv.Slow(t)
 	count := 20_000
-	if testing.Short() || raceEnabled {
+	if raceEnabled {
 		count = 5_000
 	}
 	_, nodes := site(t, 2)

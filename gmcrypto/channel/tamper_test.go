@@ -87,9 +87,6 @@ func TestTamperEveryByte(t *testing.T) {
 	for _, m := range messages {
 		t.Run(m.name, func(t *testing.T) {
 			masks := []byte{0x01, 0x80, 0xff}
-			if testing.Short() {
-				masks = masks[:1]
-			}
 			for i := range m.size {
 				for _, mask := range masks {
 					change := func(n int, b []byte) []byte {

@@ -44,11 +44,11 @@ func (r runner) runQuick(res *results, core []string, needsRace map[string]bool)
 		len(all)-res.progress.total), nil
 }
 
-// runStory runs the demo, which fails unless every alert reaches every tier exactly once. It runs alone, because
-// under load its sites would consider each other dead.
+// runStory runs the short demo: rules and a block list go down three tiers, and an intrusion in a county reaches the
+// province. It runs alone, because under load its sites would consider each other dead.
 func (r runner) runStory(res *results) {
 	fmt.Fprintln(r.out, "Running a province, a city and two counties with", r.program)
-	cmd := exec.Command(r.program, "demo", "--once", "--json")
+	cmd := exec.Command(r.program, "demo", "--small", "--once", "--json")
 	if dir := findMemoryDir(); dir != "" {
 		cmd.Env = append(os.Environ(), "TMPDIR="+dir)
 	}
