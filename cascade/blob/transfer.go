@@ -177,6 +177,22 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	})
 }
 
+// ServeOnly is like Serve, but sends only a blob that find returns, and never fetches one.
+func (s *Store) ServeOnly(ctx context.Context, conn net.Conn, find func(Ref) []byte) error {
+	defer wire.Bind(ctx, conn)()
+	framed := wire.NewConn(conn)
+	var request wire.BlobWant
+	if err := framed.ReadWithin(wire.HelloTimeout, &request); err != nil {
+		return err
+	}
+	ref := Ref{[32]byte(request.GetDigest()), request.GetSize()}
+	body := find(ref)
+	if body == nil {
+		return s.notFoundError(ref)
+	}
+	return sendPieces(framed, bytes.NewReader(body), &request)
+}
+
 func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) error {
 	var request wire.BlobWant
 	if err := conn.ReadWithin(wire.HelloTimeout, &request); err != nil {

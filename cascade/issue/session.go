@@ -17,6 +17,7 @@ import (
 type session struct {
 	*Client
 	conn      *wire.Conn
+	writing   chan struct{} // holds an element during a write
 	acks      chan uint64
 	postponed chan *wire.Document // documents that wait for their body, or for an earlier version they depend on
 
@@ -40,6 +41,7 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 	s := &session{
 		Client:    c,
 		conn:      wire.NewSmallConn(conn),
+		writing:   make(chan struct{}, 1),
 		acks:      make(chan uint64, 1),
 		postponed: make(chan *wire.Document, maxPostponed),
 		wake:      make(chan struct{}, 1),
@@ -81,6 +83,17 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 	return true, err
 }
 
+// write sends a frame. Writers queue on a channel, because waiting for the connection's mutex stops a simulated clock.
+func (s *session) write(ctx context.Context, frame *wire.IssueUp) error {
+	select {
+	case s.writing <- struct{}{}:
+		defer func() { <-s.writing }()
+		return s.conn.Write(frame)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
 // sendResults sends the results queued by queueResult to the parent.
 func (s *session) sendResults(ctx context.Context) error {
 	for {
@@ -89,7 +102,7 @@ func (s *session) sendResults(ctx context.Context) error {
 		s.results = nil
 		s.mu.Unlock()
 		for _, r := range queued {
-			if err := s.conn.Write(&wire.IssueUp{Body: &wire.IssueUp_Result{Result: r}}); err != nil {
+			if err := s.write(ctx, &wire.IssueUp{Body: &wire.IssueUp_Result{Result: r}}); err != nil {
 				return err
 			}
 		}
@@ -314,7 +327,7 @@ func (s *session) reportStates(ctx context.Context, position uint64) error {
 
 // sendReport sends one report and waits for its acknowledgement.
 func (s *session) sendReport(ctx context.Context, report *wire.StateReport) error {
-	if err := s.conn.Write(&wire.IssueUp{Body: &wire.IssueUp_Report{Report: report}}); err != nil {
+	if err := s.write(ctx, &wire.IssueUp{Body: &wire.IssueUp_Report{Report: report}}); err != nil {
 		return err
 	}
 	timeout := time.NewTimer(wire.ReceiptTimeout)

@@ -13,6 +13,7 @@ import (
 	"fengsui/cascade/blob"
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
 )
 
 // part is one file of an intelligence source, such as a feed or an import. It holds some of the source's claims, which
@@ -86,11 +87,11 @@ func (svc *Service) Part(ref blob.Ref) []byte {
 	return body
 }
 
-// IsOwnPart reports whether a part belongs to a source that this site sends down.
-func (svc *Service) IsOwnPart(ref blob.Ref) bool {
+// IsPartOf reports whether a part belongs to a source that a site sends down.
+func (svc *Service) IsPartOf(site identity.Site, ref blob.Ref) bool {
 	return slices.ContainsFunc(svc.view.Load().sources, func(s *source) bool {
 		hasPart := slices.ContainsFunc(s.wantedParts, func(p part) bool { return p.Ref == ref })
-		return hasPart && s.site == svc.cfg.Site && !s.private
+		return hasPart && s.site == site && !s.private
 	})
 }
 

@@ -77,7 +77,7 @@ func TestAdmit(t *testing.T) {
 			peerOf(n2, identity.RoleEnrolling), []link.Kind{link.KindLink, link.KindEnrol},
 		},
 		"parent": {
-			peerOf(province.Node(t, "n1"), identity.RoleNode), []link.Kind{link.KindLink, link.KindEnrol},
+			peerOf(province.Node(t, "n1"), identity.RoleNode), []link.Kind{link.KindLink, link.KindEnrol, link.KindBlob},
 		},
 		"site below, never enrolled": {
 			peerOf(county.Node(t, "n1"), identity.RoleNode), []link.Kind{link.KindEnrol},

@@ -33,7 +33,7 @@ func (t *Tree) openBlobs() (err error) {
 		Logger:   t.Log.With("part", "blobs"),
 	})
 	if err == nil {
-		t.Serve(link.KindBlob, t.Blobs.Serve)
+		t.Serve(link.KindBlob, t.serveBlob)
 		t.Limits.Watch(limits.BlobCache, t.Blobs.Usage)
 	}
 	return err

@@ -91,8 +91,9 @@ type Hooks struct {
 	// policymod sets this.
 	PolicyDifferences func(context.Context) (map[string][]api.SiteProblem, error) // refused and overdue policies, by site
 
-	// threatintelmod sets this.
-	ModuleBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
+	// threatintelmod sets these.
+	IssuedBlob func(identity.Site, blob.Ref) []byte // returns a blob that the given site has sent down, or nil
+	ModuleBlob func(blob.Ref) []byte                // returns a blob that the module holds, or nil
 
 	// handbackmod sets these.
 	Recovery Recovery

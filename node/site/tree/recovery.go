@@ -77,3 +77,11 @@ func (t *Tree) FetchFromChildren(ctx context.Context, ref blob.Ref) error {
 	}
 	return t.Blobs.FetchWith(ctx, ref, func() []blob.Source { return sources })
 }
+
+// serveBlob gives a site above only the files that it has sent down itself.
+func (t *Tree) serveBlob(ctx context.Context, conn net.Conn, peer identity.Peer) error {
+	if peer.Site == t.Site || t.Lineage.EverCarried(t.Site, peer.Site) {
+		return t.Blobs.Serve(ctx, conn, peer)
+	}
+	return t.Blobs.ServeOnly(ctx, conn, func(ref blob.Ref) []byte { return t.Hooks.IssuedBlob(peer.Site, ref) })
+}

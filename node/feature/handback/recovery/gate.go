@@ -67,7 +67,10 @@ func (s *Service) Await(ctx context.Context, key issue.Key) error {
 		return wire.Refuse(wire.CodeConflict,
 			"a later version of %s, which this site had lost, has just come back: look at it, and try again", key)
 	}
-	return err
+	if err != nil || s.cfg.Rebuilders[key.Kind] == nil {
+		return err
+	}
+	return s.recordOverwrite(ctx, after)
 }
 
 func (s *Service) isWaitingForNeighbours() (bool, error) {

@@ -70,6 +70,25 @@ func (r *receipt) add(lost *wire.Document, holder identity.Site, result outcome)
 	return err
 }
 
+// recordOverwrite keeps a lost version in health when a generated policy is about to be signed over it.
+func (s *Service) recordOverwrite(ctx context.Context, r *receipt) error {
+	states, err := s.cfg.Policies.States(r.Key)
+	if err != nil {
+		return err
+	}
+	info, err := s.cfg.Policies.DocumentInfo(r.Key)
+	if err != nil {
+		return err
+	}
+	for _, state := range states {
+		if state.GetVersion() > info.Newest().GetVersion() {
+			r.Conflict = &conflict{Version: state.GetVersion(), Holder: identity.Site(state.GetSite()), At: time.Now()}
+			return s.cfg.Docs.Commit(ctx, "policy "+r.Key.String(), "signed over a lost version", s.receipts.Put(r))
+		}
+	}
+	return nil
+}
+
 // findBehind finds the lost versions that are known only from reports. An older release cannot hand them back.
 func (s *Service) findBehind(context.Context) error {
 	behind, err := s.cfg.Policies.ListBehind(s.cfg.Site)

@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/engine"
 	"fengsui/cascade/blob"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/feature/threatintel/sharing"
@@ -68,6 +69,12 @@ func New(
 	// Let other nodes fetch the files of the intelligence store, called parts, that this node holds. They are
 	// transferred as blobs.
 	m.tree.Hooks.ModuleBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
+	m.tree.Hooks.IssuedBlob = func(issuer identity.Site, ref blob.Ref) []byte {
+		if !m.Service.IsPartOf(issuer, ref) {
+			return nil
+		}
+		return m.Service.Part(ref)
+	}
 	return m
 }
 
@@ -166,7 +173,7 @@ func commands() []command.Command {
 func (m *Module) fetchBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
 	body, err := m.tree.Blobs.Bytes(ctx, ref)
 	// A site that went back in time has lost files that it had sent down.
-	if err != nil && m.Service.IsOwnPart(ref) && m.tree.FetchFromChildren(ctx, ref) == nil {
+	if err != nil && m.Service.IsPartOf(m.Site, ref) && m.tree.FetchFromChildren(ctx, ref) == nil {
 		return m.tree.Blobs.Bytes(ctx, ref)
 	}
 	return body, err
