@@ -16,7 +16,7 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-func (n *simNode) awaitHostStates(want map[string]compromise.State) {
+func (n *simNode) awaitStatesByHost(want map[string]compromise.State) {
 	n.s.t.Helper()
 	n.s.until(fmt.Sprintf("the hosts at %s to be %v", n.cfg.Site, want), func() error {
 		got := map[string]compromise.State{}
@@ -57,7 +57,7 @@ func TestDecisionsOnHostsOutliveRoutineTriageAndARestore(t *testing.T) {
 			county.raiseAlert(alertcodec.Known{}.Label(newCheckIn(addressOfHost(host), evidence.Conclusive)))
 		}
 		first, second := addressOfHost(0).String(), addressOfHost(1).String()
-		province.awaitHostStates(map[string]compromise.State{first: compromise.Open, second: compromise.Open})
+		province.awaitStatesByHost(map[string]compromise.State{first: compromise.Open, second: compromise.Open})
 		backup := filepath.Join(s.dir, "copies")
 		sure(county.node.backups().Backup(ctx, api.BackupRequest{To: backup}))
 		officer := triage.Person{Site: county.node.Site, Name: "chen"}
@@ -93,8 +93,8 @@ func TestDecisionsOnHostsOutliveRoutineTriageAndARestore(t *testing.T) {
 			n.healthSays("decisions", "degraded", "were evicted")
 			n.off()
 			n.on()
-			n.awaitHostStates(want)
+			n.awaitStatesByHost(want)
 		}
-		county.healthRestore("n2", backup, key).awaitHostStates(want)
+		county.healthRestore("n2", backup, key).awaitStatesByHost(want)
 	})
 }
