@@ -22,9 +22,9 @@ function listPhishingLogs() {
   ]
   const source = 'Microsoft-Windows-Sysmon'
   const common = { Hostname: hostName, Channel: `${source}/Operational`, SourceName: source, EventID: 1, User: 'GOV\\caiwu07' }
-  return starts.map(([parent, child, CommandLine]) => {
+  return starts.map(([parent, child, CommandLine], i) => {
     const event = { ...common, ...child, CommandLine, ParentImage: parent.Image, ParentProcessId: parent.ProcessId }
-    return `<14>1 ${new Date().toJSON()} ${hostName} ${source} - - - ${JSON.stringify(event)}`
+    return `<14>1 ${new Date(Date.now() - (starts.length - i) * 1000).toJSON()} ${hostName} ${source} - - - ${JSON.stringify(event)}`
   })
 }
 
@@ -60,9 +60,8 @@ export async function testHostIsolation(stage) {
 
   await step('a host that is known only from logs is isolated for three days', async () => {
     await cli('input', 'add', 'syslog', 'name=pc07', 'listen=0.0.0.0:514')
-    await until('the input listens', async () => /pc07.*running/.test(await cli('input', 'list')))
-    await sendWorkstationLogs(listPhishingLogs())
-    await until('the four lines have arrived', async () => /running +4 /.test(await cli('input', 'list')))
+    // Findings of the same millisecond count as one event and form no chain, so each line is sent alone.
+    for (const line of listPhishingLogs()) await sendWorkstationLogs([line])
     await until('the host is compromised, and has its address', async () => {
       const host = (await loadStory())?.host
       return host?.certainty === 'compromised' && host.address === workstation
