@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
@@ -40,6 +42,26 @@ func VersionOf(d *wire.Document) *wire.DocumentVersion {
 		BodySize: d.GetBodySize(),
 	}
 }
+
+// HasSameScope reports whether two versions end up in force at the same sites and times.
+func HasSameScope(a, b *wire.Document) bool {
+	finalTerms := func(d *wire.Document) *wire.Terms {
+		terms := TermsOf(d)
+		terms.Rollout = nil
+		terms.Base = 0
+		return terms
+	}
+	return slices.Equal(a.GetTargets(), b.GetTargets()) && proto.Equal(finalTerms(a), finalTerms(b))
+}
+
+// CloneDocument returns a deep copy of a document.
+func CloneDocument(d *wire.Document) *wire.Document { return proto.CloneOf(d) }
+
+// EncodeDocument encodes a document with its body, for storage outside the table.
+func EncodeDocument(d *wire.Document) ([]byte, error) { return proto.Marshal(d) }
+
+// DecodeDocument reverses EncodeDocument. It verifies nothing.
+func DecodeDocument(encoded []byte, d *wire.Document) error { return proto.Unmarshal(encoded, d) }
 
 // VerifySignature checks that key has signed the document and the body in it. It ignores the certificates.
 func VerifySignature(d *wire.Document, key *gmcrypto.PublicKey) error {

@@ -70,7 +70,7 @@ func TestEveryLifeOfACountyArrives(t *testing.T) {
 	}
 	county.start()
 	ready(county)
-	made := county.replay()
+	made := county.replay() + 1 // One more alert reports the roll-back.
 	arrived := func(want int) {
 		w.until(fmt.Sprintf("%d alerts of all lives", want), func() error {
 			for _, n := range []*testNode{city, province} {

@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/federation/task"
@@ -160,7 +158,7 @@ func (s *Service) writeCopy(key string, stored *wire.StoredDocument) (err error)
 	if err != nil {
 		return err
 	}
-	encoded, err := proto.Marshal(d)
+	encoded, err := issue.EncodeDocument(d)
 	if err != nil {
 		return err
 	}
@@ -170,7 +168,7 @@ func (s *Service) writeCopy(key string, stored *wire.StoredDocument) (err error)
 // collectEncoded takes back an encoded document if it is a lost one of this site.
 func (s *Service) collectEncoded(ctx context.Context, from identity.Site, encoded []byte) error {
 	d := &wire.Document{}
-	if proto.Unmarshal(encoded, d) != nil || issue.KeyOf(d).Issuer != s.cfg.Site {
+	if issue.DecodeDocument(encoded, d) != nil || issue.KeyOf(d).Issuer != s.cfg.Site {
 		return nil
 	}
 	if lost, err := s.isLost(ctx, issue.VersionOf(d)); err != nil || !lost {
@@ -206,7 +204,7 @@ func (s *Service) relay(from identity.Site, d *wire.Document) error {
 	if wanted, err := s.shouldRelay(issue.VersionOf(d)); err != nil || !wanted {
 		return err
 	}
-	encoded, err := proto.Marshal(d)
+	encoded, err := issue.EncodeDocument(d)
 	if err == nil {
 		err = s.verifyIssuer(d)
 	}

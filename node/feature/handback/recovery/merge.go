@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/node/site/policy"
@@ -50,7 +48,7 @@ func (s *Service) reconcile(ctx context.Context, lost *wire.Document, r *receipt
 			return committed, err
 		}
 	}
-	next := proto.CloneOf(f.since[0])
+	next := issue.CloneDocument(f.since[0])
 	result := merged
 	switch {
 	case rebuild != nil:
@@ -97,7 +95,7 @@ func (s *Service) readFork(lost *wire.Document, r *receipt) (f fork, newest *wir
 	}
 	if r.Merged != nil {
 		earlier := &wire.Document{}
-		err = proto.Unmarshal(r.Merged, earlier)
+		err = issue.DecodeDocument(r.Merged, earlier)
 		if stampOf(earlier).precedes(stampOf(lost)) && stampOf(f.base).precedes(stampOf(earlier)) {
 			f.base = earlier
 			f.isBaseMerged = true
@@ -118,9 +116,9 @@ func (f fork) merge() (*wire.Document, outcome) {
 	case f.base == nil, slices.ContainsFunc(f.since, isWithdrawn):
 		return later, notMerged
 	}
-	if isListOfLines(later.GetKind()) && hasSameScope(earlier, later) {
+	if isListOfLines(later.GetKind()) && issue.HasSameScope(earlier, later) {
 		if body, err := f.mergeLines(); err == nil {
-			next := proto.CloneOf(later)
+			next := issue.CloneDocument(later)
 			next.Body = body
 			return next, merged
 		}
@@ -192,17 +190,6 @@ func isListOfLines(kind string) bool {
 
 func isWithdrawn(d *wire.Document) bool { return issue.TermsOf(d).Withdrawn }
 
-// hasSameScope reports whether two versions end up in force at the same sites and times.
-func hasSameScope(a, b *wire.Document) bool {
-	finalTerms := func(d *wire.Document) *wire.Terms {
-		terms := issue.TermsOf(d)
-		terms.Rollout = nil
-		terms.Base = 0
-		return terms
-	}
-	return slices.Equal(a.GetTargets(), b.GetTargets()) && proto.Equal(finalTerms(a), finalTerms(b))
-}
-
 func hasSameContent(a, b *wire.Document) bool {
-	return bytes.Equal(a.GetBody(), b.GetBody()) && hasSameScope(a, b)
+	return bytes.Equal(a.GetBody(), b.GetBody()) && issue.HasSameScope(a, b)
 }

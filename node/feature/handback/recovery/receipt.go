@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto"
@@ -65,7 +63,7 @@ func (r *receipt) add(lost *wire.Document, holder identity.Site, result outcome)
 	case result == notMerged:
 		r.Conflict = &conflict{Version: lost.GetVersion(), Holder: holder, At: time.Now()}
 	case result == merged && len(lost.GetBody()) <= maxReceiptBodyBytes:
-		r.Merged, err = proto.Marshal(lost)
+		r.Merged, err = issue.EncodeDocument(lost)
 	}
 	return err
 }

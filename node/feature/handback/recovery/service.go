@@ -18,8 +18,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/federation/topology"
@@ -132,7 +130,7 @@ func (s *Service) Collect(ctx context.Context, from identity.Site, d *wire.Docum
 		return nil
 	}
 	// The signature does not cover the certificates, and the other children would refuse the policy with wrong ones.
-	header := proto.CloneOf(d)
+	header := issue.CloneDocument(d)
 	header.Body = nil
 	if err := errors.Join(header.Check(), s.verifyIssuer(d)); err != nil {
 		s.logRefusal(from, d, err)
