@@ -54,6 +54,12 @@ func (d *DocumentInfo) Newest() *wire.Document {
 	return d.Versions[0].GetHeader()
 }
 
+// MayBePrunedAfter reports whether the version that followed a stored one may have left the history.
+func (d *DocumentInfo) MayBePrunedAfter(number uint64) bool {
+	isBeyondHistory := len(d.Versions) > historyMax && number <= d.Versions[historyMax].GetHeader().GetVersion()
+	return isBeyondHistory && d.Version(number+1) == nil
+}
+
 // Version returns the stored version with the given number, or nil.
 func (d *DocumentInfo) Version(number uint64) *wire.StoredDocument {
 	for _, v := range d.Versions {

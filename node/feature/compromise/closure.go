@@ -259,7 +259,11 @@ func findIncidentOpenedFor(incidents []Case, snap *snapshot) string {
 // listObjections returns what speaks against marking a host as cleaned when an incident is closed.
 func listObjections(snap *snapshot, incident *Incident, otherIncident string) []Text {
 	objections := []Text{}
-	if snap.State != Contained {
+	switch {
+	case snap.State == Contained:
+	case snap.isolation != nil:
+		objections = append(objections, Text{ZH: "未完全隔离", EN: "It is not fully contained"})
+	default:
 		objections = append(objections, Text{ZH: "未隔离", EN: "It is not contained"})
 	}
 	if threats := listOtherThreats(snap.grounds, incident); len(threats) > 0 {

@@ -147,12 +147,15 @@ func TestAFailedBlockDoesNotCountAsBlocked(t *testing.T) {
 		county.wantOutput("triage act", "block "+county.findInfectedGroup())
 		for _, n := range []*simNode{county, city} {
 			n.awaitOutput("enforce list", "", "has failed the table is locked")
-			n.wantOutput("compromised attackers", "--json", `"blocked":0`)
+			list := sure(n.node.compromise().Service.Attackers(n.s.t.Context(), compromise.RecentFilter{}))
+			if len(list.Attackers) != 1 || list.Attackers[0].Blocked || list.Blocked != 0 {
+				n.s.t.Errorf("the attackers at %s are %+v, want one that is not blocked", n.cfg.Site, list)
+			}
 		}
 		county.healthSays(sitehealth.Orders, "degraded", "the table is locked")
 		county.firewall.setFault(nil)
 		county.wantOutput("enforce method", "machine")
-		city.awaitOutput("compromised attackers", "--json", `"blocked":1`)
+		city.awaitOutput("compromised attackers", "--json", `"blocked":true`)
 	})
 }
 

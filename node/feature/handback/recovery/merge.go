@@ -19,6 +19,7 @@ type fork struct {
 	since []*wire.Document // the stored versions after base, newest first
 
 	isBaseMerged bool // base is an earlier lost version
+	hasGap       bool // versions after base were pruned, so some removals may be unknown
 }
 
 // reconcile makes the newest version of a policy account for a lost one.
@@ -80,6 +81,7 @@ func (s *Service) readFork(lost *wire.Document, r *receipt) (f fork, newest *wir
 		if stampOf(d) == stampOf(lost) {
 			continue
 		}
+		f.hasGap = f.hasGap || info.MayBePrunedAfter(d.GetVersion())
 		d.Body, err = s.cfg.Policies.Body(stored)
 		if err != nil {
 			return f, nil, err
@@ -113,7 +115,7 @@ func (f fork) merge() (*wire.Document, outcome) {
 	switch {
 	case hasSameContent(earlier, later), isWithdrawn(later):
 		return later, merged
-	case f.base == nil, slices.ContainsFunc(f.since, isWithdrawn):
+	case f.base == nil, f.hasGap, slices.ContainsFunc(f.since, isWithdrawn):
 		return later, notMerged
 	}
 	if isListOfLines(later.GetKind()) && issue.HasSameScope(earlier, later) {

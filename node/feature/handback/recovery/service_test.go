@@ -144,6 +144,28 @@ func TestLostVersionsMeetLaterOnes(t *testing.T) {
 	}
 }
 
+func TestAVersionKeptBeyondTheHistoryRevivesNothing(t *testing.T) {
+	signer := newAuthority()
+	before := startHistory(t, signer, "blocklist")
+	shared := []*wire.Document{before.sign("a"), before.sign("a b")}
+	lost := before.sign("a b c")
+	after := startHistory(t, signer, "blocklist")
+	for _, d := range shared {
+		must(0, after.cfg.Publisher.TakeBack(t.Context(), d))
+	}
+	must(after.loadLastDowntime())
+	// As the base of the later versions, the first one outlives the second, which had added b.
+	draft := issue.Draft{Kind: after.key.Kind, Name: after.key.Name, Body: []byte("a\n"), Terms: &wire.Terms{Base: 1}}
+	for range 10 {
+		must(after.cfg.Publisher.Issue(t.Context(), draft))
+	}
+	must(0, after.Collect(t.Context(), child, lost))
+	got, _ := after.readNewest()
+	if problems := must(after.ListProblems(nil)); got != "a" || len(problems) != 1 {
+		t.Errorf("the policy is %q with %q, want %q with one conflict", got, problems, "a")
+	}
+}
+
 func TestAChildHandsBackOnlyWhatThisSiteSigned(t *testing.T) {
 	signer := newAuthority()
 	genuine := startHistory(t, signer, "blocklist")

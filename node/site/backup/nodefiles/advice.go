@@ -20,12 +20,12 @@ type TreePosition struct {
 func (r *Result) AddMissingSinceBackup(p TreePosition, cfg *config.Config) {
 	if p.Parent == "" {
 		r.AddMissing("later changes",
-			"all that was done here after the backup, since this site has no parent: stop accounts and revoke sites again")
+			"this site has no parent, and its children return only what was sent down: stop accounts and revoke sites again")
 	} else {
 		r.AddMissing("later alerts", "those raised after the backup stay at %s and above, as far as they had arrived",
 			p.Parent)
 		r.AddMissing("later changes",
-			"accounts, policies, orders and settings made after the backup; /healthz and the log list them once %s is reached",
+			"accounts, devices and settings made after the backup; /healthz and the log list them once %s is reached",
 			p.Parent)
 	}
 	if len(p.Others) > 0 {
