@@ -271,6 +271,10 @@ SEED ?= 1
 simulate: ## play SEEDS (200) whole trees of sites from SEED (1) on, on a simulated network and clock; with TREES=FILE it can be stopped and go on
 	FENGSUI_SEEDS=$(SEEDS) FENGSUI_SEED=$(SEED) FENGSUI_TREES=$(abspath $(TREES)) $(AS_SHIPPED) ./node/internal/integration -count 1 -timeout 24h -run '^TestForest$$' -v
 
+.PHONY: simulate-planted
+simulate-planted: ## check that the simulation fails with each of some planted faults
+	FENGSUI_PLANT=1 $(AS_SHIPPED) ./node/internal/integration -count 1 -timeout 1h -run '^TestPlantedFaults' -v
+
 SCENES ?= 12
 lab: SEED = 36
 lab: build ## a story of the simulation (SEED, SCENES) with real processes in network namespaces, a move and an upgrade in its middle

@@ -62,7 +62,7 @@ func (o *outbreak) play() {
 		if o.chance.IntN(4) == 0 {
 			o.decideOnHost(n)
 		}
-		if o.chance.IntN(3) == 0 {
+		if o.chance.IntN(3) == 0 && !o.isGoingBack(n) {
 			o.infectHost(n)
 		}
 	}
@@ -126,6 +126,12 @@ func (o *outbreak) decideOnHost(n *simNode) {
 	if err == nil {
 		h.decidedBy = append(h.decidedBy, by.Name)
 		o.Decisions++
+		o.trackUnsaved(n, unsavedDecision{
+			isHeldBy: func(other *simNode) bool { return other.checkDecisions(target.ID, []string{by.Name}) == nil },
+			markLost: func() {
+				h.decidedBy = slices.DeleteFunc(h.decidedBy, func(name string) bool { return name == by.Name })
+			},
+		})
 	}
 }
 

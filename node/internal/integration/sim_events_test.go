@@ -51,7 +51,7 @@ func newCountyEvents(s *sim, did *outcome, scenes int, city, steady, restored, l
 
 func (e *countyEvents) play(scene int) {
 	for _, n := range e.nodes {
-		if e.observed[n] == nil || n.node == nil {
+		if e.observed[n] == nil || n.node == nil || e.isGoingBack(n) {
 			continue
 		}
 		if e.chance.IntN(2) == 0 {
@@ -63,6 +63,10 @@ func (e *countyEvents) play(scene int) {
 			e.shared, e.unsure[n] = append(e.shared, n.cfg.Site+" "+value), append(e.unsure[n], value)
 		}
 		e.share(n)
+	}
+	// The city would forget a new child or key, which then takes a person to enrol again.
+	if e.isGoingBack(e.city) {
+		return
 	}
 	if scene >= e.restoreAt && e.Restores == 0 && e.restored.node != nil {
 		e.restore()
@@ -96,6 +100,7 @@ func (e *countyEvents) restore() {
 	e.pass(time.Second)
 	arrived := e.city.node != nil && e.city.signedHas(n.cfg.Site, e.observed[n]) == nil
 	n.backupRestore(backup)
+	e.rollBack.forgetBlocks(n)
 	if e.Restores++; !arrived {
 		e.observe(n, "after the backup", "again")
 	}

@@ -34,6 +34,8 @@ type outcome struct {
 	faultnet.Tally
 	eventTally
 	hostTally
+	decisionTally
+	rollBackTally
 	Files ferrytest.Faults `json:"link_of_files"`
 
 	Detected int `json:"detected"`
@@ -44,6 +46,7 @@ type outcome struct {
 
 // count compares what the detectors raised with what the topmost site has.
 func (o *outcome) count(s *sim, top *simNode) {
+	o.Detected = s.raised
 	for origin, raised := range s.expect {
 		have, err := top.alerts(origin)
 		if err != nil {
@@ -240,6 +243,8 @@ func summarise(w io.Writer, trees map[uint64]*outcome) {
 		sum.Top += o.Top
 		sum.Lost += o.Lost
 		sum.Doubled += o.Doubled
+		sum.decisionTally.add(o.decisionTally)
+		sum.rollBackTally.add(o.rollBackTally)
 		sum.Files.Add(o.Files)
 	}
 	slices.Sort(failed)
@@ -251,6 +256,14 @@ func summarise(w io.Writer, trees map[uint64]*outcome) {
 	fmt.Fprintf(w, "%d indicators shared, %d observations written, %d counties restored, %d joined late\n", sum.Shared,
 		sum.Observed, sum.Restores, sum.Joins)
 	fmt.Fprintf(w, "%d hosts infected, %d decisions made on them\n", sum.Hosts, sum.Decisions)
+	fmt.Fprintf(w, "%d policies issued, %d more versions refused, %d indicators added; %d withdrawn\n",
+		sum.Issued, sum.RefusedVersions, sum.Indicators, sum.Withdrawn)
+	fmt.Fprintf(w, "%d orders given, %d more refused, %d lifted; %d calls with an unknown outcome\n",
+		sum.Orders, sum.RefusedOrders, sum.Lifted, sum.Unanswered)
+	fmt.Fprintf(w, "%d histories of triage overflowed, %d firewalls had too little room in the end\n", sum.FullHistories, sum.FullFirewalls)
+	fmt.Fprintf(w, "%d provinces, %d cities and %d counties went back in time, %d of them to an old copy: "+
+		"they forgot %d decisions, of which %d had never left\n",
+		sum.ProvincesBack, sum.CitiesBack, sum.CountiesBack, sum.OldCopies, sum.Forgotten, sum.NeverLeft)
 	files := sum.Files
 	fmt.Fprintf(w, "%d files: %d lost, %d doubled, %d cut off, %d copied slowly, %d reordered, %d renamed, %d altered; "+
 		"%d stray files\n", files.Carried, files.Lost, files.Doubled, files.CutOff, files.Slow, files.Late, files.Renamed,

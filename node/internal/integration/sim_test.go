@@ -40,6 +40,8 @@ type sim struct {
 	historyBytes     uint64 // quota of the expiring log of acts; 0 for the default
 	firewallCapacity int    // if it is not 0, new machines get a simFirewall
 
+	rollBack *rollBack // nil outside TestTrees
+
 	raised int
 	expect map[string][]uint32 // what the detectors of each site raised, by signature
 }
@@ -272,6 +274,7 @@ func (n *simNode) alerts(origin string) ([]uint32, error) {
 			return nil, err
 		}
 		for _, a := range page.Alerts {
+			n.s.expectRollBackAlert(origin, &a)
 			have = append(have, a.SID)
 		}
 		if f.After = page.Next; page.Next == "" {

@@ -24,6 +24,7 @@ const trees = 5
 // back, some without their state, and leaders that change, while counties share indicators, observe, are restored and
 // join late, and hosts are infected and decided on: nothing is lost, nothing comes twice. One county may send
 // its records in files, through a gateway that loses, repeats, reorders, renames and damages them.
+// All tiers issue, withdraw, order and lift, and one site goes back in time: what was decided stays in force.
 func TestTrees(t *testing.T) {
 	if err := gmcrypto.SelfTest(); err != nil { // also makes what the library makes once, outside every bubble
 		t.Fatal(err)
@@ -68,7 +69,9 @@ func playTree(t *testing.T, did *outcome) {
 		did.Simulated = time.Since(began)
 		s.end()
 	}()
-	province := s.add("440000", "n1", "")
+	s.firewallCapacity = treeFirewallCapacity
+	s.historyBytes = treeHistoryBytes
+	province, provinceKey := s.root("440000")
 	province.peer("n2")
 	province.peer("n3")
 	// In two trees of three, one county sends files. In one of those two, it gets none back.
@@ -87,21 +90,35 @@ func playTree(t *testing.T, did *outcome) {
 	const scenes = 12
 	events := newCountyEvents(s, did, scenes, city, steady, city.child("440111"), s.joinLone("440115"))
 	hosts := newOutbreak(s, did.Seed, &did.hostTally)
-	story := faultnet.Scenario{Env: simStage{s}, Rand: s.rng}
+	officers := newOfficers(s, did)
+	// Any 24 seeds in a row put each of these sites back in both ways, with each kind of link.
+	target := []*simNode{province, city, steady, events.late}[did.Seed%4]
+	var recoveryKey string
+	switch {
+	case did.Seed/4%2 == 0: // an old copy needs none
+	case target == province:
+		recoveryKey = provinceKey
+	default:
+		recoveryKey = target.backupNow("").key
+	}
+	rollBack := newRollBack(officers, events, did, target, recoveryKey)
+	story := faultnet.Scenario{Env: treeStage{simStage{s}}, Rand: s.rng}
 	for scene := range scenes {
+		rollBack.play(scene)
 		events.play(scene)
+		officers.play()
 		hosts.play()
 		story.Play(1)
 	}
 	did.Tally = story.Tally
 	s.heal()
-	events.finish()
+	rollBack.finish()
 	if files != nil {
 		did.Files = files.setGateway(true /* halted */, nil)
 		files.finish()
 	}
-	did.Detected = s.raised
 	defer func() { did.count(s, province) }()
+	officers.check(target)
 	s.settled()
 	events.check()
 	hosts.check()
