@@ -71,6 +71,8 @@ func (f *simFirewall) TurnOff() error {
 	return nil
 }
 
+func (f *simFirewall) ListInherited() []netip.Prefix { return f.Status().Entries }
+
 func (f *simFirewall) Capacity() int { return f.capacity }
 
 func (*simFirewall) SelfTest(context.Context) error { return nil }

@@ -124,6 +124,23 @@ func TestAnOrderThatDoesNotFitIsRefusedWhenItIsGiven(t *testing.T) {
 	})
 }
 
+func TestARestartKeepsTheBlocksOfAFullFirewall(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		var listed []string
+		for i := range 10 {
+			listed = append(listed, fmt.Sprint("198.51.100.", i+1))
+		}
+		city.issueText("blocklist", "long", strings.Join(listed, "\n"))
+		county.awaitBlocks(listed...)
+		city.issueText("blocklist", "short", controller)
+		county.awaitPolicyText(city, "blocklist", "short", controller)
+		county.off()
+		county.on()
+		county.ready()
+		county.awaitBlocks(listed...)
+	})
+}
+
 func TestANoticeSparesTheSitesOwnNetworks(t *testing.T) {
 	runWithBlockingCounty(t, func(city, county *simNode) {
 		const notice = "45.9.151.1\n10.106.0.0/16\n114.114.114.114\n0.0.0.0/0\n"

@@ -50,6 +50,7 @@ func (f fakeFirewall) TurnOff() error {
 	return nil
 }
 
+func (f fakeFirewall) ListInherited() []netip.Prefix  { return nil }
 func (f fakeFirewall) Capacity() int                  { return 1000 }
 func (f fakeFirewall) TurnOn()                        { f.on = true }
 func (f fakeFirewall) Status() enforce.Status         { return enforce.Status{} }

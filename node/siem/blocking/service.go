@@ -39,6 +39,7 @@ type Firewall interface {
 	policy.Enforcer
 	Status() enforce.Status
 	Capacity() int
+	ListInherited() []netip.Prefix
 	TurnOn()
 	TurnOff() error
 	SelfTest(context.Context) error

@@ -326,6 +326,20 @@ func (e *Enforcer) Status() Status {
 	return status
 }
 
+// ListInherited returns what the table of an earlier process blocks, sorted and merged, until a list is applied.
+func (e *Enforcer) ListInherited() []netip.Prefix {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.lastWrite != nil || e.ensureOpenLocked() != nil {
+		return nil
+	}
+	table, err := e.kernel.read()
+	if err != nil {
+		return nil // usually there is no table, and Apply reports any other fault
+	}
+	return e.entriesLocked(table)
+}
+
 // entriesLocked lists the prefixes that a table blocks. It returns none if the rules that use the sets are not intact.
 func (e *Enforcer) entriesLocked(table tableState) (entries []netip.Prefix) {
 	if e.compareRules(table) != nil {

@@ -27,6 +27,8 @@ type Place struct {
 	IsDevice bool
 	// InForce lists the entries that are blocked now. They keep their room.
 	InForce []Block
+	// Inherited takes the place of InForce after a restart. It holds the firewall's entries, sorted and merged.
+	Inherited []netip.Prefix
 
 	// Orders are blocked beside the lists, the oldest first.
 	Orders []OrderedBlock
@@ -235,11 +237,22 @@ func (s *selector) admitInForce(lists []candidateList) {
 	}
 	for _, list := range lists {
 		for _, e := range list.entries {
-			if inForce[e.Prefix] && !s.isExempt(e) {
+			// A merged entry may cover more new ones than fit.
+			isInherited := len(s.admitted) < s.place.Limit && coversPrefix(s.place.Inherited, e.Prefix)
+			if (inForce[e.Prefix] || isInherited) && !s.isExempt(e) {
 				s.admitted[e.Prefix] = true
 			}
 		}
 	}
+}
+
+// coversPrefix reports whether one of the sorted, disjoint prefixes contains p.
+func coversPrefix(sorted []netip.Prefix, p netip.Prefix) bool {
+	i, isFound := slices.BinarySearchFunc(sorted, p.Addr(), func(q netip.Prefix, a netip.Addr) int { return q.Addr().Compare(a) })
+	if !isFound {
+		i--
+	}
+	return i >= 0 && sorted[i].Bits() <= p.Bits() && sorted[i].Contains(p.Addr())
 }
 
 func (s *selector) admitList(list candidateList) {
