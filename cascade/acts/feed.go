@@ -23,6 +23,10 @@ func (f Feed) Feeds(to identity.Site, _ func(string) bool) ([]feed.Feed, error) 
 
 // Read implements feed.Source. Acts that came from the neighbour are not sent back.
 func (f Feed) Read(ctx context.Context, to identity.Site, _ string, first, last uint64) (feed.Part, error) {
+	return f.readPage(ctx, to, first, last, func(a *wire.StoredAct) bool { return a.GetVia() != to.String() })
+}
+
+func (f Feed) readPage(ctx context.Context, to identity.Site, first, last uint64, wanted func(*wire.StoredAct) bool) (feed.Part, error) {
 	out := memconn.New(nil)
 	s := f.Log.session(wire.NewSmallConn(out), to)
 	part := feed.Part{First: first, Last: last}
@@ -33,7 +37,7 @@ func (f Feed) Read(ctx context.Context, to identity.Site, _ string, first, last 
 		if seq > last {
 			return false
 		}
-		if a.GetVia() == to.String() || !s.shouldSend(a.GetAct()) {
+		if !wanted(a) || !s.shouldSend(a.GetAct()) {
 			return true
 		}
 		page = append(page, a)
@@ -96,4 +100,23 @@ func (f Feed) Confirm(ctx context.Context, to identity.Site, _ string, through u
 		return err
 	}
 	return f.Log.propose(ctx, KindAcknowledged, &wire.CommandActs{Via: to.String(), Reached: reached})
+}
+
+// SelectLost implements feed.Returner.
+func (f Feed) SelectLost(period feed.Period) feed.Source {
+	return lostFeed{Source: f, whole: f, period: period}
+}
+
+// lostFeed sends a neighbour its own acts of a period. It is no feed.Confirmer, because it skips all other acts.
+type lostFeed struct {
+	feed.Source
+	whole  Feed
+	period feed.Period
+}
+
+// Read implements feed.Source.
+func (f lostFeed) Read(ctx context.Context, to identity.Site, _ string, first, last uint64) (feed.Part, error) {
+	return f.whole.readPage(ctx, to, first, last, func(a *wire.StoredAct) bool {
+		return a.GetAct().GetOrigin() == to.String() && f.period.Contains(a.GetAct().GetAt())
+	})
 }

@@ -24,6 +24,8 @@ type manifest struct {
 	Listens bool   `json:"listens,omitempty"`
 	// HasCheckpoints says that the sender can write everything since a given time again.
 	HasCheckpoints bool `json:"has_checkpoints,omitempty"`
+	// Pauses are the times before the sender's last series in which it knows of no file of its own, the oldest first.
+	Pauses []feed.Period `json:"pauses,omitempty"`
 
 	Feeds map[string]announcement `json:"feeds,omitempty"`
 	Parts []part                  `json:"parts,omitempty"`
@@ -110,5 +112,5 @@ func (m *manifest) isValid() bool {
 		}
 	}
 	isNumbered := m.Series != "" && len(m.Series) <= idBytesMax && m.Number > 0
-	return isNumbered && len(m.Feeds) <= feedsMax && len(m.Acks) <= feedsMax && len(m.Parts) <= partsMax
+	return isNumbered && len(m.Feeds) <= feedsMax && len(m.Acks) <= feedsMax && len(m.Parts) <= partsMax && len(m.Pauses) <= pausesMax
 }

@@ -264,11 +264,14 @@ func (r *runner) decrypt(e *envelope) (*manifest, error) {
 // applyManifest applies as much of a file as it can. A part that fails stays missing.
 func (r *runner) applyManifest(ctx context.Context, l *link, peer identity.Peer, m *manifest, written int64) error {
 	if l.In.isNewest(m, written) {
+		r.adoptPauses(&l.In, m)
 		l.In.Written = written
 		l.In.Key = peer.Chain[1].PublicKey().Bytes()
 		l.In.adoptAnnouncements(m)
 		l.Out.adoptAcks(m)
 	}
+	// The positions in a file that its sender has forgotten may have been used again.
+	isForgotten := m.Series != l.In.Series && l.In.noticeLoss(written) >= 0
 	errs := r.applyNotes(ctx, l, peer, m, written)
 	for _, p := range m.Parts {
 		source, localName := r.sourceOf(p.Feed)
@@ -283,7 +286,9 @@ func (r *runner) applyManifest(ctx context.Context, l *link, peer identity.Peer,
 			errs = errors.Join(errs, fmt.Errorf("%s:%s: %w", p.Feed, p.Range, err))
 			continue
 		}
-		l.In.markStored(m, p)
+		if !isForgotten {
+			l.In.markStored(m, p)
+		}
 		l.Out.ackDue = true
 	}
 	if errs == nil {

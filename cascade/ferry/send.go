@@ -72,7 +72,7 @@ func (r *runner) expectsAcks(l *link) bool { return !l.ToParent || r.Settings.Fr
 // sourceOf returns the source of a feed, or nil, and the feed's name within that source.
 func (r *runner) sourceOf(name string) (source feed.Source, localName string) {
 	prefix, localName, _ := strings.Cut(name, "/")
-	return r.Sources[prefix], localName
+	return r.findSource(prefix), localName
 }
 
 func feedName(source, localName string) string { return strings.TrimSuffix(source+"/"+localName, "/") }
@@ -80,7 +80,7 @@ func feedName(source, localName string) string { return strings.TrimSuffix(sourc
 // refreshFeeds asks the sources which feeds there are, and how far each goes.
 func (r *runner) refreshFeeds(l *link) (errs error) {
 	current := map[string]*sentFeed{}
-	for prefix, source := range r.Sources {
+	for prefix, source := range r.listSources(&l.In) {
 		list, err := source.Feeds(l.Site, func(name string) bool { return l.Out.Feeds[feedName(prefix, name)] != nil })
 		if err != nil {
 			errs = errors.Join(errs, err)
@@ -203,6 +203,7 @@ func (r *runner) writeNextFile(ctx context.Context, l *link, dir string) (more b
 		Listens:     r.expectsAcks(l),
 		Feeds:       map[string]announcement{},
 		Parts:       parts,
+		Pauses:      l.Out.Pauses,
 		AckedSeries: l.In.Series,
 		Acks:        l.In.Feeds,
 

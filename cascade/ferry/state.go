@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/cascade/ferry/feed"
 	"fengsui/gmcrypto/identity"
 )
 
@@ -45,6 +46,9 @@ type inbound struct {
 	Listens bool                     `json:"listens,omitempty"`
 	Key     []byte                   `json:"key,omitempty"` // the neighbour's site key
 	Feeds   map[string]*receivedFeed `json:"feeds,omitempty"`
+	Pauses  []feed.Period            `json:"pauses,omitempty"`
+
+	Losses []loss `json:"losses,omitempty"`
 
 	HasCheckpoints bool  `json:"has_checkpoints,omitempty"`
 	Complete       int64 `json:"complete,omitempty"` // Written, when nothing was last missing
@@ -74,6 +78,7 @@ type outbound struct {
 	Written time.Time            `json:"written,omitzero"` // when the last file was
 	Files   uint64               `json:"files,omitempty"`
 	Feeds   map[string]*sentFeed `json:"feeds,omitempty"`
+	Pauses  []feed.Period        `json:"pauses,omitempty"`
 	// RepeatAt holds the time of the next repetition, for each of the repeatDelays.
 	RepeatAt [repeats]time.Time `json:"repeat_at"`
 
@@ -111,6 +116,7 @@ type sentFeed struct {
 
 // beginSeries starts to number the files anew.
 func (l *link) beginSeries() {
+	l.Out.recordPause()
 	l.Out.series = newID()
 	l.Out.number = 0
 	l.Out.notes = map[string][32]byte{}

@@ -59,3 +59,18 @@ type Source interface {
 type Confirmer interface {
 	Confirm(ctx context.Context, to identity.Site, name string, through uint64) error
 }
+
+// Period is the time after From, up to Until, in Unix nanoseconds.
+type Period struct {
+	From  int64 `json:"from"`
+	Until int64 `json:"until"`
+}
+
+// Contains reports whether a time is in the period.
+func (p Period) Contains(at int64) bool { return p.From < at && at <= p.Until }
+
+// Returner is a Source that can hand back what a neighbour has sent, and then lost by going back in time.
+type Returner interface {
+	// SelectLost returns the source of what the neighbour made in a period, by its own clock.
+	SelectLost(Period) Source
+}

@@ -326,3 +326,35 @@ func TestTwoIncidentsWithOneNumberStayApart(t *testing.T) {
 		city.awaitCase(number, "first")
 	})
 }
+
+func TestLostDecisionsComeBackThroughFiles(t *testing.T) {
+	for name, save := range waysBack {
+		for i, tier := range []string{"city", "county"} {
+			t.Run(name+" of the "+tier, func(t *testing.T) {
+				bubble(t, func(s *sim) {
+					s.firewallCapacity = 10
+					city := s.add("440000", "n1", "").childWithFolders("440100")
+					link := city.childByFiles("440106", false /* oneWay */, city.joinToken("440106"))
+					defer link.stop()
+					n := []*simNode{city, link.county}[i]
+					n.ready()
+					n.wantOutput("enforce method", "machine")
+					goBack := save(n)
+					// Only the other end of the files learns of the decisions.
+					s.nodes[0].off()
+					n.issueText("blocklist", "late", "203.0.113.1\n")
+					n.wantOutput("intel add", "91.200.13.1")
+					n.runCommand("response block", "203.0.113.2 --site all --reason notice", "")
+					n.awaitBlocks("203.0.113.1", "203.0.113.2")
+					s.pass(10 * time.Second)
+					goBack()
+					s.nodes[0].on()
+					n.intelKnows("91.200.13.1", "active")
+					n.awaitOutput("enforce list", "", "203.0.113.2")
+					n.awaitPolicyText(n, "blocklist", "late", "203.0.113.1")
+					n.awaitBlocks("203.0.113.1", "203.0.113.2")
+				})
+			})
+		}
+	}
+}

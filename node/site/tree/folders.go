@@ -74,11 +74,12 @@ func (t *Tree) openFolders() error {
 		siteKeys: docstore.Open[*siteKeyDocument](t.Documents(), "site keys for files", siteKeysMax),
 		blobs:    newCarriedBlobs(t),
 	}
+	syncCopies := func(ctx context.Context) error { return t.Hooks.Recovery.SyncCopies(ctx) }
 	f.sources = map[string]feed.Source{
 		sourceRecords:   records,
 		"policy":        issue.DocumentFeeds{Server: t.issue, Trust: enrol.Signatures{Credentials: t.Cred}},
 		"policy-states": issue.StateFeed{Server: t.issue},
-		"observations":  lwwstore.Feed{Store: t.Observations},
+		"observations":  lwwstore.Feed{Store: t.Observations, OnHandBack: syncCopies},
 		"blob":          f.blobs,
 	}
 	settings := t.Config.Folders

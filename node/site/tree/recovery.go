@@ -18,6 +18,8 @@ type Recovery interface {
 	issue.Collector
 	// MarkParentHeard is called when the parent's records of this site have been compared with the site's own.
 	MarkParentHeard()
+	// SyncCopies takes back the lost policies among the observations that the parent has returned.
+	SyncCopies(context.Context) error
 }
 
 // delegatingRecovery passes calls to Hooks.Recovery, which is set after the servers are made.

@@ -141,17 +141,11 @@ func (s *Store) FetchHandBack(ctx context.Context, conn io.ReadWriter, parent id
 		if len(page) == 0 {
 			break
 		}
-		page = slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) })
-		page, err = s.verify(ctx, parent, chains, page)
+		stored, err := s.storeHandedBack(ctx, parent, chains, page)
 		if err != nil {
 			return received, err
 		}
-		// With a cursor, the entries count as coming from a peer, so they keep their timestamps. The cursor's number
-		// stays 0 until the hand-back is complete.
-		if err := s.write(page, &peerCursor{peer: handBackCursor}); err != nil {
-			return received, err
-		}
-		received += len(page)
+		received += stored
 	}
 	// Record that the hand-back is complete, but only if the store already has a file. A site that has never stored an
 	// item needs no file.
@@ -159,6 +153,18 @@ func (s *Store) FetchHandBack(ctx context.Context, conn io.ReadWriter, parent id
 		_, err = s.apply(nil, &peerCursor{peer: handBackCursor, changeNumber: 1}, time.Now())
 	}
 	return received, err
+}
+
+// storeHandedBack stores the verified entries of a page that are this site's own, and returns their number.
+func (s *Store) storeHandedBack(ctx context.Context, parent identity.Site, chains [][]byte, page []entry) (int, error) {
+	page = slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) })
+	page, err := s.verify(ctx, parent, chains, page)
+	if err != nil {
+		return 0, err
+	}
+	// With a cursor, the entries count as coming from a peer, so they keep their timestamps. The cursor's number
+	// stays 0 until the hand-back is complete.
+	return len(page), s.write(page, &peerCursor{peer: handBackCursor})
 }
 
 // acceptsHandBack reports whether the parent may send an entry. The entry must be this site's own, belong to a
