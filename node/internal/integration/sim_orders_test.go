@@ -114,7 +114,7 @@ func TestAnOrderThatDoesNotFitIsRefusedWhenItIsGiven(t *testing.T) {
 
 		// An order for many sites is refused only where it does not fit, and takes the next free place there.
 		city.wantRefusal("response block", controller+" --site all --reason test", "there is no room for "+controller)
-		county.healthSays(sitehealth.Orders, "degraded", "1 orders are not in force")
+		county.healthSays(sitehealth.Orders, "degraded", "orders that are not in force: 1")
 		county.off()
 		county.on()
 		county.ready()

@@ -36,7 +36,7 @@ func (s *Service) FindProblem() (string, error) {
 		}
 	}
 	if len(failed) > 0 {
-		return fmt.Sprintf("%d orders are not in force, such as that on %s: %v", len(failed), failed[0].Target, failed[0].Explain()), nil
+		return fmt.Sprintf("orders that are not in force: %d, such as that on %s: %v", len(failed), failed[0].Target, failed[0].Explain()), nil
 	}
 	return a.warnOfLimits()
 }

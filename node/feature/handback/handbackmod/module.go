@@ -115,7 +115,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:   "restore",
 		Order:  415,
-		Budget: 3 * time.Second,
+		Budget: 1500 * time.Millisecond,
 		Run: func(ctx context.Context) error {
 			m.Jobs.Run(ctx, jobs...)
 			return nil

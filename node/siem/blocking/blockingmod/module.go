@@ -133,7 +133,7 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Handle(policy.KindBlocklist, m.Service)
 	m.Lifecycle.Add(
 		lifecycle.Service{
-			Name: "orders", Order: 220, Budget: 3 * time.Second, Run: m.runOrders, Restart: true,
+			Name: "orders", Order: 220, Budget: 1500 * time.Millisecond, Run: m.runOrders, Restart: true,
 			Why: "it issues policies",
 		},
 		lifecycle.Service{
