@@ -193,7 +193,9 @@ func (m *model) awaitAgreement() {
 		for _, n := range m.nodes {
 			errs = append(errs, m.checkFirewall(n))
 		}
-		return errors.Join(errs...)
+		err := errors.Join(errs...)
+		m.log.Info("compared with the model", "error", err)
+		return err
 	})
 	m.observe()
 }

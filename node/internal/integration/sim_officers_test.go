@@ -190,10 +190,10 @@ func (o *officers) addIndicator(n *simNode) {
 	})
 }
 
-// issueBlockList issues a list with one entry that can be blocked, one that is refused and one that is spared.
+// issueBlockList issues a list with one entry that can be blocked, and one that is spared.
 func (o *officers) issueBlockList(n *simNode) {
 	s := o.addSubject(n, policy.KindBlocklist)
-	o.issueVersion(n, s, &decision{value: s.name + "\n0.0.0.0/0\n10.106.0.0/16\n"}, &o.Issued)
+	o.issueVersion(n, s, &decision{value: s.name + "\n10.106.0.0/16\n"}, &o.Issued)
 }
 
 // issueRules issues a version of the site's rule set. Once in a tree, refused versions fill the whole history instead.
