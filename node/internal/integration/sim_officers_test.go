@@ -15,6 +15,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
 	"fengsui/node/feature/threatintel"
+	"fengsui/node/feature/threatintel/sharing"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
@@ -73,6 +74,10 @@ func newOfficers(s *sim, did *outcome) *officers {
 		if n == s.listNodes(n.site())[0] {
 			n.ready()
 			sure(n.blocking().Service.Choose(s.t.Context(), blocking.Choice{Method: blocking.Machine}))
+			// A blocked attacker would be shared, and countyEvents knows exactly what is.
+			rules := sure(n.intel().Sharing.Rules())
+			rules.Withhold = []string{sharing.BasisAlert}
+			sure(0, n.intel().Sharing.SetRules(s.t.Context(), rules))
 		}
 	}
 	return &officers{

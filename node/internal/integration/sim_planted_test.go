@@ -39,11 +39,11 @@ var plantedFaults = []struct {
 	name, complaint string
 	seed            int
 }{
-	{"pruning", `runs "" as ruleset`, 1},
-	{"full-firewall", `the firewall of .* holds \[\]`, 1},
-	{"evicted-hosts", `every verdict in every place`, 1},
-	{"evicted-orders", `order \S+ of \d+ is ""|has dropped order`, 1},
-	{"erased-indicators", `indicator \S+ of 440000 is ""`, 4},
+	{"pruning", `runs "" as ruleset`, 9},
+	{"full-firewall", `the firewall of .* holds \[\]`, 9},
+	{"evicted-hosts", `every verdict in every place`, 6},
+	{"evicted-orders", `order \S+ of \d+ is ""|has dropped order`, 7},
+	{"erased-indicators", `indicator \S+ of 440000 is ""`, 12},
 }
 
 // writePlantedOverlay returns the file for the go command's flag -overlay.
