@@ -180,7 +180,10 @@ func (o *officers) blockFromAlert(n *simNode) {
 	for _, g := range sure(service.List(o.t.Context(), officer, triage.Filter{Text: s.name, Limit: 100})).Groups {
 		if g.Source == s.name {
 			o.decide(n, s, &decision{value: valueActive}, &o.Orders, func(ctx context.Context) error {
-				_, err := service.Decide(ctx, officer, triage.Decision{Verb: triage.Block, Groups: []triage.ID{g.ID}, Hours: 90 * 24})
+				result, err := service.Decide(ctx, officer, triage.Decision{Verb: triage.Block, Groups: []triage.ID{g.ID}, Hours: 90 * 24})
+				if err == nil && len(result.Refused) > 0 {
+					return api.Problemf(api.CodeRefused, "", "%v", result.Refused)
+				}
 				return err
 			})
 		}

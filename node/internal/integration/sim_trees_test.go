@@ -101,6 +101,7 @@ func playTree(t *testing.T, did *outcome) {
 	default:
 		recoveryKey = target.backupNow("").key
 	}
+	firstKey := steady.node.Cred.SiteKey().Public().Fingerprint()
 	rollBack := newRollBack(officers, events, did, target, recoveryKey)
 	story := faultnet.Scenario{Env: treeStage{simStage{s}}, Rand: s.rng}
 	for scene := range scenes {
@@ -114,6 +115,13 @@ func playTree(t *testing.T, did *outcome) {
 	s.heal()
 	rollBack.finish()
 	if files != nil {
+		// A restored county's files are refused while its new certificate is on the way, so the gateway must bring that first.
+		if target == steady && recoveryKey != "" && steady.cfg.Folders.FromParent != "" {
+			files.setGateway(false /* halted */, nil)
+			s.until("the county's new key", func() error {
+				return sameText(steady.node.Cred.SiteKey().Public().Fingerprint() != firstKey, "true", nil)
+			})
+		}
 		did.Files = files.setGateway(true /* halted */, nil)
 		files.finish()
 	}
