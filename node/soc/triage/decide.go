@@ -353,7 +353,8 @@ func (svc *Service) draftActs(
 			// since.
 			drafts = append(drafts, actlog.Draft{
 				Case: id.asCase(), Seen: actLists[0], Body: body, Expires: expires,
-				Stands:      action.Verb == MarkFalsePositive && action.isOnEvidence,
+				// A full history may evict an order at once, before package orders has read it.
+				Stands:      action.Order != nil || action.Verb == MarkFalsePositive && action.isOnEvidence,
 				UsesReserve: action.Verb == Undo || action.Verb == Reopen,
 				MayBundle:   !hist.concernsOrder(action),
 			})
