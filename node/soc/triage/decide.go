@@ -168,11 +168,15 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 	return nil
 }
 
+func (g *Group) accusesOwnHost() bool {
+	return g.Proof.Victim != "" || g.Proof.Attacker != "" && g.AttackerInside
+}
+
 // evaluateDecision returns the action that a decision results in for one group, or a refusal. Both are nil if the group
 // is already in the requested state.
 func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group, status Status) (*Action, *Refusal) {
 	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To, Sender: decision.Sender}
-	action.isOnEvidence = group.Proof.Victim != "" || group.Proof.Attacker != "" && group.AttackerInside
+	action.isOnEvidence = group.accusesOwnHost()
 	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations.
 	if status.IsHeldAgainst(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
 		action.Override = decision.Override

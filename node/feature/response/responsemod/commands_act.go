@@ -18,8 +18,9 @@ import (
 
 const actUsage = " [--reason TEXT] [--duration 1h] [--site SITE]… [--confirm] [--on DEVICE]… [--dry] [--yes] [--json]"
 
-const actHelp = `Without --site, the order goes to this site's devices or, if none can carry it out, to its own machines. --on names devices.
-It waits for the answers, and fails if a place does not comply. fengsui enforce list, extend and lift manage the orders.
+const actHelp = `Without --site, the order goes to this site's devices or, if none can carry it out, to its own machines.
+--on names devices. It waits for the answers, and fails if a place does not comply.
+fengsui enforce list, extend and lift manage the orders.
 --dry logs in, queries the device, and shows what would be sent; anything else needs a reason.
 `
 

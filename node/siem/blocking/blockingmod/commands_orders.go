@@ -20,8 +20,8 @@ import (
 const answerTimeout = 20 * time.Second
 
 func enforceListCommand() command.Command {
-	const help = `Lists the blocks, isolations and suppressions at this site and below, the newest first, and the sites at which one is not in force.
-With ORDER, ADDRESS or HOST, it shows every site and each change. --all adds the orders that have ended.
+	const help = `Lists the blocks, isolations and suppressions at this site and below, the newest first, and the sites at which one is
+not in force. With ORDER, ADDRESS or HOST, it shows every site and each change. --all adds the orders that have ended.
 
     fengsui enforce list 203.0.113.9`
 	return command.ForNode("enforce list", "[ORDER|ADDRESS|HOST] [--site SITE] [--all] [--limit N] [--offset N] [--json]", 0, 1,

@@ -81,7 +81,9 @@ func TestTheHighestTierDecidesInAnySequence(t *testing.T) {
 		wantUntil  int64
 		wantLifted bool
 	}{
-		"two extensions":          {[]entry{newEntry(Give, city, 1, 10), newEntry(Extend, city, 2, 30), newEntry(Extend, city, 3, 20)}, 30, false},
+		"two extensions": {
+			[]entry{newEntry(Give, city, 1, 10), newEntry(Extend, city, 2, 30), newEntry(Extend, city, 3, 20)}, 30, false,
+		},
 		"a lift from below":       {[]entry{newEntry(Give, city, 1, 10), newEntry(Lift, county, 2, 10)}, 10, false},
 		"an extension from below": {[]entry{newEntry(Give, city, 1, 10), newEntry(Extend, county, 2, 99)}, 10, false},
 		"a lift from above":       {[]entry{newEntry(Give, county, 1, 10), newEntry(Lift, province, 2, 10)}, 10, true},
