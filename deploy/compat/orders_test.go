@@ -1,7 +1,6 @@
 package compat
 
 import (
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -105,23 +104,29 @@ func testOrdersThroughUpgrade(t *testing.T, earlier, current string, isCityFirst
 	county.awaitDeviceBlocks(byCity, byCounty, withoutAlert)
 }
 
-// digestDecisions returns a digest of each table of a stopped node that holds policies or decisions.
-func (n *node) digestDecisions() map[string][sha256.Size]byte {
+// readDecisions returns the entries of a stopped node's tables of policies and decisions.
+func (n *node) readDecisions() map[string]string {
 	db, err := bbolt.Open(filepath.Join(n.path(), "state", "state.db"), 0o600, &bbolt.Options{ReadOnly: true})
 	n.check(err)
-	digests := map[string][sha256.Size]byte{}
+	entries := map[string]string{}
 	for _, table := range []string{"issue", "acts", "cases", "cabinet"} {
-		var content []byte
 		n.check(db.View(func(tx *bbolt.Tx) error {
 			return tx.Bucket([]byte(table)).ForEach(func(key, value []byte) error {
-				content = fmt.Appendf(content, "%x %x\n", key, value)
+				entries[table+"/"+string(key)] = string(value)
 				return nil
 			})
 		}))
-		digests[table] = sha256.Sum256(content)
 	}
 	n.check(db.Close())
-	return digests
+	return entries
+}
+
+// listUnmatched returns the keys of the entries that others lacks, or has with another value.
+func listUnmatched(entries, others map[string]string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(entries)), func(key string) bool {
+		other, exists := others[key]
+		return exists && other == entries[key]
+	})
 }
 
 // issueRefusedVersions issues a rule set, and then more versions than the history holds, all of which are refused.
@@ -155,12 +160,12 @@ func TestASiteOfBothReleasesDoesNotDiverge(t *testing.T) {
 			return "the nodes have applied different entries"
 		}
 		stop(old, upgraded)
-		got, want := old.digestDecisions(), upgraded.digestDecisions()
+		got, want := old.readDecisions(), upgraded.readDecisions()
 		if maps.Equal(got, want) {
 			return ""
 		}
 		upgraded.start()
 		old.start()
-		return fmt.Sprintf("the earlier release has the tables %x, and this one %x", got, want)
+		return fmt.Sprintf("only the earlier release has %q, and only this one %q", listUnmatched(got, want), listUnmatched(want, got))
 	})
 }

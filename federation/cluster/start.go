@@ -72,7 +72,7 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 		return nil, fmt.Errorf("opening the log in %s: %w", logDir, err)
 	}
 	s := &storage{release: release, logs: &guardedStore{walStore: wal, dir: logDir}, snaps: snaps}
-	s.cache, err = raft.NewLogCache(logCacheEntries, s.logs)
+	s.cache, err = raft.NewLogCache(logCacheEntries, compactedLog{s.logs})
 	if err != nil {
 		return nil, errors.Join(err, wal.Close())
 	}
