@@ -19,8 +19,7 @@ func withSnapshots(c *Config) {
 	c.SegmentBytes = 64 << 10
 }
 
-// segmentFiller is a body with which compact fills more than one segment: in the last one
-// raft-wal still finds entries that have been cut off.
+// segmentFiller is a body with which compact fills more than one segment.
 const segmentFiller = 1 << 10
 
 // compact fills the log beyond what is kept after a snapshot, and takes one.
@@ -77,6 +76,19 @@ func TestNewNodeGetsSnapshot(t *testing.T) {
 	s.converged(s.nodes...)
 	if n := m.fsm.Stats().Restores; n < 1 {
 		t.Fatalf("%d restores, want one (the leader may send it again when it did not hear of it)", n)
+	}
+}
+
+func TestNewNodeOfAYoungSiteGetsSnapshot(t *testing.T) {
+	s := newSite(t, 1, nil)
+	s.leader().persist(record(1))
+	m := s.add(false)
+	if err := s.leader().cluster.AddVoter(s.ctx(), m.name, m.addr); err != nil {
+		t.Fatal(err)
+	}
+	s.converged(s.nodes...)
+	if m.fsm.Stats().Restores == 0 {
+		t.Error("the new node has replayed the whole log, want it to start from a snapshot")
 	}
 }
 
