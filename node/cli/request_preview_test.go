@@ -40,7 +40,8 @@ func TestEveryApprovalIsShownAsACommand(t *testing.T) {
 			if o.Approval == "" {
 				continue
 			}
-			line, _, _ := strings.Cut(strings.NewReplacer("{verb}", "move", "{act}", "isolate").Replace(commandLines[o.ID]), "|")
+			verbs := strings.NewReplacer("{verb}", "move", "{act}", "isolate", "{action}", "block")
+			line, _, _ := strings.Cut(verbs.Replace(commandLines[o.ID]), "|")
 			if found, _, _ := tree.find(strings.Fields(line)); tree.commandOf[found] == nil {
 				t.Errorf("commandLines[%q] is %q, want a command", o.ID, commandLines[o.ID])
 			}

@@ -302,6 +302,7 @@ func (n *simNode) holds(origin string) error {
 // nodes of a site hold the same state.
 func (s *sim) settled() {
 	s.t.Helper()
+	raised := s.raised
 	var checks []func() error
 	for _, n := range s.nodes {
 		for origin := range s.expect {
@@ -314,10 +315,15 @@ func (s *sim) settled() {
 		s.until("every alert in every place", check)
 	}
 	s.until("one state a site", s.agree)
+	var errs error
 	for _, check := range checks { // what came late may have come twice
-		if err := check(); err != nil {
-			s.t.Errorf("not for long: %v", err)
-		}
+		errs = errors.Join(errs, check())
+	}
+	// A site has reported its roll-back meanwhile, and that alert must arrive too.
+	if s.raised != raised {
+		s.settled()
+	} else if errs != nil {
+		s.t.Errorf("not for long: %v", errs)
 	}
 }
 
