@@ -8,26 +8,27 @@ import (
 )
 
 func TestWhichOrdersAreReportedAsNotInForce(t *testing.T) {
-	failedAtSwitch := &blockstate.Effect{State: blockstate.Failed, Reach: blockstate.ReachNode}
+	unconfirmed := []blockstate.Effect{{State: blockstate.Unconfirmed}}
 	for name, c := range map[string]struct {
-		isolation       *blockstate.Effect
-		enforcement     string
-		isCurrent, want bool
+		effects     []blockstate.Effect
+		enforcement string
+		want        bool
 	}{
-		"a block":                        {isCurrent: true},
+		"a block":                        {effects: []blockstate.Effect{{State: blockstate.InForce}}},
+		"a block on its way":             {effects: []blockstate.Effect{{State: blockstate.Pending}}, want: true},
+		"a block at a silent site":       {effects: unconfirmed},
 		"a block without enforcement":    {enforcement: sitehealth.EnforcementOff, want: true},
-		"a block at a failing site":      {enforcement: sitehealth.EnforcementFailing, isCurrent: true, want: true},
+		"a block at a failing site":      {effects: unconfirmed, enforcement: sitehealth.EnforcementFailing, want: true},
 		"an ended block there":           {enforcement: sitehealth.EnforcementFailing},
-		"an isolation that has failed":   {isolation: failedAtSwitch, isCurrent: true, want: true},
-		"an earlier isolation before it": {isolation: failedAtSwitch},
-		"a failure beside an agent":      {isolation: &blockstate.Effect{State: blockstate.Failed, Reach: blockstate.ReachAll}, isCurrent: true},
+		"an isolation that has failed":   {effects: []blockstate.Effect{{State: blockstate.Failed, Reach: blockstate.ReachNode}}, want: true},
+		"an earlier isolation before it": {},
+		"a failure beside an agent":      {effects: []blockstate.Effect{{State: blockstate.Failed, Reach: blockstate.ReachAll}}},
 		"an agent without enforcement": {
-			isolation:   &blockstate.Effect{State: blockstate.InForce, Reach: blockstate.ReachAll},
+			effects:     []blockstate.Effect{{State: blockstate.InForce, Reach: blockstate.ReachAll}},
 			enforcement: sitehealth.EnforcementOff,
-			isCurrent:   true,
 		},
 	} {
-		if got := isRefused(c.isolation, c.enforcement, c.isCurrent); got != c.want {
+		if got := isRefused(c.effects, c.enforcement); got != c.want {
 			t.Errorf("%s: isRefused = %t, want %t", name, got, c.want)
 		}
 	}

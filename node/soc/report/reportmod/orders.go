@@ -34,23 +34,29 @@ func (m *Module) listBlockOrders() ([]stats.BlockOrder, error) {
 			continue
 		}
 		for _, site := range account.ListSites(o) {
-			// A site that fails now may well have enforced an order that has ended.
-			isRefused := enforcement[site.String()] == sitehealth.EnforcementOff
+			var effects []blockstate.Effect
 			if o.IsActive(time.Now()) {
-				isRefused = slices.ContainsFunc(account.ListEffectsAt(o, site), func(e blockstate.Effect) bool {
-					return lacksEffect(&e, enforcement[site.String()])
-				})
+				effects = account.ListEffectsAt(o, site)
 			}
 			list = append(list, stats.BlockOrder{
 				Site: site, Address: o.Target, Isolate: o.Action == blockstate.Isolate,
-				At: o.At, Until: o.Until, Lifted: !o.Lifted.IsZero(), Refused: isRefused,
+				At: o.At, Until: o.Until, Lifted: !o.Lifted.IsZero(), Refused: isRefused(effects, enforcement[site.String()]),
 			})
 		}
 	}
 	return list, err
 }
 
-// lacksEffect reports whether an active order counts as not in force. enforcement is the state of the site's block lists.
+// isRefused reports whether an order counts as not in force at a site. One that has ended has no effects. enforcement
+// is the state of the site's block lists.
+func isRefused(effects []blockstate.Effect, enforcement string) bool {
+	// A site that fails now may well have enforced an order that has ended.
+	if len(effects) == 0 {
+		return enforcement == sitehealth.EnforcementOff
+	}
+	return slices.ContainsFunc(effects, func(e blockstate.Effect) bool { return lacksEffect(&e, enforcement) })
+}
+
 func lacksEffect(e *blockstate.Effect, enforcement string) bool {
 	switch {
 	case e.HasFailed():
