@@ -37,7 +37,7 @@ func (ti *tier) bulk(class wire.Class, batches, bytes int) (lane journal.Stream)
 	for range batches {
 		ti.formed[class]++
 		data := make([]byte, bytes)
-		random := rand.NewPCG(uint64(class), uint64(ti.formed[class]))
+		random := rand.NewPCG(uint64(class), ti.formed[class])
 		for i := 0; i+8 <= len(data); i += 8 {
 			binary.BigEndian.PutUint64(data[i:], random.Uint64())
 		}
