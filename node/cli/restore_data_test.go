@@ -64,7 +64,7 @@ func dataKinds() []dataKind {
 			"node init --data @{T}.site --invite @{T}.invite --listen 127.6.{N}.3:{P}"),
 		live("input list", "", "input add file name={T}-x paths=@{T}.log"),
 		live("audit list", "group {T}-x"),
-		live("enforce list", "", "block 203.0.113.{N} --site 4401061{N} --duration 1d --reason {T}-x"),
+		live("enforce list", "", "block 203.0.113.{N} --site 44010611 --duration 1d --reason {T}-x"),
 
 		// Lists for which nothing is entered: they must answer as before.
 		one("request list"), one("deferred list"), one("notify list"),
