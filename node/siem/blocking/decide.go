@@ -216,7 +216,7 @@ func (a *Account) checkTarget(o *orders.Order, isConfirmed bool) error {
 	}
 	for _, address := range addresses {
 		if err := s.CheckBlockable(o.Site, address); err != nil {
-			return badRequestf("%v", err)
+			return badRequestf("%s cannot be blocked: %v", address, err)
 		}
 		if isConfirmed {
 			continue
