@@ -30,6 +30,7 @@ const (
 	PendingWebAttacks
 	MultilineLogs
 	TriageBacklog
+	ReportMemory
 
 	Count // the number of settable limits
 )
@@ -329,5 +330,14 @@ var settable = [Count]Limit{
 			"The older alerts of the busiest sites are read from the event store instead.",
 			"告警最多的站点中较早的告警改从事件存储读取。",
 		},
+	},
+	ReportMemory: {
+		Key:         "limits.report_memory",
+		Bytes:       true,
+		Value:       256 << 20,
+		Min:         1 << 20,
+		Max:         16 << 30,
+		Description: Text{"memory for counting a report", "统计一份报告所用的内存"},
+		WhenReached: Text{"The report says which figures are incomplete.", "报告会注明哪些数字不完整。"},
 	},
 }
