@@ -11,7 +11,6 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/limits"
-	"fengsui/node/infra/resources"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/collector/collectormod"
 	"fengsui/node/siem/enrich"
@@ -134,7 +133,7 @@ func (n *Node) registerMachineMetrics() {
 func (n *Node) initLimits() error {
 	volume, _ := durable.VolumeSize(n.Config.Data)
 	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{
-		Memory: int64(resources.MachineMemory()), // unreadable values are 0, which gives the largest defaults
+		Memory: n.measureMemory(), // unreadable values are 0, which gives the largest defaults
 		Volume: int64(volume),
 	})
 	publish := func(f telemetry.Family, value func(limits.Use) float64) {
@@ -172,11 +171,12 @@ func (n *Node) initLimits() error {
 func (n *Node) limitsStatus() (list []api.LimitStatus) {
 	for _, u := range n.Limits.Uses() {
 		list = append(list, api.LimitStatus{
-			Key:   u.Key,
-			Bytes: u.Bytes,
-			Used:  u.Used,
-			Max:   u.Effective,
-			Lost:  u.LostItems,
+			Key:         u.Key,
+			Bytes:       u.Bytes,
+			Used:        u.Used,
+			Max:         u.Effective,
+			Lost:        u.LostItems,
+			MemoryBytes: u.Effective * u.ItemBytes,
 		})
 	}
 	return list

@@ -85,6 +85,7 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	out.Restarts = s.restarts()
 	out.FailingJobs = s.listFailingJobs()
 	out.Limits = s.limitsStatus()
+	out.Memory = s.describeMemory()
 	out.Damage = s.damage.Losses() // damaged or missing files in the data directory
 	out.KeyProblem = s.tree.Keys.LastError()
 	out.HaltedStreams = s.mesh.Halted()

@@ -28,12 +28,15 @@ import (
 // The hosts are spread over shards, so that one host's flood displaces the entries of few others. When a table of a
 // shard is full, it forgets the entry that was used longest ago.
 const (
-	shardCount           = 64
-	maxProcessesPerShard = 6144
-	maxSessionsPerShard  = 2048
-	maxFilesPerShard     = 512
-	maxScriptsPerShard   = 16
-	maxRolesPerShard     = 512
+	shardCount          = 64
+	defaultMaxProcesses = 64 * 6144
+	processesPerSession = 3
+	processesPerFile    = 12
+	maxScriptsPerShard  = 16
+	maxRolesPerShard    = 512
+
+	// Logs rarely say that a process has ended, so forgetting an entry is a loss only if it is younger than this.
+	minRetention = time.Hour
 
 	maxAncestors = 8
 	maxChains    = 6
@@ -43,7 +46,25 @@ const (
 
 // Tracker holds the tables of all hosts. The zero value is empty. It is safe for concurrent use.
 type Tracker struct {
+	// MaxProcesses limits the processes of all hosts, and in proportion their sessions and files. 0 is the default.
+	// It must be set before the first event.
+	MaxProcesses int
+
 	shards [shardCount]shard
+}
+
+// Usage returns the number of processes, and how many processes and sessions were forgotten within their first hour.
+func (t *Tracker) Usage() (processes int64, lost uint64) {
+	for i := range t.shards {
+		s := &t.shards[i]
+		s.mu.Lock()
+		if s.processes != nil {
+			processes += int64(s.processes.Len())
+		}
+		lost += s.lost
+		s.mu.Unlock()
+	}
+	return processes, lost
 }
 
 // key identifies a process, a session, a file or a script of one host.
@@ -56,10 +77,18 @@ type shard struct {
 	files     *simplelru.LRU[key, writtenFile]
 	scripts   *simplelru.LRU[key, scriptPart]
 	roles     *simplelru.LRU[uint64, Role]
+	eventTime int64 // of the event that is being observed
+	lost      uint64
 }
 
-func newTable[K comparable, V any](size int) *simplelru.LRU[K, V] {
-	table, _ := simplelru.NewLRU[K, V](size, nil) // it fails only for a size that is not positive
+func (s *shard) countEviction(entryTime int64) {
+	if s.eventTime-entryTime < int64(minRetention) {
+		s.lost++
+	}
+}
+
+func newTable[K comparable, V any](size int, onEvict func(K, V)) *simplelru.LRU[K, V] {
+	table, _ := simplelru.NewLRU[K, V](max(size, 1), onEvict) // it fails only for a size that is not positive
 	return table
 }
 
@@ -68,11 +97,12 @@ func (t *Tracker) lockShard(host uint64) *shard {
 	s := &t.shards[(host>>32)%shardCount]
 	s.mu.Lock()
 	if s.processes == nil {
-		s.processes = newTable[key, *process](maxProcessesPerShard)
-		s.sessions = newTable[key, *session](maxSessionsPerShard)
-		s.files = newTable[key, writtenFile](maxFilesPerShard)
-		s.scripts = newTable[key, scriptPart](maxScriptsPerShard)
-		s.roles = newTable[uint64, Role](maxRolesPerShard)
+		size := cmp.Or(t.MaxProcesses, defaultMaxProcesses) / shardCount
+		s.processes = newTable(size, func(_ key, p *process) { s.countEviction(p.started) })
+		s.sessions = newTable(size/processesPerSession, func(_ key, sess *session) { s.countEviction(sess.seen) })
+		s.files = newTable[key, writtenFile](size/processesPerFile, nil)
+		s.scripts = newTable[key, scriptPart](maxScriptsPerShard, nil)
+		s.roles = newTable[uint64, Role](maxRolesPerShard, nil)
 	}
 	return s
 }
@@ -129,6 +159,7 @@ func (t *Tracker) Observe(e *event.Event) {
 	}
 	s := t.lockShard(r.host)
 	defer s.mu.Unlock()
+	s.eventTime = r.time
 	sess := s.findSession(&r)
 	var p *process
 	if r.kind == processStart {

@@ -128,3 +128,16 @@ func BenchmarkTablesOfManyHosts(b *testing.B) {
 		runtime.KeepAlive(tracker)
 	}
 }
+
+func TestOnlyRecentProcessesCountAsLost(t *testing.T) {
+	for secondsApart, wantLoss := range map[int]bool{1: true, 3600: false} {
+		tracker := Tracker{MaxProcesses: 10 * shardCount}
+		for i := range 100 {
+			tracker.start(i*secondsApart, 1000+i, 50, "cmd")
+		}
+		held, lost := tracker.Usage()
+		if held != 10 || (lost > 0) != wantLoss {
+			t.Errorf("%d s apart: got %d processes and %d lost, want 10 and a loss: %t", secondsApart, held, lost, wantLoss)
+		}
+	}
+}

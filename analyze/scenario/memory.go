@@ -37,6 +37,15 @@ type Memory struct {
 // Evicted returns the number of keys that were dropped because a table was full.
 func (m *Memory) Evicted() uint64 { return m.evicted.Load() + m.census.Evicted() }
 
+// EvictedStepKeys is like Evicted, without the servers of beacon detection.
+func (m *Memory) EvictedStepKeys() uint64 { return m.evicted.Load() }
+
+// SetMaxServers limits the servers and TLS clients that beacon detection knows. 0 is the default.
+func (m *Memory) SetMaxServers(servers int) { m.census.SetLimit(servers) }
+
+// Servers returns how many servers and TLS clients beacon detection knows, and how many recurring ones it has forgotten.
+func (m *Memory) Servers() (held int64, lost uint64) { return m.census.Usage() }
+
 // Keys returns the number of keys in all steps.
 func (m *Memory) Keys() (n int) {
 	m.mu.Lock()

@@ -1,6 +1,7 @@
 package recent
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -21,6 +22,8 @@ const (
 // through its own Tap, and adds them to the Sample in excerpts. The zero value is ready to use, and it is safe for
 // concurrent use.
 type Sample struct {
+	MaxBytes int // 0 means 16 MiB; it must be set before the first frame
+
 	mu       sync.Mutex
 	excerpts []excerpt
 	bytes    int
@@ -65,6 +68,13 @@ func (s *Sample) Traffic() (t Traffic) {
 	return t
 }
 
+// Bytes returns the memory that the sample takes.
+func (s *Sample) Bytes() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.bytes
+}
+
 func (s *Sample) add(e excerpt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -72,7 +82,7 @@ func (s *Sample) add(e excerpt) {
 	e.bytes += frameOverheadBytes
 	s.excerpts = append(s.excerpts, e)
 	s.bytes += e.bytes
-	for s.bytes > maxSampleBytes {
+	for len(s.excerpts) > 0 && s.bytes > cmp.Or(s.MaxBytes, maxSampleBytes) {
 		s.bytes -= s.excerpts[0].bytes
 		s.excerpts = slices.Delete(s.excerpts, 0, 1)
 	}

@@ -35,3 +35,14 @@ func TestABusyLinkIsSampledWithinBounds(t *testing.T) {
 		t.Errorf("%d of %d frames, %s", got.Kept, got.Seen, got.Span)
 	}
 }
+
+func TestASampleKeepsALowerLimit(t *testing.T) {
+	sample := Sample{MaxBytes: 10_000}
+	tap := sample.NewTap()
+	for minute := range int64(100) {
+		tap.Frame(&source.Frame{Time: time.Unix(1e9+60*minute, 0), Data: make([]byte, 1000)})
+	}
+	if got := sample.Bytes(); got < 8000 || got > 10_000 {
+		t.Errorf("got %d bytes, want 8,000 to 10,000", got)
+	}
+}

@@ -51,6 +51,7 @@ type Status struct {
 	// Damage lists the damaged files in the data directory, including those that were restored within the last week.
 	Damage []FileLoss    `json:"damage,omitempty"`
 	Limits []LimitStatus `json:"limits,omitempty"` // how much of each configured limit is used
+	Memory MemoryBudget  `json:"memory,omitzero"`
 
 	BlindSpots []BlindSpot `json:"blind_spots" doc:"why this node may miss attacks, the worst first"`
 }

@@ -206,6 +206,15 @@ type LimitStatus struct {
 	Used  int64  `json:"used"`
 	Max   int64  `json:"max"`
 	Lost  uint64 `json:"lost" doc:"items that were dropped or refused since the node started"`
+
+	MemoryBytes int64 `json:"memory_bytes,omitempty" doc:"its share of the memory budget: the estimated size of the full table"`
+}
+
+// MemoryBudget describes the memory that a node divides among its tables.
+type MemoryBudget struct {
+	TotalBytes    int64 `json:"total_bytes" doc:"the least of the machine's memory, the cgroup's limit and limits.memory"`
+	BudgetBytes   int64 `json:"budget_bytes" doc:"the part of it for all tables"`
+	AssignedBytes int64 `json:"assigned_bytes" doc:"the sum of all shares; configured limits can take it above the budget"`
 }
 
 // FailingJob is a background job of which every pass has failed for at least a minute.

@@ -162,6 +162,10 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	lines = append(lines, damagemod.StatusLines(e, s.Damage)...)
 	lines = append(lines, "history", historyLine(e, s.History))
 	lines = append(lines, eventLines(e, s.Events)...)
+	if m := s.Memory; m.BudgetBytes > 0 {
+		lines = append(lines, "memory", e.Sprintf("%d MiB; full tables take %d MiB of a budget of %d MiB",
+			m.TotalBytes>>20, m.AssignedBytes>>20, m.BudgetBytes>>20))
+	}
 	lines = append(lines, limitLines(e, s.Limits)...)
 	// Forwarding lists the external targets to which the node forwards data. "missed" counts the records that were
 	// deleted before the target could receive them.

@@ -14,7 +14,8 @@ import (
 func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
 	settable := limits.Settable()
 	for _, l := range list {
-		if slices.ContainsFunc(settable[:], func(row limits.Limit) bool { return row.Key == l.Key && row.Cache }) {
+		isNormal := func(row limits.Limit) bool { return row.Key == l.Key && (row.Cache || row.Rolling && l.Lost == 0) }
+		if slices.ContainsFunc(settable[:], isNormal) {
 			continue
 		}
 		// The observation store has two limits. The limit for this site's observations is always shown. The limit for

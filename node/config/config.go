@@ -262,6 +262,7 @@ type Limits struct {
 	EventBytes int64 // limits.events: disk for events on their way to the store
 
 	RaftLogBytes int64 // limits.raft_log: disk for the Raft log, without its snapshots
+	MemoryBytes  int64 // limits.memory: the memory from which the budget of all tables is computed
 	TrafficBytes int64 // limits.traffic_memory: memory for streams, fragments, transactions and files being read
 }
 

@@ -468,6 +468,8 @@ log:
 limits:
   # Goroutines that inspect packets. 0: by the number of cores.
   workers: 0
+  # Memory that the node plans with, at least 512MiB. The defaults of its tables are shares of it. 0: the machine's or the cgroup's.
+  memory: 0
   # Memory for the traffic being read, at least 16MiB. 0: by the machine's.
   traffic_memory: 0
   # Alerts waiting to be committed.
@@ -524,6 +526,16 @@ limits:
   multiline_logs: 0
   # Alerts that are grouped at once after a flood.
   triage_backlog: 0
+  # Memory for counting a report.
+  report_memory: 0
+  # Processes of hosts, and a third as many logon sessions.
+  processes: 0
+  # Servers and TLS clients that beacon detection knows.
+  beacon_servers: 0
+  # Memory for recent packets on which rules are tried.
+  traffic_sample: 0
+  # Memory for the alert lists of units.
+  unit_alerts: 0
 
 # Other systems that alerts and events are forwarded to, besides the parent. What a target cannot accept now is queued; only alerts wait without limit. Set a target on one
 # node of a site: it gets the alerts of the whole site and of all below it. Left out: none.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fengsui/capture/logs"
+	"fengsui/node/infra/limits"
 )
 
 // key describes one setting: its path in the file, its documentation, its destination field and its validation. field
@@ -133,6 +134,13 @@ func operationKeys() []key[Config] {
 			path:  "limits.workers",
 			doc:   "goroutines that inspect packets; 0 = by the number of cores",
 			field: func(c *Config) any { return &c.Limits.Workers },
+		},
+		{
+			path: "limits.memory",
+			doc:  "memory that the node plans with, at least 512MiB; 0 = that of the machine or cgroup",
+			field: func(c *Config) any {
+				return limitValue{limits.Limit{Bytes: true, Min: limits.MinMemory, Max: 1 << 40}, &c.Limits.MemoryBytes}
+			},
 		},
 		{
 			path:  "limits.traffic_memory",

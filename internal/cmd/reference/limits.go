@@ -20,6 +20,7 @@ type limitsText struct {
 	pageIntro, settableIntro, keyedIntro, fixedIntro, sharedIntro           string
 	subjectHeading, valueHeading, keyHeading, metricHeading, atLimitHeading string
 	volumeRangeFormat, memoryRangeFormat, colon, comma                      string
+	budgetIntro, budgetHeading, itemHeading                                 string
 	featuresIntro, limitHeading, bytesFormat                                string
 }
 
@@ -28,10 +29,16 @@ func limitsTextFor(code string) limitsText {
 		return limitsText{
 			pageIntro: "# 容量上限\n\n[English](limits.md)\n\n本页由 `make generate` 生成，列出随流量、日志或其他站点增长的存储和表，以及达到上限后的后果。" +
 				"最后一节是[各功能的上限](#各功能的上限)。\n",
-			settableIntro: "## 统一监测的上限\n\n配置项为 0 或省略时取默认值，修改后需重启。按内存确定的默认值在内存不少于 8 GiB 时取最大值，内存较少时按比例减少。只有一个数值的默认值与机器无关，因为调低会影响检测或丢失数据。\n\n" +
+			settableIntro: "## 统一监测的上限\n\n配置项为 0 或省略时取默认值，修改后需重启。按内存确定的默认值来自[内存预算](#内存预算)，所列范围从 1 GiB 内存起。只有一个数值的默认值与机器无关，因为调低会影响检测或丢失数据。\n\n" +
 				"各项的指标为 `fengsui_limit_used`、`fengsui_limit_max` 和 `fengsui_limit_lost_total`，标签 `limit` 为配置项去掉 `limits.` 后的名称。" +
-				"按流量来源、输入或工作协程分别计的上限，以用量最大者为准。`fengsui node status` 列出已用九成或已有丢弃的项，缓存除外。\n\n" +
+				"按流量来源、输入或工作协程分别计的上限，以用量最大者为准。`fengsui node status` 和健康检查 `limits` 列出已用九成或已有丢弃的项，缓存除外。\n\n" +
 				"主机和外部地址的删除会同步到本站点其他节点，主机的删除还会同步到上级，因此以写入节点中最小的上限为准。观测数据的大小为估算值；`shelves.db` 会重用空闲页，但不会缩小。\n",
+			budgetIntro: "## 内存预算\n\n节点的内存取机器内存、所在 cgroup 及其上级的限制和 `limits.memory` 中的最小值，至少按 512 MiB 计。" +
+				"扣除 256 MiB 后，三分之二分给下列各表，其中威胁情报使用余下的部分。\n\n" +
+				"表中为各表占满时的 MiB 数，按每项的估算大小计算；按来源或规则分别计的上限只算一份。" +
+				"单独设置的配置项优先，且不改变其他各表的份额。`fengsui node status --json` 显示本节点的份额。\n",
+			budgetHeading:     "预算",
+			itemHeading:       "每项字节数",
 			keyedIntro:        "## 其他可配置的上限\n",
 			fixedIntro:        "## 固定的上限\n\n按节点计。\n",
 			sharedIntro:       "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
@@ -55,17 +62,24 @@ func limitsTextFor(code string) limitsText {
 			"and what happens at their limits. The [limits of single features](#limits-of-single-features) come last.\n",
 		settableIntro: "## Limits with common metrics\n\n" +
 			"A key that is 0 or left out has its default, and a change needs a restart. " +
-			"A default that depends on memory is largest on machines with 8 GiB or more, " +
-			"and is proportionally smaller on others. " +
+			"A default that depends on memory is a share of the [budget](#the-memory-budget); its range here begins at 1 GiB. " +
 			"A single number is the default on every machine, because a lower limit would cost detections or data.\n\n" +
 			"Each limit has the metrics `fengsui_limit_used`, `fengsui_limit_max` and `fengsui_limit_lost_total`, " +
 			"whose label `limit` is the key without `limits.`. " +
 			"If a limit applies to each source, input or worker, the metric reports the highest usage among them. " +
-			"`fengsui node status` lists the limits that are 90 % used or have dropped something, except caches.\n\n" +
+			"`fengsui node status` and the health check `limits` list the limits that are 90 % used or have dropped something, except caches.\n\n" +
 			"A machine or external address that one node drops is also deleted on the site's other nodes, " +
 			"and a dropped machine is also deleted at the sites above. " +
 			"The lowest limit among the recording nodes therefore applies. " +
 			"The size of observations is an estimate. `shelves.db` reuses its free pages, and never shrinks.\n",
+		budgetIntro: "## The memory budget\n\n" +
+			"A node's memory is the least of the machine's, the limits of its cgroup and those above, and `limits.memory`, " +
+			"and counts as at least 512 MiB. After 256 MiB are set aside, two thirds go to these tables. " +
+			"Threat intelligence gets the part that the others leave.\n\n" +
+			"The columns give the MiB of a full table, from the estimated size of an item. A limit for each source or rule counts once. " +
+			"A key that is set wins, and does not change the other shares. `fengsui node status --json` shows a node's shares.\n",
+		budgetHeading:     "budget",
+		itemHeading:       "bytes an item",
 		keyedIntro:        "## Other limits with a key\n",
 		fixedIntro:        "## Fixed limits\n\nThese count for each node.\n",
 		sharedIntro:       "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
@@ -135,14 +149,14 @@ func limitsPage(l language) string {
 				subject += text.colon + inlineCode(strings.Join(limit.Files, "`"+text.comma+"`"))
 			}
 			// The default scales with the size of the data volume, scales with memory, or is fixed. A default that
-			// scales is shown as a range, from Value divided by the floor divisor up to Value.
+			// scales is shown as a range, from the default of a small machine up to Value.
 			isSettable := limit.Max > 0 // only the limits of limits.Settable have a Max
 			scalesWithMemory := isSettable && !limit.FixedDefault
 			if limit.VolumeDivisor > 0 {
 				value = fmt.Sprintf(text.volumeRangeFormat, limit.VolumeDivisor,
 					text.formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), text.formatAmount(limit, limit.Value))
 			} else if scalesWithMemory {
-				value = fmt.Sprintf(text.memoryRangeFormat, text.formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
+				value = fmt.Sprintf(text.memoryRangeFormat, text.formatAmount(limit, findSmallDefault(limit)),
 					text.formatAmount(limit, limit.Value))
 			} else if value == "" {
 				value = text.formatAmount(limit, limit.Value)
@@ -152,6 +166,7 @@ func limitsPage(l language) string {
 	}
 	settable := limits.Settable()
 	writeTable(text.settableIntro, text.valueHeading, settable[:], optionalColumns{key: true, atLimit: true})
+	b.WriteString(text.formatBudget())
 	writeTable(text.keyedIntro, text.valueHeading, keyed, optionalColumns{key: true, metric: true, atLimit: true})
 	writeTable(text.fixedIntro, text.valueHeading, fixed, optionalColumns{metric: true, atLimit: true})
 	writeTable(text.sharedIntro, text.valueHeading, shared, optionalColumns{metric: true, atLimit: true})
@@ -162,6 +177,40 @@ func limitsPage(l language) string {
 			atLimit: slices.ContainsFunc(feature.Limits, func(limit limits.Limit) bool { return limit.WhenReached.EN != "" }),
 		}
 		writeTable("### "+localize(feature.Heading)+"\n", text.limitHeading, feature.Limits, include)
+	}
+	return b.String()
+}
+
+// findSmallDefault returns the default of a settable limit on a machine with 1 GiB.
+func findSmallDefault(limit limits.Limit) int64 {
+	settable := limits.Settable()
+	id := slices.IndexFunc(settable[:], func(l limits.Limit) bool { return l.Key == limit.Key })
+	return limits.Machine{Memory: 1 << 30}.Defaults()[id]
+}
+
+// formatBudget returns the section on the shares of the memory budget.
+func (text limitsText) formatBudget() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "\n%s\n| %s | %s | 1 GiB | 2 GiB | 4 GiB | 16 GiB |\n", text.budgetIntro, text.keyHeading, text.itemHeading)
+	b.WriteString("|---|---|---|---|---|---|\n")
+	writeRow := func(name, itemSize string, share func(limits.Machine) int64) {
+		fmt.Fprintf(&b, "| %s | %s |", name, itemSize)
+		for _, gib := range []int64{1, 2, 4, 16} {
+			fmt.Fprintf(&b, " %s |", formatThousands((share(limits.Machine{Memory: gib << 30})+1<<19)>>20))
+		}
+		b.WriteString("\n")
+	}
+	writeRow(text.budgetHeading, "-", limits.Machine.Budget)
+	writeRow("`limits.traffic_memory`", "-", limits.Machine.TrafficBytes)
+	for id, limit := range limits.Settable() {
+		if limit.ItemBytes == 0 {
+			continue
+		}
+		itemSize := "-"
+		if !limit.Bytes {
+			itemSize = formatThousands(limit.ItemBytes)
+		}
+		writeRow(inlineCode(limit.Key), itemSize, func(m limits.Machine) int64 { return m.Defaults()[id] * limit.ItemBytes })
 	}
 	return b.String()
 }

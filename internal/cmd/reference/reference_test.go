@@ -64,7 +64,7 @@ func TestEveryLimitIsListed(t *testing.T) {
 				t.Errorf("%s: %s is missing", l.code, one.Description.EN)
 			}
 		}
-		if !strings.Contains(page, " | 2,000,000 | ") || !strings.Contains(page, " | 800 MiB | ") {
+		if !strings.Contains(page, " | 2,000,000 | ") || !strings.Contains(page, " 800 MiB | ") {
 			t.Errorf("%s: amounts are not written as expected", l.code)
 		}
 	}

@@ -12,6 +12,7 @@ package limits
 import (
 	"cmp"
 	"strings"
+	"sync"
 	"sync/atomic"
 )
 
@@ -36,47 +37,28 @@ type Limit struct {
 	Min, Max      int64
 	VolumeDivisor int64 // the default is the disk volume's size divided by this; 0: it scales with memory
 	FullMemory    int64 // replaces the constant of this name, if it is set
+	ItemBytes     int64 // the estimated memory of one item; 1 for a size in memory, and 0 outside the memory budget
 	FixedDefault  bool  // Value is the default everywhere; a lower one would lose detections or data
+	Stored        bool  // a lower default would delete stored items, so it keeps a floor on small machines
 	Cache         bool  // a cache is normally full, so fullness and evictions are not problems
+	Rolling       bool  // the table is normally full, so only its losses are problems
 }
 
 // Name returns the limit's label value in metrics.
 func (l Limit) Name() string { return strings.TrimPrefix(l.Key, "limits.") }
-
-// Machine holds the sizes that defaults scale with. 0 means unknown, and gives the largest default.
-type Machine struct{ Memory, Volume int64 }
-
-// These constants control how defaults shrink on smaller machines.
-const (
-	FullMemory         = 8 << 30 // with this much memory, tables get their full default
-	MemoryFloorDivisor = 4       // tables keep at least a quarter of it
-	VolumeFloorDivisor = 16      // stores keep at least a sixteenth
-)
-
-// DefaultFor returns the default of a settable limit on a machine.
-func (l Limit) DefaultFor(m Machine) int64 {
-	switch {
-	case l.FixedDefault:
-	case l.VolumeDivisor > 0 && m.Volume > 0:
-		// The share of the volume is rounded down to whole MiB.
-		share := (m.Volume / l.VolumeDivisor) >> 20 << 20
-		return min(max(share, l.Value/VolumeFloorDivisor), l.Value)
-	case l.VolumeDivisor == 0 && m.Memory > 0:
-		gib := (m.Memory + 1<<30 - 1) >> 30 // round up, because the kernel reports slightly less than is installed
-		fullMemoryGiB := cmp.Or(l.FullMemory, FullMemory) >> 30
-		scaled := l.Value * gib / fullMemoryGiB
-		return min(max(scaled, l.Value/MemoryFloorDivisor), l.Value)
-	}
-	return l.Value
-}
 
 // Values holds a number for each settable limit.
 type Values [Count]int64
 
 // Set holds the settable limits of one node.
 type Set struct {
+	machine Machine
 	values  Values
 	readers [Count]atomic.Pointer[Reader]
+
+	mu        sync.Mutex
+	listFixed []func() []Fixed
+	losses    map[string]lossRecord // by the name of the limit
 }
 
 // Reader returns how much of a limit is used, and how many items were lost to it since the node started.
@@ -84,12 +66,15 @@ type Reader func() (used int64, lost uint64)
 
 // NewSet returns a Set with the given values, and with the machine's defaults for those that are 0.
 func NewSet(given Values, m Machine) *Set {
-	s := &Set{}
-	for id, l := range Settable() {
-		s.values[id] = cmp.Or(given[id], l.DefaultFor(m))
+	s := &Set{machine: m, losses: map[string]lossRecord{}}
+	for id, value := range m.Defaults() {
+		s.values[id] = cmp.Or(given[id], value)
 	}
 	return s
 }
+
+// Machine returns the sizes from which the defaults were computed.
+func (s *Set) Machine() Machine { return s.machine }
 
 // Value returns the effective value of a limit.
 func (s *Set) Value(id ID) int { return int(s.values[id]) }

@@ -89,15 +89,15 @@ func TestDefaultsFitTheMachine(t *testing.T) {
 		{Machine{Memory: 64 << 30, Volume: 1 << 40}, 4 << 30, 65536},
 		{Machine{Memory: 7800 << 20, Volume: 40 << 30}, 2 << 30, 65536},
 		{Machine{Memory: 4 << 30, Volume: 20 << 30}, 1 << 30, 32768},
-		{Machine{Memory: 512 << 20, Volume: 1 << 30}, 256 << 20, 16384},
+		{Machine{Memory: 1 << 30, Volume: 1 << 30}, 256 << 20, 8192},
 	} {
 		s := NewSet(Values{Machines: 500}, c.machine)
 		if s.Value(Observations) != c.observations || s.Value(SigmaGroups) != c.sigmaOf || s.Value(Machines) != 500 ||
 			s.Value(BlobCache) != 2<<30 {
 			t.Errorf("%+v: %v", c.machine, s.values)
 		}
-		for _, l := range Settable() {
-			if n := l.DefaultFor(c.machine); n < l.Min || n > l.Max {
+		for id, l := range Settable() {
+			if n := c.machine.Defaults()[id]; n < l.Min || n > l.Max {
 				t.Errorf("%+v: %s is %d by default, which cannot be set", c.machine, l.Key, n)
 			}
 		}

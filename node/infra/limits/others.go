@@ -88,6 +88,11 @@ func withOwnKeys() []Limit {
 		Description: Text{"disk for alerts that wait for a quorum", "多数节点不可用时暂存告警的磁盘空间"},
 		WhenReached: Text{"Alerts are dropped and counted.", "告警被丢弃并计数。"},
 	}, {
+		Key:         "limits.memory",
+		Default:     Text{"that of the machine or the cgroup, which it cannot exceed", "机器或 cgroup 的内存，不能超过此值"},
+		Description: Text{"memory from which the [budget](#the-memory-budget) is computed", "用于计算[内存预算](#内存预算)的内存"},
+		WhenReached: Text{"Each table stays within its share.", "各表不超过各自的份额。"},
+	}, {
 		Key: "limits.traffic_memory",
 		Default: Text{
 			"1/32 of the memory, 128 MiB to 4 GiB; 64 MiB with up to 1 GiB",
@@ -191,16 +196,6 @@ func fixedTables() []Limit {
 		WhenReached: Text{
 			"Further hosts are not tagged. Only programs that use `analyze/signature` fill this table: a node does not act on `tag`, so it has no key or metric for it.",
 			"不再标记更多主机。只有使用 `analyze/signature` 的程序会用到此表；节点不执行 `tag`，因此没有相应的配置项和指标。",
-		},
-	}, {
-		Value:       64 << 20,
-		Bytes:       true,
-		Source:      "node/soc/unitalerts.defaultMaxBytes",
-		Metric:      "fengsui_unit_alerts_bytes",
-		Description: Text{"memory for the alert lists of units", "各单位告警列表所用的内存"},
-		WhenReached: Text{
-			"The unit with the most alerts does not see its oldest, and its page says so. They stay in the ledger.",
-			"告警最多的单位看不到其最早的告警，页面会给出提示。这些告警仍保存在记录库中。",
 		},
 	}, {
 		Value:  300,

@@ -31,6 +31,10 @@ const (
 	MultilineLogs
 	TriageBacklog
 	ReportMemory
+	Processes
+	BeaconServers
+	TrafficSample
+	UnitAlerts
 
 	Count // the number of settable limits
 )
@@ -79,6 +83,8 @@ var settable = [Count]Limit{
 	},
 	Machines: {
 		Key: "limits.machines", Value: 200_000, Source: "analyze/asset.MachinesMax", Min: 100, Max: 200_000,
+		ItemBytes:   1000,
+		Stored:      true,
 		Description: Text{"discovered machines", "发现的主机"},
 		WhenReached: Text{
 			"The quarter unseen for longest is dropped, first those seen only in traffic and for less than a day. " +
@@ -92,6 +98,8 @@ var settable = [Count]Limit{
 		Source:      "node/feature/assets.externalAddressesMax",
 		Min:         100,
 		Max:         300_000,
+		ItemBytes:   100,
+		Stored:      true,
 		Description: Text{"external addresses with their first and last contact", "记有首次和最近通信时间的外部地址"},
 		WhenReached: Text{
 			"The quarter unseen for longest is dropped, first those seen for less than a day. They expire after 180 days.",
@@ -105,6 +113,8 @@ var settable = [Count]Limit{
 		Min:         100,
 		Max:         1 << 18,
 		Files:       []string{"addresses"},
+		ItemBytes:   100,
+		Stored:      true,
 		Description: Text{"internal addresses with the time they were first seen", "记有首次出现时间的内部地址"},
 		WhenReached: Text{
 			"Addresses unseen for 30 days are dropped. If there are none, further addresses are not marked as new.",
@@ -118,6 +128,7 @@ var settable = [Count]Limit{
 		Min:         1000,
 		Max:         1 << 24,
 		Files:       []string{"baselines"},
+		ItemBytes:   400,
 		Description: Text{"addresses, accounts and names that scenarios count", "场景计数的地址、账号和名称"},
 		WhenReached: Text{
 			"Half is reserved for the steps; one step holds at most a sixteenth. " +
@@ -127,6 +138,7 @@ var settable = [Count]Limit{
 	},
 	SigmaGroups: {
 		Key: "limits.sigma_groups", Value: 1 << 16, Source: "analyze/sigma/correlate.groupsMax", Min: 100, Max: 1 << 22,
+		ItemBytes:   1000,
 		Description: Text{"groups of each Sigma correlation", "每条 Sigma 关联规则的分组"},
 		WhenReached: Text{
 			"The oldest group loses its count. The same happens beyond 16 times as many events.",
@@ -139,6 +151,7 @@ var settable = [Count]Limit{
 		Source:      "analyze/signature/track.entriesMax",
 		Min:         100,
 		Max:         1 << 24,
+		ItemBytes:   300,
 		Description: Text{"thresholds, rate filters and host bits of signatures, each", "特征规则的阈值、速率过滤和主机标志位（分别计）"},
 		WhenReached: Text{
 			"The older half is forgotten, so a threshold fires late or a limited rule alerts again.",
@@ -152,6 +165,7 @@ var settable = [Count]Limit{
 		Min:         1000,
 		Max:         1 << 22,
 		Files:       []string{"business"},
+		ItemBytes:   1000,
 		Description: Text{"accounts and clients of business systems", "业务系统的账号和客户端"},
 		WhenReached: Text{
 			"Systems have equal shares, at most a fifth. A full one forgets some, whose habits are learnt again.",
@@ -161,6 +175,7 @@ var settable = [Count]Limit{
 	AlertGroups: {
 		Key: "limits.alert_groups", Value: 240_000, Source: "node/soc/triage.groupsMax", Min: 1000, Max: 1 << 22,
 		FullMemory: 16 << 30,
+		ItemBytes:  1000,
 		Description: Text{
 			"alert groups of the last seven days in memory; the default grows up to 16 GiB",
 			"内存中最近七天的告警分组；默认值在内存达到 16 GiB 时最大",
@@ -178,6 +193,7 @@ var settable = [Count]Limit{
 		Source:      "capture/flow.FlowsMax",
 		Min:         1000,
 		Max:         1 << 24,
+		ItemBytes:   1000,
 		Description: Text{"open flows", "未结束的流"},
 		WhenReached: Text{
 			"Workers have equal shares. A full one ends an idle flow, unestablished ones first. Its later packets count as a new flow. " +
@@ -202,15 +218,15 @@ var settable = [Count]Limit{
 		},
 	},
 	IntelMemory: {
-		Key:          "limits.intel_memory",
-		Bytes:        true,
-		Value:        800 << 20,
-		FixedDefault: true,
-		Source:       "node/feature/threatintel.bytesMax",
-		Min:          16 << 20,
-		Max:          800 << 20,
-		Files:        []string{"intel"},
-		Description:  Text{"threat intelligence in memory", "内存中的威胁情报"},
+		Key:         "limits.intel_memory",
+		Bytes:       true,
+		Value:       800 << 20,
+		Source:      "node/feature/threatintel.bytesMax",
+		Min:         16 << 20,
+		Max:         800 << 20,
+		Files:       []string{"intel"},
+		ItemBytes:   1,
+		Description: Text{"threat intelligence in memory", "内存中的威胁情报"},
 		WhenReached: Text{
 			"An update that does not fit is refused. A source that does not fit shows the error, and keeps its earlier content if that fits. " +
 				"A node with a lower limit than the others can lack sources that they match.",
@@ -224,6 +240,7 @@ var settable = [Count]Limit{
 		Source:       "node/feature/datasec.endpointsMax",
 		Min:          100,
 		Max:          20_000,
+		ItemBytes:    500,
 		Description:  Text{"API endpoints of the site", "本站点的 API 接口"},
 		WhenReached: Text{
 			"Further ones are analysed but not listed. Those that are weak or carry sensitive data are listed up to twice the limit.",
@@ -231,13 +248,14 @@ var settable = [Count]Limit{
 		},
 	},
 	FoldedAlerts: {
-		Key:          "limits.folded_alerts",
-		Value:        1 << 16,
-		FixedDefault: true,
-		Source:       "analyze/alert.defaultMaxWindows",
-		Min:          100,
-		Max:          1 << 22,
-		Description:  Text{"alerts whose repeats are being counted, for each source", "每个流量来源中正在合并重复的告警"},
+		Key:         "limits.folded_alerts",
+		Value:       1 << 16,
+		Source:      "analyze/alert.defaultMaxWindows",
+		Min:         100,
+		Max:         1 << 22,
+		ItemBytes:   1000,
+		FullMemory:  4 << 30,
+		Description: Text{"alerts whose repeats are being counted, for each source", "每个流量来源中正在合并重复的告警"},
 		WhenReached: Text{
 			"Each repeat of a further alert becomes an alert of its own. Logs count as one source.",
 			"更多告警的每次重复都单独成为一条告警。全部日志算作一个来源。",
@@ -250,6 +268,7 @@ var settable = [Count]Limit{
 		Source:       "node/siem/collector.sendersMax",
 		Min:          100,
 		Max:          1 << 20,
+		ItemBytes:    250,
 		Description:  Text{"senders in the statistics of one input", "一个日志输入分别统计的发送方"},
 		WhenReached: Text{
 			"Further ones are counted together, and their silence raises no alert. Their logs are kept.",
@@ -263,15 +282,17 @@ var settable = [Count]Limit{
 		Source:       "analyze/vuln/traffic.defaultLimit",
 		Min:          100,
 		Max:          1 << 20,
+		ItemBytes:    250,
 		Description:  Text{"vulnerabilities seen in traffic in an hour", "一小时内从流量中发现的漏洞"},
 		WhenReached:  Text{"Further ones are not recorded in that hour.", "该小时内不再记录更多漏洞。"},
 	},
 	PendingSightings: {
-		Key:    "limits.pending_sightings",
-		Value:  20_000,
-		Source: "analyze/asset.defaultMaxWaiting",
-		Min:    100,
-		Max:    1 << 20,
+		Key:       "limits.pending_sightings",
+		Value:     20_000,
+		Source:    "analyze/asset.defaultMaxWaiting",
+		Min:       100,
+		Max:       1 << 20,
+		ItemBytes: 500,
 		Description: Text{
 			"sightings of machines that wait to be stored, and as many external addresses",
 			"等待保存的主机发现记录，以及同样数量的外部地址",
@@ -283,6 +304,7 @@ var settable = [Count]Limit{
 	},
 	UDPOnlyMachines: {
 		Key: "limits.udp_only_machines", Value: 20_000, Source: "analyze/asset.UDPOnlyMax", Min: 100, Max: 200_000,
+		Stored:      true,
 		Description: Text{"machines known from UDP alone", "仅凭 UDP 发现的主机"},
 		WhenReached: Text{
 			"Further ones are not recorded until they use TCP. The default is a tenth of that of `limits.machines`, since UDP is easy to forge.",
@@ -296,6 +318,7 @@ var settable = [Count]Limit{
 		Source:       "analyze/webattack.waitingMax",
 		Min:          100,
 		Max:          1 << 18,
+		ItemBytes:    1000,
 		Description:  Text{"web attacks that wait for their response, for each worker", "每个工作协程中等待响应的 Web 攻击"},
 		WhenReached: Text{
 			"Further ones are reported at once, without the outcome that the response would show.",
@@ -309,6 +332,7 @@ var settable = [Count]Limit{
 		Source:       "capture/logread.pendingMax",
 		Min:          100,
 		Max:          1 << 18,
+		ItemBytes:    1000,
 		Description:  Text{"log records that wait for their further lines", "等待后续行的多行日志"},
 		WhenReached: Text{
 			"Lines are stored without being joined, also beyond 32 MiB. From half of either, the oldest records stop waiting.",
@@ -337,7 +361,69 @@ var settable = [Count]Limit{
 		Value:       256 << 20,
 		Min:         1 << 20,
 		Max:         16 << 30,
+		ItemBytes:   1,
+		FullMemory:  6 << 30,
 		Description: Text{"memory for counting a report", "统计一份报告所用的内存"},
 		WhenReached: Text{"The report says which figures are incomplete.", "报告会注明哪些数字不完整。"},
+	},
+	Processes: {
+		Key:         "limits.processes",
+		Value:       64 * 6144,
+		Source:      "analyze/process.defaultMaxProcesses",
+		Min:         1000,
+		Max:         1 << 24,
+		ItemBytes:   450,
+		FullMemory:  4 << 30,
+		Rolling:     true,
+		Description: Text{"processes of hosts, and a third as many logon sessions", "主机的进程，以及数量为其三分之一的登录会话"},
+		WhenReached: Text{
+			"A host has at most a 64th. Those unused for longest are forgotten, so later events lack their ancestors or session. " +
+				"Only those of the last hour count as lost.",
+			"每台主机最多占六十四分之一。丢弃最久未用的条目，此后的事件因此缺少祖先进程或会话。只有最近一小时内的条目计为丢失。",
+		},
+	},
+	BeaconServers: {
+		Key:         "limits.beacon_servers",
+		Value:       1 << 16,
+		Source:      "analyze/scenario/internal/beacon.MaxCensusEntries",
+		Min:         100,
+		Max:         1 << 22,
+		ItemBytes:   250,
+		FullMemory:  2 << 30,
+		Rolling:     true,
+		Description: Text{"servers and TLS clients that beacon detection knows", "信标检测记住的服务器和 TLS 客户端"},
+		WhenReached: Text{
+			"Those seen once are forgotten first, and do not count as lost. A forgotten server looks rare again.",
+			"先丢弃只出现过一次的，这些不计为丢失。被丢弃的服务器会重新被视为少见。",
+		},
+	},
+	TrafficSample: {
+		Key:         "limits.traffic_sample",
+		Bytes:       true,
+		Value:       16 << 20,
+		Source:      "capture/recent.maxSampleBytes",
+		Min:         4 << 20, // one excerpt must fit
+		Max:         1 << 30,
+		ItemBytes:   1,
+		FullMemory:  4 << 30,
+		Cache:       true,
+		Description: Text{"recent packets on which rules are tried", "用于试运行规则的近期报文"},
+		WhenReached: Text{"The oldest are dropped. This is normal.", "丢弃最旧的报文。这属于正常情况。"},
+	},
+	UnitAlerts: {
+		Key:         "limits.unit_alerts",
+		Bytes:       true,
+		Value:       64 << 20,
+		Source:      "node/soc/unitalerts.defaultMaxBytes",
+		Min:         1 << 20,
+		Max:         4 << 30,
+		ItemBytes:   1,
+		FullMemory:  4 << 30,
+		Rolling:     true,
+		Description: Text{"memory for the alert lists of units", "各单位告警列表所用的内存"},
+		WhenReached: Text{
+			"The unit with the most alerts does not see its oldest, and its page says so. They stay in the ledger.",
+			"告警最多的单位看不到其最早的告警，页面会给出提示。这些告警仍保存在记录库中。",
+		},
 	},
 }

@@ -19,6 +19,17 @@ func TestLimitsOfBothCgroupVersions(t *testing.T) {
 			"/sys/fs/cgroup/a/cpu.max":    "50000 100000\n",
 			"/sys/fs/cgroup/a/memory.max": "1073741824\n",
 		}, 0.5, 1 << 30},
+		{"version 2 below a limited slice", map[string]string{
+			"/proc/self/cgroup":               "0::/a/b/c\n",
+			"/sys/fs/cgroup/a/b/c/memory.max": "max\n",
+			"/sys/fs/cgroup/a/b/memory.max":   "2147483648\n",
+			"/sys/fs/cgroup/a/memory.high":    "1073741824\n",
+		}, float64(runtime.NumCPU()), 1 << 30},
+		{"version 1 below a limited slice", map[string]string{
+			"/proc/self/cgroup": hybrid,
+			"/sys/fs/cgroup/memory/system.slice/a/memory.limit_in_bytes": "9223372036854771712\n",
+			"/sys/fs/cgroup/memory/system.slice/memory.limit_in_bytes":   "1073741824\n",
+		}, float64(runtime.NumCPU()), 1 << 30},
 		{"version 1", map[string]string{
 			"/proc/self/cgroup": hybrid,
 			"/sys/fs/cgroup/cpu/system.slice/a/cpu.cfs_quota_us":         "50000\n",

@@ -4,6 +4,7 @@ package resources
 import (
 	"cmp"
 	"os"
+	"path"
 	"runtime"
 	"slices"
 	"strconv"
@@ -21,7 +22,7 @@ type Reading struct {
 
 // GarbageAllowance returns how much garbage a busy sensor may keep between collections: a 32nd of the machine's memory,
 // between 48 MiB and 1 GiB.
-func GarbageAllowance() uint64 { return min(max(MachineMemory()/32, 48<<20), 1<<30) }
+func GarbageAllowance(memory uint64) uint64 { return min(max(memory/32, 48<<20), 1<<30) }
 
 // MachineMemory returns the bytes of memory of the machine, or the limit of the process's cgroup. It returns 0 if they
 // cannot be read.
@@ -103,7 +104,7 @@ func cgroupDir(list string) string {
 func readCgroupLimits(readFile func(path string) string) (cpuMax, memoryMax string) {
 	list := readFile("/proc/self/cgroup")
 	cpuMax = readFile(cgroupDir(list) + "/cpu.max")
-	memoryMax = readFile(cgroupDir(list) + "/memory.max")
+	memoryMax = readLowestLimit(readFile, cgroupDir(list), "memory.max", "memory.high")
 	for line := range strings.Lines(list) {
 		// A line of version 1 is "NUMBER:CONTROLLER,CONTROLLER:PATH".
 		fields := strings.SplitN(strings.TrimSpace(line), ":", 3)
@@ -120,10 +121,25 @@ func readCgroupLimits(readFile func(path string) string) (cpuMax, memoryMax stri
 			cpuMax = readSetting("cpu", "cpu.cfs_quota_us") + " " + readSetting("cpu", "cpu.cfs_period_us")
 		}
 		if slices.Contains(controllers, "memory") {
-			memoryMax = readSetting("memory", "memory.limit_in_bytes")
+			memoryMax = readLowestLimit(readFile, "/sys/fs/cgroup/memory"+fields[2], "memory.limit_in_bytes")
 		}
 	}
 	return cpuMax, memoryMax
+}
+
+// readLowestLimit returns the lowest number in the named files of a cgroup and of its parents, or "0" if there is none.
+// A parent's limit, such as that of a systemd slice, binds the groups below it.
+func readLowestLimit(readFile func(path string) string, dir string, names ...string) string {
+	var lowest uint64
+	for dir = path.Clean(dir); strings.HasPrefix(dir, "/sys/fs/cgroup"); dir = path.Dir(dir) {
+		for _, name := range names {
+			limit, err := strconv.ParseUint(strings.TrimSpace(readFile(dir+"/"+name)), 10, 64)
+			if err == nil && (lowest == 0 || limit < lowest) {
+				lowest = limit
+			}
+		}
+	}
+	return strconv.FormatUint(lowest, 10)
 }
 
 // processorTime turns the kernel's seconds and microseconds into a duration.

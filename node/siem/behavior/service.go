@@ -277,5 +277,11 @@ func (svc *Service) SetMaxKeys(keys int) { svc.memory.KeysMax = keys }
 
 // Keys returns how many keys the scenarios hold, and how many they have dropped.
 func (svc *Service) Keys() (held int64, evicted uint64) {
-	return int64(svc.memory.Keys()), svc.EvictedKeys()
+	return int64(svc.memory.Keys()), svc.memory.EvictedStepKeys()
 }
+
+// SetMaxServers limits the servers that beacon detection knows.
+func (svc *Service) SetMaxServers(servers int) { svc.memory.SetMaxServers(servers) }
+
+// Servers returns the usage of that limit.
+func (svc *Service) Servers() (held int64, lost uint64) { return svc.memory.Servers() }

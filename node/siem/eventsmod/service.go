@@ -41,9 +41,10 @@ func (m *Module) openEvents() (err error) {
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
 	cfg := victorialogs.Config{
-		Node:  m.Site.String() + "/" + m.Config.Node,
-		URL:   m.Config.Store.URL,
-		Quota: m.Config.Store.Quota,
+		Node:        m.Site.String() + "/" + m.Config.Node,
+		URL:         m.Config.Store.URL,
+		Quota:       m.Config.Store.Quota,
+		MemoryBytes: uint64(m.Limits.Machine().Memory),
 		// Sensitive values are encrypted before they enter the store, if the site is configured for that.
 		NewEncryptor: m.masking.Sealing(),
 		Logger:       log,

@@ -87,6 +87,8 @@ type Config struct {
 	// Events stores flows, transactions, files and anomalies. If it is nil, they are not kept.
 	Events   Events
 	Governor *governor.Governor // sheds load, and is run by Run; nil: nothing is shed
+	// SampleBytes limits the recent frames on which rules are tested; 0 is the default.
+	SampleBytes int
 	// Background lists tasks that Run runs for as long as a worker may need them.
 	Background []Task
 	Logger     *slog.Logger
@@ -138,8 +140,12 @@ func New(cfg Config) (*Sensor, error) {
 		s.sources = append(s.sources, newSupervisedSource(c))
 	}
 	s.recording.Store(cfg.Evidence != nil && !cfg.EvidenceOff)
+	s.recentTraffic.MaxBytes = cfg.SampleBytes
 	return s, nil
 }
+
+// SampleBytes returns the memory of the recent frames on which rules are tested.
+func (s *Sensor) SampleBytes() int { return s.recentTraffic.Bytes() }
 
 // Run runs the configured sources, and replays on request, until ctx ends. It then waits for all of them and returns
 // nil.

@@ -81,6 +81,13 @@ func New(cfg Config) *Index {
 	}
 }
 
+// Usage returns the memory of the index, and how many alerts of units it has evicted since it was last built.
+func (in *Index) Usage() (bytes int64, evicted uint64) {
+	in.mu.RLock()
+	defer in.mu.RUnlock()
+	return int64(in.store.usedBytes), in.store.evicted
+}
+
 // Bytes is about how much memory the index takes.
 func (in *Index) Bytes() uint64 {
 	in.mu.RLock()

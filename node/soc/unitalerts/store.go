@@ -69,7 +69,8 @@ type store struct {
 	lists      map[directory.Owner]*list
 	titles     map[titleKey]*title
 	usedBytes  int
-	hasEvicted bool // entries were evicted to stay within maxBytes
+	evicted    uint64 // evicted entries that had an owner
+	hasEvicted bool   // entries were evicted to stay within maxBytes
 }
 
 func newStore(maxBytes int, ownership *directory.Ownership, since int64) *store {
@@ -184,6 +185,7 @@ func (s *store) evict() {
 	} else {
 		victim = s.longestList()
 		count = max(len(victim.entries)/8, 1)
+		s.evicted += uint64(count)
 	}
 	slices.SortFunc(victim.entries, func(a, b entry) int { return a.compare(b.position) })
 	last := victim.entries[count-1].position

@@ -2,6 +2,7 @@ package victorialogs
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -177,7 +178,7 @@ func (p *process) runOnce(ctx context.Context) error {
 	if err := p.prepareDir(); err != nil {
 		return err
 	}
-	cacheBytes := p.class.cacheBytes(resources.MachineMemory())
+	cacheBytes := p.class.cacheBytes(cmp.Or(p.cfg.MemoryBytes, resources.MachineMemory()))
 	args := append(slices.Clone(p.cfg.Command[1:]), filepath.Join(p.dir, socketName),
 		"-storageDataPath=data",
 		// engineRetention is the longest retention that the engine accepts, because runExpiry deletes old data instead.

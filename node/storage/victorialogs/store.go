@@ -67,6 +67,8 @@ func defaultClasses() [numClasses]classConfig {
 type Config struct {
 	Node string // this node's name, as site/node; it is stored in every row, as a column and as a stream tag
 	Dir  string // directory of the storages; embedded engine only
+	// MemoryBytes is the memory by which the engines' caches are sized; 0 = the machine's.
+	MemoryBytes uint64
 	// Command is the command line that runs this program as an engine (see Store). The socket and flags are appended.
 	Command   []string
 	URL       string // URL of an external VictoriaLogs cluster; "" = embedded engines

@@ -56,3 +56,18 @@ func TestCustomersOfOneServiceAreDifferentServers(t *testing.T) {
 		}
 	}
 }
+
+func TestACensusKeepsItsLimit(t *testing.T) {
+	for uses, wantLost := range map[int]uint64{1: 0, 2: 16} {
+		var census Census
+		census.SetLimit(10)
+		for name := 'a'; name <= 'z'; name++ {
+			for range uses {
+				census.recordUse(censusKey{Name: string(name)}, 1, time.Unix(1e9, 0))
+			}
+		}
+		if entries, lost := census.Usage(); entries != 10 || lost != wantLost {
+			t.Errorf("%d uses: got %d entries and %d lost, want 10 and %d", uses, entries, lost, wantLost)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package beacon
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"sync"
@@ -80,6 +81,22 @@ type Census struct {
 	hosts   []user // of any server; they are not saved, but restored from the entries
 	entries map[censusKey]*censusEntry
 	evicted uint64
+	lost    uint64 // evicted entries that had been used more than once
+	limit   int    // 0 means MaxCensusEntries
+}
+
+// SetLimit replaces MaxCensusEntries. A larger census shrinks when it gets its next entry.
+func (c *Census) SetLimit(entries int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.limit = max(entries, 0)
+}
+
+// Usage returns the number of entries, and how many were evicted although they had been used more than once.
+func (c *Census) Usage() (entries int64, lost uint64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return int64(len(c.entries)), c.lost
 }
 
 // dayNumber counts days in Beijing time.
@@ -140,7 +157,7 @@ func (c *Census) insertEntry(entry *censusEntry) {
 	if c.entries == nil {
 		c.entries = map[censusKey]*censusEntry{}
 	}
-	if len(c.entries) >= MaxCensusEntries {
+	for len(c.entries) >= cmp.Or(c.limit, MaxCensusEntries) {
 		var weakest *censusEntry
 		sampled := 0
 		for _, candidate := range c.entries {
@@ -154,6 +171,9 @@ func (c *Census) insertEntry(entry *censusEntry) {
 		}
 		delete(c.entries, weakest.censusKey)
 		c.evicted++
+		if weakest.Repeated {
+			c.lost++
+		}
 	}
 	c.entries[entry.censusKey] = entry
 }

@@ -45,6 +45,8 @@ func inputZone(s string) (*time.Location, error) {
 // The collector passes each log to an observed evaluator, which records it for the log coverage report and then runs
 // detection on it.
 func (m *Module) openCollector() error {
+	processes := &process.Tracker{MaxProcesses: m.Limits.Value(limits.Processes)}
+	m.Limits.Watch(limits.Processes, processes.Usage)
 	cfg := collector.Config{
 		Clock:        m.Clock,
 		Journal:      m.events.Logs(),
@@ -52,7 +54,7 @@ func (m *Module) openCollector() error {
 		Dir:          filepath.Join(m.Config.Data, positionsDir),
 		Retention:    time.Duration(m.Config.History.Days) * 24 * time.Hour,
 		OnSilence:    m.senderSilent,
-		AddContext:   new(process.Tracker).Observe,
+		AddContext:   processes.Observe,
 		NewEvaluator: m.newObservedEvaluator,
 		Logger:       m.Log.With("part", "logs"),
 		SendersMax:   m.Limits.Value(limits.InputSenders),

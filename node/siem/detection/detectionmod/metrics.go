@@ -9,6 +9,8 @@ import "fengsui/node/infra/limits"
 func (m *Module) applyLimits() {
 	m.Watch.SetMaxKeys(m.Limits.Value(limits.ScenarioKeys))
 	m.Limits.Watch(limits.ScenarioKeys, m.Watch.Keys)
+	m.Watch.SetMaxServers(m.Limits.Value(limits.BeaconServers))
+	m.Limits.Watch(limits.BeaconServers, m.Watch.Servers)
 	m.Rules.SigmaGroupsMax = m.Limits.Value(limits.SigmaGroups)
 	m.Limits.Watch(limits.SigmaGroups, m.Rules.SigmaGroups)
 	m.Rules.WebAttacksMax = m.Limits.Value(limits.PendingWebAttacks)

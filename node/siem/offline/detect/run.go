@@ -32,7 +32,7 @@ func gcPace() gctune.Pace { return gctune.Pace{Percent: 60, Bytes: 128 << 20} }
 func chooseGCPace(s *settings) gctune.Pace {
 	pace := gcPace()
 	if s.iface != "" {
-		pace.Bytes = max(pace.Bytes, resources.GarbageAllowance())
+		pace.Bytes = max(pace.Bytes, resources.GarbageAllowance(resources.MachineMemory()))
 	}
 	return pace
 }

@@ -120,6 +120,7 @@ func (m *Module) open(h *module.Host) error {
 	m.registerCaptureMetrics()
 	m.registerLoadMetrics()
 	m.Limits.Watch(limits.Flows, m.Service.Flows)
+	m.Limits.Watch(limits.TrafficSample, func() (int64, uint64) { return int64(m.Service.SampleBytes()), 0 })
 	m.Gauge("fengsui_file_store_bytes", "Disk that the files extracted from traffic take.", func() uint64 {
 		if m.FileStore == nil {
 			return 0

@@ -70,6 +70,7 @@ func (m *Module) openSensor() error {
 		return err
 	}
 	cfg.Background = append(cfg.Background, m.watchEvidence)
+	cfg.SampleBytes = m.Limits.Value(limits.TrafficSample)
 	cfg.GroupOf = m.Hooks.GroupOf
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.KeepsEvidence()
 	m.Service, err = sensor.New(cfg)
@@ -83,9 +84,9 @@ func (m *Module) trafficMemory() *budget.Budget {
 
 // usableMemory returns the bytes of memory that the node may use.
 func (m *Module) usableMemory() uint64 {
-	memory := resources.MachineMemory()
+	memory := uint64(m.Limits.Machine().Memory)
 	if percent := m.Config.Governor.Memory; percent > 0 {
-		return uint64(float64(memory) * percent / 100)
+		return min(memory, uint64(float64(resources.MachineMemory())*percent/100))
 	}
 	return memory
 }

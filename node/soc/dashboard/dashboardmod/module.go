@@ -7,6 +7,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/limits"
 	"fengsui/node/module"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/search"
@@ -51,7 +52,9 @@ func (m *Module) open(h *module.Host) error {
 		Watch:     m.records.Reader.Watch,
 		Ownership: m.dispatch.Service.Ownership,
 		Logger:    m.Log.With("part", "unit alerts"),
+		MaxBytes:  m.Limits.Value(limits.UnitAlerts),
 	})
+	m.Limits.Watch(limits.UnitAlerts, m.unitAlerts.Usage)
 	m.Gauge("fengsui_unit_alerts_bytes", "Memory of the index from which units' alerts are listed.", m.unitAlerts.Bytes)
 	// Order is the service's position in the start-up sequence, and Why is the reason for that position. Budget is the
 	// time that the service has to stop.
