@@ -108,7 +108,11 @@ func (s nodeStatusAPI) Health(ctx context.Context) (api.Health, error) {
 	r := s.Host.Health.Report(ctx)
 	out := api.Health{Status: stateNames[r.State], Checks: []api.HealthCheck{}, BlindSpots: s.doctor.BlindSpots(ctx)}
 	for _, f := range r.Findings {
-		out.Checks = append(out.Checks, api.HealthCheck{Name: f.Name, Status: stateNames[f.State], Detail: f.Detail})
+		check := api.HealthCheck{Name: f.Name, Status: stateNames[f.State], Detail: f.Detail}
+		for _, p := range f.Problems {
+			check.Problems = append(check.Problems, api.HealthCode{Code: p.Code, Args: p.Args})
+		}
+		out.Checks = append(out.Checks, check)
 	}
 	return out, nil
 }

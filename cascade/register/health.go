@@ -20,8 +20,16 @@ import (
 // urgentBurst such reports in a row are committed sooner.
 const urgentBurst = 3
 
-// EncodeHealth returns the wire encoding of h, or nil if h is nil.
+// EncodeHealth returns the wire encoding of h, or nil if h is nil. A reader refuses a report that is too large, so the
+// last problems of such a report lose their arguments, which their details repeat.
 func EncodeHealth(h *wire.SiteHealth) []byte {
+	const maxBytes = wire.HealthBytesMax - 64 // the parent may add the link's carrier
+	if proto.Size(h) > maxBytes {
+		h = proto.CloneOf(h)
+		for i := len(h.Problems) - 1; i >= 0 && proto.Size(h) > maxBytes; i-- {
+			h.Problems[i].Args = nil
+		}
+	}
 	b, _ := proto.Marshal(h) // fails only on invalid UTF-8; the health then reads as unknown
 	return b
 }
@@ -35,12 +43,13 @@ func DecodeHealth(b []byte) *wire.SiteHealth {
 	return h
 }
 
-// briefHealth returns the encoded health b without the node names and details of its problems.
+// briefHealth returns the encoded health b without the node names, details and arguments of its problems.
 func briefHealth(b []byte) []byte {
 	h := DecodeHealth(b)
 	for _, p := range h.GetProblems() {
 		p.Node = ""
 		p.Detail = ""
+		p.Args = nil
 	}
 	return EncodeHealth(h)
 }
@@ -57,7 +66,7 @@ func sameProblems(a, b *wire.Summary) bool {
 		bothOrNeitherKnown := (hx == nil) == (hy == nil)
 		return bothOrNeitherKnown &&
 			slices.EqualFunc(hx.GetProblems(), hy.GetProblems(), func(p, q *wire.SiteProblem) bool {
-				return p.Id == q.Id && p.Level == q.Level
+				return p.Id == q.Id && p.Level == q.Level && p.Code == q.Code
 			})
 	})
 }

@@ -5,6 +5,7 @@ const (
 	HealthBytesMax        = 4 << 10
 	HealthProblemsMax     = 10
 	ProblemDetailBytesMax = 200
+	ProblemArgsMax        = 8
 	HealthSettingsMax     = 32
 	// HeldStreamsMax limits the alert streams for which a site's answer to a query says how many records it holds.
 	HeldStreamsMax = 32
@@ -35,7 +36,13 @@ func (p *SiteProblem) Check() error {
 	if p == nil {
 		return malformed("problem", "missing")
 	}
+	for i := range p.Args {
+		if err := sanitizeField("args", &p.Args[i], ProblemDetailBytesMax); err != nil {
+			return err
+		}
+	}
 	return firstError(
+		sanitizeField("code", &p.Code, NameBytesMax), checkMax("args", len(p.Args), ProblemArgsMax),
 		checkName("id", p.Id), sanitizeField("level", &p.Level, SiteBytesMax),
 		sanitizeField("node", &p.Node, NameBytesMax), sanitizeField("detail", &p.Detail, ProblemDetailBytesMax),
 	)

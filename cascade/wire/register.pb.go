@@ -1625,6 +1625,8 @@ type SiteProblem struct {
 	Node          string                 `protobuf:"bytes,3,opt,name=node,proto3" json:"node,omitempty"`
 	Detail        string                 `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
 	Since         int64                  `protobuf:"varint,5,opt,name=since,proto3" json:"since,omitempty"` // unix seconds
+	Code          string                 `protobuf:"bytes,6,opt,name=code,proto3" json:"code,omitempty"`    // CAUSE or CAUSE.VARIANT; releases up to 0.5.0 send none
+	Args          []string               `protobuf:"bytes,7,rep,name=args,proto3" json:"args,omitempty"`    // of the code's sentence; detail is for readers that do not know the code
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1692,6 +1694,20 @@ func (x *SiteProblem) GetSince() int64 {
 		return x.Since
 	}
 	return 0
+}
+
+func (x *SiteProblem) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *SiteProblem) GetArgs() []string {
+	if x != nil {
+		return x.Args
+	}
+	return nil
 }
 
 type NodeState struct {
@@ -1969,13 +1985,15 @@ const file_register_proto_rawDesc = "" +
 	"\f_last_backup\"5\n" +
 	"\vNodeSetting\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value\"u\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"\x9d\x01\n" +
 	"\vSiteProblem\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05level\x18\x02 \x01(\tR\x05level\x12\x12\n" +
 	"\x04node\x18\x03 \x01(\tR\x04node\x12\x16\n" +
 	"\x06detail\x18\x04 \x01(\tR\x06detail\x12\x14\n" +
-	"\x05since\x18\x05 \x01(\x03R\x05since\"\x81\x01\n" +
+	"\x05since\x18\x05 \x01(\x03R\x05since\x12\x12\n" +
+	"\x04code\x18\x06 \x01(\tR\x04code\x12\x12\n" +
+	"\x04args\x18\a \x03(\tR\x04args\"\x81\x01\n" +
 	"\tNodeState\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x14\n" +

@@ -227,6 +227,14 @@ type HealthCheck struct {
 	Name   string `json:"name"`
 	Status string `json:"status"`
 	Detail string `json:"detail,omitempty"`
+
+	Problems []HealthCode `json:"problems,omitempty" doc:"the detail, for programs"`
+}
+
+// HealthCode identifies a health problem in a form that does not depend on its wording.
+type HealthCode struct {
+	Code string   `json:"code,omitempty" doc:"CAUSE or CAUSE.VARIANT; the cause is the id in the list of actions"`
+	Args []string `json:"args,omitempty" doc:"the names and numbers in the detail"`
 }
 
 // InviteRequest asks for a one-time enrolment token.

@@ -100,6 +100,8 @@ type SiteProblem struct {
 	Node   string  `json:"node,omitempty"`
 	Title  Wording `json:"title"`
 	Detail string  `json:"detail,omitempty"`
+	HealthCode
+	Text Wording `json:"text,omitzero" doc:"the detail, written from the code; absent if the code has no sentence here"`
 
 	Since time.Time `json:"since,omitzero" doc:"when the site first saw it; a restart of the site forgets that"`
 }
@@ -121,6 +123,8 @@ type AffectedSite struct {
 	Node   string    `json:"node,omitempty"`
 	Since  time.Time `json:"since,omitzero"`
 	Detail string    `json:"detail,omitempty"`
+	HealthCode
+	Text Wording `json:"text,omitzero" doc:"the detail, written from the code; absent if the code has no sentence here"`
 }
 
 // TopologyNode is one node of a site, as last reported by the site.

@@ -43,6 +43,11 @@ func Identify(format string, args ...any) (Parsed, bool) {
 	if _, ok := chineseIndex().exact[key{id: format}]; !ok {
 		return Parsed{}, false
 	}
+	return NewParsed(format, args...), true
+}
+
+// NewParsed formats each argument of a message as fmt.Sprintf would. It does not load the catalogue.
+func NewParsed(format string, args ...any) Parsed {
 	_, verbs := splitFormat(format)
 	parsed := Parsed{ID: format}
 	if len(args) > 0 {
@@ -53,7 +58,17 @@ func Identify(format string, args ...any) (Parsed, bool) {
 			parsed.Params[v.arg] = fmt.Sprintf(v.directive, args[v.arg])
 		}
 	}
-	return parsed, true
+	return parsed
+}
+
+// Format writes a message from its format and parameters. It reports false if a parameter is missing.
+func (p Printer) Format(message Parsed) (string, bool) {
+	_, verbs := splitFormat(message.ID)
+	if slices.ContainsFunc(verbs, func(v verb) bool { return v.arg >= len(message.Params) }) {
+		return "", false
+	}
+	t := template{translation: p.T(message.ID)}
+	return t.fill(message.Params, func(_ byte, param string) string { return p.Message(param) }), true
 }
 
 // key identifies a catalogue entry by its gettext context, which may be empty, and its English text.

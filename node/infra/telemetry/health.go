@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -40,6 +41,14 @@ const checkTimeout = 2 * time.Second
 // until it returns.
 type Check func(ctx context.Context) (s State, detail string)
 
+// Problem is one thing that a check has found. Programs read its code and arguments, and people its detail.
+type Problem struct {
+	State  State  // OK for a warning, which needs a person although the component works
+	Code   string // empty for a remark, which needs nobody
+	Args   []string
+	Detail string
+}
+
 // Health runs the health checks of all components. It is safe for concurrent use.
 type Health struct {
 	mu             sync.Mutex
@@ -52,7 +61,7 @@ type Health struct {
 
 type registeredCheck struct {
 	name  string
-	check Check
+	check func(context.Context) []Problem
 	busy  bool // guarded by Health.mu
 }
 
@@ -60,8 +69,19 @@ type registeredCheck struct {
 // as they were added.
 func NewHealth(order ...string) *Health { return &Health{order: order, timeout: checkTimeout} }
 
-// Add registers a check. Reports list it in the order described at NewHealth.
+// Add registers a check. Reports list it in the order described at NewHealth. The code of its problem is its name.
 func (h *Health) Add(name string, c Check) {
+	h.AddProblems(name, func(ctx context.Context) []Problem {
+		state, detail := c(ctx)
+		if state == OK {
+			return []Problem{{Detail: detail}}
+		}
+		return []Problem{{State: state, Code: name, Detail: detail}}
+	})
+}
+
+// AddProblems is like Add, for a check that tells its problems apart by their codes.
+func (h *Health) AddProblems(name string, c func(context.Context) []Problem) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.checks = append(h.checks, &registeredCheck{name: name, check: c})
@@ -99,6 +119,8 @@ type Finding struct {
 	Name   string
 	State  State
 	Detail string
+	// Problems all have a code. There is at least one unless State is OK.
+	Problems []Problem
 	// TimedOut is set if the check has not answered in time. The component may then only be slow.
 	TimedOut bool
 }
@@ -128,7 +150,7 @@ func (h *Health) report(ctx context.Context) Report {
 	for i, c := range checks {
 		results[i] = make(chan Finding, 1)
 		if c.busy {
-			results[i] <- Finding{Name: c.name, State: Failing, Detail: "the previous check has not returned", TimedOut: true}
+			results[i] <- newTimeout(c.name, "the previous check has not returned")
 			continue
 		}
 		c.busy = true
@@ -143,7 +165,7 @@ func (h *Health) report(ctx context.Context) Report {
 	h.mu.Unlock()
 	var r Report
 	for i, c := range checks {
-		f := Finding{Name: c.name, State: Failing, Detail: fmt.Sprintf("no answer in %s", h.timeout), TimedOut: true}
+		f := newTimeout(c.name, fmt.Sprintf("no answer in %s", h.timeout))
 		select {
 		case f = <-results[i]:
 		case <-ctx.Done():
@@ -159,7 +181,39 @@ func (h *Health) report(ctx context.Context) Report {
 }
 
 func runCheck(ctx context.Context, c *registeredCheck) Finding {
-	s, detail := c.check(ctx)
+	f := NewFinding(c.name, c.check(ctx)...)
 	// A check that obeys its context fails with that context's error.
-	return Finding{Name: c.name, State: s, Detail: detail, TimedOut: s != OK && ctx.Err() != nil}
+	f.TimedOut = f.State != OK && ctx.Err() != nil
+	return f
+}
+
+func newTimeout(name, detail string) Finding {
+	f := NewFinding(name, Problem{State: Failing, Code: name, Detail: detail})
+	f.TimedOut = true
+	return f
+}
+
+// NewFinding sums up the problems of a check, and hides the secrets in their texts.
+func NewFinding(name string, problems ...Problem) Finding {
+	f := Finding{Name: name}
+	var details []string
+	for _, p := range problems {
+		p.Detail = hideSecrets(p.Detail)
+		p.Args = slices.Clone(p.Args)
+		for i, arg := range p.Args {
+			p.Args[i] = hideSecrets(arg)
+		}
+		f.State = max(f.State, p.State)
+		if p.Detail != "" {
+			details = append(details, p.Detail)
+		}
+		if p.State != OK {
+			p.Code = cmp.Or(p.Code, name)
+		}
+		if p.Code != "" {
+			f.Problems = append(f.Problems, p)
+		}
+	}
+	f.Detail = strings.Join(details, "; ")
+	return f
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"fengsui/internal/lazyregexp"
+	"fengsui/node/infra/redact"
 )
 
 // redacted replaces secrets in the log.
@@ -39,7 +40,7 @@ func NewLoggerAt(w io.Writer, l *slog.LevelVar, level, format string) (*slog.Log
 	if err := l.UnmarshalText([]byte(level)); err != nil {
 		return nil, fmt.Errorf("log level %q: want debug, info, warn or error", level)
 	}
-	options := &slog.HandlerOptions{Level: l, ReplaceAttr: redact}
+	options := &slog.HandlerOptions{Level: l, ReplaceAttr: redactAttr}
 	switch format {
 	case "json":
 		return slog.New(slog.NewJSONHandler(w, options)), nil
@@ -49,8 +50,8 @@ func NewLoggerAt(w io.Writer, l *slog.LevelVar, level, format string) (*slog.Log
 	return nil, fmt.Errorf("log format %q: want text or json", format)
 }
 
-// redact is slog's ReplaceAttr. It sees every attribute, including the message, after LogValuers have been resolved.
-func redact(_ []string, a slog.Attr) slog.Attr {
+// redactAttr is slog's ReplaceAttr. It sees every attribute, including the message, after LogValuers have been resolved.
+func redactAttr(_ []string, a slog.Attr) slog.Attr {
 	if secretNames[strings.ToLower(a.Key)] {
 		return slog.String(a.Key, redacted)
 	}
@@ -71,9 +72,12 @@ func redact(_ []string, a slog.Attr) slog.Attr {
 	return a
 }
 
+// hideSecrets removes the secrets that can be recognised by their form.
+func hideSecrets(s string) string { return redact.Text(secretPatterns.ReplaceAllString(s, redacted)) }
+
 // scrub removes secrets from a text and bounds its length.
 func scrub(s string) string {
-	s = secretPatterns.ReplaceAllString(s, redacted)
+	s = hideSecrets(s)
 	if len(s) > logValueBytesMax {
 		s = strings.ToValidUTF8(s[:logValueBytesMax], "") + "…"
 	}

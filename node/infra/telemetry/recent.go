@@ -63,7 +63,7 @@ func (h recentHandler) Handle(ctx context.Context, r slog.Record) error {
 		add := func(a slog.Attr) bool {
 			if technicalNames[a.Key] {
 				a.Value = a.Value.Resolve()
-				line += " " + redact(nil, a).String()
+				line += " " + redactAttr(nil, a).String()
 			}
 			return true
 		}

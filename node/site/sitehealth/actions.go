@@ -3,8 +3,6 @@ package sitehealth
 import (
 	"cmp"
 	"slices"
-	"strings"
-	"syscall"
 	"time"
 
 	"fengsui/internal/timeutil"
@@ -88,6 +86,7 @@ func addSite(action *api.SiteAction, site api.TopologySite, cause api.SiteProble
 	}
 	action.Sites = append(action.Sites, api.AffectedSite{
 		Site: site.Site, Name: site.Name, Node: cause.Node, Since: cause.Since, Detail: cause.Detail,
+		HealthCode: cause.HealthCode, Text: cause.Text,
 	})
 }
 
@@ -99,7 +98,7 @@ func listCauses(site api.TopologySite, now time.Time) (causes []api.SiteProblem)
 	}
 	for _, p := range site.Health.Problems {
 		if site.IsReachable() || p.Level == api.SiteStuck {
-			p.ID = causeOf(p)
+			p.ID = Code(cmp.Or(p.Code, p.ID)).cause()
 			causes = append(causes, p)
 		}
 	}
@@ -115,30 +114,6 @@ func listCauses(site api.TopologySite, now time.Time) (causes []api.SiteProblem)
 	return slices.DeleteFunc(causes, func(c api.SiteProblem) bool {
 		return slices.ContainsFunc(explainedBy[c.ID], func(id string) bool { return present[id] })
 	})
-}
-
-func causeOf(p api.SiteProblem) string {
-	switch {
-	case isLackOfSpace(p):
-		return causeDisk
-	case p.ID == Ledger && p.Detail == NoQuorum:
-		return causeNoQuorum
-	}
-	return p.ID
-}
-
-// isLackOfSpace reports whether a problem only says that the data volume is full. Each part that writes there notices
-// that by itself, and reports it under the same ID as its other problems, such as a loss.
-func isLackOfSpace(p api.SiteProblem) bool {
-	switch p.ID {
-	case "backup": // it is written to another volume, but restored on trial in the data directory
-		return strings.Contains(p.Detail, "not restored on trial: ") && strings.HasSuffix(p.Detail, " MiB more are needed")
-	case "folders": // these are on other volumes
-		return false
-	case Ledger:
-		return p.Detail == DiskFull
-	}
-	return strings.HasPrefix(p.Detail, "the volume of the event store is ") || strings.Contains(p.Detail, syscall.ENOSPC.Error())
 }
 
 // listUnreportedCauses returns the causes that follow from a site's dates and its link, and not from its problems.

@@ -21,11 +21,16 @@ func summarizeActions(actions []api.SiteAction) (rows []string) {
 	return rows
 }
 
+// newLegacyProblem returns a problem as release 0.5.0 sends it.
+func newLegacyProblem(id, level, node, detail string) *wire.SiteProblem {
+	return &wire.SiteProblem{Id: id, Level: level, Node: node, Detail: detail}
+}
+
 func TestEachCauseInAProvinceIsListedOnce(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	const day = 24 * 60 * 60
 	withProblem := func(h *wire.SiteHealth, id, level, detail string, age int64) {
-		p := Problem(id, level, "n1", detail)
+		p := newLegacyProblem(id, level, "n1", detail)
 		p.Since = now.Unix() - age
 		h.Problems = append(h.Problems, p)
 	}
@@ -87,7 +92,8 @@ func TestAFullDiskIsOneCauseButHidesNoOther(t *testing.T) {
 		{"backup", "the planned backup has failed: 8 MiB are free on the disk of /mnt/backup, 1016 MiB more are needed", 2},
 	} {
 		h := well()
-		h.Problems = append(h.Problems, Problem(Ledger, api.SiteStuck, "n1", DiskFull), Problem(tc.id, api.SiteDegraded, "n1", tc.detail))
+		h.Problems = append(h.Problems,
+			newLegacyProblem(Ledger, api.SiteStuck, "n1", DiskFull), newLegacyProblem(tc.id, api.SiteDegraded, "n1", tc.detail))
 		rows := summarizeActions(ListActions(api.TopologySite{Site: "440106", Link: "self", Health: View(h, true)}, time.Now()))
 		if len(rows) != tc.wantRows || rows[0] != "stuck disk 440106" {
 			t.Errorf("%s: %s: got the rows %q, want %d with the disk first", tc.id, tc.detail, rows, tc.wantRows)
@@ -98,7 +104,7 @@ func TestAFullDiskIsOneCauseButHidesNoOther(t *testing.T) {
 func TestAnOfflineSiteIsOneCause(t *testing.T) {
 	blind := View(Merge(well(), SingleProblem("no_source", api.SiteBlind, "n1")), false)
 	noQuorum := View(&wire.SiteHealth{Problems: []*wire.SiteProblem{
-		Problem(Ledger, api.SiteStuck, "n1", NoQuorum), Problem(NodeDown, api.SiteDegraded, "n2", ""),
+		newLegacyProblem(Ledger, api.SiteStuck, "n1", NoQuorum), newLegacyProblem(NodeDown, api.SiteDegraded, "n2", ""),
 	}}, false)
 	tree := api.TopologySite{Site: "440000", Link: "self", Children: []api.TopologySite{
 		{Site: "440100", Link: "offline", Health: blind, Children: []api.TopologySite{{Site: "440106", Link: "unknown", Health: blind}}},

@@ -47,6 +47,8 @@ func (p *Pacer) Next(now time.Time, current *wire.SiteHealth) *wire.SiteHealth {
 	next := Merge(current) // merging a single report makes a copy of it
 	for i, problem := range next.Problems {
 		dated := Problem(problem.Id, problem.Level, problem.Node, problem.Detail)
+		dated.Code = string(codeOf(problem))
+		dated.Args = problem.Args
 		dated.Since = cmp.Or(p.seen[keyOf(problem)].problem.GetSince(), now.Unix())
 		next.Problems[i] = dated
 		p.seen[keyOf(problem)] = seenProblem{dated, now}

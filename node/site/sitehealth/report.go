@@ -7,6 +7,8 @@ import (
 
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
+	"fengsui/node/infra/redact"
+	"fengsui/node/infra/telemetry"
 )
 
 // These are the IDs of the health problems that this package creates or looks for. Any other problem ID is the name of
@@ -28,7 +30,7 @@ const (
 	PolicyTable     = "policy table"
 )
 
-// These are the details of a Ledger problem that name its cause.
+// These are the details of a Ledger problem that name its cause. Releases up to 0.5.0 compare them, so they never change.
 const (
 	DiskFull = "disk full"
 	NoQuorum = "no quorum"
@@ -57,21 +59,36 @@ func normalizeLevel(level string) string {
 	return api.SiteDegraded
 }
 
-// Problem returns a problem whose detail is truncated to the wire limit.
+// Problem returns a problem whose code is its ID.
 func Problem(id, level, node, detail string) *wire.SiteProblem {
-	detail = wire.Clip(detail)
-	if len(detail) > wire.ProblemDetailBytesMax {
-		detail = strings.ToValidUTF8(detail[:wire.ProblemDetailBytesMax-len("…")], "") + "…"
-	}
-	return &wire.SiteProblem{Id: id, Level: level, Node: node, Detail: detail}
+	return &wire.SiteProblem{Id: id, Level: level, Node: node, Code: id, Detail: prepareText(detail)}
 }
 
-func keyOf(p *wire.SiteProblem) string { return p.Level + " " + p.Id }
+// EncodeProblem returns a problem of the check id in the form in which it travels.
+func EncodeProblem(id, level, node string, p telemetry.Problem) *wire.SiteProblem {
+	out := Problem(id, level, node, p.Detail)
+	out.Code = p.Code
+	for _, arg := range p.Args[:min(len(p.Args), wire.ProblemArgsMax)] {
+		out.Args = append(out.Args, prepareText(arg))
+	}
+	return out
+}
+
+// prepareText hides the secrets in a text, and then truncates it to the wire limit.
+func prepareText(text string) string {
+	text = wire.Clip(redact.Text(text))
+	if len(text) > wire.ProblemDetailBytesMax {
+		text = strings.ToValidUTF8(text[:wire.ProblemDetailBytesMax-len("…")], "") + "…"
+	}
+	return text
+}
+
+func keyOf(p *wire.SiteProblem) string { return p.Level + " " + p.Id + " " + codeOf(p).cause() }
 
 // worstProblems sorts problems, worst first, removes duplicates, and truncates the list to the wire limit.
 func worstProblems(list []*wire.SiteProblem) []*wire.SiteProblem {
 	slices.SortStableFunc(list, func(a, b *wire.SiteProblem) int {
-		return cmp.Or(cmp.Compare(rank(a.Level), rank(b.Level)), cmp.Compare(a.Id, b.Id))
+		return cmp.Or(cmp.Compare(rank(a.Level), rank(b.Level)), cmp.Compare(a.Id, b.Id), cmp.Compare(keyOf(a), keyOf(b)))
 	})
 	list = slices.CompactFunc(list, func(a, b *wire.SiteProblem) bool { return keyOf(a) == keyOf(b) })
 	return list[:min(len(list), wire.HealthProblemsMax)]

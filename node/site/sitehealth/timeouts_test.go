@@ -1,6 +1,7 @@
 package sitehealth
 
 import (
+	"reflect"
 	"testing"
 	"time"
 
@@ -30,7 +31,7 @@ func TestATimeoutIsReportedOnlyIfItLasts(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	for _, step := range steps {
 		now = now.Add(step.after)
-		if got := filter.Filter(now, []telemetry.Finding{step.finding})[0]; got != step.want {
+		if got := filter.Filter(now, []telemetry.Finding{step.finding})[0]; !reflect.DeepEqual(got, step.want) {
 			t.Errorf("%s: got %+v, want %+v", step.name, got, step.want)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"fengsui/capture/packet"
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
+	"fengsui/node/infra/redact"
 	"fengsui/node/infra/unopened"
 )
 
@@ -113,14 +114,7 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 		out.Enforcement = h.GetEnforcement()
 	}
 	for _, p := range worstProblems(slices.Clone(h.GetProblems())) {
-		out.Problems = append(out.Problems, api.SiteProblem{
-			ID:     p.Id,
-			Level:  normalizeLevel(p.Level),
-			Node:   p.Node,
-			Title:  Title(p.Id),
-			Detail: p.Detail,
-			Since:  timeOf(p.Since),
-		})
+		out.Problems = append(out.Problems, viewProblem(p))
 	}
 	// The worst problem comes first. Its level becomes the site's state, except that a mere warning leaves the state
 	// OK.
@@ -133,6 +127,20 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 		out.State = api.SiteUnknown
 	}
 	return out
+}
+
+func viewProblem(p *wire.SiteProblem) api.SiteProblem {
+	code := codeOf(p)
+	return api.SiteProblem{
+		ID:         p.Id,
+		Level:      normalizeLevel(p.Level),
+		Node:       p.Node,
+		Title:      Title(p.Id),
+		Detail:     redact.Text(p.Detail), // releases up to 0.5.0 send whole URLs
+		HealthCode: api.HealthCode{Code: string(code), Args: p.Args},
+		Text:       code.describe(p.Args),
+		Since:      timeOf(p.Since),
+	}
 }
 
 // timeOf converts Unix seconds that another site has reported. It returns the zero time for 0, and for a value that JSON
@@ -173,7 +181,9 @@ func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 		if detail == "" && (p.ID == NodeDown || p.ID == NodeSilent) {
 			detail = p.Node
 		}
-		if detail != "" {
+		if p.Text.EN != "" {
+			p.Title = api.Wording{ZH: p.Title.ZH + "：" + p.Text.ZH, EN: p.Title.EN + ": " + p.Text.EN}
+		} else if detail != "" {
 			// Wordingf takes a Chinese and an English format, which share the arguments. It translates arguments that
 			// are errors, so the detail is passed as one.
 			p.Title = api.Wordingf("%[1]s：%[3]s", "%[2]s: %[3]s", p.Title.ZH, p.Title.EN, errors.New(detail))

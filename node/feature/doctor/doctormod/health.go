@@ -51,16 +51,21 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	addProblem := func(id, level, detail string) {
 		h.Problems = append(h.Problems, sitehealth.Problem(id, level, m.Config.Node, detail))
 	}
+	addCoded := func(id, level string, problems ...telemetry.Problem) {
+		for _, p := range problems {
+			h.Problems = append(h.Problems, sitehealth.EncodeProblem(id, level, m.Config.Node, p))
+		}
+	}
 	// refusal is the reason why the ledger accepts no writes, or nil if it does.
 	refusal := m.storage.Refusal()
 	switch {
 	case refusal == nil:
 	case errors.Is(refusal.Err, cluster.ErrLowSpace):
-		addProblem(sitehealth.Ledger, api.SiteStuck, sitehealth.DiskFull)
+		addCoded(sitehealth.Ledger, api.SiteStuck, sitehealth.LedgerDiskFull.Failing()...)
 	case errors.Is(refusal.Err, cluster.ErrNoLeader):
-		addProblem(sitehealth.Ledger, api.SiteStuck, sitehealth.NoQuorum)
+		addCoded(sitehealth.Ledger, api.SiteStuck, sitehealth.LedgerNoQuorum.Failing()...)
 	default:
-		addProblem(sitehealth.Ledger, api.SiteStuck, refusal.Why)
+		addCoded(sitehealth.Ledger, api.SiteStuck, sitehealth.LedgerRefuses.Failing(refusal.Why)...)
 	}
 	for _, f := range m.timeouts.Filter(time.Now(), m.Health.Report(ctx).Findings) {
 		// The summary that the site sends along with this report already covers links, clocks and the sites below.
@@ -70,11 +75,17 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		// Skip healthy checks and those that are reported elsewhere. If the ledger refuses writes, the switch above has
 		// already reported the cause of failed ledger and intake checks.
 		reportedAsRefusal := refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake")
-		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot || reportedAsRefusal {
+		if len(f.Problems) == 0 || inSummary || reportedAsBlindSpot || reportedAsRefusal {
 			continue
 		}
-		addProblem(f.Name, api.SiteDegraded, f.Detail)
-		if f.Name == sitehealth.Firewall {
+		for _, p := range f.Problems {
+			level := api.SiteDegraded
+			if p.State == telemetry.OK {
+				level = api.SiteWarning
+			}
+			addCoded(f.Name, level, p)
+		}
+		if f.Name == sitehealth.Firewall && f.State != telemetry.OK {
 			h.Enforcement = sitehealth.EnforcementFailing
 		}
 	}

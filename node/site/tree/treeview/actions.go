@@ -54,7 +54,9 @@ func describeAffectedSite(tr i18n.Printer, s api.AffectedSite) string {
 	if !s.Since.IsZero() {
 		parts = append(parts, tr.Sprintf("since %s", formatMinute(s.Since)))
 	}
-	if s.Detail != "" {
+	if text := s.Text.In(string(tr.Language)); text != "" {
+		parts = append(parts, text)
+	} else if s.Detail != "" {
 		parts = append(parts, tr.Message(s.Detail))
 	}
 	return strings.Join(parts, "  ")
