@@ -46,7 +46,8 @@ func LockDir(dir string) (release func() error, err error) {
 		}
 		return nil, errors.Join(err, f.Close())
 	}
-	if err := writePID(f); err != nil {
+	// The process ID only improves an error message, so a full disk does not prevent the lock.
+	if err := writePID(f); err != nil && !IsDiskFull(err) {
 		return nil, fmt.Errorf("locking %s: writing the process id: %w", dir, errors.Join(err, f.Close()))
 	}
 	return sync.OnceValue(func() error {

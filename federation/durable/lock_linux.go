@@ -26,9 +26,25 @@ func flock(f *os.File) error {
 func funlock(f *os.File) error { return unix.Flock(int(f.Fd()), unix.LOCK_UN) }
 
 // FreeSpace returns how many bytes an unprivileged process may still write to the file system that holds path.
+// It returns 0 if the disk is out of inodes, because no new file can use the space.
 func FreeSpace(path string) (uint64, error) {
 	st, err := statfs(path)
+	if isOutOfInodes(&st) {
+		return 0, nil
+	}
 	return st.Bavail * uint64(st.Bsize), err
+}
+
+// IsOutOfInodes reports whether the disk of path is known to have next to no inodes left.
+func IsOutOfInodes(path string) bool {
+	st, err := statfs(path)
+	return err == nil && isOutOfInodes(&st)
+}
+
+func isOutOfInodes(st *unix.Statfs_t) bool {
+	const minFreeInodes = 16 // a few come and go with temporary files
+	// Some file systems have no limit, and report no total.
+	return st.Files > 0 && st.Ffree < minFreeInodes
 }
 
 // VolumeSize returns the size in bytes of the file system that holds path.

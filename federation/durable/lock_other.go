@@ -28,3 +28,6 @@ func VolumeSize(path string) (uint64, error) {
 
 // Allocate is Linux-only.
 func Allocate(*os.File, int64, int64) error { return errors.ErrUnsupported }
+
+// IsOutOfInodes returns false, because disks are measured only on Linux.
+func IsOutOfInodes(string) bool { return false }
