@@ -48,7 +48,7 @@ func (r doctorRun) diagnoseSite(ctx context.Context, c *api.Client, site string,
 }
 
 func nodeSupportCommand() command.Command {
-	return command.ForNode("node support", "[FILE] [--site SITE]", 0, 1,
+	return command.ForNode("node support", "[FILE] [--site SITE] [--heap-profile FILE] [--cpu-profile FILE] [--seconds N]", 0, 1,
 		"collect what support needs, here or from a site below",
 		`Writes one JSON file with the version, status, diagnosis, settings, configuration and last 100 logged warnings of each live node
 of the site. If the node is not running, the file has the checks of the machine and the configuration.
@@ -56,10 +56,18 @@ FILE "-" is standard output; no file is overwritten.
 It has no alerts, events, accounts or keys. Passwords, tokens, mail addresses, and phone, identity and card numbers are removed
 from its texts. The names and addresses of machines stay, so read it before you send it.
 
+  --heap-profile FILE  also write where this node's memory goes, for "go tool pprof"; it holds no data of the node
+  --cpu-profile FILE   the same for its processor time
+  --seconds N          how long the CPU profile takes: 1 to 60, by default 10
+
     fengsui node support --site 440106`,
 		func(f *command.Flags) command.Action {
 			site := remotemgmtmod.SiteFlag(f)
+			profiles := addProfileFlags(f)
 			return func(ctx context.Context, c *api.Client) error {
+				if err := profiles.saveProfiles(ctx, c, *site); err != nil {
+					return err
+				}
 				in := remotemgmtmod.SiteReportInput{Site: *site, Section: remotemgmt.SectionSupport}
 				report, err := remotemgmtmod.GetSiteReport.Call(ctx, c, in)
 				if api.CodeOf(err) == api.CodeNotRunning && *site == "" {

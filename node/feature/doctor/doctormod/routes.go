@@ -28,6 +28,7 @@ func inspectionRoutes(r *api.Router, doc *doctor.Doctor, feeds func(id string) a
 		func(ctx context.Context, in *api.Body[api.ComplianceRequest]) (api.ComplianceFile, error) {
 			return doc.Export(ctx, in.Body)
 		})
+	api.Handle(r, tag, TakeProfile, takeProfile)
 	type feedQuery struct {
 		ID string `query:"id" doc:"the feed whose samples are wanted"`
 	}
