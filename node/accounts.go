@@ -118,15 +118,14 @@ func (n *Node) openAccounts(*module.Host) error {
 		lifecycle.Service{
 			// The recorder stops after the last request has been served, while the ledger and the spool (the local
 			// queue of records) can still accept its last entries.
-			Name: "audit", Order: 390, Budget: 4 * time.Second, Run: n.Recorder.Run, Restart: true,
+			Name: "audit", Order: 390, Budget: 4 * time.Second, Run: n.Recorder.Run,
 			Why: "no more requests, and ledger and spool still take the last lines",
 		},
 		lifecycle.Service{
-			Name:    "people",
-			Order:   400,
-			Budget:  time.Second,
-			Run:     n.Users.Run,
-			Restart: true,
+			Name:   "people",
+			Order:  400,
+			Budget: time.Second,
+			Run:    n.Users.Run,
 			// The service retries the account commands that were queued while the ledger was unavailable. It proposes
 			// them to the ledger, so it needs the ledger to be running.
 			Why: "it proposes",

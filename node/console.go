@@ -57,16 +57,21 @@ func (n *Node) openConsole() error {
 		}
 		cfg.Clients = append(cfg.Clients, p)
 	}
-	var err error
-	n.console, err = console.Open(cfg)
-	if err != nil {
+	server := &lifecycle.Reopener{New: func() (lifecycle.Server, error) {
+		opened, err := console.Open(cfg)
+		if err == nil {
+			n.console.Store(opened)
+		}
+		return opened, err
+	}}
+	if err := server.Open(); err != nil {
 		return err
 	}
 	n.registerConsoleTelemetry()
 	// Services stop in descending Order, and Budget limits the time for stopping. Why gives the reason for this Order:
 	// the console stops early, so that its users get an error at once.
 	n.Lifecycle.Add(lifecycle.Service{
-		Name: "console", Order: 510, Budget: 4 * time.Second, Run: n.console.Run, Close: n.console.Close,
+		Name: "console", Order: 510, Budget: 4 * time.Second, Run: server.Run, Close: server.Close,
 		Why: "people are told at once instead of waiting for an answer",
 	})
 	return nil
@@ -75,7 +80,6 @@ func (n *Node) openConsole() error {
 // registerConsoleTelemetry adds the metric of refused clients, and the health check for the expiry of the console's
 // certificates.
 func (n *Node) registerConsoleTelemetry() {
-	refusals := n.console.Refusals
 	n.Health.Add("console", n.checkConsole)
 	n.AddFamily(telemetry.Family{
 		Name:   "fengsui_console_refused_total",
@@ -83,7 +87,7 @@ func (n *Node) registerConsoleTelemetry() {
 		Kind:   telemetry.Counter,
 		Labels: []string{"reason"},
 		Read: func(emit func(float64, ...string)) {
-			for reason, count := range refusals() {
+			for reason, count := range n.console.Load().Refusals() {
 				emit(float64(count), reason)
 			}
 		},

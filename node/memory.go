@@ -19,7 +19,7 @@ import (
 func (n *Node) tuneMemory(ctx context.Context) error {
 	// Leave the garbage collector alone if the operator has set a memory limit or GOGC.
 	if n.Config.Governor.Memory == 0 && os.Getenv("GOGC") == "" {
-		n.chooseGCPace().Install()
+		n.installGCPace.Do(n.chooseGCPace().Install)
 	}
 	if task.Sleep(ctx, 5*time.Second) {
 		resident.Shrink()

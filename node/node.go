@@ -13,6 +13,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fengsui/deploy/upgrade"
@@ -71,7 +72,9 @@ type Node struct {
 	opt       Options
 	modules   []module.Module
 	reloading sync.Mutex
-	console   *console.Server // nil when not configured
+	console   atomic.Pointer[console.Server] // nil when not configured
+
+	installGCPace sync.Once
 
 	// The modules that status and reload use.
 	mesh      *mesh.Mesh // joins the nodes of the site

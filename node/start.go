@@ -32,7 +32,7 @@ import (
 )
 
 // healthOrder is the order of the checks in a health report. Checks that it does not name come last. Some names are not
-// obvious: "shelves" checks the stored observations, "parts" reports services that have panicked, and "lanes" reports
+// obvious: "shelves" checks the stored observations, "parts" reports services that have failed, and "lanes" reports
 // halted streams.
 var healthOrder = []string{
 	"shelves", "topology", "backup", "ledger", "state machine", "parts", "lanes",
@@ -141,30 +141,29 @@ func (n *Node) openClockGuard() error {
 // page stop early, so that the configuration does not change during shutdown, and the page never shows half a node.
 func (n *Node) openMonitor() error {
 	n.registerMachineMetrics()
-	n.registerPanicMetric()
+	n.registerRestartMetrics()
 	n.registerJobMetrics()
 	n.Health.Add(sitehealth.Jobs, n.checkJobs)
-	n.Health.Add("parts", n.checkServicePanics)
+	n.Health.AddProblems("parts", n.checkServices)
 	n.Health.Add("certificate", n.checkCertificate)
-	n.Health.Add("disk", n.checkDisk)
+	n.Health.AddProblems("disk", n.checkDisk)
+	n.Health.AddProblems("limits", n.checkLimits)
 	n.Lifecycle.Add(lifecycle.Service{
-		Name:    "certificate",
-		Order:   60,
-		Budget:  time.Second,
-		Run:     n.renewLoop,
-		Restart: true,
-		Why:     "handshakes use the newest certificate until the end",
+		Name:   "certificate",
+		Order:  60,
+		Budget: time.Second,
+		Run:    n.renewLoop,
+		Why:    "handshakes use the newest certificate until the end",
 	})
 	// Signal handling and releasing memory affect the whole process. They run only if the node is standalone, that is,
 	// not embedded in another program.
 	if n.Standalone {
 		n.Lifecycle.Add(lifecycle.Service{
-			Name:    "reload",
-			Order:   480,
-			Budget:  time.Second,
-			Run:     n.reloadOnHangup,
-			Restart: true,
-			Why:     "nothing is to change any more",
+			Name:   "reload",
+			Order:  480,
+			Budget: time.Second,
+			Run:    n.reloadOnHangup,
+			Why:    "nothing is to change any more",
 		})
 		n.Lifecycle.Add(lifecycle.Service{
 			Name:   "memory",
@@ -177,7 +176,10 @@ func (n *Node) openMonitor() error {
 	if n.Config.Metrics.Listen == "" {
 		return nil
 	}
-	metricsPage, err := telemetry.Listen(n.Config.Metrics.Listen, n.Metrics, n.Health)
+	metricsPage := &lifecycle.Reopener{New: func() (lifecycle.Server, error) {
+		return telemetry.Listen(n.Config.Metrics.Listen, n.Metrics, n.Health)
+	}}
+	err := metricsPage.Open()
 	if err == nil {
 		n.Lifecycle.Add(lifecycle.Service{
 			Name:   "metrics page",
@@ -219,13 +221,18 @@ func (n *Node) openAPI() error {
 		return nil
 	}
 	log := n.Log.With("part", "api")
-	server, err := api.Open(api.Config{
+	cfg := api.Config{
 		Socket:    n.Config.Socket(),
 		Handler:   n.Handler(log),
 		Logger:    log,
 		Owner:     os.Geteuid(),   // may call the API, besides root
 		WithActor: n.WithOperator, // records the calling user as the actor of everything that the call does
-	})
+	}
+	server := &lifecycle.Reopener{New: func() (lifecycle.Server, error) { return api.Open(cfg) }}
+	err := server.Open()
+	if durable.IsDiskFull(err) {
+		err = nil // the node detects without its local API, and the service tries again
+	}
 	if err == nil {
 		n.Lifecycle.Add(lifecycle.Service{
 			// The API has a high Order, so it stops first and no new requests arrive during shutdown.
@@ -233,11 +240,22 @@ func (n *Node) openAPI() error {
 			Order:  520,
 			Budget: 4 * time.Second,
 			Run:    server.Run,
-			Close:  server.Close,
-			Why:    "first of all, no new requests",
+			Close: func() error {
+				defer n.reserveSocketInode()
+				return server.Close()
+			},
+			Why: "first of all, no new requests",
 		})
 	}
 	return err
+}
+
+// reserveSocketInode leaves an empty file in place of the socket, so that the next start can listen even if the disk
+// has run out of inodes.
+func (n *Node) reserveSocketInode() {
+	if err := os.WriteFile(n.Config.Socket(), nil, 0o600); err != nil {
+		n.Log.Debug("no inode could be reserved for the API socket", "error", err)
+	}
 }
 
 // explainError rewrites errors that an operator can fix into one line that says what to do.
@@ -253,7 +271,7 @@ func explainError(cfg *config.Config, err error) error {
 		return fmt.Errorf("the UDP port of %s is in use: another node or program holds it (%w)", cfg.Listen, err)
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
 		return fmt.Errorf("%s is not an address of this machine (%w)", cfg.Listen, err)
-	case errors.Is(err, syscall.ENOSPC):
+	case durable.IsDiskFull(err):
 		return fmt.Errorf("the disk of %s is full: free up space and start again, nothing accepted is lost (%w)",
 			cfg.Data,
 			errors.Join(durable.CheckFreeSpace(cfg.Data, diskWarnBytes), err))

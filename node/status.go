@@ -1,14 +1,12 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 
-	"fengsui/federation/durable"
 	"fengsui/node/api"
 	"fengsui/node/console"
 	"fengsui/node/infra/beijing"
@@ -55,8 +53,8 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 		},
 		Roots: tree.RootsStatus(s.Cred.Roots()),
 	}
-	if s.console != nil {
-		out.Console = s.console.URL()
+	if server := s.console.Load(); server != nil {
+		out.Console = server.URL()
 		if !console.Built() {
 			out.ConsoleNote = console.NotBuilt
 		}
@@ -117,11 +115,11 @@ func (s nodeStatusAPI) Health(ctx context.Context) (api.Health, error) {
 	return out, nil
 }
 
-// restarts lists the services that have panicked since the start. Handlers of peer sessions and of log senders count as
+// restarts lists the services that have failed since the start. Handlers of peer sessions and of log senders count as
 // services too.
 func (n *Node) restarts() (list []api.Restart) {
 	for name, p := range n.Lifecycle.Restarts() {
-		list = append(list, api.Restart{Service: name, Times: p.Count, Last: p.Last, Reason: p.LastError})
+		list = append(list, api.Restart{Service: name, Times: p.Count, Errors: p.Count - p.Panics, Last: p.Last, Reason: p.LastError})
 	}
 	if times := n.mesh.Link.Stats().HandlerPanics; times > 0 {
 		list = append(list, api.Restart{Service: "sessions", Times: times, Reason: "see the log"})
@@ -130,45 +128,7 @@ func (n *Node) restarts() (list []api.Restart) {
 	return list
 }
 
-// checkServicePanics reports a degraded state if any service has panicked.
-func (n *Node) checkServicePanics(context.Context) (telemetry.State, string) {
-	var panics []string
-	for _, p := range n.restarts() {
-		panics = append(panics, fmt.Sprintf("%s %d times (%s)", p.Service, p.Times, p.Reason))
-	}
-	if len(panics) == 0 {
-		return telemetry.OK, ""
-	}
-	return telemetry.Degraded, "panicked and went on: " + strings.Join(panics, ", ") +
-		": report it with this node's log"
-}
-
-// Thresholds of the disk health check.
-const (
-	diskWarnBytes = 1 << 30   // free on the disk of the data directory
-	diskFailBytes = 256 << 20 // below this the ledger accepts no writes, unless limits.free_disk overrides it
-)
-
-// checkDisk checks the free disk space. Its message says how many MiB must be freed for the check to pass.
-func (n *Node) checkDisk(context.Context) (telemetry.State, string) {
-	free, err := durable.FreeSpace(n.Config.Data)
-	const mib = 1 << 20
-	freeMiB := free / mib
-	minFree := cmp.Or(uint64(n.Config.Limits.FreeBytes), diskFailBytes)
-	switch {
-	case err != nil:
-		return telemetry.Degraded, err.Error()
-	case free < minFree:
-		neededMiB := max(minFree, diskWarnBytes) / mib
-		return telemetry.Failing, fmt.Sprintf("%d MiB free: the ledger takes nothing more; %d MiB are missing",
-			freeMiB, neededMiB-freeMiB)
-	case free < diskWarnBytes:
-		return telemetry.Degraded, fmt.Sprintf("%d MiB free; %d MiB are missing", freeMiB, diskWarnBytes/mib-freeMiB)
-	}
-	return telemetry.OK, ""
-}
-
-func (n *Node) registerPanicMetric() {
+func (n *Node) registerRestartMetrics() {
 	n.AddFamily(telemetry.Family{
 		Name:   "fengsui_part_panics_total",
 		Help:   "Panics of a part of the node; it was started again.",
@@ -176,7 +136,18 @@ func (n *Node) registerPanicMetric() {
 		Labels: []string{"part"},
 		Read: func(emit func(float64, ...string)) {
 			for _, p := range n.restarts() {
-				emit(float64(p.Times), p.Service)
+				emit(float64(p.Times-p.Errors), p.Service)
+			}
+		},
+	})
+	n.AddFamily(telemetry.Family{
+		Name:   "fengsui_part_errors_total",
+		Help:   "Errors that ended a part of the node; it was started again.",
+		Kind:   telemetry.Counter,
+		Labels: []string{"part"},
+		Read: func(emit func(float64, ...string)) {
+			for _, p := range n.restarts() {
+				emit(float64(p.Errors), p.Service)
 			}
 		},
 	})

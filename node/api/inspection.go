@@ -225,11 +225,12 @@ type FailingJob struct {
 	Error    string    `json:"error" doc:"of the last pass"`
 }
 
-// Restart describes a service that has panicked since the node started. Only that service's work in progress is lost;
+// Restart describes a service that has failed since the node started. Only that service's work in progress is lost;
 // the other services keep running.
 type Restart struct {
 	Service string    `json:"part"`
 	Times   uint64    `json:"times"`
+	Errors  uint64    `json:"errors,omitempty" doc:"how many of the times were errors; the others were panics"`
 	Last    time.Time `json:"last"`
 	Reason  string    `json:"why"`
 }

@@ -147,6 +147,11 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		}
 	}
 	for _, p := range s.Restarts {
+		if p.Errors == p.Times {
+			lines = append(lines, "restarted", e.Sprintf("%s, %d times, last at %s: %s",
+				p.Service, p.Times, command.FormatTime(p.Last), e.Message(p.Reason)))
+			continue
+		}
 		lines = append(lines,
 			"panicked",
 			e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Service, p.Times, p.Reason))

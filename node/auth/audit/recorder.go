@@ -7,11 +7,11 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"fengsui/cascade/journal"
 	"fengsui/federation/ledger"
+	"fengsui/federation/task"
 	"fengsui/node/auth/approval"
 	"fengsui/node/auth/user"
 )
@@ -63,11 +63,8 @@ func NewRecorder(cfg Config) *Recorder {
 
 // Run writes repeat counts periodically until ctx ends, and then writes all that remain.
 func (r *Recorder) Run(ctx context.Context) error {
-	var all sync.WaitGroup
-	for _, run := range []func(context.Context){r.searches.run, r.events.run, r.failedLogins.run} {
-		all.Go(func() { run(ctx) })
-	}
-	all.Wait()
+	loops := []func(context.Context){r.searches.run, r.events.run, r.failedLogins.run}
+	task.Each(ctx, loops, func(ctx context.Context, run func(context.Context)) { run(ctx) })
 	return nil
 }
 

@@ -71,6 +71,11 @@ func (svc *Service) limitSightings() {
 // UDPOnlyHeld returns the number of this site's machines that are known from UDP alone, and the number of sightings of
 // further ones that were refused.
 func (svc *Service) UDPOnlyHeld() (held int64, refused uint64) {
-	svc.withIndex(svc.cfg.Site, func(index *asset.Index) { held = int64(index.UDPOnly()) })
+	// A health check calls this, so it does not wait for the index to be loaded.
+	svc.mu.RLock()
+	defer svc.mu.RUnlock()
+	if index := svc.indexBySite[svc.cfg.Site]; index != nil {
+		held = int64(index.UDPOnly())
+	}
 	return held, svc.refusedUDP.Load()
 }

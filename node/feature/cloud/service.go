@@ -95,6 +95,8 @@ type Service struct {
 	trafficMeter meter
 	threats      threatCounter
 
+	resourcesChanged chan struct{} // made by the first Run
+
 	mu sync.Mutex
 	// owners maps each network to the VPC that has it.
 	owners prefixOwners

@@ -159,9 +159,12 @@ func (svc *Service) updateZones() error {
 // Run keeps the zones current and stores their traffic counts until ctx ends. While this node is the leader, it also
 // fetches the clouds' resources. It is idle while there are no clouds.
 func (svc *Service) Run(ctx context.Context) error {
-	resourcesChanged := make(chan struct{}, 1)
-	if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { task.Signal(resourcesChanged) }); err != nil {
-		return err
+	// A watcher cannot be removed, so a restart keeps the first.
+	if svc.resourcesChanged == nil {
+		svc.resourcesChanged = make(chan struct{}, 1)
+		if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { task.Signal(svc.resourcesChanged) }); err != nil {
+			return err
+		}
 	}
 	ctx, tasks := task.WithContext(ctx)
 	defer tasks.Close()
@@ -172,7 +175,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			Name:      "update the zones of clouds",
 			Pass:      func(context.Context) (time.Duration, error) { return 0, svc.updateZones() },
 			EveryNode: true,
-			Watch:     []background.Watch{svc.tenants.Watch, background.OnSignal(resourcesChanged)},
+			Watch:     []background.Watch{svc.tenants.Watch, background.OnSignal(svc.resourcesChanged)},
 		},
 	)
 	return nil

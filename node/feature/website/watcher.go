@@ -134,6 +134,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 	defer s.jobs.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	s.jobs.Stop = cancel // a panic in a job restarts the service
 	var tick <-chan time.Time
 	policies := w.policies.Load()
 	for {

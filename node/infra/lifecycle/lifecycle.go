@@ -1,4 +1,4 @@
-// Package lifecycle starts a node's services in order, restarts those that panic, and stops them in reverse, each
+// Package lifecycle starts a node's services in order, restarts those that fail, and stops them in reverse, each
 // within its time budget.
 package lifecycle
 
@@ -8,13 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"slices"
 	"sync"
 	"time"
-
-	"fengsui/federation/fsm"
-	"fengsui/federation/task"
 )
 
 // Service is a long-running loop of the node, or a resource that must be closed at a certain point of the shutdown.
@@ -24,17 +20,22 @@ type Service struct {
 	Why   string // the reason for this Order
 	// Budget is the timeout for Drain. The same timeout then applies again while waiting for Run to return. If Run
 	// takes longer, Stop reports an error and continues with the next service.
-	Budget  time.Duration
-	Drain   func(ctx context.Context) error // finishes accepted work; optional
-	Run     func(ctx context.Context) error // blocks until ctx ends; optional
-	Restart bool                            // Run may be called again; see Supervise
-	Close   func() error                    // frees the resources of Run, even if the node fails to start; optional
+	Budget time.Duration
+	Drain  func(ctx context.Context) error // finishes accepted work; optional
+	Run    func(ctx context.Context) error // blocks until ctx ends, and is called again if it fails; optional
+	Close  func() error                    // frees the resources of Run, even if the node fails to start; optional
+
+	// Core declares that the node cannot work without this service, and that Run cannot be repeated. If Run ends, so
+	// does the node.
+	Core bool
+	// EndsNodeOn lists the errors by which a service asks the node to end. It restarts after any other.
+	EndsNodeOn []error
 }
 
 // Runner holds the services of one node. Supervise, Catch and Restarts are safe for concurrent use; the other methods
 // must be called from one goroutine.
 type Runner struct {
-	// Failed receives the error of the first service that ended without being stopped.
+	// Failed receives the error of the first service that ends the node.
 	Failed chan error
 
 	log     *slog.Logger
@@ -42,15 +43,8 @@ type Runner struct {
 	started []*runningService
 	closers []func() error
 
-	mu     sync.Mutex
-	panics map[string]PanicRecord
-}
-
-// PanicRecord counts the panics of one service, and describes the most recent one.
-type PanicRecord struct {
-	Count     uint64
-	Last      time.Time
-	LastError string
+	mu       sync.Mutex
+	failures map[string]FailureRecord
 }
 
 type runningService struct {
@@ -61,7 +55,7 @@ type runningService struct {
 
 // New returns a runner without services.
 func New(log *slog.Logger) *Runner {
-	return &Runner{log: log, Failed: make(chan error, 1), panics: map[string]PanicRecord{}}
+	return &Runner{log: log, Failed: make(chan error, 1), failures: map[string]FailureRecord{}}
 }
 
 // Add registers services for StartAll.
@@ -72,6 +66,13 @@ func (r *Runner) Add(services ...Service) {
 
 // Added lists the services that StartAll would start, in that order.
 func (r *Runner) Added() []Service { return slices.Clone(r.added) }
+
+// Decorate lets a test change the added services, for example to make them fail.
+func (r *Runner) Decorate(change func(*Service)) {
+	for i := range r.added {
+		change(&r.added[i])
+	}
+}
 
 // OnClose registers a function that Stop calls after the last service has stopped. The functions run in reverse order
 // of registration.
@@ -96,16 +97,16 @@ func (r *Runner) Start(s Service) {
 	}
 	go func() {
 		var err error
-		if s.Restart {
-			err = r.Supervise(ctx, s.Name, s.Run)
-		} else {
+		if s.Core {
 			err = r.Catch(s.Name, func() error { return s.Run(ctx) })
+		} else {
+			err = r.Supervise(ctx, s.Name, s.Run, s.EndsNodeOn...)
 		}
 		// The service ended without being stopped. Report that on Failed, unless an earlier failure is still waiting
 		// there.
 		if ctx.Err() == nil {
 			if err == nil {
-				err = errors.New("exited on its own")
+				err = errExited
 			}
 			select {
 			case r.Failed <- fmt.Errorf("%s: %w", s.Name, err):
@@ -114,48 +115,6 @@ func (r *Runner) Start(s Service) {
 		}
 		svc.done <- err
 	}()
-}
-
-// Supervise calls run, and calls it again after a pause whenever it panics or finds the replicated state closed. It
-// returns when run ends in any other way.
-func (r *Runner) Supervise(ctx context.Context, name string, run func(context.Context) error) error {
-	retry := task.Backoff{First: time.Second, Max: time.Minute}
-	for {
-		err := r.Catch(name, func() error { return run(ctx) })
-		var p *task.Panic
-		panicked := errors.As(err, &p)
-		// The state is closed while it is reopened after damage, and during the last steps of a shutdown. Neither is a
-		// failure of the service that reads it.
-		stateClosed := errors.Is(err, fsm.ErrClosed)
-		if !stateClosed && (!panicked || ctx.Err() != nil) {
-			return err
-		}
-		if !retry.Wait(ctx) {
-			return nil
-		}
-	}
-}
-
-// Catch calls run. A panic is counted, logged with its stack, and returned.
-func (r *Runner) Catch(name string, run func() error) error {
-	err := task.Catch(run)
-	var p *task.Panic
-	if !errors.As(err, &p) {
-		return err
-	}
-	r.log.Error("a part of the node panicked: this is a bug, please report it", "part", name,
-		"panic", fmt.Sprint(p.Value), "stack", string(p.Stack))
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.panics[name] = PanicRecord{Count: r.panics[name].Count + 1, Last: time.Now(), LastError: p.Error()}
-	return err
-}
-
-// Restarts returns the panic counts of the services that have panicked, by name.
-func (r *Runner) Restarts() map[string]PanicRecord {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return maps.Clone(r.panics)
 }
 
 // Stop stops the services in reverse order, frees all resources, and returns the joined errors. A second call does

@@ -82,13 +82,14 @@ func TestAStageThatBreaksIsReported(t *testing.T) {
 	})
 	r.Start(Service{
 		Name:   "raft",
+		Core:   true,
 		Budget: time.Second,
 		Run:    func(context.Context) error { return errors.New("disk full") },
 	})
 	if err := <-r.Failed; err.Error() != "raft: disk full" {
 		t.Errorf("%v", err)
 	}
-	r.Start(Service{Name: "quiet", Budget: time.Second, Run: func(context.Context) error { return nil }})
+	r.Start(Service{Name: "quiet", Core: true, Budget: time.Second, Run: func(context.Context) error { return nil }})
 	if err := <-r.Failed; err.Error() != "quiet: exited on its own" {
 		t.Errorf("%v", err)
 	}
@@ -103,7 +104,7 @@ func TestAPanicIsItsPartsRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := New(slog.New(slog.DiscardHandler))
 		starts := 0
-		r.Start(Service{Name: "history", Restart: true, Budget: time.Second, Run: func(ctx context.Context) error {
+		r.Start(Service{Name: "history", Budget: time.Second, Run: func(ctx context.Context) error {
 			if starts++; starts < 3 {
 				var group task.Group
 				group.Go(func() { panic("a strange record") })
@@ -125,7 +126,7 @@ func TestAPanicIsItsPartsRestart(t *testing.T) {
 			ended || len(r.Failed) != 0 {
 			t.Errorf("%d starts, %+v", starts, p)
 		}
-		r.Start(Service{Name: "intake", Budget: time.Second, Run: func(context.Context) error { panic("no way on") }})
+		r.Start(Service{Name: "intake", Core: true, Budget: time.Second, Run: func(context.Context) error { panic("no way on") }})
 		if err := <-r.Failed; !strings.Contains(err.Error(), "intake: panic: no way on") {
 			t.Errorf("broken by %v", err)
 		}
@@ -139,7 +140,7 @@ func TestAServiceWaitsWhileTheStateIsReopened(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := New(slog.New(slog.DiscardHandler))
 		starts := 0
-		r.Start(Service{Name: "relays", Restart: true, Budget: time.Second, Run: func(ctx context.Context) error {
+		r.Start(Service{Name: "relays", Budget: time.Second, Run: func(ctx context.Context) error {
 			starts++
 			if starts < 3 {
 				return fmt.Errorf("reading the relays: %w", fsm.ErrClosed)
@@ -162,7 +163,7 @@ func TestAServiceMayReadTheStateAfterItWasClosedAtShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := New(slog.New(slog.DiscardHandler))
 		stateClosed := make(chan struct{})
-		r.Start(Service{Name: "authorizer", Restart: true, Budget: time.Second, Run: func(context.Context) error {
+		r.Start(Service{Name: "authorizer", Budget: time.Second, Run: func(context.Context) error {
 			<-stateClosed
 			return fsm.ErrClosed
 		}})
@@ -211,4 +212,34 @@ func TestAFailedStartClosesWhatWasOpened(t *testing.T) {
 	if err := errors.Join(r.Stop(), r.Stop()); err != nil || !slices.Equal(closed, []string{"late", "early", "lock"}) {
 		t.Errorf("closed %v: %v", closed, err)
 	}
+}
+
+func TestOnlyADeclaredErrorEndsTheNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := New(slog.New(slog.DiscardHandler))
+		errSwitch := errors.New("switch")
+		results := []error{errors.New("disk full"), nil, context.Canceled, fmt.Errorf("upgrade: %w", errSwitch)}
+		var attempts []context.Context
+		r.Start(Service{Name: "upgrade", Budget: time.Second, EndsNodeOn: []error{errSwitch}, Run: func(ctx context.Context) error {
+			attempts = append(attempts, ctx)
+			return results[len(attempts)-1]
+		}})
+		if err := <-r.Failed; !errors.Is(err, errSwitch) {
+			t.Errorf("the node ended with %v, want %v", err, errSwitch)
+		}
+		record := r.Restarts()["upgrade"]
+		if record.Count != 3 || record.Panics != 0 || !record.IsRecent() {
+			t.Errorf("got %+v, want three recent failures without a panic", record)
+		}
+		if attempts[0].Err() == nil {
+			t.Error("the context of the first attempt is alive, want it cancelled")
+		}
+		<-time.After(recoveryPeriod)
+		if record.IsRecent() {
+			t.Errorf("IsRecent() = true after %v, want false", recoveryPeriod)
+		}
+		if err := r.Stop(); !errors.Is(err, errSwitch) {
+			t.Errorf("Stop() = %v, want %v", err, errSwitch)
+		}
+	})
 }

@@ -26,8 +26,7 @@ func (s *Set) WatchFixed(list func() []Fixed) {
 // Warning describes a limit that is nearly reached, or that has recently lost items.
 type Warning struct {
 	Fixed
-	IsSettable bool      // Name is a configuration key
-	LastLoss   time.Time // when a loss was last noticed; zero if there was none recently
+	LastLoss time.Time // when a loss was last noticed; zero if there was none recently
 }
 
 type lossRecord struct {
@@ -64,7 +63,7 @@ func (s *Set) readUsage() (all []Warning) {
 		}
 		// The observation store has its own warning of being nearly full.
 		usage := Fixed{Name: u.Key, Used: u.Used, Max: u.Effective, Lost: u.LostItems, Rolling: u.Rolling || u.VolumeDivisor > 0}
-		all = append(all, Warning{Fixed: usage, IsSettable: true})
+		all = append(all, Warning{Fixed: usage})
 	}
 	s.mu.Lock()
 	lists := slices.Clone(s.listFixed)

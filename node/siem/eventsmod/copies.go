@@ -97,13 +97,11 @@ func (m *Module) openCopies() (err error) {
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "log copies",
 		// Services stop in descending Order. Why gives the reason for this position: the service stops after the
-		// inputs, so that their last logs are copied. Budget is the timeout for stopping it. Restart lets Run be
-		// called again after a panic.
-		Order:   175,
-		Budget:  3 * time.Second,
-		Run:     m.copies.Run,
-		Restart: true,
-		Why:     "the inputs have ended, and their last logs have a copy",
+		// inputs, so that their last logs are copied. Budget is the timeout for stopping it.
+		Order:  175,
+		Budget: 3 * time.Second,
+		Run:    m.copies.Run,
+		Why:    "the inputs have ended, and their last logs have a copy",
 	})
 	m.Health.Add("copies", func(context.Context) (telemetry.State, string) {
 		if problem := m.copies.Status().Problem; problem != "" {

@@ -78,12 +78,11 @@ func (m *Module) open(h *module.Host) error {
 	if m.Store != nil {
 		m.Lifecycle.Add(
 			lifecycle.Service{
-				Name:    "store",
-				Order:   130,
-				Budget:  25 * time.Second,
-				Run:     m.Store.Run,
-				Restart: true,
-				Why:     "it writes what it has taken",
+				Name:   "store",
+				Order:  130,
+				Budget: 25 * time.Second,
+				Run:    m.Store.Run,
+				Why:    "it writes what it has taken",
 			},
 			lifecycle.Service{
 				Name:   "alerts for the store",
@@ -94,17 +93,16 @@ func (m *Module) open(h *module.Host) error {
 			},
 			lifecycle.Service{
 				// watchStore signs and counts the store's content.
-				Name: "manifests of the store", Order: 160, Budget: 3 * time.Second, Run: m.watchStore, Restart: true,
+				Name: "manifests of the store", Order: 160, Budget: 3 * time.Second, Run: m.watchStore,
 				Why: "what is not signed today is signed tomorrow",
 			},
 			lifecycle.Service{
-				Name:    "way to the store",
-				Order:   170,
-				Budget:  3 * time.Second,
-				Run:     m.Pump.Run,
-				Restart: true,
-				Close:   m.Pump.Close,
-				Why:     "nothing new for a store that is about to end",
+				Name:   "way to the store",
+				Order:  170,
+				Budget: 3 * time.Second,
+				Run:    m.Pump.Run,
+				Close:  m.Pump.Close,
+				Why:    "nothing new for a store that is about to end",
 			},
 		)
 		return m.openCopies()

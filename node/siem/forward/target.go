@@ -91,11 +91,7 @@ func (t *Target) Stats() Stats {
 
 // Run forwards events from all sources until ctx ends.
 func (t *Target) Run(ctx context.Context) error {
-	var all task.Group // forwardBatch recovers from panics, so one source cannot stop the others
-	for _, s := range t.cfg.Sources {
-		all.Go(func() { t.serve(ctx, s) })
-	}
-	all.Wait()
+	task.Each(ctx, t.cfg.Sources, t.serve)
 	return nil
 }
 

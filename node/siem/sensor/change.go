@@ -3,15 +3,16 @@ package sensor
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
+
+	"fengsui/federation/task"
 )
 
 // runState holds the context and wait group with which sources are started while Run is running. A source supplies
 // packets, and is either a network interface or a capture file.
 type runState struct {
 	ctx         context.Context
-	supervisors *sync.WaitGroup
+	supervisors *task.Group
 }
 
 // openTimeout is how long Add waits for a source to open or to fail.

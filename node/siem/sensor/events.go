@@ -33,6 +33,20 @@ type Evaluator interface {
 	Batch(b *event.Batch)
 }
 
+// guardedEvaluator keeps a panic in detection from ending the process. It costs only the rest of its batch.
+type guardedEvaluator struct {
+	evaluator Evaluator
+	catch     func(name string, run func() error) error
+}
+
+// Batch implements Evaluator.
+func (g guardedEvaluator) Batch(b *event.Batch) {
+	_ = g.catch("detection of events", func() error { // catch has recorded the panic
+		g.evaluator.Batch(b)
+		return nil
+	})
+}
+
 // page is a batch of events passed from a worker to its writer.
 type page struct {
 	events event.Batch

@@ -87,6 +87,8 @@ type Config struct {
 	// Events stores flows, transactions, files and anomalies. If it is nil, they are not kept.
 	Events   Events
 	Governor *governor.Governor // sheds load, and is run by Run; nil: nothing is shed
+	// CatchPanic, if set, runs the evaluation of each batch of events, and records its panic under a name.
+	CatchPanic func(name string, run func() error) error
 	// SampleBytes limits the recent frames on which rules are tested; 0 is the default.
 	SampleBytes int
 	// Background lists tasks that Run runs for as long as a worker may need them.
@@ -108,7 +110,8 @@ type Sensor struct {
 	running   *runState           // nil while no source may start
 
 	recentTraffic recent.Sample // recent frames, on which rules can be tested
-	started       chan struct{} // closed by Run
+	started       chan struct{} // closed by the first Run
+	startedOnce   sync.Once
 	health        healthTracker
 
 	workersMu sync.Mutex
@@ -148,15 +151,21 @@ func New(cfg Config) (*Sensor, error) {
 func (s *Sensor) SampleBytes() int { return s.recentTraffic.Bytes() }
 
 // Run runs the configured sources, and replays on request, until ctx ends. It then waits for all of them and returns
-// nil.
+// nil. It may be called again, also after a panic.
 func (s *Sensor) Run(ctx context.Context) error {
+	ctx, sourceTasks := task.WithContext(ctx)
+	backgroundCtx, stopBackground := context.WithCancel(context.WithoutCancel(ctx)) // it outlives the workers
+	backgroundTasks := task.Group{Stop: sourceTasks.Stop}
+	defer backgroundTasks.Wait()
+	defer stopBackground()
+	defer s.awaitReplays()
+	defer sourceTasks.Close()
+	defer s.setRunning(nil)
+
 	s.mu.Lock()
 	s.runCtx = ctx
 	s.mu.Unlock()
-	close(s.started)
-	var sourceTasks, backgroundTasks sync.WaitGroup
-	backgroundCtx, stopBackground := context.WithCancel(context.WithoutCancel(ctx)) // it outlives the workers
-	defer stopBackground()
+	s.startedOnce.Do(func() { close(s.started) })
 	for _, run := range s.cfg.Background {
 		backgroundTasks.Go(func() {
 			if err := run(backgroundCtx); err != nil && backgroundCtx.Err() == nil {
@@ -164,7 +173,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 			}
 		})
 	}
-	s.setRunning(&runState{ctx: ctx, supervisors: &sourceTasks})
+	s.setRunning(&runState{ctx: ctx, supervisors: sourceTasks})
 	if s.cfg.Governor != nil {
 		sourceTasks.Go(func() {
 			if err := s.cfg.Governor.Run(ctx); err != nil {
@@ -172,27 +181,27 @@ func (s *Sensor) Run(ctx context.Context) error {
 			}
 		})
 	}
-	tick := time.NewTicker(time.Second)
-	for ctx.Err() == nil {
-		select {
-		case <-ctx.Done():
-		case now := <-tick.C:
-			s.watchHealth(now)
-		}
+	for task.Sleep(ctx, time.Second) {
+		s.watchHealth(time.Now())
 	}
-	tick.Stop()
-	s.setRunning(nil)
-	sourceTasks.Wait()
+	return nil
+}
+
+// awaitReplays refuses new replays, and waits for the running ones.
+func (s *Sensor) awaitReplays() {
 	s.mu.Lock()
-	s.runCtx = nil // no more replays can start
+	s.runCtx = nil
 	s.mu.Unlock()
 	s.replaysRunning.Wait()
-	stopBackground()
-	backgroundTasks.Wait()
-	if s.cfg.Evidence != nil { // every worker has ended, so closing writes all their evidence
-		if err := s.cfg.Evidence.Close(); err != nil {
-			s.cfg.Logger.Error("evidence is missing on disk", "error", err)
-		}
+}
+
+// Close writes the evidence of all workers, after the last Run. It logs a failure and returns nil.
+func (s *Sensor) Close() error {
+	if s.cfg.Evidence == nil {
+		return nil
+	}
+	if err := s.cfg.Evidence.Close(); err != nil {
+		s.cfg.Logger.Error("evidence is missing on disk", "error", err)
 	}
 	return nil
 }
@@ -227,6 +236,12 @@ func (s *supervisedSource) setState(state string, err error, readers []source.So
 	s.readers = readers
 }
 
+func (s *supervisedSource) isDone() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.state == "done"
+}
+
 func addCounters(a, b source.Counters) source.Counters {
 	a.Frames += b.Frames
 	a.Bytes += b.Bytes
@@ -240,6 +255,9 @@ func addCounters(a, b source.Counters) source.Counters {
 
 // supervise keeps a live source running; a file runs once.
 func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
+	if src.isDone() {
+		return // the sensor has restarted, and must not raise the file's alerts again
+	}
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for {
 		began := time.Now()
@@ -312,7 +330,9 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 	for _, reader := range readers {
 		go func() { // waited for below
 			// samplingSource copies some of the frames to supervised.lastFrames.
-			err := s.processFrames(ctx, samplingSource{reader, supervised}, s.newWorker(supervised.Name, sink), sink)
+			err := task.Catch(func() error {
+				return s.processFrames(ctx, samplingSource{reader, supervised}, s.newWorker(supervised.Name, sink), sink)
+			})
 			cancel() // the workers of an interface share its traffic, so they end together
 			errs <- err
 		}()

@@ -74,6 +74,9 @@ func (s *Sensor) newWorker(name string, out *alerting.Sink) *worker {
 		if s.cfg.NewEvaluator != nil {
 			evaluator = s.cfg.NewEvaluator(out.Raise)
 		}
+		if evaluator != nil && s.cfg.CatchPanic != nil {
+			evaluator = guardedEvaluator{evaluator, s.cfg.CatchPanic}
+		}
 		w.observer = newObserver(s.cfg.Events, evaluator, name, fromFile)
 		w.observer.enrich = s.cfg.Enrich
 		// A replay has a ReplayName only if its results are listed under the current time instead of the packets'

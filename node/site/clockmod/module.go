@@ -48,12 +48,11 @@ func (m *Module) open(h *module.Host) error {
 	// Order is the service's position in the start-up sequence, and Why is the reason for that position. Budget is the
 	// time that the service may take to stop.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "clock",
-		Order:   65,
-		Budget:  4 * time.Second,
-		Run:     m.run,
-		Restart: true,
-		Why:     "it asks other nodes, and saves the last known time",
+		Name:   "clock",
+		Order:  65,
+		Budget: 4 * time.Second,
+		Run:    m.run,
+		Why:    "it asks other nodes, and saves the last known time",
 	})
 	return nil
 }

@@ -69,12 +69,11 @@ func (m *Module) open(h *module.Host) error {
 	// Services start in ascending Order. Why gives the reason for this Order: the scans query the ledger (the site's
 	// replicated database) and the archive, so those must be running. Budget limits the wait for the service to stop.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "inventory",
-		Order:   55,
-		Budget:  2 * time.Second,
-		Run:     m.run,
-		Restart: true,
-		Why:     "it asks the ledger and the archive",
+		Name:   "inventory",
+		Order:  55,
+		Budget: 2 * time.Second,
+		Run:    m.run,
+		Why:    "it asks the ledger and the archive",
 	})
 	return nil
 }

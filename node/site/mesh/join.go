@@ -25,7 +25,16 @@ const (
 // runCluster runs Raft. Meanwhile it keeps asking to join until this node is a member at its current address.
 // keepReady decides, also in the background, whether this node is up to date and may accept child sites.
 func (m *Mesh) runCluster(ctx context.Context) error {
-	return task.Alongside(ctx, m.Cluster.Run, m.learnNodeKeys, m.joinCluster, m.keepReady, m.maintainAddresses)
+	// Only the cluster itself belongs to the core. A panic in one of its helpers must not end the node.
+	runHelpers := func(ctx context.Context) error {
+		helpers := []func(context.Context){m.learnNodeKeys, m.joinCluster, m.keepReady, m.maintainAddresses}
+		task.Each(ctx, helpers, func(ctx context.Context, run func(context.Context)) { run(ctx) })
+		<-ctx.Done()
+		return nil
+	}
+	return task.Alongside(ctx, m.Cluster.Run, func(ctx context.Context) {
+		_ = m.Lifecycle.Supervise(ctx, "membership", runHelpers) // it records the failures
+	})
 }
 
 // IsMember reports whether the cluster knows this node as a voter at its current address.

@@ -79,10 +79,11 @@ func (m *Mesh) open(h *module.Host) error {
 	}
 	// Services start in ascending Order and stop in reverse, and Why gives the reason for each position. The service
 	// named "door" authorizes peers. It stops late, so that it can end the sessions of revoked peers during most of the
-	// shutdown. Budget is a service's timeout for stopping. Restart allows Run to be called again after a panic.
+	// shutdown. Budget is a service's timeout for stopping.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "link",
+			Core:   true,
 			Order:  10,
 			Budget: 3 * time.Second,
 			Run:    m.Link.Run,
@@ -90,15 +91,15 @@ func (m *Mesh) open(h *module.Host) error {
 			Why:    "everything later talks over it",
 		},
 		lifecycle.Service{
-			Name:    "door",
-			Order:   20,
-			Budget:  time.Second,
-			Run:     m.runAuthorizer,
-			Restart: true,
-			Why:     "a revocation ends open sessions, to the last",
+			Name:   "door",
+			Order:  20,
+			Budget: time.Second,
+			Run:    m.runAuthorizer,
+			Why:    "a revocation ends open sessions, to the last",
 		},
 		lifecycle.Service{
 			Name:   "raft",
+			Core:   true,
 			Order:  30,
 			Budget: 12 * time.Second,
 			Run:    m.runCluster,

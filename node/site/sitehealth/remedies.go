@@ -75,6 +75,14 @@ var remedies = map[string]api.Wording{
 		ZH: "执行 fengsui node status --site 站点代码，查看失败的任务和原因；原因排除后任务会自动恢复",
 		EN: "see the job and its error with fengsui node status --site CODE; it recovers once the cause is removed",
 	},
+	"parts": {
+		ZH: "执行 fengsui node status --site 站点代码，查看出错的服务和原因；服务会自动重启",
+		EN: "see the service and its error with fengsui node status --site CODE; it restarts by itself",
+	},
+	"limits": {
+		ZH: "为该节点增加内存，或调高提示中的配置项；没有配置项的，删除不再需要的条目",
+		EN: "give the node more memory or raise the named key; if there is no key, delete unused items",
+	},
 	NodeDown: {
 		ZH: "启动该节点，或用 fengsui node replace 替换",
 		EN: "start the node, or replace it with fengsui node replace",

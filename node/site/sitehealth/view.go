@@ -54,6 +54,7 @@ var titles = map[string]api.Wording{
 	"topology":         {ZH: "级联关系", EN: "topology"},
 	"folders":          {ZH: "文件摆渡", EN: "link of files"},
 	"parts":            {ZH: "内部服务", EN: "services"},
+	"limits":           {ZH: "容量上限", EN: "limits"},
 	"no_source":        {ZH: "未接入流量或日志", EN: "no source"},
 	"no_rules":         {ZH: "缺少检测规则", EN: "no rules"},
 	"sender_clock":     {ZH: "日志时间相差整小时", EN: "log times off by hours"},

@@ -42,15 +42,15 @@ func (m *Module) open(h *module.Host) error {
 	// proposes commands to the ledger must stop before the ledger does. Budget is the time that a service gets to stop.
 	m.Lifecycle.Add(
 		lifecycle.Service{
-			Name:    "history",
-			Order:   50,
-			Budget:  3 * time.Second,
-			Run:     m.History.Run,
-			Restart: true,
-			Why:     "it proposes, and asks other nodes",
+			Name:   "history",
+			Order:  50,
+			Budget: 3 * time.Second,
+			Run:    m.History.Run,
+			Why:    "it proposes, and asks other nodes",
 		},
 		lifecycle.Service{
 			Name:   "intake",
+			Core:   true,
 			Order:  90,
 			Budget: 4 * time.Second,
 			Run:    m.Intake.Run,
@@ -59,12 +59,11 @@ func (m *Module) open(h *module.Host) error {
 			Why:    "what was detected reaches the ledger or the disk before the ledger stops",
 		},
 		lifecycle.Service{
-			Name:    "migrated spool",
-			Order:   100,
-			Budget:  3 * time.Second,
-			Run:     m.OldSpool.Run,
-			Restart: true,
-			Why:     "it proposes",
+			Name:   "migrated spool",
+			Order:  100,
+			Budget: 3 * time.Second,
+			Run:    m.OldSpool.Run,
+			Why:    "it proposes",
 		},
 	)
 	m.registerMetrics()

@@ -77,6 +77,8 @@ type Tree struct {
 	mu      sync.Mutex
 	ctx     context.Context // parent context of the served sessions; nil before and after run
 	serving sync.WaitGroup
+
+	thisStart *register.Start // nil until it is counted on the disk; only loop uses it
 }
 
 // Hooks holds the dependencies that are provided by modules that open after this one.
@@ -149,27 +151,26 @@ func (t *Tree) open(h *module.Host) error {
 	// services as faulty while they stop.
 	t.Lifecycle.Add(
 		lifecycle.Service{
-			Name:   "cascade",
-			Order:  70,
-			Budget: 3 * time.Second,
-			Run:    t.loop,
-			Why:    "sessions end while the ledger still takes their last batch",
+			Name:       "cascade",
+			EndsNodeOn: []error{ErrDiskCopy},
+			Order:      70,
+			Budget:     3 * time.Second,
+			Run:        t.loop,
+			Why:        "sessions end while the ledger still takes their last batch",
 		},
 		lifecycle.Service{
-			Name:    "line",
-			Order:   80,
-			Budget:  2 * time.Second,
-			Run:     t.gossipNodeState,
-			Restart: true,
-			Why:     "it asks the cascade, and tells by gossip",
+			Name:   "line",
+			Order:  80,
+			Budget: 2 * time.Second,
+			Run:    t.gossipNodeState,
+			Why:    "it asks the cascade, and tells by gossip",
 		},
 		lifecycle.Service{
-			Name:    "site health",
-			Order:   505,
-			Budget:  5 * time.Second,
-			Run:     t.watchHealth,
-			Restart: true,
-			Why:     "services that stop are no fault to report",
+			Name:   "site health",
+			Order:  505,
+			Budget: 5 * time.Second,
+			Run:    t.watchHealth,
+			Why:    "services that stop are no fault to report",
 		},
 	)
 	t.registerMetrics()

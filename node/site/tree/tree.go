@@ -14,6 +14,7 @@ import (
 	"fengsui/cascade/register"
 	"fengsui/cascade/upload"
 	"fengsui/cascade/wire"
+	"fengsui/federation/durable"
 	"fengsui/federation/link"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto"
@@ -246,10 +247,7 @@ func (t *Tree) loop(ctx context.Context) error {
 	for loopName, loop := range named {
 		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, loopName, loop) }) // the loops return only nil
 	}
-	err := t.announceStartAndWatch(ctx)
-	if err == nil {
-		<-ctx.Done()
-	}
+	err := t.Lifecycle.Supervise(ctx, "start count", t.announceStartAndWatch, ErrDiskCopy)
 	t.mu.Lock()
 	t.ctx = nil
 	t.mu.Unlock()
@@ -300,16 +298,13 @@ func (t *Tree) startCount(node identity.Peer) (uint64, error) {
 	return register.Starts(t.Table(schema.TableRegister), node)
 }
 
-// announceStartAndWatch records this node's start in the ledger, and retries until that succeeds. It then blocks in
-// watchDiskCopy until ctx ends. An error means that the node must stop, for example because another process runs on a
-// copy of its disk.
-func (t *Tree) announceStartAndWatch(ctx context.Context) error {
-	count, err := t.Cred.CountStart()
-	if err != nil {
-		return fmt.Errorf("count this start: %w", err)
+// countStart counts this process's start on the disk, unless it has done so before.
+func (t *Tree) countStart() (err error) {
+	if t.thisStart != nil {
+		return nil
 	}
 	// First is set for the site's first node, which never enrols and is registered by its first start instead.
-	start := register.Start{Node: t.Config.Node, Key: t.Cred.NodeKey.Public(), Count: count, First: t.Cred.Member.First}
+	start := register.Start{Node: t.Config.Node, Key: t.Cred.NodeKey.Public(), First: t.Cred.Member.First}
 	start.Request, err = identity.NewRequest(t.Cred.NodeKey, t.Site, t.Config.Node)
 	if err != nil {
 		return err
@@ -319,12 +314,31 @@ func (t *Tree) announceStartAndWatch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	start.Count, err = t.Cred.CountStart()
+	if err != nil {
+		return fmt.Errorf("count this start: %w", err)
+	}
+	t.thisStart = &start
+	return nil
+}
+
+// announceStartAndWatch records this node's start on the disk and then in the ledger, and retries until that succeeds.
+// It then blocks in watchDiskCopy until ctx ends.
+func (t *Tree) announceStartAndWatch(ctx context.Context) error {
 	retry := task.Backoff{First: mesh.MinJoinRetryDelay, Max: mesh.MaxJoinRetryDelay}
 	for ctx.Err() == nil {
-		err := t.Register.Started(ctx, start)
+		err := t.countStart()
+		if durable.IsDiskFull(err) { // the health check of the disk reports it
+			retry.Wait(ctx)
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		err = t.Register.Started(ctx, *t.thisStart)
 		switch wire.CodeOf(err) {
 		case wire.CodeOK:
-			return t.watchDiskCopy(ctx, count)
+			return t.watchDiskCopy(ctx, t.thisStart.Count)
 		case wire.CodeConflict:
 			return fmt.Errorf("%w: %w", ErrDiskCopy, err)
 		case wire.CodeRevoked, wire.CodeForbidden:

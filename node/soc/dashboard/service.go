@@ -76,11 +76,15 @@ func (s *Service) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-s.hasBacklog:
-			s.mu.Lock()
-			_, _ = s.countPortion(ctx, windowAt(time.Now())) // the next caller gets the same error
-			s.mu.Unlock()
+			s.countBacklog(ctx)
 		}
 	}
+}
+
+func (s *Service) countBacklog(ctx context.Context) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_, _ = s.countPortion(ctx, windowAt(time.Now())) // the next caller gets the same error
 }
 
 // countPortion counts some unread alerts, and wakes Run if more are left. The caller holds mu.

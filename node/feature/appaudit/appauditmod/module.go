@@ -81,8 +81,7 @@ func (m *Module) open(h *module.Host) error {
 		Run: func(ctx context.Context) error {
 			return m.Jobs.SaveEvery(ctx, "save the usage of business systems", appaudit.SaveInterval, m.svc.Save)
 		},
-		Restart: true,
-		Why:     "it stores observations",
+		Why: "it stores observations",
 	})
 	return nil
 }

@@ -145,12 +145,11 @@ func (m *Module) open(h *module.Host) error {
 	// the reason for the Order: machines that appear in the last flows before a shutdown must still enter the
 	// inventory.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "assets",
-		Order:   330,
-		Budget:  4 * time.Second,
-		Run:     m.Service.Run,
-		Restart: true,
-		Why:     "what the last flows showed is still entered",
+		Name:   "assets",
+		Order:  330,
+		Budget: 4 * time.Second,
+		Run:    m.Service.Run,
+		Why:    "what the last flows showed is still entered",
 	})
 	return nil
 }

@@ -100,12 +100,11 @@ func (m *Module) open(h *module.Host) error {
 	// Services start in ascending Order and stop in reverse. Budget is the timeout for stopping. Why gives the reason
 	// for the Order: this service must still be running to count the last network flows at shutdown.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "clouds",
-		Order:   350,
-		Budget:  3 * time.Second,
-		Run:     m.svc.Run,
-		Restart: true, // Run may be called again after a panic
-		Why:     "the last flows are still counted",
+		Name:   "clouds",
+		Order:  350,
+		Budget: 3 * time.Second,
+		Run:    m.svc.Run,
+		Why:    "the last flows are still counted",
 	})
 	return nil
 }

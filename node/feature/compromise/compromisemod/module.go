@@ -112,12 +112,11 @@ func (m *Module) open(h *module.Host) error {
 	m.Counter("fengsui_compromise_refused_total",
 		"Findings about hosts beyond the site's or their sender's limit, and invalid records from sites below.", svc.Refused)
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "compromised hosts",
-		Order:   232,
-		Budget:  3 * time.Second,
-		Run:     svc.Run,
-		Restart: true,
-		Why:     "it reads the ledger, and hands messages to notification",
+		Name:   "compromised hosts",
+		Order:  232,
+		Budget: 3 * time.Second,
+		Run:    svc.Run,
+		Why:    "it reads the ledger, and hands messages to notification",
 	})
 	return nil
 }

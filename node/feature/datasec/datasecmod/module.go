@@ -100,12 +100,11 @@ func (m *Module) open(h *module.Host) (err error) {
 	// The catalogue applies the policies that define the classes of data.
 	m.policy.Handle(policy.KindClasses, m.Catalog)
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "data",
-		Order:   360,
-		Budget:  3 * time.Second,
-		Run:     m.Catalog.Run,
-		Restart: true,
-		Why:     "it raises alerts",
+		Name:   "data",
+		Order:  360,
+		Budget: 3 * time.Second,
+		Run:    m.Catalog.Run,
+		Why:    "it raises alerts",
 	})
 	return nil
 }

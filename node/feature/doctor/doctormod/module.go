@@ -162,24 +162,22 @@ func (m *Module) open(h *module.Host) error {
 	m.publishBlindSpots()
 	m.Lifecycle.Add(lifecycle.Service{
 		// Services start in ascending Order and stop in reverse. Why gives the reason for the order, and Budget is the
-		// time allowed for stopping. Restart allows Run to be called again after a panic. The service "feeds" updates
+		// time allowed for stopping. The service "feeds" updates
 		// inputStats.
-		Name:    "feeds",
-		Order:   500,
-		Budget:  time.Second,
-		Run:     m.inputStats.Run,
-		Restart: true,
-		Why:     "it reads the counters of capture and logs",
+		Name:   "feeds",
+		Order:  500,
+		Budget: time.Second,
+		Run:    m.inputStats.Run,
+		Why:    "it reads the counters of capture and logs",
 	})
 	// The capture alarm raises alerts about capture outages. It must stop before capture does, or it would report
 	// the shutdown as an outage.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "capture alarm",
-		Order:   502,
-		Budget:  time.Second,
-		Run:     m.runCaptureAlarm,
-		Restart: true,
-		Why:     "it raises alerts, and capture that is stopping is no outage",
+		Name:   "capture alarm",
+		Order:  502,
+		Budget: time.Second,
+		Run:    m.runCaptureAlarm,
+		Why:    "it raises alerts, and capture that is stopping is no outage",
 	})
 	// The disk alarm sends notifications about full volumes. Sending a notification proposes a command to the site's
 	// Raft ledger, so the alarm may run only while the ledger does.
@@ -189,12 +187,11 @@ func (m *Module) open(h *module.Host) error {
 		Logger: m.Log.With("part", "disk alarm"),
 	}
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "disk alarm",
-		Order:   501,
-		Budget:  time.Second,
-		Run:     alarm.Run,
-		Restart: true,
-		Why:     "it proposes",
+		Name:   "disk alarm",
+		Order:  501,
+		Budget: time.Second,
+		Run:    alarm.Run,
+		Why:    "it proposes",
 	})
 	return nil
 }

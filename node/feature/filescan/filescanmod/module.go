@@ -63,12 +63,11 @@ func (m *Module) open(h *module.Host) (err error) {
 	// The service receives its file detection rules as policies of this kind.
 	m.policy.Handle(policy.KindTraits, m.Service)
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "files",
-		Order:   320,
-		Budget:  3 * time.Second,
-		Run:     m.Service.Run,
-		Restart: true,
-		Why:     "it raises alerts",
+		Name:   "files",
+		Order:  320,
+		Budget: 3 * time.Second,
+		Run:    m.Service.Run,
+		Why:    "it raises alerts",
 	})
 	return nil
 }

@@ -120,8 +120,7 @@ func (m *Module) open(h *module.Host) error {
 			m.Jobs.Run(ctx, jobs...)
 			return nil
 		},
-		Restart: true,
-		Why:     "it proposes",
+		Why: "it proposes",
 	})
 	return errors.Join(err, m.svc.Prepare())
 }

@@ -67,12 +67,11 @@ func (m *Module) open(h *module.Host) error {
 	// After a restore, Move reassigns the honeypots of the lost node to the restored node.
 	m.TakeOver = append(m.TakeOver, m.svc.Move)
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "decoys",
-		Order:   410,
-		Budget:  3 * time.Second,
-		Run:     m.svc.Run,
-		Restart: true,
-		Why:     "the alerts of the last connections still go out",
+		Name:   "decoys",
+		Order:  410,
+		Budget: 3 * time.Second,
+		Run:    m.svc.Run,
+		Why:    "the alerts of the last connections still go out",
 	})
 	return nil
 }

@@ -143,10 +143,9 @@ func (m *Module) open(h *module.Host) (err error) {
 		Name:  "hosts",
 		Order: 340,
 		// Budget is the time allowed for stopping.
-		Budget:  3 * time.Second,
-		Run:     m.Service.Run,
-		Restart: true,
-		Why:     "it proposes, and raises alerts",
+		Budget: 3 * time.Second,
+		Run:    m.Service.Run,
+		Why:    "it proposes, and raises alerts",
 	})
 	return nil
 }

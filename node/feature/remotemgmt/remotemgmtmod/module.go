@@ -93,11 +93,10 @@ func (m *Module) open(h *module.Host) error {
 	m.running = make(chan struct{})
 	markRunning := sync.OnceFunc(func() { close(m.running) })
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "remote management",
-		Order:   385,
-		Budget:  time.Second,
-		Restart: true,
-		Why:     "settings from above are tried on running sources and inputs",
+		Name:   "remote management",
+		Order:  385,
+		Budget: time.Second,
+		Why:    "settings from above are tried on running sources and inputs",
 		Run: func(ctx context.Context) error {
 			markRunning()
 			m.followAccess(ctx)

@@ -131,12 +131,11 @@ func (m *Module) open(h *module.Host) error {
 		"Orders that had to wait because their alert came from logs, or for two-person approval.",
 		m.svc.HeldOrders.Load)
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "linkage",
-		Order:   240,
-		Budget:  3 * time.Second,
-		Run:     m.svc.Run,
-		Restart: true,
-		Why:     "it proposes, and writes into cases",
+		Name:   "linkage",
+		Order:  240,
+		Budget: 3 * time.Second,
+		Run:    m.svc.Run,
+		Why:    "it proposes, and writes into cases",
 	})
 	return nil
 }

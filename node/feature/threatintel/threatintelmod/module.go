@@ -139,12 +139,11 @@ func (m *Module) open(h *module.Host) (err error) {
 	// documents the reason for that position. The service needs the cluster in order to propose writes, and needs the
 	// storage to save its last sightings when it stops.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "library",
-		Order:   300,
-		Budget:  10 * time.Second,
-		Run:     m.run,
-		Restart: true,
-		Why:     "it proposes, and stores the last sightings",
+		Name:   "library",
+		Order:  300,
+		Budget: 10 * time.Second,
+		Run:    m.run,
+		Why:    "it proposes, and stores the last sightings",
 	})
 	return nil
 }

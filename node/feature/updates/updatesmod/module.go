@@ -46,12 +46,11 @@ func (m *Module) open(h *module.Host) error {
 		Logger:   m.Log.With("part", "updates"),
 	})
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "updates",
-		Order:   310,
-		Budget:  10 * time.Second,
-		Run:     m.Service.Run,
-		Restart: true,
-		Why:     "it issues policies, and imports indicators",
+		Name:   "updates",
+		Order:  310,
+		Budget: 10 * time.Second,
+		Run:    m.Service.Run,
+		Why:    "it issues policies, and imports indicators",
 	})
 	return nil
 }

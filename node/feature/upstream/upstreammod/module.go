@@ -63,12 +63,11 @@ func (m *Module) open(h *module.Host) error {
 		ReplaceRecords: m.data.Site.Store.ReplaceAbove,
 	})
 	h.Lifecycle.Add(lifecycle.Service{
-		Name:    "upstream",
-		Order:   271,
-		Budget:  time.Second,
-		Run:     m.svc.Run,
-		Restart: true,
-		Why:     "it reads the ledger and the cases, and answers queries",
+		Name:   "upstream",
+		Order:  271,
+		Budget: time.Second,
+		Run:    m.svc.Run,
+		Why:    "it reads the ledger and the cases, and answers queries",
 	})
 	h.Health.Add("upstream", m.checkHealth)
 	return nil

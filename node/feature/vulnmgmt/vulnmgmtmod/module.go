@@ -153,20 +153,18 @@ func (m *Module) open(h *module.Host) error {
 	// reads cases and alerts.
 	m.Lifecycle.Add(
 		lifecycle.Service{
-			Name:    "weaknesses",
-			Order:   190,
-			Budget:  10 * time.Second,
-			Run:     m.svc.Run,
-			Restart: true,
-			Why:     "it enters retests into tickets",
+			Name:   "weaknesses",
+			Order:  190,
+			Budget: 10 * time.Second,
+			Run:    m.svc.Run,
+			Why:    "it enters retests into tickets",
 		},
 		lifecycle.Service{
-			Name:    "posture",
-			Order:   200,
-			Budget:  3 * time.Second,
-			Run:     m.posture.Run,
-			Restart: true,
-			Why:     "it reads cases and alerts",
+			Name:   "posture",
+			Order:  200,
+			Budget: 3 * time.Second,
+			Run:    m.posture.Run,
+			Why:    "it reads cases and alerts",
 		},
 	)
 	return nil

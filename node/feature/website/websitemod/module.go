@@ -123,12 +123,11 @@ func (m *Module) open(h *module.Host) (err error) {
 	// Services start in ascending Order and stop in reverse. Why gives the reason for this Order: the sensor forwards
 	// this service's alerts, so it must run for at least as long. Budget is the time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "websites",
-		Order:   430,
-		Budget:  4 * time.Second,
-		Run:     m.Service.Run,
-		Restart: true,
-		Why:     "its alerts leave through the sensor",
+		Name:   "websites",
+		Order:  430,
+		Budget: 4 * time.Second,
+		Run:    m.Service.Run,
+		Why:    "its alerts leave through the sensor",
 	})
 	return nil
 }

@@ -133,15 +133,15 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Handle(policy.KindBlocklist, m.Service)
 	m.Lifecycle.Add(
 		lifecycle.Service{
-			Name: "orders", Order: 220, Budget: 1500 * time.Millisecond, Run: m.runOrders, Restart: true,
+			Name: "orders", Order: 220, Budget: 1500 * time.Millisecond, Run: m.runOrders,
 			Why: "it issues policies",
 		},
 		lifecycle.Service{
-			Name: "firewall", Order: 275, Budget: time.Second, Run: firewall.Run, Restart: true, Close: firewall.Close,
+			Name: "firewall", Order: 275, Budget: time.Second, Run: firewall.Run, Close: firewall.Close,
 			Why: "policies write to it",
 		},
 		lifecycle.Service{
-			Name: "blocking method", Order: 276, Budget: time.Second, Run: m.Service.Run, Restart: true,
+			Name: "blocking method", Order: 276, Budget: time.Second, Run: m.Service.Run,
 			Why: "it switches the firewall on and off, and reads it",
 		},
 	)

@@ -62,12 +62,11 @@ func (m *Module) openCoverage() (err error) {
 	m.Counter("fengsui_log_hosts_dropped_total", "Hosts that found no room in the table of log coverage.",
 		m.coverage.Dropped)
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "log coverage",
-		Order:   365,
-		Budget:  time.Second,
-		Run:     m.coverage.Run,
-		Restart: true,
-		Why:     "it stores which hosts sent the last logs",
+		Name:   "log coverage",
+		Order:  365,
+		Budget: time.Second,
+		Run:    m.coverage.Run,
+		Why:    "it stores which hosts sent the last logs",
 	})
 	return nil
 }

@@ -104,12 +104,11 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.openFailover()
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "logs",
-		Order:   370,
-		Budget:  18 * time.Second,
-		Run:     m.run,
-		Restart: true,
-		Why:     "no more logs are taken; those in hand go into the journal, and their senders get an answer",
+		Name:   "logs",
+		Order:  370,
+		Budget: 18 * time.Second,
+		Run:    m.run,
+		Why:    "no more logs are taken; those in hand go into the journal, and their senders get an answer",
 	})
 	m.registerInputMetrics()
 	m.Health.Add("inputs", m.checkInputs)

@@ -49,12 +49,11 @@ func (m *Module) openDevices() {
 	// The service follows changes of the minimum levels in the ledger, the site's replicated store. Order is its
 	// position in the start sequence, Why is the reason for that position, and Budget is the time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "device alerts",
-		Order:   291,
-		Budget:  time.Second,
-		Run:     m.Devices.Run,
-		Restart: true,
-		Why:     "it follows the ledger",
+		Name:   "device alerts",
+		Order:  291,
+		Budget: time.Second,
+		Run:    m.Devices.Run,
+		Why:    "it follows the ledger",
 	})
 	m.Counter("fengsui_device_alerts_held_total", "Alerts of security devices that the rate limit has held back.",
 		m.DeviceDetector.Held)

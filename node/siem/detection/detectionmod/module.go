@@ -99,12 +99,11 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Hooks.SigmaValues = m.Rules.Values
 	m.Lifecycle.Add(
 		lifecycle.Service{
-			Name:    "built-in detection",
-			Order:   290,
-			Budget:  time.Second,
-			Run:     m.Builtin.Run,
-			Restart: true,
-			Why:     "it issues a policy",
+			Name:   "built-in detection",
+			Order:  290,
+			Budget: time.Second,
+			Run:    m.Builtin.Run,
+			Why:    "it issues a policy",
 		},
 		lifecycle.Service{
 			Name:   "baselines",
@@ -113,8 +112,7 @@ func (m *Module) open(h *module.Host) error {
 			Run: func(ctx context.Context) error {
 				return m.Jobs.SaveEvery(ctx, "save baselines", behavior.SaveInterval, m.Watch.Save)
 			},
-			Restart: true,
-			Why:     "nothing more is learnt",
+			Why: "nothing more is learnt",
 		},
 	)
 	m.registerMetrics()

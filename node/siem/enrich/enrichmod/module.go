@@ -45,8 +45,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		Run: func(ctx context.Context) error {
 			return m.Jobs.SaveEvery(ctx, "save the first sightings of addresses", enrich.SaveInterval, m.Addresses.Save)
 		},
-		Restart: true,
-		Why:     "no more addresses are seen",
+		Why: "no more addresses are seen",
 	})
 	return nil
 }

@@ -135,12 +135,12 @@ func transportFactory(c *config.Share) (func() forward.Transport, error) {
 
 // runTargets runs all targets until ctx ends.
 func (m *Module) runTargets(ctx context.Context) error {
-	var all task.Group
+	ctx, all := task.WithContext(ctx)
+	defer all.Close()
 	for _, t := range m.targets {
 		all.Go(func() { _ = t.Run(ctx) }) // Run returns only when ctx ends
 	}
 	<-ctx.Done()
-	all.Wait()
 	return nil
 }
 

@@ -54,12 +54,11 @@ func (m *Module) open(h *module.Host) error {
 	// The service keeps the table up to date. Services start in ascending Order and stop in reverse. Why gives the
 	// reason for this Order, and Budget is the time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "relays",
-		Order:   455,
-		Budget:  time.Second,
-		Run:     m.svc.Run,
-		Restart: true,
-		Why:     "the table stays as it is for the last packets",
+		Name:   "relays",
+		Order:  455,
+		Budget: time.Second,
+		Run:    m.svc.Run,
+		Why:    "the table stays as it is for the last packets",
 	})
 	return nil
 }

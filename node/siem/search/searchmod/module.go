@@ -72,12 +72,11 @@ func (m *Module) ready() error {
 	// start in ascending Order and stop in reverse. As Why records, this one queries other sites and proposes ledger
 	// commands, so it must stop before the services that it uses for that. Budget is its timeout for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "questions",
-		Order:   260,
-		Budget:  3 * time.Second,
-		Run:     m.deferredQueries().Run,
-		Restart: true,
-		Why:     "it asks the cascade, and proposes",
+		Name:   "questions",
+		Order:  260,
+		Budget: 3 * time.Second,
+		Run:    m.deferredQueries().Run,
+		Why:    "it asks the cascade, and proposes",
 	})
 	return nil
 }

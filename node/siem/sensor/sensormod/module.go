@@ -102,6 +102,7 @@ func (m *Module) open(h *module.Host) error {
 		Order:  380,
 		Budget: 5 * time.Second,
 		Run:    m.Service.Run,
+		Close:  m.Service.Close,
 		Why:    "no new packets: flows end and their alerts come out",
 	})
 	// This service lowers the CPU priority of the event store while packets are being read. It needs only the store to

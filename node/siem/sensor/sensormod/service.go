@@ -71,6 +71,7 @@ func (m *Module) openSensor() error {
 	}
 	cfg.Background = append(cfg.Background, m.watchEvidence)
 	cfg.SampleBytes = m.Limits.Value(limits.TrafficSample)
+	cfg.CatchPanic = m.Lifecycle.Catch
 	cfg.GroupOf = m.Hooks.GroupOf
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.KeepsEvidence()
 	m.Service, err = sensor.New(cfg)

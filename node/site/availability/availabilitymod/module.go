@@ -46,12 +46,11 @@ func (m *Module) open(h *module.Host) error {
 		},
 	})
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "availability",
-		Order:   411,
-		Budget:  4 * time.Second,
-		Run:     m.svc.Run,
-		Restart: true,
-		Why:     "it notes until when the node was in service",
+		Name:   "availability",
+		Order:  411,
+		Budget: 4 * time.Second,
+		Run:    m.svc.Run,
+		Why:    "it notes until when the node was in service",
 	})
 	return nil
 }

@@ -56,12 +56,11 @@ func (m *Module) open(h *module.Host) error {
 	// The backup service runs only on a Standalone node, which is a node that has its process to itself.
 	if m.Standalone {
 		m.Lifecycle.Add(lifecycle.Service{
-			Name:    "backup",
-			Order:   460,
-			Budget:  10 * time.Second,
-			Run:     m.run,
-			Restart: true,
-			Why:     "it reads the ledger and uses the uplink",
+			Name:   "backup",
+			Order:  460,
+			Budget: 10 * time.Second,
+			Run:    m.run,
+			Why:    "it reads the ledger and uses the uplink",
 		})
 	}
 	return nil

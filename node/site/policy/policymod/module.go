@@ -159,16 +159,15 @@ func (m *Module) ready() error {
 	// inspected.
 	m.Lifecycle.Add(
 		lifecycle.Service{
-			Name: "roll-outs", Order: 250, Budget: 3 * time.Second, Run: m.rollouts.Run, Restart: true,
+			Name: "roll-outs", Order: 250, Budget: 3 * time.Second, Run: m.rollouts.Run,
 			Why: "it issues policies, and must not take closing links for sites that fail",
 		},
 		lifecycle.Service{
-			Name:    "documents",
-			Order:   280,
-			Budget:  10 * time.Second,
-			Run:     m.Reconciler.Run,
-			Restart: true,
-			Why:     "detection keeps its rules until the last packet",
+			Name:   "documents",
+			Order:  280,
+			Budget: 10 * time.Second,
+			Run:    m.Reconciler.Run,
+			Why:    "detection keeps its rules until the last packet",
 		},
 	)
 	return nil

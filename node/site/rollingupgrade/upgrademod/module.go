@@ -75,14 +75,14 @@ func (m *Module) open(h *module.Host) error {
 		FirstStart: starts == 0,
 	}
 	m.Lifecycle.Add(lifecycle.Service{
-		Name: "upgrade",
+		Name:       "upgrade",
+		EndsNodeOn: []error{upgrade.ErrSwitch},
 		// Services stop in descending Order, and Budget limits the time for stopping. The field Why documents this
 		// Order: the follower must stop early, or it would mistake the node's shutdown for a failed trial.
-		Order:   470,
-		Budget:  10 * time.Second,
-		Run:     follower.Run,
-		Restart: true,
-		Why:     "a node that stops would look unhealthy to it",
+		Order:  470,
+		Budget: 10 * time.Second,
+		Run:    follower.Run,
+		Why:    "a node that stops would look unhealthy to it",
 	})
 	return nil
 }

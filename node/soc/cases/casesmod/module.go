@@ -96,12 +96,11 @@ func (m *Module) open(h *module.Host) error {
 		// Services start in ascending Order and stop in reverse, and Budget limits the time for stopping. Why gives the
 		// reason for this Order: the engine proposes commands to the ledger (the site's replicated database) and
 		// submits records to the intake, so it must stop before they do. The Vault is the archive of cases.
-		Order:   180,
-		Budget:  3 * time.Second,
-		Run:     m.runWithEvidence,
-		Restart: true,
-		Close:   m.Engine.Vault.Close,
-		Why:     "it proposes, and archives through the intake",
+		Order:  180,
+		Budget: 3 * time.Second,
+		Run:    m.runWithEvidence,
+		Close:  m.Engine.Vault.Close,
+		Why:    "it proposes, and archives through the intake",
 	})
 	return nil
 }

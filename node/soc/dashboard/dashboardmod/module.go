@@ -59,10 +59,10 @@ func (m *Module) open(h *module.Host) error {
 	// Order is the service's position in the start-up sequence, and Why is the reason for that position. Budget is the
 	// time that the service has to stop.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name: "unit alerts", Order: 235, Budget: 3 * time.Second, Run: m.unitAlerts.Run, Restart: true,
+		Name: "unit alerts", Order: 235, Budget: 3 * time.Second, Run: m.unitAlerts.Run,
 		Why: "it reads the ledger and its archive",
 	}, lifecycle.Service{
-		Name: "alert counts", Order: 236, Budget: 3 * time.Second, Run: m.svc.Run, Restart: true,
+		Name: "alert counts", Order: 236, Budget: 3 * time.Second, Run: m.svc.Run,
 		Why: "it reads the ledger and its archive",
 	})
 	return nil

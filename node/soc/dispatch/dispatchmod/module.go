@@ -110,12 +110,11 @@ func (m *Module) open(h *module.Host) error {
 	// ledger, the site's replicated database. It also submits filings through m.Intake, which writes records to the
 	// ledger.
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "office",
-		Order:   230,
-		Budget:  3 * time.Second,
-		Run:     m.Service.Run,
-		Restart: true,
-		Why:     "it proposes, and files through the intake",
+		Name:   "office",
+		Order:  230,
+		Budget: 3 * time.Second,
+		Run:    m.Service.Run,
+		Why:    "it proposes, and files through the intake",
 	})
 	return nil
 }

@@ -104,11 +104,10 @@ func (m *Module) open(h *module.Host) error {
 		Name: "reports",
 		// Services start in ascending Order and stop in reverse. Why gives the reason for this Order: the service sends
 		// its messages through the notification service. Budget is how long a shutdown waits for Run to return.
-		Order:   210,
-		Budget:  3 * time.Second,
-		Run:     m.runReports,
-		Restart: true,
-		Why:     "it hands messages to notification",
+		Order:  210,
+		Budget: 3 * time.Second,
+		Run:    m.runReports,
+		Why:    "it hands messages to notification",
 	})
 	return nil
 }

@@ -120,12 +120,11 @@ func (m *Module) open(h *module.Host) error {
 	m.tree.Replicate(link.KindActs, m.Service.actLog.Serve, m.Service.actLog.Uplink)
 	m.tree.CarryActs("actions", m.Service.actLog)
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "alert groups",
-		Order:   221,
-		Budget:  time.Second,
-		Run:     m.runGroups,
-		Restart: true,
-		Why:     "it reads the ledger and the event store",
+		Name:   "alert groups",
+		Order:  221,
+		Budget: time.Second,
+		Run:    m.runGroups,
+		Why:    "it reads the ledger and the event store",
 	})
 	return nil
 }

@@ -1,0 +1,69 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"fengsui/federation/durable"
+	"fengsui/node/infra/telemetry"
+	"fengsui/node/site/sitehealth"
+)
+
+// checkServices reports the services that have recently failed. A panic is a bug, so it stays until the node restarts.
+func (n *Node) checkServices(context.Context) (problems []telemetry.Problem) {
+	records := n.Lifecycle.Restarts()
+	for _, r := range n.restarts() {
+		switch {
+		case r.Times > r.Errors:
+			problems = append(problems, sitehealth.ServicePanicked.Degraded(r.Service, r.Times-r.Errors, r.Reason)...)
+		case records[r.Service].IsRecent():
+			problems = append(problems, sitehealth.ServiceFailed.Degraded(r.Service, r.Times, r.Reason)...)
+		}
+	}
+	return problems
+}
+
+// Thresholds of the disk health check.
+const (
+	diskWarnBytes = 1 << 30   // free on the disk of the data directory
+	diskFailBytes = 256 << 20 // below this the ledger accepts no writes, unless limits.free_disk overrides it
+)
+
+// checkDisk checks the free disk space. Its message says how many MiB must be freed for the check to pass.
+func (n *Node) checkDisk(context.Context) []telemetry.Problem {
+	free, err := durable.FreeSpace(n.Config.Data)
+	const mib = 1 << 20
+	freeMiB := free / mib
+	minFree := cmp.Or(uint64(n.Config.Limits.FreeBytes), diskFailBytes)
+	switch {
+	case err != nil:
+		return sitehealth.DiskUnknown.Degraded(err)
+	case free == 0 && durable.IsOutOfInodes(n.Config.Data):
+		return sitehealth.DiskWithoutInodes.Failing()
+	case free < minFree:
+		neededMiB := max(minFree, diskWarnBytes) / mib
+		return sitehealth.DiskExhausted.Failing(freeMiB, neededMiB-freeMiB)
+	case free < diskWarnBytes:
+		return sitehealth.DiskLow.Degraded(freeMiB, diskWarnBytes/mib-freeMiB)
+	}
+	return nil
+}
+
+// lossDegradesFor is how long a loss at a limit degrades the node. After that it is a warning.
+const lossDegradesFor = time.Hour
+
+// checkLimits reports the limits that have lost items or are nearly reached.
+func (n *Node) checkLimits(context.Context) (problems []telemetry.Problem) {
+	for _, w := range n.Limits.ListWarnings(time.Now()) {
+		switch {
+		case w.LastLoss.IsZero():
+			problems = append(problems, sitehealth.LimitNearlyReached.Warning(w.Name, w.Used, w.Max)...)
+		case time.Since(w.LastLoss) < lossDegradesFor:
+			problems = append(problems, sitehealth.LimitExceeded.Degraded(w.Name, w.Max, w.Lost)...)
+		default:
+			problems = append(problems, sitehealth.LimitExceeded.Warning(w.Name, w.Max, w.Lost)...)
+		}
+	}
+	return problems
+}
