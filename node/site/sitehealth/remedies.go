@@ -43,6 +43,22 @@ var remedies = map[string]api.Wording{
 		ZH: "执行 fengsui doctor --site 站点代码，查看是哪张证书并更换；单向链路须临时改为双向",
 		EN: "renew the one that fengsui doctor --site CODE names; a one-way link must carry files back for that",
 	},
+	Administrator: {
+		ZH: "请系统管理员登录一次，或延长其账号有效期；已锁定的，在该站点的节点上执行 fengsui user unlock 用户名",
+		EN: "have an administrator log in, or extend the account; once it is locked, run fengsui user unlock NAME on a node there",
+	},
+	Calendar: {
+		ZH: "按国务院的放假通知，在顶级站点执行 fengsui policy issue calendar 名称 文件",
+		EN: "issue the State Council's holidays at the top site: fengsui policy issue calendar NAME FILE",
+	},
+	DirectRoute: {
+		ZH: "放通区县到省级节点的端口；未授权的，在省级执行 fengsui topology backup 站点代码 --direct；旧版本请升级",
+		EN: "let the county reach the province's port; authorise it with fengsui topology backup CODE --direct; upgrade an older release",
+	},
+	Tokens: {
+		ZH: "请令牌所有者创建同名的新令牌并更新调用程序，或吊销不再使用的令牌",
+		EN: "have its owner make a new token of the same name for the program, or revoke it",
+	},
 	Settings: {
 		ZH: "在该站点所有节点的 fengsui.yaml 中使用相同的设置，然后重启修改过的节点",
 		EN: "give the key the same value in every node's fengsui.yaml, and restart the changed nodes",
