@@ -80,7 +80,7 @@ func (r *RecoveryResult) noteTreePosition(
 		nodes, errNodes := register.Members(b, wire.PurposeNode)
 		sites, errSites := register.Members(b, wire.PurposeSite)
 		for _, m := range append(nodes, sites...) {
-			if m.State != wire.EnrolApproved {
+			if m.State != wire.EnrolApproved || m.Standby {
 				continue
 			}
 			if m.Purpose == wire.PurposeSite {
@@ -177,14 +177,14 @@ func existingSite(cfg *config.Config) (site enrol.ExistingSite, err error) {
 			}
 		}
 		for _, m := range children {
-			if m.State == wire.EnrolApproved {
+			if m.State == wire.EnrolApproved && !m.Standby {
 				site.Children = append(site.Children, m.Site)
 			}
 		}
 		// A parent named by the topology document takes precedence over the registered one. Place returns a site's
 		// position in the document, and Station its addresses.
-		if assignedParent := topologyDoc.Place(identity.Site(cfg.Site)).Parent; assignedParent != "" {
-			site.Parent = &enrol.ParentSite{Site: assignedParent, Addrs: topologyDoc.Station(assignedParent).Addrs}
+		if place := topologyDoc.Place(identity.Site(cfg.Site)); place.IsOrdered() {
+			site.Parent = &enrol.ParentSite{Site: place.Parent, Addrs: topologyDoc.Station(place.Parent).Addrs}
 		} else if parent != nil {
 			site.Parent = &enrol.ParentSite{Site: identity.Site(parent.Site)}
 			for _, n := range parent.Nodes {

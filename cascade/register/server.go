@@ -94,6 +94,8 @@ type Server struct {
 	stats           struct{ enrolments, sessions atomic.Uint64 }
 	// sessionEnds tells peers why their streams end, and counts refused and malformed requests.
 	sessionEnds wire.Endings
+
+	untrustedTopology *topology.Document // guarded by mu; see [Server.UntrustedTopology]
 }
 
 // enrolmentsOpenMax limits how many applicants may wait for a decision with an open stream.

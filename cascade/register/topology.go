@@ -146,8 +146,29 @@ func (s *Server) handleTopologyOffer(ctx context.Context, offer *wire.ChartOffer
 	default:
 		s.sessionEnds.CountRefused()
 		s.cfg.Logger.Warn("register: a topology document is not trusted", "err", err)
+		s.keepUntrustedTopology(offer.GetChart())
 	}
 	return nil
+}
+
+func (s *Server) keepUntrustedTopology(signed *wire.SignedChart) {
+	doc, err := topology.Parse(signed.GetBody())
+	if err != nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if doc.Version > s.untrustedTopology.Number() {
+		s.untrustedTopology = doc
+	}
+}
+
+// UntrustedTopology returns the latest document that a peer has offered to this node without a trusted signature, or
+// nil. A restored top site sees from it whether its backup lacks any orders. Nothing in it may be put into force.
+func (s *Server) UntrustedTopology() *topology.Document {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.untrustedTopology
 }
 
 // ServeTopology sends the topology document to a site below, at once and after every change, together with whether that

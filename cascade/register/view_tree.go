@@ -144,6 +144,9 @@ func membersOnPathTo(b *bbolt.Bucket, topo *topology.Document, site identity.Sit
 func ChildOf(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (identity.Site, error) {
 	members, err := membersOnPathTo(b, topo, site)
 	for _, member := range slices.Backward(members) {
+		if member.Standby && !member.GetLink().GetOnline() {
+			continue // its records come through its parent
+		}
 		if child := identity.Site(member.Site); member.State != wire.EnrolMoved && topo.Contains(child, site) {
 			return child, nil
 		}

@@ -35,3 +35,7 @@ type Order struct {
 // NotMoving reports whether the site has no move in progress: it has neither a future parent to connect to (Next) nor a
 // previous parent that still forwards its data (Former).
 func (p Place) NotMoving() bool { return p.Next == "" && p.Former == "" }
+
+// IsOrdered reports whether an operator has given an order about the site. Any other Place only holds the direct route
+// that a county gets by default.
+func (p Place) IsOrdered() bool { return !p.Since.IsZero() }

@@ -28,6 +28,7 @@ type Config struct {
 	Probe          bool      // this node only monitors; its users and cases are at the parent
 	Folders        Folders   // links that are made of files
 	Adopt          bool      // the top site may move other sites under this one, or make it their backup parent
+	DirectRoutes   bool      // a province authorises the direct route of each county
 	AcceptUnsigned []string  // sites whose unsigned data is accepted, after a downgrade to a release that does not sign
 	PassphraseFile string    // file whose first line decrypts this node's private key; "" = key is not encrypted
 	Capture        []Capture // capture.sources: where frames come from
@@ -283,6 +284,7 @@ func Default() *Config {
 		ExternalNet:        "!$HOME_NET",
 		Vars:               map[string]string{},
 		Adopt:              true,
+		DirectRoutes:       true,
 		AcceptUnsigned:     []string{},
 		ChecksumValidation: true,
 		Mirror: Mirror{

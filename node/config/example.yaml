@@ -64,6 +64,9 @@ probe: false
 # Whether the province may move other cities' counties here, or name this site as their backup parent.
 adopt: true
 
+# At a province: whether each county may send urgent data here while its city is down.
+direct_routes: true
+
 # Sites that were downgraded to a release that does not sign: unsigned data is accepted from them and through them.
 accept_unsigned: []
 

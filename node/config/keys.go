@@ -93,6 +93,11 @@ func nodeKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Adopt },
 		},
 		{
+			path:  "direct_routes",
+			doc:   "at a province: each county may report here while its city is down",
+			field: func(c *Config) any { return &c.DirectRoutes },
+		},
+		{
 			// Unsigned data is accepted from these sites, because they were downgraded to a release that does not sign
 			// its data.
 			path:  "accept_unsigned",

@@ -18,6 +18,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/cli/demo/day"
 	"fengsui/node/infra/sampledata"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/tree/treemod"
 )
 
@@ -162,6 +163,7 @@ func (p *testProvince) awaitActions(want map[string]string, notBefore time.Time)
 			}
 			got[action.ID] = joinSites(sites...)
 		}
+		delete(got, sitehealth.Calendar) // it depends on today's date
 		return maps.Equal(got, want) && !time.Now().Before(notBefore), err
 	})
 	if err != nil {

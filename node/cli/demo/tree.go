@@ -115,6 +115,8 @@ func (l *Lab) startFirstNode(ctx context.Context, n, parent *Node, settings ...s
 	settings = append(settings, aggregationWindowSetting, "console.listen=127.0.0.1:0",
 		"console.plain=true", loopbackWebsites)
 	if parent == nil {
+		// A county whose link is cut is meant to be alone, so it gets no direct route.
+		settings = append(settings, "direct_routes=false")
 		// The root site needs no invitation token.
 		if err := l.Init(ctx, n, siteName(n.Site), "", settings...); err != nil {
 			return err

@@ -50,6 +50,8 @@ func (d *delta) order(o topology.Order) {
 	})
 }
 
+func (d *delta) chartVersion() uint64 { return sure(d.province.node.tree.Planner.Document()).Version }
+
 // shows waits until the tree at n says something of a site.
 func (n *simNode) shows(site, what string, is func(api.TopologySite) bool) (s api.TopologySite) {
 	n.s.t.Helper()
@@ -341,7 +343,7 @@ func TestADarkCityIsSkipped(t *testing.T) {
 		d.cut(d.county, d.home, false)
 
 		d.order(topology.Order{Verb: topology.BackUp, Site: "440100", Children: true, To: "440300", Direct: true})
-		d.province.shows("440106", "to know", func(s api.TopologySite) bool { return s.TopologyVersion > 0 })
+		d.province.shows("440106", "to know", func(s api.TopologySite) bool { return s.TopologyVersion == d.chartVersion() })
 		d.delivers(d.province)
 		ids, _ := d.county.courses()
 

@@ -128,7 +128,7 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 			s.t.Fatalf("before any lie: %v, %d unsigned", err, signatures.Unsigned())
 		}
 		d.order(topology.Order{Verb: topology.BackUp, Site: "440100", Children: true, To: "440300"})
-		d.province.shows("440300", "to know", func(s api.TopologySite) bool { return s.TopologyVersion > 0 })
+		d.province.shows("440300", "to know", func(s api.TopologySite) bool { return s.TopologyVersion == d.chartVersion() })
 
 		var genuine []byte
 		alter := func(a *wire.Act) { a.Body, genuine = append(a.Body, ' '), a.Proof }

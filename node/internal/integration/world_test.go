@@ -100,6 +100,7 @@ func (w *world) plan(site, node string, via ...string) *testNode {
 	cfg.Listen = freePort(w.t)
 	cfg.Parent.Via = via
 	cfg.FoldWindow = 0
+	cfg.DirectRoutes = false // these tests cut a county off by cutting its one relay
 	n := &testNode{w: w, cfg: cfg, Client: api.NewClient(cfg.Socket())}
 	w.nodes = append(w.nodes, n)
 	return n

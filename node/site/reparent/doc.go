@@ -8,6 +8,8 @@
 // complete when both parents have the current topology document, and the old parent has forwarded all of the site's
 // records.
 //
+// At a province, the Planner also gives each county the direct route, which the county's [RouteTester] then tests.
+//
 // The [ParentSelector] runs at every other site. It keeps the site connected to the most preferred of its parents that
 // answers, and switches only to a parent that has answered.
 //

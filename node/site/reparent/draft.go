@@ -31,6 +31,9 @@ type draft struct {
 	reports     map[identity.Site][]register.Report
 	notes       []string // descriptions of the changes
 	now         time.Time
+
+	// replaceableVersion is the version of a later document that the sites below hold, and that has no further orders.
+	replaceableVersion uint64
 }
 
 func newDraft(current *topology.Document, self *wire.SiteState, reports []register.Report, now time.Time) *draft {
@@ -94,7 +97,7 @@ func (d *draft) hasCurrentTopology(site identity.Site) bool {
 // site is restored from a backup.
 func (d *draft) checkNoneAhead() error {
 	for _, site := range d.children(d.Top) {
-		if v := d.bestReport(site).GetChart(); v > d.baseVersion {
+		if v := d.bestReport(site).GetChart(); v > max(d.baseVersion, d.replaceableVersion) {
 			return wire.Refuse(wire.CodeConflict,
 				"%s goes by chart %d and this site by %d, as after a restored backup: fengsui topology export there, "+
 					"topology import here; or give any order with --force, which undoes what was ordered since", site,

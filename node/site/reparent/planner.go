@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
 	"fengsui/node/infra/background"
 )
 
@@ -31,7 +32,10 @@ type Planner struct {
 	Roots    register.Trust // the trusted root certificates, including earlier ones
 	// Self returns this site's own status report.
 	Self func() *wire.SiteState
-	Jobs *background.Runner
+	View func() (api.TopologySite, error)
+	// DirectRoutes says whether counties get the direct route without an order.
+	DirectRoutes bool
+	Jobs         *background.Runner
 	// ChildrenReported reports whether the children have had time to report since this node started.
 	ChildrenReported func() (bool, error)
 	WaitApplied      func(ctx context.Context) // waits until this node has applied committed writes
@@ -40,6 +44,7 @@ type Planner struct {
 	// allows one draft of a document at a time; conflicts between nodes are resolved by version
 	mu                   sync.Mutex
 	refreshLimitClearsAt time.Time // rate limit: each refresh-only document adds refreshInterval
+	nextGrantAt          time.Time // used only by the job
 }
 
 // Every topology document costs every site a commit and a restart of its sessions. Documents that only refresh keys or
@@ -48,6 +53,13 @@ type Planner struct {
 const (
 	refreshBurst    = 10
 	refreshInterval = time.Minute
+)
+
+// A new leader waits for firstGrantDelay before it grants direct routes, so that the children can first hand back a later
+// document. It then looks for new counties every grantInterval.
+const (
+	firstGrantDelay = 10 * time.Second
+	grantInterval   = 3 * time.Second
 )
 
 // pollInterval is how often the Planner reads the reports of the sites below. It is also how often the ParentSelector
@@ -72,6 +84,9 @@ func (p *Planner) beginDraft() (d *draft, signedByCurrentRoot bool, err error) {
 	}
 	reports, err := register.Reports(p.Ledger, p.Site)
 	d = newDraft(stored, p.Self(), reports, time.Now())
+	if offered := p.Register.UntrustedTopology(); offered.Number() > stored.Number() && hasSameOrders(stored, offered) {
+		d.replaceableVersion = offered.Version
+	}
 	// A chain begins with the signer's own certificate, which at the top site is the root.
 	signedByCurrentRoot = stored != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0])
 	return d, signedByCurrentRoot, err
@@ -140,6 +155,7 @@ func (p *Planner) Run(ctx context.Context) error {
 		p.Jobs.Run(ctx, background.Job{
 			Name:  "update the topology",
 			Pass:  background.Every(pollInterval, p.step),
+			Begin: func(context.Context) { p.nextGrantAt = time.Now().Add(firstGrantDelay) },
 			Delay: pollInterval,
 			Retry: task.Backoff{First: pollInterval, Max: 10 * pollInterval},
 		})
@@ -148,9 +164,19 @@ func (p *Planner) Run(ctx context.Context) error {
 	return nil
 }
 
+// isGrantDue reports whether this step should look for new counties. Grants use only half of the burst of documents, so
+// that a revocation never waits for them.
+func (p *Planner) isGrantDue() bool {
+	if !p.DirectRoutes || !isProvince(p.Top) || time.Now().Before(p.nextGrantAt) {
+		return false
+	}
+	p.nextGrantAt = time.Now().Add(grantInterval)
+	return time.Until(p.refreshLimitClearsAt) < refreshBurst/2*refreshInterval
+}
+
 func (p *Planner) step(ctx context.Context) error {
-	// There is nothing to do until a first order has created a document.
-	if doc, err := p.Document(); err != nil || doc.Version == 0 {
+	mayGrant := p.isGrantDue()
+	if doc, err := p.Document(); err != nil || (doc.Version == 0 && !mayGrant) {
 		return err
 	}
 	p.mu.Lock()
@@ -163,10 +189,22 @@ func (p *Planner) step(ctx context.Context) error {
 	// overrides all others, so it must be based on the latest version. Wait until the children have reported, and none
 	// of them has a later version. Waiting is not an error, so err is normally nil here.
 	if !signedByCurrentRoot {
-		if reported, err := p.ChildrenReported(); !reported || d.checkNoneAhead() != nil {
+		isFirstDocument := d.baseVersion == 0 && d.replaceableVersion == 0
+		reported, err := p.ChildrenReported()
+		if (!reported && !isFirstDocument) || d.checkNoneAhead() != nil {
 			return err
 		}
-		d.notef("signed by the new root")
+		if !isFirstDocument {
+			d.notef("signed by the new root")
+		}
+	}
+	d.withdrawDirectRoutes(!p.DirectRoutes)
+	if mayGrant {
+		province, err := p.View()
+		if err != nil {
+			return err
+		}
+		d.grantDirectRoutes(province)
 	}
 	// Take each move one step further if the reports allow it, and bring the sites' keys up to date.
 	progressed := d.advance()

@@ -68,6 +68,8 @@ type Tree struct {
 	upload   *upload.Server
 	issue    *issue.Server
 	selector *reparent.ParentSelector
+
+	routeTester *reparent.RouteTester
 	// formerRoots stores the root certificates under which sites signed before they joined this tree.
 	formerRoots   *formerRoots
 	moduleUplinks map[link.Kind]Uplink

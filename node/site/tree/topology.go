@@ -17,6 +17,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/reparent"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/schema"
 )
 
@@ -36,6 +37,8 @@ func (t *Tree) openTopologyControl() {
 		Signer:           t.Signer(),
 		Roots:            t.Cred.Trust.Present(),
 		Self:             t.ownState,
+		View:             t.View,
+		DirectRoutes:     t.Config.DirectRoutes,
 		Jobs:             t.Jobs,
 		ChildrenReported: t.childrenReported,
 		WaitApplied:      t.WaitApplied,
@@ -46,8 +49,10 @@ func (t *Tree) openTopologyControl() {
 		EnrolledParent: func() identity.Site { return identity.Site(t.Enrolment().GetSite()) },
 		LastHeartbeat:  func() time.Time { return t.Up.heartbeat().Last },
 	}
+	t.routeTester = &reparent.RouteTester{Site: t.Site, Tree: &t.Lineage, Probe: t.probeDirectRoute}
 	t.Serve(link.KindTopology, t.Register.ServeTopology)
 	t.Health.Add("topology", t.checkTopology)
+	t.Health.AddProblems(sitehealth.DirectRoute, t.checkDirectRoute)
 	t.Gauge("fengsui_clocks_off", "Links below this site whose two clocks are too far apart.", func() uint64 {
 		_, count := t.skewedClocks()
 		return uint64(count)

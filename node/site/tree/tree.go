@@ -216,6 +216,7 @@ func (t *Tree) loop(ctx context.Context) error {
 		"keys":      t.Keys.Run,
 		"chart":     t.Planner.Run,
 		"platforms": t.Hooks.Platforms.Run,
+		"direct":    runJob(t.routeTester.Job()),
 		"shelves":   t.runObservationSync,
 		"clones":    runJob(t.clones.Job()),
 		"uplink": runJob(background.Job{

@@ -50,12 +50,31 @@ func (t *Tree) Invites(context.Context) ([]api.Invite, error) {
 	return list, err
 }
 
-// Sites lists the child sites.
+// Sites lists the child sites. It omits the counties that only have the default direct route here, unless they use it.
 func (t *Tree) Sites(context.Context) ([]api.Site, error) {
+	return t.listSites(func(m *wire.Member) bool { return !t.hasOnlyDefaultRoute(m) || m.GetLink().GetOnline() })
+}
+
+// RegisteredSites is like Sites, but omits none.
+func (t *Tree) RegisteredSites() ([]api.Site, error) {
+	return t.listSites(func(*wire.Member) bool { return true })
+}
+
+// hasOnlyDefaultRoute reports whether a site is in the register only because it has, or had, the default direct route.
+func (t *Tree) hasOnlyDefaultRoute(m *wire.Member) bool {
+	hasOtherParent := m.GetState() == wire.EnrolMoved || (m.GetState() == wire.EnrolApproved && m.GetStandby())
+	place := t.Lineage.Document().Place(identity.Site(m.GetSite()))
+	return hasOtherParent && len(m.GetInviteId()) == 0 && !place.IsOrdered()
+}
+
+func (t *Tree) listSites(include func(*wire.Member) bool) ([]api.Site, error) {
 	list := []api.Site{}
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
+			if !include(m) {
+				continue
+			}
 			s := apiSiteOf(m)
 			s.KeyRefused = s.State == "approved" && t.isKeyRefused(s.Site, s.Link == "online", s.Since)
 			list = append(list, s)
@@ -166,6 +185,9 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
+			if t.hasOnlyDefaultRoute(m) {
+				continue
+			}
 			// A standby member uses this site only as its backup parent, so it does not count as a child either.
 			if m.GetState() == wire.EnrolRevoked || m.GetState() == wire.EnrolMoved || m.GetStandby() {
 				departedRoots = append(departedRoots, identity.Site(m.GetSite()))

@@ -137,7 +137,7 @@ func (m *Module) reassignWork(ctx context.Context, from, to string) (err error) 
 // revokeSite repeats the revocation of a child site. It does nothing if the site is not active, or has enrolled again
 // since the restore. It reports whether it attempted the revocation.
 func (m *Module) revokeSite(ctx context.Context, code, reason string, restoredAt time.Time) (bool, error) {
-	sites, err := m.tree.Sites(ctx)
+	sites, err := m.tree.RegisteredSites()
 	needsRevoking := func(s api.Site) bool {
 		// A standby site has another parent, and uses this site only as its backup parent.
 		isActive := s.State == "approved" || s.State == "standby"

@@ -30,6 +30,7 @@ func (m *Module) listActions(ctx context.Context, in *ActionsInput) ([]api.SiteA
 	if err != nil {
 		return nil, err
 	}
+	root = m.tree.AddRouteProblems(root)
 	if in.Site != "" {
 		root = root.Find(in.Site)
 	}

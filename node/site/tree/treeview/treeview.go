@@ -176,7 +176,7 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 		addIf(s.MoveError != "", "%s", tr.Message(s.MoveError))
 		addIf(p.Former != "", "%s hands over", p.Former)
 		addIf(p.Backup != "" && s.Role != topology.Backup, "backup %s", p.Backup)
-		addIf(p.Direct && s.Role != topology.Direct, "may report directly")
+		addIf(p.Direct && p.IsOrdered() && s.Role != topology.Direct, "may report directly")
 		addIf(p.Drained, "drained")
 		addIf(p.Retired, "retired")
 	}
