@@ -194,6 +194,7 @@ func (c *caseState) evaluateRepeats(deadline *clock) {
 	next := c.after(lastReport, derived.Rule.Again)
 	if ended.IsZero() {
 		deadline.NextReportDue = next
+		deadline.Provisional = deadline.Provisional || c.dueAfter(lastReport, derived.Rule.Again).Provisional
 	} else {
 		delay = max(delay, ended.Sub(next))
 	}
@@ -213,7 +214,13 @@ func (c *caseState) evaluateRepeats(deadline *clock) {
 
 // after returns the last instant of a span that starts at t, according to the working calendar.
 func (c *caseState) after(t time.Time, s plan.Span) time.Time {
-	return c.calendar.After(t.In(c.plan.Zone), s).LastInstant()
+	return c.dueAfter(t, s).At
+}
+
+// dueAfter is like after, and also says whether that instant is provisional.
+func (c *caseState) dueAfter(t time.Time, s plan.Span) plan.Due {
+	due := c.calendar.After(t.In(c.plan.Zone), s)
+	return plan.Due{At: due.LastInstant(), Provisional: due.Provisional}
 }
 
 // evaluateMet sets the verdict of a clock whose obligation was met by the event metBy, which may be nil. The verdict is
@@ -266,7 +273,7 @@ func (c *caseState) signatureClock(approval *event) clock {
 		From:       approval.By,
 		After:      approval.What,
 		Start:      approval.At,
-		Due:        plan.Due{At: c.after(approval.At, within)},
+		Due:        c.dueAfter(approval.At, within),
 		MetAt:      c.signatureEvent(approval).time(),
 	}
 	if derived.MetAt.IsZero() {

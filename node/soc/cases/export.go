@@ -22,6 +22,9 @@ type Export struct {
 	Events   []archivedEvent `json:"events"`
 	Calendar string          `json:"calendar"` // the calendar of working days, as text
 	Plan     []byte          `json:"plan"`     // the emergency plan, packed; the case's first event has its digest
+
+	// StatutoryHolidays says that these were days off in the years that Calendar does not cover.
+	StatutoryHolidays bool `json:"statutory_holidays,omitempty"`
 }
 
 // Export returns a case in the form that may leave the site: masked, and without drafts. Only the site's own staff may
@@ -36,6 +39,7 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	}
 	// c.edition is the case's emergency plan, together with the texts of the plans that it is based on.
 	x := &Export{Number: number, Site: c.localSite, At: c.now, Calendar: c.calendar.Text(), Plan: c.edition.Pack()}
+	x.StatutoryHolidays = true
 	for _, ev := range c.allEvents {
 		// Each event is stored as an act, a replicated record whose Case.Home names the site that it is filed under. An
 		// event filed under another site than the case's own is exported only if the replay of the case accepted it,
@@ -91,6 +95,9 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 	calendar, errCalendar := plan.ReadCalendar("its calendar", strings.NewReader(e.Calendar))
 	if err := errors.Join(err, errCalendar); err != nil {
 		return Row{}, nil, err
+	}
+	if !e.StatutoryHolidays {
+		calendar = calendar.WithoutStatutoryHolidays()
 	}
 	c := &caseState{
 		caseHeader:       opening.Header,

@@ -169,8 +169,12 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 		start := cmp.Or(deadline.Start, plan.Midnight(deadline.Due))
 		halfway := deadline.Due.Add(-deadline.Due.Sub(start) / 2)
 		dueText := c.formatMinute(deadline.Due)
-		n := add("remind", cmp.Or(deadline.derived.Remind.At, halfway), "："+dueText+" 到期", "due "+dueText,
-			deadline.derived.From)
+		zh, en := "："+dueText+" 到期", "due "+dueText
+		if deadline.Provisional {
+			zh += "（暂定）"
+			en += " (provisional)"
+		}
+		n := add("remind", cmp.Or(deadline.derived.Remind.At, halfway), zh, en, deadline.derived.From)
 		n.TimeLeft = plan.HalfLeft
 	}
 	// A progress report has the reminders above.

@@ -137,13 +137,13 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 	// The plan's delay before a reminder is the time allowed to confirm.
 	within := c.plan.Warning.Remind
 	// Obligation names the required action, as a Word: a term in Chinese (ZH) and English (EN). After is the kind of
-	// event that started the clock. c.after adds the allowed time according to the working calendar.
+	// event that started the clock. c.dueAfter adds the allowed time according to the working calendar.
 	deadline := c.newClock(eval.Clock{
 		ID:         confirmClock,
 		Obligation: plan.Word(c.localize("event", confirmed)),
 		After:      a.What,
 		Start:      a.At,
-		Due:        plan.Due{At: c.after(a.At, within)},
+		Due:        c.dueAfter(a.At, within),
 		// Open lists the receivers for which the deadline is still outstanding. It holds one unnamed receiver, because
 		// a deadline with an empty list would count as met.
 		Open: []string{""},

@@ -10,11 +10,14 @@ import (
 	"time"
 )
 
-// Calendar defines the working days: Monday to Friday, except for the dates that it lists. For IsWorkday, Covers and
-// After, a nil Calendar lists no dates.
+// Calendar defines the working days: Monday to Friday, except for the dates that it lists. In a year that it does not
+// cover, the statutory holidays are days off too. For IsWorkday, Covers and After, a nil Calendar lists no dates.
 type Calendar struct {
 	days map[string]bool // by date; true for a working day
 	last string          // last date whose holidays are known
+
+	years          map[int]bool // the years whose holidays are known
+	skipsStatutory bool
 }
 
 const dateLayout = "2006-01-02"
@@ -22,7 +25,7 @@ const dateLayout = "2006-01-02"
 // ReadCalendar parses a CSV file whose columns are the date, the weekday (such as Mon; may be empty), "off" or "work",
 // and an occasion that is ignored. The first line may be a header. file is the name used in error messages.
 func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
-	c := &Calendar{days: map[string]bool{}}
+	c := &Calendar{days: map[string]bool{}, years: map[int]bool{}}
 	lines := bufio.NewScanner(r)
 	for n := 1; lines.Scan(); n++ {
 		text := strings.TrimSpace(strings.TrimPrefix(lines.Text(), "\ufeff"))
@@ -47,12 +50,35 @@ func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 		}
 		c.days[cells[0]] = cells[2] == "work"
 		year := cells[0][:4]
-		c.last = max(c.last, year+"-12-31") // listing one day of a year makes the whole year known
+		c.last = max(c.last, year+"-12-31")
+		// Listing one day makes its year known, but the last days of December come from the next year's notice.
+		if day.AddDate(0, 0, 7).Year() == day.Year() {
+			c.years[day.Year()] = true
+		}
 	}
 	if err := lines.Err(); err != nil {
 		return nil, fmt.Errorf("read the calendar %s: %w", file, err)
 	}
 	return c, nil
+}
+
+// Extend returns a calendar that has the dates of newer, and those of c in the years that newer does not cover.
+func (c *Calendar) Extend(newer *Calendar) *Calendar {
+	merged := &Calendar{days: maps.Clone(c.days), years: maps.Clone(c.years), last: max(c.last, newer.last)}
+	maps.DeleteFunc(merged.days, func(date string, _ bool) bool {
+		day, err := time.Parse(dateLayout, date)
+		return err == nil && newer.years[day.Year()]
+	})
+	maps.Copy(merged.days, newer.days)
+	maps.Copy(merged.years, newer.years)
+	return merged
+}
+
+// WithoutStatutoryHolidays returns a copy that counts as releases up to 0.5.0 did, for checking what they exported.
+func (c *Calendar) WithoutStatutoryHolidays() *Calendar {
+	plain := *c
+	plain.skipsStatutory = true
+	return &plain
 }
 
 // Text returns the calendar in the format that ReadCalendar parses.
@@ -78,19 +104,24 @@ func (c *Calendar) IsWorkday(day time.Time) bool {
 			return worked
 		}
 	}
-	w := day.Weekday()
-	return w != time.Saturday && w != time.Sunday
+	if isWeekend(day) {
+		return false
+	}
+	return c.Covers(day) || (c != nil && c.skipsStatutory) || !isStatutoryDayOff(day)
 }
 
-// Covers reports whether the holidays of day's year are known. If not, Monday to Friday provisionally count as working
-// days.
-func (c *Calendar) Covers(day time.Time) bool { return c != nil && day.Format(dateLayout) <= c.last }
+// Covers reports whether the working days of day's year are settled. If not, they are provisional.
+func (c *Calendar) Covers(day time.Time) bool {
+	return c != nil && (c.years[day.Year()] || day.Year() < firstStatutoryYear)
+}
 
 // Due is a deadline.
 type Due struct {
 	At       time.Time // the exact time, or the start of the day
 	WholeDay bool      // due at the end of that day
 	Word     string    // instead of At, a term such as "at once", if the emergency plan gives no number
+
+	Provisional bool // it counts working days of a year that the calendar does not cover
 }
 
 // LastInstant returns the last instant before the deadline is missed, or zero if there is no fixed time.
@@ -122,13 +153,15 @@ func (c *Calendar) After(start time.Time, s Span) Due {
 	case Days:
 		return Due{At: day.AddDate(0, 0, s.N), WholeDay: true}
 	case Workdays:
+		provisional := false
 		for left := s.N; left > 0; {
 			day = day.AddDate(0, 0, 1)
+			provisional = provisional || !c.Covers(day)
 			if c.IsWorkday(day) {
 				left--
 			}
 		}
-		return Due{At: day, WholeDay: true}
+		return Due{At: day, WholeDay: true, Provisional: provisional}
 	case Months:
 		return Due{At: addMonths(day, s.N), WholeDay: true}
 	case Years:

@@ -117,7 +117,14 @@ export function deadlineTimesOf(c: Clock): DeadlineTimes {
   // A gap between progress reports makes a clock late although its first report was in time.
   const isPastAlarm = !c.done || Date.parse(c.done) > Date.parse(c.alarm ?? '')
   const due = c.due ?? (isLateByOwnMeasure(c) && isPastAlarm ? c.alarm : undefined)
-  return { start: c.start ?? '', due, alarm: c.alarm ?? c.again, done: c.done, paused: c.state === 'paused' }
+  return {
+    start: c.start ?? '',
+    due,
+    alarm: c.alarm ?? c.again,
+    done: c.done,
+    paused: c.state === 'paused',
+    provisional: c.provisional,
+  }
 }
 
 const urgentWithinMs = 4 * 3_600_000 // later deadlines are left to the next shift

@@ -7,6 +7,8 @@ export interface DeadlineTimes {
   due?: string
   done?: string
   paused?: boolean
+  /** `due` may still change, because its year's holidays are not announced. */
+  provisional?: boolean
   /** The time at which a deadline without `due` turns red. */
   alarm?: string
 }

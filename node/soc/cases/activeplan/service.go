@@ -87,8 +87,16 @@ func (s *Service) Plans() policy.Builder {
 // Calendars returns the policy.Builder that parses and activates the policies that contain a calendar
 // (policy.KindCalendar).
 func (s *Service) Calendars() policy.Builder {
-	read := func(d policy.Document, _ []*plan.Calendar) (*plan.Calendar, error) {
-		return plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
+	read := func(d policy.Document, earlier []*plan.Calendar) (*plan.Calendar, error) {
+		issued, err := plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
+		if err != nil {
+			return nil, err
+		}
+		// Next year's calendar must not take away this year's.
+		if len(earlier) > 0 {
+			return earlier[len(earlier)-1].Extend(issued), nil
+		}
+		return s.builtinCalendar.Extend(issued), nil
 	}
 	return nearestIssuerBuilder[plan.Calendar]{inForce: &s.issuedCalendar, read: read}
 }

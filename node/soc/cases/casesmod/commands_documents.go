@@ -50,6 +50,13 @@ func ConfirmOverwrite(f *command.Flags, name string) error {
 
 func formatMinute(t time.Time) string { return beijing.FormatMinute(t, "-") }
 
+func formatDue(f *command.Flags, deadline cases.Clock) string {
+	if deadline.Provisional && !deadline.Due.IsZero() {
+		return f.Sprintf("%s (provisional)", formatMinute(deadline.Due))
+	}
+	return formatMinute(deadline.Due)
+}
+
 // printRegisters prints one row for each register, a logbook that the emergency plan requires. Cycle is how often the
 // register must be updated, and Clause cites the regulation behind it. A trailing ">" aligns a column to the right.
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {
@@ -61,7 +68,7 @@ func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 				next = r.Clocks[0]
 			}
 			return []any{
-				r.ID, r.What.ZH, r.Cycle.ZH, r.Count, formatMinute(next.Due), command.Word(next.State), r.Clause,
+				r.ID, r.What.ZH, r.Cycle.ZH, r.Count, formatDue(f, next), command.Word(next.State), r.Clause,
 			}
 		})
 }
@@ -246,7 +253,7 @@ func printEvaluation(f *command.Flags, export *cases.Export, root gmcrypto.Finge
 				verdict += f.T(", by the sender's word")
 			}
 			return []any{
-				deadline.Via.ZH + deadline.What.ZH, deadline.From.ZH, formatMinute(deadline.Due),
+				deadline.Via.ZH + deadline.What.ZH, deadline.From.ZH, formatDue(f, deadline),
 				formatMinute(deadline.Done), formatMinute(deadline.Received), verdict, deadline.Clause,
 			}
 		}))

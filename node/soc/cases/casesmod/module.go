@@ -14,6 +14,7 @@ import (
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -90,6 +91,7 @@ func (m *Module) open(h *module.Host) error {
 	// Emergency plans and calendars of working days arrive as policies. A calendar can also be imported from a table.
 	m.policy.Handle(policy.KindPlan, m.Engine.Plans.Plans())
 	m.policy.Handle(policy.KindCalendar, m.Engine.Plans.Calendars())
+	m.Health.AddProblems(sitehealth.Calendar, m.checkCalendar)
 	m.policy.Convert(policy.KindCalendar, calendarfile.Format())
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "cases",

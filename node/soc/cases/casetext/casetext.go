@@ -385,6 +385,9 @@ func (p printer) level(r *cases.Row) string {
 
 // due returns the time of a deadline or, if it has none, the plan's wording, such as "at once".
 func (p printer) due(deadline *cases.Clock) string {
+	if deadline.Provisional && !deadline.Due.IsZero() {
+		return p.Sprintf("%s (provisional)", formatMinute(deadline.Due))
+	}
 	return cmp.Or(formatMinute(deadline.Due), p.term(deadline.Within))
 }
 

@@ -42,7 +42,7 @@ type Clock struct {
 	// Cancelled means that an event in Rule.Until has ended it, at Ended.
 	Cancelled bool
 
-	provisional bool // the holidays of the due day's year are not known yet
+	isOwnLimitProvisional bool
 }
 
 // Done reports whether no recipient is outstanding.
@@ -58,7 +58,7 @@ func (c *Clock) Late(now time.Time) bool {
 }
 
 // Provisional reports whether the due day may still change, because the holidays of its year are not known yet.
-func (c *Clock) Provisional() bool { return c.provisional }
+func (c *Clock) Provisional() bool { return c.Due.Provisional || c.isOwnLimitProvisional }
 
 // clockRun is one instance of a deadline. It lasts from the event that starts it until the deadline is restarted. Its
 // indexes refer to the case's events, evaluator.events.
@@ -161,10 +161,11 @@ func (ev *evaluator) newRun(rule *plan.Clock, role string, start, end int) clock
 	if !rule.Remind.IsZero() {
 		r.Remind = ev.calendar.After(began, rule.Remind)
 	}
-	r.provisional = rule.Within.Unit == plan.Workdays && !ev.calendar.Covers(r.Due.At)
 	ev.applyAdjustments(&r)
 	if period := ev.ownPeriod(rule); !period.IsZero() && r.Due.Word != "" {
-		r.OwnLimit = ev.calendar.After(began, period).LastInstant()
+		limit := ev.calendar.After(began, period)
+		r.OwnLimit = limit.LastInstant()
+		r.isOwnLimitProvisional = limit.Provisional
 	}
 	recipients := rule.To
 	if len(recipients) == 0 {
@@ -253,7 +254,9 @@ func (ev *evaluator) extendByPause(due plan.Due, limit plan.Span, pausedAt, resu
 	if limit.Unit == plan.Workdays {
 		unit = plan.Workdays
 	}
-	return ev.calendar.After(due.At, plan.Span{N: lostDays, Unit: unit})
+	postponed := ev.calendar.After(due.At, plan.Span{N: lostDays, Unit: unit})
+	postponed.Provisional = postponed.Provisional || due.Provisional
+	return postponed
 }
 
 // fulfillingEvent returns the index of the first event that fulfils a run for one recipient, or -1. An empty recipient

@@ -37,7 +37,8 @@ type Obligation struct {
 	To   BilingualText `json:"to"`
 	Due  time.Time     `json:"due,omitzero"`
 	// DueWording is the plan's wording for a deadline without a fixed time, such as "at once".
-	DueWording BilingualText `json:"soon" doc:"what the plan prints in the place of a number"`
+	DueWording  BilingualText `json:"soon" doc:"what the plan prints in the place of a number"`
+	Provisional bool          `json:"provisional,omitempty" doc:"the calendar does not reach that far"`
 }
 
 // Try evaluates an example against a plan. It ignores the plan's registers, the lists of records that a site must keep,
@@ -75,11 +76,12 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 			continue
 		}
 		t.Deadlines = append(t.Deadlines, Obligation{
-			What:       dutyText(p, x.Obligation, x.Via),
-			From:       localize(p, "role", x.From),
-			To:         localize(p, "role", x.To...),
-			Due:        x.Due.LastInstant(),
-			DueWording: localize(p, "due", x.Due.Word),
+			What:        dutyText(p, x.Obligation, x.Via),
+			From:        localize(p, "role", x.From),
+			To:          localize(p, "role", x.To...),
+			Due:         x.Due.LastInstant(),
+			Provisional: x.Due.Provisional,
+			DueWording:  localize(p, "due", x.Due.Word),
 		})
 	}
 	slices.SortStableFunc(t.Deadlines, func(a, b Obligation) int { return a.Due.Compare(b.Due) })

@@ -290,7 +290,7 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 			start = clock.Start.Format("01-02 15:04")
 		}
 		clocks.Row(clock.Obligation.ZH, cmp.Or(p.ChineseName("role", clock.From), "-"), roleNames(p, clock.To),
-			p.ChineseName("via", clock.Via), start, dueText(p, clock.Due), clockState(e, clock, result.Now),
+			p.ChineseName("via", clock.Via), start, dueText(e, p, clock.Due), clockState(e, clock, result.Now),
 			clock.Clause)
 	}
 	if _, err := fmt.Fprintln(e.Stdout); err != nil {
@@ -339,11 +339,13 @@ func roleNames(p *plan.Plan, names []string) string {
 	return strings.Join(all, "、")
 }
 
-func dueText(p *plan.Plan, d plan.Due) string {
+func dueText(e command.Env, p *plan.Plan, d plan.Due) string {
 	switch {
 	// The plan gives a term such as "at once" instead of a time.
 	case d.Word != "":
 		return p.ChineseName("due", d.Word)
+	case d.Provisional:
+		return e.Sprintf("%s (provisional)", d.At.Format("2006-01-02"))
 	case d.WholeDay:
 		return d.At.Format("2006-01-02")
 	}

@@ -21,7 +21,7 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight, session } from '../session'
 import { toast } from '../toast'
 import { tree } from '../tree'
-import { formatDateTime } from '../words/time'
+import { formatDateTime, markProvisional } from '../words/time'
 import { localizedWording } from '../words/wording'
 import { displayName } from '../words/node'
 
@@ -76,7 +76,7 @@ const {
 function formatDue(clock: Schemas['CaseClock']) {
   if (!clock.due) return ''
   const at = formatDateTime(clock.due).replace(' 23:59', '')
-  return t(clock.state === 'overdue' ? 'register.overdue' : 'register.due', { at })
+  return markProvisional(t(clock.state === 'overdue' ? 'register.overdue' : 'register.due', { at }), clock)
 }
 
 /** The record being edited. `said` holds parameters for the node, such as the ID of the record that it replaces. */

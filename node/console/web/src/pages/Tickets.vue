@@ -21,7 +21,7 @@ import SeverityIcon from '../parts/SeverityIcon.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
-import { formatMinute, formatDuration } from '../words/time'
+import { formatMinute, formatDuration, markProvisional } from '../words/time'
 
 /**
  * The list of tickets, with one of them open. The staff of the security centre send a ticket to a unit, which is an
@@ -88,7 +88,9 @@ useKeys([
 /** Describes when a ticket was closed, or when its fix is due. */
 function describeTime(c: CaseRow) {
   if (c.closed) return formatMinute(c.closed)
-  return c.stage.en === 'fix' && c.urgent?.due ? t('deadline.due', { at: formatMinute(c.urgent.due) }) : ''
+  return c.stage.en === 'fix' && c.urgent?.due
+    ? markProvisional(t('deadline.due', { at: formatMinute(c.urgent.due) }), c.urgent)
+    : ''
 }
 const describeStatus = (c: CaseRow) => joinParts(isStaff() && c.unit?.name, formatTermHeading(c.stage), describeTime(c))
 </script>

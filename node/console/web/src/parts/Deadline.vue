@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import Meter from './Meter.vue'
 import { now } from '../clock'
 import { deadlineStatus, type DeadlineTimes } from '../deadline'
-import { formatDeadline, formatMinute } from '../words/time'
+import { formatDeadline, formatMinute, markProvisional } from '../words/time'
 
 /**
  * Shows the time left until a deadline, in large digits above a progress bar. Without `due` there is no time limit: the
@@ -28,7 +28,8 @@ const timeText = computed(() => {
   const time = formatDeadline(status.value)
   // Without a progress bar, the digits alone do not show whether they count up or down.
   const needsLabel = state === 'counting' || (state === 'running' && props.small)
-  return needsLabel ? t(`deadline.${state}`, { time }) : time
+  const text = needsLabel ? t(`deadline.${state}`, { time }) : time
+  return props.small && props.due ? markProvisional(text, props) : text
 })
 const sideText = computed(() => {
   if (props.done) {
@@ -37,7 +38,7 @@ const sideText = computed(() => {
   }
   if (props.paused) return ''
   return props.due
-    ? t('deadline.due', { at: formatMinute(props.due) })
+    ? markProvisional(t('deadline.due', { at: formatMinute(props.due) }), props)
     : t('deadline.since', { at: formatMinute(props.start) })
 })
 /** Whether an open deadline is less than a day away, or less than a day overdue. */

@@ -45,3 +45,7 @@ export function formatDeadline({ state, ms }: DeadlineStatus): string {
   const time = isCompleted ? formatDuration(roundedMs) : formatCountdown(ms)
   return state === 'over' || state === 'late' ? t(`deadline.${state}`, { time }) : time
 }
+
+/** Marks the text of a deadline that may still change, because its year's holidays are not announced. */
+export const markProvisional = (text: string, deadline: { provisional?: boolean }) =>
+  deadline.provisional ? t('deadline.provisional', { text }) : text

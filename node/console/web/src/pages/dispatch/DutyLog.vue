@@ -11,7 +11,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { hasRight } from '../../session'
 import { nameOf, offlineSitesBelow, tree } from '../../tree'
 import { unclaimedGroups } from '../../polling'
-import { formatMinute } from '../../words/time'
+import { formatMinute, markProvisional } from '../../words/time'
 
 type Note = Schemas['DutyNote']
 
@@ -103,7 +103,13 @@ useKeys(
       </div>
       <template v-if="column.kind === 'handover'">
         <RouterLink v-for="d in urgentClocks" :key="d.case.number" :to="casePath(d.case)">
-          {{ joinParts(d.case.title, formatObligation(d.clock), d.clock.due && formatMinute(d.clock.due)) }}
+          {{
+            joinParts(
+              d.case.title,
+              formatObligation(d.clock),
+              d.clock.due && markProvisional(formatMinute(d.clock.due), d.clock),
+            )
+          }}
         </RouterLink>
         <RouterLink v-if="unclaimedGroups?.count" to="/alerts?state=open">
           {{ t('duty.unassigned_alerts', { n: unclaimedGroups.count }) }}

@@ -5,7 +5,7 @@ import LevelFlag from '../../parts/LevelFlag.vue'
 import SideSection from '../../parts/SideSection.vue'
 import { readablePlanText } from '../../plan-labels'
 import { toBeijingTime } from '../../words/format'
-import { formatMinute } from '../../words/time'
+import { formatMinute, markProvisional } from '../../words/time'
 import { translateServerText } from '../../words/server-text'
 import { localizedWording } from '../../words/wording'
 
@@ -77,7 +77,9 @@ function setTime(field: string, e: Event) {
         <h3 class="region">{{ t('plan.example_deadlines') }}</h3>
         <p v-for="(deadline, i) in trial.clocks" :key="i" class="owed" :title="localizedWording(deadline.to)">
           <span>{{ localizedWording(deadline.what) }}</span>
-          <b>{{ deadline.due ? formatMinute(deadline.due) : localizedWording(deadline.soon) }}</b>
+          <b>
+            {{ deadline.due ? markProvisional(formatMinute(deadline.due), deadline) : localizedWording(deadline.soon) }}
+          </b>
           <span class="note number">{{ localizedWording(deadline.from) }}</span>
         </p>
       </template>

@@ -7,6 +7,7 @@ import { now } from '../../clock'
 import { deadlineStatus } from '../../deadline'
 import Meter from '../../parts/Meter.vue'
 import { formatAge } from '../../words/format'
+import { markProvisional } from '../../words/time'
 
 /**
  * Lists the five most urgent items that need a person, and counts the rest. Each item begins with its deadline
@@ -31,7 +32,7 @@ const shown = computed(() => (showsAll.value ? items : items.slice(0, 5)))
             <template v-else-if="item.since">{{ formatAge(item.since, now) }}</template>
             <TriangleAlert v-else class="icon" aria-hidden="true" />
           </b>
-          <span class="note">{{ item.state }}</span>
+          <span class="note">{{ markProvisional(item.state ?? '', item.clock ?? {}) }}</span>
         </p>
         <p>
           <b :id="`need-${i}`" :class="{ clip: item.clock }" :title="item.title">{{ item.title }}</b>

@@ -27,6 +27,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { nameOf, type TreeSite } from '../../tree'
 import { formatAge } from '../../words/format'
+import { markProvisional } from '../../words/time'
 
 /** The home view for leaders: how many hosts are compromised, whose they are, and who is slow to deal with them. */
 const { situation } = defineProps<{ situation: Situation; site: TreeSite }>()
@@ -53,7 +54,10 @@ function formatTimeLeft(clock: Clock) {
   // The time left is computed from `due` alone, because a deadline can have a due time before it has a start time.
   // `formatAge(0, ms)` formats a duration of `ms` milliseconds.
   const msLeft = Date.parse(clock.due!) - now.value
-  return t(msLeft < 0 ? 'leader_view.overdue' : 'deadline.running', { time: formatAge(0, Math.abs(msLeft)) })
+  return markProvisional(
+    t(msLeft < 0 ? 'leader_view.overdue' : 'deadline.running', { time: formatAge(0, Math.abs(msLeft)) }),
+    clock,
+  )
 }
 </script>
 

@@ -5,6 +5,7 @@ export default {
   // Partly keyed by the timer's state: `running` counts down to a deadline, `counting` counts up without one.
   deadline: {
     days_and_hours: ['{d} 天 {h} 时', '{d} d {h} h'],
+    provisional: ['{text}（暂定）', '{text} (provisional)'],
     running: ['还剩 {time}', '{time} left'],
     counting: ['已用 {time}', '{time} elapsed'],
     over: ['超 {time}', '+{time}'],
