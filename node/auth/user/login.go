@@ -217,8 +217,13 @@ func isDormant(a *storedAccount, r Rules, now time.Time) bool {
 	if a.Source == SourceAbove {
 		return false
 	}
+	return now.After(dormantFrom(a, r))
+}
+
+// dormantFrom returns when the account is locked unless it is used before.
+func dormantFrom(a *storedAccount, r Rules) time.Time {
 	lastActivity := timeutil.FromNanos(max(a.CreatedAt, a.LastLoginAt, a.Set, a.UnlockedAt))
-	return now.Sub(lastActivity) > time.Duration(r.DormantDays)*day
+	return lastActivity.Add(time.Duration(r.DormantDays) * day)
 }
 
 // continueLogin continues after the first step. If the account has a second factor, it issues a ticket for the second

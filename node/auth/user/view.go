@@ -139,6 +139,25 @@ func (svc *Service) tokensOf(accountNumber uint32, now time.Time) (list []tokenE
 	return list, err
 }
 
+// loadUnrevokedTokens returns the tokens of all accounts that are valid or have only expired. A token's Until is no later
+// than the expiry of its account.
+func (svc *Service) loadUnrevokedTokens() (list []tokenRecord, err error) {
+	err = svc.view(func(bucket *bbolt.Bucket) error {
+		forEachRecord(bucket, prefixToken, func(_ []byte, r *tokenRecord) {
+			a, err := readAccount(bucket, r.User)
+			if err != nil || r.SessionEpoch != a.SessionEpoch {
+				return
+			}
+			if a.ExpiresAt != 0 {
+				r.Until = min(r.Until, a.ExpiresAt)
+			}
+			list = append(list, *r)
+		})
+		return nil
+	})
+	return list, err
+}
+
 // loadSetting reads one of the site's settings into v. If the setting is not stored, v is unchanged.
 func (svc *Service) loadSetting(key byte, v any) error {
 	return svc.view(func(bucket *bbolt.Bucket) error {
