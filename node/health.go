@@ -3,9 +3,11 @@ package node
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
 	"fengsui/federation/durable"
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/sitehealth"
 )
@@ -59,6 +61,9 @@ func (n *Node) checkLimits(context.Context) (problems []telemetry.Problem) {
 		switch {
 		case w.LastLoss.IsZero():
 			problems = append(problems, sitehealth.LimitNearlyReached.Warning(w.Name, w.Used, w.Max)...)
+		case !strings.HasPrefix(w.Name, "limits.") && (w.Max == 0 || !limits.NearlyFull(w.Used, w.Max)):
+			// The table is not full, so a quota within it was the cause, such as that of one sender.
+			problems = append(problems, sitehealth.LimitRefused.Warning(w.Name, w.Lost)...)
 		case time.Since(w.LastLoss) < lossDegradesFor:
 			problems = append(problems, sitehealth.LimitExceeded.Degraded(w.Name, w.Max, w.Lost)...)
 		default:

@@ -86,6 +86,9 @@ type Host struct {
 	Users    *user.Service
 	Recorder *audit.Recorder
 	CA       *ca.Authority // issues certificates for browsers and log senders
+
+	// DocumentRegistry knows the collections that were opened in [Host.Documents].
+	DocumentRegistry docstore.Registry
 }
 
 // AlertSink takes alerts that come from neither packets nor logs, applies the suppressions and sends them to the
@@ -168,6 +171,7 @@ func (h *Host) Documents() *docstore.Store {
 		Sealer:      h.Cred.Sealer,
 		WaitApplied: h.WaitApplied,
 		Clock:       h.Clock,
+		Registry:    &h.DocumentRegistry,
 	}
 }
 

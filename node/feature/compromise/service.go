@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/background"
+	"fengsui/node/infra/limits"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/soc/triage"
@@ -151,4 +152,9 @@ func (svc *Service) checkScope(scope triage.Scope) error {
 // outside every scope.
 func (svc *Service) isVisible(h *host, scope triage.Scope) bool {
 	return h.verdict.certainty != "" && svc.cfg.Tree.Contains(svc.cfg.Site, h.site) && scope.Covers(svc.cfg.Tree, h.site)
+}
+
+// ListLimits returns the usage of the records, against the limit from which only conclusive evidence is taken.
+func (svc *Service) ListLimits() []limits.Fixed {
+	return []limits.Fixed{{Name: "evidence of compromise", Used: int64(svc.RecordCount()), Max: maxSuspectRecords, Lost: svc.Refused()}}
 }

@@ -13,7 +13,11 @@ func (r *Report) summary() string {
 	if r.Connections == 0 {
 		return "蜜罐没有被触碰。"
 	}
-	return fmt.Sprintf("蜜罐被触碰 %s 次，来自 %d 个地址，其中内部地址 %d 个。", printdoc.Count(int64(r.Connections)), r.Addresses, r.Inside)
+	text := fmt.Sprintf("蜜罐被触碰 %s 次，来自 %d 个地址，其中内部地址 %d 个。", printdoc.Count(int64(r.Connections)), r.Addresses, r.Inside)
+	if r.Unlisted > 0 {
+		text += fmt.Sprintf("因地址过多，有 %s 次触碰未记录来源，实际地址数更多。", printdoc.Count(int64(r.Unlisted)))
+	}
+	return text
 }
 
 // advice returns the recommendations in Chinese: check internal sources for compromise, investigate and block external

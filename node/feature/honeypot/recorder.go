@@ -92,12 +92,7 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 	connections = map[string]Connection{}
 	tallies = map[string]Source{}
 	for se := range r.pending {
-		// A tally counts one source on one day. Its key includes the node, so that each key has one writer.
-		key := dateOf(se.Began) + "/" + r.cfg.Node + "/" + se.Source
-		tally, known := tallies[key]
-		if !known {
-			tally, _, _ = r.dailySummaries.Get(r.cfg.Site, key) // a failing store is reported by the write
-		}
+		key, tally := r.findTally(se, tallies)
 		if !se.keepTranscript {
 			se.keepTranscript = tally.Connections < transcriptsMax || se.Action.Rank() > tally.Action.Rank()
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"fengsui/internal/chinatime"
@@ -39,6 +40,7 @@ type Report struct {
 	// Addresses is the number of distinct source addresses. Inside is the number of those that belong to the site.
 	Addresses int `json:"addresses"`
 	Inside    int `json:"inside" doc:"addresses that are the site's own"`
+	Unlisted  int `json:"unlisted,omitempty" doc:"touches whose addresses were beyond the limit, and are not counted"`
 	// Sources lists the site's own addresses first, and then the external ones. Within each group, the sources whose
 	// actions were the most severe come first.
 	Sources []Source `json:"sources,omitempty" doc:"the site's own first, then by how far they went"`
@@ -110,10 +112,14 @@ func (svc *Service) fillReport(r *Report) error {
 	for i := range r.Days {
 		if err := svc.dailySummaries.Each(svc.cfg.Site, dateOf(r.From.AddDate(0, 0, i)),
 			func(it lwwstore.Item[Source]) bool {
+				r.Days[i] += it.Value.Connections
+				if strings.HasSuffix(it.Key, unlistedSource) {
+					r.Unlisted += it.Value.Connections
+					return true
+				}
 				s := sources[it.Value.Address]
 				s.merge(it.Value)
 				sources[s.Address] = s
-				r.Days[i] += it.Value.Connections
 				return true
 			}); err != nil {
 			return err
@@ -140,6 +146,9 @@ func (svc *Service) fillReport(r *Report) error {
 // writeReport stores the next report once its period is over, and notifies the duty officer.
 func (svc *Service) writeReport(ctx context.Context) error {
 	r, finished, err := svc.nextReport()
+	if err == nil && len(finished) > 0 {
+		err = svc.deleteReportedTallies(finished[0].To)
+	}
 	// A session that began just before the end of the period may last for maxSessionDuration, so wait that long.
 	if err != nil || svc.cfg.Docs.Clock.Age(r.To) < maxSessionDuration {
 		return err
@@ -155,6 +164,10 @@ func (svc *Service) writeReport(ctx context.Context) error {
 	if err := svc.cfg.Docs.Commit(ctx, "decoy report "+r.ID, "written", changes...); err != nil {
 		return err
 	}
+	summary := fmt.Sprintf("%d touches from %d addresses, %d of them inside.", r.Connections, r.Addresses, r.Inside)
+	if r.Unlisted > 0 {
+		summary += fmt.Sprintf(" %d of the touches came from further addresses, which were not recorded.", r.Unlisted)
+	}
 	return svc.cfg.Notify(ctx, notify.Message{
 		Key:   "decoy/" + r.ID,
 		Kind:  notify.KindDuty,
@@ -163,7 +176,7 @@ func (svc *Service) writeReport(ctx context.Context) error {
 		Title: notify.Text{ZH: "蜜罐七日报告已生成", EN: "The decoys' report of seven days is ready"},
 		Body: notify.Text{
 			ZH: r.summary(),
-			EN: fmt.Sprintf("%d touches from %d addresses, %d of them inside.", r.Connections, r.Addresses, r.Inside),
+			EN: summary,
 		},
 	})
 }

@@ -51,7 +51,9 @@ type Config struct {
 type Service struct {
 	ConnectionCount atomic.Uint64
 	// DroppedCount counts connections that were not served, or whose transcript or daily summary could not be stored.
-	DroppedCount atomic.Uint64
+	DroppedCount  atomic.Uint64
+	unlistedCount atomic.Uint64 // connections that were counted without their source
+	maxTallies    int64
 
 	cfg         Config
 	honeypots   *docstore.Collection[*storedHoneypot]
@@ -66,18 +68,20 @@ type Service struct {
 // report is added before the oldest is removed.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg:       cfg,
-		honeypots: docstore.Open[*storedHoneypot](cfg.Docs, "decoys", honeypotsMax),
-		reports:   docstore.Open[*Report](cfg.Docs, "decoy reports", reportsMax+1),
-		states:    lwwstore.NewCollection[State](cfg.Observations, lwwstore.Options{Name: "decoy-states"}),
+		cfg:        cfg,
+		maxTallies: dailySummariesMax,
+		honeypots:  docstore.Open[*storedHoneypot](cfg.Docs, "decoys", honeypotsMax),
+		reports:    docstore.OpenRolling[*Report](cfg.Docs, "decoy reports", reportsMax+1),
+		states:     lwwstore.NewCollection[State](cfg.Observations, lwwstore.Options{Name: "decoy-states"}),
 		connections: lwwstore.NewCollection[Connection](cfg.Observations, lwwstore.Options{
 			Name:             "decoy-touches",
 			MaxKeysPerOrigin: storedConnectionsMax,
+			Rolling:          true,
 			TTL:              190 * day,
 		}),
 		dailySummaries: lwwstore.NewCollection[Source](cfg.Observations, lwwstore.Options{
 			Name:             "decoy-tallies",
-			MaxKeysPerOrigin: dailySummariesMax,
+			MaxKeysPerOrigin: 2 * dailySummariesMax, // findTally applies the limit
 			TTL:              30 * day,
 		}),
 	}

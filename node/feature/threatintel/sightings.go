@@ -112,6 +112,7 @@ func openSightings(cfg Config) (s *sightings, err error) {
 			Name:             name,
 			ReplicateUp:      !private,
 			MaxKeysPerOrigin: sightingsMax,
+			Rolling:          true,
 			TTL:              180 * claim.Day,
 		})
 		err = errors.Join(err, s.collections[private].Watch(func(it lwwstore.Item[nodeSighting]) {

@@ -14,6 +14,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/lookup"
 	"fengsui/node/infra/background"
+	"fengsui/node/infra/limits"
 	"fengsui/node/soc/cases"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
@@ -110,5 +111,13 @@ func New(cfg Config) *Service {
 // Dropped returns the number of findings and vulnerabilities that were dropped, either because of a limit or because a
 // site below sent them in a malformed record.
 func (svc *Service) Dropped() uint64 { return svc.dropped.Load() + svc.Traffic.Missed.Load() }
+
+// ListLimits returns the usage of the vulnerabilities: this site's, or those of the sites below if they are more.
+func (svc *Service) ListLimits() []limits.Fixed {
+	svc.index.mu.RLock()
+	defer svc.index.mu.RUnlock()
+	used := max(svc.index.ownCount, svc.index.belowCount)
+	return []limits.Fixed{{Name: "vulnerabilities", Used: int64(used), Max: vulnerabilitiesMax, Lost: svc.dropped.Load()}}
+}
 
 func (svc *Service) wakeRun() { task.Signal(svc.wake) }

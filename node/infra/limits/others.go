@@ -291,6 +291,13 @@ func replicated() []Limit {
 		Value: 10_000, Source: "node/feature/honeypot.storedConnectionsMax", Metric: observationsMetric,
 		Description: Text{"honeypot visits in 190 days", "190 天内的蜜罐访问记录"}, WhenReached: deletesOldest,
 	}, {
+		Value: 100_000, Source: "node/feature/honeypot.dailySummariesMax", Metric: observationsMetric,
+		Description: Text{"sources of honeypot visits, counted once a day until they are reported", "尚未写入报告的蜜罐访问来源，每个地址每天计一次"},
+		WhenReached: Text{
+			"Visits from further external addresses are counted without their source, and the report says so.",
+			"其余外部地址的访问只计次数，不记来源，报告中会注明。",
+		},
+	}, {
 		Value: 20_000, Source: "node/feature/filescan.filesMax", Metric: observationsMetric,
 		Description: Text{"reports on files in 180 days", "180 天内的文件分析报告"},
 		WhenReached: Text{"Those with the lowest score are deleted, oldest first.", "删除评分最低的报告，先删最旧的。"},

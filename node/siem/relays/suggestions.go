@@ -24,6 +24,7 @@ func openSuggestions(store *lwwstore.Store) *lwwstore.Collection[relay.Suggestio
 	suggestions := lwwstore.NewCollection[relay.Suggestion](store, lwwstore.Options{
 		Name:             "relay-suggestions",
 		MaxKeysPerOrigin: 2 * maxSuggestions,
+		Rolling:          true,
 		TTL:              suggestionTTL,
 	})
 	// Any outside host can get itself suggested as a CDN. When the collection is full, CDN suggestions are therefore

@@ -100,6 +100,7 @@ func (m *Module) openObservations() (err error) {
 			}
 		},
 	})
+	m.Limits.WatchFixed(m.listFixedLimits)
 	m.Limits.Watch(limits.Observations, m.Observations.OwnUsage)
 	m.Limits.Watch(limits.ObservationsBelow, m.Observations.LowerSitesUsage)
 	m.Health.Add("shelves", m.checkObservations)

@@ -117,7 +117,7 @@ func New(s *docstore.Store, people func() (*directory.View, error)) *Service {
 		loadDirectory: people,
 		rosters:       docstore.Open[*Roster](s, "rosters", rostersMax),
 		swaps:         docstore.Open[*storedSwap](s, "swaps", swapsMax),
-		notes:         docstore.Open[*Note](s, "duty notes", notesMax),
+		notes:         docstore.OpenRolling[*Note](s, "duty notes", notesMax),
 	}
 }
 

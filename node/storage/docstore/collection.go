@@ -66,6 +66,7 @@ func OpenFunc[T Document](s *Store, name string, maxDocs int, newDoc func() T) *
 		docs:    map[string]T(nil),
 		merge:   mergeDifference[T],
 	}
+	s.Registry.addCollection(c)
 	read := func() (map[string]T, uint64, error) {
 		docs, change, err := c.read()
 		return docs.(map[string]T), change, err

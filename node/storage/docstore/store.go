@@ -51,6 +51,8 @@ type Store struct {
 	WaitApplied func(context.Context) // blocks until this node has applied everything committed
 	// Clock is the clock by which callers expire documents. The store itself expires none.
 	Clock *clockguard.Guard
+	// Registry, if set, learns of each collection that is opened.
+	Registry *Registry
 }
 
 // Change is a pending write, to be passed to Commit.
@@ -78,6 +80,7 @@ func (s *Store) Commit(ctx context.Context, object, action string, changes ...Ch
 	_, err = s.Ledger.ProposeJSON(ctx, KindChange, cmd)
 	switch {
 	case errors.Is(err, &ledger.Refusal{Code: codeFull}):
+		s.Registry.countRefusal(err, cmd.Writes)
 		return fmt.Errorf("%w: %w", ErrFull, err)
 	case errors.Is(err, &ledger.Refusal{Code: codeChanged}):
 		err = fmt.Errorf("%w: %w", ErrChanged, err)

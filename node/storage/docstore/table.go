@@ -144,7 +144,7 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 			if int(counts.Docs)+netAddedDocs[w.Collection] > int(w.MaxDocs) {
 				return &ledger.Refusal{
 					Code: codeFull,
-					Text: fmt.Sprintf("a site keeps at most %d %s", w.MaxDocs, w.Collection),
+					Text: describeLimit(w),
 				}
 			}
 		}
@@ -186,4 +186,8 @@ func Describe(body []byte) (object, action string) {
 	var c struct{ Object, What string }
 	_ = json.Unmarshal(body, &c) // the table has already refused unreadable commands
 	return c.Object, c.What
+}
+
+func describeLimit(w write) string {
+	return fmt.Sprintf("a site keeps at most %d %s", w.MaxDocs, w.Collection)
 }

@@ -116,3 +116,20 @@ func estimateMemory(compressed []byte) int {
 	length, _ := s2.DecodedLen(compressed)
 	return max(length, objects*objectBytes)
 }
+
+// KeyLimit says how many keys this site has in a collection, and may have.
+type KeyLimit struct {
+	Collection    string
+	Keys, MaxKeys int64
+}
+
+// ListKeyLimits returns the usage of the collections that refuse new keys when they are full, by name.
+func (s *Store) ListKeyLimits() (list []KeyLimit) {
+	for _, name := range slices.Sorted(slices.Values(s.registry.names())) {
+		// A collection of one key holds a single value, and cannot fill up.
+		if opts := s.optionsOf(name); opts.MaxKeysPerOrigin > 1 && !opts.Rolling {
+			list = append(list, KeyLimit{Collection: name, Keys: s.collectionUsage(name).Items, MaxKeys: int64(opts.MaxKeysPerOrigin)})
+		}
+	}
+	return list
+}

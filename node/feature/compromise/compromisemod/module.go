@@ -107,6 +107,7 @@ func (m *Module) open(h *module.Host) error {
 	}
 	m.Service = svc
 	m.checks = checkstore.Open(m.Documents(), m.cases.Engine.Mask)
+	m.Limits.WatchFixed(svc.ListLimits)
 	m.Gauge("fengsui_compromise_records", "Addresses and names of this site that have findings.",
 		func() uint64 { return uint64(svc.RecordCount()) })
 	m.Counter("fengsui_compromise_refused_total",

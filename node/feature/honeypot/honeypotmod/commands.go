@@ -218,6 +218,9 @@ func honeypotReportCommand() command.Command {
 				}); err != nil || *f.JSON {
 					return err
 				}
+				if r.Unlisted > 0 {
+					f.Env.Printf("touches from further addresses, which were not recorded: %d\n", r.Unlisted)
+				}
 				// JSON output already includes the sources. Text output gets them as a table.
 				return command.PrintAll(f, r.Sources, []string{"source", "inside", "touches", "last", "deed", "gist…"},
 					func(s honeypot.Source) []any {

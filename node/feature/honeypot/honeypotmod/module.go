@@ -64,6 +64,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Counter("fengsui_decoy_touches_total", "Connections to decoys.", m.svc.ConnectionCount.Load)
 	m.Counter("fengsui_decoy_shed_total", "Touches that were not played, or whose transcript was not kept.",
 		m.svc.DroppedCount.Load)
+	m.Limits.WatchFixed(m.svc.ListLimits)
 	// After a restore, Move reassigns the honeypots of the lost node to the restored node.
 	m.TakeOver = append(m.TakeOver, m.svc.Move)
 	m.Lifecycle.Add(lifecycle.Service{

@@ -12,6 +12,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/feature/threatintel/sharing"
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/records"
@@ -52,6 +53,13 @@ func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Dec
 		"Indicators and lessons from below that were invalid or over a limit.", m.Sharing.Refused.Load)
 	m.Counter("fengsui_intel_findings_unshared_total",
 		"Findings of this site that were over the limit, and were not shared.", m.Sharing.Unshared.Load)
+	m.Limits.WatchFixed(func() []limits.Fixed {
+		return []limits.Fixed{
+			{Name: "shared findings", Lost: m.Sharing.Unshared.Load()},
+			{Name: "intelligence from below", Lost: m.Sharing.Refused.Load()},
+			{Name: "hits of indicators", Lost: m.Service.Unrecorded()},
+		}
+	})
 }
 
 // run runs the intelligence service and the sharing service until ctx ends.

@@ -140,6 +140,7 @@ func (m *Module) open(h *module.Host) error {
 	// exceeded a limit, and invalid entries from child sites.
 	m.Counter("fengsui_weaknesses_dropped_total",
 		"Findings and weaknesses that found no room, or came from below and made no sense.", vulns.Dropped)
+	m.Limits.WatchFixed(vulns.ListLimits)
 	// The service receives the vulnerability catalogues that are distributed as policies.
 	m.policy.Handle(policy.KindCatalog, m.svc)
 	// Traffic finds vulnerabilities in observed traffic. Set its limit, and register the function that reports its

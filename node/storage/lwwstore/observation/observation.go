@@ -14,6 +14,7 @@ type Options struct {
 	ReplicateUp      bool          // replicate items to the sites above
 	MaxKeysPerOrigin int           // 0: limited only by the byte quota
 	TTL              time.Duration // counted from an item's last write; 0: no expiry
+	Rolling          bool          // its owner deletes the oldest items at MaxKeysPerOrigin, so it is normally full
 }
 
 // Item is a value, or a tombstone that marks a deleted value. Its origin is the site that wrote it.

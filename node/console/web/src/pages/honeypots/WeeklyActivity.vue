@@ -61,6 +61,7 @@ const bars = computed(() => report.value?.days.map((n, i) => ({ label: formatDay
     <template v-if="report">
       <p>
         {{ t('honeypots.totals', { n: formatCount(report.touches), addresses: formatCount(report.addresses) }) }}
+        {{ report.unlisted ? t('honeypots.unlisted', { n: formatCount(report.unlisted) }) : '' }}
         <b v-if="report.inside" class="bad">{{ t('honeypots.internal_sources', { n: report.inside }) }}</b>
       </p>
       <BarChart

@@ -39,6 +39,10 @@ export default {
     report_due: ['{day} 过后自动生成', 'Generated after {day}'],
     current_week: ['本期，进行中', 'In progress'],
     week_from: ['{day} 起的七天', 'Week of {day}'],
+    unlisted: [
+      '地址过多，其中 {n} 次访问未记录来源。',
+      'There were too many addresses: {n} connections are counted without one.',
+    ],
     totals: ['{addresses} 个地址，共访问 {n} 次。', 'Connections: {n}. Addresses: {addresses}.'],
     internal_sources: ['{n} 个来自内部，可能已经失陷。', '{n} internal, possibly compromised.'],
     internal: ['内部', 'internal'],
