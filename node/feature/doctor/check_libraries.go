@@ -11,8 +11,8 @@ import (
 // maxLibraryAge is the month within which LD/T 04-2022, chapter 10, wants every library of signatures renewed.
 const maxLibraryAge = 31 * day
 
-// readProgramTime returns the time of the program's file, which dates its built-in detection, or zero.
-func readProgramTime() time.Time {
+// ReadProgramTime returns the time of the program's file, which dates its built-in detection, or zero.
+func ReadProgramTime() time.Time {
 	path, err := os.Executable()
 	if err != nil {
 		return time.Time{}

@@ -221,7 +221,7 @@ func (f *facts) failingHealthChecks(c finding, include func(name string) bool) (
 func checkHealth(f *facts) finding {
 	c := newFinding("parts", "运行自检", "Self-monitoring")
 	// These health checks are skipped here, because they have findings of their own.
-	ownFindings := []string{"parent", "disk", "clock", "clock jump", "certificate", "sites", "damage"}
+	ownFindings := []string{"parent", "disk", "clock", "clock jump", "certificate", "sites", "damage", "limits", "administrator"}
 	if unhealthy, found := f.failingHealthChecks(c, func(name string) bool {
 		return !slices.Contains(ownFindings, name)
 	}); found {

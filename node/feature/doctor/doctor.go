@@ -222,7 +222,7 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 		Findings: slices.Concat(f.runChecks(checkHealth, checkQuorum, checkLinks, checkDisk, checkCertificates,
 			checkClockOffset, checkNTP, checkUDPBuffers, checkPrivileges, checkFileModes, checkVolumeEncryption,
 			checkBackups, checkKernel(f.BlockingFallback), checkTCPPort),
-			f.addressFindings(), f.blindSpotFindings(), f.childSiteFindings()),
+			f.addressFindings(), f.blindSpotFindings(), f.childSiteFindings(), f.ageingFindings()),
 		Nodes:        f.nodeVitals,
 		Certificates: f.Certificates,
 		Backups:      backup.History(d.Config.Data),

@@ -44,7 +44,7 @@ func readMachine(dataDir string) machine {
 	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
 	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dataDir), "node.key"), "ENCRYPTED PRIVATE KEY")
 	m.volume = inspectVolumes(dataDir)
-	m.programTime = readProgramTime()
+	m.programTime = ReadProgramTime()
 	m.askKernel()
 	return m
 }

@@ -160,6 +160,7 @@ func (m *Module) open(h *module.Host) error {
 	}
 	m.tester, m.areas = m.selfTester(), coverage.OpenAssignments(m.Documents())
 	m.publishBlindSpots()
+	m.addAgeingChecks()
 	m.Lifecycle.Add(lifecycle.Service{
 		// Services start in ascending Order and stop in reverse. Why gives the reason for the order, and Budget is the
 		// time allowed for stopping. The service "feeds" updates
@@ -267,6 +268,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out.Status, errs[0] = m.node.Status(ctx)
 	out.Health, errs[1] = m.node.Health(ctx)
 	out.Tree, errs[2] = m.tree.Topology(ctx)
+	out.Tree = m.tree.AddRouteProblems(out.Tree)
 	// A balance compares how many records their origin site has signed, this site holds, and the parent holds. A
 	// receipt is the signed statement of a site above that it holds this site's records.
 	out.StreamBalances, errs[3] = m.records.Balance(ctx)
