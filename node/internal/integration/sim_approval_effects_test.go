@@ -27,7 +27,7 @@ var operationsWithoutApproval = strings.Fields(`
 	invite-hosts join-upstream keep-evidence leave-upstream load-map make-windows-bundle pause-policy preview-policy
 	pull-intel-source reject-site reload remove-channel remove-host remove-map remove-relay repair-policies resend-files
 	resume-lane save-authorisation save-channel selftest send-bundle set-host-baseline set-notify-rules set-probe-areas
-	set-relay set-upward skip-setup-step start-replay start-storage-check try-linkage-device uninvite-hosts
+	set-relay set-upward skip-setup-step start-replay start-storage-check take-profile try-linkage-device uninvite-hosts
 	upload-capture withdraw-authorisation withdraw-host-update
 	accept-host-changes approve-linkage-order decline-linkage-order preview-false-alarm
 	record-linkage-order-approval
