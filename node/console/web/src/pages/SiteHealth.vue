@@ -80,11 +80,11 @@ const tone = (level: string) => ({
       <td class="problems">
         <p v-if="s.health.stale && s.health.reported" class="note">{{ t('site_health.stale') }}</p>
         <p v-else-if="!s.health.reported && !s.health.problems.length" class="note">{{ t('site_health.silent') }}</p>
-        <p v-for="p in s.health.problems" :key="p.level + p.id">
+        <p v-for="p in s.health.problems" :key="p.level + p.id + p.code">
           <span :class="tone(p.level)">{{ localizedWording(p.title) }}</span>
           <span class="second">
             {{
-              [p.node, translateServerText(p.detail)]
+              [p.node, p.text ? localizedWording(p.text) : translateServerText(p.detail)]
                 .filter(Boolean)
                 .map((text) => ` · ${text}`)
                 .join('')

@@ -96,6 +96,7 @@ export default {
   // Keyed by the API's names of the node's health checks.
   check: {
     ledger: ['记录库', 'Ledger'],
+    delivery: ['告警与上报', 'Flow of records'],
     'clock jump': ['时钟跳变', 'Clock jump'],
     'state machine': ['记录库内容', 'Ledger contents'],
     parts: ['程序', 'Services'],
