@@ -61,13 +61,13 @@ func (g storyGroup) isEvidence() bool { return g.proves != evidence.None }
 
 // waysInByOrigin describes how an intruder has come in whose first command has an origin.
 var waysInByOrigin = map[program.Kind]Text{
-	program.WebServer:   {ZH: "通过 Web 服务执行了命令", EN: "Through the web server, which ran commands"},
-	program.Database:    {ZH: "通过数据库执行了命令", EN: "Through the database, which ran commands"},
-	program.Application: {ZH: "通过应用服务执行了命令", EN: "Through an application server, which ran commands"},
-	program.Office:      {ZH: "用户打开的文档执行了命令", EN: "Through a document that a user opened"},
-	program.Mail:        {ZH: "用户打开了邮件中的文件", EN: "Through a file that a user opened from a mail"},
-	program.Browser:     {ZH: "用户运行了浏览器下载的文件", EN: "Through a file that a user ran from the browser"},
-	program.Chat:        {ZH: "用户运行了聊天软件收到的文件", EN: "Through a file that a user ran from a chat"},
+	program.WebServer:   {ZH: "通过 Web 服务执行了命令", EN: "the web server, which ran commands"},
+	program.Database:    {ZH: "通过数据库执行了命令", EN: "the database, which ran commands"},
+	program.Application: {ZH: "通过应用服务执行了命令", EN: "an application server, which ran commands"},
+	program.Office:      {ZH: "用户打开的文档执行了命令", EN: "a document that a user opened"},
+	program.Mail:        {ZH: "用户打开了邮件中的文件", EN: "a file that a user opened from a mail"},
+	program.Browser:     {ZH: "用户运行了浏览器下载的文件", EN: "a file that a user ran from the browser"},
+	program.Chat:        {ZH: "用户运行了聊天软件收到的文件", EN: "a file that a user ran from a chat"},
 }
 
 var sessionNames = map[string]Text{
@@ -84,10 +84,10 @@ func answerWayIn(s *HostStory, groups []storyGroup) Answer {
 			continue
 		}
 		if text := describeContext(g); text != (Text{}) {
-			answer.Text = text
+			answer.Text = Text{ZH: text.ZH, EN: "Through " + text.EN}
 			// An application may start the same commands by itself.
 			if s.Host.Certainty != Compromised {
-				answer.Text = Text{ZH: "可能是" + text.ZH, EN: "Possibly t" + text.EN[1:]}
+				answer.Text = Text{ZH: "可能是" + text.ZH, EN: "Possibly through " + text.EN}
 			}
 			answer.Groups = []triage.ID{g.ID}
 			break
@@ -97,19 +97,21 @@ func answerWayIn(s *HostStory, groups []storyGroup) Answer {
 	if entry == nil || len(answer.Groups) > 0 && slices.Contains(entry.Groups, answer.Groups[0]) && len(entry.Groups) == 1 {
 		return answer
 	}
+	attackerAndTitle := entry.Attacker.label() + ": " + entry.Title.EN
 	attack := Text{
 		ZH: entry.Attacker.label() + " 发起的攻击：" + entry.Title.ZH,
-		EN: "An attack from " + entry.Attacker.label() + ": " + entry.Title.EN,
+		EN: "An attack from " + attackerAndTitle,
 	}
 	if entry.Proves == evidence.None {
-		attack = Text{ZH: "可能是 " + attack.ZH, EN: "Possibly a" + attack.EN[1:]}
+		attack = Text{ZH: "可能是 " + attack.ZH, EN: "Possibly an attack from " + attackerAndTitle}
 	}
 	answer.Text = joinSentences(attack, answer.Text)
 	answer.Groups = appendNew(answer.Groups, entry.Groups[0])
 	return answer
 }
 
-// describeContext returns the way in that the origin or the session of a group's process shows, if any.
+// describeContext returns the way in that the origin or the session of a group's process shows, if any. Its English
+// follows the word "through".
 func describeContext(g storyGroup) Text {
 	if way, ok := waysInByOrigin[program.Kind(g.Context.Origin)]; ok {
 		return way
@@ -117,9 +119,9 @@ func describeContext(g storyGroup) Text {
 	logon, ok := sessionNames[g.Context.SessionKind]
 	switch source := g.Context.SessionSource; {
 	case ok && source != "":
-		return Text{ZH: "来自 " + source + " 的" + logon.ZH, EN: "Through " + logon.EN + " from " + source}
+		return Text{ZH: "来自 " + source + " 的" + logon.ZH, EN: logon.EN + " from " + source}
 	case g.Context.Origin == string(program.RemoteExecution):
-		return Text{ZH: "其他主机通过远程管理接口执行了命令", EN: "Through remote management, by which another host ran commands"}
+		return Text{ZH: "其他主机通过远程管理接口执行了命令", EN: "remote management, by which another host ran commands"}
 	}
 	return Text{}
 }

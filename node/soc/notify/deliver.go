@@ -287,6 +287,7 @@ func (dd dueDelivery) outcome(currentState string) Delivery {
 	d.State = Accepted
 	d.At = dd.ended.UTC()
 	d.Error = ""
+	d.ErrorCode = ""
 	d.Summarized = dd.summarized
 	switch {
 	case dd.err == nil:
@@ -298,12 +299,17 @@ func (dd dueDelivery) outcome(currentState string) Delivery {
 	}
 	d.State = Failed
 	d.Error = fmt.Sprintf("%.160s", dd.err)
+	d.ErrorCode = codeFailed
+	if errors.Is(dd.err, gateway.ErrRateLimited) {
+		d.ErrorCode = codeRateLimited
+	}
 	dropped := currentState != Waiting
 	switch {
 	case dd.throttled && dropped:
 		// The delivery was not attempted, so it has not failed and stays dropped.
 		d.State = currentState
 		d.Error = ""
+		d.ErrorCode = ""
 	case dropped || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
 		// The failure is final. ErrRefused is a permanent error.
 		return d

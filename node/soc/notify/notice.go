@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/node/soc/notify/gateway"
 	"fengsui/node/storage/docstore"
 )
 
@@ -139,6 +138,21 @@ type Delivery struct {
 	Tries      int       `json:"tries,omitempty"`
 	Error      string    `json:"error,omitempty" doc:"of the last try"`
 	Summarized bool      `json:"summary,omitempty" doc:"a robot was sent one summary of this and other notices"`
+	ErrorCode  string    `json:"error_code,omitempty" doc:"rate_limited or failed; releases up to 0.5.0 store none"`
+}
+
+// These are the values of Delivery.ErrorCode.
+const (
+	codeFailed      = "failed"
+	codeRateLimited = "rate_limited"
+)
+
+// isRateLimited reports whether the last try met a robot's rate limit.
+func (d *Delivery) isRateLimited() bool {
+	if d.ErrorCode == "" {
+		return strings.HasPrefix(d.Error, "rate limit") // as releases up to 0.5.0 word it
+	}
+	return d.ErrorCode == codeRateLimited
 }
 
 func (n *Notice) clone() *Notice {
@@ -193,7 +207,7 @@ func (n *Notice) NeedsAttention() bool {
 // rate limit is not a failure.
 func (n *Notice) Undelivered() (failed bool) {
 	for _, d := range n.deliveries {
-		if d.Error == "" || strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) {
+		if d.Error == "" || d.isRateLimited() {
 			return false
 		}
 		failed = true

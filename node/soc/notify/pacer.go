@@ -85,7 +85,7 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 			}
 			// For a rate-limited delivery, At is the time of its next attempt, which marks the end of the cooldown.
 			// The cooldown is dropped if the channel was edited after the notice last changed.
-			rateLimited := d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error())
+			rateLimited := d.State == Waiting && d.isRateLimited()
 			channelEditedSince := n.Changed.Before(c.Changed)
 			if rateLimited && d.At.After(p.cooldownEnd) && !channelEditedSince {
 				p.cooldownEnd = now.Add(min(offset, c.Cooldown()+paceMargin))

@@ -182,3 +182,17 @@ func TestNoMixOfMessagesPassesTheLimitOfASharedRobot(t *testing.T) {
 		})
 	}
 }
+
+func TestARateLimitIsKnownByItsCode(t *testing.T) {
+	const legacyText = "rate limit: the gateway answers 429"
+	for d, want := range map[Delivery]bool{
+		{Error: "reworded", ErrorCode: codeRateLimited}: true,
+		{Error: legacyText, ErrorCode: codeFailed}:      false,
+		{Error: legacyText}:                             true,
+		{}:                                              false,
+	} {
+		if got := d.isRateLimited(); got != want {
+			t.Errorf("isRateLimited(%+v) = %t, want %t", d, got, want)
+		}
+	}
+}
