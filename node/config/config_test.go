@@ -348,6 +348,9 @@ func TestDumpIsAConfigurationAndShowsNoSecret(t *testing.T) {
 		t.Fatalf("%v\n%s", err, b.String())
 	}
 	again.PassphraseFile, again.explicitKeys, again.Path = c.PassphraseFile, c.explicitKeys, c.Path
+	for i := range c.Share {
+		c.Share[i].To = HideSecrets(c.Share[i].To) // the path of a webhook may be its key
+	}
 	if !reflect.DeepEqual(again, c) {
 		t.Errorf("got  %+v\nwant %+v", again, c)
 	}

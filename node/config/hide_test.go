@@ -33,10 +33,11 @@ func makeWebhook(address string) string {
 
 func TestTheDumpHidesKeysInURLs(t *testing.T) {
 	for address, want := range map[string]string{
-		"https://soc.example.cn:8443/events":                   "https://soc.example.cn:8443/events",
-		"https://bob:a!b@soc.example.cn/events":                "https://***@soc.example.cn/events",
-		"https://chat.example.cn/send?key=693a91f6":            "https://chat.example.cn/send?***",
-		"https://chat.example.cn/hook/693a91f6-7aaa-4bc4-97a0": "https://chat.example.cn/hook/***",
+		"https://soc.example.cn:8443/events":                   "https://soc.example.cn:8443/***",
+		"https://bob:a!b@soc.example.cn/events":                "https://***@soc.example.cn/***",
+		"https://chat.example.cn/send?key=693a91f6":            "https://chat.example.cn/***",
+		"https://chat.example.cn/hook/693a91f6-7aaa-4bc4-97a0": "https://chat.example.cn/***",
+		"https://chat.example.cn/k7Qx2":                        "https://chat.example.cn/***",
 	} {
 		dump := describeConfig(t, makeWebhook(address))
 		if !strings.Contains(dump, fmt.Sprintf("to: %q\n", want)) {

@@ -18,6 +18,7 @@ import (
 	"fengsui/node/feature/datasec/database"
 	"fengsui/node/feature/datasec/fileshare"
 	"fengsui/node/feature/scanpermit"
+	"fengsui/node/infra/redact"
 	"fengsui/node/infra/textextract"
 )
 
@@ -161,8 +162,8 @@ func (s *sourceScan) run(ctx context.Context) error {
 	case errors.Is(err, scanpermit.ErrRefused):
 		s.progress.State, s.progress.Error = Unauthorised, err.Error()
 	case err != nil:
-		// Store the error on one line, without personal data, and cut to 400 characters.
-		oneLine := strings.Join(strings.Fields(err.Error()), " ")
+		// Store the error on one line, without secrets or personal data, and cut to 400 characters.
+		oneLine := strings.Join(strings.Fields(redact.Text(err.Error(), s.source.Password)), " ")
 		s.progress.State = Failed
 		s.progress.Error = fmt.Sprintf("%.400s", personal.Redact(oneLine))
 		s.progress.Ended = time.Now()

@@ -4,13 +4,14 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"fengsui/capture/event"
-	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/privacy"
+	"fengsui/node/infra/redact"
 	"fengsui/node/siem/blocking"
 )
 
@@ -52,8 +53,6 @@ type NodeReport struct {
 // hidingRules does not depend on the site's masking policy, because a report may leave the organisation.
 const hidingRules = "credential hide\nphone hide\nidentity hide\ncard hide\nemail hide\n"
 
-var urlInText = lazyregexp.New(`[A-Za-z][A-Za-z0-9+.:-]*://[^\s"，。；）]+`)
-
 // Encode returns the report as JSON, without the secrets and the personal data that its texts may hold.
 func (r NodeReport) Encode() ([]byte, error) {
 	rules, err := privacy.Parse("report", hidingRules)
@@ -72,7 +71,7 @@ func (r NodeReport) Encode() ([]byte, error) {
 	}
 	masker := privacy.NewMasker(rules.Transforms(privacy.Exports, nil))
 	return json.Marshal(replaceTexts(tree, func(text string) string {
-		text = urlInText.ReplaceAllStringFunc(text, config.HideSecrets)
+		text = redact.Text(text)
 		return string(masker.Text(nil, event.EventOriginal, []byte(text)))
 	}))
 }
@@ -94,9 +93,17 @@ func replaceTexts(value any, replace func(string) string) any {
 	return value
 }
 
-// ConfigurationLines returns the effective configuration, for a report.
+// ConfigurationLines returns the effective configuration, for a report. It hides the filters of forwarding, because a
+// search may name accounts and people.
 func ConfigurationLines(cfg *config.Config) ([]string, error) {
+	shown := *cfg
+	shown.Share = slices.Clone(cfg.Share)
+	for i := range shown.Share {
+		if shown.Share[i].Filter != "" {
+			shown.Share[i].Filter = redact.Mark
+		}
+	}
 	var text strings.Builder
-	err := cfg.Dump(&text)
+	err := shown.Dump(&text)
 	return strings.Split(strings.TrimSpace(text.String()), "\n"), err
 }

@@ -19,6 +19,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/tlcp"
 	"fengsui/node/infra/egress"
+	"fengsui/node/infra/redact"
 	"fengsui/node/storage/docstore"
 )
 
@@ -114,7 +115,7 @@ func (c *client) call(ctx context.Context, method, path string, body []byte, out
 	}
 	response, err := c.http.Do(request)
 	if err != nil {
-		return err
+		return redact.Error(err, c.secret)
 	}
 	defer func() { _ = response.Body.Close() }() // the body is only read
 	if response.StatusCode/100 != 2 {
@@ -142,7 +143,7 @@ func (c *client) readProblem(response *http.Response) error {
 	var problem struct{ Code, Detail string }
 	// A body that is no problem leaves the code empty.
 	_ = json.NewDecoder(io.LimitReader(response.Body, maxProblemBytes)).Decode(&problem)
-	detail := wire.Clip(strings.ReplaceAll(problem.Detail, c.secret, "***"))
+	detail := wire.Clip(redact.Values(problem.Detail, c.secret))
 	err := fmt.Errorf("HTTP %d", response.StatusCode)
 	if detail != "" {
 		err = fmt.Errorf("%w: %s", err, detail)

@@ -95,7 +95,7 @@ func (in *input) run(ctx context.Context) {
 			return
 		}
 		// Explain adds a suggested remedy to an error from listening on a port.
-		err = Explain(err)
+		err = hidePassword(in.Run, Explain(err))
 		in.setState(StateFailed, err)
 		in.reportOpened(err)
 		if time.Since(started) > maxRetryDelay {

@@ -10,6 +10,7 @@ import (
 
 	"fengsui/node/infra/egress"
 	"fengsui/node/infra/httpreply"
+	"fengsui/node/infra/redact"
 )
 
 const maxResponseBytes = 1 << 20
@@ -34,10 +35,18 @@ type webhook struct {
 // Send implements Transport. It returns the undelivered messages, which are all or none. An error wraps ErrRefused if
 // the receiver has rejected the messages permanently.
 func (w *webhook) Send(ctx context.Context, messages [][]byte) ([][]byte, error) {
+	undelivered, err := w.post(ctx, messages)
+	if err != nil {
+		err = redact.Error(err, append(redact.ListURLSecrets(w.url), w.token)...)
+	}
+	return undelivered, err
+}
+
+func (w *webhook) post(ctx context.Context, messages [][]byte) ([][]byte, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, w.url,
 		bytes.NewReader(append(bytes.Join(messages, []byte("\n")), '\n')))
 	if err != nil {
-		return messages, fmt.Errorf("ask %s: %w", w.url, err)
+		return messages, fmt.Errorf("ask %s: %w", redact.URL(w.url), err)
 	}
 	r.Header.Set("Content-Type", "application/x-ndjson")
 	if w.token != "" {
@@ -49,12 +58,14 @@ func (w *webhook) Send(ctx context.Context, messages [][]byte) ([][]byte, error)
 	}
 	defer resp.Body.Close()
 	body, readErr := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
+	// The server's own reason phrase may repeat a key.
+	status := fmt.Sprint(resp.StatusCode, " ", http.StatusText(resp.StatusCode))
 	switch resp.StatusCode {
 	case http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
-		return messages, fmt.Errorf("%s answers %s: %w", w.url, resp.Status, ErrRefused)
+		return messages, fmt.Errorf("%s answers %s: %w", redact.URL(w.url), status, ErrRefused)
 	}
 	if resp.StatusCode/100 != 2 {
-		return messages, fmt.Errorf("%s answers %s", w.url, resp.Status)
+		return messages, fmt.Errorf("%s answers %s", redact.URL(w.url), status)
 	}
 	if readErr != nil {
 		return messages, fmt.Errorf("post events: %w", readErr)

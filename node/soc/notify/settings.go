@@ -11,6 +11,7 @@ import (
 
 	"fengsui/internal/chinatime"
 	"fengsui/internal/lazyregexp"
+	"fengsui/node/infra/privacy"
 	"fengsui/node/soc/notify/gateway"
 	"fengsui/node/storage/docstore"
 )
@@ -162,9 +163,14 @@ func (c Channel) redacted() Channel {
 	if baseURL, _, ok := strings.Cut(c.Address, "?"); ok && c.Kind != gateway.File {
 		c.Address = baseURL + "?" + redactionMark
 	}
-	// The key of a Feishu robot is in the path.
-	if u, err := url.Parse(c.Address); err == nil && c.Kind == gateway.Feishu {
+	// The key of a Feishu robot is in the path, and that of a webhook may be.
+	u, err := url.Parse(c.Address)
+	if err == nil && (c.Kind == gateway.Feishu || c.Kind == gateway.Webhook && len(u.Path) > 1) {
 		c.Address = u.Scheme + "://" + u.Host + "/" + redactionMark
+	}
+	// A template may spell out its password instead of using the placeholder.
+	if body := strings.ReplaceAll(c.Body, "{secret}", "***"); privacy.HideSecrets(body) != body {
+		c.Body = redactionMark
 	}
 	return c
 }
@@ -187,7 +193,7 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) e
 	// The caller sent back the redacted gateway unchanged, so keep the stored secret and address.
 	case old != nil && old.redacted().Gateway == c.Gateway:
 		c.Gateway = old.Gateway
-	case strings.Contains(c.Secret+c.Address, "•"):
+	case strings.Contains(c.Secret+c.Address, "•"), c.Body == redactionMark:
 		return docstore.Invalidf("to change a channel, enter its secret and its whole address again")
 	case strings.Contains(c.Proxy+c.ProxySecret, "•"):
 		return docstore.Invalidf("to change a channel, enter the password of its proxy again")

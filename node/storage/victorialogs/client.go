@@ -18,6 +18,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/node/infra/clockguard"
+	"fengsui/node/infra/redact"
 )
 
 // Errors that callers may check for.
@@ -131,20 +132,21 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		return nil, fmt.Errorf("%s: %w (%w)", c.class.name, ErrDown, err)
+		return nil, fmt.Errorf("%s: %w (%w)", c.class.name, ErrDown, redact.Error(err, redact.ListURLSecrets(c.url)...))
 	}
 	if resp.StatusCode/100 == 2 {
 		return resp.Body, nil
 	}
 	defer resp.Body.Close()
-	errorBody, _ := io.ReadAll(io.LimitReader(resp.Body, 4096))
+	rawBody, _ := io.ReadAll(io.LimitReader(resp.Body, 4096))
+	errorBody := redact.Values(string(rawBody), redact.ListURLSecrets(c.url)...)
 	if resp.StatusCode == http.StatusTooManyRequests {
 		return nil, fmt.Errorf("%s: %w", c.class.name, ErrFull)
 	}
 	if resp.StatusCode >= http.StatusInternalServerError {
 		return nil, fmt.Errorf("%s: %w (status %d: %s)", c.class.name, ErrDown, resp.StatusCode, errorBody)
 	}
-	text := strings.TrimSpace(string(errorBody))
+	text := strings.TrimSpace(errorBody)
 	// If the engine's message introduces the cause with "err: ", report only the cause.
 	if _, reason, found := strings.Cut(text, "err: "); found {
 		text = reason

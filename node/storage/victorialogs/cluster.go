@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/federation/task"
+	"fengsui/node/infra/redact"
 )
 
 // watchCluster checks a cluster's retention period at once and then every hour.
@@ -32,10 +33,10 @@ func (s *Store) CheckCluster(ctx context.Context) error {
 	defer cancel()
 	flags, err := s.fetchFlags(ctx, s.cfg.URL)
 	if err != nil {
-		return err
+		return redact.Error(err, redact.ListURLSecrets(s.cfg.URL)...)
 	}
 	if flags["storageNode"] == "" {
-		return s.checkRetention(s.cfg.URL, flags)
+		return s.checkRetention(redact.URL(s.cfg.URL), flags)
 	}
 	for _, node := range strings.Split(flags["storageNode"], ",") {
 		nodeFlags, err := s.fetchFlags(ctx, "http://"+node)

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/go-ldap/ldap/v3"
+
+	"fengsui/node/infra/redact"
 )
 
 // LDAP configures how users are looked up in an LDAP directory.
@@ -42,7 +44,7 @@ func isLDAPURL(text string) bool {
 
 func (l *LDAP) check() error {
 	if !isLDAPURL(l.URL) {
-		return fmt.Errorf("ldap.url is %q, want ldaps://host or ldap://host", l.URL)
+		return fmt.Errorf("ldap.url is %q, want ldaps://host or ldap://host", redact.URL(l.URL))
 	}
 	if _, err := ldap.ParseDN(l.Base); err != nil || l.Base == "" {
 		return fmt.Errorf("ldap.base is %q, want a DN like ou=people,dc=example,dc=cn", l.Base)
@@ -72,7 +74,7 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 	if err := conn.Bind(entry.DN, password); ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials) {
 		return Person{}, ErrDenied
 	} else if err != nil {
-		return Person{}, fmt.Errorf("try a password at %s: %w", l.URL, err)
+		return Person{}, fmt.Errorf("try a password at %s: %w", l.URL, redact.Error(err, password))
 	}
 	attributeValue := entry.GetEqualFoldAttributeValue
 	return Person{
@@ -113,7 +115,7 @@ func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 func (l *LDAP) find(conn *ldap.Conn, name string) (*ldap.Entry, error) {
 	if l.BindDN != "" {
 		if err := conn.Bind(l.BindDN, l.Password); err != nil {
-			return nil, fmt.Errorf("log in at %s as %s: %w", l.URL, l.BindDN, err)
+			return nil, fmt.Errorf("log in at %s as %s: %w", l.URL, l.BindDN, redact.Error(err, l.Password))
 		}
 	}
 	// A limit of two entries is enough to detect an ambiguous name.

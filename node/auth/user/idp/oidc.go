@@ -12,6 +12,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"fengsui/node/infra/egress"
+	"fengsui/node/infra/redact"
 )
 
 // maxResponseBytes limits every response from a provider.
@@ -47,7 +48,7 @@ func isSecureURL(text string) bool {
 func (o *OIDC) check() error {
 	switch {
 	case !isSecureURL(o.Issuer) || !isSecureURL(o.Redirect):
-		return fmt.Errorf("oidc.issuer is %q and oidc.redirect %q, want https://… for both", o.Issuer, o.Redirect)
+		return fmt.Errorf("oidc.issuer is %q and oidc.redirect %q, want https://… for both", redact.URL(o.Issuer), o.Redirect)
 	case o.Client == "" || o.Title == "":
 		return errors.New("oidc needs a title and the id of its client")
 	}
@@ -103,7 +104,8 @@ func (f *Flow) Finish(ctx context.Context, state, code string) (Person, error) {
 	ctx = oidc.ClientContext(ctx, f.client)
 	granted, err := f.oauth.Exchange(ctx, code, oauth2.VerifierOption(f.verifier))
 	if err != nil {
-		return Person{}, fmt.Errorf("redeem the code: %w", err)
+		basicLogin := url.QueryEscape(f.oauth.ClientID) + ":" + url.QueryEscape(f.oauth.ClientSecret)
+		return Person{}, fmt.Errorf("redeem the code: %w", redact.Error(err, f.oauth.ClientSecret, basicLogin))
 	}
 	raw, _ := granted.Extra("id_token").(string)
 	token, err := f.provider.VerifierContext(ctx, &oidc.Config{ClientID: f.oauth.ClientID}).Verify(ctx, raw)

@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
+
+	"fengsui/node/infra/redact"
 )
 
 // ErrRefused means that the device was reached but did not carry out the step.
@@ -62,7 +63,7 @@ func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, err
 	defer cancel()
 	conn, err := d.dial(dialCtx)
 	if err != nil {
-		return nil, fmt.Errorf("reach %s: %w", d.Address, err)
+		return nil, redact.Error(fmt.Errorf("reach %s: %w", d.Address, err), d.Secret)
 	}
 	s := &Session{
 		profile:   d.Profile,
@@ -71,10 +72,13 @@ func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, err
 		secrets:   []string{d.Secret},
 		record:    func(Exchange) {},
 	}
+	if d.Secret != "" && d.User != "" {
+		s.secrets = append(s.secrets, d.User+":"+d.Secret) // HTTP's basic authentication encodes both together
+	}
 	tokens, err := s.runSteps(ctx, "open", d.Profile.Open, s.values)
 	if err != nil {
 		conn.close()
-		return nil, fmt.Errorf("log in to %s: %w", d.Address, err)
+		return nil, redact.Error(fmt.Errorf("log in to %s: %w", d.Address, err), d.Secret)
 	}
 	// The values that the login has extracted, such as session tokens, are secrets too.
 	for _, list := range tokens {
@@ -297,7 +301,7 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 			err = fmt.Errorf("%w: %.200s", err, reason)
 		}
 	}
-	return answer, err
+	return answer, redact.Error(err, s.secrets...)
 }
 
 // findReason returns the line of a response that says why a step failed. That is not always the first: a switch first
@@ -314,15 +318,7 @@ func (p *Profile) findReason(answer string) string {
 
 // redact removes secrets from a text and truncates it for an Exchange.
 func (s *Session) redact(text string) string {
-	for _, secret := range s.secrets {
-		// A secret may appear literally, escaped for a URL, or quoted as JSON. inJSON is the quoted form, with its
-		// quotation marks.
-		inJSON, _ := format([]string{secret}, "json", "")
-		if secret != "" {
-			text = strings.NewReplacer(secret, "***", url.QueryEscape(secret), "***", inJSON, `"***"`).Replace(text)
-		}
-	}
-	text = strings.TrimSpace(text)
+	text = strings.TrimSpace(redact.Values(text, s.secrets...))
 	if len(text) > recordedBytesMax {
 		text = text[:recordedBytesMax] + "…"
 	}

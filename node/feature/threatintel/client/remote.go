@@ -14,6 +14,7 @@ import (
 	"golang.org/x/net/http/httpguts"
 
 	"fengsui/node/infra/egress"
+	"fengsui/node/infra/redact"
 )
 
 // Endpoint is a server and its credentials.
@@ -70,6 +71,15 @@ func origin(address string) string {
 // paths as well as in queries.
 func (e Endpoint) Redacted() Endpoint {
 	return Endpoint{URL: origin(e.URL), Proxy: origin(e.Proxy), Local: e.Local}
+}
+
+// ListSecrets returns the texts that no error about the endpoint may repeat.
+func (e Endpoint) ListSecrets() []string {
+	secrets := append(redact.ListURLSecrets(e.URL), redact.ListURLSecrets(e.Proxy)...)
+	if e.Secret != "" {
+		secrets = append(secrets, e.Secret, e.User+":"+e.Secret)
+	}
+	return secrets
 }
 
 // Client is one session with an endpoint. It is not safe for concurrent use.
@@ -153,7 +163,8 @@ func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.
 	response, err := c.http.Do(r)
 	if err != nil {
 		// Unwrap the url.Error, because its text quotes the URL, which may contain a key.
-		return nil, nil, fmt.Errorf("%s %w: %w", r.URL.Host, ErrOffline, errors.Unwrap(err))
+		err = redact.Error(errors.Unwrap(err), append(redact.ListURLSecrets(address), c.endpoint.ListSecrets()...)...)
+		return nil, nil, fmt.Errorf("%s %w: %w", r.URL.Host, ErrOffline, err)
 	}
 	defer func() { _ = response.Body.Close() }() // nothing was written, so the error does not matter
 	if response.StatusCode == http.StatusNotFound {

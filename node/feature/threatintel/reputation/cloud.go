@@ -17,6 +17,7 @@ import (
 	"fengsui/analyze/intel/threat"
 	"fengsui/node/feature/threatintel/client"
 	"fengsui/node/infra/beijing"
+	"fengsui/node/infra/redact"
 )
 
 const (
@@ -62,6 +63,7 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 			Why:    "it is not asked about values of the kind " + observable.Kind,
 		}
 	}
+	secrets := endpoint.ListSecrets()
 	// The API key goes either into a header or into a query parameter.
 	endpoint.Header = adapter.header
 	keyParam := ""
@@ -80,7 +82,7 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 		path := strings.Replace(apiCall.path, "{}", url.QueryEscape(observable.Value), 1)
 		body, _, err := conn.Get(ctx, strings.TrimSuffix(endpoint.URL, "/")+path+keyParam, "application/json")
 		if err == nil {
-			err = adapter.parseResponse(apiCall, body, facts)
+			err = redact.Error(adapter.parseResponse(apiCall, body, facts), secrets...)
 		}
 		if err == nil {
 			continue
