@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/singleflight"
+
+	"fengsui/federation/task"
 )
 
 // State is the health of one component. Higher is worse.
@@ -106,8 +108,15 @@ func (h *Health) blindSpots(ctx context.Context) any {
 	if list == nil {
 		return nil
 	}
+	listWithoutPanic := func() (spots any, err error) {
+		err = task.Catch(func() error {
+			spots = list(context.WithoutCancel(ctx))
+			return nil
+		})
+		return spots, err
+	}
 	select {
-	case r := <-h.inFlight.DoChan("blind spots", func() (any, error) { return list(context.WithoutCancel(ctx)), nil }):
+	case r := <-h.inFlight.DoChan("blind spots", listWithoutPanic):
 		return r.Val
 	case <-time.After(h.timeout):
 		return nil
@@ -181,7 +190,15 @@ func (h *Health) report(ctx context.Context) Report {
 }
 
 func runCheck(ctx context.Context, c *registeredCheck) Finding {
-	f := NewFinding(c.name, c.check(ctx)...)
+	var problems []Problem
+	err := task.Catch(func() error {
+		problems = c.check(ctx)
+		return nil
+	})
+	if err != nil {
+		problems = []Problem{{State: Failing, Detail: err.Error()}}
+	}
+	f := NewFinding(c.name, problems...)
 	// A check that obeys its context fails with that context's error.
 	f.TimedOut = f.State != OK && ctx.Err() != nil
 	return f
