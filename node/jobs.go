@@ -2,12 +2,12 @@ package node
 
 import (
 	"context"
-	"fmt"
 
 	"fengsui/node/api"
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module"
+	"fengsui/node/site/sitehealth"
 )
 
 func (n *Node) listFailingJobs() (list []api.FailingJob) {
@@ -22,12 +22,12 @@ func (n *Node) listFailingJobs() (list []api.FailingJob) {
 }
 
 // checkJobs describes only the first failing job, because the parent receives a short detail.
-func (n *Node) checkJobs(context.Context) (telemetry.State, string) {
+func (n *Node) checkJobs(context.Context) []telemetry.Problem {
 	failing := n.listFailingJobs()
 	if len(failing) == 0 {
-		return telemetry.OK, ""
+		return nil
 	}
-	return telemetry.Degraded, fmt.Sprintf("a background job keeps failing (%v): %v", failing[0].Name, failing[0].Error)
+	return sitehealth.JobFailing.Degraded(failing[0].Name, failing[0].Error)
 }
 
 func (n *Node) registerJobMetrics() {

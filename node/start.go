@@ -143,7 +143,7 @@ func (n *Node) openMonitor() error {
 	n.registerMachineMetrics()
 	n.registerRestartMetrics()
 	n.registerJobMetrics()
-	n.Health.Add(sitehealth.Jobs, n.checkJobs)
+	n.Health.AddProblems(sitehealth.Jobs, n.checkJobs)
 	n.Health.AddProblems("parts", n.checkServices)
 	n.Health.Add("certificate", n.checkCertificate)
 	n.Health.AddProblems("disk", n.checkDisk)

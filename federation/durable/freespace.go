@@ -13,7 +13,17 @@ func CheckFreeSpace(path string, bytes uint64) error {
 	if err != nil || free >= bytes {
 		return err
 	}
-	return fmt.Errorf("%d MiB are free on the disk of %s, %d MiB more are needed", free>>20, path, (bytes-free-1)>>20+1)
+	return &SpaceError{path: path, free: free, needed: bytes}
+}
+
+// SpaceError is the error of CheckFreeSpace for a volume with too little space.
+type SpaceError struct {
+	path         string
+	free, needed uint64
+}
+
+func (e *SpaceError) Error() string {
+	return fmt.Sprintf("%d MiB are free on the disk of %s, %d MiB more are needed", e.free>>20, e.path, (e.needed-e.free-1)>>20+1)
 }
 
 // IsDiskFull reports whether err means that the disk or the user's quota has no space or no inodes left.

@@ -105,8 +105,9 @@ type Backup struct {
 	Segments     int       `json:"segments"` // total number of history segments
 	Copied       int       `json:"copied"`   // segments copied by this backup; the others were already there
 
-	Key              string `json:"key,omitempty"`            // fingerprint of the site key in the backup
-	Scheduled        bool   `json:"planned,omitempty"`        // stored in the configured backup directory
-	UnverifiedReason string `json:"untried,omitempty"`        // why no trial restore was made
+	Key              string `json:"key,omitempty"`     // fingerprint of the site key in the backup
+	Scheduled        bool   `json:"planned,omitempty"` // stored in the configured backup directory
+	UnverifiedReason string `json:"untried,omitempty"` // why no trial restore was made
+	TrialLackedSpace bool   `json:"trial_lacked_space,omitempty"`
 	EventsMissing    string `json:"events_missing,omitempty"` // why a scheduled backup lacks logs or traffic events
 }

@@ -32,7 +32,7 @@ func moduleOf(id string) string {
 		"backup", "restore", "decisions":
 		// Besides the disk and backups, these cover the node's stores: of records, events, packets and observations.
 		return "storage"
-	case "intake", "lanes", "parent", "sites", "topology", "signatures", "share", "upstream", "folders":
+	case "intake", "lanes", "parent", "sites", "topology", "signatures", "share", "upstream", "folders", sitehealth.Delivery:
 		// These cover the transport of records: their queue, halted streams, links between sites, and forwarding.
 		return "bus"
 	case sitehealth.Firewall, sitehealth.BlockLists, blindspot.NoRules:

@@ -3,7 +3,6 @@ package eventsmod
 import (
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/alertindex"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/eventstore"
 	"fengsui/node/storage/eventstore/maintenance"
 	"fengsui/node/storage/eventstore/wal"
@@ -230,30 +230,28 @@ func (m *Module) registerEventMetrics() {
 }
 
 // checkEvents is the health check that events are reaching the store.
-func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
+func (m *Module) checkEvents(context.Context) []telemetry.Problem {
 	status := m.EventsStatus()
 	if status.Error != "" {
-		return telemetry.Degraded, status.Error
+		return sitehealth.EventsFailed.Degraded(status.Error)
 	}
 	isStarting := false
 	for _, a := range status.Classes {
 		switch {
 		case !a.Balanced:
-			return telemetry.Degraded, fmt.Sprintf("the counts of %s do not add up: %+v: please report it", a.Class, a)
+			return sitehealth.EventsUnbalanced.Degraded(a.Class, a)
 		case a.Loss != "":
-			return telemetry.Degraded, a.Loss
+			return sitehealth.EventsLost.Degraded(a.Loss)
 		case a.Error == eventstore.ErrEngineStarting.Error():
 			isStarting = true
 		case a.Error != "":
-			return telemetry.Degraded, fmt.Sprintf("%d %s wait for the store: %s", a.Waiting, a.Class, a.Error)
+			return sitehealth.EventsWaiting.Degraded(a.Waiting, a.Class, a.Error)
 		}
 	}
 	if m.Store != nil {
 		for _, state := range m.Store.States() {
 			if state.Alarm {
-				return telemetry.Degraded, fmt.Sprintf(
-					"the volume of the event store is %.0f %% full: give it room; nothing is deleted before its time",
-					100*state.UsedFraction)
+				return sitehealth.EventsVolumeFull.Degraded(100 * state.UsedFraction)
 			}
 		}
 	}
@@ -262,5 +260,5 @@ func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 	if isStarting && state == telemetry.OK {
 		detail = eventstore.ErrEngineStarting.Error()
 	}
-	return state, detail
+	return []telemetry.Problem{{State: state, Detail: detail}}
 }

@@ -17,6 +17,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/infra/telemetry"
+	"fengsui/node/site/sitehealth"
 )
 
 // Directories below the data directory. outgoingDir holds a backup while it is sent to the parent site, and trialDir
@@ -106,6 +107,7 @@ func (m *Manager) writeBackup(ctx context.Context, s Site, dir string) (api.Back
 		Copied:           result.Copied,
 		Key:              key,
 		UnverifiedReason: result.UnverifiedReason,
+		TrialLackedSpace: result.trialLackedSpace,
 	}, result.chunks, nil
 }
 
@@ -197,19 +199,21 @@ func (m *Manager) Run(ctx context.Context) error {
 }
 
 // Check is the health check for backups.
-func (m *Manager) Check(context.Context) (telemetry.State, string) {
+func (m *Manager) Check(context.Context) []telemetry.Problem {
 	if err := m.lastErr.Load(); err != nil && m.Plan().IsActive() {
-		return telemetry.Degraded, "the planned backup has failed: " + (*err).Error()
+		return sitehealth.BackupFailed.Degraded(*err)
 	}
 	history := History(m.Data)
 	if len(history) == 0 {
-		return telemetry.OK, ""
+		return nil
 	}
 	switch latest := history[0]; {
+	case latest.TrialLackedSpace:
+		return sitehealth.BackupTrialLacksSpace.Degraded(latest.UnverifiedReason)
 	case latest.UnverifiedReason != "":
-		return telemetry.Degraded, "the last backup was not restored on trial: " + latest.UnverifiedReason
+		return sitehealth.BackupUntried.Degraded(latest.UnverifiedReason)
 	case latest.Key != "" && latest.Key != m.keyFingerprint():
-		return telemetry.Degraded, "the site's key has changed since this node's last backup: take another (fengsui node backup)"
+		return sitehealth.BackupKeyChanged.Degraded()
 	}
-	return telemetry.OK, ""
+	return nil
 }

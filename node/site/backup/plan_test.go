@@ -102,9 +102,10 @@ func TestABackupThatFailsIsTold(t *testing.T) {
 				}
 			}
 			runFor(t, k, time.Minute)
-			if state, detail := k.Check(t.Context()); state != telemetry.Degraded || !strings.Contains(detail, why) ||
+			got := telemetry.NewFinding("backup", k.Check(t.Context())...)
+			if got.State != telemetry.Degraded || !strings.Contains(got.Detail, why) ||
 				len(History(k.Data)) > 0 {
-				t.Errorf("%s: %s", state, detail)
+				t.Errorf("got %+v, want a failure with %q and no backup", got, why)
 			}
 		})
 	}

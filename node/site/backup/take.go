@@ -53,6 +53,7 @@ type Result struct {
 	Segments         int       `json:"segments"`          // total
 	Copied           int       `json:"copied"`            // segments copied by this backup
 	UnverifiedReason string    `json:"untried,omitempty"` // why there was no trial restore
+	trialLackedSpace bool
 
 	chunks    []string // the chunks that hold the data outside the ledger
 	newChunks int      // chunks that were not there before
@@ -124,6 +125,7 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 	// a disk is filling up.
 	if err := s.prepareTrial(manifest.Bytes); err != nil {
 		result.UnverifiedReason = err.Error()
+		_, result.trialLackedSpace = errors.AsType[*durable.SpaceError](err)
 	} else if err := s.trialRestore(ctx, path); err != nil {
 		// remove the failed backup, so that it does not displace good ones
 		return nil, fmt.Errorf("its trial restore failed: %w",

@@ -117,7 +117,7 @@ func (m *Mesh) open(h *module.Host) error {
 	)
 	m.registerMetrics()
 	m.RegisterCarrierMetrics()
-	m.Health.Add("state machine", m.checkState)
+	m.Health.AddProblems("state machine", m.checkState)
 	// "lanes" is the health check's public name for the journal's streams.
 	m.Health.Add("lanes", m.checkHaltedStreams)
 	return nil

@@ -3,7 +3,6 @@ package mesh
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module"
+	"fengsui/node/site/sitehealth"
 )
 
 // MetaOf returns the gossip metadata of a node of the site.
@@ -91,30 +91,25 @@ func (m *Mesh) checkHaltedStreams(context.Context) (telemetry.State, string) {
 
 // checkState is the health check of the ledger, the site's replicated state machine. It reports the first problem that
 // it finds.
-func (m *Mesh) checkState(context.Context) (telemetry.State, string) {
+func (m *Mesh) checkState(context.Context) []telemetry.Problem {
 	if err := m.State.Err(); err != nil {
-		return telemetry.Failing, err.Error()
+		return sitehealth.StateFailed.Failing(err.Error())
 	}
 	if s := m.State.Stats(); s.Panics > 0 {
-		return telemetry.Degraded, fmt.Sprintf(
-			"%d commands were refused because a part of the program failed on them: report it with this node's log",
-			s.Panics)
+		return sitehealth.StatePanics.Degraded(s.Panics)
 	}
 	if s := m.State.Stats(); s.Unreadable > 0 {
-		return telemetry.Degraded, "the ledger's state could not be read and was made anew from log and snapshots: look at the disk"
+		return sitehealth.StateRebuilt.Degraded()
 	}
 	// Differing counts the other voters whose state differed from this node's at the last comparison.
 	if s := m.Cluster.Stats(); s.Differing > 0 {
-		return telemetry.Degraded, fmt.Sprintf("%d other nodes hold another state of the ledger, and neither side is the majority: compare what "+
-			"they show, and replace the one that is wrong (fengsui node replace)",
-			s.Differing)
+		return sitehealth.StateDiffers.Degraded(s.Differing)
 	}
 	// Untold counts the commands that were applied without their audit entry.
 	if s := m.State.Stats(); s.Untold > 0 {
-		return telemetry.Degraded, fmt.Sprintf(
-			"%d commands stand without their line in the audit: report it with this node's log", s.Untold)
+		return sitehealth.StateUnaudited.Degraded(s.Untold)
 	}
-	return telemetry.OK, ""
+	return nil
 }
 
 func (m *Mesh) registerMetrics() {

@@ -18,6 +18,8 @@ const (
 
 // These are the IDs of causes that are not simply those of a reported problem.
 const (
+	causeBacklog     = "backlog"
+	causeFlood       = "alert_flood"
 	causeOffline     = "offline"
 	causeOldRelease  = "old_release"
 	causeClock       = "clock"
@@ -33,18 +35,27 @@ var explainedBy = map[string][]string{
 	causeOffline:    {causeNoQuorum, causeDisk, Ledger, KeyRefused},
 	Jobs:            {causeNoQuorum, causeDisk, Ledger},
 	PoliciesOverdue: {causeNoQuorum, causeDisk, Ledger, causeOldRelease},
+	causeBacklog:    {causeNoQuorum, Ledger, causeOldRelease},
 	NodeDown:        {causeNoQuorum},
 	BlockLists:      {Firewall},
 	causeOldBackup:  {"backup"},
 	causeOldRules:   {"no_rules"},
 }
 
+// failedWrites lists the codes that a full disk explains. A loss is never among them.
+var failedWrites = []Code{EventsFailed, EventsWaiting, HistoryFailed, IntakeWaiting, StateFailed, backlogStalled}
+
 // ListActions returns what needs action in a tree: each cause once, with its sites. The worst comes first, and among
 // equals the oldest.
 func ListActions(tree api.TopologySite, now time.Time) []api.SiteAction {
 	actions := []api.SiteAction{}
 	indexByID := map[string]int{}
+	outageStarts := map[string]time.Time{}
 	for site := range tree.All() {
+		if site.Link == "unknown" {
+			site.Since = outageStarts[site.Parent]
+		}
+		outageStarts[site.Site] = site.Since
 		for _, cause := range listCauses(site, now) {
 			i, isListed := indexByID[cause.ID]
 			if !isListed {
@@ -91,12 +102,21 @@ func addSite(action *api.SiteAction, site api.TopologySite, cause api.SiteProble
 }
 
 // listCauses returns what needs action at one site. Of an offline site it takes only what that site still reports, and
-// of the sites behind it nothing, because their last reports may be out of date.
+// of the sites behind it only that they are cut off, because their last reports may be out of date.
 func listCauses(site api.TopologySite, now time.Time) (causes []api.SiteProblem) {
 	if site.Link == "unknown" {
-		return nil
+		args := []string{site.Parent}
+		text := offlineBehind.describe(args)
+		return []api.SiteProblem{{
+			ID: causeOffline, Level: api.SiteUnknown, Since: site.Since, Detail: text.EN, Text: text,
+			HealthCode: api.HealthCode{Code: string(offlineBehind), Args: args},
+		}}
 	}
+	isDiskFull := slices.ContainsFunc(site.Health.Problems, func(p api.SiteProblem) bool { return Code(p.Code) == LedgerDiskFull })
 	for _, p := range site.Health.Problems {
+		if isDiskFull && slices.Contains(failedWrites, Code(p.Code)) {
+			continue
+		}
 		if site.IsReachable() || p.Level == api.SiteStuck {
 			p.ID = Code(cmp.Or(p.Code, p.ID)).cause()
 			causes = append(causes, p)

@@ -110,7 +110,7 @@ func TestAnOfflineSiteIsOneCause(t *testing.T) {
 		{Site: "440100", Link: "offline", Health: blind, Children: []api.TopologySite{{Site: "440106", Link: "unknown", Health: blind}}},
 		{Site: "440300", Link: "offline", Health: noQuorum},
 	}}
-	want := []string{"stuck no_quorum 440300", "unknown offline 440100"}
+	want := []string{"stuck no_quorum 440300", "unknown offline 440100 440106"}
 	if got := summarizeActions(ListActions(tree, time.Now())); !slices.Equal(got, want) {
 		t.Errorf("ListActions() = %q, want %q", got, want)
 	}

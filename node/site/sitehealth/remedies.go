@@ -7,6 +7,8 @@ import (
 )
 
 var causeTitles = map[string]api.Wording{
+	causeBacklog:     {ZH: "上报积压", EN: "the backlog is stalled"},
+	causeFlood:       {ZH: "告警激增", EN: "a flood of alerts"},
 	causeOffline:     {ZH: "站点失联", EN: "offline"},
 	causeOldRelease:  {ZH: "版本过旧", EN: "release too old"},
 	causeClock:       {ZH: "时钟偏差过大", EN: "clock is off"},
@@ -20,6 +22,14 @@ var causeTitles = map[string]api.Wording{
 func titleOfCause(id string) api.Wording { return cmp.Or(causeTitles[id], Title(id)) }
 
 var remedies = map[string]api.Wording{
+	causeBacklog: {
+		ZH: "在该站点用 fengsui uplink limit 检查带宽限制；fengsui node status --site 站点代码 显示上级未接收的内容",
+		EN: "check fengsui uplink limit there; fengsui node status --site CODE shows what its parent does not accept",
+	},
+	causeFlood: {
+		ZH: "用 fengsui triage list 找出告警最多的规则和来源，封禁来源，或者抑制、撤回规则",
+		EN: "find the rule and the source with fengsui triage list; block the source, or suppress or withdraw the rule",
+	},
 	causeOffline: {
 		ZH: "检查该站点的主机及其到上级的链路；告警暂存于该站点",
 		EN: "check the site's machine and its link to its parent; its alerts wait there",

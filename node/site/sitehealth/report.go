@@ -15,6 +15,7 @@ import (
 // a health check or of a blind spot (a gap in what is monitored).
 const (
 	Ledger     = "ledger"
+	Delivery   = "delivery"
 	BlockLists = "block lists"
 	Firewall   = "enforcement"
 	Jobs       = "jobs"

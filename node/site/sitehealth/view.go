@@ -18,6 +18,7 @@ import (
 // titles maps the IDs of problems and health checks to their display names.
 var titles = map[string]api.Wording{
 	Ledger:             {ZH: "记录库只读", EN: "read-only"},
+	Delivery:           {ZH: "告警与上报", EN: "flow of records"},
 	BlockLists:         {ZH: "无法执行封禁名单", EN: "cannot block"},
 	Firewall:           {ZH: "防火墙故障", EN: "firewall fault"},
 	Jobs:               {ZH: "后台任务持续失败", EN: "a background job keeps failing"},

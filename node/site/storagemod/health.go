@@ -10,6 +10,7 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/node/api"
 	"fengsui/node/infra/telemetry"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/ingest"
 )
 
@@ -48,19 +49,18 @@ func (m *Module) HistoryStatus() api.HistoryStatus {
 	}
 }
 
-func (m *Module) checkHistory(context.Context) (telemetry.State, string) {
+func (m *Module) checkHistory(context.Context) []telemetry.Problem {
 	s := m.HistoryStatus()
 	damaged := m.Archive.Stats().Damaged
 	switch {
 	case len(damaged) > 0:
-		return telemetry.Degraded, "segment " + damaged[0].String() +
-			" is damaged and is being mended from another node"
+		return sitehealth.HistoryDamaged.Degraded(damaged[0].String())
 	case s.Alarm != "":
-		return telemetry.Degraded, s.Alarm
+		return sitehealth.HistoryNearlyFull.Degraded(s.Alarm)
 	case s.Error != "":
-		return telemetry.Degraded, s.Error
+		return sitehealth.HistoryFailed.Degraded(s.Error)
 	}
-	return telemetry.OK, ""
+	return nil
 }
 
 func diskFull(since time.Time) *ledger.ReadOnly {
@@ -120,17 +120,15 @@ func (m *Module) checkLedger(context.Context) (telemetry.State, string) {
 
 // checkIntake reports records that the intake has dropped or cannot deliver. The spool is the part of its queue that is
 // on disk.
-func (m *Module) checkIntake(context.Context) (telemetry.State, string) {
+func (m *Module) checkIntake(context.Context) []telemetry.Problem {
 	s := m.Intake.Stats()
 	switch {
 	case s.Shed > 0 || s.Damaged > 0:
-		return telemetry.Degraded, fmt.Sprintf("%d records dropped, %d damaged in the spool since the start", s.Shed,
-			s.Damaged)
+		return sitehealth.IntakeLoss.Degraded(s.Shed, s.Damaged)
 	case s.Waiting:
-		return telemetry.Degraded, fmt.Sprintf("%d records wait for the ledger, %d of them on disk",
-			uint64(s.Queued)+s.Spooled, s.Spooled)
+		return sitehealth.IntakeWaiting.Degraded(uint64(s.Queued)+s.Spooled, s.Spooled)
 	}
-	return telemetry.OK, ""
+	return nil
 }
 
 func (m *Module) registerMetrics() {

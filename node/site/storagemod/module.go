@@ -68,7 +68,7 @@ func (m *Module) open(h *module.Host) error {
 	)
 	m.registerMetrics()
 	m.Health.Add("ledger", m.checkLedger)
-	m.Health.Add("history", m.checkHistory)
-	m.Health.Add("intake", m.checkIntake)
+	m.Health.AddProblems("history", m.checkHistory)
+	m.Health.AddProblems("intake", m.checkIntake)
 	return nil
 }

@@ -44,7 +44,11 @@ type healthSample struct {
 }
 
 // healthReports holds the latest health of this node and of its site.
-type healthReports struct{ node, site atomic.Pointer[healthSample] }
+type healthReports struct {
+	node, site atomic.Pointer[healthSample]
+	backlog    sitehealth.BacklogWatch
+	flood      sitehealth.FloodWatch
+}
 
 // ifFresh returns the sample, or the zero value if it is stale, so that a hung node does not look healthy.
 func (s *healthSample) ifFresh() healthSample {

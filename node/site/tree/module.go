@@ -177,6 +177,7 @@ func (t *Tree) open(h *module.Host) error {
 	)
 	t.registerMetrics()
 	t.Health.Add("parent", t.checkParent)
+	t.Health.AddProblems(sitehealth.Delivery, t.checkDelivery)
 	t.Health.Add("sites", t.checkSites)
 	t.Health.Add(sitehealth.Keys, t.checkKeys)
 	t.Health.Add(sitehealth.Settings, t.checkSettings)

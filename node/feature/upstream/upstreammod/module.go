@@ -14,6 +14,7 @@ import (
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/site/policy/policymod"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/exchange"
 )
@@ -69,7 +70,7 @@ func (m *Module) open(h *module.Host) error {
 		Run:    m.svc.Run,
 		Why:    "it reads the ledger and the cases, and answers queries",
 	})
-	h.Health.Add("upstream", m.checkHealth)
+	h.Health.AddProblems("upstream", m.checkHealth)
 	return nil
 }
 
@@ -95,13 +96,13 @@ func (m *Module) readPolicyState(ctx context.Context, site, kind, name string) (
 	return api.PolicySite{}, err
 }
 
-func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
+func (m *Module) checkHealth(context.Context) []telemetry.Problem {
 	failures, err := m.svc.Failures()
 	if err != nil {
-		return telemetry.Degraded, err.Error()
+		return sitehealth.UpstreamUnreadable.Degraded(err.Error())
 	}
 	if len(failures) > 0 {
-		return telemetry.Degraded, failures[0].Task + ": " + failures[0].Error
+		return sitehealth.UpstreamFailed.Degraded(failures[0].Task, failures[0].Error)
 	}
-	return telemetry.OK, ""
+	return nil
 }

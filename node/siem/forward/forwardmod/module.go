@@ -45,6 +45,6 @@ func (m *Module) open(h *module.Host) error {
 		Why:    "it reads the journal and the ledger",
 	})
 	m.registerMetrics()
-	m.Health.Add("share", m.checkHealth)
+	m.Health.AddProblems("share", m.checkHealth)
 	return nil
 }

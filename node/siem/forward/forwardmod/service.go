@@ -18,6 +18,7 @@ import (
 	"fengsui/node/infra/privacy"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/forward"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/eventstore/logsql"
 	"fengsui/node/storage/format"
 )
@@ -200,11 +201,11 @@ func (m *Module) registerMetrics() {
 }
 
 // checkHealth reports a degraded state if sending to any target fails.
-func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
+func (m *Module) checkHealth(context.Context) []telemetry.Problem {
 	for _, s := range m.ShareStatus() {
 		if s.Error != "" {
-			return telemetry.Degraded, s.Name + ": " + s.Error
+			return sitehealth.ShareFailed.Degraded(s.Name, s.Error)
 		}
 	}
-	return telemetry.OK, ""
+	return nil
 }

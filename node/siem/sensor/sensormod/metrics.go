@@ -5,6 +5,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/infra/telemetry"
+	"fengsui/node/site/sitehealth"
 )
 
 // LoadStatus returns the process's resource usage, and the traffic that was shed (not inspected) because of load.
@@ -65,24 +66,24 @@ func (m *Module) registerLoadMetrics() {
 }
 
 // checkCapture is the health check of the packet sources.
-func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
+func (m *Module) checkCapture(context.Context) []telemetry.Problem {
 	sources := m.Service.Sources()
 	for _, s := range sources {
 		if s.State == "failed" || s.State == "retrying" {
-			return telemetry.Failing, s.Name + ": " + s.Error
+			return sitehealth.CaptureFailed.Failing(s.Name, s.Error)
 		}
 	}
 	// A source is waiting, as after a pulled cable. Report Degraded, not Failing: the rest of the node works, and a
 	// load balancer must not remove it for that reason.
 	for _, s := range sources {
 		if s.State == "waiting" {
-			return telemetry.Degraded, s.Name + ": " + s.Error
+			return sitehealth.CaptureWaiting.Degraded(s.Name, s.Error)
 		}
 	}
 	if blindSpots := m.Hooks.CaptureBlindSpots(); len(blindSpots) > 0 {
-		return telemetry.Degraded, blindSpots[0].Title.EN
+		return sitehealth.CaptureImpaired.Degraded(blindSpots[0].Title.EN)
 	}
-	return telemetry.OK, ""
+	return nil
 }
 
 func (m *Module) registerCaptureMetrics() {

@@ -117,7 +117,7 @@ func (m *Module) open(h *module.Host) error {
 		})
 	}
 	m.registerEvidenceMetrics()
-	m.Health.Add("evidence", m.checkEvidence)
+	m.Health.AddProblems("evidence", m.checkEvidence)
 	m.registerCaptureMetrics()
 	m.registerLoadMetrics()
 	m.Limits.Watch(limits.Flows, m.Service.Flows)
@@ -128,7 +128,7 @@ func (m *Module) open(h *module.Host) error {
 		}
 		return uint64(m.FileStore.Size())
 	})
-	m.Health.Add("capture", m.checkCapture)
+	m.Health.AddProblems("capture", m.checkCapture)
 	return nil
 }
 

@@ -3,7 +3,6 @@ package sensormod
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/api"
 	"fengsui/node/infra/telemetry"
+	"fengsui/node/site/sitehealth"
 )
 
 // EvidenceDir is the default directory for evidence, which is the captured packets around each alert.
@@ -127,26 +127,22 @@ func (m *Module) logLosses(previous, current evidence.Stats) {
 // countNotStored counts the alerts whose packets were not stored although there was space.
 func countNotStored(st evidence.Stats) uint64 { return st.Refused + st.Lost + st.Failed }
 
-func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
+func (m *Module) checkEvidence(context.Context) []telemetry.Problem {
 	return evidenceHealth(m.Evidence.Stats(), time.Now())
 }
 
 // evidenceHealth reports a degraded state if evidence was recently lost. If evidence was lost both for lack of space
 // (LastNoRoom) and to a flood or the disk (LastNotKept), it reports the more recent cause.
-func evidenceHealth(st evidence.Stats, now time.Time) (telemetry.State, string) {
+func evidenceHealth(st evidence.Stats, now time.Time) []telemetry.Problem {
 	switch {
 	case now.Sub(st.LastNoRoom) < lossWarningDuration && !st.LastNotKept.After(st.LastNoRoom):
-		return telemetry.Degraded, fmt.Sprintf("evidence has no room: the packets of %d alerts were not kept; close alert groups, or raise evidence.bytes",
-			st.NoRoom)
+		return sitehealth.EvidenceFull.Degraded(st.NoRoom)
 	case now.Sub(st.LastNotKept) < lossWarningDuration:
-		return telemetry.Degraded, fmt.Sprintf(
-			"the packets of %d alerts were not kept: %d came too fast, %d met a slow disk, %d a disk error",
-			countNotStored(st), st.Refused, st.Lost, st.Failed)
+		return sitehealth.EvidenceLost.Degraded(countNotStored(st), st.Refused, st.Lost, st.Failed)
 	case now.Sub(st.LastDisplaced) < lossWarningDuration:
-		return telemetry.Degraded, fmt.Sprintf("evidence is full: %d files of open alert groups or incidents were deleted; raise evidence.bytes, or suppress noisy rules",
-			st.Displaced)
+		return sitehealth.EvidenceDisplaced.Degraded(st.Displaced)
 	}
-	return telemetry.OK, ""
+	return nil
 }
 
 // EvidenceStatus returns the state of the evidence store, or nil if no packets are stored.

@@ -29,14 +29,15 @@ func TestALossDegradesHealthForAWhile(t *testing.T) {
 		"7 alerts were not kept; close alert groups": {NoRoom: 7, LastNoRoom: now, LastNotKept: now},
 		"5 files of open":                            {Removed: 9, Displaced: 5, LastDisplaced: now},
 	} {
-		if state, detail := evidenceHealth(st, now); state != telemetry.Degraded || !strings.Contains(detail, want) {
-			t.Errorf("%v %q, want %q", state, detail, want)
+		got := telemetry.NewFinding("evidence", evidenceHealth(st, now)...)
+		if got.State != telemetry.Degraded || !strings.Contains(got.Detail, want) {
+			t.Errorf("%v %q, want %q", got.State, got.Detail, want)
 		}
-		if state, _ := evidenceHealth(st, now.Add(lossWarningDuration)); state != telemetry.OK {
-			t.Errorf("%s: later it is %v", want, state)
+		if problems := evidenceHealth(st, now.Add(lossWarningDuration)); len(problems) > 0 {
+			t.Errorf("%s: later it is %v", want, problems)
 		}
 	}
-	if state, _ := evidenceHealth(evidence.Stats{Removed: 9}, now); state != telemetry.OK {
-		t.Errorf("unprotected files gave way: %v", state)
+	if problems := evidenceHealth(evidence.Stats{Removed: 9}, now); len(problems) > 0 {
+		t.Errorf("unprotected files gave way: %v", problems)
 	}
 }

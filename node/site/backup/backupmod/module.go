@@ -52,7 +52,7 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	m.registerMetrics()
-	m.Health.Add("backup", m.checkBackups)
+	m.Health.AddProblems("backup", m.checkBackups)
 	// The backup service runs only on a Standalone node, which is a node that has its process to itself.
 	if m.Standalone {
 		m.Lifecycle.Add(lifecycle.Service{

@@ -80,11 +80,12 @@ func (m *Module) run(ctx context.Context) error {
 	return task.Alongside(ctx, m.svc.Run, m.events.Run)
 }
 
-func (m *Module) checkBackups(ctx context.Context) (telemetry.State, string) {
-	if state, detail := m.svc.Check(ctx); state != telemetry.OK {
-		return state, detail
+func (m *Module) checkBackups(ctx context.Context) []telemetry.Problem {
+	if problems := m.svc.Check(ctx); len(problems) > 0 {
+		return problems
 	}
-	return m.events.Check()
+	state, detail := m.events.Check()
+	return []telemetry.Problem{{State: state, Detail: detail}}
 }
 
 func (m *Module) eventSettings() eventbackup.Settings {

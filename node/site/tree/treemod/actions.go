@@ -47,7 +47,7 @@ func (m *Module) listActions(ctx context.Context, in *ActionsInput) ([]api.SiteA
 func topologyActionsCommand() command.Command {
 	const help = `Lists each cause once, the worst first, with its sites, since when, and the remedy.
 The causes are the sites' health problems, offline sites, no backup in 7 days, rule sets older than 31 days, and certificates
-that end within 14 days. Sites behind an offline site are left out. --all names every site, not only the first five.
+that end within 14 days. Sites behind an offline site count as offline. --all names every site, not only the first five.
 
     fengsui topology actions 440100`
 	return command.ForNode("topology actions", "[SITE] [--all] [--json]", 0, 1,
