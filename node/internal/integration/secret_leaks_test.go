@@ -140,7 +140,13 @@ func checkSecretsStayHidden(t *testing.T, settings []plantedSetting, views []str
 	}
 	w.engine = nil
 	county.cfg = *sure(county.parseConfigWith(additions...))
-	county.start()
+	running := sure(node.Open(&county.cfg, node.Options{Logger: w.log, Version: "test", Raft: patientLeaders}))
+	t.Cleanup(func() {
+		if err := running.Stop(); err != nil {
+			t.Errorf("stop the county: %v", err)
+		}
+	})
+	running.Start()
 	sure(county.IssuePolicy(t.Context(), api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}))
 	county.applied("ruleset", "base", 1, "applied", "440106/n1")
 	county.replay() // gives the forwarders something to send
@@ -153,7 +159,8 @@ func checkSecretsStayHidden(t *testing.T, settings []plantedSetting, views []str
 			sure(transcript.WriteString(reply))
 		}
 	}
-	sure(transcript.WriteString(county.loginThroughProvider()))
+	_, ldapErr := running.Users.LoginWithoutCaptcha(t.Context(), "bob", secretMark, simOffice)
+	sure(fmt.Fprintln(transcript, ldapErr, county.loginThroughProvider()))
 	if t.Failed() {
 		return
 	}

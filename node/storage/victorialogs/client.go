@@ -143,7 +143,9 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 	if resp.StatusCode == http.StatusTooManyRequests {
 		return nil, fmt.Errorf("%s: %w", c.class.name, ErrFull)
 	}
-	if resp.StatusCode >= http.StatusInternalServerError {
+	// A wrong password is no fault of the events, so they wait and are not dropped.
+	isLoginRefused := resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden
+	if resp.StatusCode >= http.StatusInternalServerError || isLoginRefused {
 		return nil, fmt.Errorf("%s: %w (status %d: %s)", c.class.name, ErrDown, resp.StatusCode, errorBody)
 	}
 	text := strings.TrimSpace(errorBody)
