@@ -38,27 +38,27 @@ func (r runner) runQuick(res *results, core []string, needsRace map[string]bool)
 		return "", err
 	}
 	if r.program != "" {
-		r.runStory(res)
+		r.runDemo(res)
 	}
 	return fmt.Sprintf("Left to make test-all: the slow tests of the core, %d other packages, and the console's tests.\n",
 		len(all)-res.progress.total), nil
 }
 
-// runStory runs the short demo: rules and a block list go down three tiers, and an intrusion in a county reaches the
+// runDemo runs the short demo: rules and a block list go down three tiers, and an intrusion in a county reaches the
 // province. It runs alone, because under load its sites would consider each other dead.
-func (r runner) runStory(res *results) {
+func (r runner) runDemo(res *results) {
 	fmt.Fprintln(r.out, "Running a province, a city and two counties with", r.program)
 	cmd := exec.Command(r.program, "demo", "--small", "--once", "--json")
 	if dir := findMemoryDir(); dir != "" {
 		cmd.Env = append(os.Environ(), "TMPDIR="+dir)
 	}
-	story := testID{pkg: strings.Join(cmd.Args, " ")}
+	demo := testID{pkg: strings.Join(cmd.Args, " ")}
 	started := time.Now()
 	action := "pass"
 	if output, err := cmd.CombinedOutput(); err != nil {
 		action = "fail"
 		fmt.Fprintf(r.out, "%s%v\n", output, err)
 	}
-	res.outcomes[story] = &outcome{action: action, seconds: time.Since(started).Seconds()}
-	res.printPackage(story)
+	res.outcomes[demo] = &outcome{action: action, seconds: time.Since(started).Seconds()}
+	res.printPackage(demo)
 }

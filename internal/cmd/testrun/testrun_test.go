@@ -76,11 +76,11 @@ func TestEveryTestIsInOneShard(t *testing.T) {
 	}
 }
 
-func TestFailedStoryFailsTheRun(t *testing.T) {
+func TestFailedDemoFailsTheRun(t *testing.T) {
 	for program, want := range map[string]bool{"true": true, "false": false, "./missing": false} {
 		var out strings.Builder
 		res := newResults(&out)
-		runner{program: program, out: &out}.runStory(res)
+		runner{program: program, out: &out}.runDemo(res)
 		if got := res.report(nil, false); got != want {
 			t.Errorf("%s: passed = %v, want %v:\n%s", program, got, want, &out)
 		}
