@@ -24,9 +24,10 @@ type lostFeeds struct {
 	period feed.Period
 }
 
-// findLost returns those versions by the name of their feed, each after its base.
+// findLost returns those versions by the name of their feed, each after its predecessors.
 func (f lostFeeds) findLost(parent identity.Site) (map[string][]*wire.StoredDocument, error) {
 	cfg := f.all.Server.cfg
+	store := Store{Ledger: cfg.Ledger, Sealer: cfg.Sealer}
 	documents, err := f.all.listDocuments()
 	lost := map[string][]*wire.StoredDocument{}
 	isLost := func(v *wire.StoredDocument) bool { return f.period.Contains(v.GetHeader().GetCreated()) }
@@ -35,7 +36,7 @@ func (f lostFeeds) findLost(parent identity.Site) (map[string][]*wire.StoredDocu
 		if key.Issuer != parent || d.GetHeader().GetCreated() <= f.period.From {
 			continue
 		}
-		info, err := Store{Ledger: cfg.Ledger, Sealer: cfg.Sealer}.DocumentInfo(key)
+		info, err := store.DocumentInfo(key)
 		if err != nil {
 			return nil, err
 		}
@@ -43,10 +44,11 @@ func (f lostFeeds) findLost(parent identity.Site) (map[string][]*wire.StoredDocu
 		if i < 0 {
 			continue
 		}
-		if base := info.Version(TermsOf(info.Versions[i].GetHeader()).Base); base != nil {
-			lost[key.String()] = []*wire.StoredDocument{base}
+		predecessors, err := store.ListPredecessors(info.Versions[i].GetHeader())
+		if err != nil {
+			return nil, err
 		}
-		lost[key.String()] = append(lost[key.String()], info.Versions[i])
+		lost[key.String()] = append(predecessors, info.Versions[i])
 	}
 	return lost, err
 }

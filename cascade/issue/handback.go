@@ -16,6 +16,8 @@ const (
 	// maxLargeBodies limits the bodies of several chunks that children hand back at once. After a restore, every child
 	// offers the same ones.
 	maxLargeBodies = 2
+	// maxPredecessors is more than a table keeps of one document.
+	maxPredecessors = 256
 	// collectTimeout is how long a child waits for its parent to store a document.
 	collectTimeout = 10 * wire.ReceiptTimeout
 )
@@ -105,7 +107,7 @@ func (ss *serverSession) collectLost(ctx context.Context, held map[Key]*wire.Doc
 	return nil
 }
 
-// collectVersion passes a version to the collector, after the base version that stays in force while it waits.
+// collectVersion passes a version to the collector, after its predecessors (see [Store.ListPredecessors]).
 func (ss *serverSession) collectVersion(ctx context.Context, v *wire.DocumentVersion) error {
 	holdsSlot := false
 	defer func() {
@@ -126,37 +128,33 @@ func (ss *serverSession) collectVersion(ctx context.Context, v *wire.DocumentVer
 		err := ss.conn.ReadWithin(wire.ReceiptTimeout, &up)
 		return up.GetChunk(), err
 	}
-	d, err := ss.requestVersion(KeyOf(v), v.GetVersion(), readChunk)
-	if err != nil || d == nil {
+	if err := ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Want{Want: v}}); err != nil {
 		return err
 	}
-	if number := TermsOf(d).Base; number != 0 {
-		base, err := ss.requestVersion(KeyOf(v), number, readChunk)
-		if base != nil && err == nil {
-			err = ss.cfg.Collector.Collect(ctx, ss.peer.Site, base)
+	for range maxPredecessors + 1 {
+		d, err := ss.readHandedBack(v, readChunk)
+		if err != nil || d == nil {
+			return err
 		}
-		if err != nil {
+		err = ss.cfg.Collector.Collect(ctx, ss.peer.Site, d)
+		if err != nil || d.GetVersion() == v.GetVersion() {
 			return err
 		}
 	}
-	return ss.cfg.Collector.Collect(ctx, ss.peer.Site, d)
+	return wire.Refuse(wire.CodeMalformed, "document: want version %d of %s", v.GetVersion(), KeyOf(v))
 }
 
-// requestVersion asks the child for a version with its body. It returns nil if the child does not hold it.
-func (ss *serverSession) requestVersion(
-	key Key, version uint64, readChunk func() (*wire.DocumentChunk, error),
+// readHandedBack reads a wanted version or an earlier one, with its body. It returns nil if the child holds none.
+func (ss *serverSession) readHandedBack(
+	want *wire.DocumentVersion, readChunk func() (*wire.DocumentChunk, error),
 ) (d *wire.Document, err error) {
-	want := &wire.DocumentVersion{Issuer: key.Issuer.String(), Kind: key.Kind, Name: key.Name, Version: version}
-	if err := ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Want{Want: want}}); err != nil {
-		return nil, err
-	}
 	var up wire.IssueUp
 	if err := ss.conn.ReadWithin(wire.ReceiptTimeout, &up); err != nil || up.GetResult() != nil {
 		return nil, err
 	}
 	d = up.GetDocument()
-	if KeyOf(d) != key || d.GetVersion() != version {
-		return nil, wire.Refuse(wire.CodeMalformed, "document: want version %d of %s", version, key)
+	if KeyOf(d) != KeyOf(want) || d.GetVersion() > want.GetVersion() {
+		return nil, wire.Refuse(wire.CodeMalformed, "document: want version %d of %s", want.GetVersion(), KeyOf(want))
 	}
 	if uint64(len(d.GetBody())) != d.GetBodySize() {
 		d.Body, err = readChunks(d, readChunk)
@@ -193,6 +191,19 @@ func (s *session) handBack(want *wire.DocumentVersion) error {
 		}
 		return s.conn.Write(&wire.IssueUp{Body: &wire.IssueUp_Result{Result: result}})
 	}
+	versions, err := store.ListPredecessors(stored.GetHeader())
+	if err != nil {
+		return err
+	}
+	for _, v := range append(versions, stored) {
+		if err := s.sendVersion(store, v); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *session) sendVersion(store Store, stored *wire.StoredDocument) error {
 	body, err := store.Body(stored)
 	if err != nil {
 		return err

@@ -197,9 +197,14 @@ func listBareStates(b *bbolt.Bucket, key Key, site identity.Site) (states []*wir
 	return states, nil
 }
 
+// ListPredecessors returns, oldest first, the earlier versions that an issuer needs if it has lost a version.
+func (s Store) ListPredecessors(lost *wire.Document) ([]*wire.StoredDocument, error) {
+	return s.listMissedVersions(lost, "", 0)
+}
+
 // listMissedVersions returns, oldest first, the versions between a child's and the newest that the child cannot do
 // without. They are the last withdrawal, the base, the scheduled versions, and one that the child ran in place of a
-// refused version before it lost its data.
+// refused version before it lost its data. An empty child stands for all sites.
 func (s Store) listMissedVersions(
 	newest *wire.Document, child identity.Site, childVersion uint64,
 ) (missed []*wire.StoredDocument, _ error) {
@@ -208,6 +213,9 @@ func (s Store) listMissedVersions(
 	}
 	err := s.Ledger.View(func(b *bbolt.Bucket) error {
 		versions, err := versionsOf(b, KeyOf(newest))
+		versions = slices.DeleteFunc(versions, func(v *wire.StoredDocument) bool {
+			return v.GetHeader().GetVersion() > newest.GetVersion()
+		})
 		if err != nil || len(versions) == 0 {
 			return err
 		}

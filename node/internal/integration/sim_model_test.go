@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -68,19 +67,11 @@ func (s *subject) listOutcomes() []string {
 	return values
 }
 
-// listFallbacks returns what a site may run in place of a refused version: the value that it was seen to run, or a later
-// one. It may have been cut off while those were the newest.
-func (s *subject) listFallbacks(seen string) []string {
-	values := []string{valueNone}
-	for _, d := range s.decisions {
-		if d.value == valueNone && d.isCertain || d.value != valueNone && d.value == seen {
-			values = nil
-		}
-		if !d.isRefused {
-			values = append(values, d.value)
-		}
-	}
-	return values
+// listFallbacks returns the values that a site may run in place of a refused version. They are the outcomes of the other
+// decisions.
+func (s *subject) listFallbacks() []string {
+	accepted := subject{decisions: keepIf(s.decisions, func(d *decision) bool { return !d.isRefused })}
+	return accepted.listOutcomes()
 }
 
 func TestTheModelAllowsOnlyWhatMayHaveBeenDecidedLast(t *testing.T) {
@@ -94,13 +85,8 @@ func TestTheModelAllowsOnlyWhatMayHaveBeenDecidedLast(t *testing.T) {
 	if got, want := s.listOutcomes(), []string{"bad", "unanswered"}; !slices.Equal(got, want) {
 		t.Errorf("listOutcomes() = %q, want %q", got, want)
 	}
-	for seen, want := range map[string][]string{
-		"good":            {"good", "unanswered"},
-		"withdrawn later": {valueNone, "good", "unanswered"},
-	} {
-		if got := s.listFallbacks(seen); !slices.Equal(got, want) {
-			t.Errorf("listFallbacks(%q) = %q, want %q", seen, got, want)
-		}
+	if got, want := s.listFallbacks(), []string{"good", "unanswered"}; !slices.Equal(got, want) {
+		t.Errorf("listFallbacks() = %q, want %q", got, want)
 	}
 }
 
@@ -153,8 +139,7 @@ type subjectAtNode struct {
 type model struct {
 	*sim
 	subjects []*subject
-	running  map[subjectAtNode]string // the rule sets that nodes were last seen to run
-	blocked  map[subjectAtNode]bool   // the blocks that firewalls were seen to hold
+	blocked  map[subjectAtNode]bool // the blocks that firewalls were seen to hold
 }
 
 // observe notes what is in force now. A block that nobody has tried to end must stay, however full the firewall is.
@@ -164,9 +149,7 @@ func (m *model) observe() {
 		for _, s := range m.subjects {
 			at := subjectAtNode{s, n}
 			switch {
-			case s.kind == kindIndicator, !s.appliesAt(n.site()):
-			case s.kind == policy.KindRuleset:
-				m.running[at] = cmp.Or(n.readRunning(s), m.running[at])
+			case s.kind == kindIndicator, s.kind == policy.KindRuleset, !s.appliesAt(n.site()):
 			case slices.Contains(entries, s.name):
 				m.blocked[at] = n.readValue(s) != valueNone
 			case m.blocked[at] && !slices.Contains(s.listOutcomes(), valueNone):
@@ -219,7 +202,7 @@ func (m *model) checkSubject(s *subject) error {
 			continue
 		}
 		if isRefused {
-			want = s.listFallbacks(m.running[subjectAtNode{s, n}])
+			want = s.listFallbacks()
 		}
 		if got := n.readRunning(s); !slices.Contains(want, got) {
 			return fmt.Errorf("%s/%s runs %q as %s, want one of %q", n.cfg.Site, n.cfg.Node, got, s, want)

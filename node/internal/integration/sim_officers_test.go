@@ -81,7 +81,7 @@ func newOfficers(s *sim, did *outcome) *officers {
 		}
 	}
 	return &officers{
-		model:         model{sim: s, running: map[subjectAtNode]string{}, blocked: map[subjectAtNode]bool{}},
+		model:         model{sim: s, blocked: map[subjectAtNode]bool{}},
 		decisionTally: &did.decisionTally,
 		chance:        rand.New(rand.NewPCG(did.Seed, 11)),
 	}
@@ -342,6 +342,6 @@ func (n *simNode) listHeldTexts(key issue.Key, since time.Time) (texts []string)
 func (n *simNode) holdsCopy(d *wire.Document) bool {
 	copies := lwwstore.NewCollection[[]byte](n.node.Observations, lwwstore.Options{Name: "policy-copies", ReplicateUp: true})
 	key := issue.KeyOf(d)
-	_, isHeld, err := copies.Get(key.Issuer, fmt.Sprintf("%s/%d/%d", key, d.GetVersion(), d.GetCreated()))
+	_, isHeld, err := copies.Get(key.Issuer, fmt.Sprintf("%s/%020d/%d", key, d.GetVersion(), d.GetCreated()))
 	return sure(isHeld, err)
 }

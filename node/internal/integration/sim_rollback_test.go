@@ -165,6 +165,40 @@ func TestWhatAnOfflineChildBringsLaterIsMergedOrReported(t *testing.T) {
 	}
 }
 
+func TestALostRefusedVersionComesBackWithItsPredecessors(t *testing.T) {
+	formatRule := func(source string, sid int) string {
+		return fmt.Sprintf(`alert tcp %s any -> any any (msg:"x"; content:"abcd"; sid:%d;)`, source, sid)
+	}
+	for name, save := range waysBack {
+		for i, tier := range []string{"city", "county"} {
+			t.Run(name+" of the "+tier, func(t *testing.T) {
+				bubble(t, func(s *sim) {
+					s.add("440100", "n1", "").child("440106")
+					n := s.nodes[i]
+					n.issueText("ruleset", "replaced", formatRule("any", 1))
+					n.issueText("ruleset", "withdrawn", formatRule("any", 2))
+					goBack := save(n)
+					good, bad := formatRule("any", 3), formatRule("$UNDEFINED", 4)
+					n.issueText("ruleset", "replaced", good)
+					for range refusedInARow {
+						n.issueText("ruleset", "replaced", bad)
+					}
+					n.withdrawOwnPolicy("ruleset", "withdrawn")
+					n.issueText("ruleset", "withdrawn", bad)
+					s.pass(30 * time.Second)
+					goBack()
+					for name, want := range map[string]string{"replaced": good, "withdrawn": valueNone} {
+						n.awaitPolicyText(n, "ruleset", name, bad)
+						s.until("the rule set that was "+name, func() error {
+							return sameText(n.readRunning(&subject{kind: "ruleset", name: name, issuer: n.site()}), want, nil)
+						})
+					}
+				})
+			})
+		}
+	}
+}
+
 func TestAPolicyReturnsThroughACityThatWentBackToo(t *testing.T) {
 	bubble(t, func(s *sim) {
 		province := s.add("440000", "n1", "")

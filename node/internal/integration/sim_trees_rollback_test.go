@@ -3,7 +3,6 @@ package integration
 import (
 	"context"
 	"errors"
-	"maps"
 	"os"
 	"slices"
 	"time"
@@ -47,11 +46,10 @@ type rollBack struct {
 	recoveryKey   string // "" if an old copy of the data directories is put back
 	saveAt, lasts int    // scenes
 
-	putBack      func() // set while the site is saved
-	savedRunning map[subjectAtNode]string
-	unsaved      []unsavedDecision // those that no other site was seen to hold
-	isDone       bool
-	mayAlert     bool
+	putBack  func()            // set while the site is saved
+	unsaved  []unsavedDecision // those that no other site was seen to hold
+	isDone   bool
+	mayAlert bool
 }
 
 func newRollBack(o *officers, events *countyEvents, did *outcome, target *simNode, recoveryKey string) *rollBack {
@@ -123,7 +121,6 @@ func (r *rollBack) checkSavable() error {
 
 func (r *rollBack) save() {
 	r.log.Info("simulated save", "site", r.target.cfg.Site, "is_backup", r.recoveryKey != "")
-	r.savedRunning = maps.Clone(r.running)
 	r.pass(time.Second) // backups are named by the second
 	if r.recoveryKey == "" {
 		r.putBack = r.target.snapshotSite().putBack
@@ -167,11 +164,6 @@ func (r *rollBack) goBack() {
 	for _, d := range r.unsaved {
 		d.markLost()
 		r.NeverLeft++
-	}
-	for at := range r.running {
-		if r.isGoingBack(at.node) {
-			r.running[at] = r.savedRunning[at]
-		}
 	}
 	for _, n := range r.nodes {
 		if r.isGoingBack(n) {

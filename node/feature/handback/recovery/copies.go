@@ -33,9 +33,10 @@ const (
 	relayedTTL        = 30 * 24 * time.Hour
 )
 
-// copyKey differs for each version, so that a site that went back in time cannot overwrite the copy that it needs.
+// copyKey differs for each version, so that a site that went back in time cannot overwrite the copy that it needs. Keys
+// sort by version, because a version cannot be taken back after a later one.
 func copyKey(v *wire.DocumentVersion) string {
-	return fmt.Sprintf("%s/%d/%d", issue.KeyOf(v), v.GetVersion(), v.GetCreated())
+	return fmt.Sprintf("%s/%020d/%d", issue.KeyOf(v), v.GetVersion(), v.GetCreated())
 }
 
 func copyContext(key string) []byte { return []byte("fengsui policy copy v1 " + key) }
@@ -52,7 +53,7 @@ func (s *Service) Jobs() ([]background.Job, error) {
 	}
 	err := s.relayed.WatchOtherSites(func(item lwwstore.Item[[]byte]) {
 		if strings.HasPrefix(item.Key, s.cfg.Site.String()+"/") {
-			task.Signal(s.relayedNews)
+			task.Signal(s.relayedChanged)
 		}
 	})
 	return []background.Job{
@@ -80,7 +81,7 @@ func (s *Service) Jobs() ([]background.Job, error) {
 		{
 			Name:  "take back relayed policies",
 			Pass:  background.Every(0, s.collectRelayed),
-			Watch: []background.Watch{background.OnSignal(s.relayedNews)},
+			Watch: []background.Watch{background.OnSignal(s.relayedChanged)},
 			Pause: time.Second,
 		},
 	}, err
@@ -92,18 +93,32 @@ func (s *Service) selectCopies() (map[string]*wire.StoredDocument, error) {
 	slices.SortStableFunc(own, func(a, b *wire.StoredDocument) int {
 		return cmp.Compare(a.GetHeader().GetBodySize(), b.GetHeader().GetBodySize())
 	})
+	own = slices.DeleteFunc(own, func(d *wire.StoredDocument) bool { return s.cfg.IsDerived(issue.KeyOf(d.GetHeader())) })
 	selected := map[string]*wire.StoredDocument{}
 	var total uint64
-	for _, d := range own {
-		header := d.GetHeader()
-		if s.cfg.IsDerived(issue.KeyOf(header)) {
-			continue
+	addIfItFits := func(d *wire.StoredDocument) bool {
+		size := d.GetHeader().GetBodySize()
+		if size > maxCopyBytes || total+size > maxAllCopiesBytes || len(selected) == maxCopies {
+			return false
 		}
-		total += header.GetBodySize()
-		if header.GetBodySize() > maxCopyBytes || total > maxAllCopiesBytes || len(selected) == maxCopies {
+		total += size
+		selected[copyKey(issue.VersionOf(d.GetHeader()))] = d
+		return true
+	}
+	// Predecessors get only the space that the newest versions leave.
+	var predecessors []*wire.StoredDocument
+	for _, d := range own {
+		if !addIfItFits(d) {
 			break
 		}
-		selected[copyKey(issue.VersionOf(header))] = d
+		versions, err := s.cfg.Policies.ListPredecessors(d.GetHeader())
+		if err != nil {
+			return nil, err
+		}
+		predecessors = append(predecessors, versions...)
+	}
+	for _, d := range predecessors {
+		addIfItFits(d)
 	}
 	return selected, err
 }
@@ -138,9 +153,9 @@ func (s *Service) SyncCopies(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for key, d := range selected {
+	for _, key := range slices.Sorted(maps.Keys(selected)) {
 		if time.Since(written[key]) > copyRenewalAge {
-			if err := s.writeCopy(key, d); err != nil {
+			if err := s.writeCopy(key, selected[key]); err != nil {
 				return err
 			}
 		}

@@ -73,8 +73,8 @@ type Service struct {
 	copies    *lwwstore.Collection[[]byte]
 	relayed   *lwwstore.Collection[[]byte]
 
-	busy        chan struct{} // holds an element while a version is being taken back
-	relayedNews chan struct{}
+	busy           chan struct{} // holds an element while a version is being taken back
+	relayedChanged chan struct{}
 
 	mu           sync.Mutex
 	lastDowntime downtime
@@ -98,9 +98,9 @@ func New(cfg Config) *Service {
 		relayed: lwwstore.NewCollection[[]byte](cfg.Observations, lwwstore.Options{
 			Name: "lost-policies", ReplicateUp: true, MaxKeysPerOrigin: maxCopies, TTL: relayedTTL,
 		}),
-		busy:        make(chan struct{}, 1),
-		relayedNews: make(chan struct{}, 1),
-		heard:       map[identity.Site]bool{},
+		busy:           make(chan struct{}, 1),
+		relayedChanged: make(chan struct{}, 1),
+		heard:          map[identity.Site]bool{},
 	}
 }
 

@@ -74,9 +74,12 @@ func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (noPolicy ap
 		}
 	}
 	if !r.Force {
-		if err := svc.CheckLocally(ctx, r); err != nil {
-			return noPolicy, err
-		}
+		err = svc.CheckLocally(ctx, r)
+	} else if draft.Terms.Base == 0 {
+		draft.Terms.Base, err = svc.findFallback(ctx, draft)
+	}
+	if err != nil {
+		return noPolicy, err
 	}
 	return svc.publish(ctx, draft)
 }
