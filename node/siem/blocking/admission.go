@@ -68,7 +68,7 @@ func (ad *Admission) admit(o *orders.Order) (notices []string, err error) {
 	}
 	sites := ad.account.ListSites(o)
 	for _, site := range sites {
-		if err := ad.reserveRoom(o, site); err != nil {
+		if err := ad.reserveSlot(o, site); err != nil {
 			notices = append(notices, err.Error())
 		}
 	}
@@ -80,9 +80,9 @@ func (ad *Admission) admit(o *orders.Order) (notices []string, err error) {
 	return notices, nil
 }
 
-func (ad *Admission) reserveRoom(o *orders.Order, site identity.Site) error {
-	room, err := ad.account.findCapacity(site, o.Action)
-	if err != nil || room.Limit == 0 {
+func (ad *Admission) reserveSlot(o *orders.Order, site identity.Site) error {
+	slots, err := ad.account.findCapacity(site, o.Action)
+	if err != nil || slots.Limit == 0 {
 		return err
 	}
 	key := siteAction{site, o.Action}
@@ -90,14 +90,14 @@ func (ad *Admission) reserveRoom(o *orders.Order, site identity.Site) error {
 		ad.targets[key] = ad.account.collectTargets(site, o.Action)
 	}
 	switch targets := ad.targets[key]; {
-	case targets[o.Target] || len(targets)+room.Taken < room.Limit:
+	case targets[o.Target] || len(targets)+slots.Taken < slots.Limit:
 		targets[o.Target] = true
 		return nil
 	case o.Action == blockstate.Isolate:
-		return fmt.Errorf("site %s isolates at most %d hosts: lift an order with fengsui enforce lift", site, room.Limit)
+		return fmt.Errorf("site %s isolates at most %d hosts: lift an order with fengsui enforce lift", site, slots.Limit)
 	}
 	return fmt.Errorf("site %s blocks at most %d addresses, and is full: lift an order with fengsui enforce lift, or shorten a block list",
-		site, room.Limit)
+		site, slots.Limit)
 }
 
 func (a *Account) findCapacity(site identity.Site, action blockstate.Action) (capacity, error) {

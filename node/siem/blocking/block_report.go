@@ -104,7 +104,7 @@ func (s *Service) buildSiteReport(w *wanted) (r blockReport, err error) {
 	if len(w.hosts) > 0 {
 		r.Hosts = w.hosts
 	}
-	// The sites above assume that an empty kernel has room.
+	// The sites above assume that an order fits into an empty kernel.
 	if s.Method() == Device || len(s.lists.Selection().Blocks) > 0 {
 		r.Capacity, err = s.measureCapacity()
 	}
@@ -119,8 +119,8 @@ func (s *Service) measureCapacity() (capacity, error) {
 	case Device:
 		list, _ := s.DeviceList()
 		held, free, err := s.cfg.Devices().ListHeld(list.Device)
-		crowdedOut := max(0, maxDeviceAddresses-len(held)-free)
-		return capacity{Limit: maxDeviceAddresses, Taken: listed + crowdedOut}, err
+		unavailable := max(0, maxDeviceAddresses-len(held)-free)
+		return capacity{Limit: maxDeviceAddresses, Taken: listed + unavailable}, err
 	}
 	return capacity{}, nil
 }

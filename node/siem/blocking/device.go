@@ -14,7 +14,7 @@ const (
 	// maxDeviceAddresses limits the addresses that lists and standing orders block on a device. Each takes one of the
 	// site's 1,000 open orders, and the rest are left for isolations, the emergency plan and direct orders.
 	maxDeviceAddresses = 500
-	// deviceReserve is the room for orders that a list leaves if it does not fit whole.
+	// deviceReserve is the number of entries that a list leaves for orders if it does not fit whole.
 	deviceReserve = 100
 )
 
@@ -52,8 +52,8 @@ func (s *Service) selectForDevice(device string, blocks []policy.Block) ([]polic
 			added = append(added, block)
 		}
 	}
-	room := max(0, maxDeviceAddresses-len(kept))
-	return append(kept, added[:min(len(added), room)]...), err
+	free := max(0, maxDeviceAddresses-len(kept))
+	return append(kept, added[:min(len(added), free)]...), err
 }
 
 // EntryErrors means that a device blocks some addresses of its list, and has failed for these.

@@ -59,9 +59,9 @@ func (a *Account) warnOfLimits() (string, error) {
 	if used := len(a.collectTargets(site, blockstate.Isolate)); isNear(used, maxIsolations) {
 		return fmt.Sprintf("this site isolates %d of at most %d hosts: lift some orders", used, maxIsolations), nil
 	}
-	room, err := a.service.measureCapacity()
-	if used := len(a.collectTargets(site, blockstate.Block)) + room.Taken; isNear(used, room.Limit) {
-		return fmt.Sprintf("this site blocks %d of at most %d addresses: lift some orders, or shorten a block list", used, room.Limit), nil
+	slots, err := a.service.measureCapacity()
+	if used := len(a.collectTargets(site, blockstate.Block)) + slots.Taken; isNear(used, slots.Limit) {
+		return fmt.Sprintf("this site blocks %d of at most %d addresses: lift some orders, or shorten a block list", used, slots.Limit), nil
 	}
 	return "", err
 }

@@ -14,7 +14,7 @@ import (
 
 const (
 	maxHostAddresses = 8
-	// machineReserve is the room for orders that a list leaves in the kernel if it does not fit whole.
+	// machineReserve is the number of kernel entries that a list leaves for orders if it does not fit whole.
 	machineReserve = 2000
 )
 
@@ -128,7 +128,7 @@ func followHost(hosts hostmap.Model, o *orders.Order) []string {
 	return addresses
 }
 
-// DescribePlace returns what this node must spare, has room for, and is ordered to block.
+// DescribePlace returns this node's protected addresses, its capacity and its orders.
 func (s *Service) DescribePlace() (place policy.Place, err error) {
 	method := s.Method()
 	place.Essential = s.cfg.ListEssential(method)

@@ -425,7 +425,7 @@ func JoinReasons(list []string) string {
 
 func truncateReason(s string) string { return strutil.Shorten(s, reasonBytesMax) }
 
-// SortInForceFirst returns the documents in the order in which a builder gives them room under a shared limit: the
+// SortInForceFirst returns the documents in the order in which a builder admits them under a shared limit: the
 // versions in force, then updates of documents in force, then new documents. Equals keep their order.
 func SortInForceFirst(docs []Document) []Document {
 	const unchanged, updated, added = 0, 1, 2
@@ -441,7 +441,7 @@ func SortInForceFirst(docs []Document) []Document {
 	return slices.SortedStableFunc(slices.Values(docs), func(a, b Document) int { return rank(a) - rank(b) })
 }
 
-// RefuseExcessRules refuses a rule set for which a node has no room: a new one before one in force, and a larger one
+// RefuseExcessRules refuses a rule set that exceeds a node's limit: a new one before one in force, and a larger one
 // before a smaller. It only counts lines, because compiling them could take minutes and gigabytes.
 func RefuseExcessRules(docs []Document) map[Key]string {
 	counts, totalRules := map[Key]int{}, 0

@@ -25,7 +25,7 @@ type Place struct {
 	Limit, Reserve int
 	// IsDevice means that only single addresses can be blocked, and that isolations do not count against Limit.
 	IsDevice bool
-	// InForce lists the entries that are blocked now. They keep their room.
+	// InForce lists the entries that are blocked now. The limit never removes them.
 	InForce []Block
 	// Inherited takes the place of InForce after a restart. It holds the firewall's entries, sorted and merged.
 	Inherited []netip.Prefix
@@ -88,7 +88,7 @@ type Selection struct {
 	Blocks        []Block
 	Skipped       map[Key]Skipped
 	SkippedOrders map[netip.Addr]SkippedEntry
-	// Listed counts the blocks that only lists want. They take room from orders.
+	// Listed counts the blocks that only lists want. They reduce the capacity for orders.
 	Listed int
 
 	lists []candidateList // without protected addresses
@@ -229,7 +229,7 @@ func DescribeProtected(entry netip.Prefix, r *ProtectedRange) string {
 
 func (s *selector) isExempt(e candidate) bool { return e.IsIsolation && s.place.IsDevice }
 
-// admitInForce gives room first to the entries that are blocked already, so that a limit never ends a block.
+// admitInForce first admits the entries that are blocked already, so that a limit never ends a block.
 func (s *selector) admitInForce(lists []candidateList) {
 	inForce := map[netip.Prefix]bool{}
 	for _, block := range s.place.InForce {
@@ -273,14 +273,14 @@ func (s *selector) admitList(list candidateList) {
 		case len(s.admitted) < limit:
 			s.admitted[e.Prefix] = true
 		default:
-			s.skipEntry(list.key, e, false /* isSpared */, s.describeNoRoom(e.Prefix, limit))
+			s.skipEntry(list.key, e, false /* isSpared */, s.describeOverLimit(e.Prefix, limit))
 			continue
 		}
 		s.Blocks = append(s.Blocks, e.Block)
 	}
 }
 
-func (s *selector) describeNoRoom(entry netip.Prefix, limit int) string {
+func (s *selector) describeOverLimit(entry netip.Prefix, limit int) string {
 	if limit < s.place.Limit {
 		return fmt.Sprintf("there is no room for %s: this site blocks at most %d entries, of which a longer list leaves %d for orders",
 			netrange.Format(entry), s.place.Limit, s.place.Reserve)

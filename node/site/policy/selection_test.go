@@ -103,7 +103,7 @@ func TestADeviceTakesWhatItCanOfEachList(t *testing.T) {
 	s := selectFrom(t, Place{IsDevice: true, Limit: 500, Reserve: 100},
 		"long", listAddresses(0, 2000), "mixed", "203.0.113.0/24\n203.0.113.9\n198.51.100.0/24 at 440111\n2001:db8::1")
 	if len(s.Blocks) != 400 || !s.blocks("203.0.113.9") || !s.blocks("2001:db8::1") {
-		t.Errorf("got %d blocks, want 400 with those of the short list, and room for orders", len(s.Blocks))
+		t.Errorf("got %d blocks, want 400 with those of the short list, and capacity left for orders", len(s.Blocks))
 	}
 	for list, want := range map[string]string{"long": "at most 500", "mixed": "1 refused, such as line 1"} {
 		if got := s.Skipped[listKey(list)].Describe(); !strings.Contains(got, want) {

@@ -71,7 +71,7 @@ func decodeCopy(stored acts.Act) (original acts.Act, ok bool) {
 // isOwn reports whether this site made an act. An unsigned one in its name may be forged.
 func (l *Log) isOwn(a acts.Act) bool { return a.Origin == l.Lasting.Site && !a.Unsigned }
 
-// appendCopies stores copies of acts. The caller has checked that there is room, unless they end a decision.
+// appendCopies stores copies of acts. The caller has checked the quota, unless they end a decision.
 func (l *Log) appendCopies(ctx context.Context, auditLabel string, originals []acts.Act) error {
 	var drafts []acts.Draft
 	size := 0
@@ -122,7 +122,7 @@ type copyIndex struct {
 	position, released uint64
 }
 
-// shareOf returns the name under which a copy of an act is counted. A county gains no room by inventing sites below it.
+// shareOf returns the name under which a copy of an act is counted. A county gains no quota by inventing sites below it.
 func (l *Log) shareOf(original acts.Act) string {
 	if l.isOwn(original) {
 		return original.Origin.String()

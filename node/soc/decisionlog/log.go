@@ -15,8 +15,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ErrNoRoom means that a standing decision was refused, and that nothing was written.
-var ErrNoRoom = errors.New("there is no room for another standing decision")
+// ErrQuotaExceeded means that a standing decision was refused, and that nothing was written.
+var ErrQuotaExceeded = errors.New("there is no room for another standing decision")
 
 // lastingShift is where the position in the lasting log begins within a position of a Log.
 const lastingShift = 32
@@ -155,7 +155,7 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...acts.Draf
 		}
 	}
 	if slices.ContainsFunc(drafts, func(d acts.Draft) bool { return d.Stands && !d.UsesReserve }) {
-		if err := l.checkRoom(l.Lasting.Site.String()); err != nil {
+		if err := l.checkQuota(l.Lasting.Site.String()); err != nil {
 			return nil, err
 		}
 	}
@@ -172,7 +172,7 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...acts.Draf
 		auditLabel = copyLabel
 	}
 	err = l.appendCopies(ctx, auditLabel, toCopy)
-	// Adopt makes up for a copy that found no room, so the decision has not failed.
+	// Adopt makes up for a copy that exceeded the quota, so the decision has not failed.
 	if err == nil || isAllInHistory && errors.Is(err, acts.ErrQuotaExceeded) {
 		return ids, nil
 	}

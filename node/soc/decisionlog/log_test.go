@@ -88,8 +88,8 @@ func TestAFullShareWarnsRefusesAndTakesAnUndo(t *testing.T) {
 	for {
 		draft := draftDecision(s, "contain")
 		if _, err := s.Append(t.Context(), "", draft); err != nil {
-			if !errors.Is(err, ErrNoRoom) || warnings < 3 {
-				t.Fatalf("Append = %v after %d warnings, want ErrNoRoom after several", err, warnings)
+			if !errors.Is(err, ErrQuotaExceeded) || warnings < 3 {
+				t.Fatalf("Append = %v after %d warnings, want ErrQuotaExceeded after several", err, warnings)
 			}
 			draft.UsesReserve = true
 			must(s.Append(t.Context(), "", draft)) // it would be stale if the refusal had written anything

@@ -17,8 +17,8 @@ const maxShareBytes = 64 << 20
 
 func (l *Log) shareLimit() uint64 { return cmp.Or(l.Lasting.QuotaBytes/2, maxShareBytes) }
 
-// checkRoom returns ErrNoRoom if a share is full, or the quota of the lasting log to which it belongs.
-func (l *Log) checkRoom(share string) error {
+// checkQuota returns ErrQuotaExceeded if a share is full, or the quota of the lasting log to which it belongs.
+func (l *Log) checkQuota(share string) error {
 	quotas, err := l.Lasting.Quotas()
 	if err != nil {
 		return err
@@ -30,7 +30,7 @@ func (l *Log) checkRoom(share string) error {
 		applies := q.Owner == share || q.Owner == acts.Local && strings.HasPrefix(share, acts.Local)
 		if applies && q.UsedBytes >= q.MaxBytes {
 			return fmt.Errorf("%w: the limit is %d MiB; close finished cases, and suppress a noisy rule instead of marking its alerts",
-				ErrNoRoom, q.MaxBytes>>20)
+				ErrQuotaExceeded, q.MaxBytes>>20)
 		}
 	}
 	return err

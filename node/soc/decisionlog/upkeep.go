@@ -25,7 +25,7 @@ func (l *Log) Adopt(ctx context.Context, topic string, cases []acts.Case) error 
 	var refusal error
 	for batch := range slices.Chunk(slices.Collect(maps.Keys(l.unadopted)), adoptionBatch) {
 		err := l.adoptCases(ctx, batch)
-		if err != nil && !errors.Is(err, ErrNoRoom) && !errors.Is(err, acts.ErrFull) {
+		if err != nil && !errors.Is(err, ErrQuotaExceeded) && !errors.Is(err, acts.ErrFull) {
 			return err
 		}
 		refusal = cmp.Or(refusal, err)
@@ -80,7 +80,7 @@ func (l *Log) adoptCases(ctx context.Context, cases []acts.Case) error {
 			if isCopied[a.ID] || len(a.Body) > maxCopiedBodyBytes {
 				continue
 			}
-			if err := l.checkRoom(l.shareOf(a)); err != nil {
+			if err := l.checkQuota(l.shareOf(a)); err != nil {
 				refusal = err
 				isWaiting[c] = true
 				continue

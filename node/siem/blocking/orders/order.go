@@ -61,7 +61,7 @@ func (t *Terms) Address() netip.Addr {
 	return address.Unmap()
 }
 
-// Change is one step in the life of an order.
+// Change is one entry in the history of an order.
 type Change struct {
 	Verb   Verb              `json:"verb" enum:"give,extend,lift"`
 	By     blockstate.Person `json:"by"`
@@ -97,7 +97,7 @@ func (o *Order) AppliesAt(tree *topology.Lineage, site identity.Site) bool {
 // city of a moved county takes over the orders of its old one.
 func (o *Order) MayBeChangedBy(site identity.Site) bool { return !topology.Outranks(o.Owner, site) }
 
-// CanBeExtended reports whether the order has room for another extension.
+// CanBeExtended reports whether the order is below its limit of changes.
 func (o *Order) CanBeExtended() bool { return len(o.History) < maxChanges }
 
 // Reference returns the word by which the order's line in a policy refers to it.

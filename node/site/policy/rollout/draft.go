@@ -84,7 +84,7 @@ func (svc *Service) buildDraft(
 	if err != nil {
 		return draft, nil, err
 	}
-	return draft, sites, checkRoom(history, documents, r.Terms.From)
+	return draft, sites, checkTableLimits(history, documents, r.Terms.From)
 }
 
 // Sites lists the target sites of a request.

@@ -15,8 +15,8 @@ import (
 // orders, the progress of roll-outs and policies from above.
 const policiesMax = wire.DocumentsMax - 1024
 
-// checkRoom refuses a version that the table could not keep. start is zero if the version applies at once.
-func checkRoom(history *issue.DocumentInfo, documents int, start time.Time) error {
+// checkTableLimits refuses a version that the table could not keep. start is zero if the version applies at once.
+func checkTableLimits(history *issue.DocumentInfo, documents int, start time.Time) error {
 	if history.Newest() == nil && documents >= policiesMax {
 		return api.Problemf(api.CodeRefused, "use the name of an existing or withdrawn policy", "%s", describeFullTable(documents))
 	}
@@ -27,7 +27,7 @@ func checkRoom(history *issue.DocumentInfo, documents int, start time.Time) erro
 	return nil
 }
 
-// CheckTable is degraded once nine tenths of the room for policies are taken.
+// CheckTable is degraded once the policies reach nine tenths of their limit.
 func (svc *Service) CheckTable(context.Context) (telemetry.State, string) {
 	documents, _ := svc.Store.CountDocuments() // an unreadable ledger is reported elsewhere
 	if documents >= policiesMax/10*9 {

@@ -56,18 +56,18 @@ func addVersion(t *testing.T, history *issue.DocumentInfo, terms *wire.Terms) {
 	history.Versions = slices.Insert(history.Versions, 0, &wire.StoredDocument{Header: header})
 }
 
-func TestLimitsRefuseOnlyWhatNeedsMoreRoom(t *testing.T) {
+func TestLimitsRefuseOnlyNewNamesAndScheduledVersions(t *testing.T) {
 	history := &issue.DocumentInfo{}
-	if err := checkRoom(history, policiesMax, time.Time{}); api.CodeOf(err) != api.CodeRefused {
+	if err := checkTableLimits(history, policiesMax, time.Time{}); api.CodeOf(err) != api.CodeRefused {
 		t.Errorf("a new name in a full table: got %v, want a refusal", err)
 	}
 	for day := range issue.ScheduledVersionsMax {
 		addVersion(t, history, &wire.Terms{NotBefore: time.Now().AddDate(0, 0, day+1).UnixNano()})
 	}
-	if err := checkRoom(history, 1, time.Now().AddDate(1, 0, 0)); api.CodeOf(err) != api.CodeRefused {
+	if err := checkTableLimits(history, 1, time.Now().AddDate(1, 0, 0)); api.CodeOf(err) != api.CodeRefused {
 		t.Errorf("one more scheduled version: got %v, want a refusal", err)
 	}
-	if err := checkRoom(history, policiesMax, time.Time{}); err != nil {
+	if err := checkTableLimits(history, policiesMax, time.Time{}); err != nil {
 		t.Errorf("a version that applies at once: got %v, want no error", err)
 	}
 }

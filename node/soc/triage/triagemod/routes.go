@@ -188,7 +188,7 @@ func MapError[T any](v T, err error) (T, error) {
 	case errors.Is(err, triage.ErrUnknown):
 		err = api.Problemf(api.CodeNotFound, "", "%v", err)
 	case errors.Is(err, acts.ErrChanged), errors.Is(err, acts.ErrFull),
-		errors.Is(err, acts.ErrQuotaExceeded), errors.Is(err, decisionlog.ErrNoRoom):
+		errors.Is(err, acts.ErrQuotaExceeded), errors.Is(err, decisionlog.ErrQuotaExceeded):
 		err = api.Problemf(api.CodeConflict, "", "%v", err)
 	}
 	return v, err
