@@ -12,18 +12,31 @@ import (
 // Sockets that f opens keep the namespace alive. Ordinary threads cannot enter and leave the namespace instead, because
 // inside a user namespace they could not switch back.
 func inNewNamespace(f func() error) error {
-	done := make(chan error, 1)
-	go func() { // ends when f returns, and the caller waits for the result
-		runtime.LockOSThread() // never unlocked: Go ends the thread with the goroutine
+	err := runOnDisposableThread(func() error {
 		if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
-			done <- fmt.Errorf("make a network namespace: %w", err)
-			return
+			return fmt.Errorf("make a network namespace: %w", err)
 		}
-		done <- f()
-	}()
-	err := <-done
+		return f()
+	})
 	if errors.Is(err, unix.EPERM) {
 		return &Refusal{ErrCapability, "a private network namespace takes CAP_SYS_ADMIN, which the process lacks"}
 	}
 	return err
+}
+
+// runOnDisposableThread runs f on a thread that exits afterwards. It avoids the main thread, which Go never ends, and
+// whose namespace /proc/self/net shows.
+func runOnDisposableThread(f func() error) error {
+	done := make(chan error, 1)
+	go func() {
+		runtime.LockOSThread()
+		if unix.Gettid() != unix.Getpid() {
+			done <- f() // Go ends a locked thread with its goroutine.
+			return
+		}
+		// While this goroutine holds the main thread, the next one must get another.
+		defer runtime.UnlockOSThread()
+		done <- runOnDisposableThread(f)
+	}()
+	return <-done
 }

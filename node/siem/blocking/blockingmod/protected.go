@@ -120,11 +120,10 @@ func readGateways(root fs.FS) (list []netip.Addr) {
 			list = append(list, a)
 		}
 	}
-	// The main thread, which proc/self shows, may have been left in the namespace of a private firewall.
-	for _, words := range readWords(root, "proc/thread-self/net/route", ipv4Column+1) {
+	for _, words := range readWords(root, "proc/self/net/route", ipv4Column+1) {
 		add(words[ipv4Column])
 	}
-	for _, words := range readWords(root, "proc/thread-self/net/ipv6_route", ipv6Column+1) {
+	for _, words := range readWords(root, "proc/self/net/ipv6_route", ipv6Column+1) {
 		add(words[ipv6Column])
 	}
 	return list
