@@ -124,7 +124,7 @@ func TestAnOrderThatDoesNotFitIsRefusedWhenItIsGiven(t *testing.T) {
 	})
 }
 
-func TestARestartKeepsTheBlocksOfAFullFirewall(t *testing.T) {
+func TestARestartAndARebootKeepTheBlocksOfAFullFirewall(t *testing.T) {
 	runWithBlockingCounty(t, func(city, county *simNode) {
 		var listed []string
 		for i := range 10 {
@@ -135,6 +135,13 @@ func TestARestartKeepsTheBlocksOfAFullFirewall(t *testing.T) {
 		city.issueText("blocklist", "short", controller)
 		county.awaitPolicyText(city, "blocklist", "short", controller)
 		county.off()
+		county.on()
+		county.ready()
+		county.awaitBlocks(listed...)
+
+		// A reboot empties the kernel.
+		county.off()
+		sure(0, county.firewall.Apply(county.s.t.Context(), nil))
 		county.on()
 		county.ready()
 		county.awaitBlocks(listed...)

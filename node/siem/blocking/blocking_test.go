@@ -3,6 +3,7 @@ package blocking
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/netip"
 	"strings"
 	"testing"
@@ -199,4 +200,19 @@ func TestTheConfigurationFileDecidesForItsNode(t *testing.T) {
 		}
 	}
 	off.mustChoose(t, Device, "border")
+}
+
+func TestALongListFromBeforeTheChoiceIsCutToTheLimit(t *testing.T) {
+	n := newNode(t, docstoretest.New(t), "")
+	var list strings.Builder
+	for i := range 1200 {
+		fmt.Fprintf(&list, "198.18.%d.%d\n", i/200, i%200+1)
+	}
+	if err := n.applyList(t, list.String()); !errors.Is(err, enforce.ErrOff) {
+		t.Fatalf("before the choice: got %v, want ErrOff", err)
+	}
+	n.mustChoose(t, Machine, "")
+	if err := n.applyList(t, list.String()); err != nil || len(n.table) != 800 {
+		t.Errorf("got %d entries and %v, want 800, which leaves the reserve for orders", len(n.table), err)
+	}
 }

@@ -123,6 +123,10 @@ type Service struct {
 	deviceProblem    string
 	protectionReadAt time.Time
 	ordersChangedAt  time.Time // an old order may have only just arrived
+	lastSaved        *[]policy.Block
+
+	installed       atomic.Pointer[[]policy.Block]       // the blocks that the machine's firewall last accepted
+	savedSelections *lwwstore.Collection[[]netip.Prefix] // by node
 
 	appliedPlace   atomic.Pointer[policy.Place] // with which the lists were last applied
 	applied        chan struct{}                // signalled by Apply
@@ -158,6 +162,8 @@ func New(cfg Config) (*Service, error) {
 		lwwstore.Options{Name: "isolations", ReplicateUp: true, MaxKeysPerOrigin: 64, TTL: 7 * 24 * time.Hour})
 	s.storedBlockReports = lwwstore.NewCollection[blockReport](cfg.Observations,
 		lwwstore.Options{Name: "blocks", ReplicateUp: true, MaxKeysPerOrigin: 64, TTL: 90 * 24 * time.Hour})
+	s.savedSelections = lwwstore.NewCollection[[]netip.Prefix](cfg.Observations,
+		lwwstore.Options{Name: "firewall-selections", MaxKeysPerOrigin: 64})
 	return s, errors.Join(s.storedReports.Watch(s.noteReport), s.storedBlockReports.Watch(s.noteBlockReport))
 }
 
@@ -210,7 +216,7 @@ func (s *Service) followOrders(context.Context) (next time.Duration, err error) 
 		next = firewallInterval
 	}
 	s.isPolling = usesDevice || isIsolating
-	return next, errors.Join(errChoice, errPlace, errIsolations, errBlocks)
+	return next, errors.Join(errChoice, errPlace, errIsolations, errBlocks, s.saveSelection())
 }
 
 // reapplyIfStale has the lists applied again if the orders or the protected addresses have changed.
@@ -305,6 +311,9 @@ func (s *Service) Apply(ctx context.Context, blocks []policy.Block) error {
 		return err
 	}
 	err := s.cfg.Firewall.Apply(ctx, blocks)
+	if err == nil {
+		s.installed.Store(&blocks)
+	}
 	s.hasApplied.Store(true)
 	if method == None && errors.Is(err, enforce.ErrOff) {
 		return declinedError{err}

@@ -150,9 +150,6 @@ func (s *Service) DescribePlace() (place policy.Place, err error) {
 	}
 	place.Limit = s.cfg.Firewall.Capacity()
 	place.Reserve = min(machineReserve, place.Limit/5)
-	place.InForce = s.lists.Selection().Blocks
-	if len(place.InForce) == 0 {
-		place.Inherited = s.cfg.Firewall.ListInherited()
-	}
+	s.readInstalled(&place)
 	return place, nil
 }

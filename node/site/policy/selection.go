@@ -90,6 +90,8 @@ type Selection struct {
 	SkippedOrders map[netip.Addr]SkippedEntry
 	// Listed counts the blocks that only lists want. They reduce the capacity for orders.
 	Listed int
+	// IsOverLimit means that some entries did not fit.
+	IsOverLimit bool
 
 	lists []candidateList // without protected addresses
 }
@@ -273,6 +275,7 @@ func (s *selector) admitList(list candidateList) {
 		case len(s.admitted) < limit:
 			s.admitted[e.Prefix] = true
 		default:
+			s.IsOverLimit = true
 			s.skipEntry(list.key, e, false /* isSpared */, s.describeOverLimit(e.Prefix, limit))
 			continue
 		}
