@@ -169,3 +169,23 @@ func TestASiteOfBothReleasesDoesNotDiverge(t *testing.T) {
 		return fmt.Sprintf("only the earlier release has %q, and only this one %q", listUnmatched(got, want), listUnmatched(want, got))
 	})
 }
+
+func TestOrdersWithoutAnAlertHoldWhileAnEarlierReleaseLeads(t *testing.T) {
+	t.Parallel()
+	const onAlert, first, second = "198.51.100.1", "203.0.113.8", "203.0.113.9"
+	earlier, current := program(t, "COMPAT_FIFTH"), program(t, "COMPAT_CURRENT")
+	leader := newTree(t).top(earlier, "leader", "440106")
+	leader.run("policy", "issue", "ruleset", "base", leader.write("base.rules", rules))
+	leader.blockOnDevice()
+	leader.replay("--wait")
+	upgraded := leader.fellow(current, "upgraded", "n2")
+	upgraded.shows("border", "enforce", "method")
+	for _, address := range []string{first, second} {
+		upgraded.run("block", address, "--site", "all", "--reason", "notice")
+	}
+	// The leader writes its block list anew.
+	leader.run("triage", "act", "block", leader.findGroup(onAlert))
+	leader.awaitDeviceBlocks(onAlert, first, second)
+	upgraded.run("enforce", "lift", first)
+	leader.awaitDeviceBlocks(onAlert, second)
+}

@@ -162,8 +162,19 @@ func (m *Module) runOrders(ctx context.Context) error {
 		Publisher: m.tree.Publisher,
 		Subtree:   m.tree.Subtree,
 	}}
-	m.Jobs.Run(ctx, append(m.Orders.ListJobs(m.Jobs.IsLeader), publisher.NewJob())...)
+	m.Jobs.Run(ctx, append(m.Orders.ListJobs(m.Jobs.IsLeader), publisher.NewJob(), publisher.NewFollowerJob(m.hasOldLeader))...)
 	return nil
+}
+
+// hasOldLeader reports whether another node leads that may know only the orders on alerts.
+func (m *Module) hasOldLeader() bool {
+	leader, _ := m.mesh.Cluster.Leader()
+	for _, member := range m.mesh.Gossip.Members() {
+		if member.Name == leader && leader != m.Config.Node {
+			return !member.Meta.KeepsDecisions
+		}
+	}
+	return false
 }
 
 func (m *Module) readPolicyStatus(issuer identity.Site, d orders.Document) api.PolicyStatus {

@@ -11,11 +11,10 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/siem/blocking/orders"
-	"fengsui/node/site/policy"
 )
 
 // orderPolicies implements orders.Policies. It issues the blocks and suppressions that analysts have ordered as policy documents,
-// which are stored in the site's ledger. There is one document for each kind of order and each target site.
+// which are stored in the site's ledger.
 type orderPolicies struct {
 	Site      identity.Site
 	Ledger    *ledger.Handle // the ledger table that holds the issued documents (package cascade/issue)
@@ -45,10 +44,9 @@ func (p *orderPolicies) Issued(context.Context) (map[orders.Document]string, err
 	issued := map[orders.Document]string{}
 	return issued, p.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, s := range subtree.GetSites() {
-			for _, kind := range []string{policy.KindBlocklist, policy.KindSuppress} {
-				d := orders.Document{Kind: kind, Site: identity.Site(s.GetSite())}
+			for _, d := range orders.ListDocuments(identity.Site(s.GetSite())) {
 				if err := p.readLatestBody(b, d, issued); err != nil {
-					return fmt.Errorf("read the %s for %s: %w", kind, s.GetSite(), err)
+					return fmt.Errorf("read the %s for %s: %w", d.Kind, s.GetSite(), err)
 				}
 			}
 		}

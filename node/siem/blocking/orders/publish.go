@@ -29,17 +29,34 @@ const (
 type Document struct {
 	Kind string // policy.KindBlocklist or policy.KindSuppress
 	Site identity.Site
+	// IsSupplement marks the policy for the orders that the log of triage lacks, or has with an earlier end. A leader of
+	// an earlier release rewrites the other policy from that log, and leaves this one alone.
+	IsSupplement bool
 }
 
 // Name returns the policy's name.
-func (d Document) Name() string { return policy.TriagePrefix + d.Site.String() }
+func (d Document) Name() string {
+	if d.IsSupplement {
+		return policy.TriagePrefix + d.Site.String() + "-orders"
+	}
+	return policy.TriagePrefix + d.Site.String()
+}
+
+// ListDocuments returns all policies that can mirror the orders for a site.
+func ListDocuments(site identity.Site) (list []Document) {
+	for _, kind := range []string{policy.KindBlocklist, policy.KindSuppress} {
+		list = append(list, Document{Kind: kind, Site: site}, Document{Kind: kind, Site: site, IsSupplement: true})
+	}
+	return list
+}
 
 // Document returns the policy in which the order's owner mirrors it.
 func (o *Order) Document() Document {
+	d := Document{Kind: policy.KindBlocklist, Site: o.Site, IsSupplement: o.Group == ""}
 	if o.Action == Suppress {
-		return Document{Kind: policy.KindSuppress, Site: o.Site}
+		d.Kind = policy.KindSuppress
 	}
-	return Document{Kind: policy.KindBlocklist, Site: o.Site}
+	return d
 }
 
 // Policies issues the documents of this site.
@@ -55,8 +72,9 @@ type Publisher struct {
 	Store    *Store
 	Policies Policies
 
-	issued       map[Document]string
-	issuedReadAt time.Time // zero means that issued is stale
+	onlySupplements bool
+	issued          map[Document]string
+	issuedReadAt    time.Time // zero means that issued is stale
 }
 
 // NewJob returns the job that keeps the policies current.
@@ -77,6 +95,25 @@ func (p *Publisher) NewJob() background.Job {
 	}
 }
 
+// NewFollowerJob returns the job that keeps the supplements current while the leader runs an earlier release.
+func (p *Publisher) NewFollowerJob(hasOldLeader func() bool) background.Job {
+	follower := *p
+	follower.onlySupplements = true
+	job := follower.NewJob()
+	job.Name = "issue orders beside an earlier release"
+	job.EveryNode = true
+	job.Pass = func(ctx context.Context) (time.Duration, error) {
+		if !hasOldLeader() {
+			return compareInterval, nil
+		}
+		// Another follower may have issued them.
+		follower.Store.cfg.WaitApplied(ctx)
+		follower.issuedReadAt = time.Time{}
+		return compareInterval, follower.publish(ctx)
+	}
+	return job
+}
+
 func (p *Publisher) publish(ctx context.Context) error {
 	if time.Since(p.issuedReadAt) > compareInterval {
 		issued, err := p.Policies.Issued(ctx)
@@ -95,7 +132,7 @@ func (p *Publisher) publish(ctx context.Context) error {
 	for d, lines := range linesByDocument {
 		slices.Sort(lines)
 		body := documentHeader + strings.Join(slices.Compact(lines), "")
-		if body == p.issued[d] {
+		if body == p.issued[d] || p.onlySupplements && !d.IsSupplement {
 			continue
 		}
 		if err := p.Policies.Issue(ctx, d, body); err != nil {
@@ -122,8 +159,16 @@ func (p *Publisher) collectLines() (map[Document][]string, error) {
 		if !o.IsActive(now) || !isSameTier(o.Owner, cfg.Site) || !cfg.Tree.Contains(cfg.Site, o.Site) {
 			continue
 		}
-		if line := formatLine(o); line != "" {
-			linesByDocument[o.Document()] = append(linesByDocument[o.Document()], line+"\n")
+		line := formatLine(o)
+		if line == "" {
+			continue
+		}
+		d := o.Document()
+		linesByDocument[d] = append(linesByDocument[d], line+"\n")
+		isExtended := slices.ContainsFunc(o.History, func(c Change) bool { return c.Verb == Extend })
+		if isExtended && !d.IsSupplement {
+			d.IsSupplement = true
+			linesByDocument[d] = append(linesByDocument[d], line+"\n")
 		}
 	}
 	return linesByDocument, err

@@ -33,8 +33,9 @@ export const policyStates = [
 export function policyLabel(p: PolicyRef): string {
   const kind = translateValue('policies.kind', p.kind)
   if (p.kind === 'builtin' && p.name === 'site') return kind
-  const [, triagedSite] = /^triage-(\d{6,12})$/.exec(p.name) ?? []
-  return triagedSite ? t('policies.from_triage', { kind, site: nameOf(triagedSite) }) : `${kind} ${p.name}`
+  const [, site, suffix] = /^triage-(\d{6,12})(-orders)?$/.exec(p.name) ?? []
+  if (!site) return `${kind} ${p.name}`
+  return t(suffix ? 'policies.from_orders' : 'policies.from_triage', { kind, site: nameOf(site) })
 }
 export const policyLink = (p: PolicyRef) => ({
   name: 'policy',
