@@ -55,7 +55,7 @@ func TestAnOrderIsGivenExtendedAndLiftedFromAbove(t *testing.T) {
 		city.wantOutput("response block", "２０３。0.113.9 --site all --reason notice --duration 40s",
 			"2 wanted = 1 in force + 0 on its way + 1 declined")
 		county.wantRefusal("enforce lift", "203.0.113.9", "was given at 440100: ask there")
-		city.wantRefusal("enforce lift", "203.0.113.9 --site 440106", "only be changed as a whole")
+		city.wantRefusal("enforce extend", "203.0.113.9 --site 440106 --duration 1h", "only be extended as a whole")
 		city.wantRefusal("enforce extend", "203.0.113.9 --duration 1s", "already lasts that long")
 		city.wantOutput("enforce extend", "203.0.113.9 --duration 400d", "extended by (operator)@440100")
 		city.s.pass(time.Minute)
@@ -74,6 +74,37 @@ func TestAnOrderIsGivenExtendedAndLiftedFromAbove(t *testing.T) {
 		county.on()
 		county.awaitBlocks()
 		city.awaitOutput("enforce list", "", "orders: 0 of 0")
+	})
+}
+
+func TestAnOrderForASubtreeIsLiftedForOneCounty(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		other := city.child("440111")
+		other.ready()
+		other.wantOutput("enforce method", "machine")
+		city.wantOutput("response block", controller+" --site all --reason notice")
+		county.awaitBlocks(controller)
+		county.wantRefusal("enforce lift", controller+" --site 440106", "ask there")
+		city.wantRefusal("enforce lift", controller+" --site 440199", "neither this site nor a site below it")
+
+		county.off()
+		city.shows("440106", "offline", func(s api.TopologySite) bool { return s.Link == "offline" })
+		city.wantOutput("enforce lift", controller+" --site 440106",
+			"lifted for 440106", "2 wanted", "440106 "+controller+" has not reported the end yet")
+		county.on()
+		county.awaitBlocks()
+		city.wantOutput("enforce lift", controller+" --site 440100!", "lifted for 440100 by")
+		city.wantOutput("enforce extend", controller+" --duration 7d")
+		city.s.pass(time.Minute)
+		county.awaitBlocks()
+		other.awaitBlocks(controller)
+		mirror := city.wantOutput("policy show", "blocklist triage-440100-orders", controller+" at 440111").stdout
+		if strings.Count(mirror, controller) != 1 {
+			city.s.t.Errorf("earlier releases get %q, want only the line for 440111", mirror)
+		}
+
+		city.wantOutput("response block", controller+" --site all --reason again")
+		county.awaitBlocks(controller)
 	})
 }
 

@@ -57,6 +57,15 @@ func (s *Service) ReadAccount() (*Account, error) {
 
 // ListSites returns the sites of an order's scope that are this site or below it. The slice is shared.
 func (a *Account) ListSites(o *orders.Order) []identity.Site {
+	sites := a.listGivenSites(o)
+	if len(o.Excluded) == 0 {
+		return sites
+	}
+	return slices.DeleteFunc(slices.Clone(sites), func(site identity.Site) bool { return !o.AppliesAt(a.service.cfg.Tree, site) })
+}
+
+// listGivenSites is like ListSites, and includes the sites that have been excluded from the order.
+func (a *Account) listGivenSites(o *orders.Order) []identity.Site {
 	if !o.Subtree {
 		if a.sites[o.Site] == nil {
 			return nil
@@ -64,7 +73,7 @@ func (a *Account) ListSites(o *orders.Order) []identity.Site {
 		return []identity.Site{o.Site}
 	}
 	if _, isCached := a.subtrees[o.Site]; !isCached {
-		isOutside := func(site identity.Site) bool { return !o.AppliesAt(a.service.cfg.Tree, site) }
+		isOutside := func(site identity.Site) bool { return !o.WasGivenFor(a.service.cfg.Tree, site) }
 		a.subtrees[o.Site] = slices.DeleteFunc(slices.Sorted(maps.Keys(a.sites)), isOutside)
 	}
 	return a.subtrees[o.Site]
@@ -254,6 +263,11 @@ func (a *Account) Describe(o *orders.Order) orders.Status {
 		status.Sites.Add(atSite.State())
 	}
 	status.State = status.Sites.State()
+	if len(o.Excluded) > 0 {
+		for _, effect := range a.listRemains(o) {
+			status.Lifting = append(status.Lifting, effect.Site)
+		}
+	}
 	return status
 }
 
@@ -266,7 +280,7 @@ func (a *Account) listRemains(o *orders.Order) []blockstate.Effect {
 	holds := func(p blockstate.Place) bool {
 		return p.State == blockstate.InForce || p.State == blockstate.Unconfirmed
 	}
-	for _, site := range a.ListSites(o) {
+	for _, site := range a.listGivenSites(o) {
 		for _, address := range a.service.listAddresses(o) {
 			effect := a.isolations[blockstate.Key{Site: site, Target: address}]
 			if o.Action == blockstate.Block {

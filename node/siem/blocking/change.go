@@ -20,8 +20,11 @@ func (s *Service) mayChange(o *orders.Order) bool {
 
 // selected holds the active orders that a [ChangeRequest] means.
 type selected struct {
-	target  string
-	orders  []*orders.Order
+	target string
+	orders []*orders.Order
+	// wider holds the orders that also apply outside scope, which is the site that the request names.
+	wider   []*orders.Order
+	scope   orders.Scope
 	notices []string // about the matching orders that are left alone
 	// isLocal means that the request also concerns the orders that went straight to this site's devices and agents.
 	isLocal bool
@@ -30,11 +33,13 @@ type selected struct {
 // selectOrders finds the orders of a request. Without a site, it means those that were given at or for this site.
 func (a *Account) selectOrders(r *ChangeRequest) (selected, error) {
 	s := a.service
-	site := identity.Site(strings.TrimSuffix(normalizeTarget(r.Site.String()), "!"))
+	code, isAlone := strings.CutSuffix(normalizeTarget(r.Site.String()), "!")
+	site := identity.Site(code)
 	if site == allSites {
 		site = s.cfg.Site
 	}
 	found := selected{target: normalizeTarget(r.Target), isLocal: site == "" || site == s.cfg.Site}
+	found.scope = orders.Scope{Site: site, Subtree: !isAlone}
 	if found.target == "" {
 		return found, badRequestf("name an order, an address or a host")
 	}
@@ -43,11 +48,7 @@ func (a *Account) selectOrders(r *ChangeRequest) (selected, error) {
 		if !o.IsActive(a.now) || cmp.Or(r.Action, o.Action) != o.Action || !isInScope || !a.hasTarget(o, found.target) {
 			continue
 		}
-		if notice := s.explainUnchanged(o, site, found.target); notice != "" {
-			found.notices = append(found.notices, notice)
-		} else {
-			found.orders = append(found.orders, o)
-		}
+		a.addSelected(&found, o)
 	}
 	hasTarget := func(e blockstate.Effect) bool { return e.Target == found.target }
 	if !found.isLocal && slices.ContainsFunc(a.listUnordered(site), hasTarget) {
@@ -61,13 +62,25 @@ func (a *Account) selectOrders(r *ChangeRequest) (selected, error) {
 	return found, nil
 }
 
+func (a *Account) addSelected(found *selected, o *orders.Order) {
+	site := found.scope.Site
+	switch notice := a.service.explainUnchanged(o, site, found.target); {
+	case notice != "":
+		found.notices = append(found.notices, notice)
+	case site == "", site == o.Site && (found.scope.Subtree || len(a.ListSites(o)) == 1):
+		found.orders = append(found.orders, o)
+	case a.sites[site] != nil:
+		found.wider = append(found.wider, o)
+	default:
+		found.notices = append(found.notices, fmt.Sprintf("%.32q is neither this site nor a site below it", site))
+	}
+}
+
 // explainUnchanged returns why a request for a site, which may be "", leaves a matching order alone, or else "".
 func (s *Service) explainUnchanged(o *orders.Order, site identity.Site, target string) string {
 	switch {
 	case !s.mayChange(o):
 		return fmt.Sprintf("order %s was given at %s: ask there", o.ID, o.Owner)
-	case site != "" && o.Site != site:
-		return fmt.Sprintf("order %s is for %s and all sites below it, and can only be changed as a whole", o.ID, o.Site)
 	case site == "" && o.ID != target && o.Owner != s.cfg.Site && o.Site != s.cfg.Site:
 		return fmt.Sprintf("order %s was given at %s: to change it, name it by its id", o.ID, o.Owner)
 	}
@@ -94,6 +107,10 @@ func (s *Service) Extend(ctx context.Context, by blockstate.Person, r ChangeRequ
 	found, err := a.selectOrders(&r)
 	if err != nil {
 		return OrderResult{}, err
+	}
+	for _, o := range found.wider {
+		found.notices = append(found.notices,
+			fmt.Sprintf("order %s is for %s and all sites below it, and can only be extended as a whole", o.ID, o.Site))
 	}
 	if len(found.orders) == 0 {
 		return s.extendUnordered(ctx, by, &r, a, &found)
@@ -125,7 +142,7 @@ func (s *Service) extendUnordered(
 }
 
 // Lift ends the selected orders. For an address or a host, it also ends the orders that this site's devices and agents
-// got directly. No limit keeps it from doing so.
+// got directly. An order for a wider scope ends only at the named site. No limit keeps it from doing so.
 func (s *Service) Lift(ctx context.Context, by blockstate.Person, r ChangeRequest) (OrderResult, error) {
 	a, err := s.ReadAccount()
 	if err != nil {
@@ -140,6 +157,11 @@ func (s *Service) Lift(ctx context.Context, by blockstate.Person, r ChangeReques
 	if err != nil {
 		return OrderResult{}, err
 	}
+	narrowed, err := s.commit(ctx, orders.Change{Verb: orders.Exclude, By: by, Reason: r.Reason, Excluded: found.scope}, found.wider)
+	if err != nil {
+		return OrderResult{}, err
+	}
+	lifted = append(lifted, narrowed...)
 	var direct []blockstate.Effect
 	if found.isLocal {
 		var notices []string

@@ -39,7 +39,7 @@ type OrderRequest struct {
 // ChangeRequest extends or lifts the active orders that it selects.
 type ChangeRequest struct {
 	Target   string            `json:"target" minLength:"1" maxLength:"256" doc:"an order's id, an address, or a host's name"`
-	Site     identity.Site     `json:"site,omitempty" maxLength:"32" doc:"only the orders that were given for this site"`
+	Site     identity.Site     `json:"site,omitempty" maxLength:"32" doc:"only the orders for this site; a wider one is lifted for it alone"`
 	Action   blockstate.Action `json:"action,omitempty" enum:"block,isolate,suppress"`
 	Duration time.Duration     `json:"for_ns,omitempty" doc:"to extend: the time from now to the new end"`
 	Reason   string            `json:"reason,omitempty" maxLength:"500"`
@@ -256,7 +256,7 @@ func (a *Account) findSame(draft *orders.Order) *orders.Order {
 		isSame := o.Terms == draft.Terms && o.Site == draft.Site && o.Subtree == draft.Subtree && o.Owner == a.service.cfg.Site
 		// An isolation's address may belong to another host by now.
 		hasMoved := o.Address().IsValid() && !slices.Contains(a.service.listAddresses(o), o.Target)
-		if isSame && !hasMoved && o.CanBeExtended() {
+		if isSame && !hasMoved && len(o.Excluded) == 0 && o.CanBeExtended() {
 			return o
 		}
 	}

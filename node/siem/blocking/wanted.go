@@ -40,12 +40,12 @@ func (s *Service) readWanted() (*wanted, error) {
 	}
 	now := s.cfg.Now()
 	for _, o := range all {
-		if o.Action == orders.Suppress || !o.Until.After(now) || !o.AppliesAt(s.cfg.Tree, s.cfg.Site) {
+		if o.Action == orders.Suppress || !o.Until.After(now) || !o.WasGivenFor(s.cfg.Tree, s.cfg.Site) {
 			continue
 		}
 		key := policy.OrderKey{Reference: o.Reference(), Address: o.Address()}
 		w.known[key] = timeutil.Later(w.known[key], o.Until)
-		if o.IsActive(now) {
+		if o.IsActive(now) && o.AppliesAt(s.cfg.Tree, s.cfg.Site) {
 			s.addWanted(w, o)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking"
@@ -71,6 +72,7 @@ func enforceExtendCommand() command.Command {
 func enforceLiftCommand() command.Command {
 	const help = `ADDRESS or HOST means all orders on it that were given here, also those that went straight to a device or an agent.
 To lift an order that a site below has given, name the order or the site.
+With --site, an order for a wider scope ends only at that site and below it; with CODE!, at that site alone.
 
     fengsui enforce lift 10.106.8.11 --reason reinstalled`
 	return command.ForNode("enforce lift", "ORDER|ADDRESS|HOST [--site SITE] [--reason TEXT] [--yes] [--json]", 1, 1,
@@ -112,6 +114,9 @@ func RunOrder(ctx context.Context, f *command.Flags, c *api.Client, r blocking.O
 func awaitSites(ctx context.Context, f *command.Flags, c *api.Client, list []orders.Status) error {
 	tree, _ := c.Topology(ctx) // without the right to see the tree, nothing is awaited
 	isAwaited := func(o orders.Status) bool {
+		if slices.ContainsFunc(o.Lifting, func(site identity.Site) bool { return tree.Find(site.String()).CanBeAsked() }) {
+			return true
+		}
 		return slices.ContainsFunc(o.Effects, func(e blockstate.Effect) bool {
 			return (e.State == blockstate.Pending || o.State == orders.Lifted) && tree.Find(e.Site.String()).CanBeAsked()
 		})
@@ -152,7 +157,7 @@ func FormatOrders(f *command.Flags, list []orders.Status, isDetailed bool) strin
 	for _, o := range list {
 		b.WriteString("\n" + command.OneLine(formatHeading(f, &o)) + "\n")
 		for i, change := range o.History {
-			if isDetailed || i == 0 {
+			if isDetailed || i == 0 || change.Verb == orders.Exclude {
 				b.WriteString("  " + command.OneLine(formatChange(f, change)) + "\n")
 			}
 		}
@@ -170,15 +175,22 @@ func FormatOrders(f *command.Flags, list []orders.Status, isDetailed bool) strin
 			}
 			fmt.Fprintf(&b, "  %s  %s  %s\n", e.Site, command.OneLine(e.Target), command.OneLine(state))
 		}
+		for _, site := range o.Lifting {
+			fmt.Fprintf(&b, "  %s  %s  %s\n", site, command.OneLine(o.Target), f.T("has not reported the end yet"))
+		}
 	}
 	return b.String()
 }
 
-func formatHeading(f *command.Flags, o *orders.Status) string {
-	scope := o.Site.String()
-	if o.Subtree {
-		scope = f.Sprintf("%s and the sites below", o.Site)
+func formatScope(f *command.Flags, scope orders.Scope) string {
+	if scope.Subtree {
+		return f.Sprintf("%s and the sites below", scope.Site)
 	}
+	return scope.Site.String()
+}
+
+func formatHeading(f *command.Flags, o *orders.Status) string {
+	scope := formatScope(f, orders.Scope{Site: o.Site, Subtree: o.Subtree})
 	until := command.FormatTime(o.Until)
 	var what string
 	switch o.Action {
@@ -202,6 +214,8 @@ func formatChange(f *command.Flags, c orders.Change) string {
 		text = f.Sprintf("%s  ordered by %s", at, c.By.String())
 	case orders.Extend:
 		text = f.Sprintf("%s  extended by %s", at, c.By.String())
+	case orders.Exclude:
+		text = f.Sprintf("%s  lifted for %s by %s", at, formatScope(f, c.Excluded), c.By.String())
 	default:
 		text = f.Sprintf("%s  lifted by %s", at, c.By.String())
 	}

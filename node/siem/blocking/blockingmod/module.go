@@ -155,7 +155,7 @@ func (m *Module) open(h *module.Host) error {
 
 // runOrders maintains the stored orders, and mirrors them as policies, until ctx ends.
 func (m *Module) runOrders(ctx context.Context) error {
-	publisher := orders.Publisher{Store: m.Orders, Policies: &orderPolicies{
+	publisher := orders.Publisher{Store: m.Orders, ListSites: m.listSites, Policies: &orderPolicies{
 		Site:      m.Site,
 		Ledger:    m.Table(schema.TableIssue),
 		Sealer:    m.Cred.Sealer,
@@ -164,6 +164,14 @@ func (m *Module) runOrders(ctx context.Context) error {
 	}}
 	m.Jobs.Run(ctx, append(m.Orders.ListJobs(m.Jobs.IsLeader), publisher.NewJob(), publisher.NewFollowerJob(m.hasOldLeader))...)
 	return nil
+}
+
+func (m *Module) listSites() (sites []identity.Site, err error) {
+	subtree, err := m.tree.Subtree()
+	for _, s := range subtree.GetSites() {
+		sites = append(sites, identity.Site(s.GetSite()))
+	}
+	return sites, err
 }
 
 // hasOldLeader reports whether another node leads that may know only the orders on alerts.

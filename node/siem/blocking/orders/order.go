@@ -33,7 +33,11 @@ const (
 	Give   Verb = "give"
 	Extend Verb = "extend"
 	Lift   Verb = "lift"
+	// Exclude lifts an order for a part of its subtree.
+	Exclude Verb = "exclude"
 )
+
+func (v Verb) isLift() bool { return v == Lift || v == Exclude }
 
 // AlertSelector selects the alerts that a suppression silences. An empty field matches any value.
 type AlertSelector struct {
@@ -61,13 +65,25 @@ func (t *Terms) Address() netip.Addr {
 	return address.Unmap()
 }
 
+// Scope is a site, with or without the sites below it.
+type Scope struct {
+	Site    identity.Site `json:"site"`
+	Subtree bool          `json:"subtree,omitempty"`
+}
+
+// Contains reports whether a site is in the scope.
+func (s Scope) Contains(tree *topology.Lineage, site identity.Site) bool {
+	return s.Site == site || s.Subtree && tree.Contains(s.Site, site)
+}
+
 // Change is one entry in the history of an order.
 type Change struct {
-	Verb   Verb              `json:"verb" enum:"give,extend,lift"`
-	By     blockstate.Person `json:"by"`
-	At     time.Time         `json:"at"`
-	Until  time.Time         `json:"until"`
-	Reason string            `json:"reason,omitempty"`
+	Verb     Verb              `json:"verb" enum:"give,extend,lift,exclude"`
+	By       blockstate.Person `json:"by"`
+	At       time.Time         `json:"at"`
+	Until    time.Time         `json:"until"`
+	Reason   string            `json:"reason,omitempty"`
+	Excluded Scope             `json:"excluded,omitzero" doc:"of exclude: where the order is lifted"`
 }
 
 // Order is a standing order with its changes applied. Orders that a [Store] returns are shared, and must not be modified.
@@ -83,14 +99,21 @@ type Order struct {
 	Until   time.Time         `json:"until"`
 	Lifted  time.Time         `json:"lifted,omitzero"`
 	History []Change          `json:"history" doc:"the oldest first"`
+
+	Excluded []Scope `json:"excluded,omitempty" doc:"the parts of its subtree for which it has been lifted"`
 }
 
 // IsActive reports whether the order has neither been lifted nor expired.
 func (o *Order) IsActive(now time.Time) bool { return o.Lifted.IsZero() && o.Until.After(now) }
 
-// AppliesAt reports whether a site is in the order's scope.
+// WasGivenFor reports whether a site is in the order's scope, even if it has been excluded since.
+func (o *Order) WasGivenFor(tree *topology.Lineage, site identity.Site) bool {
+	return Scope{o.Site, o.Subtree}.Contains(tree, site)
+}
+
+// AppliesAt reports whether a site is in the order's scope, and has not been excluded.
 func (o *Order) AppliesAt(tree *topology.Lineage, site identity.Site) bool {
-	return o.Site == site || o.Subtree && tree.Contains(o.Site, site)
+	return o.WasGivenFor(tree, site) && !slices.ContainsFunc(o.Excluded, func(s Scope) bool { return s.Contains(tree, site) })
 }
 
 // MayBeChangedBy reports whether a site may extend or lift the order. Tiers are compared instead of sites, so that the new
@@ -133,7 +156,10 @@ func (e *entry) isValid(c actlog.Case) bool {
 		return false
 	}
 	// Some times can be decoded but not encoded, which would break every answer that lists the order.
-	if _, err := json.Marshal(e); err != nil || !slices.Contains([]Verb{Give, Extend, Lift}, e.Verb) {
+	if _, err := json.Marshal(e); err != nil || !slices.Contains([]Verb{Give, Extend, Lift, Exclude}, e.Verb) {
+		return false
+	}
+	if _, err := identity.ParseSite(string(e.Excluded.Site)); e.Verb == Exclude && (err != nil || c.Topic != subtreeTopic) {
 		return false
 	}
 	switch e.Action {
@@ -165,12 +191,17 @@ func deriveOrder(c actlog.Case, entries []entry) *Order {
 			o.Until = timeutil.Later(o.Until, e.Until)
 		}
 		// Copies of a triage act repeat the order and its lift.
-		isRepeat := e.Verb != Extend && slices.ContainsFunc(o.History, func(c Change) bool { return c.Verb == e.Verb })
-		if isRepeat || e.Verb == Lift && !counts {
+		isRepeat := e.Verb != Extend && slices.ContainsFunc(o.History, func(c Change) bool {
+			return c.Verb == e.Verb && (c.Verb != Exclude || c.Excluded == e.Excluded)
+		})
+		if isRepeat || e.Verb.isLift() && !counts {
 			continue
 		}
 		if e.Verb == Lift {
 			o.Lifted = e.At
+		}
+		if e.Verb == Exclude {
+			o.Excluded = append(o.Excluded, e.Excluded)
 		}
 		o.History = append(o.History, e.Change)
 	}

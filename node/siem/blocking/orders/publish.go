@@ -71,6 +71,8 @@ type Policies interface {
 type Publisher struct {
 	Store    *Store
 	Policies Policies
+	// ListSites returns this site and those below it. It is called only for orders that exclude some of them.
+	ListSites func() ([]identity.Site, error)
 
 	onlySupplements bool
 	issued          map[Document]string
@@ -159,19 +161,43 @@ func (p *Publisher) collectLines() (map[Document][]string, error) {
 		if !o.IsActive(now) || !isSameTier(o.Owner, cfg.Site) || !cfg.Tree.Contains(cfg.Site, o.Site) {
 			continue
 		}
-		line := formatLine(o)
-		if line == "" {
+		lines, err := p.formatLines(o)
+		if err != nil {
+			return nil, err
+		}
+		if len(lines) == 0 {
 			continue
 		}
 		d := o.Document()
-		linesByDocument[d] = append(linesByDocument[d], line+"\n")
+		linesByDocument[d] = append(linesByDocument[d], lines...)
 		isExtended := slices.ContainsFunc(o.History, func(c Change) bool { return c.Verb == Extend })
 		if isExtended && !d.IsSupplement {
 			d.IsSupplement = true
-			linesByDocument[d] = append(linesByDocument[d], line+"\n")
+			linesByDocument[d] = append(linesByDocument[d], lines...)
 		}
 	}
 	return linesByDocument, err
+}
+
+// formatLines returns an order's lines in its policy. A block list cannot exclude a site, so an order that does has a
+// line for each of its other sites.
+func (p *Publisher) formatLines(o *Order) (lines []string, err error) {
+	if len(o.Excluded) == 0 {
+		if line := formatLine(o); line != "" {
+			lines = append(lines, line+"\n")
+		}
+		return lines, nil
+	}
+	sites, err := p.ListSites()
+	for _, site := range sites {
+		if o.AppliesAt(p.Store.cfg.Tree, site) {
+			atSite := *o
+			atSite.Site, atSite.Subtree = site, false
+			atSite.Confirmed = o.Confirmed && site == o.Site
+			lines = append(lines, formatLine(&atSite)+"\n")
+		}
+	}
+	return lines, err
 }
 
 // formatLine returns an order's line in its policy, or "" if the order has only a host's name.

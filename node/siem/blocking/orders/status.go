@@ -1,6 +1,9 @@
 package orders
 
-import "fengsui/node/siem/blocking/blockstate"
+import (
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/blocking/blockstate"
+)
 
 // These are the states of an order that has ended.
 const (
@@ -59,4 +62,5 @@ type Status struct {
 	Addresses []string            `json:"addresses" doc:"to which it applies now"`
 	Sites     Tally               `json:"sites"`
 	Effects   []blockstate.Effect `json:"effects" doc:"at each site; of a lifted order, where it was last reported as still in force"`
+	Lifting   []identity.Site     `json:"lifting,omitempty" doc:"the excluded sites that have not reported its end yet"`
 }

@@ -230,11 +230,11 @@ func (s *Store) Commit(ctx context.Context, change Change, list ...*Order) ([]*O
 			return nil, ErrTooManyChanges
 		}
 		changes[i] = pendingChange{o, change}
-		if change.Verb == Lift {
+		if change.Verb.isLift() {
 			changes[i].change.Until = o.Until
 		}
 	}
-	if err := s.appendChanges(ctx, describeForAudit(change.Verb, list), changes); err != nil {
+	if err := s.appendChanges(ctx, describeForAudit(change, list), changes); err != nil {
 		return nil, err
 	}
 	if _, err := s.List(); err != nil {
@@ -268,7 +268,7 @@ func (s *Store) appendChanges(ctx context.Context, auditLabel string, changes []
 			return fmt.Errorf("write an act: %w", err)
 		}
 		// Changes commute, so they need no lock. An order that triage has accepted is in force, and must be kept.
-		usesReserve := c.change.Verb == Lift || c.change.Verb == Give && c.order.Group != ""
+		usesReserve := c.change.Verb.isLift() || c.change.Verb == Give && c.order.Group != ""
 		drafts[i] = actlog.Draft{Case: c.order.asCase(), Body: body, Unjudged: true, UsesReserve: usesReserve}
 	}
 	if _, err := s.cfg.Log.Append(ctx, auditLabel, drafts...); err != nil {
@@ -283,16 +283,16 @@ func (s *Store) appendChanges(ctx context.Context, auditLabel string, changes []
 	return nil
 }
 
-func describeForAudit(verb Verb, list []*Order) string {
+func describeForAudit(change Change, list []*Order) string {
 	targets := map[string]bool{}
 	for _, o := range list[:min(len(list), maxAuditTargets)] {
-		targets[fmt.Sprintf("%s:%s@%s", o.Action, cmp.Or(o.Target, o.ID), o.Site)] = true
+		targets[fmt.Sprintf("%s:%s@%s", o.Action, cmp.Or(o.Target, o.ID), cmp.Or(change.Excluded.Site, o.Site))] = true
 	}
 	text := strings.Join(slices.Sorted(maps.Keys(targets)), " ")
 	if more := len(list) - maxAuditTargets; more > 0 {
 		text += fmt.Sprint(" +", more)
 	}
-	switch verb {
+	switch change.Verb {
 	case Give:
 		return "order given: " + text
 	case Extend:

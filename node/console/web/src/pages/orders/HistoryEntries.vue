@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Order } from './order'
+import { formatScope } from './wording'
 import type { Schemas } from '../../api/client'
 import { formatDateTime } from '../../words/time'
 import { formatPerson } from '../alerts/group'
@@ -15,8 +16,8 @@ const { t } = useI18n()
 
 function listChanges({ action, history, state, until: end }: Order) {
   const order = t(`orders.noun.${action}`)
-  const changes = history.map(({ verb, by, at, until, reason }) => ({
-    title: t(`orders.history.${verb}`, { order, until: formatDateTime(until) }),
+  const changes = history.map(({ verb, by, at, until, reason, excluded }) => ({
+    title: t(`orders.history.${verb}`, { order, until: formatDateTime(until), scope: excluded && formatScope(excluded) }),
     by,
     at,
     text: reason,

@@ -1,6 +1,7 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import ChangeOrderDialog from './ChangeOrderDialog.vue'
 import EffectPlaces from './EffectPlaces.vue'
 import HistoryEntries from './HistoryEntries.vue'
 import { formatOrderKey, isActive, parseOrderKey, stateTones } from './order'
@@ -13,6 +14,8 @@ import { useLoad } from '../../load'
 import CloseButton from '../../parts/CloseButton.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { siteOnly } from '../../scope'
+import { hasRight } from '../../session'
 import { placeOf } from '../../tree'
 import { translateServerText } from '../../words/server-text'
 import { formatDateTime } from '../../words/time'
@@ -29,6 +32,8 @@ const states = Object.keys(stateTones)
 const effects = computed(() =>
   order.value?.effects.toSorted((a, b) => states.indexOf(a.state) - states.indexOf(b.state)),
 )
+const mayLiftBySite = computed(() => order.value?.may_change && order.value.sites.wanted > 1 && hasRight('triage'))
+const siteToLift = ref<string>()
 
 function refresh() {
   emit('changed')
@@ -69,7 +74,22 @@ function refresh() {
       </p>
       <EffectPlaces v-if="e.places.length" :places="e.places" />
       <p v-else class="note">{{ translateServerText(e.summary) }}</p>
+      <button v-if="mayLiftBySite" class="link" @click="siteToLift = e.site">{{ t('orders.lift.at_site') }}…</button>
     </div>
+    <p v-if="order.lifting" class="warn">
+      {{ t('orders.end_unconfirmed', { sites: joinParts(...order.lifting.map((site) => placeOf(site))) }) }}
+    </p>
+    <ChangeOrderDialog
+      v-if="siteToLift"
+      verb="lift"
+      :selectors="[{ target: order.id, site: siteOnly(siteToLift) }]"
+      :action="order.action"
+      :target="order.target"
+      :scope="t('orders.scope.alone', { site: placeOf(siteToLift) })"
+      :until="order.until"
+      @changed="refresh"
+      @close="siteToLift = undefined"
+    />
   </ContentSection>
 </template>
 

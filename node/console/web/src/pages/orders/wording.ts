@@ -2,7 +2,7 @@ import { isBeingLifted, type Order } from './order'
 import type { Schemas } from '../../api/client'
 import { joinParts } from '../../cases'
 import { toast, type Toast } from '../../toast'
-import { nameOf } from '../../tree'
+import { allSites, nameOf } from '../../tree'
 import { i18n } from '../../words'
 import { formatCount } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
@@ -19,8 +19,11 @@ export function formatTarget({ target, alerts }: Order): string {
 
 export const formatOrder = (order: Order) => `${t(`orders.action.${order.action}`)} ${formatTarget(order)}`
 
-export const formatScope = ({ site, subtree }: Order) =>
-  subtree ? t('orders.scope.subtree', { site: nameOf(site) }) : nameOf(site)
+export function formatScope({ site, subtree, excluded }: Pick<Order, 'site' | 'subtree' | 'excluded'>): string {
+  const isLeaf = allSites().some((s) => s.site === site && !s.children.length)
+  const scope = subtree && !isLeaf ? t('orders.scope.subtree', { site: nameOf(site) }) : nameOf(site)
+  return excluded?.length ? t('orders.scope.except', { scope, sites: joinParts(...excluded.map(formatScope)) }) : scope
+}
 
 export function formatState(order: Order): string {
   if (isBeingLifted(order)) return t('orders.state.lifting')

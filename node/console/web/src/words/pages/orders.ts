@@ -76,6 +76,7 @@ export default {
     scope: {
       subtree: ['{site}及全部下级', '{site} and all below'],
       alone: ['仅{site}本级', '{site} alone'],
+      except: ['{scope}（{sites}除外）', '{scope}, except {sites}'],
       choose: ['请选择站点', 'Choose a site'],
       add: ['添加站点', 'Add a site'],
       remove: ['移除', 'Remove'],
@@ -120,6 +121,7 @@ export default {
     },
     lift: {
       button: ['解除', 'Lift'],
+      at_site: ['仅在此站点解除', 'Lift only at this site'],
       title: ['解除对 {target} 的{order}？', 'Lift the {order} of {target}?'],
       confirm: ['解除{order}', 'Lift the {order}'],
       done: ['已下令解除对 {target} 的{order}', 'Ordered the end of the {order} of {target}'],
@@ -153,6 +155,7 @@ export default {
       give: ['下令{order}，至 {until}', 'Ordered the {order} until {until}'],
       extend: ['延长{order}，至 {until}', 'Extended the {order} until {until}'],
       lift: ['解除{order}', 'Lifted the {order}'],
+      exclude: ['在{scope}解除{order}', 'Lifted the {order} for {scope}'],
       expire: ['{order}到期', 'The {order} expired'],
     },
   },
