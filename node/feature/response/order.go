@@ -85,6 +85,9 @@ type Approval struct {
 	Offline *approval.OfflineApproval `json:"offline,omitempty"`
 }
 
+// DefaultLiftReason means "lifted". It stands in for a reason that was not given.
+const DefaultLiftReason = "解除"
+
 // Lifting is a request to end an order early.
 type Lifting struct {
 	Reason  string       `json:"reason" minLength:"1" maxLength:"500"`
@@ -404,7 +407,9 @@ func (s *Service) prune(ctx context.Context) error {
 	}
 	var removals []docstore.Change
 	for _, o := range sortedByAge(all) {
-		if o.isOpen() || len(removals) >= batchSize {
+		// Without its lifted order, a standing order that has not learnt of the lift would be restored.
+		isJustLifted := o.isManual() && o.Lifted != nil && s.cfg.Docs.Clock.Age(o.Ended) < time.Minute
+		if o.isOpen() || isJustLifted || len(removals) >= batchSize {
 			continue
 		}
 		// An ended order can go if no case or alert group caused it, or if its duration passed more than an hour ago.

@@ -44,6 +44,7 @@ func (s *Service) runAsLeader(ctx context.Context) {
 		s.newJob("pass blocks to devices", func(ctx context.Context) error {
 			return errors.Join(follower.followBlockLists(ctx), follower.followIsolations(ctx))
 		}),
+		s.newJob("keep manual orders to devices", s.syncStandingOrders),
 		s.newJob("carry out response orders", func(context.Context) error { return s.startWorkers(ctx, group, workers) }),
 	)
 }

@@ -17,6 +17,7 @@ import (
 	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/notify"
 	"fengsui/node/soc/plan"
@@ -64,6 +65,8 @@ type Config struct {
 	Alerts    Alerts
 	LastAlert func() (string, error) // returns a value that changes with every alert
 
+	// Standing holds the site's standing orders.
+	Standing *orders.Store
 	// DeviceList returns the addresses of the site's block lists, if the site blocks on a device. It returns false
 	// while that is not known.
 	DeviceList func() (blocking.DeviceList, bool)

@@ -23,6 +23,7 @@ import (
 	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders/orderstest"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/cases/archive"
@@ -144,6 +145,7 @@ func newSite(t testing.TB) *site {
 		Blockable: func(a netip.Addr) error {
 			return map[string]error{parent: errors.New("it is the parent")}[a.String()]
 		},
+		Standing:        orderstest.New(t, county, nil, nil),
 		DeviceList:      func() (blocking.DeviceList, bool) { defer s.locked()(); return s.list, !s.listIsUnknown },
 		Isolations:      func() ([]blockstate.Order, bool) { defer s.locked()(); return s.isolations, true },
 		Records:         s.cases.KeyedRecords,

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -263,5 +265,46 @@ func TestOrdersOutliveRoutineTriage(t *testing.T) {
 		county.wantOutput("policy show", "suppress triage-440106", "source="+infectedPC)
 		county.wantOutput("enforce lift", controller)
 		county.awaitBlocks()
+	})
+}
+
+// addScriptDevice adds a device that blocks an address by creating a file of that name in the returned folder.
+func (n *simNode) addScriptDevice() string {
+	const script = `#!/bin/sh
+entry=${0%/*}/$2
+case $1 in
+block) : >"$entry" ;;
+unblock) rm -f "$entry" ;;
+blocked) if [ -e "$entry" ]; then echo yes; else echo no; fi ;;
+esac
+`
+	path := filepath.Join(n.s.t.TempDir(), "run")
+	sure(0, os.WriteFile(path, []byte(script), 0o700))
+	n.wantOutput("response set", "border --profile script --at "+path)
+	return filepath.Dir(path)
+}
+
+func TestABlockOnADeviceCountsAgainstTheLimitAndOutlivesARestore(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		const first = "198.51.100.1"
+		entry := filepath.Join(county.addScriptDevice(), first)
+		restore := waysBack["restore"](county)
+		for i := range 10 {
+			county.wantOutput("response block", fmt.Sprint("198.51.100.", i+1, " --reason test --json"),
+				`"act":"block"`, `"device":"border"`, `"state":"active"`)
+		}
+		county.wantRefusal("response block", controller+" --reason test", "blocks at most 10 addresses, and is full")
+		city.awaitOutput("enforce list", first, "at 440106 (border)")
+
+		restore()
+		county.awaitOutput("response list", first+" --json", `"state":"active"`)
+		county.awaitBlocks()
+		city.wantOutput("enforce lift", first+" --site 440106")
+		county.s.until("the end of the block", func() error {
+			if _, err := os.Stat(entry); err == nil {
+				return errors.New("the device still has the entry")
+			}
+			return nil
+		})
 	})
 }

@@ -2,6 +2,7 @@ package blocking
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -178,6 +179,11 @@ func (a *Account) explainSilence(e *blockstate.Effect, o *orders.Order) {
 	hasArrived := o.Owner == e.Site
 	neverReports := len(a.service.listBlockReports(e.Site)) == 0 && a.now.Sub(o.At) > firstReportDelay
 	switch {
+	case o.Device != "":
+		if e.Site == a.service.cfg.Site && a.now.Sub(o.At) > blockstate.MaxReportAge {
+			e.State = blockstate.Failed
+			e.Summary = fmt.Sprintf("the device %s does not have this order: set the device up again, or lift the order", o.Device)
+		}
 	case site.Limits.OneWay && !a.isBehindOneWayLink(o.Owner):
 		e.State, e.Summary = blockstate.Failed, site.DescribeDelivery()
 	case site.Limits.DeclinesBlocking && !isSuppression:

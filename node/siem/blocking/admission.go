@@ -3,6 +3,7 @@ package blocking
 import (
 	"errors"
 	"fmt"
+	"maps"
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/netrange"
@@ -115,6 +116,10 @@ func (a *Account) findCapacity(site identity.Site, action blockstate.Action) (ca
 // collectTargets returns the targets of the active orders at a site.
 func (a *Account) collectTargets(site identity.Site, action blockstate.Action) map[string]bool {
 	targets := map[string]bool{}
+	if site == a.service.cfg.Site {
+		// These become standing orders only once they are in force.
+		maps.Copy(targets, a.service.cfg.Devices().ListManualTargets(action))
+	}
 	for _, o := range a.index.All {
 		if o.Action == action && o.IsActive(a.now) && o.AppliesAt(a.service.cfg.Tree, site) {
 			targets[o.Target] = true

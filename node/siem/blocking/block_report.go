@@ -39,7 +39,7 @@ type placeGroup struct {
 // capacity says how many addresses a site can block. It is zero if that is not known.
 type capacity struct {
 	Limit int `json:"limit"`
-	Taken int `json:"taken"` // by block lists, and by orders that went straight to the device
+	Taken int `json:"taken"` // by block lists, and by other orders that fill the devices' table
 }
 
 func (s *Service) noteBlockReport(item lwwstore.Item[blockReport]) {
@@ -119,7 +119,8 @@ func (s *Service) measureCapacity() (capacity, error) {
 	case Device:
 		list, _ := s.DeviceList()
 		held, free, err := s.cfg.Devices().ListHeld(list.Device)
-		unavailable := max(0, maxDeviceAddresses-len(held)-free)
+		manual := s.cfg.Devices().ListManualTargets(blockstate.Block)
+		unavailable := max(0, maxDeviceAddresses-len(held)-len(manual)-free)
 		return capacity{Limit: maxDeviceAddresses, Taken: listed + unavailable}, err
 	}
 	return capacity{}, nil

@@ -63,6 +63,8 @@ func (n *fakeNode) CheckList(DeviceList) ([]netip.Prefix, error)          { retu
 
 func (*fakeNode) ListHeld(string) ([]policy.Block, int, error) { return nil, 1000, nil }
 
+func (*fakeNode) ListManualTargets(blockstate.Action) map[string]bool { return nil }
+
 func (*fakeNode) ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error) {
 	return nil, nil
 }

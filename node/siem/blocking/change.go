@@ -112,9 +112,12 @@ func (s *Service) Extend(ctx context.Context, by blockstate.Person, r ChangeRequ
 		found.notices = append(found.notices,
 			fmt.Sprintf("order %s is for %s and all sites below it, and can only be extended as a whole", o.ID, o.Site))
 	}
-	if len(found.orders) == 0 {
-		return s.extendUnordered(ctx, by, &r, a, &found)
+	isDirect := func(o *orders.Order) bool { return o.Device != "" }
+	standing := slices.DeleteFunc(slices.Clone(found.orders), isDirect)
+	if len(standing) == 0 {
+		return s.extendDirect(ctx, by, &r, a, &found)
 	}
+	found.orders = standing
 	shorter := slices.DeleteFunc(slices.Clone(found.orders), func(o *orders.Order) bool { return !o.Until.Before(until) })
 	if len(shorter) == 0 {
 		return OrderResult{}, api.Problemf(api.CodeBadRequest, "the duration counts from now; to end it sooner, lift it",
@@ -127,15 +130,22 @@ func (s *Service) Extend(ctx context.Context, by blockstate.Person, r ChangeRequ
 	return s.describeResult(extended, found.notices)
 }
 
-func (s *Service) extendUnordered(
+// extendDirect gives an order for the whole site, because a device's own order was approved only for its duration.
+func (s *Service) extendDirect(
 	ctx context.Context, by blockstate.Person, r *ChangeRequest, a *Account, found *selected,
 ) (OrderResult, error) {
 	const defaultReason = "延长" // "extended"
+	request := OrderRequest{Duration: r.Duration, Reason: cmp.Or(r.Reason, defaultReason), Confirm: true}
+	if len(found.orders) > 0 {
+		o := found.orders[0]
+		request.Action, request.Target = o.Action, o.Target
+		request.Sites = []string{o.Site.String() + "!"}
+		return s.Give(ctx, by, request)
+	}
 	for _, e := range a.listUnordered(s.cfg.Site) {
 		if found.isLocal && e.Target == found.target && cmp.Or(r.Action, e.Action) == e.Action {
-			return s.Give(ctx, by, OrderRequest{
-				Action: e.Action, Target: e.Target, Duration: r.Duration, Reason: cmp.Or(r.Reason, defaultReason), Confirm: true,
-			})
+			request.Action, request.Target = e.Action, e.Target
+			return s.Give(ctx, by, request)
 		}
 	}
 	return OrderResult{}, found.explainNone()
@@ -176,6 +186,9 @@ func (s *Service) Lift(ctx context.Context, by blockstate.Person, r ChangeReques
 	}
 	result, err := s.describeResult(lifted, found.notices)
 	for _, e := range direct {
+		if slices.ContainsFunc(lifted, func(o *orders.Order) bool { return o.Device != "" && o.Action == e.Action }) {
+			continue
+		}
 		status := a.describeUnordered(e)
 		status.State, status.Lifted, status.MayChange = orders.Lifted, a.now, false
 		status.Sites, status.Effects = orders.Tally{}, []blockstate.Effect{}

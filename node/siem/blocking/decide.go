@@ -273,7 +273,7 @@ func (s *Service) describeResult(list []*orders.Order, notices []string) (OrderR
 		result.Orders = append(result.Orders, a.Describe(o))
 		for _, site := range a.ListSites(o) {
 			notice := a.sites[site].DescribeDelivery()
-			if o.IsActive(a.now) && o.Action != orders.Suppress {
+			if o.IsActive(a.now) && o.Action != orders.Suppress && o.Device == "" {
 				notice = a.sites[site].DescribeBlockDelivery()
 			}
 			if notice != "" && !slices.Contains(result.Notices, notice) {

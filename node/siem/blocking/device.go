@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// maxDeviceAddresses limits the addresses that lists and standing orders block on a device. Each takes one of the
-	// site's 1,000 open orders, and the rest are left for isolations, the emergency plan and direct orders.
+	// maxDeviceAddresses limits the addresses that lists and people's orders block on a device. Each takes one of the
+	// site's 1,000 open orders, and the rest are left for isolations and the emergency plan.
 	maxDeviceAddresses = 500
 	// deviceReserve is the number of entries that a list leaves for orders if it does not fit whole.
 	deviceReserve = 100

@@ -57,6 +57,8 @@ type Devices interface {
 	CheckList(DeviceList) ([]netip.Prefix, error)
 	// ListHeld returns the entries of the list for which a device has open orders, and how many more orders fit.
 	ListHeld(device string) (held []policy.Block, free int, err error)
+	// ListManualTargets returns the addresses of the open orders that people have given straight to devices.
+	ListManualTargets(blockstate.Action) map[string]bool
 	// ListPlaces returns the state on each device of the given orders, and of those that the device was given directly.
 	ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error)
 }
@@ -225,7 +227,7 @@ func (s *Service) reapplyIfStale(w *wanted) error {
 	if applied == nil || method != Machine && method != Device {
 		return nil
 	}
-	if !slices.Equal(applied.Orders, w.entries) || !maps.Equal(applied.KnownOrders, w.known) {
+	if !slices.Equal(applied.Orders, w.entries) || !maps.Equal(applied.KnownOrders, w.known) || !slices.Equal(applied.Direct, w.direct) {
 		s.ordersChangedAt = time.Now()
 		s.cfg.Reapply()
 		return nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/analyze/hostmap"
+	"fengsui/internal/netrange"
 	"fengsui/internal/timeutil"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
@@ -21,6 +22,7 @@ const (
 // wanted is what the active orders ask of this site.
 type wanted struct {
 	entries  []policy.OrderedBlock // the oldest first
+	direct   []netip.Prefix        // the blocks that were given straight to devices
 	byAction map[blockstate.Action][]blockstate.Order
 	known    map[policy.OrderKey]time.Time
 	// hosts has the present addresses of isolated hosts by order ID, unless the order's target says the same.
@@ -57,6 +59,12 @@ func (s *Service) readWanted() (*wanted, error) {
 
 func (s *Service) addWanted(w *wanted, o *orders.Order) {
 	w.nextEnd = timeutil.Earlier(w.nextEnd, o.Until)
+	if o.Device != "" {
+		if o.Action == blockstate.Block {
+			w.direct = append(w.direct, netrange.ParseUnmapped(o.Target))
+		}
+		return
+	}
 	addresses := s.listAddresses(o)
 	if !slices.Equal(addresses, []string{o.Target}) {
 		w.hosts[o.ID] = addresses
@@ -82,7 +90,7 @@ func (s *Service) listAddresses(o *orders.Order) []string {
 	switch {
 	case o.Action == orders.Suppress:
 		return []string{}
-	case o.Action == blockstate.Block:
+	case o.Action == blockstate.Block, o.Device != "":
 		return []string{o.Target}
 	case o.Site == s.cfg.Site:
 		return followHost(s.cfg.Hosts(), o)
@@ -142,6 +150,7 @@ func (s *Service) DescribePlace() (place policy.Place, err error) {
 		return place, err
 	}
 	place.Orders, place.KnownOrders = w.entries, w.known
+	place.Direct = w.direct
 	if method == Device {
 		list, _ := s.DeviceList()
 		place.IsDevice, place.Limit, place.Reserve = true, maxDeviceAddresses, deviceReserve

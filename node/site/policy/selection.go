@@ -29,6 +29,8 @@ type Place struct {
 	InForce []Block
 	// Inherited takes the place of InForce after a restart. It holds the firewall's entries, sorted and merged.
 	Inherited []netip.Prefix
+	// Direct lists the addresses that devices block on orders of their own. They count against a device's Limit.
+	Direct []netip.Prefix
 
 	// Orders are blocked beside the lists, the oldest first.
 	Orders []OrderedBlock
@@ -165,6 +167,12 @@ func (s *selector) selectBlocks(lists []candidateList) *Selection {
 		lists[i].entries = s.removeProtected(lists[i])
 	}
 	s.admitInForce(lists)
+	for _, prefix := range s.place.Direct {
+		// A full kernel must not get an entry on the strength of a device's order.
+		if s.place.IsDevice {
+			s.admitted[prefix] = true
+		}
+	}
 	for _, list := range lists {
 		s.admitList(list)
 	}
@@ -173,6 +181,9 @@ func (s *selector) selectBlocks(lists []candidateList) *Selection {
 			delete(s.SkippedOrders, e.Prefix.Addr()) // another order on the address may have been skipped
 			delete(s.admitted, e.Prefix)
 		}
+	}
+	for _, prefix := range s.place.Direct {
+		delete(s.admitted, prefix)
 	}
 	selection := s.Selection
 	selection.lists = lists[1:]

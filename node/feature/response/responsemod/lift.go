@@ -19,8 +19,7 @@ import (
 func (m *Module) liftDirect(
 	ctx context.Context, action blockstate.Action, target string, lift orders.Change,
 ) (lifted []blockstate.Effect, notices []string, err error) {
-	const defaultReason = "解除" // "lifted"
-	lifting := response.Lifting{Reason: cmp.Or(lift.Reason, defaultReason), Who: cases.Person{Name: lift.By.Name}}
+	lifting := response.Lifting{Reason: cmp.Or(lift.Reason, response.DefaultLiftReason), Who: cases.Person{Name: lift.By.Name}}
 	onDevices, err := m.svc.LiftDirect(ctx, string(action), target, lifting)
 	for _, o := range onDevices {
 		lifted = append(lifted, blockstate.Effect{Site: m.Site, Target: target, Action: blockstate.Action(o.Action), Until: o.Until})
@@ -55,7 +54,7 @@ func (m *Module) liftOrder(ctx context.Context, id string, lifting response.Lift
 	}
 	standing, err := m.blocks.Service.ListOrders(blocking.OrderFilter{Target: o.Target, Site: m.Site.String() + "!"})
 	for _, s := range standing.Orders {
-		if !s.MayChange || s.Direct || s.Sites.Wanted > 1 {
+		if !s.MayChange || s.Direct || s.Device != "" || s.Sites.Wanted > 1 {
 			continue
 		}
 		request := blocking.ChangeRequest{Target: s.ID, Reason: lifting.Reason}

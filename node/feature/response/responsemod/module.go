@@ -112,6 +112,7 @@ func (m *Module) open(h *module.Host) error {
 		Blockable:       func(a netip.Addr) error { return policy.CheckBlockable(a.String(), m.tree.Protected()) },
 		NeedsTwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
 		FromLogs:        m.fromLogs,
+		Standing:        m.blocks.Orders,
 		DeviceList:      m.blocks.Service.DeviceList,
 		Isolations:      m.blocks.Service.DeviceOrders,
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {

@@ -191,6 +191,9 @@ func formatScope(f *command.Flags, scope orders.Scope) string {
 
 func formatHeading(f *command.Flags, o *orders.Status) string {
 	scope := formatScope(f, orders.Scope{Site: o.Site, Subtree: o.Subtree})
+	if o.Device != "" {
+		scope += " (" + o.Device + ")"
+	}
 	until := command.FormatTime(o.Until)
 	var what string
 	switch o.Action {

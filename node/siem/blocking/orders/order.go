@@ -57,6 +57,8 @@ type Terms struct {
 	Alerts    AlertSelector `json:"alerts,omitzero" doc:"what a suppression silences"`
 	Group     string        `json:"group,omitempty" doc:"the alert group on which it was given"`
 	Confirmed bool          `json:"confirmed,omitempty" doc:"it applies even if the address is the site's own"`
+	// Device is set if the order was given straight to a device. It then has the ID of that device's order.
+	Device string `json:"device,omitempty" doc:"the only device that carries it out"`
 }
 
 // Address returns the target's address, which is invalid for a name.

@@ -200,7 +200,7 @@ func (p *Publisher) formatLines(o *Order) (lines []string, err error) {
 	return lines, err
 }
 
-// formatLine returns an order's line in its policy, or "" if the order has only a host's name.
+// formatLine returns an order's line in its policy, or "" if the order has only a host's name or is for one device.
 func formatLine(o *Order) string {
 	if o.Action == Suppress {
 		a := o.Alerts
@@ -210,7 +210,7 @@ func formatLine(o *Order) string {
 		}
 		return suppression.String() + " # " + o.Reference()
 	}
-	if !o.Address().IsValid() {
+	if !o.Address().IsValid() || o.Device != "" {
 		return ""
 	}
 	line := policy.OrderLine{Address: o.Address(), Reference: o.Reference(), Confirmed: o.Confirmed, Until: o.Until}

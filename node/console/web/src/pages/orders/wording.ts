@@ -19,7 +19,10 @@ export function formatTarget({ target, alerts }: Order): string {
 
 export const formatOrder = (order: Order) => `${t(`orders.action.${order.action}`)} ${formatTarget(order)}`
 
-export function formatScope({ site, subtree, excluded }: Pick<Order, 'site' | 'subtree' | 'excluded'>): string {
+type Scope = Pick<Order, 'site' | 'subtree' | 'excluded' | 'device'>
+
+export function formatScope({ site, subtree, excluded, device }: Scope): string {
+  if (device) return joinParts(nameOf(site), t('orders.place.kind.device', { name: device }))
   const isLeaf = allSites().some((s) => s.site === site && !s.children.length)
   const scope = subtree && !isLeaf ? t('orders.scope.subtree', { site: nameOf(site) }) : nameOf(site)
   return excluded?.length ? t('orders.scope.except', { scope, sites: joinParts(...excluded.map(formatScope)) }) : scope

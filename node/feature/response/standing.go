@@ -1,0 +1,108 @@
+package response
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/plan"
+	"fengsui/node/storage/docstore"
+)
+
+// isManual reports whether a person gave the order straight to its device.
+func (o *Order) isManual() bool { return o.IsDirect() && o.Case == "" && o.Group == "" && !o.DryRun }
+
+// ListManualTargets implements [blocking.Devices].
+func (s *Service) ListManualTargets(action blockstate.Action) map[string]bool {
+	all, _ := s.orders.All() // An unreadable ledger has its own check, and takes no new order.
+	targets := map[string]bool{}
+	for _, o := range all {
+		if o.isOpen() && o.isManual() && o.Lifted == nil && o.Action == string(action) {
+			targets[o.Target] = true
+		}
+	}
+	return targets
+}
+
+// syncStandingOrders pairs each manual order that is in force with a standing order of the same ID. Only standing orders
+// reach the sites above, and come back from there after a restore.
+func (s *Service) syncStandingOrders(ctx context.Context) error {
+	standing, errStanding := s.cfg.Standing.List()
+	onDevices, err := s.orders.All()
+	if err != nil || errStanding != nil {
+		return errors.Join(err, errStanding)
+	}
+	isPaired := map[string]bool{}
+	for _, o := range standing {
+		if o.Device != "" && o.Site == s.cfg.Site {
+			isPaired[o.ID] = true
+			err = cmp.Or(err, s.syncPair(ctx, o, onDevices[o.ID]))
+		}
+	}
+	for _, o := range onDevices {
+		// A restored order takes the device's entry for its own, so somebody else's entry is left out.
+		if o.State == Active && o.isManual() && !o.Preexisting && !isPaired[o.ID] && !s.mustEnd(o) {
+			err = cmp.Or(err, s.giveStandingOrder(ctx, o))
+		}
+	}
+	return err
+}
+
+func (s *Service) giveStandingOrder(ctx context.Context, o *Order) error {
+	give := orders.Change{Verb: orders.Give, By: blockstate.Person{Name: o.By.Name}, Until: o.Until, Reason: o.Reason}
+	terms := orders.Terms{Action: blockstate.Action(o.Action), Target: o.Target, Device: o.Device}
+	_, err := s.cfg.Standing.Commit(ctx, give, &orders.Order{ID: o.ID, Site: s.cfg.Site, Terms: terms})
+	return err
+}
+
+// syncPair passes a lift on in either direction, and restores the device's order if that is nil.
+func (s *Service) syncPair(ctx context.Context, standing *orders.Order, o *Order) (err error) {
+	isActive := standing.IsActive(s.cfg.Docs.Clock.Now())
+	switch {
+	case o == nil:
+		// Only an order of this site has passed the approvals of its plan.
+		if isActive && standing.Owner == s.cfg.Site {
+			return s.restoreOrder(ctx, standing)
+		}
+	case isActive && o.Lifted != nil:
+		lift := orders.Change{Verb: orders.Lift, By: blockstate.Person{Name: o.Lifted.Who.Name}, Reason: o.Lifted.Reason}
+		_, err = s.cfg.Standing.Commit(ctx, lift, standing)
+	case !standing.Lifted.IsZero() && o.isOpen() && o.isManual() && o.Lifted == nil:
+		lift := standing.History[len(standing.History)-1]
+		_, err = s.Lift(ctx, o.ID, Lifting{Reason: cmp.Or(lift.Reason, DefaultLiftReason), Who: cases.Person{Name: lift.By.String()}})
+	}
+	return err
+}
+
+// restoreOrder gives a device the order that this site has lost by going back in time.
+func (s *Service) restoreOrder(ctx context.Context, standing *orders.Order) error {
+	rule := plan.Act{Do: string(standing.Action), For: time.Until(standing.Until), On: []string{standing.Device}}
+	template := Order{Target: standing.Target, Reason: standing.Reason, By: cases.Person{Name: standing.By.Name}}
+	drafts, err := s.draftOrders(ctx, rule, template, time.Now())
+	if errors.Is(err, docstore.ErrInvalid) || err == nil && drafts[0].DryRun {
+		return nil // The standing order shows as failed until the device is set up again.
+	}
+	if err != nil {
+		return err
+	}
+	o := drafts[0]
+	o.ID, o.Until = standing.ID, standing.Until
+	device, err := s.devices.Get(o.Device)
+	if err != nil {
+		return err
+	}
+	deviceDriver, err := s.driverOf(device)
+	if err != nil {
+		return err
+	}
+	// The device may still have the entry. A resumed order removes it at its end, whereas a new one would take it for
+	// somebody else's. An action that needs saved values cannot be resumed without them.
+	if len(deviceDriver.Profile.Acts[o.Action].Find) == 0 {
+		o.State = Doing
+	}
+	return s.commitOrders(ctx, drafts)
+}
