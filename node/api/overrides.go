@@ -14,6 +14,7 @@ type PolicyImportReport struct {
 	Skipped   int      `json:"skipped"`
 	Notes     []string `json:"notes,omitempty" doc:"what was skipped or completed, and why: the first 20"`
 	MoreNotes int      `json:"more_notes,omitempty"`
+	Refused   []string `json:"refused,omitempty" doc:"of a block list: each entry that cannot be blocked, and why"`
 }
 
 // SkippedRules describes the rules that were left out of a rule set because the engine rejects them.

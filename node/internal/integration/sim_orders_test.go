@@ -187,7 +187,9 @@ func TestANoticeSparesTheSitesOwnNetworks(t *testing.T) {
 		spared := []string{"10.106.0.0/16 is not blocked, to protect the home network", "to protect the DNS resolver 114.114.114.114"}
 		for name, want := range map[string]string{"policy check": "440100 - declined", "policy issue": "version 1 issued"} {
 			result := city.runCommand(name, "blocklist notice -", notice)
-			sure(0, result.err)
+			if wantError := name == "policy check"; (result.err != nil) != wantError {
+				city.s.t.Errorf("%s with a refused entry: got %v, want an error only from the check", name, result.err)
+			}
 			healthWants(city.s.t, name, result, want, spared[0], spared[1], "0.0.0.0/0 is wider than /8")
 		}
 		county.awaitBlocks("45.9.151.1")

@@ -2,7 +2,8 @@
 // or prefix per line.
 //
 // Blocking the wrong address cuts off a service. So no entry is widened by guessing. Notices often list the victims of
-// an attack next to the attackers, so a line that may name a victim is refused.
+// an attack next to the attackers, so a line that may name a victim refuses the file. An entry that is merely unreadable
+// is refused alone.
 //
 // Concurrency: there is no shared state.
 package blockfile
@@ -27,6 +28,7 @@ const rowsMax = 200_000
 func Format(now func() time.Time) listfile.Format {
 	return listfile.Format{
 		Fields: fields(), RowsMax: rowsMax, Template: []string{"address", "remark"}, Canonical: isCanonical,
+		RefusesRowsAlone: true,
 		Convert: func(r *listfile.Reading) []byte {
 			l := &listBuilder{Reading: r, now: now(), seen: map[netip.Prefix]bool{}}
 			for s := range r.Files {
@@ -59,6 +61,8 @@ type listBuilder struct {
 	body bytes.Buffer
 	seen map[netip.Prefix]bool
 	full bool
+
+	hasPlainEntry bool // seen holds only the entries that were converted
 }
 
 // convertFile converts one file, either line by line or as a table. s.Text is nil for a spreadsheet, and l.Columns
@@ -140,6 +144,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 			if hasEntry {
 				l.CountRow()
 				l.admitEntry()
+				l.hasPlainEntry = true
 				pairs.otherLines++
 			}
 			l.body.WriteString(line + "\n")
@@ -157,9 +162,14 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		}
 		l.CountRow()
 		e, err := parseLine(s)
+		if err != nil && mayBePair(s) {
+			pairs.addUnreadable(number, line)
+		} else if err != nil {
+			e, err = parseLine(l.dropUnreadableEntries(place, s))
+		}
 		switch {
 		case err != nil:
-			l.AddError(place, "%v", err)
+			l.refuseLine(place, s, err)
 		// The line has no address. If it is short, has several words and precedes all pairs, it may be a table's
 		// heading.
 		case e.addressCount == 0:
@@ -206,7 +216,7 @@ func findGluedListNumbers(text []byte) map[int]bool {
 func (l *listBuilder) handleLineWithoutAddress(place, s string) {
 	resemblesAddress := addressLike.MatchString(s) && strings.Count(s, ".") > 2
 	isASCII := len(s) == len([]rune(s))
-	followsEntries := len(l.seen) > 0
+	followsEntries := len(l.seen) > 0 || l.hasPlainEntry
 	// Among entries, an ASCII line with digits may be a mistyped entry even if it does not resemble an address.
 	mayBeMistypedEntry := followsEntries && isASCII && strings.ContainsAny(s, "0123456789")
 	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), destinationWords.FindString(s)); {
@@ -215,7 +225,7 @@ func (l *listBuilder) handleLineWithoutAddress(place, s string) {
 			"%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address",
 			word)
 	case resemblesAddress, mayBeMistypedEntry:
-		l.AddError(place, "%v", notAddressError(s))
+		l.RefuseRow(place, "%v", notAddressError(s))
 	default:
 		l.Skip(place, "%.40q has no address", s)
 	}
@@ -239,7 +249,7 @@ func (l *listBuilder) addEntries(place string, line parsedLine, remark string) {
 		text := netrange.Format(p)
 		switch err := policy.CheckBlockable(text, nil /* protected addresses */); {
 		case err != nil:
-			l.Skip(place, "%v", err)
+			l.RefuseRow(place, "%v", err)
 		case l.seen[p]:
 			l.Skip(place, "%s is listed already", text)
 		case l.admitEntry():
@@ -283,6 +293,13 @@ func (p *pairDetector) add(number int, line string, parsed parsedLine) {
 	p.firstLine = cmp.Or(p.firstLine, number)
 	p.pairLines++
 	p.lastSecond = second
+}
+
+// addUnreadable counts a pair of which one address is mistyped.
+func (p *pairDetector) addUnreadable(number int, line string) {
+	p.looksTabular = p.looksTabular || strings.Contains(line, "\t")
+	p.firstLine = cmp.Or(p.firstLine, number)
+	p.pairLines++
 }
 
 // ambiguous reports whether the text looks like a table, and most of its entries are pairs of addresses.

@@ -106,7 +106,6 @@ func TestOrdinaryFiles(t *testing.T) {
 
 func TestNothingIsGuessed(t *testing.T) {
 	for text, want := range map[string]string{
-		"45.33.10.7\n45.33.10.256":                   `line 2: "45.33.10.256" is neither`,
 		"攻击IP,研判结论\n45.33.10.7,确认误报\n":               `row 2: "45.33.10.7" has "确认误报"`,
 		"封禁IP,封禁原因\n45.33.10.7,误报\n":                 `is marked "误报"`,
 		"封禁IP,是否解封\n45.33.10.7,是\n":                  `in the column "是否解封"`,
@@ -114,7 +113,6 @@ func TestNothingIsGuessed(t *testing.T) {
 		"45.33.10.7;45.33.10.256":                    "is neither",
 		"045.033.010.007":                            "is neither",
 		"1.45.33.10.7":                               "is neither",
-		"45.33.10.7\nbad.example":                    "line 2",
 		"http://45.33.10.7/a.exe":                    "is neither",
 		"45.33.10.7/24":                              "host bits",
 		"45.33.10.7 255.255.255.0":                   "host bits",
@@ -160,6 +158,42 @@ func TestNothingIsGuessed(t *testing.T) {
 	} {
 		if got, err := read(text, nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %q, %v; want %s", text, got.Body, err, want)
+		}
+	}
+}
+
+func TestAnUnreadableEntryIsRefusedAloneAndNamed(t *testing.T) {
+	const want = "45.33.10.7 45.33.10.8"
+	for text, wantReason := range map[string]string{
+		"45.33.10.7\n45.33.10.256\n45.33.10.8":                `line 2: "45.33.10.256" is neither`,
+		"45.33.10.7\nbad.example\n45.33.10.8":                 `line 2: "bad.example"`,
+		"45.33.11.*\n45.33.10.7\n45.33.10.8":                  "wildcard",
+		"45.33.10.7\n45.33.10.8\n45.33.11.7/24":               "host bits",
+		"45.33.10.7\n45.33.10.8\n0.0.0.0/0":                   "wider than",
+		"45.33.10.7\n45.33.10.8\n45,33,10,9":                  "line 3",
+		"45.33.10.7、45.33.10、45.33.10.8。":                     `line 1: "45.33.10" is neither`,
+		"45.33.10.7\n45.33.10.8\n45.33.10,59.41.1.7":          `line 3: all of "45.33.10,59.41.1.7" is left out`,
+		"封禁IP,备注\n45.33.10.7,\n#N/A,x\n45.33.10.8,\n":         "row 3",
+		"封禁IP,备注\n\"45.33.10.7\n45.33.1O.9\n45.33.10.8\",x\n": "45.33.1O.9",
+	} {
+		got, err := read(text, nil)
+		if err != nil || blocked(t, got.Body) != want {
+			t.Errorf("read(%q) = %q, %v, want %s", text, got.Body, err, want)
+		} else if refused := got.Report.Refused; len(refused) != 1 || !strings.Contains(refused[0], wantReason) {
+			t.Errorf("read(%q) refuses %q, want only %s", text, refused, wantReason)
+		}
+	}
+}
+
+func TestALineThatCastsDoubtOnOthersRefusesTheFile(t *testing.T) {
+	for _, text := range []string{
+		"45.33.10.7\n受害IP：59.41.1\n59.41.1.8",
+		"45.33.10.7\n门户网站：59.41.1.7\n59.41.1.8",
+		"45.33.10.7\nip 45.33.10.8",
+		"45.33.10.7\n" + strings.Repeat("45.33.10\n", 1001),
+	} {
+		if got, err := read(text, nil); err == nil {
+			t.Errorf("read(%.60q) = %q, want an error", text, got.Body)
 		}
 	}
 }

@@ -105,7 +105,7 @@ func parseLine(s string) (line parsedLine, err error) {
 	// These prefixes belong to the format of indicator lists. Such a list names addresses to watch, which must not be
 	// blocked by mistake.
 	if strings.HasPrefix(s, "ip ") || strings.HasPrefix(s, "cidr ") {
-		return line, fmt.Errorf("%.60q is a line of an indicator list: to block it, write only the address", s)
+		return line, ambiguousError{fmt.Errorf("%.60q is a line of an indicator list: to block it, write only the address", s)}
 	}
 	s = s[len(listMarker.FindString(s)):]
 	for s != "" {
@@ -145,9 +145,9 @@ func parseLine(s string) (line parsedLine, err error) {
 // length, a mask, the end of a range or a port. It returns the text after the entry.
 func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error) {
 	if len(l.words) > 0 {
-		return "", fmt.Errorf("%.40q stands before %s, so it is not clear that this is to be blocked: list only the addresses to "+
-			"block, or give the table headings and name one with --column HEADING=address",
-			strings.Join(l.words, " "), a)
+		return "", ambiguousError{fmt.Errorf("%.40q stands before %s, so it is not clear that this is to be blocked: list only the "+
+			"addresses to block, or give the table headings and name one with --column HEADING=address",
+			strings.Join(l.words, " "), a)}
 	}
 	list, rest, hasPort, err := parseSuffix(a, s)
 	if err != nil {
@@ -264,8 +264,8 @@ func (l *parsedLine) check() error {
 		return nil
 	}
 	if l.addressCount > 1 && l.looksLikeRecord {
-		return errors.New("this looks like a row of a table with several addresses, of which one may be a victim: give the " +
-			"table headings, and name one with --column HEADING=address")
+		return ambiguousError{errors.New("this looks like a row of a table with several addresses, of which one may be a victim: " +
+			"give the table headings, and name one with --column HEADING=address")}
 	}
 	word := doNotBlockWords.FindString(text)
 	// If the text has an address of its own, a word for "victim" refers to that address, and not to the entry.

@@ -141,11 +141,16 @@ func (l *listBuilder) convertTable(t *table.Table) {
 			l.Skip(place, "%s", reason)
 			continue
 		}
-		parsed, err := entriesOf(row, field)
-		if err == nil {
-			err = cmp.Or(checkNoVictim(row, field, parsed, victims), checkRole(row, field),
-				checkNotRetracted(row, field, unknownHeadings))
+		cell, _ := row.Cell(field)
+		parsed, err := entriesOf(row, cell)
+		if err != nil {
+			parsed, err = entriesOf(row, l.dropUnreadableEntries(place, cell))
 		}
+		if err != nil {
+			l.refuseLine(place, normalizeLine(cell), err)
+			continue
+		}
+		err = cmp.Or(checkNoVictim(row, field, parsed, victims), checkRole(row, field), checkNotRetracted(row, field, unknownHeadings))
 		switch {
 		case err != nil:
 			l.AddError(place, "%v", err)
@@ -310,10 +315,9 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 	return ""
 }
 
-// entriesOf parses the addresses in the cell of a field, which may have several lines. If the cell holds a single
+// entriesOf parses the addresses in a cell of the row, which may have several lines. If the cell holds a single
 // address, the row's "last" cell extends it to a range, or else the row's "mask" cell extends it to a network.
-func entriesOf(row table.Row, field string) (combined parsedLine, err error) {
-	cell, _ := row.Cell(field)
+func entriesOf(row table.Row, cell string) (combined parsedLine, err error) {
 	for line := range strings.Lines(cell) {
 		parsed, err := parseLine(normalizeLine(line))
 		if err != nil {

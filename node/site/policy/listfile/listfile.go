@@ -3,6 +3,7 @@
 // kinds share: deciding whether a file needs conversion, reporting on the conversion, and enforcing the limits.
 //
 // A policy replaces its previous version completely, so the files are refused if even one row is not understood.
+// A Format whose entries are independent may instead refuse such a row alone.
 //
 // Concurrency: there is no shared state.
 package listfile
@@ -22,8 +23,9 @@ import (
 
 const (
 	notesMax               = 20
-	errorsMax              = 100 // reading stops at this number of errors
-	remarkMax              = 120 // characters
+	errorsMax              = 100  // reading stops at this number of errors
+	refusedMax             = 1000 // each is named, so more than these refuse the files
+	remarkMax              = 120  // characters
 	errorsShownWhenStopped = 3
 )
 
@@ -31,6 +33,8 @@ const (
 type Format struct {
 	Fields  []table.Field // the columns of its tables
 	RowsMax int
+	// RefusesRowsAlone means that an unreadable row does not refuse the files.
+	RefusesRowsAlone bool
 	// Template lists, in order, the fields of the template table that users can download and fill in.
 	Template []string
 	// Canonical reports whether a text needs no conversion.
@@ -89,6 +93,12 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 		r.files = append(r.files, s)
 	}
 	body := f.Convert(r)
+	if r.report.Entries == 0 {
+		r.errs = append(r.errs, r.report.Refused...)
+	}
+	if len(r.errs) > 0 {
+		r.report.Refused = nil
+	}
 	result := Result{Report: &r.report, Table: r.summary}
 	if r.summary == nil && len(r.errs) > 0 {
 		result.Table = r.guessedSummary
@@ -180,7 +190,7 @@ func (r *Reading) ValidRows(t *table.Table) func(yield func(table.Row) bool) {
 		for _, row := range t.Rows {
 			r.report.Rows++
 			if row.Fault != "" {
-				r.AddError(row.Place(), "%s", row.Fault)
+				r.RefuseRow(row.Place(), "%s", row.Fault)
 			} else if r.Stopped() || !yield(row) {
 				return
 			}
@@ -245,6 +255,17 @@ func (r *Reading) Note(place, format string, args ...any) {
 	} else {
 		r.report.MoreNotes++
 	}
+}
+
+// RefuseRow leaves out a row or an entry that cannot be read, and names it. It is an error if the format takes only
+// whole files.
+func (r *Reading) RefuseRow(place, format string, args ...any) {
+	if !r.Format.RefusesRowsAlone || len(r.report.Refused) == refusedMax {
+		r.AddError(place, format, args...)
+		return
+	}
+	r.report.Skipped++
+	r.report.Refused = append(r.report.Refused, r.formatMessage(place, format, args))
 }
 
 // AddError records an error, which causes the files to be refused.

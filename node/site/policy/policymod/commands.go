@@ -171,6 +171,7 @@ func issueWithShrinkPrompt(
 	}
 	f.Env.Terminal = e.Terminal
 	PrintSkipped(e, p.Skipped)
+	e.Notef("%s", formatRefused(f, p.ImportReport))
 	e.Notef("%s", rollouttext.FormatSkipped(e, p.Issuer, p.SkippedBlocks))
 	if *f.JSON {
 		return errors.Join(command.PrintJSON(e.Stdout, p), OfferRetraction(ctx, f, c, p))

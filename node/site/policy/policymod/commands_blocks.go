@@ -23,13 +23,27 @@ func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.P
 		prompt = f.Sprintf("The addresses of block list %s will be blocked at %s and the sites below.", r.Name,
 			strings.Join(r.Targets, ", "))
 	}
-	switch preview, err := PreviewPolicy.Call(ctx, c, api.BodyOf(r)); {
+	preview, err := PreviewPolicy.Call(ctx, c, api.BodyOf(r))
+	switch {
 	case err != nil: // an older node has no preview
 		prompt += f.Sprintf("\nIt is not known whether it covers your own assets: %v", err)
 	case preview.Covers != nil:
 		prompt += coveredLines(f, preview.Covers)
 	}
-	return f.Confirm("%s", prompt)
+	return f.Confirm("%s", formatRefused(f, preview.ImportReport)+prompt)
+}
+
+// formatRefused names each entry that was left out of a block list. report may be nil.
+func formatRefused(f *command.Flags, report *api.PolicyImportReport) string {
+	if report == nil || len(report.Refused) == 0 {
+		return ""
+	}
+	var text strings.Builder
+	text.WriteString(f.Sprintf("warning: entries that are refused, and not blocked: %d\n", len(report.Refused)))
+	for _, reason := range report.Refused {
+		text.WriteString("  " + command.OneLine(f.Env.Message(reason)) + "\n")
+	}
+	return text.String()
 }
 
 // coveredLines describes, for the prompt, the entries of a block list that cover the site's own assets or networks.

@@ -159,6 +159,7 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 				return err
 			}
 			PrintSkipped(e, out.Changes.Skipped)
+			e.Notef("%s", formatRefused(f, out.Changes.ImportReport))
 			if *f.JSON {
 				// Rows names the member of the JSON output that holds the list of rows.
 				f.Rows("sites")

@@ -247,6 +247,9 @@ func CheckError(c api.PolicyCheck) error {
 	if refusing > 0 {
 		return fmt.Errorf("%d of %d sites would refuse it", refusing, len(c.Sites))
 	}
+	if report := c.Changes.ImportReport; report != nil && len(report.Refused) > 0 {
+		return fmt.Errorf("the list would be issued without %d of its entries", len(report.Refused))
+	}
 	if cost > c.CostMax {
 		return fmt.Errorf("the rules would cost %d steps a packet, over the limit of %d; `fengsui rules profile` names the costly ones",
 			cost, c.CostMax)

@@ -131,6 +131,7 @@ const consequences = computed(() => {
     t(rolloutPlan.value ? 'rollout.recipients' : 'policies.recipients', { where }),
   ]
 })
+const refusedEntries = computed(() => previewed.value?.changes.account?.refused?.map((text) => ({ text })) ?? [])
 const losesEntriesOrSites = computed(() => !!previewed.value?.changes.shrinks || !!previewed.value?.changes.leaves)
 /** Whether to offer another preview that leaves out the rules that the node cannot accept. */
 const maySkipRefusedRules = computed(
@@ -242,6 +243,12 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
       />
       <template v-if="previewed.changes.account && !refusal">
         <p>{{ t('imports.account', previewed.changes.account) }}</p>
+        <template v-if="refusedEntries.length">
+          <p class="bad">{{ t('imports.refused_entries', { n: refusedEntries.length }) }}</p>
+          <ImportRemarks v-slot="{ row }" :rows="refusedEntries" :label="t('imports.refused_entries', { n: refusedEntries.length })">
+            {{ translateServerText(row.text) }}
+          </ImportRemarks>
+        </template>
         <ImportRemarks
           v-slot="{ row }"
           :rows="conversionNotes"

@@ -15,6 +15,7 @@ export default {
       '读取 {rows} 行，得到 {entries} 条，跳过 {skipped} 行。',
       'Rows read: {rows}. Entries created: {entries}. Rows skipped: {skipped}.',
     ],
+    refused_entries: ['以下 {n} 个条目被拒绝，不会封禁：', 'Entries that are refused, and will not be blocked: {n}'],
     retry: ['重试', 'Retry'],
     mapping: ['字段映射', 'Column mapping'],
     read: ['{format}，{n} 行数据', '{format}, rows: {n}'],
