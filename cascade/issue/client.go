@@ -25,6 +25,8 @@ type ClientConfig struct {
 	// Open returns a new stream to the parent site; it may block until there is a link.
 	Open   func(ctx context.Context) (net.Conn, error)
 	Logger *slog.Logger
+	// Rejections, if it is not nil, receives the documents that are rejected on arrival.
+	Rejections *Rejections
 }
 
 // ClientStats holds a Client's cumulative counters.
@@ -60,6 +62,7 @@ func (c *Client) Stats() ClientStats {
 
 // Run maintains a session with the parent until ctx ends, and then returns nil.
 func (c *Client) Run(ctx context.Context) error {
+	defer c.cfg.Rejections.reset()
 	// Keep runs one session after another, with backoff, and passes each session's error to the callback. Ended reports
 	// whether that error is a normal close.
 	wire.Keep(ctx, c.session, func(err error) {

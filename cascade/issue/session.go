@@ -50,6 +50,7 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	c.cfg.Rejections.reset()
 	wg := task.Group{Stop: cancel}
 	var reportErr, resultsErr, fetchErr error
 	wg.Go(func() {
@@ -239,6 +240,7 @@ func (s *session) queueResult(d *wire.Document, err error) error {
 	default:
 		return err
 	}
+	s.cfg.Rejections.record(result)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.results) >= wire.DocumentsMax {

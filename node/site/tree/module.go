@@ -43,6 +43,9 @@ type Tree struct {
 	*module.Host
 	mesh *mesh.Mesh
 
+	// RejectedPolicies is empty except on the leader, which receives the policies from above.
+	RejectedPolicies issue.Rejections
+
 	Register  *register.Server
 	Blobs     *blob.Store
 	Hub       *query.Hub

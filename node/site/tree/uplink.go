@@ -236,6 +236,8 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		Logger: log,
 		Tree:   &t.Lineage,
 		Blobs:  t.Blobs,
+
+		Rejections: &t.RejectedPolicies,
 	})
 	if err != nil {
 		return nil, err

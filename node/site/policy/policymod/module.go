@@ -151,7 +151,7 @@ func (m *Module) ready() error {
 	}
 	m.rollouts.Reconciler = m.Reconciler
 	m.Health.Add(sitehealth.Policies, func(context.Context) (telemetry.State, string) {
-		return rollout.CheckVerdicts(m.Applier.Summary().Verdicts)
+		return rollout.CheckVerdicts(m.Applier.Summary().Verdicts, m.tree.RejectedPolicies.List())
 	})
 	m.Health.Add(sitehealth.PolicyTable, m.rollouts.CheckTable)
 	// The roll-outs must stop before the links to other sites close. They would otherwise mistake the closed links for

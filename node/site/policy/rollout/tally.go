@@ -3,6 +3,7 @@ package rollout
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"fengsui/cascade/issue"
@@ -82,9 +83,14 @@ func describeDifference(key policy.Key, wanted, inForce uint64) string {
 	return fmt.Sprintf("%s: version %d runs in place of version %d", key, inForce, wanted)
 }
 
-// CheckVerdicts is degraded while this node refuses a policy. Block lists have a check of their own.
-func CheckVerdicts(verdicts []policy.Verdict) (telemetry.State, string) {
+// CheckVerdicts is degraded while this node refuses a policy, or has rejected one on arrival. Block lists that have
+// arrived have a check of their own.
+func CheckVerdicts(verdicts []policy.Verdict, rejected map[issue.Key]issue.Rejection) (telemetry.State, string) {
 	var refused []string
+	for key, r := range rejected {
+		refused = append(refused, fmt.Sprintf("%s: version %d was rejected on arrival: %v", key, r.Version, r.Reason))
+	}
+	slices.Sort(refused)
 	for _, v := range verdicts {
 		if !v.Applied && v.Kind != policy.KindBlocklist {
 			refused = append(refused, describeDifference(v.Key, v.Version, v.InForce))

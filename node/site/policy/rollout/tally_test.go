@@ -2,12 +2,14 @@ package rollout
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
+	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/sitehealth"
 )
 
@@ -81,5 +83,14 @@ func TestRolloutOfAStoredVersionStaysFinished(t *testing.T) {
 	}
 	if finished[0] != 1 || len(finished) != maxFinishedIDs+1 {
 		t.Errorf("got %d roll-outs from %d on, want the first and the last %d", len(finished), finished[0], maxFinishedIDs)
+	}
+}
+
+func TestARejectedPolicyDegradesHealth(t *testing.T) {
+	key := issue.Key{Issuer: "440100", Kind: "blocklist", Name: "notice"}
+	state, detail := CheckVerdicts(nil, map[issue.Key]issue.Rejection{key: {Version: 3, Reason: "bad signature"}})
+	const want = "notice: version 3 was rejected on arrival: bad signature"
+	if state != telemetry.Degraded || !strings.Contains(detail, want) {
+		t.Errorf("got %v and %q, want degraded and %q", state, detail, want)
 	}
 }
