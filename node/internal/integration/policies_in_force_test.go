@@ -7,10 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"fengsui/analyze/builtin/signatures"
 	"fengsui/analyze/evidence"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
@@ -170,6 +172,24 @@ func TestWithdrawingARuleOffersToRetractItsVerdicts(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSwitchingABuiltinOffOffersToRetractItsVerdicts(t *testing.T) {
+	bubble(t, func(s *sim) {
+		city := s.add("440100", "n1", "")
+		county := city.child("440106")
+		county.ready()
+		sid := signatures.Detections()[0].ID
+		county.raiseCheckIn(uint32(sure(strconv.ParseUint(sid, 10, 32))), "10.0.0.1")
+		county.raiseCheckIn(1000103, "10.0.0.2")
+		city.awaitHostStates("10.0.0.1 open, 10.0.0.2 open")
+
+		// Without --subtree, the detection goes on running at the county.
+		city.wantOutput("builtin off", sid)
+		city.wantOutput("policy retract", "builtin site --dry-run", "only on withdrawn rules: 0")
+		healthWants(s.t, "builtin off", city.runAtTerminal("builtin off", sid+" --subtree", "y\ny\n"), "verdicts retracted: 1")
+		county.awaitHostStates("10.0.0.1 false, 10.0.0.2 open")
+	})
 }
 
 func TestWithdrawnRulesOfEachKindAreFound(t *testing.T) {

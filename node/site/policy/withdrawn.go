@@ -7,7 +7,7 @@ import (
 
 // HasRules reports whether a change to a policy of this kind can withdraw a rule or an indicator.
 func HasRules(kind string) bool {
-	return slices.Contains([]string{KindRuleset, KindSigma, KindScenario, KindIndicators, KindOverrides}, kind)
+	return slices.Contains([]string{KindRuleset, KindSigma, KindScenario, KindIndicators, KindOverrides, KindBuiltin}, kind)
 }
 
 // RuleID names a rule or an indicator as its alerts do.

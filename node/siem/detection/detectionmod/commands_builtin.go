@@ -3,6 +3,7 @@ package detectionmod
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -11,6 +12,8 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 	builtinsvc "fengsui/node/siem/builtin"
+	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/policymod"
 )
 
 // selectorHelp describes selectors, the arguments that choose built-in detections. The detections are divided into four
@@ -176,8 +179,12 @@ A detection runs when some policy switches it on and none switches it off.
 			if err != nil {
 				return err
 			}
+			changed := api.Policy{Kind: policy.KindBuiltin, Name: builtinsvc.NameSite}
+			if *subtree {
+				changed.Name = builtinsvc.NameSubtree
+			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, switched)
+				return errors.Join(command.PrintJSON(e.Stdout, switched), policymod.OfferRetraction(ctx, f, c, changed))
 			}
 			unchanged := slices.DeleteFunc(slices.Clone(switched.Detections), func(d api.BuiltinDetection) bool {
 				return d.On == on
@@ -188,7 +195,7 @@ A detection runs when some policy switches it on and none switches it off.
 				e.Printf("still off: %d, such as %s by the policy %s\n", len(unchanged), unchanged[0].ID,
 					unchanged[0].OffBy)
 			}
-			return nil
+			return policymod.OfferRetraction(ctx, f, c, changed)
 		},
 	}
 }

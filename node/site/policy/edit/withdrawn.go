@@ -10,12 +10,15 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin"
+	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/intel"
 	"fengsui/analyze/override"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/sigma"
 	sigmarule "fengsui/analyze/sigma/rule"
 	"fengsui/analyze/signature"
+	"fengsui/analyze/webattack"
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
@@ -42,7 +45,7 @@ func (e *Editor) FindWithdrawnRules(ctx context.Context, kind, name string, vers
 	}
 	// Another site may use the same ID for a rule of its own.
 	scope := older.GetHeader()
-	if kind == policy.KindOverrides {
+	if kind == policy.KindOverrides || kind == policy.KindBuiltin {
 		scope = newer.GetHeader()
 	}
 	withdrawn := &policy.WithdrawnRules{
@@ -97,7 +100,26 @@ func (e *Editor) listRulesAround(
 	if key.Kind == policy.KindOverrides {
 		return e.listOverriddenRules(ctx, e.parseOverrides(docs[0]), e.parseOverrides(docs[1]))
 	}
+	if key.Kind == policy.KindBuiltin {
+		// Any policy can switch a detection off for its own sites, whatever the others say.
+		return listBuiltinRules(docs[0][len(others)]), listBuiltinRules(docs[1][len(others)]), nil
+	}
 	return listRules(docs[0]), listRules(docs[1]), nil
+}
+
+// listBuiltinRules returns the built-in detections that a policy does not switch off.
+func listBuiltinRules(doc policy.Document) ruleTexts {
+	detectors := map[builtin.Part]string{
+		builtin.Signatures: alert.Signature, builtin.Web: webattack.Name, builtin.Scenarios: scenario.Name, builtin.Sigma: alert.Sigma,
+	}
+	switches, _ := builtin.ParseSwitches(string(doc.Body)) // A policy that cannot be read switches nothing off.
+	rules := ruleTexts{}
+	for _, d := range catalog.Detections() {
+		if isOn, isFound := switches.Lookup(&d); isOn || !isFound {
+			rules[policy.RuleID{Detector: detectors[d.Part], Name: d.ID}] = ""
+		}
+	}
+	return rules
 }
 
 // listRules ignores errors, because a rule that cannot be read has raised no alerts.

@@ -21,6 +21,7 @@ import { nameOf, tree } from '../tree'
 import { translateValue } from '../words/node'
 import { localized } from './dispatch/dispatch'
 import Guidance from './policies/Guidance.vue'
+import RetractionOffer from './policies/RetractionOffer.vue'
 
 type Detection = Schemas['BuiltinDetection']
 
@@ -79,6 +80,8 @@ const shownSelectors = computed(() => {
 const pendingChange = shallowRef<{ on: boolean; select: string[]; n: number }>()
 /** Whether the change also applies to the sites below. */
 const subtree = ref(false)
+/** The name of the policy by which the user has just switched detections off. */
+const changedPolicy = ref<string>()
 const action = useAction()
 function askToConfirm(on: boolean, select: string[], n: number) {
   pendingChange.value = { on, select, n }
@@ -87,7 +90,9 @@ function askToConfirm(on: boolean, select: string[], n: number) {
 }
 const applyChange = ({ on, select }: { on: boolean; select: string[] }) =>
   action.run(async () => {
+    changedPolicy.value = undefined
     const after = await unwrap(client.POST('/api/v1/builtin', { body: { on, select, subtree: subtree.value } }))
+    if (!on) changedPolicy.value = subtree.value ? 'subtree' : 'site'
     // Another policy can keep a detection switched off.
     const unchangedCount = after.detections.filter((d) => d.on !== on).length
     toast(
@@ -118,6 +123,7 @@ const columns = computed(() => [
       "
     >
       {{ t('builtin.version', { version: data.version, digest: data.digest }) }}
+      <RetractionOffer v-if="changedPolicy && tree.root" :policy="{ issuer: tree.root.site, kind: 'builtin', name: changedPolicy }" />
     </PageSummary>
     <div class="bar">
       <SegmentedControl

@@ -10,10 +10,10 @@ import { tree } from '../../tree'
 import { policyParams, type Policy } from './policy'
 
 /** Offers to retract the verdicts on hosts that rest only on rules which the last change of a policy has withdrawn. */
-const { policy } = defineProps<{ policy: Policy }>()
+const { policy } = defineProps<{ policy: Pick<Policy, 'issuer' | 'kind' | 'name'> & { version?: number } }>()
 const { t } = useI18n()
 const route = '/api/v1/policies/{kind}/{name}/retraction'
-const kindsWithRules = ['ruleset', 'sigma', 'scenario', 'indicators', 'overrides']
+const kindsWithRules = ['ruleset', 'sigma', 'scenario', 'indicators', 'overrides', 'builtin']
 const hasOwnRules = () => kindsWithRules.includes(policy.kind) && policy.issuer === tree.root?.site
 const { data: found, reload } = useLoad(
   async (o) =>
