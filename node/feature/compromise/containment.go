@@ -54,6 +54,11 @@ func (ix *index) findIsolation(h *host) *blockstate.Effect {
 		ix.isolations[blockstate.Key{Site: h.site, Target: name}])
 }
 
+// isStillIsolated reports whether a host is closed, and its isolation has not been lifted.
+func (ix *index) isStillIsolated(h *host) bool {
+	return h.verdict.state.IsClosed() && len(ix.isolations) > 0 && ix.findIsolation(h) != nil
+}
+
 // findContainment returns since when a host is contained, or the zero time. It is contained by an isolation that cuts
 // it off from all other hosts, or else by a person's statement. A place that fails after the statement overrides it.
 func (ix *index) findContainment(h *host, grounds []ground) (since time.Time, statement *HostDecision) {

@@ -55,6 +55,8 @@ type Host struct {
 	Unverified bool             `json:"unverified,omitempty" doc:"its certainty rests only on unverified senders"`
 	Outdated   bool             `json:"outdated,omitempty" doc:"it is compromised only by detections that have since been corrected"`
 
+	StillIsolated bool `json:"still_isolated,omitempty" doc:"it is closed, and its isolation has not been lifted"`
+
 	FirstLogged time.Time `json:"first_logged,omitzero" doc:"the time of its first finding's event, if that was read from an old log"`
 	LastLogged  time.Time `json:"last_logged,omitzero" doc:"the time of its last finding's event, if that was read from an old log"`
 
@@ -117,6 +119,8 @@ type HostFilter struct {
 	To          time.Time    `query:"to" doc:"only hosts that were first found before this time"`
 	Offset      int          `query:"offset" minimum:"0"`
 	Limit       int          `query:"limit" default:"100" minimum:"1" maximum:"10000"`
+
+	StillIsolated bool `query:"still_isolated" doc:"only closed hosts whose isolation has not been lifted"`
 }
 
 // Owns reports whether a caller may see the host at an address of this site. A nil Owns allows all hosts of all sites.
@@ -128,7 +132,8 @@ type HostList struct {
 	Total int    `json:"total" doc:"hosts that pass the filter"`
 	Below int    `json:"below,omitempty" doc:"with site_only: the hosts of the sites below that would pass it"`
 	// Counts ignores all conditions of the filter but its scope.
-	Counts HostCounts `json:"counts" doc:"of all hosts in the scope"`
+	Counts        HostCounts `json:"counts" doc:"of all hosts in the scope"`
+	StillIsolated int        `json:"still_isolated,omitempty" doc:"the closed hosts in the scope whose isolation has not been lifted"`
 }
 
 // HostCounts counts the open and contained hosts at each level of certainty, and the recently cleaned hosts.
@@ -171,6 +176,9 @@ func (svc *Service) List(ctx context.Context, filter HostFilter, owns Owns) (Hos
 	}
 	if len(filter.States) == 0 {
 		filter.States = []string{string(Open), string(Contained)}
+		if filter.StillIsolated {
+			filter.States = []string{string(Cleaned), string(FalsePositive)}
+		}
 	}
 	out := HostList{Hosts: []Host{}}
 	scopeSite, _ := filter.Scope.Site()
@@ -183,7 +191,11 @@ func (svc *Service) List(ctx context.Context, filter HostFilter, owns Owns) (Hos
 				continue
 			}
 			out.Counts.add(&h.verdict, now)
-			if filter.matches(&h.verdict) {
+			isStillIsolated := ix.isStillIsolated(h)
+			if isStillIsolated {
+				out.StillIsolated++
+			}
+			if filter.matches(&h.verdict) && (isStillIsolated || !filter.StillIsolated) {
 				matching = append(matching, h)
 			}
 		}
@@ -377,6 +389,7 @@ func (svc *Service) describe(h *host, views directories) Host {
 	if v.lastHappened.Before(v.last) {
 		out.LastLogged = v.lastHappened
 	}
+	out.StillIsolated = svc.index.isStillIsolated(h)
 	out.Threat = out.Threats[0].Name.EN
 	out.ThreatZH = out.Threats[0].Name.ZH
 	svc.setLabels(&out, h, views)

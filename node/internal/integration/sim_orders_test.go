@@ -227,10 +227,21 @@ func TestACleanedHostIsOfferedItsRelease(t *testing.T) {
 		county.wantOutput("compromised act", "clean "+infectedPC, "is still isolated: fengsui enforce lift "+infectedPC)
 		county.wantOutput("compromised show", infectedPC, "The host is still isolated", "ordered by (operator)@440106 test")
 		county.awaitBlocks(infectedPC)
+		county.wantOutput("compromised list", "", "0 of 0 hosts", "closed hosts that are still isolated: 1")
+		county.wantOutput("compromised list", "--state cleaned", "cleaned, still isolated")
+		wantStillIsolated := func(want int) {
+			county.s.until("the hosts that are still isolated", func() error {
+				filter := compromise.HostFilter{StillIsolated: true}
+				list, err := county.node.compromise().Service.List(county.s.t.Context(), filter, nil)
+				return sameText(fmt.Sprint(len(list.Hosts)), fmt.Sprint(want), err)
+			})
+		}
+		wantStillIsolated(1)
 
 		county.wantOutput("compromised act", "reopen "+infectedPC)
 		county.wantOutput("compromised act", "clean "+infectedPC+" --lift", "is lifted")
 		county.awaitBlocks()
+		wantStillIsolated(0)
 		county.awaitOutput("triage show", group, "(undone)")
 		county.wantOutput("incident show", incident+" --json", "下令隔离 "+infectedPC, "解除对 "+infectedPC+" 的隔离")
 	})

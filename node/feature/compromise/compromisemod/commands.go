@@ -58,8 +58,12 @@ WORDs must occur in a host's address, name, unit, threats, peers or senders.
 				header := []string{"id", "certainty", "address", "name", "state", "last", "threat…"}
 				return command.PrintAll(f, list.Hosts, header, func(h compromise.Host) []any {
 					name := strings.TrimSpace(h.Name + " " + p.text(h.Whereabouts()))
+					state := p.text(h.State.Name())
+					if h.StillIsolated {
+						state = f.Sprintf("%s, still isolated", state)
+					}
 					return []any{
-						string(h.ID), p.text(h.Certainty.Name()), h.Address, name, p.text(h.State.Name()),
+						string(h.ID), p.text(h.Certainty.Name()), h.Address, name, state,
 						command.FormatTime(h.Last), p.threats(&h),
 					}
 				})
@@ -70,6 +74,9 @@ WORDs must occur in a host's address, name, unit, threats, peers or senders.
 // noteListEnd prints how many hosts were listed, how many of them may be forged, and how many more the sites below have.
 func noteListEnd(f *command.Flags, list *compromise.HostList) {
 	f.Notef("%d of %d hosts\n", len(list.Hosts), list.Total)
+	if list.StillIsolated > 0 {
+		f.Notef("closed hosts that are still isolated: %d; see --subtree --state cleaned,false\n", list.StillIsolated)
+	}
 	unverified, outdated, ambiguous := 0, 0, 0
 	for i := range list.Hosts {
 		if list.Hosts[i].Ambiguity != "" {

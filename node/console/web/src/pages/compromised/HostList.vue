@@ -6,6 +6,7 @@ import HostRows from './HostRows.vue'
 import { pageSize } from './recent'
 import PageLayout from './PageLayout.vue'
 import LoadStatus from './LoadStatus.vue'
+import StillIsolatedLink from './StillIsolatedLink.vue'
 import { client, unwrap } from '../../api/client'
 import { certainties, describeCounts, formatCertainty, formatHostState } from '../../compromised'
 import { useOffset } from '../../list'
@@ -32,7 +33,7 @@ const states = ['open', 'contained', 'cleaned', 'false'] as const // 'false' is 
 const { scope, codes } = useScope()
 const filter = reactive({
   certainty: useEnumParam('certainty', ['', ...certainties]), // compromised, highly suspect or suspect
-  state: useEnumParam('state', ['', ...states]),
+  state: useEnumParam('state', ['', ...states, 'still_isolated']),
   kind: useParam('kind'),
   q: useParam('q'),
 })
@@ -43,7 +44,8 @@ const scopeQuery = () => ({ scope: scope.value || undefined })
 const query = () => ({
   ...scopeQuery(),
   certainty: filter.certainty ? [filter.certainty] : [],
-  state: filter.state ? [filter.state] : [],
+  state: filter.state && filter.state !== 'still_isolated' ? [filter.state] : [],
+  still_isolated: filter.state === 'still_isolated' || undefined,
   kind: filter.kind || undefined,
   q: filter.q || undefined,
   offset: offset.value,
@@ -85,6 +87,7 @@ const kinds = computed(() => {
           cleaned: formatCount(data.counts.cleaned),
         })
       }}
+      <StillIsolatedLink :count="data.still_isolated" />
       <OfflineNotice />
     </PageSummary>
     <div class="bar">
@@ -96,6 +99,7 @@ const kinds = computed(() => {
       <select v-model="filter.state" name="state" :aria-label="t('alerts.column.state')">
         <option value="">{{ t('compromised.filter.not_closed') }}</option>
         <option v-for="state in states" :key="state" :value="state">{{ formatHostState(state) }}</option>
+        <option value="still_isolated">{{ t('orders.release.filter') }}</option>
       </select>
       <select v-if="kinds.length" v-model="filter.kind" name="kind" :aria-label="t('compromised.column.threat')">
         <option value="">{{ t('compromised.filter.all_threats') }}</option>

@@ -84,6 +84,7 @@ const caseLinkOf = (h: Host) => (hasRight('cases') ? casePath({ kind: h.case_kin
       <td class="verdict">
         <CertaintyMark :certainty="h.certainty" :state="h.state" />
         <p v-if="h.state === 'contained'" class="note">{{ formatHostState(h.state) }}</p>
+        <p v-else-if="h.still_isolated" class="note warn">{{ t('orders.release.still_isolated') }}</p>
         <p v-else-if="h.reopened && !isClosed(h)" class="note bad">{{ t('compromised.reopened') }}</p>
         <p v-else-if="h.outdated && !isClosed(h)" class="note warn">{{ t('compromised.outdated') }}</p>
       </td>

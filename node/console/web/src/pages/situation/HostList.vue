@@ -3,6 +3,7 @@ import { computed, ref, shallowRef, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useScopedLoad } from './scoped-load'
 import HostRows from '../compromised/HostRows.vue'
+import StillIsolatedLink from '../compromised/StillIsolatedLink.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { joinParts } from '../../cases'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -62,6 +63,7 @@ const others = computed(() => {
       <RouterLink v-if="ransomware?.total" class="bad" :to="{ name: 'compromised', query: { kind: 'ransomware' } }">
         {{ t('host_list.ransomware', { n: formatCount(ransomware.total) }) }}
       </RouterLink>
+      <StillIsolatedLink :count="shown?.still_isolated" />
       <RouterLink :to="{ name: 'compromised' }">{{ t('host_list.all') }}</RouterLink>
     </p>
   </section>
