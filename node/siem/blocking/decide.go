@@ -84,7 +84,7 @@ func parseTerms(r *OrderRequest) (orders.Terms, error) {
 	case strings.TrimSpace(r.Reason) == "":
 		return terms, badRequestf("an order needs a reason")
 	case r.Action == blockstate.Block && errAddress != nil:
-		return terms, api.Problemf(api.CodeBadRequest, "to block a network, issue a block list",
+		return terms, api.Problemf(api.CodeBadRequest, "give one IP address without a port; for networks, issue a block list",
 			"%.64q is not the address of one host", r.Target)
 	case r.Action == blockstate.Block:
 		return terms, nil

@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/width"
-
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/infra/paging"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
+	"fengsui/node/site/policy/blockfile"
 )
 
 // maxSubtreeEffects limits the effects that one answer derives from orders for whole subtrees.
@@ -38,11 +38,10 @@ type OrderList struct {
 
 // normalizeTarget returns the form in which an address, a name or an ID is compared.
 func normalizeTarget(text string) string {
-	text = strings.ToLower(strings.TrimSpace(width.Fold.String(strings.ReplaceAll(text, "。", "."))))
-	if address, err := netip.ParseAddr(text); err == nil {
-		return address.Unmap().String()
+	if address, ok := blockfile.ParseAddress(text); ok {
+		return address.String()
 	}
-	return text
+	return strings.ToLower(usertext.Fold(strings.ReplaceAll(text, "。", ".")))
 }
 
 // hasTarget reports whether an order has an ID, address or name.

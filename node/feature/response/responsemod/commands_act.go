@@ -14,6 +14,7 @@ import (
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/site/policy/blockfile"
 )
 
 const actUsage = " [--reason TEXT] [--duration 1h] [--site SITE]… [--confirm] [--on DEVICE]… [--dry] [--yes] [--json]"
@@ -53,6 +54,9 @@ func declareAct(f *command.Flags, action blockstate.Action) command.Action {
 	f.BoolVar(&order.Confirm, "confirm", false, "also a relay, or an address of the site's own")
 	return func(ctx context.Context, c *api.Client) error {
 		r.Target = f.Args[0]
+		if address, ok := blockfile.ParseAddress(r.Target); ok {
+			r.Target = address.String()
+		}
 		namesDevices := r.DryRun || len(r.Devices) > 0
 		switch {
 		case r.Reason == "" && !r.DryRun:

@@ -198,6 +198,20 @@ func TestALineThatCastsDoubtOnOthersRefusesTheFile(t *testing.T) {
 	}
 }
 
+func TestParseAddress(t *testing.T) {
+	want := netip.MustParseAddr("45.33.10.7")
+	for _, text := range []string{"45[.]33[.]10[.]7", "45.33.10.7\u200b", "45.33.10.7/32", "45.33.10.7，", "４５。33。10。7"} {
+		if got, ok := ParseAddress(text); !ok || got != want {
+			t.Errorf("ParseAddress(%q) = %v, %v, want %v", text, got, ok, want)
+		}
+	}
+	for _, text := range []string{"", "440106", "pc-7", "45.33.10.7:443", "45.33.10.0/24", "45.33.10.7 门户", "45.33.10.7.example"} {
+		if got, ok := ParseAddress(text); ok {
+			t.Errorf("ParseAddress(%q) = %v, want no address", text, got)
+		}
+	}
+}
+
 func TestColumnsAreNamed(t *testing.T) {
 	for text, heading := range map[string]string{
 		"甲方,乙方\n59.41.1.7,45.33.10.7\n":      "乙方",

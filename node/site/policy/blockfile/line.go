@@ -97,6 +97,16 @@ func endsEntry(s string) bool {
 	return s == "" || endsWord(r) || strings.HasPrefix(s, "//") || s == "." || strings.HasPrefix(s, ". ")
 }
 
+// ParseAddress reads one address as it is copied from a notice: defanged, in full width, or with punctuation around it.
+// ok is false if the text says anything more, such as a port or a remark.
+func ParseAddress(text string) (address netip.Addr, ok bool) {
+	line, err := parseLine(normalizeLine(text))
+	if err != nil || len(line.prefixes) != 1 || !line.prefixes[0].IsSingleIP() || line.hasPort || line.allText() != "" {
+		return netip.Addr{}, false
+	}
+	return line.prefixes[0].Addr().Unmap(), true
+}
+
 // parseLine parses a normalized line. A line that has only words yields no prefix.
 func parseLine(s string) (line parsedLine, err error) {
 	if isComment(s) {
