@@ -123,8 +123,11 @@ const columns = computed(() => [
       "
     >
       {{ t('builtin.version', { version: data.version, digest: data.digest }) }}
-      <RetractionOffer v-if="changedPolicy && tree.root" :policy="{ issuer: tree.root.site, kind: 'builtin', name: changedPolicy }" />
     </PageSummary>
+    <RetractionOffer
+      v-if="changedPolicy && tree.root"
+      :policy="{ issuer: tree.root.site, kind: 'builtin', name: changedPolicy }"
+    />
     <div class="bar">
       <SegmentedControl
         v-model="part"
@@ -205,6 +208,9 @@ const columns = computed(() => [
 
 <style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
+.retraction {
+  padding-inline: 20px;
+}
 .heading {
   padding: 12px 20px 0;
 }

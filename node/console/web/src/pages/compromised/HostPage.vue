@@ -89,7 +89,7 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
           </span>
           <span v-if="story.host.ambiguity" class="tag">{{ t('compromised.identity.ambiguous') }}</span>
           <span v-if="story.host.state === 'contained'" class="tag">{{ formatHostState('contained') }}</span>
-          <b v-if="story.next.some((step) => step.action === 'release')" class="tag warn">
+          <b v-if="story.next.some((step) => step.action === 'release')" class="warn">
             {{ t('orders.release.still_isolated') }}
           </b>
         </template>

@@ -17,7 +17,11 @@ const { t } = useI18n()
 function listChanges({ action, history, state, until: end }: Order) {
   const order = t(`orders.noun.${action}`)
   const changes = history.map(({ verb, by, at, until, reason, excluded }) => ({
-    title: t(`orders.history.${verb}`, { order, until: formatDateTime(until), scope: excluded && formatScope(excluded) }),
+    title: t(`orders.history.${verb}`, {
+      order,
+      until: formatDateTime(until),
+      scope: excluded && formatScope(excluded),
+    }),
     by,
     at,
     text: reason,

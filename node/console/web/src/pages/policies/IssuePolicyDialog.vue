@@ -245,7 +245,11 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
         <p>{{ t('imports.account', previewed.changes.account) }}</p>
         <template v-if="refusedEntries.length">
           <p class="bad">{{ t('imports.refused_entries', { n: refusedEntries.length }) }}</p>
-          <ImportRemarks v-slot="{ row }" :rows="refusedEntries" :label="t('imports.refused_entries', { n: refusedEntries.length })">
+          <ImportRemarks
+            v-slot="{ row }"
+            :rows="refusedEntries"
+            :label="t('imports.refused_entries', { n: refusedEntries.length })"
+          >
             {{ translateServerText(row.text) }}
           </ImportRemarks>
         </template>
