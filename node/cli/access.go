@@ -82,8 +82,8 @@ func userRulesCommand() command.Command {
 		Help: `Passwords: --length, --classes of characters, --past passwords that cannot be reused, --days until expiry. Logins: --failures before a lockout,
 minutes --locked, --idle minutes, --hours of a session, days --unused. No value can be weaker than compliance allows.
 --second names the actions that need two-person approval: policies (issuing policies, and whatever ends blocks), sites
-(admitting, moving and revoking sites), system (upgrades, removing nodes, and whatever can blind a sensor), users (accounts) and
-raw (packets and unmasked data).
+(admitting, moving and revoking sites), system (upgrades, removing nodes, and whatever can blind a sensor or silence the site),
+users (accounts) and raw (packets and unmasked data).
 
     fengsui user rules --length 14 --second policies,sites`,
 	}, "", func(f *command.Flags) command.Action {

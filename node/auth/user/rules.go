@@ -75,7 +75,7 @@ type ApprovalClass string
 const (
 	ApprovePolicies ApprovalClass = "policies" // issuing rules, indicators and blocks, and whatever ends blocks
 	ApproveSites    ApprovalClass = "sites"    // admitting, moving or revoking a site; a new root of trust
-	ApproveSystem   ApprovalClass = "system"   // removing a node, replacing the program, and whatever can blind a sensor
+	ApproveSystem   ApprovalClass = "system"   // removing a node, replacing the program, and whatever can blind or silence the site
 	ApproveUsers    ApprovalClass = "users"    // accounts, groups, logins of users from a site above
 	ApproveRaw      ApprovalClass = "raw"      // access to packets, masked values and files of events
 	ApproveRules    ApprovalClass = "rules"    // the login rules themselves; see NeedsApproval

@@ -20,37 +20,65 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
-// operationsWithoutApproval neither end blocks, blind a sensor, admit a site nor replace the program.
-var operationsWithoutApproval = strings.Fields(`
-	acknowledge-damage add-input add-source allow-upstream announce-host-update announce-maintenance backup
-	cancel-maintenance cancel-replay cancel-upgrade check-policy export-compliance find-peers halt-host-update
-	invite-hosts join-upstream keep-evidence leave-upstream load-map make-windows-bundle pause-policy preview-policy
-	pull-intel-source reject-site reload remove-channel remove-host remove-map remove-relay repair-policies resend-files
-	resume-lane save-authorisation save-channel selftest send-bundle set-host-baseline set-notify-rules set-probe-areas
-	set-relay set-upward skip-setup-step start-replay start-storage-check take-profile try-linkage-device uninvite-hosts
-	upload-capture withdraw-authorisation withdraw-host-update
-	accept-host-changes approve-linkage-order decline-linkage-order preview-false-alarm
-	record-linkage-order-approval
-`)
+// operationsWithoutApproval neither end blocks, blind or silence the site, admit a site nor replace the program. Each
+// stands under the reason why one person may call it.
+var operationsWithoutApproval = strings.Fields(strings.Join([]string{
+	// It only reads, tries or exports.
+	`cancel-question case-advice check-host-files check-policy check-rule check-website defer-question
+	draft-sigma-rule export-assets export-audit export-compliance export-persons export-records export-units
+	hunt-indicator hunt-sigma-rule intel-cloud intel-export intel-lookup judge-specimen judge-url
+	make-windows-bundle preview-false-alarm preview-incident-closure preview-policy propose-incident query
+	retest-weakness run-chart run-dashboard run-hunt search-data-source selftest study-plan take-profile test-call trace
+	translate try-linkage-device try-rule upload-host-files verify-detection`,
+	// It concerns logins, or the caller's own account.
+	`bind-certificate bind-factor bind-passkey end-my-session end-token end-user-sessions lock login
+	login-certificate login-challenge login-code login-link login-pass login-passkey login-provider login-return
+	logout make-pass make-token offer-factor offer-passkey read-inbox renew-recovery set-password unbind-factor
+	unlock-user wake wake-challenge wake-passkey`,
+	// It is a step of an approval.
+	`agree-request approve-linkage-order decline-linkage-order decline-request explain-request
+	record-linkage-order-approval record-request-approval withdraw-request`,
+	// Only the node's operator decides its effect.
+	`allow-upstream join-upstream leave-upstream reload set-directories`,
+	// It is called by a third-party platform.
+	`platform-answer platform-outcome platform-register platform-report-incident platform-report-warning
+	platform-upload platform-upload-records`,
+	// It adds or repairs, and takes nothing away.
+	`add-input add-source announce-host-update backup find-peers import-weaknesses invite-hosts pull-intel-source
+	repair-policies resend-files resume-lane send-bundle start-replay start-storage-check upload-capture`,
+	// It stops a change, and leaves everything in force.
+	`cancel-replay cancel-upgrade halt-host-update pause-policy reject-site uninvite-hosts withdraw-host-update`,
+	// It controls an active scan, which one person must be able to stop.
+	`remove-data-source remove-scan save-authorisation save-data-source save-scan withdraw-authorisation`,
+	// It judges past findings, and new ones are still reported.
+	`accept-host-changes accept-website acknowledge-damage close-incident confirm-notice decide-compromised-host
+	decide-weakness end-call forget-weaknesses retract-rules retract-sender`,
+	// It gives one shift to another person, and calls still escalate.
+	`swap-duty`,
+	// It keeps records, on which the delivery of alerts does not depend.
+	`act-on-report add-case-file add-register-record announce-maintenance attach-check begin-report
+	cancel-maintenance change-indicator claim-machine correct-data delete-check detach-check edit-case-form
+	enter-case-event finish-duty-note forget-machine forget-search import-assets import-units keep-check load-map
+	open-case record-indicators remove-asset remove-dashboard remove-host remove-map remove-report-schedule
+	remove-risk remove-separation remove-unit save-asset save-dashboard save-risk save-search save-separation
+	save-unit set-probe-areas set-report-schedule skip-setup-step ticket-weaknesses undo-import-assets
+	undo-import-units withdraw-data-correction write-duty-note write-report`,
+}, " "))
 
-func TestEveryAdministrativeChangeIsClassifiedForApproval(t *testing.T) {
+func TestEveryChangeIsClassifiedForApproval(t *testing.T) {
 	var document struct {
 		Paths map[string]map[string]struct {
-			ID       string     `json:"operationId"`
-			Right    user.Right `json:"x-right"`
-			Approval string     `json:"x-second-person"`
+			ID       string `json:"operationId"`
+			Approval string `json:"x-second-person"`
 		}
 	}
 	if err := json.Unmarshal(sure(api.Document(node.Routes)), &document); err != nil {
 		t.Fatal(err)
 	}
 	unused := slices.Clone(operationsWithoutApproval)
-	for path, methods := range document.Paths {
-		area, _, _ := strings.Cut(strings.TrimPrefix(path, api.Prefix+"/"), "/")
-		actsOnBlocks := slices.Contains([]string{"hosts", "linkage", "triage"}, area)
+	for _, methods := range document.Paths {
 		for method, o := range methods {
-			administers := slices.Contains([]user.Right{user.RightSystem, user.RightSites, user.RightIssue}, o.Right)
-			if method == "get" || o.Approval != "" || !administers && !actsOnBlocks {
+			if method == "get" || o.Approval != "" {
 				continue
 			}
 			if !slices.Contains(operationsWithoutApproval, o.ID) {
@@ -257,5 +285,36 @@ func TestAnOrderToAgentsIsApprovedLikeAnyOtherCall(t *testing.T) {
 		}
 		request.DryRun = true
 		officer.call("", "POST /linkage/orders", request, nil)
+	})
+}
+
+func TestOnePersonCannotSilenceASite(t *testing.T) {
+	bubble(t, func(s *sim) {
+		operator := s.add("440100", "n1", "").operatorDesk()
+		system := operator.hire("liu", user.RoleSystem)
+		channel := map[string]any{"id": "drop", "kind": "file", "address": s.t.TempDir()}
+		operator.call("", "POST /notify/channels", channel, nil)
+		var rules map[string]any
+		operator.call("", "GET /notify/rules", nil, &rules)
+		operator.requireApproval(user.ApproveSystem)
+
+		operator.call(api.CodeBadRequest, "PUT /upward", api.UplinkLimit{Limit: 7999}, nil)
+		system.call(api.CodeBadRequest, "PUT /upward", api.UplinkLimit{Limit: 1}, nil)
+		system.call(api.CodeApprovalPending, "PUT /upward", api.UplinkLimit{Limit: 8000}, nil)
+		operator.approve("1", approval.Done)
+		system.call("", "PUT /upward", api.UplinkLimit{}, nil)
+
+		system.call(api.CodeApprovalPending, "DELETE /notify/channels/drop", nil, nil)
+		channel["off"] = true
+		system.call(api.CodeApprovalPending, "POST /notify/channels", channel, nil)
+		system.call(api.CodeApprovalPending, "PUT /notify/rules", rules, nil)
+		system.call(api.CodeApprovalPending, "PUT /settings/evidence", map[string]any{"keep": false}, nil)
+		system.call(api.CodeApprovalPending, "DELETE /directory/persons/chen", nil, nil)
+		operator.approve("2", approval.Done)
+		var channels []any
+		operator.call("", "GET /notify/channels", nil, &channels)
+		if len(channels) != 0 {
+			s.t.Errorf("got the channels %v after the approval, want none", channels)
+		}
 	})
 }

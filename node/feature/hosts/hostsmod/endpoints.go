@@ -121,11 +121,12 @@ var HostBaseline = api.Endpoint[api.NoInput, *hosts.Baseline]{
 // SetHostBaseline replaces the site's changes to the shipped baseline: the checks that it skips, and those that it
 // adds.
 var SetHostBaseline = api.Endpoint[api.Body[hosts.OwnChecks], struct{}]{
-	Method:  "PUT",
-	Path:    routeHostBaseline,
-	ID:      "set-host-baseline",
-	Need:    user.RightIssue,
-	Summary: "Skip shipped checks of hosts, and add the site's own",
+	Method:   "PUT",
+	Path:     routeHostBaseline,
+	ID:       "set-host-baseline",
+	Need:     user.RightIssue,
+	Approval: user.ApproveSystem,
+	Summary:  "Skip shipped checks of hosts, and add the site's own",
 }
 
 // HostUpdates lists the announced updates and the progress of their roll-outs. An update is a patch, or a signature

@@ -50,20 +50,22 @@ var WebsiteEvidence = api.Endpoint[WebsiteEvidenceInput, website.Evidence]{
 
 // SaveWebsites adds or updates websites.
 var SaveWebsites = api.Endpoint[api.Body[WebsiteList], struct{}]{
-	Method:  "POST",
-	Path:    RouteWebsites,
-	ID:      "save-websites",
-	Need:    user.RightTriage,
-	Summary: "Enter websites, or change those of the same ID",
+	Method:   "POST",
+	Path:     RouteWebsites,
+	ID:       "save-websites",
+	Need:     user.RightTriage,
+	Approval: user.ApproveSystem,
+	Summary:  "Enter websites, or change those of the same ID",
 }
 
 // RemoveWebsite stops monitoring a website.
 var RemoveWebsite = api.Endpoint[api.PathID, struct{}]{
-	Method:  "DELETE",
-	Path:    RouteWebsite,
-	ID:      "remove-website",
-	Need:    user.RightTriage,
-	Summary: "Stop watching a website",
+	Method:   "DELETE",
+	Path:     RouteWebsite,
+	ID:       "remove-website",
+	Need:     user.RightTriage,
+	Approval: user.ApproveSystem,
+	Summary:  "Stop watching a website",
 }
 
 // CheckWebsite makes every probe site check a website immediately.

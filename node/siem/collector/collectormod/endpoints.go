@@ -36,11 +36,13 @@ var SetHomeNetworks = api.Endpoint[api.Body[HomeNetworksRequest], api.HomeNetwor
 
 // KeepEvidence sets whether the packets that cause alerts are kept.
 var KeepEvidence = api.Endpoint[api.Body[KeepEvidenceRequest], api.EvidenceSetting]{
-	Method:  "PUT",
-	Path:    RouteKeepEvidence,
-	ID:      "keep-evidence",
-	Need:    user.RightSystem,
-	Summary: "Say whether the packets behind alerts are kept",
+	Method:    "PUT",
+	Path:      RouteKeepEvidence,
+	ID:        "keep-evidence",
+	Need:      user.RightSystem,
+	Approval:  user.ApproveSystem,
+	NodeLocal: true,
+	Summary:   "Say whether the packets behind alerts are kept",
 }
 
 // LastPackets returns the headers of some of a source's newest packets. Each call is recorded in the audit trail.

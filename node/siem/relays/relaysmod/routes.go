@@ -26,17 +26,19 @@ var SetRelay = api.Endpoint[api.Body[relays.Declaration], relays.Relay]{
 	Path:            routeRelays,
 	ID:              "set-relay",
 	Need:            user.RightIssue,
+	Approval:        user.ApproveSystem,
 	NeedsRecentAuth: true,
 	Summary:         "Declare an address or a network as a relay, or replace its declaration",
 }
 
 // RemoveRelay deletes a declaration.
 var RemoveRelay = api.Endpoint[api.PathName, struct{}]{
-	Method:  "DELETE",
-	Path:    routeRelays + "/{id}",
-	ID:      "remove-relay",
-	Need:    user.RightIssue,
-	Summary: "Remove the declaration of a relay",
+	Method:   "DELETE",
+	Path:     routeRelays + "/{id}",
+	ID:       "remove-relay",
+	Need:     user.RightIssue,
+	Approval: user.ApproveSystem,
+	Summary:  "Remove the declaration of a relay",
 }
 
 func (m *Module) routes(r *api.Router) {

@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
-
-	"fengsui/federation/task"
 )
 
 // burstMin lets one batch of records pass at once, however slow the link.
@@ -22,13 +20,14 @@ const burstMin = 16 << 10
 type Bucket struct {
 	mu      sync.Mutex // also keeps reservations in time order
 	limiter *rate.Limiter
+	changed chan struct{} // closed and replaced when the rate changes
 	taken   atomic.Uint64
 	waited  atomic.Int64 // nanoseconds
 }
 
 // NewBucket returns a bucket of perSecond bytes a second; 0 is no limit.
 func NewBucket(perSecond int64) *Bucket {
-	return &Bucket{limiter: rate.NewLimiter(limitOf(perSecond))}
+	return &Bucket{limiter: rate.NewLimiter(limitOf(perSecond)), changed: make(chan struct{})}
 }
 
 func limitOf(perSecond int64) (limit rate.Limit, burst int) {
@@ -38,28 +37,56 @@ func limitOf(perSecond int64) (limit rate.Limit, burst int) {
 	return rate.Limit(perSecond), int(min(max(perSecond, burstMin), math.MaxInt))
 }
 
-// Set changes the rate for all later calls of Take; 0 is no limit.
+// Set changes the rate, also for the calls of Take that are waiting; 0 is no limit.
 func (b *Bucket) Set(perSecond int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	limit, burst := limitOf(perSecond)
-	b.limiter.SetLimit(limit)
-	b.limiter.SetBurst(burst)
+	if limit == b.limiter.Limit() {
+		return
+	}
+	// The new limiter takes over the unused tokens but not the reservations, which their writers make again.
+	now := time.Now()
+	unused := min(max(int(b.limiter.TokensAt(now)), 0), burst)
+	b.limiter = rate.NewLimiter(limit, burst)
+	b.limiter.ReserveN(now, burst-unused)
+	close(b.changed)
+	b.changed = make(chan struct{})
 }
 
 // Take blocks until n bytes may be sent, or ctx ends.
 func (b *Bucket) Take(ctx context.Context, n int) error {
 	b.taken.Add(uint64(n))
+	for {
+		wait, changed := b.reserve(n)
+		if wait == 0 || !b.waitForChange(ctx, changed, wait) {
+			return ctx.Err()
+		}
+	}
+}
+
+// reserve returns how long n bytes must wait, and a channel that is closed if the rate changes.
+func (b *Bucket) reserve(n int) (wait time.Duration, changed <-chan struct{}) {
 	b.mu.Lock()
-	var wait time.Duration
+	defer b.mu.Unlock()
 	// The limiter refuses a reservation above its burst, so reserve in pieces. The last piece's delay covers them all.
 	for now, burst := time.Now(), b.limiter.Burst(); n > 0; n -= burst {
 		wait = b.limiter.ReserveN(now, min(n, burst)).DelayFrom(now)
 	}
-	b.mu.Unlock()
-	b.waited.Add(int64(wait))
-	task.Sleep(ctx, wait)
-	return ctx.Err()
+	return wait, b.changed
+}
+
+// waitForChange reports whether the rate changes before the timeout or the end of ctx.
+func (b *Bucket) waitForChange(ctx context.Context, changed <-chan struct{}, timeout time.Duration) bool {
+	began := time.Now()
+	defer func() { b.waited.Add(int64(time.Since(began))) }()
+	select {
+	case <-changed:
+		return true
+	case <-time.After(timeout):
+	case <-ctx.Done():
+	}
+	return false
 }
 
 // Taken returns the bytes that have passed.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -86,4 +87,27 @@ func TestBucketFollowsSet(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestWaitingWritersFollowANewRate(t *testing.T) {
+	for perSecond, want := range map[int64]time.Duration{0: 0, burstMin: 3 * time.Second, 1: 3 * burstMin * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			b := NewBucket(2)
+			began := time.Now()
+			var writers sync.WaitGroup
+			for range 4 { // the first one uses up the burst
+				writers.Go(func() {
+					if err := b.Take(t.Context(), burstMin); err != nil {
+						t.Error(err)
+					}
+				})
+			}
+			synctest.Wait()
+			b.Set(perSecond)
+			writers.Wait()
+			if got := time.Since(began); got != want {
+				t.Errorf("after Set(%d) the writers took %v, want %v", perSecond, got, want)
+			}
+		})
+	}
 }

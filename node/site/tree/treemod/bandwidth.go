@@ -2,12 +2,41 @@ package treemod
 
 import (
 	"context"
+	"encoding/json"
+	"math"
 	"strconv"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/module/command"
 )
+
+// minUplinkBytesPerSecond (64 kbit/s) sends a batch of records in two seconds. Far below that, a site would look online
+// and deliver nothing.
+const minUplinkBytesPerSecond = 8000
+
+// uplinkLimitBody examines a request for a limit.
+type uplinkLimitBody struct{}
+
+// Validate implements api.BodyValidator.
+func (uplinkLimitBody) Validate(body []byte) error {
+	var u api.UplinkLimit
+	if err := json.Unmarshal(body, &u); err != nil {
+		return api.Problemf(api.CodeBadRequest, "", "%v", err)
+	}
+	if u.Limit != 0 && u.Limit < minUplinkBytesPerSecond {
+		return api.Problemf(api.CodeBadRequest, "", "the limit must be at least %d bytes a second (%v Mbit/s), or alerts would not arrive",
+			minUplinkBytesPerSecond, minUplinkBytesPerSecond*8/1e6)
+	}
+	return nil
+}
+
+// Holds reports whether the request sets a limit. Ending one needs no approval.
+func (uplinkLimitBody) Holds(body []byte) (bool, error) {
+	var u api.UplinkLimit
+	err := json.Unmarshal(body, &u)
+	return u.Limit != 0, err
+}
 
 // bandwidthRoutes declares the route that limits the bandwidth of records on the link to the parent, until the node
 // restarts.
@@ -19,6 +48,11 @@ func (m *Module) bandwidthRoutes(r *api.Router) {
 		Audited: true,
 		Need:    user.RightSystem,
 		Summary: "Change what records may use of the line upward",
+
+		Approval:   user.ApproveSystem,
+		ApprovalIf: uplinkLimitBody{},
+		Validator:  uplinkLimitBody{},
+		NodeLocal:  true,
 	}, func(_ context.Context, in *api.Body[api.UplinkLimit]) (api.UplinkLimit, error) {
 		m.tree.Bandwidth.Set(in.Body.Limit)
 		m.tree.Log.Info("the uplink bandwidth limit for records was changed", "bytes a second", in.Body.Limit)
@@ -31,7 +65,7 @@ func uplinkLimitCommand() command.Command {
 		Name:    "uplink limit",
 		Args:    "MBITS|off [--json]",
 		Summary: "limit the bandwidth that records use on the link to the parent, at once",
-		Help: `The limit lasts until the site's leader restarts; then the configuration applies (governor.link, governor.upward).
+		Help: `The limit is at least 0.064. It lasts until the site's leader restarts; then the configuration applies (governor.link, governor.upward).
 
     fengsui uplink limit 2.5` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -43,10 +77,10 @@ func uplinkLimitCommand() command.Command {
 			var u api.UplinkLimit
 			if f.Args[0] != "off" {
 				mbits, err := strconv.ParseFloat(f.Args[0], 64)
-				if err != nil || mbits <= 0 || mbits > 1e6 {
+				if err != nil || math.IsNaN(mbits) || mbits <= 0 || mbits > 1e6 {
 					return command.Usagef("%q is neither megabits a second nor off", f.Args[0])
 				}
-				u.Limit = int64(mbits * 1e6 / 8)
+				u.Limit = max(int64(mbits*1e6/8), 1) // zero would end the limit
 			}
 			c, err := f.Client()
 			if err != nil {

@@ -1,6 +1,7 @@
 package dispatchmod
 
 import (
+	"encoding/json"
 	"strings"
 	"time"
 
@@ -54,11 +55,12 @@ var Duty = api.Endpoint[DutyInput, dispatch.Overview]{
 
 // SetRoster puts a duty roster in force, starting on the day that the roster names.
 var SetRoster = api.Endpoint[api.Body[duty.Roster], struct{}]{
-	Method:  "PUT",
-	Path:    RouteRoster,
-	ID:      "set-roster",
-	Need:    user.RightTriage,
-	Summary: "Put a roster in force from a day on",
+	Method:   "PUT",
+	Path:     RouteRoster,
+	ID:       "set-roster",
+	Need:     user.RightTriage,
+	Approval: user.ApproveSystem,
+	Summary:  "Put a roster in force from a day on",
 }
 
 // SwapDuty assigns one post of one shift, such as duty officer, to another person. The summary calls a shift a watch.
@@ -101,20 +103,22 @@ var Channels = api.Endpoint[api.NoInput, []notify.ChannelStatus]{
 
 // SaveChannel adds a channel. If the request carries the version of an existing channel, it changes that channel.
 var SaveChannel = api.Endpoint[api.Body[notify.Channel], struct{}]{
-	Method:  "POST",
-	Path:    RouteChannels,
-	ID:      "save-channel",
-	Need:    user.RightSystem,
-	Summary: "Enter a channel, or with its version change it",
+	Method:   "POST",
+	Path:     RouteChannels,
+	ID:       "save-channel",
+	Need:     user.RightSystem,
+	Approval: user.ApproveSystem,
+	Summary:  "Enter a channel, or with its version change it",
 }
 
 // RemoveChannel removes a channel.
 var RemoveChannel = api.Endpoint[api.PathID, struct{}]{
-	Method:  "DELETE",
-	Path:    RouteChannel,
-	ID:      "remove-channel",
-	Need:    user.RightSystem,
-	Summary: "Remove a channel",
+	Method:   "DELETE",
+	Path:     RouteChannel,
+	ID:       "remove-channel",
+	Need:     user.RightSystem,
+	Approval: user.ApproveSystem,
+	Summary:  "Remove a channel",
 }
 
 // NotifyRules returns the rules that decide which notifications are sent through which channels, and when.
@@ -128,11 +132,12 @@ var NotifyRules = api.Endpoint[api.NoInput, *notify.Rules]{
 
 // SetNotifyRules replaces the notification rules.
 var SetNotifyRules = api.Endpoint[api.Body[notify.Rules], struct{}]{
-	Method:  "PUT",
-	Path:    RouteNotifyRules,
-	ID:      "set-notify-rules",
-	Need:    user.RightSystem,
-	Summary: "Change what goes which way, and when",
+	Method:   "PUT",
+	Path:     RouteNotifyRules,
+	ID:       "set-notify-rules",
+	Need:     user.RightSystem,
+	Approval: user.ApproveSystem,
+	Summary:  "Change what goes which way, and when",
 }
 
 // SendTestNotice tests whether people can be reached, or whether a channel works. It sends a test notification, and
@@ -167,10 +172,12 @@ var ConfirmNotice = api.Endpoint[remarkInput, struct{}]{
 
 // ImportRoster imports a duty roster from a table and puts it in force, unless a row is invalid.
 var ImportRoster = api.Endpoint[api.Body[RosterImport], duty.Imported]{
-	Method: "POST",
-	Path:   RouteRosterImport,
-	ID:     "import-roster",
-	Need:   user.RightTriage,
+	Method:     "POST",
+	Path:       RouteRosterImport,
+	ID:         "import-roster",
+	Need:       user.RightTriage,
+	Approval:   user.ApproveSystem,
+	ApprovalIf: appliesImport{},
 	// The limit leaves room for base64 encoding and for the other fields.
 	BodyMax: duty.TableBytesMax*4/3 + 64<<10,
 	Summary: "Put a roster table in force, unless a row is bad",
@@ -179,11 +186,12 @@ var ImportRoster = api.Endpoint[api.Body[RosterImport], duty.Imported]{
 // RemoveEntry returns the endpoint that removes one entry of the directory. kind is "units", "persons" or "assets".
 func RemoveEntry(kind string) api.Endpoint[api.PathID, struct{}] {
 	return api.Endpoint[api.PathID, struct{}]{
-		Method:  "DELETE",
-		Path:    RouteDirectory + "/" + kind + "/{id}",
-		ID:      "remove-" + strings.TrimSuffix(kind, "s"),
-		Need:    rightToEdit(kind),
-		Summary: "Remove one of the " + kind,
+		Method:   "DELETE",
+		Path:     RouteDirectory + "/" + kind + "/{id}",
+		ID:       "remove-" + strings.TrimSuffix(kind, "s"),
+		Need:     rightToEdit(kind),
+		Approval: approvalToEdit(kind),
+		Summary:  "Remove one of the " + kind,
 	}
 }
 
@@ -191,10 +199,12 @@ func RemoveEntry(kind string) api.Endpoint[api.PathID, struct{}] {
 // kind is "units", "persons" or "assets".
 func ImportEntries(kind string) api.Endpoint[api.Body[TableImport], directory.Imported] {
 	return api.Endpoint[api.Body[TableImport], directory.Imported]{
-		Method: "POST",
-		Path:   RouteDirectory + "/" + kind + "/import",
-		ID:     "import-" + kind,
-		Need:   rightToEdit(kind),
+		Method:     "POST",
+		Path:       RouteDirectory + "/" + kind + "/import",
+		ID:         "import-" + kind,
+		Need:       rightToEdit(kind),
+		Approval:   approvalToEdit(kind),
+		ApprovalIf: appliesImport{},
 		// The limit leaves room for base64 encoding and for the other fields.
 		BodyMax: TableBytesMax*4/3 + 1<<16,
 		Summary: "Enter a table of " + kind,
@@ -205,11 +215,12 @@ func ImportEntries(kind string) api.Endpoint[api.Body[TableImport], directory.Im
 // "units", "persons" or "assets".
 func UndoImport(kind string) api.Endpoint[api.Body[ImportUndo], directory.Undone] {
 	return api.Endpoint[api.Body[ImportUndo], directory.Undone]{
-		Method:  "POST",
-		Path:    RouteDirectory + "/" + kind + "/import/undo",
-		ID:      "undo-import-" + kind,
-		Need:    rightToEdit(kind),
-		Summary: "Undo an import of " + kind,
+		Method:   "POST",
+		Path:     RouteDirectory + "/" + kind + "/import/undo",
+		ID:       "undo-import-" + kind,
+		Need:     rightToEdit(kind),
+		Approval: approvalToEdit(kind),
+		Summary:  "Undo an import of " + kind,
 	}
 }
 
@@ -220,4 +231,25 @@ func rightToEdit(kind string) user.Right {
 		return user.RightTriage
 	}
 	return user.RightUsers
+}
+
+// approvalToEdit returns the approval class for changes of directory entries of a kind, or "". Alerts go to the numbers
+// and addresses of persons, so changing those can silence the site.
+func approvalToEdit(kind string) user.ApprovalClass {
+	if kind == "persons" {
+		return user.ApproveSystem
+	}
+	return ""
+}
+
+// appliesImport holds for an import that is no dry run.
+type appliesImport struct{}
+
+// Holds implements api.BodyCondition.
+func (appliesImport) Holds(body []byte) (bool, error) {
+	var request struct {
+		DryRun bool `json:"trial"`
+	}
+	err := json.Unmarshal(body, &request)
+	return !request.DryRun, err
 }

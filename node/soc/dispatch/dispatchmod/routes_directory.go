@@ -127,10 +127,11 @@ func entryRoutes[E any, P directory.Pointer[E]](
 	editRight := rightToEdit(plural)
 	path := RouteDirectory + "/" + plural
 	HandleWithService(r, disp, tag, api.Operation{
-		Method: "POST",
-		Path:   path,
-		ID:     "save-" + noun,
-		Need:   editRight,
+		Method:   "POST",
+		Path:     path,
+		ID:       "save-" + noun,
+		Need:     editRight,
+		Approval: approvalToEdit(plural),
 		// Creates an entry, or updates one if the body has its ID and version.
 		Summary: "Enter one of the " + plural + ", or with its id and version change it",
 	},
